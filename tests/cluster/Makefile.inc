@@ -112,6 +112,7 @@ EXTRA_DIST += $(cluster_tests) %D%/recipes %D%/words \
 	%D%/redis_commands.py \
 	%D%/redis_gateway.py \
 	%D%/reference.py \
+	%D%/samples.py \
 	%D%/ways.py \
 	%D%/writers.py
 

@@ -1,152 +1,177 @@
 #!/usr/bin/python3
-"""test_formats.py - the folders of former versions are opened by this one, and serve what they held.
+"""test_formats.py - the folders and exports of former versions are opened by this one, and serve what they held.
 
-tests/formats/VERSION/data.tar.xz has the data folders of a cluster of three: two were stopped, and the third had been killed
-before, so that the others hold hints for it and its log has to be recovered. From 0.4.0 on, cluster.export and node.export are
-exports of that cluster and of one folder. data.json says what was in them. `make formats` makes all of these for a new version, by
-this program with RECORD=FOLDER. CONTRIBUTING.md says what to do when a test here fails.
+tests/formats/README.md describes the recorded files. `make formats` makes them for a new version, by this program with
+RECORD=FOLDER. CONTRIBUTING.md says what to do when a test here fails.
 """
 import glob
 import json
 import os
 import tarfile
-import time
+
+import msgpack
 
 import harness
+import samples
 from cluster import Cluster, ClusterCase
+from harness import wait_for
 from test_cli import Ran
+from test_fold import FOLD, FOLDED_SECONDS, PLAN
 
 SOURCE = os.environ.get("CARTWHEEL_SOURCE") or os.path.join(os.path.dirname(os.path.abspath(__file__)), "../..")
-SHAPE = {"partitions": 8, "durability": "batch", "settings": {"delete/grace": 10**9}}  # no tombstone is too old
-TTL_SECONDS = 315360000  # the longest
+GRACE = {"delete/grace": 10**9}  # no tombstone is too old
+PLAIN = {"nodes": dict.fromkeys(("node1", "node2", "node3"), "default"), "first_n": 3, "copies": 3}
+# By subfolder: the nodes with their regions, the founder's n, the copies of a key in the end, and the changes that lead there.
+LAYOUTS = {
+    "": PLAIN,
+    "replicas": {**PLAIN, "first_n": 1, "copies": 2, "changes": ["3", "2"]},
+    "regions": {"nodes": {name: name[:2] for name in ("eu1", "eu2", "eu3", "us1", "us2")}, "first_n": 3, "copies": 4,
+                "changes": ["eu=3 us=2", "eu=2 us=2"]},
+}
+EXPORTS = {".export": (), ".jsonl": ("--json-lines",), ".csv": ("--csv",)}
 
 
-def record(folder):
-    """Writes what this build's nodes leave behind."""
-    held, sizes, fields, counts, ends = {}, {}, {}, {}, {}
-    with Cluster(3, **SHAPE) as cluster:
-        client = harness.Client(cluster[0].client_endpoint)
+def new_cluster(layout):
+    n = layout["first_n"]
+    cluster = Cluster(0, start=False, n=n, r=(n + 1) // 2, w=n // 2 + 1, partitions=8, durability="batch",
+                      settings={**GRACE, "log/level": "info", "request/timeout": 20000})
+    for name, region in layout["nodes"].items():
+        cluster.add(name=name, settings={"node/region": region})
+    cluster.set_seeds()
+    cluster.options["n"] = layout["copies"]
+    return cluster
 
-        def put(key, value, **fields):
-            reply = client.op("put", key=key, value=value, w=2, **fields)
-            assert reply["status"] == "ok", reply
-            return reply["context"]
 
-        def fill(note):
-            """One value, two siblings, one that replaced another, none after a delete, an empty one."""
-            put(note + "-one", b"value")
-            put(note + "-two", b"left")
-            put(note + "-two", b"right")
-            put(note + "-new", b"new", context=put(note + "-new", b"old"))
-            gone = client.op("delete", key=note + "-gone", context=put(note + "-gone", b"gone"))
-            assert gone["status"] == "ok", gone
-            put(note + "-empty", b"")
-            held.update({note + "-one": ["value"], note + "-two": ["left", "right"], note + "-new": ["new"],
-                         note + "-gone": [], note + "-empty": [""]})
+def command(node, *arguments):
+    ran = Ran("--node", node.client_endpoint, "--timeout", "20000", *arguments)
+    assert ran.status == 0, ran
+    return ran.out
 
-        def fill_types(note):
-            """Values in a cell and in overflow pages, fields, a count, and a value that expires."""
-            for size in 1000, 10000:
-                sizes["%s-%d" % (note, size)] = size
-                put("%s-%d" % (note, size), b"v" * size)
-            for name, value in ("milk", b"1"), ("milk", b"2"), ("eggs", b"6"):
-                put(note + "-fields", value, field=name)
-            fields[note + "-fields"] = {"eggs": ["6"], "milk": ["1", "2"]}
-            for amount in 1000, -1, 201:
-                added = client.op("add", key=note + "-count", amount=amount)
-                assert added["status"] == "ok", added
-            counts[note + "-count"] = 1200
-            ends[note + "-session"] = int(time.time()) + TTL_SECONDS
-            put(note + "-session", b"anna", ttl=TTL_SECONDS)
 
-        fill("all")
-        fill_types("all")
-        cluster.wait_equal([key.encode() for key in (*held, *sizes, *fields, *counts, *ends)])
-        cluster.kill([cluster[2]])
-        cluster.wait_down(cluster[2])
-        fill("hinted")
-        fill_types("hinted")
-        hints = cluster.hints()
+def record_folds(cluster, made):
+    """A folded count, and one with the plan of a fold. This takes three purges, a minute apart."""
+    def add_shares(key, flags, settings):
+        for _ in range(4):
+            for node in cluster.nodes:
+                samples.Samples(node.client).do("add", key)
+            cluster.stop()
+            for node in cluster.nodes:
+                node.settings.update(settings)
+            cluster.start()
+        wait_for(lambda: flags in [version[3] for version in msgpack.unpackb(made.do("get", key, whole=True)["object"])[1]],
+                 "flags %d of %s" % (flags, key), FOLDED_SECONDS, 0.5)
+        made.held["counts"][key] = 4 * len(cluster.nodes)
+
+    for node in cluster.nodes:
+        node.wait_ready()
+    add_shares("folded", FOLD, {"delete/grace": 1})
+    add_shares("planned", PLAN, GRACE)
+
+
+def record(folder, layout):
+    """Writes what this build's nodes leave behind. The last node is killed before the second half of the keys."""
+    os.makedirs(folder, exist_ok=True)
+    with new_cluster(layout).start() as cluster:
+        first = cluster[0]
+        first.wait_ready()
+        made = samples.Samples(first.client)
+        if layout is PLAIN:
+            record_folds(cluster, made)
+        made.fill("first")
+        for change in layout.get("changes", ()):
+            command(first, "replicas", *change.split())
+        made.fill("all")
+        made.do("add", "read", amount=1000)
+        made.held["contexts"]["read"] = made.do("get", "read")["context"].hex()
+        made.do("add", "read")
+        made.held["counts"]["read"] = 1001
+        cluster.wait_equal(samples.keys(made.held))
+        cluster.kill([cluster[-1]])
+        cluster.wait_down(cluster[-1])
+        made.fill("hinted")
+        for ending, options in EXPORTS.items():
+            if layout is PLAIN or not options:
+                command(first, "export", *options, os.path.join(folder, "cluster" + ending))
+        hints, replicas = cluster.hints(), json.loads(command(first, "replicas", "--json"))
         assert hints >= 5, hints
-        client.close()
-        ran = Ran("--node", cluster[0].client_endpoint, "export", os.path.join(folder, "cluster.export"))
-        assert ran.status == 0, ran
         cluster.stop()
-        exported = harness.run("--export", os.path.join(folder, "node.export"), "--config", cluster[0].config)
-        assert exported[0] == 0, exported
+        if layout is PLAIN:  # a node of the others lacks keys
+            exported = harness.run("--export", os.path.join(folder, "node.export"), "--config", first.config)
+            assert exported[0] == 0, exported
         with tarfile.open(os.path.join(folder, "data.tar.xz"), "w:xz") as archive:
             for node in cluster.nodes:
                 archive.add(node.data, node.name)
     with open(os.path.join(folder, "data.json"), "w", encoding="utf-8") as file:
-        json.dump({"hints": hints, "keys": held, "sizes": sizes, "fields": fields, "counts": counts, "ends": ends}, file, indent=1)
+        json.dump({"layout": layout, "replicas": replicas, "hints": hints, "summary": True, **made.held}, file, indent=1)
         file.write("\n")
+
+
+def recorded(name):
+    """The recorded files of this name, of all versions."""
+    found = sorted(glob.glob(os.path.join(SOURCE, "tests/formats/**", name), recursive=True))
+    assert found, name
+    return found
 
 
 def described(folder):
     with open(os.path.join(folder, "data.json"), encoding="utf-8") as file:
-        return json.load(file)
+        return {"layout": PLAIN, **json.load(file)}
 
 
-def extract(folder, cluster):
+def extracted(case, folder):
+    """A cluster with the recorded data folders, not started."""
+    cluster = new_cluster(described(folder)["layout"])
+    case.addCleanup(cluster.close)
     with tarfile.open(os.path.join(folder, "data.tar.xz")) as archive:
         for node in cluster.nodes:
             for member in archive.getmembers():
                 if member.name.startswith(node.name + "/"):
                     member.name = member.name[len(node.name) + 1:]
                     archive.extract(member, node.data)
+    return cluster
 
 
 class Formats(ClusterCase):
-    def expect_all(self, held):
-        for key, values in held["keys"].items():
-            self.expect_values(key.encode(), *(value.encode() for value in values))
-        for key, size in held.get("sizes", {}).items():
-            self.expect_values(key.encode(), b"v" * size)
-        for key, fields in held.get("fields", {}).items():
-            found = self.ok("get", key=key, fields=True)["fields"]
-            self.assertEqual({one["name"].decode(): sorted(map(bytes.decode, one["values"])) for one in found}, fields)
-        for key, count in held.get("counts", {}).items():
-            self.assertEqual(self.ok("get", key=key)["count"], count)
-        for key, end in held.get("ends", {}).items():
-            self.expect_values(key.encode(), *[b"anna"][:time.time() < end])
-
     def check(self, folder):
         held = described(folder)
-        cluster = self.new_cluster(3, **SHAPE)
-        extract(folder, cluster)
-        cluster.start()
+        cluster = extracted(self, folder).start()
         cluster.wait_drained()
         self.assertEqual(sum(self.client_of(node).op("stats")["hints_delivered"] for node in cluster.nodes), held["hints"])
-        keys = [key.encode() for key in held["keys"]]
-        cluster.wait_equal(keys)
+        cluster.wait_equal(samples.keys(held))
         for node in cluster.nodes:
             self.client = self.client_of(node)
-            self.expect_all(held)
+            samples.expect(self, held)
             for key, values in held["keys"].items():
                 self.assertEqual({one["tombstone"] for one in self.ok("inspect", key=key)["replicas"]}, {not values})
             self.assertNotIn("aside", " ".join(os.listdir(node.data)), "it was opened, and not rebuilt from others")
+            if held.get("summary"):
+                self.assertIn("the folder's summary has", node.errors())
+                self.assertNotIn("counting the keys", node.errors())
+        if "replicas" in held:
+            found = json.loads(command(cluster[0], "replicas", "--json"))
+            self.assertEqual({name: found.get(name) for name in held["replicas"]}, held["replicas"])
+        for key, context in held.get("contexts", {}).items():  # a client had read the count before its last add
+            self.delete(key, bytes.fromhex(context))
+            self.assertEqual(self.ok("get", key=key)["count"], 1)
         cluster.stop()
 
     def test_folders_of_former_versions(self):
-        folders = sorted(glob.glob(os.path.join(SOURCE, "tests/formats/*/")))
-        self.assertTrue(folders)
-        for folder in folders:
-            with self.subTest(version=os.path.basename(folder.rstrip("/"))):
-                self.check(folder)
+        for archive in recorded("data.tar.xz"):
+            with self.subTest(archive=archive):
+                self.check(os.path.dirname(archive))
 
     def test_exports_of_former_versions(self):
-        files = sorted(glob.glob(os.path.join(SOURCE, "tests/formats/*/*.export")))
-        self.assertTrue(files)
-        for file in files:
-            with self.subTest(file=file), harness.Node() as node:
-                ran = Ran("--node", node.client_endpoint, "import", file)
-                self.assertEqual(ran.status, 0, ran)
-                self.client = node.client
-                self.expect_all(described(os.path.dirname(file)))
+        for ending, options in EXPORTS.items():
+            for file in recorded("*" + ending):
+                with self.subTest(file=file), harness.Node() as node:
+                    command(node, "import", *options, file)
+                    self.client = node.client
+                    samples.expect(self, described(os.path.dirname(file)))
 
 
 if __name__ == "__main__":
     if os.environ.get("RECORD"):
-        record(os.environ["RECORD"])
+        for subfolder in LAYOUTS:
+            record(os.path.join(os.environ["RECORD"], subfolder), LAYOUTS[subfolder])
     else:
         harness.main()

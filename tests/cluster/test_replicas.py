@@ -11,6 +11,7 @@ import tempfile
 import threading
 
 import harness
+import samples
 import test_formats
 from cluster import ClusterCase, ask, seeds_all
 from harness import wait_for
@@ -215,12 +216,9 @@ class Replicas(ClusterCase):
             self.assertIn("release 0.5.0 on all members, and node2 ", self.run_on(node, "replicas", "2", status=REFUSED))
             self.assertIn("n = 1, r = 1, w = 1", self.run_on(node, "replicas"))
 
-    expect_all = test_formats.Formats.expect_all
-
     def test_folders_of_former_versions(self):
         for folder in sorted(glob.glob(os.path.join(test_formats.SOURCE, "tests/formats/0.[34].0"))):
-            cluster = self.new_cluster(3, **test_formats.SHAPE)
-            test_formats.extract(folder, cluster)
+            cluster = test_formats.extracted(self, folder)
             cluster[0].launch()
             cluster[1].launch()
             wait_for(lambda: cluster.reach(cluster[0]).get("node2"), "two members", SECONDS)
@@ -236,7 +234,7 @@ class Replicas(ClusterCase):
             cluster.options["n"] = 4
             cluster.wait_equal((key.encode() for key in held["keys"]), SECONDS)
             self.client = self.client_of(cluster[3])
-            self.expect_all(held)
+            samples.expect(self, held)
             cluster.stop()
 
 
