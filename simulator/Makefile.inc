@@ -19,8 +19,10 @@ libsimulator_a_SOURCES += \
 	%D%/operator.c %D%/operator.h \
 	%D%/queue.c %D%/queue.h \
 	%D%/random_clients.c %D%/random_clients.h \
+	%D%/region_operator.c %D%/region_operator.h \
+	%D%/resize_scenarios.c %D%/resize_scenarios.h \
 	%D%/run.c %D%/run.h \
-	%D%/scenario.c %D%/scenario.h %D%/scenario_print.c \
+	%D%/scenario.c %D%/scenario.h %D%/scenario_changes.c %D%/scenario_print.c \
 	%D%/settle.c %D%/settle.h \
 	%D%/shop_clients.c %D%/shop_clients.h \
 	%D%/shop_history.c %D%/shop_history.h \

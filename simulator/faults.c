@@ -154,7 +154,7 @@ void faults_strike (sim_t *sim, fault_t fault, uint64_t fault_epoch)
     case FAULT_CUT_OFF: s_cut_off (sim, node->index, until_us); break;
     case FAULT_PARTITION:
         if (sim->plan.regions_count > 0 &&
-            (sim->plan.story == STORY_CUTS || rng_below (&sim->rng_faults, 4)))
+            (sim->plan.plot == PLOT_CUTS || rng_below (&sim->rng_faults, 4)))
             faults_cut_region (sim, node, until_us);
         else
             faults_part (sim, until_us);

@@ -14,7 +14,7 @@
 #include "double_removal.h"
 #include "simulator/checkers/ownership.h"
 #include "simulator/checkers/slot_table.h"
-#include "stories.h"
+#include "region_operator.h"
 
 #define AGAIN_US 2000000u   /* until a command is repeated */
 #define PARTED_US 10000000u /* the longest partition during a command */
@@ -265,7 +265,7 @@ void operator_act (sim_t *sim, uint32_t reconfig, uint64_t turn)
     if (command->turn != turn || command->done)
         return;
     if (command->kind == RECONFIG_REPLICAS && sim->plan.regions_count > 0) {
-        uint64_t delay_us = stories_act (sim, command);
+        uint64_t delay_us = region_operator_act (sim, command);
         if (delay_us > 0)
             s_schedule (sim, reconfig, delay_us);
         return;

@@ -8,7 +8,6 @@
 #include "simulator/checkers/membership.h"
 #include "random_clients.h"
 #include "disk_faults.h"
-#include "directed_scenarios.h"
 #include "settle.h"
 #include "shop_clients.h"
 #include "faults.h"
@@ -23,7 +22,7 @@
 #include "simulator/checkers/slot_acks.h"
 #include "stub_roles.h"
 #include "simulator/checkers/ownership.h"
-#include "stories.h"
+#include "region_operator.h"
 
 #define START_US 1000000000u /* machines have been running for a while */
 #define WALL_MS 1700000000000u
@@ -98,14 +97,6 @@ static const observers_t s_observers = {
     .operator_answered = operator_receive,
     .member_persisted = operator_learn,
 };
-
-sim_t *sim_new (uint64_t seed, uint32_t ops, bool verbose)
-{
-    scenario_t plan;
-    scenario_draw (&plan, seed, ops);
-    directed_scenarios_draw (&plan);
-    return sim_new_planned (&plan, verbose);
-}
 
 static void s_make_nodes (sim_t *self)
 {
@@ -217,7 +208,7 @@ void sim_run (sim_t *self)
     if (!scenario_compares (&self->plan) && !self->failed)
         settle_pause (self);
     if (self->plan.regions_count > 0)
-        stories_spread (self);
+        region_operator_spread (self);
     random_clients_start (self);
     operator_start (self);
     faults_start (self);

@@ -6,18 +6,16 @@
 #include <string.h>
 
 #define MILLION 1000000u
-#define LOAD_US 60000000u /* the duration of the load in runs where slots move */
+#define RECONFIG_EVERY 3u /* one seed in so many has reconfigurations */
 
-/*  Which reconfigurations are drawn. The compiler's command line may override these. */
-#ifndef PLAN_MOVES
-#define PLAN_MOVES 1 /* slots with data move: joins and leaves */
-#endif
-#ifndef PLAN_RECONFIG_EVERY
-#define PLAN_RECONFIG_EVERY 3u /* one seed in so many has reconfigurations */
-#endif
-#ifndef PLAN_REMOVES
-#define PLAN_REMOVES 1 /* slots of a member that is gone for good get other owners */
-#endif
+/*  Traits go with any story. A seed has one if its remainder by EVERY is FIRST, so a short range of
+ *  seeds has them all. */
+#define COLD_EVERY 5u
+#define COLD_FIRST 2u
+#define ALIASES_EVERY 11u
+#define ALIASES_FIRST 7u
+#define LATEST_EVERY 19u /* last-write-wins */
+#define LATEST_FIRST 5u
 
 const char *fault_name (fault_t fault)
 {
@@ -56,16 +54,7 @@ uint64_t scenario_wait (rng_t *rng, uint64_t mean_us)
     return 1 + (least < c ? least : c);
 }
 
-/*  Every 19th seed, from 5 on, has last-write-wins. The numbers are chosen so that the seeds which
- *  broken/ and seeds.txt name keep their scenarios. */
-#define LATEST_EVERY 19u
-#define LATEST_FIRST 5u
-/*  Likewise, in every 23rd seed, from 21 on, a founder returns without its disk. */
-#define HOMECOMING_EVERY 23u
-#define HOMECOMING_FIRST 21u
-
-/*  A number between least and most whose magnitude is uniform. */
-static uint64_t s_magnitude (rng_t *rng, uint64_t least, uint64_t most)
+uint64_t scenario_magnitude (rng_t *rng, uint64_t least, uint64_t most)
 {
     uint64_t doublings = 0;
     while (least << (doublings + 1) <= most)
@@ -126,7 +115,7 @@ static void s_draw_faults (scenario_t *self, rng_t *rng)
                              FAULT_GARBAGE};
     for (size_t i = 0; i < sizeof rated / sizeof rated[0]; i++)
         if (self->on[rated[i]])
-            self->rate[rated[i]] = (uint32_t) s_magnitude (rng, 2000, 250000);
+            self->rate[rated[i]] = (uint32_t) scenario_magnitude (rng, 2000, 250000);
     const fault_t timed[] = {FAULT_CUT_OFF,   FAULT_PARTITION, FAULT_KILL,
                              FAULT_POWER,     FAULT_PAUSE,     FAULT_BROKEN_DISK,
                              FAULT_FULL_DISK, FAULT_CLOCK,     FAULT_SLOW_DISK};
@@ -136,35 +125,21 @@ static void s_draw_faults (scenario_t *self, rng_t *rng)
     uint64_t least_us = length_us / 20 + 10000;
     bool long_ones = rng_below (rng, 3) == 0;
     if (self->on[FAULT_PARTITION] && rng_below (rng, 2))
-        self->split_us = (uint32_t) s_magnitude (rng, 500000, 10000000);
+        self->split_us = (uint32_t) scenario_magnitude (rng, 500000, 10000000);
     if (rng_below (rng, 3) == 0 && !calm)
-        self->early_us = (uint32_t) s_magnitude (rng, 100000, 10000000);
+        self->early_us = (uint32_t) scenario_magnitude (rng, 100000, 10000000);
     for (size_t i = 0; i < sizeof timed / sizeof timed[0]; i++)
         if (self->on[timed[i]]) {
-            self->mean_us[timed[i]] = s_magnitude (rng, least_us, least_us * 20);
+            self->mean_us[timed[i]] = scenario_magnitude (rng, least_us, least_us * 20);
             /* Gossip detects long ones. Short ones only delay answers. */
-            self->length_us[timed[i]] = s_magnitude (rng, 5000, long_ones ? 12000000 : 2500000);
+            self->length_us[timed[i]] =
+                scenario_magnitude (rng, 5000, long_ones ? 12000000 : 2500000);
         }
     /* A write waits for its flush, and the requests of checkers/at_rest.c must not time out. */
     if (self->length_us[FAULT_SLOW_DISK] > 2500000)
         self->length_us[FAULT_SLOW_DISK] = 2500000;
     self->mailbox_count =
         self->on[FAULT_OVERFLOW] ? (uint32_t) scenario_between (rng, 3, 40) : 100000;
-}
-
-/*  Turns off the faults that kill, pause or isolate a node, except `but`. */
-static void s_spare_the_nodes (scenario_t *self, fault_t but)
-{
-    const fault_t off[] = {FAULT_CUT_OFF,  FAULT_PARTITION, FAULT_KILL,
-                           FAULT_POWER,    FAULT_PAUSE,     FAULT_BROKEN_DISK,
-                           FAULT_OVERFLOW, FAULT_WIPE,      FAULT_RESTORE};
-    for (size_t i = 0; i < sizeof off / sizeof off[0]; i++)
-        if (off[i] != but) {
-            self->on[off[i]] = false;
-            self->mean_us[off[i]] = self->length_us[off[i]] = self->rate[off[i]] = 0;
-        }
-    self->split_us = 0;
-    self->mailbox_count = 100000;
 }
 
 /*  Draws lost disks and the interval of anti-entropy. It has its own generator, so the rest of the
@@ -190,10 +165,10 @@ static void s_draw_losses (scenario_t *self)
     self->reads_off = !none && rng_below (&rng, 8) == 0;
     self->reckless = rng_below (&rng, 4) == 0;
     if (self->on[FAULT_CLONE]) /* a second process ends only if it detects the first */
-        s_spare_the_nodes (self, FAULT_CLONE);
+        scenario_spare_nodes (self, FAULT_CLONE);
     else if (self->on[FAULT_RESTORE] && self->seed % 3 == 0) {
         /* A copy of the same process needs running peers. */
-        s_spare_the_nodes (self, FAULT_RESTORE);
+        scenario_spare_nodes (self, FAULT_RESTORE);
         self->on[FAULT_DAMAGE] = false;
     }
     /* A wiped node takes seconds to become a member again. */
@@ -201,9 +176,10 @@ static void s_draw_losses (scenario_t *self)
         self->rest_us = (uint32_t) (60000000u * 32 / self->ops_count * self->clients_count);
     for (int i = FAULT_WIPE; i <= FAULT_DAMAGE; i++)
         if (self->on[i]) {
-            self->mean_us[i] = s_magnitude (&rng, i == FAULT_DAMAGE ? 250000 : 2000000,
-                                            i == FAULT_DAMAGE ? 4000000 : 20000000);
-            self->length_us[i] = s_magnitude (&rng, 5000, rng_below (&rng, 3) ? 2500000 : 12000000);
+            self->mean_us[i] = scenario_magnitude (&rng, i == FAULT_DAMAGE ? 250000 : 2000000,
+                                                   i == FAULT_DAMAGE ? 4000000 : 20000000);
+            self->length_us[i] =
+                scenario_magnitude (&rng, 5000, rng_below (&rng, 3) ? 2500000 : 12000000);
         }
 }
 
@@ -220,28 +196,6 @@ static void s_draw_lone (scenario_t *self)
     self->lone = rng_below (&rng, 2) && may;
 }
 
-/*  A founder loses its disk in a power cut, keeps its seeds, and boots with the others. No node is
- *  isolated, so it finds them before it may found a cluster. */
-static void s_draw_homecoming (scenario_t *self)
-{
-    rng_t rng;
-    rng_seed (&rng, self->seed ^ 0x686f6d65);
-    self->homecoming = self->seed % HOMECOMING_EVERY == HOMECOMING_FIRST && self->nodes_count > 1 &&
-                       self->settings.n > 1 && !self->lasting;
-    if (!self->homecoming)
-        return;
-    s_spare_the_nodes (self, FAULT_WIPE);
-    self->on[FAULT_CLONE] = self->on[FAULT_DAMAGE] = self->on[FAULT_FULL_DISK] = false;
-    self->on[FAULT_WIPE] = true;
-    self->mean_us[FAULT_WIPE] = s_magnitude (&rng, 2000000, 20000000);
-    self->length_us[FAULT_WIPE] = s_magnitude (&rng, 5000, 2500000);
-    self->mean_us[FAULT_DAMAGE] = self->mean_us[FAULT_FULL_DISK] = 0;
-    self->reckless = self->lone = false;
-    self->seeding = rng_below (&rng, 2) ? SEEDING_SAME : SEEDING_ITSELF;
-    self->settings.durability = DURABILITY_BATCH;
-    self->rest_us = (uint32_t) (60000000u * 32 / self->ops_count * self->clients_count);
-}
-
 /*  The operator's commands and their times. One in three has the same time as the previous one. */
 static void s_draw_commands (scenario_t *self, rng_t *rng)
 {
@@ -252,7 +206,7 @@ static void s_draw_commands (scenario_t *self, rng_t *rng)
     uint32_t members = self->nodes_count;
     for (size_t i = 0; i < most && self->reconfigs_count < PLAN_RECONFIGS; i++) {
         reconfig_t reconfig = {.kind = kinds[rng_below (rng, sizeof kinds / sizeof kinds[0])],
-                               .after_us = scenario_between (rng, 1, LOAD_US),
+                               .after_us = scenario_between (rng, 1, PLAN_LOAD_US),
                                .manual = rng_below (rng, 2) == 0,
                                .parted = rng_below (rng, 3) == 0 && self->on[FAULT_PARTITION]};
         if (self->reconfigs_count > 0 && rng_below (rng, 3) == 0)
@@ -261,15 +215,15 @@ static void s_draw_commands (scenario_t *self, rng_t *rng)
         reconfig.manual = reconfig.manual && joins;
         bool removes = reconfig.kind == RECONFIG_REMOVE;
         if ((joins && self->nodes_count == PLAN_NODES) || (!joins && members < 3) ||
-            (removes ? !PLAN_REMOVES || self->settings.n == 1 : !PLAN_MOVES))
+            (removes && self->settings.n == 1))
             continue;
         members = joins ? members + 1 : members - 1;
         self->nodes_count += joins;
         self->reconfigs[self->reconfigs_count++] = reconfig;
         if (removes && rng_below (rng, 2) && self->reconfigs_count < PLAN_RECONFIGS)
-            self->reconfigs[self->reconfigs_count++] =
-                (reconfig_t){.kind = RECONFIG_RETURN,
-                             .after_us = reconfig.after_us + scenario_between (rng, 1, LOAD_US)};
+            self->reconfigs[self->reconfigs_count++] = (reconfig_t){
+                .kind = RECONFIG_RETURN,
+                .after_us = reconfig.after_us + scenario_between (rng, 1, PLAN_LOAD_US)};
     }
 }
 
@@ -280,8 +234,8 @@ static void s_draw_reconfigs (scenario_t *self)
     rng_seed (&rng, self->seed ^ 0x736869667473);
     self->first_count = self->nodes_count;
     bool calm = scenario_calm (self);
-    if (rng_below (&rng, PLAN_RECONFIG_EVERY) || self->lasting || self->lone || self->homecoming ||
-        self->on[FAULT_CLONE] || self->on[FAULT_RESTORE] || !(PLAN_MOVES || PLAN_REMOVES))
+    if (rng_below (&rng, RECONFIG_EVERY) || self->lasting || self->lone || self->on[FAULT_CLONE] ||
+        self->on[FAULT_RESTORE])
         return;
     s_draw_commands (self, &rng);
     if (self->reconfigs_count == 0)
@@ -290,12 +244,13 @@ static void s_draw_reconfigs (scenario_t *self)
     self->mean_us[FAULT_DAMAGE] = 0;
     if (self->settings.partitions > 16)
         self->settings.partitions = 16;
-    self->rest_us = (uint32_t) ((uint64_t) LOAD_US * 32 / self->ops_count * self->clients_count);
+    self->rest_us =
+        (uint32_t) ((uint64_t) PLAN_LOAD_US * 32 / self->ops_count * self->clients_count);
     self->on[FAULT_STEP] = !calm && rng_below (&rng, 2);
     if (self->on[FAULT_STEP]) {
-        self->rate[FAULT_STEP] = (uint32_t) s_magnitude (&rng, 50000, 500000);
+        self->rate[FAULT_STEP] = (uint32_t) scenario_magnitude (&rng, 50000, 500000);
         self->length_us[FAULT_STEP] =
-            s_magnitude (&rng, 5000, rng_below (&rng, 3) ? 2500000 : 12000000);
+            scenario_magnitude (&rng, 5000, rng_below (&rng, 3) ? 2500000 : 12000000);
     }
 }
 
@@ -335,7 +290,7 @@ static void s_draw_lossy (scenario_t *self, rng_t *rng)
     self->rate[FAULT_DUPLICATE] = 500000;
     self->on[FAULT_KILL] = rng_below (rng, 2) == 0;
     if (self->on[FAULT_KILL]) {
-        self->mean_us[FAULT_KILL] = s_magnitude (rng, 20000000, 80000000);
+        self->mean_us[FAULT_KILL] = scenario_magnitude (rng, 20000000, 80000000);
         self->length_us[FAULT_KILL] = 100000;
         if (rng_below (rng, 2)) /* a purge's deletes stay in memory until a flush is requested */
             self->settings.durability = DURABILITY_NONE;
@@ -356,26 +311,26 @@ static void s_draw_lossy (scenario_t *self, rng_t *rng)
 
 /*  A few keys change all the time, for minutes. Their contexts must still shrink
  *  (actors/replica/compaction.h). */
-static void s_draw_restless (scenario_t *self, rng_t *rng, uint32_t ops_count)
+static void s_draw_restless (scenario_t *self, rng_t *rng)
 {
     self->restless = true;
     self->keys_count = PICK (rng, 1, 1, 2);
     self->settings.grace_s = PICK (rng, 5, 10);
     self->settings.idle_count = PICK (rng, 1, 1, 2);
-    self->mean_think_us = (uint32_t) s_magnitude (rng, 700000, 3000000);
+    self->mean_think_us = (uint32_t) scenario_magnitude (rng, 700000, 3000000);
     self->rest_us = 0;
-    if (ops_count == 0)
+    if (!self->ops_given)
         self->ops_count = (uint32_t) scenario_between (rng, 120, 240) * self->clients_count;
 }
 
 /*  Purges need quiet minutes. So these runs have a short grace period, and few bursts of operations
  *  with pauses between. Faults still occur, but rarely. */
-static void s_draw_purges (scenario_t *self, uint32_t ops_count)
+static void s_draw_purges (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x707572676573);
     self->deletes = 8;
-    self->purges = !self->lasting && !self->homecoming && rng_below (&rng, 6) == 0;
+    self->purges = !self->lasting && rng_below (&rng, 6) == 0;
     if (!self->purges)
         return;
     self->settings.grace_s = PICK (&rng, 1, 1, 1, 5, 30);
@@ -383,10 +338,10 @@ static void s_draw_purges (scenario_t *self, uint32_t ops_count)
         self->settings.repair_s = PICK (&rng, 5, 30);
     self->deletes = 25;
     self->clients_count = (uint32_t) scenario_between (&rng, 1, 3);
-    if (ops_count == 0)
+    if (!self->ops_given)
         self->ops_count = (uint32_t) scenario_between (&rng, 40, 120) * self->clients_count;
     self->keys_count = PICK (&rng, 2, 5, 20);
-    self->rest_us = (uint32_t) s_magnitude (&rng, 40000000, 120000000);
+    self->rest_us = (uint32_t) scenario_magnitude (&rng, 40000000, 120000000);
     if (self->on[FAULT_DUPLICATE] || rng_below (&rng, 3) == 0) {
         self->on[FAULT_DUPLICATE] = self->on[FAULT_DUPLICATE] || !scenario_calm (self);
         self->linger_us = 60000000;
@@ -397,12 +352,12 @@ static void s_draw_purges (scenario_t *self, uint32_t ops_count)
         self->stall_us = 70000000;
     for (int i = 0; i < FAULT_COUNT; i++)
         if (self->on[i] && self->mean_us[i] > 0)
-            self->mean_us[i] = s_magnitude (&rng, 10000000, 160000000);
+            self->mean_us[i] = scenario_magnitude (&rng, 10000000, 160000000);
     if (!scenario_calm (self) && rng_below (&rng, 3) == 0)
         s_draw_lossy (self, &rng);
     self->settings.idle_count = PICK (&rng, 1, 1, 2, 4, 32);
     if (rng_below (&rng, 3) == 0)
-        s_draw_restless (self, &rng, ops_count);
+        s_draw_restless (self, &rng);
 }
 
 /*  Under last-write-wins clocks jump, unless the run has no faults, lasting faults, or purges. */
@@ -416,7 +371,7 @@ static void s_draw_policy (scenario_t *self)
         return;
     rng_seed (&rng, self->seed ^ 0x6c6174657374);
     self->on[FAULT_CLOCK] = true;
-    self->mean_us[FAULT_CLOCK] = s_magnitude (&rng, 50000, 5000000);
+    self->mean_us[FAULT_CLOCK] = scenario_magnitude (&rng, 50000, 5000000);
     self->length_us[FAULT_CLOCK] = 1; /* until it jumps again */
 }
 
@@ -462,10 +417,22 @@ static void s_draw_expulsion (scenario_t *self)
     memset (self->mean_us, 0, sizeof self->mean_us);
 }
 
+/*  The nodes hold more than their memory. */
+static void s_draw_cold (scenario_t *self)
+{
+    rng_t rng;
+    rng_seed (&rng, self->seed ^ 0x636f6c64);
+    if (self->seed % COLD_EVERY != COLD_FIRST)
+        return;
+    self->cold_share = (uint32_t) scenario_between (&rng, 8, 512);
+    self->read_us = (uint32_t) scenario_between (&rng, 100, rng_below (&rng, 4) ? 2000 : 10000);
+}
+
 void scenario_draw (scenario_t *self, uint64_t seed, uint32_t ops_count)
 {
     memset (self, 0, sizeof *self);
     self->seed = seed;
+    self->ops_given = ops_count > 0;
     rng_t rng;
     rng_seed (&rng, seed ^ 0x706c616e);
     self->nodes_count = PICK (&rng, 1, 2, 3, 3, 3, 3, 3, 3, 4, 5, 5, 6, 7);
@@ -475,11 +442,11 @@ void scenario_draw (scenario_t *self, uint64_t seed, uint32_t ops_count)
     self->clients_count = (uint32_t) scenario_between (&rng, 1, 8);
     self->keys_count = PICK (&rng, 1, 2, 5, 5, 20);
     self->ops_count = ops_count ? ops_count : (uint32_t) scenario_between (&rng, 150, 900);
-    self->mean_think_us = (uint32_t) s_magnitude (&rng, 200, 200000);
+    self->mean_think_us = (uint32_t) scenario_magnitude (&rng, 200, 200000);
     self->value_bytes = PICK (&rng, 16, 40, 200, 900);
-    self->link_delay_us = (uint32_t) s_magnitude (&rng, 20, 3000);
-    self->link_jitter_us = (uint32_t) s_magnitude (&rng, 10, 3000);
-    self->flush_us = (uint32_t) s_magnitude (&rng, 100, 5000);
+    self->link_delay_us = (uint32_t) scenario_magnitude (&rng, 20, 3000);
+    self->link_jitter_us = (uint32_t) scenario_magnitude (&rng, 10, 3000);
+    self->flush_us = (uint32_t) scenario_magnitude (&rng, 100, 5000);
     self->batch_count = PICK (&rng, 1, 4, 64, 64);
     self->keep_timers = rng_below (&rng, 2) == 0;
     s_draw_settings (self, &rng);
@@ -492,12 +459,13 @@ void scenario_draw (scenario_t *self, uint64_t seed, uint32_t ops_count)
     }
     s_draw_losses (self);
     s_draw_lone (self);
-    s_draw_homecoming (self);
-    s_draw_purges (self, ops_count);
+    s_draw_purges (self);
     s_draw_reconfigs (self);
     s_draw_policy (self);
     s_draw_merger (self);
     s_draw_expulsion (self);
+    s_draw_cold (self);
+    self->aliases = seed % ALIASES_EVERY == ALIASES_FIRST;
 }
 
 bool scenario_loses (const scenario_t *self)

@@ -65,8 +65,10 @@ typedef struct {
 
 #define PLAN_RECONFIGS 6u
 #define PLAN_NODES 9u
-#define PLAN_PARTITIONS 4u /* the most, if a seed changes n */
-#define TRIAL_NODES 24u    /* the most nodes in a trial (trial.h) */
+#define PLAN_PARTITIONS 4u        /* the most, if a seed changes n */
+#define PLAN_LOAD_US 60000000ull  /* the duration of the load in runs where slots move */
+#define PLAN_SHORT_US 15000000ull /* the least duration of a paced load */
+#define TRIAL_NODES 24u           /* the most nodes in a trial (trial.h) */
 
 /*  Which nodes each node has as `seeds`. */
 #define SEEDINGS(SEEDING)                                                          \
@@ -79,17 +81,17 @@ typedef struct {
 typedef enum { SEEDINGS (SEEDING) SEEDING_COUNT } seeding_t;
 #undef SEEDING
 
-/*  The events in a cluster with regions (stories.h). */
-#define STORIES(STORY)                                                                         \
-    STORY (FAULTS, faults)   /* those of the seed, and cuts between regions */                 \
-    STORY (RESIZE, resize)   /* likewise, and regions get and give up replicas all the time */ \
-    STORY (LOSS, loss)       /* likewise, and one region is destroyed */                       \
-    STORY (CUTS, cuts)       /* only cuts, or nothing */                                       \
-    STORY (REPLACE, replace) /* only one disk is lost, mostly while its region is cut off */
+/*  The events in a cluster with regions (region_operator.h). */
+#define PLOTS(PLOT)                                                                           \
+    PLOT (FAULTS, faults)   /* those of the seed, and cuts between regions */                 \
+    PLOT (RESIZE, resize)   /* likewise, and regions get and give up replicas all the time */ \
+    PLOT (LOSS, loss)       /* likewise, and one region is destroyed */                       \
+    PLOT (CUTS, cuts)       /* only cuts, or nothing */                                       \
+    PLOT (REPLACE, replace) /* only one disk is lost, mostly while its region is cut off */
 
-#define STORY(upper, lower) STORY_##upper,
-typedef enum { STORIES (STORY) STORY_COUNT } story_t;
-#undef STORY
+#define PLOT(upper, lower) PLOT_##upper,
+typedef enum { PLOTS (PLOT) PLOT_COUNT } plot_t;
+#undef PLOT
 
 typedef struct {
     uint64_t seed;
@@ -136,6 +138,7 @@ typedef struct {
     uint32_t clients_count;
     uint32_t keys_count;
     uint32_t ops_count; /* client operations in all */
+    bool ops_given;     /* by the caller, so no story may change it */
     uint32_t mean_think_us;
     uint32_t value_bytes;    /* the usual size of a value */
     uint32_t link_delay_us;  /* the least delay of a frame between two nodes */
@@ -154,8 +157,8 @@ typedef struct {
     uint8_t least_n;
     bool gaps; /* replicas miss many writes, and rival operators are cut off from each other */
     uint8_t regions_count; /* that a seed has drawn, or 0; node i is in region i modulo this */
-    story_t story;
-    uint32_t story_us; /* from the start of the load to the loss of the region or disk */
+    plot_t plot;
+    uint32_t plot_us; /* from the start of the load to the loss of the region or disk */
     reconfig_t reconfigs[PLAN_RECONFIGS + 1]; /* the last place is for REPLICAS */
     size_t reconfigs_count;
     bool on[FAULT_COUNT]; /* whether this seed has the fault at all */
@@ -166,6 +169,7 @@ typedef struct {
     settings_t settings;             /* the part that all nodes share */
 } scenario_t;
 
+/*  Draws the plan from which each story begins (stories.h). `ops_count` 0: the seed draws it. */
 void scenario_draw (scenario_t *self, uint64_t seed, uint32_t ops_count);
 
 /*  Whether this seed may lose a disk, or unflushed writes. */
@@ -184,12 +188,27 @@ bool scenario_calm (const scenario_t *self);
 /*  Prints the plan as one line. */
 void scenario_print (const scenario_t *self);
 
+/* ---- changing ---- */
+
+/*  Turns a timed fault on. With `mean_us` 0 it strikes only when a story says so. */
+void scenario_set_fault (scenario_t *self, fault_t fault, uint64_t mean_us, uint64_t length_us);
+/*  Turns off the faults that kill, pause or isolate a node, except `but`. */
+void scenario_spare_nodes (scenario_t *self, fault_t but);
+/*  Turns off all faults that the seed has drawn. */
+void scenario_drop_faults (scenario_t *self);
+/*  Spreads the operations and commands over scenario_load_us, which grows with the operations.
+ *  Faults then leave time for the steps of a change of n. At most PLAN_PARTITIONS remain. */
+void scenario_pace (scenario_t *self);
+uint64_t scenario_load_us (const scenario_t *self);
+
 /* ---- drawing ---- */
 
 /*  True `rate` times in a million. */
 bool scenario_chance (rng_t *rng, uint32_t rate);
 /*  least .. most, both included. */
 uint64_t scenario_between (rng_t *rng, uint64_t least, uint64_t most);
+/*  Likewise, and each magnitude is equally likely. */
+uint64_t scenario_magnitude (rng_t *rng, uint64_t least, uint64_t most);
 /*  A waiting time with that mean, at most ten times as long. */
 uint64_t scenario_wait (rng_t *rng, uint64_t mean_us);
 

@@ -9,19 +9,18 @@ void scenario_print (const scenario_t *self)
 #define SEEDING(upper, lower) #lower,
     static const char *const seedings[] = {SEEDINGS (SEEDING)};
 #undef SEEDING
-#define STORY(upper, lower) #lower,
-    static const char *const stories[] = {STORIES (STORY)};
-#undef STORY
+#define PLOT(upper, lower) #lower,
+    static const char *const plots[] = {PLOTS (PLOT)};
+#undef PLOT
     static const char *const durabilities[] = {"batch", "periodic", "none"};
     const settings_t *settings = &self->settings;
     printf (
-        "seed %" PRIu64
-        ": %u nodes, %u zones, seeds %s, started within %.2f s, %u partitions, n=%u r=%u w=%u, %s, "
+        "%u nodes, %u zones, seeds %s, started within %.2f s, %u partitions, n=%u r=%u w=%u, %s, "
         "timeout %u ms, %u clients, %u keys, %u operations, siblings %u, in flight %u, "
         "hints %" PRIu64 ", repair every %u s, grace %" PRIu64
         " s%s%s%s%s%s%s%s%s; split for %.2f s; faults (%.2f s before the load):",
-        self->seed, self->nodes_count, self->zones_count, seedings[self->seeding],
-        self->start_us / 1e6, settings->partitions, settings->n, settings->r, settings->w,
+        self->nodes_count, self->zones_count, seedings[self->seeding], self->start_us / 1e6,
+        settings->partitions, settings->n, settings->r, settings->w,
         durabilities[settings->durability], settings->timeout_ms, self->clients_count,
         self->keys_count, self->ops_count, settings->siblings_count, settings->in_flight_count,
         settings->hints_bytes, settings->repair_s, settings->grace_s,
@@ -30,9 +29,12 @@ void scenario_print (const scenario_t *self)
         : self->purges ? ", purges"
                        : "",
         self->reads_off ? ", no reads" : "", self->reckless ? ", reckless" : "",
-        self->folds  ? ", folds"
-        : self->shop ? ", shop"
-                     : "",
+        self->folds     ? ", folds"
+        : self->shop    ? ", shop"
+        : self->counts  ? ", counts"
+        : self->fields  ? ", fields"
+        : self->expires ? ", expiry"
+                        : "",
         self->salvages ? ", salvages" : "", self->cold_share > 0 ? ", cold" : "",
         self->lone              ? ", lone"
         : self->homecoming      ? ", homecoming"
@@ -57,7 +59,7 @@ void scenario_print (const scenario_t *self)
                 self->gaps ? ", gaps" : "");
     if (self->regions_count > 0)
         printf ("; %u regions, %u ms apart: %s", self->regions_count, self->far_delay_us / 1000,
-                stories[self->story]);
+                plots[self->plot]);
     if (scenario_reconfigures (self))
         printf ("; %u nodes found the cluster", self->first_count);
     for (size_t i = 0; i < self->reconfigs_count; i++)

@@ -277,7 +277,7 @@ typedef struct {
     store_t *dead_folders[SIM_NODES]; /* by node: the folder of a dead node, owned */
 } operator_t;
 
-/*  The state of stories.h and its checkers. */
+/*  The state of region_operator.h and its checkers. */
 typedef struct {
     uint64_t begun_us;                  /* the load; 0: not yet, or there are no regions */
     uint64_t level_us[SIM_NODES];       /* by node: when it was last asked and had no lag */
@@ -325,6 +325,16 @@ typedef struct {
     uint64_t aborts;                    /* moves that were cancelled */
     uint64_t steps[STEP_COUNT];         /* deaths at the steps of moves */
 } score_t;
+
+#define CHECKER_BYTES 48u
+#define KNOWN_FAILURES_COUNT 32u
+
+/*  The faults of the product that are not mended yet, by the names of their findings. */
+typedef struct {
+    char names[KNOWN_FAILURES_COUNT][CHECKER_BYTES];
+    bool found[KNOWN_FAILURES_COUNT];
+    size_t count;
+} known_failures_t;
 
 /*  Callbacks of the event loop, the nodes and the clients. The files that handle them call these
  *  three in turn, so direct calls would form a circle. */
@@ -388,13 +398,15 @@ struct sim {
     bytes_t answer;
     bool answered;
     /* The first failure. */
-    const char *only; /* the only checker that may fail the run; NULL: all */
+    const char *only;        /* the only checker that may fail the run; NULL: all */
+    known_failures_t *known; /* findings that fail no run; NULL: none */
     bool failed;
-    char checker[32];
+    char checker[CHECKER_BYTES];
     char what[1024];
 };
 
-/*  Reports a failure with the checker's name and a sentence. The first failure ends the run. */
+/*  Reports a failure with the checker's name and a sentence. The first failure ends the run.
+ *  A known failure is only noted, unless `only` names it. */
 void sim_fail (sim_t *self, const char *checker, const char *format, ...)
     __attribute__ ((format (printf, 3, 4)));
 

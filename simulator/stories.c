@@ -1,163 +1,180 @@
 /*  stories.c - see stories.h. */
 #include "stories.h"
 
-#include "simulator/checkers/membership.h"
-#include "simulator/checkers/region_loss.h"
-#include "simulator/checkers/slot_table.h"
-#include "disk_faults.h"
-#include "faults.h"
-#include "random_clients.h"
+#include <string.h>
 
-#define STEP_US 500000ull
-#define SPREAD_US 300000000u
-#define REPLACE_US 40000000u
+#include "directed_scenarios.h"
+#include "resize_scenarios.h"
 
-static void s_send (sim_t *sim, request_spec_t spec, const node_t *node)
+#define STRIDE 23u /* consecutive seeds are so far apart in the table */
+
+static bool s_plain (scenario_t *plan)
 {
-    spec.client = sim->plan.clients_count + 1;
-    spec.change = NO_CHANGE;
-    random_clients_send (sim, &spec, node);
+    (void) plan;
+    return true;
 }
 
-/*  Asks any member for `n[i]` replicas in each region i of the mask. */
-static void s_ask (sim_t *sim, unsigned regions, const uint8_t *n)
+static bool s_purges (scenario_t *plan)
 {
-    region_replicas_t items[LIMIT_REGIONS] = {{0}};
-    region_replicas_list_t list = {.items = items};
-    request_t request = {0};
-    for (uint32_t i = 0; i < sim->plan.regions_count; i++)
-        if (regions >> i & 1) {
-            region_replicas_t *item = &items[list.count++];
-            GIVE (region_replicas, item, name, bytes_text (sim->nodes[i].settings.region));
-            GIVE (region_replicas, item, n, n[i]);
-        }
-    GIVE (request, &request, regions, list);
-    s_send (sim, (request_spec_t){.op = OP_REPLICAS, .rest = &request},
-            membership_draw (sim, &sim->operator.rng));
-    sim->score.reconfigs[RECONFIG_REPLICAS]++;
+    return plan->purges;
 }
 
-/*  Draws the replicas of each region. One in `none_in` gets none; 0: each gets some. */
-static void s_draw (sim_t *sim, unsigned none_in, uint8_t *n)
+static bool s_members (scenario_t *plan)
 {
-    rng_t *rng = &sim->operator.rng;
-    for (uint32_t i = 0; i < sim->plan.regions_count; i++) {
-        n[i] = membership_near (sim, &sim->nodes[i]) > 2 ? 3 : 2;
-        if (rng_below (rng, 2))
-            n[i] = (uint8_t) scenario_between (rng, sim->plan.least_n, n[i]);
-        if (none_in > 0 && rng_below (rng, none_in) == 0)
-            n[i] = 0;
-    }
+    return scenario_reconfigures (plan);
 }
 
-void stories_spread (sim_t *sim)
+/* ---- stories that combine others ---- */
+
+/*  Draws what the clients do, and whether lost disks are salvaged. Of 16 plans, `plain` keep the
+ *  clients that read and write values. */
+static bool s_draw_clients (scenario_t *plan, unsigned plain)
 {
-    uint8_t n[LIMIT_REGIONS] = {0};
-    uint64_t until_us = sim->now_us + SPREAD_US;
-    s_draw (sim, 0, n);
-    while (sim->plan.story != STORY_RESIZE && !sim->failed) {
-        if (membership_first (sim)->view.replication.time == 0)
-            s_ask (sim, ~0u, n);
-        else if (membership_whole (sim) && membership_shared (sim))
-            break;
-        if (sim->now_us > until_us) {
-            sim_fail (sim, "stuck", "the regions do not get their replicas");
-            break;
-        }
-        sim_pass (sim, sim->now_us + STEP_US, false);
-    }
-    sim->regions.begun_us = sim->now_us;
+    static bool (*const others[]) (scenario_t *) = {
+        directed_counts, directed_counts, directed_counts, directed_shop,   directed_shop,
+        directed_shop,   directed_shop,   directed_folds,  directed_expiry, directed_fields};
+    rng_t rng;
+    rng_seed (&rng, plan->seed ^ 0x757365727320);
+    for (size_t i = 0; i < plan->reconfigs_count; i++)
+        plan->reconfigs[i].alive = plan->reconfigs[i].merges = false;
+    if (rng_below (&rng, 16) >= plain &&
+        !others[rng_below (&rng, sizeof others / sizeof others[0])](plan))
+        return false;
+    return !plan->on[FAULT_WIPE] || rng_below (&rng, 8) > 0 || directed_salvage (plan);
 }
 
-/*  The next request may come before this one has spread. Runs with purges leave time for them. */
-static uint64_t s_resize (sim_t *sim)
+static bool s_replicas (scenario_t *plan)
 {
-    rng_t *rng = &sim->operator.rng;
-    uint8_t n[LIMIT_REGIONS] = {0};
-    s_draw (sim, 3, n);
-    s_ask (sim, (unsigned) scenario_between (rng, 1, (1u << sim->plan.regions_count) - 1), n);
-    bool rival = rng_below (rng, 3) == 0;
-    if (rival && sim->plan.gaps)
-        faults_part (sim, sim->now_us + STEP_US);
-    return scenario_wait (rng, rival ? 1000 : sim->plan.purges ? 50000000 : 3000000);
+    if (!s_draw_clients (plan, 11))
+        return false;
+    resize_scenarios_replicas (plan);
+    return true;
 }
 
-/* ---- a disk is replaced ---- */
-
-static bool s_is_rebuilt (sim_t *sim, const node_t *node)
+/*  The shop's checkers cannot tell which writes a lost region takes along. */
+static bool s_with_regions (scenario_t *plan, plot_t plot)
 {
-    for (size_t place = 0; place < slot_table_places (sim); place++) {
-        const slot_t *row = &sim->observed.now[place];
-        if (slot_table_node (sim, row->owner) == node &&
-            (row->phase != SLOT_READY || row->version < sim->renewed[place]))
-            return false;
+    if (!s_draw_clients (plan, 11) || (plot == PLOT_LOSS && plan->shop))
+        return false;
+    resize_scenarios_regions (plan, plot);
+    return true;
+}
+
+static bool s_regions (scenario_t *plan)
+{
+    return s_with_regions (plan, PLOT_FAULTS);
+}
+
+static bool s_region_resize (scenario_t *plan)
+{
+    return s_with_regions (plan, PLOT_RESIZE);
+}
+
+static bool s_region_loss (scenario_t *plan)
+{
+    return s_with_regions (plan, PLOT_LOSS);
+}
+
+static bool s_region_cuts (scenario_t *plan)
+{
+    return s_with_regions (plan, PLOT_CUTS);
+}
+
+static bool s_region_replace (scenario_t *plan)
+{
+    return s_with_regions (plan, PLOT_REPLACE);
+}
+
+/*  Draws the clients, the replicas and each further fault by itself, so that all of them meet. */
+static bool s_mix (scenario_t *plan)
+{
+    static const fault_t faults[] = {FAULT_DAMAGE, FAULT_RESTORE, FAULT_WIPE,
+                                     FAULT_CLOCK,  FAULT_KILL,    FAULT_PARTITION};
+    rng_t rng;
+    rng_seed (&rng, plan->seed ^ 0x6d6978);
+    if (plan->on[FAULT_CLONE] || plan->lasting || plan->lone || plan->first_count < 3 ||
+        plan->settings.n < 2 || !s_draw_clients (plan, 6))
+        return false;
+    uint64_t slower = plan->folds ? 40 : plan->purges ? 10 : 1;
+    for (size_t i = 0; i < sizeof faults / sizeof faults[0]; i++)
+        if (!plan->on[faults[i]] && rng_below (&rng, 5) < 2)
+            scenario_set_fault (plan, faults[i],
+                                slower * scenario_magnitude (&rng, 2000000, 16000000),
+                                scenario_magnitude (&rng, 5000, 8000000));
+    switch (rng_below (&rng, 4)) {
+    case 0: scenario_pace (plan); break;
+    case 1: resize_scenarios_replicas (plan); break;
+    case 2: resize_scenarios_regions (plan, PLOT_FAULTS); break;
+    default: resize_scenarios_regions (plan, PLOT_RESIZE); break;
     }
     return true;
 }
 
-/*  Returns whether that is over. */
-static bool s_replace (sim_t *sim, operator_command_t *command)
+/* ---- the table ---- */
+
+/*  The turns add up to a prime, so each story meets each trait of scenario.c. */
+static const story_t s_stories[] = {
+    {"plain", 18, s_plain},
+    {"purges", 2, s_purges},
+    {"members", 2, s_members},
+    {"large", 1, directed_large},
+    {"homecoming", 1, directed_homecoming},
+    {"split-brain", 1, directed_split_brain},
+    {"duplicate-name", 1, directed_duplicate_name},
+    {"double-removal", 1, directed_double_removal},
+    {"lost-giver", 1, directed_lost_giver},
+    {"sluggish", 1, directed_sluggish},
+    {"salvage", 2, directed_salvage},
+    {"fields", 1, directed_fields},
+    {"expiry", 1, directed_expiry},
+    {"counts", 2, directed_counts},
+    {"blackout", 1, directed_blackout},
+    {"shop", 4, directed_shop},
+    {"folds", 1, directed_folds},
+    {"replicas", 3, s_replicas},
+    {"regions", 3, s_regions},
+    {"region-resize", 2, s_region_resize},
+    {"region-loss", 2, s_region_loss},
+    {"region-cuts", 1, s_region_cuts},
+    {"region-replace", 1, s_region_replace},
+    {"mix", 6, s_mix},
+};
+
+const story_t *stories_at (size_t index)
 {
-    node_t *node = &sim->nodes[command->node];
-    if (!command->begun) {
-        if (sim->plan.on[FAULT_PARTITION])
-            faults_cut_region (sim, node, UINT64_MAX);
-        disk_faults_strike (sim, node, FAULT_WIPE);
-        sim->clients_left++; /* the faults must not end before */
-        command->begun = true;
-    }
-    bool late = sim->now_us > node->lost_us + REPLACE_US;
-    if (late)
-        sim_fail (sim, "near-rebuild", "node%zu is not rebuilt %u s after it lost its disk",
-                  node->index + 1, REPLACE_US / 1000000);
-    else if (!s_is_rebuilt (sim, node))
-        return false;
-    faults_cut_region (sim, node, 0);
-    sim->clients_left--;
-    return true;
+    return index < sizeof s_stories / sizeof s_stories[0] ? &s_stories[index] : NULL;
 }
 
-/* ---- a region is lost ---- */
-
-/*  Removes its members, and gives its replicas up. Returns whether that is over. */
-static bool s_lose (sim_t *sim, operator_command_t *command)
+const story_t *stories_find (const char *name)
 {
-    const node_t *victim = &sim->nodes[command->node];
-    if (!command->begun && !disk_faults_may_lose (sim, victim))
-        return false;
-    if (!command->begun)
-        region_loss_strike (sim, victim->region);
-    command->begun = true;
-    const node_t *node = membership_draw (sim, &sim->operator.rng);
-    if (node->view.known_count > membership_count (sim)) {
-        for (size_t i = victim->region; i < sim->plan.nodes_count; i += sim->plan.regions_count)
-            if (rng_below (&sim->operator.rng, 2))
-                s_send (sim,
-                        (request_spec_t){.op = OP_REMOVE, .member = sim->nodes[i].settings.name},
-                        node);
-    } else if (replication_in (&node->view.replication, membership_region (victim)) > 0)
-        s_ask (sim, 1u << victim->region, (const uint8_t[LIMIT_REGIONS]){0});
-    else
-        return membership_complete (sim);
-    return false;
+    for (size_t i = 0; stories_at (i); i++)
+        if (strcmp (s_stories[i].name, name) == 0)
+            return &s_stories[i];
+    return NULL;
 }
 
-uint64_t stories_act (sim_t *sim, operator_command_t *command)
+unsigned stories_period (void)
 {
-    story_t story = sim->plan.story;
-    if (sim->healed && !command->begun)
-        return 0;
-    if (story == STORY_RESIZE)
-        return s_resize (sim);
-    for (size_t i = 0; i < sim->plan.nodes_count && !sim->plan.purges; i++)
-        if (membership_has (&sim->nodes[i]) && region_loss_is_pending (sim, &sim->nodes[i]))
-            s_send (sim, (request_spec_t){.op = OP_STATUS}, &sim->nodes[i]);
-    command->node = sim->plan.story_us % sim->plan.first_count;
-    if (story == STORY_LOSS && !command->begun && sim->plan.seed % 2 == 0 &&
-        sim->now_us >= sim->regions.begun_us + sim->plan.story_us / 2)
-        faults_cut_region (sim, &sim->nodes[command->node], sim->now_us + 2 * STEP_US);
-    if (sim->now_us >= sim->regions.begun_us + sim->plan.story_us)
-        command->done = (story == STORY_REPLACE && s_replace (sim, command)) ||
-                        (story == STORY_LOSS && s_lose (sim, command));
-    return STEP_US;
+    unsigned period = 0;
+    for (size_t i = 0; stories_at (i); i++)
+        period += s_stories[i].turns;
+    return period;
+}
+
+const story_t *stories_of_seed (uint64_t seed)
+{
+    uint64_t turn = seed % stories_period () * STRIDE % stories_period ();
+    const story_t *story = s_stories;
+    for (; turn >= story->turns; story++)
+        turn -= story->turns;
+    return story;
+}
+
+void stories_draw (const story_t *story, uint64_t seed, uint32_t ops_count, scenario_t *plan)
+{
+    rng_t others;
+    rng_seed (&others, seed ^ 0x73746f7279);
+    scenario_draw (plan, seed, ops_count);
+    while (!story->direct (plan))
+        scenario_draw (plan, rng_next (&others), ops_count);
 }

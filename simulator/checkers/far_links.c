@@ -25,7 +25,7 @@ void far_links_sent (sim_t *sim, const node_t *self, const node_t *to, const mes
     /* Repairs and hints have no versions. */
     sim->regions.crossings +=
         message->type == MESSAGE_replicate && message->replicate.versions.count > 0;
-    if (sim->plan.story == STORY_REPLACE && message->type == MESSAGE_branches &&
+    if (sim->plan.plot == PLOT_REPLACE && message->type == MESSAGE_branches &&
         message->branches.rows.count > 0)
         sim_fail (sim, "near-rebuild", "node%zu rebuilds partition %u from node%zu, which is far",
                   self->index + 1, message->branches.id.partition, to->index + 1);
@@ -40,7 +40,7 @@ void far_links_answered (sim_t *sim, uint32_t index, status_t status)
         sim->regions.writes++;
         sim->regions.written_us[attempt->scope.region] = sim->now_us;
     }
-    if (sim->plan.story != STORY_CUTS || attempt->scope.each || attempt->floor || attempt->ticket ||
+    if (sim->plan.plot != PLOT_CUTS || attempt->scope.each || attempt->floor || attempt->ticket ||
         !(writes || attempt->op == OP_GET || attempt->op == OP_KEYS))
         return;
     if (took_us >= 2ull * sim->plan.far_delay_us ||
@@ -52,7 +52,7 @@ void far_links_answered (sim_t *sim, uint32_t index, status_t status)
 void far_links_check (sim_t *sim)
 {
     uint32_t least = sim->regions.writes * (sim->plan.regions_count - 1u);
-    if (sim->plan.story == STORY_CUTS && scenario_calm (&sim->plan) &&
+    if (sim->plan.plot == PLOT_CUTS && scenario_calm (&sim->plan) &&
         10 * sim->regions.crossings > 13 * least)
         sim_fail (sim, "crosses-once", "%u states crossed the links, and %u were needed",
                   sim->regions.crossings, least);

@@ -83,7 +83,7 @@ void lost_disks_count (sim_t *sim, node_t *node, inventory_t **before_p, unsigne
 {
     inventory_t *after = inventory_new (sim, node);
     /* For a whole region, region_loss.h has decided what is forfeit. */
-    bool decided = sim->plan.story == STORY_LOSS && node->standing == STANDING_DEAD;
+    bool decided = sim->plan.plot == PLOT_LOSS && node->standing == STANDING_DEAD;
     history_touch (&sim->history);
     for (uint32_t i = 0; i < sim->history.changes_count; i++) {
         past_write_t *change = &sim->history.changes[i];

@@ -193,7 +193,7 @@ static bool s_is_shared (const sim_t *sim, size_t partition, const uint64_t *tar
     unsigned claimed = s_owners (sim, partition, target);
     /* While a region lacks members for its replicas, another keeps the third copy. */
     int count = __builtin_popcount (owners);
-    if (sim->plan.story == STORY_RESIZE && count <= 3 && count <= membership_replicas (sim))
+    if (sim->plan.plot == PLOT_RESIZE && count <= 3 && count <= membership_replicas (sim))
         owners &= claimed;
     return owners == claimed && (uint32_t) __builtin_popcount (owners) == s_count_owners (sim);
 }

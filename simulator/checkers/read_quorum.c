@@ -70,7 +70,7 @@ void read_quorum_watch (sim_t *sim)
 
 bool read_quorum_meets (const sim_t *sim, locality_t read, locality_t write)
 {
-    bool wanders = sim->plan.story == STORY_RESIZE && sim->plan.regions_count > 2;
+    bool wanders = sim->plan.plot == PLOT_RESIZE && sim->plan.regions_count > 2;
     return read.each || write.each || (read.region == write.region && !wanders);
 }
 

@@ -34,7 +34,7 @@ static void s_check (sim_t *sim, uint8_t region, uint8_t far)
 void region_loss_status (sim_t *sim, const call_t *attempt, const status_reply_t *status)
 {
     uint8_t region = attempt->scope.region;
-    if (sim->regions.begun_us == 0 || sim->plan.story == STORY_RESIZE || status->regions.count == 0)
+    if (sim->regions.begun_us == 0 || sim->plan.plot == PLOT_RESIZE || status->regions.count == 0)
         return;
     for (size_t i = 0; i < status->regions.count; i++)
         if (status->regions.items[i].lag > 0)

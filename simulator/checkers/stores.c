@@ -419,7 +419,7 @@ void stores_check_durable (sim_t *sim, uint32_t index)
     uint32_t owners = 0, copies = 0;
     history_touch (&sim->history);
     if (sim->plan.settings.durability != DURABILITY_BATCH || change->remove ||
-        set_has (sim->history.touched, index))
+        set_has (sim->history.touched, index) || ttl_is_gone (sim, change))
         return;
     s_find_holders (sim, change, &holders);
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {

@@ -15,6 +15,7 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 seeds=${SEEDS:-400}
 schedules=30
 rare_from=50
+known=(--known "$root/tests/known-failures")
 cc=${CC:-cc}
 read -r -a flags <<<"${CFLAGS:--O1}"
 read -r -a whole <<<"${WHOLE:-}"
@@ -34,6 +35,7 @@ compile () {
     local tree=$1 out=$2
     shift 2
     mkdir -p "$out"
+    # shellcheck disable=SC2016 # the inner shell expands them
     printf '%s\0' "$@" | xargs -0 -P "${jobs:-1}" -I{} sh -c '
         name=$(echo "$1" | tr "/" "_")
         exec '"$cc"' -std=c11 -D_GNU_SOURCE '"${flags[*]}"' -I "$2" -c "$1" -o "$3/${name%.c}.o"' _ {} "$tree" "$out"
@@ -57,9 +59,11 @@ plant () {
 
 #  try NAME: prints one line about the mistake; fails if it is not caught.
 try () {
-    local name=$1 patch="$root/tests/sim/broken/$1.patch" own="$work/try/$1" checker first most output seed twice=1
+    local name=$1 patch="$root/tests/sim/broken/$1.patch" own="$work/try/$1" checker story first most output seed twice=1
     local tree="$own/tree"
     checker=$(sed -n 's/^checker: //p' "$patch")
+    story=$(sed -n 's/^story: //p' "$patch")
+    story=${story:-plain}
     most=$(sed -n 's/^seeds: //p' "$patch") # of a mistake that takes long to show
     most=${most:-$seeds}
     first=$(sed -n 's/^first: //p' "$patch") # of a rare mistake: a seed that found it
@@ -83,27 +87,27 @@ try () {
         return 1
     fi
     [ "$checker" = same-trace ] || twice=0
+    local run=("$own/broken" --story "$story" --checker "$checker" --twice "$twice" "${known[@]}")
     # A change of an actor shifts the timing of all runs. The scenario of the named seed still suits
     # the mistake, so other schedules of it come before other seeds. A low seed means a common
     # mistake, which the next seeds find sooner.
     local schedule
     for ((schedule = 0; ${first:-1} >= rare_from && schedule <= schedules; schedule++)); do
-        output=$("$own/broken" --seed "$first" --schedule "$schedule" --checker "$checker" \
-            --twice "$twice" 2>&1) || true
+        output=$("${run[@]}" --seed "$first" --schedule "$schedule" 2>&1) || true
         if grep -q "^FAILED seed $first checker $checker:" <<<"$output"; then
-            echo "caught $name by $checker at seed $first, schedule $schedule"
+            echo "caught $name by $checker at seed $first of $story, schedule $schedule"
             rm -rf "$own"
             return 0
         fi
     done
-    output=$("$own/broken" --first "${first:-1}" --seeds "$most" --stop --checker "$checker" --twice "$twice" 2>&1) || true
+    output=$("${run[@]}" --first "${first:-1}" --seeds "$most" --stop 2>&1) || true
     seed=$(sed -n "s/^FAILED seed \([0-9]*\) checker $checker:.*/\1/p" <<<"$output" | head -n 1)
     if [ -z "$seed" ]; then
         echo "FAILED $name: $checker did not catch it in $most seeds"
         tail -n 3 <<<"$output" | sed 's/^/    /'
         return 1
     fi
-    echo "caught $name by $checker at seed $seed"
+    echo "caught $name by $checker at seed $seed of $story"
     rm -rf "$own"
 }
 
@@ -127,7 +131,7 @@ if [ ${#names[@]} -eq 0 ]; then
         names+=("${name%.patch}")
     done
     link "$work/sim" "${rest[@]}" "${core[@]}"
-    "$work/sim" --seeds 25 >"$work/log" || {
+    "$work/sim" --seeds 25 "${known[@]}" >"$work/log" || {
         cat "$work/log"
         echo "FAILED: the simulator is not content with the sources as they are"
         exit 1

@@ -9,9 +9,14 @@
 #include <time.h>
 
 #include "simulator/run.h"
+#include "simulator/stories.h"
 #include "simulator/transfer_faults.h"
 
 #define REPORT_EVERY 25
+#define OPS_MOST 100000u
+#ifndef KNOWN_FAILURES /* the makefile gives the whole path */
+#define KNOWN_FAILURES "tests/known-failures"
+#endif
 
 typedef struct {
     uint64_t first;
@@ -23,6 +28,10 @@ typedef struct {
     bool verbose;
     bool hashes;
     bool stop;
+    bool keep_going;
+    bool stories;         /* each seed runs in each story */
+    const story_t *story; /* NULL: that of each seed */
+    const char *known;
     const char *kept;
     const char *checker;
 } options_t;
@@ -32,7 +41,13 @@ typedef struct {
     uint64_t twice; /* of the seeds */
     uint64_t failed;
     score_t score;
+    known_failures_t known;
 } totals_t;
+
+typedef struct {
+    const story_t *story;
+    uint64_t seed;
+} run_t;
 
 static void s_add (score_t *sum, const score_t *score)
 {
@@ -69,23 +84,49 @@ static void s_add (score_t *sum, const score_t *score)
         sum->statuses[i] += score->statuses[i];
 }
 
-static void s_report_failure (const sim_t *sim, const options_t *options)
+static void s_print_plan (run_t run, const sim_t *sim)
 {
-    printf ("FAILED seed %" PRIu64 " checker %s: %s\n    ", sim->plan.seed, sim->checker,
-            sim->what);
+    printf ("seed %" PRIu64 " of %s: ", run.seed, run.story->name);
     scenario_print (&sim->plan);
-    printf ("    replay: sim --seed %" PRIu64, sim->plan.seed);
+}
+
+static void s_print_replay (run_t run, const options_t *options)
+{
+    printf ("sim --story %s --seed %" PRIu64, run.story->name, run.seed);
     if (options->ops > 0)
         printf (" --ops %u", options->ops);
     if (options->schedule > 0)
         printf (" --schedule %" PRIu64, options->schedule);
+}
+
+static void s_report_failure (run_t run, const sim_t *sim, const options_t *options)
+{
+    printf ("FAILED seed %" PRIu64 " checker %s: %s\n    ", run.seed, sim->checker, sim->what);
+    s_print_plan (run, sim);
+    printf ("    replay: ");
+    s_print_replay (run, options);
     printf (" --verbose\n");
     fflush (stdout);
 }
 
-static sim_t *s_new (uint64_t seed, const options_t *options, bool verbose)
+/*  Prints the known failures that this run is the first to find. */
+static void s_report_known (run_t run, const options_t *options, const known_failures_t *before,
+                            const known_failures_t *after)
 {
-    sim_t *sim = sim_new (seed, options->ops, verbose);
+    for (size_t i = 0; i < after->count; i++)
+        if (after->found[i] && !before->found[i]) {
+            printf ("KNOWN: %s, first in ", after->names[i]);
+            s_print_replay (run, options);
+            printf (" --checker %s\n", after->names[i]);
+        }
+}
+
+static sim_t *s_new (run_t run, const options_t *options, totals_t *totals, bool verbose)
+{
+    scenario_t plan;
+    stories_draw (run.story, run.seed, options->ops, &plan);
+    sim_t *sim = sim_new_planned (&plan, verbose);
+    sim->known = &totals->known;
     sim->only = options->checker;
     sim->trace.muted = !options->verbose && !options->hashes && options->twice == 0;
     if (options->schedule > 0) {
@@ -96,9 +137,9 @@ static sim_t *s_new (uint64_t seed, const options_t *options, bool verbose)
 }
 
 /*  Runs the seed again: a run must depend on nothing but its seed. */
-static void s_run_again (sim_t *first, const options_t *options, totals_t *totals)
+static void s_run_again (run_t run, sim_t *first, const options_t *options, totals_t *totals)
 {
-    sim_t *second = s_new (first->plan.seed, options, false);
+    sim_t *second = s_new (run, options, totals, false);
     sim_run (second);
     totals->twice++;
     bool same =
@@ -108,23 +149,35 @@ static void s_run_again (sim_t *first, const options_t *options, totals_t *total
     sim_destroy (&second);
 }
 
-static void s_run (uint64_t seed, const options_t *options, totals_t *totals)
+static void s_run (run_t run, const options_t *options, totals_t *totals)
 {
-    sim_t *first = s_new (seed, options, options->verbose);
+    const known_failures_t known = totals->known;
+    sim_t *first = s_new (run, options, totals, options->verbose);
     if (options->verbose)
-        scenario_print (&first->plan);
+        s_print_plan (run, first);
     sim_run (first);
     s_add (&totals->score, &first->score);
     if (options->twice > 0 && totals->seeds % options->twice == 0)
-        s_run_again (first, options, totals);
+        s_run_again (run, first, options, totals);
     totals->seeds++;
     if (options->hashes)
-        printf ("seed %" PRIu64 " trace %016" PRIx64 "\n", seed, first->trace.hash);
+        printf ("seed %" PRIu64 " trace %016" PRIx64 "\n", run.seed, first->trace.hash);
+    s_report_known (run, options, &known, &totals->known);
     if (first->failed) {
         totals->failed++;
-        s_report_failure (first, options);
+        s_report_failure (run, first, options);
     }
     sim_destroy (&first);
+}
+
+/*  Runs the seed in the stories that the options choose. */
+static void s_run_seed (uint64_t seed, const options_t *options, totals_t *totals)
+{
+    if (!options->stories)
+        s_run ((run_t){options->story ? options->story : stories_of_seed (seed), seed}, options,
+               totals);
+    for (size_t i = 0; options->stories && stories_at (i); i++)
+        s_run ((run_t){stories_at (i), seed}, options, totals);
 }
 
 static void s_print_counts (const totals_t *totals)
@@ -160,31 +213,76 @@ static void s_print_counts (const totals_t *totals)
     printf ("\n");
 }
 
-/*  The seeds that once failed: numbers, one a line, with comments after `#`. */
-static int s_run_kept (const options_t *options, totals_t *totals)
+static const story_t *s_story (const char *name)
 {
-    char line[256];
-    FILE *file = fopen (options->kept, "r");
+    const story_t *story = stories_find (name);
+    if (story)
+        return story;
+    fprintf (stderr, "sim: no story is called '%s'. The stories are:", name);
+    for (size_t i = 0; stories_at (i); i++)
+        fprintf (stderr, " %s", stories_at (i)->name);
+    fprintf (stderr, "\n");
+    return NULL;
+}
+
+/*  A line of seeds.txt is a seed, with or without a story before it. */
+static int s_run_kept (char *line, const options_t *options, totals_t *totals)
+{
+    char *rest, *end, *first = strtok_r (line, " ", &rest), *second = strtok_r (NULL, " ", &rest);
+    uint64_t seed = strtoull (second ? second : first, &end, 10);
+    const story_t *story = second ? s_story (first) : stories_of_seed (seed);
+    if (!story || *end || strtok_r (NULL, " ", &rest))
+        return -1;
+    s_run ((run_t){story, seed}, options, totals);
+    return 0;
+}
+
+/*  A line of tests/known-failures begins with a suite and a name. */
+static int s_add_known (char *line, const options_t *options, totals_t *totals)
+{
+    known_failures_t *known = &totals->known;
+    char *rest;
+    const char *suite = strtok_r (line, " ", &rest), *name = strtok_r (NULL, " ", &rest);
+    (void) options;
+    if (strcmp (suite, "sim") != 0)
+        return 0;
+    if (!name || strlen (name) >= CHECKER_BYTES || known->count == KNOWN_FAILURES_COUNT)
+        return -1;
+    snprintf (known->names[known->count++], CHECKER_BYTES, "%s", name);
+    return 0;
+}
+
+/*  Calls `take` for each line that has a word, without its comment after `#`. */
+static int s_read (const char *path, int (*take) (char *, const options_t *, totals_t *),
+                   const options_t *options, totals_t *totals)
+{
+    char *line = NULL;
+    size_t size = 0, number = 0;
+    int rc = 0;
+    FILE *file = fopen (path, "r");
     if (!file) {
-        fprintf (stderr, "sim: cannot read %s\n", options->kept);
+        fprintf (stderr, "sim: cannot read %s\n", path);
         return -1;
     }
-    while (fgets (line, sizeof line, file)) {
-        char *end;
-        uint64_t seed = strtoull (line, &end, 10);
-        if (end != line)
-            s_run (seed, options, totals);
+    while (rc == 0 && getline (&line, &size, file) >= 0) {
+        number++;
+        line[strcspn (line, "#\n")] = 0;
+        if (line[strspn (line, " ")])
+            rc = take (line, options, totals);
     }
+    if (rc != 0)
+        fprintf (stderr, "sim: line %zu of %s is not understood\n", number, path);
+    free (line);
     fclose (file);
-    return 0;
+    return rc;
 }
 
 static int s_usage (void)
 {
-    fprintf (
-        stderr,
-        "usage: sim [--seeds N] [--first S] [--seed S] [--kept FILE] [--ops K] [--checker NAME] "
-        "[--schedule N] [--for SECONDS] [--twice N] [--stop] [--hashes] [--verbose]\n");
+    fprintf (stderr,
+             "usage: sim [--story NAME | --stories] [--seeds N] [--first S] [--seed S] [--ops K]\n"
+             "           [--kept FILE] [--known FILE] [--checker NAME] [--schedule N] [--twice N]\n"
+             "           [--for SECONDS] [--stop | --keep-going] [--hashes] [--verbose]\n");
     return 2;
 }
 
@@ -196,19 +294,29 @@ static const char *s_checker (const char *name)
     return strcmp (name, "namesakes") == 0 ? "duplicate-name" : name;
 }
 
+/*  The flag that an option without a value sets; NULL: it is no such option. */
+static bool *s_flag (const char *name, options_t *options)
+{
+    const struct {
+        const char *name;
+        bool *flag;
+    } flags[] = {{"--verbose", &options->verbose},
+                 {"--hashes", &options->hashes},
+                 {"--stop", &options->stop},
+                 {"--keep-going", &options->keep_going},
+                 {"--stories", &options->stories}};
+    for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++)
+        if (strcmp (name, flags[i].name) == 0)
+            return flags[i].flag;
+    return NULL;
+}
+
 static int s_options (int argc, char **argv, options_t *options)
 {
     for (int i = 1; i < argc; i++) {
-        if (strcmp (argv[i], "--verbose") == 0) {
-            options->verbose = true;
-            continue;
-        }
-        if (strcmp (argv[i], "--hashes") == 0) {
-            options->hashes = true;
-            continue;
-        }
-        if (strcmp (argv[i], "--stop") == 0) {
-            options->stop = true;
+        bool *flag = s_flag (argv[i], options);
+        if (flag) {
+            *flag = true;
             continue;
         }
         const char *value = i + 1 < argc ? argv[i + 1] : "";
@@ -217,6 +325,10 @@ static int s_options (int argc, char **argv, options_t *options)
         bool numeric = *value && !*end;
         if (strcmp (argv[i], "--kept") == 0 && *value)
             options->kept = value;
+        else if (strcmp (argv[i], "--known") == 0 && *value)
+            options->known = value;
+        else if (strcmp (argv[i], "--story") == 0 && s_story (value))
+            options->story = s_story (value);
         else if (strcmp (argv[i], "--checker") == 0 && *value)
             options->checker = s_checker (value);
         else if (strcmp (argv[i], "--seeds") == 0 && numeric)
@@ -229,7 +341,7 @@ static int s_options (int argc, char **argv, options_t *options)
             options->seconds = number;
         else if (strcmp (argv[i], "--first") == 0 && numeric)
             options->first = number;
-        else if (strcmp (argv[i], "--ops") == 0 && numeric && number <= 100000)
+        else if (strcmp (argv[i], "--ops") == 0 && numeric && number <= OPS_MOST)
             options->ops = (uint32_t) number;
         else if (strcmp (argv[i], "--seed") == 0 && numeric) {
             options->first = number;
@@ -238,7 +350,7 @@ static int s_options (int argc, char **argv, options_t *options)
             return -1;
         i++;
     }
-    return 0;
+    return (options->story && options->stories) || (options->stop && options->keep_going) ? -1 : 0;
 }
 
 /*  Whether to run another seed, after `done` of them. */
@@ -246,21 +358,23 @@ static bool s_goes_on (const options_t *options, const totals_t *totals, uint64_
                        time_t started)
 {
     if (options->seconds > 0)
-        return totals->failed == 0 && (uint64_t) (time (NULL) - started) < options->seconds;
+        return (totals->failed == 0 || options->keep_going) &&
+               (uint64_t) (time (NULL) - started) < options->seconds;
     return done < options->count && !(options->stop && totals->failed > 0);
 }
 
 int main (int argc, char **argv)
 {
     time_t started = time (NULL);
-    options_t options = {.first = 1, .count = 20, .twice = 1};
+    options_t options = {.first = 1, .count = 20, .twice = 1, .known = KNOWN_FAILURES};
     totals_t totals = {0};
     if (s_options (argc, argv, &options) != 0)
         return s_usage ();
-    if (options.kept && s_run_kept (&options, &totals) != 0)
+    if (s_read (options.known, s_add_known, &options, &totals) != 0 ||
+        (options.kept && s_read (options.kept, s_run_kept, &options, &totals) != 0))
         return 2;
     for (uint64_t i = 0; s_goes_on (&options, &totals, i, started); i++) {
-        s_run (options.first + i, &options, &totals);
+        s_run_seed (options.first + i, &options, &totals);
         uint64_t every = options.seconds > 0 ? 40 * REPORT_EVERY : REPORT_EVERY;
         if ((i + 1) % every == 0 && !options.verbose) {
             printf ("%" PRIu64 " seeds, %" PRIu64 " failed, %" PRIu64 " operations\n", totals.seeds,

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-#  soak.sh - runs random seeds on all cores, until the time is over or a seed fails. Prints totals.
+#  soak.sh - runs random seeds on all cores, until the time is over. Prints each failure and totals.
 #
 #      SOAK_SECONDS=3600 tests/sim/soak.sh tests/sim/sim
 #
@@ -13,6 +13,7 @@ first=${SOAK_FIRST:-$(($(od -An -N4 -tu4 /dev/urandom) * 1000))}
 cores=$(nproc)
 work=$(mktemp -d "${TMPDIR:-/tmp}/cartwheel-soak.XXXXXX")
 workers=()
+# shellcheck disable=SC2317,SC2329 # the trap calls it
 finish () {
     for worker in "${workers[@]}"; do
         kill "$worker" 2>/dev/null || true
@@ -24,21 +25,19 @@ trap 'exit 130' INT TERM
 
 echo "soak: $seconds s on $cores cores, seeds from $first on"
 for ((core = 0; core < cores; core++)); do
-    "$sim" --for "$seconds" --first $((first + core * 100000000)) >"$work/$core" 2>&1 &
+    "$sim" --for "$seconds" --keep-going --twice 10 --first $((first + core * 100000000)) >"$work/$core" 2>&1 &
     workers+=($!)
 done
-#  The first failure ends all workers.
 failed=0
-running=("${workers[@]}")
-while [ "${#running[@]}" -gt 0 ]; do
-    wait -n -p ended "${running[@]}" || { failed=1; break; }
-    for i in "${!running[@]}"; do
-        [ "${running[i]}" != "$ended" ] || unset "running[i]" # wait for each only once
-    done
+for worker in "${workers[@]}"; do
+    wait "$worker" || failed=1
 done
-if [ "$failed" -ne 0 ]; then
-    grep -h -A 2 '^FAILED' "$work"/* || tail -n 5 "$work"/*
-fi
+workers=()
+for log in "$work"/*; do
+    grep -A 2 '^FAILED' "$log" || true
+    grep '^KNOWN' "$log" || true
+    grep -q '^sim: [0-9]* seeds' "$log" || { echo 'soak: a worker ended early:'; tail -n 5 "$log"; }
+done
 
 #  Adds up the numbers in the workers' summary lines, word by word.
 awk '

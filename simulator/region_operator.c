@@ -1,0 +1,163 @@
+/*  region_operator.c - see region_operator.h. */
+#include "region_operator.h"
+
+#include "simulator/checkers/membership.h"
+#include "simulator/checkers/region_loss.h"
+#include "simulator/checkers/slot_table.h"
+#include "disk_faults.h"
+#include "faults.h"
+#include "random_clients.h"
+
+#define STEP_US 500000ull
+#define SPREAD_US 300000000u
+#define REPLACE_US 40000000u
+
+static void s_send (sim_t *sim, request_spec_t spec, const node_t *node)
+{
+    spec.client = sim->plan.clients_count + 1;
+    spec.change = NO_CHANGE;
+    random_clients_send (sim, &spec, node);
+}
+
+/*  Asks any member for `n[i]` replicas in each region i of the mask. */
+static void s_ask (sim_t *sim, unsigned regions, const uint8_t *n)
+{
+    region_replicas_t items[LIMIT_REGIONS] = {{0}};
+    region_replicas_list_t list = {.items = items};
+    request_t request = {0};
+    for (uint32_t i = 0; i < sim->plan.regions_count; i++)
+        if (regions >> i & 1) {
+            region_replicas_t *item = &items[list.count++];
+            GIVE (region_replicas, item, name, bytes_text (sim->nodes[i].settings.region));
+            GIVE (region_replicas, item, n, n[i]);
+        }
+    GIVE (request, &request, regions, list);
+    s_send (sim, (request_spec_t){.op = OP_REPLICAS, .rest = &request},
+            membership_draw (sim, &sim->operator.rng));
+    sim->score.reconfigs[RECONFIG_REPLICAS]++;
+}
+
+/*  Draws the replicas of each region. One in `none_in` gets none; 0: each gets some. */
+static void s_draw (sim_t *sim, unsigned none_in, uint8_t *n)
+{
+    rng_t *rng = &sim->operator.rng;
+    for (uint32_t i = 0; i < sim->plan.regions_count; i++) {
+        n[i] = membership_near (sim, &sim->nodes[i]) > 2 ? 3 : 2;
+        if (rng_below (rng, 2))
+            n[i] = (uint8_t) scenario_between (rng, sim->plan.least_n, n[i]);
+        if (none_in > 0 && rng_below (rng, none_in) == 0)
+            n[i] = 0;
+    }
+}
+
+void region_operator_spread (sim_t *sim)
+{
+    uint8_t n[LIMIT_REGIONS] = {0};
+    uint64_t until_us = sim->now_us + SPREAD_US;
+    s_draw (sim, 0, n);
+    while (sim->plan.plot != PLOT_RESIZE && !sim->failed) {
+        if (membership_first (sim)->view.replication.time == 0)
+            s_ask (sim, ~0u, n);
+        else if (membership_whole (sim) && membership_shared (sim))
+            break;
+        if (sim->now_us > until_us) {
+            sim_fail (sim, "stuck", "the regions do not get their replicas");
+            break;
+        }
+        sim_pass (sim, sim->now_us + STEP_US, false);
+    }
+    sim->regions.begun_us = sim->now_us;
+}
+
+/*  The next request may come before this one has spread. Runs with purges leave time for them. */
+static uint64_t s_resize (sim_t *sim)
+{
+    rng_t *rng = &sim->operator.rng;
+    uint8_t n[LIMIT_REGIONS] = {0};
+    s_draw (sim, 3, n);
+    s_ask (sim, (unsigned) scenario_between (rng, 1, (1u << sim->plan.regions_count) - 1), n);
+    bool rival = rng_below (rng, 3) == 0;
+    if (rival && sim->plan.gaps)
+        faults_part (sim, sim->now_us + STEP_US);
+    return scenario_wait (rng, rival ? 1000 : sim->plan.purges ? 50000000 : 3000000);
+}
+
+/* ---- a disk is replaced ---- */
+
+static bool s_is_rebuilt (sim_t *sim, const node_t *node)
+{
+    for (size_t place = 0; place < slot_table_places (sim); place++) {
+        const slot_t *row = &sim->observed.now[place];
+        if (slot_table_node (sim, row->owner) == node &&
+            (row->phase != SLOT_READY || row->version < sim->renewed[place]))
+            return false;
+    }
+    return true;
+}
+
+/*  Returns whether that is over. */
+static bool s_replace (sim_t *sim, operator_command_t *command)
+{
+    node_t *node = &sim->nodes[command->node];
+    if (!command->begun) {
+        if (sim->plan.on[FAULT_PARTITION])
+            faults_cut_region (sim, node, UINT64_MAX);
+        disk_faults_strike (sim, node, FAULT_WIPE);
+        sim->clients_left++; /* the faults must not end before */
+        command->begun = true;
+    }
+    bool late = sim->now_us > node->lost_us + REPLACE_US;
+    if (late)
+        sim_fail (sim, "near-rebuild", "node%zu is not rebuilt %u s after it lost its disk",
+                  node->index + 1, REPLACE_US / 1000000);
+    else if (!s_is_rebuilt (sim, node))
+        return false;
+    faults_cut_region (sim, node, 0);
+    sim->clients_left--;
+    return true;
+}
+
+/* ---- a region is lost ---- */
+
+/*  Removes its members, and gives its replicas up. Returns whether that is over. */
+static bool s_lose (sim_t *sim, operator_command_t *command)
+{
+    const node_t *victim = &sim->nodes[command->node];
+    if (!command->begun && !disk_faults_may_lose (sim, victim))
+        return false;
+    if (!command->begun)
+        region_loss_strike (sim, victim->region);
+    command->begun = true;
+    const node_t *node = membership_draw (sim, &sim->operator.rng);
+    if (node->view.known_count > membership_count (sim)) {
+        for (size_t i = victim->region; i < sim->plan.nodes_count; i += sim->plan.regions_count)
+            if (rng_below (&sim->operator.rng, 2))
+                s_send (sim,
+                        (request_spec_t){.op = OP_REMOVE, .member = sim->nodes[i].settings.name},
+                        node);
+    } else if (replication_in (&node->view.replication, membership_region (victim)) > 0)
+        s_ask (sim, 1u << victim->region, (const uint8_t[LIMIT_REGIONS]){0});
+    else
+        return membership_complete (sim);
+    return false;
+}
+
+uint64_t region_operator_act (sim_t *sim, operator_command_t *command)
+{
+    plot_t plot = sim->plan.plot;
+    if (sim->healed && !command->begun)
+        return 0;
+    if (plot == PLOT_RESIZE)
+        return s_resize (sim);
+    for (size_t i = 0; i < sim->plan.nodes_count && !sim->plan.purges; i++)
+        if (membership_has (&sim->nodes[i]) && region_loss_is_pending (sim, &sim->nodes[i]))
+            s_send (sim, (request_spec_t){.op = OP_STATUS}, &sim->nodes[i]);
+    command->node = sim->plan.plot_us % sim->plan.first_count;
+    if (plot == PLOT_LOSS && !command->begun && sim->plan.seed % 2 == 0 &&
+        sim->now_us >= sim->regions.begun_us + sim->plan.plot_us / 2)
+        faults_cut_region (sim, &sim->nodes[command->node], sim->now_us + 2 * STEP_US);
+    if (sim->now_us >= sim->regions.begun_us + sim->plan.plot_us)
+        command->done = (plot == PLOT_REPLACE && s_replace (sim, command)) ||
+                        (plot == PLOT_LOSS && s_lose (sim, command));
+    return STEP_US;
+}

@@ -1,0 +1,16 @@
+/*  resize_scenarios.h - plans in which the number of replicas changes: in one region or several.
+ *
+ *  Each function changes a plan that has no expulsion and no merger (scenario.h). The plan keeps
+ *  its clients. stories.h gives the plans their names.
+ */
+#ifndef CARTWHEEL_SIM_RESIZE_SCENARIOS_H
+#define CARTWHEEL_SIM_RESIZE_SCENARIOS_H
+
+#include "scenario.h"
+
+/*  Operators change n all the time. The plan keeps its faults and other commands. */
+void resize_scenarios_replicas (scenario_t *self);
+/*  Two or three regions of two to four nodes. */
+void resize_scenarios_regions (scenario_t *self, plot_t plot);
+
+#endif

@@ -1,0 +1,66 @@
+/*  test_stories.c - new seeds reach each story, and the features of `mix` meet. */
+#include <criterion/criterion.h>
+
+#include "simulator/stories.h"
+
+#define SEEDS 400u
+
+Test (stories, any_period_of_seeds_has_each_story)
+{
+    const uint64_t firsts[] = {1, 4999990, 281474976710000};
+    for (size_t f = 0; f < sizeof firsts / sizeof firsts[0]; f++)
+        for (size_t i = 0; stories_at (i); i++) {
+            unsigned turns = 0;
+            for (unsigned k = 0; k < stories_period (); k++)
+                turns += stories_of_seed (firsts[f] + k) == stories_at (i);
+            cr_assert (turns > 0 && turns == stories_at (i)->turns, "%s", stories_at (i)->name);
+        }
+}
+
+Test (stories, the_period_is_a_prime)
+{
+    for (unsigned divisor = 2; divisor < stories_period (); divisor++)
+        cr_assert (stories_period () % divisor != 0);
+}
+
+Test (stories, a_story_is_found_by_its_name)
+{
+    for (size_t i = 0; stories_at (i); i++)
+        cr_assert (stories_find (stories_at (i)->name) == stories_at (i));
+    cr_assert (stories_find ("region") == NULL);
+}
+
+Test (stories, no_story_changes_a_given_number_of_operations)
+{
+    scenario_t plan;
+    for (size_t i = 0; stories_at (i); i++)
+        for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+            stories_draw (stories_at (i), seed, 2000, &plan);
+            cr_assert (plan.ops_count == 2000, "%s, seed %d", stories_at (i)->name, (int) seed);
+        }
+}
+
+Test (stories, each_three_features_meet_in_mix)
+{
+    enum { FEATURES = 7 };
+    bool met[1u << FEATURES] = {false};
+    scenario_t plan;
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        stories_draw (stories_find ("mix"), seed, 0, &plan);
+        const bool has[FEATURES] = {
+            plan.regions_count > 0,
+            plan.regions_count > 0 ? plan.plot == PLOT_RESIZE : plan.first_n > 0,
+            plan.on[FAULT_DAMAGE],
+            plan.on[FAULT_RESTORE],
+            plan.on[FAULT_CLOCK],
+            plan.expires || plan.shop,
+            plan.counts || plan.shop};
+        unsigned all = 0;
+        for (unsigned i = 0; i < FEATURES; i++)
+            all |= (unsigned) has[i] << i;
+        for (unsigned some = 0; some < 1u << FEATURES; some++)
+            met[some] |= (some & all) == some;
+    }
+    for (unsigned some = 0; some < 1u << FEATURES; some++)
+        cr_assert (met[some] || __builtin_popcount (some) > 3, "features %#x", some);
+}
