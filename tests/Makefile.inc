@@ -87,6 +87,7 @@ include %D%/install/Makefile.inc
 include %D%/lint/Makefile.inc
 include %D%/messages/Makefile.inc
 include %D%/redis/Makefile.inc
+include %D%/releases/Makefile.inc
 include %D%/sim/Makefile.inc
 include %D%/store/Makefile.inc
 include %D%/tidy/Makefile.inc
