@@ -93,6 +93,17 @@ static bool s_is_alone (const sim_t *sim, const node_t *self, uint32_t partition
     return true;
 }
 
+/*  Whether the node owns or takes a slot of the partition. Otherwise it drops its records. */
+static bool s_holds (const sim_t *sim, const node_t *self, uint32_t partition)
+{
+    uint8_t n = sim->plan.settings.n;
+    const slot_t *rows = &self->view.slots[(size_t) partition * n];
+    for (uint8_t s = 0; s < n; s++)
+        if (rows[s].owner == self->view.node || rows[s].pending == self->view.node)
+            return true;
+    return false;
+}
+
 void disk_damage_watch (sim_t *sim, const node_t *self)
 {
     damaged_record_t *damaged_record = &sim->damaged_record;
@@ -107,7 +118,8 @@ void disk_damage_watch (sim_t *sim, const node_t *self)
     uint32_t partition = (uint32_t) damaged_record->key.data[0] << 8 | damaged_record->key.data[1];
     uint64_t version = s_rebuilt_under (sim, self, partition);
     bool replaced = rc == STORE_OK && s_is_alone (sim, self, partition);
-    if (self->up && !replaced && (damaged_record->doubt == 0 || version <= damaged_record->doubt))
+    if (self->up && !replaced && s_holds (sim, self, partition) &&
+        (damaged_record->doubt == 0 || version <= damaged_record->doubt))
         sim_fail (sim, "damage",
                   "node%zu has written over a damaged record of partition %u, and does not rebuild "
                   "the slot because of it",

@@ -90,6 +90,8 @@ static void s_read_all (sim_t *sim, size_t *live)
         if (membership_near (sim, membership_first (sim)) == nodes &&
             sim->plan.regions_count == 0) /* else anti-entropy has made the owners equal */
             spec.r = n < nodes ? n : (uint8_t) nodes;
+        else if (sim->plan.on[FAULT_DAMAGE]) /* only a read of a record finds its damage */
+            settle_ask (sim, &(request_spec_t){.op = OP_INSPECT, .key = key});
         get_reply_t got;
         live[key] = 1;
         if (!settle_ask (sim, &spec) && !sim->failed)
