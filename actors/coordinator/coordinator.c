@@ -248,7 +248,8 @@ static operation_t *s_operation (coordinator_t *self, op_t asked, const request_
         HAS (request, request, timeout) ? request->timeout : self->settings.timeout_ms;
     operation->client = operation_keep (operation, event->client);
     operation->reply_id = operation_keep (operation, request->id);
-    operation->strict = HAS (request, request, strict) && request->strict;
+    /* Fallbacks hold no slots to list. */
+    operation->strict = asked == OP_KEYS || (HAS (request, request, strict) && request->strict);
     operation->given = HAS (request, request, w) ? request->w : request->r;
     operation->each =
         HAS (request, request, quorum) && bytes_equal (request->quorum, bytes_text ("each"));

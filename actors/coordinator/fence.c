@@ -50,8 +50,18 @@ static void s_add_closing (const coordinator_t *self, operation_t *operation)
     }
 }
 
-/*  Adds a part for each far region that the operation needs. If this node's region opens its first
- *  slot, a strict write needs that too: it will soon answer the reads. */
+/*  The slots that the operation needs of a far region. A first slot that opens may be open by now,
+ *  and serve its region alone. So it must store a write, and tell a read that it still opens. */
+static uint8_t s_need_far (const operation_t *operation, quorum_rule_t rule)
+{
+    if (rule.n > 0)
+        return operation->given > rule.n ? rule.n : s_need (operation, rule);
+    bool promises = operation->strict || (operation->each && operation_writes (operation));
+    return promises && operation->op != OP_INSPECT ? rule.opening : 0;
+}
+
+/*  Adds a part for each far region that the operation needs. This node's region is far while it
+ *  opens its first slot. */
 static void s_add_parts (const coordinator_t *self, operation_t *operation, uint16_t local)
 {
     quorum_t *quorum = &operation->quorum;
@@ -61,10 +71,12 @@ static void s_add_parts (const coordinator_t *self, operation_t *operation, uint
             ring_slot (self->ring, operation->partition, (uint8_t) __builtin_ctz (left))->region;
         quorum_rule_t rule =
             quorum_rule_in (self->ring, &self->settings, operation->partition, region);
-        uint8_t need = operation->given > rule.n ? rule.n : s_need (operation, rule);
+        uint8_t need = s_need_far (operation, rule);
         left &= ~(unsigned) rule.slots;
         if (need == 0 || (!operation->each && region != ring_region (self->ring)))
             continue;
+        quorum->ignored &= ~(unsigned) rule.slots;
+        quorum->first |= rule.n == 0 ? rule.slots : 0u;
         quorum->parts[quorum->parts_count++] = (quorum_part_t){.slots = rule.slots, .need = need};
         operation->need += need;
         operation->extra = 0;
@@ -89,7 +101,7 @@ void fence_need (const coordinator_t *self, operation_t *operation)
     quorum->far = serving & ~(unsigned) rule.slots;
     quorum->ignored =
         ~(writes || operation->each || operation->op == OP_INSPECT ? serving : rule.slots);
-    quorum->parts_count = 0;
+    quorum->parts_count = quorum->first = 0;
     if (quorum->far != 0 || ring_has_regions (self->ring))
         s_add_parts (self, operation, rule.slots);
     if (operation->lookup.need < rule.r || operation->lookup.again_us == 0)
@@ -121,7 +133,8 @@ void fence_admit (const coordinator_t *self, const operation_t *operation, attem
     attempt->result = RESULT_PENDING;
     if (!ring_reachable (self->ring, attempt->node))
         attempt->result = RESULT_DOWN;
-    else if (attempt->unready && operation_reads (operation)) {
+    else if (attempt->unready && operation_reads (operation) &&
+             !quorum_is_first (&operation->quorum, attempt->slot)) {
         attempt->result = RESULT_REFUSED;
         attempt->status = STATUS_UNAVAILABLE;
     }
@@ -212,6 +225,13 @@ bool fence_refused (coordinator_t *self, operation_t *operation, attempt_state_t
 bool fence_counts (const operation_t *operation, const attempt_state_t *attempt, uint64_t version)
 {
     return attempt->hint || operation->versions[attempt->slot] == version;
+}
+
+bool fence_still_opens (const operation_t *operation, const attempt_state_t *attempt,
+                        uint8_t status, const slot_list_t *rows)
+{
+    return quorum_is_first (&operation->quorum, attempt->slot) && !attempt->hint &&
+           status == STATUS_UNAVAILABLE && rows->count == 0;
 }
 
 void fence_expire (coordinator_t *self, operation_t *operation, attempt_state_t *attempt)

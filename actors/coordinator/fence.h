@@ -43,6 +43,11 @@ bool fence_refused (coordinator_t *self, operation_t *operation, attempt_state_t
 /*  Whether an answer under this slot version counts. */
 bool fence_counts (const operation_t *operation, const attempt_state_t *attempt, uint64_t version);
 
+/*  Whether this refusal of a read says that a region's first slot still opens. No write has its
+ *  quorum in that region yet, so the refusal counts as an answer without data. */
+bool fence_still_opens (const operation_t *operation, const attempt_state_t *attempt,
+                        uint8_t status, const slot_list_t *rows);
+
 /*  Drops the attempt's answer: the slot's present owner must be asked. */
 void fence_expire (coordinator_t *self, operation_t *operation, attempt_state_t *attempt);
 

@@ -44,6 +44,9 @@ bool get_take (coordinator_t *self, operation_t *operation, message_t *message, 
     if (attempt == NULL)
         return false;
     peer_health_answer (&self->peer_health, attempt->node, PEER_HEALTH_QUICK, attempt->took_us);
+    if (reply->result == RESULT_REFUSED &&
+        fence_still_opens (operation, attempt, reply->status, &reply->rows))
+        reply->result = RESULT_ABSENT;
     bool answer = reply->result == RESULT_FOUND || reply->result == RESULT_ABSENT;
     if (answer && !fence_counts (operation, attempt, reply->version))
         return false;

@@ -58,10 +58,10 @@ static void s_ask (coordinator_t *self, operation_t *operation, size_t count, ui
 
 bool keys_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
-    operation->strict = true; /* fallbacks hold no slots to list */
     if (!attempts_open (self, operation, effects))
         return true;
-    s_ask (self, operation, operation->each ? LIMIT_N : operation->need, now_us, effects);
+    bool all = operation->each || operation->quorum.parts_count > 0;
+    s_ask (self, operation, all ? LIMIT_N : operation->need, now_us, effects);
     return false;
 }
 
@@ -153,7 +153,8 @@ bool keys_reply (coordinator_t *self, operation_t *operation, message_t *message
     attempt_state_t *attempt = attempts_find (self, operation, message, reply->slot, now_us);
     if (attempt == NULL)
         return false;
-    bool found = reply->result == RESULT_FOUND;
+    bool found = reply->result == RESULT_FOUND ||
+                 fence_still_opens (operation, attempt, reply->status, &reply->rows);
     if (found && !fence_counts (operation, attempt, reply->version))
         return false;
     if (!found &&

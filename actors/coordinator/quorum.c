@@ -31,6 +31,11 @@ bool quorum_is_far (const quorum_t *self, uint8_t slot)
     return self->far >> slot & 1;
 }
 
+bool quorum_is_first (const quorum_t *self, uint8_t slot)
+{
+    return self->first >> slot & 1;
+}
+
 bool quorum_counts (const quorum_t *self, uint8_t slot)
 {
     unsigned slots = ~(self->far | self->ignored);

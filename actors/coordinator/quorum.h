@@ -47,6 +47,7 @@ typedef struct {
     uint32_t partition;
     unsigned ignored; /* a bit for each slot that is not asked: it does not serve, or is far */
     unsigned far;     /* likewise for those that serve outside the local region */
+    unsigned first;   /* and for those of them that are needed, and open as their region's first */
     size_t count;
     size_t parts_count; /* 0: the local region alone counts */
     attempt_state_t items[LIMIT_ATTEMPTS_COUNT];
@@ -59,8 +60,10 @@ typedef struct {
  *  are `unready`. */
 void quorum_init (quorum_t *self, const ring_t *ring, uint32_t partition, uint64_t turn);
 
-/*  Whether the slot is outside the local region; whether its owner's answer counts. */
+/*  Whether the slot is outside the local region; is among `first`; whether its owner's answer
+ *  counts. */
 bool quorum_is_far (const quorum_t *self, uint8_t slot);
+bool quorum_is_first (const quorum_t *self, uint8_t slot);
 bool quorum_counts (const quorum_t *self, uint8_t slot);
 
 /*  The attempt at a slot's owner (the last, when it had several). NULL: none, or it is ignored. */

@@ -1,5 +1,5 @@
 /*  test_regions.c - nodes 1 to 3 own the local slots of a partition, and nodes 4 to 6 far ones. */
-#include "put_rig.h"
+#include "fence_rig.h"
 
 #include "core/capabilities.h"
 
@@ -101,5 +101,104 @@ Test (regions, a_read_needs_the_last_slot_while_it_closes)
     cr_assert_not (rig_answered (&rig));
     rig_absent (&rig, 1);
     cr_assert (rig_answered (&rig));
+    rig_close (&rig);
+}
+
+/*  The region of slot `first` has only that slot, which opens. */
+static void s_open_region (rig_t *rig, uint8_t first, unsigned unreachable)
+{
+    s_open (rig, 0);
+    for (uint8_t slot = first; slot < first + 3; slot++) {
+        bool opens = slot == first;
+        rig_change (rig, slot, opens ? slot + 1u : 0, opens ? SLOT_REBUILD : SLOT_READY);
+        rig->slots[slot].stage = opens ? STAGE_OPENING : STAGE_CLOSED;
+    }
+    s_learn (rig, unreachable);
+}
+
+static void s_read (rig_t *rig, const char *quorum)
+{
+    request_t request = rig_about ("get");
+    GIVE (request, &request, strict, true);
+    GIVE (request, &request, quorum, bytes_text (quorum));
+    rig_ask (rig, &request);
+}
+
+/*  The slot may be open by now, and answer the requests of its region alone. */
+Test (regions, each_needs_a_first_slot_that_opens)
+{
+    rig_t rig;
+    s_open_region (&rig, 3, FAR);
+    s_put (&rig, "each");
+    rig_failure (&rig, "unavailable");
+    s_read (&rig, "each");
+    rig_failure (&rig, "unavailable");
+    s_learn (&rig, 0);
+    s_put (&rig, "each");
+    put_minted (&rig, 1, true);
+    for (uint64_t node = 1; node <= 3; node++)
+        rig_stored (&rig, node, STATUS_OK);
+    cr_assert_not (rig_answered (&rig));
+    rig_stored (&rig, 4, STATUS_OK);
+    cr_assert (rig_answered (&rig));
+    rig_close (&rig);
+}
+
+Test (regions, a_strict_read_waits_until_a_first_slot_says_that_it_still_opens)
+{
+    for (uint8_t first = 0; first <= 3; first += 3) {
+        rig_t rig;
+        s_open_region (&rig, first, 0);
+        s_read (&rig, first == 0 ? "local" : "each");
+        cr_assert (rig_asked (&rig, MESSAGE_read) >> (first + 1) & 1);
+        for (uint64_t node = 4u - first; node < 7u - first; node++)
+            rig_absent (&rig, node);
+        cr_assert_not (rig_answered (&rig));
+        rig_refused (&rig, first + 1u, STATUS_UNAVAILABLE);
+        fence_got (&rig, "not_found");
+        rig_close (&rig);
+    }
+}
+
+Test (regions, a_first_slot_that_is_open_by_now_holds_the_read_back)
+{
+    rig_t rig;
+    s_open_region (&rig, 3, 0);
+    s_read (&rig, "each");
+    for (uint64_t node = 1; node <= 3; node++)
+        rig_absent (&rig, node);
+    rig_change (&rig, 3, 4, SLOT_READY);
+    fence_behind (&rig, 4, MESSAGE_read_reply);
+    fence_passed_on (&rig);
+    cr_assert_not (rig_answered (&rig));
+    rig_close (&rig);
+}
+
+static void s_scanned (rig_t *rig, uint64_t node, result_t result)
+{
+    message_t *message = message_new (MESSAGE_scan_reply);
+    message->scan_reply = (scan_reply_t){.request = rig->request,
+                                         .slot = (uint8_t) (node - 1),
+                                         .result = (uint8_t) result,
+                                         .status = STATUS_UNAVAILABLE,
+                                         .version = rig->slots[node - 1].version};
+    rig_from (rig, node, message);
+}
+
+Test (regions, a_listing_asks_a_first_slot_too)
+{
+    rig_t rig;
+    request_t request = rig_request ("keys");
+    GIVE (request, &request, partition, 0);
+    s_open_region (&rig, 0, 0);
+    rig_ask (&rig, &request);
+    cr_assert_eq (rig_asked (&rig, MESSAGE_scan), 1u << 1 | FAR);
+    for (uint64_t node = 4; node <= 6; node++)
+        s_scanned (&rig, node, RESULT_FOUND);
+    cr_assert_not (rig_answered (&rig));
+    s_scanned (&rig, 1, RESULT_REFUSED);
+    keys_reply_t listed;
+    rig_reply (&rig, &keys_reply_schema, &listed, "ok");
+    codec_clear (&keys_reply_schema, &listed);
     rig_close (&rig);
 }
