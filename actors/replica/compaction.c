@@ -99,15 +99,15 @@ void compaction_drop (compaction_t *self, place_t place, const dot_list_t *dots,
     free (copy.items);
 }
 
-/*  Whether the context has entries that were dropped. */
-static bool s_has (const context_t *context, const dot_list_t *dots)
+/*  Whether the object has entries that were dropped, also in the scope of a field. */
+static bool s_has (const object_t *object, const dot_list_t *dots)
 {
-    for (size_t i = 0; i < dots->count; i++) {
-        uint64_t counter = context_counter (context, dots->items[i].actor);
-        if (counter > 0 && counter <= dots->items[i].counter)
-            return true;
-    }
-    return false;
+    context_t trimmed;
+    codec_copy (&context_schema, &object->context, &trimmed);
+    object_forget (object, dots, &trimmed);
+    bool has = !codec_equal (&context_schema, &trimmed, &object->context);
+    context_clear (&trimmed);
+    return has;
 }
 
 void compaction_trim (compaction_t *self, place_t place, bool merged, uint64_t now_us,
@@ -119,7 +119,7 @@ void compaction_trim (compaction_t *self, place_t place, bool merged, uint64_t n
     if (entries->key.size == 0 || !bytes_equal (entries->key, place.key))
         return;
     uint64_t age_us = now_us - entries->since_us;
-    bool kept = merged && age_us > SETTLED_US && s_has (&object->context, &entries->dots);
+    bool kept = merged && age_us > SETTLED_US && s_has (object, &entries->dots);
     if (kept || age_us > KEPT_US) {
         s_forget (self, entries);
         return;

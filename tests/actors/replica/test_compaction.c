@@ -133,21 +133,26 @@ Test (compaction, so_does_a_key_with_a_ttl)
     rig_close (&rig);
 }
 
-/*  Another replica's state: the same value, and the entries. */
-static void s_merge (rig_t *rig, const context_t *seen)
+/*  Another replica's state: the value of that dot, under this context. */
+static void s_merge_under (rig_t *rig, const context_t *context, dot_t dot)
 {
-    context_t wide = s_wide ();
-    object_t object = {.siblings = {NULL, 0}};
-    context_join (&wide, seen, &object.context);
-    sibling_t sibling = {.dot = seen->vv.items[0], .value = bytes_text ("milk")};
-    object.siblings = (sibling_list_t){&sibling, 1};
+    sibling_t sibling = {.dot = dot, .value = bytes_text ("milk")};
+    const object_t object = {.context = *context, .siblings = {&sibling, 1}};
     message_t *message = message_new (MESSAGE_replicate);
     message->replicate.request = 4;
     message->replicate.key = bytes_copy (KEY, strlen (KEY));
     message->replicate.state = object_encode (&object);
     rig_ask (rig, message);
     s_flush (rig);
-    context_clear (&object.context);
+}
+
+/*  Another replica's state: the same value, and the entries. */
+static void s_merge (rig_t *rig, const context_t *seen)
+{
+    context_t wide = s_wide (), both;
+    context_join (&wide, seen, &both);
+    s_merge_under (rig, &both, seen->vv.items[0]);
+    context_clear (&both);
     context_clear (&wide);
 }
 
@@ -185,5 +190,31 @@ Test (compaction, what_may_come_back_stays)
     cr_assert_eq (rig_purge_step (&rig, PURGE_REMOVE, &entry), 1);
     cr_assert_eq (s_entries (&rig), IDLE, "nor does it go");
     context_clear (&seen);
+    rig_close (&rig);
+}
+
+/*  A client's old context for one field has brought an entry back to the other replica. */
+Test (compaction, an_entry_that_another_replica_keeps_in_a_scope_is_kept_too)
+{
+    rig_t rig;
+    context_t seen;
+    s_open (&rig);
+    purge_entry_t found = s_prepare (&rig, &seen);
+    cr_assert_eq (rig_purge_step (&rig, PURGE_REMOVE, &found), 1);
+    seen = s_write (&rig, seen);
+    scope_t scope = {.field = bytes_text ("tea"), .vv = {&(dot_t){.actor = 70, .counter = 5}, 1}};
+    const context_t theirs = {.vv = seen.vv, .scopes = {&scope, 1}};
+    for (size_t scopes = 0; scopes < 2; scopes++) {
+        object_t object;
+        bytes_t frame;
+        s_merge_under (&rig, &theirs, seen.vv.items[0]);
+        cr_assert_eq (rig_state (&rig, &object, &frame), RESULT_FOUND);
+        cr_assert_eq (object.context.scopes.count, scopes);
+        object_clear (&object);
+        bytes_clear (&frame);
+        s_pass (&rig, 60);
+    }
+    context_clear (&seen);
+    codec_clear (&purge_entry_schema, &found);
     rig_close (&rig);
 }
