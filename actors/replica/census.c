@@ -234,6 +234,14 @@ void census_drop (records_t *self, bytes_t key, place_t place, const stored_t *h
     }
 }
 
+void census_vacate (records_t *self, uint32_t partition)
+{
+    delta_t delta = {.partition = partition};
+    for (unsigned i = 0; i < DELTA_COUNTS; i++)
+        delta.counts[i] = 0 - self->census[partition].counts[i];
+    census_enter (self, delta);
+}
+
 /* ---- the walk ---- */
 
 static bool s_walk_one (void *argument, bytes_t key, bytes_t value)

@@ -2,6 +2,7 @@
 #include "discard.h"
 
 #include "messages/memory.h"
+#include "census.h"
 
 int discard_list (replica_t *self, const message_t *message, effects_t *effects)
 {
@@ -22,6 +23,8 @@ int discard_list (replica_t *self, const message_t *message, effects_t *effects)
         rc = rc == STORE_FAILED || found == STORE_OK ? rc : found;
         if (!empty)
             list->items[list->count++].number = partition;
+        else if (found == STORE_OK) /* a node that counts a record does not leave the cluster */
+            census_vacate (&self->records, partition);
     }
     reply->next = partition < partitions ? partition : 0;
     if (rc == STORE_OK)

@@ -4,6 +4,7 @@
  */
 #include <stdio.h>
 
+#include "damage.h"
 #include "replica_rig.h"
 
 #include "core/merkle.h"
@@ -167,6 +168,21 @@ Test (discard, as_many_as_a_slice_are_one)
     cr_assert (s_discard (&rig, LEFT));
     cr_assert_eq (s_store_stats (&rig).keys, 27);
     cr_assert (s_discard (&rig, LEFT), "nothing is as good as done");
+    rig_close (&rig);
+}
+
+/*  Such a header does not say whether its record was counted as a key or as a tombstone. A node
+ *  that counts a record does not leave the cluster. */
+Test (discard, a_damaged_header_leaves_no_count_behind)
+{
+    rig_t rig;
+    char text[32];
+    s_open (&rig, 10);
+    damage_record (rig.store, place_of (PARTITIONS, s_key (LEFT, 9, text)), true);
+    cr_assert (s_discard (&rig, LEFT));
+    cr_assert_eq (s_list (&rig, 0), 0);
+    cr_assert_eq (s_store_stats (&rig).keys, 27);
+    cr_assert_eq (s_store_stats (&rig).tombstones, 3);
     rig_close (&rig);
 }
 
