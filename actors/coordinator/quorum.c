@@ -110,6 +110,16 @@ attempt_state_t *quorum_add_fallback (quorum_t *self, const ring_t *ring, uint8_
 
 /* ---- counting ---- */
 
+/*  Whether the node counts in the part of a `first` slot, so that its hints count in no other. */
+static bool s_owns_first (const quorum_t *self, uint64_t node)
+{
+    for (size_t i = 0; self->first != 0 && i < self->count; i++)
+        if (self->items[i].node == node && !self->items[i].hint &&
+            quorum_is_first (self, self->items[i].slot))
+            return true;
+    return false;
+}
+
 /*  Counts the attempts of `set` (a bit each) with distinct slots and nodes. Owners come first, so
  *  that a node's hint does not displace its own slot. */
 static size_t s_distinct_in (const quorum_t *self, uint32_t set, unsigned among)
@@ -122,7 +132,7 @@ static size_t s_distinct_in (const quorum_t *self, uint32_t set, unsigned among)
             const attempt_state_t *attempt = &self->items[i];
             if (!(set >> i & 1) || attempt->hint != (hints == 1) || (slots >> attempt->slot & 1))
                 continue;
-            bool again = false;
+            bool again = attempt->hint && s_owns_first (self, attempt->node);
             for (size_t j = 0; j < count && !again; j++)
                 again = nodes[j] == attempt->node;
             if (again)

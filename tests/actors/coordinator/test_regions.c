@@ -144,6 +144,22 @@ Test (regions, each_needs_a_first_slot_that_opens)
     rig_close (&rig);
 }
 
+Test (regions, the_owner_of_a_first_slot_does_not_count_again_for_its_hint)
+{
+    rig_t rig;
+    s_open_region (&rig, 0, 1u << 5);
+    s_put (&rig, "each");
+    put_minted (&rig, 4, true);
+    cr_assert_eq (rig_hinted (&rig, MESSAGE_replicate, 4), 1);
+    rig_stored (&rig, 4, STATUS_OK);
+    rig_stored (&rig, 1, STATUS_OK);
+    rig_stored_for (&rig, 1, 4, STATUS_OK);
+    cr_assert_not (rig_answered (&rig));
+    rig_stored (&rig, 6, STATUS_OK);
+    put_written (&rig, 3);
+    rig_close (&rig);
+}
+
 Test (regions, a_strict_read_waits_until_a_first_slot_says_that_it_still_opens)
 {
     for (uint8_t first = 0; first <= 3; first += 3) {
