@@ -1,6 +1,7 @@
 ##  Makefile.inc - the files of simulator/
 
 libsimulator_a_SOURCES += \
+	%D%/bottleneck.c %D%/bottleneck.h \
 	%D%/clocks.c %D%/clocks.h \
 	%D%/cluster_merge.c %D%/cluster_merge.h \
 	%D%/cold_reads.c %D%/cold_reads.h \

@@ -111,6 +111,14 @@ static void s_break_disk (sim_t *sim, node_t *node)
         memory_store_fail_flush (node->store);
 }
 
+/*  Slows the wire from the node to any other one. */
+static void s_slow_link (sim_t *sim, const node_t *node, uint64_t until_us)
+{
+    const node_t *other = &sim->nodes[rng_below (&sim->rng_faults, sim->plan.nodes_count)];
+    network_wire (sim, node, other)->slow_until_us = until_us;
+    sim->score.faults[FAULT_SLOW_LINK]++;
+}
+
 /*  Pauses one thread of the node. */
 static void s_stall (sim_t *sim, node_t *node)
 {
@@ -159,6 +167,7 @@ void faults_strike (sim_t *sim, fault_t fault, uint64_t fault_epoch)
         else
             faults_part (sim, until_us);
         break;
+    case FAULT_SLOW_LINK: s_slow_link (sim, node, until_us); break;
     case FAULT_CLOCK: s_clock (sim, node); break;
     case FAULT_BROKEN_DISK: s_break_disk (sim, node); break;
     case FAULT_FULL_DISK:

@@ -6,6 +6,9 @@
 
 #include "core/ring.h"
 
+#define SLOWER 32u /* a wire has this part of its bandwidth while SLOW_LINK strikes */
+#define DELAYED_US 1000000u
+
 void network_learn (sim_t *sim, actor_t *actor, const snapshot_t *snapshot)
 {
     actor->cluster = snapshot->identity.cluster;
@@ -120,6 +123,78 @@ static void s_dispatch (sim_t *sim, node_t *from, node_t *to, role_id_t role, by
             .kind = ACTION_ARRIVE, .who = (uint32_t) to->index, .life = life, .letter = letter});
 }
 
+static bool s_is_cut (sim_t *sim, const node_t *from, const node_t *to)
+{
+    bool cut = sim->links[from->index][to->index].dead_until_us > sim->now_us && !sim->healed;
+    sim->score.faults[FAULT_CUT_OFF] += cut;
+    return cut;
+}
+
+/*  The frame has left its sender. */
+static void s_carry (sim_t *sim, node_t *from, node_t *to, role_id_t role, bytes_t frame)
+{
+    if (s_is_cut (sim, from, to) || s_strikes (sim, FAULT_LOSS))
+        return;
+    /* TCP doubles no frame, but actors repeat requests after a time-out. This fault makes such
+     * repeats frequent (broken/mint-carried-out-twice, refused-then-carried-out). Both copies end
+     * with the receiver's process; a single frame may wait for the next one. */
+    bool twice = s_strikes (sim, FAULT_DUPLICATE);
+    s_dispatch (sim, from, to, role, frame, twice ? to->life : 0, false);
+    if (twice)
+        s_dispatch (sim, from, to, role, frame, to->life, true);
+}
+
+/* ---- bandwidth ---- */
+
+wire_t *network_wire (sim_t *sim, const node_t *from, const node_t *to)
+{
+    return &sim->wires[from->region == to->region
+                           ? from->index
+                           : SIM_NODES + (size_t) from->region * LIMIT_REGIONS + to->region];
+}
+
+static void s_begin_segment (sim_t *sim, const wire_t *wire)
+{
+    uint32_t index = (uint32_t) (wire - sim->wires);
+    uint64_t bytes = bottleneck_segment (&wire->queues);
+    uint64_t rate = index < SIM_NODES ? sim->plan.link_bytes : sim->plan.far_bytes;
+    if (wire->slow_until_us > sim->now_us && !sim->healed)
+        rate /= SLOWER;
+    if (bytes > 0)
+        sim_after (sim, bytes * 1000000 / rate, (action_t){.kind = ACTION_SEGMENT, .who = index});
+}
+
+void network_segment_sent (sim_t *sim, uint32_t wire)
+{
+    queued_frame_t frame;
+    if (bottleneck_send (&sim->wires[wire].queues, &frame)) {
+        node_t *from = &sim->nodes[frame.letter->sender];
+        sim->score.delayed += sim->now_us - frame.since_us > DELAYED_US;
+        if (from->up && from->life == frame.life) /* a queue ends with its process */
+            s_carry (sim, from, &sim->nodes[frame.to], frame.letter->role, frame.letter->frame);
+        letter_destroy (&frame.letter);
+    }
+    s_begin_segment (sim, &sim->wires[wire]);
+}
+
+/*  Each actor has a connection of its own to each receiver. */
+static void s_enqueue (sim_t *sim, node_t *from, node_t *to, role_id_t sender, letter_t *letter)
+{
+    wire_t *wire = network_wire (sim, from, to);
+    bool idle = bottleneck_segment (&wire->queues) == 0;
+    uint64_t connection = from->life << 32 | from->index << 24 | to->index << 16 |
+                          (uint64_t) sender << 8 | letter->role;
+    queued_frame_t frame = {letter, to->index, from->life, sim->now_us};
+    if (!bottleneck_push (&wire->queues, connection, frame, sim->plan.queue_bytes)) {
+        trace_say (&sim->trace, sim->now_us,
+                   "node%zu %s loses a frame: its queue to node%zu is full", from->index + 1,
+                   role_name (sender), to->index + 1);
+        sim->score.dropped++;
+    }
+    if (idle)
+        s_begin_segment (sim, wire);
+}
+
 void network_send (sim_t *sim, node_t *from, node_t *to, role_id_t role, const message_t *message)
 {
     buffer_t buffer;
@@ -127,16 +202,14 @@ void network_send (sim_t *sim, node_t *from, node_t *to, role_id_t role, const m
     sim->score.messages++;
     if (message_encode (message, role, &buffer) != 0)
         sim_fail (sim, "contract", "node%zu sends a message that is too large", from->index + 1);
-    else if (sim->links[from->index][to->index].dead_until_us > sim->now_us && !sim->healed)
-        sim->score.faults[FAULT_CUT_OFF]++;
-    else if (!s_strikes (sim, FAULT_LOSS)) {
-        /* TCP doubles no frame, but actors repeat requests after a time-out. This fault makes such
-         * repeats frequent (broken/mint-carried-out-twice, refused-then-carried-out). Both copies
-         * end with the receiver's process; a single frame may wait for the next one. */
-        bool twice = s_strikes (sim, FAULT_DUPLICATE);
-        s_dispatch (sim, from, to, role, buffer_view (&buffer), twice ? to->life : 0, false);
-        if (twice)
-            s_dispatch (sim, from, to, role, buffer_view (&buffer), to->life, true);
+    else if (!sim->plan.on[FAULT_SLOW_LINK])
+        s_carry (sim, from, to, role, buffer_view (&buffer));
+    else if (!s_is_cut (sim, from, to)) {
+        bytes_t frame = buffer_view (&buffer);
+        letter_t *letter = letter_new (role);
+        letter->sender = from->index;
+        letter->frame = bytes_copy (frame.data, frame.size);
+        s_enqueue (sim, from, to, message->from.role, letter);
     }
     buffer_clear (&buffer);
 }

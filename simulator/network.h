@@ -1,5 +1,8 @@
 /*  network.h - the network between virtual nodes: frames are lost, doubled, delayed and reordered.
  *
+ *  With the fault SLOW_LINK a frame first waits for its wire (sim_state.h), which has a bandwidth
+ *  and queues. Otherwise the bandwidth has no limit.
+ *
  *  Each message is encoded here and decoded on arrival, so every run tests the codec.
  */
 #ifndef CARTWHEEL_SIM_NETWORK_H
@@ -28,6 +31,11 @@ void network_keep (sim_t *sim, const node_t *to, letter_t **letter_p);
 
 /*  Whether the nodes are in different regions. */
 bool network_is_far (const node_t *one, const node_t *other);
+
+/*  The wire that takes the frames between these nodes. */
+wire_t *network_wire (sim_t *sim, const node_t *from, const node_t *to);
+/*  Carries out an ACTION_SEGMENT. */
+void network_segment_sent (sim_t *sim, uint32_t wire);
 
 /*  Sends a copy of the message. */
 void network_send (sim_t *sim, node_t *from, node_t *to, role_id_t role, const message_t *message);

@@ -20,6 +20,7 @@ void letter_destroy (letter_t **self_p);
 
 typedef enum {
     ACTION_ARRIVE,   /* `letter` reaches node `who`, if its process is `life` (0: any) */
+    ACTION_SEGMENT,  /* wire `who` has sent a segment */
     ACTION_WAKE,     /* role `what` of node `who` takes a batch from its mailbox */
     ACTION_TICK,     /* the timer of role `what` of node `who` fires */
     ACTION_FLUSHED,  /* the flush of node `who` ends */

@@ -62,6 +62,7 @@ static void s_act (sim_t *self, action_t *action)
     case ACTION_READ:
     case ACTION_BEAT:
     case ACTION_RESTART: s_on_node (self, action); break;
+    case ACTION_SEGMENT: network_segment_sent (self, action->who); break;
     case ACTION_CLIENT:
         if (self->clients[action->who].turn == action->life)
             random_clients_act (self, action->who);
@@ -158,6 +159,8 @@ void sim_destroy (sim_t **self_p)
         free (self->links[i]);
     free (self->links);
     free (self->nodes);
+    for (size_t i = 0; i < SIM_WIRES; i++)
+        bottleneck_clear (&self->wires[i].queues);
     queue_clear (&self->queue);
     history_clear (&self->history);
     counter_clients_clear (self);

@@ -32,7 +32,8 @@
     FAULT (CLONE, clone)             /* a second process from a copy of a node's folder */       \
     FAULT (DAMAGE, damage)           /* a record on a disk is no longer what was written */      \
     FAULT (WORK, work)               /* an operator pauses and resumes background work */        \
-    FAULT (STEP, step)               /* a giver or taker dies at a named step of a move */
+    FAULT (STEP, step)               /* a giver or taker dies at a named step of a move */       \
+    FAULT (SLOW_LINK, slow_link)     /* links have little bandwidth, and for a while even less */
 
 #define FAULT(upper, lower) FAULT_##upper,
 typedef enum { FAULTS (FAULT) FAULT_COUNT } fault_t;
@@ -144,11 +145,15 @@ typedef struct {
     uint32_t link_delay_us;  /* the least delay of a frame between two nodes */
     uint32_t link_jitter_us; /* the most that is added to it */
     uint32_t far_delay_us;   /* added, each way, if the nodes are in different regions */
-    uint32_t flush_us;       /* the usual length of a flush */
-    uint32_t cold_share;     /* of 1,024 probes of a store, so many miss (cold_reads.h) */
-    uint32_t read_us;        /* the longest read of such a page */
-    uint32_t mailbox_count;  /* letters that one mailbox holds */
-    uint32_t batch_count;    /* messages between two EVENT_DRAINED, at most: 1 .. 64 */
+    /* With SLOW_LINK, bytes a second: from a node to its region; from a region to another. */
+    uint32_t link_bytes;
+    uint32_t far_bytes;
+    uint32_t queue_bytes;   /* that wait on one connection */
+    uint32_t flush_us;      /* the usual length of a flush */
+    uint32_t cold_share;    /* of 1,024 probes of a store, so many miss (cold_reads.h) */
+    uint32_t read_us;       /* the longest read of such a page */
+    uint32_t mailbox_count; /* letters that one mailbox holds */
+    uint32_t batch_count;   /* messages between two EVENT_DRAINED, at most: 1 .. 64 */
     /* A timer holds until its tick, as in the runtime; else each step sets it. */
     bool keep_timers;
     /* If n changes: the founder's, and the least; else 0. `settings` then has the largest n and

@@ -7,6 +7,7 @@
 #ifndef CARTWHEEL_SIM_STATE_H
 #define CARTWHEEL_SIM_STATE_H
 
+#include "bottleneck.h"
 #include "core/replication.h"
 #include "core/role.h"
 #include "history.h"
@@ -175,6 +176,14 @@ typedef struct {
     uint64_t dead_until_us;
 } link_t;
 
+/*  What several links share: a node's way into its region, or one region's way to another. */
+typedef struct {
+    bottleneck_t queues;
+    uint64_t slow_until_us;
+} wire_t;
+
+#define SIM_WIRES (SIM_NODES + LIMIT_REGIONS * LIMIT_REGIONS)
+
 typedef enum { CLIENT_IDLE, CLIENT_WAITING, CLIENT_DONE } client_state_t;
 
 typedef struct {
@@ -303,6 +312,8 @@ typedef struct {
     uint64_t statuses[STATUS_COUNT];
     uint64_t messages; /* between nodes */
     uint64_t refused;  /* of those: refused by their header */
+    uint64_t delayed;  /* of those: over a second in a queue */
+    uint64_t dropped;  /* of those: lost to a full queue */
     uint64_t hints;    /* on disks when the faults ended */
     uint64_t twins;    /* puts that coordinators had minted in two places */
     uint64_t actions;
@@ -368,9 +379,10 @@ struct sim {
     rng_t rng_faults;
     rng_t rng_clients;
     effects_t effects;
-    node_t *nodes;      /* plan.nodes_count, and one for a clone */
-    size_t hosts_count; /* of nodes, and a clone */
-    link_t **links;     /* by sender and receiver */
+    node_t *nodes;           /* plan.nodes_count, and one for a clone */
+    size_t hosts_count;      /* of nodes, and a clone */
+    link_t **links;          /* by sender and receiver */
+    wire_t wires[SIM_WIRES]; /* with SLOW_LINK */
     history_t history;
     client_t *clients;   /* plan.clients_count, and then the client of settle.h */
     struct users *users; /* in place of random_clients.h; NULL: none */

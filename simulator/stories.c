@@ -85,6 +85,36 @@ static bool s_region_replace (scenario_t *plan)
     return s_with_regions (plan, PLOT_REPLACE);
 }
 
+/*  Gives the links a bandwidth, and the connections queues that can fill within a run. */
+static void s_narrow (scenario_t *plan, rng_t *rng)
+{
+    plan->link_bytes = (uint32_t) scenario_magnitude (rng, 256u << 10, 16u << 20);
+    plan->far_bytes = (uint32_t) scenario_magnitude (rng, 128u << 10, 4u << 20);
+    plan->queue_bytes = (uint32_t) scenario_magnitude (rng, 16u << 10, LIMIT_PEER_BYTES / 16);
+    plan->settings.timeout_ms = 2000;
+    scenario_set_fault (plan, FAULT_SLOW_LINK,
+                        scenario_magnitude (rng, 1000000, 8000000) * (plan->purges ? 10 : 1),
+                        PLAN_SHORT_US / 2);
+}
+
+/*  Larger values on narrow links, in one region or several. */
+static bool s_congestion (scenario_t *plan)
+{
+    rng_t rng;
+    rng_seed (&rng, plan->seed ^ 0x6e6172726f77);
+    if (plan->first_count < 3 || plan->settings.n < 2 || plan->settings.value_bytes < 65536 ||
+        !s_draw_clients (plan, 16))
+        return false;
+    if (rng_below (&rng, 2))
+        resize_scenarios_regions (plan, PLOT_FAULTS);
+    else
+        scenario_pace (plan);
+    plan->keys_count = 20;
+    plan->value_bytes = (uint32_t) scenario_magnitude (&rng, 1000, 8000);
+    s_narrow (plan, &rng);
+    return true;
+}
+
 /*  Draws the clients, the replicas and each further fault by itself, so that all of them meet. */
 static bool s_mix (scenario_t *plan)
 {
@@ -107,6 +137,8 @@ static bool s_mix (scenario_t *plan)
     case 2: resize_scenarios_regions (plan, PLOT_FAULTS); break;
     default: resize_scenarios_regions (plan, PLOT_RESIZE); break;
     }
+    if (rng_below (&rng, 3) == 0)
+        s_narrow (plan, &rng);
     return true;
 }
 
@@ -137,6 +169,7 @@ static const story_t s_stories[] = {
     {"region-loss", 2, s_region_loss},
     {"region-cuts", 1, s_region_cuts},
     {"region-replace", 1, s_region_replace},
+    {"congestion", 2, s_congestion},
     {"mix", 6, s_mix},
 };
 

@@ -76,6 +76,8 @@ static void s_add (score_t *sum, const score_t *score)
     sum->compactions += score->compactions;
     sum->forfeits += score->forfeits;
     sum->refused += score->refused;
+    sum->delayed += score->delayed;
+    sum->dropped += score->dropped;
     sum->hints += score->hints;
     sum->twins += score->twins;
     for (int i = 0; i < FAULT_COUNT; i++)
@@ -199,11 +201,12 @@ static void s_print_counts (const totals_t *totals)
             " starts after an unclean stop, %" PRIu64
             " acknowledged writes on too many lost disks, %" PRIu64
             " tombstones told to go, %" PRIu64 " contexts told to shrink, %" PRIu64
-            " messages parked, %" PRIu64 " reads compared with one server\n",
+            " messages parked, %" PRIu64 " reads compared with one server; %" PRIu64
+            " frames over a second in a queue, %" PRIu64 " lost to a full one\n",
             score->messages, score->restarts, score->actions, (double) score->us / 1e6,
             score->refused, score->twins, score->hints, score->checked, score->siblings,
             score->asides, score->apart, score->uncleans, score->forfeits, score->purges,
-            score->compactions, score->parked, score->compared);
+            score->compactions, score->parked, score->compared, score->delayed, score->dropped);
     for (int i = 0; i < RECONFIG_COUNT; i++)
         printf ("%s %" PRIu64 " ", reconfig_name ((reconfig_kind_t) i), score->reconfigs[i]);
     printf ("of members; %" PRIu64 " slots moved, %" PRIu64 " moves called off; struck at steps:",
