@@ -23,8 +23,8 @@ uint64_t clocks_passed_ms (const sim_t *sim)
     uint64_t least_ms = clocks_reached_ms (sim);
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         const node_t *node = &sim->nodes[i];
-        bool gone = node->standing == STANDING_LEFT || node->standing == STANDING_REMOVED;
-        if (!gone && s_off (sim, node->clock_most_ms) < least_ms)
+        bool counted = i < sim->plan.first_count && node->standing == STANDING_IN;
+        if (counted && s_off (sim, node->clock_most_ms) < least_ms)
             least_ms = s_off (sim, node->clock_most_ms);
     }
     return least_ms;

@@ -10,7 +10,8 @@ uint64_t clocks_now_ms (const sim_t *sim, const node_t *node);
 void clocks_set (node_t *node, int64_t off_ms);
 
 /*  Bounds on the latest time that a clock has shown, even if it was set back later: every clock has
- *  passed the first, and no clock the second. The first leaves out former members. */
+ *  passed the first, and no clock the second. The first counts only those who have
+ *  always been members. */
 uint64_t clocks_passed_ms (const sim_t *sim);
 uint64_t clocks_reached_ms (const sim_t *sim);
 

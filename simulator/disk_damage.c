@@ -51,6 +51,7 @@ void disk_damage_strike (sim_t *sim, node_t *self)
                    self->index + 1, place, database == STORE_DATA ? "record" : "hint",
                    (int) (choice.key.size - prefix), (const char *) choice.key.data + prefix);
         lost_disks_count (sim, self, &before, LOSS_RECORD);
+        self->miscounted |= database == STORE_DATA;
         sim->score.faults[FAULT_DAMAGE]++;
     }
     if (database == STORE_HINTS) { /* a replica just drops a damaged hint */

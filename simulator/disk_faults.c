@@ -113,6 +113,7 @@ static void s_empty (sim_t *sim, node_t *self, unsigned how)
     lost_disks_count (sim, self, &before, how);
     ownership_forget (sim, self);
     self->restored = self->unclean = false;
+    self->miscounted &= self->copy != NULL;
     codec_clear (&load_rows_reply_schema, &self->former);
 }
 

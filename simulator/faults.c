@@ -105,6 +105,7 @@ static void s_clock (sim_t *sim, node_t *node)
 
 static void s_break_disk (sim_t *sim, node_t *node)
 {
+    node->broken = true;
     if (rng_below (&sim->rng_faults, 2))
         memory_store_fail_commit (node->store);
     else

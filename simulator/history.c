@@ -146,11 +146,6 @@ bool history_is_promised (const past_write_t *change)
     return change->acked_us > 0 && !change->forfeit;
 }
 
-bool history_is_single (const past_write_t *change)
-{
-    return change->sent == 1 && !change->twin;
-}
-
 bool history_reads (const call_t *get, const past_write_t *change)
 {
     return get->key == change->key &&

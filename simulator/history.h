@@ -9,9 +9,8 @@
  *  - in the set of an acknowledged write must be gone (else: a false sibling, or a resurrection);
  *  - refused in each attempt, or never sent, must not be there (else: an invented value).
  *
- *  Any other put may be there. A put that was sent twice, or minted in two places, may return after
- *  it was replaced (docs/protocol.md, put_id). Under last-write-wins any newer write replaces a
- *  write too (checkers/last_write_wins.h).
+ *  Any other put may be there. Under last-write-wins any newer write replaces a write too
+ *  (checkers/last_write_wins.h).
  */
 #ifndef CARTWHEEL_SIM_HISTORY_H
 #define CARTWHEEL_SIM_HISTORY_H
@@ -21,6 +20,7 @@
 
 #define NO_CHANGE UINT32_MAX
 #define KNOWLEDGE_COUNT 6
+#define HISTORY_TRIES 3u /* of one put */
 
 /*  When a version was made, by the hybrid clock. The dot breaks ties. */
 typedef struct {
@@ -39,6 +39,8 @@ typedef struct {
 typedef struct {
     uint8_t region; /* of its coordinator */
     bool each;
+    bool abroad;     /* that region had no open slot, so the request used another */
+    uint8_t unaware; /* the regions in which the coordinator knew no open slot, as bits */
 } locality_t;
 
 /*  A put or a delete, with all its attempts. Its index in the history is its event. */
@@ -56,21 +58,27 @@ typedef struct {
     bool strict;
     uint32_t sent;     /* attempts */
     uint32_t refused;  /* attempts that the node refused without storing */
+    uint64_t sent_us;  /* of the first attempt */
+    uint64_t tried_us; /* of the last one */
     uint64_t acked_us; /* when a node first answered `ok`; 0: never */
     locality_t scope;  /* of that attempt */
     uint8_t acked_w;   /* the quorum that this answer promised */
     uint8_t filled;    /* the most slots of its partition with owners at once, since it was sent */
     uint32_t minter;   /* the node that was last asked to mint it, plus one; 0: none yet */
     uint64_t life;     /* of that node, when it was asked */
-    bool twin;         /* minted by two processes, or twice by a fallback: two versions may exist */
-    bool scattered;    /* those versions are on two nodes */
-    uint8_t lost;      /* disks that lost it since it was last safe (checkers/lost_disks.h) */
+    /* The operations that have sent its mints. */
+    uint64_t requests[HISTORY_TRIES];
+    bool twin;      /* minted by two processes, or twice by a fallback: two versions may exist */
+    bool scattered; /* those versions are on two nodes */
+    bool doubled;   /* two tries have made a version each (checkers/twins.h) */
+    uint8_t lost;   /* disks that lost it since it was last safe (checkers/lost_disks.h) */
     /* LOSS_UNNOTICED, LOSS_UNCLEAN: a node lost it, and may still answer reads */
     uint8_t unnoticed;
     uint64_t handed_us;    /* when read_quorum_watch last ended its exemption */
-    int parked_copies;     /* that wait for a disk, or were dropped (checkers/parked_messages.c) */
+    int dropped[LIMIT_N];  /* by slot: copies that were refused or wait (checkers/deliveries.h) */
+    bool interrupted;      /* a coordinator ended or lost mail while it worked on it */
     bool forfeit;          /* it was on so many lost disks that it may be gone */
-    instant_t first;       /* under last-write-wins: the oldest version that it made */
+    instant_t first;       /* the oldest version that it made */
     instant_t last;        /* and the newest */
     uint32_t ttl_s;        /* of a put; 0: its value does not expire */
     uint64_t first_end_ms; /* the earliest expiry, by the clocks of the nodes that took the put */
@@ -157,8 +165,6 @@ const knowledge_t *history_recall (history_t *self, rng_t *rng, uint32_t key, ui
 bool history_is_write (op_t op);
 /*  Whether the change was acknowledged, and enough of its disks remain. */
 bool history_is_promised (const past_write_t *change);
-/*  Whether it cannot have made two versions: it was sent once, and minted in one place. */
-bool history_is_single (const past_write_t *change);
 /*  Whether the get reads a value that the change puts or replaces. */
 bool history_reads (const call_t *get, const past_write_t *change);
 /*  Whether each attempt of the change was refused. Then it must never have an effect. */

@@ -11,6 +11,7 @@
 #include "simulator/checkers/replies.h"
 #include "messages/memory.h"
 #include "sim_node.h"
+#include "simulator/checkers/open_regions.h"
 #include "simulator/checkers/read_quorum.h"
 #include "simulator/checkers/stores.h"
 #include "trial_clients.h"
@@ -242,7 +243,9 @@ uint32_t random_clients_send (sim_t *sim, const request_spec_t *spec, const node
                  .due_us = (uint64_t) timeout_ms * 1000 + SIM_SLACK_US,
                  .node = (uint32_t) node->index});
     if (spec->change != NO_CHANGE && !spec->mistake) {
-        sim->history.changes[spec->change].sent++;
+        past_write_t *change = &sim->history.changes[spec->change];
+        change->sent_us = change->sent++ == 0 ? sim->now_us : change->sent_us;
+        change->tried_us = sim->now_us;
         read_quorum_sent (sim, spec->change);
     }
     uint8_t connection[8];
@@ -455,7 +458,7 @@ static void s_again (sim_t *sim, uint32_t client)
     call_t last = sim->history.attempts[self->attempt];
     bool safe = last.change != NO_CHANGE &&
                 (sim->history.changes[last.change].has_put_id || last.op == OP_DELETE);
-    if (!safe || self->tries == 3 || rng_below (&self->rng, 4) == 0) {
+    if (!safe || self->tries == HISTORY_TRIES || rng_below (&self->rng, 4) == 0) {
         random_clients_rest (sim, client);
         return;
     }
@@ -498,6 +501,7 @@ void random_clients_taken (sim_t *sim, const node_t *node, bytes_t connection)
     uint32_t index = s_attempt (sim, connection);
     call_t *attempt = &sim->history.attempts[index];
     attempt->life = node->life;
+    open_regions_observe (sim, attempt);
     if (attempt->change != NO_CHANGE)
         ttl_sent (sim, node, &sim->history.changes[attempt->change]);
     attempt->late = attempt->until_ms > 0 && sim_node_now_us (sim, node) / 1000 > attempt->until_ms;

@@ -1,6 +1,7 @@
 /*  region_operator.c - see region_operator.h. */
 #include "region_operator.h"
 
+#include "simulator/checkers/lags.h"
 #include "simulator/checkers/membership.h"
 #include "simulator/checkers/region_loss.h"
 #include "simulator/checkers/slot_table.h"
@@ -142,16 +143,24 @@ static bool s_lose (sim_t *sim, operator_command_t *command)
     return false;
 }
 
+/*  Asks all members, as `cartwheel status` does. Runs with purges are long, and ask less often. */
+static void s_ask_lags (sim_t *sim)
+{
+    if (!lags_are_open (sim) || (sim->plan.purges && sim->now_us / STEP_US % 16 != 0))
+        return;
+    for (const node_t *node = sim->nodes; node < sim->nodes + sim->plan.nodes_count; node++)
+        if (membership_has (node) || node->standing == STANDING_LEAVING)
+            s_send (sim, (request_spec_t){.op = OP_STATUS}, node);
+}
+
 uint64_t region_operator_act (sim_t *sim, operator_command_t *command)
 {
     plot_t plot = sim->plan.plot;
     if (sim->healed && !command->begun)
         return 0;
+    s_ask_lags (sim);
     if (plot == PLOT_RESIZE)
         return s_resize (sim);
-    for (size_t i = 0; i < sim->plan.nodes_count && !sim->plan.purges; i++)
-        if (membership_has (&sim->nodes[i]) && region_loss_is_pending (sim, &sim->nodes[i]))
-            s_send (sim, (request_spec_t){.op = OP_STATUS}, &sim->nodes[i]);
     command->node = sim->plan.plot_us % sim->plan.first_count;
     if (plot == PLOT_LOSS && !command->begun && sim->plan.seed % 2 == 0 &&
         sim->now_us >= sim->regions.begun_us + sim->plan.plot_us / 2)

@@ -209,6 +209,7 @@ static void s_try (sim_t *sim, uint32_t client)
     if (self->ticket.size > 0)
         GIVE (request, &request, ticket, bytes_lend (self->ticket));
     self->write->sent++;
+    self->write->tried_us = sim->now_us;
     s_ask (sim, client, STAGE_WRITE,
            (request_spec_t){.op = self->write->op,
                             .strict = self->write->strict,

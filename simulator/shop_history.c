@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "clocks.h"
+#include "simulator/checkers/excuses.h"
 #include "messages/memory.h"
 
 void shop_history_init (sim_t *sim)
@@ -42,44 +43,53 @@ void shop_history_learn (shop_key_t *key, const shop_basis_t *basis)
 
 bool shop_history_is_sure (const shop_key_t *key, bool strict, uint64_t sent_us)
 {
-    return strict && !key->forfeit && key->unsure_us < sent_us;
+    return strict && key->unsure_us < sent_us;
 }
 
 bool shop_history_precedes (const shop_write_t *write, uint64_t sent_us)
 {
-    return write->strict && write->acked_us > 0 && write->acked_us < sent_us;
+    return write->strict && !write->forfeit && write->acked_us > 0 && write->acked_us < sent_us;
 }
 
-uint64_t shop_history_passed_ms (const sim_t *sim)
+bool shop_history_is_skewed (const sim_t *sim, const shop_key_t *key)
 {
-    /* The node with the slowest clock may be no member. */
-    return scenario_reconfigures (&sim->plan) ? clocks_reached_ms (sim) : clocks_passed_ms (sim);
+    return excuses_wrong_clock (sim, key->writes[0].sent_us);
 }
 
-static void s_lapse (shop_end_t *end, uint64_t wall_ms, uint64_t knows_us)
+/*  `renewable`: a renewal replaces the end. */
+static void s_lapse (const sim_t *sim, shop_end_t *end, bool renewable, uint64_t wall_ms,
+                     uint64_t knows_us)
 {
-    bool renewed = end->renewed_us > 0 && end->renewed_us < knows_us;
-    end->lapsed = end->lapsed || (end->at_ms > 0 && end->at_ms <= wall_ms && !renewed);
+    bool renewed = renewable && end->renewed_us > 0;
+    bool passed = end->at_ms > 0 && end->at_ms <= clocks_passed_ms (sim);
+    end->passed |= passed && !renewed;
+    end->holds = (passed || (end->at_ms > 0 && end->at_ms <= wall_ms)) &&
+                 !(renewed && end->renewed_us < knows_us);
+    end->lapsed |= end->holds;
 }
 
 void shop_history_lapse (const sim_t *sim, shop_key_t *key, uint64_t wall_ms, uint64_t knows_us)
 {
-    uint64_t passed_ms = shop_history_passed_ms (sim);
-    wall_ms = passed_ms > wall_ms ? passed_ms : wall_ms;
     for (shop_write_t *write = key->writes; write < key->writes + key->count; write++) {
         /* A renewal may have missed a twin, and leaves the `ttl` of fields. */
-        s_lapse (&write->key_end, wall_ms, write->mints == 1 ? knows_us : 0);
-        s_lapse (&write->value_end, wall_ms,
-                 write->mints == 1 && write->puts == SHOP_OWN ? knows_us : 0);
+        s_lapse (sim, &write->key_end, write->mints == 1, wall_ms, knows_us);
+        s_lapse (sim, &write->value_end, write->mints == 1 && write->puts == SHOP_OWN, wall_ms,
+                 knows_us);
     }
 }
 
 void shop_history_lose (sim_t *sim, uint32_t key, bool unnoticed)
 {
     shop_key_t *self = &sim->shop[key];
-    self->forfeit = ++self->lost >= sim->plan.settings.w || self->forfeit;
     if (unnoticed)
         self->unsure_us = UINT64_MAX;
+    if (++self->lost < sim->plan.settings.w)
+        return;
+    self->server.left = true;
+    for (shop_write_t *write = self->writes; write < self->writes + self->count; write++) {
+        write->forfeit = true;
+        write->key_end.renewed_us = write->value_end.renewed_us = 0;
+    }
 }
 
 void shop_history_settle (sim_t *sim, uint32_t key)

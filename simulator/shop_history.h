@@ -14,6 +14,7 @@
 #define SHOP_WRITES_MOST 26u /* of a key; more would exceed the limit of a count */
 #define SHOP_BASES_COUNT 4u  /* contexts of a key that clients keep */
 #define SHOP_NEVER UINT64_MAX
+#define SHOP_AT_REST (SHOP_NEVER - 1)
 #define SHOP_OWN 1u /* as a set of fields: the key's own value */
 #define SHOP_ALL ((1u << NAMES_FIELDS) - 1)
 
@@ -39,10 +40,15 @@ typedef struct {
 
 /*  An end that a write gives to the key, or to its values. */
 typedef struct {
-    uint64_t ttl_ms;     /* as asked for; 0: there is none; SHOP_NEVER: `persist` */
-    uint64_t at_ms;      /* the earliest that a mint had; 0: none yet */
-    uint64_t renewed_us; /* when a renewal that replaces it was acknowledged; 0: none was */
-    bool lapsed;         /* some node was entitled to act on it */
+    uint64_t ttl_ms;  /* as asked for; 0: there is none; SHOP_NEVER: `persist` */
+    uint64_t at_ms;   /* the earliest that a mint had; 0: none yet */
+    uint64_t last_ms; /* the latest */
+    /* When a renewal that replaces it was acknowledged. 0: none was; SHOP_AT_REST: it was not
+     * strict, so only a read at rest must see it. */
+    uint64_t renewed_us;
+    bool passed; /* it has come on all clocks, and was not renewed before */
+    bool holds;  /* it has come for the node that judged the key last */
+    bool lapsed; /* likewise for any node so far */
 } shop_end_t;
 
 /*  A write, with all its tries. No field has both a put and an add. */
@@ -57,8 +63,11 @@ typedef struct {
     shop_basis_t basis;
     uint32_t sent, refused; /* tries; those that were refused without an effect */
     uint32_t mints;         /* that changed a store; with more than one it may have twins */
+    uint32_t outdates;      /* the writes whose ends of the key were gone after its mint */
     uint64_t sent_us;       /* of the first try */
+    uint64_t tried_us;      /* of the last one */
     uint64_t acked_us;      /* 0: never */
+    bool forfeit;           /* w disks of its key were lost since (checkers/lost_disks.h) */
 } shop_write_t;
 
 /*  The key on one server (checkers/one_server.h). */
@@ -78,7 +87,6 @@ typedef struct shop_key {
     shop_basis_t bases[SHOP_BASES_COUNT]; /* the newest first */
     shop_server_t server;
     uint32_t lost;       /* disks with it that were lost since its owners were equal */
-    bool forfeit;        /* w of them were: any write may be gone (checkers/lost_disks.h) */
     uint64_t unsure_us;  /* until then an owner may have answered from an older folder */
     uint64_t watched_us; /* the last look of checkers/shop_space.h */
     uint64_t planned_us; /* when that first found the plan of a fold; 0: never */
@@ -97,8 +105,8 @@ bool shop_history_is_sure (const shop_key_t *key, bool strict, uint64_t sent_us)
 /*  Whether the write is one of those. */
 bool shop_history_precedes (const shop_write_t *write, uint64_t sent_us);
 
-/*  The time up to which owners may have removed what has ended. */
-uint64_t shop_history_passed_ms (const sim_t *sim);
+/*  Whether a clock has been wrong since the key's first write. */
+bool shop_history_is_skewed (const sim_t *sim, const shop_key_t *key);
 /*  A node judges the key by `wall_ms`, with all renewals that were acknowledged before `knows_us`.
  *  Notes the ends that it may act on. */
 void shop_history_lapse (const sim_t *sim, shop_key_t *key, uint64_t wall_ms, uint64_t knows_us);

@@ -4,14 +4,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "simulator/checkers/excuses.h"
 #include "simulator/checkers/replica_reads.h"
 #include "cold_reads.h"
 #include "disk_damage.h"
+#include "simulator/checkers/deliveries.h"
 #include "simulator/checkers/due_times.h"
 #include "simulator/checkers/shop_space.h"
 #include "simulator/checkers/fences.h"
 #include "simulator/checkers/hint_deletion.h"
-#include "simulator/checkers/last_write_wins.h"
+#include "simulator/checkers/twins.h"
 #include "messages/control.h"
 #include "messages/memory.h"
 #include "network.h"
@@ -56,6 +58,7 @@ void sim_node_clone (sim_t *sim, node_t *self, const node_t *original)
     node_settings_clone (sim, self, original);
     self->ahead_us = original->ahead_us;
     self->store = memory_store_backup (original->store);
+    self->miscounted = original->miscounted;
     self->clone = true;
 }
 
@@ -71,6 +74,7 @@ static void s_end_roles (node_t *self)
         memset (actor, 0, sizeof *actor);
     }
     self->up = false;
+    self->broken = false;
     self->flushing = false;
     self->flush_again = false;
     self->kill_countdown = 0;
@@ -146,9 +150,9 @@ static void s_send (sim_t *sim, node_t *self, role_id_t from, effect_t *effect)
 }
 
 /*  Whether an actor of the node may end its process. */
-static bool s_may_halt (const sim_t *sim, const node_t *self)
+static bool s_may_halt (const node_t *self)
 {
-    return self->clone || self->standing >= STANDING_DEAD || sim->plan.on[FAULT_BROKEN_DISK];
+    return self->clone || self->standing >= STANDING_DEAD || self->broken;
 }
 
 static void s_carry_out (sim_t *sim, node_t *self, role_id_t role, effect_t *effect)
@@ -164,7 +168,7 @@ static void s_carry_out (sim_t *sim, node_t *self, role_id_t role, effect_t *eff
         trace_say (&sim->trace, sim->now_us, "node%zu %-11s halts: %s", self->index + 1,
                    role_name (role), effect->text);
         sim->observers->halted (sim, self);
-        if (!s_may_halt (sim, self))
+        if (!s_may_halt (self))
             sim_fail (sim, "contract", "node%zu halts without a cause: %s", self->index + 1,
                       effect->text);
         if (self->clone || self->standing >= STANDING_DEAD)
@@ -202,7 +206,8 @@ static bool s_dies (sim_t *sim, node_t *self)
 static void s_stored (sim_t *sim, const node_t *self, const message_t *message)
 {
     slot_acks_stored (sim, self, message);
-    last_write_wins_stored (sim, self, message);
+    twins_stored (sim, self, message);
+    deliveries_stored (sim, self, message);
 }
 
 /*  Whether the effect requests a flush that no write waits for. A power cut draws how many of such
@@ -249,6 +254,7 @@ static void s_step_checked (sim_t *sim, node_t *self, role_id_t role, const even
     if (shops)
         shop_mints_after (sim, self, &event->message->mint, home);
     s_watch_rest (sim, self, role, event);
+    excuses_watch (sim, self);
     if (drop)
         hint_deletion_after (sim, self, drop);
     if (role == ROLE_REPLICA) {
@@ -346,6 +352,7 @@ void sim_node_start (sim_t *sim, node_t *self)
 void sim_node_end (sim_t *sim, node_t *self)
 {
     sim->changed_us = sim->now_us;
+    deliveries_interrupt (sim, self);
     s_end_roles (self);
     ownership_ended (self);
     if (!sim->plan.prepared)
@@ -416,9 +423,10 @@ void sim_node_arrive (sim_t *sim, node_t *self, letter_t **letter_p)
     if (self->up && !actor->role)
         sim->observers->stand_in (sim, self, letter);
     else if (self->up && actor->count >= sim->plan.mailbox_count && !sim->healed &&
-             !control_is (letter->message))
+             !control_is (letter->message)) {
         sim->score.faults[FAULT_OVERFLOW]++;
-    else if (self->up) {
+        deliveries_interrupt (sim, self);
+    } else if (self->up) {
         if (actor->count == actor->capacity) {
             size_t capacity = actor->capacity ? actor->capacity * 2 : 16;
             letter_t **mail = memory_new (capacity, sizeof *mail);

@@ -152,6 +152,8 @@ struct node {
     bool lost;                /* it lost its disk since all slots were last ready */
     bool restored;            /* it runs on a restored copy, and has not noticed yet */
     bool unclean;             /* the machine stopped with unflushed writes */
+    bool miscounted;          /* damage has changed a record of this folder behind its census */
+    bool broken;              /* its disk fails the next commit or flush, or has */
     bool clone;
     uint64_t lost_us;
     bool asked;        /* a request for the roots of its trees is open */
@@ -214,6 +216,7 @@ typedef struct {
 
 typedef struct {
     uint64_t reclaimed_us;     /* of the last row that `reclaims`; 0: none */
+    uint64_t written_us;       /* when a row of `now` last changed */
     bool founded;              /* the cluster is complete, and the load begins */
     uint64_t cluster;          /* its id */
     row_history_t *slots;      /* partition * n + slot */
@@ -291,7 +294,10 @@ typedef struct {
     uint64_t begun_us;                  /* the load; 0: not yet, or there are no regions */
     uint64_t level_us[SIM_NODES];       /* by node: when it was last asked and had no lag */
     uint64_t crossed_us[LIMIT_REGIONS]; /* likewise for all nodes of a region at once */
-    uint64_t written_us[LIMIT_REGIONS]; /* its last acknowledged write */
+    uint64_t even_us;                   /* likewise for all members */
+    uint64_t written_us;                /* the last acknowledged write */
+    uint64_t filled_us[LIMIT_REGIONS];  /* since when its replicas are complete; 0: they are not */
+    unsigned lost;                      /* regions, as bits */
     uint64_t cleared_us[PLAN_PARTITIONS][SIM_NODES]; /* when a purge last asked that node */
     uint32_t writes;
     uint32_t crossings; /* states that their coordinators sent to other regions */
@@ -391,10 +397,13 @@ struct sim {
     struct shop_key *shop;                   /* their history, by key; NULL: none */
     uint32_t ops_left;
     uint32_t clients_left;
-    bool healed;          /* faults are over */
-    uint64_t fault_epoch; /* counts faults_start: faults of an earlier epoch are ignored */
-    bool faults_paused;   /* timed faults are off until the cluster is complete */
-    uint64_t changed_us;  /* when a node or a link last failed, or a node started */
+    bool healed;             /* faults are over */
+    uint64_t fault_epoch;    /* counts faults_start: faults of an earlier epoch are ignored */
+    bool faults_paused;      /* timed faults are off until the cluster is complete */
+    uint64_t changed_us;     /* when a node or a link last failed, or a node started */
+    uint64_t full_us;        /* when a replica last ran with a full disk */
+    uint64_t broken_us;      /* likewise, with a broken one */
+    uint64_t wrong_clock_us; /* when an actor last ran with a wrong clock */
     /* By partition * n + slot: the least version which shows that the slot's loss was noticed. */
     uint64_t *renewed;
     damaged_record_t damaged_record;

@@ -7,6 +7,7 @@
 #include "random_clients.h"
 #include "actors/replica/metadata_store.h"
 #include "core/ring.h"
+#include "simulator/checkers/lost_disks.h"
 #include "simulator/checkers/slot_rows.h"
 
 #define LATE_US 8000000u /* the longest delay between the two operators */
@@ -124,6 +125,7 @@ bool split_brain_is_over (sim_t *sim)
         return false;
     split_brain->over = true;
     slot_rows_agree (sim, membership_first (sim)->view.slots);
+    lost_disks_reunite (sim);
     s_check_sides (sim);
     return true;
 }
@@ -137,15 +139,13 @@ void split_brain_halted (sim_t *sim, node_t *node)
 bool split_brain_silences (const sim_t *sim, const char *checker)
 {
     /* While there are two sides, the rows and counts that these checkers use are ambiguous. */
-    static const char *const contested[] = {"one-owner", "row-writer", "left",      "retired",
-                                            "fence",     "unmoved",    "hint-kept", "identity"};
-    static const char *const counted[] = {"slot-forgets", "dual",      "rebuilt-too-early",
-                                          "stale-read",   "not-found", "no-double-count",
-                                          "durable"};
+    static const char *const contested[] = {
+        "one-owner",         "row-writer", "left",      "retired",         "fence",
+        "unmoved",           "hint-kept",  "identity",  "slot-forgets",    "dual",
+        "rebuilt-too-early", "stale-read", "not-found", "no-double-count", "durable"};
+    const split_brain_t *split_brain = &sim->operator.split_brain;
     bool silent = false;
     for (size_t i = 0; i < sizeof contested / sizeof *contested; i++)
-        silent = silent || (!sim->operator.split_brain.over && strcmp (checker, contested[i]) == 0);
-    for (size_t i = 0; i < sizeof counted / sizeof *counted; i++)
-        silent = silent || strcmp (checker, counted[i]) == 0;
-    return sim->plan.split_brain && silent;
+        silent = silent || strcmp (checker, contested[i]) == 0;
+    return split_brain->side != 0 && !split_brain->over && silent;
 }

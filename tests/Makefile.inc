@@ -23,7 +23,7 @@ LDADD = libclient.a $(node_libraries) $(SODIUM_LIBS) $(JANSSON_LIBS) $(CRITERION
 # so neither libtool nor our flags.
 preloaded = $(AM_V_CCLD)$(CC) -std=c11 -D_GNU_SOURCE -O1 -g $(WARNINGS) -shared -fPIC -o $@
 
-TESTS = $(unit_tests) %D%/core/symbols.sh
+TESTS = $(unit_tests) %D%/core/symbols.sh %D%/sim/exemptions.sh
 TEST_EXTENSIONS = .sh
 LOG_COMPILER = $(SHELL_FOR_TESTS) $(srcdir)/%D%/watch
 SH_LOG_COMPILER = $(SHELL_FOR_TESTS)

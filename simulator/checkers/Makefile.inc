@@ -3,16 +3,20 @@
 libsimulator_a_SOURCES += \
 	%D%/at_rest.c %D%/at_rest.h \
 	%D%/counts.c %D%/counts.h \
+	%D%/deliveries.c %D%/deliveries.h \
 	%D%/due_times.c %D%/due_times.h \
+	%D%/excuses.c %D%/excuses.h \
 	%D%/far_links.c %D%/far_links.h \
 	%D%/fences.c %D%/fences.h \
 	%D%/hint_deletion.c %D%/hint_deletion.h \
 	%D%/inventory.c %D%/inventory.h \
+	%D%/lags.c %D%/lags.h \
 	%D%/last_write_wins.c %D%/last_write_wins.h \
 	%D%/lost_disks.c %D%/lost_disks.h \
 	%D%/membership.c %D%/membership.h \
 	%D%/merkle_trees.c %D%/merkle_trees.h \
 	%D%/one_server.c %D%/one_server.h \
+	%D%/open_regions.c %D%/open_regions.h \
 	%D%/ownership.c %D%/ownership.h \
 	%D%/parked_messages.c %D%/parked_messages.h \
 	%D%/read_quorum.c %D%/read_quorum.h \
@@ -32,4 +36,5 @@ libsimulator_a_SOURCES += \
 	%D%/stores.c %D%/stores.h \
 	%D%/summaries.c %D%/summaries.h \
 	%D%/ttl.c %D%/ttl.h \
-	%D%/ttl_space.c %D%/ttl_space.h
+	%D%/ttl_space.c %D%/ttl_space.h \
+	%D%/twins.c %D%/twins.h

@@ -22,44 +22,49 @@
 #include "merkle_trees.h"
 #include "simulator/names.h"
 #include "far_links.h"
+#include "twins.h"
+#include "deliveries.h"
 
 #define SETTLE_US 6000000 /* longer than the longest time-out and delay together */
 #define ROUNDS 2
 #define LISTED_MS 60000u   /* from the last read of a key to its listing, at most */
 #define ENDS_SOON SIZE_MAX /* in place of a number of values: the key may be listed or not */
 
+/*  The put's value is there, so no acknowledged write may have replaced it. */
+static void s_check_shown (sim_t *sim, uint32_t index)
+{
+    const history_t *history = &sim->history;
+    const past_write_t *put = &history->changes[index];
+    for (uint32_t i = 0; i < history->changes_count; i++) {
+        const past_write_t *by = &history->changes[i];
+        if (!history_is_promised (by) || !set_has (by->shown, index))
+            continue;
+        const char *checker = twins_checker (twins_comeback (sim, put, by),
+                                             by->remove ? "resurrection" : "false-siblings");
+        if (checker)
+            sim_fail (sim, checker,
+                      "put %u of key-%u is there, and the acknowledged %s %u had seen it", index,
+                      put->key, by->remove ? "delete" : "put", i);
+    }
+}
+
 /*  Compares a key's values at rest with the history. */
 static void s_check_values (sim_t *sim, uint32_t key, const uint64_t *values)
 {
     const history_t *history = &sim->history;
-    uint64_t *by_put = set_new (history), *by_delete = set_new (history);
-    for (uint32_t i = 0; i < history->changes_count; i++)
-        if (history_is_promised (&history->changes[i]))
-            set_unite (history, history->changes[i].remove ? by_delete : by_put,
-                       history->changes[i].shown);
     for (uint32_t i = 0; i < history->changes_count; i++) {
         const past_write_t *change = &history->changes[i];
         if (change->key != key || change->remove)
             continue;
-        bool there = set_has (values, i);
-        if (!there && history_is_promised (change) && !set_has (history->touched, i) &&
-            !ttl_is_gone (sim, change))
+        if (set_has (values, i))
+            s_check_shown (sim, i);
+        else if (history_is_promised (change) && !set_has (history->touched, i) &&
+                 !ttl_is_gone (sim, change))
             sim_fail (
                 sim, "lost-write",
                 "put %u of key-%u was acknowledged, nobody who saw it replaced it, and it is gone",
                 i, key);
-        /* A put that was sent again, or minted in two places, may have a twin that returns
-         * (docs/protocol.md, put_id). */
-        if (there && history_is_single (change) && set_has (by_put, i))
-            sim_fail (sim, "false-siblings",
-                      "put %u of key-%u stands beside the acknowledged put that replaced it", i,
-                      key);
-        if (there && history_is_single (change) && set_has (by_delete, i))
-            sim_fail (sim, "resurrection", "put %u of key-%u is back after a delete that saw it", i,
-                      key);
     }
-    free (by_put);
-    free (by_delete);
 }
 
 static void s_check_key (sim_t *sim, uint32_t key, const get_reply_t *got)
@@ -178,7 +183,7 @@ void at_rest_check (sim_t *sim)
     settle_await_peace (sim);
     disk_faults_check (sim);
     far_links_check (sim);
-    stores_check_delivered (sim);
+    deliveries_check (sim);
     if (scenario_compares (&sim->plan) && !sim->failed)
         stores_await_equal (sim);
     lost_disks_settle (sim);

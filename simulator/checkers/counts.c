@@ -50,9 +50,8 @@ void counts_check (sim_t *sim, uint32_t key, int64_t count, uint64_t since_us, l
         if (add->key != key)
             continue;
         /* Until the cluster is at rest, a copy of a sloppy add may be a hint. */
-        uint64_t due_us = since_us == COUNTS_AT_REST                          ? add->acked_us
-                          : read_quorum_meets (sim, scope, add->strict_scope) ? add->strict_us
-                                                                              : 0;
+        bool meets = !add->unnoticed && read_quorum_meets (sim, scope, add->strict_scope);
+        uint64_t due_us = since_us == COUNTS_AT_REST ? add->acked_us : meets ? add->strict_us : 0;
         if (times > 1)
             sim_fail (sim, "counted", "add %u of key-%u is counted %u times", i, key, times);
         else if (times > 0 && add->refused >= add->sent)
@@ -64,12 +63,13 @@ void counts_check (sim_t *sim, uint32_t key, int64_t count, uint64_t since_us, l
     }
 }
 
-void counts_lose (sim_t *sim, uint32_t key, uint64_t adds)
+void counts_lose (sim_t *sim, uint32_t key, uint64_t adds, bool unnoticed)
 {
     for (uint32_t i = 0; adds != 0 && i < s_adds (sim); i++) {
         added_once_t *add = &sim->counter_clients->adds[i];
         if (add->key != key || (adds >> 2 * add->place & 3) == 0 || add->forfeit)
             continue;
+        add->unnoticed |= unnoticed;
         add->forfeit = ++add->lost >= sim->plan.settings.w;
         sim->score.forfeits += add->forfeit && add->acked_us > 0;
     }
@@ -78,8 +78,10 @@ void counts_lose (sim_t *sim, uint32_t key, uint64_t adds)
 void counts_settle (sim_t *sim, uint32_t key)
 {
     for (uint32_t i = 0; i < s_adds (sim); i++)
-        if (sim->counter_clients->adds[i].key == key)
+        if (sim->counter_clients->adds[i].key == key) {
             sim->counter_clients->adds[i].lost = 0;
+            sim->counter_clients->adds[i].unnoticed = false;
+        }
 }
 
 bool counts_at_risk (const sim_t *sim)

@@ -38,7 +38,7 @@ void far_links_answered (sim_t *sim, uint32_t index, status_t status)
     uint64_t took_us = sim->now_us - attempt->sent_us;
     if (writes && status == STATUS_OK) {
         sim->regions.writes++;
-        sim->regions.written_us[attempt->scope.region] = sim->now_us;
+        sim->regions.written_us = sim->now_us;
     }
     if (sim->plan.plot != PLOT_CUTS || attempt->scope.each || attempt->floor || attempt->ticket ||
         !(writes || attempt->op == OP_GET || attempt->op == OP_KEYS))

@@ -57,8 +57,10 @@ static bool s_is_anothers (const sim_t *sim, const node_t *self, const message_t
     if (hint || view->cluster == 0 || !slot_table_fit (sim, &row) ||
         (stores && message->from.role != ROLE_COORDINATOR && message->from.role != ROLE_REPLICA))
         return false;
-    return view->slots[slot_table_place (sim, &row)].owner != view->node &&
-           !(stores && slot_rows_await (sim, &row, view->node));
+    const slot_t *known = &view->slots[slot_table_place (sim, &row)];
+    row.version = known->version;
+    row.force = known->force;
+    return known->owner != view->node && !(stores && slot_rows_await (sim, &row, view->node));
 }
 
 /*  Whether the message reads a record that is damaged on this disk. */

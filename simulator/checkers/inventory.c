@@ -17,6 +17,21 @@ typedef struct {
     size_t damaged;
 } inventory_scan_t;
 
+static void s_note (const sim_t *sim, inventory_t *self, uint32_t key, const object_t *object,
+                    bool owned)
+{
+    int64_t count;
+    if (share_sum (object, (bytes_t){0}, &count))
+        self->adds[key] |= (uint64_t) count;
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        uint32_t put = history_put (&sim->history, object->siblings.items[i].value);
+        if (put != NO_CHANGE)
+            set_add (self->puts, put);
+        if (put != NO_CHANGE && owned)
+            set_add (self->owned, put);
+    }
+}
+
 static bool s_visit (void *argument, bytes_t key, bytes_t value)
 {
     inventory_scan_t *scan = argument;
@@ -34,16 +49,8 @@ static bool s_visit (void *argument, bytes_t key, bytes_t value)
     if (scan->inventory && number != UINT32_MAX) {
         /* The prefix tells a hint from the owner's record. */
         scan->inventory->states[number] += record.hash + scan->prefix;
-        int64_t count;
-        if (share_sum (&object, (bytes_t){0}, &count))
-            scan->inventory->adds[number] |= (uint64_t) count;
-        for (size_t i = 0; i < object.siblings.count; i++) {
-            uint32_t put = history_put (&scan->sim->history, object.siblings.items[i].value);
-            if (put != NO_CHANGE)
-                set_add (scan->inventory->puts, put);
-            if (put != NO_CHANGE && scan->prefix == RECORD_KEY_PREFIX_BYTES)
-                set_add (scan->inventory->owned, put);
-        }
+        s_note (scan->sim, scan->inventory, number, &object,
+                scan->prefix == RECORD_KEY_PREFIX_BYTES);
     }
     codec_clear (&object_schema, &object);
     return true;
@@ -58,14 +65,34 @@ static size_t s_take (sim_t *sim, const node_t *node, inventory_t *inventory)
     return scan.damaged;
 }
 
-inventory_t *inventory_new (sim_t *sim, const node_t *node)
+static inventory_t *s_new (const sim_t *sim)
 {
     inventory_t *self = memory_new (1, sizeof *self);
     self->puts = set_new (&sim->history);
     self->owned = set_new (&sim->history);
     self->states = memory_new (sim->plan.keys_count, sizeof *self->states);
     self->adds = memory_new (sim->plan.keys_count, sizeof *self->adds);
+    return self;
+}
+
+inventory_t *inventory_new (sim_t *sim, const node_t *node)
+{
+    inventory_t *self = s_new (sim);
     self->damaged = s_take (sim, node, self);
+    return self;
+}
+
+inventory_t *inventory_merged (const sim_t *sim, uint32_t nodes)
+{
+    inventory_t *self = s_new (sim);
+    for (uint32_t key = 0; key < sim->plan.keys_count; key++) {
+        object_t object;
+        bytes_t all = inventory_merge (sim, key, nodes);
+        if (object_decode (all, &object) == 0)
+            s_note (sim, self, key, &object, false);
+        object_clear (&object);
+        bytes_clear (&all);
+    }
     return self;
 }
 
@@ -94,6 +121,22 @@ bytes_t inventory_state (const sim_t *sim, const node_t *node, const mint_t *min
         store_get (node->store, mint->hint ? STORE_HINTS : STORE_DATA, key, &value) == STORE_OK &&
         record_decode (value, &record, NULL) == 0;
     return found ? record.object : bytes_view (NULL, 0);
+}
+
+bytes_t inventory_merge (const sim_t *sim, uint32_t key, uint32_t nodes)
+{
+    char text[32];
+    bytes_t all = {0}, name = names_key (key, text, sizeof text);
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        for (uint8_t slot = 0; (nodes >> i & 1) && slot <= sim->plan.settings.n; slot++) {
+            mint_t place = {.key = name, .slot = slot, .hint = slot < sim->plan.settings.n};
+            bytes_t more = object_merge_states (all, inventory_state (sim, &sim->nodes[i], &place));
+            if (more.size == 0)
+                continue;
+            bytes_clear (&all);
+            all = more;
+        }
+    return all;
 }
 
 size_t inventory_damaged (sim_t *sim)

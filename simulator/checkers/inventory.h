@@ -14,11 +14,18 @@ typedef struct {
 } inventory_t;
 
 inventory_t *inventory_new (sim_t *sim, const node_t *node);
+/*  The `puts` and `adds` that are left if these nodes, given as bits, merge all that they hold. */
+inventory_t *inventory_merged (const sim_t *sim, uint32_t nodes);
 void inventory_destroy (inventory_t **self_p);
 
 /*  The state in the record that the mint is for, valid until the store's next call. Empty if it is
  *  missing or unreadable. */
 bytes_t inventory_state (const sim_t *sim, const node_t *node, const mint_t *mint);
+
+/*  The merge of all records and hints of the key on these nodes, given as bits. The caller owns
+ *  it. */
+#define INVENTORY_ALL UINT32_MAX
+bytes_t inventory_merge (const sim_t *sim, uint32_t key, uint32_t nodes);
 
 /*  The number of records in all stores that cannot be read. */
 size_t inventory_damaged (sim_t *sim);

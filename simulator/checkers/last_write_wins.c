@@ -2,9 +2,6 @@
 #include "last_write_wins.h"
 #include "ttl.h"
 
-#include "core/object.h"
-#include "inventory.h"
-
 uint32_t last_write_wins_change (const sim_t *sim, const mint_t *mint)
 {
     const history_t *history = &sim->history;
@@ -16,29 +13,6 @@ uint32_t last_write_wins_change (const sim_t *sim, const mint_t *mint)
                                                    sizeof history->changes[i].put_id)))
             return i;
     return NO_CHANGE;
-}
-
-void last_write_wins_stored (sim_t *sim, const node_t *self, const message_t *message)
-{
-    object_t object;
-    if (!sim->history.latest || message->type != MESSAGE_mint)
-        return;
-    const mint_t *mint = &message->mint;
-    uint32_t index = last_write_wins_change (sim, mint);
-    if (index == NO_CHANGE || object_decode (inventory_state (sim, self, mint), &object) != 0)
-        return;
-    past_write_t *change = &sim->history.changes[index];
-    for (size_t i = 0; i < object.siblings.count; i++) {
-        const sibling_t *sibling = &object.siblings.items[i];
-        instant_t made = {.hlc = sibling->hlc, .dot = sibling->dot};
-        if (!bytes_equal (sibling->put_id, mint->put_id))
-            continue;
-        if (change->first.hlc == 0 || history_precedes (made, change->first))
-            change->first = made;
-        if (history_precedes (change->last, made))
-            change->last = made;
-    }
-    object_clear (&object);
 }
 
 /*  The change that won at rest: the put of the key's value, else the newest possible delete or
@@ -67,7 +41,7 @@ static bool s_may_be_purged (const sim_t *sim, const past_write_t *change)
     for (uint32_t i = 0; i < history->changes_count && !deleted; i++)
         deleted = history->changes[i].key == change->key && history->changes[i].remove &&
                   history_precedes (change->first, history->changes[i].last);
-    return sim->plan.purges && deleted;
+    return deleted && sim->promises.purged[change->key].vv.count > 0;
 }
 
 void last_write_wins_check (sim_t *sim, uint32_t key, const uint64_t *values)
@@ -83,7 +57,7 @@ void last_write_wins_check (sim_t *sim, uint32_t key, const uint64_t *values)
         if (!won)
             sim_fail (sim, "newest", "%s %u of key-%u was acknowledged, and the key is not there",
                       what, i, key);
-        else if (set_has (change->shown, winner) && history_is_single (won))
+        else if (set_has (change->shown, winner) && !won->doubled)
             sim_fail (sim, "overtaken",
                       "%s %u of key-%u wins over the acknowledged %s %u, which had seen it",
                       won->remove ? "delete" : "put", winner, key, what, i);

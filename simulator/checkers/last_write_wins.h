@@ -16,9 +16,6 @@
  *  unknown. */
 uint32_t last_write_wins_change (const sim_t *sim, const mint_t *mint);
 
-/*  Call after the replica's step with the message. */
-void last_write_wins_stored (sim_t *sim, const node_t *self, const message_t *message);
-
 /*  At rest: checks the values of the key. */
 void last_write_wins_check (sim_t *sim, uint32_t key, const uint64_t *values);
 

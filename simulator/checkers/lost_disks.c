@@ -82,6 +82,7 @@ static void s_ask_renewal (sim_t *sim, const node_t *node)
 void lost_disks_count (sim_t *sim, node_t *node, inventory_t **before_p, unsigned how)
 {
     inventory_t *after = inventory_new (sim, node);
+    uint8_t unnoticed = how & (LOSS_UNNOTICED | LOSS_UNCLEAN);
     /* For a whole region, region_loss.h has decided what is forfeit. */
     bool decided = sim->plan.plot == PLOT_LOSS && node->standing == STANDING_DEAD;
     history_touch (&sim->history);
@@ -96,17 +97,17 @@ void lost_disks_count (sim_t *sim, node_t *node, inventory_t **before_p, unsigne
         trace_say (&sim->trace, sim->now_us,
                    "node%zu loses change %u of key-%u, acknowledged at %u", node->index + 1, i,
                    change->key, change->acked_w);
-        change->unnoticed |= how & (LOSS_UNNOTICED | LOSS_UNCLEAN);
+        change->unnoticed |= unnoticed;
         if (change->lost >= change->w && !change->forfeit) {
             change->forfeit = true;
             sim->score.forfeits += change->acked_us > 0;
         }
     }
     for (uint32_t key = 0; !decided && key < sim->plan.keys_count; key++)
-        counts_lose (sim, key, (*before_p)->adds[key] & ~after->adds[key]);
+        counts_lose (sim, key, (*before_p)->adds[key] & ~after->adds[key], unnoticed);
     for (uint32_t key = 0; sim->plan.shop && key < sim->plan.keys_count; key++)
         if (s_took_key (key, *before_p, after, how))
-            shop_history_lose (sim, key, how & (LOSS_UNNOTICED | LOSS_UNCLEAN));
+            shop_history_lose (sim, key, unnoticed);
     inventory_destroy (&after);
     inventory_destroy (before_p);
     node->lost_us = sim->now_us;
@@ -114,6 +115,14 @@ void lost_disks_count (sim_t *sim, node_t *node, inventory_t **before_p, unsigne
     slot_acks_lost (sim, node);
     if (!(how & LOSS_RECORD))
         s_ask_renewal (sim, node);
+}
+
+void lost_disks_reunite (sim_t *sim)
+{
+    for (uint32_t i = 0; i < sim->history.changes_count; i++)
+        sim->history.changes[i].unnoticed |= LOSS_UNCLEAN;
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        slot_acks_lost (sim, &sim->nodes[i]);
 }
 
 bool lost_disks_whole (const sim_t *sim)
@@ -137,9 +146,7 @@ size_t lost_disks_intact (const sim_t *sim)
 /*  Whether all owners of the key hold the same state, and no node holds a hint of it. */
 static bool s_is_equal (sim_t *sim, uint32_t key, inventory_t *const *inventories)
 {
-    char text[32];
-    uint32_t partition = ring_partition (sim->plan.settings.partitions,
-                                         hash_bytes (names_key (key, text, sizeof text)));
+    uint32_t partition = slot_table_partition (sim, key);
     const inventory_t *first = NULL;
     unsigned owners = 0;
     for (uint32_t s = 0; s < sim->plan.settings.n; s++) {

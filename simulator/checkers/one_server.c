@@ -49,7 +49,7 @@ static bool s_is_decided (const sim_t *sim, const shop_key_t *key, bool strict, 
                           uint64_t wall_ms)
 {
     const shop_server_t *self = &key->server;
-    uint64_t passed_ms = shop_history_passed_ms (sim);
+    uint64_t passed_ms = clocks_passed_ms (sim);
     return !self->left && shop_history_is_sure (key, strict, sent_us) &&
            (self->last == NULL || shop_history_precedes (self->last, sent_us)) &&
            !s_ends_within (self, SHOP_ALL, wall_ms, passed_ms) &&
@@ -66,13 +66,14 @@ static bool s_is_plain (const shop_write_t *write)
 }
 
 /*  Whether the write's outcome depends on what its home knows. */
-static bool s_needs_home (const sim_t *sim, const shop_server_t *self, const shop_write_t *write,
+static bool s_needs_home (const sim_t *sim, const shop_key_t *key, const shop_write_t *write,
                           uint64_t wall_ms)
 {
+    const shop_server_t *self = &key->server;
     bool ends = write->key_end.ttl_ms > 0, blind = write->basis.context.size == 0;
     bool ordered = ends || (sim->history.latest && (write->puts & SHOP_OWN));
     return !write->basis.over &&
-           (s_is_over (self, wall_ms) || (blind && ordered && sim->plan.on[FAULT_CLOCK]) ||
+           (s_is_over (self, wall_ms) || (blind && ordered && shop_history_is_skewed (sim, key)) ||
             (ends && s_ends_within (self, SHOP_OWN, wall_ms, SHOP_NEVER - 1)));
 }
 
@@ -129,7 +130,7 @@ void one_server_write (const sim_t *sim, shop_key_t *key, const shop_write_t *wr
 {
     shop_server_t *self = &key->server;
     self->left = !s_can_follow (sim, key, write, wall_ms) ||
-                 (!informed && s_needs_home (sim, self, write, wall_ms));
+                 (!informed && s_needs_home (sim, key, write, wall_ms));
     bool renews = write->op == OP_EXPIRE || write->op == OP_PERSIST;
     if (write->basis.over || s_is_over (self, wall_ms))
         *self = (shop_server_t){.left = self->left, .anew = !renews, .end_ms = SHOP_NEVER};
@@ -159,7 +160,8 @@ static bool s_is_outdated (const sim_t *sim, const shop_key_t *key, const shop_r
 {
     for (unsigned i = 0; i < key->count; i++)
         if ((read->basis.shown.of[field] >> i & 1) && (key->writes[i].puts >> field & 1))
-            return sim->plan.on[FAULT_CLOCK] || key->writes[i].acked_us + APART_US > write->sent_us;
+            return shop_history_is_skewed (sim, key) ||
+                   key->writes[i].acked_us + APART_US > write->sent_us;
     return false;
 }
 

@@ -396,6 +396,11 @@ static void s_minting (sim_t *sim, const node_t *at, const mint_t *mint)
     }
     change->minter = (uint32_t) at->index + 1;
     change->life = at->life;
+    size_t known = 0;
+    while (known + 1 < HISTORY_TRIES && change->requests[known] != 0 &&
+           change->requests[known] != mint->request)
+        known++;
+    change->requests[known] = mint->request;
 }
 
 /*  ---- observed messages ---- */

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "core/hash.h"
-#include "core/object.h"
+#include "deliveries.h"
 #include "messages/memory.h"
 
 /*  Empty if the message is not about one key. */
@@ -23,23 +23,6 @@ static bool s_is_overdue (const sim_t *sim, const parked_message_t *item)
     return sim->now_us - item->since_us > LIMIT_PARKED_MS * 1000ull;
 }
 
-/*  No hint stands in for a hint, or for a coordinator's own copy. If the message is one of these,
- *  adds `step` to `parked_copies` of each put in it. */
-static void s_count_copy (sim_t *sim, const node_t *self, const message_t *message, int step)
-{
-    object_t object;
-    bool own = message->from.node == 0 || message->from.node == self->view.node;
-    if (message->type != MESSAGE_replicate || !(message->replicate.hint || own) ||
-        object_decode (message->replicate.state, &object) != 0)
-        return;
-    for (size_t i = 0; i < object.siblings.count; i++) {
-        uint32_t put = history_put (&sim->history, object.siblings.items[i].value);
-        if (put != NO_CHANGE)
-            sim->history.changes[put].parked_copies += step;
-    }
-    object_clear (&object);
-}
-
 void parked_messages_offered (sim_t *sim, node_t *self, const message_t *message)
 {
     parked_messages_t *list = &self->parked;
@@ -52,7 +35,7 @@ void parked_messages_offered (sim_t *sim, node_t *self, const message_t *message
     list->items = memory_resize (list->items, kept + 1, sizeof *list->items);
     list->items[kept] = (parked_message_t){message, hash_bytes (s_key (message)), sim->now_us};
     list->count = kept + 1;
-    s_count_copy (sim, self, message, 1);
+    deliveries_count (sim, self, message, 1);
 }
 
 void parked_messages_stepped (sim_t *sim, node_t *self, const message_t *message)
@@ -62,7 +45,7 @@ void parked_messages_stepped (sim_t *sim, node_t *self, const message_t *message
     size_t at = 0;
     if (key.size == 0)
         return;
-    s_count_copy (sim, self, message, -1);
+    deliveries_count (sim, self, message, -1);
     for (; at < list->count && list->items[at].message != message; at++)
         if (list->items[at].hash == hash_bytes (key) && !s_is_overdue (sim, &list->items[at]))
             sim_fail (sim, "parked-order",

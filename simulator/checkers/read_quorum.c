@@ -6,6 +6,7 @@
 #include "simulator/names.h"
 #include "slot_table.h"
 #include "inventory.h"
+#include "ttl.h"
 
 static uint32_t s_partition (const sim_t *sim, bytes_t key)
 {
@@ -19,8 +20,7 @@ static const slot_t *s_row (const sim_t *sim, const node_t *node, uint32_t parti
 
 static uint32_t s_partition_of (const sim_t *sim, const past_write_t *change)
 {
-    char text[32];
-    return s_partition (sim, names_key (change->key, text, sizeof text));
+    return slot_table_partition (sim, change->key);
 }
 
 /* ---- writes whose only copy may be with the other holder of a reclaimed slot ---- */
@@ -70,7 +70,7 @@ void read_quorum_watch (sim_t *sim)
 
 bool read_quorum_meets (const sim_t *sim, locality_t read, locality_t write)
 {
-    bool wanders = sim->plan.plot == PLOT_RESIZE && sim->plan.regions_count > 2;
+    bool wanders = sim->plan.regions_count > 2 && (read.abroad || write.abroad);
     return read.each || write.each || (read.region == write.region && !wanders);
 }
 
@@ -175,7 +175,7 @@ void read_quorum_check (sim_t *sim, const node_t *self, const bool *partitions)
         const past_write_t *change = &sim->history.changes[i];
         uint32_t partition = s_partition_of (sim, change);
         if (partitions[partition] && !change->remove && change->strict && !change->unnoticed &&
-            change->ttl_s == 0 &&
+            !ttl_is_gone (sim, change) &&
             read_quorum_meets (sim, (locality_t){.region = self->region}, change->scope) &&
             history_is_promised (change) && !set_has (sim->history.touched, i) &&
             !s_is_stranded (sim, change, sim->now_us))

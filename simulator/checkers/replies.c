@@ -9,14 +9,19 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "actors/coordinator/coordinator_state.h"
 #include "actors/replica/parking.h"
+#include "core/capabilities.h"
 #include "simulator/faults.h"
 #include "messages/memory.h"
 #include "simulator/names.h"
+#include "excuses.h"
 #include "far_links.h"
-#include "region_loss.h"
+#include "lags.h"
+#include "open_regions.h"
 #include "repeated_mints.h"
 #include "stages.h"
+#include "twins.h"
 
 #define QUIET_US 10000000u /* longer than it takes to detect that a node is gone, or back */
 #define PROMPT_US 300000u  /* some round trips, and a flush */
@@ -38,9 +43,10 @@ status_t replies_status (bytes_t frame)
     return status;
 }
 
-/*  The statuses that a valid request of this op may get. */
-static unsigned s_permitted (const sim_t *sim, op_t op)
+/*  The statuses that a valid request may get. */
+static unsigned s_permitted (const sim_t *sim, const call_t *attempt)
 {
+    op_t op = attempt->op;
     unsigned permitted = BIT (OK) | BIT (OVERLOADED);
     if (op == OP_EXPIRE || op == OP_PERSIST)
         permitted |= BIT (NOT_FOUND);
@@ -59,24 +65,39 @@ static unsigned s_permitted (const sim_t *sim, op_t op)
         permitted |= BIT (UNKNOWN) | BIT (UNAVAILABLE);
     if (op == OP_PUT)
         permitted |= BIT (TOO_MANY_SIBLINGS);
-    if (write && op != OP_DELETE && sim->plan.on[FAULT_FULL_DISK])
+    if (write && op != OP_DELETE && excuses_full_disk (sim, attempt->sent_us))
         permitted |= BIT (READ_ONLY);
-    if (sim->plan.on[FAULT_BROKEN_DISK] || sim->plan.on[FAULT_DAMAGE])
-        permitted |= BIT (INTERNAL);
     return permitted;
 }
 
-/*  Checks the reasons for `unavailable` that a node's start may bring. */
-static void s_judge_start (sim_t *sim, uint32_t index, bytes_t message)
+/*  The capability that the request needs, or 0. */
+static uint32_t s_capability (const sim_t *sim, const call_t *attempt)
+{
+    if (attempt->op == OP_WRITE || attempt->op == OP_EXPIRE || attempt->op == OP_PERSIST)
+        return CAPABILITY_CHANGES;
+    const past_write_t *change =
+        attempt->change != NO_CHANGE ? &sim->history.changes[attempt->change] : NULL;
+    bool typed = attempt->op == OP_ADD || (change && (change->ttl_s > 0 || change->field > 0));
+    return typed ? CAPABILITY_TYPES : 0;
+}
+
+/*  Checks the reasons for `unavailable` that a node's start may bring, by the state in which its
+ *  coordinator has answered. */
+static void s_judge_start (sim_t *sim, uint32_t index)
 {
     const call_t *attempt = &sim->history.attempts[index];
-    char *why = memory_text (message.data, message.size);
+    const coordinator_t *coordinator = sim->nodes[attempt->node].actors[ROLE_COORDINATOR].core;
+    const ring_t *ring = coordinator->ring;
     bool soon = sim->now_us - attempt->sent_us < sim->plan.settings.timeout_ms * 1000ull / 2;
-    if (attempt->usual && soon && strstr (why, "is starting") != NULL)
-        sim_fail (sim, "first-moment", "attempt %u did not wait: %s", index + 1, why);
-    if (strstr (why, "has not confirmed it") != NULL)
-        sim_fail (sim, "remembered", "attempt %u was refused: %s", index + 1, why);
-    free (why);
+    if (!ring && !coordinator->outside && attempt->usual && soon)
+        sim_fail (sim, "first-moment", "attempt %u, a %s, did not wait for the start of node%u",
+                  index + 1, op_name (attempt->op), attempt->node + 1);
+    uint32_t needs = ring ? s_capability (sim, attempt) & ~ring_identity (ring)->used : 0;
+    bool asked = false;
+    if (needs != 0 && ring_lacking (ring, needs, &asked) && !asked)
+        sim_fail (sim, "remembered",
+                  "attempt %u, a %s, was refused by node%u, which does not know a member's release",
+                  index + 1, op_name (attempt->op), attempt->node + 1);
 }
 
 /*  Checks the fields that every reply has. */
@@ -99,7 +120,7 @@ static void s_judge_head (sim_t *sim, uint32_t index, bytes_t frame, status_t st
         sim_fail (sim, "contract", "the reply to attempt %u, %s, has no message", index + 1,
                   status_name (status));
     if (status == STATUS_UNAVAILABLE)
-        s_judge_start (sim, index, head.message);
+        s_judge_start (sim, index);
     codec_clear (&error_reply_schema, &head);
 }
 
@@ -154,7 +175,8 @@ static void s_judge_status (sim_t *sim, uint32_t index, status_t status)
     if (attempt->late && (status == STATUS_OK || status == STATUS_UNKNOWN))
         sim_fail (sim, "late-write", "attempt %u, a %s, was read after its time and answered %s",
                   index + 1, op, status_name (status));
-    if (!(s_permitted (sim, attempt->op) >> status & 1))
+    if (status == STATUS_INTERNAL ? !excuses_bad_disk (sim, attempt->key, attempt->sent_us)
+                                  : !(s_permitted (sim, attempt) >> status & 1))
         sim_fail (sim, "contract", "attempt %u, a %s, was answered %s", index + 1, op,
                   status_name (status));
     unsigned failures =
@@ -164,8 +186,8 @@ static void s_judge_status (sim_t *sim, uint32_t index, status_t status)
     if (status == STATUS_UNKNOWN && repeated_mints_refused (sim, attempt))
         failures &= ~BIT (UNKNOWN);
     /* A change of n alone fails no request. It may make a ticket void. */
-    bool resizes = sim->plan.first_n > 0 && !sim->healed && !sim->plan.counts && !sim->plan.shop &&
-                   attempt->op != OP_REPLICAS;
+    bool resizes =
+        sim->plan.first_n > 0 && !sim->healed && !attempt->ticket && attempt->op != OP_REPLICAS;
     if (scenario_calm (&sim->plan) && sim->plan.reconfigs_count == resizes &&
         (failures >> status & 1))
         sim_fail (sim, "calm", "attempt %u, a %s, was answered %s, and nothing had gone wrong",
@@ -227,13 +249,17 @@ static void s_judge_fresh (sim_t *sim, uint32_t index, const uint64_t *values)
                       "attempt %u, a get of key-%u, misses put %u, which %u replicas had "
                       "acknowledged before",
                       index + 1, attempt->key, i, change->acked_w);
-        for (uint32_t e = 0; e < history->changes_count; e++)
-            if (set_has (change->shown, e) && set_has (values, e) &&
-                history_is_single (&history->changes[e]))
-                sim_fail (sim, "stale-read",
+        for (uint32_t e = 0; e < history->changes_count; e++) {
+            if (!set_has (change->shown, e) || !set_has (values, e))
+                continue;
+            const char *checker =
+                twins_checker (twins_comeback (sim, &history->changes[e], change), "stale-read");
+            if (checker)
+                sim_fail (sim, checker,
                           "attempt %u, a strict get of key-%u, shows put %u, which the "
                           "acknowledged write %u had replaced",
                           index + 1, attempt->key, e, i);
+        }
     }
 }
 
@@ -327,10 +353,8 @@ static void s_judge_values (sim_t *sim, uint32_t index, status_t status, const g
         ttl_check (sim, index, values);
         session_time_check (sim, index, values);
     }
-    /* A node may answer before it notices its lost disk, so such runs require all adds only at
-     * rest. */
-    counts_check (sim, attempt->key, HAS (get_reply, got, count) ? got->count : 0,
-                  scenario_loses (&sim->plan) ? 0 : attempt->sent_us, attempt->scope);
+    counts_check (sim, attempt->key, HAS (get_reply, got, count) ? got->count : 0, attempt->sent_us,
+                  attempt->scope);
     free (values);
 }
 
@@ -406,6 +430,8 @@ static void s_judge_write (sim_t *sim, uint32_t index, status_t status, bytes_t 
         stages_answered (sim, index, acks);
         read_quorum_acknowledged (sim, &sim->nodes[attempt->node], change);
     }
+    if (status == STATUS_OK)
+        open_regions_acknowledged (sim, attempt);
     codec_clear (&write_reply_schema, &written);
 }
 
@@ -434,7 +460,7 @@ static void s_judge_form (sim_t *sim, uint32_t index, bytes_t frame)
     }
     if (codec_decode (schema, frame, &reply, &why) == 0) {
         if (schema == &status_reply_schema)
-            region_loss_status (sim, &sim->history.attempts[index], &reply.status);
+            lags_status (sim, &sim->history.attempts[index], &reply.status);
         codec_clear (schema, &reply);
     } else
         sim_fail (sim, "contract", "the reply to attempt %u, a %s, is malformed: %s", index + 1,
@@ -452,6 +478,7 @@ void replies_check (sim_t *sim, uint32_t index, bytes_t frame)
     trace_say (&sim->trace, sim->now_us, "attempt %u, a %s, was answered %s", index + 1,
                op_name (attempt->op), status_name (status));
     sim->score.statuses[status]++;
+    open_regions_observe (sim, &sim->history.attempts[index]);
     s_judge_head (sim, index, frame, status);
     s_judge_status (sim, index, status);
     if (sim->failed || attempt->expects != STATUS_OK)

@@ -4,6 +4,7 @@
 #include "core/changes.h"
 #include "core/hash.h"
 #include "core/share.h"
+#include "excuses.h"
 #include "inventory.h"
 #include "one_server.h"
 #include "shop_replies.h"
@@ -59,13 +60,15 @@ static void s_note_end (sim_t *sim, const shop_write_t *write, shop_end_t *end, 
         return;
     if (end->ttl_ms == SHOP_NEVER)
         at_ms = SHOP_NEVER;
-    else if (!sim->plan.on[FAULT_CLOCK] &&
+    else if (!excuses_wrong_clock (sim, write->sent_us) &&
              (at_ms < sim->wall_ms + write->sent_us / 1000 + end->ttl_ms ||
               at_ms > clocks_reached_ms (sim) + end->ttl_ms))
         sim_fail (sim, "key-end", "write %u of key-%u has an end that does not fit its ttl",
                   write->id[1], write->id[0]);
     if (end->at_ms == 0 || at_ms < end->at_ms)
         end->at_ms = at_ms;
+    if (at_ms > end->last_ms)
+        end->last_ms = at_ms;
 }
 
 static void s_note_ends (sim_t *sim, shop_write_t *write, const mint_t *mint,
@@ -83,19 +86,10 @@ static void s_note_ends (sim_t *sim, shop_write_t *write, const mint_t *mint,
 
 /*  Checks the counts in the merge of all records and hints of the key. Reads alone would miss most
  *  wrong counts, because the next delete removes them. */
-static void s_check_counts (sim_t *sim, uint32_t key, bytes_t name)
+static void s_check_counts (sim_t *sim, uint32_t key)
 {
-    bytes_t all = {0};
+    bytes_t all = inventory_merge (sim, key, INVENTORY_ALL);
     object_t object;
-    for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        for (uint8_t slot = 0; slot <= sim->plan.settings.n; slot++) {
-            mint_t place = {.key = name, .slot = slot, .hint = slot < sim->plan.settings.n};
-            bytes_t more = object_merge_states (all, inventory_state (sim, &sim->nodes[i], &place));
-            if (more.size == 0)
-                continue;
-            bytes_clear (&all);
-            all = more;
-        }
     object_decode (all, &object);
     for (uint8_t field = 0; field < NAMES_FIELDS; field++) {
         int64_t count;
@@ -104,6 +98,24 @@ static void s_check_counts (sim_t *sim, uint32_t key, bytes_t name)
     }
     object_clear (&object);
     bytes_clear (&all);
+}
+
+/*  The acknowledged writes, as bits, if the mint has replaced all other ends of the key. */
+static uint32_t s_outdated (const sim_t *sim, uint32_t number, const mint_t *mint)
+{
+    bytes_t all = inventory_merge (sim, number, INVENTORY_ALL);
+    object_t object;
+    uint32_t writes = 0;
+    object_decode (all, &object);
+    for (uint32_t i = 0; i < sim->shop[number].count; i++)
+        writes |= (uint32_t) (sim->shop[number].writes[i].acked_us > 0) << i;
+    for (size_t i = 0; i < object.siblings.count; i++)
+        if ((object.siblings.items[i].flags & SIBLING_END) &&
+            !bytes_equal (object.siblings.items[i].put_id, mint->put_id))
+            writes = 0;
+    object_clear (&object);
+    bytes_clear (&all);
+    return writes;
 }
 
 void shop_mints_after (sim_t *sim, const node_t *node, const mint_t *mint, shop_home_t before)
@@ -133,9 +145,11 @@ void shop_mints_after (sim_t *sim, const node_t *node, const mint_t *mint, shop_
                node->index + 1, write->id[1], write->id[0], (unsigned long long) wall_ms,
                looked ? ", after a lookup" : "", before.complete ? "" : ", and had missed some",
                key->server.left ? "" : ", as one server");
+    if (write->op == OP_EXPIRE || write->op == OP_PERSIST)
+        write->outdates = write->mints == 0 ? s_outdated (sim, write->id[0], mint) : 0;
     write->mints++;
     key->mints++;
     /* A restored folder may have what a purge has forgotten, until its node notices. */
     if (sim->plan.resets && !sim->plan.purges)
-        s_check_counts (sim, write->id[0], mint->key);
+        s_check_counts (sim, write->id[0]);
 }

@@ -3,7 +3,9 @@
 
 #include "core/context.h"
 #include "core/hash.h"
+#include "excuses.h"
 #include "one_server.h"
+#include "twins.h"
 #include "simulator/clocks.h"
 
 static bool s_is_void (const shop_write_t *write)
@@ -22,8 +24,9 @@ static void s_take_times (sim_t *sim, shop_read_t *read, unsigned field, const s
                           const value_times_t *times)
 {
     read->ends_ms[field][write->id[1]] = HAS (value_times, times, ends) ? times->ends : SHOP_NEVER;
-    if (!sim->plan.on[FAULT_CLOCK] && (times->written < sim->wall_ms + write->sent_us / 1000 ||
-                                       times->written > clocks_reached_ms (sim) + 1))
+    bool early = times->written < sim->wall_ms + write->sent_us / 1000;
+    if ((early && !excuses_wrong_clock (sim, write->sent_us)) ||
+        times->written > clocks_reached_ms (sim) + 1)
         sim_fail (sim, "times", "attempt %u has a wrong time for write %u of key-%u",
                   read->attempt + 1, write->id[1], write->id[0]);
 }
@@ -81,23 +84,66 @@ static void s_take (sim_t *sim, shop_read_t *read, const get_reply_t *got)
 
 /* ---- what a reply must show ---- */
 
-/*  Whether a write or an end may have removed the item of that write. */
-static bool s_may_be_gone (const sim_t *sim, const shop_key_t *key, unsigned number, unsigned field)
+/*  Whether a write may have removed the item of that write. */
+static bool s_may_be_removed (const sim_t *sim, const shop_key_t *key, unsigned number,
+                              unsigned field)
 {
     const shop_write_t *write = &key->writes[number];
     bool puts = write->puts >> field & 1;
     for (unsigned i = 0; i < key->count; i++) {
         const shop_write_t *other = &key->writes[i];
-        bool past = (write->basis.past >> i & 1) && other->mints == 1;
         bool wins = sim->history.latest && puts && field == 0 && i != number &&
                     !((write->basis.shown.of[0] >> i & 1) && other->mints == 1);
-        if ((other->key_end.lapsed && !past) ||
-            (other->value_end.lapsed && puts && (i == number || write->keep_ttl)) ||
-            (!s_is_void (other) && s_replaces (other, field) &&
-             (wins || (other->basis.covered.of[field] >> number & 1))))
+        if (!s_is_void (other) && s_replaces (other, field) &&
+            (wins || (other->basis.covered.of[field] >> number & 1)))
             return true;
     }
     return false;
+}
+
+/*  What an end says about a missing item, from the weakest explanation to the best. */
+typedef enum {
+    END_UNRELATED,
+    END_WRONG_CLOCK, /* it has come only on a clock that was ahead */
+    END_RENEWED,     /* it was put off in time */
+    END_EARLIER,     /* it had come before the item was written */
+    END_EXPLAINS
+} end_verdict_t;
+
+static const char *const s_faults[END_EXPLAINS] = {[END_WRONG_CLOCK] = "lost-by-wrong-clock",
+                                                   [END_RENEWED] = "lost-after-renewal",
+                                                   [END_EARLIER] = "hidden-by-earlier-end"};
+
+/*  `written_ms`: the earliest time of the item; 0: unknown. */
+static end_verdict_t s_weigh (const shop_end_t *end, bool skewed, uint64_t written_ms)
+{
+    if (!end->lapsed)
+        return END_UNRELATED;
+    if (end->last_ms < written_ms)
+        return END_EARLIER;
+    if (end->passed || end->holds)
+        return END_EXPLAINS;
+    return skewed ? END_WRONG_CLOCK : END_RENEWED;
+}
+
+/*  The best explanation that an end has for the absence of that write's item. */
+static end_verdict_t s_weigh_ends (const sim_t *sim, const shop_key_t *key, unsigned number,
+                                   unsigned field)
+{
+    const shop_write_t *write = &key->writes[number];
+    bool skewed = shop_history_is_skewed (sim, key);
+    uint64_t written_ms = skewed ? 0 : sim->wall_ms + write->sent_us / 1000;
+    end_verdict_t best = END_UNRELATED;
+    for (unsigned i = 0; i < key->count; i++) {
+        const shop_write_t *other = &key->writes[i];
+        bool past = (write->basis.past >> i & 1) && other->mints == 1;
+        bool applies = (write->puts >> field & 1) && (i == number || write->keep_ttl);
+        end_verdict_t of_key = past ? END_UNRELATED : s_weigh (&other->key_end, skewed, written_ms);
+        end_verdict_t of_value = applies ? s_weigh (&other->value_end, skewed, 0) : END_UNRELATED;
+        best = of_key > best ? of_key : best;
+        best = of_value > best ? of_value : best;
+    }
+    return best;
 }
 
 /*  Whether the write's context may be older than the plan of a fold that was carried out before the
@@ -110,6 +156,43 @@ static bool s_may_miss_fold (const sim_t *sim, const shop_write_t *write)
            done_us > write->basis.read_us + LIMIT_PURGE_WAIT_MS * 1000ull;
 }
 
+/*  The reply must show the write's item in the field. `checker` NULL: that of the item. */
+static void s_require_item (sim_t *sim, const shop_read_t *read, unsigned number, unsigned field,
+                            const char *checker)
+{
+    const call_t *attempt = &sim->history.attempts[read->attempt];
+    const shop_key_t *key = &sim->shop[attempt->key];
+    const shop_write_t *write = &key->writes[number];
+    if (!((write->puts | write->adds) >> field & 1) ||
+        (read->basis.covered.of[field] >> number & 1) || s_may_be_removed (sim, key, number, field))
+        return;
+    end_verdict_t verdict = s_weigh_ends (sim, key, number, field);
+    if (verdict == END_EXPLAINS)
+        return;
+    if (verdict != END_UNRELATED)
+        checker = s_faults[verdict];
+    else if (checker == NULL)
+        checker = write->adds >> field & 1 ? "reset" : "renewed";
+    sim_fail (sim, checker,
+              "attempt %u, a get of key-%u, misses write %u in field %u, which has not ended and "
+              "which nobody has removed",
+              read->attempt + 1, attempt->key, number, field);
+}
+
+/*  The checker that reports an item of `old` after `write` has removed it; NULL: it may stay. */
+static const char *s_back (const sim_t *sim, const shop_write_t *old, const shop_write_t *write,
+                           unsigned field, const char *checker)
+{
+    if (old->adds >> field & 1)
+        return s_may_miss_fold (sim, write) ? NULL : checker != NULL ? checker : "reset";
+    comeback_t comeback = {.doubled = old->mints > 1,
+                           .latest = sim->history.latest && field == 0,
+                           .tried_us = old->tried_us,
+                           .removed_us = write->sent_us,
+                           .deleted = !(write->puts >> field & 1)};
+    return twins_checker (comeback, checker != NULL ? checker : "stays-deleted");
+}
+
 /*  The reply must show what the write has done to the field. `checker` NULL: that of the item. */
 static void s_require (sim_t *sim, const shop_read_t *read, unsigned number, unsigned field,
                        const char *checker)
@@ -117,19 +200,13 @@ static void s_require (sim_t *sim, const shop_read_t *read, unsigned number, uns
     const call_t *attempt = &sim->history.attempts[read->attempt];
     const shop_key_t *key = &sim->shop[attempt->key];
     const shop_write_t *write = &key->writes[number];
-    const char *usual = write->adds >> field & 1 ? "reset" : "renewed";
-    if (((write->puts | write->adds) >> field & 1) &&
-        !(read->basis.covered.of[field] >> number & 1) && !s_may_be_gone (sim, key, number, field))
-        sim_fail (sim, checker != NULL ? checker : usual,
-                  "attempt %u, a get of key-%u, misses write %u in field %u, which has not ended "
-                  "and which nobody has removed",
-                  read->attempt + 1, attempt->key, number, field);
+    s_require_item (sim, read, number, field, checker);
     uint32_t back = write->basis.shown.of[field] & read->basis.shown.of[field];
     for (unsigned i = 0; s_replaces (write, field) && i < key->count; i++) {
-        bool adds = key->writes[i].adds >> field & 1;
-        usual = adds ? "reset" : "stays-deleted";
-        if ((back >> i & 1) && (adds ? !s_may_miss_fold (sim, write) : key->writes[i].mints == 1))
-            sim_fail (sim, checker != NULL ? checker : usual,
+        const char *name =
+            back >> i & 1 ? s_back (sim, &key->writes[i], write, field, checker) : NULL;
+        if (name != NULL)
+            sim_fail (sim, name,
                       "attempt %u, a get of key-%u, shows write %u in field %u, which write %u has "
                       "removed",
                       read->attempt + 1, attempt->key, i, field, number);
@@ -144,11 +221,11 @@ static void s_judge (sim_t *sim, const shop_read_t *read, bool sure)
     uint32_t seen = 0;
     for (unsigned field = 0; field < NAMES_FIELDS; field++)
         seen |= read->basis.shown.of[field];
-    for (unsigned i = 0; i < key->count && !key->forfeit; i++) {
+    for (unsigned i = 0; i < key->count; i++) {
         const shop_write_t *write = &key->writes[i];
         bool due =
             at_rest ? write->acked_us > 0 : sure && shop_history_precedes (write, attempt->sent_us);
-        for (unsigned field = 0; field < NAMES_FIELDS; field++) {
+        for (unsigned field = 0; field < NAMES_FIELDS && !write->forfeit; field++) {
             if ((read->fields >> field & 1) && due)
                 s_require (sim, read, i, field, NULL);
             if ((read->fields >> field & 1) && (seen >> i & 1))
@@ -162,12 +239,15 @@ void shop_replies_count (sim_t *sim, uint32_t number, unsigned field, int64_t co
     const shop_key_t *key = &sim->shop[number];
     uint32_t removed = 0;
     for (unsigned i = 0; i < key->count; i++)
-        if (key->writes[i].acked_us > 0 && s_replaces (&key->writes[i], field))
+        if (key->writes[i].acked_us > 0 && !key->writes[i].forfeit &&
+            s_replaces (&key->writes[i], field))
             removed |= key->writes[i].basis.shown.of[field];
-    for (unsigned i = 0; i < key->count && !key->forfeit; i++) {
+    for (unsigned i = 0; i < key->count; i++) {
         bool adds = key->writes[i].adds >> field & 1;
         unsigned times = (unsigned) ((uint64_t) count >> 2 * i & 3);
-        unsigned least = adds && key->writes[i].acked_us > 0 && !s_may_be_gone (sim, key, i, field);
+        unsigned least = adds && key->writes[i].acked_us > 0 && !key->writes[i].forfeit &&
+                         !s_may_be_removed (sim, key, i, field) &&
+                         s_weigh_ends (sim, key, i, field) == END_UNRELATED;
         unsigned most = adds && !(removed >> i & 1);
         if (times < least || times > most)
             sim_fail (sim, "reset",
@@ -206,8 +286,9 @@ void shop_replies_read (sim_t *sim, uint32_t index, status_t status, const get_r
         return;
     }
     s_take (sim, &read, got);
+    uint64_t knows_us = attempt->client == sim->plan.clients_count ? SHOP_NEVER : attempt->sent_us;
     shop_history_lapse (sim, key, clocks_now_ms (sim, &sim->nodes[attempt->node]),
-                        sure ? attempt->sent_us : 0);
+                        sure ? knows_us : 0);
     s_judge (sim, &read, sure);
     one_server_read (sim, &read);
     read.basis.past = sure ? s_past (key, attempt, got->context) : 0;
@@ -222,12 +303,18 @@ static void s_renewed (sim_t *sim, shop_key_t *key, const shop_write_t *renewal)
     if (renewal->mints == 0)
         sim_fail (sim, "renewed", "write %u of key-%u, a renewal, is acknowledged and not stored",
                   renewal->id[1], renewal->id[0]);
-    if (!shop_history_is_sure (key, renewal->strict, renewal->sent_us))
+    if (renewal->forfeit)
         return;
+    bool sure = shop_history_is_sure (key, renewal->strict, renewal->sent_us);
     shop_history_lapse (sim, key, 0, sim->now_us);
-    for (shop_write_t *write = key->writes; write < renewal; write++)
-        if (shop_history_precedes (write, renewal->sent_us) && write->key_end.renewed_us == 0)
+    for (shop_write_t *write = key->writes; write < renewal; write++) {
+        if (write->key_end.renewed_us > 0 && write->key_end.renewed_us != SHOP_AT_REST)
+            continue;
+        if (sure && shop_history_precedes (write, renewal->sent_us))
             write->key_end.renewed_us = write->value_end.renewed_us = sim->now_us;
+        else if (renewal->outdates >> write->id[1] & 1)
+            write->key_end.renewed_us = SHOP_AT_REST;
+    }
 }
 
 /*  The context of a write's reply covers that of its request, and its own values. */

@@ -6,10 +6,12 @@
  *  - `renewed`: an acknowledged value is missing, although each end was put off in time.
  *  - `whole-write`: a reply shows one change of a write, and not another.
  *  - `times`: a value has a time at which it was not being written, or `newest` shows several.
+ *  - `hidden-by-earlier-end`, `lost-after-renewal`, `lost-by-wrong-clock`: an item is missing, and
+ *    the only end that a node may have acted on came before its write, was put off in time, or came
+ *    on a clock that was ahead.
  *
  *  A strict read must have the strict writes that were acknowledged before it, and a read at rest
- *  all acknowledged ones. An end that has come excuses each missing item, unless its context
- *  knew the key to be over. one_server.h is exact about ends.
+ *  all acknowledged ones. one_server.h is exact about ends.
  */
 #ifndef CARTWHEEL_SIM_SHOP_REPLIES_H
 #define CARTWHEEL_SIM_SHOP_REPLIES_H

@@ -65,13 +65,6 @@ static void s_add (context_t *sum, const context_t *context)
     *sum = both;
 }
 
-static uint32_t s_partition (const sim_t *sim, uint32_t key)
-{
-    char text[32];
-    return ring_partition (sim->plan.settings.partitions,
-                           hash_bytes (names_key (key, text, sizeof text)));
-}
-
 /*  Reads a key's state from a store. Returns false, with an empty state, if none is readable. */
 static bool s_load (store_t *store, const sim_t *sim, bytes_t key, object_t *object)
 {
@@ -143,7 +136,8 @@ void slot_acks_stored (sim_t *sim, const node_t *self, const message_t *message)
         return;
     }
     const slot_t *row =
-        &self->view.slots[(size_t) s_partition (sim, held.key) * sim->plan.settings.n + held.slot];
+        &self->view.slots[(size_t) slot_table_partition (sim, held.key) * sim->plan.settings.n +
+                          held.slot];
     /* The slot moves here, and its owner acknowledges the write. */
     if (row->owner != self->view.node) {
         context_clear (&held.covered);
@@ -195,8 +189,8 @@ static bool s_covers (sim_t *sim, const node_t *node, uint32_t key, const contex
 static void s_check_dual (sim_t *sim, const node_t *self, const held_promise_t *held)
 {
     const slot_t *row =
-        &self->view
-             .slots[(size_t) s_partition (sim, held->key) * sim->plan.settings.n + held->slot];
+        &self->view.slots[(size_t) slot_table_partition (sim, held->key) * sim->plan.settings.n +
+                          held->slot];
     const node_t *taker = slot_table_node (sim, held->pending);
     if (!taker || row->pending != held->pending || taker->lost || taker->unclean ||
         taker->standing >= STANDING_DEAD)
@@ -252,7 +246,7 @@ void slot_acks_purged (sim_t *sim, const node_t *self, const node_t *to, const p
 static void s_release (sim_t *sim, uint32_t partition, uint32_t slot)
 {
     for (uint32_t key = 0; key < sim->plan.keys_count; key++)
-        if (s_partition (sim, key) == partition)
+        if (slot_table_partition (sim, key) == partition)
             context_clear (s_given (sim, slot, key));
 }
 
@@ -275,7 +269,7 @@ static void s_check_slot (sim_t *sim, const slot_t *row)
         context_t *given = s_given (sim, row->slot, key);
         char text[32];
         object_t object;
-        if (given->vv.count == 0 || s_partition (sim, key) != row->partition)
+        if (given->vv.count == 0 || slot_table_partition (sim, key) != row->partition)
             continue;
         s_load (owner->store, sim, names_key (key, text, sizeof text), &object);
         s_add (&object.context, &sim->promises.purged[key]);

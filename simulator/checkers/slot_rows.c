@@ -7,6 +7,7 @@
 
 #include "core/ring.h"
 #include "messages/memory.h"
+#include "open_regions.h"
 #include "slot_acks.h"
 #include "read_quorum.h"
 #include "simulator/transfer_faults.h"
@@ -37,7 +38,8 @@ bool slot_rows_await (const sim_t *sim, const slot_t *place, uint64_t id)
 {
     const row_history_t *versions = &sim->observed.slots[slot_table_place (sim, place)];
     for (size_t i = 0; i < versions->count; i++)
-        if (versions->items[i].row.pending == id)
+        if (versions->items[i].row.pending == id &&
+            !slot_table_newer (place, &versions->items[i].row))
             return true;
     return false;
 }
@@ -88,12 +90,14 @@ static void s_settle (sim_t *sim, size_t place)
         return;
     bool vacant = !slot_table_owner (sim, newest->partition, newest->slot);
     sim->observed.now[place] = *newest;
+    sim->observed.written_us = sim->now_us;
     if (vacant)
         read_quorum_filled (sim, newest->partition);
     sim->score.moves += former.owner != 0 && newest->owner != 0 && former.owner != newest->owner &&
                         former.force == newest->force;
     slot_acks_pass (sim, &former, newest);
     stages_written (sim, newest);
+    open_regions_written (sim);
     transfer_faults_written (sim, &former, newest);
 }
 

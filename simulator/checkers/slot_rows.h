@@ -39,7 +39,7 @@ void slot_rows_found (sim_t *sim, const slot_t *table);
 void slot_rows_agree (sim_t *sim, const slot_t *table);
 /*  The newest version of a slot that any node other than this one was told to persist. */
 uint64_t slot_rows_newest (const sim_t *sim, const node_t *self, uint32_t partition, uint32_t slot);
-/*  Whether the slot was ever pending to the node. */
+/*  Whether the slot is pending to the node, in this row or a newer one. */
 bool slot_rows_await (const sim_t *sim, const slot_t *place, uint64_t id);
 
 #endif

@@ -1,9 +1,20 @@
 /*  slot_table.c - see slot_table.h. */
 #include "slot_table.h"
 
+#include "core/hash.h"
+#include "core/ring.h"
+#include "simulator/names.h"
+
 size_t slot_table_places (const sim_t *sim)
 {
     return (size_t) sim->plan.settings.partitions * sim->plan.settings.n;
+}
+
+uint32_t slot_table_partition (const sim_t *sim, uint32_t key)
+{
+    char text[32];
+    return ring_partition (sim->plan.settings.partitions,
+                           hash_bytes (names_key (key, text, sizeof text)));
 }
 
 size_t slot_table_place (const sim_t *sim, const slot_t *row)

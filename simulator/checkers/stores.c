@@ -1,6 +1,5 @@
 /*  stores.c - see stores.h. */
 #include "stores.h"
-#include "ttl.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -13,7 +12,9 @@
 #include "messages/memory.h"
 #include "store/record.h"
 #include "simulator/names.h"
+#include "inventory.h"
 #include "slot_table.h"
+#include "ttl.h"
 
 /*  A key can need three passes of 45 s, if its context shrinks and a neighbour goes before it. */
 #define PURGED_US 240000000u
@@ -38,21 +39,6 @@ typedef struct {
     bool quiet;  /* differences only set `differ` */
     bool differ; /* a difference was found */
 } copies_t;
-
-static uint32_t s_partition (const sim_t *sim, uint32_t key)
-{
-    char text[32];
-    return ring_partition (sim->plan.settings.partitions,
-                           hash_bytes (names_key (key, text, sizeof text)));
-}
-
-static bool s_owns (sim_t *sim, uint32_t key, const node_t *node)
-{
-    for (uint32_t s = 0; s < sim->plan.settings.n; s++)
-        if (slot_table_owner (sim, s_partition (sim, key), s) == node)
-            return true;
-    return false;
-}
 
 /*  Whether the put may have two live versions. That needs two minting nodes, or a killed minter
  *  that lost a version which another replica got. */
@@ -236,8 +222,7 @@ void stores_await_purged (sim_t *sim)
 {
     /* If a clock was ahead, a tombstone's grace period begins again when that is noticed. */
     uint64_t until_us = sim->now_us + 2 * sim->plan.settings.grace_s * 1000000u + PURGED_US;
-    /* A damaged tombstone cannot be purged. */
-    if (!sim->plan.purges || sim->plan.on[FAULT_DAMAGE])
+    if (!sim->plan.purges)
         return;
     for (;;) {
         size_t node = 0;
@@ -245,7 +230,8 @@ void stores_await_purged (sim_t *sim)
         for (; node < sim->plan.nodes_count && left.count == 0; node++)
             store_scan (sim->nodes[node].store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0,
                         s_find_tombstone, &left);
-        if (left.count == 0 || sim->failed)
+        /* A damaged tombstone cannot be purged. */
+        if (left.count == 0 || sim->failed || inventory_damaged (sim) > 0)
             return;
         if (sim->now_us > until_us) {
             sim_fail (sim, "purged",
@@ -255,75 +241,6 @@ void stores_await_purged (sim_t *sim)
             return;
         }
         sim_pass (sim, sim->now_us + 1000000, false);
-    }
-}
-
-/* ---- without a read ---- */
-
-typedef struct {
-    const history_t *history;
-    uint64_t *found; /* the puts that one node holds, as a set */
-} held_puts_t;
-
-static bool s_note_puts (void *argument, bytes_t key, bytes_t value)
-{
-    const held_puts_t *held = argument;
-    stored_t record;
-    object_t object;
-    (void) key;
-    if (record_decode (value, &record, NULL) != 0 ||
-        codec_decode (&object_schema, record.object, &object, NULL) != 0)
-        return true;
-    for (size_t i = 0; i < object.siblings.count; i++) {
-        uint32_t put = history_put (held->history, object.siblings.items[i].value);
-        if (put != NO_CHANGE)
-            set_add (held->found, put);
-    }
-    codec_clear (&object_schema, &object);
-    return true;
-}
-
-/*  Whether the run has no fault that can keep a coordinator from leaving a hint. */
-static bool s_all_hinted (const sim_t *sim)
-{
-    const fault_t lossy[] = {FAULT_KILL,     FAULT_POWER, FAULT_BROKEN_DISK, FAULT_FULL_DISK,
-                             FAULT_OVERFLOW, FAULT_WIPE,  FAULT_RESTORE,     FAULT_DAMAGE};
-    for (size_t i = 0; i < sizeof lossy / sizeof lossy[0]; i++)
-        if (sim->plan.on[lossy[i]])
-            return false;
-    return sim->plan.settings.hints_bytes > 1000000;
-}
-
-/*  Whether its coordinator or a hint brings the change to all owners. Only anti-entropy does in
- *  four cases. The minter was leaving, and took no hints. A node died for good with its hints.
- *  The change came from another cluster. A copy waited too long for a disk. */
-static bool s_is_hinted (const sim_t *sim, const past_write_t *change)
-{
-    if (change->minter == 0 || change->lost > 0 || change->parked_copies > 0)
-        return false;
-    standing_t standing = sim->nodes[change->minter - 1].standing;
-    return standing != STANDING_LEAVING && standing != STANDING_LEFT;
-}
-
-void stores_check_delivered (sim_t *sim)
-{
-    const history_t *history = &sim->history;
-    for (size_t node = 0; s_all_hinted (sim) && node < sim->plan.nodes_count; node++) {
-        held_puts_t held = {.history = history, .found = set_new (history)};
-        store_scan (sim->nodes[node].store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_note_puts,
-                    &held);
-        history_touch (&sim->history);
-        for (uint32_t i = 0; i < history->changes_count; i++) {
-            const past_write_t *change = &history->changes[i];
-            if (!change->remove && history_is_promised (change) && !set_has (history->touched, i) &&
-                !set_has (held.found, i) && !ttl_is_gone (sim, change) &&
-                s_owns (sim, change->key, &sim->nodes[node]) && s_is_hinted (sim, change))
-                sim_fail (sim, "delivered",
-                          "put %u of key-%u was acknowledged, and neither its coordinator nor a "
-                          "hint has brought it to node%zu",
-                          i, change->key, node + 1);
-        }
-        free (held.found);
     }
 }
 
@@ -380,9 +297,7 @@ static unsigned s_stands_for (sim_t *sim, uint32_t partition, const node_t *node
 
 static void s_find_holders (sim_t *sim, const past_write_t *change, holders_t *holders)
 {
-    char text[32];
-    uint32_t partition = ring_partition (sim->plan.settings.partitions,
-                                         hash_bytes (names_key (change->key, text, sizeof text)));
+    uint32_t partition = slot_table_partition (sim, change->key);
     memset (holders, 0, sizeof *holders);
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         store_t *disk = memory_store_backup (sim->nodes[i].store);

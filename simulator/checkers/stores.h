@@ -5,8 +5,6 @@
  *  - `twins`: if a put has one minter, no two siblings have its put_id.
  *  - `durable`: when a put is answered `ok`, the disks of w nodes have it.
  *  - `no-double-count`: each of these has it for another slot; a hint counts only without `strict`.
- *  - `delivered`: if no process died and no disk or mailbox was full, hints alone bring an
- *    acknowledged put to its owners.
  */
 #ifndef CARTWHEEL_SIM_STORES_H
 #define CARTWHEEL_SIM_STORES_H
@@ -21,9 +19,6 @@ void stores_await_purged (sim_t *sim);
 
 /*  At rest: compares all replicas. */
 void stores_check (sim_t *sim);
-
-/*  Call when all hints are delivered, before any read. */
-void stores_check_delivered (sim_t *sim);
 
 /*  Call at the moment when the put is answered `ok`. */
 void stores_check_durable (sim_t *sim, uint32_t change);

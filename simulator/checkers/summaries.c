@@ -6,7 +6,7 @@
 void summaries_check (sim_t *sim, const node_t *self)
 {
     uint32_t wrong;
-    if (sim->score.faults[FAULT_DAMAGE] > 0) /* it changes a record behind the summary's back */
+    if (self->miscounted)
         return;
     if (summary_verify (self->store, self->settings.partitions, &wrong) == STORE_OK && wrong > 0)
         sim_fail (sim, "summary", "node%zu's summary differs from its records in %u partitions",

@@ -10,6 +10,7 @@ unit_tests += %D%/unit
 EXTRA_DIST += %D%/broken \
 	%D%/README.md \
 	%D%/broken.sh \
+	%D%/exemptions.sh \
 	%D%/seeds.txt \
 	%D%/soak.sh
 

@@ -1,0 +1,83 @@
+/*  deliveries.c - see deliveries.h. */
+#include "deliveries.h"
+
+#include "actors/coordinator/coordinator_state.h"
+#include "core/object.h"
+#include "inventory.h"
+#include "slot_table.h"
+#include "ttl.h"
+
+void deliveries_count (sim_t *sim, const node_t *self, const message_t *message, int step)
+{
+    object_t object;
+    bool own = message->from.node == 0 || message->from.node == self->view.node;
+    if (message->type != MESSAGE_replicate || !(message->replicate.hint || own) ||
+        object_decode (message->replicate.state, &object) != 0)
+        return;
+    for (size_t i = 0; i < object.siblings.count; i++) {
+        uint32_t put = history_put (&sim->history, object.siblings.items[i].value);
+        if (put != NO_CHANGE)
+            sim->history.changes[put].dropped[message->replicate.slot] += step;
+    }
+    object_clear (&object);
+}
+
+void deliveries_stored (sim_t *sim, const node_t *self, const message_t *message)
+{
+    for (size_t i = 0; message->type == MESSAGE_replicate && i < sim->effects.count; i++) {
+        const message_t *reply = sim->effects.items[i].message;
+        if (reply && reply->type == MESSAGE_replicate_reply &&
+            reply->replicate_reply.request == message->replicate.request &&
+            reply->replicate_reply.result == RESULT_REFUSED)
+            deliveries_count (sim, self, message, 1);
+    }
+}
+
+void deliveries_interrupt (sim_t *sim, const node_t *self)
+{
+    const coordinator_t *coordinator = self->actors[ROLE_COORDINATOR].core;
+    for (size_t i = 0; coordinator && i < coordinator->capacity; i++) {
+        const operation_t *operation = coordinator->table[i];
+        for (uint32_t k = 0; operation && k < sim->history.changes_count; k++) {
+            past_write_t *put = &sim->history.changes[k];
+            for (size_t t = 0; t < HISTORY_TRIES; t++)
+                put->interrupted |= put->requests[t] == operation->id;
+        }
+    }
+}
+
+/*  Whether the node owns a slot of the put's key, and no copy for that slot was dropped. If rows
+ *  have changed since, the slot may have its content from any other. */
+static bool s_is_owed (sim_t *sim, const past_write_t *put, const node_t *node)
+{
+    uint32_t partition = slot_table_partition (sim, put->key);
+    bool owns = false;
+    for (uint32_t slot = 0; slot < sim->plan.settings.n; slot++) {
+        bool own = slot_table_owner (sim, partition, slot) == node;
+        if (put->dropped[slot] > 0 && (own || sim->observed.written_us > put->sent_us))
+            return false;
+        owns |= own;
+    }
+    return owns;
+}
+
+void deliveries_check (sim_t *sim)
+{
+    const history_t *history = &sim->history;
+    history_touch (&sim->history);
+    for (const node_t *node = sim->nodes; node < sim->nodes + sim->plan.nodes_count; node++) {
+        inventory_t *inventory = inventory_new (sim, node);
+        for (uint32_t i = 0; i < history->changes_count && inventory->damaged == 0; i++) {
+            const past_write_t *put = &history->changes[i];
+            /* A put without a minter came from another cluster. */
+            if (!put->remove && history_is_promised (put) && !set_has (history->touched, i) &&
+                !set_has (inventory->owned, i) && !ttl_is_gone (sim, put) && put->minter != 0 &&
+                put->lost == 0 && !put->interrupted && s_is_owed (sim, put, node))
+                sim_fail (sim, "delivered",
+                          "put %u of key-%u was acknowledged, and neither its coordinator nor a "
+                          "hint has brought it to node%zu",
+                          i, put->key, node->index + 1);
+        }
+        inventory_destroy (&inventory);
+    }
+}

@@ -1,0 +1,44 @@
+/*  excuses.c - see excuses.h. */
+#include "excuses.h"
+
+#include "actors/replica/replica_state.h"
+#include "inventory.h"
+
+void excuses_watch (sim_t *sim, const node_t *self)
+{
+    const replica_t *replica = self->actors[ROLE_REPLICA].core;
+    /* A replica learns a little later that there is room again. */
+    if (replica->read_only && sim->score.faults[FAULT_FULL_DISK] > 0)
+        sim->full_us = sim->now_us;
+    if (self->broken)
+        sim->broken_us = sim->now_us;
+    if (self->clock_ms != 0)
+        sim->wrong_clock_us = sim->now_us;
+}
+
+bool excuses_full_disk (const sim_t *sim, uint64_t since_us)
+{
+    return sim->full_us >= since_us;
+}
+
+bool excuses_wrong_clock (const sim_t *sim, uint64_t since_us)
+{
+    return sim->wrong_clock_us >= since_us;
+}
+
+bool excuses_bad_disk (sim_t *sim, uint32_t key, uint64_t since_us)
+{
+    if (sim->broken_us >= since_us)
+        return true;
+    if (sim->score.faults[FAULT_DAMAGE] == 0)
+        return false;
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        if (sim->nodes[i].lost)
+            return true;
+    object_t object;
+    bytes_t all = inventory_merge (sim, key, INVENTORY_ALL);
+    bool marked = object_decode (all, &object) == 0 && object_is_damaged (&object);
+    object_clear (&object);
+    bytes_clear (&all);
+    return marked;
+}

@@ -1,0 +1,134 @@
+/*  lags.c - see lags.h. */
+#include "lags.h"
+
+#include "inventory.h"
+#include "simulator/counter_clients.h"
+#include "ttl.h"
+
+/*  What the replies of one command say about one region. */
+typedef struct {
+    uint8_t far;       /* the region that does not lag */
+    unsigned sources;  /* behind these regions, as bits */
+    bool all;          /* each member has said so */
+    uint64_t since_us; /* when they were asked */
+} claim_of_lag_t;
+
+/*  Whether the node is a member that runs, or may run again. */
+static bool s_lives (const node_t *node)
+{
+    return node->standing == STANDING_IN || node->standing == STANDING_LEAVING;
+}
+
+static uint32_t s_living (const sim_t *sim, unsigned regions)
+{
+    uint32_t nodes = 0;
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        if (s_lives (&sim->nodes[i]) && (regions >> sim->nodes[i].region & 1))
+            nodes |= 1u << i;
+    return nodes;
+}
+
+/*  The region lacks a write. `lost`: a disk that had it was lost. */
+static void s_report (sim_t *sim, const claim_of_lag_t *claim, locality_t scope, bool lost,
+                      const char *what, uint32_t number, uint32_t key)
+{
+    if (!(claim->sources >> scope.region & 1) || (lost && !claim->all))
+        return; /* another member may report it */
+    const char *checker = s_living (sim, 1u << scope.region) == 0 ? "lag-after-lost-region"
+                          : scope.unaware >> claim->far & 1       ? "lag-of-new-region"
+                          : lost                                  ? "lag-after-lost-disk"
+                                                                  : "lag";
+    sim_fail (sim, checker, "no member%s reports a lag, and %s lacks %s %u of key-%u from %s",
+              claim->all ? "" : " of its region", sim->nodes[claim->far].settings.region, what,
+              number, key, sim->nodes[scope.region].settings.region);
+}
+
+/*  Whether the write is missing from the first content, and not from the second. */
+static bool s_is_missing (const sim_t *sim, uint32_t index, const inventory_t *there,
+                          const inventory_t *anywhere)
+{
+    const history_t *history = &sim->history;
+    const past_write_t *change = &history->changes[index];
+    for (uint32_t i = 0; !change->forfeit && i < history->changes_count; i++)
+        if (set_has (change->shown, i) && set_has (there->puts, i) &&
+            !set_has (anywhere->puts, i) && !history->changes[i].doubled)
+            return true;
+    return set_has (anywhere->puts, index) && !set_has (there->puts, index) &&
+           !set_has (history->touched, index) && !ttl_is_gone (sim, change);
+}
+
+static void s_check (sim_t *sim, const claim_of_lag_t *claim)
+{
+    inventory_t *there = inventory_merged (sim, s_living (sim, 1u << claim->far));
+    inventory_t *anywhere = inventory_merged (sim, s_living (sim, ~0u));
+    history_touch (&sim->history);
+    for (uint32_t i = 0; i < sim->history.changes_count; i++) {
+        const past_write_t *change = &sim->history.changes[i];
+        if (change->acked_us > 0 && change->acked_us < claim->since_us &&
+            s_is_missing (sim, i, there, anywhere))
+            s_report (sim, claim, change->scope, change->lost > 0, "change", i, change->key);
+    }
+    for (uint32_t i = 0; sim->plan.counts && i < sim->counter_clients->adds_count; i++) {
+        const added_once_t *add = &sim->counter_clients->adds[i];
+        uint64_t missing = anywhere->adds[add->key] & ~there->adds[add->key];
+        if (add->acked_us > 0 && add->acked_us < claim->since_us && (missing >> 2 * add->place & 3))
+            s_report (sim, claim, add->scope, add->lost > 0, "add", i, add->key);
+    }
+    inventory_destroy (&there);
+    inventory_destroy (&anywhere);
+}
+
+/*  Whether the reply gives the region replicas and members, so that it can lag. */
+static bool s_follows (const sim_t *sim, const status_reply_t *status, uint8_t region)
+{
+    for (size_t i = 0; i < status->regions.count; i++) {
+        const region_status_t *item = &status->regions.items[i];
+        if (bytes_equal (item->name, bytes_text (sim->nodes[region].settings.region)))
+            return item->n > 0 && item->nodes > 0 && s_living (sim, 1u << region) != 0;
+    }
+    return false;
+}
+
+/*  Whether each member in the regions has answered the command without a lag. */
+static bool s_are_level (const sim_t *sim, unsigned regions, uint64_t sent_us)
+{
+    for (size_t i = 0; i < sim->plan.nodes_count; i++) {
+        const node_t *node = &sim->nodes[i];
+        if ((regions >> node->region & 1) && (s_lives (node) || node->standing == STANDING_DEAD) &&
+            sim->regions.level_us[i] != sent_us)
+            return false;
+    }
+    return true;
+}
+
+void lags_status (sim_t *sim, const call_t *attempt, const status_reply_t *status)
+{
+    uint8_t region = attempt->scope.region;
+    if (sim->regions.begun_us == 0 || status->regions.count == 0)
+        return;
+    for (size_t i = 0; i < status->regions.count; i++)
+        if (status->regions.items[i].lag > 0)
+            return;
+    sim->regions.level_us[attempt->node] = attempt->sent_us;
+    if (!s_are_level (sim, 1u << region, attempt->sent_us))
+        return;
+    claim_of_lag_t claim = {.since_us = attempt->sent_us};
+    /* The lag is unknown while the reply lists a member that has not answered. */
+    claim.all = s_are_level (sim, ~0u, attempt->sent_us) &&
+                status->members.count <= (size_t) __builtin_popcount (s_living (sim, ~0u));
+    claim.sources = claim.all ? ~0u : 1u << region;
+    sim->regions.crossed_us[region] = attempt->sent_us;
+    if (claim.all)
+        sim->regions.even_us = attempt->sent_us;
+    for (; claim.far < sim->plan.regions_count; claim.far++)
+        if ((claim.all || claim.far != region) && s_follows (sim, status, claim.far))
+            s_check (sim, &claim);
+}
+
+bool lags_are_open (const sim_t *sim)
+{
+    bool open = sim->regions.written_us > sim->regions.even_us;
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        open |= sim->nodes[i].lost_us > sim->regions.even_us;
+    return open;
+}

@@ -1,0 +1,22 @@
+/*  lags.h - takes the lags in `status` at their word.
+ *
+ *  Checker `lag`: if the members of a region report no lag, the other regions have each put, delete
+ *  and add that it had acknowledged before. If all members do, `status` says "no region lags". Then
+ *  each region has each acknowledged write that is left anywhere.
+ *
+ *  Three causes have findings of their own. `lag-after-lost-region`: the write's region is lost.
+ *  `lag-after-lost-disk`: a disk that had the write is. `lag-of-new-region`: its coordinator knew
+ *  no open slot in the region that lacks it.
+ */
+#ifndef CARTWHEEL_SIM_LAGS_H
+#define CARTWHEEL_SIM_LAGS_H
+
+#include "simulator/sim_state.h"
+
+/*  Whether a write was acknowledged or a disk lost since all members last reported no lag. */
+bool lags_are_open (const sim_t *sim);
+
+/*  Takes the reply `ok` to a `status`. Requests that were sent at one time are one command. */
+void lags_status (sim_t *sim, const call_t *attempt, const status_reply_t *status);
+
+#endif
