@@ -92,5 +92,6 @@ include %D%/sim/Makefile.inc
 include %D%/store/Makefile.inc
 include %D%/tidy/Makefile.inc
 include %D%/tools/Makefile.inc
+include %D%/torture/Makefile.inc
 include %D%/types/Makefile.inc
 include %D%/web/Makefile.inc

@@ -6,7 +6,10 @@ ends all is gone. What one host sends to another is cut by giving it a wrong har
 and nobody takes them; the other direction goes on. Needs root, or leave to make a user namespace, and iproute2.
 """
 import ctypes
+import itertools
+import json
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -37,6 +40,7 @@ def _run(*words, prepare=None):
     done = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, preexec_fn=prepare)
     if done.returncode != 0:
         raise OSError("%s: %s" % (" ".join(words), done.stderr.decode("utf-8", "replace").strip()))
+    return done.stdout.decode()
 
 
 def _ip(*words, prepare=None):
@@ -77,6 +81,7 @@ class Host:
     def __init__(self, number):
         self.address = "10.77.0.%d" % number
         self.link = "host%d" % number
+        self.filters = itertools.count()
         self.open()
 
     def open(self):
@@ -100,20 +105,39 @@ class Host:
     def ip(self, *words):
         _ip(*words, prepare=self.enter)
 
-    def slow(self, on=True):
+    def slow(self, on=True, kbit=400):
         """From here on what it sends is late and, where the kernel can, lost now and then: netem, or else a rate that
         makes it queue up. Returns how, or None where neither can be had."""
         if not on:
             _run("tc", "qdisc", "delete", "dev", "eth0", "root", prepare=self.enter)
             return None
         for words in (("netem", "delay", "40ms", "20ms", "loss", "3%"),
-                      ("tbf", "rate", "400kbit", "burst", "4kb", "latency", "300ms")):
+                      ("tbf", "rate", "%dkbit" % kbit, "burst", "4kb", "latency", "300ms")):
             try:
                 _run("tc", "qdisc", "replace", "dev", "eth0", "root", *words, prepare=self.enter)
                 return words[0]
             except OSError:
                 pass
         return None
+
+    def delayed(self):
+        """How many packets `slow` has held back."""
+        queue = json.loads(_run("tc", "-s", "-j", "qdisc", "show", "dev", "eth0", prepare=self.enter))[0]
+        return queue["packets" if queue["kind"] == "netem" else "overlimits"]
+
+    def filter(self, match, verdict="drop"):
+        """From here on the packets that arrive and match get this verdict, both in the words of nftables. Returns a name for
+        `unfilter`."""
+        name = "filter%d" % next(self.filters)
+        _run("nft", "table ip %s { chain arriving { type filter hook input priority 0; %s counter %s; }; }" % (name, match, verdict),
+             prepare=self.enter)
+        return name
+
+    def unfilter(self, name):
+        """Returns how many packets have matched."""
+        listed = _run("nft", "list", "table", "ip", name, prepare=self.enter)
+        _run("nft", "delete", "table", "ip", name, prepare=self.enter)
+        return int(re.search(r"counter packets (\d+)", listed)[1])
 
     def lose_power(self, node):
         """It is gone, and the node on it, without a word to anybody. What is sent there from the test process leaves, and nobody

@@ -5,11 +5,14 @@
  *  their errno: "fdatasync fsync 5". With the word "once", the first failure removes the control
  *  file. The next call then succeeds, as a second fsync does although the data of the first is
  *  lost. A failed write writes nothing. If CARTWHEEL_FAILDISK_OFFSET is set, a read fails only if it
- *  covers that offset, as on a bad sector.
+ *  covers that offset, as on a bad sector. With the word "hang" in place of the errno, a call adds a
+ *  line to the control file, waits until that file is gone, and then succeeds.
  */
 #include <dlfcn.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
+#include <poll.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,6 +22,7 @@
 #include <unistd.h>
 
 #define ORDER_BYTES 256
+#define LOOK_MS 20
 
 static void *s_real (const char *name)
 {
@@ -41,6 +45,17 @@ static bool s_is_there (int descriptor)
     return strncmp (path, folder, strlen (folder)) == 0;
 }
 
+static void s_hang (const char *order)
+{
+    int file = open (order, O_WRONLY | O_APPEND | O_CLOEXEC);
+    if (file >= 0) {
+        dprintf (file, "a call hangs\n");
+        close (file);
+    }
+    while (access (order, F_OK) == 0)
+        poll (NULL, 0, LOOK_MS);
+}
+
 /*  The errno that this call is to fail with; 0: none. Leaves errno alone. */
 static int s_order (const char *call, int descriptor)
 {
@@ -49,16 +64,19 @@ static int s_order (const char *call, int descriptor)
     FILE *file = order && access (order, R_OK) == 0 ? fopen (order, "re") : NULL;
     char words[ORDER_BYTES] = "";
     if (file && fgets (words, sizeof words, file)) {
-        bool named = false, once = false;
+        bool named = false, once = false, hang = false;
         char *rest = NULL;
         for (char *word = strtok_r (words, " \n", &rest); word;
              word = strtok_r (NULL, " \n", &rest)) {
             named = named || strcmp (word, call) == 0;
             once = once || strcmp (word, "once") == 0;
+            hang = hang || strcmp (word, "hang") == 0;
             error = (int) strtol (word, NULL, 10);
         }
         if (!named || !s_is_there (descriptor))
             error = 0;
+        else if (hang)
+            s_hang (order);
         if (error && once)
             unlink (order);
     }

@@ -1,0 +1,24 @@
+##  Makefile.inc - the installed programs under seeded faults; README.md has the variables
+
+EXTRA_DIST += \
+	%D%/README.md \
+	%D%/checker.py \
+	%D%/claims.py \
+	%D%/clients.py \
+	%D%/faults.py \
+	%D%/history.py \
+	%D%/main.py \
+	%D%/one_round.py \
+	%D%/plan.py \
+	%D%/rig.py \
+	%D%/run \
+	%D%/test_checker.py \
+	%D%/users.py
+
+torture: all tests/client/caller$(EXEEXT) tests/durability/faildisk.so tests/bench/clock_shift.so
+	@MAKE='$(MAKE)' BINDIR='$(bindir)' LIBDIR='$(libdir)' \
+	    $(watch) $(SHELL_FOR_TESTS) $(srcdir)/%D%/run
+
+torture-long:
+	@$(MAKE) torture TORTURE_SECONDS="$${TORTURE_SECONDS:-3600}" TORTURE_SEED="$${TORTURE_SEED:-random}"
+.PHONY: torture torture-long

@@ -1,0 +1,170 @@
+"""claims.py - takes `cartwheel status` at its word.
+
+    healthy                             each key can be read and written
+    continue if N nodes fail            that still holds after N nodes are killed
+    can lose region R; no region lags   after R is killed, the other region has each acknowledged write
+
+No node notices a fault at once. So a claim counts only if it is still made NOTICE_SECONDS after the
+fault began. A claim has failed only if it stays untrue for as long as the test is patient.
+"""
+import contextlib
+import re
+
+import checker
+import clients
+import faults
+import harness
+from checker import Finding
+from cluster import ask
+from history import DONE, READ
+from rig import PATIENCE_SECONDS
+
+NOTICE_SECONDS = 15
+KNOWN_SECONDS = 6  # the patience with a failure that is known: a false alarm costs nothing
+LAG_SECONDS = 6  # for "no region lags" to be said
+PROBES = 48  # keys: nearly sure to meet each set of owners
+PROBE_MS = 2000
+SPARE = re.compile(r"continue if (\d+) (?:more )?nodes? fail")
+CAN_LOSE = re.compile(r"can lose region (\w+(?: or \w+)*)")
+
+
+def read_all(rig, node, keys):
+    """Reads from all owners in the node's region. Yields the operations that were answered."""
+    began = {}
+
+    def request(key):
+        began[key] = rig.history.begin(READ, key, way=node.name)
+        return {"op": "get", "key": key.encode(), "fields": True, "strict": True, "timeout": clients.CALL_MS,
+                "r": rig.replicas[node.region]}
+    with contextlib.suppress(harness.NoReply):
+        for asked, reply in rig.cluster.bulk(node, map(request, keys)):
+            read = began[asked["key"].decode()]
+            read.ended, read.answer = rig.history.now(), reply["status"]
+            if reply["status"] in harness.FINE:
+                fields = [one["name"] for one in reply.get("fields", ())]
+                read.seen, read.outcome = clients.items_of(read.kind, {**reply, "fields": fields}), DONE
+                yield read
+
+
+class Claims:
+    def __init__(self, rig, known):
+        self.rig, self.known = rig, known
+        self.taken = dict.fromkeys(("healthy", "continue if", "no region lags"), 0)
+        self.probes = 0
+
+    def patience(self, name):
+        return KNOWN_SECONDS if name in self.known else PATIENCE_SECONDS / 2
+
+    @contextlib.contextmanager
+    def killed(self, nodes, rng):
+        kills = [faults.Kill(self.rig, rng) for _ in nodes]
+        for kill, node in zip(kills, nodes):
+            kill.take([node])
+            kill.halt(node)
+        yield
+        for kill in kills:
+            kill.end()
+
+    # ---- nodes ----
+
+    def said(self, node):
+        """The two lines of a status that makes a claim, or None."""
+        text = " / ".join(self.rig.status(node).splitlines()[:2])
+        return text if text.startswith("healthy") or SPARE.search(text) else None
+
+    def unserved(self, nodes, requests):
+        """The requests that none of the nodes carries out, and the last refusal."""
+        why = "no node answers"
+        for node in nodes:
+            if requests and node.alive() and ask(node, op="ping"):
+                with contextlib.suppress(harness.NoReply):
+                    for request, reply in self.rig.cluster.bulk(node, list(requests)):
+                        if reply["status"] in harness.FINE:
+                            requests.remove(request)
+                        else:
+                            why = "%s answers a %s with %s" % (node.name, request["op"], reply["status"])
+        return why if requests else None
+
+    def probe(self, region, name, text):
+        """A client that knows all nodes of the region reads and writes new keys, and tries again."""
+        self.probes += 1
+        keys = [b"probe/%d/%d" % (self.probes, number) for number in range(PROBES)]
+        gets = [{"op": "get", "key": key, "timeout": PROBE_MS} for key in keys]
+        puts = [{"op": "put", "key": key + b"/put", "value": b"1", "timeout": PROBE_MS} for key in keys]
+        left, nodes, why = gets + puts, self.rig.of_region(region), []
+
+        def serves():
+            why.append(self.unserved(sorted(nodes, key=lambda node: node in self.rig.held), left))
+            return not left
+        if not self.rig.until(serves, self.patience(name)):
+            self.rig.findings.append(Finding(name, "%s; then %d of %d requests kept failing: %s" % (
+                text, len(left), 2 * PROBES, why[-1])))
+
+    def take(self, witness, said, rng, fault=None):
+        spare = SPARE.search(said)
+        others = [node for node in self.rig.free(witness.region) if fault is None or node is not fault.node]
+        victims = rng.sample(others, min(len(others), int(spare[1]) if spare else 0))
+        text = "%s said `%s`; killed: %s" % (witness.name, said, ", ".join(one.name for one in victims) or "none")
+        self.rig.history.tell(text)
+        self.taken["healthy"] += said.startswith("healthy")
+        self.taken["continue if"] += bool(spare)
+        with self.killed(victims, rng):
+            self.probe(witness.region, "false-healthy" + ("-" + fault.name if fault else ""), text)
+
+    def after_faults(self, rng):
+        """The first claim that is made after faults have ended, as in a rolling restart."""
+        witness = rng.choice(self.rig.members)
+        said = self.rig.need(lambda: self.said(witness), "never-healthy", lambda: self.rig.status(witness))
+        self.take(witness, said, rng)
+
+    def during(self, fault, rng):
+        """The claim of another node while one fault lasts, if it is not taken back."""
+        witness = rng.choice([node for node in self.rig.free() if node is not fault.node
+                              and getattr(fault.node, "region", node.region) == node.region])
+        if not self.rig.until(lambda: not self.said(witness), NOTICE_SECONDS) and (said := self.said(witness)):
+            self.take(witness, said, rng, fault)
+        else:
+            self.rig.history.tell(witness.name + " claims nothing")
+
+    # ---- regions ----
+
+    def lacks(self, nodes, keys, since, found):
+        """Takes the keys that are as acknowledged out of `keys`, and notes what is wrong with the others."""
+        history = self.rig.history
+        for node in nodes:
+            for read in read_all(self.rig, node, list(keys)):
+                wrong = [one for one in checker.judge_complete(read, since, history.of(read.key), history.marks)
+                         if one.name in (*checker.LOST.values(), *checker.UNDONE.values())]
+                found.pop(read.key, None)
+                if wrong:
+                    found[read.key] = wrong[0]
+                else:
+                    keys.remove(read.key)
+        return keys
+
+    def no_lag(self, fault, rng):
+        """While users write, some region nearly always lags. So they rest, as the manual advises. The fault
+        ends when the region is gone."""
+        witness = rng.choice(self.rig.free())
+
+        def claim():
+            since, line = self.rig.history.now(), self.rig.status(witness).partition("\n")[0]
+            return "no region lags" in line and CAN_LOSE.search(line) and (since, line)
+        with self.rig.resting():
+            since, line = self.rig.until(claim, LAG_SECONDS) or (None, None)
+            if line is None:
+                self.rig.history.tell(witness.name + " does not say that no region lags")
+                return fault.end()
+            lost = rng.choice(CAN_LOSE.search(line)[1].split(" or "))
+            text = "%s said `%s`; killed: region %s" % (witness.name, line, lost)
+            self.rig.history.tell(text)
+            self.taken["no region lags"] += 1
+            keys, found = set(self.rig.history.keys()), {}
+            rest = [node for node in self.rig.members if node.region != lost]
+            with self.killed(self.rig.of_region(lost), rng):
+                fault.end()
+                self.rig.until(lambda: not self.lacks(rest, keys, since, found), self.patience("false-no-lag"))
+        if keys:
+            first = next(iter(found.values()), Finding("", "they cannot be read"))
+            self.rig.findings.append(Finding("false-no-lag", "%s; then %d keys are not as acknowledged: %s" % (
+                text, len(keys), first.text), first.key))

@@ -1,0 +1,161 @@
+"""clients.py - the ways into the store as the torture uses them: those of ways.py, and Redis.
+
+Each has `call(operation, given)`, which answers as in ways.py. None sends a write again by itself:
+only the product does.
+"""
+import contextlib
+import http.client
+import socket
+import subprocess
+
+import callers
+import real_redis
+import ways
+from history import DONE, REFUSED, UNKNOWN, adds_in
+from test_cli import ABSENT, DONE as EXIT_DONE, LATE, REFUSED as EXIT_REFUSED, USAGE, environment
+
+CALL_MS = 4000
+HANG_SECONDS = 60
+# After these the manual says that nothing was stored.
+REFUSALS = {"unavailable", "overloaded", "read_only", "no_node", "too_many_siblings", "refused"}
+DOUBTS = {"unknown", "timeout", "not_found", "broken"}
+
+PLAIN = ("session", "cart", "count")
+WITH_CONTEXTS = (*PLAIN, "list")
+ALL = (*WITH_CONTEXTS, "note")
+
+
+def outcome_of(status):
+    return DONE if status == "ok" else REFUSED if status in REFUSALS else UNKNOWN
+
+
+def is_expected(status):
+    return status == "ok" or status in REFUSALS or status in DOUBTS
+
+
+def answer_to(error):
+    """Of a connection to a gateway."""
+    return {"status": "no_node" if isinstance(error, ConnectionRefusedError) else "broken"}
+
+
+def items_of(kind, answer):
+    """The items in the answer to a read of all that a key has."""
+    values = [value.decode(errors="replace") for value in answer.get("values", ())]
+    if kind == "list":  # siblings have items in common
+        values = sorted({item for value in values for item in value.split()})
+    fields = [name.decode(errors="replace") for name in answer.get("fields", ())]
+    return (*values, *fields, *adds_in(answer.get("count") or 0))
+
+
+class Redis(real_redis.Wire):
+    """One connection to a gateway, which is made again when it breaks."""
+
+    def __init__(self, address):
+        self.address, self.socket = address, None
+
+    def close(self):
+        if self.socket is not None:
+            super().close()
+            self.socket = None
+
+    @staticmethod
+    def command(operation, key, field=None, value=None, ttl=None, seconds=None, amount=None):
+        if operation == "get_all":
+            return "HGETALL" if key.startswith(b"cart/") else "GET", key
+        if field is not None:
+            return ("HSET", key, field, value) if operation == "set" else ("HDEL", key, field)
+        return {"set": ("SET", key, value, "EX", ttl), "remove": ("DEL", key),
+                "expire": ("EXPIRE", key, seconds), "add": ("INCRBY", key, amount)}[operation]
+
+    def calls(self, operation, givens):
+        """A pipeline. Yields each answer when it comes."""
+        left = len(givens)
+        try:
+            if self.socket is None:
+                self.socket = socket.create_connection(self.address, HANG_SECONDS)
+                self.file = self.socket.makefile("rb")
+            self.socket.sendall(b"".join(real_redis.encode(self.command(operation, **one)) for one in givens))
+            for given in givens:
+                yield self.answer(operation, given, *self.receive())
+                left -= 1
+        except (ConnectionError, AssertionError) as error:
+            self.close()
+            yield from [answer_to(error)] * left
+
+    def call(self, operation, given):
+        return next(self.calls(operation, [given]))
+
+    @staticmethod
+    def answer(operation, given, kind, content):
+        if kind == "-":
+            text = content.decode()
+            return {"message": text, "status": "refused" if text.startswith("TRYAGAIN") else
+                    "unknown" if text.startswith("ERR the outcome is unknown") else "error"}
+        if operation != "get_all":
+            return {"status": "not_found" if content == 0 and operation != "set" else "ok"}
+        if kind == "*":
+            return {"status": "ok", "fields": [name for _, name in content[::2]]}
+        if content is not None and given["key"].startswith(b"count/"):
+            return {"status": "ok", "count": int(content)}
+        return {"status": "ok", "values": [] if content is None else [content]}
+
+
+class Http:
+    """One connection to the gateway, for a class of ways.py."""
+
+    def __init__(self, address, kind):
+        self.line = http.client.HTTPConnection(*address, timeout=HANG_SECONDS)
+        self.way = kind(self)
+
+    def close(self):
+        self.line.close()
+
+    def ask(self, method, path, body=None, **headers):
+        self.line.request(method, path, body, headers)
+        answer = self.line.getresponse()
+        return answer.status, answer.headers, answer.read()
+
+    def call(self, operation, given):
+        try:
+            return self.way.call(operation, given)
+        except (ConnectionError, http.client.HTTPException) as error:
+            self.close()
+            return answer_to(error)
+
+
+class Command(ways.CommandLine):
+    STATUSES = {EXIT_DONE: "ok", ABSENT: "not_found", USAGE: "bad_request", EXIT_REFUSED: "refused",
+                LATE: "unknown"}
+
+    class Ran:
+        def __init__(self, done):
+            self.status, self.out = done.returncode, done.stdout
+            self.err = done.stderr.decode(errors="replace")
+
+    def __init__(self, program, endpoints):
+        self.words = [program, "--timeout", str(CALL_MS), *node_options(endpoints)]
+
+    def run(self, words, stdin):
+        return self.Ran(subprocess.run([*self.words, *words], input=stdin, capture_output=True,
+                                       timeout=HANG_SECONDS, env=environment()))
+
+
+def node_options(endpoints):
+    return [word for one in endpoints for word in ("--node", one)]
+
+
+def open_all(stack, rig):
+    """(name, way, the kinds of keys that it can keep) for each user."""
+    def closing(way):
+        return stack.enter_context(contextlib.closing(way))
+    *redis, web = rig.gateways
+    found = [("%s/%d" % (gateway.name, number), closing(Redis(gateway.address)), PLAIN)
+             for gateway in redis for number in (1, 2)]
+    found += [("http/%d" % number, closing(Http(web.address, ways.Http)), WITH_CONTEXTS) for number in (1, 2)]
+    found.append(("command", Command(rig.cartwheel, rig.endpoints(1)), PLAIN))
+    for turn, (name, command) in enumerate(callers.commands().items()):
+        caller = closing(callers.Caller(command))
+        way = (ways.LibraryOfC if name == "C" else ways.Library)(caller, rig.endpoints(turn), False)
+        caller.connect(rig.endpoints(turn), direct=turn % 2 == 0, timeout=CALL_MS)
+        found.append((name, way, ALL))
+    return found

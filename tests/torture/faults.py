@@ -1,0 +1,430 @@
+"""faults.py - what is done to a cluster.
+
+A fault has `begin`, which tells what it did, `end`, and `struck`. That last one is asked at the end
+of the round, and rests on evidence: dropped packets, a line of the log, an exit status.
+"""
+import glob
+import os
+import re
+import signal
+import struct
+
+import disk
+from history import BREAK, FAST_CLOCK, FIRST_PAGE
+from rig import DISK_BYTES, PORTS
+from users import TTL_SECONDS
+
+PAGE_BYTES = 4096
+HEADER_BYTES = 512  # the part of a file's first page that is in use
+
+
+class Fault:
+    name = ""
+    node = None
+    evidence = False
+
+    def __init__(self, rig, rng):
+        self.rig, self.rng = rig, rng
+
+    def prepare(self):
+        """Before any fault of the episode begins."""
+
+    def take(self, among=None):
+        self.node = self.rng.choice(among or self.rig.free())
+        self.rig.held.add(self.node)
+        self.logged = os.path.getsize(self.node.log) if os.path.exists(self.node.log) else 0
+        return self.node.name
+
+    def release(self):
+        self.rig.held.discard(self.node)
+
+    def has_logged(self, pattern):
+        with open(self.node.log, "rb") as log:
+            return re.search(pattern.encode(), log.read()[self.logged:]) is not None
+
+    def halt(self, one, number=signal.SIGKILL):
+        """Ends a node or gateway."""
+        mark = self.rig.history.mark(BREAK)
+        self.evidence = one.alive()
+        one.process.send_signal(number)
+        if number == signal.SIGKILL:
+            one.process.wait()
+        else:
+            self.rig.wait_end(one, (0, -signal.SIGTERM))  # it may not have its handler yet
+        mark.ended = self.rig.history.now()
+
+    def struck(self):
+        return self.evidence
+
+
+# ---- processes ----
+
+class Kill(Fault):
+    name, number = "kill", signal.SIGKILL
+
+    def begin(self):
+        name = self.take()
+        self.halt(self.node, self.number)
+        return "%s gets %s" % (name, self.number.name)
+
+    def end(self):
+        self.node.launch()
+        self.release()
+
+
+class Stop(Kill):
+    name, number = "stop", signal.SIGTERM
+
+
+class KillGateway(Kill):
+    name = "kill-gateway"
+
+    def take(self):
+        return super().take([one for one in self.rig.gateways if one not in self.rig.held])
+
+
+class Pause(Fault):
+    name = "pause"
+
+    def begin(self):
+        name = self.take()
+        self.evidence = self.node.alive()
+        if self.evidence:
+            self.node.pause()
+        return name + " gets SIGSTOP"
+
+    def end(self):
+        self.node.resume()
+        self.release()
+
+
+class Clock(Fault):
+    name = "clock"
+
+    def set(self, seconds):
+        with open(self.node.clock, "r+b") as file:
+            file.write(struct.pack("q", seconds))
+
+    def begin(self):
+        name, self.shift = self.take(), self.rng.choice((-600, -30, 30, 240, 2 * TTL_SECONDS))
+        self.mark = self.rig.history.mark(FAST_CLOCK) if self.shift > TTL_SECONDS else None
+        self.set(self.shift)
+        return "the clock of %s is off by %+d s" % (name, self.shift)
+
+    def end(self):
+        offsets_ms = [one.get("clock_offset") or 0 for one in self.rig.view(self.node).values()]
+        self.evidence = any(abs(one) > 500 * abs(self.shift) for one in offsets_ms)
+        self.set(0)
+        if self.mark:
+            self.mark.ended = self.rig.history.now()
+        self.release()
+
+
+# ---- wires ----
+
+class Cut(Fault):
+    """Hosts drop some of what they receive."""
+
+    def drop(self, target, sources=(), match="", verdict="drop"):
+        if sources:
+            match += " ip saddr { %s }" % ", ".join(one.host.address for one in sources)
+        self.filters.append((target.host, target.host.filter(match, verdict)))
+
+    def split(self, side):
+        others = [node for node in self.rig.nodes if node not in side]
+        for node in self.rig.nodes:
+            self.drop(node, others if node in side else side)
+        return "%s: cut off from the other nodes" % ", ".join(node.name for node in side)
+
+    def begin(self):
+        self.filters = []
+        return self.cut()
+
+    def end(self):
+        self.evidence = sum(host.unfilter(name) for host, name in self.filters) > 0
+
+
+class Split(Cut):
+    name = "split"
+
+    def cut(self):
+        return self.split(self.rng.sample(self.rig.members, self.rng.randint(1, len(self.rig.members) // 2)))
+
+
+class RegionCut(Cut):
+    name = "region-cut"
+
+    def cut(self):
+        return self.split(self.rig.of_region(self.rig.story.regions[-1]))
+
+
+class OneWay(Cut):
+    name = "one-way"
+
+    def cut(self):
+        source, target = self.rng.sample(self.rig.members, 2)
+        self.drop(target, [source])
+        return "nothing of %s reaches %s" % (source.name, target.name)
+
+
+class PeerPort(Cut):
+    name, ALONE = "peer-port", 0.4
+
+    def cut(self):
+        """Of one node, or of all, as by a firewall's rule."""
+        port = self.name.split("-")[0]
+        self.node = self.rng.choice(self.rig.members) if self.rng.random() < self.ALONE else None
+        for node in [self.node] if self.node else self.rig.members:
+            self.drop(node, match="tcp dport %d" % PORTS[port])
+        return "the %s port of %s is closed" % (port, self.node.name if self.node else "each node")
+
+
+class GossipPort(PeerPort):
+    name, ALONE = "gossip-port", 0.7
+
+
+class ClientPort(PeerPort):
+    name, ALONE = "client-port", 1
+
+
+class Resets(Cut):
+    name = "resets"
+
+    def cut(self):
+        node, self.mark = self.rng.choice(self.rig.members), self.rig.history.mark(BREAK)
+        self.drop(node, match="meta l4proto tcp numgen random mod 100 < 3", verdict="reject with tcp reset")
+        return "3 %% of the packets for %s reset their connection" % node.name
+
+    def end(self):
+        super().end()
+        self.mark.ended = self.rig.history.now()
+
+
+class Slow(Fault):
+    name = "slow-link"
+
+    def begin(self):
+        name, kbit = self.take(), self.rng.choice((100, 200))
+        return "the link of %s is slow (%s, %d kbit/s)" % (name, self.node.host.slow(kbit=kbit), kbit)
+
+    def end(self):
+        self.evidence = self.node.host.delayed() > 0
+        self.node.host.slow(False)
+        self.release()
+
+
+# ---- disks ----
+
+class Frozen(Fault):
+    name = "frozen-disk"
+
+    def begin(self):
+        name = self.take()
+        with open(self.node.order, "w") as file:
+            file.write("read pread preadv2 write pwrite fsync fdatasync hang\n")
+        self.size = os.path.getsize(self.node.order)
+        return "the disk of %s does not answer" % name
+
+    def end(self):
+        self.evidence = os.path.getsize(self.node.order) > self.size
+        os.unlink(self.node.order)
+        self.release()
+
+
+class Full(Fault):
+    name = "full-disk"
+
+    def begin(self):
+        name = self.take()
+        self.node.disk.leave(16 * disk.MB)
+        return "the disk of %s is full" % name
+
+    def end(self):
+        self.evidence = self.has_logged("disk is nearly full")
+        self.node.disk.resize(DISK_BYTES)
+        self.release()
+
+
+class Loss(Kill):
+    """One disk loses data. Each acknowledged write has another copy first."""
+
+    def prepare(self):
+        self.rig.wait_healthy()
+        if self.rig.fragile:
+            self.rig.wait_equal()
+        self.rig.fragile = True
+
+
+class LostFolder(Loss):
+    name = "lost-folder"
+
+    def begin(self):
+        text = super().begin()
+        self.rig.empty(self.node)
+        return text + ", and loses its folder"
+
+    def struck(self):
+        return self.has_logged("folder is empty")
+
+
+class FlippedBits(Loss):
+    name = "flipped-bits"
+
+    def flip(self, path, first, last):
+        offset, bit = self.rng.randrange(first, last), self.rng.randrange(8)
+        with open(path, "r+b") as file:
+            os.pwrite(file.fileno(), bytes([os.pread(file.fileno(), 1, offset)[0] ^ 1 << bit]), offset)
+        return "%s:%d.%d" % (os.path.basename(path), offset, bit)
+
+    def damage(self):
+        files = sorted(glob.glob(self.node.data + "/*.db") + glob.glob(self.node.data + "/log.*"))
+        chosen = [self.node.data + "/data.db"] * 2 + self.rng.choices(files, k=2)
+        return [self.flip(path, PAGE_BYTES, os.path.getsize(path))
+                for path in chosen if os.path.getsize(path) > PAGE_BYTES]
+
+    def begin(self):
+        self.number = self.rng.choice((signal.SIGKILL, signal.SIGTERM))
+        text = super().begin()
+        self.rig.excused.add(self.node)
+        return "%s, and bits flip at %s" % (text, " ".join(self.damage()))
+
+    def struck(self):
+        return self.has_logged("damaged|salvag")
+
+
+class FirstPage(FlippedBits):
+    name = "first-page"
+
+    def damage(self):
+        mark = self.rig.history.mark(FIRST_PAGE)
+        mark.ended = mark.began
+        return [self.flip(self.node.data + "/data.db", 0, HEADER_BYTES)]
+
+    def struck(self):
+        """Each start reads this page, whether or not it tells of the damage."""
+        return self.evidence
+
+
+# ---- what operators do ----
+
+class Order(Fault):
+    """A command that runs while other faults strike. It is safe to repeat, and must succeed after them."""
+
+    def order(self, node, *words):
+        self.at, self.words = node, words
+        self.process = self.rig.begin(node, *words)
+        return "`cartwheel %s` at %s" % (" ".join(words), node.name)
+
+    def has_succeeded(self):
+        if self.process.poll() is None:
+            return False
+        self.said = self.process.communicate()[0]
+        if self.process.returncode == 0:
+            return True
+        self.order(self.at, *self.words)
+        return False
+
+    def finish(self):
+        self.said = "no end"
+        self.rig.need(self.has_succeeded, self.name + "-never-ends",
+                      lambda: "`cartwheel %s`: %s" % (" ".join(self.words), self.said.strip()))
+        self.evidence = True
+
+
+class Join(Order):
+    name = "join"
+
+    def begin(self):
+        name = self.take([node for node in self.rig.nodes if node not in self.rig.members])
+        self.rig.empty(self.node)
+        self.node.launch()
+        self.rig.members.append(self.node)
+        return name + " joins"
+
+    def end(self):
+        self.release()
+        self.evidence = self.rig.need(lambda: self.rig.view(self.node).get(self.node.name, {}).get("state") == "up",
+                                      "join-never-ends", lambda: self.rig.status(self.node))
+
+
+class Leave(Order):
+    name = "leave"
+
+    def begin(self):
+        self.take(self.rig.free(self.rig.story.regions[0]))
+        return self.order(self.node, "leave")
+
+    def end(self):
+        self.finish()
+        if self.node.alive():
+            self.halt(self.node, signal.SIGTERM)
+        self.rig.members.remove(self.node)
+        self.release()
+
+
+class Remove(Order):
+    """A machine is gone for good."""
+    name, prepare = "remove", Loss.prepare
+
+    def begin(self):
+        name = self.take(self.rig.free(self.rig.story.regions[0]))
+        self.halt(self.node)
+        self.rig.members.remove(self.node)
+        self.release()
+        return "%s is killed; %s" % (name, self.order(self.rng.choice(self.rig.members), "remove", name))
+
+    def end(self):
+        self.finish()
+
+
+class Replicas(Order):
+    """Another n in one region, and then three again."""
+    name = "replicas"
+
+    def change(self, number):
+        self.rig.replicas[self.region] = number
+        self.rig.fragile |= number == 1
+        word = str(number) if self.region == "default" else "%s=%d" % (self.region, number)
+        return self.order(self.rng.choice(self.rig.members), "replicas", word)
+
+    def begin(self):
+        self.region = self.rng.choice(sorted(self.rig.replicas))
+        most = len(self.rig.members) if self.region == "default" else 3
+        return self.change(self.rng.choice([n for n in range(1, most + 1) if n != 3]))
+
+    def end(self):
+        self.finish()
+        self.rig.history.tell(self.change(3))
+        self.finish()
+
+
+class NewRegion(Replicas):
+    name = "new-region"
+
+    def begin(self):
+        self.region = self.rig.story.regions[-1]
+        return self.change(3)
+
+    def end(self):
+        self.finish()
+
+
+class Upgrade(Stop):
+    """One node of the last release, and one gateway, are replaced by the programs under test."""
+    name = "upgrade"
+
+    def take(self):
+        return super().take([node for node in self.rig.members if node.program != self.rig.cartwheeld])
+
+    def begin(self):
+        text = super().begin()
+        self.node.program = self.rig.cartwheeld
+        self.node.launch()
+        gateway = self.rig.gateways[self.rig.first.index(self.node)]
+        self.halt(gateway, signal.SIGTERM)
+        gateway.program = self.rig.cartwheel
+        gateway.launch()
+        return "%s; it and %s start with the new programs" % (text, gateway.name)
+
+    def end(self):
+        self.release()

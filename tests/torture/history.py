@@ -1,0 +1,101 @@
+"""history.py - what the users of a round asked and were answered, and what was done to the cluster.
+
+Each write puts one item into a key, and no two writes of a key have the same item. So a read is a
+list of items, whatever the key holds. The item of an add is its amount, a power of BASE: the digits
+of a count then tell how often each add is in it. Times are those of the monotonic clock.
+"""
+import collections
+import dataclasses
+import json
+import math
+import threading
+import time
+
+WRITE, REMOVE, RENEW, READ = "write", "remove", "renew", "read"
+# A remove is DONE only if its answer says that the item was there.
+DONE, REFUSED, UNKNOWN = "done", "refused", "unknown"
+
+# Marks: the times of faults that narrow the name of a finding.
+BREAK = "connections break"
+FAST_CLOCK = "a clock is ahead by more than the keys live"
+FIRST_PAGE = "the first page of a file is damaged"
+
+BASE = 4
+MAX_ADDS = 24  # to one key; an amount is at most 2^53
+
+
+@dataclasses.dataclass
+class Operation:
+    verb: str
+    key: str  # KIND/NUMBER
+    item: str = ""
+    way: str = ""
+    expires: bool = False  # it gives the key an expiry
+    began: float = 0.0
+    ended: float = math.inf
+    outcome: str = UNKNOWN
+    answer: str = ""  # for people
+    seen: tuple = ()  # the items of a read
+
+    @property
+    def kind(self):
+        return self.key.split("/")[0]
+
+
+@dataclasses.dataclass
+class Mark:
+    what: str
+    began: float
+    ended: float = math.inf
+
+    def meets(self, operation):
+        return self.began <= operation.ended and operation.began <= self.ended
+
+
+def adds_in(count):
+    """The items of a count. A negative one has none that anybody sent."""
+    if count < 0:
+        return (str(count),)
+    powers = [BASE ** place for place in range(count.bit_length())]
+    return tuple(str(power) for power in powers for _ in range(count // power % BASE))
+
+
+class History:
+    """Any thread may add to it. An operation is in it from before it is sent."""
+
+    def __init__(self):
+        self.zero = time.monotonic()
+        self.lock = threading.Lock()
+        self.operations = collections.defaultdict(list)  # by key
+        self.marks = []
+        self.events = []  # lines for people
+
+    def now(self):
+        return time.monotonic() - self.zero
+
+    def begin(self, verb, key, **more):
+        operation = Operation(verb, key, began=self.now(), **more)
+        with self.lock:
+            self.operations[key].append(operation)
+        return operation
+
+    def mark(self, what):
+        self.marks.append(Mark(what, self.now()))
+        return self.marks[-1]
+
+    def tell(self, text):
+        self.events.append("%7.2f s  %s" % (self.now(), text))
+
+    def keys(self):
+        with self.lock:
+            return list(self.operations)
+
+    def of(self, key):
+        with self.lock:
+            return list(self.operations[key])
+
+    def all(self):
+        return sorted((one for key in self.keys() for one in self.of(key)), key=lambda one: one.began)
+
+    def lines(self, operations):
+        return [json.dumps(vars(one)) for one in operations]

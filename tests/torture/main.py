@@ -1,0 +1,154 @@
+#!/usr/bin/python3
+"""main.py - `make torture`: runs rounds side by side, and sums up. README.md has the variables."""
+import collections
+import dataclasses
+import itertools
+import multiprocessing.connection
+import os
+import random
+import signal
+import sys
+import tempfile
+import time
+import traceback
+
+sys.path.insert(1, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "cluster"))
+import callers  # noqa: E402
+import harness  # noqa: E402
+import one_round  # noqa: E402
+import outcomes  # noqa: E402
+import plan  # noqa: E402
+from checker import Finding  # noqa: E402
+
+MAX_ROUND_SECONDS = 150
+TRIES_TO_STRIKE = 5  # a fault that has not struck in so many tries is a fault of the test
+
+
+@dataclasses.dataclass
+class Options:
+    programs: str
+    old: str
+    seed: int
+    seconds: int
+    round_seconds: int
+    jobs: int
+    known: set
+    keep: bool
+
+
+def read_options():
+    def value(name, default=""):
+        return os.environ.get(name) or default
+    seconds, seed = int(value("TORTURE_SECONDS", plan.SHORT_SECONDS)), value("TORTURE_SEED", plan.FIRST_SEED)
+    old = value("CARTWHEEL_OLD")
+    return Options(programs=os.path.abspath(os.environ["TORTURE_PROGRAMS"]), old=old and os.path.abspath(old),
+                   seed=random.randrange(10 ** 9) if seed == "random" else int(seed),
+                   seconds=seconds, round_seconds=min(seconds, MAX_ROUND_SECONDS),
+                   jobs=int(value("TORTURE_JOBS", len(plan.STORIES))), keep=bool(value("KEEP")),
+                   known=set() if value("TORTURE_STRICT") else outcomes.known_failures("torture"))
+
+
+def child(seed, options, pipe):
+    harness._follow_parent()
+    try:
+        pipe.send(one_round.run(seed, options))
+    except Exception:
+        pipe.send(one_round.Result(seed, findings=[Finding("test-fails", traceback.format_exc())], counts={}))
+
+
+class Run:
+    def __init__(self, options):
+        self.options = options
+        self.counts = collections.defaultdict(collections.Counter)
+        self.passed = self.failed = self.skipped = 0
+
+    def repeat(self, seed):
+        words = ["make torture TORTURE_SEED=%d TORTURE_SECONDS=%d TORTURE_JOBS=1" % (seed, self.options.round_seconds)]
+        words += ["CARTWHEEL_OLD=" + self.options.old] if plan.story_of(seed).upgrade else []
+        words += ["TORTURE_STRICT=1"] if os.environ.get("TORTURE_STRICT") else []
+        return " ".join(words + os.environ.get("TORTURE_GIVEN", "").split())
+
+    def report(self, result):
+        names = collections.Counter(one.name for one in result.findings)
+        new = set(names) - self.options.known
+        print("seed %d, %s: %s after %d s" % (result.seed, plan.story_of(result.seed).name,
+                                              "FAILED" if new else "passed", result.seconds))
+        for name, times in names.items():
+            first = next(one for one in result.findings if one.name == name)
+            print("%s: %s (%d) %s" % ("FAIL" if name in new else "KNOWN", name, times, first.text))
+        if result.evidence:
+            print("    evidence: " + result.evidence)
+        if new:
+            print("    repeat:   " + self.repeat(result.seed))
+        self.failed += bool(new)
+        self.passed += not new
+        for what, counter in {**result.counts, "findings": names}.items():
+            self.counts[what].update(counter)
+        sys.stdout.flush()
+
+    def start(self, seed):
+        ours, theirs = multiprocessing.Pipe(duplex=False)
+        process = multiprocessing.get_context("fork").Process(target=child, args=(seed, self.options, theirs))
+        process.start()
+        theirs.close()
+        return ours, (seed, process)
+
+    def collect(self, running):
+        for pipe in multiprocessing.connection.wait(running):
+            seed, process = running.pop(pipe)
+            try:
+                self.report(pipe.recv())
+            except EOFError:
+                self.report(one_round.Result(seed, findings=[Finding("test-fails", "the round has died")]))
+            process.join()
+
+    def rounds(self):
+        """Each of the jobs runs rounds until the time is over."""
+        options, running = self.options, {}
+        limit = time.monotonic() + options.seconds - options.round_seconds
+        try:
+            for seed in itertools.count(options.seed):
+                if len(running) == options.jobs:
+                    self.collect(running)
+                if seed >= options.seed + options.jobs and time.monotonic() >= limit:
+                    break
+                if plan.story_of(seed).upgrade and not options.old:
+                    print("SKIP: seed %d, upgrade: CARTWHEEL_OLD names no release" % seed, flush=True)
+                    self.skipped += 1
+                else:
+                    running.update([self.start(seed)])
+            while running:
+                self.collect(running)
+        finally:
+            for _, process in running.values():
+                process.kill()
+                process.join()
+
+    def sum_up(self):
+        def listed(counter):
+            return ", ".join("%s %d" % pair for pair in sorted(counter.items())) or "none"
+        tried, struck = self.counts["tried"], self.counts["struck"]
+        print("faults that struck:", ", ".join("%s %d/%d" % (name, struck[name], tried[name]) for name in sorted(tried)))
+        for title, what in (("claims taken at their word", "claims"), ("writes and deletes", "outcomes"),
+                            ("acknowledged through", "ways"), ("findings", "findings")):
+            print("%s: %s" % (title, listed(self.counts[what])))
+        for name in tried:
+            if tried[name] >= TRIES_TO_STRIKE and not struck[name]:
+                print("FAIL: the fault %s has never struck" % name)
+                self.failed += 1
+        print("%d passed, %d failed%s" % (self.passed, self.failed, ", %d skipped" % self.skipped if self.skipped else ""))
+
+
+def main():
+    signal.signal(signal.SIGTERM, lambda number, frame: sys.exit(1))
+    run = Run(read_options())
+    callers.has_node()  # fetches the client's packages, which a round's network cannot
+    print("torture of %s from seed %d" % (run.options.programs, run.options.seed), flush=True)
+    with tempfile.TemporaryDirectory(prefix="cartwheel-") as tempfile.tempdir:
+        run.rounds()
+    run.sum_up()
+    sys.exit(1 if run.failed else 0)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,183 @@
+"""one_round.py - one cluster from its start to its end: users, the episodes of a plan, and the verdict."""
+import collections
+import contextlib
+import dataclasses
+import os
+import random
+import shutil
+
+import checker
+import disk
+import network
+import plan
+from claims import Claims, read_all
+from history import DONE, History, READ
+from rig import Rig, Stuck
+from users import Crowd
+
+LATE = 1.25  # of its seconds: on a slow machine, a round then leaves out the rest of its plan
+SAMPLE = 3  # carts and counts that each way reads at the end
+EVIDENCE_KEYS = 20  # for each name of a finding
+
+
+@dataclasses.dataclass
+class Result:
+    seed: int
+    seconds: float = 0.0
+    findings: list = dataclasses.field(default_factory=list)
+    # Counters, by what they count: tried, struck, claims, ways, outcomes.
+    counts: dict = dataclasses.field(default_factory=lambda: collections.defaultdict(collections.Counter))
+    evidence: str = ""
+
+
+class Round:
+    def __init__(self, stack, seed, options):
+        self.history, self.begun = History(), []
+        self.rig = Rig(stack, plan.story_of(seed), self.history, options.programs, options.old, random.Random(seed))
+        self.stack, self.seed, self.options = stack, seed, options
+        self.crowd = self.claims = None
+
+    def begin(self, fault):
+        with self.crowd.rushing(fault.rng):
+            self.history.tell("%s: %s" % (fault.name, fault.begin()))
+        self.begun.append(fault)
+
+    def end(self, fault):
+        fault.end()
+        self.history.tell(fault.name + " has ended")
+
+    def storm(self, faults, rng):
+        for fault in faults:
+            fault.prepare()
+        for fault in faults:
+            self.begin(fault)
+            self.rig.go_on(rng.uniform(0.05, 0.8))
+        self.rig.go_on(rng.uniform(1.5, 4))
+        for fault in reversed(faults):  # an order can only end after the others
+            self.end(fault)
+            self.rig.go_on(rng.uniform(0, 0.5))
+        if rng.random() < 0.5:
+            self.claims.after_faults(rng)
+
+    def inquiry(self, faults, rng):
+        self.rig.wait_healthy()
+        self.begin(faults[0])
+        self.claims.during(faults[0], rng)
+        self.end(faults[0])
+
+    def lag(self, faults, rng):
+        self.rig.wait_healthy()
+        self.begin(faults[0])
+        self.rig.go_on(rng.uniform(1, 3))
+        self.claims.no_lag(faults[0], rng)
+        self.history.tell(faults[0].name + " has ended")
+
+    def readers(self, key):
+        """All members read a key. The many sessions are read by one member of each region."""
+        if not key.startswith("session/"):
+            return self.rig.members
+        return [nodes[ord(key[-1]) % len(nodes)] for nodes in map(self.rig.of_region, self.rig.replicas)]
+
+    def disputed(self, keys):
+        """Reads the keys. Returns those that a member cannot read, or that two members show differently."""
+        readers = {key: self.readers(key) for key in keys}
+        seen = collections.defaultdict(list)
+        for node in self.rig.members:
+            for read in read_all(self.rig, node, [key for key in keys if node in readers[key]]):
+                seen[read.key].append(frozenset(read.seen))
+        return [key for key in keys if len(seen[key]) < len(readers[key]) or len(set(seen[key])) > 1]
+
+    def read_back(self):
+        """Each key through the members, and some through each way."""
+        keys = sorted(self.history.keys())
+        left = list(keys)
+
+        def agreed():
+            left[:] = self.disputed(left)
+            return not left
+        self.rig.need(agreed, "unreadable", lambda: "the members fail to read %s, or to agree on it" % left[0])
+        shared = [key for key in keys if key.startswith(("cart/", "count/"))]
+        for user in self.crowd.users:
+            for key in user.rng.sample(shared, min(SAMPLE, len(shared))):
+                self.rig.need(lambda: user.read(key).outcome == DONE, "unreadable",
+                              lambda: "%s fails to read %s" % (user.name, key))
+
+    def play(self):
+        """Returns the time since which reads are complete."""
+        self.rig.start()
+        self.crowd = Crowd(self.stack, self.rig, self.seed)
+        self.rig.resting = self.crowd.resting
+        self.claims = Claims(self.rig, self.options.known)
+        for episode in plan.draw(self.seed, self.options.round_seconds):
+            if self.history.now() > LATE * self.options.round_seconds:
+                break
+            self.history.tell("-- %s" % episode)
+            rng = random.Random(episode.seed)
+            getattr(self, episode.kind)([kind(self.rig, random.Random(rng.random())) for kind in episode.faults], rng)
+        self.history.tell("-- the users stop")
+        self.crowd.stop()
+        self.rig.wait_healthy()
+        self.rig.wait_equal()
+        self.rig.wait_healthy()
+        since = self.history.now()
+        self.history.tell("all members are healthy, and all replicas equal")
+        self.read_back()
+        self.rig.stop()
+        return since
+
+    def judge(self):
+        try:
+            since = self.play()
+        except Stuck as stuck:
+            since = float("inf")
+            self.rig.findings.append(stuck.finding)
+        if self.crowd is not None:
+            self.crowd.stop()
+            self.rig.findings += self.crowd.shop.findings
+        result = Result(self.seed, self.history.now(), self.rig.findings)
+        for key in self.history.keys():
+            result.findings += checker.judge(self.history.of(key), since, self.history.marks)
+        self.count(result.counts)
+        result.findings += [checker.Finding("idle-client", "%s had no write acknowledged" % user.name)
+                            for user in (self.crowd.users if self.crowd else ())
+                            if not result.counts["ways"][user.name.split("/")[0]]]
+        return result
+
+    def count(self, counts):
+        for fault in self.begun:
+            counts["tried"][fault.name] += 1
+            counts["struck"][fault.name] += fault.struck()
+        counts["claims"].update(self.claims.taken if self.claims else {})
+        for one in self.history.all():
+            if one.verb != READ:
+                counts["outcomes"][one.outcome] += 1
+                counts["ways"][one.way.split("/")[0]] += one.outcome == DONE
+
+    def keep(self, result):
+        result.evidence = os.path.abspath("torture-%d" % self.seed)
+        shutil.rmtree(result.evidence, ignore_errors=True)
+        os.mkdir(result.evidence)
+        self.rig.keep_logs(result.evidence)
+        told, findings = collections.Counter(), []
+        for one in result.findings:
+            told[one.name] += 1
+            findings.append("%s: %s" % (one.name, one.text))
+            if one.key and told[one.name] <= EVIDENCE_KEYS:
+                findings += ["    " + line for line in self.history.lines(self.history.of(one.key))]
+        for name, lines in (("findings", findings), ("events", self.history.events),
+                            ("history", self.history.lines(self.history.all()))):
+            with open(os.path.join(result.evidence, name), "w") as file:
+                file.writelines(line + "\n" for line in lines)
+
+
+def run(seed, options):
+    """For a process of its own that has no thread yet."""
+    why = network.enter() or disk.enter()
+    if why is not None:
+        raise OSError(why)
+    with contextlib.ExitStack() as stack:
+        this = Round(stack, seed, options)
+        result = this.judge()
+        if options.keep or any(one.name not in options.known for one in result.findings):
+            this.keep(result)
+        return result

@@ -1,0 +1,76 @@
+"""plan.py - draws the episodes of a round from its seed.
+
+    storm    up to three faults overlap for a few seconds; one may be a loss or an operator's order
+    inquiry  one fault lasts, and `status` is taken at its word
+    lag      the same for "no region lags"
+
+Faults come from shuffled decks, so that a round repeats none before it has had all. The plan does
+nothing that no store could survive: one episode has at most one loss of data, and none beside a
+change of members or of n. The length of a plan is counted in usual times, not measured, so a seed
+and a number of seconds give the same plan on each machine.
+"""
+import dataclasses
+import random
+
+import faults as f
+from rig import STORIES
+
+PASSING = (f.Kill, f.Stop, f.KillGateway, f.Pause, f.Clock, f.Split, f.OneWay, f.PeerPort, f.GossipPort,
+           f.ClientPort, f.Resets, f.Slow, f.Frozen, f.Full)
+LASTING = (f.Kill, f.Pause, f.Clock, f.Split, f.OneWay, f.PeerPort, f.GossipPort, f.ClientPort, f.Slow,
+           f.Frozen, f.Full)
+LAGGING = (f.RegionCut, f.OneWay, f.PeerPort, f.GossipPort, f.Resets, f.Slow, f.Frozen, f.Full)
+GRAVE = (f.LostFolder, f.FlippedBits, f.FirstPage, f.Join, f.Leave, f.Remove, f.Replicas)
+FIRST_SEED, SHORT_SECONDS = 792, 60  # this round and the next three have each fault
+USUAL_SECONDS = {"storm": 9, "inquiry": 25, "lag": 12}
+
+
+@dataclasses.dataclass
+class Episode:
+    kind: str
+    faults: list  # classes; a grave one is the first
+    seed: float  # of whom the faults strike, and for how long
+
+    def __str__(self):
+        return "%s (%s)" % (self.kind, ", ".join(fault.name for fault in self.faults))
+
+
+def story_of(seed):
+    return STORIES[seed % len(STORIES)]
+
+
+def _deck(cards, rng):
+    while True:
+        yield from rng.sample(cards, len(cards))
+
+
+def _grave(story, rng):
+    """There is one spare machine, so joins alternate with leaves and removals."""
+    yield from [f.Upgrade] * len(story.regions) if story.upgrade else []
+    yield from [f.NewRegion] if len(set(story.regions)) > 1 else []
+    joined = False
+    for fault in _deck(GRAVE, rng):
+        goes = fault in (f.Leave, f.Remove)
+        if goes and not joined:
+            yield f.Join
+        if fault is not f.Join or not joined:
+            yield fault
+        joined = fault is f.Join or (joined and not goes)
+
+
+def draw(seed, seconds):
+    rng, story = random.Random(seed), story_of(seed)
+    regions = len(set(story.regions)) > 1
+    grave = _grave(story, random.Random(rng.random()))
+    decks = {"storm": PASSING + (f.RegionCut,) * 2 * regions, "inquiry": LASTING, "lag": LAGGING}
+    decks = {kind: _deck(cards, random.Random(rng.random())) for kind, cards in decks.items()}
+    turns = ("storm", "lag", "storm", "inquiry", "storm") if regions else ("storm", "inquiry", "storm", "storm")
+    episodes = []
+    while seconds > 0:
+        kind = turns[len(episodes) % len(turns)]
+        chosen = [next(decks[kind])]
+        if kind == "storm":
+            chosen = [next(grave), *dict.fromkeys((*chosen, next(decks[kind])))]
+        episodes.append(Episode(kind, chosen, rng.random()))
+        seconds -= USUAL_SECONDS[kind]
+    return episodes

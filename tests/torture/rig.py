@@ -1,0 +1,245 @@
+"""rig.py - a cluster of installed programs, each node on a host and a disk of its own, and its gateways.
+
+The rig is also the machines' service manager: while it waits, it starts again what has ended, and
+notes that as a finding unless a fault explains it. All of it runs in the main thread.
+"""
+import contextlib
+import dataclasses
+import json
+import os
+import re
+import shutil
+import struct
+import subprocess
+import tempfile
+import time
+
+import disk
+import harness
+import network
+from checker import Finding
+from clients import CALL_MS, node_options
+from cluster import Cluster
+from real_redis import listens
+from test_cli import environment
+
+PARTITIONS = 16
+DISK_BYTES = 512 * disk.MB
+# A liveness that takes longer has failed, however busy the machine is.
+PATIENCE_SECONDS = 120
+BUSY_SECONDS = 4
+STATUS_MS = 2000
+POLL_SECONDS = 0.5
+PORTS = {"client": 7101, "peer": 7102, "gossip": 7103}
+SETTINGS = {**disk.SMALL_CACHE, "repair/interval": 5}
+PRELOADED = ("tests/durability/faildisk.so", "tests/bench/clock_shift.so")
+
+
+@dataclasses.dataclass(frozen=True)
+class Story:
+    name: str
+    regions: tuple  # of each first member; one more machine waits in the first region
+    upgrade: bool = False
+
+
+STORIES = (Story("three", ("default",) * 3), Story("five", ("default",) * 5),
+           Story("regions", ("eu",) * 3 + ("us",) * 3), Story("upgrade", ("default",) * 3, upgrade=True))
+
+
+class Stuck(Exception):
+    """The round cannot go on."""
+
+    def __init__(self, name, text):
+        super().__init__(text)
+        self.finding = Finding(name, text)
+
+
+class Gateway:
+    def __init__(self, name, command, endpoints, program, folder):
+        self.name, self.program = name, program
+        self.address = harness.host_port(harness.free_endpoints(1)[0])
+        self.words = [command, "--listen", "%s:%d" % self.address, "--timeout", str(CALL_MS),
+                      *node_options(endpoints)]
+        self.log = os.path.join(folder, name + ".log")
+        self.process = None
+
+    def launch(self):
+        with open(self.log, "ab") as log:
+            self.process = harness.launch(self.words, log, other=self.program)
+
+    def alive(self):
+        return self.process is not None and self.process.poll() is None
+
+    def kill(self):
+        if self.alive():
+            self.process.kill()
+            self.process.wait()
+
+
+class Rig:
+    def __init__(self, stack, story, history, programs, old, rng):
+        self.story, self.history = story, history
+        self.cartwheeld, self.cartwheel = (os.path.join(programs, name) for name in ("cartwheeld", "cartwheel"))
+        self.findings = []
+        self.held = set()  # nodes and gateways that a fault has: no other fault takes them
+        self.excused = set()  # nodes whose disks give them a reason to end
+        self.resting = contextlib.nullcontext  # within it, no user has a request open
+        self.fragile = False  # some acknowledged write may have only one copy
+        self.folder = stack.enter_context(tempfile.TemporaryDirectory(prefix="cartwheel-"))
+        net = stack.enter_context(contextlib.closing(network.Network(len(story.regions) + 1)))
+        self.cluster = Cluster(len(net.hosts), network=net, start=False, partitions=PARTITIONS, settings=SETTINGS,
+                               durability=rng.choice(("batch", "batch", "periodic")))
+        stack.callback(self.cluster.close)
+        self.nodes = self.cluster.nodes
+        self.first, self.members = self.nodes[:-1], self.nodes[:-1]
+        self.replicas = {story.regions[0]: 3}
+        first = old if story.upgrade else self.cartwheeld
+        for node, region in zip(self.nodes, (*story.regions, story.regions[0])):
+            self.equip(stack, node, region, first if node in self.first else self.cartwheeld)
+        program = os.path.join(os.path.dirname(first), "cartwheel")
+        self.gateways = [Gateway(name, name.rstrip("12"), self.endpoints(turn), program, self.folder)
+                         for turn, name in enumerate(("redis1", "redis2", "http"))]
+        for gateway in self.gateways:
+            stack.callback(gateway.kill)
+
+    def equip(self, stack, node, region, program):
+        node.program, node.region = program, region
+        node.disk = stack.enter_context(contextlib.closing(disk.Disk(node, DISK_BYTES)))
+        stack.callback(lambda: node.alive() and node.kill())
+        node.order, node.clock = (os.path.join(node.folder, name) for name in ("order", "clock"))
+        with open(node.clock, "wb") as file:
+            file.write(struct.pack("q", 0))
+        if region != "default":
+            node.settings["node/region"] = region
+        node.environment = {
+            "LD_PRELOAD": " ".join(os.path.join(os.environ["CARTWHEEL_BUILD"], one) for one in PRELOADED),
+            "CARTWHEEL_FAILDISK_FOLDER": node.data, "CARTWHEEL_FAILDISK_ORDER": node.order,
+            "CLOCK_SHIFT": node.clock}
+
+    def start(self):
+        for node in self.members:
+            node.launch()
+        for gateway in self.gateways:
+            gateway.launch()
+        self.wait_healthy()
+        self.need(lambda: all(listens(one.address) for one in self.gateways), "gateway-never-listens")
+        for node in self.nodes:  # so that none founds a cluster after it has lost its folder
+            node.settings["cluster/seeds"] = " ".join(one.gossip for one in self.nodes if one is not node)
+
+    def stop(self):
+        self.supervise()
+        running = [*self.gateways, *self.members]
+        for one in running:
+            one.process.terminate()
+        for one in running:
+            self.wait_end(one)
+
+    def wait_end(self, one, fine=(0,)):
+        """After SIGTERM."""
+        try:
+            status = one.process.wait(PATIENCE_SECONDS)
+        except subprocess.TimeoutExpired:
+            raise Stuck("stop-hangs", one.name + " does not end after SIGTERM") from None
+        if status not in fine and one not in self.excused:
+            self.findings.append(Finding("stop-fails", "%s ends with %d after SIGTERM" % (one.name, status)))
+
+    # ---- who is there ----
+
+    def endpoints(self, turn):
+        """For a client: the first members of one region from another one on, then the others."""
+        regions = sorted(set(self.story.regions))
+        home = regions[turn % len(regions)]
+        nodes = self.first[turn % 3:] + self.first[:turn % 3]
+        return [node.client_endpoint for node in sorted(nodes, key=lambda node: node.region != home)]
+
+    def free(self, region=None):
+        return [node for node in self.members if node not in self.held and region in (None, node.region)]
+
+    def of_region(self, region):
+        return [node for node in self.members if node.region == region]
+
+    # ---- waiting ----
+
+    def supervise(self):
+        for one in (*self.members, *self.gateways):
+            if one in self.held or one.alive():
+                continue
+            status = one.process.returncode
+            text = "%s has ended by itself with %d" % (one.name, status)
+            self.history.tell(text)
+            if one in self.gateways:
+                self.findings.append(Finding("gateway-ends", text))
+            elif status < 0 or one not in self.excused:
+                self.findings.append(Finding("node-crashes" if status < 0 else "node-ends", text))
+            one.launch()
+
+    def until(self, condition, seconds):
+        """The condition's first true result, or None after this time."""
+        limit = time.monotonic() + seconds
+        while True:
+            self.supervise()
+            found, left = condition(), limit - time.monotonic()
+            if found or left <= 0:
+                return found or None
+            time.sleep(min(POLL_SECONDS, left))
+
+    def go_on(self, seconds):
+        self.until(lambda: False, seconds)
+
+    def need(self, condition, name, explain=str):
+        found = self.until(condition, PATIENCE_SECONDS)
+        if not found:
+            raise Stuck(name, "after %d s: %s" % (PATIENCE_SECONDS, explain() or name))
+        return found
+
+    # ---- what an operator does ----
+
+    def begin(self, node, *words, prepare=harness._follow_parent):
+        """Starts `cartwheel` at a node. That is much cheaper without `prepare`."""
+        return subprocess.Popen([self.cartwheel, "--node", node.client_endpoint, *words], text=True,
+                                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                                env=environment(), preexec_fn=prepare)
+
+    def status(self, node, *more):
+        return self.begin(node, "--timeout", str(STATUS_MS), "status", *more, prepare=None).communicate()[0]
+
+    def view(self, node):
+        """The members as this node sees them, by name."""
+        with contextlib.suppress(ValueError, KeyError):
+            return {one["name"]: one for one in json.loads(self.status(node, "--json"))["members"]}
+        return {}
+
+    def wait_healthy(self):
+        """Until each member has called all members healthy. On a busy machine writes keep leaving hints, so the
+        users rest if it takes long."""
+        left, everybody = list(self.members), " %d of %d " % (len(self.members), len(self.members))
+
+        def healthy():
+            while left and re.match("healthy.*" + everybody, self.status(left[0])):
+                left.pop(0)
+            return not left
+        if not self.until(healthy, BUSY_SECONDS):
+            with self.resting():
+                self.need(healthy, "never-healthy", lambda: "%s says: %s" % (left[0].name, self.status(left[0])))
+
+    def wait_equal(self):
+        """Waits until `inspect`, which repairs nothing, has shown equal replicas of each key."""
+        self.cluster.options["n"] = sum(self.replicas.values())
+        left = {key.encode(): None for key in self.history.keys()}
+
+        def equal():
+            nonlocal left
+            with contextlib.suppress(harness.NoReply):
+                left = self.cluster.unequal(left, self.members[0])
+            return not left
+        self.need(equal, "replicas-differ", lambda: "%d keys, such as %r" % (len(left), next(iter(left.items()))))
+        self.fragile = False
+
+    def empty(self, node):
+        for entry in os.scandir(node.data):
+            (shutil.rmtree if entry.is_dir() else os.unlink)(entry.path)
+
+    def keep_logs(self, folder):
+        for one in (*self.nodes, *self.gateways):
+            if os.path.exists(one.log):
+                shutil.copy(one.log, os.path.join(folder, one.name + ".log"))
