@@ -48,6 +48,7 @@ cluster_tests = \
 	%D%/test_kill.py \
 	%D%/test_kill_all.py \
 	%D%/test_large.py \
+	%D%/test_last_release.py \
 	%D%/test_last_write_wins.py \
 	%D%/test_lasting.py \
 	%D%/test_late_writes.py \
@@ -112,12 +113,13 @@ EXTRA_DIST += $(cluster_tests) %D%/recipes %D%/words \
 	%D%/redis_commands.py \
 	%D%/redis_gateway.py \
 	%D%/reference.py \
+	%D%/releases.py \
 	%D%/samples.py \
 	%D%/ways.py \
 	%D%/writers.py
 
 # Real processes on loopback.
-check-cluster: all test-programs
+check-cluster: all test-programs last-release
 	@set -e; for test in $(cluster_tests); do \
 	    echo "== $$test"; $(watch) $(PYTHON3) $(srcdir)/$$test; \
 	done

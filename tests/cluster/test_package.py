@@ -3,7 +3,7 @@
 built with the client library.
 
 All goes into a folder of the test's own, which dpkg takes for the root of a system; nothing of this machine is touched.
-CARTWHEEL_OLD names a `cartwheeld` of a former version, which the nodes then run before the upgrade.
+If the last release is built, the nodes run that before the upgrade.
 """
 import glob
 import os
@@ -14,10 +14,11 @@ import sys
 import tempfile
 
 import harness
-from cluster import Cluster, READY_SECONDS
+import releases
+from cluster import Cluster
 from load import Load
+from releases import BUILD
 
-BUILD = os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(harness.program())
 SOURCE = os.environ.get("CARTWHEEL_SOURCE") or os.path.join(os.path.dirname(__file__), "../..")
 NEEDED = ("dpkg-deb", "dpkg-shlibdeps", "systemd-analyze", "systemd-sysusers", "systemd-tmpfiles", "cc", "pkg-config")
 
@@ -67,7 +68,7 @@ class Package(harness.Case):
         """Three nodes get a later package one after another; a client that fails over sees no error, and misses nothing."""
         with Cluster(3, start=False) as cluster:
             for node in cluster.nodes:
-                node.program = os.environ.get("CARTWHEEL_OLD", program)
+                node.program = releases.LAST or program
             cluster.start()
             self.assertIn("milk", self.run_all(self.build_example(), *(node.client_endpoint for node in cluster.nodes[:2])))
             load = Load(cluster.nodes, random.Random(self.draw_seed()), rate=100)
@@ -80,19 +81,8 @@ class Package(harness.Case):
                 for other in cluster.nodes:
                     self.assertTrue(other.alive(), other.story())
                 load.phase(node.name + " upgraded")
-                load.run(0.5)
-                node.process.terminate()
-                self.assertTrue(load.run(harness.STOP_SECONDS, lambda node=node: not node.alive()), node.story())
-                node.check_end()
-                node.program = program
-                node.launch()
-                self.assertTrue(load.run(READY_SECONDS, lambda: cluster.trouble(cluster.nodes) is None), cluster.story())
-            load.finish()
-            load.report("upgrade")
-            self.assertEqual(load.errors, [])
-            self.assertEqual(load.stale, [])
-            for node in cluster.nodes:
-                load.verify(cluster, node)
+                releases.restart(self, cluster, node, program, load)
+            releases.expect_unharmed(self, cluster, load)
 
     def test_install_upgrade_remove(self):
         if os.geteuid() != 0 or not all(map(shutil.which, NEEDED)):

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """test_replicas.py - `cartwheel replicas` raises and lowers n while clients go on, and through failures.
 
-CARTWHEEL_OLD may name a cartwheeld of 0.4.0. Without it, a member that has not run since that release stands in.
+One test needs a cartwheeld of 0.4.0: `make release-0.4.0` builds it, or CARTWHEEL_040 names it.
 """
 import glob
 import json
@@ -11,6 +11,7 @@ import tempfile
 import threading
 
 import harness
+import releases
 import samples
 import test_formats
 from cluster import ClusterCase, ask, seeds_all
@@ -209,9 +210,9 @@ class Replicas(ClusterCase):
 
     def test_a_running_member_of_040(self):
         cluster = self.new_cluster(2, n=1, r=1, w=1)
-        cluster[1].program = os.environ.get("CARTWHEEL_OLD")
+        cluster[1].program = releases.OF_040
         if not cluster[1].program:
-            self.skipTest("CARTWHEEL_OLD is not set")
+            self.skipTest("release 0.4.0 is not built: make release-0.4.0")
         for node in cluster.start().nodes:
             self.assertIn("release 0.5.0 on all members, and node2 ", self.run_on(node, "replicas", "2", status=REFUSED))
             self.assertIn("n = 1, r = 1, w = 1", self.run_on(node, "replicas"))

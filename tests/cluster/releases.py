@@ -1,0 +1,41 @@
+"""releases.py - the real builds of releases that tests run beside this version, and how a node changes its program."""
+import os
+
+import harness
+from cluster import READY_SECONDS
+
+BUILD = os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(harness.program())
+
+
+def _built(variable, target):
+    """The cartwheeld that the variable names, or else that of `make TARGET`, or None. Its `cartwheel` is beside it."""
+    path = os.path.join(BUILD, target, "cartwheeld")
+    return os.environ.get(variable) or (path if os.path.exists(path) else None)
+
+
+LAST = _built("CARTWHEEL_OLD", "last-release")
+OF_040 = _built("CARTWHEEL_040", "release-0.4.0")
+
+
+def restart(case, cluster, node, program, load, meanwhile=None):
+    """Stops the node and starts it with this program, while the load.Load goes on. Calls `meanwhile` while the node is down."""
+    load.run(0.5)
+    node.process.terminate()
+    case.assertTrue(load.run(harness.STOP_SECONDS, lambda: not node.alive()), node.story())
+    node.check_end()
+    if meanwhile:
+        load.finish()
+        meanwhile()
+    node.program = program
+    node.launch()
+    case.assertTrue(load.run(READY_SECONDS, lambda: cluster.trouble(cluster.nodes) is None), cluster.story())
+    load.finish()
+
+
+def expect_unharmed(case, cluster, load):
+    """The load has met no error, and each node reads all that was acknowledged."""
+    load.report(case.id())
+    case.assertEqual(load.errors, [])
+    case.assertEqual(load.stale, [])
+    for node in cluster.nodes:
+        load.verify(cluster, node)
