@@ -86,6 +86,7 @@ cluster_tests = \
 	%D%/test_standins.py \
 	%D%/test_start.py \
 	%D%/test_summary.py \
+	%D%/test_systemd.py \
 	%D%/test_text_formats.py \
 	%D%/test_texts.py \
 	%D%/test_timeline.py \
@@ -106,6 +107,7 @@ EXTRA_DIST += $(cluster_tests) %D%/recipes %D%/words \
 	%D%/harness.py \
 	%D%/hostile.py \
 	%D%/load.py \
+	%D%/machine.py \
 	%D%/network.py \
 	%D%/outcomes.py \
 	%D%/processors.py \

@@ -1,11 +1,9 @@
 #!/usr/bin/python3
-"""test_service.py - a node under a service manager: what it tells, and how it stops while clients go on.
+"""test_service.py - a node as a service: without standard streams, and how it stops while clients go on.
 
-The manager is a socket of the test's own, $NOTIFY_SOCKET, as systemd gives one (sd_notify(3)).
+test_systemd.py runs it under systemd.
 """
-import configparser
 import os
-import socket
 import subprocess
 import time
 
@@ -14,70 +12,9 @@ import harness
 from cluster import Cluster
 from harness import wait_for
 
-SOURCE = os.environ.get("CARTWHEEL_SOURCE") or os.path.join(os.path.dirname(os.path.abspath(__file__)), "../..")
-
-
-class Manager:
-    """Hears what a node tells, as {name: [value, ...]}."""
-
-    def __init__(self):
-        self.name = "@cartwheel-test-%d" % os.getpid()  # an abstract one, which needs no folder
-        self.socket = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
-        self.socket.bind(self.name.replace("@", "\0"))
-        self.socket.setblocking(False)
-        self.said = {}
-
-    def hear(self):
-        while True:
-            try:
-                text = self.socket.recv(65536).decode()
-            except BlockingIOError:
-                return self.said
-            for line in text.splitlines():
-                name, _, value = line.partition("=")
-                self.said.setdefault(name, []).append(value)
-
 
 class Service(harness.Case):
     options = None
-
-    def test_what_the_manager_hears(self):
-        node = harness.Node(start=False, interval=200)
-        self.addCleanup(node.close)
-        manager = Manager()
-        self.addCleanup(manager.socket.close)
-        node.environment = {"NOTIFY_SOCKET": manager.name, "WATCHDOG_USEC": "5000000"}
-        node.launch()
-        wait_for(lambda: "READY" in manager.hear() or not node.alive(), "the node to be ready")
-        if not node.alive():
-            self.fail(node.story())
-        # Type=notify lets others start now: they find the node's sockets.
-        client = harness.Client(node.client_endpoint)
-        self.addCleanup(client.close)
-        self.assertEqual(client.ping()["node"], "node1")
-        wait_for(lambda: len(manager.hear().get("WATCHDOG", [])) > 2, "signs of life")
-        wait_for(lambda: "keys here" in manager.hear()["STATUS"][-1], "the line for people")
-        self.assertNotIn("STOPPING", manager.said)
-        node.process.terminate()
-        wait_for(lambda: manager.hear() and not node.alive(), "its end", harness.STOP_SECONDS)
-        node.check_end()
-        self.assertEqual(manager.hear()["STOPPING"], ["1"])
-
-    def test_a_port_that_is_free_only_later(self):
-        """The manager starts a node that has failed again, however often that was in vain."""
-        unit = configparser.ConfigParser(strict=False, interpolation=None)
-        unit.optionxform = str
-        unit.read(os.path.join(SOURCE, "config", "cartwheel.service.in"))
-        self.assertEqual(unit["Service"]["Restart"], "on-failure")
-        self.assertEqual(unit["Unit"].get("StartLimitIntervalSec"), "0", "systemd gives up after five starts in ten seconds")
-        node = harness.Node(start=False)
-        self.addCleanup(node.close)
-        host, port = node.client_endpoint[len("tcp://"):].rsplit(":", 1)
-        with socket.create_server((host, int(port))):
-            for _ in range(6):
-                node.launch()
-                self.assertEqual(node.wait_end(harness.STOP_SECONDS), 1, node.story())
-        node.start()
 
     def test_closed_standard_streams(self):
         """As from an old init script: what the node says must not come into a file of its data."""

@@ -1,0 +1,153 @@
+#!/usr/bin/python3
+"""test_systemd.py - the installed Debian package under real systemd, as config/README.md describes it.
+
+The tests share one booted machine.Machine. Its network is its own, so the default ports are free there.
+"""
+import glob
+import os
+import subprocess
+import tempfile
+import unittest
+
+import harness
+import machine
+from harness import wait_for
+from releases import BUILD
+from test_package import SOURCE
+
+NODE = "cartwheel@node1"
+
+
+class Systemd(harness.Case):
+    options = None
+
+    @classmethod
+    def setUpClass(cls):
+        lacking = machine.lacking()
+        if lacking:
+            raise unittest.SkipTest(lacking)
+        with tempfile.TemporaryDirectory(prefix="cartwheel-package-") as folder:
+            subprocess.run(["bash", os.path.join(SOURCE, "tools/package"), BUILD, folder], stdout=subprocess.DEVNULL, check=True,
+                           env={**os.environ, "DPKG_DEB_COMPRESSOR_TYPE": "none"}, timeout=600)
+            cls.machine = machine.Machine(*glob.glob(folder + "/cartwheel_*.deb"))
+        cls.addClassCleanup(cls.machine.close)
+        installed = cls.machine.run("dpkg --force-unsafe-io --install /root/package.deb")
+        assert installed.returncode == 0, installed.stdout
+
+    def setUp(self):
+        self.addCleanup(self.sh, "systemctl stop 'cartwheel*'; systemctl reset-failed; rm -rf /var/lib/cartwheel/* /etc/cartwheel/*")
+        self.configure("node1")
+
+    def sh(self, script):
+        done = self.machine.run(script)
+        self.assertEqual(done.returncode, 0, done.returncode and "%s\n%s%s" % (script, done.stdout, self.journal()))
+        return done.stdout.strip()
+
+    def journal(self):
+        return self.machine.run("journalctl --sync; journalctl --no-hostname -n 30 -u 'cartwheel*'").stdout
+
+    def configure(self, name):
+        self.sh("sed 's|data = data/node1|data = /var/lib/cartwheel/%s|' /usr/share/doc/cartwheel/examples/node.cfg "
+                ">/etc/cartwheel/%s.cfg" % (name, name))
+
+    def shown(self, name, unit=NODE):
+        return self.sh("systemctl show --value --property %s %s" % (name, unit))
+
+    def wait(self, condition, what):
+        wait_for(condition, what, machine.SECONDS, pause=0.1)
+
+    def start(self):
+        """Starts the node, and stores a key."""
+        self.sh("systemctl start %s; cartwheel --timeout 20000 put cart milk" % NODE)
+
+    def expect_key(self):
+        self.assertEqual(self.sh("cartwheel --timeout 20000 get cart"), "milk")
+
+    def test_start(self):
+        self.assertEqual(self.shown("ActiveState"), "inactive", "the package starts nothing")
+        # The command returns when clients are served: the port is open at once.
+        self.sh("systemctl enable --now %s; : </dev/tcp/127.0.0.1/7101; cartwheel --timeout 20000 put cart milk" % NODE)
+        self.expect_key()
+        self.assertIn(NODE, self.shown("Wants", "multi-user.target"))
+        self.assertEqual(self.sh("stat -c %%U /proc/%s /var/lib/cartwheel/node1" % self.shown("MainPID")).split(), ["cartwheel"] * 2)
+        self.wait(lambda: "keys here" in self.shown("StatusText"), "the line for people")
+        self.assertEqual(self.shown("NRestarts"), "0")
+
+    def test_the_watchdog_is_fed(self):
+        self.sh("sed -i 's/interval = 1000 /interval = 200 /' /etc/cartwheel/node1.cfg")  # a sign goes with each `stats` event
+        self.start()
+        self.assertEqual(self.shown("WatchdogUSec"), "1min")
+        signs = set()
+        self.wait(lambda: signs.add(self.shown("WatchdogTimestampMonotonic")) or len(signs) > 3, "signs of life")
+        self.assertEqual(self.shown("NRestarts"), "0")
+
+    def test_reload(self):
+        self.start()
+        pid = self.shown("MainPID")
+        self.sh("systemctl reload " + NODE)
+        self.wait(lambda: "SIGHUP" in self.sh("journalctl _PID=" + pid), "the node to log the signal")
+        self.expect_key()
+        self.assertEqual(self.shown("MainPID"), pid)
+
+    def test_stop(self):
+        self.start()
+        pid = self.shown("MainPID")
+        self.addCleanup(self.sh, "systemctl log-level info")
+        self.sh("systemctl log-level debug; systemctl stop " + NODE)
+        self.wait(lambda: "from PID %s (STOPPING=1" % pid in self.sh("journalctl -u " + NODE), "the notice of the stop")
+        self.assertEqual([self.shown(name) for name in ("ActiveState", "Result")], ["inactive", "success"])
+        self.sh("test ! -e /var/lib/cartwheel/node1/boot")  # only a clean stop removes it
+        self.sh("systemctl start " + NODE)
+        self.expect_key()
+
+    def test_restart_after_a_kill(self):
+        self.start()
+        self.sh("kill -KILL " + self.shown("MainPID"))
+        self.wait(lambda: self.shown("NRestarts") == "1" and self.shown("ActiveState") == "active", "the restart")
+        self.expect_key()
+
+    def test_backup(self):
+        self.start()
+        self.sh("install -d -o cartwheel /var/backups/cartwheel; cartwheel --timeout 20000 backup /var/backups/cartwheel/monday")
+        self.sh("systemctl stop %s; rm -r /var/lib/cartwheel/node1; mv /var/backups/cartwheel/monday /var/lib/cartwheel/node1" % NODE)
+        self.sh("systemctl start " + NODE)
+        self.expect_key()
+
+    def test_a_wrong_setting_ends_in_failed(self):
+        self.sh("sed -i 's/durability = batch/durability = often/' /etc/cartwheel/node1.cfg; systemctl start --no-block " + NODE)
+        self.wait(lambda: self.shown("ActiveState") == "failed" or self.shown("NRestarts") != "0", "the start to end")
+        self.assertIn("store/durability", self.journal())
+        self.assertEqual([self.shown(name) for name in ("ActiveState", "NRestarts")], ["failed", "0"])
+
+    def test_a_port_that_is_free_only_later(self):
+        """By default, systemd gives up after five starts in ten seconds."""
+        late = "cartwheel@late"
+        self.start()
+        self.configure("late")
+        self.sh("cd /run/systemd/system; mkdir %s.service.d; echo '[Service]\nRestartSec=10ms' >%s.service.d/soon.conf" % (late, late))
+        self.sh("systemctl daemon-reload; systemctl start --no-block " + late)
+        self.wait(lambda: int(self.shown("NRestarts", late)) > 6 or self.shown("ActiveState", late) == "failed", "seven starts")
+        self.assertNotEqual(self.shown("ActiveState", late), "failed", self.journal())
+        self.sh("systemctl stop " + NODE)
+        self.wait(lambda: self.shown("ActiveState", late) == "active", "the start")
+        self.sh("cartwheel --timeout 20000 put cart tea")
+
+    def test_the_redis_gateway(self):
+        self.start()
+        self.sh("echo 'OPTIONS=--listen 127.0.0.1:6379' >/etc/cartwheel/redis-shop.env; systemctl start cartwheel-redis@shop")
+        self.wait(lambda: self.machine.run(": </dev/tcp/127.0.0.1/6379").returncode == 0, "the gateway's port")
+        self.assertEqual(self.sh(r"exec 3<>/dev/tcp/127.0.0.1/6379; printf 'GET cart\r\n' >&3; head -n 2 <&3").split(), ["$4", "milk"])
+        self.assertEqual(self.shown("NRestarts", "cartwheel-redis@shop"), "0")
+
+    def test_removal_stops_the_nodes(self):
+        self.start()
+        pid = self.shown("MainPID")
+        self.sh("dpkg --remove cartwheel")
+        gone = self.machine.run("test ! -e /proc/" + pid).returncode == 0
+        self.sh("dpkg --force-unsafe-io --install /root/package.deb; systemctl start " + NODE)
+        self.assertTrue(gone)
+        self.expect_key()
+
+
+if __name__ == "__main__":
+    harness.main()
