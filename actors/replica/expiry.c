@@ -3,6 +3,7 @@
 
 #include "core/key_end.h"
 #include "core/wall_clocks.h"
+#include "reads.h"
 
 #define LOOK_US 1000000u /* between two searches for partitions with ended values */
 #define ENDED_COUNT 32u  /* records that a slice changes */
@@ -10,6 +11,7 @@
 typedef struct {
     replica_t *replica;
     uint64_t wall_ms;
+    effects_t *effects;
 } removal_t;
 
 /*  Writes one record without the values that have ended. Returns as store_afford. */
@@ -20,9 +22,9 @@ static int s_expire (void *argument, place_t place, const stored_t *header)
     replica_t *self = removal->replica;
     stored_t record;
     object_t object, left;
-    int rc = records_load (&self->records, place, &record);
+    int rc = reads_load_own (self, place, &record, removal->effects);
     if (rc != STORE_OK || object_decode (record.object, &object) != 0)
-        return rc == STORE_FAILED ? rc : STORE_OK; /* the next read reports the damage */
+        return rc == STORE_FAILED ? rc : STORE_OK;
     object_expire (&object, self->expiry.until_ms, &left);
     rc = store_afford (self->store, record.bytes + object_value_bytes (&left));
     if (rc == STORE_OK) {
@@ -40,9 +42,9 @@ static due_span_t s_span (const expiry_t *expiry)
 }
 
 /*  The next slice of the partition that is being swept. */
-static int s_walk (replica_t *self, uint64_t wall_ms)
+static int s_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
 {
-    removal_t removal = {.replica = self, .wall_ms = wall_ms};
+    removal_t removal = {.replica = self, .wall_ms = wall_ms, .effects = effects};
     sweep_task_t task = {.kind = DUE_ENDS,
                          .span = s_span (&self->expiry),
                          .most = ENDED_COUNT,
@@ -185,5 +187,5 @@ int expiry_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
             return STORE_OK;
         }
     }
-    return s_walk (self, wall_ms);
+    return s_walk (self, wall_ms, effects);
 }

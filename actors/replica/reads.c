@@ -173,3 +173,10 @@ int reads_load (replica_t *self, place_t place, uint8_t slot, bool hint, stored_
                   : records_load (&self->records, place, record);
     return rc == RECORDS_DAMAGED ? reads_damaged (self, place, slot, hint, record, effects) : rc;
 }
+
+int reads_load_own (replica_t *self, place_t place, stored_t *record, effects_t *effects)
+{
+    int slot = ring_slot_of (self->ring, place.partition, ring_self (self->ring));
+    return slot < 0 ? records_load (&self->records, place, record)
+                    : reads_load (self, place, (uint8_t) slot, false, record, effects);
+}

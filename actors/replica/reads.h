@@ -21,6 +21,10 @@
 int reads_load (replica_t *self, place_t place, uint8_t slot, bool hint, stored_t *record,
                 effects_t *effects);
 
+/*  Likewise for background work, which names no slot. Without a slot of the partition this node
+ *  drops the record anyway, and does not handle its damage. */
+int reads_load_own (replica_t *self, place_t place, stored_t *record, effects_t *effects);
+
 /*  Handles a damaged record. RECORDS_DAMAGED: refuse the request; gossip was told. STORE_ABSENT:
  *  the record was deleted, because another node has it or the slot is being rebuilt. STORE_OK:
  *  `record` is the state that replaces it. STORE_FAILED. */

@@ -320,9 +320,9 @@ static int s_look_at_wide (search_t *search, place_t place, bool old, uint64_t *
     replica_t *self = search->replica;
     stored_t record;
     object_t object;
-    int rc = records_load (&self->records, place, &record);
+    int rc = reads_load_own (self, place, &record, search->effects);
     if (rc != STORE_OK || object_decode (record.object, &object) != 0)
-        return rc == STORE_FAILED ? rc : STORE_OK; /* the next read reports the damage */
+        return rc == STORE_FAILED ? rc : STORE_OK;
     purge_entry_t entry = {.hash = old ? record.hash : 0};
     uint64_t grace_ms = self->settings.grace_s * 1000, wait_ms = grace_ms;
     bool wide = records_is_wide (&self->records, &object);
@@ -336,15 +336,13 @@ static int s_look_at_wide (search_t *search, place_t place, bool old, uint64_t *
     return STORE_OK;
 }
 
-/*  Sets the time at which a record was first seen; if `wall_ms` is 0, removes its mark. STORE_OK or
- *  STORE_FAILED. */
-static int s_write_anew (replica_t *self, place_t place, uint64_t wall_ms)
+/*  Sets the time at which a record was first seen. STORE_OK or STORE_FAILED. */
+static int s_date (const search_t *search, place_t place)
 {
     stored_t record;
-    int rc = records_load (&self->records, place, &record);
-    if (rc == STORE_OK) /* the next read reports a damaged record */
-        rc = wall_ms > 0 ? records_date (&self->records, place, &record, wall_ms)
-                         : records_mark (&self->records, place, &record, false);
+    int rc = reads_load_own (search->replica, place, &record, search->effects);
+    if (rc == STORE_OK)
+        rc = records_date (&search->replica->records, place, &record, search->wall_ms);
     return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
 }
 
@@ -356,7 +354,7 @@ static int s_search_one (void *argument, place_t place, const stored_t *header)
     bool dated = !(header->flags & RECORD_ENDS); /* else its time is an end */
     bool misdated = dated && s_is_misdated (header, search->wall_ms);
     uint64_t since_ms = dated && !misdated ? header->seen_ms : search->wall_ms;
-    int rc = misdated ? s_write_anew (search->replica, place, search->wall_ms) : STORE_OK;
+    int rc = misdated ? s_date (search, place) : STORE_OK;
     bool old = dated && !misdated && since_ms <= search->before_ms;
     if (old && header->live == 0)
         s_propose (search, place, (purge_entry_t){.hash = header->hash});
@@ -488,7 +486,12 @@ static bool s_is_over (const replica_t *self, uint32_t partition)
 static int s_unmark (void *argument, place_t place, const stored_t *header)
 {
     (void) header;
-    return s_write_anew (argument, place, 0);
+    records_t *records = &((replica_t *) argument)->records;
+    stored_t record;
+    int rc = records_load (records, place, &record);
+    if (rc == STORE_OK) /* the next purge reports a damaged record */
+        rc = records_mark (records, place, &record, false);
+    return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
 }
 
 /*  The next slice of the partition that is being swept. */

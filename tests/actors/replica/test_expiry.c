@@ -1,4 +1,5 @@
 /*  test_expiry.c - when ended values and keys are removed, and for which member they wait. */
+#include "damage.h"
 #include "purge_rig.h"
 
 #include "actors/replica/expiry.h"
@@ -58,6 +59,18 @@ Test (expiry, waits_for_an_absent_member_that_holds_up_a_move)
     cr_assert_eq (s_store_stats (&rig, true, rig.drive.wall_ms).expiry_waits, 0);
     store_stats_reply_t away = s_store_stats (&rig, false, rig.drive.wall_ms);
     cr_assert (away.expiry_waits == AWAY && away.expired == 0);
+    rig_close (&rig);
+}
+
+Test (expiry, a_damaged_record_is_reported_when_its_value_is_to_go)
+{
+    rig_t rig;
+    s_open (&rig);
+    s_store_stats (&rig, true, rig.drive.wall_ms);
+    damage_record (rig.store, place_of (1, bytes_text (KEY)), false);
+    rig.drive.wall_ms += HOUR_MS;
+    s_store_stats (&rig, true, rig.drive.wall_ms);
+    cr_assert_eq (((replica_t *) rig.drive.core)->damage.count, 1);
     rig_close (&rig);
 }
 
