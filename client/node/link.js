@@ -245,7 +245,7 @@ export class Link {
     const body = encode(message);
     if (!this.#isQuiet) this.#quiet = { arrivals: this.#connection.arrivals, since: sentAt, pingedAt: null };
     this.#connection.send(body);
-    this.#watching ??= setTimeout(() => this.#watch(), LOOK_MS);
+    if (this.#watching === null) this.#watching = setTimeout(() => this.#watch(), LOOK_MS);
     return new Promise((resolve) => this.#sent.set(id, { sentAt, until, bytes: body.length, resolve }));
   }
 

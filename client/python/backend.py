@@ -10,6 +10,7 @@ import os
 import re
 import tarfile
 import zipfile
+from collections.abc import Iterable, Iterator
 
 FOLDER = os.path.dirname(os.path.abspath(__file__))
 METADATA = """\
@@ -29,20 +30,22 @@ Description-Content-Type: text/markdown
 WHEEL = "Wheel-Version: 1.0\nGenerator: cartwheel\nRoot-Is-Purelib: true\nTag: py3-none-any\n"
 
 
-def _read(name):
+def _read(name: str) -> bytes:
     with open(os.path.join(FOLDER, name), "rb") as file:
         return file.read()
 
 
-def _version():
-    return re.search(r'^__version__ = "(.*)"$', _read("cartwheel/__init__.py").decode(), re.MULTILINE).group(1)
+def _version() -> str:
+    found = re.search(r'^__version__ = "(.*)"$', _read("cartwheel/__init__.py").decode(), re.MULTILINE)
+    assert found, "cartwheel/__init__.py has no __version__"
+    return found.group(1)
 
 
-def _metadata():
+def _metadata() -> bytes:
     return (METADATA % (_version(), _read("README.md").decode())).encode()
 
 
-def _files(*folders):
+def _files(*folders: str) -> Iterator[tuple[str, bytes]]:
     """Yields names and contents, without Python's caches."""
     for folder in folders:
         for name in sorted(os.listdir(os.path.join(FOLDER, folder))):
@@ -50,7 +53,7 @@ def _files(*folders):
                 yield "%s/%s" % (folder, name), _read("%s/%s" % (folder, name))
 
 
-def _wheel(folder, files):
+def _wheel(folder: str, files: Iterable[tuple[str, bytes]]) -> str:
     info = "cartwheel-%s.dist-info/" % _version()
     files = [*files, (info + "METADATA", _metadata()), (info + "WHEEL", WHEEL.encode())]
     record = "".join("%s,sha256=%s,%d\n" % (name, base64.urlsafe_b64encode(hashlib.sha256(data).digest()).decode().rstrip("="), len(data))
@@ -64,15 +67,15 @@ def _wheel(folder, files):
     return name
 
 
-def build_wheel(wheel_directory, config_settings=None, metadata_directory=None):
+def build_wheel(wheel_directory: str, config_settings: object = None, metadata_directory: object = None) -> str:
     return _wheel(wheel_directory, _files("cartwheel"))
 
 
-def build_editable(wheel_directory, config_settings=None, metadata_directory=None):
+def build_editable(wheel_directory: str, config_settings: object = None, metadata_directory: object = None) -> str:
     return _wheel(wheel_directory, [("cartwheel.pth", (FOLDER + "\n").encode())])
 
 
-def build_sdist(sdist_directory, config_settings=None):
+def build_sdist(sdist_directory: str, config_settings: object = None) -> str:
     top = "cartwheel-%s" % _version()
     files = [(name, _read(name)) for name in ("README.md", "backend.py", "pyproject.toml")]
     with tarfile.open(os.path.join(sdist_directory, top + ".tar.gz"), "w:gz", format=tarfile.PAX_FORMAT) as archive:

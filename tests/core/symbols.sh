@@ -19,7 +19,7 @@ added_by_compilers='^(__stack_chk_fail|_GLOBAL_OFFSET_TABLE_|__[a-z_]+_chk|__gco
 # One section of symbols.allow as an extended regular expression. A * matches any ending.
 s_allowed () {
     sed -n "/^\[$1\]/,/^\[/p" "$here/symbols.allow" | sed -e '/^\[/d' -e 's/#.*//' |
-        tr -s ' \t' '\n\n' | sed -e '/^$/d' -e 's/\*$/.*/' | paste -sd '|'
+        tr -s '[:blank:]' '\n' | sed -e '/^$/d' -e 's/\*$/.*/' | paste -sd '|'
 }
 
 # The symbols that the given archives use and do not define.

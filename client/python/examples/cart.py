@@ -8,6 +8,7 @@ siblings, and the next reader merges them.
 """
 import os
 import sys
+from collections.abc import Iterable
 
 # The next line is not needed once the package is installed.
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
@@ -16,28 +17,28 @@ from cartwheel import Client  # noqa: E402
 KEY = "cart/" + os.urandom(4).hex()
 
 
-def unite(siblings, change=()):
+def unite(siblings: Iterable[bytes], change: Iterable[str] = ()) -> str:
     """The merge: the sorted union of the lines of all siblings and of the change."""
     lines = set(change).union(*(cart.decode().splitlines() for cart in siblings))
     return "".join(line + "\n" for line in sorted(lines))
 
 
-def put_in(*items):
+def put_in(*items: str) -> list[str]:
     # The random tag keeps two cartons of milk apart.
     return ["+%s %s" % (item, os.urandom(4).hex()) for item in items]
 
 
-def left(siblings):
+def left(siblings: Iterable[bytes]) -> list[str]:
     """The lines that add an item that no other line removes."""
     lines = unite(siblings).splitlines()
     return [line for line in lines if line[0] == "+" and "-" + line[1:] not in lines]
 
 
-def take_out(siblings, item):
+def take_out(siblings: Iterable[bytes], item: str) -> list[str]:
     return ["-" + line[1:] for line in left(siblings) if line.startswith("+%s " % item)]
 
 
-def items(siblings):
+def items(siblings: Iterable[bytes]) -> str:
     return ", ".join(line[1:].split()[0] for line in left(siblings))
 
 
