@@ -14,6 +14,7 @@ from test_guides import SOURCE
 
 BAD_SHELL = "#!/bin/sh\ncd $1\n"
 BAD_JAVASCRIPT = "export const one = () => missing;\n"
+UNTYPED = "def one():\n    return 1\n"
 
 
 class Checkers(harness.Case):
@@ -81,13 +82,35 @@ class Checkers(harness.Case):
         self.write("client/old.js", BAD_JAVASCRIPT)
         self.said(0, "tests/lint/run", "tools/old", "client/old.js")
         new = {"tools/new": BAD_SHELL, "tests/new.sh": "cd $1\n", "tests/new.mjs": BAD_JAVASCRIPT,
-               "client/new.js": "document.close();\n", "tools/web/page/new.js": "process.exit();\n"}
+               "client/new.js": "document.close();\n", "tools/web/page/new.js": "process.exit();\n",
+               "tools/new.py": UNTYPED, "docs/script": "#!/usr/bin/python3\n" + UNTYPED}
         for name, text in new.items():
             self.write(name, text)
         said = self.said(1, "tests/lint/run")
-        for word in (*new, "FAIL: ShellCheck", "FAIL: ESLint"):
+        for word in (*new, "FAIL: ShellCheck", "FAIL: ESLint", "FAIL: mypy"):
             self.assertIn(word, said)
         self.assertNotIn("/old", said)
+
+    def test_clang_tidy_reads_all_since_the_last_release(self):
+        def commit(files):
+            for name, text in files.items():
+                self.write(name, text)
+            return self.said(0, "-ec", "git init -q; git add .; git -c user.name=a -c user.email=a@example.org commit -qm a; "
+                             "git rev-parse HEAD").split()[-1]
+
+        def chosen():
+            return self.said(0, "-c", "python3 '%s/tests/tidy/choose.py' core/*" % SOURCE, TIDY_SHARE="4", TIDY_TURN="3").split()
+        self.write("tests/releases/commits", "1.0 none\n")
+        files = {"core/a.c": "", "core/b.c": "", "core/c.c": '#include "core/c.h"\n', "core/c.h": '#include "deep.h"\n',
+                 "core/deep.h": "", "core/turn.c": ""}
+        release = commit(files)
+        self.assertEqual(chosen(), sorted(name for name in files if name.endswith(".c")), "git lacks the release")
+        commit({"tests/releases/commits": "1.0 %s\n" % release})
+        self.assertEqual(chosen(), ["core/turn.c"])
+        commit({"core/a.c": "int a;\n"})
+        commit({"core/deep.h": "int deep;\n"})
+        self.write("core/unknown.c", "")
+        self.assertEqual(chosen(), ["core/a.c", "core/c.c", "core/turn.c", "core/unknown.c"])
 
     def test_exemption_ends_with_its_file(self):
         self.write("tests/lint/exempt", "tools/gone\n")

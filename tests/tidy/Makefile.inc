@@ -1,6 +1,7 @@
 ##  Makefile.inc - the house's rules
 
 EXTRA_DIST += \
+	%D%/choose.py \
 	%D%/circles.py \
 	%D%/run
 

@@ -1,0 +1,57 @@
+"""choose.py FILE ... - prints the C files among these that clang-tidy reads in this run.
+
+A clone does not know which of its commits are new, but the last release has passed the check. So these are chosen:
+- each .c file that differs from the last release;
+- for each header that differs, a file that includes it: that of its module, if there is one. If none does, the header itself;
+- one in TIDY_SHARE of all, which the commit's hash chooses. They show what a changed header or check means for other files.
+If git lacks the last release, all are chosen.
+"""
+import os
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+INCLUDE = re.compile(r'^# *include [<"]([^">]+)', re.M)
+SHARE = 16
+
+
+def git(*arguments: str) -> list[str]:
+    return subprocess.run(['git', '--git-dir=.git', *arguments], capture_output=True, text=True, check=True).stdout.splitlines()
+
+
+def included(files: list[str]) -> dict[str, set[str]]:
+    """For each file: itself, and those that it includes, also through others."""
+    direct = {file: {os.path.normpath(os.path.join(folder, name)) for name in INCLUDE.findall(Path(file).read_text())
+                     for folder in ('.', os.path.dirname(file), 'tests/plain')}.intersection(files) for file in files}
+    found = {}
+    for file in files:
+        found[file], new = set(), {file}
+        while new:
+            found[file] |= new
+            new = set().union(*(direct[one] for one in new)) - found[file]
+    return found
+
+
+def choose(files: list[str]) -> list[str]:
+    sources = [file for file in files if file.endswith('.c')]
+    release = Path('tests/releases/commits').read_text().split()[-1]
+    try:
+        changed = {*git('diff', '--name-only', release, '--'), *git('ls-files', '--others', '--exclude-standard')}.intersection(files)
+        turn = int(os.environ.get('TIDY_TURN') or int(git('rev-parse', 'HEAD')[0], 16))
+    except (OSError, subprocess.CalledProcessError):
+        return sources
+    share = int(os.environ.get('TIDY_SHARE') or SHARE)
+    chosen = changed.intersection(sources)
+    reads = included(files)
+    for header in sorted(changed - chosen):
+        # Tests come last, since the analyzer does not read them.
+        readers = [(file != header[:-1] + 'c', file.startswith('tests/'), file not in chosen, file)
+                   for file in sources if header in reads[file]]
+        chosen.add(min(readers)[-1] if readers else header)
+    return sorted(chosen.union(sources[turn % share::share]))
+
+
+if __name__ == '__main__':
+    for name in choose(sys.argv[1:]):
+        print(name)
