@@ -157,12 +157,22 @@ static bool s_awaits_extra (const coordinator_t *self, const operation_t *operat
     return false;
 }
 
+/*  The acknowledgements that count. With `each`, fallbacks alone are too few: only an owner refuses
+ *  a coordinator that has not heard of a new region (fence.h). */
+static size_t s_acks (const coordinator_t *self, const operation_t *operation)
+{
+    size_t acks = quorum_count (&operation->quorum, QUORUM_STORED, operation->strict);
+    bool unfenced = operation->each && ring_has_regions (self->ring) &&
+                    quorum_count (&operation->quorum, QUORUM_STORED, true) == 0;
+    return unfenced && acks >= operation->need ? operation->need - 1u : acks;
+}
+
 /*  After each acknowledgement or refusal of the state. */
 static bool s_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
                        effects_t *effects)
 {
     const quorum_t *quorum = &operation->quorum;
-    size_t acks = quorum_count (quorum, QUORUM_STORED, operation->strict);
+    size_t acks = s_acks (self, operation);
     if (!operation->answered && acks >= operation->need && !s_awaits_extra (self, operation, acks))
         s_answer (self, operation, acks, now_us, effects);
     if (!operation->answered &&
@@ -549,7 +559,7 @@ bool put_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, eff
         return s_advance (self, operation, now_us, effects);
     }
     fanout_end (self, operation, now_us, effects);
-    size_t acks = quorum_count (&operation->quorum, QUORUM_STORED, operation->strict);
+    size_t acks = s_acks (self, operation);
     if (!operation->answered && acks >= operation->need) /* it has waited for an opening slot */
         s_answer (self, operation, acks, now_us, effects);
     if (!operation->answered)

@@ -68,8 +68,7 @@ void open_regions_acknowledged (sim_t *sim, const call_t *attempt)
             inventory_destroy (&inventory);
         }
         if (!there && !(sim->regions.lost >> region & 1))
-            sim_fail (sim,
-                      attempt->scope.unaware >> region & 1 ? "each-without-new-region" : "durable",
+            sim_fail (sim, "durable",
                       "put %u of key-%u was answered ok with `each`, and %s does not have it",
                       attempt->change, put->key, sim->nodes[region].settings.region);
     }

@@ -1,8 +1,7 @@
 /*  open_regions.h - which regions have replicas, and which of them a coordinator knows of.
  *
  *  Checker `durable`: when a put with `each` is answered `ok`, it is in each region whose replicas
- *  were complete before it was sent. The finding is `each-without-new-region` if the coordinator
- *  had not learnt of those replicas.
+ *  were complete before it was sent.
  */
 #ifndef CARTWHEEL_SIM_OPEN_REGIONS_H
 #define CARTWHEEL_SIM_OPEN_REGIONS_H

@@ -160,6 +160,24 @@ Test (regions, the_owner_of_a_first_slot_does_not_count_again_for_its_hint)
     rig_close (&rig);
 }
 
+/*  The far region may have opened, which only the owners would know. */
+Test (regions, fallbacks_alone_do_not_acknowledge_each)
+{
+    for (int each = 0; each < 2; each++) {
+        rig_t rig;
+        s_open (&rig, 0);
+        for (uint8_t slot = 0; slot < 6; slot++) {
+            rig_change (&rig, slot, slot == 1 ? 2 : 0, SLOT_READY);
+            rig.slots[slot].stage = slot == 1 ? STAGE_OPEN : STAGE_CLOSED;
+        }
+        s_learn (&rig, 1u << 2 | 1u << 3);
+        s_put (&rig, each ? "each" : "local");
+        put_minted_for (&rig, 1, 1, 10, false);
+        cr_assert_eq (rig_answered (&rig), !each);
+        rig_close (&rig);
+    }
+}
+
 Test (regions, a_strict_read_waits_until_a_first_slot_says_that_it_still_opens)
 {
     for (uint8_t first = 0; first <= 3; first += 3) {
