@@ -22,8 +22,6 @@
 #define REFUSED_US 5000000u
 #define LONELY_US 10000000u
 #define ASKS 5u
-/* added to the number of starts, to be above that of the lost folder's last process */
-#define STARTS 1000000u
 
 void bootstrap_clear (gossip_t *self)
 {

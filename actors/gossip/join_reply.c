@@ -82,10 +82,10 @@ static void s_adopt (gossip_t *self, const welcome_t *welcome, effects_t *effect
     self->node = welcome->identity.node;
     for (size_t i = 0; i < welcome->members.count; i++) {
         const member_t *row = &welcome->members.items[i];
-        if (row->node == self->node && row->boots >= self->boots)
-            /* otherwise that member's older process could pass for a newer one */
-            self->boots = row->boots + STARTS;
+        if (row->node == self->node && row->boots > self->boots)
+            self->boots = row->boots;
     }
+    self->boots += STARTS; /* another member may know of later starts than this welcome does */
     effects_log (effects, LEVEL_WARNING,
                  "%s is a member already, and this folder is empty: its slots are fetched from the "
                  "other nodes",

@@ -283,6 +283,28 @@ Test (incarnation, a_wiped_folder_at_the_same_endpoint_does_not_wait)
     mesh_close (&mesh);
 }
 
+/*  The member that welcomes it may have missed the last starts on the lost folder. */
+Test (incarnation, a_wiped_folder_that_has_started_often_still_leaps_over_the_lost_one)
+{
+    mesh_t mesh;
+    rig_cluster (&mesh, 3, 3, 3);
+    uint64_t id = mesh_id (&mesh, 2);
+    for (size_t i = 0; i < 3; i++)
+        mesh_stop (&mesh, i);
+    mesh_wipe (&mesh.nodes[2]);
+    for (int i = 0; i < 5; i++) {
+        mesh_stop (&mesh, 2);
+        mesh_start (&mesh, 2);
+        mesh_run (&mesh, 100 * MS);
+    }
+    mesh_start (&mesh, 0);
+    mesh_start (&mesh, 1);
+    mesh_run (&mesh, 10 * SECOND);
+    cr_assert_eq (mesh_id (&mesh, 2), id);
+    cr_assert_gt (mesh_ring (&mesh, 2)->identity.boots, 1000);
+    mesh_close (&mesh);
+}
+
 /*  The node loses its folder, and receives the row of an own slot before all other rows. */
 static void s_wipe_and_tell (mesh_t *mesh, size_t node, slot_t heard)
 {
