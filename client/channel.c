@@ -308,6 +308,12 @@ void channel_cork (channel_t *self, bool corked)
     self->corked = corked && self->out.size == 0;
 }
 
+/*  An empty run may have no address, and C forbids even to add 0 to NULL. */
+static bytes_t s_rest (bytes_t run, size_t skipped)
+{
+    return bytes_view (skipped ? run.data + skipped : run.data, run.size - skipped);
+}
+
 int channel_write (channel_t *self, bytes_t head, bytes_t body)
 {
     if (self->corked && self->out.size + body.size > CORKED_BYTES)
@@ -329,10 +335,11 @@ int channel_write (channel_t *self, bytes_t head, bytes_t body)
         sent = rc > 0 ? (size_t) rc : 0;
     }
     size_t of_head = sent < head.size ? sent : head.size;
-    size_t of_body = sent - of_head;
+    head = s_rest (head, of_head);
+    body = s_rest (body, sent - of_head);
     /* A part may have been sent. If the rest cannot be queued, the connection is unusable. */
-    if (buffer_append (&self->out, head.data + of_head, head.size - of_head) != 0 ||
-        buffer_append (&self->out, body.data + of_body, body.size - of_body) != 0) {
+    if (buffer_append (&self->out, head.data, head.size) != 0 ||
+        buffer_append (&self->out, body.data, body.size) != 0) {
         channel_close (self, "the node does not read what it is sent");
         return -1;
     }
@@ -377,7 +384,7 @@ bytes_t channel_peek (channel_t *self, size_t wanted)
 {
     if (self->fd >= 0 && !self->connecting && self->end - self->begin < wanted)
         s_receive (self, wanted, MSG_DONTWAIT);
-    return bytes_view (self->in + self->begin, self->end - self->begin);
+    return s_rest (bytes_view (self->in, self->end), self->begin);
 }
 
 void channel_await (channel_t *self, uint64_t most_ms)
