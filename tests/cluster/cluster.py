@@ -221,12 +221,14 @@ class Cluster:
     def wait_equal(self, keys, seconds=30):
         """Waits until the owners of each key have equal digests."""
         left = list(keys)
-        limit = time.monotonic() + seconds
+        began = time.monotonic()
         while left:
             found = self.unequal(left)
             left = list(found)
-            assert not left or time.monotonic() < limit, "%d keys differ, among them %r: %r\n%s" % (
+            assert not left or time.monotonic() < began + seconds, "%d keys differ, among them %r: %r\n%s" % (
                 len(left), left[0], found[left[0]], self.story())
+            if left:
+                harness.rest(began)
         harness.count["checks"] += 1
 
 

@@ -535,16 +535,25 @@ for _name in ("assertEqual assertNotEqual assertTrue assertFalse assertIs assert
     setattr(Case, _name, _counted(_name))
 
 
-def wait_for(condition, what, seconds=15, pause=0.02):
-    """Waits until the condition gives something true, and returns it. `pause`: seconds between two questions."""
-    limit = time.monotonic() + seconds
+def rest(began):
+    """Sleeps between two questions of a wait that `began` then. A question to a node takes 2 ms of CPU time, so a long wait
+    asks less often."""
+    time.sleep(min(max(0.02, (time.monotonic() - began) / 20), 0.1))
+
+
+def wait_for(condition, what, seconds=15, pause=None):
+    """Waits until the condition gives something true, and returns it. `pause`: seconds between two questions, if they matter."""
+    began = time.monotonic()
     while True:
         found = condition()
         if found:
             return found
-        if time.monotonic() > limit:
+        if time.monotonic() > began + seconds:
             raise AssertionError("waited %g s for %s" % (seconds, what))
-        time.sleep(pause)
+        if pause is None:
+            rest(began)
+        else:
+            time.sleep(pause)
 
 
 def main():
