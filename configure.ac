@@ -22,10 +22,12 @@ dnl ---- builds that prove something ----
 
 m4_define([cartwheel_enable], [AC_ARG_ENABLE([$1], [AS_HELP_STRING([--enable-$1], [$2])], [], [enable_$1=no])])
 cartwheel_enable([asan], [check memory and undefined behaviour at run time (not with --enable-tsan)])
+cartwheel_enable([fuzzers], [--enable-asan, and the counters that guide the fuzzers (needs clang)])
 cartwheel_enable([tsan], [check for data races at run time])
 cartwheel_enable([coverage], [record which lines run; see `make coverage`])
 cartwheel_enable([werror], [treat warnings as errors])
 
+AS_IF([test "$enable_fuzzers" = yes], [enable_asan=yes])
 AS_IF([test "$enable_asan" = yes && test "$enable_tsan" = yes],
     [AC_MSG_ERROR([--enable-asan and --enable-tsan exclude each other: use two build folders])])
 
@@ -39,11 +41,15 @@ AS_IF([test "$enable_werror" = yes], [WARNINGS="$WARNINGS -Werror"])
 INSTRUMENT=
 AS_IF([test "$enable_asan" = yes],
     [INSTRUMENT="-fsanitize=address,undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer"])
+AS_IF([test "$enable_fuzzers" = yes], [INSTRUMENT="$INSTRUMENT -fsanitize=fuzzer-no-link"])
 AS_IF([test "$enable_tsan" = yes], [INSTRUMENT="-fsanitize=thread -fno-omit-frame-pointer"])
 AS_IF([test "$enable_coverage" = yes], [INSTRUMENT="$INSTRUMENT --coverage -O0"])
 AC_SUBST([WARNINGS])
 AC_SUBST([INSTRUMENT])
+AS_IF([test "$enable_asan" = yes || test "$enable_tsan" = yes],
+    [AC_DEFINE([INSTRUMENTED], [1], [A sanitizer is built in.])])
 AM_CONDITIONAL([INSTRUMENTED], [test "$enable_asan" = yes || test "$enable_tsan" = yes])
+AM_CONDITIONAL([FUZZERS], [test "$enable_fuzzers" = yes])
 AM_CONDITIONAL([COVERAGE], [test "$enable_coverage" = yes])
 
 AS_IF([test -n "$INSTRUMENT"], [

@@ -23,7 +23,7 @@ LDADD = libclient.a $(node_libraries) $(SODIUM_LIBS) $(JANSSON_LIBS) $(CRITERION
 # so neither libtool nor our flags.
 preloaded = $(AM_V_CCLD)$(CC) -std=c11 -D_GNU_SOURCE -O1 -g $(WARNINGS) -shared -fPIC -o $@
 
-TESTS = $(unit_tests) %D%/core/symbols.sh %D%/sim/exemptions.sh
+TESTS = $(unit_tests) %D%/core/symbols.sh %D%/runner/test_count.sh %D%/sim/exemptions.sh
 TEST_EXTENSIONS = .sh
 LOG_COMPILER = $(SHELL_FOR_TESTS) $(srcdir)/%D%/watch
 SH_LOG_COMPILER = $(SHELL_FOR_TESTS)
@@ -88,6 +88,7 @@ include %D%/lint/Makefile.inc
 include %D%/messages/Makefile.inc
 include %D%/redis/Makefile.inc
 include %D%/releases/Makefile.inc
+include %D%/runner/Makefile.inc
 include %D%/sim/Makefile.inc
 include %D%/store/Makefile.inc
 include %D%/tidy/Makefile.inc

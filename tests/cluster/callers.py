@@ -102,7 +102,7 @@ def has_node():
     if shutil.which("node") and shutil.which("npm"):
         install()
         return True
-    print("skipped: the Node client, since there is no npm: tools/install node", flush=True)
+    print("SKIP: the Node client: there is no npm: tools/install node", flush=True)
     return False
 
 

@@ -295,5 +295,5 @@ class Applications(ClusterCase):
 if __name__ == "__main__":
     no_disk = enter()  # before ZeroMQ makes a thread
     if no_disk:
-        print("skipped: a node without space: %s" % no_disk)
+        print("SKIP: a node without space: %s" % no_disk)
     harness.main()

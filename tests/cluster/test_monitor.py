@@ -133,7 +133,7 @@ class Running(Stream):
     def test_checkpoint_is_an_event(self):
         """Enough log makes a checkpoint; the storage engine's memory twin has none."""
         if self.node.settings["store/engine"] != "bdb":
-            self.skipTest("the memory engine makes no checkpoint")
+            self.skipTest("the memory engine makes no checkpoint: `make check-cluster` does this")
         subscriber = self.subscribe(b"store")
         value = os.urandom(MB)
         context, key = b"", self.new_key()

@@ -1,24 +1,10 @@
 ##  Makefile.inc - fuzzers of all decoders, and of each role's `step`
 
-EXTRA_DIST += %D%/corpus %D%/run \
-	%D%/feed.c %D%/feed.h \
-	%D%/fuzz_antientropy.c \
-	%D%/fuzz_codec.c \
-	%D%/fuzz_config.c \
-	%D%/fuzz_coordinator.c \
-	%D%/fuzz_csv.c \
-	%D%/fuzz_disk.c \
-	%D%/fuzz_gossip.c \
-	%D%/fuzz_handoff.c \
-	%D%/fuzz_http.c \
-	%D%/fuzz_json_text.c \
-	%D%/fuzz_redis.c \
-	%D%/fuzz_replica.c \
-	%D%/fuzz_shell_line.c \
-	%D%/rings.c %D%/rings.h \
-	%D%/stage.c %D%/stage.h
-# Sources that a fuzzer links besides messages/ and core/.
-fuzz_library = \
+EXTRA_DIST += %D%/corpus %D%/run
+
+# What a fuzzer links besides messages/ and core/.
+EXTRA_LIBRARIES = libfuzz.a
+libfuzz_a_SOURCES = \
 	actors/runtime/config.c \
 	actors/runtime/config_errors.c \
 	actors/runtime/config_table.c \
@@ -51,15 +37,42 @@ fuzz_library = \
 	tools/redis/resp.c \
 	tools/redis/resp_parser.c \
 	tools/redis/verb.c \
-	%D%/feed.c \
-	%D%/rings.c \
-	%D%/stage.c
+	%D%/feed.c %D%/feed.h \
+	%D%/rings.c %D%/rings.h \
+	%D%/stage.c %D%/stage.h
+# Each of these is a program.
+EXTRA_libfuzz_a_SOURCES = \
+	%D%/fuzz_antientropy.c \
+	%D%/fuzz_codec.c \
+	%D%/fuzz_config.c \
+	%D%/fuzz_coordinator.c \
+	%D%/fuzz_csv.c \
+	%D%/fuzz_disk.c \
+	%D%/fuzz_gossip.c \
+	%D%/fuzz_handoff.c \
+	%D%/fuzz_http.c \
+	%D%/fuzz_json_text.c \
+	%D%/fuzz_redis.c \
+	%D%/fuzz_replica.c \
+	%D%/fuzz_shell_line.c
 
-# Needs clang, however this build folder was configured. Its objects go to fuzz-build/.
+fuzzers = $(EXTRA_libfuzz_a_SOURCES:.c=)
+CLEANFILES += libfuzz.a $(fuzzers)
+# libcore.a and libfuzz.a call each other, so the second is named twice.
+$(fuzzers): %: %.$(OBJEXT) libfuzz.a libcore.a libmessages.a
+	$(AM_V_CCLD)$(LINK) -fsanitize=fuzzer $^ libfuzz.a libmessages.a $(MSGPACK_LIBS) $(XXHASH_LIBS) \
+	    $(JANSSON_LIBS) $(SODIUM_LIBS) $(CSV_LIBS) -lm
+
+# A build without --enable-fuzzers makes one with it, in fuzz-build/.
 FUZZ_SECONDS = 60
+if FUZZERS
+fuzz: $(fuzzers)
+	@FUZZ_SECONDS='$(FUZZ_SECONDS)' $(SHELL_FOR_TESTS) $(srcdir)/%D%/run $(fuzzers)
+else
 fuzz:
-	@cd $(srcdir) && CLANG='$(CLANG)' FUZZ_SECONDS='$(FUZZ_SECONDS)' FUZZ_BUILD='$(abs_builddir)/fuzz-build' \
-	    FUZZ_FLAGS='$(AM_CPPFLAGS) -DPACKAGE_VERSION="\"$(PACKAGE_VERSION)\""' \
-	    FUZZ_LIBS='$(MSGPACK_LIBS) $(XXHASH_LIBS) $(JANSSON_LIBS) $(SODIUM_LIBS) $(CSV_LIBS)' \
-	    $(SHELL_FOR_TESTS) %D%/run $(filter %.c,$(libmessages_a_SOURCES) $(libcore_a_SOURCES) $(fuzz_library))
+	@$(MKDIR_P) fuzz-build
+	@cd fuzz-build && { test -f Makefile || '$(abs_srcdir)/configure' --quiet --enable-fuzzers \
+	    --disable-shared CC='$(CLANG)' CFLAGS='-g1 -O1'; }
+	@$(MAKE) $(AM_MAKEFLAGS) -C fuzz-build -j"$$(nproc)" fuzz FUZZ_SECONDS='$(FUZZ_SECONDS)'
+endif
 .PHONY: fuzz

@@ -269,14 +269,6 @@ Test (catalogue, mutations_are_refused_or_come_back)
 
 /* ---- memory ---- */
 
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-#define INSTRUMENTED 1
-#elif defined(__has_feature)
-#if __has_feature(address_sanitizer) || __has_feature(thread_sanitizer)
-#define INSTRUMENTED 1
-#endif
-#endif
-
 /*  Limits the address space of this test's process to its current size plus `more`. */
 static void s_limit_memory (size_t more)
 {
@@ -294,7 +286,7 @@ static void s_limit_memory (size_t more)
 Test (catalogue, no_memory_for_what_the_bytes_cannot_hold)
 {
 #ifdef INSTRUMENTED
-    cr_skip_test ("a sanitizer needs the address space for itself");
+    cr_skip_test ("a sanitizer needs the address space for itself: `make check` does this");
 #endif
     static const char *const greedy[] = {"h'dd0fffffff'", "h'ddffffffff'", "h'df0fffffff'",
                                          "h'c60fffffff'", "h'db0fffffff'", "h'dcffff'"};

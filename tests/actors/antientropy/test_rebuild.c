@@ -444,7 +444,7 @@ static void s_check_overtaking (slot_phase_t phase, uint32_t large)
         if (partition < large || (partition == 63 && few++ < 3))
             rig_write (&rig, 2, i, 1);
     }
-    s_phase_all (&rig, 64, phase);
+    s_phase_all (&rig, 64, (uint8_t) phase);
     rig_allow (&rig, 1, false, false);
     rig_start (&rig);
     rig_run (&rig, 100 * MS);

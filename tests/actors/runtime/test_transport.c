@@ -33,7 +33,7 @@ static transport_t *s_replica (rig_t *rig)
         .prefix = &rig->prefixes[1],
         .role = ROLE_REPLICA,
         .nonce = 200,
-        .peers = {"listen/peer", rig->endpoints[1].text, NULL, NULL},
+        .peers = {"listen/peer", rig->endpoints[1].text, NULL, NULL, NULL},
         .drops = &rig->drops[1],
     };
     return transport_new (&options, why);
@@ -379,7 +379,7 @@ Test (transport, a_peer_that_does_not_read_costs_no_more_than_the_bound)
     }
     size_t most = 2 * (LIMIT_PEER_BYTES + LIMIT_ARRIVED_BYTES) + (64u << 20);
     size_t grown = host_rss () - before;
-#if defined __SANITIZE_ADDRESS__ || defined __SANITIZE_THREAD__
+#ifdef INSTRUMENTED
     most = SIZE_MAX; /* they keep what was freed, or a shadow of it */
 #endif
     cr_assert_lt (grown, most);
@@ -553,7 +553,7 @@ Test (transport, a_taken_port_is_explained)
         .prefix = &rig.prefixes[0],
         .role = ROLE_REPLICA,
         .nonce = 1,
-        .peers = {"listen/peer", rig.endpoints[1].text, NULL, NULL},
+        .peers = {"listen/peer", rig.endpoints[1].text, NULL, NULL, NULL},
         .drops = &rig.drops[0],
     };
     cr_assert_null (transport_new (&options, why));

@@ -69,7 +69,7 @@ static void s_open_replica (rig_t *rig)
         .prefix = &rig->prefixes[1],
         .role = ROLE_REPLICA,
         .nonce = 200,
-        .peers = {"listen/peer", rig->endpoints[1].text, &rig->curve, NULL},
+        .peers = {"listen/peer", rig->endpoints[1].text, &rig->curve, NULL, NULL},
         .curve = &rig->curve,
         .drops = &rig->drops[1],
     };

@@ -1,7 +1,8 @@
 /*  criterion.h - a stand-in for Criterion that takes a tenth of its time; also for ThreadSanitizer.
  *
- *  The same macros, as far as our tests use them. tests/run finds this file first. Criterion starts
- *  the program anew for each test, which takes longer than most tests; here each is a fork.
+ *  The same macros, as far as our tests use them. tests/run finds this file first, but for a
+ *  release. Criterion starts the program anew for each test, which takes longer than most tests;
+ *  here each is a fork.
  *
  *  Criterion's child shares memory at a fixed address, where ThreadSanitizer keeps its own, and so
  *  no test starts at all. With --enable-tsan all tests run in turn in one process, the first failed
@@ -147,10 +148,11 @@ __attribute__ ((format (printf, 5, 6))) static inline void plain_check (bool hol
 #define cr_expect_float_eq(a, b, epsilon, ...) \
     PLAIN_CHECK ((a) - (b) <= (epsilon) && (b) - (a) <= (epsilon), false, __VA_ARGS__)
 #define cr_expect_fail(...) PLAIN_CHECK (false, false, __VA_ARGS__)
-#define cr_skip_test(...)     \
-    do {                      \
-        plain_skipped = true; \
-        return;               \
+#define cr_skip_test(why)                          \
+    do {                                           \
+        printf ("[SKIP] %s: %s\n", __func__, why); \
+        plain_skipped = true;                      \
+        return;                                    \
     } while (0)
 
 static inline void plain_run_here (const struct criterion_test_extra_data *suite,
@@ -177,7 +179,11 @@ static inline void plain_run_apart (const struct criterion_test_extra_data *suit
     int status = 0;
     pid_t child = fork ();
     if (child == 0) {
-        alarm ((unsigned int) (test->options.timeout > 0 ? test->options.timeout : suite->timeout));
+        double seconds = test->options.timeout > 0 ? test->options.timeout : suite->timeout;
+#ifdef INSTRUMENTED
+        seconds *= 5; /* the limit is for tests that hang, and a sanitizer slows each down */
+#endif
+        alarm ((unsigned int) seconds);
         plain_failures = 0; /* of the tests before */
         plain_run_here (suite, test);
         exit (plain_failures > 0 ? 1 : plain_skipped ? SKIPPED : 0);

@@ -1,0 +1,8 @@
+##  Makefile.inc - the parts of tests/run
+
+EXTRA_DIST += \
+	%D%/count.awk \
+	%D%/report.sh \
+	%D%/schedule.sh \
+	%D%/test_count.sh \
+	%D%/times

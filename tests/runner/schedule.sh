@@ -1,0 +1,150 @@
+# shellcheck shell=bash
+#  schedule.sh - runs stages side by side, the longest first. tests/run reads this file.
+#
+#  Tests with real nodes wait for most of their time, so several run at once. Stages that only
+#  compute use the processor time that is left. Each stage is in a queue, which has a priority (for
+#  `nice`) and runs a limited number of stages at once:
+#      heavy      loads the processors or the disk; meanwhile no stage of `prompt` starts
+#      prompt     has real nodes, which must answer in time
+#      patient    waits for nodes, threads or the disk, and asserts no short times
+#      compute    only computes
+#  The file `times` has the seconds and the CPU seconds of each stage in an earlier run.
+: "${source:?}" "${work:?}"
+
+declare -A priorities=([heavy]=0 [prompt]=0 [patient]=10 [compute]=19)
+declare -A room=([heavy]=1 [prompt]=5 [patient]=4 [compute]="$(nproc)")
+UNRECORDED_SECONDS=60
+
+names=()
+declare -A queues=() needs=() commands=()
+declare -A states=() # `waits`, `runs` or `ended`; none for a stage that is not wanted
+declare -A pids=()   # of the stages that run
+mkfifo "$work/ends"  # each stage writes one line to it when it ends
+exec {ends}<>"$work/ends"
+
+# stage QUEUE NAME NEEDS COMMAND...: adds a stage, unless there is one of that name. It starts after
+# the stages NEEDS have ended, which were added before it. Commas part their names.
+stage () {
+    [ -z "${queues[$2]:-}" ] || return 0
+    names+=("$2")
+    queues[$2]=$1
+    needs[$2]=$3
+    commands[$2]=$(printf '%q ' "${@:4}")
+}
+
+s_want () { # NAME: that stage is to run, and all that it needs
+    local need list
+    [ -z "${states[$1]:-}" ] || return 0
+    states[$1]=waits
+    IFS=, read -r -a list <<<"${needs[$1]}"
+    for need in "${list[@]}"; do
+        s_want "$need"
+    done
+}
+
+# want WORD: wants the stages whose name begins or ends with that word. Fails if there is none.
+want () {
+    local name found=
+    for name in "${names[@]}"; do
+        [ "$1" = "${name%% *}" ] || [ "$1" = "${name##* }" ] || continue
+        s_want "$name"
+        found=yes
+    done
+    [ -n "$found" ]
+}
+
+want_all_but () { # WORD: leaves out the stages whose name begins with it
+    local name
+    for name in "${names[@]}"; do
+        [ "$1" = "${name%% *}" ] || s_want "$name"
+    done
+}
+
+# Prints the names in the order of their start. A stage's length includes the longest chain of
+# stages that wait for it. Heavy stages come first, as nothing could run beside them at the end.
+s_in_order () {
+    local name need list seconds cpu length i
+    local -A recorded=() after=()
+    while read -r seconds cpu name; do
+        recorded[$name]=$seconds
+        # Such a stage gets only the time that others leave, so its seconds say little.
+        [ "${queues[$name]:-}" != compute ] || recorded[$name]=$cpu
+    done <"$source/tests/runner/times"
+    for ((i = ${#names[@]} - 1; i >= 0; i--)); do
+        name=${names[i]}
+        length=$((${recorded[$name]:-$UNRECORDED_SECONDS} + ${after[$name]:-0}))
+        [ "${queues[$name]}" != heavy ] || length=$((length + 3600))
+        IFS=, read -r -a list <<<"${needs[$name]}"
+        for need in "${list[@]}"; do
+            [ "${after[$need]:-0}" -ge "$length" ] || after[$need]=$length
+        done
+        echo "$length $name"
+    done | sort -rn | cut -d ' ' -f 2-
+}
+
+s_measure () { # NAME: runs the stage, in a shell that has no other children
+    local status fields began=$SECONDS
+    set +e # `|| status=$?` would turn -e off inside as well
+    renice --priority $(($(nice) + ${priorities[${queues[$1]}]})) --pid "$BASHPID" >/dev/null
+    (set -e; eval "${commands[$1]}") </dev/null >"$(log_of "$1")" 2>&1 {ends}>&-
+    status=$?
+    read -r -a fields <"/proc/$BASHPID/stat" # 15 and 16: CPU time of the children that have ended
+    echo "$status $((SECONDS - began)) $(((fields[15] + fields[16]) / $(getconf CLK_TCK))) $1" \
+        >&"$ends"
+}
+
+s_can_start () { # NAME
+    local need list queue=${queues[$1]}
+    [ "${states[$1]:-}" = waits ] && [ "${room[$queue]}" -gt 0 ] || return 1
+    [ "$queue" != prompt ] || [ "${room[heavy]}" -gt 0 ] || return 1
+    IFS=, read -r -a list <<<"${needs[$1]}"
+    for need in "${list[@]}"; do
+        [ "${states[$need]}" = ended ] || return 1
+    done
+}
+
+s_start () { # NAME...: starts those that can start
+    local name queue
+    for name in "$@"; do
+        s_can_start "$name" || continue
+        queue=${queues[$name]}
+        states[$name]=runs
+        room[$queue]=$((${room[$queue]} - 1))
+        set -m # a process group of its own, so that end_stages can end all of it
+        s_measure "$name" &
+        pids[$name]=$!
+        set +m
+    done
+}
+
+run_stages () { # runs the stages that are wanted, and reports each when it ends
+    local status seconds cpu name queue order
+    mapfile -t order < <(s_in_order)
+    s_start "${order[@]}"
+    while [ "${#pids[@]}" -gt 0 ]; do
+        read -r -u "$ends" status seconds cpu name
+        unset 'pids[$name]'
+        states[$name]=ended
+        queue=${queues[$name]}
+        room[$queue]=$((${room[$queue]} + 1))
+        s_start "${order[@]}"
+        report_stage "$name" "$status" "$seconds" "$cpu"
+    done
+}
+
+s_below () { # PROCESS: prints all its descendants
+    local child children=()
+    read -r -a children 2>/dev/null <"/proc/$1/task/$1/children" || true
+    for child in "${children[@]}"; do
+        echo "$child"
+        s_below "$child"
+    done
+}
+
+end_stages () { # ends those that run
+    local pid below
+    for pid in "${pids[@]}"; do
+        mapfile -t below < <(s_below "$pid") # `timeout` has a group of its own
+        kill -- "${below[@]}" "-$pid" 2>/dev/null || true
+    done
+}

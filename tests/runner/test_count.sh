@@ -1,0 +1,31 @@
+#!/usr/bin/env bash
+#  test_count.sh - count.awk counts as passed only what has passed.
+set -euo pipefail
+here=$(cd "$(dirname "$0")" && pwd)
+failed=0
+
+s_expect () { # TITLE STATUS LOG OUTPUT: \n parts the lines of both texts
+    local found
+    found=$(printf '%b\n' "$3" | awk -v status="$2" -v excuses='no IPv6' -f "$here/count.awk")
+    [ "$found" != "$(printf '%b' "$4")" ] || return 0
+    printf 'FAIL: %s, but the count is:\n  %s\n' "$1" "${found//$'\n'/$'\n'  }"
+    failed=1
+}
+
+s_expect 'a stage without counts is one test' 0 'built' '1 0 0 0'
+s_expect 'the exit status counts' 2 'test_a: 3 passed, 0 failed' '3 1 0 0'
+s_expect 'a summary needs no name' 0 '2 passed, 0 failed, 0 skipped' '2 0 0 0'
+s_expect 'a crash fails once' 1 \
+    '[====] Synthesis: Tested: 3 | Passing: \033[0;32m1\033[0m | Failing: 2 | Crashing: 1' '1 2 0 0'
+s_expect 'shell tests and broken builds count' 1 \
+    'PASS: a.sh\nFAIL: b.sh\nPASS: tests/core/unit\ncaught c by lag\nFAILED d: missed' '2 2 0 0'
+s_expect 'a skipped test has not passed' 0 \
+    'Ran 2 tests in 1s\nOK (skipped=1)\nSKIP: a.B.c: no IPv6\ntest_a: 1 passed, 0 failed' \
+    '1 0 1 0\nSKIP: a.B.c: no IPv6'
+s_expect 'a stage that only skips has not passed' 0 '[SKIP] a::b: no IPv6' \
+    '0 0 1 0\nSKIP: a::b: no IPv6'
+s_expect 'a skip without an excuse fails' 0 'SKIP: a.sh' \
+    '0 1 0 0\nFAIL: skipped, but this machine can run it: a.sh'
+s_expect 'a known failure counts once, and has not passed' 0 'KNOWN: twin\nKNOWN: twin, first in seed 7' \
+    '0 0 0 1\nKNOWN: twin'
+exit "$failed"
