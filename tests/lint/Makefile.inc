@@ -2,7 +2,6 @@
 
 EXTRA_DIST += \
 	%D%/eslint.config.js \
-	%D%/exempt \
 	%D%/package-lock.json \
 	%D%/package.json \
 	%D%/run
