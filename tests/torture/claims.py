@@ -21,7 +21,7 @@ from rig import PATIENCE_SECONDS
 
 NOTICE_SECONDS = 15
 KNOWN_SECONDS = 6  # the patience with a failure that is known: a false alarm costs nothing
-LAG_SECONDS = 6  # for "no region lags" to be said
+LAG_SECONDS = 3  # for "no region lags" to be said during a fault
 PROBES = 48  # keys: nearly sure to meet each set of owners
 PROBE_MS = 2000
 SPARE = re.compile(r"continue if (\d+) (?:more )?nodes? fail")
@@ -142,29 +142,33 @@ class Claims:
                     keys.remove(read.key)
         return keys
 
-    def no_lag(self, fault, rng):
-        """While users write, some region nearly always lags. So they rest, as the manual advises. The fault
-        ends when the region is gone."""
-        witness = rng.choice(self.rig.free())
+    def says_no_lag(self, witness):
+        """The time before a status that makes the claim, and its first line; or None."""
+        since, line = self.rig.history.now(), self.rig.status(witness).partition("\n")[0]
+        return (since, line) if "no region lags" in line and CAN_LOSE.search(line) else None
 
-        def claim():
-            since, line = self.rig.history.now(), self.rig.status(witness).partition("\n")[0]
-            return "no region lags" in line and CAN_LOSE.search(line) and (since, line)
-        with self.rig.resting():
-            since, line = self.rig.until(claim, LAG_SECONDS) or (None, None)
-            if line is None:
-                self.rig.history.tell(witness.name + " does not say that no region lags")
-                return fault.end()
-            lost = rng.choice(CAN_LOSE.search(line)[1].split(" or "))
-            text = "%s said `%s`; killed: region %s" % (witness.name, line, lost)
-            self.rig.history.tell(text)
-            self.taken["no region lags"] += 1
-            keys, found = set(self.rig.history.keys()), {}
-            rest = [node for node in self.rig.members if node.region != lost]
-            with self.killed(self.rig.of_region(lost), rng):
-                fault.end()
-                self.rig.until(lambda: not self.lacks(rest, keys, since, found), self.patience("false-no-lag"))
+    def lose_region(self, witness, since, line, rng, mend=lambda: None):
+        lost = rng.choice(CAN_LOSE.search(line)[1].split(" or "))
+        text = "%s said `%s`; killed: region %s" % (witness.name, line, lost)
+        self.rig.history.tell(text)
+        self.taken["no region lags"] += 1
+        keys, found = set(self.rig.history.keys()), {}
+        rest = [node for node in self.rig.members if node.region != lost]
+        with self.killed(self.rig.of_region(lost), rng):
+            mend()
+            self.rig.until(lambda: not self.lacks(rest, keys, since, found), self.patience("false-no-lag"))
         if keys:
             first = next(iter(found.values()), Finding("", "they cannot be read"))
             self.rig.findings.append(Finding("false-no-lag", "%s; then %d keys are not as acknowledged: %s" % (
                 text, len(keys), first.text), first.key))
+
+    def no_lag(self, witness, mend, rng):
+        """The first claim during a fault, or else after `mend` has ended it. While users write, some region nearly
+        always lags. So they rest, as the manual advises."""
+        with self.rig.resting():
+            said = self.rig.until(lambda: self.says_no_lag(witness), LAG_SECONDS)
+            if said:
+                return self.lose_region(witness, *said, rng, mend)
+            mend()
+            said = self.rig.need(lambda: self.says_no_lag(witness), "never-catches-up", lambda: self.rig.status(witness))
+            self.lose_region(witness, *said, rng)

@@ -69,8 +69,7 @@ class Round:
         self.rig.wait_healthy()
         self.begin(faults[0])
         self.rig.go_on(rng.uniform(1, 3))
-        self.claims.no_lag(faults[0], rng)
-        self.history.tell(faults[0].name + " has ended")
+        self.claims.no_lag(rng.choice(self.rig.free()), lambda: self.end(faults[0]), rng)
 
     def readers(self, key):
         """All members read a key. The many sessions are read by one member of each region."""
