@@ -53,7 +53,7 @@ def child(seed, options, pipe):
     try:
         pipe.send(one_round.run(seed, options))
     except Exception:
-        pipe.send(one_round.Result(seed, findings=[Finding("test-fails", traceback.format_exc())], counts={}))
+        pipe.send(one_round.Result(seed, findings=[Finding("test-fails", traceback.format_exc())]))
 
 
 class Run:
@@ -69,6 +69,9 @@ class Run:
         return " ".join(words + os.environ.get("TORTURE_GIVEN", "").split())
 
     def report(self, result):
+        if result.skipped:
+            self.skipped += 1
+            return print("SKIP: seed %d, %s: %s" % (result.seed, plan.story_of(result.seed).name, result.skipped))
         names = collections.Counter(one.name for one in result.findings)
         new = set(names) - self.options.known
         print("seed %d, %s: %s after %d s" % (result.seed, plan.story_of(result.seed).name,
@@ -102,6 +105,9 @@ class Run:
                 self.report(one_round.Result(seed, findings=[Finding("test-fails", "the round has died")]))
             process.join()
 
+    def cannot_run(self):
+        return self.skipped >= len(plan.STORIES) and not self.passed and not self.failed
+
     def rounds(self):
         """Each of the jobs runs rounds until the time is over."""
         options, running = self.options, {}
@@ -110,13 +116,9 @@ class Run:
             for seed in itertools.count(options.seed):
                 if len(running) == options.jobs:
                     self.collect(running)
-                if seed >= options.seed + options.jobs and time.monotonic() >= limit:
+                if seed >= options.seed + options.jobs and (time.monotonic() >= limit or self.cannot_run()):
                     break
-                if plan.story_of(seed).upgrade and not options.old:
-                    print("SKIP: seed %d, upgrade: CARTWHEEL_OLD names no release" % seed, flush=True)
-                    self.skipped += 1
-                else:
-                    running.update([self.start(seed)])
+                running.update([self.start(seed)])
             while running:
                 self.collect(running)
         finally:

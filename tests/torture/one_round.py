@@ -15,7 +15,8 @@ from history import DONE, History, READ
 from rig import Rig, Stuck
 from users import Crowd
 
-LATE = 1.25  # of its seconds: on a slow machine, a round then leaves out the rest of its plan
+# On a slow machine, a round leaves out the episodes that would begin after this share of its seconds.
+LATE, MIN_EPISODES = 1.15, 2
 SAMPLE = 3  # carts and counts that each way reads at the end
 EVIDENCE_KEYS = 20  # for each name of a finding
 
@@ -27,7 +28,8 @@ class Result:
     findings: list = dataclasses.field(default_factory=list)
     # Counters, by what they count: tried, struck, claims, ways, outcomes.
     counts: dict = dataclasses.field(default_factory=lambda: collections.defaultdict(collections.Counter))
-    evidence: str = ""
+    evidence: str = ""  # a folder
+    skipped: str = ""  # why
 
 
 class Round:
@@ -107,8 +109,10 @@ class Round:
         self.crowd = Crowd(self.stack, self.rig, self.seed)
         self.rig.resting = self.crowd.resting
         self.claims = Claims(self.rig, self.options.known)
-        for episode in plan.draw(self.seed, self.options.round_seconds):
-            if self.history.now() > LATE * self.options.round_seconds:
+        self.rig.need(lambda: not self.crowd.idle(), "idle-client", lambda: "no write of %s succeeds" % self.crowd.idle())
+        late = self.history.now() + LATE * self.options.round_seconds
+        for number, episode in enumerate(plan.draw(self.seed, self.options.round_seconds)):
+            if number >= MIN_EPISODES and self.history.now() > late:
                 break
             self.history.tell("-- %s" % episode)
             rng = random.Random(episode.seed)
@@ -137,9 +141,6 @@ class Round:
         for key in self.history.keys():
             result.findings += checker.judge(self.history.of(key), since, self.history.marks)
         self.count(result.counts)
-        result.findings += [checker.Finding("idle-client", "%s had no write acknowledged" % user.name)
-                            for user in (self.crowd.users if self.crowd else ())
-                            if not result.counts["ways"][user.name.split("/")[0]]]
         return result
 
     def count(self, counts):
@@ -172,8 +173,12 @@ class Round:
 def run(seed, options):
     """For a process of its own that has no thread yet."""
     why = network.enter() or disk.enter()
+    if why is None and shutil.which("nft") is None:
+        why = "there is no `nft` (nftables)"
     if why is not None:
-        raise OSError(why)
+        return Result(seed, skipped=why)
+    if plan.story_of(seed).upgrade and not options.old:
+        return Result(seed, skipped="there is no build of the last release")
     with contextlib.ExitStack() as stack:
         this = Round(stack, seed, options)
         result = this.judge()

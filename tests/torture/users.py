@@ -69,6 +69,7 @@ class User:
         self.rng = random.Random("%s %s" % (seed, name))
         self.busy = threading.Lock()
         self.answer = {}  # the last one
+        self.served = False
 
     def do(self, verb, key, item, call, **given):
         operation = self.shop.history.begin(verb, key, item=item, way=self.name, expires="ttl" in given)
@@ -83,6 +84,7 @@ class User:
             operation.answer += ": " + str(self.answer.get("message", "")).strip()
         operation.ended = self.shop.history.now()
         operation.outcome = clients.outcome_of(status)
+        self.served |= operation.verb != READ and operation.outcome == DONE
         if not clients.is_expected(status):
             self.shop.findings.append(Finding("answer-%s" % status, "%s answers a %s of %s with %s" % (
                 self.name, operation.verb, operation.key, operation.answer), operation.key))
@@ -200,6 +202,9 @@ class Crowd:
         stack.callback(self.stop)
         for thread in self.threads:
             thread.start()
+
+    def idle(self):
+        return [user.name for user in self.users if not user.served and user not in self.rushers]
 
     @contextlib.contextmanager
     def rushing(self, rng):
