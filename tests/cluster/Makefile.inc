@@ -60,7 +60,6 @@ cluster_tests = \
 	%D%/test_outcomes.py \
 	%D%/test_overload.py \
 	%D%/test_package.py \
-	%D%/test_partitions.py \
 	%D%/test_plan.py \
 	%D%/test_powercut.py \
 	%D%/test_purge.py \

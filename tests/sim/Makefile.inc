@@ -26,8 +26,8 @@ sim: %D%/sim$(EXEEXT)
 # be made.
 soak: %D%/sim$(EXEEXT) tests/durability/fail_points$(EXEEXT) all
 	$(environment) SOAK_SECONDS='$(SOAK_SECONDS)' $(SHELL_FOR_TESTS) $(srcdir)/%D%/soak.sh %D%/sim$(EXEEXT)
-	@echo "== 20 runs of tests/cluster/test_partitions.py"
-	@RUNS=20 $(watch) $(PYTHON3) $(srcdir)/tests/cluster/test_partitions.py
+	@echo "== ten minutes of the torture"
+	@$(MAKE) torture-long TORTURE_SECONDS=600
 	@echo "== each step of a slot's move, with a death of the giver or the taker"
 	@RUNS=0 $(watch) $(PYTHON3) $(srcdir)/tests/cluster/test_move_crashes.py
 	@echo "== a million puts and deletes of 10,000 keys"
