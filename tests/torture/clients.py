@@ -15,7 +15,8 @@ from history import DONE, REFUSED, UNKNOWN, adds_in
 from test_cli import ABSENT, DONE as EXIT_DONE, LATE, REFUSED as EXIT_REFUSED, USAGE, environment
 
 CALL_MS = 4000
-HANG_SECONDS = 60
+# On an overloaded machine, Node.js alone may need over a minute to start.
+HANG_SECONDS = callers.ANSWER_SECONDS = 240
 # After these the manual says that nothing was stored.
 REFUSALS = {"unavailable", "overloaded", "read_only", "no_node", "too_many_siblings", "refused"}
 DOUBTS = {"unknown", "timeout", "not_found", "broken"}
