@@ -25,7 +25,6 @@ class Checkers(harness.Case):
         shutil.copytree(os.path.join(SOURCE, "tests/lint"), os.path.join(self.folder, "tests/lint"))
         for name in ("one", "quick", "watch"):
             shutil.copy(os.path.join(SOURCE, "tests", name), os.path.join(self.folder, "tests"))
-        self.write("tests/lint/exempt", "tests/watch\n")
         self.write("tests/tidy/run", "")
         self.write("tests/store/test_store.c", "    Test (store_bdb, name)\nTest (store_memory, put)\n")
         self.unit(tested=2)
@@ -76,11 +75,8 @@ class Checkers(harness.Case):
         self.assertIn("failed: ten seeds; tests/store/test_store.c", self.said(1, "tests/quick", FILES="store/store.c", MAKE="false"))
         self.assertIn("no file store/stor.c", self.said(1, "tests/quick", FILES="store/stor.c"))
 
-    def test_only_new_files_are_linted(self):
-        self.write("tests/lint/exempt", "tests/watch\ntools/old\nclient/old.js\n")
-        self.write("tools/old", BAD_SHELL)
-        self.write("client/old.js", BAD_JAVASCRIPT)
-        self.said(0, "tests/lint/run", "tools/old", "client/old.js")
+    def test_each_file_is_linted(self):
+        self.said(0, "tests/lint/run", "tests/one")
         new = {"tools/new": BAD_SHELL, "tests/new.sh": "cd $1\n", "tests/new.mjs": BAD_JAVASCRIPT,
                "client/new.js": "document.close();\n", "tools/web/page/new.js": "process.exit();\n",
                "tools/new.py": UNTYPED, "docs/script": "#!/usr/bin/python3\n" + UNTYPED}
@@ -89,7 +85,6 @@ class Checkers(harness.Case):
         said = self.said(1, "tests/lint/run")
         for word in (*new, "FAIL: ShellCheck", "FAIL: ESLint", "FAIL: mypy"):
             self.assertIn(word, said)
-        self.assertNotIn("/old", said)
 
     def test_clang_tidy_reads_all_since_the_last_release(self):
         def commit(files):
@@ -111,10 +106,6 @@ class Checkers(harness.Case):
         commit({"core/deep.h": "int deep;\n"})
         self.write("core/unknown.c", "")
         self.assertEqual(chosen(), ["core/a.c", "core/c.c", "core/turn.c", "core/unknown.c"])
-
-    def test_exemption_ends_with_its_file(self):
-        self.write("tests/lint/exempt", "tools/gone\n")
-        self.assertIn("tools/gone is gone", self.said(1, "tests/lint/run", "tests/one"))
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-##  Makefile.inc - ShellCheck and ESLint
+##  Makefile.inc - ShellCheck, ESLint and mypy
 
 EXTRA_DIST += \
 	%D%/eslint.config.js \
