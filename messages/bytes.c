@@ -216,7 +216,7 @@ bytes_t buffer_share (buffer_t *self, size_t offset)
     assert (offset <= self->size);
     size_t size = self->size - offset;
     if (size < BYTES_SHARED_LEAST)
-        return bytes_copy (self->data + offset, size);
+        return bytes_copy (size ? self->data + offset : NULL, size);
     bytes_t taken = bytes_own_to_share (self->data, size);
     taken.data += offset;
     buffer_init (self, self->maximum);
