@@ -120,6 +120,13 @@ static bool s_replace (sim_t *sim, operator_command_t *command)
 
 /* ---- a region is lost ---- */
 
+/*  Whether only one of the region's two links is cut before, so that the third region alone has
+ *  its last writes. */
+static bool s_cuts_one_link (const sim_t *sim)
+{
+    return sim->plan.regions_count == 3 && sim->plan.seed % 2 == 1;
+}
+
 /*  Removes its members, and gives its replicas up. Returns whether that is over. */
 static bool s_lose (sim_t *sim, operator_command_t *command)
 {
@@ -128,6 +135,8 @@ static bool s_lose (sim_t *sim, operator_command_t *command)
         return false;
     if (!command->begun)
         region_loss_strike (sim, victim->region);
+    if (s_cuts_one_link (sim)) /* later writes and reads would repair what the lag misses */
+        sim->ops_left = 0;
     command->begun = true;
     const node_t *node = membership_draw (sim, &sim->operator.rng);
     if (node->view.known_count > membership_count (sim)) {
@@ -136,7 +145,9 @@ static bool s_lose (sim_t *sim, operator_command_t *command)
                 s_send (sim,
                         (request_spec_t){.op = OP_REMOVE, .member = sim->nodes[i].settings.name},
                         node);
-    } else if (replication_in (&node->view.replication, membership_region (victim)) > 0)
+    } else if (s_cuts_one_link (sim) && lags_are_open (sim))
+        return false; /* the operator waits for "no region lags" */
+    else if (replication_in (&node->view.replication, membership_region (victim)) > 0)
         s_ask (sim, 1u << victim->region, (const uint8_t[LIMIT_REGIONS]){0});
     else
         return membership_complete (sim);
@@ -153,20 +164,35 @@ static void s_ask_lags (sim_t *sim)
             s_send (sim, (request_spec_t){.op = OP_STATUS}, node);
 }
 
+/*  Half of the runs cut the region off. */
+static void s_cut_before_loss (sim_t *sim, const node_t *victim)
+{
+    uint64_t until_us = sim->now_us + 2 * STEP_US;
+    if (sim->plan.seed % 2 == 0) {
+        faults_cut_region (sim, victim, until_us);
+        return;
+    }
+    for (size_t i = 0; s_cuts_one_link (sim) && i < sim->plan.nodes_count; i++)
+        for (size_t k = 0; k < sim->plan.nodes_count; k++)
+            if (sim->nodes[i].region == victim->region &&
+                sim->nodes[k].region == (victim->region + 1) % 3)
+                sim->links[i][k].dead_until_us = sim->links[k][i].dead_until_us = until_us;
+}
+
 uint64_t region_operator_act (sim_t *sim, operator_command_t *command)
 {
     plot_t plot = sim->plan.plot;
-    if (sim->healed && !command->begun)
-        return 0;
     s_ask_lags (sim);
+    if (sim->healed && !command->begun) /* under load some region nearly always lags */
+        return lags_are_open (sim) ? STEP_US : 0;
     if (plot == PLOT_RESIZE)
         return s_resize (sim);
     command->node = sim->plan.plot_us % sim->plan.first_count;
-    if (plot == PLOT_LOSS && !command->begun && sim->plan.seed % 2 == 0 &&
+    if (plot == PLOT_LOSS && !command->begun &&
         sim->now_us >= sim->regions.begun_us + sim->plan.plot_us / 2)
-        faults_cut_region (sim, &sim->nodes[command->node], sim->now_us + 2 * STEP_US);
+        s_cut_before_loss (sim, &sim->nodes[command->node]);
     if (sim->now_us >= sim->regions.begun_us + sim->plan.plot_us)
         command->done = (plot == PLOT_REPLACE && s_replace (sim, command)) ||
-                        (plot == PLOT_LOSS && s_lose (sim, command));
+                        (plot == PLOT_LOSS && s_lose (sim, command) && !lags_are_open (sim));
     return STEP_US;
 }

@@ -84,6 +84,8 @@ void resize_scenarios_regions (scenario_t *self, plot_t plot)
     self->plot = plot;
     s_draw_plot (self, &rng);
     self->regions_count = rng_below (&rng, 4) ? 2 : 3;
+    if (self->plot == PLOT_LOSS && self->regions_count == 3 && !self->folds)
+        self->settings.repair_s = 30; /* longer than the removal of the lost region takes */
     uint32_t joining = self->nodes_count - self->first_count;
     self->first_count = 2u * self->regions_count + (uint32_t) rng_below (&rng, 4);
     self->nodes_count = self->first_count + joining;

@@ -34,10 +34,9 @@ static void s_report (sim_t *sim, const claim_of_lag_t *claim, locality_t scope,
 {
     if (!(claim->sources >> scope.region & 1) || (lost && !claim->all))
         return; /* another member may report it */
-    const char *checker = s_living (sim, 1u << scope.region) == 0 ? "lag-after-lost-region"
-                          : scope.unaware >> claim->far & 1       ? "lag-of-new-region"
-                          : lost                                  ? "lag-after-lost-disk"
-                                                                  : "lag";
+    const char *checker = scope.unaware >> claim->far & 1 ? "lag-of-new-region" : "lag";
+    if (s_living (sim, 1u << scope.region) == 0)
+        checker = "lag-after-lost-region";
     sim_fail (sim, checker, "no member%s reports a lag, and %s lacks %s %u of key-%u from %s",
               claim->all ? "" : " of its region", sim->nodes[claim->far].settings.region, what,
               number, key, sim->nodes[scope.region].settings.region);
@@ -78,13 +77,18 @@ static void s_check (sim_t *sim, const claim_of_lag_t *claim)
     inventory_destroy (&anywhere);
 }
 
-/*  Whether the reply gives the region replicas and members, so that it can lag. */
+/*  `cartwheel status` shows the lag only of a region with replicas and members. */
+static bool s_can_lag (const region_status_t *region)
+{
+    return region->n > 0 && region->nodes > 0;
+}
+
 static bool s_follows (const sim_t *sim, const status_reply_t *status, uint8_t region)
 {
     for (size_t i = 0; i < status->regions.count; i++) {
         const region_status_t *item = &status->regions.items[i];
         if (bytes_equal (item->name, bytes_text (sim->nodes[region].settings.region)))
-            return item->n > 0 && item->nodes > 0 && s_living (sim, 1u << region) != 0;
+            return s_can_lag (item) && s_living (sim, 1u << region) != 0;
     }
     return false;
 }
@@ -107,7 +111,7 @@ void lags_status (sim_t *sim, const call_t *attempt, const status_reply_t *statu
     if (sim->regions.begun_us == 0 || status->regions.count == 0)
         return;
     for (size_t i = 0; i < status->regions.count; i++)
-        if (status->regions.items[i].lag > 0)
+        if (status->regions.items[i].lag > 0 && s_can_lag (&status->regions.items[i]))
             return;
     sim->regions.level_us[attempt->node] = attempt->sent_us;
     if (!s_are_level (sim, 1u << region, attempt->sent_us))
@@ -118,6 +122,8 @@ void lags_status (sim_t *sim, const call_t *attempt, const status_reply_t *statu
                 status->members.count <= (size_t) __builtin_popcount (s_living (sim, ~0u));
     claim.sources = claim.all ? ~0u : 1u << region;
     sim->regions.crossed_us[region] = attempt->sent_us;
+    trace_say (&sim->trace, sim->now_us, "no member%s reports a lag",
+               claim.all ? "" : " of its region");
     if (claim.all)
         sim->regions.even_us = attempt->sent_us;
     for (; claim.far < sim->plan.regions_count; claim.far++)

@@ -4,9 +4,8 @@
  *  and add that it had acknowledged before. If all members do, `status` says "no region lags". Then
  *  each region has each acknowledged write that is left anywhere.
  *
- *  Three causes have findings of their own. `lag-after-lost-region`: the write's region is lost.
- *  `lag-after-lost-disk`: a disk that had the write is. `lag-of-new-region`: its coordinator knew
- *  no open slot in the region that lacks it.
+ *  Two causes have findings of their own. `lag-after-lost-region`: the write's region is lost.
+ *  `lag-of-new-region`: its coordinator knew no open slot in the region that lacks it.
  */
 #ifndef CARTWHEEL_SIM_LAGS_H
 #define CARTWHEEL_SIM_LAGS_H
