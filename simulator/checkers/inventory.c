@@ -146,3 +146,14 @@ size_t inventory_damaged (sim_t *sim)
         count += s_take (sim, &sim->nodes[i], NULL);
     return count;
 }
+
+bool inventory_damaged_header (const sim_t *sim)
+{
+    const damaged_record_t *damaged = &sim->damaged_record;
+    bytes_t value;
+    stored_t header;
+    return damaged->key.size > 0 &&
+           store_get (sim->nodes[damaged->node].store, STORE_DATA, damaged->key, &value) ==
+               STORE_OK &&
+           record_decode_header (value, &header, NULL) != 0;
+}

@@ -29,5 +29,7 @@ bytes_t inventory_merge (const sim_t *sim, uint32_t key, uint32_t nodes);
 
 /*  The number of records in all stores that cannot be read. */
 size_t inventory_damaged (sim_t *sim);
+/*  Whether a record's header is damaged. No background work takes that record up. */
+bool inventory_damaged_header (const sim_t *sim);
 
 #endif

@@ -134,7 +134,7 @@ void shop_space_check (sim_t *sim)
             search.records = &((const replica_t *) node->actors[ROLE_REPLICA].core)->records;
             store_scan (node->store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_look, &search);
         }
-        if (search.what == NULL || inventory_damaged (sim) > 0) /* no purge passes damage */
+        if (search.what == NULL || inventory_damaged_header (sim))
             return;
         if (sim->now_us > began_us + WAIT_US) {
             sim_fail (sim, search.checker, "key-%u keeps %s, with all members up", search.key,

@@ -231,7 +231,7 @@ void stores_await_purged (sim_t *sim)
             store_scan (sim->nodes[node].store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0,
                         s_find_tombstone, &left);
         /* A damaged tombstone cannot be purged. */
-        if (left.count == 0 || sim->failed || inventory_damaged (sim) > 0)
+        if (left.count == 0 || sim->failed || inventory_damaged_header (sim))
             return;
         if (sim->now_us > until_us) {
             sim_fail (sim, "purged",
