@@ -94,13 +94,14 @@ static bool s_is_alone (const sim_t *sim, const node_t *self, uint32_t partition
     return true;
 }
 
-/*  Whether the node owns or takes a slot of the partition. Otherwise it drops its records. */
-static bool s_holds (const sim_t *sim, const node_t *self, uint32_t partition)
+/*  Whether the node owns a slot of the partition or, with `takes`, takes one. Otherwise it drops
+ *  its records. */
+static bool s_holds (const sim_t *sim, const node_t *self, uint32_t partition, bool takes)
 {
     uint8_t n = sim->plan.settings.n;
     const slot_t *rows = &self->view.slots[(size_t) partition * n];
     for (uint8_t s = 0; s < n; s++)
-        if (rows[s].owner == self->view.node || rows[s].pending == self->view.node)
+        if (rows[s].owner == self->view.node || (takes && rows[s].pending == self->view.node))
             return true;
     return false;
 }
@@ -119,7 +120,8 @@ void disk_damage_watch (sim_t *sim, const node_t *self)
     uint32_t partition = (uint32_t) damaged_record->key.data[0] << 8 | damaged_record->key.data[1];
     uint64_t version = s_rebuilt_under (sim, self, partition);
     bool replaced = rc == STORE_OK && s_is_alone (sim, self, partition);
-    if (self->up && !replaced && s_holds (sim, self, partition) &&
+    /* The taker of a slot gets whole states from its owner, which make up for the record. */
+    if (self->up && !replaced && s_holds (sim, self, partition, rc != STORE_OK) &&
         (damaged_record->doubt == 0 || version <= damaged_record->doubt))
         sim_fail (sim, "damage",
                   "node%zu has written over a damaged record of partition %u, and does not rebuild "
