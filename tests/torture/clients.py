@@ -155,7 +155,9 @@ def open_all(stack, rig):
     found += [("http/%d" % number, closing(Http(web.address, ways.Http)), WITH_CONTEXTS) for number in (1, 2)]
     found.append(("command", Command(rig.cartwheel, rig.endpoints(1)), PLAIN))
     for turn, (name, command) in enumerate(callers.commands().items()):
-        caller = closing(callers.Caller(command))
+        caller = callers.Caller(command)
+        stack.enter_context(caller.process)
+        stack.callback(caller.process.kill)
         way = (ways.LibraryOfC if name == "C" else ways.Library)(caller, rig.endpoints(turn), False)
         caller.connect(rig.endpoints(turn), direct=turn % 2 == 0, timeout=CALL_MS)
         found.append((name, way, ALL))

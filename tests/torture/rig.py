@@ -31,7 +31,7 @@ BUSY_SECONDS = 4
 STATUS_MS = 2000
 POLL_SECONDS = 0.5
 PORTS = {"client": 7101, "peer": 7102, "gossip": 7103}
-SETTINGS = {**disk.SMALL_CACHE, "repair/interval": 5}
+SETTINGS = {**disk.SMALL_CACHE, "repair/interval": 5, "request/timeout": CALL_MS}
 PRELOADED = ("tests/durability/faildisk.so", "tests/bench/clock_shift.so")
 
 
@@ -227,12 +227,14 @@ class Rig:
         self.cluster.options["n"] = sum(self.replicas.values())
         left = {key.encode(): None for key in self.history.keys()}
 
-        def equal():
+        def fewer():
             nonlocal left
+            before = len(left)
             with contextlib.suppress(harness.NoReply):
                 left = self.cluster.unequal(left, self.members[0])
-            return not left
-        self.need(equal, "replicas-differ", lambda: "%d keys, such as %r" % (len(left), next(iter(left.items()))))
+            return len(left) < before
+        while left:
+            self.need(fewer, "replicas-differ", lambda: "%d keys, such as %r" % (len(left), next(iter(left.items()))))
         self.fragile = False
 
     def empty(self, node):
