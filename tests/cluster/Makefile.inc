@@ -25,6 +25,7 @@ cluster_tests = \
 	%D%/test_doc_client.py \
 	%D%/test_example_races.py \
 	%D%/test_expiry.py \
+	%D%/test_export_clocks.py \
 	%D%/test_exports.py \
 	%D%/test_faildisk.py \
 	%D%/test_failures.py \

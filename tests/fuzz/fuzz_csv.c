@@ -43,7 +43,7 @@ static size_t s_read (bytes_t text, const entry_layout_t *layout, const bytes_t 
             continue;
         s_must (!json_text_check (row.json, &(size_t){0}) && json_text_is (row.json, '{'));
         entries_t entries = {0};
-        char *error = entries_parse (&entries, row.json, layout, row.line);
+        char *error = entries_parse (&entries, row.json, layout, row.line, 1800000000000);
         s_must (error || (entries.count > 0 && entries.items[0].key.size > 0));
         s_must (error || !wanted || bytes_equal (entries.items[0].value, *wanted));
         good += !error;

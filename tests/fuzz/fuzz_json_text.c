@@ -71,7 +71,7 @@ static void s_import (bytes_t object)
         {0}, {.key = "a", .prefix = "p"}, {.value = "a"}, {.fields = true}, {.json = true}};
     for (size_t i = 0; i < sizeof layouts / sizeof *layouts; i++) {
         entries_t entries = {0};
-        char *error = entries_parse (&entries, object, &layouts[i], 1);
+        char *error = entries_parse (&entries, object, &layouts[i], 1, 1800000000000);
         s_must (error || (entries.count > 0 && entries.items[0].key.size > 0));
         s_must (error || !layouts[i].json ||
                 !json_text_check (entries.items[0].value, &(size_t){0}));

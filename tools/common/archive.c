@@ -2,11 +2,9 @@
 #include "archive.h"
 
 #include <stdlib.h>
-#include <time.h>
 #include <xxhash.h>
 
 #include "core/bytes_map.h"
-#include "core/key_end.h"
 #include "messages/memory.h"
 
 #define VERSION 1u
@@ -64,14 +62,7 @@ static int s_write (archive_t *self, const export_record_t *record)
     return ferror (self->file) ? -1 : 0;
 }
 
-static uint64_t s_wall_ms (void)
-{
-    struct timespec now;
-    clock_gettime (CLOCK_REALTIME, &now);
-    return (uint64_t) now.tv_sec * 1000 + (uint64_t) now.tv_nsec / 1000000;
-}
-
-int archive_create (archive_t *self, FILE *file, bytes_t cluster, bytes_t node)
+int archive_create (archive_t *self, FILE *file, bytes_t cluster, bytes_t node, uint64_t wall_ms)
 {
     *self = (archive_t){.file = file};
     buffer_init (&self->buffer, LIMIT_STATE_BYTES);
@@ -80,7 +71,7 @@ int archive_create (archive_t *self, FILE *file, bytes_t cluster, bytes_t node)
     GIVE (export_record, &record, cluster, cluster);
     if (node.size > 0)
         GIVE (export_record, &record, node, node);
-    GIVE (export_record, &record, time, s_wall_ms ());
+    GIVE (export_record, &record, time, wall_ms);
     return s_write (self, &record);
 }
 
@@ -169,7 +160,7 @@ int archive_add (archive_t *self, bytes_t key, const object_t *object)
     /* Release 0.4.0 refuses a record with this field, but would not notice it in `erased`. */
     bool changes = object_has (object, SIBLINGS_OF_CHANGES);
     record.has |= changes ? CODEC_BIT (export_record, ends_and_marks) : 0;
-    self->keys += record.values.count > 0 && !key_end_is_over (object, s_wall_ms ());
+    self->keys += record.values.count > 0;
     bool alone = record.values.count > 0 || changes || self->erased.count == LIMIT_ERASED_COUNT;
     int rc = alone ? s_write_key (self, &record) : s_erase (self, &record);
     free (record.values.items);
@@ -336,6 +327,7 @@ archive_found_t archive_next (archive_t *self, archived_t *archived, const char 
     s_keep_erased (self, record);
     if (HAS (export_record, record, key) && HAS (export_record, record, values)) {
         self->records++;
+        self->keys += record->values.count > 0;
         archived->unknown_field = codec_stranger (&export_record_schema, archived->bytes);
         if (!HAS (export_record, record, versions) || s_put_together (record, archived) == 0)
             return ARCHIVE_KEY;

@@ -17,7 +17,7 @@ typedef struct {
     FILE *file;
     uint64_t checksum;                /* of the last record */
     uint64_t records;                 /* of keys, so far */
-    uint64_t keys;                    /* that have values */
+    uint64_t keys;                    /* that have values, ended or not */
     buffer_t buffer;                  /* one record */
     exported_tombstone_list_t erased; /* deleted keys to write or to return; owned */
     size_t handed;                    /* how many of them were returned */
@@ -38,7 +38,7 @@ typedef enum { ARCHIVE_KEY, ARCHIVE_END, ARCHIVE_DAMAGED } archive_found_t;
 
 /*  Writes the first record. The caller still owns `file`. `node` names the node whose folder is
  *  exported, or is empty. Returns -1 with errno if the write fails. */
-int archive_create (archive_t *self, FILE *file, bytes_t cluster, bytes_t node);
+int archive_create (archive_t *self, FILE *file, bytes_t cluster, bytes_t node, uint64_t wall_ms);
 /*  Adds a key with its state, which may be a tombstone. Markers of damaged records are left out. */
 int archive_add (archive_t *self, bytes_t key, const object_t *object);
 /*  Adds a key whose versions are unknown. */

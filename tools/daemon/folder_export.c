@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "actors/runtime/host.h"
 #include "tools/common/archive.h"
 #include "core/object.h"
 #include "messages/memory.h"
@@ -237,7 +238,7 @@ static store_t *s_open (export_t *self, const config_t *config, overlay_t *overl
 static int s_export (export_t *self, const config_t *config, FILE *file, char *sentence)
 {
     int result = archive_create (&self->archive, file, bytes_text (config->settings.cluster),
-                                 bytes_text (config->settings.name));
+                                 bytes_text (config->settings.name), host_wall_ms ());
     if (result == 0)
         result = s_database (self, STORE_DATA);
     if (result == 0)

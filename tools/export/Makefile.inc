@@ -2,6 +2,7 @@
 
 cartwheel_SOURCES += \
 	%D%/batch.c %D%/batch.h \
+	%D%/cluster_time.c %D%/cluster_time.h \
 	%D%/cmd_export.c \
 	%D%/cmd_import.c \
 	%D%/csv_reader.c %D%/csv_reader.h \

@@ -6,7 +6,6 @@
 #include "core/hlc.h"
 #include "core/share.h"
 #include "messages/memory.h"
-#include "timestamp.h"
 
 #define CHANGE_BYTES 48u /* at most, beside its value and its field */
 
@@ -26,11 +25,11 @@ bool batch_is_large (int64_t count)
 }
 
 /*  `count` is the field's present one. */
-static void s_plan_field (entries_t field, int64_t count)
+static void s_plan_field (entries_t field, int64_t count, uint64_t now_ms)
 {
     entry_t *last = NULL;
     for (entry_t *entry = field.items; entry < field.items + field.count; entry++) {
-        if (entry_has_expired (entry))
+        if (entry_has_expired (entry, now_ms))
             continue;
         entry->batch = entry->is_count ? ENTRY_WRITTEN : ENTRY_DUE;
         if (entry->is_count)
@@ -46,7 +45,7 @@ static void s_plan_field (entries_t field, int64_t count)
     last->amount = large ? 0 : last->count - count;
 }
 
-void batch_plan (entries_t *entries, const get_reply_t *got)
+void batch_plan (entries_t *entries, const get_reply_t *got, uint64_t now_ms)
 {
     const field_values_list_t *present = &got->fields;
     size_t fields = present->count, at = 0;
@@ -59,7 +58,7 @@ void batch_plan (entries_t *entries, const get_reply_t *got)
             count = present->items[at].count;
         else if (name.size > 0 && ++fields > LIMIT_FIELDS_COUNT)
             continue;
-        s_plan_field (s_field (entries, i), count);
+        s_plan_field (s_field (entries, i), count, now_ms);
     }
 }
 
@@ -71,10 +70,10 @@ bool batch_has_adds (const entries_t *entries)
     return false;
 }
 
-static change_t s_change (const entry_t *entry)
+static change_t s_change (const entry_t *entry, uint64_t now_ms)
 {
     change_t change = {0};
-    uint32_t ttl_s = entry_ttl_s (entry);
+    uint32_t ttl_s = entry_ttl_s (entry, now_ms);
     GIVE (change, &change, op, bytes_text (entry->is_count ? "add" : "put"));
     if (entry->field.size > 0)
         GIVE (change, &change, field, bytes_lend (entry->field));
@@ -87,7 +86,7 @@ static change_t s_change (const entry_t *entry)
     return change;
 }
 
-change_list_t batch_next (entries_t *entries, size_t room_bytes, bool *adds)
+change_list_t batch_next (entries_t *entries, size_t room_bytes, uint64_t now_ms, bool *adds)
 {
     change_list_t changes = {0};
     const entry_t *last = NULL;
@@ -103,7 +102,7 @@ change_list_t batch_next (entries_t *entries, size_t room_bytes, bool *adds)
         if (last && (bytes > room_bytes || changes.count == LIMIT_CHANGES_COUNT))
             continue;
         changes.items = memory_grow (changes.items, changes.count, sizeof *changes.items);
-        changes.items[changes.count++] = s_change (entry);
+        changes.items[changes.count++] = s_change (entry, now_ms);
         entry->batch = ENTRY_SENT;
         *adds = *adds || entry->is_count;
         last = entry;
@@ -124,7 +123,7 @@ void batch_cancel (entries_t *entries)
     }
 }
 
-int batch_set_large (const entry_t *entry, bytes_t present, draft_limits_t limits,
+int batch_set_large (const entry_t *entry, bytes_t present, draft_limits_t limits, uint64_t now_ms,
                      draft_parts_t *parts)
 {
     object_t object;
@@ -133,7 +132,7 @@ int batch_set_large (const entry_t *entry, bytes_t present, draft_limits_t limit
         return -1;
     draft_init (&draft, &object, limits, 0);
     object_t field = draft_field (&draft, entry->field);
-    addition_t rest = {.hlc = hlc_next (timestamp_now_ms (), object_hlc (&object)),
+    addition_t rest = {.hlc = hlc_next (now_ms, object_hlc (&object)),
                        .field = entry->field,
                        .amount = entry->count};
     /* The shares of replicas stay, because a replica that adds meanwhile brings its share back. */

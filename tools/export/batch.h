@@ -16,14 +16,14 @@
 
 /*  Chooses the entries, given the reply to a get of all fields. Left to single writes are entries
  *  that have expired, fields beyond the limit, and counts that one add does not reach. */
-void batch_plan (entries_t *entries, const get_reply_t *got);
+void batch_plan (entries_t *entries, const get_reply_t *got, uint64_t now_ms);
 /*  Whether an add is still to be sent. */
 bool batch_has_adds (const entries_t *entries);
 
 /*  The changes of the next write, after the one before it was stored. They have about `room_bytes`,
  *  and borrow from the entries. The caller frees the list, which is empty at the end. `adds`
  *  receives whether one is an add. */
-change_list_t batch_next (entries_t *entries, size_t room_bytes, bool *adds);
+change_list_t batch_next (entries_t *entries, size_t room_bytes, uint64_t now_ms, bool *adds);
 
 /*  Leaves each field that is not written in full to single writes. */
 void batch_cancel (entries_t *entries);
@@ -32,7 +32,7 @@ void batch_cancel (entries_t *entries);
 bool batch_is_large (int64_t count);
 /*  Makes the requests that restore such a count as a share of its own. `present` is the key's state
  *  from `get`. Returns -1 if that is malformed or too large. */
-int batch_set_large (const entry_t *entry, bytes_t present, draft_limits_t limits,
+int batch_set_large (const entry_t *entry, bytes_t present, draft_limits_t limits, uint64_t now_ms,
                      draft_parts_t *parts);
 
 #endif

@@ -20,8 +20,8 @@
 #include "tools/common/atomic_file.h"
 #include "tools/common/print.h"
 #include "core/key_end.h"
+#include "cluster_time.h"
 #include "text_export.h"
-#include "timestamp.h"
 
 #define CONNECTIONS 4u
 #define DEPTH 32u          /* the first place of each connection lists, the others get */
@@ -38,6 +38,7 @@ typedef struct {
 typedef struct {
     const options_t *options;
     pipeline_t *pipeline;
+    cluster_time_t time;
     archive_t archive;
     text_export_t text; /* used instead of the archive if its file is set */
     progress_bar_t progress;
@@ -149,9 +150,10 @@ static int s_write (export_t *self, bytes_t key, const get_reply_t *got)
     if (object_decode (got->object, &object) != 0)
         return -2;
     int rc = 0;
-    size_t live = key_end_is_over (&object, timestamp_now_ms ()) ? 0 : object_live (&object);
+    uint64_t now_ms = cluster_time_ms (&self->time);
+    size_t live = key_end_is_over (&object, now_ms) ? 0 : object_live (&object);
     if (self->text.file)
-        rc = text_export_add (&self->text, key, &object);
+        rc = text_export_add (&self->text, key, &object, now_ms);
     else if (live > 0)
         rc = archive_add (&self->archive, key, &object);
     self->values += live;
@@ -264,6 +266,17 @@ static size_t s_estimate (const export_t *self, cw_client_t *client)
     return keys;
 }
 
+static command_exit_t s_ask_time (export_t *self, cw_client_t *client)
+{
+    command_exit_t result = cluster_time_ask (&self->time, client);
+    if (result != COMMAND_DONE || !*self->time.fast)
+        return result;
+    command_say ("the clock of %s is ahead, so it would leave out keys that have not expired; set "
+                 "that clock (NTP), or choose one other node with --node",
+                 self->time.fast);
+    return COMMAND_REFUSED;
+}
+
 static command_exit_t s_begin (export_t *self, cw_client_t *client, FILE *file)
 {
     cw_reply_t reply = {0};
@@ -275,7 +288,8 @@ static command_exit_t s_begin (export_t *self, cw_client_t *client, FILE *file)
         int rc = s_is_text (self->options)
                      ? text_export_begin (&self->text, file, options_given (self->options, "--csv"),
                                           options_given (self->options, "--raw-cells"))
-                     : archive_create (&self->archive, file, rings.cluster, bytes_view (NULL, 0));
+                     : archive_create (&self->archive, file, rings.cluster, bytes_view (NULL, 0),
+                                       cluster_time_ms (&self->time));
         if (rc != 0) {
             command_say ("the export cannot be written: %s", strerror (errno));
             result = COMMAND_REFUSED;
@@ -315,7 +329,9 @@ static command_exit_t s_export_to (const options_t *options, cw_client_t *client
 {
     export_t *self = memory_new (1, sizeof *self);
     self->options = options;
-    command_exit_t result = s_begin (self, client, file);
+    command_exit_t result = s_ask_time (self, client);
+    if (result == COMMAND_DONE)
+        result = s_begin (self, client, file);
     if (result == COMMAND_DONE) {
         result = s_export (self);
         progress_bar_break (&self->progress);

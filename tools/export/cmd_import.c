@@ -21,7 +21,6 @@
 #include "import_plan.h"
 #include "redis_import.h"
 #include "text_import.h"
-#include "timestamp.h"
 
 #define CONNECTIONS 4u
 #define DEPTH 16u
@@ -49,6 +48,7 @@ typedef struct {
     size_t idle[PLACES];
     size_t idle_count;
     import_rules_t rules;
+    cluster_time_t time;
     key_selection_t selection;
     uint64_t done;    /* keys */
     uint64_t written; /* values */
@@ -174,7 +174,7 @@ static command_exit_t s_compare (import_t *self, job_t *job, const completion_t 
     job->part = 0;
     job->siblings_limit = self->rules.limits.siblings_count;
     import_rules_t rules = self->rules;
-    rules.wall_ms = timestamp_now_ms ();
+    rules.wall_ms = cluster_time_ms (&self->time);
     rules.revive = rules.revive || job->damaged;
     int rc = damaged || HAS (get_reply, &got, object)
                  ? import_plan_make (&job->archived, got.object, rules, &job->plan)
@@ -373,6 +373,7 @@ static command_exit_t s_import_from (const options_t *options, cw_client_t *clie
     self->selection = key_selection_new (options, prefix);
     import_limits_t limits = {0};
     command_exit_t result = import_limits_ask (&limits, client);
+    self->time = limits.time;
     self->rules = (import_rules_t){.limits = limits.draft, .changes = limits.changes};
     if (result == COMMAND_DONE)
         result = s_begin (self, file);

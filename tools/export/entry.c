@@ -72,21 +72,21 @@ bool entry_layout_is_own (const entry_layout_t *layout)
     return layout->value || layout->fields || layout->json;
 }
 
-static bool s_has_passed (entry_end_t end)
+static bool s_has_passed (entry_end_t end, uint64_t now_ms)
 {
-    return end.expires_ms > 0 && end.expires_ms <= timestamp_now_ms ();
+    return end.expires_ms > 0 && end.expires_ms <= now_ms;
 }
 
-bool entry_has_expired (const entry_t *self)
+bool entry_has_expired (const entry_t *self, uint64_t now_ms)
 {
-    return s_has_passed (self->end) || s_has_passed (self->key_end);
+    return s_has_passed (self->end, now_ms) || s_has_passed (self->key_end, now_ms);
 }
 
-uint32_t entry_ttl_s (const entry_t *self)
+uint32_t entry_ttl_s (const entry_t *self, uint64_t now_ms)
 {
     if (self->end.expires_ms == 0)
         return self->end.ttl_s;
-    uint64_t now_ms = timestamp_now_ms (), end_ms = self->end.expires_ms;
+    uint64_t end_ms = self->end.expires_ms;
     uint64_t ttl_s = end_ms > now_ms ? (end_ms - now_ms + 999) / 1000 : 1;
     return ttl_s < LIMIT_TTL_S ? (uint32_t) ttl_s : LIMIT_TTL_S;
 }
@@ -343,7 +343,7 @@ static char *s_read_expiry (const members_t *members, bool of_key, entry_t *entr
         if (!s_read_time (expires, &end->expires_ms))
             return s_wrong (name, expires,
                             "a time with its zone (2030-01-31T12:00:00Z) or seconds since 1970");
-        if (end->expires_ms / 1000 > timestamp_now_ms () / 1000 + LIMIT_TTL_S)
+        if (end->expires_ms / 1000 > entry->read_ms / 1000 + LIMIT_TTL_S)
             return s_wrong (name, expires, "within ten years");
     }
     return NULL;
@@ -537,11 +537,12 @@ static char *s_add_own (entries_t *self, bytes_t object, const entry_layout_t *l
     return error ? error : s_add_text (self, member, *entry);
 }
 
-char *entries_parse (entries_t *self, bytes_t object, const entry_layout_t *layout, uint64_t line)
+char *entries_parse (entries_t *self, bytes_t object, const entry_layout_t *layout, uint64_t line,
+                     uint64_t now_ms)
 {
     if (!json_text_is (object, '{'))
         return s_wrong ("a record", object, "an object");
-    entry_t entry = {.line = line};
+    entry_t entry = {.line = line, .read_ms = now_ms};
     char *error = entry_layout_is_own (layout) ? s_add_own (self, object, layout, &entry)
                                                : s_add_line (self, object, layout, &entry);
     if (!error && self->count == 0)

@@ -28,15 +28,16 @@ typedef struct {
     entry_end_t end; /* of the value */
     entry_end_t key_end;
     uint64_t line;
-    size_t order; /* among the entries of its key; the spool sets it */
+    uint64_t read_ms; /* when that line was parsed */
+    size_t order;     /* among the entries of its key; the spool sets it */
     entry_batch_t batch;
     int64_t amount; /* that a batch adds to the count */
 } entry_t;
 
 /*  Whether its end or its key's has passed. */
-bool entry_has_expired (const entry_t *self);
+bool entry_has_expired (const entry_t *self, uint64_t now_ms);
 /*  The `ttl` for a put of it now; 0: none. */
-uint32_t entry_ttl_s (const entry_t *self);
+uint32_t entry_ttl_s (const entry_t *self, uint64_t now_ms);
 
 /*  Owns the bytes of its entries. */
 typedef struct {
@@ -66,7 +67,8 @@ bool entry_layout_is_own (const entry_layout_t *layout);
 
 /*  Reads a JSON object, which json_text_check has passed, into an empty list. Returns NULL, or an
  *  error that the caller frees. Call entries_clear in both cases. */
-char *entries_parse (entries_t *self, bytes_t object, const entry_layout_t *layout, uint64_t line);
+char *entries_parse (entries_t *self, bytes_t object, const entry_layout_t *layout, uint64_t line,
+                     uint64_t now_ms);
 /*  Appends a copy. */
 void entries_add (entries_t *self, const entry_t *entry);
 void entries_clear (entries_t *self);

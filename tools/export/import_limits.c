@@ -38,5 +38,5 @@ command_exit_t import_limits_ask (import_limits_t *self, cw_client_t *client)
         codec_clear (&ring_reply_schema, &ring);
     }
     cw_reply_clear (&reply);
-    return result;
+    return result == COMMAND_DONE ? cluster_time_ask (&self->time, client) : result;
 }

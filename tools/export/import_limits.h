@@ -2,11 +2,12 @@
 #ifndef CARTWHEEL_IMPORT_LIMITS_H
 #define CARTWHEEL_IMPORT_LIMITS_H
 
-#include "tools/cli/command.h"
+#include "cluster_time.h"
 #include "draft.h"
 
 typedef struct {
     draft_limits_t draft;
+    cluster_time_t time;
     bool types;                          /* all members have expiry, fields and counts */
     bool changes;                        /* all have the op `write`, ends of keys and marks */
     char old_node[LIMIT_NAME_BYTES + 1]; /* if not, the member that has least */

@@ -6,7 +6,6 @@
 
 #include "batch.h"
 #include "messages/memory.h"
-#include "timestamp.h"
 #include "tools/cli/pipeline.h"
 #include "tools/common/progress_bar.h"
 #include "tools/common/print.h"
@@ -66,6 +65,11 @@ typedef struct {
     uint64_t keys, values, counts, siblings, expired, refused;
     uint64_t sibling_line; /* of one of the siblings */
 } loader_t;
+
+static uint64_t s_now_ms (const loader_t *self)
+{
+    return cluster_time_ms (&self->limits.time);
+}
 
 static void s_clear_target (target_t *target)
 {
@@ -128,7 +132,7 @@ static void s_send (loader_t *self, job_t *job, step_t step, request_t *request)
 
 static void s_put (loader_t *self, job_t *job, const entry_t *entry)
 {
-    uint32_t ttl_s = entry_ttl_s (entry);
+    uint32_t ttl_s = entry_ttl_s (entry, s_now_ms (self));
     request_t request = {0};
     GIVE (request, &request, value, bytes_lend (entry->value));
     GIVE (request, &request, context, bytes_lend (job->target.context));
@@ -215,7 +219,8 @@ static bool s_batch (loader_t *self, job_t *job)
     }
     bool adds;
     GIVE (request, &request, changes,
-          batch_next (&job->entries, self->limits.draft.value_bytes + BATCH_SPARE_BYTES, &adds));
+          batch_next (&job->entries, self->limits.draft.value_bytes + BATCH_SPARE_BYTES,
+                      s_now_ms (self), &adds));
     job->batching = request.changes.count > 0;
     if (job->batching) {
         GIVE (request, &request, context, bytes_lend (job->target.context));
@@ -239,7 +244,8 @@ static bool s_next_key (loader_t *self, job_t *job)
         return false;
     const entry_t *first = job->entries.items, *last = first + job->entries.count - 1;
     for (const entry_t *entry = first; entry <= last; entry++)
-        if ((entry->key_end.ttl_s || entry->key_end.expires_ms) && !entry_has_expired (entry) &&
+        if ((entry->key_end.ttl_s || entry->key_end.expires_ms) &&
+            !entry_has_expired (entry, s_now_ms (self)) &&
             (!job->ending || entry->order > job->ending->order))
             job->ending = entry;
     job->batching =
@@ -277,7 +283,7 @@ static bool s_continue (loader_t *self, job_t *job)
             s_note (self, job, entry);
             continue;
         }
-        if (entry_has_expired (entry)) {
+        if (entry_has_expired (entry, s_now_ms (self))) {
             self->expired++;
             continue;
         }
@@ -294,7 +300,7 @@ static bool s_continue (loader_t *self, job_t *job)
 
 /* ---- replies ---- */
 
-static command_exit_t s_take_get (job_t *job, const completion_t *completion)
+static command_exit_t s_take_get (const loader_t *self, job_t *job, const completion_t *completion)
 {
     get_reply_t got;
     if (codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
@@ -304,7 +310,7 @@ static command_exit_t s_take_get (job_t *job, const completion_t *completion)
                              .counted = HAS (get_reply, &got, count),
                              .count = got.count};
     if (job->batching && !got.stale)
-        batch_plan (&job->entries, &got);
+        batch_plan (&job->entries, &got, s_now_ms (self));
     codec_clear (&get_reply_schema, &got);
     return COMMAND_DONE;
 }
@@ -355,7 +361,8 @@ static command_exit_t s_take_large (loader_t *self, job_t *job, const completion
     if (codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
         return command_fail_reply ("it has no list of values");
     job->part = 0;
-    int rc = batch_set_large (s_entry (job), got.object, self->limits.draft, &job->parts);
+    int rc = batch_set_large (s_entry (job), got.object, self->limits.draft, s_now_ms (self),
+                              &job->parts);
     codec_clear (&get_reply_schema, &got);
     return rc == 0 ? COMMAND_DONE : command_fail_reply ("a key's state cannot be decoded");
 }
@@ -377,7 +384,8 @@ static command_exit_t s_take_batch (loader_t *self, job_t *job, const completion
         return s_take_refusal (self, job, completion);
     if (job->step == STEP_WRITE)
         return COMMAND_DONE;
-    return job->step == STEP_TICKET ? s_take_add (job, completion) : s_take_get (job, completion);
+    return job->step == STEP_TICKET ? s_take_add (job, completion)
+                                    : s_take_get (self, job, completion);
 }
 
 static command_exit_t s_take (loader_t *self, job_t *job, const completion_t *completion)
@@ -394,7 +402,8 @@ static command_exit_t s_take (loader_t *self, job_t *job, const completion_t *co
     if (job->step >= STEP_GET_WHOLE)
         return job->step == STEP_EXPIRE ? COMMAND_DONE : s_take_large (self, job, completion);
     if (job->step != STEP_PUT)
-        return job->step == STEP_GET ? s_take_get (job, completion) : s_take_add (job, completion);
+        return job->step == STEP_GET ? s_take_get (self, job, completion)
+                                     : s_take_add (job, completion);
     job->verify |= job->target.counted;
     s_note (self, job, entry);
     s_next_entry (job);

@@ -82,7 +82,8 @@ static bool s_write (redis_import_t *self, job_t *job)
 {
     bool adds;
     change_list_t changes =
-        batch_next (&job->key->entries, self->limits.draft.value_bytes + BATCH_SPARE_BYTES, &adds);
+        batch_next (&job->key->entries, self->limits.draft.value_bytes + BATCH_SPARE_BYTES,
+                    cluster_time_ms (&self->limits.time), &adds);
     if (changes.count == 0)
         return false;
     request_t request = {0};
@@ -171,6 +172,7 @@ static command_exit_t s_import (redis_import_t *self, redis_source_options_t fro
 {
     const options_t *options = self->options;
     from.timeout_ms = 10 * (unsigned) options->timeout_ms;
+    from.time = &self->limits.time;
     from.value_bytes = self->limits.draft.value_bytes;
     redis_source_t *source = redis_source_new (&from);
     if (!redis_source_error (source))

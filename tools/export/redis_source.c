@@ -7,7 +7,6 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
-#include "timestamp.h"
 #include "tools/cli/key.h"
 #include "tools/common/print.h"
 #include "tools/redis/layout.h"
@@ -201,7 +200,7 @@ static void s_take_content (redis_source_t *self, redis_source_key_t *key)
         s_drop (key, NULL);
     else if (reply->integer > LIMIT_TTL_S * 1000ll)
         s_drop (key, memory_string ("it expires in more than ten years"));
-    uint64_t ends_ms = timestamp_now_ms () + (uint64_t) reply->integer;
+    uint64_t ends_ms = cluster_time_ms (self->options->time) + (uint64_t) reply->integer;
     for (size_t i = 0; i < key->entries.count; i++)
         key->entries.items[i].key_end.expires_ms = ends_ms;
 }

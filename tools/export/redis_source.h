@@ -6,6 +6,7 @@
 #ifndef CARTWHEEL_REDIS_SOURCE_H
 #define CARTWHEEL_REDIS_SOURCE_H
 
+#include "cluster_time.h"
 #include "entry.h"
 #include "messages/endpoint.h"
 
@@ -18,6 +19,7 @@ typedef struct {
     const char *prefix;   /* of the keys to read, as the user typed it; or NULL */
     unsigned timeout_ms;  /* of each wait for Redis */
     uint64_t value_bytes; /* limits/value */
+    const cluster_time_t *time;
 } redis_source_options_t;
 
 /*  A key has `entries` or a `refusal`. With neither, it has gone since the scan. */

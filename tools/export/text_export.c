@@ -209,9 +209,8 @@ int text_export_begin (text_export_t *self, FILE *file, bool csv, bool raw)
     return ferror (file) ? -1 : 0;
 }
 
-int text_export_add (text_export_t *self, bytes_t key, const object_t *object)
+int text_export_add (text_export_t *self, bytes_t key, const object_t *object, uint64_t now_ms)
 {
-    uint64_t now_ms = timestamp_now_ms ();
     field_values_t own = {0};
     get_reply_t got = {0};
     values_view (object, own.name, &(reader_view_t){.wall_ms = now_ms}, &own);

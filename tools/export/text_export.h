@@ -23,7 +23,7 @@ typedef struct {
 /*  Each function returns 0, or -1 with errno if the file cannot be written. */
 int text_export_begin (text_export_t *self, FILE *file, bool csv, bool raw);
 /*  Writes nothing for a key without a live value or a count. */
-int text_export_add (text_export_t *self, bytes_t key, const object_t *object);
+int text_export_add (text_export_t *self, bytes_t key, const object_t *object, uint64_t now_ms);
 /*  For a node of 0.3.0, which answers values without their state. */
 int text_export_add_values (text_export_t *self, bytes_t key, value_list_t values);
 

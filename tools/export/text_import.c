@@ -47,6 +47,12 @@ static char *s_check_limits (const text_import_t *self, const entry_t *entry)
     if (!self->limits.changes && (entry->key_end.ttl_s || entry->key_end.expires_ms))
         return print_format ("%s runs a release in which a whole key cannot expire; upgrade it",
                              self->limits.old_node);
+    const cluster_time_t *time = &self->limits.time;
+    if ((*time->fast || *time->slow) &&
+        (entry->end.ttl_s || entry->end.expires_ms || entry->key_end.ttl_s))
+        return print_format ("%s would set the expiry by its wrong clock; set that clock (NTP), or "
+                             "choose one other node with --node",
+                             *time->fast ? time->fast : time->slow);
     return NULL;
 }
 
@@ -108,7 +114,8 @@ static bool s_take (text_import_t *self, const text_record_t *record)
     entries_t entries = {0};
     char *error = s_check_record (self, record);
     if (!error)
-        error = entries_parse (&entries, record->json, &self->how->layout, record->line);
+        error = entries_parse (&entries, record->json, &self->how->layout, record->line,
+                               cluster_time_ms (&self->limits.time));
     if (!error && self->how->layout.value && !self->how->csv)
         s_name_ignored (self, record->json);
     bool wanted = !error && key_selection_take (&self->selection, entries.items[0].key);

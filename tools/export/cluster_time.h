@@ -1,0 +1,27 @@
+/*  cluster_time.h - the median of the members' clocks, by which exports and imports judge expiry.
+ *
+ *  A node is asked once, and this machine's steady clock carries the time on. It is behind by the
+ *  way of one reply, so nothing ends early. This machine's wall clock only has a vote if no
+ *  majority of the members is known to agree.
+ */
+#ifndef CARTWHEEL_CLUSTER_TIME_H
+#define CARTWHEEL_CLUSTER_TIME_H
+
+#include "messages/limits.h"
+#include "tools/cli/command.h"
+
+/*  Up to 0.5.0, a node lists keys and counts a `ttl` by its own clock. `fast` and `slow` name such
+ *  a node that has a wrong clock and may get the command's requests, or are empty. */
+typedef struct {
+    uint64_t ahead_ms; /* of the steady clock */
+    char fast[LIMIT_NAME_BYTES + 1];
+    char slow[LIMIT_NAME_BYTES + 1];
+} cluster_time_t;
+
+/*  Reports a failure on standard error, also if the clocks leave the time in doubt. */
+command_exit_t cluster_time_ask (cluster_time_t *self, cw_client_t *client);
+
+/*  Now, in ms since 1970. */
+uint64_t cluster_time_ms (const cluster_time_t *self);
+
+#endif
