@@ -17,11 +17,12 @@
 #define CAPABILITY_CHANGES 8u    /* the end of a key, several changes in a write, marks of counts */
 #define CAPABILITY_REPLICAS 16u  /* a change of n: the tails of member and slot */
 #define CAPABILITY_REGIONS 32u   /* a member has named a region */
+#define CAPABILITY_LIFETIMES 64u /* an end for each version; witnesses, which need it only known */
 
 /*  The capabilities of this program. */
 #define CAPABILITIES_KNOWN                                                                \
     (CAPABILITY_TYPES | CAPABILITY_BUNDLES | CAPABILITY_HEARTBEATS | CAPABILITY_CHANGES | \
-     CAPABILITY_REPLICAS | CAPABILITY_REGIONS)
+     CAPABILITY_REPLICAS | CAPABILITY_REGIONS | CAPABILITY_LIFETIMES)
 
 #define CAPABILITIES_SAY(known, used) ((uint64_t) (used) << 32 | (known))
 #define CAPABILITIES_USED(said) ((uint32_t) ((said) >> 32))

@@ -70,6 +70,9 @@ uint8_t ring_refused (const store_stats_reply_t *stats);
 /*  A member that has not reported all these CAPABILITY_ bits, or NULL. Until it reports to this
  *  process its row counts, and `asked` is set if it is reachable. This node itself has all. */
 const member_t *ring_lacking (const ring_t *self, uint32_t capabilities, bool *asked);
+/*  Whether they are in use, or no member lacks them. It holds before this node hears of their first
+ *  use, also while it is cut off. */
+bool ring_supports (const ring_t *self, uint32_t capabilities);
 /*  The time on a member's wall clock, by its last report; 0: unknown. `wall_ms` is this node's. */
 uint64_t ring_wall_ms (const ring_t *self, uint64_t node, uint64_t wall_ms, uint64_t now_us);
 /*  The newest stamp of `node` (nonce 0: none yet), and its age in ms. For `ring_self` the stamp is

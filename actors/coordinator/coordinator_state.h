@@ -65,6 +65,7 @@ typedef struct {
     uint64_t stepped_us;  /* the same on the steady clock */
     uint64_t started_us;
     uint64_t joined_us; /* the time of the first ring: soon after the start, or after joining */
+    uint64_t wanted_us; /* when it first asked for a wanted capability (adoption.h) */
     counters_t counters;
     uint64_t turned_us; /* the last counters_turn */
     host_stats_t host;

@@ -102,6 +102,7 @@ bool edits_take (coordinator_t *self, operation_t *operation, const request_t *r
         bytes_t encoded = buffer_take (&buffer);
         memory_budget_keep (self, operation, &operation->value, &encoded);
         operation->needs = CAPABILITY_TYPES | CAPABILITY_CHANGES;
+        operation->wants = changes.ends > 0 ? CAPABILITY_LIFETIMES : 0;
         operation->lookup.pending = changes.edits.count == 0 || changes.keep_ttl;
         for (size_t i = 0; i < changes.edits.count; i++)
             operation->seen_fields |= changes.edits.items[i].field.size > 0;

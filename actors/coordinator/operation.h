@@ -79,6 +79,7 @@ typedef struct {
     bytes_t value;
     uint64_t ends;      /* of the value: ms since 1970; 0: never */
     uint32_t needs;     /* capabilities, on all members */
+    uint32_t wants;     /* likewise, but it goes on without them */
     bool several;       /* `value` is an encoded `changes` (edits.h) */
     bytes_t shares;     /* of the client's context (seen_times_t), ... */
     bool over;          /* ... as this ... */

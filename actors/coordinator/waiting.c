@@ -128,7 +128,7 @@ bool waiting_begin (coordinator_t *self, operation_t *operation, uint64_t now_us
         return true;
     if (attempts_is_early (self, operation, now_us) ||
         attempts_awaits_slots (self, operation, now_us) ||
-        adoption_waits (self, operation, effects)) {
+        adoption_waits (self, operation, now_us, effects)) {
         attempts_put_off (self, operation, now_us);
         return false;
     }

@@ -120,8 +120,8 @@ int metadata_store_persist (store_t *store, const persist_rows_t *rows)
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
     int rc = STORE_OK;
-    bool guarded =
-        rows->identity.used & (CAPABILITY_CHANGES | CAPABILITY_REPLICAS | CAPABILITY_REGIONS);
+    bool guarded = rows->identity.used & (CAPABILITY_CHANGES | CAPABILITY_REPLICAS |
+                                          CAPABILITY_REGIONS | CAPABILITY_LIFETIMES);
     if (rows->identity.node != 0)
         rc = identity_row_encode (&rows->identity, guarded, &buffer) != 0
                  ? STORE_FAILED
