@@ -94,6 +94,15 @@ class TextFormats(TextCase):
         ends = [datetime.datetime.fromisoformat(record["expires"]) for record in self.exported()]
         self.assertEqual([end <= one.timestamp() < end + 300 for one in ends], [True] * 3)
 
+    def test_fields_take_the_expiry_of_their_line_unless_an_export_wrote_it(self):
+        end = time.strftime("%Y-%m-%dT%H:%M:%S.250Z", time.gmtime(time.time() + 86400))
+        field, count = {"field": "f", "value": "v"}, {"field": "n", "count": 1}
+        of_050 = json.dumps({"key": "old", "value": "v", "expires": end, "fields": [field, count]}, separators=(",", ":"))
+        self.run_on("import", "--json-lines", stdin=json_lines({"key": "own", "value": "v", "expires": end, "fields": [field]}) + of_050.encode())
+        fields = {record["key"]: record["fields"] for record in self.exported()}
+        self.assertEqual(fields["old"], [{**field, "ttl": 0}, {**count, "ttl": 0}])
+        self.assertIn("expires", fields["own"][0])
+
     def check_round_trips(self, records):
         self.run_on("import", "--json-lines", stdin=json_lines(*records))
         for form in "--json-lines", "--csv":

@@ -475,6 +475,18 @@ static char *s_add_fields (entries_t *self, bytes_t fields, const entry_t *key)
     return error;
 }
 
+/*  Whether the line has its value's `expires` exactly as an export writes it. Up to 0.5.0, an export
+ *  does not say that the fields lack that expiry. */
+static bool s_is_exported (const members_t *members)
+{
+    static const char before[] = ",\"expires\":", time[] = "\"2030-01-31T12:00:00.000Z\"";
+    bytes_t value = members->of[members->of[VALUE].size ? VALUE : BASE64];
+    bytes_t expires = members->of[EXPIRES], fields = members->of[FIELDS];
+    return json_text_is (value, '"') && expires.size == strlen (time) &&
+           expires.data - value.data == (ptrdiff_t) (value.size + strlen (before)) &&
+           bytes_begin (fields, bytes_text ("[{\"field")) && fields.data > expires.data;
+}
+
 static char *s_add_line (entries_t *self, bytes_t object, const entry_layout_t *layout,
                          entry_t *entry)
 {
@@ -493,6 +505,8 @@ static char *s_add_line (entries_t *self, bytes_t object, const entry_layout_t *
         error = s_read_expiry (&members, true, entry);
     if (!error)
         error = s_add_object (self, &members, LEVEL_KEY, entry);
+    if (s_is_exported (&members))
+        entry->end = (entry_end_t){0};
     return error ? error : s_add_fields (self, members.of[FIELDS], entry);
 }
 

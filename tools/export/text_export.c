@@ -163,6 +163,8 @@ static void s_write_line (const text_export_t *self, json_t *line, const field_v
     for (size_t i = 0; i < fields.count; i++) {
         json_t *field = json_object ();
         s_describe (self, field, &fields.items[i], state);
+        if (json_object_get (line, "expires") && !json_object_get (field, "expires"))
+            json_object_set_new (field, "ttl", json_integer (0)); /* or it inherits the line's */
         json_array_append_new (json_object_get (line, "fields"), field);
     }
     json_dumpf (line, self->file, JSON_COMPACT);
