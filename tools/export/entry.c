@@ -475,8 +475,8 @@ static char *s_add_fields (entries_t *self, bytes_t fields, const entry_t *key)
     return error;
 }
 
-/*  Whether the line has its value's `expires` exactly as an export writes it. Up to 0.5.0, an export
- *  does not say that the fields lack that expiry. */
+/*  Whether the line has its value's `expires` exactly as an export writes it. Up to 0.5.0, an
+ *  export does not say that the fields lack that expiry. */
 static bool s_is_exported (const members_t *members)
 {
     static const char before[] = ",\"expires\":", time[] = "\"2030-01-31T12:00:00.000Z\"";
