@@ -21,10 +21,11 @@ libclient_a_SOURCES = \
 	%D%/link.c %D%/link.h \
 	%D%/many.c %D%/many.h \
 	%D%/node_order.c %D%/node_order.h \
+	%D%/prior_read.c %D%/prior_read.h \
 	%D%/process.c %D%/process.h \
 	%D%/result.c \
 	%D%/route.c %D%/route.h \
-	%D%/short.c \
+	%D%/short.c %D%/short.h \
 	%D%/single.c %D%/single.h \
 	%D%/ticket_cache.c %D%/ticket_cache.h \
 	%D%/ticket_holder.c %D%/ticket_holder.h \

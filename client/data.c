@@ -182,11 +182,6 @@ void data_say_missing (cw_client_t *client, bool has_fields)
                           : "the key has no value");
 }
 
-cw_status_t data_refuse_stale (cw_client_t *self)
-{
-    return call_fail (self, CW_UNAVAILABLE, DATA_STALE "; nothing was changed");
-}
-
 static void s_fail (cw_result_t *result)
 {
     if (!result->context.size) {

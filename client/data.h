@@ -4,9 +4,6 @@
 
 #include "call.h"
 
-/*  The meaning of `stale` for a get of all fields. */
-#define DATA_STALE "no owner of the key has answered, so some of its fields may be missing"
-
 /*  A request and room for its reply. It points into itself, so it must not be moved. */
 typedef struct {
     call_t call;
@@ -34,8 +31,6 @@ bool data_has_put_id (cw_op_t op);
 
 /*  Sets the client's error for a get that has found no value. */
 void data_say_missing (cw_client_t *client, bool has_fields);
-/*  Fails a delete over a stale read, which would leave fields and report success. */
-cw_status_t data_refuse_stale (cw_client_t *self);
 /*  After CW_OK or CW_NOT_FOUND: moves the reply into `result`, which is empty or NULL. */
 void data_deliver (data_request_t *self, cw_result_t *result);
 /*  Replaces `result` and `fields`, which may be NULL, at the end of a call. `self` has the reply

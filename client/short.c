@@ -4,43 +4,60 @@
  *  writes in between survives, so no acknowledged write is lost (docs/consistency.md, Set and
  *  remove).
  */
-#include "single.h"
+#include "short.h"
 
 #include <assert.h>
 
 #include "hot_key.h"
+#include "single.h"
 #include "write.h"
 
-/*  Reads the whole key, including its fields. */
-static cw_status_t s_read_whole_key (cw_client_t *self, const void *key, size_t key_size,
-                                     const cw_options_t *options, cw_result_t *seen)
+bool short_read (cw_client_t *self, const cw_call_t *call, const cw_call_options_t *more,
+                 prior_read_t read, cw_result_t *seen, cw_status_t *status)
 {
+    cw_options_t options = call->options;
     cw_fields_t fields = {0};
-    const cw_get_options_t all = {.size = sizeof all, .fields = &fields};
-    cw_status_t status = cw_get_with (self, key, key_size, options, &all, seen);
+    cw_get_options_t what = {.size = sizeof what, .field = more->field, .times = more->keep_ttl};
+    prior_verdict_t verdict;
+    read.purpose = prior_read_purpose (call->op, more);
+    read.optional_fields = call->op != CW_PUT && call->op != CW_WRITE && more->field.size == 0;
+    for (;;) {
+        what.fields = read.optional_fields || call->op == CW_WRITE ? &fields : NULL;
+        *status = cw_get_with (self, call->key.data, call->key.size, &options, &what, seen);
+        verdict = prior_read_judge_reply (read, *status, seen->reply);
+        if (verdict == PRIOR_AGAIN_WITHOUT_FIELDS)
+            read.optional_fields = false;
+        else if (verdict == PRIOR_AGAIN_WITH_ONE) {
+            read.lowered = true;
+            options.r = 1;
+        } else
+            break;
+    }
     cw_fields_clear (&fields);
-    if (status == CW_BAD_REQUEST) /* a node of 0.3.0 knows no fields */
-        status = cw_get (self, key, key_size, options, seen);
-    return status;
+    if (verdict == PRIOR_WRITE_BLIND)
+        cw_result_clear (seen);
+    if (verdict == PRIOR_REFUSE)
+        *status = call_fail (self, CW_UNAVAILABLE, PRIOR_READ_REFUSAL);
+    return prior_read_allows_write (verdict);
 }
 
-/*  Reads the versions to replace: the whole key if `what` is NULL. Sets the context and the
- *  remaining time in `options`, for the write. */
-static cw_status_t s_read_before_write (cw_client_t *self, const void *key, size_t key_size,
-                                        const cw_get_options_t *what, cw_options_t *options,
-                                        cw_result_t *seen)
+/*  One read, and the call over it, both within the call's time-out. */
+static cw_status_t s_read_and_write (cw_client_t *self, cw_call_t call, cw_call_options_t more,
+                                     cw_result_t *seen, cw_result_t *result)
 {
-    uint64_t deadline_ms = call_deadline_ms (self, options->timeout_ms);
-    cw_status_t status = what ? cw_get_with (self, key, key_size, options, what, seen)
-                              : s_read_whole_key (self, key, key_size, options, seen);
-    if (status != CW_OK && status != CW_NOT_FOUND)
-        return status;
-    uint64_t now_ms = clock_now_ms ();
-    if (now_ms >= deadline_ms)
-        return call_fail (self, CW_TIMEOUT,
-                          "the time limit passed before the write was sent; nothing was changed");
-    options->timeout_ms = (int) (deadline_ms - now_ms);
-    options->context = seen->context;
+    uint64_t deadline_ms = call_deadline_ms (self, call.options.timeout_ms);
+    cw_status_t status;
+    if (short_read (self, &call, &more, (prior_read_t){0}, seen, &status)) {
+        uint64_t now_ms = clock_now_ms ();
+        if (now_ms < deadline_ms) {
+            call.options.timeout_ms = (int) (deadline_ms - now_ms);
+            call.options.context = seen->context;
+            return single_run (self, call, more, result);
+        }
+        status = call_fail (self, CW_TIMEOUT,
+                            "the time limit passed before the write was sent; nothing was changed");
+    }
+    data_conclude (NULL, result, NULL);
     return status;
 }
 
@@ -56,32 +73,21 @@ static cw_status_t s_replace (cw_client_t *self, cw_call_t call, cw_call_options
 {
     hot_key_t hot = {.deadline_ms = call_deadline_ms (self, call.options.timeout_ms),
                      .repeatable = !call.options.put_id};
-    cw_fields_t fields = {0};
-    const cw_get_options_t what = {.size = sizeof what,
-                                   .field = more.field,
-                                   .fields = call.op == CW_WRITE ? &fields : NULL,
-                                   .times = more.keep_ttl};
     cw_result_t seen = {0};
     cw_status_t status;
-    bool deletes = false;
-    for (size_t i = 0; i < more.changes_count; i++) {
-        deletes |= more.changes[i].op == CW_DELETE;
+    for (size_t i = 0; i < more.changes_count; i++)
         hot.repeatable &= more.changes[i].op != CW_ADD;
+    uint8_t put_id[CW_PUT_ID_BYTES]; /* one for all rounds, so that a repeat counts as a resend */
+    if (hot.repeatable) {
+        cw_put_id (put_id);
+        call.options.put_id = put_id;
     }
     do {
         uint64_t now_ms = clock_now_ms ();
         call.options.timeout_ms = now_ms < hot.deadline_ms ? (int) (hot.deadline_ms - now_ms) : 1;
-        status =
-            s_read_before_write (self, call.key.data, call.key.size, &what, &call.options, &seen);
-        if (deletes && seen.stale)
-            status = data_refuse_stale (self);
-        if (status == CW_OK || status == CW_NOT_FOUND)
-            status = single_run (self, call, more, result);
-        else
-            data_conclude (NULL, result, NULL);
+        status = s_read_and_write (self, call, more, &seen, result);
     } while (hot_key_retry (&hot, status, seen.context));
     status = hot_key_conclude (&hot, self, status);
-    cw_fields_clear (&fields);
     cw_result_clear (&seen);
     return status;
 }
@@ -105,25 +111,36 @@ cw_status_t cw_set_fields (cw_client_t *self, const void *key, size_t key_size,
                       write_options (changes, count, with), result);
 }
 
-cw_status_t cw_remove_key (cw_client_t *self, const void *key, size_t key_size)
+/*  Without a field, removes the whole key. */
+static cw_status_t s_remove (cw_client_t *self, const void *key, size_t key_size, cw_bytes_t field)
 {
-    assert (self && key);
-    cw_options_t options = {0};
     cw_result_t seen = {0};
-    cw_status_t status = s_read_before_write (self, key, key_size, NULL, &options, &seen);
-    if (status == CW_OK)
-        status =
-            seen.stale ? data_refuse_stale (self) : cw_delete (self, key, key_size, &options, NULL);
+    cw_status_t status = s_read_and_write (self, single_call (CW_DELETE, key, key_size, NULL),
+                                           (cw_call_options_t){.field = field}, &seen, NULL);
     cw_result_clear (&seen);
     return status;
 }
 
-cw_status_t cw_exists (cw_client_t *self, const void *key, size_t key_size)
+static cw_status_t s_exists (cw_client_t *self, const void *key, size_t key_size, cw_bytes_t field)
 {
+    const cw_call_t call = single_call (CW_GET, key, key_size, NULL);
     cw_result_t seen = {0};
-    cw_status_t status = s_read_whole_key (self, key, key_size, NULL, &seen);
+    cw_status_t status;
+    short_read (self, &call, &(cw_call_options_t){.field = field}, (prior_read_t){0}, &seen,
+                &status);
     cw_result_clear (&seen);
     return status;
+}
+
+cw_status_t cw_remove_key (cw_client_t *self, const void *key, size_t key_size)
+{
+    assert (self && key);
+    return s_remove (self, key, key_size, (cw_bytes_t){0});
+}
+
+cw_status_t cw_exists (cw_client_t *self, const void *key, size_t key_size)
+{
+    return s_exists (self, key, key_size, (cw_bytes_t){0});
 }
 
 /*  An empty name would mean the key's own value. */
@@ -139,15 +156,7 @@ cw_status_t cw_remove_field (cw_client_t *self, const void *key, size_t key_size
     assert (self && key && (field || field_size == 0));
     if (field_size == 0)
         return s_refuse_empty_field (self);
-    const cw_get_options_t what = {.size = sizeof what, .field = {field, field_size}};
-    const cw_delete_options_t with = {.size = sizeof with, .field = what.field};
-    cw_options_t options = {0};
-    cw_result_t seen = {0};
-    cw_status_t status = s_read_before_write (self, key, key_size, &what, &options, &seen);
-    if (status == CW_OK)
-        status = cw_delete_with (self, key, key_size, &options, &with, NULL);
-    cw_result_clear (&seen);
-    return status;
+    return s_remove (self, key, key_size, (cw_bytes_t){field, field_size});
 }
 
 cw_status_t cw_field_exists (cw_client_t *self, const void *key, size_t key_size, const void *field,
@@ -156,11 +165,7 @@ cw_status_t cw_field_exists (cw_client_t *self, const void *key, size_t key_size
     assert (self && key && (field || field_size == 0));
     if (field_size == 0)
         return s_refuse_empty_field (self);
-    const cw_get_options_t what = {.size = sizeof what, .field = {field, field_size}};
-    cw_result_t seen = {0};
-    cw_status_t status = cw_get_with (self, key, key_size, NULL, &what, &seen);
-    cw_result_clear (&seen);
-    return status;
+    return s_exists (self, key, key_size, (cw_bytes_t){field, field_size});
 }
 
 const cw_bytes_t *cw_value (cw_client_t *self, const cw_result_t *result)

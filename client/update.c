@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "hot_key.h"
+#include "short.h"
 
 /*  Maximum puts of one update. Siblings may remain afterwards; the next update merges them. */
 #define UPDATE_ROUNDS 4u
@@ -41,14 +42,14 @@ static cw_status_t s_set_remaining_time (update_t *self)
     return CW_OK;
 }
 
-static cw_status_t s_read (update_t *self)
+/*  Returns whether a write may follow. */
+static bool s_read (update_t *self, cw_status_t *status)
 {
-    cw_options_t options = self->options;
+    cw_call_t call = single_call (CW_PUT, self->key, self->key_size, &self->options);
     if (self->rounds)
-        options.floor = self->wrote.context;
-    const cw_call_options_t put = single_put_options (self->with);
-    const cw_get_options_t with = {.size = sizeof with, .field = put.field, .times = put.keep_ttl};
-    return cw_get_with (self->client, self->key, self->key_size, &options, &with, &self->seen);
+        call.options.floor = self->wrote.context;
+    const cw_call_options_t more = single_put_options (self->with);
+    return short_read (self->client, &call, &more, (prior_read_t){0}, &self->seen, status);
 }
 
 /*  Calls the merge function. Returns true if the value or its expiry changes; the caller then puts
@@ -90,9 +91,7 @@ static cw_status_t s_round (update_t *self, bool *more)
 {
     *more = false;
     cw_status_t status = s_set_remaining_time (self);
-    if (status == CW_OK)
-        status = s_read (self);
-    if (status != CW_OK && status != CW_NOT_FOUND)
+    if (status != CW_OK || !s_read (self, &status))
         return status;
     if (self->rounds && self->seen.count <= 1)
         return status;

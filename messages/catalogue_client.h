@@ -134,7 +134,8 @@
     F (U64, ends, 0, UINT64_MAX) /* of all that was asked for, in ms since 1970 */ \
     F (U64, ttl_ms, 0, UINT64_MAX) \
     F (BOOL, has_fields, 0, 1) \
-    F (TEXT, region, 0, LIMIT_NAME_BYTES) /* of this node, if there are regions */
+    F (TEXT, region, 0, LIMIT_NAME_BYTES) /* of this node, if there are regions */ \
+    F (BOOL, no_owner, 0, 1) /* only fallbacks have answered */
 
 #define FIELDS_write_reply(F, L, R) /* all writes but `add` */ \
     FIELDS_HEAD (F)                                      \

@@ -191,6 +191,8 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
     self->counters.not_found += !found;
     if (stale)
         GIVE (get_reply, &got, stale, true);
+    if (quorum_count (&operation->quorum, QUORUM_READ, true) == 0)
+        GIVE (get_reply, &got, no_owner, true);
     if (operation->explain)
         GIVE (get_reply, &got, explain, reply_explain (self, operation, now_us));
     REPLY_ORIGIN (self, get_reply, &got, now_us);

@@ -45,6 +45,8 @@ export interface Reply<Count = number> {
   ends?: number;
   /** For a plain get that found nothing: true if the key has fields. */
   hasFields?: boolean;
+  /** For a get: only fallbacks have answered. Nodes say so from 0.6.0 on. */
+  noOwner?: boolean;
   /** With the option `explain`: what each replica did. */
   explain?: Array<Record<string, unknown>>;
 }

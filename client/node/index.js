@@ -16,7 +16,7 @@ import { CartwheelError, UNSUPPORTED } from "./error.js";
 import { deletesOf, drain, idsOf, mapOf, putsOfMap, putsOfSet } from "./fields.js";
 import { now, pause, WRITES } from "./link.js";
 import { Nodes } from "./nodes.js";
-import { answerOf, replyOf, toBuffer } from "./reply.js";
+import { answerOf, replyOf, requireOwner, toBuffer } from "./reply.js";
 import { Turns } from "./turns.js";
 
 export { CartwheelError };
@@ -252,6 +252,7 @@ export class Client {
     deleteRequest(key, Buffer.alloc(0), options); // validates the arguments before the read
     const left = this.#countdown(options);
     const seen = await this.#look(key, { ...seenBy(options), timeout: options.timeout });
+    requireOwner(seen);
     if (seen.found) await this.#delete(key, seen.context, { ...options, timeout: left() });
     return seen.found;
   }
@@ -335,10 +336,7 @@ export class Client {
   }
 
   async #getAll (key, options) {
-    const seen = await this.#get(key, { ...options, fields: true });
-    if (!seen.stale) return seen;
-    throw new CartwheelError("unavailable", "the reply is stale, so fields may be missing; try " +
-      "again when the owners of the key are reachable");
+    return requireOwner(await this.#get(key, { ...options, fields: true }));
   }
 
   async #removeAll (key, ids, options) {

@@ -31,6 +31,14 @@ function valuesOf ({ values, times }) {
 export const replyOf = (found) =>
   Object.defineProperties(found, found.fields ? SHORT : { ...SHORT, ...NONE });
 
+/** Refuses a read without a floor that only fallbacks have answered (client/prior_read.h).
+ *  @param {import("./index.js").Reply} seen */
+export function requireOwner (seen) {
+  if (!seen.noOwner && !seen.stale) return seen;
+  throw new CartwheelError("unavailable", "the reply is stale, so fields may be missing; try " +
+    "again when the owners of the key are reachable");
+}
+
 /*  Converts a node's reply. `toCount` is Number or BigInt. */
 export function answerOf (request, reply, toCount) {
   const { values = [], context, acks = 0, stale, explain, count, times = [], fields = [] } = reply;
@@ -40,6 +48,7 @@ export function answerOf (request, reply, toCount) {
   };
   if (request.times) Object.assign(found, { times, ends: reply.ends });
   if (reply.has_fields === true) found.hasFields = true;
+  if (reply.no_owner === true) found.noOwner = true;
   if (request.fields || request.changes) {
     found.fields = new Map(fields.map((one) => [nameOf(one.name), valuesOf(one)]));
     found.counts = new Map(fields.filter((one) => one.count !== undefined)

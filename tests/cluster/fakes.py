@@ -56,6 +56,8 @@ class FakeNode:
         return True
 
     def replies(self, step, request):
+        if isinstance(step, dict):  # changes to the proper reply
+            return [pack({**proper(request), **step})]
         if step in STATUSES:
             return [pack({"status": step, "id": request["id"], "message": "told to say so"})]
         if step in OLDER:

@@ -344,6 +344,38 @@ class Faked(Clients):
                 for change in case.get("rings", [None]):
                     self.patiently(case, None if change is None else {**case["ring"], **change})
 
+    def check_prior_read(self, language, call, given, row):
+        read = {"status": row["status"], **({row["says"]: True} if "says" in row else {}),
+                **({"fields": [{"name": b"f", "values": [b"v"]}]} if row["status"] == "ok" else {"values": []})}
+        node = FakeNode([read, "ok"])
+        try:
+            CALLERS[language].connect([node.endpoint], False, 3 * SECONDS * 1000)
+            CALLERS[language].send(call, key=b"key", **given)
+            answer = self.serve({language: CALLERS[language]}, {language: [node]}, {language: []})[language]
+        finally:
+            node.close()
+        later = [one.get("fields", False) if one["op"] == "get" else one["context"] for one in node.requests[1:]]
+        self.assertEqual((answer["status"], later), {
+            "write": ("ok", [b"c"]), "nothing": ("not_found", []), "refuse": ("unavailable", []),
+            "fail": (row["status"], []), "again without fields": ("ok", [False, b"c"])}[row["verdict"]])
+
+    def test_prior_reads(self):
+        def calls(row, language):
+            if "with" in row:
+                return [("remove", {})] if row["with"] == ["optional_fields"] else []
+            if row["for"] == "put":
+                return [("set", {"value": b"v"})]
+            if row["for"] == "delete":
+                return [("remove", {"field": b"f"})] + ([] if row["status"] == "bad_request" else [("remove", {})])
+            if language == "C":
+                return [("overwrite", {"changes": [{"op": "delete", "field": b"f"}]})]
+            return [] if row["status"] == "not_found" else [("remove_fields", {"names": [b"f"]})]
+        for row in CASES["prior reads"]:
+            for language in CALLERS:
+                for call, given in calls(row, language):
+                    with self.subTest(language, call=call, given=given, row=row):
+                        self.check_prior_read(language, call, given, row)
+
     def test_counters(self):
         """At least: on a busy machine more is tried again."""
         self.patiently({"nodes": [["unavailable", "ok"], ["ok"]], "calls": [{"do": "get"}, {"do": "set", "value": "milk"}]})

@@ -346,6 +346,17 @@ class Relayed(Case):
         self.assertEqual(process.returncode, status, said)
         return said
 
+    def test_nothing_is_deleted_or_counted_over_a_read_of_fallbacks(self):
+        def fallback(request):
+            return {"no_owner": True} if request["op"] == "get" else {}
+        self.begin()
+        self.ok("put", key=b"cart", field=b"milk")
+        with open(self.path, "w") as file:
+            file.write('{"key": "cart", "field": "clicks", "count": 5}')
+        for words in ("delete", "--yes", "--prefix", "cart"), ("import", "--json-lines", self.path):
+            self.assertIn("no owner", self.relay(fallback, *words, status=REFUSED))
+        self.assertEqual([one["name"] for one in self.ok("get", key=b"cart", fields=True)["fields"]], [b"milk"])
+
     def test_what_only_fallbacks_show_is_read_again(self):
         def fallback(request):
             return {"stale": True, "object": part} if request["op"] == "get" and not request.get("strict") else {}

@@ -5,6 +5,8 @@ A seed gives a history of operations, some of them with a mistake. Each way of w
 keys of its own, and must answer as reference.py does. After each write or mistake, an export must
 equal the model. The Python client stands in for a way that lacks an operation.
 
+In a second phase only fallbacks answer, and each way must refuse to delete.
+
 A new operation needs a row in OPERATIONS, a method of Reference, and a row in each table of ways.py
 and tests/client/caller.* that has it. A new argument needs a row in ARGUMENTS.
 
@@ -23,7 +25,8 @@ from datetime import datetime
 
 import harness
 import ways
-from cluster import Cluster
+from cluster import Cluster, ClusterCase
+from redis_gateway import RedisGateway
 from reference import BRIEF, NEVER, OWN, Reference, Unpromised
 from test_cli import DONE
 from test_http import Gateway
@@ -294,6 +297,58 @@ class Ways(harness.Case):
             self.run_seeds(random.sample(range(10 ** 9), len(SEEDS)))
         print("steps without the stand-in: %s" % dict(self.taken))
         self.assertGreater(min(self.taken.values()), self.taken[STAND_IN] / 5)
+
+
+class OnlyFallbacks(ClusterCase):
+    """The owner of a cart is down. A fallback has other values, and knows nothing of the eggs."""
+    DELETES = [("remove", {}), ("remove", {"field": b"milk"}), ("remove_fields", {"names": [b"eggs"]}),
+               ("overwrite", {"changes": [{"op": "delete", "field": b"eggs"}]}),
+               ("overwrite", {"changes": [{"op": "delete"}, {"op": "put", "field": b"tea", "value": b"1"}]})]
+
+    def check_way(self, name, way, cart):
+        for operation, given in self.DELETES:
+            if operation == "overwrite" and type(way) is ways.Library:
+                continue  # there the application reads
+            with self.subTest(name, operation=operation, **given), contextlib.suppress(ways.Cannot):
+                answer = way.call(operation, {"key": cart, **given})
+                self.assertNotIn(answer["status"], ("ok", "not_found"))
+                self.assertRegex(answer["message"], "fields may be missing")
+        with self.subTest(name, operation="set"):
+            self.assertEqual(way.call("set", {"key": cart, "field": b"milk", "value": b"3"})["status"], "ok")
+
+    def test_no_delete_is_acknowledged(self):
+        cluster = self.new_cluster(2, n=1, r=1, w=1, partitions=4)
+        cluster.start()
+        fallback, owner = cluster.nodes
+        client = self.client_of(fallback)
+
+        def put(key, **change):
+            harness.wait_for(lambda: client.op("put", key=key, **change)["status"] == "ok", "a put", 60)
+
+        def is_owned(key):
+            return any((one["node"], one["role"]) == (owner.name, "owner")
+                       for one in client.op("inspect", key=key).get("replicas", []))
+        stack, endpoints = self.enterContext(contextlib.ExitStack()), [fallback.client_endpoint]
+        gateway = stack.enter_context(Gateway(*endpoints, arguments=("--timeout", str(ways.CALL_MS))))
+        opened = ways.open_all(stack, endpoints, gateway)
+        redis = RedisGateway(self, [fallback]).connect()
+        keys = filter(is_owned, (b"cart%d" % number for number in range(1000)))
+        carts, string = {name: next(keys) for name in [*opened, "Redis"]}, next(keys)
+        for cart in (*carts.values(), string):
+            redis("HSET", cart, "milk", 1, "eggs", 6)  # so the gateway's reads have a floor
+        owner.kill()
+        cluster.wait_down(owner, seconds=60)
+        for cart in carts.values():
+            put(cart, field=b"milk", value=b"2")
+        put(string, value=b"a")
+
+        for name, way in opened.items():
+            self.check_way(name, way, carts[name])
+        with self.subTest("Redis"):
+            replies = redis.pipeline([("HDEL", carts["Redis"], "eggs"), ("DEL", carts["Redis"]), ("SET", string, "b"),
+                                      ("DEL", string), ("PEXPIREAT", string, 1), ("GET", string)])
+            self.assertEqual([text.split()[0] if kind == "-" else text for kind, text in replies],
+                             [b"TRYAGAIN", b"TRYAGAIN", b"OK", b"TRYAGAIN", b"TRYAGAIN", b"b"])
 
 
 if __name__ == "__main__":

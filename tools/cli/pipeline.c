@@ -162,3 +162,15 @@ bool pipeline_next (pipeline_t *self, completion_t *completion, uint64_t until_u
                                  .ended_us = clock_now_us ()};
     return true;
 }
+
+prior_verdict_t pipeline_judge (completion_t *completion, prior_read_t read)
+{
+    cw_bytes_t reply = {completion->reply.data, completion->reply.size};
+    prior_verdict_t verdict =
+        prior_read_judge_reply (read, (cw_status_t) completion->status, reply);
+    if (verdict == PRIOR_REFUSE) {
+        completion->status = STATUS_UNAVAILABLE;
+        completion->message = bytes_text (PRIOR_READ_NO_OWNER);
+    }
+    return verdict;
+}

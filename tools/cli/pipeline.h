@@ -7,6 +7,7 @@
 #define CARTWHEEL_PIPELINE_H
 
 #include "client/clock.h"
+#include "client/prior_read.h"
 #include "messages/codec.h"
 #include "options.h"
 
@@ -42,5 +43,8 @@ void pipeline_rotate (pipeline_t *self);
 void pipeline_start (pipeline_t *self, size_t place, const request_t *request);
 /*  Waits until `until_us` for a request to complete. Returns whether one did. */
 bool pipeline_next (pipeline_t *self, completion_t *completion, uint64_t until_us);
+
+/*  Judges a get that a write is to follow. A refusal becomes its status and message. */
+prior_verdict_t pipeline_judge (completion_t *completion, prior_read_t read);
 
 #endif

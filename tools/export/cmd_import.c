@@ -168,8 +168,11 @@ static command_exit_t s_compare (import_t *self, job_t *job, const completion_t 
     if (!damaged && codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
         return command_fail_reply ("it has no list of values");
     import_plan_clear (&job->plan);
-    job->read = !got.stale || job->strict;
-    job->strict = job->strict || got.stale;
+    const prior_read_t read = {.purpose = PRIOR_FOR_REWRITE};
+    bool refused =
+        prior_read_judge (read, CW_OK, prior_read_lacks_owner (&got, false)) == PRIOR_REFUSE;
+    job->read = !refused || job->strict;
+    job->strict = job->strict || refused; /* such a read waits for the owners */
     job->damaged = job->damaged || damaged;
     job->part = 0;
     job->siblings_limit = self->rules.limits.siblings_count;

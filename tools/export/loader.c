@@ -309,7 +309,9 @@ static command_exit_t s_take_get (const loader_t *self, job_t *job, const comple
                              .context = bytes_share (got.context),
                              .counted = HAS (get_reply, &got, count),
                              .count = got.count};
-    if (job->batching && !got.stale)
+    const prior_read_t read = {.purpose = PRIOR_FOR_REWRITE}; /* if refused, single writes follow */
+    if (job->batching &&
+        prior_read_judge (read, CW_OK, prior_read_lacks_owner (&got, false)) == PRIOR_WRITE)
         batch_plan (&job->entries, &got, s_now_ms (self));
     codec_clear (&get_reply_schema, &got);
     return COMMAND_DONE;
@@ -388,12 +390,14 @@ static command_exit_t s_take_batch (loader_t *self, job_t *job, const completion
                                     : s_take_get (self, job, completion);
 }
 
-static command_exit_t s_take (loader_t *self, job_t *job, const completion_t *completion)
+static command_exit_t s_take (loader_t *self, job_t *job, completion_t *completion)
 {
     if (job->batching)
         return s_take_batch (self, job, completion);
     const entry_t *entry = s_entry (job);
-    if (job->step == STEP_GET && completion->status == STATUS_INTERNAL && !entry->is_count) {
+    const prior_read_t read = {.purpose = entry->is_count ? PRIOR_FOR_REWRITE : PRIOR_FOR_PUT,
+                               .over_damage = !entry->is_count};
+    if (job->step == STEP_GET && pipeline_judge (completion, read) == PRIOR_WRITE_BLIND) {
         job->target.read = true; /* the key is damaged, and any put replaces it */
         return COMMAND_DONE;
     }

@@ -13,6 +13,7 @@
 #include <string.h>
 #include <xxhash.h>
 
+#include "client/prior_read.h"
 #include "gateway.h"
 #include "seen.h"
 #include "siblings.h"
@@ -164,8 +165,7 @@ static void s_refuse_condition (exchange_t *self, const char *sentence)
     exchange_refuse (self, MHD_HTTP_PRECONDITION_FAILED, "precondition_failed", sentence);
 }
 
-/*  Checks the write's condition against the read, and adopts the read's context. If it returns
- *  false, the request has its response. */
+/*  Checks the write's condition against the read. If it fails, the request has its response. */
 static bool s_meets_condition (exchange_t *self)
 {
     cw_call_t *call = &self->order.call;
@@ -177,8 +177,6 @@ static bool s_meets_condition (exchange_t *self)
     else if (self->write == WRITE_SAME &&
              seen_hash (call->key, call->result.context) != self->tag.hash)
         s_refuse_condition (self, TAG_CHANGED);
-    else if (self->removes && !there)
-        exchange_fail (self, CW_NOT_FOUND, "");
     else
         return true;
     return false;
@@ -235,11 +233,11 @@ static void s_name_write (exchange_t *self)
 /* ---- the read before a write ---- */
 
 /*  Whether the read before a write is repeated in the other form: with or without all fields. */
-static bool s_reads_again (exchange_t *self)
+static bool s_reads_again (exchange_t *self, prior_verdict_t verdict)
 {
     const cw_call_t *call = &self->order.call;
-    bool found = call->status == CW_OK || call->status == CW_NOT_FOUND;
-    bool older = self->order.fields && call->status == CW_BAD_REQUEST; /* 0.3.0 knows no fields */
+    bool found = verdict == PRIOR_WRITE || verdict == PRIOR_NOTHING;
+    bool older = verdict == PRIOR_AGAIN_WITHOUT_FIELDS;
     /* The tag may come from a response with all fields. */
     bool other = self->write == WRITE_SAME && !self->order.fields && found &&
                  seen_hash (call->key, call->result.context) != self->tag.hash;
@@ -251,37 +249,44 @@ static bool s_reads_again (exchange_t *self)
     return true;
 }
 
-/*  A failed read does not block the write. Without a read quorum, one owner is asked. If that fails
- *  too, the write replaces nothing. */
+static void s_write_over (exchange_t *self, prior_verdict_t verdict)
+{
+    cw_call_t *call = &self->order.call;
+    if (self->named && call->status == CW_OK &&
+        (self->write == WRITE_OVER || self->write == WRITE_EXISTING)) {
+        s_start_judging (self);
+        return;
+    }
+    if (!s_meets_condition (self))
+        return;
+    self->absent = call->status == CW_NOT_FOUND;
+    call->options.context = verdict == PRIOR_WRITE ? call->result.context : (cw_bytes_t){0};
+    if (verdict == PRIOR_NOTHING)
+        exchange_fail (self, CW_NOT_FOUND, "");
+    else
+        s_start_write (self);
+}
+
 static void s_found (order_t *order)
 {
     exchange_t *self = (exchange_t *) order;
-    cw_call_t *call = &order->call;
-    bool few = call->status == CW_UNAVAILABLE || call->status == CW_TIMEOUT;
-    bool over = self->write == WRITE_OVER;
-    if (s_reads_again (self))
+    const cw_call_t *call = &order->call;
+    bool over = self->write == WRITE_OVER; /* no condition depends on the read */
+    const prior_read_t read = {.purpose = self->removes ? PRIOR_FOR_DELETE : PRIOR_FOR_PUT,
+                               .optional_fields = order->fields,
+                               .over_damage = over,
+                               .best_effort = over && !self->r && !call->options.strict,
+                               .lowered = call->options.r != self->r};
+    prior_verdict_t verdict = prior_read_judge_reply (read, call->status, call->result.reply);
+    if (s_reads_again (self, verdict))
         return;
-    /* Any write replaces a permanently damaged key. */
-    if (call->status == CW_OK || call->status == CW_NOT_FOUND ||
-        (call->status == CW_INTERNAL && over)) {
-        bool absent = call->status == CW_NOT_FOUND;
-        if (self->named && call->status == CW_OK && (over || self->write == WRITE_EXISTING)) {
-            s_start_judging (self);
-            return;
-        }
-        if (call->status == CW_INTERNAL)
-            call->status = CW_OK;
-        if (!s_meets_condition (self))
-            return;
-        self->absent = absent;
-        call->options.context = call->result.context;
-        s_start_write (self);
-    } else if (few && over && !call->options.r && !call->options.strict)
+    if (verdict == PRIOR_AGAIN_WITH_ONE)
         s_start_read (self, 1);
-    else if (few && over && !self->removes && !self->r && !call->options.strict) {
-        call->options.context = (cw_bytes_t){0};
-        s_start_write (self);
-    } else
+    else if (verdict == PRIOR_REFUSE)
+        exchange_fail (self, CW_UNAVAILABLE, PRIOR_READ_REFUSAL);
+    else if (verdict == PRIOR_NOTHING || prior_read_allows_write (verdict))
+        s_write_over (self, verdict);
+    else
         exchange_fail (self, call->status, order->why);
 }
 

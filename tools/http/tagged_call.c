@@ -29,6 +29,33 @@ static bool s_is_over (const tagged_call_t *item)
     return !item->input.wrong && replaces && item->tag.kind != TAG_CONTEXT;
 }
 
+static void s_refuse (tagged_call_t *item, const char *why)
+{
+    item->call.status = CW_UNAVAILABLE;
+    free (item->why);
+    item->why = memory_string (why);
+}
+
+/*  Consumes the result of the read, and its reason. */
+static void s_take_read (tagged_call_t *item, const cw_call_t *get, char *why, bool optional_fields)
+{
+    const prior_read_t read = {.purpose = prior_read_purpose (item->call.op, &item->with),
+                               .optional_fields = optional_fields,
+                               .over_damage = true};
+    cw_result_clear (&item->found);
+    item->found = get->result;
+    item->verdict = prior_read_judge_reply (read, get->status, item->found.reply);
+    item->call.options.context = item->found.context;
+    item->call.status = get->status;
+    free (item->why);
+    item->why = why;
+    item->changed = item->tag.kind == TAG_HASH && item->found.context.size &&
+                    item->verdict != PRIOR_REFUSE &&
+                    seen_hash (item->call.key, item->found.context) != item->tag.hash;
+    if (item->verdict == PRIOR_REFUSE)
+        s_refuse (item, PRIOR_READ_REFUSAL);
+}
+
 /*  Reads the values that the writes without a tag replace. If a read fails, its write is skipped. A
  *  delete of a key reads its fields too. A node of 0.3.0 refuses that, so `again` repeats those
  *  reads without fields. It also repeats a read with all fields, if its tag's hash has not
@@ -43,7 +70,7 @@ static void s_find (cw_client_t *client, tagged_call_t *items, size_t count, boo
         const cw_call_t *call = &item->call;
         bool hashed = item->tag.kind == TAG_HASH;
         bool whole = call->op == CW_DELETE && !item->with.field.size && !hashed;
-        bool repeats = item->changed || (whole && call->status == CW_BAD_REQUEST);
+        bool repeats = item->changed || item->verdict == PRIOR_AGAIN_WITHOUT_FIELDS;
         if (!s_is_over (item) || (again && !repeats))
             continue;
         gets[gets_count] =
@@ -61,28 +88,17 @@ static void s_find (cw_client_t *client, tagged_call_t *items, size_t count, boo
         return;
     char *reasons[TAGGED_CALL_COUNT] = {0};
     many_run (client, gets, with, gets_count, reasons);
-    for (size_t i = 0; i < gets_count; i++) {
-        tagged_call_t *item = readers[i];
-        cw_result_clear (&item->found);
-        item->found = gets[i].result;
-        item->call.options.context = item->found.context;
-        item->call.status = gets[i].status;
-        free (item->why);
-        item->why = reasons[i];
-        item->changed = item->tag.kind == TAG_HASH && item->found.context.size &&
-                        seen_hash (item->call.key, item->found.context) != item->tag.hash;
-    }
+    for (size_t i = 0; i < gets_count; i++)
+        s_take_read (readers[i], &gets[i], reasons[i],
+                     !again && with[i].fields && readers[i]->call.op == CW_DELETE);
 }
 
-/*  Whether to run the call after the reads. A write replaces a damaged key. A missing key needs no
- *  delete. */
+/*  Whether to run the call after the reads. */
 static bool s_is_due (const tagged_call_t *item)
 {
-    cw_status_t status = item->call.status;
     if (item->input.wrong || item->changed)
         return false;
-    return !s_is_over (item) || status == CW_OK || status == CW_INTERNAL ||
-           (status == CW_NOT_FOUND && item->call.op != CW_DELETE);
+    return !s_is_over (item) || prior_read_allows_write (item->verdict);
 }
 
 static void s_carry_out (cw_client_t *client, tagged_call_t *items, size_t count)
@@ -123,11 +139,8 @@ void tagged_call_run (cw_client_t *client, tagged_call_t *items, size_t count)
         hot_key_t hot = {.deadline_ms = deadline_ms};
         while (s_is_over (item) && hot_key_retry (&hot, item->call.status, item->found.context))
             s_carry_out (client, item, 1);
-        if (item->call.result.stale) {
-            item->call.status = CW_UNAVAILABLE;
-            free (item->why);
-            item->why = memory_string (EXCHANGE_STALE);
-        }
+        if (item->call.result.stale)
+            s_refuse (item, EXCHANGE_STALE);
     }
 }
 

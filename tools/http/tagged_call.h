@@ -5,6 +5,7 @@
 #ifndef CARTWHEEL_TAGGED_CALL_H
 #define CARTWHEEL_TAGGED_CALL_H
 
+#include "client/prior_read.h"
 #include "input.h"
 #include "tag.h"
 
@@ -12,7 +13,8 @@
 
 typedef struct {
     cw_call_t call;
-    cw_result_t found; /* the values that a write without a tag replaces */
+    cw_result_t found;       /* the values that a write without a tag replaces */
+    prior_verdict_t verdict; /* on that read */
     cw_call_options_t with;
     cw_fields_t fields; /* of the last read with all fields */
     input_t input;      /* if it is refused, the call is not run */

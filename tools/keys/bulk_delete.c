@@ -17,22 +17,22 @@ typedef struct {
     const bytes_t *keys;
     size_t flying[CONNECTIONS * DEPTH]; /* index of the key in each place */
     bool read[CONNECTIONS * DEPTH];     /* the key was read, and its delete is in flight */
+    bool fields[CONNECTIONS * DEPTH];   /* its read has asked for them */
     size_t idle[CONNECTIONS * DEPTH];
     size_t idle_count;
     size_t done;
     size_t deleted; /* of those; the others had ended, or were gone */
-    bool older;     /* the node is of release 0.3.0, which has no fields */
 } bulk_delete_t;
 
-static void s_read (bulk_delete_t *self, size_t number)
+static void s_read (bulk_delete_t *self, size_t place, size_t number, bool fields)
 {
-    size_t place = self->idle[--self->idle_count];
+    self->fields[place] = fields;
     self->flying[place] = number;
     self->read[place] = false;
     request_t request = {0};
     GIVE (request, &request, op, bytes_text ("get"));
     GIVE (request, &request, key, bytes_lend (self->keys[number]));
-    if (!self->older)
+    if (fields)
         GIVE (request, &request, fields, true);
     if (self->options->r)
         GIVE (request, &request, r, self->options->r);
@@ -55,21 +55,26 @@ static void s_delete (bulk_delete_t *self, size_t place, bytes_t context)
     pipeline_start (self->pipeline, place, &request);
 }
 
-static command_exit_t s_take (bulk_delete_t *self, const completion_t *completion)
+/*  Returns whether the read is followed by another request. */
+static bool s_take_read (bulk_delete_t *self, completion_t *completion)
 {
-    /* Any delete removes a key that is permanently damaged. */
-    if (!self->read[completion->place] &&
-        (completion->status == STATUS_OK || completion->status == STATUS_INTERNAL)) {
-        s_delete (self, completion->place, completion->context);
+    size_t place = completion->place;
+    const prior_read_t read = {
+        .purpose = PRIOR_FOR_DELETE, .optional_fields = self->fields[place], .over_damage = true};
+    prior_verdict_t verdict = pipeline_judge (completion, read);
+    if (verdict == PRIOR_AGAIN_WITHOUT_FIELDS)
+        s_read (self, place, self->flying[place], false);
+    else if (prior_read_allows_write (verdict))
+        s_delete (self, place, completion->context);
+    else
+        return false;
+    return true;
+}
+
+static command_exit_t s_take (bulk_delete_t *self, completion_t *completion)
+{
+    if (!self->read[completion->place] && s_take_read (self, completion))
         return COMMAND_DONE;
-    }
-    if (!self->read[completion->place] && completion->status == STATUS_BAD_REQUEST &&
-        !self->older) {
-        self->older = true;
-        self->idle[self->idle_count++] = completion->place;
-        s_read (self, self->flying[completion->place]);
-        return COMMAND_DONE;
-    }
     if (completion->status == STATUS_OK || completion->status == STATUS_NOT_FOUND) {
         self->idle[self->idle_count++] = completion->place;
         self->done++;
@@ -99,7 +104,7 @@ command_exit_t bulk_delete_keys (const options_t *options, const bytes_t *keys, 
     size_t begun = 0;
     while (result == COMMAND_DONE && self.done < count) {
         while (self.idle_count && begun < count)
-            s_read (&self, begun++);
+            s_read (&self, self.idle[--self.idle_count], begun++, true);
         completion_t completion;
         if (pipeline_next (self.pipeline, &completion, clock_now_us () + LOOK_US))
             result = s_take (&self, &completion);

@@ -4,7 +4,8 @@
 
 #include "tools/cli/command.h"
 #include "bulk_delete.h"
-#include "client/data.h"
+#include "client/short.h"
+#include "client/single.h"
 #include "tools/cli/key.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
@@ -75,28 +76,20 @@ static command_exit_t s_delete_prefix (const options_t *options, cw_client_t *cl
 static command_exit_t s_delete (const options_t *options, cw_client_t *client, const char *name)
 {
     bytes_t key = key_find (client, name);
-    cw_options_t with = {.r = options->r, .w = options->w, .strict = options->strict};
-    cw_result_t result = {0};
-    cw_fields_t fields = {0};
+    cw_call_t call = {.op = CW_DELETE,
+                      .key = {key.data, key.size},
+                      .options = {.r = options->r, .w = options->w, .strict = options->strict}};
     key_field_t room;
-    cw_bytes_t field = key_field (options, client, key, &room);
-    /* Without --field the whole key is deleted, so all its fields are read. */
-    const cw_get_options_t what = {
-        .size = sizeof what, .field = field, .fields = field.size > 0 ? NULL : &fields};
-    const cw_delete_options_t more = {.size = sizeof more, .field = field};
-    cw_status_t status = cw_get_with (client, key.data, key.size, &with, &what, &result);
-    if (status == CW_BAD_REQUEST && field.size == 0) /* a node of 0.3.0 knows no fields */
-        status = cw_get (client, key.data, key.size, &with, &result);
-    if (result.stale)
-        status = data_refuse_stale (client);
-    if (status == CW_OK || status == CW_INTERNAL) { /* any delete removes a damaged key */
-        with.context = result.context;
-        status = cw_delete_with (client, key.data, key.size, &with, &more, &result);
+    const cw_call_options_t more = {.field = key_field (options, client, key, &room)};
+    cw_result_t seen = {0};
+    cw_status_t status;
+    if (short_read (client, &call, &more, (prior_read_t){.over_damage = true}, &seen, &status)) {
+        call.options.context = seen.context;
+        status = single_run (client, call, more, NULL);
     } else if (status == CW_NOT_FOUND)
         command_say ("not_found: the key \"%s\" has no %s, so there is nothing to delete", name,
                      options_given (options, "--field") ? "such field" : "value");
-    cw_fields_clear (&fields);
-    cw_result_clear (&result);
+    cw_result_clear (&seen);
     bytes_clear (&key);
     if (status == CW_OK)
         return COMMAND_DONE;

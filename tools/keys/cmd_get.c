@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "client/data.h"
+#include "client/prior_read.h"
 #include "tools/cli/command.h"
 #include "tools/cli/key.h"
 #include "tools/common/print.h"
@@ -148,7 +148,7 @@ static command_exit_t s_get (const options_t *options, cw_client_t *client, cons
     cw_status_t status = s_read (options, client, name, &got);
     command_exit_t exit = COMMAND_ABSENT;
     if (got.result.stale) {
-        command_say ("stale: " DATA_STALE);
+        command_say ("stale: " PRIOR_READ_NO_OWNER);
         exit = COMMAND_REFUSED;
     } else if (status == CW_OK)
         exit = options->json || all ? COMMAND_DONE : s_print_own (&got, name);

@@ -6,6 +6,8 @@
 
 #include "argument.h"
 #include "client/hot_key.h"
+#include "client/short.h"
+#include "client/single.h"
 #include "tools/cli/key.h"
 #include "messages/bytes.h"
 #include "messages/limits.h"
@@ -27,49 +29,35 @@ static int s_read_input (buffer_t *buffer)
     return -1;
 }
 
-/*  Reads the key's values, and the context that replaces them. A refused read refuses no write. If
- *  too few owners answer, one is asked. If none answers, a `blind` write replaces nothing. */
-static cw_status_t s_read (const options_t *options, cw_client_t *client, bytes_t key,
-                           const cw_put_options_t *put, cw_result_t *result, bool *blind)
-{
-    cw_options_t with = {.r = options->r, .strict = options->strict};
-    const cw_get_options_t more = {
-        .size = sizeof more, .field = put->field, .times = put->keep_ttl};
-    cw_status_t status = cw_get_with (client, key.data, key.size, &with, &more, result);
-    bool few = status == CW_UNAVAILABLE || status == CW_TIMEOUT;
-    if (!few || options->strict || options->r != 0 || put->keep_ttl)
-        return status;
-    with.r = 1;
-    status = cw_get_with (client, key.data, key.size, &with, &more, result);
-    if (status != CW_UNAVAILABLE && status != CW_TIMEOUT)
-        return status;
-    cw_result_clear (result);
-    *blind = true;
-    return CW_NOT_FOUND;
-}
-
 /*  Writes over what is there: a put without the context of a get would stand beside it. */
 static cw_status_t s_replace (const options_t *options, cw_client_t *client, bytes_t value)
 {
     bytes_t key = key_find (client, options->arguments[0]);
     key_field_t room;
-    const cw_put_options_t more = {.size = sizeof more,
-                                   .ttl = argument_ttl (options_text (options, "--ttl")),
-                                   .field = key_field (options, client, key, &room),
-                                   .keep_ttl = options_given (options, "--keep-ttl")};
+    const cw_call_options_t more = {.size = sizeof more,
+                                    .ttl = argument_ttl (options_text (options, "--ttl")),
+                                    .field = key_field (options, client, key, &room),
+                                    .keep_ttl = options_given (options, "--keep-ttl")};
+    uint8_t put_id[CW_PUT_ID_BYTES];
+    cw_put_id (put_id);
+    cw_call_t call = {
+        .op = CW_PUT,
+        .key = {key.data, key.size},
+        .value = {value.data ? (const void *) value.data : "", value.size},
+        .options = {.r = options->r, .w = options->w, .strict = options->strict, .put_id = put_id}};
+    const prior_read_t read = {.over_damage = true,
+                               .best_effort = !options->strict && !options->r && !more.keep_ttl};
     hot_key_t hot = {.deadline_ms = call_deadline_ms (client, 0), .repeatable = true};
     cw_result_t seen = {0};
     cw_status_t status;
     bool blind = false;
     do {
-        status = s_read (options, client, key, &more, &seen, &blind);
-        const cw_options_t with = {
-            .w = options->w, .strict = options->strict, .context = seen.context};
-        /* Any put replaces a key that is damaged for good. */
-        if (status == CW_OK || status == CW_NOT_FOUND || status == CW_INTERNAL)
-            status = cw_put_with (client, key.data, key.size,
-                                  value.data ? (const void *) value.data : "", value.size, &with,
-                                  &more, NULL);
+        call.options.context = (cw_bytes_t){0};
+        if (!short_read (client, &call, &more, read, &seen, &status))
+            break;
+        blind = status == CW_UNAVAILABLE || status == CW_TIMEOUT;
+        call.options.context = seen.context;
+        status = single_run (client, call, more, NULL);
     } while (!blind && hot_key_retry (&hot, status, seen.context));
     status = hot_key_conclude (&hot, client, status);
     if (blind && (status == CW_OK || status == CW_UNKNOWN))

@@ -5,6 +5,7 @@
 #include <sys/param.h>
 #include <xxhash.h>
 
+#include "client/prior_read.h"
 #include "client/value_limit.h"
 #include "core/context.h"
 #include "core/hash.h"
@@ -231,6 +232,11 @@ static size_t s_put_back (flight_t *self)
     return units;
 }
 
+static bool s_has_several_units (const flight_t *self)
+{
+    return TAILQ_FIRST (&self->taken)->root != TAILQ_LAST (&self->taken, job_list)->root;
+}
+
 /*  Finishes the taken jobs up to the unit of `root`; NULL: all. */
 static void s_finish (flight_t *self, const job_t *root)
 {
@@ -317,8 +323,7 @@ static void s_written (order_t *order)
         return;
     fate_t fate = job_fate (status, true);
     bool overtaken = status == CW_NOT_FOUND || status == CW_TOO_MANY_SIBLINGS;
-    bool several = TAILQ_FIRST (&self->taken)->root != TAILQ_LAST (&self->taken, job_list)->root;
-    if (fate == FATE_REFUSED && several) /* only the unit that is over a limit may fail */
+    if (fate == FATE_REFUSED && s_has_several_units (self)) /* only the one over a limit may fail */
         round->units = s_put_back (self) / 2;
     else if (overtaken && round->repeats++ < REPEATS_COUNT)
         s_put_back (self);
@@ -368,15 +373,33 @@ static void s_write (flight_t *self)
 
 static void s_read (flight_t *self);
 
+/*  Whether the read is too little for the copy as it is now. A string that was set last hides all
+ *  that the read has missed. A hash, a set or a deleted key does not. */
+static bool s_is_refused (const flight_t *self)
+{
+    const prior_read_t read = {.purpose = self->copy.type == KEY_STRING ? PRIOR_FOR_PUT
+                                                                        : PRIOR_FOR_REWRITE};
+    bool no_owner = prior_read_lacks_owner (&self->read, self->round->floor.size > 0);
+    return prior_read_judge (read, CW_OK, no_owner) == PRIOR_REFUSE;
+}
+
 static void s_run (flight_t *self)
 {
     key_copy_init (&self->copy, &self->read, self->details, zclock_time ());
-    if (self->read.stale && self->round->floor.size == 0 && self->copy.type > KEY_STRING) {
-        s_fail (self, FATE_AGAIN, DATA_STALE);
+    if (s_is_refused (self)) {
+        s_fail (self, FATE_AGAIN, PRIOR_READ_NO_OWNER);
         return;
     }
     self->copy.folds = self->round->folds;
     s_take (self, &self->copy);
+    if (s_is_refused (self)) {
+        if (s_has_several_units (self)) { /* only the one that deletes may fail */
+            self->round->units = s_put_back (self) / 2;
+            s_land (self);
+        } else
+            s_fail (self, FATE_AGAIN, PRIOR_READ_NO_OWNER);
+        return;
+    }
     if (self->detailed || !key_copy_needs_details (&self->copy)) {
         s_write (self);
         return;

@@ -107,6 +107,7 @@ class Reply:
     times: Sequence[Times] = ()
     ends: Optional[int] = None
     has_fields: bool = False     # for a plain get that found nothing: the key has fields
+    no_owner: bool = False       # for a get: only fallbacks have answered (nodes from 0.6.0 on)
 
     @property
     def found(self) -> bool:
@@ -345,7 +346,8 @@ def to_reply(found: Map) -> Reply:
                  found.get("stale") is True, found.get("explain"), found.get("count"),
                  {one["name"]: _field(one) for one in fields},
                  {one["name"]: one["count"] for one in fields if "count" in one},
-                 _times(found), found.get("ends"), found.get("has_fields") is True)
+                 _times(found), found.get("ends"), found.get("has_fields") is True,
+                 found.get("no_owner") is True)
 
 
 def ask(nodes: Nodes, request: Map, timeout: float, began: float = math.inf) -> Steps[Map]:

@@ -13,7 +13,7 @@ from .arguments import Bytes, Change, Get, Put, to_bytes
 from .calls import OVERSIZED, UNSUPPORTED, CartwheelError, Reply, Steps, about_key
 from .link import Map
 from .nodes import Nodes
-from .short import overwrite
+from .short import overwrite, require_owner
 
 NAME_BYTES = 255
 CHANGES = 4096  # of one write
@@ -65,10 +65,7 @@ class _Writer:
 
 def _read_all(nodes: Nodes, get: Get, timeout: float) -> Steps[Reply]:
     seen = yield from about_key(nodes, replace(get, fields=True).request(), timeout)
-    if seen.stale:
-        raise CartwheelError("unavailable", "the reply is stale, so fields may be missing; try "
-                             "again when the owners of the key are reachable")
-    return seen
+    return require_owner(seen)
 
 
 def read_mapping(nodes: Nodes, get: Get, timeout: float) -> Steps[Dict[bytes, bytes]]:

@@ -62,29 +62,36 @@ def replace(nodes: Nodes, get: Map, put: Map, timeout: float, began: float) -> S
     return Reply([put["value"]], done.context, done.acks)
 
 
-def _look(nodes: Nodes, get: Map, left: Callable[[], float]) -> Steps[Tuple[bool, bytes]]:
-    """Reads one field or the whole key. Returns whether it exists, and its context."""
+def require_owner(seen: Reply) -> Reply:
+    """Refuses a read without a floor that only fallbacks have answered (client/prior_read.h)."""
+    if seen.no_owner or seen.stale:
+        raise CartwheelError("unavailable", "the reply is stale, so fields may be missing; try "
+                             "again when the owners of the key are reachable")
+    return seen
+
+
+def _look(nodes: Nodes, get: Map, left: Callable[[], float]) -> Steps[Reply]:
+    """Reads one field or the whole key."""
     try:
         seen = yield from about_key(nodes, {**get, "fields": get["field"] is None or None}, left())
     except CartwheelError as error:
         if error.status != "bad_request" or get["field"] is not None:
             raise
         seen = yield from about_key(nodes, get, left())  # a node of 0.3.0 knows no fields
-    return seen.found, seen.context
+    return seen
 
 
 def exists(nodes: Nodes, get: Map, timeout: float, began: float) -> Steps[bool]:
-    there, _ = yield from _look(nodes, get, countdown(nodes, timeout, began))
-    return there
+    return (yield from _look(nodes, get, countdown(nodes, timeout, began))).found
 
 
 def remove(nodes: Nodes, get: Map, delete: Map, timeout: float, began: float) -> Steps[bool]:
     """Deletes the key or the field. Returns whether there was anything."""
     left = countdown(nodes, timeout, began)
-    there, context = yield from _look(nodes, get, left)
-    if there:
-        yield from about_key(nodes, {**delete, "context": context}, left())
-    return there
+    seen = require_owner((yield from _look(nodes, get, left)))
+    if seen.found:
+        yield from about_key(nodes, {**delete, "context": seen.context}, left())
+    return seen.found
 
 
 def set_end(nodes: Nodes, request: Map, timeout: float, began: float) -> Steps[bool]:

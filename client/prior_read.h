@@ -1,0 +1,53 @@
+/*  prior_read.h - judges the read that gives a write its context; pure.
+ *
+ *  Each command, gateway and library call that reads a key and then writes over it asks here. The
+ *  table "prior reads" of tests/client/cases.json has the rule, also for Python and Node.js.
+ *
+ *  A fallback has only what was written while the owners were away. A put over such a read leaves
+ *  siblings, and loses nothing. A delete would be acknowledged, and leave what the owners have.
+ */
+#ifndef CARTWHEEL_PRIOR_READ_H
+#define CARTWHEEL_PRIOR_READ_H
+
+#include "cartwheel.h"
+#include "messages/codec.h"
+
+#define PRIOR_READ_NO_OWNER "no owner of the key has answered, so some of its fields may be missing"
+#define PRIOR_READ_REFUSAL PRIOR_READ_NO_OWNER "; nothing was changed"
+
+typedef enum {
+    PRIOR_FOR_PUT,     /* values that the read has missed may stay as siblings */
+    PRIOR_FOR_DELETE,  /* of a key or a field */
+    PRIOR_FOR_REWRITE, /* any other write that deletes, or is computed from what the key has */
+} prior_purpose_t;
+
+typedef struct {
+    prior_purpose_t purpose;
+    bool optional_fields; /* it has asked for all fields, which a node of 0.3.0 refuses */
+    bool over_damage;     /* the write is to replace a key that is damaged for good */
+    bool best_effort;     /* the user has chosen no quorum, and prefers siblings to a failure */
+    bool lowered;         /* it follows PRIOR_AGAIN_WITH_ONE */
+} prior_read_t;
+
+typedef enum {
+    PRIOR_FAIL,        /* with the read's status */
+    PRIOR_REFUSE,      /* with `unavailable` and PRIOR_READ_REFUSAL */
+    PRIOR_NOTHING,     /* to delete: the status is `not_found` */
+    PRIOR_WRITE,       /* with the read's context */
+    PRIOR_WRITE_BLIND, /* with an empty context */
+    PRIOR_AGAIN_WITHOUT_FIELDS,
+    PRIOR_AGAIN_WITH_ONE, /* r = 1 */
+} prior_verdict_t;
+
+/*  `no_owner`: only fallbacks have answered. */
+prior_verdict_t prior_read_judge (prior_read_t read, cw_status_t status, bool no_owner);
+/*  The same for the encoded reply to a get without a floor. It may be empty after a failure. */
+prior_verdict_t prior_read_judge_reply (prior_read_t read, cw_status_t status, cw_bytes_t reply);
+
+/*  Whether the reply says so. A node before 0.6.0 says only `stale`, for a get of all fields. With
+ *  a floor, that word has a second meaning. */
+bool prior_read_lacks_owner (const get_reply_t *reply, bool has_floor);
+prior_purpose_t prior_read_purpose (cw_op_t op, const cw_call_options_t *with);
+bool prior_read_allows_write (prior_verdict_t verdict);
+
+#endif

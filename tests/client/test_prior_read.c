@@ -1,0 +1,65 @@
+/*  test_prior_read.c - the table "prior reads" of cases.json. */
+#include <criterion/criterion.h>
+#include <jansson.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "client/prior_read.h"
+
+static bool s_is (const json_t *row, const char *name, const char *text)
+{
+    const char *found = json_string_value (json_object_get (row, name));
+    return found && !strcmp (found, text);
+}
+
+static bool s_has (const json_t *row, const char *option)
+{
+    const json_t *with = json_object_get (row, "with");
+    for (size_t i = 0; i < json_array_size (with); i++)
+        if (!strcmp (json_string_value (json_array_get (with, i)), option))
+            return true;
+    return false;
+}
+
+static prior_verdict_t s_judge (const json_t *row)
+{
+    const prior_read_t read = {.purpose = s_is (row, "for", "put")      ? PRIOR_FOR_PUT
+                                          : s_is (row, "for", "delete") ? PRIOR_FOR_DELETE
+                                                                        : PRIOR_FOR_REWRITE,
+                               .optional_fields = s_has (row, "optional_fields"),
+                               .over_damage = s_has (row, "over_damage"),
+                               .best_effort = s_has (row, "best_effort"),
+                               .lowered = s_has (row, "lowered")};
+    const get_reply_t reply = {.stale = s_is (row, "says", "stale"),
+                               .no_owner = s_is (row, "says", "no_owner")};
+    cw_status_t status = CW_OK;
+    for (; !s_is (row, "status", cw_status_name (status)); status++)
+        cr_assert_lt (status, CW_NO_NODE);
+    return prior_read_judge (read, status, prior_read_lacks_owner (&reply, false));
+}
+
+Test (prior_read, follows_the_table)
+{
+    static const char *const verdicts[] = {"fail",          "refuse",      "nothing",
+                                           "write",         "write blind", "again without fields",
+                                           "again with one"};
+    char path[PATH_MAX];
+    const char *source = getenv ("CARTWHEEL_SOURCE");
+    snprintf (path, sizeof path, "%s/tests/client/cases.json", source ? source : "..");
+    json_t *cases = json_load_file (path, JSON_ALLOW_NUL, NULL);
+    const json_t *rows = json_object_get (cases, "prior reads");
+    cr_assert_gt (json_array_size (rows), 0, "%s has no table", path);
+    for (size_t i = 0; i < json_array_size (rows); i++) {
+        const json_t *row = json_array_get (rows, i);
+        const char *verdict = verdicts[s_judge (row)];
+        cr_expect (s_is (row, "verdict", verdict), "row %zu: %s", i, verdict);
+    }
+    json_decref (cases);
+}
+
+Test (prior_read, a_missed_floor_says_nothing_about_owners)
+{
+    cr_expect (!prior_read_lacks_owner (&(get_reply_t){.stale = true}, true));
+    cr_expect (prior_read_lacks_owner (&(get_reply_t){.stale = true, .no_owner = true}, true));
+}
