@@ -135,7 +135,8 @@
     F (U64, ttl_ms, 0, UINT64_MAX) \
     F (BOOL, has_fields, 0, 1) \
     F (TEXT, region, 0, LIMIT_NAME_BYTES) /* of this node, if there are regions */ \
-    F (BOOL, no_owner, 0, 1) /* only fallbacks have answered */
+    F (BOOL, no_owner, 0, 1) /* only fallbacks have answered */ \
+    F (U64, now, 0, UINT64_MAX) /* with `times` or `whole`: the time that has judged expiry */
 
 #define FIELDS_write_reply(F, L, R) /* all writes but `add` */ \
     FIELDS_HEAD (F)                                      \

@@ -153,6 +153,8 @@ static bool s_show (const coordinator_t *self, const operation_t *operation, con
     }
     if (operation->asked == OP_TTL)
         return ends_ms > view.wall_ms;
+    if (view.times || operation->whole)
+        GIVE (get_reply, got, now, view.wall_ms);
     field_values_t own;
     values_view (object, operation->field, &view, &own);
     got->values = own.values;

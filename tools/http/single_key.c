@@ -11,6 +11,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <xxhash.h>
 
 #include "client/prior_read.h"
@@ -67,12 +68,30 @@ static void s_show (exchange_t *self)
     free (tag);
 }
 
+/*  Dates the response by the cluster's time, since a client compares `ends` with it. */
+static void s_add_date (exchange_t *self)
+{
+    const cw_bytes_t reply = self->order.call.result.reply;
+    get_reply_t got;
+    if (codec_decode (&get_reply_schema, bytes_view (reply.data, reply.size), &got, NULL))
+        return;
+    time_t seconds = (time_t) (got.now / 1000);
+    struct tm parts;
+    char date[64];
+    if (seconds > 0 && gmtime_r (&seconds, &parts) &&
+        strftime (date, sizeof date, "%a, %d %b %Y %H:%M:%S GMT", &parts))
+        exchange_add_header (self, MHD_HTTP_HEADER_DATE, date);
+    codec_clear (&get_reply_schema, &got);
+}
+
 /*  Responds with all that was read as one document, whose tag covers all of it. */
 static void s_show_fields (exchange_t *self)
 {
     exchange_write_json (self, siblings_json (&self->order.call.result));
     /* Without its newline, as in tagged_call.c. */
     s_show_text (self, "application/json", strlen (self->text) - 1, SIBLINGS_FIELDS);
+    if (self->order.with.times)
+        s_add_date (self);
 }
 
 static void s_got (order_t *order)

@@ -373,6 +373,13 @@ static void s_write (flight_t *self)
 
 static void s_read (flight_t *self);
 
+/*  An expiry that has passed deletes the key, so this machine's clock is the last resort. */
+static int64_t s_now_ms (const flight_t *self)
+{
+    return self->read.now > 0 && self->read.now < INT64_MAX / 2 ? (int64_t) self->read.now
+                                                                : zclock_time ();
+}
+
 /*  Whether the read is too little for the copy as it is now. A string that was set last hides all
  *  that the read has missed. A hash, a set or a deleted key does not. */
 static bool s_is_refused (const flight_t *self)
@@ -385,7 +392,7 @@ static bool s_is_refused (const flight_t *self)
 
 static void s_run (flight_t *self)
 {
-    key_copy_init (&self->copy, &self->read, self->details, zclock_time ());
+    key_copy_init (&self->copy, &self->read, self->details, s_now_ms (self));
     if (s_is_refused (self)) {
         s_fail (self, FATE_AGAIN, PRIOR_READ_NO_OWNER);
         return;
@@ -416,7 +423,7 @@ static void s_got (order_t *order)
     data_request_t *got = order->decoded;
     s_note_size (self, got ? got->call.frame.size : 0);
     if (got && self->detailed) {
-        self->details = key_copy_details (got->reply.got.object, zclock_time ());
+        self->details = key_copy_details (got->reply.got.object, s_now_ms (self));
         data_conclude (got, NULL, NULL);
     } else if (got) {
         self->read = got->reply.got;

@@ -12,6 +12,7 @@
 #include "event_text.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
+#include "tools/export/timestamp.h"
 
 #define ABSENT_MS 500 /* time-out for a member that the others cannot reach */
 #define FOLD_MS 60000 /* after this gap, the next slot starts a new line */
@@ -26,7 +27,6 @@ typedef struct {
 
 typedef struct {
     const options_t *options;
-    uint64_t since_ms;
     entry_t *entries;
     size_t count;
     json_t *missing; /* names of members that did not answer */
@@ -65,6 +65,26 @@ static void s_miss (timeline_t *self, const char *name, const char *why)
     json_array_append_new (self->missing, json_string (name));
 }
 
+/*  A node dates its events by its own clock, so an age counts from that. */
+static uint64_t s_since_ms (const timeline_t *self, cw_client_t *client, bool reachable)
+{
+    const char *since = options_text (self->options, "--since");
+    if (!since)
+        return 0;
+    uint64_t now_ms = timestamp_now_ms (), since_ms = 0;
+    cw_reply_t reply = {0};
+    stats_reply_t stats;
+    if (reachable && cw_stats (client, &reply) == CW_OK &&
+        codec_decode (&stats_reply_schema, bytes_view (reply.data, reply.size), &stats, NULL) ==
+            0) {
+        now_ms = stats.time;
+        codec_clear (&stats_reply_schema, &stats);
+    }
+    cw_reply_clear (&reply);
+    event_time (since, now_ms, &since_ms);
+    return since_ms;
+}
+
 static void s_ask (timeline_t *self, const member_status_t *fellow)
 {
     char *endpoint = print_text (fellow->client, false), *name = print_text (fellow->name, true);
@@ -75,7 +95,8 @@ static void s_ask (timeline_t *self, const member_status_t *fellow)
     events_reply_t recorded;
     if (!client)
         s_miss (self, name, "its client endpoint is invalid");
-    else if (cw_events (client, self->since_ms, LIMIT_KEYS_COUNT, &reply) != CW_OK)
+    else if (cw_events (client, s_since_ms (self, client, fellow->reachable), LIMIT_KEYS_COUNT,
+                        &reply) != CW_OK)
         s_miss (self, name, cw_error (client));
     else if (codec_decode (&events_reply_schema, bytes_view (reply.data, reply.size), &recorded,
                            NULL) != 0)
@@ -225,7 +246,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     if (!event_topics (options))
         return COMMAND_USAGE;
     const char *since = options_text (options, "--since");
-    if (since && event_time (since, &self.since_ms) != 0) {
+    if (since && event_time (since, 0, &(uint64_t){0}) != 0) {
         command_say ("--since must be an age such as 90s, 10m, 2h or 3d, or a time in UTC such as "
                      "2026-01-31T08:15, not \"%s\"",
                      since);

@@ -113,7 +113,7 @@ void event_print_short (json_t *event)
 /* ---- parsing a time ---- */
 
 /*  Parses a relative time: a whole number and a unit. */
-static int s_ago (const char *text, uint64_t *time_ms)
+static int s_ago (const char *text, uint64_t now_ms, uint64_t *time_ms)
 {
     static const char units[] = "smhd";
     static const uint64_t unit_ms[] = {1000, 60000, 3600000, 86400000};
@@ -124,16 +124,15 @@ static int s_ago (const char *text, uint64_t *time_ms)
     if (errno || !unit || end[1] || strspn (text, "0123456789") != strlen (text) - 1 ||
         number > 100000000)
         return -1;
-    uint64_t now_ms = (uint64_t) time (NULL) * 1000;
     uint64_t ago_ms = number * unit_ms[unit - units];
     *time_ms = now_ms > ago_ms ? now_ms - ago_ms : 0;
     return 0;
 }
 
-int event_time (const char *text, uint64_t *time_ms)
+int event_time (const char *text, uint64_t now_ms, uint64_t *time_ms)
 {
     static const char *const formats[] = {"%Y-%m-%dT%H:%M:%S", "%Y-%m-%dT%H:%M", "%Y-%m-%d"};
-    if (s_ago (text, time_ms) == 0)
+    if (s_ago (text, now_ms, time_ms) == 0)
         return 0;
     for (size_t i = 0; i < sizeof formats / sizeof *formats; i++) {
         struct tm parts = {0};

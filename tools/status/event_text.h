@@ -18,7 +18,7 @@ void event_print (json_t *event);
 void event_print_short (json_t *event);
 
 /*  Parses a time into milliseconds since 1970. Accepts the format of event_print, a prefix of it
- *  with at least the date, or an age: "90s", "10m", "2h", "3d". Returns -1 for anything else. */
-int event_time (const char *text, uint64_t *time_ms);
+ *  with at least the date, or an age at `now_ms`: "90s", "10m", "2h", "3d". Else returns -1. */
+int event_time (const char *text, uint64_t now_ms, uint64_t *time_ms);
 
 #endif

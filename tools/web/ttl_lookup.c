@@ -6,13 +6,12 @@
 #include "tools/common/print.h"
 #include "tools/export/timestamp.h"
 
-static json_t *s_list (const object_t *object)
+static json_t *s_list (const object_t *object, uint64_t now_ms)
 {
     json_t *list = json_array ();
     uint64_t key_ms = key_end_time (object);
     if (object_ends (object) == UINT64_MAX && key_ms == UINT64_MAX)
         return list;
-    uint64_t now_ms = timestamp_now_ms ();
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
         uint64_t ends_ms = sibling->ends && sibling->ends < key_ms ? sibling->ends : key_ms;
@@ -43,7 +42,8 @@ static void s_run (task_t *task, cw_client_t *client)
             call->status = call_fail (client, CW_INTERNAL, "the key's state is malformed");
         else {
             call->status = CW_OK;
-            exchange_write_json (exchange, s_list (&object));
+            uint64_t now_ms = prepared.reply.got.now; /* from 0.6.0 on */
+            exchange_write_json (exchange, s_list (&object, now_ms ? now_ms : timestamp_now_ms ()));
             object_clear (&object);
         }
         data_deliver (&prepared, NULL);
