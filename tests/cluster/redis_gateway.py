@@ -9,11 +9,11 @@ LOOSE = ("--relaxed", "*", "--allow-flush")
 class RedisGateway:
     """Runs until the end of the test, and must then stop cleanly."""
 
-    def __init__(self, case, nodes, *options):
+    def __init__(self, case, nodes, *options, **process):
         self.case = case
         self.address = harness.host_port(harness.free_endpoints(1)[0])
         named = [word for node in nodes for word in ("--node", node.client_endpoint)]
-        self.process = start("redis", "--listen", "%s:%d" % self.address, "--timeout", "30000", *named, *options)
+        self.process = start("redis", "--listen", "%s:%d" % self.address, "--timeout", "30000", *named, *options, **process)
         case.addCleanup(self.stop)
         case.assertIn("://%s:%d serves" % self.address, self.process.stderr.readline().decode())
 

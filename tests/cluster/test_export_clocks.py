@@ -1,8 +1,9 @@
 #!/usr/bin/python3
-"""test_export_clocks.py - exports and imports go by the cluster's time, whatever the clock of their machine or of one node shows.
+"""test_export_clocks.py - exports, imports and gateways go by the cluster's time, whatever the clock of their machine or of one node shows.
 
 Environment as for test_last_release.py; `cc` builds a library that shifts a program's wall clock.
 """
+import email.utils
 import os
 import subprocess
 import tempfile
@@ -13,7 +14,10 @@ import harness
 import releases
 from cluster import ClusterCase, ask, seeds_all
 from harness import Node, wait_for
+from redis_gateway import LOOSE, RedisGateway
 from test_cli import DONE, REFUSED, Ran, environment
+from test_redis_import import ReplayedRedis
+from test_web import Web
 
 SHIFT = """
 #include <stdlib.h>
@@ -26,6 +30,19 @@ int clock_gettime (clockid_t clock, struct timespec *time)
     int result = (int) syscall (SYS_clock_gettime, clock, time);
     time->tv_sec += seconds ? atoi (seconds) : 0;
     return result;
+}
+time_t time (time_t *result)
+{
+    struct timespec now;
+    clock_gettime (CLOCK_REALTIME, &now);
+    return result ? *result = now.tv_sec : now.tv_sec;
+}
+int gettimeofday (struct timeval *result, void *zone)
+{
+    struct timespec now;
+    clock_gettime (CLOCK_REALTIME, &now);
+    *result = (struct timeval){now.tv_sec, now.tv_nsec / 1000};
+    return 0;
 }
 int timespec_get (struct timespec *time, int base)
 {
@@ -85,6 +102,26 @@ class ExportClocks(ClusterCase):
             self.check_round_trips(node, node, shift)
             self.check_newer_stays(node, node, shift)
 
+    def test_the_machine_of_a_gateway_is_ahead(self) -> None:
+        node = self.enterContext(Node(durability="none", partitions=1))
+        ahead, ends = environment(**self.shifted(WRONG)), int(time.time()) + TTL
+        with self.subTest("redis"):
+            redis = RedisGateway(self, [node], *LOOSE, env=ahead).connect()
+            for line in "SET a v", "EXPIREAT a %d" % ends, "SET b v EXAT %d" % ends, "RENAME b c":
+                redis(*line.split())
+            self.assertEqual([redis("EXPIRETIME", key) for key in "ac"], [ends, ends])
+        with self.subTest("import --redis"):
+            self.run_on(node, "import", "--redis", ReplayedRedis(self).address, shift=WRONG)
+            self.assertAlmostEqual(ask(node, SECONDS, op="ttl", key="h", field="token").get("ends", 0) / 1000, ends, delta=TTL / 4)
+        self.run_on(node, "put", "value", "v", "--ttl", str(TTL))
+        with self.subTest("web"), Web(node, env=ahead) as web:
+            wait_for(lambda: web.ask("/api/expiry?key=value")[0] == 200, "the page to know the node", SECONDS)
+            self.assertEqual([round(one["ttl"] / TTL) for one in web.json("/api/expiry?key=value")], [1])
+            [date] = web.ask("/api/key?key=value&fields=1&times=1")[1].get_all("Date")
+            self.assertAlmostEqual(email.utils.parsedate_to_datetime(date).timestamp(), time.time(), delta=TTL / 4)
+        with self.subTest("timeline"):
+            self.assertIn(node.name.encode(), self.run_on(node, "timeline", "--since", "1h", shift=WRONG).out)
+
     def test_a_folder_is_exported_whole(self) -> None:
         node = self.enterContext(Node(partitions=1))
         self.run_on(node, "put", "key", "v")
@@ -105,6 +142,7 @@ class ExportClocks(ClusterCase):
         right, fast = self.with_a_fast_last(2)
         self.run_on(right, "export", "-")
         self.assertIn("the clock of node2 is ahead", self.run_on(fast, "export", "-", status=REFUSED).err)
+        self.assertIn("wrong clock", self.run_on(fast, "import", "--redis", ReplayedRedis(self).address, status=REFUSED).err)
         self.assertIn("too few others are known", self.run_on(right, "export", "-", shift=-WRONG, status=REFUSED).err)
 
     @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")

@@ -1,12 +1,15 @@
 #!/usr/bin/python3
-"""test_redis_import.py - `cartwheel import --redis` from a real Redis, read back by a native client."""
+"""test_redis_import.py - `cartwheel import --redis` from a real or a replayed Redis, read back by a native client."""
 import os
 import random
 import signal
+import socketserver
+import threading
+import time
 import unittest
 
 import harness
-from real_redis import REDIS, SECONDS, RealRedis, Wire
+from real_redis import REDIS, SECONDS, RealRedis, Wire, encode
 from test_cli import ABSENT, DONE, REFUSED, USAGE, Ran, start
 
 MIB = 1 << 20
@@ -23,6 +26,63 @@ def stored_content(content):
     if isinstance(content, dict):
         return {b"\xffh" + name if name[:1] in b"\xff" else name: [value] for name, value in content.items()}
     return {None: [content]}
+
+
+# The end of INFO, in the form of Redis 7.0, Redis 8.8 and Valkey 9.1.
+REDIS_7 = b"# Keyspace\r\ndb0:keys=1,expires=0,avg_ttl=0"
+REDIS_8 = REDIS_7 + b",subexpiry=1\r\n\r\n# Keysizes\r\ndb0_distrib_hashes_items:2=1"
+VALKEY_9 = REDIS_7 + b",keys_with_volatile_items=1"
+
+
+class ReplayedRedis:
+    """Has one hash. `ends` is the reply to HPTTL: by default an hour, no expiry, and gone."""
+
+    def __init__(self, case: unittest.TestCase, info: bytes = REDIS_8,
+                 ends: bytes = b"*3\r\n:3600000\r\n:-1\r\n:-2") -> None:
+        replies = {b"INFO": b"$%d\r\n%s\r\n" % (len(info) + 2, info), b"SCAN 0 COUNT 128": b"*2\r\n$1\r\n0\r\n*1\r\n$1\r\nh",
+                   b"TYPE h": b"+hash", b"HLEN h": b":3", b"PTTL h": b":-1",
+                   b"HGETALL h": encode(["token", 1, b"\xff", 2, "gone", 3])[:-2],
+                   b"HPTTL h FIELDS 3 token \xff gone": ends}
+
+        class Handler(socketserver.StreamRequestHandler):
+            def handle(self) -> None:
+                while head := self.rfile.readline():
+                    lines = [self.rfile.readline()[:-2] for _ in range(2 * int(head[1:]))]
+                    self.wfile.write(replies[b" ".join(lines[1::2])] + b"\r\n")
+        server = case.enterContext(socketserver.TCPServer(("127.0.0.1", 0), Handler))
+        self.address = "%s:%d" % server.server_address
+        threading.Thread(target=server.handle_request, daemon=True).start()
+
+
+class FromNewerServers(harness.Case):
+    options = {"durability": "none", "partitions": 2}
+
+    def copy(self, status: int, *replies: bytes) -> str:
+        ran = Ran("--node", self.node.client_endpoint, "--timeout", "10000", "import", "--redis", ReplayedRedis(self, *replies).address)
+        self.assertEqual(ran.status, status, ran)
+        return ran.err
+
+    def hours_left(self) -> dict[bytes, list[int]]:
+        return {field["name"]: [round((one["ends"] / 1000 - time.time()) / 3600) for one in field["times"] if "ends" in one]
+                for field in self.ok("get", key=b"h", fields=True, times=True)["fields"]}
+
+    def test_a_key_is_read_once_with_the_expiry_of_its_fields(self) -> None:
+        for info in REDIS_8, VALKEY_9:
+            self.assertIn("imported 1 key, skipped 0", self.copy(DONE, info))
+            self.assertEqual(self.hours_left(), {b"token": [1], b"\xffh\xff": []})
+        self.copy(DONE, REDIS_7, b"-ERR unknown command 'HPTTL'")
+        self.assertEqual(self.hours_left(), {b"token": [], b"\xffh\xff": [], b"gone": []})
+        self.assertIn("imported 0 keys", self.copy(DONE, REDIS_8, b"*3" + 3 * b"\r\n:-2"))
+
+    def test_an_expiry_that_cannot_be_copied_is_reported(self) -> None:
+        for info, ends, said in ((REDIS_8, b"-ERR unknown command 'HPTTL'", "refuses HPTTL"),
+                                 (VALKEY_9, b"-ERR unknown command 'HPTTL'", "refuses HPTTL"),
+                                 (REDIS_7, b"-NOPERM", "refuses HPTTL"),
+                                 (REDIS_8, b"*4" + 4 * b"\r\n:1", "unexpected reply"),
+                                 (REDIS_8, b"*3" + 3 * b"\r\n+1", "unexpected reply"),
+                                 (REDIS_8, b"-WRONGTYPE", '"h": its type changed'),
+                                 (REDIS_8, b"*3" + 3 * b"\r\n:400000000000", '"h": a field expires in more')):
+            self.assertIn(said, self.copy(REFUSED, info, ends))
 
 
 @unittest.skipUnless(REDIS, "needs redis-tools")

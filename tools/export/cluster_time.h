@@ -18,6 +18,11 @@ typedef struct {
     char slow[LIMIT_NAME_BYTES + 1];
 } cluster_time_t;
 
+/*  The refusal of a `ttl`, with the name of such a node. */
+#define CLUSTER_TIME_WRONG                                                  \
+    "%s would set the expiry by its wrong clock; set that clock (NTP), or " \
+    "choose one other node with --node"
+
 /*  Reports a failure on standard error, also if the clocks leave the time in doubt. */
 command_exit_t cluster_time_ask (cluster_time_t *self, cw_client_t *client);
 

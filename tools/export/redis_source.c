@@ -33,6 +33,7 @@ struct redis_source {
     const char *keyspace; /* its lines of the databases that are still to be read */
     unsigned long long cursor;
     uint64_t total;
+    bool lacks_field_ends; /* it does not know HPTTL */
     redis_source_page_t page;
 };
 
@@ -97,12 +98,12 @@ static void s_send (redis_source_t *self, const char *command, const redis_sourc
     redisAppendCommandArgv (self->redis, 2, words, (size_t[]){strlen (command), key->name.size});
 }
 
-/*  Like s_receive; also NULL if the key has gone or changed, and is dropped. */
-static const redisReply *s_receive_for (redis_source_t *self, redis_source_key_t *key,
+/*  Returns the last reply if it has this type. A key that has gone or changed is dropped. */
+static const redisReply *s_check_reply (redis_source_t *self, redis_source_key_t *key,
                                         const char *command, int type)
 {
-    const redisReply *reply = s_receive (self, command, ANY_REPLY);
-    if (!reply || reply->type == type)
+    const redisReply *reply = self->reply;
+    if (reply->type == type)
         return reply;
     if (reply->type == REDIS_REPLY_NIL)
         s_drop (key, NULL);
@@ -111,6 +112,12 @@ static const redisReply *s_receive_for (redis_source_t *self, redis_source_key_t
     else
         s_fail_reply (self, command);
     return NULL;
+}
+
+static const redisReply *s_receive_for (redis_source_t *self, redis_source_key_t *key,
+                                        const char *command, int type)
+{
+    return s_receive (self, command, ANY_REPLY) ? s_check_reply (self, key, command, type) : NULL;
 }
 
 static void s_take_type (redis_source_t *self, redis_source_key_t *key)
@@ -205,6 +212,78 @@ static void s_take_content (redis_source_t *self, redis_source_key_t *key)
         key->entries.items[i].key_end.expires_ms = ends_ms;
 }
 
+/* ---- the expiry of fields (Redis 7.4, Valkey 9) ---- */
+
+static bool s_is_hash (const redis_source_key_t *key)
+{
+    return key->type && key->type->kind == LAYOUT_HASH && key->entries.count > 0;
+}
+
+static void s_ask_field_ends (redis_source_t *self, const redis_source_key_t *key)
+{
+    enum { HEAD_COUNT = 4 };
+    size_t count = HEAD_COUNT + key->entries.count;
+    char *number = print_format ("%zu", key->entries.count);
+    const bytes_t head[HEAD_COUNT] = {bytes_text ("HPTTL"), bytes_lend (key->name),
+                                      bytes_text ("FIELDS"), bytes_text (number)};
+    const char **words = (const char **) memory_new (count, sizeof *words);
+    size_t *sizes = memory_new (count, sizeof *sizes);
+    for (size_t i = 0; i < count; i++) {
+        bytes_t word = i < HEAD_COUNT ? head[i] : (bytes_t){0};
+        if (i >= HEAD_COUNT)
+            layout_read_field (key->entries.items[i - HEAD_COUNT].field, &word);
+        words[i] = word.size ? (const char *) word.data : "";
+        sizes[i] = word.size;
+    }
+    redisAppendCommandArgv (self->redis, (int) count, words, sizes);
+    free ((void *) words);
+    free (sizes);
+    free (number);
+}
+
+/*  `reply` has for each field the ms that are left; -1: no expiry; -2: it has gone. */
+static void s_set_field_ends (redis_source_t *self, redis_source_key_t *key,
+                              const redisReply *reply)
+{
+    const cluster_time_t *time = self->options->time;
+    entries_t live = {0};
+    long long max_ms = 0;
+    for (size_t i = 0; i < reply->elements && !self->error; i++) {
+        entry_t *entry = &key->entries.items[i];
+        long long left_ms = reply->element[i]->integer;
+        if (reply->element[i]->type != REDIS_REPLY_INTEGER)
+            s_fail_reply (self, "HPTTL");
+        if (left_ms > 0)
+            entry->end.expires_ms = cluster_time_ms (time) + (uint64_t) left_ms;
+        if (left_ms > 0 || left_ms == -1)
+            entries_add (&live, entry);
+        max_ms = left_ms > max_ms ? left_ms : max_ms;
+    }
+    entries_clear (&key->entries);
+    key->entries = live;
+    if (max_ms > LIMIT_TTL_S * 1000ll)
+        s_drop (key, memory_string ("a field expires in more than ten years"));
+    else if (max_ms > 0 && (*time->fast || *time->slow))
+        s_drop (key, print_format (CLUSTER_TIME_WRONG, *time->fast ? time->fast : time->slow));
+}
+
+static void s_take_field_ends (redis_source_t *self, redis_source_key_t *key)
+{
+    const redisReply *reply = s_receive (self, "HPTTL", ANY_REPLY);
+    if (!reply)
+        return;
+    /* A server that counts such fields has the command, unless its settings hide it. */
+    if (s_is_error (reply, "ERR unknown command") && !strstr (self->info, ",subexpiry=") &&
+        !strstr (self->info, ",keys_with_volatile_items="))
+        self->lacks_field_ends = true;
+    else if (!s_check_reply (self, key, "HPTTL", REDIS_REPLY_ARRAY))
+        return;
+    else if (reply->elements == key->entries.count)
+        s_set_field_ends (self, key, reply);
+    else
+        s_fail_reply (self, "HPTTL");
+}
+
 /* ---- pages ---- */
 
 static void s_clear_page (redis_source_page_t *page)
@@ -259,6 +338,14 @@ static void s_read_keys (redis_source_t *self, redis_source_key_t *keys, size_t 
     for (size_t i = 0; i < count; i++)
         if (keys[i].type)
             s_take_content (self, &keys[i]);
+    if (self->lacks_field_ends)
+        return;
+    for (size_t i = 0; i < count; i++)
+        if (s_is_hash (&keys[i]))
+            s_ask_field_ends (self, &keys[i]);
+    for (size_t i = 0; i < count; i++)
+        if (s_is_hash (&keys[i]))
+            s_take_field_ends (self, &keys[i]);
 }
 
 /*  Reads the number behind the next `label`, and moves on. False if there is none. */
@@ -321,6 +408,9 @@ static void s_read_info (redis_source_t *self)
     const char *rest = self->keyspace = strstr (self->info, "# Keyspace");
     if (!rest && !self->error)
         self->error = memory_string ("names no databases in its reply to INFO; is it a proxy?");
+    char *end = rest ? strstr (self->info + (rest - self->info), "\n#") : NULL;
+    if (end) /* in Redis 8, the lines of the next section begin with "db" too */
+        *end = 0;
     for (uint64_t keys; rest && s_find_number (&rest, ":keys=", &keys);)
         self->total += keys;
 }

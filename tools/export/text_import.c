@@ -50,9 +50,7 @@ static char *s_check_limits (const text_import_t *self, const entry_t *entry)
     const cluster_time_t *time = &self->limits.time;
     if ((*time->fast || *time->slow) &&
         (entry->end.ttl_s || entry->end.expires_ms || entry->key_end.ttl_s))
-        return print_format ("%s would set the expiry by its wrong clock; set that clock (NTP), or "
-                             "choose one other node with --node",
-                             *time->fast ? time->fast : time->slow);
+        return print_format (CLUSTER_TIME_WRONG, *time->fast ? time->fast : time->slow);
     return NULL;
 }
 
