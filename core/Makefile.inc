@@ -18,6 +18,7 @@ libcore_a_SOURCES += \
 	%D%/hlc.c %D%/hlc.h \
 	%D%/in_flight.c %D%/in_flight.h \
 	%D%/key_end.c %D%/key_end.h \
+	%D%/lifetime.c %D%/lifetime.h \
 	%D%/mark.c %D%/mark.h \
 	%D%/merkle.c %D%/merkle.h \
 	%D%/object.c %D%/object.h \

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
-#include "key_end.h"
+#include "hlc.h"
 #include "mark.h"
 
 #define SCOPES_DOTS_MOST (1u << 22) /* in the scopes of one write, before they are trimmed */
@@ -13,6 +13,7 @@
 typedef struct {
     edit_t edit;         /* borrows; the amount of an add becomes the sum of its share */
     size_t index;        /* in the changes */
+    bool met;            /* an add has met the newest share of its actor */
     dot_t origin;        /* of the share that an add replaces */
     uint64_t present_ms; /* the last end of the values that a put finds; 0: there are none */
 } step_t;
@@ -111,18 +112,29 @@ bool changes_are_in (const changes_t *self, const object_t *object, bytes_t put_
 
 /* ---- what goes ---- */
 
+/*  The hybrid clock of the new end. A late mint dates it back, so that it hides no write that was
+ *  made after its time. */
+static uint64_t s_end_hlc (const applying_t *self)
+{
+    const changer_t *changer = self->changer;
+    bool late = changer->writer != NULL && changer->asked_ms < self->ends &&
+                self->ends <= changer->wall_ms && self->ends <= changer->hlc >> 16;
+    return late ? hlc_at (self->ends, 0) - 1 : changer->hlc;
+}
+
 /*  A put or a delete as a single write. Its dot only says whether it has a value. */
 static write_t s_write (const applying_t *self, const edit_t *edit)
 {
     bool puts = edit->kind == EDIT_PUT, wins = self->changer->latest && edit->field.size == 0;
-    return (write_t){.context = self->changer->context,
-                     .value = bytes_lend (edit->value),
-                     .dot.counter = puts,
-                     .flags =
-                         (uint8_t) ((wins ? SIBLING_LATEST : 0) | (puts ? 0 : SIBLING_DELETED)),
-                     .ends = edit->ends,
-                     .field = bytes_lend (edit->field),
-                     .fields = true};
+    return (write_t){
+        .context = self->changer->context,
+        .value = bytes_lend (edit->value),
+        .dot.counter = puts,
+        .flags = (uint8_t) ((wins ? SIBLING_LATEST : 0) | (puts ? 0 : SIBLING_DELETED)),
+        .ends = edit->ends,
+        .note = puts && self->changer->writer != NULL ? self->changer->writer->note : 0,
+        .field = bytes_lend (edit->field),
+        .fields = true};
 }
 
 static bool s_replaces (const applying_t *self, const step_t *step, const sibling_t *sibling)
@@ -136,7 +148,8 @@ static bool s_replaces (const applying_t *self, const step_t *step, const siblin
 static bool s_goes (const sibling_t *sibling, const void *argument)
 {
     const applying_t *self = argument;
-    if (((sibling->flags & SIBLING_END) && self->ends > 0 && sibling->hlc < self->changer->hlc) ||
+    if (((sibling->flags & SIBLING_END) && self->ends > 0 && sibling->hlc < s_end_hlc (self) &&
+         lifetime_replaces (self->changer->writer, sibling)) ||
         ((sibling->flags & SIBLING_DAMAGED) && self->count > 0))
         return true;
     const step_t *removal = self->whole ? self->steps : s_find (self, sibling->field, EDIT_DELETE);
@@ -174,13 +187,16 @@ static bool s_remember (const applying_t *self, const context_t *local, context_
 /*  Gives each put the end of the present values, and the key its end again if that is deleted. */
 static void s_keep_ends (applying_t *self, const object_t *local)
 {
-    uint64_t key_ms = key_end_time (local);
+    key_ends_t ends;
+    lifetime_t present = lifetime_view (local, self->changer->wall_ms);
+    uint64_t key_ms = present.since == LIFETIME_ENDED ? UINT64_MAX : present.ends_ms;
+    key_end_collect (local, &ends);
     for (size_t i = 0; i < local->siblings.count; i++) {
         const sibling_t *sibling = &local->siblings.items[i];
         step_t *put = s_find (self, sibling->field, EDIT_PUT);
         uint64_t ends_ms = sibling->ends > 0 ? sibling->ends : UINT64_MAX;
         if (put != NULL && !(sibling->flags & (SIBLING_DELETED | SIBLING_SHARE)) &&
-            ends_ms > self->changer->wall_ms && ends_ms > put->present_ms)
+            key_end_expiry (&ends, sibling) > self->changer->wall_ms && ends_ms > put->present_ms)
             put->present_ms = ends_ms;
     }
     for (step_t *step = self->steps; step < self->steps + self->count; step++)
@@ -190,31 +206,39 @@ static void s_keep_ends (applying_t *self, const object_t *local)
         self->ends = key_ms;
 }
 
-/*  Takes the `ttl` off the key's own values. */
-static void s_renew (sibling_list_t *siblings, uint64_t wall_ms)
+/*  Takes the `ttl` off the key's own values that the new end holds for. */
+static void s_renew (const applying_t *self, sibling_list_t *siblings)
 {
     for (size_t i = 0; i < siblings->count; i++) {
         sibling_t *sibling = &siblings->items[i];
-        if (sibling->field.size == 0 && sibling->ends > wall_ms) {
+        if (sibling->field.size == 0 && sibling->ends > self->changer->wall_ms &&
+            (sibling->hlc <= s_end_hlc (self) || sibling->hlc >> 16 < self->ends)) {
             sibling->flags |= SIBLING_RENEWED;
             sibling->ends = 0;
         }
     }
 }
 
-/*  Moves the shares of this actor into the adds that replace them. */
+/*  Moves the newest shares of this actor into the adds that go on with them. */
 static void s_take_shares (applying_t *self, sibling_list_t *siblings)
 {
     size_t kept = 0;
-    for (size_t i = 0; i < siblings->count; i++) {
-        const sibling_t *sibling = &siblings->items[i];
-        bool own = sibling->dot.actor == self->changer->dots.actor;
-        step_t *add = own ? s_find (self, sibling->field, EDIT_ADD) : NULL;
-        if (add != NULL && share_take (sibling, &add->edit.amount))
-            add->origin = share_origin (sibling);
-        else
-            siblings->items[kept++] = *sibling;
+    for (size_t i = siblings->count; i-- > 0;) {
+        sibling_t *share = &siblings->items[i];
+        bool own = share->dot.actor == self->changer->dots.actor && (share->flags & SIBLING_SHARE);
+        step_t *add = own ? s_find (self, share->field, EDIT_ADD) : NULL;
+        if (add == NULL || add->met)
+            continue;
+        add->met = true;
+        if (lifetime_continues (self->changer->writer, share) &&
+            share_take (share, &add->edit.amount)) {
+            add->origin = share_origin (share);
+            share->dot.counter = 0;
+        }
     }
+    for (size_t i = 0; i < siblings->count; i++)
+        if (siblings->items[i].dot.counter > 0)
+            siblings->items[kept++] = siblings->items[i];
     siblings->count = kept;
 }
 
@@ -228,7 +252,8 @@ static bool s_make (const applying_t *self, const step_t *step, sibling_list_t *
 {
     const edit_t *edit = &step->edit;
     if (edit->kind == EDIT_ADD) {
-        addition_t total = {s_dot (self), self->changer->hlc, edit->field, edit->amount};
+        addition_t total = {s_dot (self), self->changer->hlc, edit->field, edit->amount,
+                            self->changer->writer};
         siblings->items[siblings->count++] =
             share_make (&total, step->origin.actor != 0 ? step->origin : total.dot);
         return total.amount <= LIMIT_COUNT_MOST && total.amount >= -LIMIT_COUNT_MOST;
@@ -243,7 +268,8 @@ static bool s_make (const applying_t *self, const step_t *step, sibling_list_t *
                         .flags = write.flags,
                         .ends = write.ends,
                         .value = write.value,
-                        .field = write.field};
+                        .field = write.field,
+                        .note = write.note};
     return true;
 }
 
@@ -262,14 +288,17 @@ bool changes_apply (const changes_t *changes, const changer_t *changer, const ob
     bool fits = s_remember (&self, &local->context, &result->context);
     object_keep (local, s_goes, &self, siblings);
     if (changes->ends > 0)
-        s_renew (siblings, changer->wall_ms);
+        s_renew (&self, siblings);
     s_take_shares (&self, siblings);
     size_t kept = siblings->count;
     siblings->items = memory_resize (siblings->items, kept + self.count + 1, sizeof (sibling_t));
     for (size_t i = 0; i < self.count && fits; i++)
         fits = s_make (&self, &self.steps[i], siblings);
     if (self.ends > 0) {
-        sibling_t end = key_end_make (s_dot (&self), changer->hlc, self.ends);
+        sibling_t end = key_end_make (s_dot (&self), s_end_hlc (&self), self.ends);
+        if (changer->writer != NULL)
+            end.note =
+                changer->writer->seen.since < end.hlc ? changer->writer->seen.since : end.hlc;
         end.put_id = context_dot_as_id (s_end_id (changer->put_id));
         siblings->items[siblings->count++] = end;
     }

@@ -7,7 +7,7 @@
 #ifndef CARTWHEEL_CHANGES_H
 #define CARTWHEEL_CHANGES_H
 
-#include "object.h"
+#include "lifetime.h"
 
 /*  edit_t.kind. A delete without a field is of the whole key. */
 typedef enum { EDIT_DELETE, EDIT_PUT, EDIT_ADD } edit_kind_t;
@@ -32,15 +32,17 @@ typedef struct {
     bytes_t shares;           /* that its context carries (mark.h) */
     bytes_t put_id;           /* 16 bytes */
     dot_source_t dots;
-    uint64_t hlc;     /* later than all that the client and the state have seen */
-    uint64_t wall_ms; /* values that have ended by then are not renewed */
-    bool latest;      /* the last write wins */
+    uint64_t hlc;               /* later than all that the client and the state have seen */
+    uint64_t wall_ms;           /* values that have ended by then are not renewed */
+    bool latest;                /* the last write wins */
+    uint64_t asked_ms;          /* when the coordinator took the request */
+    const key_writer_t *writer; /* NULL: no version gets a note */
 } changer_t;
 
 /*  Makes the new state, which borrows from all arguments. The caller clears it in any case. Returns
  *  false if a share or the context would be over its limit.
  *
- *  A new end replaces the older ends of the state, and the `ttl` of the key's own values. With
+ *  A new end replaces older ends (lifetime_replaces), and the `ttl` of the key's own values. With
  *  `keep_ttl`, a put ends with the present values of its field. The edit's own end then holds only
  *  if there are none, and the key has no end. */
 bool changes_apply (const changes_t *changes, const changer_t *changer, const object_t *local,

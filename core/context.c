@@ -386,7 +386,9 @@ bytes_t context_seal (const context_t *self, uint64_t key_hash, seen_times_t see
                             .fields = seen.fields,
                             .shares = seen.shares,
                             .over = seen.over,
-                            .ends = seen.ends};
+                            .ends = seen.ends,
+                            .key_ends = seen.lifetime.ends_ms,
+                            .key_since = seen.lifetime.since};
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
     codec_encode (&context_token_schema, &blob, &buffer);
@@ -422,7 +424,8 @@ int context_open (bytes_t bytes, uint64_t key_hash, context_t *self, seen_times_
                            .fields = blob.fields,
                            .shares = blob.shares,
                            .over = blob.over,
-                           .ends = blob.ends};
+                           .ends = blob.ends,
+                           .lifetime = {blob.key_ends, blob.key_since}};
     return 0;
 }
 

@@ -7,6 +7,7 @@
 #include "bytes_map.h"
 #include "hash.h"
 #include "hlc.h"
+#include "key_end.h"
 
 #define PLAN (SIBLING_FOLD | SIBLING_DELETED)
 #define PARTS_COUNT 60u /* of one plan, which then fits the least limits/value */
@@ -14,6 +15,8 @@
 typedef struct {
     const fold_step_t *step;
     object_t *result;
+    key_ends_t ends;
+    uint64_t ends_ms; /* the last end among the shares of the count at hand */
     uint64_t counter; /* of the last new plan */
     uint64_t digest;
     bool changed;
@@ -93,6 +96,12 @@ static int s_by_field (const void *a, const void *b)
     return order != 0 ? order : context_compare_dots (other.dot, one.dot);
 }
 
+/*  A fold has one end, so it takes only the shares that end last. A purge removes the others. */
+static bool s_ends_apart (const folder_t *self, const sibling_t *sibling)
+{
+    return !(sibling->flags & SIBLING_MARK) && key_end_of (&self->ends, sibling) != self->ends_ms;
+}
+
 /*  Each delete makes a mark again, so its own dot and its copies do not count. */
 static void s_digest (folder_t *self, const object_t *count)
 {
@@ -106,7 +115,7 @@ static void s_digest (folder_t *self, const object_t *count)
         uint8_t data[sizeof numbers];
         for (size_t k = 0; k < sizeof numbers / 8; k++)
             bytes_write_number (data + 8 * k, numbers[k], 8);
-        self->digest += hash_bytes (bytes_view (data, sizeof data));
+        self->digest += hash_bytes (bytes_view (data, sizeof data)) << s_ends_apart (self, sibling);
     }
 }
 
@@ -125,15 +134,15 @@ static void s_plan (folder_t *self, const object_t *count)
     uint8_t value[(PARTS_COUNT + 1) * FOLD_BYTES];
     size_t parts = 0;
     int64_t sum = 0;
-    uint64_t newest = 0;
+    const sibling_t *newest = NULL;
     for (size_t i = 0; i < count->siblings.count && parts < PARTS_COUNT; i++) {
         const sibling_t *share = &count->siblings.items[i];
-        if (!s_is_share (share) || !s_add (count, share, &sum))
+        if (!s_is_share (share) || s_ends_apart (self, share) || !s_add (count, share, &sum))
             continue;
         uint8_t *part = value + ++parts * FOLD_BYTES;
         bytes_write_number (part, share->dot.actor, 8);
         bytes_write_number (part + 8, share->dot.counter, 8);
-        newest = share->hlc > newest ? share->hlc : newest;
+        newest = newest == NULL || share->hlc > newest->hlc ? share : newest;
     }
     if (parts < 2)
         return;
@@ -142,7 +151,8 @@ static void s_plan (folder_t *self, const object_t *count)
     sibling_list_t *siblings = &self->result->siblings;
     siblings->items[siblings->count++] =
         (sibling_t){.dot = {self->step->actor, ++self->counter},
-                    .hlc = hlc_next (0, newest),
+                    .hlc = hlc_next (0, newest->hlc),
+                    .note = newest->note,
                     .flags = PLAN,
                     .value = bytes_copy (value, (parts + 1) * FOLD_BYTES),
                     .field = count->siblings.items[0].field};
@@ -150,8 +160,8 @@ static void s_plan (folder_t *self, const object_t *count)
 }
 
 /*  Turns the plan into a share, with the origin of an earlier fold or of the oldest part. False if
- *  a write has removed something of a part. */
-static bool s_carry_out (object_t *count, sibling_t *plan)
+ *  a write has removed something of a part, or their ends differ. */
+static bool s_carry_out (const folder_t *self, object_t *count, sibling_t *plan)
 {
     sibling_t *parts[PARTS_COUNT], *oldest = NULL;
     size_t found = 0;
@@ -161,14 +171,15 @@ static bool s_carry_out (object_t *count, sibling_t *plan)
          i < count->siblings.count && found < PARTS_COUNT && fold_part (plan, found, &next); i++) {
         sibling_t *share = &count->siblings.items[i];
         if (!s_is_share (share) || context_compare_dots (share->dot, next) != 0 ||
-            !s_add (count, share, &sum))
+            s_ends_apart (self, share) || !s_add (count, share, &sum))
             continue;
         parts[found++] = share;
         if (oldest == NULL || share->flags > oldest->flags ||
             (share->flags == oldest->flags && share->hlc < oldest->hlc))
             oldest = share;
     }
-    if (oldest == NULL || fold_part (plan, found, &next) || sum != share_read (plan).sum)
+    if (oldest == NULL || s_ends_apart (self, plan) || fold_part (plan, found, &next) ||
+        sum != share_read (plan).sum)
         return false;
     plan->flags = SIBLING_FOLD | SIBLING_SHARE;
     plan->put_id = context_dot_as_id (share_origin (oldest));
@@ -197,9 +208,14 @@ static void s_keep (folder_t *self, const object_t *count)
 static void s_advance (folder_t *self, object_t *count)
 {
     size_t plans = 0;
+    self->ends_ms = 0;
+    for (size_t i = 0; i < count->siblings.count; i++) {
+        const sibling_t *sibling = &count->siblings.items[i];
+        uint64_t ends_ms = s_is_share (sibling) ? key_end_of (&self->ends, sibling) : 0;
+        self->ends_ms = ends_ms > self->ends_ms ? ends_ms : self->ends_ms;
+        plans += sibling->flags == PLAN;
+    }
     s_digest (self, count);
-    for (size_t i = 0; i < count->siblings.count; i++)
-        plans += count->siblings.items[i].flags == PLAN;
     if (plans == 0)
         s_plan (self, count);
     for (size_t i = 0; i < count->siblings.count; i++) {
@@ -207,7 +223,7 @@ static void s_advance (folder_t *self, object_t *count)
         if (plan->flags != PLAN)
             continue;
         bool ripe = s_wait_ms (plan, self->step->wall_ms, self->step->grace_ms) == 0;
-        if (plans > 1 || (ripe && !s_carry_out (count, plan)))
+        if (plans > 1 || (ripe && !s_carry_out (self, count, plan)))
             plan->flags = 0;
     }
     s_keep (self, count);
@@ -233,6 +249,7 @@ uint64_t fold_advance (const object_t *object, const fold_step_t *step, object_t
     *result = (object_t){0};
     if (all == 0 || context_reach (&object->context, step->actor) > 0)
         return 0;
+    key_end_collect (object, &self.ends);
     sibling_list_t past = {.items = memory_new (all, sizeof (sibling_t))};
     result->siblings.items = memory_new (all + all / 2, sizeof (sibling_t));
     for (size_t i = 0; i < all; i++) {

@@ -1,41 +1,119 @@
 /*  key_end.c - see key_end.h. */
 #include "key_end.h"
 
+#include "messages/memory.h"
+
+void key_end_collect (const object_t *object, key_ends_t *ends)
+{
+    ends->count = 0;
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *end = &object->siblings.items[i];
+        if (!(end->flags & SIBLING_END))
+            continue;
+        size_t at = ends->count;
+        ends->count += ends->count < KEY_ENDS_COUNT;
+        /* They are sorted by dot, so of equal clocks the later dot wins. */
+        for (; at > 0 && ends->items[at - 1]->hlc <= end->hlc; at--)
+            if (at < KEY_ENDS_COUNT)
+                ends->items[at] = ends->items[at - 1];
+        if (at < KEY_ENDS_COUNT)
+            ends->items[at] = end;
+    }
+}
+
+uint64_t key_end_read (const sibling_t *end)
+{
+    return bytes_read_number (end->value.data, END_BYTES);
+}
+
+uint64_t key_end_of (const key_ends_t *ends, const sibling_t *version)
+{
+    uint64_t noted_ms = version->note > 0 ? version->note : UINT64_MAX, ends_ms = noted_ms;
+    for (size_t i = ends->count; i-- > 0;) {
+        const sibling_t *end = ends->items[i];
+        uint64_t its_ms = key_end_read (end);
+        if (end->hlc < version->hlc) /* it holds for the writes before its time */
+            ends_ms = version->hlc >> 16 < its_ms ? its_ms : noted_ms;
+        else if (end->hlc >> 16 < ends_ms || end->note <= version->hlc) /* it came in time */
+            ends_ms = its_ms;
+    }
+    return ends_ms;
+}
+
+uint64_t key_end_expiry (const key_ends_t *ends, const sibling_t *version)
+{
+    uint64_t key_ms = key_end_of (ends, version);
+    return version->ends > 0 && version->ends < key_ms ? version->ends : key_ms;
+}
+
+bool key_end_any (const object_t *object)
+{
+    for (size_t i = 0; i < object->siblings.count; i++)
+        if ((object->siblings.items[i].flags & SIBLING_END) || object->siblings.items[i].note > 0)
+            return true;
+    return false;
+}
+
 const sibling_t *key_end_find (const object_t *object)
 {
-    const sibling_t *newest = NULL;
+    key_ends_t ends;
+    key_end_collect (object, &ends);
+    return ends.count > 0 ? ends.items[0] : NULL;
+}
+
+/*  The earliest and the latest key_end_of. Without values and shares, the first is the greater. */
+static void s_span (const object_t *object, uint64_t *first_ms, uint64_t *last_ms)
+{
+    key_ends_t ends;
+    key_end_collect (object, &ends);
+    *first_ms = UINT64_MAX;
+    *last_ms = 0;
     for (size_t i = 0; i < object->siblings.count; i++) {
-        const sibling_t *sibling = &object->siblings.items[i];
-        /* They are sorted by dot, so of equal clocks the later dot wins. */
-        if ((sibling->flags & SIBLING_END) && (newest == NULL || sibling->hlc >= newest->hlc))
-            newest = sibling;
+        if (object->siblings.items[i].flags & SIBLING_DELETED)
+            continue;
+        uint64_t its_ms = key_end_of (&ends, &object->siblings.items[i]);
+        *first_ms = its_ms < *first_ms ? its_ms : *first_ms;
+        *last_ms = its_ms > *last_ms ? its_ms : *last_ms;
     }
-    return newest;
+}
+
+uint64_t key_end_first (const object_t *object)
+{
+    uint64_t first_ms = UINT64_MAX, last_ms;
+    if (key_end_any (object))
+        s_span (object, &first_ms, &last_ms);
+    return first_ms;
 }
 
 uint64_t key_end_time (const object_t *object)
 {
+    uint64_t first_ms, last_ms;
+    s_span (object, &first_ms, &last_ms);
+    if (first_ms <= last_ms)
+        return last_ms;
     const sibling_t *newest = key_end_find (object);
-    return newest != NULL ? bytes_read_number (newest->value.data, END_BYTES) : UINT64_MAX;
+    return newest != NULL ? key_end_read (newest) : UINT64_MAX;
 }
 
 uint64_t key_end_last (const object_t *object, const bytes_t *field)
 {
-    uint64_t last_ms = 0, key_ms = key_end_time (object);
-    for (size_t i = 0; i < object->siblings.count && last_ms < key_ms; i++) {
+    key_ends_t ends;
+    uint64_t last_ms = 0;
+    key_end_collect (object, &ends);
+    for (size_t i = 0; i < object->siblings.count && last_ms < UINT64_MAX; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
-        uint64_t ends_ms = sibling->ends > 0 ? sibling->ends : UINT64_MAX;
         bool meant = field == NULL || bytes_equal (sibling->field, *field) ||
                      (sibling->flags & SIBLING_DAMAGED);
-        if (meant && !(sibling->flags & SIBLING_DELETED) && ends_ms > last_ms)
-            last_ms = ends_ms;
+        uint64_t ends_ms =
+            meant && !(sibling->flags & SIBLING_DELETED) ? key_end_expiry (&ends, sibling) : 0;
+        last_ms = ends_ms > last_ms ? ends_ms : last_ms;
     }
-    return last_ms < key_ms ? last_ms : key_ms;
+    return last_ms;
 }
 
 bool key_end_is_over (const object_t *object, uint64_t wall_ms)
 {
-    return key_end_time (object) < UINT64_MAX && key_end_last (object, NULL) <= wall_ms;
+    return key_end_last (object, NULL) <= wall_ms && key_end_time (object) < UINT64_MAX;
 }
 
 sibling_t key_end_make (dot_t dot, uint64_t hlc, uint64_t ends_ms)
@@ -48,24 +126,59 @@ sibling_t key_end_make (dot_t dot, uint64_t hlc, uint64_t ends_ms)
                        .value = bytes_copy (value, sizeof value)};
 }
 
+/* ---- removal ---- */
+
 void key_end_empty (sibling_t *version)
 {
     version->flags |= SIBLING_DELETED | SIBLING_RENEWED;
     version->value = bytes_view (NULL, 0);
-    version->ends = 0;
+    version->ends = version->note = 0;
 }
 
-static bool s_is_removed (const sibling_t *sibling, const void *context)
+void key_end_drop (const object_t *object, object_goes_fn *goes, const void *argument,
+                   object_t *result)
 {
-    return !(sibling->flags & SIBLING_LATEST) && object_covers (context, sibling);
+    *result = (object_t){0};
+    codec_copy (&context_schema, &object->context, &result->context);
+    result->siblings.items = memory_new (object->siblings.count, sizeof (sibling_t));
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        sibling_t sibling = object_lend (&object->siblings.items[i]);
+        bool gone = goes (&sibling, argument);
+        if (gone)
+            key_end_empty (&sibling);
+        if (!gone || (sibling.flags & SIBLING_LATEST))
+            result->siblings.items[result->siblings.count++] = sibling;
+    }
+}
+
+static bool s_is_covered (const sibling_t *sibling, const void *context)
+{
+    return object_covers (context, sibling);
 }
 
 void key_end_remove (const object_t *object, const context_t *context, object_t *result)
 {
-    *result = (object_t){0};
+    key_end_drop (object, s_is_covered, context, result);
+    context_clear (&result->context);
     context_join (&object->context, context, &result->context);
-    object_keep (object, s_is_removed, context, &result->siblings);
-    for (size_t i = 0; i < result->siblings.count; i++)
-        if (object_covers (context, &result->siblings.items[i]))
-            key_end_empty (&result->siblings.items[i]);
+}
+
+typedef struct {
+    key_ends_t ends;
+    uint64_t wall_ms;
+    bool all;
+} expiring_t;
+
+static bool s_has_ended (const sibling_t *sibling, const void *argument)
+{
+    const expiring_t *self = argument;
+    return self->all || (!(sibling->flags & SIBLING_DELETED) &&
+                         key_end_of (&self->ends, sibling) <= self->wall_ms);
+}
+
+void key_end_expire (const object_t *object, uint64_t wall_ms, object_t *result)
+{
+    expiring_t expiring = {.wall_ms = wall_ms, .all = key_end_time (object) <= wall_ms};
+    key_end_collect (object, &expiring.ends);
+    key_end_drop (object, s_has_ended, &expiring, result);
 }

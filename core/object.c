@@ -74,7 +74,7 @@ int object_decode (bytes_t state, object_t *object)
 }
 
 /*  Upper bounds for the encoding of a sibling without its value, and of a dot. */
-#define SIBLING_BYTES 64u
+#define SIBLING_BYTES 80u
 #define DOT_BYTES 20u
 
 bool object_fits (const object_t *object)
@@ -139,6 +139,13 @@ static void s_keep_latest (sibling_list_t *siblings)
     siblings->count = kept;
 }
 
+/*  Of two forms of one version. A version may lose its value, and a renewal that an owner has
+ *  missed overrides that. Programs of 0.5.0 drop notes. */
+static bool s_is_later (const sibling_t *one, const sibling_t *other)
+{
+    return one->flags != other->flags ? one->flags > other->flags : one->note > other->note;
+}
+
 void object_merge (const object_t *a, const object_t *b, object_t *result)
 {
     uint8_t flags = 0;
@@ -154,8 +161,7 @@ void object_merge (const object_t *a, const object_t *b, object_t *result)
                         ? -1
                         : context_compare_dots (a->siblings.items[i].dot, b->siblings.items[j].dot);
         const sibling_t *sibling = order <= 0 ? &a->siblings.items[i] : &b->siblings.items[j];
-        /* A version may lose its value, and a renewal that an owner has missed overrides that. */
-        if (order == 0 && b->siblings.items[j].flags > sibling->flags)
+        if (order == 0 && s_is_later (&b->siblings.items[j], sibling))
             sibling = &b->siblings.items[j];
         flags |= sibling->flags;
         /* If only one side has the sibling, the other has not seen it or has seen it replaced. */
@@ -241,7 +247,7 @@ bool object_typed (const object_t *object)
     if (object->context.scopes.count > 0)
         return true;
     for (size_t i = 0; i < object->siblings.count; i++)
-        if (object->siblings.items[i].field.size > 0 ||
+        if (object->siblings.items[i].field.size > 0 || object->siblings.items[i].note > 0 ||
             (object->siblings.items[i].flags & (SIBLING_SHARE | SIBLINGS_OF_CHANGES)))
             return true;
     return false;
@@ -523,6 +529,7 @@ bool object_mint (const object_t *local, const write_t *write, object_t *result,
                                           .hlc = write->hlc,
                                           .flags = write->flags,
                                           .ends = write->ends,
+                                          .note = write->note,
                                           .value = bytes_lend (write->value),
                                           .field = bytes_lend (write->field),
                                       });

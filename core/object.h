@@ -134,6 +134,7 @@ typedef struct {
     uint64_t hlc;  /* later than all that the client and this state have seen */
     uint8_t flags; /* of the new sibling */
     uint64_t ends; /* likewise: ms since 1970, or 0 */
+    uint64_t note; /* likewise (key_end.h) */
     bytes_t field; /* likewise; empty: the key's own value */
     bool fields;   /* the client has seen that the key has fields */
 } write_t;

@@ -21,8 +21,8 @@ enum {
     ARRAY_16 = 0xdc
 };
 
-/*  The members of an encoded sibling: without its tail, with `ends`, and with `field` too. */
-enum { MEMBERS_PLAIN = 5, MEMBERS_ENDS, MEMBERS_FIELD };
+/*  The members of an encoded sibling: without its tail, and up to each member of the tail. */
+enum { MEMBERS_PLAIN = 5, MEMBERS_ENDS, MEMBERS_FIELD, MEMBERS_NOTE };
 
 #define FIXARRAY_MOST 15u
 #define MOST_DOT_BYTES 19u
@@ -147,7 +147,7 @@ __attribute__ ((flatten)) static bool s_read_siblings (reader_t reader, sibling_
 {
     for (size_t i = 0; i < siblings.count; i++) {
         sibling_t *sibling = &siblings.items[i];
-        size_t members = s_read_members (&reader, MEMBERS_PLAIN, MEMBERS_FIELD);
+        size_t members = s_read_members (&reader, MEMBERS_PLAIN, MEMBERS_NOTE);
         s_read_dot (&reader, &sibling->dot);
         s_read_run (&reader, LIMIT_PUT_ID_BYTES, &sibling->put_id);
         sibling->hlc = s_read_number (&reader);
@@ -156,8 +156,10 @@ __attribute__ ((flatten)) static bool s_read_siblings (reader_t reader, sibling_
         s_read_run (&reader, LIMIT_VALUE_BYTES, &sibling->value);
         if (members >= MEMBERS_ENDS)
             sibling->ends = s_read_number (&reader);
-        if (members == MEMBERS_FIELD)
+        if (members >= MEMBERS_FIELD)
             s_read_run (&reader, LIMIT_FIELD_BYTES, &sibling->field);
+        if (members == MEMBERS_NOTE)
+            sibling->note = s_read_number (&reader);
     }
     return !reader.failed && reader.at == reader.end;
 }
@@ -242,9 +244,10 @@ static int s_append_context (const context_t *context, buffer_t *buffer)
 
 static uint8_t *s_write_sibling (uint8_t *at, const sibling_t *sibling)
 {
-    unsigned members = sibling->field.size > 0 ? MEMBERS_FIELD
-                       : sibling->ends > 0     ? MEMBERS_ENDS
-                                               : MEMBERS_PLAIN;
+    unsigned members = sibling->note > 0         ? MEMBERS_NOTE
+                       : sibling->field.size > 0 ? MEMBERS_FIELD
+                       : sibling->ends > 0       ? MEMBERS_ENDS
+                                                 : MEMBERS_PLAIN;
     *at++ = (uint8_t) (FIXARRAY + members);
     at = s_write_dot (at, sibling->dot);
     at = s_write_run (at, &sibling->put_id);
@@ -253,7 +256,9 @@ static uint8_t *s_write_sibling (uint8_t *at, const sibling_t *sibling)
     at = s_write_run (at, &sibling->value);
     if (members >= MEMBERS_ENDS)
         at = s_write_number (at, sibling->ends);
-    return members == MEMBERS_FIELD ? s_write_run (at, &sibling->field) : at;
+    if (members >= MEMBERS_FIELD)
+        at = s_write_run (at, &sibling->field);
+    return members == MEMBERS_NOTE ? s_write_number (at, sibling->note) : at;
 }
 
 /*  The generic codec takes a sibling that is out of bounds, or for which the buffer has to grow. */

@@ -267,7 +267,7 @@ void ring_follow (ring_t **ring_p, const message_t *message, effects_t *effects)
 void ring_apply_peers (ring_t *self, const peers_t *peers, uint64_t now_us)
 {
     s_free_table (self, &self->spare);
-    self->heard_us = now_us;
+    self->heard_us = peers->at_us > 0 && peers->at_us < now_us ? peers->at_us : now_us;
     for (size_t i = 0; i < peers->peers.count; i++) {
         const peer_status_t *peer = &peers->peers.items[i];
         size_t row = s_row (self, peer->node);

@@ -95,10 +95,15 @@ bool share_sum (const object_t *object, bytes_t field, int64_t *sum)
     return counted;
 }
 
-/*  Whether it is the share that the addition replaces. */
-static bool s_is_replaced (const sibling_t *sibling, const addition_t *addition)
+/*  The share that the addition replaces, or NULL. */
+static const sibling_t *s_replaced (const object_t *local, const addition_t *addition)
 {
-    return s_is_of (sibling, addition->field) && sibling->dot.actor == addition->dot.actor;
+    for (size_t i = local->siblings.count; i-- > 0;) {
+        const sibling_t *share = &local->siblings.items[i];
+        if (share->dot.actor == addition->dot.actor && s_is_of (share, addition->field))
+            return lifetime_continues (addition->writer, share) ? share : NULL;
+    }
+    return NULL;
 }
 
 sibling_t share_make (const addition_t *addition, dot_t origin)
@@ -110,7 +115,8 @@ sibling_t share_make (const addition_t *addition, dot_t origin)
                        .hlc = addition->hlc,
                        .flags = SIBLING_SHARE,
                        .value = bytes_copy (value, sizeof value),
-                       .field = bytes_lend (addition->field)};
+                       .field = bytes_lend (addition->field),
+                       .note = addition->writer != NULL ? addition->writer->note : 0};
 }
 
 dot_t share_origin (const sibling_t *share)
@@ -122,19 +128,17 @@ dot_t share_origin (const sibling_t *share)
 bool share_add (const object_t *local, const addition_t *addition, object_t *result)
 {
     addition_t total = *addition;
-    dot_t origin = addition->dot;
+    const sibling_t *replaced = s_replaced (local, addition);
+    dot_t origin = replaced != NULL ? share_origin (replaced) : addition->dot;
     memset (result, 0, sizeof *result);
-    for (size_t i = 0; i < local->siblings.count; i++)
-        if (s_is_replaced (&local->siblings.items[i], addition)) {
-            share_take (&local->siblings.items[i], &total.amount);
-            origin = share_origin (&local->siblings.items[i]);
-        }
+    if (replaced != NULL)
+        share_take (replaced, &total.amount);
     if (total.amount > LIMIT_COUNT_MOST || total.amount < -LIMIT_COUNT_MOST)
         return false;
     sibling_list_t *siblings = &result->siblings;
     siblings->items = memory_new (local->siblings.count + 1, sizeof *siblings->items);
     for (size_t i = 0; i < local->siblings.count; i++)
-        if (!s_is_replaced (&local->siblings.items[i], addition))
+        if (&local->siblings.items[i] != replaced)
             siblings->items[siblings->count++] = object_lend (&local->siblings.items[i]);
     object_insert (siblings, share_make (&total, origin));
     codec_copy (&context_schema, &local->context, &result->context);

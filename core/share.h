@@ -15,17 +15,17 @@
 #ifndef CARTWHEEL_SHARE_H
 #define CARTWHEEL_SHARE_H
 
-#include "object.h"
+#include "lifetime.h"
 
 typedef struct {
     dot_t dot; /* fresh: never used before */
     uint64_t hlc;
     bytes_t field; /* of the count; empty: the key's own */
     int64_t amount;
+    const key_writer_t *writer; /* NULL: the key has no end */
 } addition_t;
 
-/*  Adds to the share of the dot's actor. The result lends from both arguments. Returns false, with
- *  an empty result, if the share would be beyond LIMIT_COUNT_MOST. */
+/*  Adds to the newest share of the dot's actor, or begins a share if that one has ended. The result lends from both arguments. Returns false, with an empty result, if the share would be beyond LIMIT_COUNT_MOST. */
 bool share_add (const object_t *local, const addition_t *addition, object_t *result);
 
 /*  A share with the dot, time and field of `addition`, and its amount as the whole sum. It owns its

@@ -28,20 +28,36 @@ static int s_by_time (const void *a, const void *b)
     return (*one > *other) - (*one < *other);
 }
 
-uint64_t wall_clocks_median_ms (const ring_t *ring, uint64_t wall_ms, uint64_t now_us)
+wall_clocks_t wall_clocks_read (const ring_t *ring, uint64_t now_us)
 {
     size_t count, known = 0;
     const member_t *members = ring_members (ring, &count);
     uint64_t *times = memory_new (count + 1, sizeof *times);
-    times[known++] = wall_ms;
     for (size_t i = 0; i < count; i++) {
-        uint64_t its_ms = ring_wall_ms (ring, members[i].node, wall_ms, now_us);
-        if (members[i].node != ring_self (ring) && members[i].state <= MEMBER_LEAVING &&
-            members[i].reachable && its_ms > 0)
+        uint64_t its_ms = ring_wall_ms (ring, members[i].node, 0, now_us);
+        if (members[i].state <= MEMBER_LEAVING && its_ms > 0)
             times[known++] = its_ms;
     }
     qsort (times, known, sizeof *times, s_by_time);
-    uint64_t lower_ms = times[(known - 1) / 2], upper_ms = times[known / 2];
+    wall_clocks_t self = {0};
+    if (known >= 2)
+        self = (wall_clocks_t){times[known / 2 - 1], times[(known + 1) / 2], now_us};
     free (times);
-    return wall_ms <= lower_ms ? lower_ms : upper_ms;
+    return self;
+}
+
+uint64_t wall_clocks_median_ms (const wall_clocks_t *self, uint64_t wall_ms, uint64_t now_us)
+{
+    uint64_t since_ms = (now_us - self->at_us) / 1000;
+    uint64_t low_ms = self->low_ms + since_ms, high_ms = self->high_ms + since_ms;
+    if (self->low_ms == 0 || (wall_ms >= low_ms && wall_ms <= high_ms))
+        return wall_ms;
+    return wall_ms < low_ms ? low_ms : high_ms;
+}
+
+uint64_t wall_clocks_time_ms (const wall_clocks_t *self, uint64_t wall_ms, uint64_t now_us)
+{
+    uint64_t median_ms = wall_clocks_median_ms (self, wall_ms, now_us);
+    uint64_t apart_ms = median_ms > wall_ms ? median_ms - wall_ms : wall_ms - median_ms;
+    return apart_ms > WALL_CLOCKS_TOLERANCE_MS ? median_ms : wall_ms;
 }

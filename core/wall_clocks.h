@@ -12,8 +12,22 @@
 uint64_t wall_clocks_slowest_ms (const ring_t *ring, uint64_t wall_ms, uint64_t now_us,
                                  const member_t **slow);
 
-/*  The median of the known clocks of the reachable members: the cluster's time, which a minority of
- *  wrong clocks does not move. Of two in the middle it is the one nearer to `wall_ms`. */
-uint64_t wall_clocks_median_ms (const ring_t *ring, uint64_t wall_ms, uint64_t now_us);
+/*  A peer's time arrives late. So a node trusts its own clock if that is so near the median. */
+#define WALL_CLOCKS_TOLERANCE_MS 5000u
+
+/*  The middle of the peers' clocks. A member that is away counts with its last report. */
+typedef struct {
+    uint64_t low_ms, high_ms; /* the median lies between them; 0: fewer than two are known */
+    uint64_t at_us;
+} wall_clocks_t;
+
+wall_clocks_t wall_clocks_read (const ring_t *ring, uint64_t now_us);
+
+/*  The median of the members' known clocks, which a minority of wrong clocks does not move. Of two
+ *  in the middle it is the one nearer to `wall_ms`. */
+uint64_t wall_clocks_median_ms (const wall_clocks_t *self, uint64_t wall_ms, uint64_t now_us);
+/*  The *cluster's time*, which dates writes and judges ends: `wall_ms` within the tolerance, and
+ *  else the median. */
+uint64_t wall_clocks_time_ms (const wall_clocks_t *self, uint64_t wall_ms, uint64_t now_us);
 
 #endif

@@ -80,7 +80,8 @@
     F (BOOL, several, 0, 1) /* `value` is an encoded `changes`, which is carried out instead */ \
     F (U64, looked_ms, 0, UINT64_MAX) /* the coordinator's time, if it has read the key ... */ \
     F (BIN, found, 0, LIMIT_STATE_BYTES) /* ... and found this state (coordinator/lookup.h) */ \
-    F (BOOL, confirmed, 0, 1) /* r owners have answered that read */
+    F (BOOL, confirmed, 0, 1) /* r owners have answered that read */ \
+    FIELDS_LIFETIME (F) /* of the client's context */
 #define FIELDS_mint(F, L, R) /* coordinator -> a home's replica: make a version, or delete */      \
     F (U64, request, 0, UINT64_MAX)                                                                \
     F (U8, slot, 0, LIMIT_N - 1)                                                                   \
@@ -101,7 +102,8 @@
     F (I64, sum, 0, INT64_MAX)             /* an add: the count, as this home knows it */ \
     F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* for the next add to this key */ \
     L (count, counts, LIMIT_CHANGES_COUNT) /* as `sum`, for each add of several changes */ \
-    F (BOOL, over, 0, 1) /* refused, because the key is over here: read it, and ask again */
+    F (BOOL, over, 0, 1) /* refused, because the key is over here: read it, and ask again */ \
+    FIELDS_LIFETIME (F) /* for the client's context */
 #define FIELDS_mint_reply(F, L, R)                                                            \
     F (U64, request, 0, UINT64_MAX)                                                           \
     F (U8, slot, 0, LIMIT_N - 1)                                                              \
@@ -284,7 +286,8 @@
 
 #define FIELDS_peers(F, L, R) /* gossip -> the actors here: each second, and on change */ \
     L (peer_status, peers, LIMIT_MEMBERS_COUNT)                                           \
-    F (U8, withheld, 0, UINT8_MAX) /* the most slices that a peer has lately withheld */
+    F (U8, withheld, 0, UINT8_MAX) /* the most slices that a peer has lately withheld */ \
+    F (U64, at_us, 0, UINT64_MAX) /* when their wall clocks were read */
 
 #define FIELDS_suspect(F, L, R) /* coordinator -> gossip here: this peer does not answer */ \
     F (U64, node, 0, UINT64_MAX)

@@ -110,8 +110,8 @@
     /* Those entries, sorted by actor; the hash is then 0 (actors/replica/compaction.h). */ \
     L (dot, idle, LIMIT_IDLE_DOTS) \
  F (U8, aim, 0, PURGE_AIM_COUNT - 1) \
- F (U64, actor, 0, UINT64_MAX) /* of a fold: a fresh one, ... */ \
- F (U64, wall_ms, 0, UINT64_MAX) /* ... and the cluster's time */
+ F (U64, actor, 0, UINT64_MAX) /* of a fold: a fresh one */ \
+ F (U64, wall_ms, 0, UINT64_MAX) /* of a fold: the cluster's time; else the last end to go */
 
 #define FIELDS_purge(F, L, R) /* a step of a purge; answered when it is on disk */ \
     F (U64, request, 0, UINT64_MAX)                                                \

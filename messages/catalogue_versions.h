@@ -27,7 +27,8 @@
 
 #define TAIL_sibling(F, L, R)                                  \
     F (U64, ends, 0, UINT64_MAX) /* ms since 1970; 0: never */ \
-    F (BIN, field, 0, LIMIT_FIELD_BYTES) /* that it is a value of; empty: the key's own */
+    F (BIN, field, 0, LIMIT_FIELD_BYTES) /* that it is a value of; empty: the key's own */ \
+    F (U64, note, 0, UINT64_MAX) /* about the key's end (core/key_end.h); 0: none */
 #define FIELDS_sibling(F, L, R)                                                            \
     R (dot, dot)                                                                           \
     F (BIN, put_id, 0, LIMIT_PUT_ID_BYTES) /* 16 bytes, or empty */                        \
@@ -57,12 +58,17 @@
     F (U64, ends, 0, UINT64_MAX) /* of the key; 0: it stays; UINT64_MAX: never */ \
     F (BOOL, keep_ttl, 0, 1)
 
+#define FIELDS_LIFETIME(F) /* lifetime_t of core/context.h */ \
+    F (U64, key_ends, 0, UINT64_MAX)                          \
+    F (U64, key_since, 0, UINT64_MAX)
+
 #define TAIL_context_token(F, L, R) /* core/context.h */ \
     F (U64, hidden, 0, UINT64_MAX)                       \
     F (BOOL, fields, 0, 1)                               \
     F (BIN, shares, 0, LIMIT_READ_SHARES_BYTES)          \
     F (BOOL, over, 0, 1)                                 \
-    F (U64, ends, 0, UINT64_MAX)
+    F (U64, ends, 0, UINT64_MAX)                         \
+    FIELDS_LIFETIME (F)
 #define FIELDS_context_token(F, L, R) /* a context as a client carries it, before its checksum */ \
     F (U8, format, 1, 1)                                                                          \
     F (U64, key_hash, 0, UINT64_MAX)                                                              \

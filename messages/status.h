@@ -47,7 +47,7 @@ typedef enum {
 /*  The aim of a purge for one key. All but the first need CAPABILITY_CHANGES. */
 typedef enum {
     PURGE_FORGETS, /* a tombstone, or entries of a context */
-    PURGE_ENDS,    /* an ended key becomes a tombstone */
+    PURGE_ENDS,    /* the versions of an ended key go */
     PURGE_FOLDS,   /* shares of past processes become one */
     PURGE_AIM_COUNT
 } purge_aim_t;

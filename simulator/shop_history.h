@@ -34,6 +34,7 @@ typedef struct {
     unsigned fields;      /* that were read and compared; 0: none */
     uint32_t mints;       /* of the key at that time */
     bool over;            /* the key had an end, and showed nothing */
+    bool ended;           /* that end had passed */
     bool has_fields;      /* it had fields that had not ended */
     uint64_t ends_ms;     /* in the reply; 0: none */
 } shop_basis_t;
@@ -58,6 +59,7 @@ typedef struct {
     unsigned puts, adds, deletes;   /* sets of fields; SHOP_ALL deletes the key */
     shop_end_t key_end, value_end;
     bool keep_ttl;
+    bool under_end; /* at each mint, its context had the key's last end, which had not passed */
     bool strict;
     uint8_t w;
     shop_basis_t basis;
@@ -75,8 +77,10 @@ typedef struct {
     bool left;                /* the history has more than one legal outcome */
     const shop_write_t *last; /* that was applied; NULL: none */
     bool anew;                /* that write began a new key */
-    shop_items_t items;       /* also those that have ended */
-    uint64_t end_ms;          /* of the key */
+    bool had_end;       /* at any time, so a home that has missed a write may still have one */
+    shop_items_t items; /* also those that have ended */
+    uint64_t end_ms;    /* of the key */
+    uint64_t began_ms;  /* the end of its last lifetime, which a slow clock still shows */
     uint64_t ends_ms[NAMES_FIELDS][SHOP_WRITES_MOST]; /* of each item by itself */
 } shop_server_t;
 

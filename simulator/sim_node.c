@@ -19,6 +19,7 @@
 #include "network.h"
 #include "node_settings.h"
 #include "simulator/checkers/shop_mints.h"
+#include "simulator/checkers/ttl.h"
 #include "simulator/checkers/slot_acks.h"
 #include "simulator/checkers/ownership.h"
 #include "simulator/checkers/summaries.h"
@@ -247,7 +248,10 @@ static void s_step_checked (sim_t *sim, node_t *self, role_id_t role, const even
         event->message && role == ROLE_REPLICA ? fences_before (sim, self, event->message) : NULL;
     if (drop)
         hint_deletion_before (sim, self, drop);
-    bool shops = sim->plan.shop && event->message && event->message->type == MESSAGE_mint;
+    bool mints = event->message && event->message->type == MESSAGE_mint,
+         shops = mints && sim->plan.shop;
+    if (mints)
+        ttl_minted (sim, &event->message->mint);
     shop_home_t home =
         shops ? shop_mints_before (sim, self, &event->message->mint) : (shop_home_t){0};
     actor->role->step (actor->core, event, &sim->effects);

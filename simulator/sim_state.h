@@ -145,6 +145,7 @@ struct node {
     uint64_t slow_until_us;
     uint64_t full_until_us;
     int64_t clock_ms;         /* the offset of its wall clock */
+    bool clock_was_wrong;     /* at any time */
     int64_t clock_most_ms;    /* the largest such offset; 0: it was never ahead */
     store_t *copy;            /* of its folder, owned; NULL: none */
     uint64_t copy_life;       /* of the process that had it open last */
@@ -403,6 +404,7 @@ struct sim {
     uint64_t changed_us;     /* when a node or a link last failed, or a node started */
     uint64_t full_us;        /* when a replica last ran with a full disk */
     uint64_t broken_us;      /* likewise, with a broken one */
+    uint64_t misled_us;      /* a node last served a request by a time that was ahead */
     uint64_t wrong_clock_us; /* when an actor last ran with a wrong clock */
     /* By partition * n + slot: the least version which shows that the slot's loss was noticed. */
     uint64_t *renewed;

@@ -20,7 +20,7 @@
 #define RECORD_WIDE 2u
 #define RECORD_ENDS 4u      /* some values expire, the first at `seen_ms` */
 #define RECORD_TYPED 8u     /* it has fields or counts */
-#define RECORD_KEY_ENDS 16u /* with ENDS: that is the end of the whole key */
+#define RECORD_KEY_ENDS 16u /* with ENDS: that is an end of the key */
 
 typedef struct {
     uint8_t flags;

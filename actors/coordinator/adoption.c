@@ -5,8 +5,6 @@
 #include "core/capabilities.h"
 #include "reply.h"
 
-#define WANTED_US 200000u /* writes wait so long for a wanted capability, once in a process */
-
 /*  The capabilities that the operation needs, and that are not in use yet. Shares in a context
  *  leave marks. */
 static uint32_t s_needs (const coordinator_t *self, const operation_t *operation)
@@ -37,27 +35,12 @@ bool adoption_refuses (coordinator_t *self, operation_t *operation, bool patient
     return true;
 }
 
-static void s_ask (uint32_t capabilities, effects_t *effects)
+bool adoption_waits (const coordinator_t *self, const operation_t *operation, effects_t *effects)
 {
+    if (!s_needs (self, operation))
+        return false;
     message_t *message = message_new (MESSAGE_use_capabilities);
-    message->use_capabilities.capabilities = capabilities;
+    message->use_capabilities.capabilities = s_needs (self, operation);
     effects_send_here (effects, ROLE_GOSSIP, &message);
-}
-
-bool adoption_waits (coordinator_t *self, const operation_t *operation, uint64_t now_us,
-                     effects_t *effects)
-{
-    uint32_t needs = s_needs (self, operation);
-    uint32_t wants = operation->wants & ~ring_identity (self->ring)->used;
-    if (needs != 0)
-        s_ask (needs, effects);
-    if (wants == 0 || !ring_supports (self->ring, wants))
-        return needs != 0;
-    s_ask (wants, effects);
-    if (self->wanted_us == 0)
-        self->wanted_us = now_us;
-    uint64_t spare_us = now_us + WANTED_US;
-    bool hurried = spare_us >= operation->deadline_us ||
-                   (operation->until_ms != 0 && spare_us / 1000 >= operation->until_ms);
-    return needs != 0 || (!hurried && now_us < self->wanted_us + WANTED_US);
+    return true;
 }

@@ -2,7 +2,6 @@
  *  (core/capabilities.h). A member of the previous release would lose them.
  *
  *  The first such write of a cluster waits until this node's gossip has recorded them as in use.
- *  A write that only wants a capability is never refused for it, and waits only briefly.
  */
 #ifndef CARTWHEEL_COORDINATOR_ADOPTION_H
 #define CARTWHEEL_COORDINATOR_ADOPTION_H
@@ -14,8 +13,8 @@
 bool adoption_refuses (coordinator_t *self, operation_t *operation, bool patient, uint64_t now_us,
                        effects_t *effects);
 
-/*  Asks gossip to adopt the capabilities of the operation. Returns whether that waits for them. */
-bool adoption_waits (coordinator_t *self, const operation_t *operation, uint64_t now_us,
-                     effects_t *effects);
+/*  Whether the operation needs a capability that is not in use yet. If so, asks gossip to adopt
+ *  it. */
+bool adoption_waits (const coordinator_t *self, const operation_t *operation, effects_t *effects);
 
 #endif

@@ -485,6 +485,8 @@ void attempts_follow (coordinator_t *self, const event_t *event, effects_t *effe
         ring_apply_peers (self->ring, &message->peers, event->now_us);
         self->throttle.elsewhere = message->peers.withheld;
     }
+    if (self->ring != NULL)
+        self->clocks = wall_clocks_read (self->ring, event->now_us);
     for (size_t i = 0; i < self->capacity && look && self->ring != NULL; i++) {
         if (self->table[i] == NULL)
             continue;

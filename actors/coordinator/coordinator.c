@@ -14,6 +14,7 @@
 #include "background.h"
 #include "memory_budget.h"
 #include "delegate.h"
+#include "dating.h"
 #include "edits.h"
 #include "get.h"
 #include "core/capabilities.h"
@@ -21,7 +22,6 @@
 #include "inspect.h"
 #include "keys.h"
 #include "lag.h"
-#include "core/hlc.h"
 #include "permission.h"
 #include "put.h"
 #include "report.h"
@@ -181,12 +181,12 @@ static bool s_contexts_open (coordinator_t *self, const request_t *request, oper
     else if (HAS (request, request, floor) &&
              context_open (request->floor, operation->hash, &operation->floor, &floor))
         bad = "floor";
-    if (seen.hlc > operation->hlc)
-        operation->hlc = seen.hlc;
+    operation->seen_hlc = seen.hlc;
     operation->hidden = seen.hidden > floor.hidden ? seen.hidden : floor.hidden;
     operation->seen_fields = seen.fields;
     operation->seen_ends = seen.ends;
     operation->over = seen.over;
+    operation->lifetime = seen.lifetime;
     if (seen.shares.size > 0)
         operation->shares = operation_keep (operation, seen.shares);
     if (bad == NULL)
@@ -222,18 +222,6 @@ static bool s_page_fits (coordinator_t *self, const request_t *request, operatio
     }
     operation->after = bytes_copy (request->after.data, request->after.size);
     return true;
-}
-
-/*  The time of a write under last-write-wins, or with an end of the key: this node's clock, and
- *  later than the previous write. It is fixed once, so a home that mints late makes no newer
- *  version than the acknowledged one. */
-static uint64_t s_time (coordinator_t *self, const event_t *event)
-{
-    uint64_t now = hlc_at (event->wall_ms, event->wall_us), last = self->write_hlc;
-    /* If the clock was set back by much, the new time is used. */
-    bool follows = last >= now && !hlc_is_ahead (last, event->wall_ms);
-    self->write_hlc = follows ? last + 1 : now;
-    return self->write_hlc;
 }
 
 static operation_t *s_operation (coordinator_t *self, op_t asked, const request_t *request,
@@ -277,12 +265,8 @@ static operation_t *s_operation (coordinator_t *self, op_t asked, const request_
         operation->value = bytes_share_part (event->frame, request->value);
     if (HAS (request, request, put_id) && (op == OP_PUT || latest || operation->several))
         operation->put_id = operation_keep (operation, request->put_id);
-    if (HAS (request, request, ttl))
-        operation->ends = event->wall_ms + request->ttl * (uint64_t) 1000;
     if (HAS (request, request, ttl) || (op != OP_GET && operation->field.size > 0))
         operation->needs = CAPABILITY_TYPES;
-    if (operation->several || (latest && (op == OP_PUT || op == OP_DELETE)))
-        operation->hlc = s_time (self, event);
     return operation;
 }
 
@@ -309,7 +293,7 @@ static bool s_begin (coordinator_t *self, const request_t *request, operation_t 
         return true;
     if (HAS (request, request, object) && !restore_take (self, operation, request, effects))
         return true;
-    if (operation->several && !edits_take (self, operation, request, effects))
+    if (!operation->minted && !dating_apply (self, operation, request, effects))
         return true;
     if (operation->op == OP_ADD && !add_open (self, operation, request, effects))
         return true;
@@ -351,10 +335,13 @@ static void s_start (coordinator_t *self, op_t op, const request_t *request, con
     }
     self->unanswered++;
     memory_budget_open (self, operation);
-    if (s_begin (self, request, operation, event->now_us, effects))
+    if (s_begin (self, request, operation, event->now_us, effects)) {
         s_leave (self, operation);
-    else
-        s_note_due (self, operation->due_us);
+        return;
+    }
+    if (operation->early && operation_writes (operation))
+        operation->request = bytes_share (event->frame);
+    s_note_due (self, operation->due_us);
 }
 
 static void s_request (coordinator_t *self, const event_t *event, effects_t *effects)
@@ -533,7 +520,7 @@ static void s_publish (coordinator_t *self, uint64_t now_us, effects_t *effects)
 static void coordinator_step (void *core, const event_t *event, effects_t *effects)
 {
     coordinator_t *self = core;
-    self->wall_ms = event->wall_ms;
+    dating_step (self, event);
     if (self->ring != NULL && event->now_us > self->stepped_us + PAUSE_US)
         peer_health_back (&self->peer_health, ring_self (self->ring), event->now_us);
     self->stepped_us = event->now_us;

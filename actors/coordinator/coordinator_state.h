@@ -19,6 +19,7 @@
 #include "admission.h"
 #include "hedge.h"
 #include "operation.h"
+#include "core/wall_clocks.h"
 #include "core/quorum_rule.h"
 #include "core/role.h"
 #include "throttle.h"
@@ -61,11 +62,13 @@ typedef struct {
     uint64_t write_hlc;   /* of the last write, under last-write-wins */
     uint64_t lag_us;      /* the delay of the current tick */
     uint64_t publish_us;  /* when the next `stats` event is due */
-    uint64_t wall_ms;     /* of the present step */
+    uint64_t wall_ms;     /* of the present step: this node's clock, ... */
+    uint64_t time_ms;     /* ... and the cluster's time */
+    unsigned wall_us;     /* within that millisecond */
+    wall_clocks_t clocks; /* of the peers */
     uint64_t stepped_us;  /* the same on the steady clock */
     uint64_t started_us;
     uint64_t joined_us; /* the time of the first ring: soon after the start, or after joining */
-    uint64_t wanted_us; /* when it first asked for a wanted capability (adoption.h) */
     counters_t counters;
     uint64_t turned_us; /* the last counters_turn */
     host_stats_t host;

@@ -89,10 +89,10 @@ static const char *s_mistake (const changes_t *changes, const request_t *request
 bool edits_take (coordinator_t *self, operation_t *operation, const request_t *request,
                  effects_t *effects)
 {
-    changes_t changes = {.edits = s_edits (operation, request, self->wall_ms),
-                         .ends = s_end (operation->asked, request, self->wall_ms),
+    changes_t changes = {.edits = s_edits (operation, request, self->time_ms),
+                         .ends = s_end (operation->asked, request, self->time_ms),
                          .keep_ttl = request->keep_ttl};
-    const char *mistake = s_mistake (&changes, request, self->wall_ms);
+    const char *mistake = s_mistake (&changes, request, self->time_ms);
     if (mistake != NULL)
         reply_failure (self, operation, effects, STATUS_BAD_REQUEST, "%s", mistake);
     else {
@@ -102,7 +102,6 @@ bool edits_take (coordinator_t *self, operation_t *operation, const request_t *r
         bytes_t encoded = buffer_take (&buffer);
         memory_budget_keep (self, operation, &operation->value, &encoded);
         operation->needs = CAPABILITY_TYPES | CAPABILITY_CHANGES;
-        operation->wants = changes.ends > 0 ? CAPABILITY_LIFETIMES : 0;
         operation->lookup.pending = changes.edits.count == 0 || changes.keep_ttl;
         for (size_t i = 0; i < changes.edits.count; i++)
             operation->seen_fields |= changes.edits.items[i].field.size > 0;

@@ -10,7 +10,8 @@
 #include "fence.h"
 #include "values.h"
 #include "core/hash.h"
-#include "core/key_end.h"
+#include "core/capabilities.h"
+#include "core/lifetime.h"
 #include "core/mark.h"
 
 #define LATE_US 200000u /* from the start: how long read repair waits for late answers */
@@ -106,24 +107,29 @@ static void s_merge (coordinator_t *self, operation_t *operation, object_t *obje
     }
 }
 
-/*  The time that decides which values have expired: this node's clock, or a later expiry time from
+/*  The time that decides which values have expired: the cluster's, or a later expiry time from
  *  the client's floor. A session would otherwise see an expired value on a node with a slow
  *  clock. */
 static uint64_t s_time_ms (const coordinator_t *self, const operation_t *operation)
 {
-    return operation->hidden > self->wall_ms ? operation->hidden : self->wall_ms;
+    return operation->hidden > self->time_ms ? operation->hidden : self->time_ms;
 }
 
 /*  The context of the reply, which covers the values shown. Without fields, or if the key is over,
  *  that is the whole key. */
-static bytes_t s_context (const operation_t *operation, const object_t *object,
-                          const reader_view_t *view, uint64_t ends_ms)
+static bytes_t s_context (const coordinator_t *self, const operation_t *operation,
+                          const object_t *object, const reader_view_t *view, uint64_t ends_ms)
 {
     seen_times_t seen = {.hlc = object_hlc (object),
                          .hidden = view->hidden,
-                         .fields = operation->field.size > 0 || object_has_fields (object),
-                         .over = key_end_is_over (object, view->wall_ms),
+                         .fields = operation->field.size > 0 ||
+                                   lifetime_has_fields (object, view->wall_ms),
                          .ends = ends_ms};
+    if (key_end_any (object)) {
+        seen.over = lifetime_is_over (object, view->wall_ms,
+                                      ring_supports (self->ring, CAPABILITY_LIFETIMES));
+        seen.lifetime = lifetime_view (object, view->wall_ms);
+    }
     bool whole = !seen.fields || operation->fields || seen.over;
     context_t shown = object->context;
     if (!whole)
@@ -169,7 +175,7 @@ static bool s_show (const coordinator_t *self, const operation_t *operation, con
     else
         got->has |=
             CODEC_BIT (get_reply, values) | (operation->fields ? CODEC_BIT (get_reply, fields) : 0);
-    GIVE (get_reply, got, context, s_context (operation, object, &view, got->ends));
+    GIVE (get_reply, got, context, s_context (self, operation, object, &view, got->ends));
     bool found = got->values.count + got->fields.count > 0 || HAS (get_reply, got, count);
     if (!found && operation->field.size == 0 && object_has_fields (object) &&
         !values_none (object, NULL, view.wall_ms))

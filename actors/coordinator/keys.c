@@ -48,7 +48,7 @@ static void s_ask (coordinator_t *self, operation_t *operation, size_t count, ui
         message->scan.after = bytes_copy (operation->after.data, operation->after.size);
         message->scan.start = operation->start;
         message->scan.limit = operation->limit;
-        message->scan.wall_ms = self->wall_ms;
+        message->scan.wall_ms = self->time_ms;
         message->scan.prefix = bytes_copy (operation->prefix.data, operation->prefix.size);
         fence_fill (self, operation, &message->scan.versions);
         attempts_ask (self, operation, attempt, &message, now_us, effects);

@@ -76,7 +76,7 @@ bool lookup_advance (coordinator_t *self, operation_t *operation, uint64_t now_u
     }
     if (enough || (!operation->strict && (!awaited || late))) {
         lookup->pending = false;
-        lookup->done_ms = operation->hidden > self->wall_ms ? operation->hidden : self->wall_ms;
+        lookup->done_ms = operation->hidden > self->time_ms ? operation->hidden : self->time_ms;
         return true;
     }
     if (now_us >= lookup->again_us)

@@ -1,8 +1,8 @@
 /*  lookup.h - reads a key before a write that depends on the key's end.
  *
  *  One home may have missed the key or its renewal. So `expire`, `persist` and `keep_ttl` first
- *  read r owners, and so does a write whose home finds the key over (core/key_end.h). The mint
- *  carries the merged state, and the home judges by both.
+ *  read r owners. Without CAPABILITY_LIFETIMES, so does a write whose home finds the key over
+ *  (core/lifetime.h). The mint carries the merged state, and the home judges by both.
  *
  *  Unless the write is strict, it goes on with the owners that are reachable, or that have answered
  *  in half of its time. With fewer than r, it can renew a key, but not remove an ended one.

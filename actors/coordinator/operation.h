@@ -2,6 +2,7 @@
 #ifndef CARTWHEEL_OPERATION_H
 #define CARTWHEEL_OPERATION_H
 
+#include "core/context.h"
 #include "messages/request.h"
 #include "core/effects.h"
 #include "quorum.h"
@@ -50,7 +51,8 @@ typedef struct {
     uint64_t deadline_us; /* the client's */
     uint64_t due_us;      /* its next tick; at most the deadline */
     uint64_t until_ms;    /* a write must not begin later; 0: no such time */
-    bytes_t request;      /* the frame of `plan`, `join`, `leave`, `remove` or `replicas` */
+    bytes_t request;      /* its frame, if it may need that after a wait (waiting.h) */
+    int64_t lead_ms;      /* of the cluster's time over this node's clock, when it was dated */
     bytes_t key;
     bytes_t field; /* empty: the key's own value */
     uint64_t hash; /* of the key */
@@ -77,13 +79,14 @@ typedef struct {
 
     /* put, delete */
     bytes_t value;
-    uint64_t ends;      /* of the value: ms since 1970; 0: never */
-    uint32_t needs;     /* capabilities, on all members */
-    uint32_t wants;     /* likewise, but it goes on without them */
-    bool several;       /* `value` is an encoded `changes` (edits.h) */
-    bytes_t shares;     /* of the client's context (seen_times_t), ... */
-    bool over;          /* ... as this ... */
-    uint64_t seen_ends; /* ... and this */
+    uint64_t ends;       /* of the value: ms since 1970; 0: never */
+    uint32_t needs;      /* capabilities, on all members */
+    bool several;        /* `value` is an encoded `changes` (edits.h) */
+    bytes_t shares;      /* of the client's context (seen_times_t), ... */
+    bool over;           /* ... as this ... */
+    uint64_t seen_hlc;   /* ... this ... */
+    lifetime_t lifetime; /* ... this ... */
+    uint64_t seen_ends;  /* ... and this */
     lookup_t lookup;
     bytes_t put_id;
     bool own_id;       /* put_id was drawn here, so no other coordinator has this write */

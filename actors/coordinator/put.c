@@ -34,6 +34,8 @@ static void s_mint (coordinator_t *self, operation_t *operation, attempt_state_t
     mint->fields = operation->seen_fields;
     mint->several = operation->several;
     mint->over = operation->over;
+    mint->key_ends = operation->lifetime.ends_ms;
+    mint->key_since = operation->lifetime.since;
     if (operation->shares.size > 0)
         mint->shares = bytes_copy (operation->shares.data, operation->shares.size);
     mint->looked_ms = operation->lookup.done_ms;
@@ -93,7 +95,8 @@ static void s_answer (coordinator_t *self, operation_t *operation, size_t acks, 
     seen_times_t seen = {.hlc = operation->hlc,
                          .hidden = operation->hidden,
                          .fields = operation->seen_fields || operation->field.size > 0,
-                         .shares = operation->shares};
+                         .shares = operation->shares,
+                         .lifetime = operation->lifetime};
     if (operation->asked != OP_EXPIRE && operation->asked != OP_PERSIST)
         GIVE (write_reply, &written, context,
               context_seal (&operation->context, operation->hash, seen));
@@ -469,6 +472,7 @@ static bool s_minted (coordinator_t *self, operation_t *operation, message_t *me
     reply->context = (context_t){0};
     context_own (&operation->context);
     operation->hlc = reply->hlc;
+    operation->lifetime = (lifetime_t){reply->key_ends, reply->key_since};
     if (!memory_budget_has_room (self, operation, reply->state.size))
         bytes_clear (&reply->state); /* the others get it when replicas are compared */
     bytes_t state = message_keep (message, &reply->state);

@@ -265,7 +265,7 @@ static member_status_list_t s_member_statuses (const coordinator_t *self, uint8_
     size_t count = 0;
     const member_t *members = ring ? ring_members (ring, &count) : NULL;
     load_t *loads = ring ? s_loads (ring, members, count) : NULL;
-    uint64_t median_ms = ring ? wall_clocks_median_ms (ring, self->wall_ms, self->stepped_us) : 0;
+    uint64_t median_ms = wall_clocks_median_ms (&self->clocks, self->wall_ms, self->stepped_us);
     member_status_list_t statuses = {.items = memory_new (count, sizeof (member_status_t))};
     for (size_t i = 0; i < count; i++) {
         bool own = members[i].node == ring_self (ring);

@@ -37,7 +37,7 @@ static bool s_is_allowed (coordinator_t *self, operation_t *operation, const obj
             self->settings.siblings_count);
         return false;
     }
-    if (latest && hlc_is_ahead (object_hlc (object), self->wall_ms)) {
+    if (latest && hlc_is_ahead (object_hlc (object), self->time_ms)) {
         reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
                        "object: its timestamp is ahead of this node's clock, so it would override "
                        "newer writes; set the clocks (NTP)");
@@ -70,6 +70,9 @@ bool restore_take (coordinator_t *self, operation_t *operation, const request_t 
             operation->needs = CAPABILITY_TYPES;
         if (object_has (&whole, SIBLINGS_OF_CHANGES))
             operation->needs |= CAPABILITY_CHANGES;
+        for (size_t i = 0; i < whole.siblings.count; i++)
+            if (whole.siblings.items[i].note > 0)
+                operation->needs |= CAPABILITY_CHANGES | CAPABILITY_LIFETIMES;
         operation->minted = true;
     }
     object_clear (&whole);

@@ -17,19 +17,18 @@ static bool s_is_value (const sibling_t *sibling)
 /*  The values of one field that the reader gets, collected so far. */
 typedef struct {
     reader_view_t *view;
-    uint64_t key_ms; /* the end of the key */
+    const key_ends_t *ends;
     field_values_t *field;
 } shown_t;
 
-/*  When the value ends; 0: it has, and is noted as hidden. */
+/*  When the value or share ends; 0: it has, and is noted as hidden. */
 static uint64_t s_ends (shown_t *shown, const sibling_t *sibling)
 {
-    if (sibling->ends == 0 || sibling->ends > shown->key_ms)
-        return shown->key_ms;
-    if (sibling->ends > shown->view->wall_ms)
-        return sibling->ends;
-    if (sibling->ends > shown->view->hidden)
-        shown->view->hidden = sibling->ends;
+    uint64_t ends_ms = key_end_expiry (shown->ends, sibling);
+    if (ends_ms > shown->view->wall_ms)
+        return ends_ms;
+    if (ends_ms > shown->view->hidden)
+        shown->view->hidden = ends_ms;
     return 0;
 }
 
@@ -50,12 +49,13 @@ static void s_add (shown_t *shown, const sibling_t *sibling, size_t index, uint6
                  (times->ends < UINT64_MAX ? CODEC_BIT (value_times, ends) : 0);
 }
 
-/*  Notes of each put which of its siblings is the earliest. A renewed one comes first. */
-static void s_note_puts (sibling_list_t group, bytes_map_t *puts)
+/*  Notes of each put which of its siblings is the earliest. A renewed one comes first. A resend may have come after the key's end, and then stands alone. */
+static void s_note_puts (sibling_list_t group, const shown_t *shown, bytes_map_t *puts)
 {
     for (size_t i = 0; i < group.count; i++) {
         const sibling_t *sibling = &group.items[i];
-        if (sibling->put_id.size == 0 || sibling->flags == SIBLING_DELETED) /* it has expired */
+        if (sibling->put_id.size == 0 || sibling->flags == SIBLING_DELETED ||
+            key_end_of (shown->ends, sibling) <= shown->view->wall_ms) /* it has expired */
             continue;
         uint32_t *first = bytes_map_add (puts, sibling->put_id, i);
         const sibling_t *rival = &group.items[*first];
@@ -74,7 +74,7 @@ static void s_choose (sibling_list_t group, shown_t *shown)
     size_t newest = 0;
     bytes_map_init (&puts, group.count);
     bytes_map_init (&seen, group.count);
-    s_note_puts (group, &puts);
+    s_note_puts (group, shown, &puts);
     for (size_t i = 0; i < group.count; i++) {
         const sibling_t *sibling = &group.items[i];
         bool twin = sibling->put_id.size > 0 && *bytes_map_add (&puts, sibling->put_id, i) != i;
@@ -100,15 +100,25 @@ static void s_choose (sibling_list_t group, shown_t *shown)
     }
 }
 
-/*  Shows a group: the siblings of one field, in the order of their dots. */
+/*  Shows the sum of the shares that have not ended. It takes the others out of the group. */
+static void s_count (sibling_list_t group, shown_t *shown)
+{
+    bytes_t name = group.items[0].field;
+    object_t alive = {.siblings.items = group.items};
+    for (size_t i = 0; i < group.count; i++)
+        if (!(group.items[i].flags & SIBLING_SHARE) || s_ends (shown, &group.items[i]) > 0)
+            group.items[alive.siblings.count++] = group.items[i];
+    if (share_sum (&alive, name, &shown->field->count))
+        shown->field->has |= CODEC_BIT (field_values, count);
+}
+
+/*  Shows a group: copies of the siblings of one field, in the order of their dots. */
 static void s_show (sibling_list_t group, shown_t shown)
 {
     field_values_t *field = shown.field;
     field->has = CODEC_BIT (field_values, values) |
                  (shown.view->times ? CODEC_BIT (field_values, times) : 0);
-    if (shown.key_ms <= shown.view->wall_ms && shown.key_ms > shown.view->hidden)
-        shown.view->hidden = shown.key_ms;
-    if (shown.key_ms <= shown.view->wall_ms || group.count == 0)
+    if (group.count == 0)
         return;
     field->values.items = memory_new (group.count, sizeof (value_t));
     if (shown.view->times)
@@ -121,8 +131,7 @@ static void s_show (sibling_list_t group, shown_t shown)
     }
     if (group.count > 1)
         s_choose (group, &shown);
-    if (share_sum (&(object_t){.siblings = group}, group.items[0].field, &field->count))
-        field->has |= CODEC_BIT (field_values, count);
+    s_count (group, &shown);
 }
 
 void values_view (const object_t *object, bytes_t name, reader_view_t *view, field_values_t *field)
@@ -139,7 +148,9 @@ void values_view (const object_t *object, bytes_t name, reader_view_t *view, fie
         group.items[group.count++] = siblings->items[i];
     }
     *field = (field_values_t){0};
-    s_show (group, (shown_t){view, key_end_time (object), field});
+    key_ends_t ends;
+    key_end_collect (object, &ends);
+    s_show (group, (shown_t){view, &ends, field});
     if (group.items != few)
         free (group.items);
 }
@@ -155,7 +166,8 @@ void values_view_fields (const object_t *object, reader_view_t *view, field_valu
 {
     const sibling_list_t *siblings = &object->siblings;
     sibling_list_t all = {.items = memory_new (siblings->count, sizeof *all.items)};
-    uint64_t key_ms = key_end_time (object);
+    key_ends_t ends;
+    key_end_collect (object, &ends);
     for (size_t i = 0; i < siblings->count; i++)
         if (siblings->items[i].field.size > 0)
             all.items[all.count++] = siblings->items[i];
@@ -167,7 +179,7 @@ void values_view_fields (const object_t *object, reader_view_t *view, field_valu
         for (next = i + 1; next < all.count && bytes_equal (all.items[next].field, name);)
             next++;
         field_values_t *field = &fields->items[fields->count];
-        s_show ((sibling_list_t){all.items + i, next - i}, (shown_t){view, key_ms, field});
+        s_show ((sibling_list_t){all.items + i, next - i}, (shown_t){view, &ends, field});
         GIVE (field_values, field, name, bytes_lend (name));
         if (field->values.count > 0 || HAS (field_values, field, count))
             fields->count++;

@@ -3,6 +3,7 @@
 
 #include "adoption.h"
 #include "attempts.h"
+#include "dating.h"
 #include "delegate.h"
 #include "fence.h"
 #include "get.h"
@@ -62,7 +63,9 @@ static bool s_begin (coordinator_t *self, operation_t *operation, uint64_t now_u
     case OP_RING: report_ring (self, operation, effects); return true;
     case OP_PUT:
     case OP_DELETE:
-    case OP_ADD: return put_begin (self, operation, now_us, effects);
+    case OP_ADD:
+        return !dating_review (self, operation, effects) ||
+               put_begin (self, operation, now_us, effects);
     default: return s_begin_with_request (self, operation, now_us, effects);
     }
 }
@@ -128,7 +131,7 @@ bool waiting_begin (coordinator_t *self, operation_t *operation, uint64_t now_us
         return true;
     if (attempts_is_early (self, operation, now_us) ||
         attempts_awaits_slots (self, operation, now_us) ||
-        adoption_waits (self, operation, now_us, effects)) {
+        adoption_waits (self, operation, effects)) {
         attempts_put_off (self, operation, now_us);
         return false;
     }

@@ -123,6 +123,7 @@ void announce_peers (gossip_t *self, effects_t *effects)
                                                          .rtt_us = peer->distance_us,
                                                          .wall_ms = s_wall_ms (self, peer)};
         }
+        message->peers.at_us = self->now_us;
         effects_send_here (effects, s_listeners[i], &message);
     }
 }

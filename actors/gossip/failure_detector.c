@@ -9,6 +9,7 @@
 #include "messages/memory.h"
 #include "probe_budget.h"
 
+#define CLOCK_STEP_MS 1000ull /* a wall clock that moves so far against the steady one was set */
 #define INTERVAL_US 1000000u
 #define TIMEOUT_LEAST_US 100000u
 #define TIMEOUT_MOST_US 2000000u
@@ -183,19 +184,29 @@ bool failure_detector_stops (const watched_peer_t *peer)
     return peer->stopping != 0 && peer->stopping == peer->stamp.nonce;
 }
 
-bool failure_detector_know (failure_detector_t *self, uint64_t node, uint64_t capabilities,
-                            uint64_t wall_ms, uint64_t now_us)
+/*  Notes a peer's wall clock, and returns whether that was set since its last report. A report may
+ *  have waited for long, so the peer's steady clock says when it was made at the latest. */
+static bool s_note_clock (watched_peer_t *peer, const heartbeat_t *beat, uint64_t now_us)
 {
-    watched_peer_t *peer = s_find (self, node);
+    uint64_t steady_ms = beat->clock_ms - peer->said.clock_ms; /* wraps if it was overtaken */
+    bool follows = peer->wall_us > 0 && beat->nonce == peer->said.nonce;
+    bool set = beat->wall_ms - peer->wall_ms - steady_ms + CLOCK_STEP_MS > 2 * CLOCK_STEP_MS;
+    uint64_t made_us = peer->wall_us + steady_ms * 1001; /* clocks drift by less than that */
+    peer->wall_ms = beat->wall_ms;
+    peer->wall_us = follows && !set && made_us < now_us ? made_us : now_us;
+    return set && beat->wall_ms > 0;
+}
+
+bool failure_detector_know (failure_detector_t *self, const heartbeat_t *beat, uint64_t now_us)
+{
+    watched_peer_t *peer = s_find (self, beat->node);
     if (peer == NULL)
         return false;
-    bool changed = peer->capabilities != capabilities;
-    peer->capabilities = capabilities;
-    peer->wall_ms = wall_ms;
-    peer->wall_us = now_us;
+    bool changed = peer->capabilities != beat->capabilities;
+    peer->capabilities = beat->capabilities;
     if (changed)
         s_appoint (self, peer);
-    return changed;
+    return s_note_clock (peer, beat, now_us) || changed;
 }
 
 void failure_detector_set_release (failure_detector_t *self, uint64_t node, uint32_t release)

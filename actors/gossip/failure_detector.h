@@ -101,9 +101,8 @@ bool failure_detector_refuse (failure_detector_t *self, uint64_t node, uint64_t 
  *  late frame nor a frame of the next process revokes that. */
 bool failure_detector_stops (const watched_peer_t *peer);
 /*  A member reports what it knows and uses, and its wall clock. Returns whether the former
- *  changed. */
-bool failure_detector_know (failure_detector_t *self, uint64_t node, uint64_t capabilities,
-                            uint64_t wall_ms, uint64_t now_us);
+ *  has changed, or the clock was set. */
+bool failure_detector_know (failure_detector_t *self, const heartbeat_t *beat, uint64_t now_us);
 /*  A member reports the version of its program. */
 void failure_detector_set_release (failure_detector_t *self, uint64_t node, uint32_t release);
 /*  Whether all members are reachable. */

@@ -19,8 +19,7 @@ void upgrade_use (gossip_t *self, uint32_t capabilities)
 bool upgrade_hear (gossip_t *self, const heartbeat_t *beat)
 {
     uint64_t capabilities = beat->capabilities;
-    if (failure_detector_know (&self->detector, beat->node, capabilities, beat->wall_ms,
-                               self->now_us))
+    if (failure_detector_know (&self->detector, beat, self->now_us))
         self->announce.peers_late = true;
     cluster_state_know (&self->table, beat->node, beat->nonce, (uint32_t) capabilities);
     upgrade_use (self, CAPABILITIES_USED (capabilities) & CAPABILITIES_KNOWN);

@@ -1,6 +1,8 @@
 /*  additions.c - see additions.h. */
 #include "additions.h"
 
+#include <stdlib.h>
+
 #include "messages/memory.h"
 #include "core/changes.h"
 #include "core/share.h"
@@ -21,6 +23,21 @@ status_t additions_open (const replica_t *self, place_t place, const mint_t *min
     return ticket->counted && !remembered ? STATUS_UNKNOWN : STATUS_OK;
 }
 
+/*  The marks, and the shares that have not ended. The caller frees the list. */
+static sibling_list_t s_counting (const object_t *object, uint64_t time_ms)
+{
+    key_ends_t ends;
+    sibling_list_t list = {.items = memory_new (object->siblings.count, sizeof (sibling_t))};
+    key_end_collect (object, &ends);
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *sibling = &object->siblings.items[i];
+        if ((sibling->flags & SIBLING_MARK) ||
+            ((sibling->flags & SIBLING_SHARE) && key_end_of (&ends, sibling) > time_ms))
+            list.items[list.count++] = *sibling;
+    }
+    return list;
+}
+
 void additions_answer (replica_t *self, const minting_t *minting, const object_t *object,
                        mint_reply_t *reply)
 {
@@ -32,12 +49,20 @@ void additions_answer (replica_t *self, const minting_t *minting, const object_t
                      .actor = minter_actor (&self->minter, place.partition),
                      .number = tickets_give (&self->tickets)};
     reply->ticket = ticket_seal (&next);
+    object_t counting = {0};
+    /* The reply has the add itself, even if the write's own end has passed. */
+    uint64_t time_ms = minting->time_ms, ends_ms = minting->changes.ends;
+    if (key_end_any (object)) {
+        counting.siblings =
+            s_counting (object, ends_ms > 0 && ends_ms <= time_ms ? ends_ms - 1 : time_ms);
+        object = &counting;
+    }
     share_sum (object, minting->mint->field, &reply->sum);
-    if (edits->count == 0 || minting->mint->ticket.size == 0)
-        return;
     count_list_t *counts = &reply->counts;
-    counts->items = memory_new (edits->count, sizeof *counts->items);
-    for (size_t i = 0; i < edits->count; i++)
+    if (edits->count > 0 && minting->mint->ticket.size > 0)
+        counts->items = memory_new (edits->count, sizeof *counts->items);
+    for (size_t i = 0; counts->items != NULL && i < edits->count; i++)
         if (edits->items[i].kind == EDIT_ADD)
             share_sum (object, edits->items[i].field, &counts->items[counts->count++].count);
+    free (counting.siblings.items);
 }

@@ -71,14 +71,16 @@ uint64_t expiry_keys_until_ms (const replica_t *self, uint64_t wall_ms)
 
 int expiry_end_key (replica_t *self, const purge_task_t *task, bool *held)
 {
-    *held = task->record.hash == task->entry->hash && (task->record.flags & RECORD_KEY_ENDS);
+    *held = task->record.hash == task->entry->hash && task->record.live > 0;
     if (!*held || task->purge->step != PURGE_REMOVE)
         return STORE_OK;
     object_t left;
-    key_end_remove (&task->object, &task->object.context, &left);
+    uint64_t until_ms = task->entry->wall_ms; /* a node of 0.5.0 names none */
+    key_end_expire (&task->object,
+                    until_ms > 0 ? until_ms : expiry_keys_until_ms (self, task->wall_ms), &left);
     store_afford (self->store, task->record.bytes); /* paces it, and refuses nothing */
     int rc = records_save (&self->records, task->place, &left, &task->record, task->wall_ms, NULL);
-    self->expiry.removed += task->record.live;
+    self->expiry.removed += task->record.live - object_live (&left);
     object_clear (&left);
     return rc;
 }

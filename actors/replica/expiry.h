@@ -15,7 +15,7 @@
 
 #define EXPIRY_PERIOD_MS 600000u
 
-/*  Keys that have ended by this time may become tombstones: a period before the slowest clock. A
+/*  Versions whose key has ended by this time may go: a period before the slowest clock. A
  *  purge does that (purge.h), because an owner may have missed a renewal. */
 uint64_t expiry_keys_until_ms (const replica_t *self, uint64_t wall_ms);
 /*  A step of that purge, at an owner. `held` gets whether the key still has the entry's state.

@@ -20,13 +20,11 @@ bool folding_look (replica_t *self, const object_t *object, uint64_t wall_ms, pu
         ring_lacking (self->ring, CAPABILITY_CHANGES, &asked) != NULL)
         return false;
     if (!s_is_adopted (self)) {
-        message_t *message = message_new (MESSAGE_use_capabilities);
-        message->use_capabilities.capabilities = CAPABILITY_TYPES | CAPABILITY_CHANGES;
-        effects_send_here (effects, ROLE_GOSSIP, &message);
+        replica_use (self, CAPABILITY_TYPES | CAPABILITY_CHANGES, effects);
         *wait_ms = 0;
         return false;
     }
-    uint64_t median_ms = wall_clocks_median_ms (self->ring, wall_ms, self->now_us);
+    uint64_t median_ms = wall_clocks_time_ms (&self->clocks, wall_ms, self->now_us);
     *wait_ms = fold_wait_ms (object, median_ms, grace_ms);
     if (*wait_ms > 0)
         return false;

@@ -2,6 +2,7 @@
 #include "key_limits.h"
 
 #include "core/changes.h"
+#include "core/key_end.h"
 #include "core/wall_clocks.h"
 
 /*  Whether a put grows siblings that are at a limit. */
@@ -84,6 +85,15 @@ static void s_prune (replica_t *self, object_t *object, uint64_t wall_ms)
     siblings->count = kept;
 }
 
+/*  The state without all that has ended. */
+static void s_alive (const object_t *object, uint64_t time_ms, object_t *result)
+{
+    object_t left;
+    key_end_expire (object, time_ms, &left);
+    object_expire (&left, time_ms, result);
+    object_clear (&left);
+}
+
 status_t key_limits_check (replica_t *self, minting_t *minting)
 {
     const mint_t *mint = minting->mint;
@@ -95,10 +105,10 @@ status_t key_limits_check (replica_t *self, minting_t *minting)
     if (minting->result.siblings.count > self->settings.siblings_count)
         s_prune (self, &minting->result, minting->wall_ms);
     status_t status = s_check (&self->settings, &minting->local, &minting->result, &edits);
-    if (status != STATUS_OK && object_ends (&minting->result) <= minting->wall_ms) {
+    if (status != STATUS_OK) {
         object_t before, after;
-        object_expire (&minting->local, minting->wall_ms, &before);
-        object_expire (&minting->result, minting->wall_ms, &after);
+        s_alive (&minting->local, minting->time_ms, &before);
+        s_alive (&minting->result, minting->time_ms, &after);
         status = s_check (&self->settings, &before, &after, &edits);
         object_clear (&before);
         object_clear (&after);

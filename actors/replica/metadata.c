@@ -204,6 +204,7 @@ void metadata_snapshot (replica_t *self, const message_t *message, effects_t *ef
     ring_follow (&self->ring, message, effects);
     if (self->ring == NULL)
         return;
+    self->clocks = wall_clocks_read (self->ring, self->now_us);
     slot_list_t *persisted = &self->persisted;
     size_t kept = 0;
     for (size_t i = 0; i < persisted->count; i++) {

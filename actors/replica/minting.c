@@ -1,9 +1,12 @@
 /*  minting.c - see minting.h. */
 #include "minting.h"
 
+#include <stdlib.h>
+
+#include "messages/memory.h"
+#include "core/capabilities.h"
 #include "core/changes.h"
 #include "core/hlc.h"
-#include "core/key_end.h"
 #include "core/mark.h"
 
 dot_t minting_dot (replica_t *self, const minting_t *minting)
@@ -33,7 +36,7 @@ static dot_source_t s_dots (replica_t *self, const minting_t *minting)
 static uint64_t s_next_hlc (const minting_t *minting)
 {
     uint64_t newest = object_hlc (&minting->local);
-    return hlc_next (0, newest > minting->mint->hlc ? newest : minting->mint->hlc);
+    return hlc_next (0, newest > minting->hlc ? newest : minting->hlc);
 }
 
 /*  The time of a renewal follows its lookup, and not this state. A late copy of the mint would
@@ -50,7 +53,7 @@ static uint64_t s_renewal_hlc (const mint_t *mint)
 /*  The time by which ends are judged: the coordinator's, as in a get, if the mint has it. */
 static uint64_t s_time_ms (const minting_t *minting)
 {
-    return minting->mint->looked_ms > 0 ? minting->mint->looked_ms : minting->wall_ms;
+    return minting->mint->looked_ms > 0 ? minting->mint->looked_ms : minting->time_ms;
 }
 
 static bool s_only_renews (const minting_t *minting)
@@ -69,42 +72,165 @@ status_t minting_rebase (minting_t *minting, bytes_t state)
     return object_decode (state, &minting->local) == 0 ? STATUS_OK : STATUS_INTERNAL;
 }
 
-/*  Removes all that a context covers, and marks its shares. */
-static status_t s_remove (replica_t *self, minting_t *minting, const context_t *context,
-                          bytes_t shares)
+/* ---- the key's end ---- */
+
+/*  Continues from `left`, which it clears, with marks for the `shares` that the context covers. */
+static status_t s_go_on (replica_t *self, minting_t *minting, object_t *left,
+                         const context_t *context, bytes_t shares)
 {
-    object_t left;
     write_t write = {.context = context};
-    key_end_remove (&minting->local, context, &left);
-    mark_leave (&left, &(marking_t){shares, object_is_replaced, &write, s_dots (self, minting),
-                                    s_next_hlc (minting)});
-    bytes_t state = object_fits (&left) ? object_encode (&left) : bytes_view (NULL, 0);
-    object_clear (&left);
+    mark_leave (left, &(marking_t){shares, object_is_replaced, &write, s_dots (self, minting),
+                                   s_next_hlc (minting)});
+    bytes_t state = object_fits (left) ? object_encode (left) : bytes_view (NULL, 0);
+    object_clear (left);
     return state.size > 0 ? minting_rebase (minting, state) : STATUS_TOO_LARGE;
 }
 
-status_t minting_begin (replica_t *self, minting_t *minting, mint_reply_t *reply)
+/*  Removes all that the client has read, if it has found the key over. */
+static status_t s_remove_read (replica_t *self, minting_t *minting)
+{
+    const mint_t *mint = minting->mint;
+    object_t left;
+    if (!mint->over)
+        return STATUS_OK;
+    key_end_remove (&minting->local, &mint->context, &left);
+    return s_go_on (self, minting, &left, &mint->context, mint->shares);
+}
+
+static bool s_any (const sibling_t *sibling, const void *argument)
+{
+    (void) sibling;
+    (void) argument;
+    return true;
+}
+
+/*  Removes the siblings of the home's state that `goes` names. */
+static status_t s_remove (replica_t *self, minting_t *minting, object_goes_fn *goes,
+                          const void *argument)
+{
+    const sibling_list_t *all = &minting->local.siblings;
+    sibling_list_t gone = {0};
+    for (size_t i = 0; i < all->count; i++)
+        if (goes (&all->items[i], argument)) {
+            gone.items = memory_grow (gone.items, gone.count, sizeof *gone.items);
+            gone.items[gone.count++] = all->items[i];
+        }
+    if (gone.count == 0)
+        return STATUS_OK;
+    object_t left;
+    bytes_t shares = mark_carry (&(object_t){.siblings = gone}, NULL);
+    free (gone.items);
+    key_end_drop (&minting->local, goes, argument, &left);
+    status_t status = s_go_on (self, minting, &left, &minting->local.context, shares);
+    bytes_clear (&shares);
+    return status;
+}
+
+/*  Whether this mint may begin a new key. */
+static bool s_is_first_write (const minting_t *minting)
+{
+    const mint_t *mint = minting->mint;
+    return !minting->again && !s_only_renews (minting) && !(mint->add && mint->ticket.size == 0);
+}
+
+/*  A member of 0.5.0 takes the newest end for that of all versions, so an ended key has to go. */
+static status_t s_begin_beside_older (replica_t *self, minting_t *minting, mint_reply_t *reply)
 {
     const mint_t *mint = minting->mint;
     const object_t *local = &minting->local;
     status_t status = STATUS_OK;
-    if (minting->again || s_only_renews (minting) || (mint->add && mint->ticket.size == 0))
-        return STATUS_OK;
-    if (key_end_is_over (local, s_time_ms (minting)) &&
+    if (lifetime_is_over (local, s_time_ms (minting), false) &&
         !(mint->over && context_includes (&mint->context, &local->context))) {
         reply->over = mint->looked_ms == 0;
         if (reply->over)
             return STATUS_UNAVAILABLE;
         if (!mint->confirmed && object_live (local) > 0)
             return STATUS_NOT_FOUND;
-        bytes_t shares = mark_carry (local, NULL);
-        status = s_remove (self, minting, &local->context, shares);
-        bytes_clear (&shares);
+        status = s_remove (self, minting, s_any, NULL);
     }
-    return status == STATUS_OK && mint->over
-               ? s_remove (self, minting, &mint->context, mint->shares)
-               : status;
+    return status == STATUS_OK ? s_remove_read (self, minting) : status;
 }
+
+bool minting_has_fields (const minting_t *minting)
+{
+    /* The end stays for fields that the client has not seen, too. */
+    return minting->mint->fields || (object_has (&minting->local, SIBLING_END) &&
+                                     lifetime_has_fields (&minting->local, s_time_ms (minting)));
+}
+
+/*  Whether the write replaces the whole key, and so takes over no end. */
+static bool s_replaces_key (const minting_t *minting)
+{
+    const mint_t *mint = minting->mint;
+    if (mint->several)
+        return changes_delete_key (&minting->changes) && !minting->changes.keep_ttl;
+    return !mint->add && mint->field.size == 0 && (mint->remove || !minting_has_fields (minting));
+}
+
+/*  Chooses the writer's lifetime and its note. */
+static void s_view (minting_t *minting, key_writer_t *writer)
+{
+    const mint_t *mint = minting->mint;
+    changes_t *changes = &minting->changes;
+    writer->time_ms = s_time_ms (minting);
+    writer->seen = lifetime_choose (&minting->local, &mint->context,
+                                    (lifetime_t){mint->key_ends, mint->key_since}, writer->time_ms);
+    uint64_t ends_ms = writer->seen.ends_ms;
+    bool ended = writer->seen.since == LIFETIME_ENDED;
+    /* The write is after that end, also if its coordinator's clock or this one is behind. */
+    if (ended && hlc_at (ends_ms, 0) > minting->hlc)
+        minting->hlc = hlc_at (ends_ms, 0);
+    if (ended && ends_ms > writer->time_ms)
+        writer->time_ms = ends_ms;
+    if (changes->ends > 0 || ended || s_replaces_key (minting))
+        ends_ms = changes->ends;
+    writer->note = ends_ms < UINT64_MAX ? ends_ms : 0;
+    /* An add that repeats the end of its read only notes it. A new end would undo a renewal. */
+    if (mint->add && writer->note > 0 && changes->ends == mint->key_ends &&
+        !s_replaces_key (minting))
+        changes->ends = 0;
+}
+
+status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *writer,
+                        mint_reply_t *reply, effects_t *effects)
+{
+    const mint_t *mint = minting->mint;
+    const object_t *local = &minting->local;
+    bool first = s_is_first_write (minting);
+    if (!mint->over && mint->key_ends == 0 && minting->changes.ends == 0 && !key_end_any (local))
+        return STATUS_OK;
+    if (!ring_supports (self->ring, CAPABILITY_LIFETIMES))
+        return first ? s_begin_beside_older (self, minting, reply) : STATUS_OK;
+    replica_use (self, CAPABILITY_LIFETIMES, effects);
+    status_t status = first ? s_remove_read (self, minting) : STATUS_OK;
+    s_view (minting, writer);
+    /* A hint may have the end alone, although the key is not empty. */
+    if (status == STATUS_OK && first && !mint->hint && writer->seen.since == LIFETIME_ENDED &&
+        lifetime_is_over (local, writer->time_ms, true))
+        status = s_remove (self, minting, s_any, NULL);
+    key_end_collect (local, &writer->ends);
+    if (status == STATUS_OK && !minting->again && minting->changes.ends > 0) {
+        status = s_remove (self, minting, lifetime_is_outlived, writer);
+        key_end_collect (local, &writer->ends);
+    }
+    minting->writer = writer;
+    return status;
+}
+
+void minting_end (minting_t *minting, mint_reply_t *reply)
+{
+    const key_writer_t *writer = minting->writer;
+    object_t *result = &minting->result;
+    if (writer == NULL)
+        return;
+    lifetime_hand_down (writer, minting->changes.ends > 0, result);
+    if (writer->note == 0 || key_end_last (result, NULL) <= writer->time_ms)
+        return;
+    reply->key_ends = writer->note;
+    reply->key_since = writer->seen.since < reply->hlc ? writer->seen.since : reply->hlc;
+}
+
+/* ---- marks, and several changes ---- */
 
 void minting_mark (replica_t *self, minting_t *minting, const write_t *write)
 {
@@ -132,7 +258,9 @@ status_t minting_change (replica_t *self, minting_t *minting, bool done, mint_re
                              .hlc = s_only_renews (minting) ? s_renewal_hlc (mint)
                                                             : s_next_hlc (minting),
                              .wall_ms = s_time_ms (minting),
-                             .latest = latest};
+                             .latest = latest,
+                             .asked_ms = mint->hlc >> 16,
+                             .writer = minting->writer};
         if (!changes_apply (&minting->changes, &changer, &minting->local, &minting->result))
             return STATUS_TOO_LARGE;
         /* No owner would copy an empty state, so their hash trees would differ. */

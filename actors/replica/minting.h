@@ -4,18 +4,22 @@
 #ifndef CARTWHEEL_MINTING_H
 #define CARTWHEEL_MINTING_H
 
+#include "core/lifetime.h"
 #include "replica_state.h"
 
 typedef struct {
     const mint_t *mint;
     place_t place;
-    uint64_t wall_ms;
-    changes_t changes; /* of a mint with `several`; owned */
-    bool again;        /* it was taken before */
-    stored_t record;   /* what is stored for the slot */
-    bytes_t whole;     /* that merged with the rest (gathering.h); owned, or empty */
-    bool beyond;       /* `whole` has more than the slot's record */
-    object_t local;    /* the object in it */
+    uint64_t wall_ms;           /* on this node's clock */
+    uint64_t time_ms;           /* the cluster's */
+    uint64_t hlc;               /* new versions are later */
+    const key_writer_t *writer; /* NULL: the write has nothing to do with lifetimes */
+    changes_t changes;          /* of a mint with `several`; owned */
+    bool again;                 /* it was taken before */
+    stored_t record;            /* what is stored for the slot */
+    bytes_t whole;              /* that merged with the rest (gathering.h); owned, or empty */
+    bool beyond;                /* `whole` has more than the slot's record */
+    object_t local;             /* the object in it */
     object_t result;
     bool changed;
 } minting_t;
@@ -27,10 +31,17 @@ dot_t minting_dot (replica_t *self, const minting_t *minting);
  *  STATUS_INTERNAL. */
 status_t minting_rebase (minting_t *minting, bytes_t state);
 
-/*  If the key is over (core/key_end.h), removes it, so that the write begins a new one. This node's
- *  copy alone does not prove that. Without other evidence, it refuses with `over` in the reply.
- *  If the coordinator's read has not reached r owners, the status is STATUS_NOT_FOUND. */
-status_t minting_begin (replica_t *self, minting_t *minting, mint_reply_t *reply);
+/*  Prepares a write to a key that has or gets an end (core/lifetime.h), in `writer`. Without
+ *  CAPABILITY_LIFETIMES an ended key is removed, and this node's copy alone does not prove its end.
+ *  The mint is then refused with `over` in the reply, or with STATUS_NOT_FOUND if the coordinator's
+ *  read has not reached r owners. */
+status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *writer,
+                        mint_reply_t *reply, effects_t *effects);
+/*  Completes the notes of the result, and the lifetime in the reply. */
+void minting_end (minting_t *minting, mint_reply_t *reply);
+
+/*  Whether a single put of the key's own value leaves fields, and so the end. */
+bool minting_has_fields (const minting_t *minting);
 
 /*  Leaves the marks of a single put or delete in the result. `write` is NULL for an add. */
 void minting_mark (replica_t *self, minting_t *minting, const write_t *write);

@@ -104,7 +104,7 @@ int records_save (records_t *self, place_t place, const object_t *object, const 
     /* The grace period starts with this exact state, so any change restarts it. */
     bool same = existed && before->seen_ms > 0 && before->hash == record.hash;
     uint64_t key_ms =
-        record.live > 0 && (record.flags & RECORD_TYPED) ? key_end_time (object) : UINT64_MAX;
+        record.live > 0 && (record.flags & RECORD_TYPED) ? key_end_first (object) : UINT64_MAX;
     if (key_ms < UINT64_MAX && key_ms <= object_ends (object)) {
         record.flags |= RECORD_ENDS | RECORD_KEY_ENDS;
         record.seen_ms = key_ms;
@@ -322,7 +322,7 @@ static bool s_list_one (void *argument, bytes_t key, bytes_t value)
     /* A damaged header is listed: the key exists, and a get of it says what is wrong. */
     census_read_header (value, &record);
     bool ended = (record.flags & RECORD_ENDS) && record.seen_ms <= listing->wall_ms;
-    if (record.live == 0 || (ended && (record.live == 1 || (record.flags & RECORD_KEY_ENDS))))
+    if (record.live == 0 || (ended && record.live == 1 && !(record.flags & RECORD_KEY_ENDS)))
         return true;
     if (ended) {
         lister->unclear = memory_grow (lister->unclear, lister->unclear_count, sizeof (size_t));

@@ -343,8 +343,10 @@ static void s_walk (replica_t *self, const event_t *event, effects_t *effects)
 
 static void s_peers (replica_t *self, const event_t *event)
 {
-    if (self->ring != NULL)
-        ring_apply_peers (self->ring, &event->message->peers, event->now_us);
+    if (self->ring == NULL)
+        return;
+    ring_apply_peers (self->ring, &event->message->peers, event->now_us);
+    self->clocks = wall_clocks_read (self->ring, event->now_us);
 }
 
 static void s_message (replica_t *self, const event_t *event, effects_t *effects)

@@ -98,3 +98,12 @@ void replica_hint_moved (replica_t *self, uint32_t partition)
 {
     replica_note_time (self, &self->tombstones.moved_us, partition);
 }
+
+void replica_use (const replica_t *self, uint32_t capabilities, effects_t *effects)
+{
+    if ((capabilities & ~ring_identity (self->ring)->used) == 0)
+        return;
+    message_t *message = message_new (MESSAGE_use_capabilities);
+    message->use_capabilities.capabilities = capabilities;
+    effects_send_here (effects, ROLE_GOSSIP, &message);
+}

@@ -30,6 +30,7 @@
 #include "sweep.h"
 #include "tickets.h"
 #include "core/ring.h"
+#include "core/wall_clocks.h"
 #include "core/role.h"
 
 /*  A mint that was carried out or refused lately. */
@@ -128,6 +129,7 @@ typedef struct replica {
     taken_t taken[REPLICA_TAKEN_BUCKETS * REPLICA_TAKEN_WAYS]; /* each bucket: the newest first */
     rng_t rng;
     uint64_t nonce;        /* of this process */
+    wall_clocks_t clocks;  /* of the peers */
     ring_t *ring;          /* NULL until gossip has sent one */
     slot_list_t persisted; /* rows that are persisted here, and that no snapshot has shown yet */
     uint64_t dissolved;    /* the cluster that this node has left behind; 0: none */
@@ -219,5 +221,8 @@ void replica_note_time (replica_t *self, uint64_t **times, uint32_t partition);
 /*  Notes that a hint of the partition was sent to handoff or deleted, or a leftover record was
  *  deleted. A copy may be in flight, so purges in the partition must wait. */
 void replica_hint_moved (replica_t *self, uint32_t partition);
+
+/*  Asks gossip to bring these capabilities into use, unless they are. */
+void replica_use (const replica_t *self, uint32_t capabilities, effects_t *effects);
 
 #endif

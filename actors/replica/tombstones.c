@@ -261,7 +261,8 @@ typedef struct {
     uint64_t wall_ms;
     uint64_t before_ms; /* those first seen by then are old enough */
     due_span_t span;    /* their leaves, and those of misdated records */
-    due_span_t ended;   /* the leaves of keys that have ended long enough ago */
+    uint64_t ended_ms;  /* keys that ended by then have ended long enough ago */
+    due_span_t ended;   /* their leaves */
     bytes_t busy;       /* of the request */
     purge_entry_list_t *entries;
     size_t dots; /* in them */
@@ -367,8 +368,11 @@ static int s_search_one (void *argument, place_t place, const stored_t *header)
 /*  Likewise takes an ended key. */
 static int s_search_ended (void *argument, place_t place, const stored_t *header)
 {
-    s_propose (argument, place, (purge_entry_t){.aim = PURGE_ENDS, .hash = header->hash});
-    s_keep_due (argument, DUE_KEYS, place, header->seen_ms);
+    search_t *search = argument;
+    s_propose (
+        search, place,
+        (purge_entry_t){.aim = PURGE_ENDS, .hash = header->hash, .wall_ms = search->ended_ms});
+    s_keep_due (search, DUE_KEYS, place, header->seen_ms);
     return STORE_OK;
 }
 
@@ -452,8 +456,8 @@ int tombstones_list (replica_t *self, const event_t *event, effects_t *effects)
     search.span = due_span (search.before_ms > 1000 ? search.before_ms : 1000, search.wall_ms);
     bool ready = self->ring != NULL && self->records.counted &&
                  self->records.tombstones + self->records.wide + self->records.ending > 0;
-    if (ready)
-        search.ended = due_span (expiry_keys_until_ms (self, event->wall_ms), UINT64_MAX);
+    search.ended_ms = ready ? expiry_keys_until_ms (self, event->wall_ms) : 0;
+    search.ended = due_span (search.ended_ms, UINT64_MAX);
     uint32_t at = ready ? s_next (&search, query->partition) : UINT32_MAX;
     int rc = STORE_OK;
     if (at < self->records.merkle.partitions)

@@ -11,7 +11,6 @@
 #include "key_limits.h"
 #include "core/changes.h"
 #include "core/hash.h"
-#include "core/key_end.h"
 #include "core/hlc.h"
 #include "core/share.h"
 #include "reads.h"
@@ -76,6 +75,11 @@ static void s_check_memory (replica_t *self, uint32_t partition, const context_t
                      "machine was reverted to a snapshot, restart the node with an empty folder");
 }
 
+static uint64_t s_time_ms (const replica_t *self, const event_t *event)
+{
+    return wall_clocks_time_ms (&self->clocks, event->wall_ms, event->now_us);
+}
+
 /* ---- mints ---- */
 
 /*  The flags of a new version. Fields get none, because each removed field would leave a marker. */
@@ -106,7 +110,7 @@ static bool s_in_time (replica_t *self, uint64_t hlc, uint64_t wall_ms, effects_
 static bool s_accepts_time (replica_t *self, const minting_t *minting, effects_t *effects)
 {
     uint64_t hlc = minting->mint->hlc;
-    return hlc <= object_hlc (&minting->local) || s_in_time (self, hlc, minting->wall_ms, effects);
+    return hlc <= object_hlc (&minting->local) || s_in_time (self, hlc, minting->time_ms, effects);
 }
 
 /*  Makes the version, or deletes. The caller clears the result and the reply's context. */
@@ -131,13 +135,13 @@ static void s_apply (replica_t *self, minting_t *minting, mint_reply_t *reply)
             .value = mint->value,
             .dot = minting_dot (self, minting),
             /* Under last-write-wins, the coordinator has set the time. */
-            .hlc = hlc_next (flags ? 0 : minting->wall_ms, newest > mint->hlc ? newest : mint->hlc),
+            .hlc = hlc_next (flags ? 0 : minting->time_ms,
+                             newest > minting->hlc ? newest : minting->hlc),
             .flags = flags,
             .ends = mint->ends,
             .field = mint->field,
-            /* The end stays for fields that the client has not seen, too. */
-            .fields =
-                mint->fields || (object_has (local, SIBLING_END) && object_has_fields (local)),
+            .note = minting->writer != NULL && !mint->remove ? minting->writer->note : 0,
+            .fields = minting_has_fields (minting),
         };
         minting->changed = object_mint (local, &write, result, &reply->context);
         reply->hlc = object_hlc (result);
@@ -229,6 +233,7 @@ static status_t s_finish (replica_t *self, const message_t *message, minting_t *
     const mint_t *mint = minting->mint;
     bool wanted = mint->state_wanted || s_is_dual (self, minting->place, mint->slot, mint->hint);
     bytes_t state = bytes_view (NULL, 0);
+    minting_end (minting, &reply->mint_reply);
     status_t status = key_limits_check (self, minting);
     compaction_trim (&self->compaction, minting->place, false, self->now_us, &minting->result,
                      &reply->mint_reply.context);
@@ -283,9 +288,10 @@ static status_t s_count (replica_t *self, minting_t *minting, bool counted, mint
         object_merge (&minting->local, &(object_t){0}, result);
     else {
         addition_t addition = {.dot = minting_dot (self, minting),
-                               .hlc = hlc_next (minting->wall_ms, object_hlc (&minting->local)),
+                               .hlc = hlc_next (minting->time_ms, object_hlc (&minting->local)),
                                .field = mint->field,
-                               .amount = mint->amount};
+                               .amount = mint->amount,
+                               .writer = minting->writer};
         if (!share_add (&minting->local, &addition, result))
             return STATUS_TOO_LARGE;
         minting->changed = true;
@@ -302,9 +308,7 @@ static status_t s_add (replica_t *self, const message_t *message, minting_t *min
     const mint_t *mint = minting->mint;
     addition_ticket_t ticket;
     if (mint->ticket.size == 0) {
-        bool over = key_end_is_over (&minting->local, minting->wall_ms);
-        additions_answer (self, minting, over ? &(object_t){0} : &minting->local,
-                          &reply->mint_reply);
+        additions_answer (self, minting, &minting->local, &reply->mint_reply);
         effects_send (effects, message->from, &reply);
         return STATUS_OK;
     }
@@ -361,7 +365,13 @@ static status_t s_try_mint (replica_t *self, const event_t *event, place_t place
                             message_t *reply, effects_t *effects)
 {
     const mint_t *mint = &event->message->mint;
-    minting_t minting = {.mint = mint, .place = place, .wall_ms = event->wall_ms, .again = again};
+    minting_t minting = {.mint = mint,
+                         .place = place,
+                         .wall_ms = event->wall_ms,
+                         .time_ms = s_time_ms (self, event),
+                         .hlc = mint->hlc,
+                         .again = again};
+    key_writer_t writer;
     status_t status = s_admit (self, mint, minting.place);
     if (status != STATUS_OK)
         return status;
@@ -375,7 +385,7 @@ static status_t s_try_mint (replica_t *self, const event_t *event, place_t place
     if (status == STATUS_OK && mint->found.size > 0)
         s_check_memory (self, place.partition, &minting.local.context, effects);
     if (status == STATUS_OK)
-        status = minting_begin (self, &minting, &reply->mint_reply);
+        status = minting_begin (self, &minting, &writer, &reply->mint_reply, effects);
     if (status == STATUS_OK)
         status = (mint->add ? s_add : s_carry_out) (self, event->message, &minting, reply, effects);
     object_clear (&minting.result);
@@ -506,7 +516,7 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
     if (object_decode (replicate->state, &theirs) != 0)
         return STATUS_BAD_REQUEST;
     s_check_memory (self, place.partition, &theirs.context, effects);
-    s_in_time (self, object_hlc (&theirs), event->wall_ms, effects);
+    s_in_time (self, object_hlc (&theirs), s_time_ms (self, event), effects);
     stored_t record;
     object_t local;
     status_t status =

@@ -2,6 +2,7 @@
 
 libsimulator_a_SOURCES += \
 	%D%/at_rest.c %D%/at_rest.h \
+	%D%/cluster_time.c %D%/cluster_time.h \
 	%D%/counts.c %D%/counts.h \
 	%D%/deliveries.c %D%/deliveries.h \
 	%D%/due_times.c %D%/due_times.h \

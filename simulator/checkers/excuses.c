@@ -3,6 +3,15 @@
 
 #include "actors/replica/replica_state.h"
 #include "inventory.h"
+#include "simulator/clocks.h"
+
+/*  Whether the node goes by the clocks of others, which it may remember from when they were wrong. */
+static bool s_corrects (const sim_t *sim, const node_t *self)
+{
+    uint64_t own_ms = clocks_now_ms (sim, self);
+    return sim->wrong_clock_us > 0 && (clocks_used_ms (sim, self, ROLE_COORDINATOR) != own_ms ||
+                                       clocks_used_ms (sim, self, ROLE_REPLICA) != own_ms);
+}
 
 void excuses_watch (sim_t *sim, const node_t *self)
 {
@@ -12,7 +21,7 @@ void excuses_watch (sim_t *sim, const node_t *self)
         sim->full_us = sim->now_us;
     if (self->broken)
         sim->broken_us = sim->now_us;
-    if (self->clock_ms != 0)
+    if (self->clock_ms != 0 || s_corrects (sim, self))
         sim->wrong_clock_us = sim->now_us;
 }
 
@@ -24,6 +33,17 @@ bool excuses_full_disk (const sim_t *sim, uint64_t since_us)
 bool excuses_wrong_clock (const sim_t *sim, uint64_t since_us)
 {
     return sim->wrong_clock_us >= since_us;
+}
+
+void excuses_note_time (sim_t *sim, uint64_t time_ms)
+{
+    if (time_ms > sim->wall_ms + sim->now_us / 1000 + 1)
+        sim->misled_us = sim->now_us;
+}
+
+bool excuses_misled (const sim_t *sim, uint64_t since_us)
+{
+    return sim->misled_us >= since_us;
 }
 
 bool excuses_bad_disk (sim_t *sim, uint32_t key, uint64_t since_us)

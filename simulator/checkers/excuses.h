@@ -14,4 +14,9 @@ bool excuses_wrong_clock (const sim_t *sim, uint64_t since_us);
 /*  A disk has failed, or a copy of the key is damaged or being rebuilt after damage. */
 bool excuses_bad_disk (sim_t *sim, uint32_t key, uint64_t since_us);
 
+/*  A node serves a request by this time. */
+void excuses_note_time (sim_t *sim, uint64_t time_ms);
+/*  Whether such a time was ahead since then. cluster_time.h says when that may be. */
+bool excuses_misled (const sim_t *sim, uint64_t since_us);
+
 #endif

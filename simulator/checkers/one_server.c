@@ -50,7 +50,8 @@ static bool s_is_decided (const sim_t *sim, const shop_key_t *key, bool strict, 
 {
     const shop_server_t *self = &key->server;
     uint64_t passed_ms = clocks_passed_ms (sim);
-    return !self->left && shop_history_is_sure (key, strict, sent_us) &&
+    return !self->left && wall_ms >= self->began_ms &&
+           shop_history_is_sure (key, strict, sent_us) &&
            (self->last == NULL || shop_history_precedes (self->last, sent_us)) &&
            !s_ends_within (self, SHOP_ALL, wall_ms, passed_ms) &&
            (self->end_ms <= wall_ms || self->end_ms > passed_ms);
@@ -72,8 +73,10 @@ static bool s_needs_home (const sim_t *sim, const shop_key_t *key, const shop_wr
     const shop_server_t *self = &key->server;
     bool ends = write->key_end.ttl_ms > 0, blind = write->basis.context.size == 0;
     bool ordered = ends || (sim->history.latest && (write->puts & SHOP_OWN));
+    bool notes = blind && !ends && self->had_end && self->end_ms == SHOP_NEVER;
     return !write->basis.over &&
-           (s_is_over (self, wall_ms) || (blind && ordered && shop_history_is_skewed (sim, key)) ||
+           (notes || s_is_over (self, wall_ms) ||
+            (blind && ordered && shop_history_is_skewed (sim, key)) ||
             (ends && s_ends_within (self, SHOP_OWN, wall_ms, SHOP_NEVER - 1)));
 }
 
@@ -132,11 +135,18 @@ void one_server_write (const sim_t *sim, shop_key_t *key, const shop_write_t *wr
     self->left = !s_can_follow (sim, key, write, wall_ms) ||
                  (!informed && s_needs_home (sim, key, write, wall_ms));
     bool renews = write->op == OP_EXPIRE || write->op == OP_PERSIST;
-    if (write->basis.over || s_is_over (self, wall_ms))
-        *self = (shop_server_t){.left = self->left, .anew = !renews, .end_ms = SHOP_NEVER};
+    bool had_end = self->had_end || self->end_ms != SHOP_NEVER;
+    bool ended = self->end_ms <= wall_ms || write->basis.ended;
+    /* A writer that has seen the key alive keeps its end, also if the last field has ended since. */
+    if (ended || write->basis.over || (write->basis.context.size == 0 && s_is_over (self, wall_ms)))
+        *self = (shop_server_t){.left = self->left,
+                                .anew = !renews,
+                                .end_ms = SHOP_NEVER,
+                                .began_ms = ended ? self->end_ms : self->began_ms};
     else
         self->anew = false;
     self->last = write;
+    self->had_end = had_end;
     for (unsigned field = 0; field < NAMES_FIELDS; field++)
         s_write_field (sim, key, write, field, wall_ms);
     if (write->key_end.ttl_ms > 0)
@@ -190,7 +200,7 @@ void one_server_read (sim_t *sim, shop_read_t *read)
     const call_t *attempt = &sim->history.attempts[read->attempt];
     const shop_key_t *key = &sim->shop[attempt->key];
     const shop_server_t *self = &key->server;
-    uint64_t wall_ms = clocks_now_ms (sim, &sim->nodes[attempt->node]);
+    uint64_t wall_ms = clocks_used_ms (sim, &sim->nodes[attempt->node], ROLE_COORDINATOR);
     if (!s_is_decided (sim, key, attempt->strict, attempt->sent_us, wall_ms))
         return;
     sim->score.compared += self->last != NULL;
@@ -208,6 +218,7 @@ void one_server_read (sim_t *sim, shop_read_t *read)
                   (long long) ends_ms);
     read->basis.fields = read->fields;
     read->basis.mints = key->mints;
+    read->basis.ended = self->end_ms <= wall_ms;
     read->basis.over = s_is_over (self, wall_ms);
     read->basis.has_fields = s_last (self, SHOP_ALL & ~SHOP_OWN) > wall_ms;
 }

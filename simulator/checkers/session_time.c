@@ -14,13 +14,14 @@ static bool s_is_hidden (const sim_t *sim, const call_t *attempt, uint32_t event
            change->acked_us < attempt->sent_us && read_quorum_overlaps (sim, attempt, change) &&
            !set_has (sim->history.touched, event) &&
            change->first_end_ms > clocks_passed_ms (sim) &&
-           change->last_end_ms <= clocks_now_ms (sim, &sim->nodes[attempt->node]);
+           change->last_end_ms <=
+               clocks_used_ms (sim, &sim->nodes[attempt->node], ROLE_COORDINATOR);
 }
 
 void session_time_check (sim_t *sim, uint32_t index, const uint64_t *values)
 {
     call_t *attempt = &sim->history.attempts[index];
-    uint64_t now_ms = clocks_now_ms (sim, &sim->nodes[attempt->node]);
+    uint64_t now_ms = clocks_used_ms (sim, &sim->nodes[attempt->node], ROLE_COORDINATOR);
     uint64_t reached_ms = attempt->floor ? clocks_reached_ms (sim) : 0;
     attempt->elapsed = (elapsed_t){.hidden_ms = attempt->before.hidden_ms,
                                    .passed_ms = reached_ms > now_ms ? reached_ms : now_ms,

@@ -118,6 +118,31 @@ static uint32_t s_outdated (const sim_t *sim, uint32_t number, const mint_t *min
     return writes;
 }
 
+/*  Whether wrong clocks have left open what comes before an end: the key has a version that is later than the home's time, or the write has an end that is earlier. */
+static bool s_times_disagree (const sim_t *sim, const node_t *node, const mint_t *mint,
+                              const shop_write_t *write, uint64_t wall_ms)
+{
+    object_t object;
+    if (!shop_history_is_skewed (sim, &sim->shop[write->id[0]]) ||
+        object_decode (inventory_state (sim, node, mint), &object) != 0)
+        return false;
+    bool ahead = key_end_any (&object) && object_hlc (&object) >> 16 > wall_ms;
+    object_clear (&object);
+    return ahead || (write->key_end.ttl_ms > 0 && write->key_end.at_ms <= wall_ms);
+}
+
+/*  Whether the writer has seen an end, and keeps it. No end was set since its read. */
+static bool s_is_under_end (const shop_key_t *key, const shop_write_t *write, const mint_t *mint,
+                            uint64_t wall_ms)
+{
+    for (const shop_write_t *other = key->writes; other < key->writes + key->count; other++)
+        if (other->key_end.ttl_ms > 0 &&
+            (other->acked_us == 0 || other->acked_us > write->basis.read_us))
+            return false;
+    return write->deletes != SHOP_ALL && mint->key_since != LIFETIME_ENDED &&
+           mint->key_ends > wall_ms && mint->key_ends < SHOP_NEVER;
+}
+
 void shop_mints_after (sim_t *sim, const node_t *node, const mint_t *mint, shop_home_t before)
 {
     if (hash_bytes (inventory_state (sim, node, mint)) == before.hash)
@@ -137,9 +162,11 @@ void shop_mints_after (sim_t *sim, const node_t *node, const mint_t *mint, shop_
     bool looked = mint->looked_ms > 0;
     bool reads = write->keep_ttl || write->op == OP_EXPIRE || write->op == OP_PERSIST;
     bool sure = shop_history_is_sure (key, write->strict, write->sent_us);
-    uint64_t wall_ms = looked ? mint->looked_ms : clocks_now_ms (sim, node);
+    uint64_t wall_ms = looked ? mint->looked_ms : clocks_used_ms (sim, node, ROLE_REPLICA);
     if (looked)
         shop_history_lapse (sim, key, wall_ms, sure ? write->sent_us : 0);
+    excuses_note_time (sim, wall_ms);
+    key->server.left |= s_times_disagree (sim, node, mint, write, wall_ms);
     one_server_write (sim, key, write, wall_ms, looked || reads || before.complete);
     trace_say (&sim->trace, sim->now_us, "node%zu mints write %u of key-%u at %llu%s%s%s",
                node->index + 1, write->id[1], write->id[0], (unsigned long long) wall_ms,
@@ -147,6 +174,8 @@ void shop_mints_after (sim_t *sim, const node_t *node, const mint_t *mint, shop_
                key->server.left ? "" : ", as one server");
     if (write->op == OP_EXPIRE || write->op == OP_PERSIST)
         write->outdates = write->mints == 0 ? s_outdated (sim, write->id[0], mint) : 0;
+    write->under_end =
+        (write->mints == 0 || write->under_end) && s_is_under_end (key, write, mint, wall_ms);
     write->mints++;
     key->mints++;
     /* A restored folder may have what a purge has forgotten, until its node notices. */

@@ -167,7 +167,8 @@ static void s_require_item (sim_t *sim, const shop_read_t *read, unsigned number
         (read->basis.covered.of[field] >> number & 1) || s_may_be_removed (sim, key, number, field))
         return;
     end_verdict_t verdict = s_weigh_ends (sim, key, number, field);
-    if (verdict == END_EXPLAINS)
+    if (verdict == END_EXPLAINS ||
+        (verdict == END_WRONG_CLOCK && excuses_misled (sim, key->writes[0].sent_us)))
         return;
     if (verdict != END_UNRELATED)
         checker = s_faults[verdict];
@@ -270,6 +271,30 @@ static uint32_t s_past (const shop_key_t *key, const call_t *attempt, bytes_t bl
     return past;
 }
 
+/*  The context covers the items of its fields that the reply has hidden for their end. */
+static void s_cover_ended (const sim_t *sim, const shop_key_t *key, shop_read_t *read)
+{
+    for (unsigned field = 0; field < NAMES_FIELDS; field++)
+        for (unsigned i = 0; (read->fields >> field & 1) && i < key->count; i++)
+            if (s_weigh_ends (sim, key, i, field) == END_EXPLAINS)
+                read->basis.covered.of[field] |= 1u << i;
+}
+
+/*  A field that was put under an end has an end, also after a delete has removed that one. */
+static void s_require_ends (sim_t *sim, const shop_key_t *key, const shop_read_t *read)
+{
+    for (unsigned i = 0; i < key->count; i++)
+        if (key->writes[i].key_end.ttl_ms == SHOP_NEVER)
+            return;
+    for (unsigned i = 0; i < key->count; i++)
+        for (unsigned field = 1; field < NAMES_FIELDS; field++)
+            if (key->writes[i].under_end && read->ends_ms[field][i] == SHOP_NEVER)
+                sim_fail (sim, "endless",
+                          "attempt %u shows write %u of key-%u without an end, although its writer "
+                          "had seen one",
+                          read->attempt + 1, i, key->writes[i].id[0]);
+}
+
 void shop_replies_read (sim_t *sim, uint32_t index, status_t status, const get_reply_t *got)
 {
     const call_t *attempt = &sim->history.attempts[index];
@@ -287,9 +312,12 @@ void shop_replies_read (sim_t *sim, uint32_t index, status_t status, const get_r
     }
     s_take (sim, &read, got);
     uint64_t knows_us = attempt->client == sim->plan.clients_count ? SHOP_NEVER : attempt->sent_us;
-    shop_history_lapse (sim, key, clocks_now_ms (sim, &sim->nodes[attempt->node]),
+    shop_history_lapse (sim, key,
+                        clocks_used_ms (sim, &sim->nodes[attempt->node], ROLE_COORDINATOR),
                         sure ? knows_us : 0);
     s_judge (sim, &read, sure);
+    s_require_ends (sim, key, &read);
+    s_cover_ended (sim, key, &read);
     one_server_read (sim, &read);
     read.basis.past = sure ? s_past (key, attempt, got->context) : 0;
     shop_history_learn (key, &read.basis);

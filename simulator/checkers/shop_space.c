@@ -112,7 +112,7 @@ static bool s_look (void *argument, bytes_t key, bytes_t value)
     if (record_decode (value, &record, NULL) != 0 || record.live == 0 ||
         object_decode (record.object, &object) != 0)
         return true;
-    bool ended = key_end_time (&object) <= search->ended_ms;
+    bool ended = key_end_first (&object) <= search->ended_ms;
     search->what = ended ? "values after its end"
                          : s_unfolded (search, (uint32_t) bytes_read_number (key.data, 2), &object);
     search->checker = ended ? "space" : "folded";

@@ -10,6 +10,8 @@
 
 /*  Call when the node takes a put. Records when the value expires by that node's clock. */
 void ttl_sent (const sim_t *sim, const node_t *node, past_write_t *change);
+/*  A home gets a mint. With wrong clocks, a put that has waited may have been dated again. */
+void ttl_minted (sim_t *sim, const mint_t *mint);
 
 /*  Whether no store needs to have the value any more. */
 bool ttl_is_gone (const sim_t *sim, const past_write_t *change);

@@ -25,9 +25,9 @@ class Samples:
     def put(self, key, value, **fields):
         return self.do("put", key, value=value, **fields)["context"]
 
-    def fill(self, note):
+    def fill(self, note, ends=True):
         """Writes all kinds, under keys that begin with `note`."""
-        for part in self.values, self.fields, self.counts, self.ends:
+        for part in self.values, self.fields, self.counts, *[self.ends] * ends:
             part(note + "-")
 
     def values(self, at):

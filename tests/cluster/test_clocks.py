@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 """test_clocks.py - `status`, the page and the metrics report a clock that is far off, and expired values that stay because a member
-is away. Environment as for test_cli.py; `cc` builds a library that shifts the wall clock of a node.
+is away. One wrong clock ends nothing. Environment as for test_cli.py; `cc` builds a library that shifts the wall clock of a node.
 """
 import os
 import subprocess
@@ -67,6 +67,29 @@ class Clocks(ClusterCase):
         for node in cluster.nodes:
             self.wait_said(node, "healthy: ", "3 of 3")
             self.assertNotIn("clock", self.said(node))
+
+    def test_one_wrong_clock_ends_nothing(self):
+        cluster = self.new_cluster(3, seeds=seeds_all).start()
+        right, wrong = cluster[0], cluster[2]
+
+        def must(node, op, key, **fields):
+            reply = ask(node, SECONDS, op=op, key=key, timeout=20000, **fields)
+            self.assertEqual(reply["status"], "ok", reply)
+            return reply
+        for seconds in 7200, -7200:
+            count, session = b"count %d" % seconds, b"session %d" % seconds
+            wrong.stop()
+            self.shift(wrong, seconds)
+            wrong.start()
+            cluster.wait_ready()
+            self.wait_said(wrong, "degraded: ", "the clock of node3 is")
+            must(right, "add", count, amount=500, ttl=3600, w=3)
+            self.assertEqual(must(wrong, "add", count, w=3)["count"], 501)
+            must(wrong, "put", session, value=b"anna", ttl=3600, w=3)
+            for node in right, wrong:
+                self.assertEqual(must(node, "get", count)["count"], 501)
+                for key in count, session:
+                    self.assertAlmostEqual(must(node, "ttl", key)["ttl_ms"], 3600000, delta=300000)
 
     def test_of_two_clocks_each_node_names_the_other(self):
         cluster = self.new_cluster(2, seeds=seeds_all)

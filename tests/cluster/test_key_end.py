@@ -98,6 +98,36 @@ class Rules(Case):
             self.assertEqual(self.shown(key)[1], {b"f%d" % turn: 3})
         self.assertLessEqual(self.versions(key), 12, "marks of removed fields stay")
 
+    def test_a_write_beside_a_delete_keeps_the_end_that_it_saw(self):
+        for key, one in (b"failures", change("add")), (b"basket", change("put", "tea")):
+            self.ask("add", key, amount=3, ttl=HOUR, w=3)
+            ends, seen = self.ask("ttl", key)["ends"], self.seen(key)
+            self.ask("delete", key, context=seen, w=3)
+            self.ask("write", key, changes=[one], context=seen, w=3)
+            self.ask("add", key, w=3)
+            self.assertEqual(self.ask("ttl", key).get("ends"), ends)
+            self.ask("persist", key, w=3)
+            self.assertNotIn("ends", self.ask("ttl", key))
+
+    def test_an_add_that_repeats_its_end_undoes_no_renewal(self):
+        self.ask("add", b"hits", ttl=HOUR, w=3)
+        ends, seen = self.ask("ttl", b"hits")["ends"], self.seen(b"hits")
+        self.ask("persist", b"hits", w=3)
+        self.assertEqual(self.ask("write", b"hits", changes=[change("add")], ends=ends, context=seen, w=3)["counts"], [2])
+        self.assertNotIn("ends", self.ask("ttl", b"hits"))
+
+    def test_a_delete_of_the_end_brings_nothing_back(self):
+        self.ask("put", b"ended", field="old", w=3)
+        written = self.ask("write", b"ended", changes=[change("put", "new")], ends=PAST, w=3)
+        self.ask("delete", b"ended", context=written["context"], w=3)
+        self.assertEqual(self.shown(b"ended"), ({}, {}))
+
+    def test_a_busy_key_holds_two_lifetimes(self):
+        for _ in range(20):
+            self.assertEqual(self.ask("add", b"limit", w=3)["count"], 1)
+            self.ask("expire", b"limit", ends=PAST, w=3)
+        self.assertLessEqual(self.versions(b"limit"), 7)  # two shares, two ends, and a mark for each node
+
     def test_a_repeated_write_is_made_once(self):
         key = self.new_key()
         write = {"changes": [change("add", "b", amount=5), change("put", value=b"x"), change("add", "a")], "ttl": HOUR,
@@ -185,7 +215,7 @@ class Model(Case):
 
 
 class Failures(Case):
-    def test_a_lone_owner_removes_an_ended_key_only_for_a_client_that_has_read_it(self):
+    def test_a_lone_owner_begins_a_new_key(self):
         cluster = self.new_cluster(3, durability="batch")
         cluster.start()
         self.client = self.client_of(cluster[0])
@@ -196,10 +226,38 @@ class Failures(Case):
         for node in cluster.nodes[1:]:
             cluster.wait_down(node)
         self.refused("unavailable", {"op": "expire", "key": b"other", "ttl": 1, "w": 1, "timeout": 10000})
-        self.assertIn(self.client.op("put", key=b"k", field="new", w=1, timeout=10000)["status"], ("unavailable", "unknown"))
+        self.ask("put", b"k", field="new", w=1)
         context = self.ask("get", b"k", r=1)["context"]
         self.assertEqual(self.ask("write", b"k", changes=[change("add")], context=context, w=1)["counts"], [1])
-        self.assertEqual(self.shown(b"k", r=1), ({}, {b"": 1}))
+        self.assertEqual(self.shown(b"k", r=1), ({b"new": [b""]}, {b"": 1}))
+
+    def only(self, cluster, index):
+        """Leaves this node alone with what it has."""
+        cluster.kill(cluster.live())
+        cluster[index].start()
+        self.client = self.client_of(cluster[index])
+        wait_for(lambda: self.client.op("get", key=b"any", r=1)["status"] == "not_found", "the node to serve", 60)
+
+    def test_an_end_that_a_writer_has_missed_takes_nothing(self):
+        """Two nodes run in turns. The second writes to keys that it finds ended, or deletes a key whose end it has missed."""
+        cluster = self.new_cluster(2, n=2, r=1, w=1, durability="batch").start()
+        self.client = self.client_of(cluster[0])
+        for key in b"late", b"cart":
+            self.ask("write", key, changes=[change("put", "milk"), change("add", amount=500)], ttl=HOUR, w=2)
+        self.only(cluster, 1)
+        self.ask("expire", b"cart", ends=PAST)
+        self.ask("put", b"cart", field="tea")
+        self.assertEqual(self.ask("add", b"cart")["count"], 1)
+        self.ask("write", b"cart", changes=[change("put", "jam")], context=self.seen(b"cart"))
+        self.ask("expire", b"late", ttl_ms=1)
+        self.only(cluster, 0)
+        self.ask("persist", b"cart")
+        self.ask("delete", b"late", context=self.seen(b"late"))
+        self.ask("put", b"late", value=b"new", context=self.seen(b"late"))
+        cluster[1].start()
+        cluster.wait_ready()
+        self.assertEqual(self.shown(b"cart", r=2), ({b"milk": [b""], b"tea": [b""], b"jam": [b""]}, {b"": 501}))
+        self.assertEqual(self.shown(b"late", r=2), ({b"": [b"new"]}, {}))
 
 
 if __name__ == "__main__":

@@ -28,6 +28,8 @@ def version(program):
 
 @unittest.skipUnless(OLD, "the last release is not built: make last-release")
 class LastRelease(ClusterCase):
+    upgraded = False  # All members are known to run this version, so the end of a key would close the way back.
+
     def begin(self, *programs, **options):
         self.assertNotEqual(version(OLD), version(NEW))
         self.nodes = self.new_cluster(len(programs), settings={"request/timeout": 20000}, **options)
@@ -38,7 +40,7 @@ class LastRelease(ClusterCase):
 
     def fill(self, node, note):
         self.made.client = self.client_of(node)
-        self.made.fill(note)
+        self.made.fill(note, ends=not self.upgraded)
 
     def expect(self, nodes=None):
         """The replicas have equal bytes, and each node runs its program and serves all that was written."""
@@ -73,10 +75,27 @@ class LastRelease(ClusterCase):
                 self.assertGreater(cluster.hints(), 0)
             load.phase("%s to %s" % (node.name, version(program)))
             releases.restart(self, cluster, node, program, load, write_hints)
+            self.upgraded = all(one.program == NEW for one in cluster.nodes)
             self.fill(node, "mixed%d" % step)
             self.expect([node, other])
         releases.expect_unharmed(self, cluster, load)
         cluster.stop()
+
+    def test_a_write_to_an_ended_key_shows_through_both_and_after_the_upgrade(self):
+        cluster = self.begin(OLD, NEW, n=2, r=2, w=2)
+
+        def begin_anew(node, amount):
+            client = self.client_of(node)
+            self.assertEqual(client.op("add", key=b"k", amount=amount)["count"], amount)
+            self.assertEqual([self.client_of(one).op("get", key=b"k").get("count") for one in cluster.nodes], [amount] * 2)
+            self.assertEqual(client.op("expire", key=b"k", ends=1)["status"], "ok")
+        for amount, node in enumerate(cluster.nodes * 2, 1):
+            begin_anew(node, amount)
+        cluster[0].program = NEW
+        cluster[0].restart()
+        cluster.wait_ready()
+        for amount, node in enumerate(cluster.nodes * 2, 5):
+            begin_anew(node, amount)
 
     def test_slots_move_between_the_versions(self):
         """All keys go from an old node to a new one, and on to another old one."""

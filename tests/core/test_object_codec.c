@@ -47,7 +47,8 @@ static object_t s_object (rng_t *rng, size_t siblings, size_t value_bytes)
                         .flags = (uint8_t) rng_below (rng, 130),
                         .value = s_run (rng, value_bytes),
                         .ends = rng_below (rng, 2) ? s_number (rng) : 0,
-                        .field = s_run (rng, LIMIT_FIELD_BYTES)};
+                        .field = s_run (rng, LIMIT_FIELD_BYTES),
+                        .note = rng_below (rng, 2) ? s_number (rng) : 0};
     return object;
 }
 
@@ -67,7 +68,7 @@ static bool s_decodes_alike (const uint8_t *data, size_t size)
 
 Test (object_codec, knows_each_member)
 {
-    cr_expect (object_schema.count == 2 && sibling_schema.count == 7 && dot_schema.count == 2,
+    cr_expect (object_schema.count == 2 && sibling_schema.count == 8 && dot_schema.count == 2,
                "a record of a state has changed: change core/object_codec.c with it");
 }
 

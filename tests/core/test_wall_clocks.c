@@ -17,18 +17,40 @@ static ring_t *s_ring (uint64_t second, uint64_t third, uint64_t fourth, bool aw
     return ring;
 }
 
-Test (wall_clocks, the_median_is_of_the_known_clocks_in_reach)
+static wall_clocks_t s_clocks (uint64_t second, uint64_t third, uint64_t fourth, bool away)
 {
-    ring_t *ring = s_ring (100, 200, 300, false);
-    cr_assert_eq (wall_clocks_median_ms (ring, 1, 0), 100, "the nearer of two in the middle");
-    cr_assert_eq (wall_clocks_median_ms (ring, 9000, 0), 300);
-    cr_assert_eq (wall_clocks_median_ms (ring, 9000, 5000), 305, "the clocks run on");
+    ring_t *ring = s_ring (second, third, fourth, away);
+    wall_clocks_t clocks = wall_clocks_read (ring, 0);
     ring_destroy (&ring);
-    ring = s_ring (100, 200, 300, true);
-    cr_assert_eq (wall_clocks_median_ms (ring, 9000, 0), 200);
-    ring_destroy (&ring);
-    ring = s_ring (0, 0, 300, true);
-    cr_assert_eq (wall_clocks_median_ms (ring, 9000, 0), 9000);
+    return clocks;
+}
+
+Test (wall_clocks, the_median_is_of_all_known_clocks)
+{
+    wall_clocks_t clocks = s_clocks (100, 200, 300, false);
+    cr_assert_eq (wall_clocks_median_ms (&clocks, 1, 0), 100, "the nearer of two in the middle");
+    cr_assert_eq (wall_clocks_median_ms (&clocks, 9000, 0), 300);
+    cr_assert_eq (wall_clocks_median_ms (&clocks, 9000, 5000), 305, "the clocks run on");
+    clocks = s_clocks (0, 200, 300, true);
+    cr_assert_eq (wall_clocks_median_ms (&clocks, 9000, 0), 300, "a member that is away counts");
+    clocks = s_clocks (0, 0, 300, true);
+    cr_assert_eq (wall_clocks_median_ms (&clocks, 9000, 0), 9000);
+}
+
+Test (wall_clocks, a_node_trusts_its_clock_near_the_median)
+{
+    wall_clocks_t clocks = s_clocks (100000, 100000, 0, false);
+    cr_assert_eq (wall_clocks_time_ms (&clocks, 105000, 0), 105000);
+    cr_assert_eq (wall_clocks_time_ms (&clocks, 105001, 0), 100000);
+    cr_assert_eq (wall_clocks_time_ms (&clocks, 1, 0), 100000);
+}
+
+Test (wall_clocks, the_clocks_run_on_while_their_message_waits)
+{
+    ring_t *ring = s_ring (0, 0, 0, false);
+    peer_status_t peer = {.node = 2, .wall_ms = 100};
+    ring_apply_peers (ring, &(peers_t){.peers = {&peer, 1}, .at_us = 1000}, 60001000);
+    cr_assert_eq (ring_wall_ms (ring, 2, 0, 60001000), 60100);
     ring_destroy (&ring);
 }
 

@@ -134,8 +134,10 @@ void key_copy_init (key_copy_t *self, const get_reply_t *read, key_details_t det
         const field_values_t *field = &read->fields.items[i];
         s_load (self, field->name, &field->values, field->count);
     }
-    self->wiped = self->type == KEY_NONE;
-    if (!self->wiped && read->ttl_ms > 0 && read->ttl_ms < read->ends && read->ends < INT64_MAX) {
+    /* A key that shows nothing is not deleted: it may have a renewal that this read has missed. */
+    self->wiped = self->type == KEY_NONE && read->fields.count > 0;
+    if (self->type != KEY_NONE && read->ttl_ms > 0 && read->ttl_ms < read->ends &&
+        read->ends < INT64_MAX) {
         self->ends_ms = (int64_t) read->ends;
         self->now_ms = (int64_t) (read->ends - read->ttl_ms);
     }
@@ -162,11 +164,13 @@ key_details_t key_copy_details (bytes_t state, int64_t now_ms)
     uint64_t newest_hlc = 0;
     if (object_decode (state, &object))
         return details;
+    key_ends_t ends;
+    key_end_collect (&object, &ends);
     for (size_t i = 0; i < object.siblings.count; i++) { /* in the order of their dots */
         const sibling_t *sibling = &object.siblings.items[i];
         key_type_t type = s_read_name (sibling->field, &(bytes_t){0});
         if (type == KEY_NONE || (sibling->flags & SIBLING_DELETED) || sibling->hlc < newest_hlc ||
-            (sibling->ends > 0 && sibling->ends <= (uint64_t) now_ms))
+            key_end_expiry (&ends, sibling) <= (uint64_t) now_ms)
             continue;
         newest_hlc = sibling->hlc;
         details.newest = type;

@@ -65,31 +65,6 @@ Test (expiry, the_first_one_waits_until_it_is_written_down)
     rig_close (&rig);
 }
 
-Test (expiry, an_end_wants_the_new_rules_and_goes_on_without_them)
-{
-    for (unsigned known = 0; known < 2; known++) {
-        rig_t rig;
-        rig_open (&rig, 2, 1, 1);
-        message_t *snapshot = drive_snapshot (&rig.settings, 2);
-        snapshot->snapshot.identity.used = CAPABILITY_TYPES | CAPABILITY_CHANGES;
-        snapshot->snapshot.settled = true;
-        drive_message (&rig.drive, 0, ROLE_GOSSIP, snapshot);
-        s_hear (&rig, known ? CAPABILITIES_KNOWN : CAPABILITIES_KNOWN & ~CAPABILITY_LIFETIMES);
-        request_t request = rig_about ("add");
-        GIVE (request, &request, ttl, TTL_S);
-        rig_ask (&rig, &request);
-        cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_use_capabilities), known);
-        if (known) {
-            cr_assert_eq (rig_asked (&rig, MESSAGE_mint), 0);
-            rig.drive.now_us += 200 * MS;
-            drive_kind (&rig.drive, EVENT_TICK);
-            rig_note (&rig);
-        }
-        cr_assert_neq (rig_asked (&rig, MESSAGE_mint), 0);
-        rig_close (&rig);
-    }
-}
-
 /*  Gets a key whose value ends at `ends_ms`; with a floor unless it is empty. The context of the
  *  reply, which the caller clears. */
 static bytes_t s_get (rig_t *rig, uint64_t ends_ms, bytes_t floor, const char *status)

@@ -60,7 +60,9 @@ static void s_begin (void)
     s_watch (PEERS);
     cr_assert_eq (s_pass (50, 1), PEERS);
     for (uint64_t node = 1; node <= PEERS; node++) {
-        failure_detector_know (&s_detector, node, CAPABILITIES_KNOWN, 0, s_now_us);
+        failure_detector_know (&s_detector,
+                               &(heartbeat_t){.node = node, .capabilities = CAPABILITIES_KNOWN},
+                               s_now_us);
         s_answer (node, NONCE);
     }
 }
@@ -116,7 +118,7 @@ Test (failure_detector, another_process_has_to_answer_itself)
 
 Test (failure_detector, an_older_release_is_probed_each_second)
 {
-    failure_detector_know (&s_detector, 1, 0, 0, s_now_us);
+    failure_detector_know (&s_detector, &(heartbeat_t){.node = 1}, s_now_us);
     cr_assert_eq (s_pass (3000, 1), 3);
 }
 

@@ -1,0 +1,58 @@
+/*  dating.c - see dating.h. */
+#include "dating.h"
+
+#include "core/hlc.h"
+#include "edits.h"
+#include "memory_budget.h"
+
+static int64_t s_lead_ms (const coordinator_t *self)
+{
+    return (int64_t) (self->time_ms - self->wall_ms);
+}
+
+void dating_step (coordinator_t *self, const event_t *event)
+{
+    bool trusted = s_lead_ms (self) == 0;
+    self->wall_ms = event->wall_ms;
+    self->wall_us = event->wall_us;
+    self->time_ms = wall_clocks_time_ms (&self->clocks, event->wall_ms, event->now_us);
+    if (trusted && s_lead_ms (self) < 0) /* the last write may be dated by a wrong clock */
+        self->write_hlc = 0;
+}
+
+/*  The present time, and later than the previous write. */
+static uint64_t s_next_hlc (coordinator_t *self)
+{
+    uint64_t now = hlc_at (self->time_ms, self->wall_us), last = self->write_hlc;
+    /* If the clock was set back by much, the new time is used. */
+    bool follows = last >= now && !hlc_is_ahead (last, self->time_ms);
+    self->write_hlc = follows ? last + 1 : now;
+    return self->write_hlc;
+}
+
+bool dating_apply (coordinator_t *self, operation_t *operation, const request_t *request,
+                   effects_t *effects)
+{
+    bool latest = self->settings.policy == POLICY_LAST_WRITE_WINS &&
+                  (operation->op == OP_PUT || operation->op == OP_DELETE);
+    uint64_t hlc = operation->several || latest ? s_next_hlc (self) : 0; /* else the home's time */
+    operation->hlc = hlc > operation->seen_hlc ? hlc : operation->seen_hlc;
+    operation->lead_ms = s_lead_ms (self);
+    if (HAS (request, request, ttl))
+        operation->ends = self->time_ms + request->ttl * (uint64_t) 1000;
+    return !operation->several || edits_take (self, operation, request, effects);
+}
+
+bool dating_review (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    char why[LIMIT_SENTENCE_BYTES];
+    request_t request;
+    if (operation->request.size == 0 || operation->minted || operation->lead_ms == s_lead_ms (self))
+        return true;
+    request_decode (operation->request, &request, why, sizeof why); /* it was checked before */
+    if (operation->several)
+        memory_budget_drop (self, operation, &operation->value);
+    bool taken = dating_apply (self, operation, &request, effects);
+    request_clear (&request);
+    return taken;
+}

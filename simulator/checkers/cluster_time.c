@@ -1,0 +1,26 @@
+/*  cluster_time.c - see cluster_time.h. */
+#include "cluster_time.h"
+
+#include "actors/coordinator/coordinator_state.h"
+#include "excuses.h"
+#include "simulator/clocks.h"
+
+#define LATE_MS 10000u /* the first report of a clock may have waited so long */
+
+void cluster_time_check (sim_t *sim, const node_t *node)
+{
+    const coordinator_t *coordinator = node->actors[ROLE_COORDINATOR].core;
+    excuses_note_time (sim, coordinator->time_ms);
+    if (coordinator->ring == NULL || clocks_wrong_count (sim) > 1)
+        return;
+    size_t count, heard = 0;
+    const member_t *members = ring_members (coordinator->ring, &count);
+    for (size_t i = 0; i < count; i++)
+        heard += members[i].state <= MEMBER_LEAVING &&
+                 ring_wall_ms (coordinator->ring, members[i].node, 0, coordinator->stepped_us) > 0;
+    uint64_t true_ms = sim->wall_ms + sim->now_us / 1000, its_ms = coordinator->time_ms;
+    if (heard >= 2 && (its_ms > true_ms + WALL_CLOCKS_TOLERANCE_MS || its_ms + LATE_MS < true_ms))
+        sim_fail (sim, "cluster-time",
+                  "node%zu goes by a time that is %lld ms off, with at most one wrong clock",
+                  node->index + 1, (long long) (its_ms - true_ms));
+}
