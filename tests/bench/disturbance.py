@@ -202,7 +202,7 @@ class Bench:
         def spread(names, nodes):
             """Whether all these nodes report the given members, and no moving slot."""
             for node in nodes:
-                status = ask(node, op="status", timeout=5000) or {}
+                status = ask(node, 1, op="status", timeout=5000) or {}
                 states = {one["name"]: one["state"] for one in status.get("members", ())}
                 slots = [one["slots"] for one in status.get("members", ())]
                 if states != dict.fromkeys(names, "up") or not status["ready"] or status["transfers"] or min(slots) == 0:
@@ -232,7 +232,7 @@ class Bench:
 
     def counters(self, name, nodes):
         """A node that is too busy to answer has 0, and is asked in the next call."""
-        return [(ask(node, op="stats", timeout=5000) or {}).get(name, 0) for node in nodes]
+        return [(ask(node, 1, op="stats", timeout=5000) or {}).get(name, 0) for node in nodes]
 
     def repaired(self):
         return sum(self.counters("anti_entropy_repairs", self.cluster.nodes))
@@ -275,7 +275,8 @@ def unstalled(samples, stalls):
 
 
 def main():
-    settings = {"limits/hints": "4GB", "repair/interval": 3600, "store/cache": CACHE, "store/page": PAGE}
+    settings = {"limits/hints": "4GB", "repair/interval": 3600, "store/cache": CACHE, "store/page": PAGE,
+                "request/timeout": None}
     with Cluster(3, partitions=PARTITIONS, durability=DURABILITY, interval=1000, settings=settings) as cluster:
         bench = Bench(cluster)
         print(pump.load(cluster.nodes, 0, KEYS, SIZE), flush=True)

@@ -60,7 +60,7 @@ def main():
         folder = stack.enter_context(tempfile.TemporaryDirectory())
         clusters = {}
         for name, program in programs.items():
-            cluster = clusters[name] = Cluster(NODES, start=False, environment=slow)
+            cluster = clusters[name] = Cluster(NODES, start=False, environment=slow, settings={"request/timeout": None})
             stack.enter_context(cluster)
             for node in cluster.nodes:
                 node.program = program

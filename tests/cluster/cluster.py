@@ -12,7 +12,6 @@ from harness import Client, Node, NoReply, free_endpoints, wait_for
 READY_SECONDS = 45
 DRAIN_SECONDS = 60
 WINDOW = 100  # requests in flight of a bulk reader
-DATA_OPS = ("get", "put", "delete", "keys")
 
 
 def seeds_first(cluster, node):
@@ -30,8 +29,8 @@ def seeds_own_first(cluster, node):
     return " ".join([node.gossip] + [one.gossip for one in cluster.nodes if one is not node])
 
 
-def ask(node, seconds=1.0, **fields):
-    """The reply of a node, or None where it says nothing. Each call has a connection of its own."""
+def ask(node, seconds=harness.REPLY_SECONDS, **fields):
+    """The reply of a node, or None if it says nothing for `seconds`. Each call has a connection of its own."""
     client = Client(node.client_endpoint)
     try:
         return client.request(fields, timeout=seconds)
@@ -113,7 +112,7 @@ class Cluster:
         versions = set()
         for node in nodes:
             assert node.alive(), "%s ended\n%s" % (node.name, node.story())
-            status = ask(node, op="status", timeout=1000)
+            status = ask(node, 1, op="status", timeout=1000)
             if status is None or status["status"] != "ok":
                 return "%s answers %r" % (node.name, status and status["status"])
             found = {member["name"]: member for member in status["members"]}
@@ -146,7 +145,7 @@ class Cluster:
 
     def reach(self, node):
         """Of each member whether this node reaches it; nothing where the node is silent."""
-        status = ask(node, op="status")
+        status = ask(node, 1, op="status")
         return {member["name"]: member["reachable"] for member in status["members"]} if status else {}
 
     def kill(self, nodes=None):
@@ -177,7 +176,7 @@ class Cluster:
 
     def hints(self, nodes=None):
         """Hints that the nodes hold, or None where one does not say."""
-        replies = [ask(node, op="status") for node in nodes or self.live()]
+        replies = [ask(node, 1, op="status") for node in nodes or self.live()]
         return None if None in replies else sum(reply["hints"] for reply in replies)
 
     def wait_drained(self, seconds=DRAIN_SECONDS):

@@ -34,6 +34,8 @@ FINE = frozenset(("ok", "not_found"))
 READY_SECONDS = 30
 STOP_SECONDS = 30
 REPLY_SECONDS = 25
+# Of each node. On a busy machine one flush can outlast the default of 1 s. A test of time gives its request a `timeout`.
+TIMEOUT_MS = 10000
 PR_SET_PDEATHSIG = 1
 ABSENT = object()
 
@@ -277,7 +279,7 @@ class Node:
             "cluster/n": n, "cluster/r": r, "cluster/w": w,
             "store/engine": os.environ.get("CARTWHEEL_ENGINE", engine), "store/durability": durability,
             "limits/value": value, "limits/siblings": siblings, "limits/in_flight": in_flight,
-            "monitor/interval": interval, **(settings or {})}
+            "monitor/interval": interval, "request/timeout": TIMEOUT_MS, **(settings or {})}
         self.settings = {path: value for path, value in wanted.items() if value is not None}
         self.partitions = partitions
         self.environment = environment

@@ -29,7 +29,7 @@ def is_settled(cluster):
     """Whether all nodes are ready and own slots, and no slot moves."""
     if cluster.trouble(cluster.nodes) is not None:
         return False
-    views = [ask(node, op="status") for node in cluster.nodes]
+    views = [ask(node, 1, op="status") for node in cluster.nodes]
     return all(view and not view["transfers"] and all(one["slots"] for one in view["members"])
                for view in views)
 

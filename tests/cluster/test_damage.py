@@ -361,7 +361,7 @@ class Three(Damaged):
         number = 0
         while self.asides(victim) == 0:
             self.assertLess(time.monotonic(), limit, "not noticed\n" + victim.story())
-            reply = ask(victim, op="get", key=key_of(number % KEYS), r=1)
+            reply = ask(victim, 1, op="get", key=key_of(number % KEYS), r=1)
             if reply is not None and reply["status"] in FINE:
                 self.assertEqual(reply["values"], [value_of(number % KEYS)], "key %d" % (number % KEYS))
             number += 7
@@ -400,7 +400,7 @@ class MachineStopped(Damaged):
         victim.launch()
         cluster.wait_ready(seconds=WHOLE_SECONDS)
         for number in range(0, KEYS, 10):
-            reply = ask(victim, op="get", key=key_of(number), r=3)
+            reply = ask(victim, 1, op="get", key=key_of(number), r=3)
             self.assertEqual(reply and reply["values"], [value_of(number)])
         cluster.stop()
         self.assertFalse(os.path.exists(path), "a clean end leaves no such file")

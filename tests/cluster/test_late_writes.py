@@ -99,7 +99,7 @@ class LateWrites(harness.Case):
                            (("delete", "k/3"), ("delete",)),
                            (("delete", "--prefix", "k/", "--yes"), ("delete",)),
                            (("import", self.export(), "--merge"), ("restore",)),
-                           (("bench", "--seconds", "1", "--keys", "64"), ("put",))):
+                           (("bench", "--seconds", "1", "--keys", "64", "--timeout", "20000"), ("put",))):
             with self.subTest(words[:2]):
                 self.cartwheel(relay, *words)
                 self.expect_limits(relay, *ops)

@@ -124,7 +124,7 @@ class Moving(ClusterCase):
         versions = set()
         for node in list(nodes) + list(left):
             assert node.alive(), "%s ended\n%s" % (node.name, node.story())
-            status = ask(node, op="status", timeout=1000)
+            status = ask(node, 1, op="status", timeout=1000)
             if status is None or status["status"] != "ok":
                 return "%s answers %r" % (node.name, status)
             states = {member["name"]: member["state"] for member in status["members"]}
@@ -294,7 +294,7 @@ class Moves(Moving):
         self.load.phase("one is away")
 
         def held(node):
-            return (ask(node, op="status") or {}).get("hints", 0)
+            return (ask(node, 1, op="status") or {}).get("hints", 0)
         leaver = next(node for node in cluster.nodes[1:] if node is not away)
         self.assertTrue(self.load.run(MOVE_SECONDS, lambda: held(leaver) > 20), "nobody wrote what it keeps")
         self.load.finish()

@@ -114,7 +114,7 @@ class Names(harness.Case):
 
     def wait_gone(self, name):
         def gone():
-            status = ask(self.cluster[0], op="status", timeout=1000)
+            status = ask(self.cluster[0], 1, op="status", timeout=1000)
             return status and not {one["name"]: one for one in status["members"]}[name]["reachable"]
         wait_for(gone, "%s to be taken for dead" % name)
 

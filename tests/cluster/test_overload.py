@@ -360,7 +360,11 @@ class Connections(harness.Case):
             streams.extend(self.connect(endpoint, 150))
         most, number, knocked = 0, 0, time.monotonic() + KNOCKS_SECONDS
         while number < 60 or time.monotonic() < knocked:  # the store opens new logs meanwhile
-            self.assertEqual(client.op("put", key=b"key %d" % (number % 60), value=bytes(MB - 1))["status"], "ok")
+            client.send({"op": "put", "key": b"key %d" % (number % 60), "value": bytes(MB - 1), "timeout": 20000})
+            if not client.socket.poll(1000):  # it may wait for the disk, but not for a descriptor
+                most = max(most, descriptors(node.process.pid))
+            reply = harness.check_reply(client.receive())
+            self.assertEqual(reply["status"], "ok", reply)
             most = max(most, descriptors(node.process.pid))
             number += 1
         print("the node used %d of %d descriptors at most" % (most, Few.most))

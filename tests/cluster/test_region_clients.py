@@ -78,7 +78,7 @@ class TwoRegions(harness.Case):
         far.start()
         cluster.wait_ready()
         wish = {"op": "replicas", "regions": [{"name": "us", "n": 1}]}
-        harness.wait_for(lambda: ask(far, **wish), "the request for replicas", 60)
+        harness.wait_for(lambda: ask(far, 1, **wish), "the request for replicas", 60)
         harness.wait_for(lambda: all(map(self.has_both, cluster.nodes)), "the replicas of us", 60)
         self.taps = [stack.enter_context(contextlib.closing(Tap(node))) for node in cluster.nodes]
         self.endpoints = [tap.client_endpoint for tap in self.taps]
@@ -89,7 +89,7 @@ class TwoRegions(harness.Case):
 
     @staticmethod
     def has_both(node):
-        status = ask(node, op="status")
+        status = ask(node, 1, op="status")
         return status and not status["steps"] and [one["n"] for one in status["regions"]] == [1, 1]
 
     def gateway(self, *options):

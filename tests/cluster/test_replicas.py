@@ -202,7 +202,7 @@ class Replicas(ClusterCase):
         owner.launch()
 
         def ended():
-            ask(owner, op="get", key=key_of(7))  # a read finds the damage
+            ask(owner, 1, op="get", key=key_of(7))  # a read finds the damage
             return not owner.alive()
         wait_for(ended, "the node to end", SECONDS, pause=0.2)
         self.assertIn("knows of no other copy", owner.errors())

@@ -115,7 +115,7 @@ class Folders(ClusterCase):
 
     def identity(self, cluster, asked, node):
         """What the ring says of a node, by name: nobody is listed twice, and nobody new."""
-        status = ask(asked, op="status")
+        status = ask(asked, 1, op="status")
         names = sorted(member["name"] for member in status["members"])
         self.assertEqual(names, sorted(one.name for one in cluster.nodes))
         return next(member for member in status["members"] if member["name"] == node.name)

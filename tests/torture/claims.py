@@ -76,7 +76,7 @@ class Claims:
         """The requests that none of the nodes carries out, and the last refusal."""
         why = "no node answers"
         for node in nodes:
-            if requests and node.alive() and ask(node, op="ping"):
+            if requests and node.alive() and ask(node, 1, op="ping"):
                 with contextlib.suppress(harness.NoReply):
                     for request, reply in self.rig.cluster.bulk(node, list(requests)):
                         if reply["status"] in harness.FINE:
