@@ -371,7 +371,7 @@ Test (object, a_twin_goes_with_its_twin)
  *  runs, because other programs run too. */
 static double s_write_time (size_t count)
 {
-    enum { TRIES = 5 };
+    enum { TRIES = 40 };
     object_t local = {.siblings = {.items = memory_new (count, sizeof (sibling_t))}};
     uint64_t *ids = memory_new (count, 2 * sizeof *ids);
     dot_t all = {.actor = 1, .counter = count}, half = {.actor = 1, .counter = count / 2};

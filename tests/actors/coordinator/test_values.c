@@ -91,7 +91,7 @@ Test (values, what_has_ended_is_hidden)
 /*  The CPU time for `count` values: the minimum of several runs, as other programs run too. */
 static double s_time (size_t count)
 {
-    enum { TRIES = 5 };
+    enum { TRIES = 40 };
     uint64_t *ids = memory_new (count, 2 * sizeof *ids);
     object_t object = {.siblings = {.items = memory_new (count, sizeof (sibling_t))}};
     for (size_t i = 0; i < count; i++) {
