@@ -123,6 +123,12 @@ static void s_report_known (run_t run, const options_t *options, const known_fai
         }
 }
 
+/*  Whether the seed that runs now is one of those that run twice. */
+static bool s_runs_twice (const options_t *options, const totals_t *totals)
+{
+    return options->twice > 0 && totals->seeds % options->twice == 0;
+}
+
 static sim_t *s_new (run_t run, const options_t *options, totals_t *totals, bool verbose)
 {
     scenario_t plan;
@@ -130,7 +136,7 @@ static sim_t *s_new (run_t run, const options_t *options, totals_t *totals, bool
     sim_t *sim = sim_new_planned (&plan, verbose);
     sim->known = &totals->known;
     sim->only = options->checker;
-    sim->trace.muted = !options->verbose && !options->hashes && options->twice == 0;
+    sim->trace.muted = !options->verbose && !options->hashes && !s_runs_twice (options, totals);
     if (options->schedule > 0) {
         rng_seed (&sim->rng_nodes, rng_next (&sim->rng_nodes) + options->schedule);
         rng_seed (&sim->rng_network, rng_next (&sim->rng_network) + options->schedule);
@@ -159,7 +165,7 @@ static void s_run (run_t run, const options_t *options, totals_t *totals)
         s_print_plan (run, first);
     sim_run (first);
     s_add (&totals->score, &first->score);
-    if (options->twice > 0 && totals->seeds % options->twice == 0)
+    if (s_runs_twice (options, totals))
         s_run_again (run, first, options, totals);
     totals->seeds++;
     if (options->hashes)
