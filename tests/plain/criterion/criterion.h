@@ -19,8 +19,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+#define PLAIN_SLOW_SECONDS 0.5 /* of CPU time; a test that takes more is named */
 
 struct criterion_test_extra_data {
     int sentinel_;
@@ -188,7 +191,12 @@ static inline void plain_run_apart (const struct criterion_test_extra_data *suit
         plain_run_here (suite, test);
         exit (plain_failures > 0 ? 1 : plain_skipped ? SKIPPED : 0);
     }
-    bool ended = child > 0 && waitpid (child, &status, 0) == child;
+    struct rusage used = {0};
+    bool ended = child > 0 && wait4 (child, &status, 0, &used) == child;
+    double cpu = (double) (used.ru_utime.tv_sec + used.ru_stime.tv_sec) +
+                 (double) (used.ru_utime.tv_usec + used.ru_stime.tv_usec) / 1e6;
+    if (cpu >= PLAIN_SLOW_SECONDS)
+        printf ("slow: %.1f s of CPU time in %s/%s\n", cpu, test->suite, test->name);
     int signal = WIFSIGNALED (status) ? WTERMSIG (status) : 0;
     int code = WIFEXITED (status) ? WEXITSTATUS (status) : 0;
     plain_skipped = ended && code == SKIPPED;
