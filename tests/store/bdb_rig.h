@@ -56,8 +56,11 @@ static inline bytes_t bdb_rig_key (char *text, int i)
 static inline bytes_t bdb_rig_value (uint8_t *data, int i)
 {
     size_t size = i % 20 == 0 ? 6000 : i % 20 == 7 ? 1000 + (size_t) i : 50 + (size_t) (i % 100);
-    for (size_t j = 0; j < size; j++)
-        data[j] = (uint8_t) (i * 31 + (int) j);
+    static uint8_t rising[256 + 6000]; /* under a sanitizer, a copy is much faster than a loop */
+    if (rising[1] == 0)
+        for (size_t j = 0; j < sizeof rising; j++)
+            rising[j] = (uint8_t) j;
+    memcpy (data, rising + (uint8_t) (i * 31), size);
     return bytes_view (data, size);
 }
 

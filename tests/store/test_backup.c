@@ -61,8 +61,7 @@ static bool s_see (void *argument, bytes_t key, bytes_t value)
     int round = value.data[0];
     (void) key;
     cr_assert_eq (value.size, 1000);
-    for (size_t i = 0; i < value.size; i++)
-        cr_assert_eq (value.data[i], round);
+    cr_assert_arr_eq (value.data, value.data + 1, value.size - 1, "all bytes are the same");
     cr_assert (seen->count == 0 || round <= seen->before, "key %d is newer than the one before",
                seen->count);
     seen->before = round;
