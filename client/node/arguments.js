@@ -12,7 +12,7 @@ const TIMEOUT_MS = 3600000;
 const KEY_BYTES = 1024;
 const VALUE_BYTES = 16 * 2 ** 20; // the largest that limits/value may be set to
 const CONTEXT_BYTES = 2 * 2 ** 20;
-const PUT_ID_BYTES = 16;
+export const PUT_ID_BYTES = 16;
 
 const shown = (given) => inspect(given, { depth: 0, breakLength: Infinity, maxStringLength: 40, maxArrayLength: 4 });
 

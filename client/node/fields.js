@@ -1,6 +1,7 @@
 /*  fields.js - converts a Map or a Set to changes of a key's fields, and fields to a Map. */
 // @ts-check
-import { bytesOf, refuse, valueOf, writeRequest } from "./arguments.js";
+import { randomBytes } from "node:crypto";
+import { bytesOf, PUT_ID_BYTES, refuse, valueOf, writeRequest } from "./arguments.js";
 import { CartwheelError, OVERSIZED, UNSUPPORTED } from "./error.js";
 
 /** @typedef {import("./index.js").Bytes} Bytes */
@@ -49,12 +50,17 @@ export const deletesOf = (ids, { fields }) =>
   [...fields.keys()].filter((name) => ids.has(idOf(name))).map((field) => ({ op: "delete", field }));
 
 /** Sends the changes as one `write`, and removes them from the array as they are stored. They take
- *  several requests if one message cannot hold them, or if a member runs 0.4.0.
+ *  several requests if one message cannot hold them, or if a member runs 0.4.0. `putIds` has the
+ *  put id of each part that was sent, so that its repeat counts as a resend.
  *  @type {(key: Bytes, changes: Change[], options: object,
- *    send: (request: object) => Promise<unknown>) => Promise<void>} */
-export async function drain (key, changes, options, send) {
+ *    send: (request: object) => Promise<unknown>, putIds?: Map<string, Buffer>) => Promise<void>} */
+export async function drain (key, changes, options, send, putIds = new Map()) {
   for (let most = CHANGES; changes.length > 0;) {
-    const { changes: part, ...common } = writeRequest(key, changes.slice(0, most), options);
+    const next = changes.slice(0, most);
+    const place = `${changes.length} ${next.length}`;
+    const putId = putIds.get(place) ?? randomBytes(PUT_ID_BYTES);
+    putIds.set(place, putId);
+    const { changes: part, ...common } = writeRequest(key, next, { ...options, putId });
     try {
       await send(part.length > 1 ? { ...common, changes: part } : { ...common, ...part[0] });
       changes.splice(0, most);

@@ -311,8 +311,9 @@ export class Client {
   async setFields (key, fields, options = {}, ...surplus) {
     checkOptions("setFields", options, surplus);
     const puts = putsOfMap(fields, options.ttl);
+    const putIds = new Map();
     await this.#overwrite(key, { ...options, fields: true }, () => this.#checked(options.timeout),
-      (context) => this.#drain(key, puts, options, context));
+      (context) => this.#drain(key, puts, options, context, putIds));
   }
 
   async removeFields (key, fields, options = {}, ...surplus) {
@@ -346,9 +347,9 @@ export class Client {
     return deletes.length;
   }
 
-  #drain (key, changes, { w, strict, quorum, timeout }, context) {
+  #drain (key, changes, { w, strict, quorum, timeout }, context, putIds) {
     const options = { w, strict, quorum, context };
-    return drain(key, changes, options, (request) => this.#run(request, timeout));
+    return drain(key, changes, options, (request) => this.#run(request, timeout), putIds);
   }
 
   async expire (key, seconds, options = {}, ...surplus) {

@@ -124,18 +124,21 @@ class OneNode(Case):
             if node.socket.poll(10):
                 node.serve()
         self.assertEqual(self.caller.receive()["status"], status)
+        self.put_ids = {request["put_id"] for request in node.requests if "put_id" in request}
         return [request["op"] for request in node.requests]
 
     @each
     def test_older_members_get_a_put_for_each_field(self):
         for release in OLDER:
             self.assertEqual(self.faked([release], "add_members", names=[b"a", b"b"]), ["write", "put", "put"])
+            self.assertEqual(len(self.put_ids), 3)
 
     @each
     def test_a_refused_set_reads_again(self):
         script = ["ok", "too_many_siblings", "ok"]
         self.assertEqual(self.faked(script, "set", value=b"a"), 2 * ["get", "put"])
         self.assertEqual(self.faked(script, "set_fields", entries=[(b"a", b""), (b"b", b"")]), 2 * ["get", "write"])
+        self.assertEqual(len(self.put_ids), 1)
         self.faked(["ok", "unknown", "too_many_siblings", "ok"], "set", value=b"a")
         self.faked(["ok", "unknown", "too_many_siblings", "unavailable"], "set", "unknown", value=b"a")
 

@@ -6,8 +6,9 @@ for each one.
 """
 from __future__ import annotations
 
+import os
 from dataclasses import replace
-from typing import Dict, Iterable, List, Mapping, Optional, Set, Union
+from typing import Dict, Iterable, List, Mapping, Optional, Set, Tuple, Union
 
 from .arguments import Bytes, Change, Get, Put, to_bytes
 from .calls import OVERSIZED, UNSUPPORTED, CartwheelError, Reply, Steps, about_key
@@ -42,6 +43,8 @@ class _Writer:
     def __init__(self, nodes: Nodes, put: Put, timeout: float) -> None:
         self.nodes, self.timeout = nodes, timeout
         self.common = {**put.request(), "value": None, "ttl": None}
+        # By the place and size of a part, so that its repeat counts as a resend.
+        self.put_ids: Dict[Tuple[int, int], bytes] = {}
 
     def _send(self, request: Map, context: Optional[bytes]) -> Steps[Reply]:
         return about_key(self.nodes, {**self.common, **request, "context": context}, self.timeout)
@@ -51,9 +54,10 @@ class _Writer:
         most = CHANGES
         while changes:
             part = [one.request for one in changes[:most]]
+            request = {"op": "write", "changes": part} if part[1:] else part[0]
+            put_id = self.put_ids.setdefault((len(changes), len(part)), os.urandom(16))
             try:
-                yield from self._send({"op": "write", "changes": part} if part[1:] else part[0],
-                                      context)
+                yield from self._send({**request, "put_id": put_id}, context)
                 del changes[:most]
             except CartwheelError as error:
                 why = error.args[0]
