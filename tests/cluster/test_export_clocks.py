@@ -113,7 +113,9 @@ class ExportClocks(ClusterCase):
         with self.subTest("import --redis"):
             self.run_on(node, "import", "--redis", ReplayedRedis(self).address, shift=WRONG)
             self.assertAlmostEqual(ask(node, SECONDS, op="ttl", key="h", field="token").get("ends", 0) / 1000, ends, delta=TTL / 4)
-        self.run_on(node, "put", "value", "v", "--ttl", str(TTL))
+        ask(node, SECONDS, op="write", key="value", changes=[{"op": "put", "field": "expired"}], ttl_ms=1)
+        wait_for(lambda: ask(node, SECONDS, op="ttl", key="value")["status"] == "not_found", "the key to expire", SECONDS)
+        ask(node, SECONDS, op="put", key="value", field="new", ttl=TTL)
         with self.subTest("web"), Web(node, env=ahead) as web:
             wait_for(lambda: web.ask("/api/expiry?key=value")[0] == 200, "the page to know the node", SECONDS)
             self.assertEqual([round(one["ttl"] / TTL) for one in web.json("/api/expiry?key=value")], [1])

@@ -9,13 +9,15 @@
 static json_t *s_list (const object_t *object, uint64_t now_ms)
 {
     json_t *list = json_array ();
-    uint64_t key_ms = key_end_time (object);
-    if (object_ends (object) == UINT64_MAX && key_ms == UINT64_MAX)
+    if (object_ends (object) == UINT64_MAX && key_end_first (object) == UINT64_MAX)
         return list;
+    key_ends_t ends;
+    key_end_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
-        uint64_t ends_ms = sibling->ends && sibling->ends < key_ms ? sibling->ends : key_ms;
-        if ((sibling->flags & ~(SIBLING_LATEST | SIBLING_RENEWED)) || ends_ms <= now_ms)
+        bool is_value = !(sibling->flags & ~(SIBLING_LATEST | SIBLING_RENEWED));
+        uint64_t ends_ms = is_value ? key_end_expiry (&ends, sibling) : 0;
+        if (ends_ms <= now_ms)
             continue;
         json_t *ttl = ends_ms < UINT64_MAX
                           ? json_integer ((json_int_t) ((ends_ms - now_ms + 999) / 1000))
