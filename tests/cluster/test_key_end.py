@@ -9,6 +9,7 @@ import msgpack
 import harness
 from cluster import ClusterCase
 from harness import wait_for
+from redis_gateway import LOOSE, RedisGateway
 
 HOUR = 3600
 PAST = 1  # an end, in ms since 1970
@@ -244,19 +245,24 @@ class Failures(Case):
         self.client = self.client_of(cluster[0])
         for key in b"late", b"cart":
             self.ask("write", key, changes=[change("put", "milk"), change("add", amount=500)], ttl=HOUR, w=2)
+        self.ask("add", b"hits", amount=500, ttl=HOUR, w=2)
         self.only(cluster, 1)
         self.ask("expire", b"cart", ends=PAST)
         self.ask("put", b"cart", field="tea")
         self.assertEqual(self.ask("add", b"cart")["count"], 1)
         self.ask("write", b"cart", changes=[change("put", "jam")], context=self.seen(b"cart"))
         self.ask("expire", b"late", ttl_ms=1)
+        self.ask("expire", b"hits", ends=PAST)
+        self.assertEqual(RedisGateway(self, [cluster[1]], *LOOSE).connect()("INCR", "hits"), 1)
         self.only(cluster, 0)
         self.ask("persist", b"cart")
+        self.ask("persist", b"hits")
         self.ask("delete", b"late", context=self.seen(b"late"))
         self.ask("put", b"late", value=b"new", context=self.seen(b"late"))
         cluster[1].start()
         cluster.wait_ready()
         self.assertEqual(self.shown(b"cart", r=2), ({b"milk": [b""], b"tea": [b""], b"jam": [b""]}, {b"": 501}))
+        self.assertEqual(self.shown(b"hits", r=2), ({}, {b"": 501}))
         self.assertEqual(self.shown(b"late", r=2), ({b"": [b"new"]}, {}))
 
 

@@ -208,3 +208,25 @@ Test (waiting, a_first_ttl_counts_on_the_row_of_a_silent_member)
         rig_close (&rig);
     }
 }
+
+Test (waiting, a_write_is_dated_by_the_clocks_that_it_has_waited_for)
+{
+    rig_t rig;
+    s_open (&rig);
+    request_t request = rig_put ("milk");
+    GIVE (request, &request, ttl, 60);
+    s_ask_in_vain (&rig, request);
+    message_t *message = drive_snapshot (&rig.settings, 3);
+    message->snapshot.identity.used = CAPABILITY_TYPES;
+    drive_message (&rig.drive, 0, ROLE_GOSSIP, message);
+    uint64_t true_ms = rig.drive.wall_ms + 3600000;
+    message = message_new (MESSAGE_peers);
+    message->peers.peers = (peer_status_list_t){memory_new (2, sizeof (peer_status_t)), 2};
+    for (size_t i = 0; i < 2; i++)
+        message->peers.peers.items[i] =
+            (peer_status_t){.node = 2 + i, .reachable = true, .stamp.nonce = 1, .wall_ms = true_ms};
+    drive_message (&rig.drive, 0, ROLE_GOSSIP, message);
+    s_pass (&rig, 10);
+    cr_assert_eq (drive_sent (&rig.drive, MESSAGE_mint, 0)->message->mint.ends, true_ms + 60010);
+    rig_close (&rig);
+}

@@ -192,3 +192,21 @@ Test (failure_detector, one_late_answer_is_no_distance)
         cr_assert_eq (s_peer (1)->distance_us, distance_us[i]);
     }
 }
+
+/*  Peer 1 reports its clocks. Returns the time on its wall clock now, as the detector has it. */
+static uint64_t s_report (uint64_t clock_ms, uint64_t wall_ms)
+{
+    heartbeat_t beat = {.node = 1, .nonce = NONCE, .clock_ms = clock_ms, .wall_ms = wall_ms};
+    failure_detector_know (&s_detector, &beat, s_now_us);
+    failure_detector_date (&s_detector, 1, (stamp_t){.nonce = NONCE, .clock_ms = clock_ms});
+    return s_peer (1)->wall_ms + (s_now_us - s_peer (1)->wall_us) / 1000;
+}
+
+Test (failure_detector, a_late_report_sets_no_clock_back)
+{
+    cr_assert_eq (s_report (5000, 900000), 900000);
+    s_now_us += 60000000;
+    cr_assert_eq (s_report (6000, 901000), 959999);
+    cr_assert_eq (s_report (5000, 900000), 960000, "it was overtaken");
+    cr_assert_eq (s_report (65000, 100000), 100000, "that clock was set");
+}
