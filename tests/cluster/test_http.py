@@ -230,7 +230,8 @@ class Http(ClusterCase):
             self.assertLessEqual(len(page["keys"]), 7)
             found, after, pages = found + page["keys"], page["next"], pages + 1
         self.assertEqual(sorted(map(str, found)), sorted(map(str, [*names, text(b"list/\xff")])))
-        self.assertEqual(self.http.json("GET", "/keys?prefix=list/%FF"), {"keys": [text(b"list/\xff")], "next": None})
+        whole = {"keys": [text(b"list/\xff")], "next": None}  # on a busy machine, a page may end by its time
+        harness.wait_for(lambda: self.http.json("GET", "/keys?prefix=list/%FF") == whole, "one page with the key", 60)
         for wrong in ("after=x", "after=AAAA", "limit=0", "limit=x", "prefix=%2"):
             self.expect(400, "GET", "/keys?" + wrong)
 

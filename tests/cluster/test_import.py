@@ -48,7 +48,8 @@ class Case(harness.Case):
 
     def holds(self, key):
         """The values and the count of each field."""
-        reply = self.client.op("get", key=key, fields=True)
+        reply = self.client.op("get", key=key, fields=True, timeout=20000)
+        self.assertIn(reply["status"], harness.FINE, reply)
         found = {one["name"]: sorted(one["values"]) + [one["count"]] if "count" in one else sorted(one["values"])
                  for one in [{**reply, "name": b""}, *reply["fields"]]}
         return {name: held for name, held in found.items() if held}

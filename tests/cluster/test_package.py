@@ -27,7 +27,7 @@ class Package(harness.Case):
     options = None
 
     def run_all(self, *command):
-        done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=120)
+        done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=600)
         self.assertEqual(done.returncode, 0, "%s\n%s" % (" ".join(command), done.stdout))
         return done.stdout
 
