@@ -42,6 +42,9 @@ uint64_t key_end_first (const object_t *object);
 /*  The latest one. If there are no values or shares, the time of the newest end. */
 uint64_t key_end_time (const object_t *object);
 
+/*  Whether the newest end holds for all values and shares, as release 0.5.0 assumes. */
+bool key_end_is_single (const object_t *object);
+
 /*  The latest key_end_expiry of the values and shares of a field. NULL: of the whole key. 0: there
  *  are none. */
 uint64_t key_end_last (const object_t *object, const bytes_t *field);

@@ -136,7 +136,8 @@
     F (BOOL, has_fields, 0, 1) \
     F (TEXT, region, 0, LIMIT_NAME_BYTES) /* of this node, if there are regions */ \
     F (BOOL, no_owner, 0, 1) /* only fallbacks have answered */ \
-    F (U64, now, 0, UINT64_MAX) /* with `times` or `whole`: the time that has judged expiry */
+    F (U64, now, 0, UINT64_MAX) /* with `times` or `whole`: the time that has judged expiry */ \
+    F (BIN, ended, 0, LIMIT_STATE_BYTES) /* what `object` leaves out (core/ended_part.h) */
 
 #define FIELDS_write_reply(F, L, R) /* all writes but `add` */ \
     FIELDS_HEAD (F)                                      \
@@ -306,7 +307,8 @@
 
 #define TAIL_exported_version(F, L, R) /* as those of a sibling */ \
     F (U64, ends, 0, UINT64_MAX)                                   \
-    F (BIN, field, 0, LIMIT_FIELD_BYTES)
+    F (BIN, field, 0, LIMIT_FIELD_BYTES)                           \
+    F (U64, note, 0, UINT64_MAX)
 
 #define FIELDS_exported_version(F, L, R) /* a sibling without its value, of which there may be several */ \
     R (dot, dot)                                                                                   \
@@ -332,7 +334,8 @@
     R (context, context)                                                                           \
     L (exported_version, versions, LIMIT_SIBLINGS_COUNT)                                           \
     L (exported_tombstone, erased, LIMIT_ERASED_COUNT) \
-    L (value, ends_and_marks, LIMIT_SIBLINGS_COUNT)
+    L (value, ends_and_marks, LIMIT_SIBLINGS_COUNT) \
+    F (BOOL, lifetimes, 0, 1) /* the newest end does not hold for all versions */
 
 /* ---- the monitor stream (docs/protocol.md, The monitor stream) ---- */
 

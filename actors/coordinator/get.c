@@ -12,6 +12,7 @@
 #include "core/hash.h"
 #include "core/capabilities.h"
 #include "core/lifetime.h"
+#include "core/ended_part.h"
 #include "core/mark.h"
 
 #define LATE_US 200000u /* from the start: how long read repair waits for late answers */
@@ -171,7 +172,7 @@ static bool s_show (const coordinator_t *self, const operation_t *operation, con
     if (operation->fields)
         values_view_fields (object, &view, &got->fields);
     if (operation->whole)
-        GIVE (get_reply, got, object, object_encode (object));
+        ended_part_split (object, view.wall_ms, got);
     else
         got->has |=
             CODEC_BIT (get_reply, values) | (operation->fields ? CODEC_BIT (get_reply, fields) : 0);

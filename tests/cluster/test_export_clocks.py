@@ -139,6 +139,7 @@ class ExportClocks(ClusterCase):
     def test_one_node_and_the_machine_are_wrong(self) -> None:
         right, _, fast = self.with_a_fast_last(3)
         self.check_newer_stays(right, fast, WRONG)
+        self.check_round_trips(right, fast, WRONG)
 
     def test_the_machine_decides_between_two_nodes(self) -> None:
         right, fast = self.with_a_fast_last(2)

@@ -11,7 +11,7 @@ import harness
 from harness import Node, wait_for
 from test_cli import DONE, REFUSED, Ran, start
 from test_exports import write_export
-from test_import_model import DELETED, END, SHARE, State, read_file, shown
+from test_import_model import DELETED, END, SHARE, read_file, read_state, shown
 
 POLICIES = "siblings", "last-write-wins"
 
@@ -44,7 +44,7 @@ class Case(harness.Case):
         return path
 
     def state(self, key):
-        return State(*msgpack.unpackb(self.client.op("get", key=key, whole=True)["object"], use_list=False))
+        return read_state(self.client.op("get", key=key, whole=True))
 
     def holds(self, key):
         """The values and the count of each field."""
@@ -243,6 +243,39 @@ class Ends(Case):
                 for path in order:
                     self.run_on("import", path)
                 self.assertEqual((self.holds(b"k"), self.end(b"k")), ({b"": [b"anna"]}, end))
+
+    def test_a_renewal_holds_against_a_copy_that_was_written_again(self):
+        self.begin()
+        self.ok("put", key=b"k", field=b"old")
+        first = self.copy("first")
+        self.end_now(b"k")
+        self.ok("put", key=b"k", field=b"new")
+        again = self.copy("again")
+        self.begin()
+        self.run_on("import", first)
+        self.ok("expire", key=b"k", ttl=3600)
+        renewed = self.copy("renewed")
+        for order, fields in ((first, again), [b"new"]), ((again, renewed), [b"new", b"old"]), ((renewed, again), [b"new", b"old"]):
+            self.begin()
+            for path in order:
+                self.run_on("import", path)
+            self.assertEqual(list(self.holds(b"k")), fields)
+
+    def test_parts_keep_their_different_ends(self):
+        self.begin()
+        soon = int(time.time() + 3600) * 1000
+        uneven, ends = record(b"k", (b"a", b"v"), (b"b", b"v"), (b"c", b"v")), [soon, soon + 10 ** 7, 0]
+        for version, note in zip(uneven["versions"], ends):
+            version.append(note)
+        write_export(self.path, uneven)
+        for _ in "as it is", "as new versions":
+            self.run_on("import", self.path)
+            self.assertEqual([self.ok("ttl", key=b"k", field=field).get("ends", 0) for field in "abc"], ends)
+            self.run_on("export", "--csv", self.path + ".csv")
+            self.run_on("delete", "k")
+        self.run_on("import", "--csv", self.path + ".csv")
+        for field, end in zip("abc", ends):
+            self.assertAlmostEqual(self.ok("ttl", key=b"k", field=field).get("ends", 0), end, delta=10 ** 6)
 
     def test_an_end_takes_nothing_that_its_side_has_not_seen(self):
         self.begin()

@@ -30,7 +30,7 @@ TTLS = None, None, 3600, 7200
 WRITES = "set", "set", "set", "put", "add", "add", "delete", "delete all"
 LATEST, DELETED, SHARE, MARK, END, RENEWED = 1, 2, 8, 16, 32, 64
 
-Version = collections.namedtuple("Version", "dot put_id hlc flags value ends field", defaults=(0, b""))
+Version = collections.namedtuple("Version", "dot put_id hlc flags value ends field note", defaults=(0, b"", 0))
 Shown = collections.namedtuple("Shown", "values counts end")  # {(field, value): end}, {field: count}, and the key's end
 
 
@@ -51,8 +51,9 @@ class State:
     def is_empty(self):
         return not any(shown(self.versions)[:2])
 
-    def is_over(self):
-        return key_end(self.versions) < math.inf and self.is_empty()
+    def is_uneven(self):
+        """Whether the key ends earlier for some of its live versions."""
+        return len(set(live(self.versions).values())) > 1
 
 
 def numbers(data):
@@ -63,9 +64,37 @@ def newest(versions, flag):
     return max((one for one in versions if one.flags & flag), key=lambda one: (one.hlc, one.dot), default=None)
 
 
-def key_end(versions):
+def end_time(ms):
+    return ms if 0 < ms < 2 ** 64 - 1 else math.inf
+
+
+def end_of(version, versions):
+    """When the key ends for this version (docs/algorithms.md)."""
+    found = end_time(version.note)
+    for end in sorted((one for one in versions if one.flags & END), key=lambda one: (one.hlc, one.dot)):
+        its = end_time(numbers(end.value)[0])
+        if end.hlc < version.hlc:
+            found = its if version.hlc >> 16 < its else end_time(version.note)
+        elif end.hlc >> 16 < found or end.note <= version.hlc:
+            found = its
+    return found
+
+
+def live(versions):
+    """The values and shares that a reader finds, each with the key's end for it."""
+    ends = {one: end_of(one, versions) for one in versions if not one.flags & DELETED}
+    return {one: end for one, end in ends.items() if min(end, one.ends or math.inf) > time.time() * 1000}
+
+
+def running(versions):
+    """The newest end, if a client has set it and it has not passed."""
     end = newest(versions, END)
-    return numbers(end.value)[0] if end and end.value != b"\xff" * 8 else math.inf
+    return end if end and end.hlc > 1 and numbers(end.value)[0] > time.time() * 1000 else None
+
+
+def key_end(versions):
+    end = running(versions)
+    return end_time(numbers(end.value)[0]) if end else max(live(versions).values(), default=None)
 
 
 def shares(versions):
@@ -80,29 +109,50 @@ def shares(versions):
 
 def shown(versions, end=None):
     """What a reader gets, if the key has that end. Equal values last until the later end, and each add counts once."""
-    values, counts, now, end = {}, {}, time.time() * 1000, end or key_end(versions)
-    for version in versions:
-        name, own = (version.field, version.value), min(version.ends or math.inf, end)
-        if not version.flags & (DELETED | SHARE) and own > now:
-            values[name] = max(own, values.get(name, 0))
-    for share, bits in shares(versions if end > now else ()):
-        counts[share.field] = counts.get(share.field, 0) | bits
-    return Shown(values, counts, end if values or counts else math.inf)
+    values, counts = {}, {}
+    if end:
+        versions = [one._replace(note=end) for one in versions if not one.flags & END]
+    found = live(versions)
+    for version, last in found.items():
+        name = version.field, version.value
+        if not version.flags & SHARE:
+            values[name] = max(min(version.ends or math.inf, last), values.get(name, 0))
+    for share, bits in shares(versions):
+        if share in found:
+            counts[share.field] = counts.get(share.field, 0) | bits
+    return Shown(values, counts, max(found.values(), default=math.inf))
 
 
 def settled(side, other):
-    """A key that is over counts as deleted, except for what the other side has renewed."""
-    if not side.is_over():
-        return side
-    end, rival = newest(side.versions, END), newest(other.versions, END)
-    renewed = not other.is_over() and (other.has_seen(end.dot, None) or (rival and rival.hlc > end.hlc and not side.has_seen(rival.dot, None)))
-    left = [one for one in side.versions if one.flags & MARK or (renewed and other.has_seen(one.dot, one.field))]
-    return State(side.context, left + [one._replace(flags=LATEST | DELETED | RENEWED) for one in side.versions
-                                       if one.flags & LATEST and one not in left])
+    """What has ended counts as deleted, unless the other side has renewed it."""
+    now, end, rival, others = time.time() * 1000, running(side.versions), running(other.versions), live(other.versions)
+    both = {one.dot: one for one in joined(side, other) if not one.flags & DELETED or one.flags & END}
+    renews = rival and not side.has_seen(rival.dot, None) and any(side.has_seen(one.dot, one.field) for one in others)
+    left = []
+    for one in side.versions:
+        if one.flags & END:
+            if end and numbers(one.value)[0] > now and (not side.is_empty() or other.has_seen(one.dot, None)):
+                left.append(one._replace(note=0))
+        elif one.flags & DELETED:
+            left.append(one)
+        elif (its := end_of(one, side.versions)) > now:
+            left.append(one._replace(note=0 if end or its == math.inf else its))
+        elif one.dot in both and end_of(both[one.dot], both.values()) > now and (renews or any(one.dot == its.dot for its in others)):
+            left.append(one._replace(note=0))
+        elif one.flags & LATEST:
+            left.append(one._replace(flags=LATEST | DELETED | RENEWED))
+    return State(side.context, left)
+
+
+def joined(first, second):
+    """The versions that neither side has replaced. Under last-write-wins, of the key's own only the newest."""
+    left = [one for side, other in ((first, second), (second, first)) for one in side.versions
+            if not other.has_replaced(one.dot, None if one.flags & END else one.field)]
+    left = {one.dot: one for one in sorted(left, key=lambda one: (one.flags, one.note))}.values()  # the last form of each
+    return [one for one in left if not one.flags & LATEST or one is newest(left, LATEST)]
 
 
 def merged(cluster, file):
-    """The versions that neither side has replaced. Under last-write-wins, of the key's own only the newest."""
     def is_spent(version):
         """A version that only gave a value its later end goes with the version that its put_id names."""
         named, flags = numbers(version.put_id), version.flags & ~RENEWED
@@ -110,10 +160,7 @@ def merged(cluster, file):
             return named and file.has_replaced(named, b"") and (b"", version.value) not in shown(file.versions, math.inf).values
         return (not flags and not file.has_seen(version.dot, version.field) and
                 any(file.has_replaced(named, one.field) or is_spent(one) for one in cluster.versions if one.dot == named))
-    kept = State(cluster.context, [one for one in cluster.versions if not is_spent(one)])
-    left = [one for side, other in ((kept, file), (file, kept)) for one in side.versions if not other.has_replaced(one.dot, one.field)]
-    left = {one.dot: one for one in sorted(left, key=lambda one: one.flags)}.values()  # the last form of each
-    return [one for one in left if not one.flags & LATEST or one is newest(left, LATEST)]
+    return joined(State(cluster.context, [one for one in cluster.versions if not is_spent(one)]), file)
 
 
 def promised_end(cluster, file, left, revive):
@@ -121,7 +168,7 @@ def promised_end(cluster, file, left, revive):
     def is_unknown(version):
         extends = version.put_id and not version.flags & SHARE and cluster.has_seen(numbers(version.put_id), version.field)
         return any(shown([version])[:2]) and not extends and not file.has_seen(version.dot, version.field)
-    ends, versions = [key_end(side.versions) for side in (cluster, file)], [newest(side.versions, END) for side in (cluster, file)]
+    ends, versions = [key_end(side.versions) for side in (cluster, file)], [running(side.versions) for side in (cluster, file)]
     if file.is_empty() or cluster.is_empty():
         return ends[not file.is_empty()]
     end = key_end(left) if key_end(left) in ends else max(ends)
@@ -133,18 +180,33 @@ def promised_end(cluster, file, left, revive):
 def promised(cluster, file, revive, latest):
     """What a reader gets after an import."""
     present = settled(cluster, file)
-    left = merged(present, settled(file, cluster))
+    filed = settled(file, cluster)
+    left = merged(present, filed)
     last = promised_end(cluster, file, left, revive)
     before, after = shown(cluster.versions), shown(left, last)
     for (field, value), end in shown(file.versions).values.items():
         taken = latest and not field and any(name[0] == b"" and name[1] != value for name in after.values)
         if (revive or (field, value) in {**before.values, **after.values}) and not taken:
             after.values[field, value] = min(last, max(end, before.values.get((field, value), 0), after.values.get((field, value), 0)))
-    for share, bits in shares(() if file.is_empty() else file.versions):
+    for share, bits in shares(() if file.is_empty() else filed.versions):
         stays = any(one.put_id == share.put_id for one, _ in shares(left))
         for adds in [bits] * revive + [bits | held for _, held in shares(present.versions) if held & bits and not stays]:
             after.counts[share.field] = after.counts.get(share.field, 0) | adds
     return after._replace(end=last if after.values or after.counts else math.inf)
+
+
+def keeps(got, wanted, *sides):
+    """Whether a reader gets what was promised. If a side is uneven, a part may keep the earlier end that it had."""
+    ends = [(one, end) for side in sides for one, end in live(side.versions).items()] * any(side.is_uneven() for side in sides)
+    return (got.values.keys() == wanted.values.keys() and got.counts == wanted.counts and got.end in (wanted.end, *(end for _, end in ends)) and
+            all(its in (wanted.values[name], *(min(end, one.ends or end) for one, end in ends if (one.field, one.value) == name))
+                for name, its in got.values.items()))
+
+
+def read_state(reply):
+    """The state in a reply to `get` with `whole`."""
+    parts = [msgpack.unpackb(reply[name], use_list=False) for name in ("object", "ended") if name in reply]
+    return State(parts[0][0], {one[0]: one for part in parts for one in part[1]}.values())
 
 
 def read_file(path):
@@ -183,7 +245,7 @@ class Model(harness.Case):
         return replies
 
     def states(self, node):
-        return {key: State(*msgpack.unpackb(reply["object"], use_list=False)) for key, reply in self.get_all(node, whole=True).items()}
+        return {key: read_state(reply) for key, reply in self.get_all(node, whole=True).items()}
 
     def read(self, node):
         """What a client gets of each key, with the ends that the versions have."""
@@ -251,7 +313,7 @@ class Model(harness.Case):
             ran = Ran("--node", node.client_endpoint, "--timeout", "20000", "import", *option, *(["--prefix", prefix] * bool(prefix)), path)
             self.assertEqual(ran.status, DONE, ran)
             for key, got in self.read(node).items():
-                if got != wanted[key]:
+                if not keeps(got, wanted[key], before[key], file.get(key, State())):
                     self.fail("against the model: %s after the %s import, revive=%s\ncluster %s\nfile    %s\ngot     %s\nwanted  %s" % (
                         key, turn, revive, vars(before[key]), vars(file.get(key, State())), got, wanted[key]))
         self.assertIn(": 0 new values, ", ran.err, "against the model: the second import has written")

@@ -4,12 +4,11 @@ import os
 import random
 import time
 
-import msgpack
-
 import harness
 from cluster import ClusterCase
 from harness import wait_for
 from redis_gateway import LOOSE, RedisGateway
+from test_import_model import read_state
 
 HOUR = 3600
 PAST = 1  # an end, in ms since 1970
@@ -38,7 +37,7 @@ class Case(ClusterCase):
                 {one["name"]: one["count"] for one in every if "count" in one})
 
     def versions(self, key):
-        return len(msgpack.unpackb(self.ask("get", key, whole=True)["object"])[1])
+        return len(read_state(self.ask("get", key, whole=True)).versions)
 
 
 class Rules(Case):

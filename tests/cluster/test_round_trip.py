@@ -6,6 +6,7 @@ Each key gets a random history. The file goes into an empty cluster, and into th
 import math
 import os
 import random
+import subprocess
 import time
 import unittest
 from typing import Any
@@ -13,13 +14,14 @@ from typing import Any
 import harness
 import releases
 from harness import Node, wait_for
-from test_cli import DONE, Ran
+from test_cli import DONE, RUN_SECONDS, Ran
+from test_import_model import read_state
 
 KEYS_COUNT = int(os.environ.get("KEYS", 150))
 TEXTS = b"a", b"b", b" ", b"=1+1", b"'x", b'"q",;\r\n', b"\xff\0", "ü€".encode(), b"-5", b'{"base64":"AA=="}', b"null"
 FIELDS = None, None, None, b"f", b"g", b"=h", b"\xff", b" "
 DAY = 86400  # ends are whole days apart, so that a slow run cannot mistake one for another
-WRITES = "put", "put", "set", "set", "add", "add", "delete", "expire", "persist", "end"
+WRITES = "put", "put", "set", "set", "add", "add", "delete", "expire", "persist", "end", "race"
 FORMS = (), ("--json-lines",), ("--csv",)
 
 Seen = dict[tuple[bytes, bytes | int], float]  # (field, value or count): the end, in ms
@@ -55,6 +57,10 @@ class RoundTrip(harness.Case):
             self.ask(node, "add", key, field=field, amount=choose((1, -1, 7, 2**40)), ttl=choose((None, None, ttl)))
         elif kind == "delete":
             self.ask(node, "delete", key, field=field, context=context)
+        elif kind == "race":  # the add survives the delete, and only its note tells the key's end
+            context = self.ask(node, "get", key, fields=True)["context"]
+            self.ask(node, "add", key, field=field)
+            self.ask(node, "delete", key, context=context)
         elif kind == "end":
             self.ask(node, "expire", key, ttl_ms=1)
             end = time.time() + 0.003
@@ -87,6 +93,12 @@ class RoundTrip(harness.Case):
         for key in self.random.choices(keys, k=8 * len(keys)):
             self.write(source, key)
         wanted = {key: self.read(source, key) for key in keys}
+        uneven = [key for key in keys if read_state(self.ask(source, "get", key, whole=True)).is_uneven()]
+        if uneven:  # text and 0.5.0 have one end for a key's counts
+            self.check_import(self.new_node(), (), self.run_on(source, "export", "-"), wanted)
+        for key in uneven:
+            self.ask(source, "expire", key, ttl=DAY)
+            wanted[key] = self.read(source, key)
         for form, file in [(form, self.run_on(source, "export", *form, "-")) for form in FORMS]:
             for node in self.new_node(reader), source:
                 self.check_import(node, form, file, wanted)
@@ -104,6 +116,19 @@ class RoundTrip(harness.Case):
     @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
     def test_from_the_last_release(self) -> None:
         self.check("siblings", writer=releases.LAST)
+
+    @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
+    def test_the_last_release_exports_a_key_that_was_written_again(self) -> None:
+        self.policy = "siblings"
+        source, ttls = self.new_node(), {b"lasts": None, b"ends": DAY}
+        for key, ttl in ttls.items():
+            self.ask(source, "add", key, amount=500)
+            self.ask(source, "expire", key, ends=1)
+            self.ask(source, "add", key, ttl=ttl)
+        old = os.path.join(os.path.dirname(releases.LAST), "cartwheel")
+        file = subprocess.run([old, "--node", source.client_endpoint, "--timeout", "20000", "export", "-"], capture_output=True,
+                              check=True, timeout=RUN_SECONDS).stdout
+        self.check_import(self.new_node(), (), file, {key: self.read(source, key) for key in ttls})
 
 
 if __name__ == "__main__":

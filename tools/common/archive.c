@@ -5,6 +5,7 @@
 #include <xxhash.h>
 
 #include "core/bytes_map.h"
+#include "core/key_end.h"
 #include "messages/memory.h"
 
 #define VERSION 1u
@@ -120,6 +121,7 @@ static void s_take_apart (const object_t *object, export_record_t *record)
                                  .flags = sibling->flags,
                                  .value = place,
                                  .ends = sibling->ends,
+                                 .note = sibling->note,
                                  .field = bytes_lend (sibling->field)};
     }
     bytes_map_clear (&fields);
@@ -160,6 +162,8 @@ int archive_add (archive_t *self, bytes_t key, const object_t *object)
     /* Release 0.4.0 refuses a record with this field, but would not notice it in `erased`. */
     bool changes = object_has (object, SIBLINGS_OF_CHANGES);
     record.has |= changes ? CODEC_BIT (export_record, ends_and_marks) : 0;
+    if (!key_end_is_single (object)) /* release 0.5.0 would misread it, and so refuses it */
+        GIVE (export_record, &record, lifetimes, true);
     self->keys += record.values.count > 0;
     bool alone = record.values.count > 0 || changes || self->erased.count == LIMIT_ERASED_COUNT;
     int rc = alone ? s_write_key (self, &record) : s_erase (self, &record);
@@ -273,6 +277,7 @@ static int s_put_together (const export_record_t *record, archived_t *archived)
             .hlc = descent->hlc,
             .flags = descent->flags,
             .ends = descent->ends,
+            .note = descent->note,
             .field = bytes_lend (descent->field),
             .value = !sound || deleted ? bytes_view (NULL, 0)
                                        : bytes_lend (values->items[descent->value].bytes)};

@@ -135,12 +135,16 @@ int batch_set_large (const entry_t *entry, bytes_t present, draft_limits_t limit
     addition_t rest = {.hlc = hlc_next (now_ms, object_hlc (&object)),
                        .field = entry->field,
                        .amount = entry->count};
+    key_ends_t ends;
+    key_end_collect (&object, &ends);
+    uint64_t note = 0;
     /* The shares of replicas stay, because a replica that adds meanwhile brings its share back. */
     for (size_t i = 0; i < field.siblings.count; i++) {
         const sibling_t *share = &field.siblings.items[i];
         int64_t less;
-        if (!(share->flags & SIBLING_SHARE))
+        if (!(share->flags & SIBLING_SHARE) || key_end_of (&ends, share) <= now_ms)
             continue;
+        note = share->note > 0 ? key_end_of (&ends, share) : note;
         if (share_origin (share).actor == share->dot.actor &&
             !__builtin_sub_overflow (rest.amount, share_net (&field, share), &less) &&
             less >= -INT64_MAX)
@@ -148,7 +152,9 @@ int batch_set_large (const entry_t *entry, bytes_t present, draft_limits_t limit
         else
             draft_drop (&draft, share);
     }
-    draft_add (&draft, share_make (&rest, (dot_t){.actor = rest.hlc, .counter = 1}));
+    sibling_t made = share_make (&rest, (dot_t){.actor = rest.hlc, .counter = 1});
+    made.note = note;
+    draft_add (&draft, made);
     int rc = draft_finish (&draft, &object, parts);
     draft_clear (&draft);
     object_clear (&object);

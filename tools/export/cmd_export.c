@@ -19,6 +19,7 @@
 #include "tools/common/progress_bar.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/print.h"
+#include "core/ended_part.h"
 #include "core/key_end.h"
 #include "cluster_time.h"
 #include "text_export.h"
@@ -138,7 +139,7 @@ static command_exit_t s_take_page (export_t *self, const completion_t *completio
 
 /*  Writes a key with its versions, or only its values if the node is older. Skips a key that has
  *  gone after the listing. Returns -1 for a write error, and -2 for a malformed state. */
-static int s_write (export_t *self, bytes_t key, const get_reply_t *got)
+static int s_write (export_t *self, bytes_t key, get_reply_t *got)
 {
     object_t object;
     if (!HAS (get_reply, got, object)) {
@@ -147,11 +148,14 @@ static int s_write (export_t *self, bytes_t key, const get_reply_t *got)
         self->values += got->values.count;
         return got->values.count ? archive_add_values (&self->archive, key, got->values) : 0;
     }
-    if (object_decode (got->object, &object) != 0)
+    if (ended_part_join (got) != 0 || object_decode (got->object, &object) != 0)
         return -2;
     int rc = 0;
     uint64_t now_ms = cluster_time_ms (&self->time);
-    size_t live = key_end_is_over (&object, now_ms) ? 0 : object_live (&object);
+    object_t left;
+    key_end_expire (&object, now_ms, &left);
+    size_t live = key_end_is_over (&object, now_ms) ? 0 : object_live (&left);
+    object_clear (&left);
     if (self->text.file)
         rc = text_export_add (&self->text, key, &object, now_ms);
     else if (live > 0)
@@ -347,6 +351,9 @@ static command_exit_t s_export_to (const options_t *options, cw_client_t *client
         fprintf (stderr, "exported %s with %s\n", keys, values);
         free (keys);
         free (values);
+        if (self->text.prolonged)
+            command_say ("some counts end before their keys, which text cannot say; an export "
+                         "without --json-lines or --csv keeps that");
     }
     *missing = self->missing;
     s_clear (self);

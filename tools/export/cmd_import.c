@@ -17,6 +17,7 @@
 #include "messages/memory.h"
 #include "tools/common/progress_bar.h"
 #include "tools/common/print.h"
+#include "core/ended_part.h"
 #include "import_limits.h"
 #include "import_plan.h"
 #include "redis_import.h"
@@ -179,7 +180,7 @@ static command_exit_t s_compare (import_t *self, job_t *job, const completion_t 
     import_rules_t rules = self->rules;
     rules.wall_ms = cluster_time_ms (&self->time);
     rules.revive = rules.revive || job->damaged;
-    int rc = damaged || HAS (get_reply, &got, object)
+    int rc = damaged || (HAS (get_reply, &got, object) && ended_part_join (&got) == 0)
                  ? import_plan_make (&job->archived, got.object, rules, &job->plan)
                  : -1;
     codec_clear (&get_reply_schema, &got);
@@ -377,7 +378,8 @@ static command_exit_t s_import_from (const options_t *options, cw_client_t *clie
     import_limits_t limits = {0};
     command_exit_t result = import_limits_ask (&limits, client);
     self->time = limits.time;
-    self->rules = (import_rules_t){.limits = limits.draft, .changes = limits.changes};
+    self->rules = (import_rules_t){
+        .limits = limits.draft, .changes = limits.changes, .lifetimes = limits.lifetimes};
     if (result == COMMAND_DONE)
         result = s_begin (self, file);
     if (result == COMMAND_DONE) {

@@ -91,6 +91,16 @@ void draft_clear (draft_t *self)
     *self = (draft_t){0};
 }
 
+void draft_rebase (draft_t *self, const object_t *base)
+{
+    draft_t old = *self;
+    draft_init (self, base, old.limits, old.wall_ms);
+    self->added = old.added;
+    self->salt = old.salt;
+    old.added = (sibling_list_t){0};
+    draft_clear (&old);
+}
+
 object_t draft_field (const draft_t *self, bytes_t field)
 {
     sibling_t *items = self->sorted.items;

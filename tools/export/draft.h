@@ -48,6 +48,8 @@ typedef struct {
 /*  Borrows `base`, until draft_clear. */
 void draft_init (draft_t *self, const object_t *base, draft_limits_t limits, uint64_t wall_ms);
 void draft_clear (draft_t *self);
+/*  Gives the draft another base, of which nothing is dropped. The added versions stay. */
+void draft_rebase (draft_t *self, const object_t *base);
 
 /*  The base's siblings of one field, dropped ones too, as an object that is not to be cleared. */
 object_t draft_field (const draft_t *self, bytes_t field);

@@ -1,32 +1,131 @@
 /*  import_end.c - see import_end.h. */
 #include "import_end.h"
 
-#include "actors/coordinator/values.h"
-#include "core/key_end.h"
+#include <stdlib.h>
+#include <sys/param.h>
 
-void import_end_settle (const object_t *side, const object_t *other, uint64_t wall_ms,
-                        object_t *result)
+#include "messages/memory.h"
+
+#define UNDATED_HLC 1u /* of an end that only overrides notes: each client's end is newer */
+
+static int s_by_dot (const void *a, const void *b)
 {
-    object_merge (side, &(object_t){0}, result);
-    if (!key_end_is_over (side, wall_ms))
-        return;
-    const sibling_t *end = key_end_find (side), *rival = key_end_find (other);
-    bool outdated = rival && rival->hlc > end->hlc && !object_covers (&side->context, rival);
-    bool renewed =
-        !key_end_is_over (other, wall_ms) && (object_covers (&other->context, end) || outdated);
+    return context_compare_dots (((const sibling_t *) a)->dot, ((const sibling_t *) b)->dot);
+}
+
+/*  The state's form of that version, or NULL. */
+static const sibling_t *s_find (const object_t *state, const sibling_t *version)
+{
+    const sibling_list_t *all = &state->siblings;
+    return all->count ? bsearch (version, all->items, all->count, sizeof *version, s_by_dot) : NULL;
+}
+
+/*  Whether it is a value or a share that only the key's end can hide. */
+static bool s_is_content (const sibling_t *version, uint64_t wall_ms)
+{
+    return !(version->flags & SIBLING_DELETED) && (version->ends == 0 || version->ends > wall_ms);
+}
+
+/* ---- the sides ---- */
+
+static bool s_is_live (const import_side_t *side, const sibling_t *version, uint64_t wall_ms)
+{
+    return s_is_content (version, wall_ms) && key_end_of (&side->ends, version) > wall_ms;
+}
+
+static void s_init_side (import_side_t *side, const object_t *state, uint64_t wall_ms)
+{
+    *side = (import_side_t){.state = state};
+    key_end_collect (state, &side->ends);
+    for (size_t i = 0; i < state->siblings.count; i++) {
+        if (!s_is_live (side, &state->siblings.items[i], wall_ms))
+            continue;
+        uint64_t its_ms = key_end_of (&side->ends, &state->siblings.items[i]);
+        side->uneven |= side->ends_ms > 0 && its_ms != side->ends_ms;
+        side->ends_ms = MAX (side->ends_ms, its_ms);
+    }
+    const sibling_t *newest = key_end_find (state);
+    if (newest && newest->hlc != UNDATED_HLC && key_end_read (newest) > wall_ms)
+        side->running = newest;
+}
+
+void import_end_init (import_end_t *self, const object_t *present, const object_t *filed,
+                      bool lifetimes, uint64_t wall_ms)
+{
+    *self = (import_end_t){.wall_ms = wall_ms, .notes = lifetimes};
+    s_init_side (&self->present, present, wall_ms);
+    s_init_side (&self->filed, filed, wall_ms);
+    object_merge (present, filed, &self->plain);
+    for (size_t i = 0; i < present->siblings.count; i++)
+        self->notes |= present->siblings.items[i].note > 0;
+}
+
+void import_end_clear (import_end_t *self)
+{
+    object_clear (&self->plain);
+}
+
+/*  Whether `other` has an end that the side has missed, for versions that the side knows. */
+static bool s_renews (const import_side_t *other, const import_side_t *side, uint64_t wall_ms)
+{
+    const context_t *seen = &side->state->context;
+    if (!other->running || object_covers (seen, other->running))
+        return false;
+    for (size_t i = 0; i < other->state->siblings.count; i++) {
+        const sibling_t *version = &other->state->siblings.items[i];
+        if (s_is_live (other, version, wall_ms) && object_covers (seen, version))
+            return true;
+    }
+    return false;
+}
+
+static bool s_has_ended (const import_side_t *side, const sibling_t *version, uint64_t wall_ms)
+{
+    return !(version->flags & SIBLING_DELETED) && key_end_of (&side->ends, version) <= wall_ms;
+}
+
+/*  Whether the other side shows that version. */
+static bool s_shows (const import_end_t *self, const import_side_t *other, const sibling_t *version)
+{
+    const sibling_t *its = s_find (other->state, version);
+    return its && s_is_live (other, its, self->wall_ms);
+}
+
+void import_end_settle (const import_end_t *self, const import_side_t *side, object_t *result)
+{
+    const import_side_t *other = side == &self->present ? &self->filed : &self->present;
+    uint64_t wall_ms = self->wall_ms;
+    bool renews = s_renews (other, side, wall_ms);
+    key_ends_t both;
+    key_end_collect (&self->plain, &both);
+    object_merge (side->state, &(object_t){0}, result);
     size_t kept = 0;
     for (size_t i = 0; i < result->siblings.count; i++) {
         sibling_t version = result->siblings.items[i];
-        if ((version.flags & SIBLING_MARK) ||
-            (renewed && object_covers (&other->context, &version)))
-            result->siblings.items[kept++] = version;
-        else if (version.flags & SIBLING_LATEST) {
+        uint64_t its_ms = UINT64_MAX;
+        bool stays = true;
+        if (version.flags & SIBLING_END)
+            stays = side->running && key_end_read (&version) > wall_ms &&
+                    (side->ends_ms > 0 || object_covers (&other->state->context, &version));
+        else if (s_has_ended (side, &version, wall_ms)) {
+            const sibling_t *merged = s_find (&self->plain, &version);
+            stays = merged && !(merged->flags & SIBLING_DELETED) &&
+                    key_end_of (&both, merged) > wall_ms &&
+                    (renews || s_shows (self, other, &version));
+        } else if (version.flags == (SIBLING_FOLD | SIBLING_DELETED))
+            stays = side->ends_ms > 0 || renews;
+        else if (!side->running && !(version.flags & SIBLING_DELETED))
+            its_ms = key_end_of (&side->ends, &version);
+        version.note = its_ms < UINT64_MAX ? its_ms : 0;
+        if (!stays && (version.flags & SIBLING_LATEST))
             key_end_empty (&version);
+        if (stays || (version.flags & SIBLING_LATEST))
             result->siblings.items[kept++] = version;
-        }
     }
     result->siblings.count = kept;
 }
+
+/* ---- the choice ---- */
 
 bool import_end_has_content (const object_t *merged, const context_t *seen, uint64_t wall_ms)
 {
@@ -43,36 +142,146 @@ bool import_end_has_content (const object_t *merged, const context_t *seen, uint
     return false;
 }
 
-const object_t *import_end_choose (const object_t *present, const object_t *filed,
-                                   const object_t *merged, bool revive, uint64_t wall_ms)
+const import_side_t *import_end_choose (const import_end_t *self, const object_t *merged,
+                                        bool revive)
 {
-    if (values_none (filed, NULL, wall_ms))
-        return present;
-    if (values_none (present, NULL, wall_ms))
-        return filed;
-    uint64_t present_ms = key_end_time (present), filed_ms = key_end_time (filed);
-    uint64_t merged_ms = key_end_time (merged);
-    if (filed_ms <= present_ms)
-        return merged_ms == filed_ms && !import_end_has_content (merged, &filed->context, wall_ms)
+    const import_side_t *present = &self->present, *filed = &self->filed;
+    if (filed->ends_ms == 0 || present->ends_ms == 0)
+        return filed->ends_ms == 0 ? present : filed;
+    import_side_t both;
+    s_init_side (&both, merged, self->wall_ms);
+    uint64_t merged_ms = both.running ? key_end_read (both.running) : both.ends_ms;
+    if (filed->ends_ms <= present->ends_ms)
+        return merged_ms == filed->ends_ms &&
+                       !import_end_has_content (merged, &filed->state->context, self->wall_ms)
                    ? filed
                    : present;
     /* The cluster's end may have come back from an older file. */
-    const sibling_t *end = key_end_find (filed);
-    bool newer = revive && end && end->hlc > key_end_find (present)->hlc;
-    return merged_ms != present_ms || newer ? filed : present;
+    bool newer =
+        revive && filed->running && present->running && filed->running->hlc > present->running->hlc;
+    return merged_ms != present->ends_ms || newer ? filed : present;
 }
 
-void import_end_set (draft_t *next, const object_t *chosen)
+/* ---- the next state ---- */
+
+typedef struct {
+    const import_end_t *sides;
+    draft_t *next;
+    uint64_t ends_ms; /* of the key; 0: it shows nothing */
+    bool uneven;      /* a version may keep the earlier end of its settled note */
+    key_ends_t ends;  /* of the next state */
+    sibling_t made;   /* one of them, if it is new */
+} ending_t;
+
+/*  A version of the draft's base with the note that the cluster will have. */
+static sibling_t s_unsettle (const import_end_t *self, sibling_t version)
 {
-    if (key_end_time (next->base) == key_end_time (chosen))
+    const sibling_t *stored = s_find (&self->plain, &version);
+    version.note = !self->notes ? 0 : stored ? stored->note : version.note;
+    return version;
+}
+
+/*  Whether the ends give each planned version the key's end. `since` gets the oldest one's time. */
+static bool s_fits (const ending_t *self, uint64_t *since)
+{
+    const draft_t *next = self->next;
+    bool fits = true;
+    *since = UINT64_MAX;
+    for (size_t i = 0; i < next->sorted.count + next->added.count; i++) {
+        bool added = i >= next->sorted.count;
+        const sibling_t *planned =
+            added ? &next->added.items[i - next->sorted.count] : &next->sorted.items[i];
+        if ((!added && next->dropped[i]) || !s_is_content (planned, next->wall_ms))
+            continue;
+        sibling_t version = added ? *planned : s_unsettle (self->sides, *planned);
+        uint64_t its_ms = key_end_of (&self->ends, &version);
+        bool early = self->uneven && its_ms < self->ends_ms && its_ms == planned->note;
+        fits = fits && (its_ms == self->ends_ms || early);
+        *since = MIN (*since, version.hlc);
+    }
+    return fits;
+}
+
+/*  Takes the first that fits: the ends of both sides, the chosen one alone, none, or a new one. */
+static void s_choose_ends (ending_t *self, const sibling_t *chosen)
+{
+    const import_end_t *sides = self->sides;
+    uint64_t since;
+    key_end_collect (&sides->plain, &self->ends);
+    bool fits = s_fits (self, &since);
+    if (since == UINT64_MAX || (fits && (sides->notes || self->ends.count == 0 ||
+                                         key_end_read (self->ends.items[0]) == self->ends_ms)))
         return;
-    const sibling_t *end = key_end_find (chosen);
-    sibling_list_t own = draft_field (next, bytes_view (NULL, 0)).siblings;
-    for (size_t i = 0; i < own.count; i++)
-        if (end && context_compare_dots (own.items[i].dot, end->dot) == 0)
-            end = NULL;
-        else if (own.items[i].flags & SIBLING_END)
-            draft_drop (next, &own.items[i]);
-    if (end) /* with its old time, so that a client's renewal meanwhile wins */
-        draft_add (next, key_end_make ((dot_t){0}, end->hlc, key_end_time (chosen)));
+    self->ends.items[0] = chosen ? s_find (&sides->plain, chosen) : NULL;
+    self->ends.count = self->ends.items[0] != NULL;
+    if ((!chosen || self->ends.count > 0) && s_fits (self, &since))
+        return;
+    /* With its old time, so that a client's renewal meanwhile wins. */
+    self->made = key_end_make ((dot_t){0}, chosen ? chosen->hlc : UNDATED_HLC, self->ends_ms);
+    self->made.note = sides->notes ? MIN (since, self->made.hlc) : 0;
+    self->ends = (key_ends_t){.count = 1, .items = {&self->made}};
+}
+
+/*  Whether a version of the plain merge is hidden in the next state. */
+static bool s_stays_hidden (const ending_t *self, const sibling_t *version)
+{
+    const import_end_t *sides = self->sides;
+    if (!version || (version->flags & SIBLING_DELETED) ||
+        key_end_of (&self->ends, version) > sides->wall_ms)
+        return false;
+    return sides->notes ||
+           (self->ends.count > 0 && key_end_read (self->ends.items[0]) <= sides->wall_ms);
+}
+
+static void s_gather (const ending_t *self, sibling_list_t *all)
+{
+    const object_t *plain = &self->sides->plain;
+    const draft_t *next = self->next;
+    all->items = memory_new (next->sorted.count + plain->siblings.count, sizeof *all->items);
+    for (size_t i = 0; i < next->sorted.count; i++) {
+        const sibling_t *version = &next->sorted.items[i], *stored = s_find (plain, version);
+        bool emptied = stored && (version->flags & ~stored->flags & SIBLING_DELETED);
+        if (next->dropped[i] || (version->flags & SIBLING_END))
+            continue;
+        all->items[all->count++] = !emptied ? s_unsettle (self->sides, *version)
+                                   : s_stays_hidden (self, stored) ? *stored
+                                                                   : *version;
+    }
+    /* After a renewal, an ended share would count beside its restored copy. */
+    bool restores = object_has (&(object_t){.siblings = next->added}, SIBLING_SHARE);
+    for (size_t i = 0; i < plain->siblings.count; i++) {
+        const sibling_t *version = &plain->siblings.items[i];
+        if (!(version->flags & (SIBLING_LATEST | (restores ? SIBLING_SHARE : 0))) &&
+            s_stays_hidden (self, version) && !s_find (next->base, version) &&
+            object_covers (&next->base->context, version))
+            all->items[all->count++] = *version;
+    }
+    for (size_t i = 0; i < self->ends.count && !self->made.flags; i++)
+        all->items[all->count++] = *self->ends.items[i];
+    for (size_t i = 0; i < all->count && !self->sides->notes; i++)
+        all->items[i].note = 0;
+    object_sort (all);
+}
+
+void import_end_finish (const import_end_t *self, const import_side_t *chosen, draft_t *next,
+                        object_t *base)
+{
+    ending_t ending = {.sides = self,
+                       .next = next,
+                       .ends_ms = chosen->ends_ms,
+                       .uneven = self->present.uneven || self->filed.uneven};
+    for (size_t i = 0; i < next->added.count; i++) {
+        sibling_t *version = &next->added.items[i];
+        if (!ending.uneven || version->note == 0 || version->note > ending.ends_ms)
+            version->note = ending.ends_ms;
+        if (!self->notes || version->note == UINT64_MAX || (version->flags & SIBLING_DELETED))
+            version->note = 0;
+    }
+    s_choose_ends (&ending, chosen->running);
+    *base = (object_t){0};
+    codec_copy (&context_schema, &next->base->context, &base->context);
+    s_gather (&ending, &base->siblings);
+    draft_rebase (next, base);
+    if (ending.made.flags)
+        draft_add (next, ending.made);
 }

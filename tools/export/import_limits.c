@@ -9,13 +9,15 @@
 static void s_note_version (import_limits_t *self, bytes_t node, bytes_t version)
 {
     bool types = !bytes_equal (version, bytes_text ("0.3.0"));
+    if (version.size == 0 || bytes_equal (version, bytes_text ("0.5.0")))
+        self->lifetimes = false;
     if (!self->types || (types && !bytes_equal (version, bytes_text ("0.4.0"))))
         return;
     char *name = print_text (node, false);
     snprintf (self->old_node, sizeof self->old_node, "%s", name);
     free (name);
     self->types = types;
-    self->changes = false;
+    self->changes = self->lifetimes = false;
 }
 
 command_exit_t import_limits_ask (import_limits_t *self, cw_client_t *client)
@@ -26,7 +28,8 @@ command_exit_t import_limits_ask (import_limits_t *self, cw_client_t *client)
     command_exit_t result =
         command_decode (client, cw_ping (client, &reply), &reply, &ping_reply_schema, &pong);
     if (result == COMMAND_DONE) {
-        *self = (import_limits_t){.draft = draft_limits (&pong), .types = true, .changes = true};
+        *self = (import_limits_t){
+            .draft = draft_limits (&pong), .types = true, .changes = true, .lifetimes = true};
         s_note_version (self, pong.node, pong.version);
         codec_clear (&ping_reply_schema, &pong);
         result =

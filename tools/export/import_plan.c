@@ -24,6 +24,8 @@ static const char s_huge[] =
     "its version history is too large to store; delete the key, and import again";
 static const char s_old[] = "the end of a key and a reset count need support on all members; "
                             "upgrade them, and import again";
+static const char s_uneven[] = "its parts end at different times, which needs support on all "
+                               "members; they now end together with the last";
 static const char s_folded[] =
     "the count was folded, so it is unknown which adds the cluster and the file have in common; to "
     "restore the file's count, delete the key's count and import again";
@@ -271,7 +273,9 @@ static void s_add_span (planner_t *self, sides_t *field, const span_t *span)
                         .hlc = span->share->hlc,
                         .field = field->name,
                         .amount = (int64_t) (span->to.sum - span->from.sum)};
-    draft_add (&self->next, share_make (&total, origin));
+    sibling_t share = share_make (&total, origin);
+    share.note = span->share->note;
+    draft_add (&self->next, share);
     read_share_t before = {
         .dot = {tag, span->from.at}, .sum = (int64_t) span->from.sum, .field = field->name};
     if (span->from.at > 0)
@@ -390,6 +394,10 @@ static void s_leave_out_large (planner_t *self, const object_t *present, object_
 {
     const context_t *known = &present->context;
     size_t kept = 0;
+    object_t whole; /* its ends stay in place while the list shrinks */
+    key_ends_t ends;
+    object_merge (filed, &(object_t){0}, &whole);
+    key_end_collect (&whole, &ends);
     for (size_t i = 0; i < filed->siblings.count; i++) {
         sibling_t version = filed->siblings.items[i];
         if (version.value.size <= self->rules.limits.value_bytes || !self->versioned ||
@@ -397,7 +405,7 @@ static void s_leave_out_large (planner_t *self, const object_t *present, object_
             filed->siblings.items[kept++] = version;
             continue;
         }
-        if (version.ends > 0 && version.ends <= self->rules.wall_ms)
+        if (key_end_expiry (&ends, &version) <= self->rules.wall_ms)
             continue;
         s_lose (self->plan, version.field, STATUS_TOO_LARGE, s_large);
         context_except_in (&filed->context, version.field, version.dot);
@@ -408,6 +416,7 @@ static void s_leave_out_large (planner_t *self, const object_t *present, object_
                 context_except_in (&filed->context, version.field, stay.items[k].dot);
     }
     filed->siblings.count = kept;
+    object_clear (&whole);
 }
 
 /*  Whether the file replaces a version of the cluster that its context does not cover: the mark of
@@ -466,44 +475,32 @@ static void s_begin (const planner_t *self, draft_t *draft, const object_t *base
     draft_init (draft, base, self->rules.limits, self->rules.wall_ms);
 }
 
-/*  Plans a key that shows nothing after the import. If an end hides its versions, they stay: the
- *  file of another node may have a renewal. */
-static void s_plan_gone (planner_t *self, const object_t *present, const object_t *filed,
-                         object_t *plain)
-{
-    self->plan->deletes = !values_none (present, NULL, self->rules.wall_ms);
-    if (self->versioned)
-        object_merge (present, filed, plain);
-    if (key_end_is_over (plain, self->rules.wall_ms)) {
-        draft_clear (&self->next);
-        s_begin (self, &self->next, plain);
-    }
-}
-
 static void s_plan (planner_t *self, const object_t *present, object_t *filed)
 {
     uint64_t wall_ms = self->rules.wall_ms;
-    object_t settled_present, settled_filed, merged, plain = {0};
+    object_t settled_present, settled_filed, merged, base;
+    import_end_t sides;
     s_adapt (present, filed);
     s_leave_out_large (self, present, filed);
-    import_end_settle (present, filed, wall_ms, &settled_present);
-    import_end_settle (filed, present, wall_ms, &settled_filed);
+    import_end_init (&sides, present, filed, self->rules.lifetimes, wall_ms);
+    import_end_settle (&sides, &sides.present, &settled_present);
+    import_end_settle (&sides, &sides.filed, &settled_filed);
     s_begin (self, &self->present, &settled_present);
     import_fold_settle (&self->present, &settled_filed, s_lose_folded, self->plan);
     s_begin (self, &self->filed, &settled_filed);
     s_merge (self, &merged);
     s_begin (self, &self->next, &merged);
-    const object_t *ending =
-        import_end_choose (present, filed, &merged, self->rules.revive, wall_ms);
-    self->present_ms = key_end_time (present);
-    self->filed_ms = key_end_time (filed);
-    self->next_ms = key_end_time (ending);
-    if (self->filed_ms > wall_ms)
+    const import_side_t *ending = import_end_choose (&sides, &merged, self->rules.revive);
+    self->present_ms = sides.present.ends_ms;
+    self->filed_ms = sides.filed.ends_ms;
+    self->next_ms = ending->ends_ms;
+    if (self->filed_ms > 0)
         s_plan_fields (self);
-    if (self->next.added.count > 0 || import_end_has_content (&merged, NULL, wall_ms))
-        import_end_set (&self->next, ending);
-    else
-        s_plan_gone (self, present, filed, &plain);
+    if (sides.filed.uneven && !sides.notes)
+        s_lose (self->plan, bytes_view (NULL, 0), STATUS_OK, s_uneven);
+    self->plan->deletes = self->present_ms > 0 && self->next.added.count == 0 &&
+                          !import_end_has_content (&merged, NULL, wall_ms);
+    import_end_finish (&sides, ending, &self->next, &base);
     if (draft_finish (&self->next, present, &self->plan->parts) != 0) {
         s_lose (self->plan, bytes_view (NULL, 0), STATUS_TOO_LARGE, s_huge);
         self->plan->gained = 0;
@@ -511,7 +508,8 @@ static void s_plan (planner_t *self, const object_t *present, object_t *filed)
     draft_clear (&self->next);
     draft_clear (&self->filed);
     draft_clear (&self->present);
-    object_clear (&plain);
+    object_clear (&base);
+    import_end_clear (&sides);
     object_clear (&merged);
     object_clear (&settled_filed);
     object_clear (&settled_present);
@@ -540,7 +538,8 @@ int import_plan_make (const archived_t *archived, bytes_t present, import_rules_
         /* The cluster cannot have replaced them if it knows nothing of the key. */
         self.rules.revive = rules.revive || now.context.vv.count == 0;
     }
-    if (rc == 0 && !rules.changes && object_has (&filed, SIBLINGS_OF_CHANGES))
+    if (rc == 0 && !rules.changes &&
+        (object_has (&filed, SIBLINGS_OF_CHANGES) || key_end_any (&filed)))
         s_lose (result, bytes_view (NULL, 0), STATUS_UNAVAILABLE, s_old);
     else if (rc == 0)
         s_plan (&self, &now, &filed);

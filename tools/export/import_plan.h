@@ -16,8 +16,9 @@
 #include "draft.h"
 
 typedef struct {
-    bool revive;  /* replaced and deleted values come back */
-    bool changes; /* all members know ends and marks; one of 0.4.0 would drop them */
+    bool revive;    /* replaced and deleted values come back */
+    bool changes;   /* all members know ends and marks; one of 0.4.0 would drop them */
+    bool lifetimes; /* all are known to keep notes */
     uint64_t wall_ms;
     draft_limits_t limits;
 } import_rules_t;

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "actors/coordinator/values.h"
-#include "core/key_end.h"
+#include "core/lifetime.h"
 #include "draft.h"
 #include "entry.h"
 #include "line_reader.h"
@@ -211,6 +211,29 @@ int text_export_begin (text_export_t *self, FILE *file, bool csv, bool raw)
     return ferror (file) ? -1 : 0;
 }
 
+/*  The live versions, each with the key's end as its note. If the key ends earlier for a value than
+ *  for the others, that becomes the value's own end. The caller frees the list. */
+static sibling_list_t s_level (text_export_t *self, const object_t *object, uint64_t now_ms)
+{
+    sibling_list_t live = {.items = memory_new (object->siblings.count, sizeof (sibling_t))};
+    uint64_t key_ms = lifetime_view (object, now_ms).ends_ms;
+    key_ends_t ends;
+    key_end_collect (object, &ends);
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        sibling_t version = object_lend (&object->siblings.items[i]);
+        uint64_t its_ms = key_end_expiry (&ends, &version);
+        if ((version.flags & SIBLING_DELETED) || its_ms <= now_ms)
+            continue;
+        if (its_ms < key_ms && (version.flags & SIBLING_SHARE))
+            self->prolonged = true;
+        else if (its_ms < key_ms)
+            version.ends = its_ms;
+        version.note = key_ms;
+        live.items[live.count++] = version;
+    }
+    return live;
+}
+
 int text_export_add (text_export_t *self, bytes_t key, const object_t *object, uint64_t now_ms)
 {
     field_values_t own = {0};
@@ -219,11 +242,15 @@ int text_export_add (text_export_t *self, bytes_t key, const object_t *object, u
     values_show_fields (object, now_ms, &got.fields);
     /* A draft has the versions sorted by field, so no field's end needs a search through all. */
     draft_t state = {0};
-    bool expires = object_ends (object) < UINT64_MAX || key_end_time (object) < UINT64_MAX;
-    if (expires)
-        draft_init (&state, object, (draft_limits_t){0}, now_ms);
+    bool expires = object_ends (object) < UINT64_MAX || key_end_any (object);
+    object_t live = {0};
+    if (expires) {
+        live.siblings = s_level (self, object, now_ms);
+        draft_init (&state, &live, (draft_limits_t){0}, now_ms);
+    }
     int rc = s_write (self, key, &own, got.fields, expires ? &state : NULL);
     draft_clear (&state);
+    free (live.siblings.items);
     codec_clear (&field_values_schema, &own);
     codec_clear (&get_reply_schema, &got);
     return rc;

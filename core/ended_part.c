@@ -1,0 +1,69 @@
+/*  ended_part.c - see ended_part.h. */
+#include "ended_part.h"
+
+#include <stdlib.h>
+
+#include "key_end.h"
+#include "messages/memory.h"
+
+typedef struct {
+    key_ends_t ends;
+    uint64_t wall_ms;
+} splitting_t;
+
+/*  If the newest end has passed, all live versions end by their notes. */
+static bool s_has_ended (const sibling_t *sibling, const void *argument)
+{
+    const splitting_t *self = argument;
+    if (sibling->flags & SIBLING_END)
+        return key_end_read (self->ends.items[0]) <= self->wall_ms;
+    return !(sibling->flags & SIBLING_DELETED) &&
+           key_end_of (&self->ends, sibling) <= self->wall_ms;
+}
+
+void ended_part_split (const object_t *object, uint64_t wall_ms, get_reply_t *got)
+{
+    if (!key_end_any (object) || key_end_is_single (object)) {
+        GIVE (get_reply, got, object, object_encode (object));
+        return;
+    }
+    splitting_t self = {.wall_ms = wall_ms};
+    object_t left, ended = {.context = object->context};
+    key_end_collect (object, &self.ends);
+    key_end_drop (object, s_has_ended, &self, &left);
+    ended.siblings.items = memory_new (object->siblings.count, sizeof (sibling_t));
+    for (size_t i = 0; i < object->siblings.count; i++)
+        if (s_has_ended (&object->siblings.items[i], &self))
+            ended.siblings.items[ended.siblings.count++] = object->siblings.items[i];
+    GIVE (get_reply, got, object, object_encode (&left));
+    if (ended.siblings.count > 0)
+        GIVE (get_reply, got, ended, object_encode (&ended));
+    free (ended.siblings.items);
+    object_clear (&left);
+}
+
+int ended_part_join (get_reply_t *got)
+{
+    object_t left, whole;
+    if (got->ended.size == 0)
+        return 0;
+    if (object_decode (got->ended, &whole) != 0)
+        return -1;
+    int rc = object_decode (got->object, &left);
+    if (rc == 0) {
+        sibling_list_t *all = &whole.siblings;
+        unsigned emptied = object_has (&whole, SIBLING_LATEST) ? SIBLING_LATEST : 0;
+        all->items =
+            memory_resize (all->items, all->count + left.siblings.count + 1, sizeof (sibling_t));
+        for (size_t i = 0; i < left.siblings.count; i++)
+            if (!(left.siblings.items[i].flags & emptied))
+                all->items[all->count++] = object_lend (&left.siblings.items[i]);
+        object_sort (all);
+        rc = object_fits (&whole) ? 0 : -1;
+        if (rc == 0)
+            got->object = object_encode (&whole);
+        object_clear (&left);
+    }
+    object_clear (&whole);
+    return rc;
+}
