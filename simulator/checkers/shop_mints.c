@@ -10,6 +10,31 @@
 #include "shop_replies.h"
 #include "simulator/clocks.h"
 
+static bool s_has_ended (bytes_t state, uint64_t time_ms)
+{
+    object_t object;
+    object_decode (state, &object);
+    const sibling_t *end = key_end_find (&object);
+    bool ended = end != NULL && key_end_read (end) <= time_ms;
+    object_clear (&object);
+    return ended;
+}
+
+/*  The values without a `ttl`, and the shares, of one field. */
+static size_t s_versions (bytes_t state, uint8_t field)
+{
+    object_t object;
+    size_t count = 0;
+    object_decode (state, &object);
+    for (size_t i = 0; i < object.siblings.count; i++) {
+        const sibling_t *one = &object.siblings.items[i];
+        count += !(one->flags & (SIBLING_DELETED | SIBLING_DAMAGED)) && one->ends == 0 &&
+                 bytes_equal (one->field, names_field (field));
+    }
+    object_clear (&object);
+    return count;
+}
+
 shop_home_t shop_mints_before (const sim_t *sim, const node_t *node, const mint_t *mint)
 {
     bytes_t state = inventory_state (sim, node, mint);
@@ -21,6 +46,13 @@ shop_home_t shop_mints_before (const sim_t *sim, const node_t *node, const mint_
         home.complete = more.size == 0;
         bytes_clear (&more);
     }
+    uint64_t time_ms = clocks_used_ms (sim, node, ROLE_REPLICA);
+    if (mint->looked_ms > 0 || !s_has_ended (inventory_state (sim, node, mint), time_ms))
+        return home;
+    bytes_t all = inventory_merge (sim, names_key_number (sim, mint->key), INVENTORY_ALL);
+    for (uint8_t field = 0; field < NAMES_FIELDS && s_has_ended (all, time_ms); field++)
+        home.ended[field] = s_versions (all, field);
+    bytes_clear (&all);
     return home;
 }
 
@@ -143,6 +175,47 @@ static bool s_is_under_end (const shop_key_t *key, const shop_write_t *write, co
            mint->key_ends > wall_ms && mint->key_ends < SHOP_NEVER;
 }
 
+/*  `endless`: in the merge of all copies, a field that was put under an end has an end, unless a `persist` holds. A delete may have removed the end that its writer saw. */
+static void s_check_ends (sim_t *sim, uint32_t number)
+{
+    bytes_t all = inventory_merge (sim, number, INVENTORY_ALL);
+    object_t object;
+    key_ends_t ends;
+    bool persists = false;
+    object_decode (all, &object);
+    key_end_collect (&object, &ends);
+    for (size_t i = 0; i < ends.count; i++)
+        persists |= key_end_read (ends.items[i]) == SHOP_NEVER;
+    for (size_t i = 0; i < object.siblings.count && !persists; i++) {
+        const sibling_t *value = &object.siblings.items[i];
+        if (value->flags == 0 && value->field.size > 0 && value->note != SHOP_NEVER &&
+            sim->shop[number].writes[value->value.data[1] % SHOP_WRITES_MOST].under_end &&
+            key_end_of (&ends, value) == SHOP_NEVER)
+            sim_fail (sim, "endless",
+                      "write %u of key-%u has no end, although its writer had seen one",
+                      value->value.data[1], number);
+    }
+    object_clear (&object);
+    bytes_clear (&all);
+}
+
+/*  `destroyed`: a write of some fields of an ended key leaves the others. No reply shows that, unless a renewal turns up. */
+static void s_check_others (sim_t *sim, const shop_write_t *write, const shop_home_t *before)
+{
+    if (write->key_end.ttl_ms > 0 || (write->basis.context.size > 0 && !write->basis.ended))
+        return;
+    for (uint8_t field = 0; field < NAMES_FIELDS; field++) {
+        if (before->ended[field] == 0 || ((write->puts | write->deletes) >> field & 1))
+            continue;
+        bytes_t all = inventory_merge (sim, write->id[0], INVENTORY_ALL);
+        if (s_versions (all, field) < before->ended[field])
+            sim_fail (sim, "destroyed",
+                      "write %u of key-%u removes from field %u, because the key looks ended",
+                      write->id[1], write->id[0], field);
+        bytes_clear (&all);
+    }
+}
+
 void shop_mints_after (sim_t *sim, const node_t *node, const mint_t *mint, shop_home_t before)
 {
     if (hash_bytes (inventory_state (sim, node, mint)) == before.hash)
@@ -178,6 +251,9 @@ void shop_mints_after (sim_t *sim, const node_t *node, const mint_t *mint, shop_
         (write->mints == 0 || write->under_end) && s_is_under_end (key, write, mint, wall_ms);
     write->mints++;
     key->mints++;
+    s_check_others (sim, write, &before);
+    if (write->under_end || write->deletes == SHOP_ALL)
+        s_check_ends (sim, write->id[0]);
     /* A restored folder may have what a purge has forgotten, until its node notices. */
     if (sim->plan.resets && !sim->plan.purges)
         s_check_counts (sim, write->id[0]);

@@ -2,16 +2,19 @@
  *  write was minted, by which clock, and whether its home had missed an earlier one.
  *
  *  Checker `key-end`: while clocks are right, an end is its `ttl` after the request.
+ *  Checkers `endless` and `destroyed` judge the merge of all copies after each mint.
  */
 #ifndef CARTWHEEL_SIM_SHOP_MINTS_H
 #define CARTWHEEL_SIM_SHOP_MINTS_H
 
+#include "simulator/names.h"
 #include "simulator/sim_state.h"
 
 /*  A home's record before a mint. */
 typedef struct {
     uint64_t hash;
-    bool complete; /* no owner has more */
+    bool complete;              /* no owner has more */
+    size_t ended[NAMES_FIELDS]; /* if the key has ended there and everywhere: its versions */
 } shop_home_t;
 
 /*  Call them around the replica's step. */

@@ -280,21 +280,6 @@ static void s_cover_ended (const sim_t *sim, const shop_key_t *key, shop_read_t 
                 read->basis.covered.of[field] |= 1u << i;
 }
 
-/*  A field that was put under an end has an end, also after a delete has removed that one. */
-static void s_require_ends (sim_t *sim, const shop_key_t *key, const shop_read_t *read)
-{
-    for (unsigned i = 0; i < key->count; i++)
-        if (key->writes[i].key_end.ttl_ms == SHOP_NEVER)
-            return;
-    for (unsigned i = 0; i < key->count; i++)
-        for (unsigned field = 1; field < NAMES_FIELDS; field++)
-            if (key->writes[i].under_end && read->ends_ms[field][i] == SHOP_NEVER)
-                sim_fail (sim, "endless",
-                          "attempt %u shows write %u of key-%u without an end, although its writer "
-                          "had seen one",
-                          read->attempt + 1, i, key->writes[i].id[0]);
-}
-
 void shop_replies_read (sim_t *sim, uint32_t index, status_t status, const get_reply_t *got)
 {
     const call_t *attempt = &sim->history.attempts[index];
@@ -316,7 +301,6 @@ void shop_replies_read (sim_t *sim, uint32_t index, status_t status, const get_r
                         clocks_used_ms (sim, &sim->nodes[attempt->node], ROLE_COORDINATOR),
                         sure ? knows_us : 0);
     s_judge (sim, &read, sure);
-    s_require_ends (sim, key, &read);
     s_cover_ended (sim, key, &read);
     one_server_read (sim, &read);
     read.basis.past = sure ? s_past (key, attempt, got->context) : 0;

@@ -4,7 +4,6 @@
  *  - `reset`: an add is counted after a write that had read and removed it, or is counted twice. Or
  *    an acknowledged add is missing, although no write had read it.
  *  - `renewed`: an acknowledged value is missing, although each end was put off in time.
- *  - `endless`: a field has no end, although its writer had seen one, and no write has `persist`.
  *  - `whole-write`: a reply shows one change of a write, and not another.
  *  - `times`: a value has a time at which it was not being written, or `newest` shows several.
  *  - `hidden-by-earlier-end`, `lost-after-renewal`, `lost-by-wrong-clock`: an item is missing, and
