@@ -16,6 +16,16 @@ static bool s_has_others (const replica_t *self, uint32_t partition, bool whole)
     return false;
 }
 
+/*  Whether the partition may have owners of which this node has yet to hear. A mark of the loss would then reach their intact copies. */
+static bool s_may_have_unheard (const replica_t *self, uint32_t partition)
+{
+    uint8_t n = row_first_n (ring_identity (self->ring));
+    for (uint8_t slot = 0; slot < n && !ring_heard (self->ring); slot++)
+        if (ring_slot (self->ring, partition, slot)->version == 0)
+            return true;
+    return false;
+}
+
 static void s_complain (replica_t *self, place_t place, const char *advice, effects_t *effects)
 {
     if (replica_may_complain (self))
@@ -59,7 +69,7 @@ static int s_replace (replica_t *self, place_t place, stored_t *record)
 }
 
 /*  Drops a damaged hint, because the key's other owners have its content. If there is no other
- *  owner, a mark of the loss replaces it. */
+ *  owner, a mark of the loss replaces it. While that is unknown, it stays. */
 static int s_lose_hint (replica_t *self, place_t place, uint8_t slot)
 {
     uint8_t data[RECORD_HINT_KEY_BYTES];
@@ -68,6 +78,8 @@ static int s_lose_hint (replica_t *self, place_t place, uint8_t slot)
         if (other != slot && ring_slot (self->ring, place.partition, other)->owner != 0)
             return hints_discard (
                 &self->hints, record_hint_key (data, place.partition, slot, place.hash, place.key));
+    if (s_may_have_unheard (self, place.partition))
+        return STORE_OK;
     return hints_set_damaged (&self->hints, place, slot, &self->rng);
 }
 
@@ -103,6 +115,8 @@ int reads_damaged (replica_t *self, place_t place, uint8_t slot, bool hint, stor
         return rc == STORE_OK ? hints_load (&self->hints, place, slot, record) : rc;
     }
     if (!s_has_others (self, place.partition, false)) {
+        if (s_may_have_unheard (self, place.partition))
+            return RECORDS_DAMAGED;
         s_complain (self, place,
                     "no other node has a copy: write its key again or delete it (`cartwheel "
                     "export` names it), or restore a backup",

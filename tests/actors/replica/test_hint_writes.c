@@ -414,6 +414,26 @@ Test (hint_writes, where_nobody_has_the_key_word_of_the_loss_is_delivered)
     rig_close (&rig);
 }
 
+/*  A salvaged node joins with its hints, and gets the rows of the slots later. */
+Test (hint_writes, a_damaged_one_is_no_loss_while_the_owners_are_unknown)
+{
+    rig_t rig;
+    rig_open (&rig, DURABILITY_BATCH);
+    s_hinted (&rig, 1, 5);
+    s_damage (&rig, false);
+    for (int known = 0; known < 2; known++) {
+        message_t *snapshot = drive_snapshot (&rig.settings, 3);
+        snapshot->snapshot.slots.count = known ? 3 : 0;
+        snapshot->snapshot.version = ring_sum (&snapshot->snapshot);
+        drive_message (&rig.drive, 0, ROLE_GOSSIP, snapshot);
+        message_t *page = s_page (&rig);
+        cr_assert_eq (page->hint_page_reply.hints.count, 0);
+        message_destroy (&page);
+        cr_assert_eq (s_store_stats (&rig).hints, !known);
+    }
+    rig_close (&rig);
+}
+
 /*  Sets this node's own row to leaving or left. */
 static void s_turn (rig_t *rig, member_state_t state)
 {
