@@ -23,6 +23,7 @@ libclient_a_SOURCES = \
 	%D%/node_order.c %D%/node_order.h \
 	%D%/prior_read.c %D%/prior_read.h \
 	%D%/process.c %D%/process.h \
+	%D%/resend.c %D%/resend.h \
 	%D%/result.c \
 	%D%/route.c %D%/route.h \
 	%D%/short.c %D%/short.h \

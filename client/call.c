@@ -20,6 +20,7 @@
 #include "messages/memory.h"
 #include "node_order.h"
 #include "process.h"
+#include "resend.h"
 #include "ticket_cache.h"
 
 /*  A call tries at most this many nodes beyond those of cw_new. Without the limit, one refusal in a
@@ -42,6 +43,7 @@ typedef struct {
     bool doubtful;       /* a write was sent, and its outcome is unknown */
     cw_status_t status;  /* of the last answer; CW_NO_NODE: there was none */
     char message[CALL_MESSAGE_CHARS];
+    resend_t resend;
 } plan_t;
 
 cw_status_t call_fail (cw_client_t *client, cw_status_t status, const char *format, ...)
@@ -128,6 +130,7 @@ static link_outcome_t s_try (cw_client_t *client, call_t *call, plan_t *plan)
     now_ms = clock_now_ms ();
     envelope_id (client, &call->request, id);
     envelope_quorum (client, &call->request);
+    resend_mark (&plan->resend, client, &call->request, plan->doubtful);
     envelope_limit (&call->request, call->write, link, now_ms, until_ms);
     plan->sent_ms = now_ms;
     plan->until_ms = until_ms;
@@ -272,6 +275,10 @@ static bool s_answered (cw_client_t *client, call_t *call, plan_t *plan,
         return true;
     }
     bytes_clear (&call->frame);
+    if (resend_is_refused (&plan->resend, plan->status, plan->message)) {
+        plan->status = CW_NO_NODE; /* it says nothing about the write */
+        return false;
+    }
     bool in_doubt = plan->status == CW_UNKNOWN || plan->status == CW_INTERNAL;
     if (call->write && in_doubt)
         plan->doubtful = true;
@@ -364,5 +371,5 @@ cw_status_t call_run (cw_client_t *client, call_t *call, bool (*check) (const vo
         }
     }
     homes_ask (client, plan.node, clock_now_ms ());
-    return s_conclude (client, &plan, timeout_ms);
+    return resend_conclude (&plan.resend, client, s_conclude (client, &plan, timeout_ms));
 }

@@ -30,6 +30,7 @@ struct cw_client {
     size_t count;            /* of all links */
     size_t given;            /* the first links, those of cw_new */
     struct tickets *tickets; /* for adds, from earlier replies (ticket_cache.h); NULL: none */
+    uint64_t *doubts;        /* of writes that ended in doubt (resend.h); NULL: none */
     size_t reach;            /* the current call may use this many links */
     size_t current;          /* the node of cw_new that replied last */
     struct homes *homes;     /* state of direct routing; NULL: it is off */

@@ -126,6 +126,7 @@ void cw_destroy (cw_client_t **self_p)
         return;
     homes_destroy (&self->homes);
     ticket_cache_free (self);
+    free (self->doubts);
     for (size_t i = 0; i < self->count; i++)
         link_clear (&self->links[i]);
     free (self->links);

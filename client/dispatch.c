@@ -13,9 +13,10 @@ void dispatch_refuse (dispatch_t *job, cw_status_t status, const char *message)
     job->message = memory_string (message[0] ? message : cw_status_name (status));
 }
 
-cw_status_t dispatch_conclude (dispatch_t *job, const link_t *link, size_t nodes,
+cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client, size_t nodes,
                                char message[CALL_MESSAGE_CHARS])
 {
+    const link_t *link = &client->links[job->link];
     const char *failure = link_failure (link);
     bool doubt = job->doubtful && call_leaves_doubt (job->status);
     if (doubt && job->holder.needed)
@@ -33,5 +34,5 @@ cw_status_t dispatch_conclude (dispatch_t *job, const link_t *link, size_t nodes
                   failure[0] ? ": " : "", failure);
     bytes_clear (&job->holder.ticket);
     free (job->message);
-    return doubt ? CW_UNKNOWN : job->status;
+    return resend_conclude (&job->resend, client, doubt ? CW_UNKNOWN : job->status);
 }

@@ -4,6 +4,7 @@
 
 #include <sys/queue.h>
 
+#include "resend.h"
 #include "ticket_holder.h"
 
 /*  A request from dispatcher_start until dispatcher_next returns it. Embed it in your struct. */
@@ -20,6 +21,7 @@ typedef struct dispatch {
     uint64_t asked;    /* a bit for each node that has failed in this round */
     char *message;     /* of the last refusal; owned */
     ticket_holder_t holder;
+    resend_t resend;
     uint32_t bytes;     /* of the request and its expected reply */
     uint32_t refusals;  /* that came at once */
     cw_status_t status; /* of the last reply; CW_NO_NODE: no node was reached */
@@ -33,8 +35,8 @@ typedef struct dispatch {
 void dispatch_refuse (dispatch_t *job, cw_status_t status, const char *message);
 
 /*  Returns the status of a job that has ended, writes the reason of a failure, and frees what the
- *  job owns. `link` is that of the last try, to one of so many `nodes`. */
-cw_status_t dispatch_conclude (dispatch_t *job, const link_t *link, size_t nodes,
+ *  job owns. The client has so many `nodes`. */
+cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client, size_t nodes,
                                char message[CALL_MESSAGE_CHARS]);
 
 #endif

@@ -189,6 +189,7 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
     uint64_t until_ms = MIN (now_ms + job->try_ms, s_deadline (self, job));
     envelope_id (self->client, request, id);
     envelope_quorum (self->client, request);
+    resend_mark (&job->resend, self->client, request, job->doubtful);
     envelope_limit (request, restores ? link->times_restores : job->write, link, now_ms, until_ms);
     buffer_trim (&self->buffer);
     char message[CALL_MESSAGE_CHARS];
@@ -294,7 +295,7 @@ static cw_status_t s_read (dispatcher_t *self, dispatch_t *job, const write_repl
     return found ? CW_OK : CW_NOT_FOUND;
 }
 
-/*  Ends a try that has changed the job's ticket. The job goes first, while a ticket is fresh. */
+/*  Ends a try that has changed the job's request. The job goes first, while a ticket is fresh. */
 static void s_go_on (dispatcher_t *self, dispatch_t *job)
 {
     job->sent = false;
@@ -318,7 +319,8 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
         link_set_clock (link, head->clock, job->began_ms);
     queue_t *next = &self->ended;
     cw_status_t status = s_read (self, job, head, reply);
-    if (ticket_holder_take (&job->holder, self->client, &self->prepared, status, head->ticket,
+    if (resend_is_refused (&job->resend, status, self->message) ||
+        ticket_holder_take (&job->holder, self->client, &self->prepared, status, head->ticket,
                             job->doubtful)) {
         s_go_on (self, job);
         return false;
@@ -462,9 +464,8 @@ static void s_end_pass (dispatcher_t *self)
 
 static void s_conclude (dispatcher_t *self, dispatch_t *job, dispatch_outcome_t *outcome)
 {
-    const link_t *link = &self->client->links[job->link];
     bool good = job->status == CW_OK || job->status == CW_NOT_FOUND;
-    outcome->status = dispatch_conclude (job, link, self->nodes, self->message);
+    outcome->status = dispatch_conclude (job, self->client, self->nodes, self->message);
     outcome->message = good ? "" : self->message;
     outcome->decoded = good && self->prepared.call.schema ? &self->prepared : NULL;
     TAILQ_REMOVE (&self->ended, job, queue);

@@ -38,6 +38,8 @@ libcore_a_SOURCES += \
 	%D%/settings.h \
 	%D%/share.c %D%/share.h \
 	%D%/ticket.c %D%/ticket.h \
-	%D%/wall_clocks.c %D%/wall_clocks.h
+	%D%/wall_clocks.c %D%/wall_clocks.h \
+	%D%/witness.c %D%/witness.h \
+	%D%/witness_add.c
 EXTRA_DIST += \
 	%D%/README.md

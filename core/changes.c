@@ -130,6 +130,7 @@ static write_t s_write (const applying_t *self, const edit_t *edit)
         .context = self->changer->context,
         .value = bytes_lend (edit->value),
         .dot.counter = puts,
+        .spared_hlc = self->changer->spared_hlc,
         .flags = (uint8_t) ((wins ? SIBLING_LATEST : 0) | (puts ? 0 : SIBLING_DELETED)),
         .ends = edit->ends,
         .note = puts && self->changer->writer != NULL ? self->changer->writer->note : 0,

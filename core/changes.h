@@ -31,6 +31,7 @@ typedef struct {
     const context_t *context; /* the versions that the client has seen */
     bytes_t shares;           /* that its context carries (mark.h) */
     bytes_t put_id;           /* 16 bytes */
+    uint64_t spared_hlc;      /* as in write_t */
     dot_source_t dots;
     uint64_t hlc;               /* later than all that the client and the state have seen */
     uint64_t wall_ms;           /* values that have ended by then are not renewed */

@@ -7,6 +7,7 @@
 
 #include "messages/memory.h"
 #include "hash.h"
+#include "witness.h"
 
 #define BLOB_FORMAT 1
 #define BLOB_CHECKSUM_BYTES 8
@@ -281,10 +282,22 @@ void context_join (const context_t *a, const context_t *b, context_t *result)
         s_join_scopes (a, b, result);
 }
 
+/*  Drops the witnesses of other fields, or each scope would repeat them all. */
+static void s_drop_witnesses (dot_list_t *dots, bytes_t field)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < dots->count; i++)
+        if (!witness_is (dots->items[i]) || dots->items[i].counter == witness_counter (field))
+            dots->items[kept++] = dots->items[i];
+    dots->count = kept;
+}
+
 void context_restrict (const context_t *self, bytes_t field, context_t *result)
 {
     context_t part;
     s_view (self, field, &part);
+    s_drop_witnesses (&part.vv, field);
+    s_drop_witnesses (&part.ex, field);
     memset (result, 0, sizeof *result);
     result->scopes.items = memory_new (1, sizeof (scope_t));
     s_append (result, field, &part);

@@ -8,6 +8,7 @@
 #include "messages/memory.h"
 #include "object_codec.h"
 #include "bytes_map.h"
+#include "witness.h"
 
 /*  Replaces the put_id, which otherwise has 16 bytes or none. So a program that does not know
  *  SIBLING_DAMAGED refuses the state, and does not return its bytes as a value. */
@@ -173,6 +174,7 @@ void object_merge (const object_t *a, const object_t *b, object_t *result)
     }
     if (flags & SIBLING_LATEST)
         s_keep_latest (&result->siblings);
+    witness_filter (result);
 }
 
 bytes_t object_merge_states (bytes_t a, bytes_t b)
@@ -247,16 +249,16 @@ bool object_typed (const object_t *object)
     if (object->context.scopes.count > 0)
         return true;
     for (size_t i = 0; i < object->siblings.count; i++)
-        if (object->siblings.items[i].field.size > 0 || object->siblings.items[i].note > 0 ||
-            (object->siblings.items[i].flags & (SIBLING_SHARE | SIBLINGS_OF_CHANGES)))
+        if (object->siblings.items[i].field.size > 0 || object->siblings.items[i].note > 0)
             return true;
-    return false;
+    return object_has (object, SIBLING_SHARE | SIBLINGS_OF_CHANGES);
 }
 
 bool object_has (const object_t *object, unsigned flags)
 {
     for (size_t i = 0; i < object->siblings.count; i++)
-        if (object->siblings.items[i].flags & flags)
+        if ((object->siblings.items[i].flags & flags) &&
+            !witness_is (object->siblings.items[i].dot))
             return true;
     return false;
 }
@@ -336,7 +338,8 @@ static bool s_is_scoped (const write_t *write)
 static bool s_is_renewed (const sibling_t *sibling, const write_t *write)
 {
     bool longer = write->ends == 0 || (sibling->ends > 0 && sibling->ends <= write->ends);
-    return write->dot.counter > 0 && longer && sibling->flags == write->flags &&
+    bool older = write->spared_hlc == 0 || sibling->hlc < write->spared_hlc;
+    return write->dot.counter > 0 && longer && older && sibling->flags == write->flags &&
            bytes_equal (sibling->value, write->value);
 }
 

@@ -70,7 +70,7 @@ bool object_covers (const context_t *context, const sibling_t *sibling);
 
 /*  Merges two states: the siblings that neither has seen replaced, and the union of the contexts.
  *  Of two forms of one version, that with the greater flags is the later. Commutative, associative
- *  and idempotent. */
+ *  and idempotent. Versions go with their witness (witness.h). */
 void object_merge (const object_t *a, const object_t *b, object_t *result);
 /*  The merge of two encoded states, owned. Empty if it equals `a`, is too large, or a state is
  *  invalid. */
@@ -97,7 +97,7 @@ uint64_t object_value_bytes (const object_t *object);
 uint64_t object_hlc (const object_t *object);
 /*  Whether it has fields or counts, which programs of 0.3.0 would lose. */
 bool object_typed (const object_t *object);
-/*  Whether a sibling has one of these flags. */
+/*  Whether a sibling other than a witness has one of these flags. */
 bool object_has (const object_t *object, unsigned flags);
 /*  Whether a value or a share belongs to a field. */
 bool object_has_fields (const object_t *object);
@@ -137,6 +137,8 @@ typedef struct {
     uint64_t note; /* likewise (key_end.h) */
     bytes_t field; /* likewise; empty: the key's own value */
     bool fields;   /* the client has seen that the key has fields */
+    /* Unseen equal values of this time or later stay; 0: none do. */
+    uint64_t spared_hlc;
 } write_t;
 
 /*  Fresh dots for a write that needs several: the next is (actor, ++*counter). */

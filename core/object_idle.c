@@ -1,17 +1,23 @@
 /*  object_idle.c - the entries of a context that no sibling needs; see object.h. */
 #include "object.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "messages/memory.h"
 
+static int s_by_actor (const void *key, const void *sibling)
+{
+    uint64_t actor = *(const uint64_t *) key, other = ((const sibling_t *) sibling)->dot.actor;
+    return (actor > other) - (actor < other);
+}
+
 /*  Whether the actor has a sibling. */
 static bool s_needs (const object_t *object, uint64_t actor)
 {
-    for (size_t i = 0; i < object->siblings.count; i++)
-        if (object->siblings.items[i].dot.actor == actor)
-            return true;
-    return false;
+    const sibling_list_t *siblings = &object->siblings;
+    return siblings->count > 0 && bsearch (&actor, siblings->items, siblings->count,
+                                           sizeof (sibling_t), s_by_actor) != NULL;
 }
 
 size_t object_idle (const object_t *object)

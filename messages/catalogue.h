@@ -81,7 +81,8 @@
     F (U64, looked_ms, 0, UINT64_MAX) /* the coordinator's time, if it has read the key ... */ \
     F (BIN, found, 0, LIMIT_STATE_BYTES) /* ... and found this state (coordinator/lookup.h) */ \
     F (BOOL, confirmed, 0, 1) /* r owners have answered that read */ \
-    FIELDS_LIFETIME (F) /* of the client's context */
+    FIELDS_LIFETIME (F) /* of the client's context */ \
+    F (U64, begun_ms, 0, UINT64_MAX) /* no try of this put is older; 0: not said */
 #define FIELDS_mint(F, L, R) /* coordinator -> a home's replica: make a version, or delete */      \
     F (U64, request, 0, UINT64_MAX)                                                                \
     F (U8, slot, 0, LIMIT_N - 1)                                                                   \

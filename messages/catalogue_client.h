@@ -74,7 +74,8 @@
     L (region_replicas, regions, LIMIT_REGIONS) \
     F (TEXT, quorum, 1, LIMIT_NAME_BYTES) \
     L (change, changes, LIMIT_CHANGES_COUNT) \
-    F (U64, start, 0, UINT64_MAX) /* a hash */
+    F (U64, start, 0, UINT64_MAX) /* a hash */ \
+    F (BOOL, again, 0, 1)
 
 /* ---- client replies ---- */
 

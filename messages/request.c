@@ -21,7 +21,8 @@
 #define BIT(field) CODEC_BIT (request, field)
 #define EVERYWHERE (BIT (op) | BIT (id) | BIT (timeout))
 #define READS (BIT (r) | BIT (quorum) | BIT (strict) | BIT (floor) | BIT (explain))
-#define WRITES (BIT (w) | BIT (quorum) | BIT (strict) | BIT (put_id) | BIT (explain) | BIT (until))
+#define RESENDS (BIT (put_id) | BIT (again))
+#define WRITES (BIT (w) | BIT (quorum) | BIT (strict) | RESENDS | BIT (explain) | BIT (until))
 
 #define ENDS (BIT (ttl) | BIT (ttl_ms) | BIT (ends))
 #define LISTS (BIT (join) | BIT (leave) | BIT (lose))
@@ -55,9 +56,9 @@ static const op_row_t s_ops[] = {
     [OP_BACKGROUND] = {"background", BIT (work) | BIT (state), BIT (rate)},
     [OP_BACKUP] = {"backup", BIT (folder), 0},
     [OP_EVENTS] = {"events", 0, BIT (since) | BIT (limit)},
-    [OP_RESTORE] = {"restore", BIT (key) | BIT (object), WRITES & ~BIT (put_id)},
+    [OP_RESTORE] = {"restore", BIT (key) | BIT (object), WRITES & ~RESENDS},
     [OP_ADD] = {"add", BIT (key),
-                BIT (field) | BIT (amount) | BIT (ticket) | ENDS | (WRITES & ~BIT (put_id))},
+                BIT (field) | BIT (amount) | BIT (ticket) | ENDS | (WRITES & ~RESENDS)},
     [OP_COMPACT] = {"compact", 0, BIT (watch)},
     [OP_WRITE] = {"write", BIT (key) | BIT (changes),
                   BIT (context) | BIT (ticket) | ENDS | BIT (persist) | BIT (keep_ttl) | WRITES},

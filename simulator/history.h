@@ -43,6 +43,13 @@ typedef struct {
     uint8_t unaware; /* the regions in which the coordinator knew no open slot, as bits */
 } locality_t;
 
+/*  What the `ok` of a put's last try has covered (checkers/twins.h). */
+typedef struct {
+    uint64_t tried_us; /* when that try was sent; 0: there is no such reply */
+    uint64_t acked_us;
+    uint8_t witnessed; /* a bit for each field whose witness it covers */
+} last_ok_t;
+
 /*  A put or a delete, with all its attempts. Its index in the history is its event. */
 typedef struct {
     bool remove; /* a delete of the key's own value deletes all fields too */
@@ -84,6 +91,8 @@ typedef struct {
     uint64_t first_end_ms; /* the earliest expiry, by the clocks of the nodes that took the put */
     uint64_t last_end_ms;  /* the latest such expiry */
     elapsed_t elapsed;     /* of the knowledge that it is based on */
+    uint8_t minted_id[16]; /* the put_id of its mints, which may be the coordinator's */
+    last_ok_t ok;
 } past_write_t;
 
 /*  One request frame to one node. Its index plus one is its id. */

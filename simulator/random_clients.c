@@ -77,6 +77,8 @@ static void s_describe_write (const sim_t *sim, const request_spec_t *spec, cons
         GIVE (request, request, context, bytes_view (change->context.data, change->context.size));
     if (change->has_put_id)
         GIVE (request, request, put_id, bytes_view (change->put_id, sizeof change->put_id));
+    if (change->has_put_id && change->sent > 1)
+        GIVE (request, request, again, true);
     if (change->w != node->settings.w && sim->plan.first_n == 0)
         GIVE (request, request, w, change->w);
 }

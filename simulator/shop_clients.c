@@ -208,6 +208,8 @@ static void s_try (sim_t *sim, uint32_t client)
         GIVE (request, &request, w, self->write->w);
     if (self->ticket.size > 0)
         GIVE (request, &request, ticket, bytes_lend (self->ticket));
+    if (HAS (request, &request, put_id) && self->write->sent > self->write->refused)
+        GIVE (request, &request, again, true);
     self->write->sent++;
     self->write->tried_us = sim->now_us;
     s_ask (sim, client, STAGE_WRITE,

@@ -63,6 +63,7 @@ typedef struct {
     bool strict;
     uint8_t w;
     shop_basis_t basis;
+    last_ok_t ok;
     uint32_t sent, refused; /* tries; those that were refused without an effect */
     uint32_t mints;         /* that changed a store; with more than one it may have twins */
     uint32_t outdates;      /* the writes whose ends of the key were gone after its mint */

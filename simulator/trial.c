@@ -133,10 +133,6 @@ trial_t *trial_new (const trial_order_t *order)
     self->forgetful = order->forgetful;
     self->sim = sim_new_planned (&plan, false);
     self->sim->trace.muted = true;
-    /* Twins are no result of the operator's settings (docs/consistency.md, "Retries"). */
-    self->known =
-        (known_failures_t){.names = {"resurrection-by-twin", "false-siblings-by-twin"}, .count = 2};
-    self->sim->known = &self->known;
     trial_clients_init (self->sim, &self->users);
     for (size_t i = 0; i < order->troubles_count; i++)
         self->troubles[self->troubles_count++] = order->troubles[i];

@@ -61,7 +61,6 @@ typedef struct {
 typedef struct {
     sim_t *sim;
     users_t users;
-    known_failures_t known;
     uint64_t minutes;
     uint32_t forgetful;
     trouble_t troubles[TRIAL_TROUBLES];

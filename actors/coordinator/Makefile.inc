@@ -28,6 +28,7 @@ libcore_a_SOURCES += \
 	%D%/plan_state.h %D%/plan_warnings.c \
 	%D%/put.c %D%/put.h \
 	%D%/quorum.c %D%/quorum.h \
+	%D%/repeats.c %D%/repeats.h \
 	%D%/reply.c %D%/reply.h \
 	%D%/report.c %D%/report.h \
 	%D%/restore.c %D%/restore.h \

@@ -254,6 +254,7 @@ static operation_t *s_operation (coordinator_t *self, op_t asked, const request_
         operation->whole || request->fields || (asked == OP_TTL && request->field.size == 0);
     operation->times = request->times || asked == OP_TTL;
     operation->newest = request->newest;
+    operation->repeats.again = request->again;
     if (HAS (request, request, key)) {
         operation->key = operation_keep (operation, request->key);
         operation->hash = hash_bytes (operation->key);

@@ -124,6 +124,8 @@ static bool s_is_twin (const operation_t *operation, const object_t *ours, const
     if (!changes_made (sibling, operation->put_id) ||
         (!operation->several && !bytes_equal (sibling->field, operation->field)))
         return false;
+    if (operation->repeats.wanted && !(sibling->flags & SIBLING_END))
+        return false; /* it goes with its witness */
     uint8_t flags = sibling->flags & SIBLING_END ? sibling->flags : 0;
     const sibling_t *held = object_find_put (ours, sibling->field, sibling->put_id, flags);
     int order = held != NULL ? context_compare_dots (sibling->dot, held->dot) : 0;
@@ -181,8 +183,9 @@ bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *
     if (attempt == NULL)
         return false;
     bool stored = reply->result == RESULT_STORED;
-    /* A replica that was asked to mint and then passed over may acknowledge its own version. */
-    if (stored && attempt->minting && reply->hash != hash_bytes (operation->state))
+    /* A replica that was asked to mint may acknowledge a twin, or a state without the witnesses. */
+    bool minter = attempt->minting || operation->repeats.added;
+    if (stored && minter && reply->hash != hash_bytes (operation->state))
         return false;
     if (stored && !fence_counts (operation, attempt, reply->version))
         return false;

@@ -28,6 +28,15 @@ typedef struct {
     bytes_t found;     /* the merged answers */
 } lookup_t;
 
+/*  The tries of a put (repeats.h). */
+typedef struct {
+    uint64_t begun_ms; /* by the cluster's time */
+    uint64_t nonce;    /* of the process that got the last mint */
+    bool again;        /* it may have two versions, ... */
+    bool wanted;       /* ... and all members know witnesses */
+    bool added;        /* the state has witnesses that its home has not minted */
+} repeats_t;
+
 typedef struct {
     uint64_t id;       /* `request` in the messages about it */
     op_t op;           /* as which it runs: each write as a put, a delete or an add */
@@ -88,6 +97,7 @@ typedef struct {
     lifetime_t lifetime; /* ... this ... */
     uint64_t seen_ends;  /* ... and this */
     lookup_t lookup;
+    repeats_t repeats;
     bytes_t put_id;
     bool own_id;       /* put_id was drawn here, so no other coordinator has this write */
     context_t context; /* of the request, then of the reply */

@@ -8,10 +8,13 @@
 #include "fence.h"
 #include "fanout.h"
 #include "lookup.h"
+#include "repeats.h"
 #include "core/context.h"
 
 /* A home is the node that mints the version: an owner, or a fallback in its place. */
 #define MINTS_MOST 3u /* tries at one home, then another home mints */
+
+static bool s_unminted (const operation_t *operation);
 
 static void s_mint (coordinator_t *self, operation_t *operation, attempt_state_t *home,
                     uint64_t now_us, effects_t *effects)
@@ -47,6 +50,7 @@ static void s_mint (coordinator_t *self, operation_t *operation, attempt_state_t
         mint->state_wanted |= operation->quorum.items[i].slot != home->slot;
     if (!home->hint)
         fence_fill (self, operation, &mint->versions);
+    repeats_describe (self, operation, home, !s_unminted (operation), mint);
     home->minting = true;
     home->mints++;
     attempts_ask (self, operation, home, &message, now_us, effects);
@@ -137,8 +141,8 @@ static bool s_settled (const operation_t *operation)
     return true;
 }
 
-/*  Whether a replica that was passed over may still report its own version of this write. Only this
- *  operation can remove that twin, which would otherwise reappear after a delete. */
+/*  Whether a replica that was passed over may still report its own version of this write. Without a
+ *  witness, as for the key's end, only this operation can remove that twin. */
 static bool s_awaits_twin (const operation_t *operation)
 {
     for (size_t i = 0; i < operation->quorum.count; i++) {
@@ -224,36 +228,6 @@ static void s_answer_missing (coordinator_t *self, operation_t *operation, uint6
         s_answer_unread (self, operation, effects);
 }
 
-/*  Why a home refused to mint, as the client is told. */
-static void s_answer_refusal (coordinator_t *self, operation_t *operation, status_t status,
-                              effects_t *effects)
-{
-    const char *text = "no owner of this key can accept the write; try again later";
-    bool fields = operation->field.size > 0 || (operation->several && operation->seen_fields);
-    if (status == STATUS_TOO_MANY_SIBLINGS && fields)
-        text = "the field has too many siblings, or the key's values have reached 4 times "
-               "limits/value: get the field and put a merged value with that context, or remove "
-               "other fields";
-    else if (status == STATUS_TOO_MANY_SIBLINGS)
-        text = "the key has too many siblings: get it, merge its values, and put the result with "
-               "the context of that get";
-    else if (status == STATUS_READ_ONLY)
-        text = "the node's disk is full or failing: reads still work, but writes need free space";
-    else if (status == STATUS_TOO_LARGE && operation->op == OP_ADD)
-        text = "the count is at its limit, or the key has no room for it; nothing was counted";
-    else if (status == STATUS_TOO_LARGE)
-        text = fields
-                   ? "the key has 1000 fields, or has reached its size limit: remove some fields, "
-                     "or use another key"
-                   : "the key's values and contexts together exceed the size limit of a record: "
-                     "get it, merge its values, and put the result with the context of that get";
-    else if (status == STATUS_BAD_CONTEXT)
-        text = "context: it is damaged; get the key and use the context of that reply";
-    else if (status == STATUS_INTERNAL)
-        text = "the node cannot read its copy of this key; its log says what to do";
-    reply_failure (self, operation, effects, status, "%s", text);
-}
-
 /*  Asks the first home, or after a lookup the same homes again. Returns whether the operation is
  *  over. */
 static bool s_ask_home (coordinator_t *self, operation_t *operation, uint64_t now_us,
@@ -276,7 +250,7 @@ static bool s_ask_home (coordinator_t *self, operation_t *operation, uint64_t no
     }
     if (s_next_home (self, operation, now_us, effects) || operation->op != OP_ADD || asked)
         return false;
-    s_answer_refusal (self, operation, STATUS_UNAVAILABLE, effects);
+    reply_unminted (self, operation, STATUS_UNAVAILABLE, effects);
     return true;
 }
 
@@ -366,7 +340,7 @@ static bool s_refused (coordinator_t *self, operation_t *operation, attempt_stat
     else if (status == STATUS_NOT_FOUND)
         s_answer_missing (self, operation, now_us, effects);
     else
-        s_answer_refusal (self, operation, status, effects);
+        reply_unminted (self, operation, status, effects);
     return true;
 }
 
@@ -426,6 +400,47 @@ static bool s_over (coordinator_t *self, operation_t *operation, const message_t
     return s_ask_home (self, operation, now_us, effects);
 }
 
+/*  Takes the first minted state, and sends it to the others. */
+static bool s_spread (coordinator_t *self, operation_t *operation, attempt_state_t *home,
+                      message_t *message, uint64_t now_us, effects_t *effects)
+{
+    mint_reply_t *reply = &message->mint_reply;
+    bool counts = fence_counts (operation, home, reply->version);
+    operation->minted = true;
+    /* The only slot has stored it before a second one opened, whose rebuild copies it. */
+    if (reply->state.size == 0 && operation->edition > 0 && operation->given == 0) {
+        operation->need = 1;
+        operation->extra = 0;
+    }
+    if (operation->op == OP_ADD)
+        add_note (operation, home, reply);
+    context_clear (&operation->context);
+    operation->context = reply->context;
+    reply->context = (context_t){0};
+    context_own (&operation->context);
+    operation->hlc = reply->hlc;
+    operation->lifetime = (lifetime_t){reply->key_ends, reply->key_since};
+    if (!memory_budget_has_room (self, operation, reply->state.size))
+        bytes_clear (&reply->state); /* the others get it when replicas are compared */
+    bytes_t state = message_keep (message, &reply->state);
+    memory_budget_keep (self, operation, &operation->state, &state);
+    memory_budget_drop (self, operation, &operation->value);      /* came with the request */
+    if (counts && (!reply->durable || operation->state.size > 0)) /* it waited for no flush */
+        peer_health_answer (&self->peer_health, home->node, PEER_HEALTH_QUICK, home->took_us);
+    bool grown = repeats_witness (self, operation);
+    if (!counts)
+        fence_expire (self, operation, home);
+    else if (grown)
+        home->due_us = UINT64_MAX; /* it gets the state like the others */
+    else if (reply->durable) {
+        home->result = home->hint ? RESULT_HINTED : RESULT_STORED;
+        peer_health_answer (&self->peer_health, home->node, PEER_HEALTH_FLUSH, home->took_us);
+    } else
+        attempts_wait (self, operation, home, now_us); /* for its acknowledgement */
+    fanout_state (self, operation, now_us, effects);
+    return s_advance (self, operation, now_us, effects);
+}
+
 static bool s_minted (coordinator_t *self, operation_t *operation, message_t *message,
                       uint64_t now_us, effects_t *effects)
 {
@@ -459,36 +474,12 @@ static bool s_minted (coordinator_t *self, operation_t *operation, message_t *me
             home->result = RESULT_PENDING; /* it answers after all */
         return s_twin (self, operation, reply, now_us, effects);
     }
-    operation->minted = true;
-    /* The only slot has stored it before a second one opened, whose rebuild copies it. */
-    if (reply->state.size == 0 && operation->edition > 0 && operation->given == 0) {
-        operation->need = 1;
-        operation->extra = 0;
+    if (operation->repeats.wanted && reply->state.size == 0) { /* the first try asked for none */
+        operation->doubtful = true;
+        s_mint (self, operation, home, now_us, effects);
+        return false;
     }
-    if (operation->op == OP_ADD)
-        add_note (operation, home, reply);
-    context_clear (&operation->context);
-    operation->context = reply->context;
-    reply->context = (context_t){0};
-    context_own (&operation->context);
-    operation->hlc = reply->hlc;
-    operation->lifetime = (lifetime_t){reply->key_ends, reply->key_since};
-    if (!memory_budget_has_room (self, operation, reply->state.size))
-        bytes_clear (&reply->state); /* the others get it when replicas are compared */
-    bytes_t state = message_keep (message, &reply->state);
-    memory_budget_keep (self, operation, &operation->state, &state);
-    memory_budget_drop (self, operation, &operation->value);      /* came with the request */
-    if (counts && (!reply->durable || operation->state.size > 0)) /* it waited for no flush */
-        peer_health_answer (&self->peer_health, home->node, PEER_HEALTH_QUICK, home->took_us);
-    if (!counts)
-        fence_expire (self, operation, home);
-    else if (reply->durable) {
-        home->result = home->hint ? RESULT_HINTED : RESULT_STORED;
-        peer_health_answer (&self->peer_health, home->node, PEER_HEALTH_FLUSH, home->took_us);
-    } else
-        attempts_wait (self, operation, home, now_us); /* for its acknowledgement */
-    fanout_state (self, operation, now_us, effects);
-    return s_advance (self, operation, now_us, effects);
+    return s_spread (self, operation, home, message, now_us, effects);
 }
 
 bool put_reply (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,

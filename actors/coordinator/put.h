@@ -7,7 +7,7 @@
  *
  *  Each put has a put_id, the client's or a random one, so a mint can be repeated after a time-out.
  *  If its home is down or times out three times, another home mints with the same put_id. At worst
- *  the version then has a twin, which is removed with it. If no home is reachable, a fallback mints
+ *  the version then has a twin (repeats.h). If no home is reachable, a fallback mints
  *  into its hint. A write that may have been stored is never reported as failed.
  *
  *  Each function returns whether the operation is over and may be destroyed.

@@ -151,3 +151,32 @@ bool reply_overloaded (coordinator_t *self, operation_t *operation, effects_t *e
         (unsigned long long) (self->bytes >> 20));
     return true;
 }
+
+void reply_unminted (coordinator_t *self, operation_t *operation, status_t status,
+                     effects_t *effects)
+{
+    const char *text = "no owner of this key can accept the write; try again later";
+    bool fields = operation->field.size > 0 || (operation->several && operation->seen_fields);
+    if (status == STATUS_TOO_MANY_SIBLINGS && fields)
+        text = "the field has too many siblings, or the key's values have reached 4 times "
+               "limits/value: get the field and put a merged value with that context, or remove "
+               "other fields";
+    else if (status == STATUS_TOO_MANY_SIBLINGS)
+        text = "the key has too many siblings: get it, merge its values, and put the result with "
+               "the context of that get";
+    else if (status == STATUS_READ_ONLY)
+        text = "the node's disk is full or failing: reads still work, but writes need free space";
+    else if (status == STATUS_TOO_LARGE && operation->op == OP_ADD)
+        text = "the count is at its limit, or the key has no room for it; nothing was counted";
+    else if (status == STATUS_TOO_LARGE)
+        text = fields
+                   ? "the key has 1000 fields, or has reached its size limit: remove some fields, "
+                     "or use another key"
+                   : "the key's values and contexts together exceed the size limit of a record: "
+                     "get it, merge its values, and put the result with the context of that get";
+    else if (status == STATUS_BAD_CONTEXT)
+        text = "context: it is damaged; get the key and use the context of that reply";
+    else if (status == STATUS_INTERNAL)
+        text = "the node cannot read its copy of this key; its log says what to do";
+    reply_failure (self, operation, effects, status, "%s", text);
+}

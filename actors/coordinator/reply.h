@@ -50,4 +50,8 @@ bytes_t reply_node_name (const coordinator_t *self, uint64_t node);
  *  `overloaded`. Returns whether it did. */
 bool reply_overloaded (coordinator_t *self, operation_t *operation, effects_t *effects);
 
+/*  Tells the client why a home refused to mint. */
+void reply_unminted (coordinator_t *self, operation_t *operation, status_t status,
+                     effects_t *effects);
+
 #endif

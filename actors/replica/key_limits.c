@@ -5,6 +5,8 @@
 #include "core/key_end.h"
 #include "core/wall_clocks.h"
 
+#define SPARED_COUNT 4u /* versions of a field; with so many, a put replaces all equal ones */
+
 /*  Whether a put grows siblings that are at a limit. */
 static bool s_too_many (const settings_t *settings, const object_t *before, const object_t *after,
                         const edit_list_t *edits)
@@ -115,4 +117,21 @@ status_t key_limits_check (replica_t *self, minting_t *minting)
     }
     return status == STATUS_OK && s_too_large (&minting->local, &minting->result) ? STATUS_TOO_LARGE
                                                                                   : status;
+}
+
+uint64_t key_limits_spared (const replica_t *self, const minting_t *minting)
+{
+    const mint_t *mint = minting->mint;
+    const object_t *local = &minting->local;
+    uint64_t hlc = (mint->begun_ms + 1) << 16;
+    if (mint->begun_ms == 0 || object_hlc (local) < hlc)
+        return 0;
+    size_t most;
+    if (mint->several)
+        object_fields (local, &most);
+    else
+        most = object_versions (local, mint->field);
+    bool room = most < SPARED_COUNT && most < self->settings.siblings_count &&
+                object_value_bytes (local) <= self->settings.value_bytes;
+    return room ? hlc : 0;
 }

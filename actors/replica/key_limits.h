@@ -12,4 +12,8 @@
  *  fields that the next sweep would remove (expiry.h). */
 status_t key_limits_check (replica_t *self, minting_t *minting);
 
+/*  write_t.spared_hlc of the mint. A late try may lose its witness, so it spares equal values that
+ *  are newer than its put. It spares none if they could fill the field or the key. */
+uint64_t key_limits_spared (const replica_t *self, const minting_t *minting);
+
 #endif

@@ -8,6 +8,7 @@
 #include "core/changes.h"
 #include "core/hlc.h"
 #include "core/mark.h"
+#include "key_limits.h"
 
 dot_t minting_dot (replica_t *self, const minting_t *minting)
 {
@@ -254,6 +255,7 @@ status_t minting_change (replica_t *self, minting_t *minting, bool done, mint_re
         changer_t changer = {.context = &mint->context,
                              .shares = mint->shares,
                              .put_id = mint->put_id,
+                             .spared_hlc = key_limits_spared (self, minting),
                              .dots = s_dots (self, minting),
                              .hlc = s_only_renews (minting) ? s_renewal_hlc (mint)
                                                             : s_next_hlc (minting),

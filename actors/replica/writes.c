@@ -13,6 +13,7 @@
 #include "core/hash.h"
 #include "core/hlc.h"
 #include "core/share.h"
+#include "core/witness.h"
 #include "reads.h"
 
 /* ---- a key's state, in a slot of ours or in a hint ---- */
@@ -133,6 +134,7 @@ static void s_apply (replica_t *self, minting_t *minting, mint_reply_t *reply)
             .context = &mint->context,
             .put_id = mint->put_id,
             .value = mint->value,
+            .spared_hlc = key_limits_spared (self, minting),
             .dot = minting_dot (self, minting),
             /* Under last-write-wins, the coordinator has set the time. */
             .hlc = hlc_next (flags ? 0 : minting->time_ms,
@@ -233,6 +235,8 @@ static status_t s_finish (replica_t *self, const message_t *message, minting_t *
     const mint_t *mint = minting->mint;
     bool wanted = mint->state_wanted || s_is_dual (self, minting->place, mint->slot, mint->hint);
     bytes_t state = bytes_view (NULL, 0);
+    if (minting->changed)
+        witness_settle (&minting->result);
     minting_end (minting, &reply->mint_reply);
     status_t status = key_limits_check (self, minting);
     compaction_trim (&self->compaction, minting->place, false, self->now_us, &minting->result,
@@ -350,6 +354,25 @@ static status_t s_gather (replica_t *self, minting_t *minting, effects_t *effect
     return minting_rebase (minting, object_merge_states (minting->whole, mint->found));
 }
 
+/*  Gives a put the put_id under which it is found or made (witness_next_id). The mint may then be
+ *  `copy`, with the put_id in `id`. */
+static void s_choose_id (minting_t *minting, mint_t *copy, uint8_t id[LIMIT_PUT_ID_BYTES])
+{
+    for (unsigned i = 1; i < WITNESS_IDS_COUNT && minting->mint->put_id.size > 0; i++) {
+        const mint_t *mint = minting->mint;
+        uint8_t next[LIMIT_PUT_ID_BYTES];
+        memcpy (next, mint->put_id.data, sizeof next);
+        if (!witness_next_id (&mint->context, next) ||
+            (mint->several
+                 ? changes_are_in (&minting->changes, &minting->local, mint->put_id)
+                 : object_find_put (&minting->local, mint->field, mint->put_id, 0) != NULL))
+            return;
+        *copy = *mint;
+        copy->put_id = bytes_view (memcpy (id, next, sizeof next), sizeof next);
+        minting->mint = copy;
+    }
+}
+
 /*  Decodes the changes. False if they are malformed, or do not fit the mint. */
 static bool s_open_changes (minting_t *minting)
 {
@@ -386,6 +409,10 @@ static status_t s_try_mint (replica_t *self, const event_t *event, place_t place
         s_check_memory (self, place.partition, &minting.local.context, effects);
     if (status == STATUS_OK)
         status = minting_begin (self, &minting, &writer, &reply->mint_reply, effects);
+    mint_t copy;
+    uint8_t id[LIMIT_PUT_ID_BYTES];
+    if (status == STATUS_OK)
+        s_choose_id (&minting, &copy, id);
     if (status == STATUS_OK)
         status = (mint->add ? s_add : s_carry_out) (self, event->message, &minting, reply, effects);
     object_clear (&minting.result);

@@ -86,6 +86,7 @@ class Call {
   #message = "";
   #sent = false;
   #doubtful = false;
+  #marks = true; // a resend has `again`, until a node before 0.6.0 refuses that
   #unanswered = 0; // consecutive tries at this node
   #inconclusive = 0; // replies in this round of the nodes that were not final
   #shed = 0; // how many of them were `overloaded`
@@ -114,11 +115,17 @@ class Call {
       const patience = reach < 2 ? share : this.#unanswered > 0 ? CONNECT_AGAIN_MS : CONNECT_MS;
       asked.add(link);
       this.#nodes.traffic.resends += this.#sent;
-      const { reply, sent, silent, heldUp } = await link.exchange(this.#request, Math.min(until, time + patience), until);
+      const request = this.#nextRequest();
+      const { reply, sent, silent, heldUp } = await link.exchange(request, Math.min(until, time + patience), until);
       if (typeof reply?.region === "string") link.region = reply.region;
       if (reply) this.#nodes.askRing(link);
       this.#sent ||= sent || silent;
       deadline += heldUp;
+      if (request.again && reply?.status === "bad_request" && typeof reply.message === "string" &&
+        reply.message.startsWith("again: ")) {
+        this.#marks = false;
+        continue;
+      }
       // A node that starts holds a request for most of the try. The call then goes on.
       const held = 2 * now() > time + until && now() < deadline - LEFT_MS;
       if (reply && this.#take(reply, link, brief, held)) return reply;
@@ -131,6 +138,13 @@ class Call {
       if (this.#inconclusive >= reach + this.#doubtful && !await this.#slowDown(deadline)) break;
     }
     throw this.#error(link);
+  }
+
+  /*  The request of the next try, which says whether an earlier one may have been stored. */
+  #nextRequest () {
+    const putId = this.#request.put_id;
+    const again = putId && this.#marks && (this.#doubtful || this.#nodes.isInDoubt(putId));
+    return again ? { ...this.#request, again: true } : this.#request;
   }
 
   /*  After a round in which most nodes shed load, pauses before the next round. */
@@ -188,6 +202,7 @@ class Call {
   }
 
   #error (link) {
+    if (this.#doubtful && this.#request.put_id) this.#nodes.doubtWrite(this.#request.put_id);
     if (this.#doubtful && !FINAL.has(this.#status)) {
       const silence = link.mayRefuse(this.#request)
         ? `no answer came, and a value of ${this.#request.value.length} bytes may be over the node's limits/value` : "no answer came in time";

@@ -14,6 +14,7 @@ const STRANGERS = 8; // a call tries at most this many nodes beyond the given on
 const CONNECTIONS = 128; // limit of connections to such nodes
 const RING_AGE_MS = 10000; // Dynamo's clients ask a random node every 10 s
 const RING_HURRY_MS = 1000; // first refresh after a failure; the delay grows while nothing changes
+const DOUBTS = 16384; // put_ids that are remembered
 const RING_PATIENCE_MS = 2000;
 // After this time without confirmation, any ring replaces ours: a new cluster starts at a low
 // version.
@@ -63,6 +64,7 @@ export class Nodes {
   #pause = RING_HURRY_MS;
   #confirmed = 0;
   #logger;
+  #doubts = new Set(); // the put_ids of the last calls that ended in doubt, in hex
   traffic = { requests: 0, resends: 0, failovers: 0 };
 
   /*  With CURVE, `own` has the client's keys, and `keys` has a public key for each endpoint. */
@@ -76,6 +78,16 @@ export class Nodes {
     this.closed = false;
     // Until the hasher is ready, or without WebAssembly, requests go to any node.
     if (direct) createXXHash3().then((hasher) => { this.#hasher = hasher; }, () => {});
+  }
+
+  /*  Remembers a write that the caller may send again. */
+  doubtWrite (putId) {
+    this.#doubts.add(Buffer.from(putId).toString("hex"));
+    if (this.#doubts.size > DOUBTS) this.#doubts.delete(this.#doubts.values().next().value);
+  }
+
+  isInDoubt (putId) {
+    return this.#doubts.size > 0 && this.#doubts.has(Buffer.from(putId).toString("hex"));
   }
 
   close () {

@@ -232,7 +232,7 @@ uint64_t *replies_values (sim_t *sim, uint32_t key, uint8_t field, const get_rep
 
 /*  A read whose owners overlap the quorum of an acknowledged strict write sees that write or a
  *  successor. */
-static void s_judge_fresh (sim_t *sim, uint32_t index, const uint64_t *values)
+static void s_judge_fresh (sim_t *sim, uint32_t index, bytes_t context, const uint64_t *values)
 {
     const history_t *history = &sim->history;
     const call_t *attempt = &history->attempts[index];
@@ -251,6 +251,8 @@ static void s_judge_fresh (sim_t *sim, uint32_t index, const uint64_t *values)
                       "attempt %u, a get of key-%u, misses put %u, which %u replicas had "
                       "acknowledged before",
                       index + 1, attempt->key, i, change->acked_w);
+        if (set_has (values, i))
+            twins_read (sim, change, context);
         for (uint32_t e = 0; e < history->changes_count; e++) {
             if (!set_has (change->shown, e) || !set_has (values, e))
                 continue;
@@ -348,7 +350,7 @@ static void s_judge_values (sim_t *sim, uint32_t index, status_t status, const g
     if (whole || attempt->floor)
         history_touch (&sim->history);
     if (whole)
-        s_judge_fresh (sim, index, values);
+        s_judge_fresh (sim, index, got->context, values);
     s_judge_floor (sim, index, got, values);
     if (sim->plan.expires) {
         history_touch (&sim->history);
@@ -432,8 +434,10 @@ static void s_judge_write (sim_t *sim, uint32_t index, status_t status, bytes_t 
         stages_answered (sim, index, acks);
         read_quorum_acknowledged (sim, &sim->nodes[attempt->node], change);
     }
-    if (status == STATUS_OK)
+    if (status == STATUS_OK) {
         open_regions_acknowledged (sim, attempt);
+        twins_answered (sim, attempt, written.context, change->minted_id, &change->ok);
+    }
     codec_clear (&write_reply_schema, &written);
 }
 

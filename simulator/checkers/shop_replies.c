@@ -188,7 +188,10 @@ static const char *s_back (const sim_t *sim, const shop_write_t *old, const shop
         return s_may_miss_fold (sim, write) ? NULL : checker != NULL ? checker : "reset";
     comeback_t comeback = {.doubled = old->mints > 1,
                            .latest = sim->history.latest && field == 0,
+                           .field = field,
                            .tried_us = old->tried_us,
+                           .ok = old->ok,
+                           .witnessed = twins_witnessed (old->id[0], write->basis.context, old->id),
                            .removed_us = write->sent_us,
                            .deleted = !(write->puts >> field & 1)};
     return twins_checker (comeback, checker != NULL ? checker : "stays-deleted");
@@ -368,6 +371,7 @@ void shop_replies_write (sim_t *sim, uint32_t index, status_t status, bytes_t fr
         (written.context.size == 0) != (renews || write->op == OP_ADD))
         sim_fail (sim, "contract", "the reply to attempt %u, a %s, has not the fields of that op",
                   index + 1, op_name (write->op));
+    twins_answered (sim, attempt, written.context, write->id, &write->ok);
     if (written.context.size > 0)
         s_learn (key, write, written.context);
     codec_clear (&write_reply_schema, &written);

@@ -75,6 +75,7 @@ cluster_tests = \
 	%D%/test_region_tools.py \
 	%D%/test_remove.py \
 	%D%/test_replicas.py \
+	%D%/test_resends.py \
 	%D%/test_round_trip.py \
 	%D%/test_salvage.py \
 	%D%/test_script.py \

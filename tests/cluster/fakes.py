@@ -64,6 +64,9 @@ class FakeNode:
             return [pack({**OLDER[step], "id": request["id"]} if request["op"] == "write" else proper(request))]
         if step == "partial":
             return [pack({**proper(request), "stale": True})]
+        if step == "0.5.0":
+            refusal = {"status": "bad_request", "id": request["id"], "message": "again: `put` has no such field"}
+            return [pack(refusal if "again" in request else proper(request))]
         if step == "empty":
             return [pack({"status": "ok", "id": request["id"]})]
         if step == "odd":

@@ -23,8 +23,8 @@ from cluster import ClusterCase
 from disk import MB, SMALL_CACHE, Disk, enter
 from harness import wait_for
 from processors import SHARE, Processors
-from writers import AT_ONCE
 
+AT_ONCE = 0.02  # seconds: no node waits less for another before it begins a put again
 SECONDS = float(os.environ.get("APPLICATIONS_SECONDS", 36))
 ROUND_SECONDS = 120  # then all begins anew, with the next seed
 ONLY = os.environ.get("ONLY", "")

@@ -289,7 +289,7 @@ class Faked(Clients):
             for language, caller in chosen.items():
                 caller.connect([node.endpoint for node in nodes[language]], ring is not None, case.get("timeout", 3000))
             for step in case["calls"]:
-                fields = {name: value.encode() if name in ("value", "floor", "context") else value for name, value in step.items()
+                fields = {name: value.encode() if name in ("value", "floor", "context", "put_id") else value for name, value in step.items()
                           if name not in ("expect", "within")}
                 for caller in chosen.values():
                     caller.send(key=b"key", **fields)
@@ -300,6 +300,8 @@ class Faked(Clients):
             for language in chosen:
                 self.assertEqual(order[language], case.get("asked", order[language]), language)
                 writes = [request for node in nodes[language] for request in node.requests if request["op"] in ("put", "delete")]
+                if "again" in case:
+                    self.assertEqual([one.get("again", False) for one in writes], case["again"], language)
                 tries = {(one["key"], one["put_id"], one.get("context")) for one in writes}
                 if "over" in case:
                     self.assertEqual({context for _, _, context in tries}, {case["over"].encode()}, language)

@@ -13,7 +13,7 @@ import unittest
 import harness
 import releases
 import samples
-from cluster import ClusterCase
+from cluster import ClusterCase, ask
 from harness import wait_for
 from load import Load
 from test_cli import ABSENT, DONE, environment
@@ -96,6 +96,17 @@ class LastRelease(ClusterCase):
         cluster.wait_ready()
         for amount, node in enumerate(cluster.nodes * 2, 5):
             begin_anew(node, amount)
+
+    def test_a_folder_with_witnesses_goes_back(self):
+        cluster = self.begin(NEW, n=1, r=1, w=1)
+        changes = [{"op": "put", "field": "f%d" % number, "value": b"v"} for number in range(200)]
+        ask(cluster[0], SECONDS, op="write", key="cart", changes=changes, put_id=os.urandom(16), again=True)
+        for count, program in enumerate((OLD, NEW), len(changes) + 1):
+            cluster.stop()
+            cluster[0].program = program
+            cluster.start()
+            ask(cluster[0], SECONDS, op="put", key="cart", field="f%d" % count, value=b"v")
+            self.assertEqual(len(ask(cluster[0], SECONDS, op="get", key="cart", fields=True)["fields"]), count)
 
     def test_slots_move_between_the_versions(self):
         """All keys go from an old node to a new one, and on to another old one."""

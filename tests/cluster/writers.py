@@ -3,8 +3,7 @@
 Three kinds, one operation of each under way: an Adder reads a set, adds an element that nobody has added, and puts the
 union back (sets as values, elements in lines); a Putter puts blindly, each time with another put_id; a Deleter puts a
 value and deletes it with the context of that. What was acknowledged must be there at the end, what was not sent must not,
-and a value that an acknowledged delete covered must stay away. That last one is asked of puts that went through at once:
-a put that was sent again, or that a node had to begin again inside the cluster, may leave a twin (docs/protocol.md).
+and a value that an acknowledged delete covered must stay away.
 """
 import os
 import time
@@ -16,7 +15,6 @@ from load import Target
 
 PATIENCE = 1.2  # seconds until a client gives a reply up; its node is told less
 TIMEOUT_MS = 900
-AT_ONCE = 0.02  # seconds: no node waits less for another before it begins a put again
 SETS = 30
 PAUSE = 0.01
 
@@ -36,7 +34,7 @@ class Writer:
         """The next request."""
         raise NotImplementedError
 
-    def done(self, request, reply, took, tries):
+    def done(self, request, reply):
         """Its reply, or None when all tries went without one."""
         raise NotImplementedError
 
@@ -56,7 +54,7 @@ class Adder(Writer):
         self.element = None
         return {"op": "get", "key": key}
 
-    def done(self, request, reply, took, tries):
+    def done(self, request, reply):
         acknowledged, sent = self.sets.setdefault(request["key"], (set(), set()))
         if request["op"] == "get":
             if reply is None or reply["status"] not in ("ok", "not_found"):
@@ -96,7 +94,7 @@ class Putter(Writer):
         self.blind.setdefault(key, (set(), set()))[1].add(value)
         return {"op": "put", "key": key, "value": value, "put_id": os.urandom(16)}
 
-    def done(self, request, reply, took, tries):
+    def done(self, request, reply):
         if reply is not None and reply["status"] == "ok":
             self.blind[request["key"]][0].add(request["value"])
 
@@ -114,11 +112,10 @@ class Deleter(Writer):
 
     def __init__(self, number, rng, deleted):
         super().__init__(number, rng)
-        self.deleted = deleted  # key -> {value: "clean", "twin" (deleted, may show again) or "open"}
+        self.deleted = deleted  # key -> {value: "deleted" or "open"}
         self.key = None
         self.context = b""
         self.round = 0
-        self.clean = False
 
     def begin(self):
         if self.key is None:
@@ -130,31 +127,29 @@ class Deleter(Writer):
         self.deleted[self.key][value] = "open"
         return {"op": "put", "key": self.key, "value": value, "context": self.context, "put_id": os.urandom(16)}
 
-    def done(self, request, reply, took, tries):
+    def done(self, request, reply):
         states = self.deleted[request["key"]]
         if reply is None or reply["status"] != "ok":
             self.key = None
             return None
         self.context = reply["context"]
         if request["op"] == "put":
-            self.clean = tries == 1 and took < AT_ONCE
             return {"op": "delete", "key": request["key"], "context": reply["context"]}
-        states[b"%d" % self.round] = "clean" if self.clean else "twin"
+        states[b"%d" % self.round] = "deleted"
         if self.round == 4:
             self.key = None
         return None
 
     @staticmethod
     def check(deleted, values):
-        """Returns how many deletes were checked, and how many twins showed."""
-        number = twins = 0
+        """Returns how many deletes were checked."""
+        number = 0
         for key, states in deleted.items():
             for value in values[key]:
                 assert value in states, "%r holds what nobody sent: %r" % (key, value)
-                assert states[value] != "clean", "%r was deleted and is back: %r" % (key, value)
-                twins += states[value] == "twin"
-            number += sum(state == "clean" for state in states.values())
-        return number, twins
+                assert states[value] != "deleted", "%r was deleted and is back: %r" % (key, value)
+            number += sum(state == "deleted" for state in states.values())
+        return number
 
 
 class Crowd:
@@ -194,9 +189,9 @@ class Crowd:
         write = request["op"] != "get"
         unsure = reply is None or reply["status"] in ("unknown", "overloaded", "unavailable", "read_only")
         if write and unsure and writer.after(tries):
-            self.send(writer, request, target if self.rng.random() < 0.7 else None, tries + 1)
+            self.send(writer, {**request, "again": True}, target if self.rng.random() < 0.7 else None, tries + 1)
             return
-        following = writer.done(request, reply, time.monotonic() - writer.sent, tries)
+        following = writer.done(request, reply)
         if following is not None:
             self.send(writer, following)
         else:
@@ -238,6 +233,6 @@ class Crowd:
         """Against the values that all keys have in the end. Returns a line of what was checked."""
         elements = Adder.check(self.sets, values)
         blind = Putter.check(self.blind, values)
-        deletes, twins = Deleter.check(self.deleted, values)
-        return "%d elements and %d blind values are there, %d deleted values stay away, %d twins; %s" % (
-            elements, blind, deletes, twins, ", ".join("%s %d" % pair for pair in sorted(self.counts.items())))
+        deletes = Deleter.check(self.deleted, values)
+        return "%d elements and %d blind values are there, %d deleted values stay away; %s" % (
+            elements, blind, deletes, ", ".join("%s %d" % pair for pair in sorted(self.counts.items())))

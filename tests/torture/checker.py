@@ -11,7 +11,7 @@ outcome, and an operation that overlaps the read, leave both results possible.
 import collections
 import dataclasses
 
-from history import BREAK, DONE, FAST_CLOCK, FIRST_PAGE, READ, REFUSED, REMOVE, WRITE
+from history import BREAK, DONE, FAST_CLOCK, FIRST_PAGE, OLD_RELEASE, READ, REFUSED, REMOVE, WRITE
 
 # No client and no node waits less for an answer before it sends a write again.
 RESEND_SECONDS = 0.02
@@ -42,6 +42,12 @@ def _why_undone(write, marks):
     if slow or any(mark.meets(write) for mark in _marked(marks, BREAK)):
         return AFTER_RESEND
     return _damage(write, marks)
+
+
+def _may_return(write, marks):
+    """A resend gets a witness only if its client and all members know them."""
+    return _why_undone(write, marks) == AFTER_RESEND and \
+        any(mark.meets(write) for mark in _marked(marks, OLD_RELEASE))
 
 
 def _why_lost(write, operations, marks):
@@ -81,7 +87,7 @@ def judge_complete(read, since, operations, marks):
         if write.item not in read.seen and not removes:
             yield Finding(LOST[read.kind] + _why_lost(write, operations, marks),
                           "%s lacks %s, which %s" % (read.key, write.item, written), read.key)
-        elif write.item in read.seen and sure:
+        elif write.item in read.seen and sure and not _may_return(write, marks):
             yield Finding(UNDONE[read.kind] + _why_undone(write, marks),
                           "%s has %s again, which %s, and %s removed at %.2f s" % (
                               read.key, write.item, written, sure[0].way, sure[0].ended), read.key)

@@ -19,6 +19,7 @@ DONE, REFUSED, UNKNOWN = "done", "refused", "unknown"
 BREAK = "connections break"
 FAST_CLOCK = "a clock is ahead by more than the keys live"
 FIRST_PAGE = "the first page of a file is damaged"
+OLD_RELEASE = "a node or gateway runs 0.5.0"
 
 BASE = 4
 MAX_ADDS = 24  # to one key; an amount is at most 2^53

@@ -8,7 +8,7 @@ sys.path.insert(1, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 import checker  # noqa: E402
 import faults  # noqa: E402
 import plan  # noqa: E402
-from history import (BASE, BREAK, DONE, FAST_CLOCK, FIRST_PAGE, MAX_ADDS, READ, REFUSED, REMOVE,  # noqa: E402
+from history import (BASE, BREAK, DONE, FAST_CLOCK, FIRST_PAGE, OLD_RELEASE, MAX_ADDS, READ, REFUSED, REMOVE,  # noqa: E402
                      UNKNOWN, WRITE, Mark, Operation, adds_in)
 
 SINCE = 100
@@ -81,6 +81,9 @@ class Deletes(unittest.TestCase):
         self.assertEqual(found(0.5), ["undone-logout-after-resend"])
         self.assertEqual(found(0.01, Mark(BREAK, 1.005, 1.1)), ["undone-logout-after-resend"])
         self.assertEqual(found(0.01, Mark(BREAK, 1.5, 3), Mark(FAST_CLOCK, 0, 3)), ["undone-logout"])
+        self.assertEqual(found(0.5, Mark(OLD_RELEASE, 0, 1.2)), [])
+        self.assertEqual(found(0.5, Mark(OLD_RELEASE, 0, 0.9)), ["undone-logout-after-resend"])
+        self.assertEqual(found(0.01, Mark(OLD_RELEASE, 0, 3)), ["undone-logout"])
 
     def test_a_known_name_hides_no_other(self):
         self.assertEqual(names("cart", write("a", 1, took=0.5), write("b", 1), write("c", 1), remove("a", 2),

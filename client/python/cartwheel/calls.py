@@ -178,6 +178,7 @@ class Call:
         self.homes = nodes.homes(request.get("key"))
         self.status, self.message = "no_node", ""
         self.sent = self.doubtful = False
+        self.marks = "put_id" in request  # a resend has `again`, until a node refuses that
         self.unmeasured = False  # the value is large, and the node (before 0.4.0) reports no limit
         # Unanswered tries at this node, and replies in this round that were not final.
         self.unanswered = self.inconclusive = 0
@@ -204,7 +205,10 @@ class Call:
             answer = Answer(sent=False)
             self.nodes.traffic.resends += self.sent
             if self.size < LARGE or (yield from self.fits(Try(link, {"op": "ping"}, min(until, now + patience), until, weight=self.size))):
-                answer = yield Try(link, dict(self.request), min(until, time.monotonic() + patience), until, weight=self.size)
+                answer = yield Try(link, self.next_request(), min(until, time.monotonic() + patience), until, weight=self.size)
+            if self.unmarks(answer):
+                now = time.monotonic()
+                continue
             self.sent |= answer.sent
             self.doubtful |= self.write and answer.sent and answer.reply is None
             # A node that starts holds a request for most of the try. The call then goes on.
@@ -226,6 +230,19 @@ class Call:
                 now, pause = time.monotonic(), min(2 * pause, SHED_MOST)
                 self.inconclusive = self.shed = 0
         raise self.error(link)
+
+    def next_request(self) -> Map:
+        """The request of the next try, which says whether an earlier one may have been stored."""
+        if self.marks and (self.doubtful or bytes(self.request["put_id"]) in self.nodes.doubts):
+            return {**self.request, "again": True}
+        return dict(self.request)
+
+    def unmarks(self, answer: Answer) -> bool:
+        """Whether a node before 0.6.0 has refused `again`. The next try goes without it."""
+        if not self.marks or answer.reply is None or answer.reply.get("status") != "bad_request":
+            return False
+        self.marks = not str(answer.reply.get("message")).startswith("again: ")
+        return not self.marks
 
     def fits(self, ping: Try) -> Steps[bool]:
         """Returns whether the node is there to accept the value. Raises if it is too large."""
@@ -283,6 +300,8 @@ class Call:
         return "no answer" if answer.sent else "no connection"
 
     def error(self, link: Link) -> CartwheelError:
+        if self.doubtful and "put_id" in self.request:
+            self.nodes.doubt_write(bytes(self.request["put_id"]))
         final = self.status in ("bad_request", "bad_context", "too_large", "internal")
         if self.doubtful and not final:
             silence = "no answer came in time"

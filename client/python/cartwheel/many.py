@@ -150,13 +150,17 @@ class Many:
         call = self.calls[index]
         self.nodes.traffic.resends += call.sent
         weight = int(self.answer) if call.request["op"] == "get" else call.size
-        self.flying[index] = self.engine.begin(_once(self._try(link, dict(call.request), weight)), done)
+        self.flying[index] = self.engine.begin(_once(self._try(link, call.next_request(), weight)), done)
 
     def _take(self, index: int, link: Link, answer: Answer) -> None:
         """Handles the outcome of a call's try."""
         del self.flying[index]
         self.news = True
         call = self.calls[index]
+        if call.unmarks(answer):
+            self.turns[index] -= 1
+            self.waiting.appendleft(index)
+            return
         call.sent |= answer.sent
         if answer.reply is None:
             self.slow |= link.silent  # a broken connection does not mean a slow node

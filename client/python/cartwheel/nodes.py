@@ -20,6 +20,7 @@ STRANGERS = 8       # a call tries at most this many nodes beyond the given ones
 CONNECTIONS = 128   # limit of connections to such nodes
 RING_AGE = 10.0     # Dynamo's clients ask a random node every 10 s
 RING_HURRY = 1.0    # first refresh after a failure; the delay grows while nothing changes
+DOUBTS = 16384  # put_ids that are remembered
 # After this time without confirmation, any ring replaces ours: a new cluster starts at a low
 # version.
 RING_TRUST = 30.0
@@ -45,6 +46,7 @@ class Nodes:
         self.closed = False
         self.traffic = Traffic()
         self.filters = True  # nodes filter keys by prefix; False after one has refused to
+        self.doubts: Dict[bytes, None] = {}  # the put_ids of the last calls that ended in doubt
         self.heard = 0.0  # when any node last replied to a call
         self.insist = False  # calls are concurrent, so a call that all nodes shed is retried
         self._open, self._close = open_link, close_link
@@ -56,6 +58,12 @@ class Nodes:
 
     def links(self) -> List[Link]:
         return [*self.given, *self.others.values()]
+
+    def doubt_write(self, put_id: bytes) -> None:
+        """Remembers a write that the caller may send again."""
+        self.doubts[put_id] = None
+        if len(self.doubts) > DOUBTS:
+            self.doubts = dict.fromkeys(list(self.doubts)[DOUBTS // 2:])
 
     def renew(self) -> None:
         """Forgets a pending ring request after all connections were dropped."""

@@ -27,6 +27,7 @@ unit_tests += %D%/unit
 	%D%/test_put.c \
 	%D%/test_quorum.c \
 	%D%/test_regions.c \
+	%D%/test_repeats.c \
 	%D%/test_read_group.c \
 	%D%/test_report.c \
 	%D%/test_restore.c \

@@ -34,4 +34,5 @@ unit_tests += %D%/unit
 	%D%/test_sweep.c \
 	%D%/test_tickets.c \
 	%D%/test_tombstones.c \
+	%D%/test_witnesses.c \
 	%D%/test_writes.c

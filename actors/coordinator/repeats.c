@@ -1,0 +1,46 @@
+/*  repeats.c - see repeats.h. */
+#include "repeats.h"
+
+#include <string.h>
+
+#include "core/capabilities.h"
+#include "core/witness.h"
+#include "memory_budget.h"
+
+void repeats_describe (const coordinator_t *self, operation_t *operation,
+                       const attempt_state_t *home, bool doubt, mint_t *mint)
+{
+    repeats_t *repeats = &operation->repeats;
+    if (operation->op != OP_PUT)
+        return;
+    if (repeats->begun_ms == 0)
+        repeats->begun_ms = self->time_ms;
+    repeats->again |= doubt && (home->mints == 0 || mint->stamp.nonce != repeats->nonce);
+    repeats->nonce = mint->stamp.nonce;
+    repeats->wanted |= repeats->again && ring_supports (self->ring, CAPABILITY_LIFETIMES);
+    mint->state_wanted |= repeats->wanted;
+    /* The time of a client's first try is not known. */
+    if (mint->several || mint->field.size > 0)
+        mint->begun_ms = repeats->wanted ? 1 : repeats->begun_ms;
+}
+
+bool repeats_witness (coordinator_t *self, operation_t *operation)
+{
+    if (!operation->repeats.wanted)
+        return false;
+    const bytes_t *field = operation->several ? NULL : &operation->field;
+    context_t *reply = &operation->context;
+    uint8_t id[LIMIT_PUT_ID_BYTES];
+    bytes_t state;
+    unsigned ids = 0;
+    memcpy (id, operation->put_id.data, sizeof id);
+    do /* the home may have used a later put_id */
+        state = witness_add (operation->state, bytes_view (id, sizeof id), field, reply);
+    while (state.size == 0 && ++ids < WITNESS_IDS_COUNT && witness_next_id (reply, id));
+    if (state.size == 0)
+        return false;
+    memory_budget_drop (self, operation, &operation->state);
+    memory_budget_keep (self, operation, &operation->state, &state);
+    operation->repeats.added = true;
+    return true;
+}

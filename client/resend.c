@@ -1,0 +1,58 @@
+/*  resend.c - see resend.h. */
+#include "resend.h"
+
+#include <string.h>
+
+#include "messages/memory.h"
+
+#define BUCKETS_BITS 10u
+#define WAYS_COUNT 16u             /* put_ids in a bucket, the newest first */
+#define SPREAD 0x9e3779b97f4a7c15u /* put_ids may be counted up */
+
+static const char s_refusal[] = "again: ";
+
+static uint64_t *s_bucket (const resend_t *self, const cw_client_t *client)
+{
+    return client->doubts + (self->id >> (64 - BUCKETS_BITS)) * WAYS_COUNT;
+}
+
+static bool s_is_known (const resend_t *self, const cw_client_t *client)
+{
+    for (size_t i = 0; client->doubts && i < WAYS_COUNT; i++)
+        if (s_bucket (self, client)[i] == self->id)
+            return true;
+    return false;
+}
+
+void resend_mark (resend_t *self, const cw_client_t *client, request_t *request, bool doubtful)
+{
+    if (!HAS (request, request, put_id) || request->put_id.size != CW_PUT_ID_BYTES)
+        return;
+    const uint8_t *id = request->put_id.data;
+    self->id = (bytes_read_number (id, 8) * SPREAD + bytes_read_number (id + 8, 8)) * SPREAD | 1;
+    self->marked = !self->refused && (doubtful || s_is_known (self, client));
+    request->has &= ~CODEC_BIT (request, again);
+    if (self->marked)
+        GIVE (request, request, again, true);
+}
+
+bool resend_is_refused (resend_t *self, cw_status_t status, const char *message)
+{
+    bool refused = self->marked && status == CW_BAD_REQUEST &&
+                   strncmp (message, s_refusal, sizeof s_refusal - 1) == 0;
+    self->refused |= refused;
+    return refused;
+}
+
+cw_status_t resend_conclude (const resend_t *self, cw_client_t *client, cw_status_t status)
+{
+    if ((status != CW_UNKNOWN && status != CW_INTERNAL) || self->id == 0 ||
+        s_is_known (self, client))
+        return status;
+    if (!client->doubts)
+        client->doubts = memory_new (WAYS_COUNT << BUCKETS_BITS, sizeof *client->doubts);
+    uint64_t *bucket = s_bucket (self, client);
+    memmove (bucket + 1, bucket, (WAYS_COUNT - 1) * sizeof *bucket);
+    bucket[0] = self->id;
+    return status;
+}

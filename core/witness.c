@@ -1,0 +1,122 @@
+/*  witness.c - see witness.h. */
+#include "witness.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "messages/memory.h"
+
+static uint64_t s_actor (bytes_t put_id, uint64_t counter)
+{
+    uint8_t both[LIMIT_PUT_ID_BYTES + sizeof counter];
+    assert (put_id.size == LIMIT_PUT_ID_BYTES);
+    memcpy (both, put_id.data, LIMIT_PUT_ID_BYTES);
+    bytes_write_number (both + LIMIT_PUT_ID_BYTES, counter, sizeof counter);
+    return hash_bytes (bytes_view (both, sizeof both));
+}
+
+dot_t witness_dot (bytes_t put_id, bytes_t field)
+{
+    uint64_t counter = witness_counter (field);
+    return (dot_t){s_actor (put_id, counter), counter};
+}
+
+bool witness_applies (const sibling_t *sibling)
+{
+    return sibling->put_id.size == LIMIT_PUT_ID_BYTES &&
+           !(sibling->flags & ~(SIBLING_DELETED | SIBLING_RENEWED));
+}
+
+static bool s_covers_own (const context_t *part, bytes_t put_id)
+{
+    for (size_t i = 0; i < part->vv.count; i++) {
+        dot_t dot = part->vv.items[i];
+        if (witness_is (dot) && dot.actor == s_actor (put_id, dot.counter) &&
+            context_covers (part, dot))
+            return true;
+    }
+    return false;
+}
+
+bool witness_next_id (const context_t *context, uint8_t put_id[LIMIT_PUT_ID_BYTES])
+{
+    bytes_t id = bytes_view (put_id, LIMIT_PUT_ID_BYTES);
+    bool covers = s_covers_own (context, id);
+    for (size_t i = 0; i < context->scopes.count && !covers; i++) {
+        const scope_t *scope = &context->scopes.items[i];
+        covers = s_covers_own (&(context_t){.vv = scope->vv, .ex = scope->ex}, id);
+    }
+    if (covers)
+        bytes_write_number (put_id, hash_bytes (id), 8);
+    return covers;
+}
+
+static bool s_has_any (const dot_list_t *dots)
+{
+    for (size_t i = 0; i < dots->count; i++)
+        if (witness_is (dots->items[i]))
+            return true;
+    return false;
+}
+
+static int s_by_dot (const void *dot, const void *sibling)
+{
+    return context_compare_dots (*(const dot_t *) dot, ((const sibling_t *) sibling)->dot);
+}
+
+/*  `sweeps`: witnesses without a value go too. */
+static void s_filter (object_t *object, bool sweeps)
+{
+    sibling_list_t *siblings = &object->siblings;
+    bool *goes = memory_new (siblings->count, sizeof *goes);
+    for (size_t i = 0; i < siblings->count; i++)
+        goes[i] = sweeps && witness_is (siblings->items[i].dot);
+    for (size_t i = 0; i < siblings->count; i++) {
+        const sibling_t *value = &siblings->items[i];
+        if (value->put_id.size != LIMIT_PUT_ID_BYTES)
+            continue;
+        dot_t dot = witness_dot (value->put_id, value->field);
+        if (!context_covers_in (&object->context, value->field, dot))
+            continue;
+        const sibling_t *witness =
+            bsearch (&dot, siblings->items, siblings->count, sizeof *witness, s_by_dot);
+        if (witness != NULL)
+            goes[witness - siblings->items] = false;
+        else
+            goes[i] = witness_applies (value);
+    }
+    size_t kept = 0;
+    for (size_t i = 0; i < siblings->count; i++)
+        if (goes[i])
+            codec_clear (&sibling_schema, &siblings->items[i]);
+        else
+            siblings->items[kept++] = siblings->items[i];
+    siblings->count = kept;
+    free (goes);
+}
+
+static bool s_knows_any (const context_t *context)
+{
+    bool knows = s_has_any (&context->vv);
+    for (size_t i = 0; i < context->scopes.count && !knows; i++)
+        knows = s_has_any (&context->scopes.items[i].vv);
+    return knows;
+}
+
+void witness_filter (object_t *object)
+{
+    if (s_knows_any (&object->context))
+        s_filter (object, false);
+}
+
+void witness_settle (object_t *object)
+{
+    const context_t *context = &object->context;
+    if (!s_knows_any (context))
+        return;
+    size_t exceptions = context->ex.count;
+    for (size_t i = 0; i < context->scopes.count; i++)
+        exceptions += context->scopes.items[i].ex.count;
+    s_filter (object, exceptions == 0);
+}

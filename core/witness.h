@@ -1,0 +1,60 @@
+/*  witness.h - lets one delete remove all versions of a write that was tried more than once.
+ *
+ *  Two homes may each mint a version of one put. A client's context covers only one of these twins,
+ *  so the other would return after a delete. A repeated write therefore gets a witness in each
+ *  field: a sibling without a value, whose dot follows from the put_id and the field. Contexts
+ *  cover it like any version. A version goes if its witness is covered and absent. That stays
+ *  true in every later merge, so the merge keeps its laws.
+ *
+ *  Code that removes a witness thus removes its value on all nodes.
+ *
+ *  Release 0.5.0 keeps a witness like any version without a value. It would prune one with
+ *  SIBLING_DELETED alone, and would take one with a put_id for the first of the twins.
+ */
+#ifndef CARTWHEEL_WITNESS_H
+#define CARTWHEEL_WITNESS_H
+
+#include "hash.h"
+#include "object.h"
+
+#define WITNESS_FLAGS (SIBLING_DELETED | SIBLING_RENEWED)
+#define WITNESS_COUNTER_BITS 62u    /* the next bit is set, which no home's counter reaches */
+#define WITNESS_IDS_COUNT 32u       /* put_ids of one put (witness_next_id) */
+#define WITNESS_ENTRIES_COUNT 2048u /* witnesses grow no context beyond so many entries */
+
+/*  Whether a dot, or an entry of a context, is that of a witness. */
+static inline bool witness_is (dot_t dot)
+{
+    return dot.counter >> WITNESS_COUNTER_BITS == 1;
+}
+
+/*  The counter of all witnesses of a field. */
+static inline uint64_t witness_counter (bytes_t field)
+{
+    return UINT64_C (1) << WITNESS_COUNTER_BITS | hash_bytes (field) >> (64 - WITNESS_COUNTER_BITS);
+}
+
+/*  Its actor is a hash of the put_id (16 bytes) and the counter. */
+dot_t witness_dot (bytes_t put_id, bytes_t field);
+
+/*  Whether it may have a witness: it is the value of a put, expired or not. */
+bool witness_applies (const sibling_t *sibling);
+
+/*  The state with a witness for each value of that put_id, owned; empty if it stays as it is. With
+ *  `field`, only for that one. `reply` then covers the witnesses. Values under last-write-wins get
+ *  none: a merge that could drop the newest would not be associative. */
+bytes_t witness_add (bytes_t state, bytes_t put_id, const bytes_t *field, context_t *reply);
+
+/*  If a put's context covers a witness of its own put_id, its client has read since an earlier try.
+ *  A new version would go at once, along with all that the client has read. Then this changes the
+ *  put_id into the next one to use, and returns true. */
+bool witness_next_id (const context_t *context, uint8_t put_id[LIMIT_PUT_ID_BYTES]);
+
+/*  Drops the versions whose witness was removed. */
+void witness_filter (object_t *object);
+
+/*  The same after a mint, which also removes the witnesses whose value is gone. They stay while the
+ *  context has exceptions, because one of those may be the value. */
+void witness_settle (object_t *object);
+
+#endif

@@ -1,0 +1,41 @@
+/*  witness_add.c - gives an encoded state its witnesses; see witness.h. */
+#include "witness.h"
+
+#include "messages/memory.h"
+
+bytes_t witness_add (bytes_t state, bytes_t put_id, const bytes_t *field, context_t *reply)
+{
+    object_t object;
+    if (object_decode (state, &object) != 0)
+        return bytes_view (NULL, 0);
+    sibling_list_t *siblings = &object.siblings;
+    size_t count = siblings->count;
+    context_t own = {0}, joined;
+    siblings->items = memory_resize (siblings->items, 2 * count + 1, sizeof (sibling_t));
+    for (size_t i = 0; i < count; i++) {
+        const sibling_t *value = &siblings->items[i];
+        if (!witness_applies (value) || !bytes_equal (value->put_id, put_id) ||
+            (field != NULL && !bytes_equal (value->field, *field)))
+            continue;
+        dot_t dot = witness_dot (put_id, value->field);
+        if (!context_covers_in (&object.context, value->field, dot) && !context_covers (&own, dot))
+            siblings->items[siblings->count++] =
+                (sibling_t){.dot = dot, .flags = WITNESS_FLAGS, .field = bytes_lend (value->field)};
+        context_add (&own, dot);
+    }
+    object_sort (siblings);
+    context_join (&object.context, &own, &joined);
+    context_clear (&object.context);
+    object.context = joined;
+    bool grows = siblings->count > count;
+    bool fits = !grows || (joined.vv.count <= WITNESS_ENTRIES_COUNT && object_fits (&object));
+    bytes_t result = grows && fits ? object_encode (&object) : bytes_view (NULL, 0);
+    if (fits) {
+        context_join (reply, &own, &joined);
+        context_clear (reply);
+        *reply = joined;
+    }
+    context_clear (&own);
+    object_clear (&object);
+    return result;
+}

@@ -1,0 +1,79 @@
+/*  test_repeats.c - which puts get a witness, and when their home counts. */
+#include "core/capabilities.h"
+#include "core/witness.h"
+#include "put_rig.h"
+
+#define PUT_ID bytes_text ("0123456789abcdef")
+
+/*  Begins a put with w = 1 on three nodes that have these capabilities. */
+static void s_put (rig_t *rig, uint32_t capabilities, bool again)
+{
+    rig_open (rig, 3, 2, 1);
+    message_t *message = message_new (MESSAGE_peers);
+    peer_status_list_t *peers = &message->peers.peers;
+    peers->items = memory_new (2, sizeof (peer_status_t));
+    for (uint64_t node = 2; node <= 3; node++)
+        peers->items[peers->count++] = (peer_status_t){.node = node,
+                                                       .reachable = true,
+                                                       .stamp = {.nonce = node, .clock_ms = 7},
+                                                       .capabilities = capabilities};
+    drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
+    request_t request = rig_put ("milk");
+    GIVE (request, &request, put_id, PUT_ID);
+    GIVE (request, &request, again, again);
+    rig_ask (rig, &request);
+}
+
+/*  Node 1 mints and flushes. Returns whether the put has a witness. */
+static bool s_finish (rig_t *rig)
+{
+    sibling_t value = {.dot = {10, 1}, .put_id = PUT_ID};
+    object_t object = {.context.vv = {&value.dot, 1}, .siblings = {&value, 1}};
+    message_t *message = message_new (MESSAGE_mint_reply);
+    message->mint_reply = (mint_reply_t){.request = rig->request,
+                                         .version = rig_version (rig, 1, 0),
+                                         .state = object_encode (&object)};
+    rig_from (rig, 1, message);
+    cr_assert_eq (drive_sent_count (&rig->drive, MESSAGE_use_capabilities), 0);
+    bool resent = rig_asked (rig, MESSAGE_replicate) & NODE (1);
+    uint64_t hash =
+        hash_bytes (drive_sent (&rig->drive, MESSAGE_replicate, 0)->message->replicate.state);
+    rig_stored (rig, 1, STATUS_OK);
+    if (resent) {
+        cr_assert_not (rig_answered (rig), "the home has not stored the witness");
+        rig->hash = hash;
+        rig_stored (rig, 1, STATUS_OK);
+    }
+    write_reply_t written;
+    rig_reply (rig, &write_reply_schema, &written, "ok");
+    context_t context = rig_context (written.context);
+    cr_assert_eq (context_covers (&context, witness_dot (PUT_ID, bytes_text (""))), resent);
+    context_clear (&context);
+    codec_clear (&write_reply_schema, &written);
+    rig_close (rig);
+    return resent;
+}
+
+Test (repeats, a_resend_gets_a_witness_if_all_members_know_them)
+{
+    rig_t rig;
+    s_put (&rig, CAPABILITIES_KNOWN, true);
+    cr_assert (s_finish (&rig));
+    s_put (&rig, CAPABILITIES_KNOWN & ~CAPABILITY_LIFETIMES, true);
+    cr_assert_not (s_finish (&rig));
+}
+
+Test (repeats, a_first_try_gets_one_only_if_a_second_home_was_asked)
+{
+    rig_t rig;
+    s_put (&rig, CAPABILITIES_KNOWN, false);
+    cr_assert_not (s_finish (&rig));
+    s_put (&rig, CAPABILITIES_KNOWN, false);
+    put_until (&rig, MESSAGE_mint);
+    put_mint (&rig, 1);
+    cr_assert_not (s_finish (&rig), "one process remembers its mints");
+    s_put (&rig, CAPABILITIES_KNOWN, false);
+    while (rig_asked (&rig, MESSAGE_mint) == NODE (1))
+        put_until (&rig, MESSAGE_mint);
+    cr_assert (s_finish (&rig));
+}

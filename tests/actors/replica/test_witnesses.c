@@ -1,0 +1,102 @@
+/*  test_witnesses.c - tries of a put that arrive after its value was read or removed. */
+#include "replica_rig.h"
+
+#include "core/witness.h"
+
+#define MEMBER bytes_text ("member")
+#define FIRST bytes_text ("the first put_id")
+#define OTHER bytes_text ("another put_id..")
+
+/*  Puts the member. */
+static void s_put (rig_t *rig, bytes_t put_id, const context_t *seen, uint64_t begun_ms)
+{
+    message_t *message = rig_mint (rig, "", seen);
+    message->mint.field = MEMBER;
+    message->mint.put_id = put_id;
+    message->mint.begun_ms = begun_ms;
+    context_t reply = rig_minted (rig, message);
+    context_clear (&reply);
+}
+
+/*  Merges another home's try of the first put with its witness, or their tombstone. Returns the
+ *  context of that try's reply. */
+static context_t s_merge (rig_t *rig, bool removed)
+{
+    sibling_t value = {.dot = {77, 1}, .put_id = FIRST, .field = MEMBER};
+    bytes_t minted =
+        object_encode (&(object_t){.context.vv = {&value.dot, 1}, .siblings = {&value, 1}});
+    context_t reply = {0};
+    context_add (&reply, value.dot);
+    message_t *message = rig_replicate (&value.dot.actor, 1, "");
+    bytes_t *state = &message->replicate.state;
+    bytes_clear (state);
+    *state = witness_add (minted, FIRST, NULL, &reply);
+    if (removed) {
+        bytes_clear (state);
+        *state = object_encode (&(object_t){.context = reply});
+    }
+    rig_ask (rig, message);
+    drive_kind (&rig->drive, EVENT_DRAINED);
+    rig_synced (rig, store_sequence (rig->store));
+    bytes_clear (&minted);
+    return reply;
+}
+
+static void s_close (rig_t *rig, context_t *context)
+{
+    context_clear (context);
+    rig_close (rig);
+}
+
+Test (witnesses, no_try_outlives_the_delete)
+{
+    rig_t rig;
+    rig_open (&rig, DURABILITY_BATCH);
+    s_put (&rig, FIRST, &NOTHING, 0);
+    context_t seen = s_merge (&rig, true);
+    cr_assert_eq (rig_siblings (&rig), 0, "an earlier one");
+    s_put (&rig, FIRST, &NOTHING, 0);
+    cr_assert_eq (rig_siblings (&rig), 0, "a later one");
+    s_close (&rig, &seen);
+}
+
+Test (witnesses, a_late_try_spares_a_member_that_was_added_again)
+{
+    rig_t rig;
+    rig_open (&rig, DURABILITY_BATCH);
+    s_put (&rig, OTHER, &NOTHING, rig.drive.wall_ms);
+    s_put (&rig, FIRST, &NOTHING, rig.drive.wall_ms - 100);
+    context_t seen = s_merge (&rig, true);
+    cr_assert_eq (rig_siblings (&rig), 1);
+    s_close (&rig, &seen);
+}
+
+Test (witnesses, blind_puts_pile_nothing_up)
+{
+    rig_t rig;
+    rig_open (&rig, DURABILITY_BATCH);
+    context_t seen = s_merge (&rig, false);
+    cr_assert_eq (rig_siblings (&rig), 2);
+    s_put (&rig, OTHER, &NOTHING, rig.drive.wall_ms);
+    cr_assert_eq (rig_siblings (&rig), 1, "the witness goes with its value");
+    for (uint64_t i = 1; i < 20; i++) {
+        s_put (&rig, context_dot_as_id ((dot_t){i, i}), &NOTHING, 1);
+        cr_assert_leq (rig_siblings (&rig), 4);
+    }
+    s_close (&rig, &seen);
+}
+
+Test (witnesses, a_resend_over_a_read_of_its_first_try_is_not_lost)
+{
+    for (unsigned removed = 0; removed < 2; removed++) {
+        rig_t rig;
+        rig_open (&rig, DURABILITY_BATCH);
+        context_t seen = s_merge (&rig, removed);
+        for (unsigned i = 0; i < 2; i++) {
+            s_put (&rig, FIRST, &seen, 1);
+            cr_assert_eq (rig_siblings (&rig), removed ? 1 : 2,
+                          "a new value, or the old with its witness");
+        }
+        s_close (&rig, &seen);
+    }
+}
