@@ -2,8 +2,8 @@
  *  docs/algorithms.md the rules and their reasons.
  *
  *  A writer acts on the key's lifetime as it has seen it (lifetime_t): by its read, whose context
- *  carries it, or else by the home's state. Either may have missed a renewal. So a write to an ended
- *  key begins a new lifetime beside the old one, and removes nothing.
+ *  carries it, or else by the home's state. Either may have missed a renewal. So a write to an
+ *  ended key begins a new lifetime beside the old one, and removes nothing.
  *
  *  These rules need CAPABILITY_LIFETIMES. Without it a write removes an ended key, as 0.5.0 does.
  */

@@ -25,7 +25,9 @@ typedef struct {
     const key_writer_t *writer; /* NULL: the key has no end */
 } addition_t;
 
-/*  Adds to the newest share of the dot's actor, or begins a share if that one has ended. The result lends from both arguments. Returns false, with an empty result, if the share would be beyond LIMIT_COUNT_MOST. */
+/*  Adds to the newest share of the dot's actor, or begins a share if that one has ended. The result
+ *  lends from both arguments. Returns false, with an empty result, if the share would be beyond
+ *  LIMIT_COUNT_MOST. */
 bool share_add (const object_t *local, const addition_t *addition, object_t *result);
 
 /*  A share with the dot, time and field of `addition`, and its amount as the whole sum. It owns its

@@ -49,7 +49,8 @@ static void s_add (shown_t *shown, const sibling_t *sibling, size_t index, uint6
                  (times->ends < UINT64_MAX ? CODEC_BIT (value_times, ends) : 0);
 }
 
-/*  Notes of each put which of its siblings is the earliest. A renewed one comes first. A resend may have come after the key's end, and then stands alone. */
+/*  Notes of each put which of its siblings is the earliest. A renewed one comes first. A resend may
+ *  have come after the key's end, and then stands alone. */
 static void s_note_puts (sibling_list_t group, const shown_t *shown, bytes_map_t *puts)
 {
     for (size_t i = 0; i < group.count; i++) {

@@ -16,7 +16,8 @@ static bool s_has_others (const replica_t *self, uint32_t partition, bool whole)
     return false;
 }
 
-/*  Whether the partition may have owners of which this node has yet to hear. A mark of the loss would then reach their intact copies. */
+/*  Whether the partition may have owners of which this node has yet to hear. A mark of the loss
+ *  would then reach their intact copies. */
 static bool s_may_have_unheard (const replica_t *self, uint32_t partition)
 {
     uint8_t n = row_first_n (ring_identity (self->ring));

@@ -2,7 +2,6 @@
 
 libsimulator_a_SOURCES += \
 	%D%/at_rest.c %D%/at_rest.h \
-	%D%/cluster_time.c %D%/cluster_time.h \
 	%D%/counts.c %D%/counts.h \
 	%D%/deliveries.c %D%/deliveries.h \
 	%D%/due_times.c %D%/due_times.h \
@@ -38,4 +37,5 @@ libsimulator_a_SOURCES += \
 	%D%/summaries.c %D%/summaries.h \
 	%D%/ttl.c %D%/ttl.h \
 	%D%/ttl_space.c %D%/ttl_space.h \
-	%D%/twins.c %D%/twins.h
+	%D%/twins.c %D%/twins.h \
+	%D%/wrong_clock.c %D%/wrong_clock.h

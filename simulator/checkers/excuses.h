@@ -16,7 +16,7 @@ bool excuses_bad_disk (sim_t *sim, uint32_t key, uint64_t since_us);
 
 /*  A node serves a request by this time. */
 void excuses_note_time (sim_t *sim, uint64_t time_ms);
-/*  Whether such a time was ahead since then. cluster_time.h says when that may be. */
+/*  Whether such a time was ahead since then. wrong_clock.h says when that may be. */
 bool excuses_misled (const sim_t *sim, uint64_t since_us);
 
 #endif

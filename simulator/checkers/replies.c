@@ -15,7 +15,7 @@
 #include "simulator/faults.h"
 #include "messages/memory.h"
 #include "simulator/names.h"
-#include "cluster_time.h"
+#include "wrong_clock.h"
 #include "excuses.h"
 #include "far_links.h"
 #include "lags.h"
@@ -120,7 +120,7 @@ static void s_judge_head (sim_t *sim, uint32_t index, bytes_t frame, status_t st
     if (!well && head.message.size == 0)
         sim_fail (sim, "contract", "the reply to attempt %u, %s, has no message", index + 1,
                   status_name (status));
-    cluster_time_check (sim, &sim->nodes[attempt->node]);
+    wrong_clock_check (sim, &sim->nodes[attempt->node]);
     if (status == STATUS_UNAVAILABLE)
         s_judge_start (sim, index);
     codec_clear (&error_reply_schema, &head);

@@ -150,7 +150,8 @@ static uint32_t s_outdated (const sim_t *sim, uint32_t number, const mint_t *min
     return writes;
 }
 
-/*  Whether wrong clocks have left open what comes before an end: the key has a version that is later than the home's time, or the write has an end that is earlier. */
+/*  Whether wrong clocks have left open what comes before an end: the key has a version that is
+ *  later than the home's time, or the write has an end that is earlier. */
 static bool s_times_disagree (const sim_t *sim, const node_t *node, const mint_t *mint,
                               const shop_write_t *write, uint64_t wall_ms)
 {
@@ -175,7 +176,8 @@ static bool s_is_under_end (const shop_key_t *key, const shop_write_t *write, co
            mint->key_ends > wall_ms && mint->key_ends < SHOP_NEVER;
 }
 
-/*  `endless`: in the merge of all copies, a field that was put under an end has an end, unless a `persist` holds. A delete may have removed the end that its writer saw. */
+/*  `endless`: in the merge of all copies, a field that was put under an end has an end, unless a
+ *  `persist` holds. A delete may have removed the end that its writer saw. */
 static void s_check_ends (sim_t *sim, uint32_t number)
 {
     bytes_t all = inventory_merge (sim, number, INVENTORY_ALL);
@@ -199,7 +201,8 @@ static void s_check_ends (sim_t *sim, uint32_t number)
     bytes_clear (&all);
 }
 
-/*  `destroyed`: a write of some fields of an ended key leaves the others. No reply shows that, unless a renewal turns up. */
+/*  `destroyed`: a write of some fields of an ended key leaves the others. No reply shows that,
+ *  unless a renewal turns up. */
 static void s_check_others (sim_t *sim, const shop_write_t *write, const shop_home_t *before)
 {
     if (write->key_end.ttl_ms > 0 || (write->basis.context.size > 0 && !write->basis.ended))

@@ -44,7 +44,8 @@ typedef struct plain_test {
     struct plain_test *next;
 } plain_test_t;
 
-/*  Weak: a helper of a test may include this file as well, and all of them share one list and one main. */
+/*  Weak: a helper of a test may include this file as well, and all of them share one list and one
+ *  main. */
 #define PLAIN_SHARED __attribute__ ((weak))
 
 PLAIN_SHARED plain_test_t *plain_tests;

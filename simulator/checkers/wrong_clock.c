@@ -1,5 +1,5 @@
-/*  cluster_time.c - see cluster_time.h. */
-#include "cluster_time.h"
+/*  wrong_clock.c - see wrong_clock.h. */
+#include "wrong_clock.h"
 
 #include "actors/coordinator/coordinator_state.h"
 #include "excuses.h"
@@ -7,7 +7,7 @@
 
 #define LATE_MS 10000u /* the first report of a clock may have waited so long */
 
-void cluster_time_check (sim_t *sim, const node_t *node)
+void wrong_clock_check (sim_t *sim, const node_t *node)
 {
     const coordinator_t *coordinator = node->actors[ROLE_COORDINATOR].core;
     excuses_note_time (sim, coordinator->time_ms);
