@@ -60,6 +60,12 @@ def _why_lost(write, operations, marks):
     return _damage(write, marks)
 
 
+def _may_be_lost(write, operations, marks):
+    """A node of 0.5.0 goes by its own clock."""
+    fast = [mark for mark in _marked(marks, FAST_CLOCK) if any(old.meets(mark) for old in _marked(marks, OLD_RELEASE))]
+    return _why_lost(write, operations, fast) != ""
+
+
 def judge_any(read, operations):
     """The findings in any read. `operations` are all of its key."""
     writes = {one.item: one for one in operations if one.verb == WRITE and one.began <= read.ended}
@@ -84,7 +90,7 @@ def judge_complete(read, since, operations, marks):
         sure = [one for one in removes
                 if one.outcome == DONE and write.ended <= one.began and one.ended <= since]
         written = "%s acknowledged at %.2f s" % (write.way, write.ended)
-        if write.item not in read.seen and not removes:
+        if write.item not in read.seen and not removes and not _may_be_lost(write, operations, marks):
             yield Finding(LOST[read.kind] + _why_lost(write, operations, marks),
                           "%s lacks %s, which %s" % (read.key, write.item, written), read.key)
         elif write.item in read.seen and sure and not _may_return(write, marks):

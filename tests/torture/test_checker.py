@@ -112,6 +112,11 @@ class Counts(unittest.TestCase):
         self.assertEqual(found(Mark(FAST_CLOCK, 4, 6), expires=False), ["lost-add"])
         self.assertEqual(found(Mark(FAST_CLOCK, 6, 8)), ["lost-add"])
 
+    def test_a_fast_clock_is_excused_only_beside_the_last_release(self):
+        for until, found in (5, []), (3.5, ["lost-add-by-fast-clock"]):
+            marks = [Mark(FAST_CLOCK, 4, 6), Mark(OLD_RELEASE, 0, until)]
+            self.assertEqual(names("count", write("1", 3, expires=True), write("4", 5), read("4"), marks=marks), found)
+
     def test_damage_explains_only_earlier_writes(self):
         self.assertEqual(names("count", write("1", 1), write("4", 5), read(), marks=[Mark(FIRST_PAGE, 3, 3)]),
                          ["lost-add", "lost-add-after-first-page"])
