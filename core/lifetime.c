@@ -42,19 +42,19 @@ bool lifetime_is_over (const object_t *object, uint64_t time_ms, bool capable)
     return newest_ms < UINT64_MAX && key_end_last (object, NULL) <= time_ms;
 }
 
-bool lifetime_has_fields (const object_t *object, uint64_t time_ms)
+bool lifetime_has_fields (const object_t *object, const context_t *seen, uint64_t time_ms)
 {
     if (!object_has_fields (object))
         return false;
     uint64_t newest_ms = s_newest_ms (object);
-    if (newest_ms <= time_ms || newest_ms == UINT64_MAX)
-        return true;
+    bool running = newest_ms > time_ms && newest_ms < UINT64_MAX;
     key_ends_t ends;
     key_end_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
         if (sibling->field.size > 0 && !(sibling->flags & SIBLING_DELETED) &&
-            key_end_of (&ends, sibling) > time_ms)
+            (seen == NULL || !object_covers (seen, sibling)) &&
+            (!running || key_end_of (&ends, sibling) > time_ms))
             return true;
     }
     return false;

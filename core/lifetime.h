@@ -20,8 +20,9 @@ lifetime_t lifetime_view (const object_t *object, uint64_t time_ms);
 bool lifetime_is_over (const object_t *object, uint64_t time_ms, bool capable);
 
 /*  Whether the key has fields, so that a put of its own value leaves them and the end. While an end
- *  has yet to pass, the fields of earlier lifetimes do not count. */
-bool lifetime_has_fields (const object_t *object, uint64_t time_ms);
+ *  has yet to pass, the fields of earlier lifetimes do not count. Nor do those that `seen` covers,
+ *  unless that is NULL. */
+bool lifetime_has_fields (const object_t *object, const context_t *seen, uint64_t time_ms);
 
 /*  The lifetime on which a write acts. `carried` is that of the client's context. It counts unless
  *  the home has an end of which the client did not know. */

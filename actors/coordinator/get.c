@@ -124,7 +124,7 @@ static bytes_t s_context (const coordinator_t *self, const operation_t *operatio
     seen_times_t seen = {.hlc = object_hlc (object),
                          .hidden = view->hidden,
                          .fields = operation->field.size > 0 ||
-                                   lifetime_has_fields (object, view->wall_ms),
+                                   lifetime_has_fields (object, NULL, view->wall_ms),
                          .ends = ends_ms};
     if (key_end_any (object)) {
         seen.over = lifetime_is_over (object, view->wall_ms,

@@ -154,9 +154,10 @@ static status_t s_begin_beside_older (replica_t *self, minting_t *minting, mint_
 
 bool minting_has_fields (const minting_t *minting)
 {
-    /* The end stays for fields that the client has not seen, too. */
-    return minting->mint->fields || (object_has (&minting->local, SIBLING_END) &&
-                                     lifetime_has_fields (&minting->local, s_time_ms (minting)));
+    /* The end stays for fields that the client has not seen, too. The others were deleted. */
+    return minting->mint->fields ||
+           (object_has (&minting->local, SIBLING_END) &&
+            lifetime_has_fields (&minting->local, &minting->mint->context, s_time_ms (minting)));
 }
 
 /*  Whether the write replaces the whole key, and so takes over no end. */
