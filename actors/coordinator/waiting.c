@@ -101,7 +101,7 @@ static bool s_refuses_quorum (coordinator_t *self, operation_t *operation, effec
     quorum_rule_t rule = self->ring != NULL
                              ? quorum_rule (self->ring, &self->settings, operation->partition)
                              : self->rule;
-    if (operation->given <= rule.n)
+    if (operation->given <= rule.n || rule.n == 0) /* it has yet to hear of an open slot */
         return false;
     reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
                    "%s: the quorum cannot be larger than the number of replicas, n=%u",
