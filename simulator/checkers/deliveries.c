@@ -22,8 +22,26 @@ void deliveries_count (sim_t *sim, const node_t *self, const message_t *message,
     object_clear (&object);
 }
 
+/*  A full disk may refuse the coordinator's own copy as a mint too. */
+static void s_note_mint (sim_t *sim, const mint_t *mint)
+{
+    for (size_t i = 0; i < sim->effects.count; i++) {
+        const message_t *reply = sim->effects.items[i].message;
+        if (!reply || reply->type != MESSAGE_mint_reply ||
+            reply->mint_reply.request != mint->request ||
+            reply->mint_reply.status != STATUS_READ_ONLY)
+            continue;
+        uint32_t put = history_put (&sim->history, mint->value);
+        if (put != NO_CHANGE)
+            sim->history.changes[put].dropped[mint->slot]++;
+    }
+}
+
 void deliveries_stored (sim_t *sim, const node_t *self, const message_t *message)
 {
+    if (message->type == MESSAGE_mint &&
+        (message->from.node == 0 || message->from.node == self->view.node))
+        s_note_mint (sim, &message->mint);
     for (size_t i = 0; message->type == MESSAGE_replicate && i < sim->effects.count; i++) {
         const message_t *reply = sim->effects.items[i].message;
         if (reply && reply->type == MESSAGE_replicate_reply &&
