@@ -4,7 +4,7 @@
 #  Tests with real nodes wait for most of their time, so several run at once. Stages that only
 #  compute use the processor time that is left. Each stage is in a queue, which has a priority (for
 #  `nice`) and runs a limited number of stages at once:
-#      heavy      loads the processors or the disk; meanwhile no stage of `prompt` starts
+#      heavy      loads the processors or the disk; stages of `prompt` start after the last of them
 #      prompt     has real nodes, which must answer in time
 #      patient    waits for nodes, threads or the disk, and asserts no short times
 #      compute    only computes
@@ -16,6 +16,7 @@ declare -A room=([heavy]=1 [prompt]=5 [patient]=4 [compute]="$(nproc)")
 UNRECORDED_SECONDS=60
 
 names=()
+heavy_left=0 # wanted stages of that queue that have not ended
 declare -A queues=() needs=() commands=()
 declare -A states=() # `waits`, `runs` or `ended`; none for a stage that is not wanted
 declare -A pids=()   # of the stages that run
@@ -36,6 +37,7 @@ s_want () { # NAME: that stage is to run, and all that it needs
     local need list
     [ -z "${states[$1]:-}" ] || return 0
     states[$1]=waits
+    [ "${queues[$1]}" != heavy ] || heavy_left=$((heavy_left + 1))
     IFS=, read -r -a list <<<"${needs[$1]}"
     for need in "${list[@]}"; do
         s_want "$need"
@@ -96,7 +98,7 @@ s_measure () { # NAME: runs the stage, in a shell that has no other children
 s_can_start () { # NAME
     local need list queue=${queues[$1]}
     [ "${states[$1]:-}" = waits ] && [ "${room[$queue]}" -gt 0 ] || return 1
-    [ "$queue" != prompt ] || [ "${room[heavy]}" -gt 0 ] || return 1
+    [ "$queue" != prompt ] || [ "$heavy_left" -eq 0 ] || return 1
     IFS=, read -r -a list <<<"${needs[$1]}"
     for need in "${list[@]}"; do
         [ "${states[$need]}" = ended ] || return 1
@@ -127,6 +129,7 @@ run_stages () { # runs the stages that are wanted, and reports each when it ends
         states[$name]=ended
         queue=${queues[$name]}
         room[$queue]=$((${room[$queue]} + 1))
+        [ "$queue" != heavy ] || heavy_left=$((heavy_left - 1))
         s_start "${order[@]}"
         report_stage "$name" "$status" "$seconds" "$cpu"
     done
