@@ -48,6 +48,8 @@ sibling_t object_lend (const sibling_t *sibling);
 void object_insert (sibling_list_t *siblings, sibling_t sibling);
 /*  Brings siblings into that order. */
 void object_sort (sibling_list_t *siblings);
+/*  The sibling with that dot, or NULL. */
+const sibling_t *object_at (const object_t *object, dot_t dot);
 
 /*  sibling_t.flags */
 #define SIBLING_LATEST 1u   /* of all siblings with this flag only the newest stays */

@@ -51,7 +51,9 @@ void additions_answer (replica_t *self, const minting_t *minting, const object_t
     reply->ticket = ticket_seal (&next);
     object_t counting = {0};
     /* The reply has the add itself, even if the write's own end has passed. */
-    uint64_t time_ms = minting->time_ms, ends_ms = minting->changes.ends;
+    const key_writer_t *writer = minting->writer;
+    uint64_t time_ms = writer != NULL ? writer->time_ms : minting->time_ms;
+    uint64_t ends_ms = writer != NULL ? writer->note : minting->changes.ends;
     if (key_end_any (object)) {
         counting.siblings =
             s_counting (object, ends_ms > 0 && ends_ms <= time_ms ? ends_ms - 1 : time_ms);

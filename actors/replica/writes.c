@@ -291,8 +291,9 @@ static status_t s_count (replica_t *self, minting_t *minting, bool counted, mint
     if (counted)
         object_merge (&minting->local, &(object_t){0}, result);
     else {
+        uint64_t time_ms = minting->writer != NULL ? minting->writer->time_ms : minting->time_ms;
         addition_t addition = {.dot = minting_dot (self, minting),
-                               .hlc = hlc_next (minting->time_ms, object_hlc (&minting->local)),
+                               .hlc = hlc_next (time_ms, object_hlc (&minting->local)),
                                .field = mint->field,
                                .amount = mint->amount,
                                .writer = minting->writer};

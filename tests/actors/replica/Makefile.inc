@@ -21,6 +21,7 @@ unit_tests += %D%/unit
 	%D%/test_hint_writes.c \
 	%D%/test_hints.c \
 	%D%/test_last_write_wins.c \
+	%D%/test_lifetimes.c \
 	%D%/test_listing.c \
 	%D%/test_metadata.c \
 	%D%/test_metadata_store.c \
