@@ -60,11 +60,6 @@ static bool s_has_any (const dot_list_t *dots)
     return false;
 }
 
-static int s_by_dot (const void *dot, const void *sibling)
-{
-    return context_compare_dots (*(const dot_t *) dot, ((const sibling_t *) sibling)->dot);
-}
-
 /*  `sweeps`: witnesses without a value go too. */
 static void s_filter (object_t *object, bool sweeps)
 {
@@ -79,8 +74,7 @@ static void s_filter (object_t *object, bool sweeps)
         dot_t dot = witness_dot (value->put_id, value->field);
         if (!context_covers_in (&object->context, value->field, dot))
             continue;
-        const sibling_t *witness =
-            bsearch (&dot, siblings->items, siblings->count, sizeof *witness, s_by_dot);
+        const sibling_t *witness = object_at (object, dot);
         if (witness != NULL)
             goes[witness - siblings->items] = false;
         else

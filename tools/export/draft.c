@@ -40,15 +40,11 @@ void draft_parts_clear (draft_parts_t *self)
     *self = (draft_parts_t){0};
 }
 
-static int s_by_dot (const void *a, const void *b)
-{
-    return context_compare_dots (((const sibling_t *) a)->dot, ((const sibling_t *) b)->dot);
-}
-
 static int s_by_field (const void *a, const void *b)
 {
-    int order = bytes_compare (((const sibling_t *) a)->field, ((const sibling_t *) b)->field);
-    return order != 0 ? order : s_by_dot (a, b);
+    const sibling_t *one = a, *other = b;
+    int order = bytes_compare (one->field, other->field);
+    return order != 0 ? order : context_compare_dots (one->dot, other->dot);
 }
 
 static void s_sort (sibling_list_t *list, int (*compare) (const void *, const void *))
@@ -216,7 +212,7 @@ static sibling_list_t s_take_part (const draft_t *self, sibling_list_t *left)
         fields += !same && sibling.field.size > 0;
     }
     left->count = kept;
-    s_sort (&part, s_by_dot);
+    object_sort (&part);
     return part;
 }
 
@@ -225,8 +221,7 @@ static void s_spare (object_t *part, const object_t *other)
 {
     for (size_t i = 0; i < other->siblings.count; i++) {
         const sibling_t *sibling = &other->siblings.items[i];
-        if (!bsearch (sibling, part->siblings.items, part->siblings.count, sizeof *sibling,
-                      s_by_dot))
+        if (object_at (part, sibling->dot) == NULL)
             context_except_in (&part->context, sibling->field, sibling->dot);
     }
 }
@@ -271,7 +266,7 @@ int draft_finish (draft_t *self, const object_t *present, draft_parts_t *parts)
     for (size_t i = 0; i < self->sorted.count; i++)
         if (!self->dropped[i])
             whole.siblings.items[whole.siblings.count++] = self->sorted.items[i];
-    s_sort (&whole.siblings, s_by_dot);
+    object_sort (&whole.siblings);
     int rc = object_fits (&whole) ? 0 : -1;
     if (rc == 0 && !codec_equal (&object_schema, &whole, present))
         rc = s_split (self, &whole, present, parts);

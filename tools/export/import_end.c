@@ -8,18 +8,6 @@
 
 #define UNDATED_HLC 1u /* of an end that only overrides notes: each client's end is newer */
 
-static int s_by_dot (const void *a, const void *b)
-{
-    return context_compare_dots (((const sibling_t *) a)->dot, ((const sibling_t *) b)->dot);
-}
-
-/*  The state's form of that version, or NULL. */
-static const sibling_t *s_find (const object_t *state, const sibling_t *version)
-{
-    const sibling_list_t *all = &state->siblings;
-    return all->count ? bsearch (version, all->items, all->count, sizeof *version, s_by_dot) : NULL;
-}
-
 /*  Whether it is a value or a share that only the key's end can hide. */
 static bool s_is_content (const sibling_t *version, uint64_t wall_ms)
 {
@@ -87,7 +75,7 @@ static bool s_has_ended (const import_side_t *side, const sibling_t *version, ui
 /*  Whether the other side shows that version. */
 static bool s_shows (const import_end_t *self, const import_side_t *other, const sibling_t *version)
 {
-    const sibling_t *its = s_find (other->state, version);
+    const sibling_t *its = object_at (other->state, version->dot);
     return its && s_is_live (other, its, self->wall_ms);
 }
 
@@ -108,7 +96,7 @@ void import_end_settle (const import_end_t *self, const import_side_t *side, obj
             stays = side->running && key_end_read (&version) > wall_ms &&
                     (side->ends_ms > 0 || object_covers (&other->state->context, &version));
         else if (s_has_ended (side, &version, wall_ms)) {
-            const sibling_t *merged = s_find (&self->plain, &version);
+            const sibling_t *merged = object_at (&self->plain, version.dot);
             stays = merged && !(merged->flags & SIBLING_DELETED) &&
                     key_end_of (&both, merged) > wall_ms &&
                     (renews || s_shows (self, other, &version));
@@ -176,7 +164,7 @@ typedef struct {
 /*  A version of the draft's base with the note that the cluster will have. */
 static sibling_t s_unsettle (const import_end_t *self, sibling_t version)
 {
-    const sibling_t *stored = s_find (&self->plain, &version);
+    const sibling_t *stored = object_at (&self->plain, version.dot);
     version.note = !self->notes ? 0 : stored ? stored->note : version.note;
     return version;
 }
@@ -212,7 +200,7 @@ static void s_choose_ends (ending_t *self, const sibling_t *chosen)
     if (since == UINT64_MAX || (fits && (sides->notes || self->ends.count == 0 ||
                                          key_end_read (self->ends.items[0]) == self->ends_ms)))
         return;
-    self->ends.items[0] = chosen ? s_find (&sides->plain, chosen) : NULL;
+    self->ends.items[0] = chosen ? object_at (&sides->plain, chosen->dot) : NULL;
     self->ends.count = self->ends.items[0] != NULL;
     if ((!chosen || self->ends.count > 0) && s_fits (self, &since))
         return;
@@ -239,7 +227,8 @@ static void s_gather (const ending_t *self, sibling_list_t *all)
     const draft_t *next = self->next;
     all->items = memory_new (next->sorted.count + plain->siblings.count, sizeof *all->items);
     for (size_t i = 0; i < next->sorted.count; i++) {
-        const sibling_t *version = &next->sorted.items[i], *stored = s_find (plain, version);
+        const sibling_t *version = &next->sorted.items[i],
+                        *stored = object_at (plain, version->dot);
         bool emptied = stored && (version->flags & ~stored->flags & SIBLING_DELETED);
         if (next->dropped[i] || (version->flags & SIBLING_END))
             continue;
@@ -252,7 +241,7 @@ static void s_gather (const ending_t *self, sibling_list_t *all)
     for (size_t i = 0; i < plain->siblings.count; i++) {
         const sibling_t *version = &plain->siblings.items[i];
         if (!(version->flags & (SIBLING_LATEST | (restores ? SIBLING_SHARE : 0))) &&
-            s_stays_hidden (self, version) && !s_find (next->base, version) &&
+            s_stays_hidden (self, version) && !object_at (next->base, version->dot) &&
             object_covers (&next->base->context, version))
             all->items[all->count++] = *version;
     }
