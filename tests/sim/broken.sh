@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 #  broken.sh - proves that the simulator's checkers work. Each patch in broken/ is one deliberate
 #  mistake in core/ or an actor. The checker that its header names must find it, on its own, within
-#  a few hundred seeds.
+#  a few hundred seeds. A header may name a file of unit tests instead.
 #
 #      tests/sim/broken.sh [NAME ...]        all of them, or those named
 #
@@ -57,6 +57,22 @@ plant () {
     ln -s "$root/messages" "$root/store" "$root/simulator" "$root/tests" "$tree/"
 }
 
+#  try_unit NAME FILE OBJECT ...: one of the unit tests in FILE must fail with these objects.
+try_unit () {
+    local name=$1 file=$2 program="$work/try/$1/unit" object objects=()
+    shift 2
+    for object in "$@"; do
+        [[ $object == *main.o ]] || objects+=("$object")
+    done
+    link "$program" -O0 -std=c11 -D_GNU_SOURCE -I "$root" -I "$root/tests/plain" "$root/$file" "${objects[@]}" ||
+        { echo "FAILED $name: $file does not compile"; return 1; }
+    if "$program" >/dev/null 2>&1; then
+        echo "FAILED $name: $file did not catch it"
+        return 1
+    fi
+    echo "caught $name by $file"
+}
+
 #  try NAME: prints one line about the mistake; fails if it is not caught.
 try () {
     local name=$1 patch="$root/tests/sim/broken/$1.patch" own="$work/try/$1" checker story first most output seed twice=1
@@ -85,6 +101,11 @@ try () {
         ! link "$own/broken" "$own"/mutant/*.o "${objects[@]}" "${rest[@]}"; then
         echo "FAILED $name: it does not compile"
         return 1
+    fi
+    file=$(sed -n 's/^test: //p' "$patch")
+    if [ -n "$file" ]; then
+        try_unit "$name" "$file" "$own"/mutant/*.o "${objects[@]}" "${rest[@]}"
+        return
     fi
     [ "$checker" = same-trace ] || twice=0
     local run=("$own/broken" --story "$story" --checker "$checker" --twice "$twice" "${known[@]}")

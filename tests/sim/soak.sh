@@ -4,6 +4,7 @@
 #      SOAK_SECONDS=3600 tests/sim/soak.sh tests/sim/sim
 #
 #  SOAK_FIRST is the first seed; the default is random. Each core has its own range of seeds.
+#  SOAK_OPS is the number of operations of each seed; by default a seed draws it.
 #  Exit status: 0 if no seed failed.
 set -euo pipefail
 
@@ -25,7 +26,8 @@ trap 'exit 130' INT TERM
 
 echo "soak: $seconds s on $cores cores, seeds from $first on"
 for ((core = 0; core < cores; core++)); do
-    "$sim" --for "$seconds" --keep-going --twice 10 --first $((first + core * 100000000)) >"$work/$core" 2>&1 &
+    "$sim" --for "$seconds" --keep-going --twice 10 ${SOAK_OPS:+--ops "$SOAK_OPS"} \
+        --first $((first + core * 100000000)) >"$work/$core" 2>&1 &
     workers+=($!)
 done
 failed=0
