@@ -443,13 +443,6 @@ static int s_by_dot (const void *a, const void *b)
     return context_compare_dots (((const sibling_t *) a)->dot, ((const sibling_t *) b)->dot);
 }
 
-const sibling_t *object_at (const object_t *object, dot_t dot)
-{
-    const sibling_list_t *all = &object->siblings;
-    sibling_t wanted = {.dot = dot};
-    return all->count ? bsearch (&wanted, all->items, all->count, sizeof wanted, s_by_dot) : NULL;
-}
-
 void object_sort (sibling_list_t *siblings)
 {
     if (siblings->count > 1)

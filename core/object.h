@@ -49,7 +49,18 @@ void object_insert (sibling_list_t *siblings, sibling_t sibling);
 /*  Brings siblings into that order. */
 void object_sort (sibling_list_t *siblings);
 /*  The sibling with that dot, or NULL. */
-const sibling_t *object_at (const object_t *object, dot_t dot);
+static inline const sibling_t *object_at (const object_t *object, dot_t dot)
+{
+    for (size_t low = 0, high = object->siblings.count; low < high;) {
+        size_t middle = (low + high) / 2;
+        int order = context_compare_dots (object->siblings.items[middle].dot, dot);
+        if (order == 0)
+            return &object->siblings.items[middle];
+        low = order < 0 ? middle + 1 : low;
+        high = order < 0 ? high : middle;
+    }
+    return NULL;
+}
 
 /*  sibling_t.flags */
 #define SIBLING_LATEST 1u   /* of all siblings with this flag only the newest stays */
