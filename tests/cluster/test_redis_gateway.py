@@ -3,6 +3,7 @@
 import os
 import re
 import select
+import signal
 import socket
 import ssl
 import tempfile
@@ -16,7 +17,7 @@ from test_cli import REFUSED, USAGE, Ran
 from test_guides import SOURCE
 from test_http import Gateway
 from test_http_tls import make_pair
-from test_web import TOKEN, absent_node, free_port, token_file
+from test_web import TOKEN, Web, absent_node, free_port, token_file
 
 MIB = 1 << 20
 
@@ -221,6 +222,13 @@ class Connections(Base):
         with open(os.path.join(SOURCE, "docs/metrics.md"), encoding="utf-8") as file:
             section = file.read().split("## The Redis gateway")[1].split("\n## ")[0]
         self.assertEqual([name for name in figures if "`%s`" % name not in section], [])
+
+    def test_sighup_ends_no_server(self):
+        wire, node = self.serve(), self.node.client_endpoint
+        with Gateway(node) as http, Web(self.node) as web:  # each must end with status 0
+            for server in (self.gateway, http, web):
+                server.process.send_signal(signal.SIGHUP)
+            self.assertEqual((wire("ECHO", "on"), http.ask("GET", "/openapi.json")[0]), (b"on", 200))
 
     def test_sigterm_answers_what_has_started(self):
         wire = self.serve()

@@ -17,6 +17,13 @@ int interrupt_open (int more)
     return signalfd (-1, &set, SFD_CLOEXEC | SFD_NONBLOCK);
 }
 
+int interrupt_open_for_server (void)
+{
+    signal (SIGHUP, SIG_IGN); /* systemd takes an end by it for a clean one, and does not restart */
+    signal (SIGPIPE, SIG_IGN);
+    return interrupt_open (0);
+}
+
 int interrupt_take (int signals)
 {
     struct signalfd_siginfo info;

@@ -1,5 +1,4 @@
 /*  cmd_http.c - `cartwheel http`: serves keys over HTTP until it is interrupted. */
-#include <signal.h>
 #include <unistd.h>
 
 #include "tools/cli/command.h"
@@ -10,8 +9,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     (void) client;
     const char *listen = options_text (options, "--listen");
-    signal (SIGPIPE, SIG_IGN);
-    int signals = interrupt_open (0); /* before there are other threads */
+    int signals = interrupt_open_for_server (); /* before there are other threads */
     gateway_t gateway;
     command_exit_t result =
         gateway_begin (&gateway, listen, options_text (options, "--token"), options);

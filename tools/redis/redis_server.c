@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <event2/listener.h>
-#include <signal.h>
 #include <unistd.h>
 
 #include "connection.h"
@@ -256,8 +255,7 @@ static void s_end (redis_server_t *self)
 
 command_exit_t redis_server_run (const options_t *options)
 {
-    signal (SIGPIPE, SIG_IGN);
-    int signals = interrupt_open (0); /* before there are other threads */
+    int signals = interrupt_open_for_server (); /* before there are other threads */
     redis_server_t *self = memory_new (1, sizeof *self);
     command_exit_t result = s_begin (self, options);
     if (result == COMMAND_DONE)

@@ -5,26 +5,14 @@
  */
 #include <errno.h>
 #include <poll.h>
-#include <signal.h>
 #include <stdlib.h>
-#include <sys/signalfd.h>
 #include <unistd.h>
 
 #include "tools/cli/command.h"
+#include "tools/cli/interrupt.h"
 #include "server.h"
 
 #define WEB_TICK_MS 200 /* for changes that no socket signals, such as a new connection */
-
-static int s_catch_signals (void)
-{
-    sigset_t set;
-    sigemptyset (&set);
-    sigaddset (&set, SIGINT);
-    sigaddset (&set, SIGTERM);
-    sigprocmask (SIG_BLOCK, &set, NULL);
-    signal (SIGPIPE, SIG_IGN);
-    return signalfd (-1, &set, SFD_CLOEXEC);
-}
 
 static void s_serve (server_t *server, poller_t *poller, events_t *events, int signals)
 {
@@ -65,7 +53,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         command_say ("invalid endpoint \"%s\"; expected one like " OPTIONS_NODE,
                      options->endpoints);
     else if (!events_begin (&events, monitor && *monitor ? monitor : NULL, options)) {
-        int signals = s_catch_signals ();
+        int signals = interrupt_open_for_server ();
         result = server_begin (&server, listen, options, access, &poller, &events);
         if (result == COMMAND_DONE) {
             command_say ("%s://%s/ shows the cluster until Ctrl-C%s%s",
