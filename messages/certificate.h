@@ -22,8 +22,8 @@ typedef struct {
 
 /*  0, or -1 if the text has no public key, or an invalid key. */
 int certificate_parse (bytes_t text, certificate_t *self);
-/*  Likewise from a file; -1 sets errno, to EINVAL if it is no certificate. `shared`: the group or
- *  others have access to the file, so the caller refuses a secret key in it. */
+/*  Likewise from a file; -1 sets errno, to EINVAL if it is no certificate. `shared`: the file's
+ *  mode is wider than docs/security.md allows, so the caller refuses a secret key in it. */
 int certificate_load (const char *path, certificate_t *self, bool *shared);
 
 /*  The key as text, with a NUL behind it. */

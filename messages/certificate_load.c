@@ -19,6 +19,9 @@ int certificate_load (const char *path, certificate_t *self, bool *shared)
     errno = size < 0 ? error : EINVAL;
     if (size < 0)
         return -1;
-    *shared = (status.st_mode & (S_IRWXG | S_IRWXO)) != 0;
+    /* Root may lend a key to a group, as Kubernetes does with a Secret. If root's own process could
+     * change the file, it has no need for that. */
+    bool lent = status.st_uid == 0 && (geteuid () != 0 || !(status.st_mode & S_IWUSR));
+    *shared = (status.st_mode & (lent ? 037 : 077)) != 0;
     return certificate_parse (bytes_view (text, (size_t) size), self);
 }

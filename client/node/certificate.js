@@ -9,9 +9,11 @@ function read (path, kind) {
 
 export const readPublic = (path) => read(path, "public");
 
-/*  Reads the secret key from `path`_secret or from `path`. Only its owner may access that file. */
+/*  Reads the secret key from `path`_secret or from `path`. docs/security.md has its modes. */
 export function readSecret (path) {
   const secret = existsSync(`${path}_secret`) ? `${path}_secret` : path;
-  if (statSync(secret).mode & 0o077) throw new Error(`${secret}: others may read the secret key; chmod 600 it`);
+  const { uid, mode } = statSync(secret);
+  const lent = uid === 0 && (process.geteuid?.() !== 0 || !(mode & 0o200));
+  if (mode & (lent ? 0o037 : 0o077)) throw new Error(`${secret}: others may read the secret key; chmod 600 it`);
   return read(secret, "secret");
 }

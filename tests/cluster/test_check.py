@@ -341,7 +341,14 @@ class Machine(harness.Case):
             subprocess.run([os.path.join(os.path.dirname(harness.program()), "cartwheel"), "keygen", "node1"], cwd=node.folder, check=True,
                            stdout=subprocess.DEVNULL)
             self.check(node, 0, "")
-            os.chmod(os.path.join(node.folder, "node1.cert_secret"), 0o644)
+            secret = os.path.join(node.folder, "node1.cert_secret")
+            for mode in 0o644, 0o444, 0o460:
+                os.chmod(secret, mode)
+                self.check(node, 1, "security/certificate: others may read the secret key")
+            os.chmod(secret, 0o440)
+            if os.geteuid() == 0:  # as Kubernetes mounts a Secret
+                self.check(node, 0, "")
+                os.chown(secret, 7101, 7101)
             self.check(node, 1, "security/certificate: others may read the secret key")
 
     def test_few_descriptors(self):

@@ -291,7 +291,9 @@ class Environment(Machines):
         one.file.parent.mkdir()
         one.file.write_text("node\n    name = a\n    data = a\n    zone = file\ncluster\n    name = c\n    n = 1")
         one.environment.update(CARTWHEELD_NODE_ZONE="rack", CARTWHEELD_LIMITS_IN_FLIGHT="7", CARTWHEELD_LOG_LEVEL="info",
-                               CARTWHEELD_SERVICE_HOST="of Kubernetes")
+                               CARTWHEELD_SERVICE_HOST="of Kubernetes", CARTWHEELD_NODE_SERVICE_HOST="10.77.0.9",
+                               CARTWHEELD_A_B_SERVICE_PORT_HTTP="80", CARTWHEELD_A_B_PORT="tcp://10.77.0.9:80",
+                               CARTWHEELD_A_B_PORT_80_TCP_PROTO="tcp")
         done = one.run(harness.program(), "--check", "--listen", one.address, "--set", "log/level=debug")
         lines = [" ".join(line.split()) for line in done.stdout.splitlines()]
         for line in ("node/name = a # %s:2" % one.file, "node/zone = rack # CARTWHEELD_NODE_ZONE", "cluster/r = 1 # default",
@@ -299,9 +301,9 @@ class Environment(Machines):
                      "listen/peer = tcp://10.77.0.1:7102 # --listen"):
             self.assertIn(line, lines)
         self.assertEqual((done.returncode, "listen" in one.file.read_text()), (0, False))
-        one.environment.update(CARTWHEELD_NODE_NAM="x", CARTWHEELD_STORE_CACHE="much", CARTWHEELD_JOIN="x")
+        one.environment.update(CARTWHEELD_NODE_NAM="x", CARTWHEELD_STORE_CACHE="much", CARTWHEELD_JOIN="x", CARTWHEELD_LISTEN_PORT="1")
         for words in ("CARTWHEELD_NODE_NAM: node/nam: no such name; did you mean", "CARTWHEELD_STORE_CACHE: store/cache: `much`",
-                      "CARTWHEELD_JOIN: join: not of the form CARTWHEELD_SECTION_NAME"):
+                      "CARTWHEELD_JOIN: join: not of the form CARTWHEELD_SECTION_NAME", "CARTWHEELD_LISTEN_PORT: "):
             self.refused(one, 1, words, "--config", one.file)
 
     def test_no_home(self):

@@ -3,6 +3,7 @@
 
 #include <ctype.h>
 #include <errno.h>
+#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -62,13 +63,24 @@ void config_draft_override (config_draft_t *self, const char *text, const char *
     s_insert (self, self->count, text, origin);
 }
 
+/*  Kubernetes sets these for a service that is named cartwheeld, or cartwheeld-ANYTHING. */
+static bool s_is_of_service (const char *variable)
+{
+    static const char *const patterns[] = {"CARTWHEELD_PORT*", "CARTWHEELD_SERVICE_*",
+                                           "*_SERVICE_HOST", "*_SERVICE_PORT*", "*_PORT_[0-9]*"};
+    char *name = memory_text (variable, strcspn (variable, "="));
+    bool found = fnmatch ("*_PORT", name, 0) == 0 && strstr (variable, "://");
+    for (size_t i = 0; i < sizeof patterns / sizeof *patterns; i++)
+        found = found || fnmatch (patterns[i], name, 0) == 0;
+    free (name);
+    return found;
+}
+
 bool config_draft_environment (config_draft_t *self, char *const *variables)
 {
     size_t before = self->count;
     for (; *variables; variables++) {
-        /* Kubernetes sets the last two kinds if a service is named cartwheeld. */
-        if (!s_begins (*variables, PREFIX) || s_begins (*variables, PREFIX "PORT") ||
-            s_begins (*variables, PREFIX "SERVICE_"))
+        if (!s_begins (*variables, PREFIX) || s_is_of_service (*variables))
             continue;
         char *origin = memory_text (*variables, strcspn (*variables, "="));
         char *text = memory_string (*variables + strlen (PREFIX));

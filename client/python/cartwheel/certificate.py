@@ -11,9 +11,11 @@ def read_public(path: str) -> bytes:
 
 
 def read_secret(path: str) -> bytes:
-    """Reads the secret key from `path`_secret or `path`. Only its owner may access that file."""
+    """Reads the secret key from `path`_secret or `path`. docs/security.md has its modes."""
     secret = path + "_secret" if os.path.exists(path + "_secret") else path
-    if os.stat(secret).st_mode & 0o077:
+    status = os.stat(secret)
+    lent = status.st_uid == 0 and (os.geteuid() != 0 or not status.st_mode & 0o200)
+    if status.st_mode & (0o037 if lent else 0o077):
         raise ValueError("%s: others may read the secret key; chmod 600 it" % secret)
     return _read(secret, "secret")
 
