@@ -31,15 +31,16 @@ EXTRA_DIST += \
 unitdir = $(prefix)/lib/systemd/system
 sysusersdir = $(prefix)/lib/sysusers.d
 tmpfilesdir = $(prefix)/lib/tmpfiles.d
+make_unit = $(SED) -e 's|[@]bindir[@]|$(bindir)|g' -e 's|[@]sysconfdir[@]|$(sysconfdir)|g' \
+	-e 's|[@]SERVICE_TYPE[@]|$(SERVICE_TYPE)|' -e 's|[@]SERVICE_WATCHDOG[@]|$(SERVICE_WATCHDOG)|'
 install-service:
 	$(MKDIR_P) '$(DESTDIR)$(unitdir)' '$(DESTDIR)$(sysusersdir)' '$(DESTDIR)$(tmpfilesdir)'
-	for unit in cartwheel cartwheel-redis; do \
-	    $(SED) -e 's|[@]bindir[@]|$(bindir)|g' -e 's|[@]sysconfdir[@]|$(sysconfdir)|g' -e 's|[@]SERVICE_TYPE[@]|$(SERVICE_TYPE)|' \
-	        -e 's|[@]SERVICE_WATCHDOG[@]|$(SERVICE_WATCHDOG)|' "$(srcdir)/%D%/$$unit.service.in" >"$(DESTDIR)$(unitdir)/$$unit@.service" || exit 1; \
-	done
+	$(make_unit) -e '/^[@]NAMED/d' -e 's/^[@]PLAIN[@]//' '$(srcdir)/%D%/cartwheel.service.in' >'$(DESTDIR)$(unitdir)/cartwheel.service'
+	$(make_unit) -e '/^[@]PLAIN/d' -e 's/^[@]NAMED[@]//' '$(srcdir)/%D%/cartwheel.service.in' >'$(DESTDIR)$(unitdir)/cartwheel@.service'
+	$(make_unit) '$(srcdir)/%D%/cartwheel-redis.service.in' >'$(DESTDIR)$(unitdir)/cartwheel-redis@.service'
 	$(INSTALL_DATA) '$(srcdir)/%D%/cartwheel.sysusers' '$(DESTDIR)$(sysusersdir)/cartwheel.conf'
 	$(INSTALL_DATA) '$(srcdir)/%D%/cartwheel.tmpfiles' '$(DESTDIR)$(tmpfilesdir)/cartwheel.conf'
 uninstall-service:
-	rm -f '$(DESTDIR)$(unitdir)/cartwheel@.service' '$(DESTDIR)$(unitdir)/cartwheel-redis@.service' \
+	rm -f '$(DESTDIR)$(unitdir)/cartwheel.service' '$(DESTDIR)$(unitdir)/cartwheel@.service' '$(DESTDIR)$(unitdir)/cartwheel-redis@.service' \
 	    '$(DESTDIR)$(sysusersdir)/cartwheel.conf' '$(DESTDIR)$(tmpfilesdir)/cartwheel.conf'
 .PHONY: install-service uninstall-service

@@ -392,7 +392,8 @@ static bool s_done (const shell_t *self)
 static void s_report_halt (shell_t *self)
 {
     transport_flush (self->transport);
-    zstr_sendx (self->main, self->halted, self->aside ? ACTOR_ASIDE : NULL, NULL);
+    const char *kind = self->role->id == ROLE_GOSSIP ? ACTOR_UNFIT : NULL;
+    zstr_sendx (self->main, self->halted, self->aside ? ACTOR_ASIDE : kind, NULL);
     while (!self->killed && !s_stopping (self))
         s_read_pipe (self);
 }

@@ -2,12 +2,34 @@
 #include "log.h"
 
 #include <errno.h>
+#include <limits.h>
+#include <poll.h>
+#include <pthread.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "host.h"
+
+#define PATIENCE_MS 1000
+
+/*  O_NONBLOCK would also change the descriptor for other processes. So a writer polls first, and
+ *  the lock keeps other threads from taking the room that it has found. */
+static pthread_mutex_t s_lock = PTHREAD_MUTEX_INITIALIZER;
+static unsigned long s_dropped;
+
+/*  Returns false if there is no room. */
+static bool s_put (int fd, const char *text)
+{
+    struct pollfd item = {.fd = fd, .events = POLLOUT};
+    if (fd >= 0 && poll (&item, 1, s_dropped ? 0 : PATIENCE_MS) == 0)
+        return false;
+    while (write (fd, text, strlen (text)) < 0 && errno == EINTR)
+        ; /* other failures cannot be reported */
+    return true;
+}
 
 void log_init (log_t *self, const char *node, level_t level)
 {
@@ -35,10 +57,8 @@ static void s_quote (char *to, const char *text, size_t most)
     *to = '\0';
 }
 
-void log_write (const log_t *self, const char *who, level_t level, const char *text)
+static bool s_put_line (const log_t *self, const char *who, level_t level, const char *text)
 {
-    if (!s_is_enabled (self, level))
-        return;
     uint64_t wall_ms = host_wall_ms ();
     time_t seconds = (time_t) (wall_ms / 1000);
     struct tm date;
@@ -51,8 +71,37 @@ void log_write (const log_t *self, const char *who, level_t level, const char *t
     char line[sizeof node + sizeof message + 128];
     snprintf (line, sizeof line, "time=%s.%03uZ level=%s node=%s thread=%s message=%s\n", stamp,
               (unsigned) (wall_ms % 1000), level_name (level), node, who, message);
-    while (write (self->fd, line, strlen (line)) < 0 && errno == EINTR)
-        ; /* other failures cannot be reported */
+    return s_put (self->fd, line);
+}
+
+void log_write (const log_t *self, const char *who, level_t level, const char *text)
+{
+    if (!s_is_enabled (self, level))
+        return;
+    pthread_mutex_lock (&s_lock);
+    if (s_dropped > 0) {
+        char warning[LIMIT_SENTENCE_BYTES];
+        snprintf (warning, sizeof warning,
+                  "%lu lines of the log were dropped, because its reader had stopped", s_dropped);
+        if (s_put_line (self, who, LEVEL_WARNING, warning))
+            s_dropped = 0;
+    }
+    if (!s_put_line (self, who, level, text))
+        s_dropped++;
+    pthread_mutex_unlock (&s_lock);
+}
+
+void log_print (const char *format, ...)
+{
+    char text[PIPE_BUF];
+    va_list arguments;
+    va_start (arguments, format);
+    vsnprintf (text, sizeof text, format, arguments);
+    va_end (arguments);
+    pthread_mutex_lock (&s_lock);
+    if (!s_put (STDERR_FILENO, text))
+        s_dropped++;
+    pthread_mutex_unlock (&s_lock);
 }
 
 bytes_t log_event (const log_t *self, level_t level, const char *text)

@@ -5,6 +5,9 @@
  *  A line is one write (2), so lines of several threads and processes never mix. Its text may come
  *  from a socket, so control characters are replaced. A log does not change after log_init, so all
  *  threads may read it.
+ *
+ *  A reader that has stopped must not stop the node. A line waits for room for a second. From then
+ *  on, lines are dropped at once until there is room again, and a warning says how many.
  */
 #ifndef CARTWHEEL_LOG_H
 #define CARTWHEEL_LOG_H
@@ -21,6 +24,9 @@ void log_init (log_t *self, const char *node, level_t level);
 
 /*  Writes the line if its level is enabled. `who` is a role, or "main". */
 void log_write (const log_t *self, const char *who, level_t level, const char *text);
+
+/*  As fprintf to standard error, for a text below PIPE_BUF. It is dropped as a line would be. */
+void log_print (const char *format, ...) __attribute__ ((format (printf, 1, 2)));
 
 /*  The line as an event of topic `log` on the monitor stream; the caller owns it. Empty if the
  *  level is less urgent than notice, or not enabled. */

@@ -32,6 +32,7 @@ struct node {
     outbox_t *monitor;    /* for lines of the log */
     void *failures;       /* PULL: the sentences of roles that halted */
     bool failed;
+    bool unfit;   /* see NODE_UNFIT */
     bool aside;   /* a role asked for a restart with an empty store */
     bool damaged; /* the store could not be opened because it is damaged */
     store_t *store;
@@ -193,7 +194,7 @@ static int s_begin (node_t *self, char *why)
     self->failures = socket_new (ZMQ_PULL);
     inproc_t main = inproc_name (&self->prefix, ACTOR_MAIN);
     zmq_bind (zsock_resolve (self->failures), main.text);
-    self->failed = self->aside = self->damaged = false;
+    self->failed = self->unfit = self->aside = self->damaged = false;
     codec_clear (&load_rows_reply_schema, &self->former);
     former_members_read (self->config->data, &self->former);
     self->data_aside = folder_aside_bytes (self->config->data, false) > 0;
@@ -255,7 +256,11 @@ static bool s_failure (node_t *self, char *why)
         snprintf (why, LIMIT_SENTENCE_BYTES, "%.*s", (int) zmq_msg_size (&frame),
                   (const char *) zmq_msg_data (&frame));
     while (failed && zmq_msg_more (&frame) && zmq_msg_recv (&frame, socket, 0) >= 0)
-        self->aside = self->aside || !self->failed; /* there is one such frame */
+        if (!self->failed) { /* there is one such frame */
+            self->unfit = bytes_equal (bytes_view (zmq_msg_data (&frame), zmq_msg_size (&frame)),
+                                       bytes_text (ACTOR_UNFIT));
+            self->aside = !self->unfit;
+        }
     self->failed = self->failed || failed;
     zmq_msg_close (&frame);
     return failed;
@@ -270,7 +275,7 @@ node_state_t node_wait (node_t *self, int fd, int timeout_ms, char *why)
     zmq_poll (items, 2, timeout_ms);
     if (!s_failure (self, why))
         return NODE_RUNS;
-    return self->aside || s_is_damaged (self) ? NODE_ASIDE : NODE_FAILED;
+    return self->aside || s_is_damaged (self) ? NODE_ASIDE : self->unfit ? NODE_UNFIT : NODE_FAILED;
 }
 
 void node_log (const node_t *self, level_t level, const char *format, ...)

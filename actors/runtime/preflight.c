@@ -71,8 +71,10 @@ static void s_nearest (const char *folder, char path[LIMIT_PATH_BYTES + 1])
     struct stat status;
     snprintf (path, LIMIT_PATH_BYTES + 1, "%s", folder);
     while (stat (path, &status) != 0 && errno == ENOENT && strcmp (path, ".") != 0 &&
-           strcmp (path, "/") != 0)
-        memmove (path, dirname (path), strlen (dirname (path)) + 1);
+           strcmp (path, "/") != 0) {
+        const char *parent = dirname (path);
+        memmove (path, parent, strlen (parent) + 1);
+    }
 }
 
 /*  Checks that a new store has room. Permissions are not checked, because another user may run the
@@ -172,11 +174,41 @@ static bool s_runs (const config_t *config, const port_t ports[PORTS_COUNT])
            (config->engine == ENGINE_MEMORY || folder_locked (config->data));
 }
 
-bool preflight (const config_t *config, const char *file, buffer_t *faults)
+static bool s_check_certificates (const config_t *config, const char *file, buffer_t *faults)
 {
     size_t before = faults->size;
     char why[LIMIT_SENTENCE_BYTES] = "";
     certificate_t own;
+    if (!config->curve)
+        return true;
+    if (certificates_own (config, &own, why) != 0)
+        buffer_print (faults, "%s: %s\n", file, why);
+    message_t *allowed_keys = certificates_allowed_keys (config, NULL, why);
+    if (!allowed_keys)
+        buffer_print (faults, "%s: %s\n", file, why);
+    message_destroy (&allowed_keys);
+    return faults->size == before;
+}
+
+bool preflight_is_denied (const config_t *config)
+{
+    char why[LIMIT_SENTENCE_BYTES];
+    if (preflight_descriptors (config, why) != 0 || access (config->data, R_OK | W_OK | X_OK) != 0)
+        return true;
+    buffer_t faults;
+    buffer_init (&faults, SIZE_MAX);
+    port_t *ports = memory_new (PORTS_COUNT, sizeof *ports);
+    s_try_ports (config, ports);
+    bool denied = s_count (ports, EACCES) > 0 || !s_check_certificates (config, "", &faults);
+    free (ports);
+    buffer_clear (&faults);
+    return denied;
+}
+
+bool preflight (const config_t *config, const char *file, buffer_t *faults)
+{
+    size_t before = faults->size;
+    char why[LIMIT_SENTENCE_BYTES] = "";
     if (preflight_descriptors (config, why) != 0) {
         buffer_print (faults, "%s: %s\n", file, why);
         return false; /* further checks need sockets */
@@ -194,13 +226,5 @@ bool preflight (const config_t *config, const char *file, buffer_t *faults)
     free (ports);
     if (s_check_folder (config, why) != 0 || s_check_identity (config, why) != 0)
         buffer_print (faults, "%s: %s\n", file, why);
-    if (!config->curve)
-        return faults->size == before;
-    if (certificates_own (config, &own, why) != 0)
-        buffer_print (faults, "%s: %s\n", file, why);
-    message_t *allowed_keys = certificates_allowed_keys (config, NULL, why);
-    if (!allowed_keys)
-        buffer_print (faults, "%s: %s\n", file, why);
-    message_destroy (&allowed_keys);
-    return faults->size == before;
+    return s_check_certificates (config, file, faults) && faults->size == before;
 }

@@ -12,6 +12,10 @@
  *  True if there is none. */
 bool preflight (const config_t *config, const char *file, buffer_t *faults);
 
+/*  After a start has failed: whether the next one will too, because the settings name a folder,
+ *  port or certificate that this process may not use. */
+bool preflight_is_denied (const config_t *config);
+
 /*  Reads identity, members and slots from a data folder; all are zero if it has no store. Returns
  *  0, or -1 if the store is in use or unreadable. The caller clears `rows` in both cases. */
 int preflight_rows (const char *folder, load_rows_reply_t *rows);

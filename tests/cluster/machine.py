@@ -2,7 +2,7 @@
 
 Its root is a temporary folder with copies of some of this machine's installed packages: the essential ones, systemd, and what
 these and the package under test depend on. So it needs no download, and lacks what a small Debian lacks. It has no folder of this
-machine, no network but its own loopback, and cannot change the kernel's settings. Needs root, bubblewrap and cgroup v2.
+machine, no network but that of the test, and cannot change the kernel's settings. Needs root, bubblewrap and cgroup v2.
 """
 import json
 import os
@@ -16,7 +16,7 @@ from pathlib import Path
 from harness import wait_for
 
 SYSTEMD = "/lib/systemd/systemd"
-SECONDS = 120
+SECONDS = 300
 UNNEEDED = re.compile(r"/usr/share/(doc|info|locale|man)/|/usr/lib/[^/]*/gconv/")
 # As systemd-nspawn keeps them, less those that reach beyond the namespaces.
 CAPABILITIES = "CHOWN DAC_OVERRIDE DAC_READ_SEARCH FOWNER FSETID KILL NET_ADMIN SETGID SETPCAP SETUID SYS_ADMIN SYS_CHROOT " \
@@ -103,9 +103,12 @@ def _make_root(root, packages):
 
 
 class Machine:
-    """A booted system that has what the file `package` depends on. That is /root/package.deb there, and not installed yet."""
+    """A booted system that has what the file `package` depends on. That is /root/package.deb there, and not installed yet.
 
-    def __init__(self, package):
+    With `host`, it has the network of that network.Host."""
+
+    def __init__(self, package, name="machine", host=None):
+        self.name, self.host = name, host
         self.folder = Path(tempfile.mkdtemp(prefix="cartwheel-machine-")).resolve()
         self.root = self.folder / "root"
         self.cgroup = _own_cgroup() / self.folder.name
@@ -120,17 +123,22 @@ class Machine:
             raise
 
     def boot(self):
+        def prepare():
+            (self.cgroup / "cgroup.procs").write_text("0")
+            if self.host:
+                self.host.enter()
         log = self.folder / "log"
         with open(self.folder / "info", "w+") as info, open(log, "w") as output:
             self.process = subprocess.Popen([
                 "bwrap", "--as-pid-1", "--die-with-parent", "--new-session", "--info-fd", str(info.fileno()),
-                *("--unshare-" + space for space in ("pid", "net", "ipc", "uts", "cgroup")), "--hostname", "machine",
+                *("--unshare-" + space for space in ("pid", "ipc", "uts", "cgroup")), *(() if self.host else ["--unshare-net"]),
+                "--hostname", self.name,
                 "--bind", self.root, "/", "--dev", "/dev", "--proc", "/proc", "--ro-bind", "/proc/sys", "/proc/sys",
                 "--tmpfs", "/run", "--tmpfs", "/sys", "--bind", self.cgroup, "/sys/fs/cgroup", "--remount-ro", "/sys",
                 "--cap-drop", "ALL", *(word for name in CAPABILITIES for word in ("--cap-add", "CAP_" + name)),
                 SYSTEMD, "--unit=multi-user.target"],
                 env={**ENVIRONMENT, "container": "bwrap"}, stdin=subprocess.DEVNULL, stdout=output, stderr=output,
-                pass_fds=[info.fileno()], preexec_fn=lambda: (self.cgroup / "cgroup.procs").write_text("0"))
+                pass_fds=[info.fileno()], preexec_fn=prepare)
             wait_for(lambda: (self.folder / "info").read_text().endswith("}\n") or self.process.poll() is not None, "bwrap", SECONDS)
         assert self.process.poll() is None, log.read_text()
         self.pid = json.loads((self.folder / "info").read_text())["child-pid"]

@@ -461,7 +461,7 @@ class Usage(harness.Case):
         self.refused("export", "-", "--json", word="--json-lines")
         self.refused("get", "a", "--prefix", "p", word="--prefix")
         self.refused("get", "a", "--monitor", "tcp://127.0.0.1:1", word="--monitor")
-        self.refused("get", "a", "--node", "nonsense", word="nonsense")
+        self.refused("get", "a", "--node", "non:sense", word="non:sense")
         for option in ("--timeout", "--r", "--w"):
             for value in ("0", "-1", "x", "1x", "", "99999999999999999999"):
                 self.refused("get", "a", option, value, word=option)

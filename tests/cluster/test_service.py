@@ -3,6 +3,7 @@
 
 test_systemd.py runs it under systemd.
 """
+import contextlib
 import os
 import subprocess
 import time
@@ -31,6 +32,23 @@ class Service(harness.Case):
             for name in names:
                 with open(os.path.join(folder, name), "rb") as file:
                     self.assertNotIn(b"thread=main message=", file.read(), name)
+
+    def test_a_log_that_nobody_reads(self):
+        node = harness.Node()
+        self.addCleanup(node.close)
+        node.stop()
+        reader, writer = os.pipe2(os.O_NONBLOCK | os.O_CLOEXEC)
+        self.addCleanup(os.close, reader)
+        self.addCleanup(os.close, writer)
+        with contextlib.suppress(BlockingIOError):
+            while os.write(writer, b"x" * 512):
+                pass
+        os.set_blocking(writer, True)
+        node.process = harness.launch(["--config", node.config], writer)
+        with contextlib.closing(harness.Client(node.client_endpoint)) as client:
+            self.assertEqual(client.op("put", key=b"k", value=b"v")["status"], "ok")
+        node.process.terminate()
+        self.assertEqual(node.process.wait(harness.STOP_SECONDS), 0)
 
     def test_output_that_is_closed_is_no_success(self):
         node = harness.Node()

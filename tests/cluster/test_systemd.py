@@ -1,42 +1,55 @@
 #!/usr/bin/python3
 """test_systemd.py - the installed Debian package under real systemd, as config/README.md describes it.
 
-The tests share one booted machine.Machine. Its network is its own, so the default ports are free there.
+The tests share three booted machine.Machine. Their network is their own, so the default ports are free there.
 """
 import glob
 import os
+import re
 import subprocess
 import tempfile
 import unittest
+from pathlib import Path
 
 import harness
 import machine
+import network
 from harness import wait_for
 from releases import BUILD
+from test_guides import pattern
 from test_package import SOURCE
 
 NODE = "cartwheel@node1"
+MACHINES = {}  # by name
+
+
+def setUpModule():
+    lacking = machine.lacking() or network.enter()
+    if lacking:
+        raise unittest.SkipTest(lacking)
+    wires = network.Network(3)
+    unittest.addModuleCleanup(wires.close)
+    with tempfile.TemporaryDirectory(prefix="cartwheel-package-") as folder:
+        subprocess.run(["bash", os.path.join(SOURCE, "tools/package"), BUILD, folder], stdout=subprocess.DEVNULL, check=True,
+                       env={**os.environ, "DPKG_DEB_COMPRESSOR_TYPE": "none"}, timeout=600)
+        for name, host in zip(("db1", "db2", "db3"), wires.hosts):
+            one = MACHINES[name] = machine.Machine(*glob.glob(folder + "/cartwheel_*.deb"), name, host)
+            unittest.addModuleCleanup(one.close)
+            installed = one.run("dpkg --force-unsafe-io --install /root/package.deb")
+            assert installed.returncode == 0, installed.stdout
 
 
 class Systemd(harness.Case):
     options = None
 
-    @classmethod
-    def setUpClass(cls):
-        lacking = machine.lacking()
-        if lacking:
-            raise unittest.SkipTest(lacking)
-        with tempfile.TemporaryDirectory(prefix="cartwheel-package-") as folder:
-            subprocess.run(["bash", os.path.join(SOURCE, "tools/package"), BUILD, folder], stdout=subprocess.DEVNULL, check=True,
-                           env={**os.environ, "DPKG_DEB_COMPRESSOR_TYPE": "none"}, timeout=600)
-            cls.machine = machine.Machine(*glob.glob(folder + "/cartwheel_*.deb"))
-        cls.addClassCleanup(cls.machine.close)
-        installed = cls.machine.run("dpkg --force-unsafe-io --install /root/package.deb")
-        assert installed.returncode == 0, installed.stdout
-
     def setUp(self):
-        self.addCleanup(self.sh, "systemctl stop 'cartwheel*'; systemctl reset-failed; rm -rf /var/lib/cartwheel/* /etc/cartwheel/*")
+        self.machine = MACHINES["db1"]
+        self.addCleanup(self.clear)
         self.configure("node1")
+
+    def clear(self):
+        for self.machine in MACHINES.values():
+            self.sh("systemctl stop 'cartwheel*'; systemctl reset-failed; rm -rf /var/lib/cartwheel/* /etc/cartwheel/*")
 
     def sh(self, script):
         done = self.machine.run(script)
@@ -118,6 +131,43 @@ class Systemd(harness.Case):
         self.wait(lambda: self.shown("ActiveState") == "failed" or self.shown("NRestarts") != "0", "the start to end")
         self.assertIn("store/durability", self.journal())
         self.assertEqual([self.shown(name) for name in ("ActiveState", "NRestarts")], ["failed", "0"])
+
+    def expect_failed(self, options, words):
+        self.sh("systemctl stop cartwheel; systemctl reset-failed; echo 'OPTIONS=%s' >/etc/cartwheel/node.env" % options)
+        self.machine.run("systemctl start cartwheel")
+        self.wait(lambda: self.shown("ActiveState", "cartwheel") == "failed" or self.shown("NRestarts", "cartwheel") != "0", "its end")
+        self.assertEqual(self.shown("NRestarts", "cartwheel"), "0", self.journal())
+        self.assertIn(words, self.sh("journalctl --sync; journalctl -n 5 -t cartwheeld"))
+
+    def test_what_no_restart_mends_ends_in_failed(self):
+        self.sh("systemctl start cartwheel; cartwheel --timeout 20000 put cart milk")
+        self.expect_failed("--lissen here", "--help")
+        self.expect_failed("--set node/name=other", "belongs to node db1")
+        self.expect_failed("--set node/data=/usr/data", "/usr/data")
+        self.expect_failed("--set listen/client=tcp://127.0.0.1:80", "listen/client")
+        self.expect_failed("--set security/curve=yes", "security/certificate")
+        self.assertNotEqual(self.machine.run("systemctl start cartwheel-redis@absent").returncode, 0)
+        self.assertEqual(self.shown("ActiveState", "cartwheel-redis@absent"), "inactive")
+
+    def test_the_guide(self):
+        """Its last chapter, behind firewalls that open only the ports which it names for nodes."""
+        page = Path(SOURCE, "docs/getting-started.md").read_text().replace("10.0.0.", "10.77.0.")
+        ports = ", ".join(re.findall(r"^\| (\d+) \|.*other nodes", page, re.M))
+        for one in MACHINES.values():
+            self.addCleanup(one.host.unfilter, one.host.filter('iifname "eth0" tcp flags == syn tcp dport != { %s }' % ports))
+        patient = 'cartwheel () { case $1 in put | --*) set -- --timeout 20000 "$@";; esac; command cartwheel "$@"; }\n'
+        self.sh("rm /etc/cartwheel/*")
+        for name, command, printed in re.findall(r"^(db\d)# (.*)\n((?!db\d#|```).*)?", page, re.M):
+            self.machine = MACHINES[name]
+            self.assertRegex(self.sh(patient + command), "(?m)^" + pattern(printed))
+
+        self.machine = MACHINES["db1"]
+        self.sh("systemctl stop cartwheel; rm -r /var/lib/cartwheel/node; systemctl start cartwheel")
+        self.sh("until cartwheel status | grep '^healthy: cluster shop, 3 of 3'; do sleep 1; done")
+        self.expect_key()
+        self.assertEqual(set(re.findall(r"\bdb\d\b", self.sh("cartwheel --timeout 20000 ring"))), set(MACHINES))
+        for self.machine in MACHINES.values():
+            self.assertEqual([self.shown(name, "cartwheel") for name in ("UnitFileState", "NRestarts")], ["enabled", "0"])
 
     def test_a_port_that_is_free_only_later(self):
         """By default, systemd gives up after five starts in ten seconds."""

@@ -8,14 +8,15 @@
 #include "command.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "tools/common/host_address.h"
 #include "tools/common/print.h"
 
 const option_t options_common[] = {
     {"--node", "ENDPOINT",
-     .help =
-         "node to connect to; repeat it to name nodes to fall back on (default: $CARTWHEEL_NODE, "
-         "the nodes in ~/.config/cartwheel/cluster or /etc/cartwheel/cluster, or " OPTIONS_NODE
-         ")"},
+     .help = "node to connect to, as HOST[:PORT]; repeat it to name nodes to fall back on "
+             "(default: $CARTWHEEL_NODE, "
+             "the nodes in ~/.config/cartwheel/cluster or /etc/cartwheel/cluster, or " OPTIONS_NODE
+             ")"},
     {"--timeout", "MS", "time limit for each request", "3000", .least = 1, .most = 3600000},
     {"--r", "N", "replicas that must answer a read (default: the setting cluster/r)", .least = 1,
      .most = 7},
@@ -237,27 +238,25 @@ unsigned options_number (const options_t *self, const char *name)
 
 /* ---- the common options ---- */
 
-/*  Adds tcp:// to each endpoint of the list that lacks a scheme. Frees the old list. */
-static char *s_add_schemes (char *list)
+/*  Adds tcp:// and the default port to the endpoints that lack them. Frees the old list. */
+static char *s_complete (char *list)
 {
-    static const char scheme[] = "tcp://";
-    char *whole = memory_new (strlen (list) + 1, sizeof scheme);
-    size_t size = 0;
-    for (const char *word = list; *word;) {
-        size_t blanks = strspn (word, " "), length = strcspn (word + blanks, " ");
-        const char *colon = memchr (word + blanks, ':', length);
-        bool bare = colon && (word[blanks] == '[' || (colon[1] >= '0' && colon[1] <= '9'));
-        memcpy (whole + size, word, blanks);
-        size += blanks;
-        if (bare) {
-            memcpy (whole + size, scheme, sizeof scheme - 1);
-            size += sizeof scheme - 1;
+    char *whole = memory_string (""), *state = NULL;
+    for (char *word = strtok_r (list, " \t\n", &state); word;
+         word = strtok_r (NULL, " \t\n", &state)) {
+        char text[ENDPOINT_TEXT_BYTES], *before = whole;
+        endpoint_t endpoint;
+        bytes_t host;
+        /* A client takes more kinds of host than a node does, such as fe80::1%eth0. */
+        snprintf (text, sizeof text, "%s%s", strstr (word, "://") ? "" : "tcp://", word);
+        bool valid = !endpoint_split (bytes_text (text), &host, &endpoint.port);
+        if (host_address_parse (word, &endpoint)) {
+            endpoint_write (text, bytes_text (endpoint.host), endpoint.port);
+            valid = true;
         }
-        memcpy (whole + size, word + blanks, length);
-        size += length;
-        word += blanks + length;
+        whole = print_format ("%s%s%s", before, *before ? " " : "", valid ? text : word);
+        free (before);
     }
-    whole[size] = '\0';
     free (list);
     return whole;
 }
@@ -267,7 +266,7 @@ static void s_add_node (options_t *self, const char *node)
     const char *before = self->endpoints ? self->endpoints : "";
     char *endpoints = print_format ("%s%s%s", before, *before ? " " : "", node);
     free (self->endpoints);
-    self->endpoints = s_add_schemes (endpoints);
+    self->endpoints = s_complete (endpoints);
 }
 
 /*  Reads a certificate of the command line. */
@@ -306,7 +305,7 @@ static int s_find_cluster (options_t *self)
         return -1;
     }
     free (self->endpoints);
-    self->endpoints = s_add_schemes (cluster.endpoints);
+    self->endpoints = s_complete (cluster.endpoints);
     cluster.endpoints = NULL;
     if (!self->certificate && !self->server_keys) {
         self->certificate = cluster.own;

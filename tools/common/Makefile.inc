@@ -5,6 +5,7 @@ cartwheel_SOURCES += \
 	%D%/atomic_file.c %D%/atomic_file.h \
 	%D%/base64.c %D%/base64.h \
 	%D%/descriptors.c %D%/descriptors.h \
+	%D%/host_address.c %D%/host_address.h \
 	%D%/json_text.c %D%/json_text.h \
 	%D%/print.c %D%/print.h \
 	%D%/progress_bar.c %D%/progress_bar.h \

@@ -5,13 +5,13 @@ cartwheeld_SOURCES = \
 	%D%/config_draft.c %D%/config_draft.h \
 	%D%/default_config.c %D%/default_config.h \
 	%D%/folder_export.c %D%/folder_export.h \
-	%D%/host_address.c %D%/host_address.h \
 	%D%/join_option.c %D%/join_option.h \
 	%D%/listen_option.c %D%/listen_option.h \
 	%D%/member_query.c %D%/member_query.h \
 	tools/common/archive.c tools/common/archive.h \
 	tools/common/atomic_file.c tools/common/atomic_file.h \
-	tools/common/descriptors.c tools/common/descriptors.h
+	tools/common/descriptors.c tools/common/descriptors.h \
+	tools/common/host_address.c tools/common/host_address.h
 if SYSCALL_SHIM
 cartwheeld_SOURCES += %D%/syscall_shim.c
 endif

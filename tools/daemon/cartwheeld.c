@@ -11,6 +11,7 @@
 
 #include "actors/replica/summary.h"
 #include "actors/runtime/config.h"
+#include "actors/runtime/log.h"
 #include "actors/runtime/node.h"
 #include "actors/runtime/preflight.h"
 #include "actors/runtime/systemd.h"
@@ -28,6 +29,7 @@
 #define MISTAKES_BYTES (512u * 1024)
 
 enum { EXIT_DONE = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_DAMAGED = 3 };
+enum { EXIT_SETTINGS = 78 }; /* EX_CONFIG of sysexits.h; without --service it is EXIT_FAILED */
 
 typedef struct {
     const char *file;          /* NULL: the default one */
@@ -35,6 +37,7 @@ typedef struct {
     config_draft_t draft;
     bool environment; /* it has settings */
     bool verbose;
+    bool service;
     bool check;
     bool salvage;
     const char *verify; /* a folder; NULL: none */
@@ -57,6 +60,7 @@ static void s_help (void)
            "  -c, --config FILE       read the configuration from FILE\n"
            "  -s, --set SECTION/NAME=VALUE\n"
            "                          override a setting; may be repeated\n"
+           "      --service           exit with 78, not 1, if a restart cannot help\n"
            "      --check             check the configuration; exit with 1 on errors\n"
            "      --verbose           with --check: show each value and its source\n"
            "      --export ARCHIVE    write a stopped node's keys to a file for\n"
@@ -120,12 +124,19 @@ static const char *s_conflict (const arguments_t *arguments)
 static int s_arguments (int argc, char **argv, arguments_t *arguments)
 {
     static const struct option options[] = {
-        {"config", required_argument, NULL, 'c'}, {"set", required_argument, NULL, 's'},
-        {"check", no_argument, NULL, 'C'},        {"help", no_argument, NULL, 'h'},
-        {"version", no_argument, NULL, 'V'},      {"verify", required_argument, NULL, 'v'},
-        {"export", required_argument, NULL, 'e'}, {"salvage", no_argument, NULL, 'S'},
-        {"listen", required_argument, NULL, 'l'}, {"join", required_argument, NULL, 'j'},
-        {"verbose", no_argument, NULL, 'b'},      {NULL, 0, NULL, 0},
+        {"config", required_argument, NULL, 'c'},
+        {"set", required_argument, NULL, 's'},
+        {"check", no_argument, NULL, 'C'},
+        {"help", no_argument, NULL, 'h'},
+        {"version", no_argument, NULL, 'V'},
+        {"verify", required_argument, NULL, 'v'},
+        {"export", required_argument, NULL, 'e'},
+        {"salvage", no_argument, NULL, 'S'},
+        {"listen", required_argument, NULL, 'l'},
+        {"join", required_argument, NULL, 'j'},
+        {"verbose", no_argument, NULL, 'b'},
+        {"service", no_argument, NULL, 'u'},
+        {NULL, 0, NULL, 0},
     };
     int option;
     while ((option = getopt_long (argc, argv, "c:s:hV", options, NULL)) != -1) {
@@ -138,6 +149,7 @@ static int s_arguments (int argc, char **argv, arguments_t *arguments)
                               option == 'l' ? &arguments->listen : &arguments->join))
                 return EXIT_USAGE;
             break;
+        case 'u': arguments->service = true; break;
         case 'b': arguments->verbose = true; break;
         case 'C': arguments->check = true; break;
         case 'v': arguments->verify = optarg; break;
@@ -192,7 +204,7 @@ static int s_configure (arguments_t *arguments, int signals, config_t **config, 
         return EXIT_FAILED;
     *config = s_load (arguments);
     if (!*config || arguments->file)
-        return *config ? -1 : EXIT_FAILED;
+        return *config ? -1 : EXIT_SETTINGS;
     if (starts && default_config_in_use (*config, why))
         return EXIT_FAILED;
     default_config_remember (draft, *config, hosts);
@@ -202,11 +214,11 @@ static int s_configure (arguments_t *arguments, int signals, config_t **config, 
                                     .waits = starts,
                                     .signals = signals};
         if (join_option_apply (&join, draft, *config, why) != 0)
-            return *why ? EXIT_FAILED : EXIT_DONE;
+            return *why ? EXIT_SETTINGS : EXIT_DONE;
     }
     config_destroy (config);
     *config = s_load (arguments);
-    return !*config || (starts && default_config_save (draft, *config, why) != 0) ? EXIT_FAILED
+    return !*config || (starts && default_config_save (draft, *config, why) != 0) ? EXIT_SETTINGS
                                                                                   : -1;
 }
 
@@ -323,11 +335,11 @@ static int s_run (const arguments_t *arguments, const config_t *config, int sign
     node_t *node =
         preflight_descriptors (config, why) == 0 ? node_new (config, PACKAGE_VERSION, why) : NULL;
     if (!node) {
-        fprintf (stderr, "cartwheeld: %s\n", why);
-        return EXIT_FAILED;
+        log_print ("cartwheeld: %s\n", why);
+        return arguments->service && preflight_is_denied (config) ? EXIT_SETTINGS : EXIT_FAILED;
     }
     s_announce (node, config);
-    if (!arguments->file)
+    if (!arguments->file && !arguments->service)
         default_config_announce (arguments->draft.file, config);
     node_state_t state;
     uint32_t asked = 0; /* SIGINT or SIGTERM, once it came */
@@ -345,8 +357,8 @@ static int s_run (const arguments_t *arguments, const config_t *config, int sign
     if (node_destroy (&node, why) != 0)
         failed = true;
     if (failed)
-        fprintf (stderr, "cartwheeld: %s\n", why);
-    return failed ? EXIT_FAILED : EXIT_DONE;
+        log_print ("cartwheeld: %s\n", why);
+    return state == NODE_UNFIT ? EXIT_SETTINGS : failed ? EXIT_FAILED : EXIT_DONE;
 }
 
 /*  Does what the arguments ask for; the exit status. */
@@ -362,7 +374,7 @@ static int s_perform (arguments_t *arguments)
     }
     int status = s_configure (arguments, signals, &config, why);
     if (status > 0 && *why)
-        fprintf (stderr, "cartwheeld: %s\n", why);
+        log_print ("cartwheeld: %s\n", why);
     if (status < 0 && offline)
         status = arguments->save ? s_save (config, arguments->save) : s_salvage (config);
     else if (status < 0)
@@ -383,5 +395,5 @@ int main (int argc, char **argv)
     if (status < 0)
         status = s_perform (&arguments);
     config_draft_clear (&arguments.draft);
-    return status;
+    return status == EXIT_SETTINGS && !arguments.service ? EXIT_FAILED : status;
 }

@@ -10,6 +10,7 @@
 
 #include "actors/runtime/certificates.h"
 #include "actors/runtime/host.h"
+#include "actors/runtime/log.h"
 #include "actors/runtime/preflight.h"
 #include "listen_option.h"
 #include "store/control_file.h"
@@ -176,25 +177,25 @@ void default_config_announce (const char *file, const config_t *config)
 {
     const settings_t *settings = &config->settings;
     bool local = listen_option_is_local (config), alone = local && settings->seeds_count == 0;
-    fprintf (stderr,
-             "\n"
-             "%s%s serves clients at %s%s%s\n"
-             "  its data         %s\n"
-             "  its settings     %s\n"
-             "  who has access   %s\n",
-             alone ? "A node for this machine alone" : "Node ", alone ? "" : settings->name,
-             settings->client, *config->local ? " and " : "", config->local, config->data, file,
-             config->curve ? "only clients with a certificate"
-             : local       ? "every user of this machine"
-                           : "anyone who reaches that address can read and write all keys");
+    log_print ("\n"
+               "%s%s serves clients at %s%s%s\n"
+               "  its data         %s\n"
+               "  its settings     %s\n"
+               "  fixed for ever   node/name = %s, node/region = %s, cluster/name = %s\n"
+               "  who has access   %s\n",
+               alone ? "A node for this machine alone" : "Node ", alone ? "" : settings->name,
+               settings->client, *config->local ? " and " : "", config->local, config->data, file,
+               settings->name, settings->region, settings->cluster,
+               config->curve ? "only clients with a certificate"
+               : local       ? "every user of this machine"
+                             : "anyone who reaches that address can read and write all keys");
     if (alone)
-        fputs ("In another terminal, or from a program with `Client()`:\n"
-               "  cartwheel put cart 'milk, bread' && cartwheel get cart\n"
-               "  cartwheel tour   shows what a cluster of three does when a node dies\n"
-               "For other machines, start it with --listen ADDRESS.\n",
-               stderr);
+        log_print ("In another terminal, or from a program with `Client()`:\n"
+                   "  cartwheel put cart 'milk, bread' && cartwheel get cart\n"
+                   "  cartwheel tour   shows what a cluster of three does when a node dies\n"
+                   "For other machines, start it with --listen ADDRESS.\n");
     else if (!local)
-        fprintf (stderr, "To add a node, run this on another machine:\n  cartwheeld --join %s\n",
-                 settings->client + strlen ("tcp://"));
-    fputs ("Ctrl-C ends it; the data stays.\n\n", stderr);
+        log_print ("To add a node, run this on another machine:\n  cartwheeld --join %s\n",
+                   settings->client + strlen ("tcp://"));
+    log_print ("Ctrl-C ends it; the data stays.\n\n");
 }

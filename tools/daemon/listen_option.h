@@ -7,7 +7,7 @@
 #define CARTWHEEL_LISTEN_OPTION_H
 
 #include "config_draft.h"
-#include "host_address.h"
+#include "tools/common/host_address.h"
 
 /*  `text` has passed host_address_parse. For a name, the node binds its address and advertises the
  *  name. */

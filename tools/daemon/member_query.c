@@ -7,7 +7,7 @@
 #include "actors/runtime/host.h"
 #include "actors/runtime/preflight.h"
 #include "actors/runtime/socket.h"
-#include "host_address.h"
+#include "tools/common/host_address.h"
 
 #define WAIT_US 3000000u
 #define SOCKETS_MOST 32u /* at once */

@@ -1,5 +1,6 @@
 /*  test_log.c - a log entry is one line, whatever its content. */
 #include <criterion/criterion.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -41,6 +42,21 @@ Test (log, a_line_has_time_level_node_thread_and_message)
         sscanf (text, "time=%*4d-%*2d-%*2dT%*2d:%*2d:%*2d.%*3dZ level=warning%n", &length), 0);
     cr_assert_str_eq (text + length,
                       " node=\"node1\" thread=replica message=\"the \\\"disk\\\" is full \\\\\"\n");
+}
+
+Test (log, lines_without_room_are_dropped_and_counted)
+{
+    rig_t rig = s_rig (LEVEL_NOTICE);
+    char text[4096] = "";
+    while (poll (&(struct pollfd){.fd = rig.log.fd, .events = POLLOUT}, 1, 0) > 0)
+        cr_assert_gt (write (rig.log.fd, text, sizeof text), 0);
+    for (int i = 0; i < 1000; i++)
+        log_write (&rig.log, "replica", LEVEL_NOTICE, "lost");
+    while (poll (&(struct pollfd){.fd = rig.reader, .events = POLLIN}, 1, 0) > 0)
+        cr_assert_gt (read (rig.reader, text, sizeof text), 0);
+    log_write (&rig.log, "replica", LEVEL_NOTICE, "kept");
+    s_read (&rig, text, sizeof text);
+    cr_assert (strstr (text, "1000 lines of the log were dropped") && strstr (text, "kept"));
 }
 
 Test (log, less_urgent_lines_are_not_written)

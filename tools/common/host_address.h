@@ -1,4 +1,4 @@
-/*  host_address.h - HOST[:PORT] of --listen and --join, and what this machine knows of a host.
+/*  host_address.h - HOST[:PORT] of --listen, --join and --node; what this machine knows of a host.
  *
  *  Look-ups block, so these functions are for the time before the node starts.
  */
