@@ -2,6 +2,7 @@
 #include "seen.h"
 
 #include "client/data.h"
+#include "core/ended_part.h"
 #include "core/hash.h"
 #include "core/mark.h"
 #include "tag.h"
@@ -31,7 +32,8 @@ static int s_open (seen_t *self, cw_bytes_t key, cw_bytes_t context)
 static int s_take_state (seen_t *self, const cw_call_t *get)
 {
     if ((get->status != CW_OK && get->status != CW_NOT_FOUND) ||
-        codec_decode (&get_reply_schema, s_view (get->result.reply), &self->got, NULL))
+        codec_decode (&get_reply_schema, s_view (get->result.reply), &self->got, NULL) ||
+        ended_part_join (&self->got))
         return -1;
     return HAS (get_reply, &self->got, object) ? object_decode (self->got.object, &self->state)
                                                : -1;
