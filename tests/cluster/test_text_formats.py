@@ -222,6 +222,51 @@ class TextFormats(TextCase):
         self.run_on("import", "--csv", "--fields", "--json-value", status=USAGE)
         self.run_on("import", "-", "--key", "sku", status=USAGE)
 
+    def imported(self, data, *options):
+        """The values, and the messages."""
+        self.wipe()
+        said = self.run_on("import", *options, stdin=data).err
+        return {one["key"]: one.get("value", one.get("count", one.get("fields"))) for one in self.exported()}, said
+
+    def test_as_pandas_and_r_write(self):
+        for data in (b",sku,name\n0,A1,NA\n", b'"";"sku";"name"\n"1";"A1";NA\n', b",,sku,name\n0,0,A1,NA\n"):
+            found, said = self.imported(data, "--csv", "--key", "sku", "--json-value")
+            self.assertEqual(found, {"A1": '{"name":"NA"}'})
+            self.assertIn("column 1 has no name", said)
+        self.assertEqual(self.imported(b'"","key","count","key_ttl"\n"1",NA,1e+05,NA\n', "--csv")[0], {"NA": 100000})
+        self.run_on("import", "--csv", stdin=b"key,count\nk,1.23457E+11", status=REFUSED)
+
+    def test_joined_files(self):
+        data = "".join('\ufeff"key","value"\r\n%s\r\n' % row for row in ("a,1", "key,value", "b,2")).encode()
+        found, said = self.imported(data, "--csv")
+        self.assertEqual((found, re.findall(r"line (\d) repeats", said)), ({"a": "1", "key": "value", "b": "2"}, ["3", "5"]))
+
+    def test_stray_quotes_between_tabs(self):
+        self.check_bad_lines("--csv", b'key\tvalue\nfirst\t"a\nb"\nk\t"open\nl\tv\nm\t5"\nlast\t5"\n', [4])
+        self.assertIn("line 2 has a quote", self.imported(b'key\tvalue\nk\t"open\n\nm\t5"\n', "--csv")[1])
+
+    def test_objects_over_several_lines(self):
+        records = [{"key": "a", "value": '}"\\'}, {"key": "b", "value": [{"c": 1}, {}]}]
+        for form in ({"indent": 2}, {"indent": 0}, {"separators": (",\r\n ", ":")}):
+            data = "\n".join(json.dumps(one, **form) for one in records).encode()
+            self.assertEqual(self.imported(data, "--json-lines")[0], {"a": '}"\\', "b": '[{"c":1},{}]'})
+        self.wipe()
+        self.check_bad_lines("--json-lines", b'{"fields":[\n{"key":"first","value":1}\n{\n"key":"k",\n{\n"key":"last","value":1}\n{\n', [1, 3, 7])
+
+    def test_one_object_of_keys_and_values(self):
+        for indent in (None, 2):
+            data = json.dumps({"cart": "milk", "count": 5, "u": {"a": [1]}}, indent=indent).encode() + b"\n\n"
+            self.assertEqual(self.imported(data, "--json-lines")[0], {"cart": "milk", "count": "5", "u": '{"a":[1]}'})
+        self.assertEqual(self.imported(b'{"7":{"a":1}}', "--json-lines", "--fields", "--key-prefix", "u")[0], {"u7": [{"field": "a", "value": "1"}]})
+        for data, words in ((b'{"kye":"a","value":1}', "--key"), (b'{"items":[{"key":"a"}],"total":1}', "--key"),
+                            (b'{"a":1}\n\n{"b":2}', "line 1: "), (b'{\n"a":1,\n"":2\n}', "line 3, item 2")):
+            self.assertIn(words, self.run_on("import", "--json-lines", stdin=data, status=REFUSED).err)
+
+    def test_export_of_a_prefix(self):
+        for form in (["-"], ["--csv"], ["--json-lines"]):
+            self.imported(b"key,value\na/1,x\na,y\nb/a/,z", "--csv")
+            self.assertEqual(self.imported(self.run_on("export", *form, "--prefix", r"a\x2f").out, *form)[0], {"a/1": "x"})
+
     def test_short_rows(self):
         data = b"key,name,price,\nshort,Milk\n\n,\nfull,Tea,\n"
         for layout in (["--json-value"], ["--fields"], ["--value", "price"]):

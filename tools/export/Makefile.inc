@@ -12,6 +12,7 @@ cartwheel_SOURCES += \
 	%D%/import_fold.c %D%/import_fold.h \
 	%D%/import_limits.c %D%/import_limits.h \
 	%D%/import_plan.c %D%/import_plan.h \
+	%D%/json_pairs.c %D%/json_pairs.h \
 	%D%/json_reader.c %D%/json_reader.h \
 	%D%/line_reader.c %D%/line_reader.h \
 	%D%/loader.c %D%/loader.h \

@@ -43,6 +43,8 @@ typedef struct {
     archive_t archive;
     text_export_t text; /* used instead of the archive if its file is set */
     progress_bar_t progress;
+    const char *prefix; /* or NULL */
+    bytes_t filter;     /* the part of it that the nodes apply; owned */
     uint32_t partitions;
     uint32_t begun; /* partitions that a lister has taken */
     lister_t listers[CONNECTIONS];
@@ -76,6 +78,8 @@ static void s_list (export_t *self, size_t number)
     GIVE (request, &request, partition, lister->partition);
     if (lister->after.size)
         GIVE (request, &request, after, bytes_lend (lister->after));
+    if (self->filter.size)
+        GIVE (request, &request, prefix, bytes_lend (self->filter));
     pipeline_start (self->pipeline, number * DEPTH, &request);
     lister->listing = true;
     self->listing++;
@@ -125,6 +129,8 @@ static command_exit_t s_take_page (export_t *self, const completion_t *completio
         return command_fail_reply ("`keys` is not a list of keys");
     for (size_t i = 0; i < listed.keys.count; i++) {
         bytes_t key = listed.keys.items[i].bytes;
+        if (self->prefix && !key_begins (key, self->prefix))
+            continue;
         self->keys = memory_grow (self->keys, self->keys_count, sizeof *self->keys);
         self->keys[self->keys_count++] = bytes_copy (key.data, key.size);
     }
@@ -189,11 +195,19 @@ static command_exit_t s_take_values (export_t *self, const completion_t *complet
     return COMMAND_REFUSED;
 }
 
-/*  Whether the node refused the request because of the field `whole`. */
-static bool s_names_whole (bytes_t message)
+/*  Whether the node refused the request because of a field, which is given with a colon. */
+static bool s_refuses (const completion_t *completion, const char *field)
 {
-    bytes_t field = bytes_text ("whole:");
-    return message.size >= field.size && bytes_equal (bytes_view (message.data, field.size), field);
+    return completion->status == STATUS_BAD_REQUEST &&
+           bytes_begin (completion->message, bytes_text (field));
+}
+
+/*  Has the page listed again with all keys, for a node of 0.3.0. */
+static void s_list_plain (export_t *self, size_t place)
+{
+    self->filter.size = 0; /* other requests still borrow its bytes */
+    self->listers[place / DEPTH].listing = false;
+    self->listing--;
 }
 
 /*  Reads the key again without versions, for a node of an older release. */
@@ -233,7 +247,9 @@ static command_exit_t s_export (export_t *self)
             continue;
         if (completion.status == STATUS_INTERNAL && completion.place % DEPTH != 0)
             s_pass_over (self, completion.place);
-        else if (completion.status == STATUS_BAD_REQUEST && s_names_whole (completion.message))
+        else if (s_refuses (&completion, "prefix:"))
+            s_list_plain (self, completion.place);
+        else if (s_refuses (&completion, "whole:"))
             s_read_plain (self, completion.place);
         else if (completion.status != STATUS_OK && completion.status != STATUS_NOT_FOUND) {
             char *why = memory_text (completion.message.data, completion.message.size);
@@ -310,13 +326,14 @@ static command_exit_t s_begin (export_t *self, cw_client_t *client, FILE *file)
     for (size_t i = 0; i < CONNECTIONS * DEPTH; i++)
         if (i % DEPTH)
             self->idle[self->idle_count++] = i;
-    progress_bar_begin (&self->progress, "exporting", s_estimate (self, client));
+    progress_bar_begin (&self->progress, "exporting", self->prefix ? 0 : s_estimate (self, client));
     return COMMAND_DONE;
 }
 
 static void s_clear (export_t *self)
 {
     pipeline_destroy (&self->pipeline);
+    bytes_clear (&self->filter);
     archive_clear (&self->archive);
     for (size_t i = 0; i < self->keys_count; i++)
         bytes_clear (&self->keys[i]);
@@ -333,6 +350,9 @@ static command_exit_t s_export_to (const options_t *options, cw_client_t *client
 {
     export_t *self = memory_new (1, sizeof *self);
     self->options = options;
+    self->prefix = options_text (options, "--prefix");
+    if (self->prefix)
+        self->filter = key_read_prefix (self->prefix);
     command_exit_t result = s_ask_time (self, client);
     if (result == COMMAND_DONE)
         result = s_begin (self, client, file);
@@ -421,6 +441,7 @@ static const char *s_check_usage (const options_t *options)
 }
 
 static const option_t s_options[] = {
+    {"--prefix", "PREFIX", .help = "write only keys that begin with PREFIX", .once = true},
     {"--json-lines", .help = "write one JSON object per key"},
     {"--csv", .help = "write a header, then one row per value"},
     {"--raw-cells",

@@ -18,11 +18,13 @@
 #define TITLES_BYTES 400u           /* of the list of columns in an error */
 #define MAX_COLUMNS 16384u          /* as in a spreadsheet */
 #define BLOCK_BYTES 65536u          /* by which libcsv grows a cell */
+#define NOTES_SHOWN 20u             /* about single rows */
 #define STRICT (CSV_STRICT | CSV_STRICT_FINI | CSV_REPALL_NL)
 
 struct csv_reader {
     line_reader_t *lines;
     const entry_layout_t *layout;
+    const char *name;
     struct csv_parser parser;
     unsigned char delimiter;
     bool padded;     /* the header's cells are padded, so cells are trimmed */
@@ -35,6 +37,10 @@ struct csv_reader {
     buffer_t titles; /* of the first line that looks like a header, for an error */
     size_t titles_count;
     bool header_too_long;
+    bytes_t header_text; /* as in the file; owned */
+    buffer_t text;       /* of the current row, while it may be the header again */
+    size_t unnamed;      /* columns before the first title, where pandas and R number the rows */
+    size_t notes;
 };
 
 static void s_on_cell (void *data, size_t size, void *argument)
@@ -175,8 +181,11 @@ static bool s_is_header (csv_reader_t *self, bytes_t line)
         s_begin_row (self);
         if (!s_parse (self, line) || !s_end_row (self))
             continue;
-        if (s_has_titles (self))
+        if (s_has_titles (self)) {
+            line = line_reader_trim (line);
+            self->header_text = bytes_copy (line.data, line.size);
             return true;
+        }
         s_note_titles (self, least);
     }
     return false;
@@ -245,6 +254,8 @@ static bool s_take_header (csv_reader_t *self, const char *name)
             json_object_set_new (seen, column, json_null ());
         else if (title.size > 0)
             command_say ("%s: the column \"%.100s\" is ignored", name, column);
+        else if (i == self->unnamed)
+            command_say ("%s: column %zu has no name, and is ignored", name, ++self->unnamed);
         json_array_append_new (self->header, taken && valid ? json_string (column) : json_null ());
         free (column);
     }
@@ -281,13 +292,18 @@ csv_reader_t *csv_reader_new (line_reader_t *lines, const char *name, const entr
                               size_t max_bytes)
 {
     csv_reader_t *self = memory_new (1, sizeof *self);
-    *self = (csv_reader_t){
-        .lines = lines, .layout = layout, .header = json_array (), .cells = json_array ()};
+    *self = (csv_reader_t){.lines = lines,
+                           .layout = layout,
+                           .name = name,
+                           .header = json_array (),
+                           .cells = json_array ()};
     csv_init (&self->parser, STRICT);
     csv_set_blk_size (&self->parser, BLOCK_BYTES);
     buffer_init (&self->object, max_bytes);
     buffer_init (&self->titles, TITLES_BYTES);
     uint64_t line = s_find_header (self);
+    buffer_init (&self->text,
+                 self->header_text.size + json_array_size (self->cells) + sizeof UTF8_BOM "\r\n");
     if (line == 0 && !lines->error)
         s_refuse_header (self, name);
     if (line == 0 || !s_take_header (self, name))
@@ -307,6 +323,8 @@ void csv_reader_destroy (csv_reader_t **self_p)
     json_decref (self->cells);
     buffer_clear (&self->object);
     buffer_clear (&self->titles);
+    buffer_clear (&self->text);
+    bytes_clear (&self->header_text);
     free (self);
     *self_p = NULL;
 }
@@ -330,6 +348,13 @@ static bool s_is_short (const csv_reader_t *self)
     return false;
 }
 
+/*  Whether the cell is R's mark of a missing number or time. */
+static bool s_is_missing (const char *name, bytes_t cell)
+{
+    return bytes_equal (cell, bytes_text ("NA")) &&
+           (strstr (name, "ttl") || strstr (name, "expires") || !strcmp (name, "count"));
+}
+
 /*  Writes the cells to `object`, which stays empty for an empty row. NULL, or the error. */
 static const char *s_name_cells (csv_reader_t *self)
 {
@@ -341,9 +366,10 @@ static const char *s_name_cells (csv_reader_t *self)
         if (self->too_wide || (cell.size > 0 && i >= json_array_size (self->header)))
             return "more cells than the header has; put quotes around a cell that contains the "
                    "delimiter";
-        if (!name && cell.size > 0 && (self->layout->fields || self->layout->json))
+        if (!name && cell.size > 0 && i >= self->unnamed &&
+            (self->layout->fields || self->layout->json))
             return "a cell is in a column without a name; name the column in the header";
-        if (!name)
+        if (!name || (!own && strcmp (name, s_key (self)) && s_is_missing (name, cell)))
             continue;
         if (!utf8_is_text (cell))
             return ENTRY_NOT_TEXT;
@@ -383,6 +409,7 @@ static const char *s_read_row (csv_reader_t *self, bytes_t piece, bool *too_long
         valid = valid && s_parse (self, piece);
         self->complete = self->complete || (!valid && self->lines->ended);
         size += piece.size;
+        buffer_append (&self->text, piece.data, piece.size);
         if (self->skipping)
             s_drop_text (&self->parser);
         *too_long = !self->skipping && size > self->object.maximum;
@@ -390,6 +417,42 @@ static const char *s_read_row (csv_reader_t *self, bytes_t piece, bool *too_long
     if (!valid)
         return "text after a closing quote; write a quote inside a cell as \"\"";
     return *too_long || s_end_row (self) ? NULL : "a quote is never closed";
+}
+
+static void s_note (csv_reader_t *self, uint64_t line, const char *sentence)
+{
+    if (self->notes++ < NOTES_SHOWN)
+        command_say ("%s: line %" PRIu64 " %s", self->name, line, sentence);
+}
+
+/*  Files that are joined keep their headers and byte order marks. */
+static bool s_repeats_header (const csv_reader_t *self)
+{
+    bytes_t text = buffer_view (&self->text);
+    if (bytes_begin (text, bytes_text (UTF8_BOM)))
+        text = bytes_view (text.data + strlen (UTF8_BOM), text.size - strlen (UTF8_BOM));
+    return !self->text.overflowed && bytes_equal (line_reader_trim (text), self->header_text);
+}
+
+/*  Many programs write tabs or `|` without quoting. Two quotes in their data then join all rows
+ *  between them into one cell. NULL, or the error. */
+static const char *s_check_quotes (csv_reader_t *self, uint64_t line)
+{
+    uint64_t breaks = self->lines->number - line, delimiters = 0;
+    if (breaks == 0 || !strchr ("\t|", self->delimiter))
+        return NULL;
+    for (size_t i = 0; i < json_array_size (self->cells); i++) {
+        bytes_t cell = s_cell (self, i);
+        for (size_t at = 0; at < cell.size; at++)
+            delimiters += cell.data[at] == self->delimiter;
+    }
+    if (delimiters == breaks * (json_array_size (self->header) - 1))
+        return "a quote joins lines that look like rows; write the text \"a as \"\"\"a\", or save "
+               "the file with commas";
+    if (delimiters > 0)
+        s_note (self, line,
+                "has a quote that joins the next lines to it; check that they are no rows");
+    return NULL;
 }
 
 bool csv_reader_next (csv_reader_t *self, text_record_t *row)
@@ -402,8 +465,15 @@ bool csv_reader_next (csv_reader_t *self, text_record_t *row)
         *row = (text_record_t){.line = self->lines->number};
         s_begin_row (self);
         buffer_trim (&self->object);
+        buffer_trim (&self->text);
         row->error = s_read_row (self, piece, &row->too_long);
         self->skipping = row->too_long && !self->complete;
+        if (!row->too_long && s_repeats_header (self)) {
+            s_note (self, row->line, "repeats the header, and is ignored");
+            continue;
+        }
+        if (!row->error && !row->too_long)
+            row->error = s_check_quotes (self, row->line);
         if (!row->error && !row->too_long)
             row->error = s_name_cells (self);
         row->too_long = row->too_long || self->object.overflowed;

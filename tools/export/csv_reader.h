@@ -12,7 +12,7 @@ typedef struct csv_reader csv_reader_t;
 
 /*  Reads up to the header, and names ignored lines and columns on standard error. On failure,
  *  prints the error and returns NULL. `name` is the file's, and `max_bytes` limits a row. The
- *  layout is borrowed. */
+ *  name and the layout are borrowed. */
 csv_reader_t *csv_reader_new (line_reader_t *lines, const char *name, const entry_layout_t *layout,
                               size_t max_bytes);
 void csv_reader_destroy (csv_reader_t **self_p);

@@ -295,7 +295,8 @@ static bool s_read_integer (bytes_t json, int64_t least, int64_t most, int64_t *
     errno = 0;
     *number = strtoll (text, &end, 10);
     bool whole = end != text && errno == 0;
-    if (whole && *end && !json_text_is (json, '"')) {
+    /* R writes 100000 as 1e+05. A spreadsheet's 1.23457E+11 has lost digits. */
+    if (whole && *end && (!json_text_is (json, '"') || strstr (text, "e+"))) {
         json_t *parsed = json_loads (text, JSON_DECODE_ANY, NULL);
         double real = json_real_value (parsed);
         bool exact = real >= (double) -LIMIT_COUNT_MOST && real <= (double) LIMIT_COUNT_MOST;

@@ -37,41 +37,95 @@ static bool s_find_record (json_reader_t *self)
     return false;
 }
 
+/*  Follows the quotes. Returns whether the byte belongs to a string. */
+static bool s_is_quoted (json_reader_t *self, uint8_t byte)
+{
+    bool inside = self->quoted;
+    self->quoted ^= byte == '"' && !self->escaped;
+    self->escaped = inside && !self->escaped && byte == '\\';
+    return inside || self->quoted;
+}
+
 /*  How many bytes of the piece belong to the array's current item. */
 static size_t s_measure_item (json_reader_t *self)
 {
     for (size_t i = 0; i < self->piece.size; i++) {
         uint8_t byte = self->piece.data[i];
-        if (self->quoted) {
-            self->quoted = self->escaped || byte != '"';
-            self->escaped = !self->escaped && byte == '\\';
-        } else if (self->depth == 1 && (byte == ',' || byte == ']'))
+        if (s_is_quoted (self, byte))
+            continue;
+        if (self->depth == 1 && (byte == ',' || byte == ']'))
             return i;
         else if (byte == '[' || byte == '{')
             self->depth++;
         else if (self->depth > 1 && (byte == ']' || byte == '}'))
             self->depth--;
-        else
-            self->quoted = byte == '"';
     }
     return self->piece.size;
+}
+
+static void s_count_brackets (json_reader_t *self, bytes_t text)
+{
+    for (size_t i = 0; i < text.size; i++) {
+        uint8_t byte = text.data[i];
+        self->last = isspace (byte) ? self->last : byte;
+        if (s_is_quoted (self, byte))
+            continue;
+        self->open += byte == '{' || byte == '[';
+        self->open -= self->open > 0 && (byte == '}' || byte == ']');
+    }
+}
+
+/*  Like s_take, outside an array. */
+static bool s_take_line (json_reader_t *self)
+{
+    bytes_t piece = self->piece;
+    if (!self->skipping)
+        buffer_append (&self->text, piece.data, piece.size);
+    s_advance (self, piece.size);
+    if (self->open > 0)
+        s_count_brackets (self, piece);
+    else if (self->lines->ended && !self->skipping && !self->text.overflowed) {
+        bytes_t line = line_reader_trim (buffer_view (&self->text));
+        if (line.data[0] == '{' && strchr ("{[,", line.data[line.size - 1]))
+            s_count_brackets (self, line);
+    }
+    if (self->lines->ended && self->quoted) { /* no string has a line end */
+        self->open = 0;
+        self->quoted = self->escaped = false;
+    }
+    return self->lines->ended && self->open == 0;
 }
 
 /*  Moves text from the piece to the record. Whether the record has ended. */
 static bool s_take (json_reader_t *self)
 {
-    size_t size = self->depth > 0 ? s_measure_item (self) : self->piece.size;
+    bool begins_line = self->lines->number > self->line;
+    if (self->open > 0 && begins_line && bytes_begin (self->piece, bytes_text ("{")) &&
+        ((self->open == 1 && self->last != ':') || bytes_begin (self->piece, bytes_text ("{\"")))) {
+        self->open = 0;
+        return true;
+    }
+    self->line = self->lines->number;
+    if (self->depth == 0)
+        return s_take_line (self);
+    size_t size = s_measure_item (self);
     if (!self->skipping)
         buffer_append (&self->text, self->piece.data, size);
     s_advance (self, size);
-    if (self->depth == 0)
-        return self->lines->ended;
     if (self->piece.size == 0)
         return false;
     self->depth = self->piece.data[0] == ',';
     self->items++;
     s_advance (self, 1);
     return true;
+}
+
+bool json_reader_is_done (json_reader_t *self)
+{
+    while (line_reader_trim (self->piece).size == 0)
+        if (!line_reader_next (self->lines, &self->piece))
+            return true;
+    return false;
 }
 
 bool json_reader_next (json_reader_t *self, text_record_t *record)

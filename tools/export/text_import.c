@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "csv_reader.h"
+#include "json_pairs.h"
 #include "json_reader.h"
 #include "loader.h"
 #include "messages/memory.h"
@@ -54,17 +55,18 @@ static char *s_check_limits (const text_import_t *self, const entry_t *entry)
     return NULL;
 }
 
-/*  Names a bad record, which ends on the current line. */
-static void s_reject (text_import_t *self, const text_record_t *record, const char *error)
+/*  Names a bad record, which ends on the line `last`. */
+static void s_reject (text_import_t *self, const text_record_t *record, uint64_t last,
+                      const char *error)
 {
     if (++self->bad_lines > BAD_LINES_SHOWN && !self->how->skip_bad && !record->too_long)
         return;
     char item[32] = "";
     if (record->item)
         snprintf (item, sizeof item, ", item %" PRIu64, record->item);
-    if (record->line < self->lines.number)
-        command_say ("%s, lines %" PRIu64 " to %" PRIu64 "%s: %s", self->name, record->line,
-                     self->lines.number, item, error);
+    if (record->line < last)
+        command_say ("%s, lines %" PRIu64 " to %" PRIu64 "%s: %s", self->name, record->line, last,
+                     item, error);
     else
         command_say ("%s, line %" PRIu64 "%s: %s", self->name, record->line, item, error);
 }
@@ -84,8 +86,7 @@ static char *s_check_record (const text_import_t *self, const text_record_t *rec
         return NULL;
     if (!utf8_is_text (record->json))
         return memory_string (ENTRY_NOT_TEXT);
-    return print_format ("not one JSON object%s: %s at byte %zu",
-                         record->item ? "" : ", as `jq -c` writes it", mistake, at + 1);
+    return print_format ("not one JSON object: %s at byte %zu", mistake, at + 1);
 }
 
 /*  Names each member that --value leaves out, once. */
@@ -107,7 +108,7 @@ static void s_name_ignored (text_import_t *self, bytes_t object)
 
 /*  Spools all entries of a record, or none. False if the reading is to stop: a record that is too
  *  long may have no end. */
-static bool s_take (text_import_t *self, const text_record_t *record)
+static bool s_take (text_import_t *self, const text_record_t *record, uint64_t last)
 {
     entries_t entries = {0};
     char *error = s_check_record (self, record);
@@ -122,10 +123,29 @@ static bool s_take (text_import_t *self, const text_record_t *record)
     for (size_t i = 0; wanted && !error && i < entries.count; i++)
         spool_add (self->spool, &entries.items[i]);
     if (error)
-        s_reject (self, record, error);
+        s_reject (self, record, last, error);
     free (error);
     entries_clear (&entries);
     return !spool_error (self->spool) && (!record->too_long || self->how->skip_bad);
+}
+
+static void s_take_pairs (text_import_t *self, const text_record_t *object)
+{
+    command_say ("%s is one object; each of its members becomes a key", self->name);
+    text_record_t pair = {.line = object->line};
+    const uint8_t *counted = object->json.data;
+    buffer_t text;
+    buffer_init (&text, SIZE_MAX);
+    for (json_text_items_t at = json_text_items (object->json); json_text_next (&at);) {
+        while (counted < at.name.data)
+            pair.line += *counted++ == '\n';
+        json_pairs_record (&text, at.name, at.value, &self->how->layout);
+        pair.json = buffer_view (&text);
+        pair.item++;
+        if (!s_take (self, &pair, pair.line))
+            break;
+    }
+    buffer_clear (&text);
 }
 
 static void s_read_json (text_import_t *self)
@@ -133,8 +153,12 @@ static void s_read_json (text_import_t *self)
     json_reader_t reader;
     text_record_t record;
     json_reader_init (&reader, &self->lines, self->record_bytes);
-    while (json_reader_next (&reader, &record) && s_take (self, &record))
-        ;
+    for (bool first = true; json_reader_next (&reader, &record); first = false)
+        if (first && !record.item && !record.too_long &&
+            json_pairs_fit (record.json, &self->how->layout) && json_reader_is_done (&reader))
+            s_take_pairs (self, &record);
+        else if (!s_take (self, &record, reader.line))
+            break;
     json_reader_clear (&reader);
 }
 
@@ -146,7 +170,7 @@ static bool s_read_csv (text_import_t *self)
     if (!reader)
         return false;
     text_record_t row;
-    while (csv_reader_next (reader, &row) && s_take (self, &row))
+    while (csv_reader_next (reader, &row) && s_take (self, &row, self->lines.number))
         ;
     csv_reader_destroy (&reader);
     return true;
