@@ -215,8 +215,6 @@ class Http(ClusterCase):
         tag = self.expect(201, "PUT", path, "0")[0]["ETag"]
         for _ in range(2):
             self.expect(204, "PUT", path, "1", If_Match=tag, Idempotency_Key="order 7")
-        for method, body in (("PUT", "2"), ("DELETE", None)):
-            self.expect(428, method, path, body, Idempotency_Key="order 8")
         self.assertEqual(self.expect(200, "GET", path)[1], b"1")
 
     def test_listing(self):
@@ -286,7 +284,8 @@ class Http(ClusterCase):
             self.expect(403, method, path, Origin="http://evil.example")
             self.expect(403, method, path, Origin="null")
             self.expect(403, method, path, Sec_Fetch_Site="cross-site")
-            self.expect(400, method, path + "?unknown=1")
+            self.expect(400 if path.startswith(("/keys", "/ttl")) else 200, method, path + "?unknown=1")
+            self.expect(400, method, path, Content_MD5="AAAA")
         self.expect(404, "GET", "/keys/own", Origin=self.http.url, Sec_Fetch_Site="same-origin", Host=self.http.url[7:])
         for method in METHODS["/keys/{key}"]:
             self.expect(414, method.upper(), "/keys/" + "k" * 1025)

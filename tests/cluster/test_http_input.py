@@ -5,13 +5,16 @@ That includes a write that is sent again, and one with the ETag of the write bef
 
 Environment as for test_http.py.
 """
+import base64
 import contextlib
+import hashlib
 import json
 import re
+import resource
 
 import harness
 from fakes import pack, proper
-from test_http import JSON, Gateway, Told
+from test_http import JSON, TOKEN, Gateway, Told
 
 
 class GatewayCase(harness.Case):
@@ -49,10 +52,10 @@ class Input(GatewayCase):
     def test_parameters(self):
         for method, queries in {
                 "DELETE": ("fields=milk", "fields=0", "feild=milk", "Field=milk", "ttl=60", "milk",
-                           "field=eggs&field=milk", "field", "field=", "strict", "w=", "key=other"),
-                "PUT": ("tll=60", "amount=5", "fields=1", "ttl", "ttl=", "ttl=1&ttl=1", "ttl=1%00",
+                           "field=eggs&field=milk", "field", "field=", "strict", "feild=", "t=1", "key=other"),
+                "PUT": ("tll=60", "amount=5", "fields=1", "nx", "_method=GET", "ttl=", "ttl=1&ttl=2", "ttl=1%00",
                         "ttl=%201%20", "ttl=0x10", "field=%2"),
-                "POST": ("amuont=5", "amount=", "amount", "amount=--1", "amount=1&amount=2",
+                "POST": ("amuont=5", "amount=--1", "amount=1&amount=2",
                          "amount=99999999999999999999", "fields=1"),
                 "GET": ("feild=milk", "ttl=60", "fields", "fields=true", "prefix=k")}.items():
             for query in queries:
@@ -60,9 +63,29 @@ class Input(GatewayCase):
         self.refused('""', "DELETE", "/keys/k?=milk")
         self.refused("percent-encoding", "DELETE", "/keys/k?%=milk")
         self.refused(r"\xff\x1b", "DELETE", "/keys/k?%FF%1B" + "x" * 5000)
-        for query in ("prefx=k", "r=1", "limit", "prefix=a&prefix=b"):
+        for query in ("prefx=k", "r=1", "prefix=a&prefix=b"):
             self.refused(re.match(r"\w+", query)[0], "GET", "/keys?" + query)
         self.refused("ttl", "POST", "/keys?ttl=1", '[{"op": "delete", "key": "k"}]', **JSON)
+
+    def test_harmless_parts(self):
+        self.expect(201, "PUT", "/keys/h?_=1&w=&r&note=&fields=0", "v", Content_Encoding="UTF-8", If_Modified_Since="0", Idempotency_Key="")
+        for query in ("_=123", "t=5&nocache", "0.731", "r=1&r=1", "fields=&quorum="):
+            self.assertEqual(self.expect(200, "GET", "/keys/h?" + query)[1], b"v")
+        self.assertEqual(self.http.json("GET", "/keys?prefix=h&limit=&after=&w=1&timeout=9000")["keys"], ["h"])
+        for call in ({"op": "put", "value": "w", "fields": False}, {"op": "get", "value": "w", "etag": ""}, {"op": "delete", "value": ""}):
+            self.assertEqual(self.http.json("POST", "/keys?timeout=9000", [{"key": "h", "id": 7, **call}])[0]["status"], "ok")
+        self.assertEqual(self.http.json("POST", "/keys/h?amount="), {"count": 1})
+        self.expect(204, "DELETE", "/keys/h?_=2&w=")
+
+    def test_checksums(self):
+        md5, sha256, sha512 = (base64.b64encode(hashlib.new(name, b"tea").digest()).decode() for name in ("md5", "sha256", "sha512"))
+        for number, (name, text) in enumerate((
+                ("Content-MD5", md5), ("Content-MD5", hashlib.md5(b"tea").hexdigest()), ("Digest", "UNIXsum=1, SHA-256=" + sha256),
+                ("Content-Digest", "sha-512=:%s:,md5=:%s:" % (sha512, md5)), ("Repr-Digest", "sha-256=:%s:" % sha256))):
+            self.expect(201, "PUT", "/keys/summed%d" % number, "tea", **{name: text})
+            self.refused(name, "PUT", "/keys/k", "tee", **{name: text})
+        for text in ("crc32c=AAAA", "md5=%s,sha-256=%s" % (md5, md5)):
+            self.refused("Digest", "PUT", "/keys/k", "tea", Digest=text)
 
     def test_spellings(self):
         self.expect(201, "PUT", "/keys/a+b?&%66ield=c+d%2B&&r=1&w=%31&", "v")
@@ -77,9 +100,12 @@ class Input(GatewayCase):
             for method in set(methods) - {"parameters", "head"}:
                 rows = [shared[one["$ref"].split("/")[-1]] if "$ref" in one else one
                         for one in methods[method].get("parameters", [])]
+                if path in ("/ping", "/openapi.json"):
+                    self.assertEqual(rows, [])
+                    continue
                 message = self.refused("zzz", method.upper(), path.replace("{key}", "k") + "?zzz=1")
                 self.assertCountEqual(message.split("it takes ")[1].split(", "),
-                                      [one["name"] for one in rows if one["in"] == "query"] or ["none"])
+                                      [one["name"] for one in rows if one["in"] == "query"])
         answers = self.http.json("POST", "/keys", [{"op": op, "zzz": 1} for op in ("get", "put", "delete", "add")])
         self.assertEqual({name for one in answers for name in one["message"].split("it takes ")[1].split(", ")},
                          set(document["components"]["schemas"]["Call"]["properties"]))
@@ -94,8 +120,8 @@ class Input(GatewayCase):
     def test_headers(self):
         date, tag = "Sun, 06 Nov 1994 08:49:37 GMT", self.before[0]
         for name, value in {"Content-Range": "bytes 6-9/10", "Range": "bytes=0-1", "Content-Encoding": "gzip",
-                            "If-Unmodified-Since": date, "If-Modified-Since": date, "Content-MD5": "AAAA",
-                            "X-HTTP-Method-Override": "GET", "X-Idempotency-Key": "7"}.items():
+                            "If-Unmodified-Since": date, "Content-MD5": "AAAA",
+                            "X-HTTP-Method-Override": "GET"}.items():
             for method in ("PUT", "DELETE", "POST"):
                 self.refused(name, method, "/keys/k", **{name.lower(): value})
         for name, value in (("If-Match", tag), ("If-None-Match", "*")):
@@ -113,8 +139,8 @@ class Input(GatewayCase):
     def test_members_of_a_call(self):
         wrong = [("delete", "feild", "milk"), ("delete", "Field", "milk"), ("delete", "fields", False),
                  ("delete", "value", "6"), ("delete", "field", {"base64": "YQ==", "hex": "62"}),
-                 ("delete", "etag", self.before[0] + "\0"), ("get", "etag", self.before[0]),
-                 ("get", "value", ""), ("put", "EX", 60), ("put", "amount", 5), ("put", "w", 1),
+                 ("delete", "etag", self.before[0] + "\0"),
+                 ("put", "EX", 60), ("put", "amount", 5), ("put", "w", 1),
                  ("put", "value", {"a": 1}), ("put", "value", {"base64": "Y"}), ("put", "value", None),
                  ("put", "value", {"base64": "YQ\u00e9"}), ("get", "key", None), ("get", "op", "get\0")]
         answers = self.http.json("POST", "/keys", [{"op": op, "key": "k", name: value} for op, name, value in wrong])
@@ -135,10 +161,11 @@ class Resends(GatewayCase):
     def values(self, key, **more):
         return sorted(self.client.op("get", key=key, **more)["values"])
 
-    def test_a_post_refuses_the_header(self):
-        for path, body in (("/keys/sold", None), ("/keys", '[{"op": "put", "key": "sold", "value": ""}]')):
-            self.assertIn(b"Idempotency-Key", self.expect(400, "POST", path, body, Idempotency_Key="1", **JSON)[1])
-        self.expect(400, "PUT", "/keys/sold", "", Idempotency_Key="")
+    def test_an_add_refuses_the_header(self):
+        for name in ("Idempotency-Key", "X-Idempotency-Key"):
+            self.assertIn(name.encode(), self.expect(400, "POST", "/keys/sold", **{name: "1"})[1])
+            answers = self.http.json("POST", "/keys", [{"op": "add", "key": "sold"}, {"op": "put", "key": "b", "value": ""}], **{name: "1"})
+            self.assertEqual([one["status"] for one in answers], ["bad_request", "ok"])
         self.expect(404, "GET", "/keys/sold", Idempotency_Key="1")
 
     def test_unknown_advises_no_resend_of_an_add(self):
@@ -156,11 +183,24 @@ class Resends(GatewayCase):
             self.resend(201, "PUT", path, "first")
             self.resend(204, "PUT", path, "first")
             self.assertEqual(self.values(b"plain", **more), [b"first"])
-            self.expect(204, "PUT", path, "second")
-            self.resend(428, "PUT", path, "first")
-            self.expect(428, "PUT", path, "first", If_Match="*", Idempotency_Key="order 17")
-            self.expect(428, "DELETE", path, Idempotency_Key="order 18")
+            self.expect(204, "PUT", path, "second", If_Match="*", X_Idempotency_Key="order 18")
+            self.resend(412, "PUT", path, "first", If_None_Match="*")
             self.assertEqual(self.values(b"plain", **more), [b"second"])
+            for _ in range(3):  # a late resend is a new write
+                self.expect(204, "PUT", path, "first", Idempotency_Key="order 17")
+                self.assertEqual(self.values(b"plain", **more), [b"first"])
+                self.expect(204, "PUT", path, "second")
+            for code in (204, 404):
+                self.expect(code, "DELETE", path, Idempotency_Key="order 19")
+
+    def test_after_the_end_of_the_key(self):
+        self.resend(201, "PUT", "/keys/ended?field=f", "first")
+        self.ok("expire", key=b"ended", ttl_ms=1)
+        harness.wait_for(lambda: self.http.ask("GET", "/keys/ended?field=f")[0] == 404, "the end")
+        self.ok("put", key=b"ended", field=b"f", value=b"second")
+        self.assertIn("ended", self.ok("get", key=b"ended", whole=True))
+        self.resend(204, "PUT", "/keys/ended?field=f", "first")
+        self.assertIn(b"second", self.values(b"ended", field=b"f"))
 
     def test_beside_a_sibling(self):
         self.resend(201, "PUT", "/keys/beside", "first")
@@ -177,10 +217,11 @@ class Resends(GatewayCase):
         self.assertEqual(self.values(b"tagged"), [b"first", b"second"])
 
     def test_the_same_text_for_another_write(self):
-        tag = self.resend(201, "PUT", "/keys/reused", "first")[0]
-        self.resend(428, "PUT", "/keys/reused", "second")
-        self.resend(204, "PUT", "/keys/reused", "second", If_Match=tag)
+        self.resend(201, "PUT", "/keys/reused", "first")
+        tag = self.resend(204, "PUT", "/keys/reused", "second")[0]
         self.assertEqual(self.values(b"reused"), [b"second"])
+        self.resend(204, "PUT", "/keys/reused", "third", If_Match=tag)
+        self.assertEqual(self.values(b"reused"), [b"third"])
 
 
 class Counts(GatewayCase):
@@ -220,6 +261,27 @@ class Crowds(GatewayCase):
         self.assertLessEqual({line.getresponse().status for line in lines}, {201, 204})
         answers = self.http.json("POST", "/keys", [{"op": "put", "key": "hot", "value": "%d" % one} for one in range(70)])
         self.assertEqual({one["status"] for one in answers}, {"ok"})
+
+    def test_idle_connections_make_room(self):
+        """Each wait is shorter than the minute after which the gateway closes them anyway."""
+        soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+        resource.setrlimit(resource.RLIMIT_NOFILE, (max(soft, 2048), hard))
+        gateway = self.enterContext(Gateway(self.node.client_endpoint, env={"CARTWHEEL_HTTP_TOKEN": TOKEN}))
+
+        def use(line):
+            line.request("HEAD", "/nothing", headers={"Authorization": "Bearer " + TOKEN})
+            with line.getresponse() as answer:
+                self.assertEqual(answer.status, 404)
+
+        first, last, *crowd = [self.enterContext(contextlib.closing(gateway.connect())) for _ in range(1100)]
+        use(first)
+        for line in crowd:
+            line.connect()
+        use(last)
+        use(first)
+        for line in crowd:
+            line.close()
+            use(line)
 
     def test_the_fields_of_fallbacks_are_not_shown(self):
         node = Told()
@@ -285,6 +347,18 @@ class Chains(GatewayCase):
         tag = self.fill("shared", self.put, tag)
         self.expect(204, "DELETE", "/keys/shared", If_Match=tag)
         self.assertEqual(self.fields("shared"), {"theirs": ["unseen"], self.NAMES[-1]: ["unseen"]})
+
+    def test_ended_values_of_others_stay(self):
+        """A late renewal may show them again."""
+        tag = self.expect(201, "PUT", "/keys/ended", "own")[0]
+        self.ok("put", key=b"ended", field=b"theirs", value=b"unseen")
+        self.ok("expire", key=b"ended", ttl_ms=1)
+        harness.wait_for(lambda: self.http.ask("GET", "/keys/ended?fields=1")[0] == 404, "the end")
+        self.ok("put", key=b"ended", field=b"later", value=b"")
+        tag = self.fill("ended", self.put, tag, "1")
+        self.assertIn(b"unseen", self.ok("get", key=b"ended", whole=True)["ended"])
+        self.expect(204, "DELETE", "/keys/ended?field=theirs", If_Match=tag)
+        self.assertIn(b"unseen", self.ok("get", key=b"ended", whole=True)["ended"])
 
     def test_among_many_unseen_values(self):
         unseen = {"%d" % number: ["unseen"] for number in range(250)}

@@ -1,5 +1,6 @@
 /*  fuzz_http.c - fuzzes the gateway's parameters, headers, bulk calls and entity tags. Each part of a
- *  request is kept or refused, and a refusal fits into JSON. Encoded bytes come back unchanged.
+ *  request is kept, ignored or refused, and a refusal fits into JSON. Encoded bytes come back
+ *  unchanged.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -29,7 +30,7 @@ static void s_conclude (input_t *input, size_t parts)
     } else {
         int64_t ttl = input_number (input, "ttl", 1);
         size_t field = input_bytes (input, "field").size;
-        s_must (input->count == parts && ttl >= 1 && ttl <= LIMIT_TTL_S);
+        s_must (input->count + input->ignored == parts && ttl >= 1 && ttl <= LIMIT_TTL_S);
         s_must (input_has (input, "field") == (field > 0) && field <= LIMIT_FIELD_BYTES);
     }
     input_clear (input);
@@ -44,7 +45,7 @@ static void s_check_query (const char *query, unsigned on)
     for (char *text; (text = strsep (&rest, "&"));) {
         const char *name = strsep (&text, "=");
         const char *given = text ? text : "";
-        input_take_parameter (&parameters, bytes_text (name), bytes_text (given));
+        input_take_parameter (&parameters, bytes_text (name), bytes_view (text, strlen (given)));
         input_take_header (&headers, name, given);
         parts += *name || *given;
     }
@@ -70,11 +71,8 @@ static void s_check_call (const char *text)
 {
     input_t input = {0};
     json_t *call = json_loads (text, JSON_ALLOW_NUL | JSON_DECODE_ANY, NULL);
-    size_t parts = 0;
-    for (void *at = json_object_iter (call); at; at = json_object_iter_next (call, at))
-        parts += !json_is_null (json_object_iter_value (at));
     input_take_call (&input, call);
-    s_conclude (&input, parts);
+    s_conclude (&input, json_object_size (call));
     json_decref (call);
 }
 

@@ -2,6 +2,7 @@
 
 cartwheel_SOURCES += \
 	%D%/auth.c %D%/auth.h \
+	%D%/body_sum.c %D%/body_sum.h \
 	%D%/bulk.c \
 	%D%/cmd_http.c \
 	%D%/count.c \

@@ -17,7 +17,7 @@ static cw_bytes_t s_member (const tagged_call_t *item, const char *name)
     return (cw_bytes_t){run.data, run.size};
 }
 
-static void s_read_item (tagged_call_t *item, json_t *json, const cw_options_t *options)
+static void s_read_item (tagged_call_t *item, json_t *json, const exchange_t *request)
 {
     input_t *input = &item->input;
     cw_op_t op = input_take_call (input, json);
@@ -25,6 +25,8 @@ static void s_read_item (tagged_call_t *item, json_t *json, const cw_options_t *
     const char *tag = input_text (input, "etag");
     if (!input_has (input, "key"))
         input_refuse (input, "the call has no key");
+    if (op == CW_ADD && input_idempotency_key (&request->input).size > 0)
+        input_refuse (input, "a resent add would count again; send it without an Idempotency-Key");
     if (fields && input_has (input, "field"))
         input_refuse (input, "field and fields cannot be used together");
     if (tag && (strlen (tag) != s_member (item, "etag").size || tag_read (&item->tag, tag) ||
@@ -33,7 +35,7 @@ static void s_read_item (tagged_call_t *item, json_t *json, const cw_options_t *
     item->call = (cw_call_t){.op = op,
                              .key = s_member (item, "key"),
                              .value = s_member (item, "value"),
-                             .options = *options};
+                             .options = request->order.call.options};
     item->with = input_options (input);
     item->with.fields = fields ? &item->fields : NULL;
 }
@@ -85,7 +87,7 @@ static size_t s_do_slice (exchange_t *self, cw_client_t *client, const json_t *c
     if (count > TAGGED_CALL_COUNT)
         count = TAGGED_CALL_COUNT;
     for (size_t i = 0; i < count; i++)
-        s_read_item (&items[i], json_array_get (calls, first + i), &self->order.call.options);
+        s_read_item (&items[i], json_array_get (calls, first + i), self);
     tagged_call_run (client, items, count);
     for (size_t i = 0; i < count; i++) {
         bytes += items[i].call.result.reply.size;

@@ -9,6 +9,7 @@
 
 #include "client/link.h"
 #include "auth.h"
+#include "body_sum.h"
 #include "messages/memory.h"
 #include "openapi.h"
 #include "tools/cli/interrupt.h"
@@ -63,10 +64,10 @@ static const gateway_route_t s_routes[] = {
     {"/ttl/", "DELETE", ttl_begin, ON_PERSIST},
     {"/keys", "GET", listing_begin, ON_LIST},
     {"/keys", "POST", bulk_begin, ON_BULK},
-    {"/ping", "GET", s_ping, ON_INFO},
-    {"/ping", "HEAD", s_ping, ON_INFO},
-    {"/ping", "OPTIONS", s_ping, ON_INFO}, /* the default of HAProxy's checks */
-    {"/openapi.json", "GET", s_show_description, ON_INFO},
+    {"/ping", "GET", s_ping, ON_INFO | ON_PROBE},
+    {"/ping", "HEAD", s_ping, ON_INFO | ON_PROBE},
+    {"/ping", "OPTIONS", s_ping, ON_INFO | ON_PROBE}, /* the default of HAProxy's checks */
+    {"/openapi.json", "GET", s_show_description, ON_INFO | ON_PROBE},
     {0},
 };
 
@@ -171,8 +172,9 @@ static exchange_t *s_meet (gateway_t *self, struct MHD_Connection *connection, c
     self->exchanges++;
     if (!auth_admits (exchange))
         return exchange;
+    http_server_admit (&self->http, connection);
     if (self->held > LIMIT_HTTP_HELD_BYTES)
-        exchange_fail (exchange, CW_OVERLOADED, "the gateway is busy with too many large values");
+        exchange_fail (exchange, CW_OVERLOADED, GATEWAY_BUSY);
     else
         s_route (exchange, path, method);
     if (!exchange_is_refused (exchange) && s_announced (exchange) > exchange->body.maximum)
@@ -191,7 +193,7 @@ static enum MHD_Result s_take_body (exchange_t *self, const char *data, size_t s
     self->held += size;
     gateway->held += size;
     if (gateway->held > LIMIT_HTTP_HELD_BYTES)
-        exchange_fail (self, CW_OVERLOADED, "the gateway is busy with too many large values");
+        exchange_fail (self, CW_OVERLOADED, GATEWAY_BUSY);
     else if (buffer_append (&self->body, data, size))
         s_refuse_body (self);
     if (self->code) {
@@ -206,10 +208,11 @@ static enum MHD_Result s_take_body (exchange_t *self, const char *data, size_t s
 static void s_begin (exchange_t *self)
 {
     self->whole = true;
+    body_sum_verify (&self->input, buffer_view (&self->body));
     if (self->body.size && !input_body_most (&self->input) &&
         !bytes_equal (buffer_view (&self->body), bytes_text (s_empty_body)))
         s_refuse_body (self);
-    else
+    else if (!exchange_is_refused (self))
         self->begin (self);
 }
 
@@ -331,13 +334,13 @@ command_exit_t gateway_begin (gateway_t *self, const char *listen, const char *t
         return result;
     if (auth_read_secret (&auth_token, token_file, &self->http.listener, &self->token))
         return COMMAND_USAGE;
-    listener_make_room (LIMIT_HTTP_CONNECTIONS_COUNT);
+    size_t room = listener_make_room (LIMIT_HTTP_CONNECTIONS_COUNT);
     if (gateway_connect (self, LIMIT_HTTP_THREADS_COUNT))
         return COMMAND_REFUSED;
     const http_server_options_t serving = {.handle = gateway_handle,
                                            .completed = gateway_completed,
                                            .argument = self,
-                                           .connections = LIMIT_HTTP_CONNECTIONS_COUNT,
+                                           .connections = (unsigned) room,
                                            .connection_bytes = LIMIT_HTTP_CONNECTION_BYTES,
                                            .idle_s = GATEWAY_IDLE_S};
     return http_server_begin (&self->http, &serving);
@@ -365,7 +368,7 @@ void gateway_serve (gateway_t *self, int signals)
         long most_ms = multiplexer_wait_ms (self->multiplexer, GATEWAY_LOOK_MS);
         poll (items, count, (int) http_server_timeout_ms (&self->http, most_ms));
         gateway_work (self, items + STORE);
-        MHD_run (self->http.daemon);
+        http_server_run (&self->http);
         if (!items[SIGNALS].revents || !interrupt_take (signals))
             continue;
         until_ms = self->ends ? 0 : clock_now_ms () + GATEWAY_FINISH_MS;

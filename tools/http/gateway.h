@@ -9,6 +9,9 @@
 #include "http_server.h"
 #include "exchange.h"
 
+/*  The `why` of CW_OVERLOADED, while `held` is over its limit. */
+#define GATEWAY_BUSY "the gateway is busy with too many large values"
+
 /*  One method of a path. If the path ends with a slash, a key follows it. */
 typedef struct {
     const char *path; /* NULL: the end of a table */

@@ -3,10 +3,16 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
+#include "client/clock.h"
+#include "messages/memory.h"
+
 #define HTTP_SERVER_HURRIED_COUNT 16u /* polls without a wait; each may move 16 KB of a value */
+#define HTTP_SERVER_SPARE_COUNT 64u   /* connections beyond those of the options */
+#define HTTP_SERVER_GRACE_MS 2000u /* for a connection's next request, even if the server is full */
 #define HTTP_SERVER_PRIORITIES "NORMAL:-VERS-TLS1.0:-VERS-TLS1.1"
 
 /* ---- origin checks ---- */
@@ -64,7 +70,99 @@ command_exit_t http_server_resolve (http_server_t *self, const char *listen, con
     return listener_read_tls (&self->listener, options);
 }
 
+/* ---- room for new connections ---- */
+
+typedef struct http_seat {
+    http_seats_t *list;
+    TAILQ_ENTRY (http_seat) link;
+    uint64_t since_ms;
+    int socket;
+} seat_t;
+
+/*  `list` NULL: into none. */
+static void s_move (seat_t *seat, http_seats_t *list)
+{
+    if (seat->list) {
+        TAILQ_REMOVE (&seat->list->all, seat, link);
+        seat->list->count--;
+    }
+    seat->list = list;
+    if (!list)
+        return;
+    if (list->count++ == 0)
+        TAILQ_INIT (&list->all);
+    TAILQ_INSERT_TAIL (&list->all, seat, link);
+    seat->since_ms = clock_now_ms ();
+}
+
+static seat_t *s_seat (struct MHD_Connection *connection)
+{
+    return MHD_get_connection_info (connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
+}
+
+static size_t s_count_admitted (const http_server_t *self)
+{
+    return self->busy.count + self->idle.count;
+}
+
+static void s_on_connection (void *argument, struct MHD_Connection *connection, void **context,
+                             enum MHD_ConnectionNotificationCode what)
+{
+    http_server_t *self = argument;
+    if (what == MHD_CONNECTION_NOTIFY_STARTED) {
+        seat_t *seat = *context = memory_new (1, sizeof *seat);
+        seat->socket =
+            MHD_get_connection_info (connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
+        s_move (seat, &self->strangers);
+        return;
+    }
+    self->freed |= s_count_admitted (self) + self->strangers.count + self->closing.count >
+                   self->options.connections;
+    s_move (*context, NULL);
+    free (*context);
+    *context = NULL;
+}
+
+static void s_on_completed (void *argument, struct MHD_Connection *connection, void **state,
+                            enum MHD_RequestTerminationCode how)
+{
+    http_server_t *self = argument;
+    seat_t *seat = s_seat (connection);
+    if (seat && seat->list == &self->busy)
+        s_move (seat, &self->idle);
+    if (self->options.completed)
+        self->options.completed (self->options.argument, connection, state, how);
+}
+
+void http_server_admit (http_server_t *self, struct MHD_Connection *connection)
+{
+    s_move (s_seat (connection), &self->busy);
+}
+
+/*  Closes the oldest of the list, while it and `others` are too many. The library has no call for
+ *  that, but notices the socket's end. */
+static void s_make_room (http_server_t *self, http_seats_t *list, size_t others)
+{
+    while (list->count > 0 && list->count + others > self->options.connections) {
+        seat_t *oldest = TAILQ_FIRST (&list->all);
+        if (clock_now_ms () < oldest->since_ms + HTTP_SERVER_GRACE_MS)
+            return;
+        shutdown (oldest->socket, SHUT_RDWR);
+        s_move (oldest, &self->closing);
+    }
+}
+
 /* ---- the loop ---- */
+
+void http_server_run (http_server_t *self)
+{
+    self->freed = false;
+    MHD_run (self->daemon);
+    if (self->freed) /* only its next run listens again */
+        MHD_run (self->daemon);
+    s_make_room (self, &self->strangers, s_count_admitted (self));
+    s_make_room (self, &self->idle, self->busy.count);
+}
 
 /*  Leaves paths and parameters undecoded: a key may contain any byte, even NUL. */
 static size_t s_keep (void *argument, struct MHD_Connection *connection, char *text)
@@ -91,16 +189,17 @@ static struct MHD_Daemon *s_start (http_server_t *self, const http_server_option
         flags |= MHD_USE_IPv6;
     return MHD_start_daemon (
         flags, self->listener.endpoint.port, NULL, NULL, options->handle, options->argument,
-        MHD_OPTION_SOCK_ADDR, &self->listener.address, MHD_OPTION_NOTIFY_COMPLETED,
-        options->completed, options->argument, MHD_OPTION_CONNECTION_LIMIT, options->connections,
-        MHD_OPTION_CONNECTION_MEMORY_LIMIT, options->connection_bytes,
-        MHD_OPTION_CONNECTION_TIMEOUT, options->idle_s, MHD_OPTION_UNESCAPE_CALLBACK, s_keep, NULL,
-        MHD_OPTION_ARRAY, tls, MHD_OPTION_END);
+        MHD_OPTION_SOCK_ADDR, &self->listener.address, MHD_OPTION_NOTIFY_COMPLETED, s_on_completed,
+        self, MHD_OPTION_NOTIFY_CONNECTION, s_on_connection, self, MHD_OPTION_CONNECTION_LIMIT,
+        options->connections + HTTP_SERVER_SPARE_COUNT, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
+        options->connection_bytes, MHD_OPTION_CONNECTION_TIMEOUT, options->idle_s,
+        MHD_OPTION_UNESCAPE_CALLBACK, s_keep, NULL, MHD_OPTION_ARRAY, tls, MHD_OPTION_END);
 }
 
 command_exit_t http_server_begin (http_server_t *self, const http_server_options_t *options)
 {
     errno = 0;
+    self->options = *options;
     self->daemon = s_start (self, options, 0);
     if (self->daemon)
         return COMMAND_DONE;

@@ -4,19 +4,17 @@
  *  must not send requests through an authorised user's browser. So a request must not be
  *  cross-site, and must name the server by an IP address, `localhost` or the name in --listen. The
  *  second rule defeats DNS rebinding.
+ *
+ *  A full server closes connections that only take up room. It has spare places for new ones, so
+ *  an admitted connection yields only to another that was admitted.
  */
 #ifndef CARTWHEEL_HTTP_SERVER_H
 #define CARTWHEEL_HTTP_SERVER_H
 
 #include <microhttpd.h>
+#include <sys/queue.h>
 
 #include "listener.h"
-
-typedef struct {
-    struct MHD_Daemon *daemon; /* NULL: it does not run */
-    listener_t listener;
-    unsigned hurried; /* polls in a row without a wait */
-} http_server_t;
 
 /*  The request handlers, and the server's limits. */
 typedef struct {
@@ -27,6 +25,23 @@ typedef struct {
     size_t connection_bytes; /* a request with its headers, and what is being sent */
     unsigned idle_s;
 } http_server_options_t;
+
+/*  Connections, by the time at which they came into the list. */
+typedef struct {
+    TAILQ_HEAD (, http_seat) all;
+    size_t count;
+} http_seats_t;
+
+typedef struct {
+    struct MHD_Daemon *daemon; /* NULL: it does not run */
+    listener_t listener;
+    unsigned hurried; /* polls in a row without a wait */
+    http_server_options_t options;
+    http_seats_t strangers;  /* never admitted */
+    http_seats_t busy, idle; /* with an admitted request, and after it */
+    http_seats_t closing;
+    bool freed; /* a connection has left the full server */
+} http_server_t;
 
 /*  Resolves `listen`, which is ADDRESS:PORT like `example`, and reads the files for TLS. Returns
  *  COMMAND_DONE, or prints the error and returns the exit status. Always call http_server_end. */
@@ -40,10 +55,13 @@ void http_server_end (http_server_t *self);
 /*  "http" or "https". */
 const char *http_server_scheme (const http_server_t *self);
 
-/*  The descriptor to poll for input, and the poll's time-out, at most `most_ms`. Call MHD_run after
- *  the poll. */
+/*  The descriptor to poll for input, and the poll's time-out, at most `most_ms`. */
 int http_server_descriptor (const http_server_t *self);
 long http_server_timeout_ms (http_server_t *self, long most_ms);
+/*  Serves the connections, after that poll. */
+void http_server_run (http_server_t *self);
+/*  Notes that the connection's request has passed the access checks. */
+void http_server_admit (http_server_t *self, struct MHD_Connection *connection);
 
 /*  Whether the header Host is an IP address, `localhost` or the name in --listen. A name from a DNS
  *  rebinding attack is none of these. No browser omits the header, so `host` may be NULL. With TLS

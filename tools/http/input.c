@@ -27,7 +27,8 @@ typedef struct {
     kind_t kind;
     unsigned on;         /* the requests that take it */
     int64_t least, most; /* of a number, or of the size in bytes */
-    const char *only;    /* the one value that a header may have, or NULL */
+    unsigned idle;       /* other requests, whose result it could not change */
+    const char *only;    /* the values that a header may have, as for s_is_among; or NULL */
     const char *advice;  /* for a request that does not take the header */
 } row_t;
 
@@ -40,18 +41,20 @@ typedef struct {
 #define ON_JSON (ON_CALL | ON_CHANGE)
 #define ON_JSON_PUT (ON_CALL_PUT | ON_CHANGE_PUT)
 #define ON_ANY_ADD (ON_ADD | ON_CALL_ADD | ON_CHANGE_ADD)
+#define ON_RESENT (ON_READ | ON_PUT | ON_DELETE | ON_BULK)
 #define ON_ALL (~0u)
 
 static const char s_no_dates[] = "keys have no dates; a PUT or DELETE takes If-Match";
 static const char s_no_parts[] = "a value is written whole";
-static const char s_no_sums[] = "the gateway verifies no checksums";
+static const char s_no_resend[] = "the gateway cannot recognize its resend, and would run it again";
 static const char s_no_override[] = "send the request with the method itself";
 
 static const row_t s_rows[] = {
     {"op", BYTES, ON_JSON, .most = INT64_MAX},
     {"key", BYTES, ON_CALL | ON_NAMED, .least = 1, .most = LIMIT_KEY_BYTES},
-    {"value", BYTES, ON_JSON_PUT, .most = INT64_MAX},
-    {"etag", BYTES, ON_CALL_PUT | ON_CALL_DELETE, .most = INT64_MAX},
+    {"value", BYTES, ON_JSON_PUT, .most = INT64_MAX, .idle = ON_CALL_GET},
+    {"etag", BYTES, ON_CALL_PUT | ON_CALL_DELETE, .most = INT64_MAX, .idle = ON_CALL_GET},
+    {"id", BYTES, .idle = ON_CALL},
     {"field", BYTES, ON_KEY | ON_TTL | ON_JSON, .least = 1, .most = LIMIT_FIELD_BYTES},
     {"fields", FLAG, ON_GET | ON_CALL_GET, .most = 1},
     {"times", FLAG, ON_GET | ON_CALL_GET, .most = 1},
@@ -62,32 +65,32 @@ static const row_t s_rows[] = {
     {"persist", FLAG, ON_PATCH, .most = 1},
     {"amount", NUMBER, ON_ANY_ADD, .least = -LIMIT_COUNT_MOST, .most = LIMIT_COUNT_MOST},
     {"r", NUMBER, ON_QUORUM | ON_TTL, .least = 1, .most = LIMIT_REPLICAS},
-    {"w", NUMBER, ON_QUORUM | ON_END, .least = 1, .most = LIMIT_REPLICAS},
+    {"w", NUMBER, ON_QUORUM | ON_END, .least = 1, .most = LIMIT_REPLICAS, .idle = ON_READ},
     {"strict", FLAG, ON_QUORUM | ON_TTL | ON_END, .most = 1},
     {"quorum", BYTES, ON_QUORUM | ON_TTL | ON_END | ON_LIST, .most = INT64_MAX},
-    {"timeout", NUMBER, ON_KEY | ON_TTL | ON_END, .least = 1, .most = 60000},
+    {"timeout", NUMBER, ON_KEY | ON_TTL | ON_END, .least = 1, .most = 60000,
+     .idle = ON_LIST | ON_BULK},
     {"prefix", BYTES, ON_LIST, .most = LIMIT_KEY_BYTES},
     {"after", BYTES, ON_LIST, .most = INT64_MAX},
     {"limit", NUMBER, ON_LIST, .least = 1, .most = LIMIT_HTTP_KEYS_COUNT},
+    {"_", BYTES, .idle = ON_ALL},
 
     {"If-Match", HEADER, ON_PUT | ON_DELETE | ON_PATCH,
      .advice = "it is for a PUT, PATCH or DELETE of /keys/KEY"},
     {"If-None-Match", HEADER, ON_READ | ON_PUT, .advice = "it is for a GET or PUT of /keys/KEY"},
-    {"Idempotency-Key", HEADER, ON_READ | ON_PUT | ON_DELETE,
-     .advice = "the gateway cannot recognize its resend, and would run it again"},
-    {"X-Idempotency-Key", HEADER, ON_READ, .advice = "a PUT or DELETE takes Idempotency-Key"},
+    {"Idempotency-Key", HEADER, ON_RESENT, .advice = s_no_resend},
+    {"X-Idempotency-Key", HEADER, ON_RESENT, .advice = s_no_resend},
     /* A read ignores these, as HTTP allows: its status 200 says that the answer is complete. */
     {"Range", HEADER, ON_READ, .advice = s_no_parts},
     {"If-Range", HEADER, ON_READ, .advice = s_no_parts},
-    {"If-Modified-Since", HEADER, ON_READ, .advice = s_no_dates},
-    {"Content-Encoding", HEADER, ON_ALL, .only = "identity"},
+    {"Content-Encoding", HEADER, ON_ALL, .only = "identity utf-8 utf8"},
     {"Transfer-Encoding", HEADER, ON_ALL, .only = "chunked"},
     {"If-Unmodified-Since", HEADER, .advice = s_no_dates},
     {"Content-Range", HEADER, .advice = s_no_parts},
-    {"Content-MD5", HEADER, .advice = s_no_sums},
-    {"Content-Digest", HEADER, .advice = s_no_sums},
-    {"Repr-Digest", HEADER, .advice = s_no_sums},
-    {"Digest", HEADER, .advice = s_no_sums},
+    {"Content-MD5", HEADER, .on = ON_ALL},
+    {"Content-Digest", HEADER, .on = ON_ALL},
+    {"Repr-Digest", HEADER, .on = ON_ALL},
+    {"Digest", HEADER, .on = ON_ALL},
     {"X-HTTP-Method-Override", HEADER, .advice = s_no_override},
     {"X-HTTP-Method", HEADER, .advice = s_no_override},
     {"X-Method-Override", HEADER, .advice = s_no_override},
@@ -138,6 +141,12 @@ bytes_t input_bytes (const input_t *self, const char *name)
 const char *input_text (const input_t *self, const char *name)
 {
     return (const char *) input_bytes (self, name).data;
+}
+
+bytes_t input_idempotency_key (const input_t *self)
+{
+    bytes_t text = input_bytes (self, "Idempotency-Key");
+    return text.size > 0 ? text : input_bytes (self, "X-Idempotency-Key");
 }
 
 cw_call_options_t input_options (const input_t *self)
@@ -195,12 +204,39 @@ void input_refuse (input_t *self, const char *sentence)
     s_refuse (self, memory_string (sentence));
 }
 
-/*  The row of a parameter or member. If the request does not take it, refuses and returns NULL. */
-static const row_t *s_find (input_t *self, bytes_t name)
+/*  Whether a list with spaces between its words has this one, in any case. */
+static bool s_is_among (bytes_t word, const char *list)
+{
+    for (size_t size; (size = strcspn (list, " ")); list += size + (list[size] == ' '))
+        if (size == word.size && !strncasecmp (list, (const char *) word.data, size))
+            return true;
+    return false;
+}
+
+/*  The row of a parameter or member, or NULL. */
+static const row_t *s_row (bytes_t name)
 {
     for (const row_t *row = s_rows; row->kind < HEADER; row++)
-        if ((row->on & self->on) && bytes_equal (name, bytes_text (row->name)))
+        if (bytes_equal (name, bytes_text (row->name)))
             return row;
+    return NULL;
+}
+
+/*  Whether the request does not take the row, and ignores it. `off`: the value is 0 or false. With
+ *  `fields=0`, a delete may mean to spare the fields. */
+static bool s_is_idle (const input_t *self, const row_t *row, bool off)
+{
+    bool deletes = self->on & (ON_DELETE | ON_CALL_DELETE | ON_CHANGE_DELETE);
+    return row && !(row->on & self->on) &&
+           ((row->idle & self->on) || (off && row->kind == FLAG && !deletes));
+}
+
+/*  Like s_row. If the request does not take it, refuses and returns NULL. */
+static const row_t *s_find (input_t *self, bytes_t name)
+{
+    const row_t *found = s_row (name);
+    if (found && (found->on & self->on))
+        return found;
     buffer_t known;
     buffer_init (&known, SIZE_MAX / 2);
     for (const row_t *row = s_rows; row->kind < HEADER; row++)
@@ -307,13 +343,35 @@ static bool s_read_number (input_value_t *value)
     return isdigit ((unsigned char) text[sign]) && !errno && end == text + value->bytes.size;
 }
 
+/*  Whether ignoring the parameter cannot change the result. `name` has a NUL behind it. */
+static bool s_is_harmless (const input_t *self, bytes_t name, bytes_t text)
+{
+    static const char busters[] =
+        "_dc _t _ts cachebust cachebuster cb nocache rand random t timestamp ts";
+    const row_t *row = s_row (name);
+    if ((self->on & ON_PROBE) || s_is_idle (self, row, bytes_equal (text, bytes_text ("0"))))
+        return true;
+    bool number = name.size > 0 && strspn ((const char *) name.data, "0123456789.") == name.size;
+    if ((self->on & ON_READ) && (number || s_is_among (name, busters)))
+        return true;
+    if (!text.data) /* some libraries write a null so; any other name alone may be a flag */
+        return row && row->kind == NUMBER;
+    if (text.size == 0) /* an unset variable must not mean the whole key, or no end */
+        return !s_is_among (name, "field key ttl") &&
+               ((row && (row->on & self->on)) || !(self->on & ON_DELETE));
+    return row && !memchr (text.data, '%', text.size) &&
+           bytes_equal (text, input_bytes (self, row->name));
+}
+
 void input_take_parameter (input_t *self, bytes_t name, bytes_t text)
 {
     if (self->wrong || (!name.size && !text.size)) /* the second is a spare `&` */
         return;
     bytes_t decoded = s_copy (name);
     s_decode (self, &decoded, "the name of a parameter");
-    const row_t *row = s_find (self, decoded);
+    bool harmless = s_is_harmless (self, decoded, text);
+    const row_t *row = harmless ? NULL : s_find (self, decoded);
+    self->ignored += harmless;
     bytes_clear (&decoded);
     if (!row)
         return;
@@ -334,9 +392,9 @@ void input_take_header (input_t *self, const char *name, const char *text)
     if (!(row->on & self->on))
         s_refuse (self, print_format ("this request does not take the header %s: %s", row->name,
                                       row->advice));
-    else if (row->only && strcasecmp (text, row->only))
-        s_refuse (self, print_format ("the header %s must be `%s`; send the body uncompressed",
-                                      row->name, row->only));
+    else if (row->only && !s_is_among (bytes_text (text), row->only))
+        s_refuse (self, print_format ("the header %s must be `%.*s`; send the body uncompressed",
+                                      row->name, (int) strcspn (row->only, " "), row->only));
     else
         s_keep (self, row, bytes_text (text));
 }
@@ -385,8 +443,13 @@ static cw_op_t s_take_object (input_t *self, json_t *call, unsigned kinds, const
     for (void *at = json_object_iter (call); at && !self->wrong;
          at = json_object_iter_next (call, at)) {
         const json_t *json = json_object_iter_value (at);
-        const row_t *row =
-            json_is_null (json) ? NULL : s_find (self, bytes_text (json_object_iter_key (at)));
+        bytes_t name = bytes_text (json_object_iter_key (at));
+        bool no_value = op != CW_PUT && bytes_equal (name, bytes_text ("value")) &&
+                        json_is_string (json) && json_string_length (json) == 0;
+        bool harmless =
+            json_is_null (json) || no_value || s_is_idle (self, s_row (name), json_is_false (json));
+        const row_t *row = harmless ? NULL : s_find (self, name);
+        self->ignored += harmless;
         if (row)
             s_take_member (self, row, json);
     }

@@ -1,8 +1,9 @@
 /*  input.h - what a request may carry: parameters, headers, a body, and the members of a bulk call.
  *
  *  One table in input.c lists them, each with its bounds and the requests that take it. Any other
- *  parameter or member is refused by its name, and so is one that is given twice. Handlers read the
- *  checked values by name. So a new parameter is one row, and an entry in openapi.json.
+ *  parameter or member is refused by its name, unless it cannot change the result. So is one with
+ *  two values. Handlers read the checked values by name. So a new parameter is one row, and an
+ *  entry in openapi.json.
  *
  *  Proxies and browsers add headers of their own, so an unknown header passes. The table has those
  *  that change what a request means.
@@ -41,7 +42,8 @@ enum {
     /* Of `cartwheel web`. */
     ON_MEMBERS = 1 << 18,
     ON_EXPIRY = 1 << 19,
-    ON_NAMED = 1 << 20 /* beside another bit: the key is a parameter */
+    ON_NAMED = 1 << 20, /* beside another bit: the key is a parameter */
+    ON_PROBE = 1 << 21  /* beside ON_INFO: all parameters are ignored */
 };
 
 /*  Set `on`, and leave the rest zero. */
@@ -49,11 +51,12 @@ typedef struct {
     unsigned on;
     struct input_value *values; /* owned */
     size_t count;
-    char *wrong; /* the reason of the first refusal, or NULL; owned */
+    size_t ignored; /* parameters and members that have no effect */
+    char *wrong;    /* the reason of the first refusal, or NULL; owned */
 } input_t;
 
 /*  These check and keep one part of the request. After a refusal they do nothing. */
-/*  A query parameter; name and text are still percent-encoded. */
+/*  A query parameter; name and text are still percent-encoded. Without `=`, text.data is NULL. */
 void input_take_parameter (input_t *self, bytes_t name, bytes_t text);
 void input_take_header (input_t *self, const char *name, const char *text);
 /*  All members of a bulk call. It sets `on` by the member `op`. A null counts as absent. */
@@ -77,6 +80,8 @@ bytes_t input_bytes (const input_t *self, const char *name);
 /*  The same as a string; NULL if the value is absent. */
 const char *input_text (const input_t *self, const char *name);
 
+/*  The text of Idempotency-Key, under either of its names; empty if there is none. */
+bytes_t input_idempotency_key (const input_t *self);
 /*  The values that are options of a call, except `fields`. They borrow from the input. */
 cw_call_options_t input_options (const input_t *self);
 

@@ -5,8 +5,7 @@
  *  With a field, all of this applies to that field.
  *
  *  A write with an Idempotency-Key may be a late resend. Only the store remembers the first try,
- *  and only while its version is live. So such a write replaces nothing that its client has not
- *  seen.
+ *  and only while its version is live. After that, a resend is a new write.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -97,7 +96,10 @@ static void s_show_fields (exchange_t *self)
 static void s_got (order_t *order)
 {
     exchange_t *self = (exchange_t *) order;
-    if (order->call.result.stale)
+    if (self->gateway->held > LIMIT_HTTP_HELD_BYTES) {
+        cw_result_clear (&order->call.result);
+        exchange_fail (self, CW_OVERLOADED, GATEWAY_BUSY);
+    } else if (order->call.result.stale)
         exchange_fail (self, CW_UNAVAILABLE, EXCHANGE_STALE);
     else if (order->call.status == CW_OK && (order->fields || order->with.times))
         s_show_fields (self);
@@ -156,7 +158,7 @@ static void s_written (order_t *order)
 {
     exchange_t *self = (exchange_t *) order;
     const cw_call_t *call = &order->call;
-    if (call->status == CW_TOO_MANY_SIBLINGS && self->write != WRITE_BLIND && !self->named) {
+    if (call->status == CW_TOO_MANY_SIBLINGS && self->write != WRITE_BLIND) {
         exchange_submit (self, self->gateway->workers, (task_t){.run = s_pause, .done = s_paused});
     } else if (call->status != CW_OK)
         exchange_fail (self, call->status, order->why);
@@ -206,21 +208,19 @@ static bool s_meets_condition (exchange_t *self)
 static void s_judged (order_t *order)
 {
     exchange_t *self = (exchange_t *) order;
-    cw_status_t status = order->call.status;
     seen_verdict_t verdict = seen_judge (&order->call, order->with.field);
-    if (self->write == WRITE_BLIND && verdict == SEEN_OVERTAKEN)
+    bool tagged = self->write == WRITE_BLIND;
+    order->whole = false;
+    /* A resend replaces nothing more. It is written, as the first try may lack copies. */
+    if (!tagged && verdict == SEEN_STORED)
+        order->call.options.context = (cw_bytes_t){0};
+    if (tagged && verdict == SEEN_OVERTAKEN)
         s_refuse_condition (self, TAG_CHANGED);
-    else if (self->write == WRITE_BLIND || verdict == SEEN_STORED)
-        s_start_write (self); /* also after SEEN_STORED: the first try may have too few copies */
-    else if (status == CW_OK || status == CW_NOT_FOUND || status == CW_BAD_REQUEST) /* 0.3.0 */
-        exchange_refuse (self, MHD_HTTP_PRECONDITION_REQUIRED, "precondition_required",
-                         "the key has a value, which a write with an Idempotency-Key replaces only "
-                         "by its ETag; get the key, and send its ETag in If-Match");
     else
-        exchange_fail (self, status, order->why);
+        s_start_write (self);
 }
 
-/*  Reads the key's state, and writes unless that would replace an unseen value. */
+/*  Reads the key's state, to recognize a resend. The write's context is in `tag`. */
 static void s_start_judging (exchange_t *self)
 {
     self->order.call.op = CW_GET;
@@ -238,7 +238,7 @@ static void s_name_write (exchange_t *self)
         cw_put_id (self->put_id);
         return;
     }
-    const bytes_t parts[] = {input_bytes (&self->input, "Idempotency-Key"),
+    const bytes_t parts[] = {input_idempotency_key (&self->input),
                              input_bytes (&self->input, "field"), self->tag.context,
                              buffer_view (&self->body)};
     uint64_t ttl = self->order.with.keep_ttl ? UINT32_MAX : self->order.with.ttl;
@@ -271,18 +271,18 @@ static bool s_reads_again (exchange_t *self, prior_verdict_t verdict)
 static void s_write_over (exchange_t *self, prior_verdict_t verdict)
 {
     cw_call_t *call = &self->order.call;
-    if (self->named && call->status == CW_OK &&
-        (self->write == WRITE_OVER || self->write == WRITE_EXISTING)) {
-        s_start_judging (self);
-        return;
-    }
     if (!s_meets_condition (self))
         return;
     self->absent = call->status == CW_NOT_FOUND;
     call->options.context = verdict == PRIOR_WRITE ? call->result.context : (cw_bytes_t){0};
     if (verdict == PRIOR_NOTHING)
         exchange_fail (self, CW_NOT_FOUND, "");
-    else
+    else if (self->named && !self->removes && call->status == CW_OK && self->write != WRITE_SAME) {
+        bytes_clear (&self->tag.context);
+        self->tag.context = bytes_copy (call->options.context.data, call->options.context.size);
+        call->options.context.data = self->tag.context.data;
+        s_start_judging (self);
+    } else
         s_start_write (self);
 }
 
@@ -355,10 +355,7 @@ static int s_take_condition (exchange_t *self)
     if (none && (match || strcmp (none, "*")))
         input_refuse (&self->input,
                       "in a PUT, If-None-Match must be `*`, and cannot be used with If-Match");
-    const char *name = input_text (&self->input, "Idempotency-Key");
-    self->named = name;
-    if (name && !*name)
-        input_refuse (&self->input, "Idempotency-Key is empty; send a new text for each write");
+    self->named = input_idempotency_key (&self->input).size > 0;
     if (exchange_is_refused (self))
         return -1;
     if (!match)

@@ -204,6 +204,7 @@ static enum MHD_Result s_handle (void *argument, struct MHD_Connection *connecti
     if (s_foreign (connection, path))
         return s_say (connection, MHD_HTTP_FORBIDDEN,
                       "Cross-origin requests are not allowed; open this address directly.");
+    http_server_admit (&self->proxy.gateway.http, connection);
     return s_find (self, connection, path, state);
 }
 
@@ -247,5 +248,5 @@ void server_end (server_t *self)
 void server_work (server_t *self)
 {
     feed_wake (&self->feed, false);
-    MHD_run (self->proxy.gateway.http.daemon);
+    http_server_run (&self->proxy.gateway.http);
 }
