@@ -38,7 +38,7 @@ def environment(**more):
 def start(*arguments, **options):
     """Starts the program; it dies with this process."""
     defaults = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "env": environment()}
-    return subprocess.Popen([PROGRAM, *arguments], preexec_fn=harness._follow_parent, **{**defaults, **options})
+    return subprocess.Popen([PROGRAM, *arguments], **{"preexec_fn": harness._follow_parent, **defaults, **options})
 
 
 class Ran:

@@ -1,19 +1,24 @@
 #!/usr/bin/python3
 """test_redis_gateway.py - what `cartwheel redis` refuses, its limits, and its connections."""
+import concurrent.futures
+import contextlib
+import fnmatch
 import os
 import re
+import resource
 import select
 import signal
 import socket
 import ssl
 import tempfile
 import urllib.request
+from http.client import HTTPConnection
 
 import harness
 from harness import wait_for
 from real_redis import SECONDS, encode, plain
 from redis_gateway import LOOSE, RedisGateway
-from test_cli import REFUSED, USAGE, Ran
+from test_cli import REFUSED, USAGE, Ran, environment
 from test_guides import SOURCE
 from test_http import Gateway
 from test_http_tls import make_pair
@@ -84,9 +89,27 @@ class Refusals(Base):
 
     def test_no_node(self):
         self.wire = RedisGateway(self, [absent_node()], "--timeout", "100").connect()
-        for commands in (["GET a"], ["INCR a"], ["MSET a 1 b 2"], ["SCAN 0"], ["MULTI", "SET a 1", "EXEC"]):
+        for commands in (["PING"], ["GET a"], ["INCR a"], ["MSET a 1 b 2"], ["SCAN 0"], ["MULTI", "SET a 1", "EXEC"]):
             self.fails("^TRYAGAIN .*no node", *commands)
-        self.assertEqual(self.wire("PING"), b"PONG")
+        self.assertEqual(self.wire("ECHO", "on"), b"on")
+
+    def test_ping_follows_the_node(self):
+        port, hurried = free_port(), ("--timeout", "1000")
+        wire = self.serve("--metrics", "%s:%d" % (harness.address(), port), *hurried)
+        http = self.enterContext(Gateway(self.node.client_endpoint, arguments=hurried))
+
+        def probe():
+            with contextlib.closing(HTTPConnection(harness.address(), port, timeout=SECONDS)) as line:
+                line.request("GET", "/ping")
+                return wire.pipeline([["PING"]])[0][0], line.getresponse().status, http.ask("GET", "/ping")[0]
+
+        wait_for(lambda: probe() == ("+", 200, 200), "good probes", SECONDS)
+        self.node.pause()
+        try:
+            wait_for(lambda: probe() == ("-", 503, 503), "failing probes", SECONDS)
+        finally:
+            self.node.resume()
+        wait_for(lambda: probe() == ("+", 200, 200), "good probes again", SECONDS)
 
 
 class Data(Base):
@@ -120,6 +143,15 @@ class Data(Base):
             got = self.ok("get", key=newest, fields=True, times=True)
             self.assertEqual((len(got["fields"]) + ("count" in got), "ends" in got), (1, True))
         self.assertEqual(wire("HGET", "hash", "a"), b"2")
+
+    def test_long_patterns(self):
+        wire = self.serve()
+        members = sorted("a" * size + end for size in (0, 62, 63, 64, 127, 128, 250) for end in ("", "b", "ba"))
+        wire("SADD", "long", *members)
+        for size in (0, 1, 62, 63, 64, 65, 128, 250):
+            for form in ("%s", "%s*", "*%sb", "*%s**b?"):
+                pattern = form % "".join(self.rng.choices(("a", "?", "[a-c]", "a*"), (9, 9, 9, 1), k=size))
+                self.assertEqual([one.decode() for one in wire("SSCAN", "long", 0, "MATCH", pattern)[1]], fnmatch.filter(members, pattern), pattern)
 
     def test_a_scan_goes_on_at_any_gateway(self):
         wires = [self.serve(*LOOSE), self.serve()]
@@ -183,6 +215,42 @@ class Connections(Base):
             self.gateway.connect().socket.sendall(b"*1\r\n$33000000\r\n" + bytes(31 * MIB))
         wait_for(lambda: self.gateway.figure("evicted_clients") == 1, "an eviction", SECONDS)
         self.assertEqual(wire("PING"), b"PONG")
+
+    def test_many_writers_take_turns(self):
+        self.serve()
+        request = memoryview(encode(["SET", "crowded", bytes(MIB)]))
+        wires = [self.gateway.connect() for _ in range(330)]
+
+        def write(wire):
+            wire.socket.sendall(request)
+            return wire.receive()
+
+        with concurrent.futures.ThreadPoolExecutor(len(wires)) as pool:
+            self.node.pause()
+            try:
+                replies = pool.map(write, wires)
+                wait_for(lambda: self.gateway.figure("used_memory") > 64 * MIB, "requests", SECONDS)
+            finally:
+                self.node.resume()
+            self.assertLess(self.gateway.figure("used_memory"), 200 * MIB)
+            self.assertEqual(set(replies), {("+", b"OK")})
+
+    def test_strangers_cost_no_client(self):
+        def confine():
+            harness._follow_parent()
+            resource.setrlimit(resource.RLIMIT_NOFILE, (600, 600))  # 300 places
+
+        password = 'any "characters": ü$!#\\ @'
+        self.gateway = RedisGateway(self, [self.node], env=environment(CARTWHEEL_REDIS_PASSWORD=password), preexec_fn=confine)
+        wire = self.gateway.connect()
+        wire("AUTH", password)
+        for _ in range(290):
+            self.gateway.connect().socket.sendall(b"a" * 65000)
+        wait_for(lambda: b"evicted_clients:0" not in wire("INFO"), "an eviction", SECONDS)
+        self.assertRegex(wire("INFO"), rb"used_memory:\d{1,4}\r")
+        for _ in range(310):
+            self.gateway.connect()
+        self.assertEqual((self.gateway.connect()("AUTH", password), wire("SET", "page", bytes(200000))), (b"OK", b"OK"))
 
     def test_password(self):
         ran = Ran("redis", "--listen", "0.0.0.0:%d" % free_port(), "--node", self.node.client_endpoint)

@@ -15,7 +15,7 @@
 
 /* ---- the token ---- */
 
-const secret_t auth_token = {"token", "CARTWHEEL_HTTP_TOKEN"};
+const secret_t auth_token = {"token", "CARTWHEEL_HTTP_TOKEN", true};
 
 /*  Strips the line end. Refuses a token that is too short, or that a header cannot carry. */
 static int s_take (const secret_t *secret, const char *file, char *text, char **token)
@@ -24,14 +24,14 @@ static int s_take (const secret_t *secret, const char *file, char *text, char **
     size_t size = strlen (text);
     bool plain = strspn (text, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
                                "-._~+/=") == size;
-    if (size >= AUTH_TOKEN_CHARS && plain) {
+    if (size >= AUTH_TOKEN_CHARS && (plain || !secret->in_header)) {
         *token = memory_string (text);
         return 0;
     }
-    command_say (
-        "the %s in %s%s must have at least %u characters, and only letters, digits and -._~+/=; "
-        "create one with `openssl rand -hex 32`",
-        secret->name, file ? "" : "$", file ? file : secret->variable, AUTH_TOKEN_CHARS);
+    command_say ("the %s in %s%s must have at least %u characters%s; "
+                 "create one with `openssl rand -hex 32`",
+                 secret->name, file ? "" : "$", file ? file : secret->variable, AUTH_TOKEN_CHARS,
+                 secret->in_header ? ", and only letters, digits and -._~+/=" : "");
     return -1;
 }
 

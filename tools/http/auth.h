@@ -8,6 +8,7 @@
 typedef struct {
     const char *name;     /* also of the option that names its file */
     const char *variable; /* of the environment, which has it if there is no file */
+    bool in_header;       /* it has only characters that an HTTP header can carry */
 } secret_t;
 extern const secret_t auth_token;
 

@@ -6,6 +6,7 @@
 #include <event2/bufferevent.h>
 #include <event2/bufferevent_ssl.h>
 #include <netinet/tcp.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "intake.h"
@@ -15,7 +16,13 @@
 #define INPUT_BYTES 65536u       /* read ahead of the parser */
 #define RUNNING_BYTES (4u << 20) /* of requests; then no further one is read while a job runs */
 #define FIRST_WINDOW_COUNT 16u
-#define STRANGER_S 60 /* of silence before AUTH */
+#define STRANGER_S 60               /* of silence before AUTH */
+#define STRANGERS_BYTES (16u << 20) /* of all connections before AUTH */
+#define LOGIN_BYTES 2048u           /* that each of them may hold beyond that */
+#define FREE_BYTES 4096u            /* of requests, that a connection may hold without a turn */
+#define TURNS_COUNT 16u
+#define TURN_MS 1000u     /* without input, unless the connection waits for the store */
+#define TURN_MS_BYTES 16u /* of input, which prolong a turn by a millisecond */
 #define KEEPALIVE_S 300
 #define LINGER_S 5
 
@@ -23,23 +30,54 @@ typedef struct connection {
     caller_t caller; /* must be the first member */
     connections_t *connections;
     LIST_ENTRY (connection) link;
+    connection_queue_t *queue; /* or NULL */
+    TAILQ_ENTRY (connection) queued;
+    uint64_t turn_ms;           /* when its turn ends; 0: it has had a reply */
     struct bufferevent *socket; /* NULL: it is closed, and replies are dropped */
     struct evbuffer *input, *replies;
     resp_parser_t parser;
     job_t *next;       /* waits to be started */
     size_t count;      /* of caller.jobs */
-    size_t held_bytes; /* of its buffers, as counted in the figures */
+    size_t held_bytes; /* of its buffers, as counted in `sum` */
+    uint64_t *sum;     /* of the strangers, or in the figures */
     bool silent;       /* the client has sent its last byte */
     bool talks;        /* some of its input was discarded */
     uint64_t until_ms; /* if not 0, all is sent, and input is discarded until then */
 } connection_t;
 
+/*  `queue` NULL: into none. */
+static void s_move (connection_t *self, connection_queue_t *queue)
+{
+    if (self->queue == queue)
+        return;
+    if (self->queue) {
+        TAILQ_REMOVE (&self->queue->all, self, queued);
+        self->queue->count--;
+    }
+    self->queue = queue;
+    if (!queue)
+        return;
+    if (queue->count++ == 0)
+        TAILQ_INIT (&queue->all);
+    TAILQ_INSERT_TAIL (&queue->all, self, queued);
+}
+
 static void s_close_socket (connection_t *self)
 {
+    if (self->caller.stranger)
+        s_move (self, NULL);
     if (self->socket)
         bufferevent_free (self->socket);
     self->socket = NULL;
     self->silent = true;
+}
+
+static void s_end (connection_t *self, bool abandon)
+{
+    self->caller.quits = true;
+    if (abandon)
+        s_close_socket (self);
+    caller_wake (&self->caller);
 }
 
 static void s_drain (struct evbuffer *buffer)
@@ -53,10 +91,12 @@ static void s_account (connection_t *self)
     caller->unsent_bytes = evbuffer_get_length (self->replies);
     if (self->socket)
         caller->unsent_bytes += evbuffer_get_length (bufferevent_get_output (self->socket));
-    caller->service->figures.held_bytes -= self->held_bytes;
+    *self->sum -= self->held_bytes;
+    if (!caller->stranger)
+        self->sum = &caller->service->figures.held_bytes;
     self->held_bytes = caller->unsent_bytes + evbuffer_get_length (self->input) +
                        self->parser.line.size + self->parser.words.size;
-    caller->service->figures.held_bytes += self->held_bytes;
+    *self->sum += self->held_bytes;
 }
 
 /* ---- commands ---- */
@@ -115,6 +155,7 @@ static bool s_step (connection_t *self)
         TAILQ_REMOVE (&caller->jobs, job, sibling);
         self->count--;
         job_destroy (&job);
+        self->turn_ms = 0;
         s_account (self);
         return true;
     }
@@ -145,7 +186,13 @@ static void s_flush (connection_t *self)
 
 static void s_throttle (connection_t *self)
 {
+    connections_t *all = self->connections;
+    const caller_t *caller = &self->caller;
     bool reads = !self->silent && evbuffer_get_length (self->input) < INPUT_BYTES;
+    bool large = self->held_bytes - caller->unsent_bytes + caller->request_bytes > FREE_BYTES;
+    if (!caller->stranger && !(large && self->queue == &all->served))
+        s_move (self, reads && large && service_is_tight (all->service) ? &all->waiting : NULL);
+    reads = reads && self->queue != &all->waiting;
     if (self->socket && reads != ((bufferevent_get_enabled (self->socket) & EV_READ) != 0))
         (reads ? bufferevent_enable : bufferevent_disable) (self->socket, EV_READ);
 }
@@ -168,6 +215,7 @@ static bool s_linger (connection_t *self)
 static void s_destroy (connection_t *self)
 {
     s_close_socket (self);
+    s_move (self, NULL);
     rounds_forget (&self->caller);
     bytes_clear (&self->caller.name);
     evbuffer_free (self->input);
@@ -189,6 +237,11 @@ static bool s_work (connection_t *self)
             break;
         s_flush (self);
     }
+    if (caller->stranger && self->socket && self->held_bytes > LOGIN_BYTES &&
+        *self->sum > STRANGERS_BYTES) {
+        caller->service->figures.evicted++;
+        s_end (self, true);
+    }
     if (caller->quits) {
         self->talks |= evbuffer_get_length (self->input) > 0;
         s_drain (self->input);
@@ -203,6 +256,11 @@ static bool s_work (connection_t *self)
 static void s_on_read (struct bufferevent *socket, void *argument)
 {
     connection_t *self = argument;
+    if (self->turn_ms > 0) {
+        uint64_t now_ms = clock_now_ms (), from_ms = MAX (self->turn_ms, now_ms);
+        size_t bytes = evbuffer_get_length (bufferevent_get_input (socket));
+        self->turn_ms = MIN (from_ms + bytes / TURN_MS_BYTES, now_ms + TURN_MS);
+    }
     bufferevent_read_buffer (socket, self->input);
     caller_wake (&self->caller);
 }
@@ -238,8 +296,13 @@ void connections_accept (connections_t *self, int socket)
 {
     static const char full[] = "-ERR max number of clients reached\r\n";
     service_t *service = self->service;
-    struct bufferevent *wrapped =
-        service->figures.connections < self->most ? s_wrap (self, socket) : NULL;
+    bool room = service->figures.connections < self->most;
+    if (!room && self->strangers.count > 0) {
+        service->figures.rejected++;
+        s_end (TAILQ_FIRST (&self->strangers.all), true);
+        room = true;
+    }
+    struct bufferevent *wrapped = room ? s_wrap (self, socket) : NULL;
     if (!wrapped) {
         service->figures.rejected++;
         send (socket, full, self->tls ? 0 : sizeof full - 1, MSG_NOSIGNAL);
@@ -252,6 +315,7 @@ void connections_accept (connections_t *self, int socket)
                                             .stranger = service->password != NULL,
                                             .window = FIRST_WINDOW_COUNT},
                                  .connections = self,
+                                 .sum = &self->stranger_bytes,
                                  .socket = wrapped,
                                  .input = evbuffer_new (),
                                  .replies = evbuffer_new ()};
@@ -261,8 +325,10 @@ void connections_accept (connections_t *self, int socket)
     LIST_INSERT_HEAD (&self->all, connection, link);
     service->figures.connections++;
     const struct timeval patience = {.tv_sec = STRANGER_S};
-    if (service->password)
+    if (service->password) {
         bufferevent_set_timeouts (wrapped, &patience, &patience);
+        s_move (connection, &self->strangers);
+    }
     bufferevent_set_max_single_write (wrapped, LIMIT_REDIS_UNREAD_BYTES);
     bufferevent_setcb (wrapped, s_on_read, s_on_written, s_on_event, connection);
     s_throttle (connection);
@@ -270,38 +336,51 @@ void connections_accept (connections_t *self, int socket)
 
 /* ---- all connections ---- */
 
-static void s_end (connection_t *self, bool abandon)
-{
-    self->caller.quits = true;
-    if (abandon)
-        s_close_socket (self);
-    caller_wake (&self->caller);
-}
-
-/*  Closes the connection that holds most. Closed ones are about to free their memory. */
-static void s_evict (connections_t *self)
+/*  If the open connections hold too much, closes the one that holds most and returns true. Closed
+ *  ones are about to free their memory. */
+static bool s_evict (connections_t *self)
 {
     connection_t *largest = NULL;
     size_t most = 0, sum = 0;
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link)) {
+        if (!one->socket || one->caller.stranger)
+            continue;
         size_t bytes = one->held_bytes + one->caller.request_bytes + one->caller.reply_bytes;
-        sum += one->socket ? bytes : 0;
-        if (one->socket && bytes > most) {
+        sum += bytes;
+        if (bytes > most) {
             most = bytes;
             largest = one;
         }
     }
-    if (largest && sum > LIMIT_REDIS_HELD_BYTES) {
-        self->service->figures.evicted++;
-        s_end (largest, true);
+    if (!largest || sum <= LIMIT_REDIS_HELD_BYTES)
+        return false;
+    self->service->figures.evicted++;
+    s_end (largest, true);
+    return true;
+}
+
+/*  A turn ends with a reply, or when its client stalls. Turns of a fixed time would leave all
+ *  requests half read. */
+static void s_pass_turns (connections_t *self)
+{
+    uint64_t now_ms = clock_now_ms ();
+    for (connection_t *one = TAILQ_FIRST (&self->served.all), *next; one; one = next) {
+        next = TAILQ_NEXT (one, queued);
+        bool stores = one->count > 0 && one->caller.unsent_bytes == 0;
+        if (one->turn_ms == 0 || (now_ms >= one->turn_ms && !stores))
+            s_move (one, NULL); /* it waits again when it sends more */
+    }
+    while (self->waiting.count > 0 && self->served.count < TURNS_COUNT) {
+        connection_t *one = TAILQ_FIRST (&self->waiting.all);
+        one->turn_ms = now_ms + TURN_MS;
+        s_move (one, &self->served);
+        s_throttle (one);
     }
 }
 
-void connections_work (connections_t *self)
+static void s_serve_woken (connections_t *self)
 {
     service_t *service = self->service;
-    if (service->figures.held_bytes > LIMIT_REDIS_HELD_BYTES)
-        s_evict (self);
     for (caller_t *caller; (caller = STAILQ_FIRST (&service->woken));) {
         bool goes_on = s_work ((connection_t *) caller);
         STAILQ_REMOVE_HEAD (&service->woken, woken);
@@ -311,6 +390,17 @@ void connections_work (connections_t *self)
         else
             s_destroy ((connection_t *) caller);
     }
+}
+
+void connections_work (connections_t *self)
+{
+    do {
+        s_serve_woken (self);
+        while (self->service->figures.held_bytes > LIMIT_REDIS_HELD_BYTES && s_evict (self))
+            ;
+        if (self->waiting.count > 0)
+            s_pass_turns (self);
+    } while (!STAILQ_EMPTY (&self->service->woken));
 }
 
 void connections_close (connections_t *self, bool abandon)

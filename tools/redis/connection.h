@@ -2,6 +2,10 @@
  *
  *  The callbacks of libevent only wake a connection. connections_work then does all that is due, so
  *  the replies of one pass share a system call.
+ *
+ *  While memory is short, a large request is read only in its connection's *turn*. So a few
+ *  requests complete and free their memory, and the others wait in their sockets. Connections that
+ *  have not logged in are counted apart, and are the first to lose their places.
  */
 #ifndef CARTWHEEL_CONNECTION_H
 #define CARTWHEEL_CONNECTION_H
@@ -11,12 +15,21 @@
 
 #include "job.h"
 
+/*  The oldest first. A connection is in one at most. */
+typedef struct {
+    TAILQ_HEAD (, connection) all;
+    size_t count;
+} connection_queue_t;
+
 typedef struct {
     service_t *service;
     struct event_base *base;
     SSL_CTX *tls; /* NULL: none */
     size_t most;  /* connections */
     LIST_HEAD (, connection) all;
+    connection_queue_t strangers;       /* open, and not logged in */
+    connection_queue_t waiting, served; /* for a turn, and in it */
+    uint64_t stranger_bytes;            /* that their buffers hold */
 } connections_t;
 
 /*  Consumes the socket. */

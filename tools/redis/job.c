@@ -17,10 +17,14 @@ void caller_wake (caller_t *self)
     self->is_woken = true;
 }
 
+bool service_is_tight (const service_t *self)
+{
+    return self->figures.held_bytes > LIMIT_REDIS_HELD_BYTES / 4;
+}
+
 bool caller_is_over (const caller_t *self, size_t bytes)
 {
-    bool tight = self->service->figures.held_bytes > LIMIT_REDIS_HELD_BYTES / 4;
-    return bytes > (tight ? TIGHT_BYTES : LIMIT_REDIS_UNREAD_BYTES);
+    return bytes > (service_is_tight (self->service) ? TIGHT_BYTES : LIMIT_REDIS_UNREAD_BYTES);
 }
 
 /*  Brings the sums up to date with the size of the reply. A difference may wrap around. */

@@ -24,6 +24,7 @@ typedef struct {
     uint64_t began_ms;
     bool ends; /* the gateway takes no more commands */
     cluster_facts_t cluster;
+    job_list_t pings; /* that wait for the first survey */
     workers_t *workers;
     size_t listings; /* that the workers have */
     struct rounds *rounds;
@@ -110,6 +111,9 @@ void job_fail (job_t *self, fate_t fate, const char *why);
 fate_t job_fate (cw_status_t status, bool write);
 /*  Ends a job with verb.run. It may be destroyed from here on. */
 void job_finish (job_t *self);
+
+/*  Whether the connections hold so much that they must be slowed. */
+bool service_is_tight (const service_t *self);
 
 void caller_wake (caller_t *self);
 /*  Whether so many bytes of replies are too many to wait for one client. */

@@ -1,10 +1,12 @@
-/*  on_connection.c - the commands that concern no key. Each is complete at once. */
+/*  on_connection.c - the commands that concern no key. */
 #include <sodium.h>
 #include <sys/time.h>
 
 #include "layout.h"
 #include "pattern.h"
 #include "redis_report.h"
+
+#define CONFIG_PATTERNS_COUNT 256u /* Redis has fewer settings */
 
 static bool s_ok (job_t *self)
 {
@@ -18,7 +20,7 @@ static bool s_fail (job_t *self, const char *error)
     return true;
 }
 
-static bool s_ping (job_t *self)
+static bool s_echo (job_t *self)
 {
     action_t *action = &self->action;
     if (action->count > 2)
@@ -28,6 +30,19 @@ static bool s_ping (job_t *self)
     else
         resp_status (&action->reply, "PONG");
     return true;
+}
+
+/*  Probes and load balancers send it, so it fails if the gateway cannot serve. */
+static bool s_ping (job_t *self)
+{
+    service_t *service = self->caller->service;
+    if (service->cluster.reach == REACH_UNKNOWN) {
+        TAILQ_INSERT_TAIL (&service->pings, self, waiting);
+        self->running++;
+        return false;
+    }
+    return service->cluster.reach == REACH_NODE ? s_echo (self)
+                                                : s_fail (self, "TRYAGAIN " SURVEY_NO_NODE);
 }
 
 static bool s_quit (job_t *self)
@@ -194,6 +209,8 @@ static bool s_config_get (job_t *self)
     enum { COUNT = sizeof settings / sizeof *settings };
     unsigned wanted = 0;
     bytes_t pattern;
+    if (self->action.count > 2 + CONFIG_PATTERNS_COUNT)
+        return s_fail (self, "ERR CONFIG GET takes at most 256 patterns");
     for (size_t word = 2; word < self->action.count; word++) {
         if (!action_read_pattern (&self->action, word, &pattern))
             return true;
@@ -230,7 +247,7 @@ static const verb_t s_function[] = {{"flush", -2, KEYLESS (s_ok)}, {0}};
 
 const verb_t on_connection[] = {
     {"ping", -1, KEYLESS (s_ping)},
-    {"echo", 2, KEYLESS (s_ping)},
+    {"echo", 2, KEYLESS (s_echo)},
     {"quit", -1, KEYLESS (s_quit), .open = true},
     {"auth", -2, KEYLESS (s_auth), .open = true},
     {"hello", -1, KEYLESS (s_hello), .open = true},

@@ -145,14 +145,17 @@ static void s_scan (action_t *self, key_copy_t *key)
         !action_check_type (self, key, hash ? KEY_HASH : KEY_SET) ||
         (key->count > 0 && !action_read_scan (self, 3, &options)))
         return;
+    pattern_t pattern;
+    pattern_init (&pattern, options.pattern);
     for (size_t i = 0; i < key->count; i++)
-        matches += pattern_matches (options.pattern, key->items[i].name);
+        matches += pattern_test (&pattern, key->items[i].name);
     resp_array (&self->reply, 2);
     resp_text (&self->reply, "0");
     resp_array (&self->reply, hash ? 2 * matches : matches);
     for (size_t i = 0; i < key->count; i++)
-        if (pattern_matches (options.pattern, key->items[i].name))
+        if (pattern_test (&pattern, key->items[i].name))
             s_show (self, &key->items[i]);
+    pattern_clear (&pattern);
 }
 
 const verb_t on_fields[] = {

@@ -108,26 +108,37 @@ static void s_write_metrics (const service_t *service, buffer_t *text)
     }
 }
 
+/*  Returns the status code. */
+static unsigned s_write_page (const service_t *service, const char *path, buffer_t *text)
+{
+    if (!strcmp (path, "/metrics")) {
+        s_write_metrics (service, text);
+        return MHD_HTTP_OK;
+    }
+    if (!strcmp (path, "/ping")) {
+        bool serves = service->cluster.reach == REACH_NODE;
+        buffer_print (text, "%s\n", serves ? "a node answers" : SURVEY_NO_NODE);
+        return serves ? MHD_HTTP_OK : MHD_HTTP_SERVICE_UNAVAILABLE;
+    }
+    buffer_print (text, "unknown path; the paths are /metrics and /ping\n");
+    return MHD_HTTP_NOT_FOUND;
+}
+
 static enum MHD_Result s_handle (void *service, struct MHD_Connection *connection, const char *path,
                                  const char *method, const char *version, const char *upload,
                                  size_t *upload_size, void **state)
 {
     (void) method, (void) version, (void) upload, (void) upload_size, (void) state;
-    bool found = !strcmp (path, "/metrics");
     buffer_t text;
     buffer_init (&text, TEXT_BYTES);
-    if (found)
-        s_write_metrics (service, &text);
-    else
-        buffer_print (&text, "unknown path; the only path is /metrics\n");
+    unsigned code = s_write_page (service, path, &text);
     struct MHD_Response *response =
         MHD_create_response_from_buffer (text.size, text.data, MHD_RESPMEM_MUST_COPY);
     buffer_clear (&text);
     if (!response)
         return MHD_NO;
     MHD_add_response_header (response, MHD_HTTP_HEADER_CONTENT_TYPE, "text/plain; version=0.0.4");
-    enum MHD_Result result =
-        MHD_queue_response (connection, found ? MHD_HTTP_OK : MHD_HTTP_NOT_FOUND, response);
+    enum MHD_Result result = MHD_queue_response (connection, code, response);
     MHD_destroy_response (response);
     return result;
 }

@@ -78,7 +78,14 @@ static void s_on_signal (int signals, short what, void *argument)
 static void s_on_workers (int descriptor, short what, void *argument)
 {
     (void) descriptor, (void) what;
-    workers_collect (((redis_server_t *) argument)->service.workers);
+    service_t *service = &((redis_server_t *) argument)->service;
+    workers_collect (service->workers);
+    for (job_t *ping;
+         service->cluster.reach != REACH_UNKNOWN && (ping = TAILQ_FIRST (&service->pings));) {
+        TAILQ_REMOVE (&service->pings, ping, waiting);
+        ping->running--;
+        job_advance (ping);
+    }
 }
 
 static void s_on_tick (int descriptor, short what, void *argument)
@@ -86,7 +93,7 @@ static void s_on_tick (int descriptor, short what, void *argument)
     (void) descriptor, (void) what;
     redis_server_t *self = argument;
     if (self->metrics.daemon)
-        MHD_run (self->metrics.daemon);
+        http_server_run (&self->metrics);
     if (!self->service.ends) {
         evconnlistener_enable (self->acceptor);
         survey_tend (&self->survey, self->service.workers);
@@ -188,7 +195,7 @@ static command_exit_t s_begin_tls (redis_server_t *self, const options_t *option
 
 static command_exit_t s_listen (redis_server_t *self, const options_t *options)
 {
-    static const secret_t password = {"password", "CARTWHEEL_REDIS_PASSWORD"};
+    static const secret_t password = {"password", "CARTWHEEL_REDIS_PASSWORD", false};
     listener_t *listener = &self->listener;
     command_exit_t result = listener_resolve (listener, "--listen",
                                               options_text (options, "--listen"), "127.0.0.1:6379");
@@ -220,6 +227,7 @@ static command_exit_t s_begin (redis_server_t *self, const options_t *options)
     *service = (service_t){
         .options = options, .began_ms = clock_now_ms (), .cluster.value_bytes = LIMIT_VALUE_BYTES};
     STAILQ_INIT (&service->woken);
+    TAILQ_INIT (&service->pings);
     self->survey.facts = &service->cluster;
     command_exit_t result = s_listen (self, options);
     if (result != COMMAND_DONE)

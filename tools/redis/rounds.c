@@ -14,6 +14,7 @@
 
 #define BUCKETS_COUNT 65536u
 #define UNITS_COUNT 4096u        /* of one round */
+#define RUN_MS 10u               /* of one round; then it takes no further unit */
 #define FLYING_BYTES (16u << 20) /* that all rounds are expected to move; more would time out */
 #define REPEATS_COUNT 8u         /* of a round whose write another writer has overtaken */
 
@@ -194,14 +195,16 @@ static void s_take (flight_t *self, key_copy_t *copy)
 {
     round_t *round = self->round;
     const job_t *root = NULL;
-    size_t units = 0;
+    size_t units = 0, reply_bytes = 0;
+    uint64_t until_ms = self->early > 1 && copy ? clock_now_ms () + RUN_MS : UINT64_MAX;
     bool runs = false;
     job_t *next = TAILQ_FIRST (&round->waiting);
     for (size_t i = 0; i < self->early; i++) {
         job_t *job = next;
         next = TAILQ_NEXT (job, waiting);
         if (job->root != root) {
-            if (units == round->units || (job->holds && units > 0))
+            if (units == round->units || caller_is_over (job->caller, reply_bytes) ||
+                (units > 0 && (job->holds || clock_now_ms () > until_ms)))
                 break;
             root = job->root;
             runs = s_may_run (job);
@@ -215,6 +218,7 @@ static void s_take (flight_t *self, key_copy_t *copy)
             round->holder = job->parent;
         if (copy)
             job_run (job, copy);
+        reply_bytes += job->reply_bytes;
     }
 }
 

@@ -30,14 +30,13 @@ static bool s_ends_at (const scan_page_t *self, uint64_t cursor)
 }
 
 /*  Takes the keys that match. Returns whether the page is full; the cursor is set then. */
-static bool s_take (scan_page_t *self, const cw_page_t *listed)
+static bool s_take (scan_page_t *self, pattern_t *pattern, const cw_page_t *listed)
 {
     for (const cw_bytes_t *key = listed->keys; key < listed->keys + listed->count; key++) {
         unsigned database;
         bytes_t name;
         if (!layout_read_key (bytes_view (key->data, key->size), &database, &name) ||
-            (database != self->database && !self->everywhere) ||
-            !pattern_matches (self->pattern, name))
+            (database != self->database && !self->everywhere) || !pattern_test (pattern, name))
             continue;
         if (self->count >= self->wanted && !s_ends_at (self, s_cursor (key->data, key->size))) {
             self->cursor = s_cursor (key->data, key->size);
@@ -56,6 +55,8 @@ static void s_walk (scan_page_t *self, cw_client_t *client)
     uint64_t width = CURSORS_COUNT / self->partitions, first = self->cursor;
     uint64_t until_ms = clock_now_ms () + PAGE_MS;
     cw_page_t listed = {0};
+    pattern_t pattern;
+    pattern_init (&pattern, self->pattern);
     while (self->cursor < CURSORS_COUNT && (self->cursor == first || clock_now_ms () < until_ms)) {
         const admin_listing_t listing = {
             .partition = (uint32_t) (self->cursor / width),
@@ -65,11 +66,12 @@ static void s_walk (scan_page_t *self, cw_client_t *client)
             .limit =
                 listed.next.size ? ASKED_COUNT : (unsigned) MIN (self->wanted + 1, ASKED_COUNT)};
         self->status = admin_list (client, &listing, &listed);
-        if (self->status != CW_OK || s_take (self, &listed))
+        if (self->status != CW_OK || s_take (self, &pattern, &listed))
             break;
         self->cursor = listed.next.size ? MAX (first, s_cursor (listed.next.data, listed.next.size))
                                         : (listing.partition + 1) * width;
     }
+    pattern_clear (&pattern);
     cw_page_clear (&listed);
     while (s_ends_at (self, self->cursor)) /* the next page has it */
         bytes_clear (&self->keys[--self->count]);
