@@ -191,9 +191,8 @@ void folder_delete (const char *folder)
     (void) rmdir (folder);
 }
 
-/*  The bytes of a folder's regular files. With `clear`, deletes them and counts those that
- *  remain. */
-static uint64_t s_size (int parent, const char *name, bool clear)
+/*  The bytes of a folder's regular files. */
+static uint64_t s_size (int parent, const char *name)
 {
     int file = openat (parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
     DIR *entries = file < 0 ? NULL : fdopendir (file);
@@ -207,7 +206,7 @@ static uint64_t s_size (int parent, const char *name, bool clear)
     while ((entry = readdir (entries))) {
         struct stat status;
         if (fstatat (file, entry->d_name, &status, AT_SYMLINK_NOFOLLOW) != 0 ||
-            !S_ISREG (status.st_mode) || (clear && unlinkat (file, entry->d_name, 0) == 0))
+            !S_ISREG (status.st_mode))
             continue;
         bytes += (uint64_t) status.st_blocks * 512;
     }
@@ -215,7 +214,7 @@ static uint64_t s_size (int parent, const char *name, bool clear)
     return bytes;
 }
 
-uint64_t folder_aside_bytes (const char *folder, bool clear)
+uint64_t folder_aside_bytes (const char *folder)
 {
     DIR *entries = opendir (folder);
     if (!entries)
@@ -224,7 +223,7 @@ uint64_t folder_aside_bytes (const char *folder, bool clear)
     struct dirent *entry;
     while ((entry = readdir (entries)))
         if (strncmp (entry->d_name, FOLDER_ASIDE, strlen (FOLDER_ASIDE)) == 0)
-            bytes += s_size (dirfd (entries), entry->d_name, clear);
+            bytes += s_size (dirfd (entries), entry->d_name);
     closedir (entries);
     return bytes;
 }

@@ -51,8 +51,7 @@ void folder_delete (const char *folder);
 /*  The number of subfolders that were moved aside. */
 size_t folder_asides (const char *folder);
 
-/*  The bytes of the files in them; `clear` deletes the files first. The empty subfolders stay, so
- *  the operator still sees how often a store was lost. */
-uint64_t folder_aside_bytes (const char *folder, bool clear);
+/*  The bytes of the files in them. */
+uint64_t folder_aside_bytes (const char *folder);
 
 #endif

@@ -5,37 +5,6 @@
 
 #define LOG_COPIES 3u /* log bytes for each written byte: old, new and overhead */
 
-/*  Whether this node has all its data again, and each partition has another complete owner. Files
- *  that were moved aside are then redundant. A single node has no other copy. */
-static bool s_is_whole (const replica_t *self)
-{
-    const ring_t *ring = self->ring;
-    if (ring == NULL || !ring_heard (ring) || !ring_settled (ring))
-        return false;
-    for (uint32_t partition = 0; partition < ring_identity (ring)->partitions; partition++) {
-        bool shared = false;
-        for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++) {
-            uint64_t owner = ring_slot (ring, partition, slot)->owner;
-            shared =
-                shared || (owner != 0 && owner != ring_self (ring) && ring_reachable (ring, owner));
-        }
-        if (!shared || !ring_calm (ring, partition))
-            return false;
-    }
-    return true;
-}
-
-/*  Asks the monitor to delete the files that were moved aside, if they are redundant and the disk
- *  is nearly full. */
-static void s_delete_aside (const replica_t *self, effects_t *effects)
-{
-    if (!self->read_only || self->aside == 0 || !s_is_whole (self))
-        return;
-    message_t *message = message_new (MESSAGE_delete_aside);
-    message->delete_aside.bytes = self->aside;
-    effects_send_here (effects, ROLE_MONITOR, &message);
-}
-
 void disk_space_announce (const replica_t *self, level_t level, const char *name, const char *text,
                           uint64_t wall_ms, effects_t *effects)
 {
@@ -66,7 +35,7 @@ static void s_set_read_only (replica_t *self, bool full, uint64_t wall_ms, effec
         snprintf (text, sizeof text,
                   "the disk is nearly full (%s%llu MB free): writes are refused until %llu MB are "
                   "free; the folders aside-* in the data folder take %llu MB: move them to another "
-                  "disk (this node empties them only after it has fetched all its data again)",
+                  "disk, since they may have the only copy of some writes",
                   estimated, (unsigned long long) (s_left (self) >> 20),
                   (unsigned long long) resume >> 20, (unsigned long long) (self->aside >> 20));
     else if (full)
@@ -106,7 +75,6 @@ void disk_space_measured (replica_t *self, const host_stats_t *host, uint64_t wa
     bool full = host->disk_free < least && !s_has_spare (self);
     if (full != self->read_only)
         s_set_read_only (self, full, wall_ms, effects);
-    s_delete_aside (self, effects);
 }
 
 void disk_space_count (replica_t *self, uint64_t wall_ms, effects_t *effects)

@@ -1,9 +1,8 @@
 /*  disk_space.h - refuses writes before the disk is full, because a full disk breaks the store, and
  *  allows them again when there is space. Deletes go on, since they make that space.
  *
- *  A store that was moved aside (actors/runtime/node.c) can be the only copy of some data. Its
- *  files are deleted when the disk is nearly full, this node has all its data again, and other
- *  nodes have it too. Until then the log names the files that take the space.
+ *  A store that was moved aside (actors/runtime/node.c) can be the only copy of some data. So the
+ *  log names its files, and only an operator deletes them.
  */
 #ifndef CARTWHEEL_DISK_SPACE_H
 #define CARTWHEEL_DISK_SPACE_H

@@ -165,19 +165,6 @@ static void s_send_events (const monitor_t *self, const delegated_t *delegated, 
     effects_send_here (effects, ROLE_COORDINATOR, &message);
 }
 
-/*  This node has all its data again, and needs the room. */
-static void s_delete_aside (monitor_t *self, effects_t *effects)
-{
-    uint64_t before = folder_aside_bytes (self->folder, false);
-    self->aside = folder_aside_bytes (self->folder, true);
-    if (self->aside < before)
-        effects_log (effects, LEVEL_NOTICE,
-                     "the disk was nearly full: %" PRIu64
-                     " MB of old files (aside-*) in %.512s were deleted; this node and others have "
-                     "all their data",
-                     (before - self->aside) >> 20, self->folder);
-}
-
 static void s_message (monitor_t *self, const event_t *event, effects_t *effects)
 {
     const message_t *message = event->message;
@@ -190,8 +177,6 @@ static void s_message (monitor_t *self, const event_t *event, effects_t *effects
         }
     } else if (message->type == MESSAGE_delegated)
         s_send_events (self, &message->delegated, effects);
-    else if (message->type == MESSAGE_delete_aside)
-        s_delete_aside (self, effects);
 }
 
 /* ---- the machine ---- */
@@ -210,7 +195,7 @@ static void s_measure (monitor_t *self, effects_t *effects)
         .rss = host_rss (),
         .disk = host_disk (self->folder),
         .disk_free = folder_free_bytes (self->folder),
-        .aside = folder_aside_bytes (self->folder, false),
+        .aside = folder_aside_bytes (self->folder),
     };
     s_tell (ROLE_COORDINATOR, &host, effects);
     s_tell (ROLE_REPLICA, &host, effects);

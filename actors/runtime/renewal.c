@@ -117,7 +117,7 @@ int renewal_resume (const config_t *config, const log_t *log, char *why)
 static void s_check_aside_space (const config_t *config, const log_t *log)
 {
     uint64_t free_bytes = folder_free_bytes (config->data);
-    uint64_t bytes = folder_aside_bytes (config->data, false);
+    uint64_t bytes = folder_aside_bytes (config->data);
     char text[LIMIT_SENTENCE_BYTES];
     if (free_bytes >= bytes + LIMIT_DISK_RESERVE_BYTES)
         return;

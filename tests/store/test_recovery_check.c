@@ -150,17 +150,15 @@ Test (recovery_check, what_is_set_aside_is_out_of_the_way)
     folder_remove (folder);
 }
 
-Test (recovery_check, what_is_set_aside_can_be_cleared_and_is_still_counted)
+Test (recovery_check, what_is_set_aside_is_measured_and_counted)
 {
     char folder[FOLDER_PATH_BYTES], name[64];
     bdb_rig_make (folder);
-    cr_assert_eq (folder_aside_bytes (folder, true), 0);
+    cr_assert_eq (folder_aside_bytes (folder), 0);
     cr_assert_eq (folder_aside (folder, name, sizeof name), 0);
     store_t *store = bdb_rig_open (folder);
     store_destroy (&store);
-    cr_assert_gt (folder_aside_bytes (folder, false), 50000);
-    cr_assert_eq (folder_aside_bytes (folder, true), 0);
-    cr_assert_eq (folder_aside_bytes (folder, false), 0);
+    cr_assert_gt (folder_aside_bytes (folder), 50000);
     cr_assert_eq (folder_asides (folder), 1, "a disk that breaks again is to be looked at");
     store = bdb_rig_open (folder);
     store_destroy (&store);

@@ -8,45 +8,16 @@ static void s_disk_free (rig_t *rig, uint64_t mb)
     drive_message (&rig->drive, 0, ROLE_MONITOR, host);
 }
 
-/*  Delivers a ring of three nodes with slot 0 in `phase`. With `alone`, other slots are vacant. */
-static void s_table (rig_t *rig, slot_phase_t phase, bool heard, bool alone)
-{
-    message_t *message = drive_snapshot (&rig->settings, 3);
-    snapshot_t *snapshot = &message->snapshot;
-    snapshot->slots.items[0].phase = (uint8_t) phase;
-    for (size_t i = 1; i < 3 && alone; i++)
-        snapshot->slots.items[i].owner = 0;
-    snapshot->settled = true;
-    snapshot->heard = heard;
-    snapshot->version = ring_sum (snapshot);
-    drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
-}
-
-static bool s_tidies (rig_t *rig, uint64_t free_mb, uint64_t aside)
-{
-    message_t *host = message_new (MESSAGE_host_stats);
-    host->host_stats.disk_free = free_mb << 20;
-    host->host_stats.aside = aside;
-    drive_message (&rig->drive, 0, ROLE_MONITOR, host);
-    return drive_sent_count (&rig->drive, MESSAGE_delete_aside) > 0;
-}
-
-Test (disk_space, what_was_moved_aside_goes_when_it_is_in_the_way_and_of_no_use)
+Test (disk_space, what_was_moved_aside_is_named_when_it_is_in_the_way)
 {
     rig_t rig;
     rig_open (&rig, DURABILITY_BATCH);
-    s_table (&rig, SLOT_REBUILD, true, false);
-    cr_assert_not (s_tidies (&rig, 50, 5 << 20));
+    message_t *host = message_new (MESSAGE_host_stats);
+    host->host_stats.disk_free = 50 << 20;
+    host->host_stats.aside = 5 << 20;
+    drive_message (&rig.drive, 0, ROLE_MONITOR, host);
     effect_t *log = drive_effect (&rig.drive, EFFECT_LOG);
     cr_assert_not_null (strstr (log->text, "aside-* in the data folder take 5 MB: move them"));
-    s_table (&rig, SLOT_READY, false, false);
-    cr_assert_not (s_tidies (&rig, 50, 5 << 20), "somebody's table may have more");
-    s_table (&rig, SLOT_READY, true, true);
-    cr_assert_not (s_tidies (&rig, 50, 5 << 20), "nobody else has it");
-    s_table (&rig, SLOT_READY, true, false);
-    cr_assert (s_tidies (&rig, 50, 5 << 20));
-    cr_assert_not (s_tidies (&rig, 50, 0));
-    cr_assert_not (s_tidies (&rig, 2000, 5 << 20), "there is room");
     rig_close (&rig);
 }
 

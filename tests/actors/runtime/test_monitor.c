@@ -101,7 +101,7 @@ Test (monitor, the_machine_is_told_at_once_and_each_interval)
     s_clear (&rig);
 }
 
-Test (monitor, what_was_moved_aside_is_told_and_deleted_when_it_may_go)
+Test (monitor, what_was_moved_aside_is_measured)
 {
     rig_t rig;
     s_init (&rig, false);
@@ -112,14 +112,10 @@ Test (monitor, what_was_moved_aside_is_told_and_deleted_when_it_may_go)
     s_step (&rig, EVENT_START);
     cr_assert_gt (rig.effects.items[0].message->host_stats.aside, 0);
     effects_reset (&rig.effects);
-    message_t *message = message_new (MESSAGE_delete_aside);
-    event_t event = {.kind = EVENT_MESSAGE, .now_us = rig.now_us, .message = message};
-    monitor_role.step (rig.core, &event, &rig.effects);
-    message_destroy (&message);
+    folder_remove (path);
     rig.now_us += 1000000;
     s_step (&rig, EVENT_TICK);
     cr_assert_eq (rig.effects.items[0].message->host_stats.aside, 0);
-    rmdir (path);
     s_clear (&rig);
 }
 
