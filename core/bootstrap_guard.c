@@ -94,6 +94,15 @@ void bootstrap_guard_take (bootstrap_guard_t *self, const settings_t *settings,
         self->told_us = now_us;
 }
 
+void bootstrap_guard_overhear (bootstrap_guard_t *self, const settings_t *settings,
+                               const hello_t *hello, uint64_t now_us)
+{
+    outlook_t outlook = bootstrap_guard_outlook (hello);
+    if (bytes_equal (hello->cluster_name, bytes_text (settings->cluster)) &&
+        (outlook == OUTLOOK_TOLD || outlook == OUTLOOK_UNSURE))
+        self->told_us = now_us;
+}
+
 bool bootstrap_guard_knows_cluster (const bootstrap_guard_t *self)
 {
     return self->count > 0 || self->data_aside;

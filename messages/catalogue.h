@@ -435,7 +435,7 @@
     MESSAGE (greeting, ARRAY)              \
     MESSAGE (refusal, ARRAY)               \
     MESSAGE (ask_join, ARRAY)              \
-    MESSAGE (welcome, ARRAY)               \
+    MESSAGE (welcome, TAILED)              \
     MESSAGE (probe, TAILED)                \
     MESSAGE (probe_reply, TAILED)          \
     MESSAGE (digest, ARRAY)                \
@@ -487,7 +487,6 @@
     MESSAGE (allowed_keys, ARRAY)          \
     MESSAGE (delegated, ARRAY)             \
     MESSAGE (delegated_reply, ARRAY)       \
-    MESSAGE (delete_aside, ARRAY)          \
     MESSAGE (use_capabilities, ARRAY)      \
     MESSAGE (no_cluster, ARRAY)
 

@@ -122,10 +122,13 @@
     R (hello, hello)                                                    \
     R (member, member)
 
+/*  If the receiver gets a member's id: its partitions without another known copy (last_copy.h). */
+#define TAIL_welcome(F, L, R) F (U32, last_copies, 0, LIMIT_PARTITIONS_COUNT)
 #define FIELDS_welcome(F, L, R)                                                 \
     R (hello, hello)                                                            \
     R (identity, identity) /* the cluster's; `node` is the receiver's new id */ \
-    L (member, members, LIMIT_MEMBERS_COUNT)
+    L (member, members, LIMIT_MEMBERS_COUNT)                                    \
+    TAIL_welcome (F, L, R)
 
 #define FIELDS_confirm_down(F, L, R) /* asks whether a member to be removed is reachable */ \
     F (U64, node, 0, UINT64_MAX)                                                            \

@@ -41,7 +41,4 @@
     F (U64, disk_p99, 0, UINT64_MAX)                                                               \
     F (U64, disk_p999, 0, UINT64_MAX)
 
-#define FIELDS_delete_aside(F, L, R) /* replica -> monitor: delete the files moved aside */ \
-    F (U64, bytes, 0, UINT64_MAX)
-
 #endif

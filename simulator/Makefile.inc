@@ -35,7 +35,8 @@ libsimulator_a_SOURCES += \
 	%D%/trace.c %D%/trace.h \
 	%D%/transfer_faults.c %D%/transfer_faults.h \
 	%D%/trial.c %D%/trial.h \
-	%D%/trial_clients.c %D%/trial_clients.h
+	%D%/trial_clients.c %D%/trial_clients.h \
+	%D%/wrong_folders.c %D%/wrong_folders.h
 EXTRA_DIST += \
 	%D%/README.md
 

@@ -302,3 +302,27 @@ bool directed_lost_giver (scenario_t *self)
     scenario_pace (self);
     return true;
 }
+
+bool directed_wrong_folders (scenario_t *self)
+{
+    static const fault_t wires[] = {FAULT_LOSS, FAULT_DUPLICATE, FAULT_REORDER};
+    rng_t rng;
+    rng_seed (&rng, self->seed ^ 0x77726f6e67);
+    scenario_drop_faults (self);
+    s_keep_three (self);
+    self->wrong_folders = true;
+    self->reconfigs_count = 0;
+    self->nodes_count = self->first_count = (uint32_t) scenario_between (&rng, 4, 6);
+    self->settings.n = (uint8_t) scenario_between (&rng, 1, 3);
+    if (self->settings.n == 1)
+        self->settings.r = self->settings.w = 1;
+    else
+        scenario_set_fault (self, FAULT_WIPE, 4000000, 2000000);
+    for (size_t i = 0; i < sizeof wires / sizeof wires[0]; i++) {
+        self->on[wires[i]] = rng_below (&rng, 2);
+        self->rate[wires[i]] = self->on[wires[i]] ? 20000 : 0;
+    }
+    self->ops_count = self->ops_given ? self->ops_count : 100;
+    scenario_pace (self);
+    return true;
+}

@@ -42,5 +42,7 @@ bool directed_salvage (scenario_t *self);
 bool directed_large (scenario_t *self);
 /*  Nodes join, and those that give them slots lose their disks (transfer_faults.h). */
 bool directed_lost_giver (scenario_t *self);
+/*  Disks are lost one at a time, and no operator accepts a loss. Then wrong_folders.h plays. */
+bool directed_wrong_folders (scenario_t *self);
 
 #endif

@@ -268,6 +268,8 @@ void disk_faults_put_aside (sim_t *sim, node_t *self, const char *why)
 {
     trace_say (&sim->trace, sim->now_us, "node%zu puts its folder aside: %s", self->index + 1, why);
     sim->score.asides++;
+    if (self->foreign)
+        sim_fail (sim, "older-copy", "node%zu empties a copy to take a place", self->index + 1);
     if (!self->restored && !self->clone)
         sim_fail (sim, "identity", "node%zu puts a sound folder aside: %s", self->index + 1, why);
     bool restored = self->restored;

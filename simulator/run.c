@@ -23,6 +23,7 @@
 #include "stub_roles.h"
 #include "simulator/checkers/ownership.h"
 #include "region_operator.h"
+#include "wrong_folders.h"
 
 #define START_US 1000000000u /* machines have been running for a while */
 #define WALL_MS 1700000000000u
@@ -219,5 +220,7 @@ void sim_run (sim_t *self)
         sim_pass (self, self->now_us + 100000, false);
         lost_disks_settle (self);
     }
+    if (self->plan.wrong_folders)
+        wrong_folders_play (self);
     sim_conclude (self);
 }

@@ -120,6 +120,7 @@ typedef struct {
     bool split_brain; /* split_brain.h */
     bool duplicate_name; /* duplicate_name.h */
     bool double_removal; /* double_removal.h */
+    bool wrong_folders;  /* wrong_folders.h */
     /* The longest commit or flush on disks that are always slow; 0: they are not. */
     uint32_t sluggish_us;
     bool reads_off;     /* clients do not read, so only anti-entropy repairs */

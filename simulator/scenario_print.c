@@ -42,6 +42,7 @@ void scenario_print (const scenario_t *self)
         : self->split_brain     ? ", split-brain"
         : self->duplicate_name  ? ", duplicate-name"
         : self->double_removal  ? ", double-removal"
+        : self->wrong_folders   ? ", wrong-folders"
         : self->sluggish_us > 0 ? ", sluggish disks"
                                 : "",
         self->split_us / 1e6, self->early_us / 1e6);

@@ -136,7 +136,7 @@ static void s_send (sim_t *sim, node_t *self, role_id_t from, effect_t *effect)
                                      .nonce = self->nonce,
                                      .clock_ms = sim_node_now_us (sim, self) / 1000};
     trace_send (&sim->trace, sim->now_us, self->index, from, to->index, effect->to.role, message);
-    if (!sim->plan.prepared)
+    if (!sim->plan.prepared && !self->foreign)
         s_check_sent (sim, self, from, to, effect);
     self->sent[from] += !here;
     if (here && message->type == MESSAGE_snapshot)
@@ -153,7 +153,7 @@ static void s_send (sim_t *sim, node_t *self, role_id_t from, effect_t *effect)
 /*  Whether an actor of the node may end its process. */
 static bool s_may_halt (const node_t *self)
 {
-    return self->clone || self->standing >= STANDING_DEAD || self->broken;
+    return self->clone || self->foreign || self->standing >= STANDING_DEAD || self->broken;
 }
 
 static void s_carry_out (sim_t *sim, node_t *self, role_id_t role, effect_t *effect)
@@ -172,7 +172,7 @@ static void s_carry_out (sim_t *sim, node_t *self, role_id_t role, effect_t *eff
         if (!s_may_halt (self))
             sim_fail (sim, "contract", "node%zu halts without a cause: %s", self->index + 1,
                       effect->text);
-        if (self->clone || self->standing >= STANDING_DEAD)
+        if (self->clone || self->foreign || self->standing >= STANDING_DEAD)
             sim_node_end (sim, self);
         else
             sim_node_kill (sim, self, FAULT_BROKEN_DISK);
@@ -284,7 +284,7 @@ static bool s_step (sim_t *sim, node_t *self, role_id_t role, event_t event)
     trace_event (&sim->trace, sim->now_us, self->index, role, &event);
     if (event.message && event.message->type == MESSAGE_snapshot)
         network_learn (sim, actor, &event.message->snapshot);
-    if (sim->plan.prepared) {
+    if (sim->plan.prepared || self->foreign) {
         actor->role->step (actor->core, &event, &sim->effects);
         s_watch_rest (sim, self, role, &event);
     } else

@@ -156,6 +156,7 @@ struct node {
     bool miscounted;          /* damage has changed a record of this folder behind its census */
     bool broken;              /* its disk fails the next commit or flush, or has */
     bool clone;
+    bool foreign; /* it runs on another folder, and only wrong_folders.h checks its steps */
     uint64_t lost_us;
     bool asked;        /* a request for the roots of its trees is open */
     unsigned disputes; /* replies with roots that differed from its store */

@@ -146,7 +146,8 @@ static bool s_mix (scenario_t *plan)
 
 /*  The turns add up to a prime, so each story meets each trait of scenario.c. */
 static const story_t s_stories[] = {
-    {"plain", 18, s_plain},
+    {"plain", 17, s_plain},
+    {"wrong-folders", 1, directed_wrong_folders},
     {"purges", 2, s_purges},
     {"members", 2, s_members},
     {"large", 1, directed_large},

@@ -18,6 +18,7 @@ libcore_a_SOURCES += \
 	%D%/join.c %D%/join.h \
 	%D%/join_merge.c %D%/join_merge.h \
 	%D%/join_reply.c %D%/join_reply.h \
+	%D%/last_copy.c %D%/last_copy.h \
 	%D%/merge.c %D%/merge.h \
 	%D%/neighbours.c %D%/neighbours.h \
 	%D%/placement.c %D%/placement.h \
@@ -32,6 +33,7 @@ libcore_a_SOURCES += \
 	%D%/replicas.c %D%/replicas.h \
 	%D%/slot_phase.c %D%/slot_phase.h \
 	%D%/stop_notice.c %D%/stop_notice.h \
+	%D%/strangers.c %D%/strangers.h \
 	%D%/timers.c %D%/timers.h \
 	%D%/transfers.c %D%/transfers.h \
 	%D%/upgrade.c %D%/upgrade.h

@@ -56,8 +56,12 @@ void bootstrap_forget (gossip_t *self)
 
 /* ---- founding ---- */
 
-/*  Whether this node may found a cluster: no seed stands before it. */
-static bool s_entitled (const gossip_t *self)
+bool bootstrap_seeks (const gossip_t *self)
+{
+    return self->phase == GOSSIP_FOUNDING || self->phase == GOSSIP_JOINING;
+}
+
+bool bootstrap_entitled (const gossip_t *self)
 {
     const settings_t *settings = &self->settings;
     return !settings->join_manual && (settings->seeds_count == 0 || gossip_is_seed (self, 0));
@@ -172,7 +176,7 @@ void bootstrap_persisted (gossip_t *self, effects_t *effects)
 
 void bootstrap_announce (const gossip_t *self, effects_t *effects)
 {
-    bool seeks = self->phase == GOSSIP_FOUNDING || self->phase == GOSSIP_JOINING;
+    bool seeks = bootstrap_seeks (self);
     if (!seeks && self->phase != GOSSIP_IDLE)
         return;
     message_t *message = message_new (MESSAGE_no_cluster);
@@ -201,17 +205,18 @@ static void s_begin (gossip_t *self, effects_t *effects)
         effects_log (effects, LEVEL_NOTICE,
                      "this node is in no cluster, and cluster/join is manual: it waits for "
                      "`cartwheel join`");
-    } else if (s_alone (self) && s_entitled (self) && !told)
+    } else if (s_alone (self) && bootstrap_entitled (self) && !told)
         s_found (self, effects);
     else
-        s_seek (self, s_entitled (self) && !told ? GOSSIP_FOUNDING : GOSSIP_JOINING, effects);
+        s_seek (self, bootstrap_entitled (self) && !told ? GOSSIP_FOUNDING : GOSSIP_JOINING,
+                effects);
 }
 
 void bootstrap_seek (gossip_t *self, bytes_t seed, effects_t *effects)
 {
     bytes_clear (&self->bootstrap.seed);
     self->bootstrap.seed = bytes_copy (seed.data, seed.size);
-    self->bootstrap.refused_us = 0;
+    self->bootstrap.refused_us = self->bootstrap.former = 0;
     bytes_clear (&self->bootstrap.target);
     s_seek (self, GOSSIP_JOINING, effects);
 }
@@ -256,6 +261,8 @@ void bootstrap_loaded (gossip_t *self, const load_rows_reply_t *loaded, effects_
     gossip_ask_stats (self, effects); /* so that the other roles have an answer at once */
     if (known && identity->cluster != 0) {
         bootstrap_guard_clear (&self->bootstrap.guard); /* the folder knows more */
+        self->bootstrap.former = 0;
+        self->bootstrap.returns = false;
         s_resume (self, loaded, effects);
     } else
         s_begin (self, effects);
@@ -359,7 +366,7 @@ void bootstrap_tick (gossip_t *self, effects_t *effects)
             bootstrap->next_us = self->now_us + GREET_US;
     } else if (self->phase == GOSSIP_FOUNDING)
         s_greet_seeds (self, effects);
-    else if (permitted && s_entitled (self) && bootstrap->seed.size == 0 &&
+    else if (permitted && bootstrap_entitled (self) && bootstrap->seed.size == 0 &&
              self->now_us - bootstrap->heard_us >= PATIENCE_US)
         s_seek (self, GOSSIP_FOUNDING, effects); /* the nodes that stood before this one are gone */
     else
@@ -368,8 +375,7 @@ void bootstrap_tick (gossip_t *self, effects_t *effects)
 
 uint64_t bootstrap_wake (const gossip_t *self)
 {
-    bool waits = self->phase == GOSSIP_FOUNDING || self->phase == GOSSIP_JOINING;
-    return waits ? self->bootstrap.next_us : UINT64_MAX;
+    return bootstrap_seeks (self) ? self->bootstrap.next_us : UINT64_MAX;
 }
 
 void bootstrap_echo (gossip_t *self, const greet_t *greet, effects_t *effects)
@@ -382,21 +388,25 @@ void bootstrap_echo (gossip_t *self, const greet_t *greet, effects_t *effects)
     effects_log (effects, LEVEL_NOTICE, "the seed %s is this node", self->settings.seeds[index]);
     bool unanswered = bootstrap->heard_us == bootstrap->since_us &&
                       !bootstrap_guard_knows_cluster (&bootstrap->guard);
-    if (self->phase == GOSSIP_JOINING && index == 0 && s_entitled (self) && unanswered &&
+    if (self->phase == GOSSIP_JOINING && index == 0 && bootstrap_entitled (self) && unanswered &&
         bootstrap->seed.size == 0)
         s_seek (self, GOSSIP_FOUNDING, effects);
 }
 
-void bootstrap_listen (gossip_t *self, const hello_t *hello)
+void bootstrap_listen (gossip_t *self, const hello_t *hello, bool told)
 {
-    if (self->phase == GOSSIP_FOUNDING || self->phase == GOSSIP_JOINING)
+    if (!bootstrap_seeks (self))
+        return;
+    if (told)
         bootstrap_guard_take (&self->bootstrap.guard, &self->settings, hello, self->now_us);
+    else
+        bootstrap_guard_overhear (&self->bootstrap.guard, &self->settings, hello, self->now_us);
 }
 
 void bootstrap_hear (gossip_t *self, const hello_t *hello, effects_t *effects)
 {
     bootstrap_t *bootstrap = &self->bootstrap;
-    if (self->phase != GOSSIP_FOUNDING && self->phase != GOSSIP_JOINING)
+    if (!bootstrap_seeks (self))
         return;
     bool lower =
         hello->founding && bytes_compare (hello->gossip, bytes_text (self->settings.gossip)) < 0;

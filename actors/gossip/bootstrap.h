@@ -32,8 +32,17 @@ typedef struct {
     bootstrap_guard_t guard; /* nodes that told it of a cluster */
     bool refused;            /* a node has refused the present attempt */
     bool own_seeds[LIMIT_SEEDS_COUNT]; /* a greeting to that seed has come back to this process */
-    bool returns; /* its folder was put aside: to the other nodes it is a member */
+    bool returns;         /* its folder was put aside: to the other nodes it is a member */
+    uint64_t former;      /* the cluster of that folder; 0: unknown, or any will do */
+    uint64_t inquired;    /* the cluster that got the last inquiry (strangers.h) */
+    uint64_t inquire_us;  /* no further one is sent before */
+    uint64_t declined_us; /* since when it declines welcomes (last_copy.h); 0: it does not */
 } bootstrap_t;
+
+/*  Whether this node may found a cluster: no seed stands before it. */
+bool bootstrap_entitled (const gossip_t *self);
+/*  Whether it looks for a cluster now. */
+bool bootstrap_seeks (const gossip_t *self);
 
 /*  The replica has sent what the folder holds. */
 void bootstrap_loaded (gossip_t *self, const load_rows_reply_t *loaded, effects_t *effects);
@@ -50,9 +59,9 @@ void bootstrap_announce (const gossip_t *self, effects_t *effects);
  *  name server could tell that of a wildcard listener or a forwarded port. The node still greets
  *  the seed, because a name may stand for several nodes. */
 void bootstrap_echo (gossip_t *self, const greet_t *greet, effects_t *effects);
-/*  A hello came from another node, whose settings may differ. */
-void bootstrap_listen (gossip_t *self, const hello_t *hello);
-/*  A greeting came from a node whose settings agree. */
+/*  A hello came from another node, whose settings may differ. `told`: by strangers_told. */
+void bootstrap_listen (gossip_t *self, const hello_t *hello, bool told);
+/*  A greeting came from a node whose settings agree, and whose cluster is no stranger. */
 void bootstrap_hear (gossip_t *self, const hello_t *hello, effects_t *effects);
 /*  Sends a request to join to the member at that endpoint. */
 void bootstrap_ask (gossip_t *self, bytes_t endpoint, effects_t *effects);

@@ -237,13 +237,14 @@ bool failure_detector_heard_living (const failure_detector_t *self)
     return true;
 }
 
-void failure_detector_listen (failure_detector_t *self, uint64_t node)
+void failure_detector_listen (failure_detector_t *self, uint64_t node, uint64_t now_us)
 {
     watched_peer_t *peer = s_find (self, node);
     if (peer == NULL)
         return;
     self->unheard -= !peer->heard;
     peer->heard = true;
+    peer->shown_us = now_us;
 }
 
 void failure_detector_unhear (failure_detector_t *self)

@@ -42,6 +42,7 @@ typedef struct {
     bool reported;         /* it reported whether it holds a record, ... */
     bool data;             /* ... and it does, or may */
     bool heard;            /* it sent a digest of its table, which had no row that ours lacks */
+    uint64_t shown_us;     /* when it last did; 0: never */
     uint8_t refuses;       /* which data it has no space for: REFUSES_ bits of ring.h */
     uint64_t capabilities; /* what it knows and uses (core/capabilities.h) */
     uint32_t release;      /* of its program (core/release.h); 0: not known */
@@ -109,7 +110,7 @@ void failure_detector_set_release (failure_detector_t *self, uint64_t node, uint
 bool failure_detector_all_reachable (const failure_detector_t *self);
 /*  Whether all members are `heard`; sets it for one; clears it for all. */
 bool failure_detector_heard (const failure_detector_t *self);
-void failure_detector_listen (failure_detector_t *self, uint64_t node);
+void failure_detector_listen (failure_detector_t *self, uint64_t node, uint64_t now_us);
 void failure_detector_unhear (failure_detector_t *self);
 /*  Whether all members are `heard`, except those that were found down. */
 bool failure_detector_heard_living (const failure_detector_t *self);

@@ -42,6 +42,9 @@ static void *gossip_create (const setup_t *setup)
         self->bootstrap.returns =
             bootstrap_guard_inherit (&self->bootstrap.guard, &self->settings, setup->former);
     self->bootstrap.guard.data_aside = self->bootstrap.returns && setup->data_aside;
+    if (self->bootstrap.returns && setup->former->identity.node != 0)
+        self->bootstrap.former = setup->former->identity.cluster;
+    self->settings.lose_data |= setup->volatile_store; /* no folder can come back */
     self->public_key = bytes_copy (setup->public_key.data, setup->public_key.size);
     self->wake_us = self->placement.due_us = UINT64_MAX;
     failure_detector_init (&self->detector);
@@ -249,7 +252,7 @@ static void s_message (gossip_t *self, const message_t *message, effects_t *effe
         if (message->origin.nonce == self->nonce)
             bootstrap_echo (self, &message->greet, effects);
         else
-            join_greet (self, &message->greet.hello, message->origin.nonce, effects);
+            join_greet (self, &message->greet.hello, message, effects);
         break;
     case MESSAGE_greeting: join_greeting (self, message, effects); break;
     case MESSAGE_ask_join: join_ask (self, message, effects); break;

@@ -51,6 +51,16 @@ bool gossip_is_own (const gossip_t *self, bytes_t endpoint)
     return bytes_equal (endpoint, bytes_text (self->settings.gossip));
 }
 
+bool gossip_had_endpoint (const gossip_t *self, bytes_t endpoint)
+{
+    for (size_t i = 0; i < self->table.members_count; i++) {
+        const member_t *row = &self->table.members[i].newest;
+        if (row->node != self->node && bytes_equal (row->gossip, endpoint))
+            return true;
+    }
+    return false;
+}
+
 bool gossip_is_seed (const gossip_t *self, size_t index)
 {
     return self->bootstrap.own_seeds[index] ||

@@ -128,6 +128,8 @@ bytes_t gossip_region (const gossip_t *self);
 bool gossip_is_near (const gossip_t *self, const member_t *row);
 /*  Whether a gossip endpoint is this node's own. */
 bool gossip_is_own (const gossip_t *self, bytes_t endpoint);
+/*  Whether another node of the table, present or former, has this gossip endpoint. */
+bool gossip_had_endpoint (const gossip_t *self, bytes_t endpoint);
 /*  Whether the seed of that index is this node, also under another name (bootstrap_echo). */
 bool gossip_is_seed (const gossip_t *self, size_t index);
 /*  Whether no seed is another node. */

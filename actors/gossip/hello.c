@@ -126,7 +126,8 @@ void hello_greet (const gossip_t *self, bytes_t endpoint, effects_t *effects)
 
 void hello_greet_seed (const gossip_t *self, size_t index, effects_t *effects)
 {
-    s_greet (self, bytes_text (self->settings.seeds[index]), index + 1, effects);
+    bytes_t seed = bytes_text (self->settings.seeds[index]);
+    s_greet (self, seed, gossip_had_endpoint (self, seed) ? 0 : index + 1, effects);
 }
 
 void hello_answer (const gossip_t *self, const hello_t *hello, effects_t *effects)

@@ -7,6 +7,7 @@
 #include "gossip_state.h"
 #include "messages/memory.h"
 #include "core/capabilities.h"
+#include "core/hash.h"
 #include "hello.h"
 #include "horizon.h"
 #include "removal.h"
@@ -54,6 +55,7 @@ void incarnation_renew (gossip_t *self)
     if (s_renew (&own.gossip, bytes_text (self->settings.gossip))) {
         changed = true;
         bytes_clear (&self->incarnation.rival);
+        self->incarnation.origin = hash_bytes (former);
         self->incarnation.rival = bytes_take (&former);
     }
     bytes_clear (&former);
@@ -177,12 +179,28 @@ static bool s_is_replicated (const gossip_t *self)
     return (shown.time > stored.time ? shown.n : stored.n) > 1;
 }
 
+/*  This folder is an older copy, and the member last ran at `there`. */
+static void s_stay_out (gossip_t *self, bytes_t there, effects_t *effects)
+{
+    char text[LIMIT_SENTENCE_BYTES];
+    snprintf (text, sizeof text,
+              "the data folder is an older copy of %s, which last ran at %.*s, so this node does "
+              "not take its place. To read the copy, run `cartwheeld --export`. If the newer "
+              "folder is lost, start this node once with --lose-data",
+              self->settings.name, HELLO_TEXT (there));
+    gossip_halt (self, effects, text);
+}
+
 /*  All answers have come, or their time is over. */
 static void s_conclude (gossip_t *self, effects_t *effects)
 {
     const incarnation_t *incarnation = &self->incarnation;
     bool outdated = incarnation->boots >= self->boots;
     bool old = outdated || incarnation->older;
+    if (old && incarnation->elsewhere && !self->settings.lose_data) {
+        s_stay_out (self, incarnation->rival, effects);
+        return;
+    }
     if (old && s_is_replicated (self)) {
         s_put_aside (self, outdated, effects);
         return;
@@ -191,7 +209,9 @@ static void s_conclude (gossip_t *self, effects_t *effects)
         s_amend (self, effects);
         s_reclaim (self);
     }
+    uint64_t origin = incarnation->origin;
     incarnation_clear (self);
+    self->incarnation.origin = origin;
     gossip_serve (self);
 }
 
@@ -258,6 +278,9 @@ static void s_compare (gossip_t *self, const greeting_t *greeting)
     uint64_t nonce = greeting->you.items[0].nonce;
     if (nonce != 0 && nonce == incarnation->former && greeting->mark > incarnation->found)
         incarnation->older = true;
+    incarnation->elsewhere |= !gossip_is_own (self, greeting->you.items[0].gossip);
+    if (gossip_had_endpoint (self, greeting->hello.gossip)) /* else it may be a copy too */
+        incarnation->origin = 0;
 }
 
 void incarnation_shown (gossip_t *self, const message_t *greeting, effects_t *effects)
@@ -331,6 +354,11 @@ void incarnation_row (gossip_t *self, const message_t *message, const member_t *
     }
     if (!foreign && own->newest.exclusions.count > 0) { /* other members had removed this node */
         s_rise (self, row->version);
+        return;
+    }
+    if (later && hash_bytes (row->gossip) == self->incarnation.origin &&
+        !self->settings.lose_data) {
+        s_stay_out (self, row->gossip, effects);
         return;
     }
     s_complain (self, message, row, effects);

@@ -5,7 +5,8 @@
  *  last. If that was a later one, the folder is an older copy: it is put aside before the node
  *  serves any request. If this turns out later, all slots of the node are rebuilt in place.
  *
- *  If two processes of one node run at once, the younger one ends.
+ *  An older copy at another address ends instead: the real folder may still be where it was. If two
+ *  processes of one node run at once, the younger one ends.
  *
  *  A copy from the time of the folder's last process is found by store_mark: each process tells the
  *  other members how far its store has come on disk. The first member that answers reports what it
@@ -31,6 +32,9 @@ typedef struct {
     uint64_t former;   /* nonce of the folder's last process; 0: none */
     uint64_t found;    /* store_mark, when this process opened the store */
     bool older;        /* a member was told a higher mark by the folder's last process */
+    bool elsewhere;    /* a member knows this node under another address */
+    /* The hash of the address from which the folder has moved, until a member has checked it. */
+    uint64_t origin;
     replication_t replication; /* the newest in this node's rows at other members */
 } incarnation_t;
 

@@ -11,7 +11,9 @@
 #include "upgrade.h"
 #include "hello.h"
 #include "horizon.h"
+#include "last_copy.h"
 #include "removal.h"
+#include "strangers.h"
 #include "core/ring.h"
 
 #define CONFLICT_US \
@@ -108,23 +110,40 @@ static bool s_hears (const gossip_t *self, const hello_t *hello)
     return self->node != 0 && self->phase != GOSSIP_DISSOLVING && hello_valid (hello);
 }
 
-void join_greet (gossip_t *self, const hello_t *hello, uint64_t nonce, effects_t *effects)
+/*  Takes a hello that is no reason to leave a cluster, but may be one to join its cluster. */
+static void s_consider (gossip_t *self, const hello_t *hello, bool told, effects_t *effects)
+{
+    if (told || hello->cluster == 0)
+        bootstrap_hear (self, hello, effects);
+    strangers_inquire (self, hello, effects);
+    bool stays = self->table.members_count > 1 && s_meet (self, hello) == MEET_YIELD;
+    if (stays && gossip_may_complain (self, bytes_text ("stranger")))
+        effects_log (effects, LEVEL_WARNING,
+                     "%.*s (%.*s) is in another cluster of this name, which this node was not told "
+                     "to join: an address of a dead member may be in use again. To join it, run "
+                     "`cartwheel join --merge %.*s` at each node of this cluster",
+                     HELLO_TEXT (hello->name), HELLO_TEXT (hello->gossip),
+                     HELLO_TEXT (hello->gossip));
+}
+
+void join_greet (gossip_t *self, const hello_t *hello, const message_t *message, effects_t *effects)
 {
     char why[LIMIT_SENTENCE_BYTES];
     if (!s_hears (self, hello) || join_merge_greeted (self, hello, effects))
         return;
-    bootstrap_listen (self, hello);
+    bool told = strangers_told (self, hello, message);
+    bootstrap_listen (self, hello, told);
     if (hello->node == self->node)
-        incarnation_meet (self, hello, nonce, true, effects);
+        incarnation_meet (self, hello, message->origin.nonce, true, effects);
     else if (hello_differs (self, hello, why))
         hello_refuse (self, hello, false, why, effects);
     else if (s_meet (self, hello) == MEET_RIVAL) {
         s_advise (self, hello, why);
         hello_refuse (self, hello, false, why, effects);
-    } else if (s_meet (self, hello) == MEET_YIELD)
+    } else if (s_meet (self, hello) == MEET_YIELD && told)
         bootstrap_dissolve (self, hello, effects);
     else if (!removal_refuse (self, hello, effects) && !upgrade_refuse (self, hello, effects)) {
-        bootstrap_hear (self, hello, effects);
+        s_consider (self, hello, told, effects);
         s_check_gossip (self, hello, effects);
         hello_answer (self, hello, effects);
     }
@@ -172,16 +191,17 @@ void join_greeting (gossip_t *self, const message_t *message, effects_t *effects
     char why[LIMIT_SENTENCE_BYTES];
     if (!s_hears (self, hello) || join_merge_greeting (self, hello, effects))
         return;
-    bootstrap_listen (self, hello);
+    bool told = strangers_told (self, hello, message);
+    bootstrap_listen (self, hello, told);
     if (hello->node == self->node)
         incarnation_meet (self, hello, message->origin.nonce, false, effects);
     else if (hello_differs (self, hello, why)) {
         if (gossip_may_complain (self, hello->gossip))
             effects_log (effects, LEVEL_WARNING, "%s", why);
-    } else if (s_meet (self, hello) == MEET_YIELD)
+    } else if (s_meet (self, hello) == MEET_YIELD && told)
         bootstrap_dissolve (self, hello, effects);
-    else if (s_meet (self, hello) == MEET_FRIEND) {
-        bootstrap_hear (self, hello, effects);
+    else if (s_meet (self, hello) != MEET_RIVAL) {
+        s_consider (self, hello, told, effects);
         incarnation_shown (self, message, effects);
         s_prove (self, message);
         /* A member that has left would get the answer each time, so it sends no digest. */
@@ -233,13 +253,15 @@ static bool s_ask_valid (const ask_join_t *ask)
            bytes_equal (ask->member.gossip, ask->hello.gossip);
 }
 
-static void s_welcome (gossip_t *self, const member_t *guest, bytes_t endpoint, effects_t *effects)
+static void s_welcome (gossip_t *self, const member_t *guest, bytes_t endpoint,
+                       uint32_t last_copies, effects_t *effects)
 {
     message_t *message = message_new (MESSAGE_welcome);
     welcome_t *welcome = &message->welcome;
     hello_fill (self, &welcome->hello);
     codec_copy (&identity_schema, &self->table.identity, &welcome->identity);
     welcome->identity.node = guest->node;
+    welcome->last_copies = last_copies;
     welcome->members.items = memory_new (WELCOME_MEMBERS, sizeof (member_t));
     codec_copy (&member_schema, guest, &welcome->members.items[welcome->members.count++]);
     for (size_t i = 0; i < self->table.members_count; i++) {
@@ -270,11 +292,12 @@ static void s_decide_name (gossip_t *self, const hello_t *hello, const member_t 
         hello_refuse (self, hello, true, why, effects);
         return;
     }
-    if (gossip_may_complain (self, hello->gossip))
+    uint32_t last_copies = last_copy_count (self, taken->node, since_us, effects);
+    if (last_copies == 0 && gossip_may_complain (self, hello->gossip))
         effects_log (effects, LEVEL_WARNING,
                      "%.*s (%.*s) is back with an empty folder; it rejoins as the same member",
                      HELLO_TEXT (hello->name), HELLO_TEXT (hello->gossip));
-    s_welcome (self, taken, hello->gossip, effects);
+    s_welcome (self, taken, hello->gossip, last_copies, effects);
 }
 
 /*  A node that the table has asks to join, perhaps because another member admitted it. */
@@ -289,7 +312,7 @@ static void s_known (gossip_t *self, const ask_join_t *ask, const member_t *row,
         hello_refuse (self, &ask->hello, true,
                       "the cluster knows this node's data folder under another node/name", effects);
     else if (ask->hello.cluster == 0)
-        s_welcome (self, row, ask->hello.gossip, effects); /* its endpoint may be a new one */
+        s_welcome (self, row, ask->hello.gossip, 0, effects); /* its endpoint may be a new one */
 }
 
 /*  An unknown node asks to join. It is greeted, and admitted when it answers: the request may be a
@@ -333,6 +356,15 @@ static bool s_refuses_region (gossip_t *self, const ask_join_t *ask, const membe
     return true;
 }
 
+/*  Shows the members to a node that has the name and address of one (strangers.h). */
+static void s_answer_inquiry (gossip_t *self, const hello_t *hello, effects_t *effects)
+{
+    const member_t *taken = s_namesake (self, hello->name, hello->node);
+    if (taken != NULL && bytes_equal (taken->gossip, hello->gossip))
+        s_welcome (self, taken, hello->gossip,
+                   last_copy_count (self, taken->node, self->now_us, effects), effects);
+}
+
 static void s_decide (gossip_t *self, const message_t *message, effects_t *effects)
 {
     const ask_join_t *ask = &message->ask_join;
@@ -342,6 +374,10 @@ static void s_decide (gossip_t *self, const message_t *message, effects_t *effec
         return;
     if (hello_differs (self, &ask->hello, why)) {
         hello_refuse (self, &ask->hello, false, why, effects);
+        return;
+    }
+    if (!member && ask->member.nonce == 0) {
+        s_answer_inquiry (self, &ask->hello, effects);
         return;
     }
     if (upgrade_refuse (self, &ask->hello, effects))
@@ -417,7 +453,7 @@ void join_welcome (gossip_t *self, effects_t *effects)
         if (row == NULL)
             self->join.awaiting_welcome[left++] = self->join.awaiting_welcome[i];
         else if (row->state == MEMBER_JOINING)
-            s_welcome (self, row, row->gossip, effects);
+            s_welcome (self, row, row->gossip, 0, effects);
     }
     self->join.awaiting_welcome_count = left;
 }

@@ -29,9 +29,10 @@ typedef struct {
     size_t name_conflicts_count;
 } join_t;
 
-/*  Another node asks whether there is a cluster, or answers that there is one. `nonce` is of the
- *  sender's process. */
-void join_greet (gossip_t *self, const hello_t *hello, uint64_t nonce, effects_t *effects);
+/*  Another node asks whether there is a cluster, or answers that there is one. `hello` is that
+ *  of the message, a `greet` or `digest`. */
+void join_greet (gossip_t *self, const hello_t *hello, const message_t *message,
+                 effects_t *effects);
 void join_greeting (gossip_t *self, const message_t *message, effects_t *effects);
 
 /*  A node asks to join. An unknown node is admitted when it has answered a greeting.

@@ -6,6 +6,8 @@
 #include "admin_reply.h"
 #include "hello.h"
 #include "identity.h"
+#include "last_copy.h"
+#include "strangers.h"
 
 #define REFUSED_US 5000000u
 /*  Added to the number of starts, to exceed that of the lost folder's processes. */
@@ -19,7 +21,7 @@ void join_reply_refusal (gossip_t *self, const message_t *message, effects_t *ef
     char text[LIMIT_SENTENCE_BYTES];
     if (!hello_valid (hello) || join_merge_refused (self, refusal, effects))
         return;
-    bootstrap_listen (self, hello);
+    bootstrap_listen (self, hello, strangers_told (self, hello, message));
     if (hello->node == self->node) {
         incarnation_refused (self, message, effects);
         return;
@@ -39,7 +41,7 @@ void join_reply_refusal (gossip_t *self, const message_t *message, effects_t *ef
     if (gossip_may_complain (self, hello->gossip))
         effects_log (effects, LEVEL_WARNING, "refused by %.*s (%.*s): %s", HELLO_TEXT (hello->name),
                      HELLO_TEXT (hello->gossip), text);
-    if (self->phase != GOSSIP_JOINING && self->phase != GOSSIP_FOUNDING)
+    if (!bootstrap_seeks (self))
         return;
     bootstrap->refused = self->phase == GOSSIP_JOINING;
     admin_reply_join (self, STATUS_UNAVAILABLE, text, effects);
@@ -92,13 +94,27 @@ static void s_adopt (gossip_t *self, const welcome_t *welcome, effects_t *effect
                  self->settings.name);
 }
 
+/*  An inquiry has found this node's cluster. */
+static void s_return (gossip_t *self, const hello_t *hello, effects_t *effects)
+{
+    bootstrap_listen (self, hello, true);
+    if (gossip_cluster (self) != 0)
+        bootstrap_dissolve (self, hello, effects);
+    else
+        bootstrap_hear (self, hello, effects);
+}
+
 void join_reply_welcome (gossip_t *self, const message_t *message, effects_t *effects)
 {
     const welcome_t *welcome = &message->welcome;
     bool merges = join_merge_waits (self);
+    if (!merges && strangers_is_home (self, welcome)) {
+        s_return (self, &welcome->hello, effects);
+        return;
+    }
     if ((self->phase != GOSSIP_JOINING && !merges) || self->bootstrap.target.size == 0 ||
         self->persist.flight != NULL || !s_welcome_valid (self, welcome) ||
-        removal_drain_declines (self, welcome))
+        removal_drain_declines (self, welcome) || last_copy_declines (self, welcome, effects))
         return;
     if (merges)
         join_merge_turn (self, effects);
@@ -120,6 +136,7 @@ void join_reply_welcome (gossip_t *self, const message_t *message, effects_t *ef
     incarnation_clear (self);
     bootstrap_guard_clear (&self->bootstrap.guard);
     self->bootstrap.returns = false;
+    self->bootstrap.former = 0;
     effects_log (effects, LEVEL_NOTICE, "joining cluster %s through %.*s", self->settings.cluster,
                  HELLO_TEXT (self->bootstrap.target));
     gossip_serve (self);

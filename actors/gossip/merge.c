@@ -43,7 +43,7 @@ void merge_digest (gossip_t *self, const message_t *message, effects_t *effects)
         return;
     if (digest->hello.cluster !=
         gossip_cluster (self)) { /* one of the two nodes has changed its cluster */
-        join_greet (self, &digest->hello, message->origin.nonce, effects);
+        join_greet (self, &digest->hello, message, effects);
         return;
     }
     if (digest->groups.count != cluster_state_groups (&self->table))

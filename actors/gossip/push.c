@@ -105,15 +105,14 @@ static const watched_peer_t *s_pick (gossip_t *self, who_t who, const bool *mark
 
 /* ---- digests ---- */
 
-void push_digest (gossip_t *self, uint64_t node, bytes_t endpoint, bool answer, effects_t *effects)
+static message_t *s_digest (gossip_t *self, bool answer, bool unheard)
 {
     message_t *message = message_new (MESSAGE_digest);
     digest_t *digest = &message->digest;
     hello_fill (self, &digest->hello);
     digest->answer = answer;
     digest->excludes = true;
-    const watched_peer_t *peer = failure_detector_find (&self->detector, node);
-    digest->unheard = peer != NULL && !peer->heard;
+    digest->unheard = unheard;
     digest->members.items = memory_new (self->table.members_count, sizeof (row_id_t));
     for (size_t i = 0; i < self->table.members_count; i++) {
         const member_t *row = &self->table.members[i].now;
@@ -127,7 +126,20 @@ void push_digest (gossip_t *self, uint64_t node, bytes_t endpoint, bool answer, 
     digest->groups.items = memory_new (digest->groups.count, sizeof (hash_t));
     for (size_t i = 0; i < digest->groups.count; i++)
         digest->groups.items[i].hash = cluster_state_group_hash (&self->table, i);
+    return message;
+}
+
+void push_digest (gossip_t *self, uint64_t node, bytes_t endpoint, bool answer, effects_t *effects)
+{
+    const watched_peer_t *peer = failure_detector_find (&self->detector, node);
+    message_t *message = s_digest (self, answer, peer != NULL && !peer->heard);
     gossip_send (self, node, endpoint, &message, effects);
+}
+
+void push_ask_table (gossip_t *self, uint64_t node, effects_t *effects)
+{
+    message_t *message = s_digest (self, false, true);
+    gossip_send (self, node, bytes_view (NULL, 0), &message, effects);
 }
 
 /*  Whether this second has an extra greeting. A large cluster as a whole sends one a second,
@@ -330,7 +342,7 @@ void push_missing (gossip_t *self, const message_t *message, effects_t *effects)
     s_dispatch (&parcel);
     if (!lacking && !groups &&
         failure_detector_recent (&self->detector, message->from.node, &message->origin))
-        failure_detector_listen (&self->detector, message->from.node);
+        failure_detector_listen (&self->detector, message->from.node, self->now_us);
     if ((differs || digest->unheard) && !digest->answer && !(groups && overdrawn))
         push_digest (self, message->from.node, digest->hello.gossip, true, effects);
 }

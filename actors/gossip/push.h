@@ -19,6 +19,8 @@ void push_beat (gossip_t *self, effects_t *effects);
 /*  Sends this node's digest to a member: to `endpoint`, or to that of the member's row if it is
  *  empty. */
 void push_digest (gossip_t *self, uint64_t node, bytes_t endpoint, bool answer, effects_t *effects);
+/*  Sends a digest that the member answers even if the tables are equal. */
+void push_ask_table (gossip_t *self, uint64_t node, effects_t *effects);
 /*  Sends the rows of these members, and all rows of the partitions with changed slots, to three
  *  random members. */
 void push_changes (gossip_t *self, const member_list_t *members, const slot_list_t *slots,

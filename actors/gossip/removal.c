@@ -6,6 +6,7 @@
 
 #include "messages/memory.h"
 #include "hello.h"
+#include "last_copy.h"
 #include "core/ring.h"
 
 #define NAMED 16u /* partitions in one line of the log */
@@ -32,6 +33,9 @@ void removal_succeed (gossip_t *self, effects_t *effects)
             !bytes_equal (row->name, bytes_text (self->settings.name)) ||
             !cluster_state_active (&self->table, self->node) || peer == NULL || !peer->settled ||
             peer->reachable) /* it may have moved to another endpoint */
+            continue;
+        if (!self->settings.lose_data &&
+            last_copy_count (self, row->node, self->started_us, effects) > 0)
             continue;
         removal_enter (self, row->node);
         effects_log (effects, LEVEL_NOTICE,

@@ -21,7 +21,7 @@ void removal_enter (gossip_t *self, uint64_t node);
 
 /*  Removes a member that has this node's name and endpoint, another id, and does not answer. It is
  *  this node before its folder was lost, if other members did not know of it when this process
- *  joined. */
+ *  joined. A member that may have a last copy is left to the operator. */
 void removal_succeed (gossip_t *self, effects_t *effects);
 /*  Whether this node's row in effect says that it was removed. The node ends then. */
 bool removal_ends (gossip_t *self, effects_t *effects);

@@ -155,7 +155,7 @@ static void s_start (sim_t *sim, claim_t *claim)
     s_pass (sim, 2 * SECOND_US);
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         for (size_t k = 0; k < sim->plan.nodes_count; k++)
-            failure_detector_listen (&s_gossip (sim, i)->detector, k + 1);
+            failure_detector_listen (&s_gossip (sim, i)->detector, k + 1, 0);
 }
 
 /* ---- keys ---- */

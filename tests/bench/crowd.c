@@ -493,6 +493,6 @@ void crowd_hear_all (crowd_t *self)
     for (size_t i = 0; i < self->count; i++) {
         gossip_t *gossip = self->nodes[i].core;
         for (size_t k = 0; k < gossip->detector.count; k++)
-            failure_detector_listen (&gossip->detector, gossip->detector.items[k].node);
+            failure_detector_listen (&gossip->detector, gossip->detector.items[k].node, 0);
     }
 }

@@ -40,6 +40,7 @@ cluster_tests = \
 	%D%/test_http.py \
 	%D%/test_http_input.py \
 	%D%/test_http_tls.py \
+	%D%/test_identity.py \
 	%D%/test_import.py \
 	%D%/test_import_model.py \
 	%D%/test_install.py \

@@ -40,6 +40,7 @@ typedef struct {
     bool service;
     bool check;
     bool salvage;
+    bool lose_data;
     const char *verify; /* a folder; NULL: none */
     const char *save;   /* a file for what the node's folder holds; NULL: none */
 } arguments_t;
@@ -67,6 +68,8 @@ static void s_help (void)
            "                          `cartwheel import`; exit with 3 if some are damaged\n"
            "      --salvage           rebuild a stopped node's damaged store from its\n"
            "                          intact keys; damaged keys are dropped\n"
+           "      --lose-data         take a member's place even if this folder lacks\n"
+           "                          data that no other member has; for one start\n"
            "      --verify FOLDER     check a backup, or a stopped node's data folder;\n"
            "                          exit with 1 if it is damaged\n"
            "  -h, --help              show this help\n"
@@ -124,19 +127,13 @@ static const char *s_conflict (const arguments_t *arguments)
 static int s_arguments (int argc, char **argv, arguments_t *arguments)
 {
     static const struct option options[] = {
-        {"config", required_argument, NULL, 'c'},
-        {"set", required_argument, NULL, 's'},
-        {"check", no_argument, NULL, 'C'},
-        {"help", no_argument, NULL, 'h'},
-        {"version", no_argument, NULL, 'V'},
-        {"verify", required_argument, NULL, 'v'},
-        {"export", required_argument, NULL, 'e'},
-        {"salvage", no_argument, NULL, 'S'},
-        {"listen", required_argument, NULL, 'l'},
-        {"join", required_argument, NULL, 'j'},
-        {"verbose", no_argument, NULL, 'b'},
-        {"service", no_argument, NULL, 'u'},
-        {NULL, 0, NULL, 0},
+        {"config", required_argument, NULL, 'c'}, {"set", required_argument, NULL, 's'},
+        {"check", no_argument, NULL, 'C'},        {"help", no_argument, NULL, 'h'},
+        {"version", no_argument, NULL, 'V'},      {"verify", required_argument, NULL, 'v'},
+        {"export", required_argument, NULL, 'e'}, {"salvage", no_argument, NULL, 'S'},
+        {"listen", required_argument, NULL, 'l'}, {"join", required_argument, NULL, 'j'},
+        {"verbose", no_argument, NULL, 'b'},      {"service", no_argument, NULL, 'u'},
+        {"lose-data", no_argument, NULL, 'L'},    {NULL, 0, NULL, 0},
     };
     int option;
     while ((option = getopt_long (argc, argv, "c:s:hV", options, NULL)) != -1) {
@@ -155,6 +152,7 @@ static int s_arguments (int argc, char **argv, arguments_t *arguments)
         case 'v': arguments->verify = optarg; break;
         case 'e': arguments->save = optarg; break;
         case 'S': arguments->salvage = true; break;
+        case 'L': arguments->lose_data = true; break;
         case 'h': s_help (); return EXIT_DONE;
         case 'V': puts ("cartwheeld " PACKAGE_VERSION); return EXIT_DONE;
         default: /* getopt has said what is wrong */
@@ -186,6 +184,8 @@ static config_t *s_load (const arguments_t *arguments)
         fprintf (stderr, "cartwheeld: fix the errors above%s%s, then start again\n",
                  arguments->file ? " in " : "", arguments->file ? arguments->file : "");
     buffer_clear (&mistakes);
+    if (config)
+        config->settings.lose_data = arguments->lose_data;
     return config;
 }
 

@@ -112,7 +112,7 @@ static void s_choose_name (joiner_t *self)
     if (given)
         hello_clean (bytes_text (given), self->name);
     else if (former) {
-        fprintf (stderr, "cartwheeld: this node has the address of %s, and takes its place\n",
+        fprintf (stderr, "cartwheeld: this node has the address of %s, and asks for its place\n",
                  hello_clean (former->name, self->name));
     } else {
         snprintf (self->name, sizeof self->name, "%s-%u", own.host, own.port);

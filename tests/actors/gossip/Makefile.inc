@@ -26,6 +26,7 @@ unit_tests += %D%/unit
 	%D%/test_single_node.c \
 	%D%/test_slot_phase.c \
 	%D%/test_stop_notice.c \
+	%D%/test_strangers.c \
 	%D%/test_timers.c \
 	%D%/test_traffic.c \
 	%D%/test_transfers.c \

@@ -266,20 +266,6 @@ Test (bootstrap, a_lost_node_that_is_not_first_among_its_seeds_founds_nothing)
     mesh_close (&mesh);
 }
 
-Test (bootstrap, the_empty_cluster_gives_way)
-{
-    for (size_t full = 0; full < 2; full++) {
-        mesh_t mesh;
-        s_two (&mesh, full == 0, full == 1);
-        uint64_t cluster = mesh_ring (&mesh, full)->identity.cluster;
-        mesh_run (&mesh, 120 * SECOND);
-        cr_assert_eq (mesh_ring (&mesh, full)->identity.cluster, cluster);
-        cr_assert_eq (mesh.nodes[1 - full].folder.identity.cluster, cluster,
-                      "it has dissolved, and joined the other: %s", mesh.nodes[1 - full].log);
-        mesh_close (&mesh);
-    }
-}
-
 Test (bootstrap, a_name_is_taken)
 {
     mesh_t mesh;

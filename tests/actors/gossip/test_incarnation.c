@@ -227,6 +227,32 @@ Test (incarnation, two_that_served_apart_are_one_again_and_rebuild)
     mesh_close (&mesh);
 }
 
+Test (incarnation, an_older_copy_at_another_address_ends)
+{
+    for (int cut = 0; cut < 2; cut++) {
+        mesh_t mesh;
+        uint64_t id = s_open_filled (&mesh, 4, 3);
+        mesh_clone (&mesh, 1, 3);
+        rig_restart (&mesh, 1);
+        mesh_stop (&mesh, 1);
+        rig_cut (&mesh, 3, cut);
+        mesh_start (&mesh, 3);
+        mesh_run (&mesh, 5 * SECOND);
+        rig_cut (&mesh, 3, false);
+        mesh_run (&mesh, 10 * SECOND);
+        cr_assert_not_null (strstr (mesh.nodes[3].halted, "last ran at tcp://n2:3"));
+        rig_restart (&mesh, 1);
+        cr_assert_eq (mesh.nodes[1].asides + mesh.nodes[3].asides, 0);
+        cr_assert_eq (rig_count (&mesh, 1, id, SLOT_READY), 16);
+        mesh_stop (&mesh, 1);
+        mesh.nodes[3].settings.lose_data = true;
+        mesh_start (&mesh, 3);
+        mesh_run (&mesh, 15 * SECOND);
+        cr_assert_eq (rig_count (&mesh, 3, id, SLOT_REBUILD), 16);
+        mesh_close (&mesh);
+    }
+}
+
 /* ---- wiped ---- */
 
 Test (incarnation, a_wiped_folder_takes_up_its_id)
@@ -245,6 +271,9 @@ Test (incarnation, a_wiped_folder_takes_up_its_id)
             memcpy (mesh.nodes[1].settings.gossip, "tcp://elsewhere:3", 18);
         mesh_start (&mesh, 1);
         mesh_run (&mesh, 10 * SECOND);
+        cr_assert_eq (mesh_id (&mesh, 1), 0, "all other owners of some partitions are down");
+        mesh_start (&mesh, 2);
+        mesh_run (&mesh, 10 * SECOND);
         cr_assert_eq (mesh_id (&mesh, 1), id, "%s", mesh.nodes[1].log);
         cr_assert (mesh.nodes[1].folder.identity.adopted);
         cr_assert_gt (mesh.nodes[1].folder.identity.boots, 2, "nobody may know the last ones");
@@ -258,7 +287,6 @@ Test (incarnation, a_wiped_folder_takes_up_its_id)
         rig_rebuild (&mesh, 1);
         rig_restart (&mesh, 1);
         cr_assert_eq (rig_count (&mesh, 1, id, SLOT_READY), slots);
-        mesh_start (&mesh, 2);
         mesh_start (&mesh, 3);
         cr_assert (mesh_settle (&mesh, 0, 5, 20 * SECOND));
         cr_assert (mesh_ring (&mesh, 1)->settled);
@@ -313,6 +341,7 @@ static void s_wipe_and_tell (mesh_t *mesh, size_t node, slot_t heard)
     mesh->lost[MESSAGE_rows] = mesh->lost[MESSAGE_digest] = true;
     mesh_start (mesh, node);
     mesh_run (mesh, 100 * MS);
+    cr_assert_neq (mesh_id (mesh, node), 0, "%s", mesh->nodes[node].log);
     message_t *rows = message_new (MESSAGE_rows);
     rows->rows.slots = (slot_list_t){.items = memory_new (1, sizeof heard), .count = 1};
     rows->rows.slots.items[0] = heard;
@@ -334,6 +363,7 @@ Test (incarnation, a_folder_that_is_lost_twice_is_noticed_twice)
     s_wipe_and_tell (&mesh, 2, former);
     slot_t once = rig_same_slot (&mesh, 0, former);
     cr_assert_gt (once.version, former.version);
+    rig_rebuild (&mesh, 0); /* the node had one row of the partition, and assigned the others */
     s_wipe_and_tell (&mesh, 2, former);
     slot_t twice = rig_same_slot (&mesh, 0, former);
     cr_assert_gt (twice.version, once.version, "%d is not above %d", (int) twice.version,

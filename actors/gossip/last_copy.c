@@ -1,0 +1,90 @@
+/*  last_copy.c - see last_copy.h. */
+#include "last_copy.h"
+
+#include <stdlib.h>
+
+#include "messages/memory.h"
+#include "push.h"
+
+#define AGAIN_US 250000u  /* between two requests, ... */
+#define PROOF_US 3000000u /* ... for as long as owners usually take to show their tables */
+
+/*  Whether the member owns a slot of the partition, or this table cannot tell yet. */
+static bool s_may_own (const cluster_state_t *table, uint32_t partition, uint64_t member)
+{
+    bool known = false;
+    for (uint8_t slot = 0; slot < table->identity.n; slot++) {
+        const slot_t *row = cluster_state_newest_slot (table, partition, slot);
+        if (row->owner == member)
+            return true;
+        known |= row->version != 0;
+    }
+    return !known;
+}
+
+/*  Whether another owner has shown a copy. Marks the peers in `wanted` that may still do so. */
+static bool s_has_copy (const gossip_t *self, uint32_t partition, uint64_t member,
+                        uint64_t since_us, bool *wanted)
+{
+    for (uint8_t slot = 0; slot < self->table.identity.n; slot++) {
+        const slot_t *row = cluster_state_newest_slot (&self->table, partition, slot);
+        if (row->owner == member || row->phase == SLOT_REBUILD || !row_serves (row))
+            continue;
+        if (row->owner == self->node)
+            return true;
+        const watched_peer_t *peer = failure_detector_find (&self->detector, row->owner);
+        if (peer == NULL || !peer->reachable)
+            continue;
+        if (peer->shown_us > since_us)
+            return true;
+        wanted[peer - self->detector.items] = true;
+    }
+    return false;
+}
+
+uint32_t last_copy_count (gossip_t *self, uint64_t member, uint64_t since_us, effects_t *effects)
+{
+    uint32_t count = 0;
+    bool *wanted = memory_new (self->detector.count, sizeof *wanted);
+    for (uint32_t partition = 0; partition < self->table.identity.partitions; partition++)
+        count += s_may_own (&self->table, partition, member) &&
+                 !s_has_copy (self, partition, member, since_us, wanted);
+    for (size_t i = 0; count > 0 && since_us < self->now_us && i < self->detector.count; i++)
+        if (wanted[i])
+            push_ask_table (self, self->detector.items[i].node, effects);
+    free (wanted);
+    return count;
+}
+
+static void s_advise (const gossip_t *self, uint32_t count, effects_t *effects)
+{
+    const char *name = self->settings.name;
+    effects_log (effects, LEVEL_ERROR,
+                 "this node waits: %s may have had the last copy of %u partitions, and this folder "
+                 "lacks them. Start the members that are down. %s. To go on without that data, "
+                 "start this node once with --lose-data, or run `cartwheel remove %s --lose-data`",
+                 name, count,
+                 self->bootstrap.guard.data_aside
+                     ? "If they wait too, save the keys of each aside-* folder with `cartwheeld "
+                       "--export`, and import them afterwards"
+                     : "If that member's folder still exists, start the member on it",
+                 name);
+}
+
+bool last_copy_declines (gossip_t *self, const welcome_t *welcome, effects_t *effects)
+{
+    bootstrap_t *bootstrap = &self->bootstrap;
+    bool salvaged = bootstrap->returns && self->store.data; /* it brings the member's records */
+    if (welcome->last_copies == 0 || salvaged || self->settings.lose_data) {
+        bootstrap->declined_us = 0;
+        return false;
+    }
+    gossip_ask_stats (self, effects); /* the replica may still be counting such records */
+    if (bootstrap->declined_us == 0)
+        bootstrap->declined_us = self->now_us;
+    if (self->now_us - bootstrap->declined_us < PROOF_US)
+        bootstrap->next_us = self->now_us + AGAIN_US;
+    else if (gossip_may_complain (self, bytes_text ("last copy")))
+        s_advise (self, welcome->last_copies, effects);
+    return true;
+}

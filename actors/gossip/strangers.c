@@ -1,0 +1,105 @@
+/*  strangers.c - see strangers.h. */
+#include "strangers.h"
+
+#define SEEDS_FIRST_US 500000u /* a node that cannot found a cluster gives its seeds this lead */
+#define AGAIN_US 500000u       /* between two inquiries */
+
+static bool s_is_seed (const gossip_t *self, bytes_t endpoint)
+{
+    for (size_t i = 0; i < self->settings.seeds_count; i++)
+        if (bytes_equal (endpoint, bytes_text (self->settings.seeds[i])))
+            return true;
+    return bytes_equal (endpoint, self->bootstrap.seed);
+}
+
+/*  Whether the message answers a greeting of this node, and not one of the address's last user. */
+static bool s_is_answer (const gossip_t *self, const message_t *message)
+{
+    char why[LIMIT_SENTENCE_BYTES];
+    if (message->type == MESSAGE_refusal) /* other refusals may answer an inquiry */
+        return hello_differs (self, &message->refusal.hello, why);
+    if (message->type != MESSAGE_greeting)
+        return false;
+    const member_list_t *you = &message->greeting.you;
+    return you->count == 0 || you->items[0].node == self->node;
+}
+
+/*  A node without a cluster greets only where it was told to, so each answer counts. But if it had
+ *  a cluster, those addresses may have other users by now. */
+static bool s_seeker_told (const gossip_t *self, const hello_t *hello, const message_t *message)
+{
+    const bootstrap_t *bootstrap = &self->bootstrap;
+    if (hello->cluster != 0 && hello->cluster == bootstrap->cluster)
+        return true;
+    if (hello->cluster != 0 && bootstrap->former != 0)
+        return hello->cluster == bootstrap->former;
+    return s_is_seed (self, hello->gossip) || s_is_answer (self, message);
+}
+
+static bool s_member_told (const gossip_t *self, const hello_t *hello, const message_t *message)
+{
+    if (cluster_state_find (&self->table, hello->node) != NULL ||
+        message->origin.cluster == gossip_cluster (self))
+        return true; /* a member has gone over, or says that it will */
+    if (gossip_had_endpoint (self, hello->gossip))
+        return false; /* as a seed, the address stood for that member */
+    if (s_is_seed (self, hello->gossip))
+        return true;
+    /* If both clusters are empty, it does not matter which one has the other as a seed. */
+    if (message->type == MESSAGE_greet)
+        return message->greet.seed != 0 && !hello->data;
+    /* While no member is down, an answer comes from a seed under another name. */
+    return s_is_answer (self, message) && !gossip_seeds_own (self) &&
+           failure_detector_all_reachable (&self->detector);
+}
+
+bool strangers_told (const gossip_t *self, const hello_t *hello, const message_t *message)
+{
+    return gossip_cluster (self) != 0 ? s_member_told (self, hello, message)
+                                      : s_seeker_told (self, hello, message);
+}
+
+/*  Whether this node has found no cluster yet, or has only founded one that is still unused. */
+static bool s_is_free (const gossip_t *self)
+{
+    const bootstrap_t *bootstrap = &self->bootstrap;
+    if (gossip_cluster (self) != 0)
+        return self->table.members_count == 1 && !gossip_data (self);
+    return bootstrap_seeks (self) && bootstrap->target.size == 0 && bootstrap->former == 0 &&
+           (bootstrap_entitled (self) || self->now_us - bootstrap->since_us >= SEEDS_FIRST_US);
+}
+
+void strangers_inquire (gossip_t *self, const hello_t *hello, effects_t *effects)
+{
+    bootstrap_t *bootstrap = &self->bootstrap;
+    if (hello->cluster == 0 || hello->cluster == gossip_cluster (self) || !s_is_free (self) ||
+        self->now_us < bootstrap->inquire_us)
+        return;
+    bootstrap->inquired = hello->cluster;
+    bootstrap->inquire_us = self->now_us + AGAIN_US;
+    member_t own = bootstrap_row (self, MEMBER_JOINING);
+    own.nonce = 0;
+    message_t *message = message_new (MESSAGE_ask_join);
+    hello_fill (self, &message->ask_join.hello);
+    message->ask_join.hello.cluster = 0;
+    codec_copy (&member_schema, &own, &message->ask_join.member);
+    effects_send_endpoint (effects, hello->gossip, &message);
+}
+
+bool strangers_is_home (const gossip_t *self, const welcome_t *welcome)
+{
+    const hello_t *hello = &welcome->hello;
+    if (!hello_valid (hello) || hello->cluster == 0 || hello->cluster != self->bootstrap.inquired ||
+        hello->cluster == gossip_cluster (self) || !s_is_free (self))
+        return false;
+    bool placed = false, seeded = bootstrap_entitled (self);
+    for (size_t i = 0; i < welcome->members.count; i++) {
+        const member_t *row = &welcome->members.items[i];
+        if (row->node == welcome->identity.node)
+            placed = gossip_is_own (self, row->gossip) &&
+                     bytes_equal (row->name, bytes_text (self->settings.name));
+        else
+            seeded |= s_is_seed (self, row->gossip);
+    }
+    return placed && seeded;
+}

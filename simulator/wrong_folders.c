@@ -1,0 +1,131 @@
+/*  wrong_folders.c - see wrong_folders.h. */
+#include "wrong_folders.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "actors/replica/metadata_store.h"
+#include "faults.h"
+#include "messages/memory.h"
+#include "settle.h"
+#include "sim_node.h"
+#include "simulator/checkers/slot_table.h"
+
+#define BOOT_US 3000000u   /* machines start within this time */
+#define WRONG_US 15000000u /* and run on the wrong folders for so long */
+#define NEWS_US 10000000u  /* until all members know of a new process */
+
+/*  A member's own folder and configuration, while its machine has others. */
+typedef struct {
+    store_t *store;
+    settings_t settings;
+    char seed[1][LIMIT_ENDPOINT_BYTES + 1]; /* of the other configuration */
+} shelf_t;
+
+static void s_boot (sim_t *sim, const node_t *node)
+{
+    sim_after (sim, scenario_magnitude (&sim->rng_faults, 1000, BOOT_US),
+               (action_t){.kind = ACTION_RESTART, .who = (uint32_t) node->index});
+}
+
+/*  Restarts the machine on `store`, which this takes, or else on an empty folder. */
+static void s_swap (sim_t *sim, shelf_t *shelves, node_t *node, store_t *store)
+{
+    sim_node_fall (sim, node, FAULT_KILL);
+    shelves[node->index] = (shelf_t){.store = node->store, .settings = node->settings};
+    node->store = store ? store : memory_store_new (node->settings.durability);
+    node->foreign = true;
+    codec_clear (&load_rows_reply_schema, &node->former);
+    s_boot (sim, node);
+}
+
+static void s_move (node_t *node)
+{
+    node->settings.gossip[strlen (node->settings.gossip) - 2] = '9';
+}
+
+static uint64_t s_cluster (const node_t *node)
+{
+    return node->actors[ROLE_GOSSIP].cluster;
+}
+
+/*  Lets the wrong folders run. None may end up in the cluster. */
+static void s_watch (sim_t *sim, const char *checker, const char *folder)
+{
+    sim_pass (sim, sim->now_us + WRONG_US, false);
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        if (sim->nodes[i].foreign && s_cluster (&sim->nodes[i]) == sim->observed.cluster)
+            sim_fail (sim, checker, "node%zu has become a member on %s", i + 1, folder);
+}
+
+static void s_put_back (sim_t *sim, const shelf_t *shelves)
+{
+    for (size_t i = 0; i < sim->plan.nodes_count; i++) {
+        node_t *node = &sim->nodes[i];
+        if (!node->foreign)
+            continue;
+        sim_node_end (sim, node);
+        store_destroy (&node->store);
+        codec_clear (&load_rows_reply_schema, &node->former);
+        node->store = shelves[i].store;
+        node->settings = shelves[i].settings;
+        node->foreign = false;
+        s_boot (sim, node);
+    }
+}
+
+static void s_lose_all_owners (sim_t *sim, shelf_t *shelves)
+{
+    uint32_t partition = (uint32_t) rng_below (&sim->rng_faults, sim->plan.settings.partitions);
+    for (uint8_t slot = 0; slot < sim->plan.settings.n; slot++) {
+        node_t *node = &sim->nodes[slot_table_owner (sim, partition, slot)->index];
+        s_swap (sim, shelves, node, NULL);
+        if (rng_below (&sim->rng_faults, 2))
+            metadata_store_load (shelves[node->index].store, &node->former);
+    }
+    s_watch (sim, "last-copy", "an empty folder, though no owner of a partition has its data");
+}
+
+static void s_reuse_address (sim_t *sim, shelf_t *shelves)
+{
+    size_t index = (size_t) rng_below (&sim->rng_faults, sim->plan.nodes_count);
+    node_t *heir = &sim->nodes[index], *founder = &sim->nodes[(index + 1) % sim->plan.nodes_count];
+    s_swap (sim, shelves, founder, NULL);
+    s_move (founder);
+    founder->settings.seeds_count = 0;
+    s_swap (sim, shelves, heir, NULL);
+    heir->settings.seeds = shelves[index].seed;
+    heir->settings.seeds_count = 1;
+    memcpy (shelves[index].seed[0], founder->settings.gossip, sizeof founder->settings.gossip);
+    s_watch (sim, "stranger", "a folder of another cluster");
+    if (s_cluster (heir) == 0 || s_cluster (heir) != s_cluster (founder))
+        sim_fail (sim, "stranger", "node%zu is not in the cluster of its seed", index + 1);
+}
+
+static void s_start_copy (sim_t *sim, shelf_t *shelves)
+{
+    node_t *node = &sim->nodes[rng_below (&sim->rng_faults, sim->plan.nodes_count)];
+    sim_node_fall (sim, node, FAULT_KILL);
+    store_t *copy = memory_store_backup (node->store);
+    s_boot (sim, node);
+    sim_pass (sim, sim->now_us + NEWS_US, false);
+    s_swap (sim, shelves, node, copy);
+    s_move (node);
+    s_watch (sim, "older-copy", "an older copy at another address");
+}
+
+void wrong_folders_play (sim_t *sim)
+{
+    static void (*const acts[]) (sim_t *, shelf_t *) = {s_lose_all_owners, s_reuse_address,
+                                                        s_start_copy};
+    shelf_t *shelves = memory_new (sim->plan.nodes_count, sizeof *shelves);
+    faults_pause (sim);
+    for (size_t i = 0; i < sizeof acts / sizeof acts[0]; i++) {
+        settle_await_peace (sim);
+        if (sim->failed)
+            break;
+        acts[i](sim, shelves);
+        s_put_back (sim, shelves);
+    }
+    free (shelves);
+}

@@ -1,0 +1,16 @@
+/*  wrong_folders.h - after the load, machines of members run on folders that are not theirs. The
+ *  real folders then return, and the checkers at rest require all data. Checkers:
+ *
+ *  - `last-copy`: all owners of a partition have empty folders, or have set theirs aside. None of
+ *    them gets its place.
+ *  - `stranger`: a second cluster of the name reuses a member's name and address. It stays apart.
+ *  - `older-copy`: an older copy of a stopped member's folder starts at another address, and ends.
+ */
+#ifndef CARTWHEEL_SIM_WRONG_FOLDERS_H
+#define CARTWHEEL_SIM_WRONG_FOLDERS_H
+
+#include "sim_state.h"
+
+void wrong_folders_play (sim_t *sim);
+
+#endif
