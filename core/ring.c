@@ -359,9 +359,9 @@ bool ring_takes_states (const ring_t *self, uint64_t node)
 
 uint8_t ring_refused (const store_stats_reply_t *stats)
 {
-    return (uint8_t) ((stats->read_only ? REFUSES_WRITES : 0) |
-                      (stats->hints_full ? REFUSES_HINTS : 0) |
-                      (stats->counting ? REFUSES_REPAIR : 0));
+    return (
+        uint8_t) ((stats->read_only ? REFUSES_WRITES : 0) | (stats->disk_low ? REFUSES_COPIES : 0) |
+                  (stats->hints_full ? REFUSES_HINTS : 0) | (stats->counting ? REFUSES_REPAIR : 0));
 }
 
 uint8_t ring_refuses (const ring_t *self, uint64_t node)

@@ -33,8 +33,12 @@ enum {
     REFUSES_WRITES = 1, /* its disk is nearly full */
     REFUSES_HINTS = 2,  /* limits/hints is reached: it keeps no more writes for others */
     REFUSES_REPAIR = 4, /* it still counts its keys, and is no source for others */
-    REFUSES_ADDS = 8    /* it stops, and its tickets end with it */
+    REFUSES_ADDS = 8,   /* it stops, and its tickets end with it */
+    REFUSES_COPIES = 16 /* the rest of its disk is for clients: it takes no more slots */
 };
+
+/*  Either bit keeps new slots away from a node. */
+#define REFUSES_SLOTS (REFUSES_WRITES | REFUSES_COPIES)
 
 typedef struct ring ring_t;
 

@@ -235,7 +235,9 @@
     F (U64, hinted_1, 0, UINT64_MAX) \
     F (U64, hinted_2, 0, UINT64_MAX) \
     F (BOOL, counting, 0, 1)                /* the census has yet to cover all records ... */   \
-    F (U8, counted, 0, 100)                 /* ... and has come so far, in percent */
+    F (U8, counted, 0, 100)                 /* ... and has come so far, in percent */           \
+    F (U64, room, 0, UINT64_MAX) /* bytes for copies of slots; 0: not known, ... */             \
+    F (BOOL, disk_low, 0, 1)     /* ... or none */
 
 #define FIELDS_load_rows(F, L, R) /* gossip -> replica here: asks for the stored rows */ \
     F (U64, request, 0, UINT64_MAX)
@@ -308,7 +310,8 @@
     F (BOOL, merge, 0, 1) /* join: even from a cluster that holds data */             \
     F (BOOL, replicated, 0, 1) /* remove: only if the member holds no sole copy */ \
     F (U8, n, 0, LIMIT_REPLICAS) /* replicas: of each region that has some, ... */ \
-    L (region_replicas, regions, LIMIT_REGIONS) /* ... or of these */
+    L (region_replicas, regions, LIMIT_REGIONS) /* ... or of these */                 \
+    F (BOOL, cancel, 0, 1) /* leave: the node is to stay after all */
 
 #define FIELDS_admin_reply(F, L, R)     \
     F (U64, request, 0, UINT64_MAX)     \

@@ -75,7 +75,8 @@
     F (TEXT, quorum, 1, LIMIT_NAME_BYTES) \
     L (change, changes, LIMIT_CHANGES_COUNT) \
     F (U64, start, 0, UINT64_MAX) /* a hash */ \
-    F (BOOL, again, 0, 1)
+    F (BOOL, again, 0, 1)                                         \
+    F (BOOL, cancel, 0, 1)
 
 /* ---- client replies ---- */
 
@@ -221,7 +222,8 @@
     F (I64, clock_offset, 0, INT64_MAX) /* ms ahead of the median clock, if known */      \
     F (BOOL, counting, 0, 1) /* it counts its keys, and is no source of repair yet */ \
     F (TEXT, gossip, 0, LIMIT_ENDPOINT_BYTES) \
-    F (TEXT, region, 0, LIMIT_NAME_BYTES) /* as in ring_node */
+    F (TEXT, region, 0, LIMIT_NAME_BYTES) /* as in ring_node */                           \
+    F (BOOL, disk_low, 0, 1) /* it takes no copies of slots; only if true */
 
 #define FIELDS_region_status(F, L, R) /* a region in `status` */                        \
     F (TEXT, name, 0, LIMIT_NAME_BYTES)                                                 \
@@ -275,7 +277,9 @@
     F (TEXT, policy, 0, LIMIT_NAME_BYTES)                                                         \
     F (U64, value_limit, 0, UINT64_MAX) /* bytes */                                               \
     F (U64, siblings_limit, 0, UINT64_MAX)                                                        \
-    F (U64, grace, 0, UINT64_MAX) /* s */
+    F (U64, grace, 0, UINT64_MAX) /* s */                                                         \
+    F (U64, bytes, 0, UINT64_MAX) /* of the records here, about */                                \
+    F (U64, room, 0, UINT64_MAX)  /* bytes that copies of slots may take here, if known */
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
 

@@ -201,6 +201,8 @@
 #define LIMIT_DISK_SPARE_BYTES (256u << 10) /* ... or so much in the files (store/space.h) */
 #define LIMIT_DISK_STEADY_MS 2000u
 #define LIMIT_DISK_LEAST_BYTES (8u << 20) /* below this, deletes are refused too */
+/*  Copies of slots stop so far above the reserve. Below that a checkpoint is due (reserve.h). */
+#define LIMIT_DISK_COPIES_BYTES LIMIT_DISK_RESUME_BYTES
 
 /* Configuration. */
 #define LIMIT_CONFIG_BYTES (1024u * 1024)

@@ -259,6 +259,19 @@ static void s_resize (sim_t *sim, uint32_t reconfig)
     s_schedule (sim, reconfig, scenario_wait (rng, rival ? 1000 : mean_us));
 }
 
+/*  Tells a node to leave, or to stay. It leaves for good when the faults end. */
+static void s_waver (sim_t *sim, uint32_t reconfig)
+{
+    request_t request = {0};
+    GIVE (request, &request, cancel, rng_below (&sim->operator.rng, 2) == 0);
+    const request_spec_t spec = {.client = sim->plan.clients_count + 1,
+                                 .op = OP_LEAVE,
+                                 .change = NO_CHANGE,
+                                 .rest = &request};
+    random_clients_send (sim, &spec, &sim->nodes[sim->operator.commands[reconfig].node]);
+    s_schedule (sim, reconfig, scenario_wait (&sim->operator.rng, AGAIN_US / 4));
+}
+
 void operator_act (sim_t *sim, uint32_t reconfig, uint64_t turn)
 {
     operator_command_t *command = &sim->operator.commands[reconfig];
@@ -283,6 +296,10 @@ void operator_act (sim_t *sim, uint32_t reconfig, uint64_t turn)
     command->done = s_is_noted (sim, command);
     if (command->done)
         return;
+    if (sim->plan.retreats && command->kind == RECONFIG_LEAVE && !sim->healed) {
+        s_waver (sim, reconfig);
+        return;
+    }
     s_send_command (sim, command);
     s_schedule (sim, reconfig, (uint64_t) sim->plan.settings.timeout_ms * 1000 + AGAIN_US);
 }
@@ -407,4 +424,25 @@ void operator_dismiss (sim_t *sim)
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         if (sim->nodes[i].standing == STANDING_LEAVING)
             sim->nodes[i].standing = STANDING_IN;
+}
+
+void operator_shrink (sim_t *sim)
+{
+    const request_spec_t spec = {
+        .client = sim->plan.clients_count + 1, .op = OP_REPLICAS, .change = NO_CHANGE, .n = 1};
+    size_t surplus = SIZE_MAX;
+    for (unsigned spent = 0; spent < DISMISS_S && surplus > 0 && !sim->failed; spent++) {
+        if (membership_replicas (sim) != 1)
+            random_clients_send (sim, &spec, membership_first (sim));
+        sim_pass (sim, sim->now_us + 1000000, false);
+        surplus = 0;
+        for (size_t place = 0; place < slot_table_places (sim); place++) {
+            const slot_t *row = &sim->observed.now[place];
+            surplus += row->version != 0 && row_stage (row) != STAGE_CLOSED &&
+                       (row_changes (row) || membership_vacant (sim, place));
+        }
+    }
+    if (surplus > 0)
+        sim_fail (sim, "one-stays",
+                  "the last member is to have n = 1, and %zu other slots are not closed", surplus);
 }

@@ -5,7 +5,7 @@
  *
  *  - `left`: a node that has left holds no slot, record or hint.
  *  - `removed`: a removed node halts if it returns.
- *  - `one-stays`: if all members are told to leave, one stays.
+ *  - `one-stays`: if all members are told to leave, one stays. With n = 1 it then serves.
  */
 #ifndef CARTWHEEL_SIM_OPERATOR_H
 #define CARTWHEEL_SIM_OPERATOR_H
@@ -29,6 +29,9 @@ void operator_return (sim_t *sim);
 
 /*  At rest: all members are told to leave at once. One stays, with all data. */
 void operator_dismiss (sim_t *sim);
+
+/*  After that: the last member is told to keep one replica, and must close all vacant slots. */
+void operator_shrink (sim_t *sim);
 
 /*  Call when a node has persisted a member's row. */
 void operator_learn (sim_t *sim, const member_t *member);

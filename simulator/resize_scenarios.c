@@ -47,6 +47,13 @@ void resize_scenarios_replicas (scenario_t *self)
         self->link_jitter_us = (uint32_t) scenario_between (&rng, 3000, 30000);
 }
 
+void resize_scenarios_retreat (scenario_t *self)
+{
+    self->retreats = true;
+    scenario_set_fault (self, FAULT_FULL_DISK, PLAN_SHORT_US / 5 * (self->purges ? 10 : 1),
+                        PLAN_SHORT_US / 2);
+}
+
 /*  The faults of a plot with regions. */
 static void s_draw_plot (scenario_t *self, rng_t *rng)
 {

@@ -162,6 +162,8 @@ typedef struct {
     uint8_t first_n;
     uint8_t least_n;
     bool gaps; /* replicas miss many writes, and rival operators are cut off from each other */
+    /* Operators call leaves off, FULL_DISK stops only copies, and the last member gets n = 1. */
+    bool retreats;
     uint8_t regions_count; /* that a seed has drawn, or 0; node i is in region i modulo this */
     plot_t plot;
     uint32_t plot_us; /* from the start of the load to the loss of the region or disk */

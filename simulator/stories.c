@@ -51,6 +51,17 @@ static bool s_replicas (scenario_t *plan)
     return true;
 }
 
+static bool s_retreat (scenario_t *plan)
+{
+    bool leaves = false;
+    for (size_t i = 0; i < plan->reconfigs_count; i++)
+        leaves |= plan->reconfigs[i].kind == RECONFIG_LEAVE;
+    if (!leaves || plan->lasting || !s_replicas (plan))
+        return false;
+    resize_scenarios_retreat (plan);
+    return true;
+}
+
 /*  The shop's checkers cannot tell which writes a lost region takes along. */
 static bool s_with_regions (scenario_t *plan, plot_t plot)
 {
@@ -146,7 +157,8 @@ static bool s_mix (scenario_t *plan)
 
 /*  The turns add up to a prime, so each story meets each trait of scenario.c. */
 static const story_t s_stories[] = {
-    {"plain", 17, s_plain},
+    {"plain", 16, s_plain},
+    {"retreat", 1, s_retreat},
     {"wrong-folders", 1, directed_wrong_folders},
     {"purges", 2, s_purges},
     {"members", 2, s_members},

@@ -77,12 +77,14 @@ static void s_notice (sim_t *sim, const node_t *self, const publish_t *notice)
 void stub_roles_host (sim_t *sim, node_t *self)
 {
     const role_id_t to[] = {ROLE_COORDINATOR, ROLE_REPLICA};
+    uint64_t scarce =
+        sim->plan.retreats ? LIMIT_DISK_RESERVE_BYTES + LIMIT_DISK_COPIES_BYTES : 1000;
     for (size_t i = 0; i < sizeof to / sizeof to[0]; i++) {
         message_t *message = message_new (MESSAGE_host_stats);
         message->host_stats.rss = 1 << 24;
         message->host_stats.disk = 1 << 20;
         message->host_stats.disk_free =
-            self->full_until_us > sim->now_us && !sim->healed ? 1000 : PLENTY_BYTES;
+            self->full_until_us > sim->now_us && !sim->healed ? scarce : PLENTY_BYTES;
         s_send (sim, self, ROLE_MONITOR, to[i], &message);
     }
 }

@@ -21,6 +21,7 @@ bool delegate_change (operation_t *operation, const request_t *request, uint64_t
     if (HAS (request, request, seed))
         admin->seed = bytes_copy (request->seed.data, request->seed.size);
     admin->merge = HAS (request, request, merge) && request->merge;
+    admin->cancel = request->cancel;
     admin->replicated = HAS (request, request, replicated) && request->replicated;
     if (HAS (request, request, node))
         admin->node = bytes_copy (request->node.data, request->node.size);

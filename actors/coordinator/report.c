@@ -291,6 +291,8 @@ static member_status_list_t s_member_statuses (const coordinator_t *self, uint8_
         GIVE (member_status, member, rebuilding, loads[i].rebuilding);
         GIVE (member_status, member, disk_full, (lacks & REFUSES_WRITES) != 0);
         GIVE (member_status, member, hints_full, (lacks & REFUSES_HINTS) != 0);
+        if (lacks & REFUSES_COPIES)
+            GIVE (member_status, member, disk_low, true);
         if (lacks & REFUSES_REPAIR)
             GIVE (member_status, member, counting, true);
         GIVE (member_status, member, contested, s_contested (members, count, &members[i]));
@@ -443,6 +445,9 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
     s_transfers (self, transfers.items);
     GIVE (status_reply, &status, transfers, transfers);
     GIVE (status_reply, &status, keys, self->store_stats.keys);
+    GIVE (status_reply, &status, bytes, self->store_stats.bytes);
+    if (self->store_stats.room > 0 || self->store_stats.disk_low)
+        GIVE (status_reply, &status, room, self->store_stats.room);
     if (self->store_stats.counting)
         GIVE (status_reply, &status, counted, self->store_stats.counted);
     GIVE (status_reply, &status, expiry_waits,

@@ -7,6 +7,7 @@
 #include "messages/endpoint.h"
 #include "messages/memory.h"
 #include "admin_reply.h"
+#include "placement.h"
 #include "replicas.h"
 #include "messages/request.h"
 #include "core/capabilities.h"
@@ -143,46 +144,88 @@ void admin_request_stay (gossip_t *self, effects_t *effects)
         self->admin.deserted_us = self->now_us;
     if (self->now_us - self->admin.deserted_us < s_later (self, &own->newest) * STAY_US)
         return;
-    member_t row;
-    codec_copy (&member_schema, &own->newest, &row);
-    row.state = MEMBER_UP;
-    row.version++;
-    row.left = 0;
-    cluster_state_offer_member (&self->table, &row);
-    codec_clear (&member_schema, &row);
+    gossip_turn (self, MEMBER_UP);
     effects_log (effects, LEVEL_WARNING,
                  "every member was told to leave: this one stays, to keep the data; it can leave "
                  "when another member is up");
+}
+
+/*  Begins a leave. Returns NULL, or why that is not possible. */
+static const char *s_begin_leave (gossip_t *self, const member_t *own, effects_t *effects)
+{
+    if (own->state > MEMBER_UP)
+        return NULL;
+    if (!s_stays_another (self))
+        return self->used & CAPABILITY_REGIONS
+                   ? "the last member of a region with replicas cannot leave: run `cartwheel "
+                     "replicas REGION=0` first"
+                   : "the last member cannot leave: stop the node instead";
+    gossip_turn (self, MEMBER_LEAVING);
+    effects_log (effects, LEVEL_NOTICE,
+                 "leaving the cluster: its slots go to the other members; stop this node when "
+                 "status says that it has left");
+    return NULL;
+}
+
+/*  Whether this node may hold the data of a vacated slot that would not come back to it. That slot
+ *  waits for the data only while the node is leaving (placement.h). */
+static bool s_owes_data (const gossip_t *self)
+{
+    const cluster_state_t *table = &self->table;
+    const replication_t wanted = cluster_state_replication (table);
+    uint32_t region = region_id (gossip_region (self));
+    size_t others = 0;
+    for (size_t i = 0; i < table->members_count; i++)
+        others += table->members[i].newest.state <= MEMBER_UP &&
+                  gossip_is_near (self, &table->members[i].newest);
+    if (others < replication_in (&wanted, region))
+        return false;
+    for (uint32_t partition = 0; partition < table->identity.partitions; partition++)
+        for (uint8_t slot = 0; slot < table->identity.n; slot++) {
+            const slot_t *row = cluster_state_newest_slot (table, partition, slot);
+            if (placement_is_vacated (row) && row->region == region)
+                return true;
+        }
+    return false;
+}
+
+/*  Calls a leave off. Returns NULL, or why that is not possible. */
+static const char *s_cancel_leave (gossip_t *self, const member_t *own, effects_t *effects)
+{
+    if (own->state <= MEMBER_UP)
+        return NULL;
+    if (own->state == MEMBER_LEFT || self->drain.on || s_owes_data (self))
+        return "it is too late to call the leave off; when this node has left, it may join again "
+               "with an empty data folder";
+    gossip_turn (self, MEMBER_UP);
+    effects_log (effects, LEVEL_NOTICE,
+                 "the leave is called off: this node stays, and gets its slots back");
+    return NULL;
+}
+
+void admin_request_follow (gossip_t *self, effects_t *effects)
+{
+    const member_t *own = cluster_state_member (&self->table, self->node);
+    if (own != NULL && own->version >= self->admin.leave_version)
+        admin_reply_leave (self, STATUS_OK, "", effects);
 }
 
 static void s_leave (gossip_t *self, const admin_t *admin, effects_t *effects)
 {
     const entry_t *own =
         gossip_cluster (self) != 0 ? cluster_state_find (&self->table, self->node) : NULL;
-    if (own == NULL || own->now.node == 0 || own->newest.state > MEMBER_LEFT) {
-        admin_reply (admin->request, STATUS_BAD_REQUEST, "this node is not a member", effects);
+    const char *refusal = "this node is not a member";
+    if (own != NULL && own->now.node != 0 && own->newest.state <= MEMBER_LEFT)
+        refusal = (admin->cancel ? s_cancel_leave : s_begin_leave) (self, &own->newest, effects);
+    if (refusal != NULL) {
+        admin_reply (admin->request, STATUS_BAD_REQUEST, refusal, effects);
         return;
-    }
-    if (own->newest.state <= MEMBER_UP && !s_stays_another (self)) {
-        admin_reply (admin->request, STATUS_BAD_REQUEST,
-                     self->used & CAPABILITY_REGIONS
-                         ? "the last member of a region with replicas cannot leave: run `cartwheel "
-                           "replicas REGION=0` first"
-                         : "the last member cannot leave: stop the node instead",
-                     effects);
-        return;
-    }
-    if (own->newest.state <= MEMBER_UP) {
-        gossip_turn (self, MEMBER_LEAVING);
-        effects_log (effects, LEVEL_NOTICE,
-                     "leaving the cluster: its slots go to the other members; stop this node when "
-                     "status says that it has left");
     }
     admin_reply_leave (self, STATUS_UNAVAILABLE, "a later `leave` replaced this request", effects);
     self->admin.leave_waits = true;
     self->admin.leave_request = admin->request;
-    if (own->now.state > MEMBER_UP)
-        admin_reply_leave (self, STATUS_OK, "", effects);
+    self->admin.leave_version = own->newest.version;
+    admin_request_follow (self, effects);
 }
 
 void admin_request_take (gossip_t *self, const message_t *message, effects_t *effects)

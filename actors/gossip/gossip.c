@@ -97,7 +97,7 @@ static void s_take_stats (gossip_t *self, const store_stats_reply_t *reply, effe
     self->placement.replan |= data != self->store.data;
     self->store.data = data;
     self->store.mark = reply->mark;
-    self->store.read_only = reply->read_only;
+    self->placement.replan |= reply->disk_low && !(self->store.refuses & REFUSES_COPIES);
     self->store.refuses = ring_refused (reply);
     self->store.known = true;
     transfers_store_stats (self, reply->bytes);
@@ -151,8 +151,7 @@ static void s_take_effect (gossip_t *self, const persist_rows_t *persist, const 
     free (before);
     push_changes (self, &persist->members, &persist->slots, given, effects);
     join_welcome (self, effects);
-    if (placement_apply_leaves (self))
-        admin_reply_leave (self, STATUS_OK, "", effects);
+    admin_request_follow (self, effects);
     removal_vote_tell (self, effects);
     replicas_follow (self, effects);
     if (!first)

@@ -107,8 +107,8 @@ void gossip_turn (gossip_t *self, member_state_t state)
     codec_copy (&member_schema, &own->newest, &row);
     row.state = (uint8_t) state;
     row.version++;
-    if (state == MEMBER_LEAVING)
-        row.left = cluster_state_time (&self->table) + 1;
+    if (state <= MEMBER_LEAVING)
+        row.left = state == MEMBER_LEAVING ? cluster_state_time (&self->table) + 1 : 0;
     cluster_state_offer_member (&self->table, &row);
     codec_clear (&member_schema, &row);
 }

@@ -63,7 +63,6 @@ typedef struct {
     uint64_t request; /* the newest `store_stats` */
     bool known;       /* the replica has answered one */
     bool data;        /* this node holds a record */
-    bool read_only;   /* the disk is nearly full */
     uint8_t refuses;  /* what it has no room for: REFUSES_ bits of ring.h */
     uint64_t mark;    /* store_mark */
 } own_store_t;

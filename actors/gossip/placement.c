@@ -177,6 +177,11 @@ static bool s_is_at_rest (const slot_t *rows, uint8_t width, const uint64_t *tar
     return open == n;
 }
 
+bool placement_is_vacated (const slot_t *row)
+{
+    return row->version != 0 && row->owner == 0 && row_stage (row) == STAGE_OPEN;
+}
+
 /*  Whether a slot was given up while a member without slots is still leaving. That member may have
  *  the slot's only data (cleanup.h), so the slot is assigned when it has left. */
 static bool s_waits (const cluster_state_t *table, uint32_t partition)
@@ -185,7 +190,7 @@ static bool s_waits (const cluster_state_t *table, uint32_t partition)
     bool vacated = false;
     for (uint8_t i = 0; i < n; i++) {
         const slot_t *row = cluster_state_slot (table, partition, i);
-        vacated |= row->version != 0 && row->owner == 0 && row_serves (row);
+        vacated |= placement_is_vacated (row);
     }
     for (size_t i = 0; vacated && i < table->members_count; i++) {
         const member_t *member = &table->members[i].now;
@@ -371,6 +376,9 @@ static bool s_shrinks (const share_t *share)
  *  moves wait then. */
 static bool s_plan_step (placement_t *self, const share_t *share, uint64_t node)
 {
+    /* No step begins before a member has left. Two that leave must not wait for each other. */
+    if (share->waits && s_owns (share->rows, share->count, 0))
+        return share->steps;
     bool opens =
         share->count < share->n && share->missing_count > 0 && share->closed.slot < LIMIT_N;
     if (!opens && !s_shrinks (share))
@@ -383,6 +391,18 @@ static bool s_plan_step (placement_t *self, const share_t *share, uint64_t node)
         s_push (&self->steps, step);
     }
     return true;
+}
+
+/*  An opening slot that is no longer wanted need not be filled first: the open slots have the
+ *  quorum of each write. If its owner vacates it, s_plan_unwanted closes it. */
+static void s_plan_surplus (placement_t *self, const share_t *share, uint64_t node)
+{
+    if (share->count <= share->n || share->all->copies == 0 || share->all->late)
+        return;
+    for (uint8_t i = 0; i < share->count; i++)
+        if (share->rows[i].owner == node && row_stage (&share->rows[i]) == STAGE_OPENING &&
+            s_misplaced (share, i))
+            s_append (&self->surplus, &share->rows[i], 0, SLOT_READY);
 }
 
 /*  Under rival factors, two regions may each close their last slot. Then the owners open anew. */
@@ -467,6 +487,7 @@ void placement_make (placement_t *self, const cluster_state_t *table, const uint
             share.waits = !empty_moves && s_waits (table, partition);
             uint8_t next = s_plan_vacant (self, &share, node, phase);
             s_plan_unwanted (self, &share, node);
+            s_plan_surplus (self, &share, node);
             s_plan_filled (self, &share, &wishes, next, s_plan_step (self, &share, node));
         }
     }
@@ -513,5 +534,6 @@ void placement_clear (placement_t *self)
     free (self->moves.items);
     free (self->vacated.items);
     free (self->steps.items);
+    free (self->surplus.items);
     memset (self, 0, sizeof *self);
 }

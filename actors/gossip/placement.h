@@ -24,10 +24,11 @@ typedef struct {
     slot_list_t empty_moves; /* new rows of own slots that other members should have */
     slot_list_t moves;       /* own slots to be moved; `pending` is the next owner */
     slot_list_t vacated;     /* own slots that no other member can have, or that are one too many */
-    slot_list_t steps; /* slots that this node opens or closes; `pending` is their owner then */
-    size_t moving;     /* own slots on their way */
-    size_t vacant;     /* vacant slots that a member could hold, whichever node assigns them */
-    size_t misplaced;  /* slots that another member should have, whichever node gives them */
+    slot_list_t steps;   /* slots that this node opens or closes; `pending` is their owner then */
+    slot_list_t surplus; /* like `vacated`: own slots that open, though n was lowered since */
+    size_t moving;       /* own slots on their way */
+    size_t vacant;       /* vacant slots that a member could hold, whichever node assigns them */
+    size_t misplaced;    /* slots that another member should have, whichever node gives them */
     /* of `vacant`, of `misplaced` and of slots on their way: those for `node` */
     size_t coming;
     size_t lost; /* partitions whose owners are all gone for good */
@@ -53,6 +54,9 @@ void placement_make (placement_t *self, const cluster_state_t *table, const uint
 size_t placement_give_up (placement_t *self, const cluster_state_t *table, const uint64_t *target,
                           uint64_t node, uint32_t *partitions);
 void placement_clear (placement_t *self);
+
+/*  Whether the owner of an open slot has given it up. */
+bool placement_is_vacated (const slot_t *row);
 
 /*  A row that replaces the row of an owner that is gone for good. Its version is far above what
  *  that owner may have written last, or what another `author` writes at the same time. */

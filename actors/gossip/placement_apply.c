@@ -90,6 +90,8 @@ void placement_apply (gossip_t *self, effects_t *effects)
     transfers_consider (self, &plan.moves, plan.moving, effects);
     if (self->transfers.wanted && self->now_us < self->transfers.offer_us)
         s_plan_by (self, self->transfers.offer_us);
+    for (size_t i = 0; i < plan.surplus.count && (self->store.refuses & REFUSES_COPIES); i++)
+        cluster_state_offer_slot (&self->table, &plan.surplus.items[i]);
     if (plan.assigned.count + plan.empty_moves.count + plan.vacated.count + plan.steps.count > 0) {
         if (self->now_us < s_quiet_us (self) || self->persist.flight != NULL)
             s_plan_by (self, s_quiet_us (self));

@@ -70,30 +70,13 @@ static bool s_lacks_members (const gossip_t *self, const admin_t *admin,
     return false;
 }
 
-/*  Vacant slots of regions that are to get another number of replicas, other than none. */
-static size_t s_count_vacant (const cluster_state_t *table, const replication_t *known,
-                              const replication_t *wanted)
-{
-    size_t count = 0;
-    for (size_t i = 0; i < (size_t) table->identity.partitions * table->identity.n; i++) {
-        const slot_t *row = &table->slots[i];
-        uint8_t n = replication_in (wanted, row->region);
-        count += row_stage (row) == STAGE_OPEN && n > 0 &&
-                 n != replication_in (known, row->region) &&
-                 !cluster_state_active (table, row->owner);
-    }
-    return count;
-}
-
 /*  Applies the request to `wanted`. Returns whether the cluster cannot follow it; `why` has
  *  LIMIT_SENTENCE_BYTES. */
 static bool s_refuses (const gossip_t *self, const admin_t *admin, replication_t *wanted, char *why)
 {
     const member_t *older = upgrade_lacking (self, CAPABILITY_REPLICAS);
-    const replication_t known = *wanted;
     member_list_t members = cluster_state_members (&self->table);
     const char *wrong = replication_change (wanted, admin->n, &admin->regions, &members);
-    size_t vacant = s_count_vacant (&self->table, &known, wanted);
     free (members.items);
     if (older != NULL)
         snprintf (why, LIMIT_SENTENCE_BYTES,
@@ -102,15 +85,8 @@ static bool s_refuses (const gossip_t *self, const admin_t *admin, replication_t
                   HELLO_TEXT (older->name));
     else if (wrong != NULL)
         snprintf (why, LIMIT_SENTENCE_BYTES, "%s; nothing was changed", wrong);
-    else if (s_lacks_members (self, admin, wanted, why))
-        return true;
-    else if (vacant > 0)
-        snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "%zu slots are vacant: wait until they have owners, or add members if there are "
-                  "fewer than n; nothing was changed",
-                  vacant);
     else
-        return false;
+        return s_lacks_members (self, admin, wanted, why);
     return true;
 }
 
@@ -186,8 +162,8 @@ static bool s_is_able (const gossip_t *self, uint64_t node, bool stores)
 {
     const watched_peer_t *peer = failure_detector_find (&self->detector, node);
     if (node == self->node)
-        return !(stores && self->store.read_only);
-    return peer != NULL && peer->reachable && !(stores && (peer->refuses & REFUSES_WRITES));
+        return !(stores && (self->store.refuses & REFUSES_SLOTS));
+    return peer != NULL && peer->reachable && !(stores && (peer->refuses & REFUSES_SLOTS));
 }
 
 /*  A step needs the other owners of its region, or all if the region has none. */

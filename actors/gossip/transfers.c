@@ -309,7 +309,7 @@ static const char *s_objection (const gossip_t *self, slot_id_t id)
 {
     if (!s_may_hold (self, self->node))
         return "it is leaving";
-    if (self->store.read_only)
+    if (self->store.refuses & REFUSES_SLOTS)
         return "its disk is nearly full";
     if (s_has_another (self, id))
         return "it has another slot of that partition";

@@ -98,6 +98,25 @@ bool disk_space_takes (const replica_t *self, const object_t *local, const objec
     return true;
 }
 
+bool disk_space_stops_copy (const replica_t *self, const message_t *message, slot_id_t id)
+{
+    if (message->from.node != 0 || message->from.role != ROLE_ANTIENTROPY ||
+        s_left (self) > store_reserve (self->store) + LIMIT_DISK_COPIES_BYTES)
+        return false;
+    if (!replica_serves (self, id.partition, id.slot, false))
+        return replica_awaits (self, id.partition, id.slot);
+    const slot_t *row = ring_slot (self->ring, id.partition, id.slot);
+    return row->phase == SLOT_REBUILD && row_serves (row);
+}
+
+void disk_space_report (const replica_t *self, store_stats_reply_t *stats)
+{
+    uint64_t kept = LIMIT_DISK_RESERVE_BYTES + LIMIT_DISK_COPIES_BYTES;
+    stats->read_only = self->read_only;
+    stats->disk_low = self->disk_free <= kept;
+    stats->room = stats->disk_low || self->disk_free == UINT64_MAX ? 0 : self->disk_free - kept;
+}
+
 void disk_space_count_hints (replica_t *self, uint64_t wall_ms, effects_t *effects)
 {
     bool full = hints_full (&self->hints);

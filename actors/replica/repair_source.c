@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "disk_space.h"
 #include "metadata.h"
 #include "reads.h"
 #include "tombstones.h"
@@ -189,7 +190,9 @@ int repair_source_leaves (replica_t *self, const message_t *message, effects_t *
     reply->request = leaves->request;
     reply->status = STATUS_UNAVAILABLE;
     int rc = STORE_OK;
-    bool serves = s_serves (self, &leaves->id, message);
+    /* A copy without room ends here, before it fetches states in vain. */
+    bool serves =
+        s_serves (self, &leaves->id, message) && !disk_space_stops_copy (self, message, leaves->id);
     if (serves && s_sound (&leaves->leaves, self->records.merkle.depth))
         rc = s_list (self, leaves, reply, effects);
     else if (serves)

@@ -154,7 +154,7 @@ static void s_store_stats (replica_t *self, const event_t *event, effects_t *eff
     reply->hinted_1 = hints_block_ms (&self->hints, 1, event->wall_ms);
     reply->hinted_2 = hints_block_ms (&self->hints, 2, event->wall_ms);
     reply->hint_oldest = hints_oldest_s (&self->hints, event->wall_ms);
-    reply->read_only = self->read_only;
+    disk_space_report (self, reply);
     reply->hints_stored = self->hints.stored;
     reply->hints_delivered = self->hints.delivered;
     reply->mark = store_mark (self->store);

@@ -540,6 +540,8 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
         !s_timely (self, event->message, &replicate->stamp, LIMIT_MESSAGE_AGE_MS) ||
         !s_takes (self, place.partition, replicate->slot, replicate->hint))
         return STATUS_UNAVAILABLE;
+    if (disk_space_stops_copy (self, event->message, (slot_id_t){place.partition, replicate->slot}))
+        return STATUS_READ_ONLY;
     object_t theirs;
     if (object_decode (replicate->state, &theirs) != 0)
         return STATUS_BAD_REQUEST;

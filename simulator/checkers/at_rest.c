@@ -218,6 +218,8 @@ void at_rest_check (sim_t *sim)
     if (!sim->failed && scenario_reconfigures (&sim->plan) && sim->plan.regions_count == 0 &&
         !sim->plan.own) {
         operator_dismiss (sim);
+        if (!sim->failed && sim->plan.retreats)
+            operator_shrink (sim);
         if (!sim->failed)
             s_read_all (sim, live);
     }

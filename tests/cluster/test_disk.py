@@ -254,6 +254,56 @@ class Compact(Full):
         self.check_kept(cluster)
 
 
+class Changes(Full):
+    """node1 has 20 MB of values, and room for a fifth of those of node2."""
+
+    def setUp(self):
+        super().setUp()
+        self.cluster = self.new_cluster(2, seeds=seeds_all, partitions=PARTITIONS, interval=200, n=1, r=1, w=1,
+                                        settings={"store/engine": "bdb", "request/timeout": 20000, **SMALL_CACHE})
+        self.small, self.other = self.cluster.nodes
+        self.disk = self.new_disk(self.small, 8 * RESERVE)
+        self.cluster.start()
+        self.keys = {b"kept/%d" % i: value_of(i, 100000) for i in range(400)}
+        for key, value in self.keys.items():
+            self.assertEqual(put(self.small, key, value, strict=True), "ok")
+        self.disk.leave(RESERVE + 36 * MB)
+        wait_for(lambda: self.status()["room"] < 8 * MB, "the disk to be measured", FULL_SECONDS)
+
+    def status(self):
+        return ask(self.small, seconds=20, op="status")
+
+    def command(self, *words, status=DONE):
+        ran = Ran("--node", self.other.client_endpoint, "--timeout", "20000", *words)
+        self.assertEqual(ran.status, status, ran)
+        return ran.out.decode() + ran.err
+
+    def stall(self, words, **request):
+        """The command refuses. The op begins the change, which stops while clients still have room."""
+        self.assertIn("node1 would get about", self.command(*words, status=REFUSED))
+        self.assertEqual(ask(self.other, seconds=20, **request)["status"], "ok")
+        wait_for(lambda: "disk space is short on node1" in self.command("status"), "the copies to stop", FULL_SECONDS, pause=0.3)
+        for number in range(50):
+            self.assertEqual(put(self.small, b"new/%d" % number, strict=True), "ok")
+        self.assertNotIn("writes are refused", self.small.errors())
+
+    def check_as_before(self):
+        wait_for(lambda: [(one["state"], one["slots"]) for one in self.status()["members"]] == [("up", PARTITIONS // 2)] * 2,
+                 "the former slots", FULL_SECONDS)
+        for key, value in self.keys.items():
+            self.assertEqual(ask(self.other, seconds=20, op="get", key=key, strict=True).get("values"), [value])
+
+    def test_more_replicas(self):
+        self.stall(["replicas", "2"], op="replicas", n=2)
+        self.command("replicas", "1")
+        self.check_as_before()
+
+    def test_a_leave(self):
+        self.stall(["leave"], op="leave")
+        self.command("leave", "--cancel")
+        self.check_as_before()
+
+
 class Three(Full):
     def put(self, node, number):
         return ask(node, seconds=10, op="put", key=b"key-%d" % number, value=value_of(number, 500))

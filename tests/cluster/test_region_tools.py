@@ -94,6 +94,7 @@ class Regions(ClusterCase):
         self.command("put cart milk", cluster[3])
         self.says("^degraded.*region us is down or cut off; cannot lose region eu; eu lags")  # only a node in us knows that
         self.command("status --check")
+        self.assertIn("could undo this one", self.command("replicas eu=1", status=3))
         self.assertIn("writes that only region us has", self.command("remove us2 --lose-data", status=3))
         with Web(self.first) as web:
             wait_for(lambda: web.status().get("regions", [{}])[0].get("lag"), "the lag of eu", SECONDS)

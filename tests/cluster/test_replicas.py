@@ -121,6 +121,11 @@ class Replicas(ClusterCase):
             wait_for(lambda: ask(node, SECONDS, op="status")["replicas"] == n, "the number to spread", SECONDS)
         return command
 
+    def remove(self, node, name):
+        client = self.client_of(node)
+        wait_for(lambda: client.request({"op": "remove", "node": name}, timeout=SECONDS)["status"] == "ok", "the removal", SECONDS,
+                 pause=0.2)
+
     def test_up_and_down_under_load(self):
         cluster = self.begin(4)
         application = Application(cluster.nodes)
@@ -190,6 +195,38 @@ class Replicas(ClusterCase):
         self.run_on(cluster[2], "resume", "transfers")
         second.wait_end()
         self.expect(cluster, 1)
+
+    def test_down_to_one_node(self):
+        cluster = self.begin(n=3)
+        cluster[2].kill()
+        self.remove(cluster[0], "node3")
+        wait_for(lambda: len(ask(cluster[1], SECONDS, op="status")["members"]) == 2, "the removal to spread", SECONDS)
+        ran = Ran("--node", cluster[1].client_endpoint, "--timeout", "20000", "leave")
+        self.assertEqual(ran.status, DONE, ran)
+        self.assertIn("`cartwheel replicas 1`", ran.err)
+        self.assertIn("too late", self.run_on(cluster[1], "leave", "--cancel", status=REFUSED))
+        wait_for(lambda: len(ask(cluster[0], SECONDS, op="status")["members"]) == 1, "the leave to spread", SECONDS)
+        cluster[1].stop()
+        self.run_on(cluster[0], "replicas", "1")
+        self.expect(cluster, 1)
+        self.run_on(cluster[0], "put", "cart", "milk")
+
+    def test_an_operator_who_reaches_one_node(self):
+        """The endpoint of node2 is silent, and that of node3 leads to node1."""
+        cluster = self.new_cluster(4, seeds=seeds_all, n=1, r=1, w=1, settings=PATIENT)
+        cluster[1].settings["advertise/client"] = harness.free_endpoints(1)[0]
+        cluster[2].settings["advertise/client"] = cluster[0].client_endpoint
+        node = cluster.start()[0]
+        self.run_on(node, "put", "cart", "milk")
+
+        def slots():
+            return sum(member["slots"] - member["rebuilding"] for member in ask(node, SECONDS, op="status")["members"])
+        Command(self, node, 2).wait_end()
+        self.assertEqual(slots(), 32)
+        cluster[3].kill()
+        self.remove(node, "node4")
+        self.run_on(node, "remove", "node4")
+        self.assertEqual(slots(), 32)
 
     def test_the_only_copy_is_not_discarded(self):
         cluster = self.begin(2, n=2)

@@ -324,7 +324,7 @@ static const struct {
     {OP_REPLICAS, " op n ", " id "},
     {OP_EVENTS, " op ", " id timeout since limit "},
     {OP_JOIN, " op ", " id seed "},
-    {OP_LEAVE, " op ", " id "},
+    {OP_LEAVE, " op ", " id cancel "},
     {OP_REMOVE, " op node ", " id "},
     {OP_PLAN, " op ", " id join leave lose "},
 };

@@ -12,6 +12,7 @@ cartwheel_SOURCES += \
 	%D%/cmd_replicas.c \
 	%D%/plan_region.c %D%/plan_region.h \
 	%D%/replicas_request.c %D%/replicas_request.h \
+	%D%/room_check.c %D%/room_check.h \
 	%D%/safety_check.c %D%/safety_check.h \
 	%D%/transfer_progress.c %D%/transfer_progress.h \
 	%D%/transfer_wait.c %D%/transfer_wait.h

@@ -2,8 +2,11 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <time.h>
 
+#include "client/admin.h"
+#include "room_check.h"
 #include "safety_check.h"
 #include "tools/cli/command.h"
 #include "transfer_progress.h"
@@ -14,7 +17,7 @@
 typedef struct {
     transfer_progress_t progress;
     bool left;      /* the node has left */
-    bool stays;     /* all members were told to leave, so this one stays up */
+    bool stays;     /* the leave was called off, or all members were told to leave */
     size_t members; /* without it */
 } leaving_t;
 
@@ -27,19 +30,26 @@ static const member_status_t *s_own (const status_reply_t *condition)
     return NULL;
 }
 
-/*  Prints why nothing moves: unreachable members, or data that remains on the node. */
+/*  Prints why nothing moves: unreachable members, their disks, or data that remains on the node. */
 static void s_complain (leaving_t *leaving, const status_reply_t *condition)
 {
-    size_t away = 0;
-    for (size_t i = 0; i < condition->members.count; i++)
-        away += !condition->members.items[i].reachable;
+    size_t away = 0, full = 0;
+    for (size_t i = 0; i < condition->members.count; i++) {
+        const member_status_t *member = &condition->members.items[i];
+        away += !member->reachable;
+        full += (member->disk_full || member->disk_low) && member != s_own (condition);
+    }
     char *line = away > 0 ? print_format ("the leave is stalled, because members are down (%zu). "
                                           "Start them, or remove those that will never return",
                                           away)
-                          : print_format ("the leave is stalled: %" PRIu64 " hints and %" PRIu64
-                                          " keys are still on this node; run `cartwheel status` on "
-                                          "the other nodes to see why",
-                                          condition->hints, condition->keys);
+                 : full > 0
+                     ? print_format ("the leave is stalled, because members lack disk space (%zu). "
+                                     "Free some space, or run `cartwheel leave --cancel`",
+                                     full)
+                     : print_format ("the leave is stalled: %" PRIu64 " hints and %" PRIu64
+                                     " keys are still on this node; run `cartwheel status` on "
+                                     "the other nodes to see why",
+                                     condition->hints, condition->keys);
     transfer_progress_say (&leaving->progress, line);
     free (line);
 }
@@ -71,12 +81,36 @@ static command_exit_t s_look (leaving_t *leaving, cw_client_t *client)
     return result;
 }
 
+static command_exit_t s_cancel (const options_t *options, cw_client_t *client)
+{
+    request_t request = {0};
+    cw_reply_t reply = {0};
+    GIVE (request, &request, cancel, true);
+    cw_status_t status = admin_ask (client, "leave", &request, &reply);
+    cw_reply_clear (&reply);
+    if (status == CW_BAD_REQUEST && strstr (cw_error (client), "cancel")) {
+        command_say ("this node cannot call a leave off: upgrade it to release 0.6.0");
+        return COMMAND_REFUSED;
+    }
+    if (status != CW_OK)
+        return command_fail (client, status);
+    if (options->json)
+        print_json_line (json_pack ("{s:b}", "left", false), stdout, 2);
+    else
+        puts ("it stays a member; slots that it has given away come back in the background");
+    return COMMAND_DONE;
+}
+
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
+    if (options_given (options, "--cancel"))
+        return s_cancel (options, client);
     bool loses = false;
     command_exit_t result = safety_check_confirm (options, client, NULL, &loses);
     if (result != COMMAND_DONE)
         return result;
+    if (!room_check_passes (options, client, NULL))
+        return COMMAND_REFUSED;
     cw_reply_t reply = {0};
     cw_status_t status = cw_leave (client, &reply);
     cw_reply_clear (&reply);
@@ -93,8 +127,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         return result;
     }
     if (leaving.stays) {
-        command_say ("this node is the last member, so it stays and keeps the data; add another "
-                     "node before it leaves");
+        command_say ("this node stays and keeps the data: the leave was called off, or it is the "
+                     "last member and needs another node before it leaves");
         return COMMAND_REFUSED;
     }
     if (options->json) {
@@ -108,6 +142,12 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     return COMMAND_DONE;
 }
 
+static const option_t s_options[] = {
+    {"--cancel", .help = "call off a leave that has not ended"},
+    {ROOM_CHECK_OPTION, .help = ROOM_CHECK_HELP},
+    {0},
+};
+
 const command_t command_leave = {
     .name = "leave",
     .summary = "Move a node's data away and take it out of the cluster",
@@ -115,8 +155,9 @@ const command_t command_leave = {
             "over its data. When the command ends, stop the node. The command is safe to repeat. "
             "The node may join again with an empty data folder.\n\n"
             "If reads or writes would fail without the node, the command warns, and at a terminal "
-            "asks for confirmation.",
+            "asks for confirmation. If another member lacks the disk space, the exit status is 3.",
     .example = "  cartwheel --node tcp://127.0.0.1:7401 leave\n",
+    .options = s_options,
     .json = true,
     .single = true,
     .run = s_run,

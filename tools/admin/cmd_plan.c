@@ -179,7 +179,9 @@ static cw_status_t s_replicas (const options_t *options, cw_client_t *client, cw
 {
     request_t request = {0};
     replicas_request_parse (&request, options->arguments + 1, options->count - 1);
-    cw_status_t status = replicas_request_send (client, "plan", &request, reply);
+    cw_status_t status = replicas_request_admit (client, &request, false);
+    if (status == CW_OK)
+        status = admin_ask (client, "plan", &request, reply);
     request_clear (&request);
     return status;
 }

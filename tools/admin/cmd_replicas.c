@@ -3,10 +3,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "client/admin.h"
 #include "tools/common/print.h"
 #include "tools/status/health.h"
 #include "tools/status/legacy_availability.h"
 #include "replicas_request.h"
+#include "room_check.h"
 #include "transfer_wait.h"
 
 static json_t *s_json_regions (const status_reply_t *status)
@@ -66,35 +68,53 @@ static const char *s_check (const options_t *options)
     return options->count > 0 ? replicas_request_check (options->arguments, options->count) : NULL;
 }
 
+static command_exit_t s_change (const options_t *options, cw_client_t *client,
+                                const request_t *request)
+{
+    cw_status_t status = replicas_request_admit (client, request, true);
+    if (status != CW_OK)
+        return command_fail (client, status);
+    if (!room_check_passes (options, client, request))
+        return COMMAND_REFUSED;
+    cw_reply_t reply = {0};
+    status = admin_ask (client, "replicas", request, &reply);
+    cw_reply_clear (&reply);
+    return status == CW_OK ? transfer_wait_replicas (options, client, request)
+                           : command_fail (client, status);
+}
+
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     if (options->count == 0)
         return s_show (options, client);
     request_t request = {0};
-    cw_reply_t reply = {0};
     replicas_request_parse (&request, options->arguments, options->count);
-    cw_status_t status = replicas_request_send (client, "replicas", &request, &reply);
-    cw_reply_clear (&reply);
-    command_exit_t result = status == CW_OK ? transfer_wait_replicas (options, client, &request)
-                                            : command_fail (client, status);
+    command_exit_t result = s_change (options, client, &request);
     request_clear (&request);
     if (result == COMMAND_LATE)
         command_say ("the change may go on without this command; repeat it to see the progress");
     return result == COMMAND_DONE ? s_show (options, client) : result;
 }
 
+static const option_t s_options[] = {
+    {ROOM_CHECK_OPTION, .help = ROOM_CHECK_HELP},
+    {0},
+};
+
 const command_t command_replicas = {
     .name = "replicas",
     .synopsis = "[N | REGION=N ...]",
     .summary = "Show or change the number of copies of each key",
-    .help = "With N, from 1 to 7, the cluster adds or drops copies while clients go on. The "
-            "quorums r and w become majorities. The command ends when each key has N copies. It is "
-            "safe to interrupt and to repeat. The change waits while a member is down.\n\n"
-            "If nodes set node/region, REGION=N gives a region 1 to 3 copies, or 0 to empty it. "
-            "Other regions keep theirs. A plain N is for each region that has copies.\n\n"
-            "The exit status is 3 if there are fewer than N members, a slot is vacant, a member "
-            "runs a release before 0.5.0, or another operator's number has won.",
+    .help =
+        "With N, from 1 to 7, the cluster adds or drops copies while clients go on. The "
+        "quorums r and w become majorities. The command ends when each key has N copies. It is "
+        "safe to interrupt and to repeat. The change waits while a member is down.\n\n"
+        "If nodes set node/region, REGION=N gives a region 1 to 3 copies, or 0 to empty it. "
+        "Other regions keep theirs. A plain N is for each region that has copies.\n\n"
+        "The exit status is 3 if there are fewer than N members, a disk is too small, a region is "
+        "cut off, a member runs a release before 0.5.0, or another operator's number has won.",
     .example = "  cartwheel replicas 3\n",
+    .options = s_options,
     .most = LIMIT_REGIONS,
     .json = true,
     .check = s_check,

@@ -2,12 +2,15 @@
 #include "replicas_request.h"
 
 #include <string.h>
+#include <time.h>
 
-#include "client/admin.h"
 #include "client/call.h"
 #include "core/region.h"
 #include "messages/memory.h"
 #include "tools/status/regions.h"
+
+#define LOOK_MS 200
+#define LOOKS_COUNT 25 /* a region whose nodes have just started seems away too */
 
 /*  The number of replicas in the text, or -1. */
 static int s_number (const char *text)
@@ -51,22 +54,56 @@ const char *replicas_request_check (const char *const *words, size_t count)
     return wrong;
 }
 
-cw_status_t replicas_request_send (cw_client_t *client, const char *op, const request_t *self,
-                                   cw_reply_t *reply)
+/*  A region that is away, and that the request does not empty; or NULL. */
+static const region_status_t *s_away (const request_t *self, const status_reply_t *status)
+{
+    for (size_t i = 0; i < status->regions.count; i++) {
+        const region_status_t *region = &status->regions.items[i];
+        bool empties = false;
+        for (size_t k = 0; k < self->regions.count; k++)
+            empties |= self->regions.items[k].n == 0 &&
+                       bytes_equal (self->regions.items[k].name, region->name);
+        if (regions_is_away (region) && !empties)
+            return region;
+    }
+    return NULL;
+}
+
+static cw_status_t s_admit (cw_client_t *client, const request_t *self, bool acts, bool *cut)
 {
     status_reply_t condition;
-    cw_status_t status = cw_status (client, reply);
-    if (status == CW_OK &&
-        codec_decode (&status_reply_schema, bytes_view (reply->data, reply->size), &condition,
-                      NULL) == 0) {
+    cw_reply_t reply = {0};
+    cw_status_t status = cw_status (client, &reply);
+    if (status == CW_OK && codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size),
+                                         &condition, NULL) == 0) {
+        const region_status_t *away = acts ? s_away (self, &condition) : NULL;
+        *cut = away != NULL;
         if (condition.members.count > 0 && !HAS (status_reply, &condition, replicas))
             status = call_fail (client, CW_BAD_REQUEST,
                                 "a change of n needs release 0.5.0 on all members, and %.*s runs "
                                 "an older one: upgrade that node; nothing was changed",
                                 (int) condition.node.size, (const char *) condition.node.data);
+        else if (away != NULL)
+            status =
+                call_fail (client, CW_BAD_REQUEST,
+                           "region %.*s is down or cut off, and an order given there could undo "
+                           "this one: bring it back, or remove its members; nothing was changed",
+                           (int) away->name.size, (const char *) away->name.data);
         codec_clear (&status_reply_schema, &condition);
     }
-    return status == CW_OK ? admin_ask (client, op, self, reply) : status;
+    cw_reply_clear (&reply);
+    return status;
+}
+
+cw_status_t replicas_request_admit (cw_client_t *client, const request_t *self, bool acts)
+{
+    for (unsigned looks = 1;; looks++) {
+        bool cut = false;
+        cw_status_t status = s_admit (client, self, acts, &cut);
+        if (!cut || looks == LOOKS_COUNT)
+            return status;
+        nanosleep (&(struct timespec){.tv_nsec = LOOK_MS * 1000000L}, NULL);
+    }
 }
 
 bool replicas_request_holds (const request_t *self, const status_reply_t *status)

@@ -12,9 +12,10 @@ const char *replicas_request_parse (request_t *self, const char *const *words, s
 /*  Only that error. */
 const char *replicas_request_check (const char *const *words, size_t count);
 
-/*  Sends it as the op `replicas` or `plan`. If the node is too old for that, cw_error says so. */
-cw_status_t replicas_request_send (cw_client_t *client, const char *op, const request_t *self,
-                                   cw_reply_t *reply);
+/*  CW_OK if it may be sent as the op `replicas` (`acts`) or `plan`; else cw_error says why not. The
+ *  node may be too old. A region that is away may take a rival order, of which only one would
+ *  hold; such a region can only be emptied. */
+cw_status_t replicas_request_admit (cw_client_t *client, const request_t *self, bool acts);
 
 /*  Whether the node of that status aims at what the request asks for. */
 bool replicas_request_holds (const request_t *self, const status_reply_t *status);

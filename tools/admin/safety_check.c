@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "client/call.h"
+#include "room_check.h"
 #include "tools/cli/connect.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
@@ -260,7 +261,11 @@ static char *s_advice (const safety_check_t *self)
 {
     if (self->down && *self->down)
         return print_format ("to avoid this, first start the nodes that are down: %s", self->down);
-    return print_format ("to avoid this, add another node first");
+    if (self->staying == 0 || self->lost > 0)
+        return print_format ("to avoid this, add another node first");
+    return print_format ("to avoid this, add another node first, or lower n with `cartwheel "
+                         "replicas %s%s%zu`, which also works afterwards",
+                         self->region ? self->region : "", self->region ? "=" : "", self->staying);
 }
 
 static char *s_refusal (const safety_check_t *self)
@@ -337,7 +342,9 @@ cw_status_t safety_check_assess (const options_t *options, cw_client_t *client, 
     self.own = false; /* the user did not choose the connected node */
     if (status == CW_OK && s_is_refused (&self))
         risk->refusal = s_refusal (&self);
-    else if (status == CW_OK) {
+    else if (status == CW_OK && self.leaves && !self.told)
+        risk->refusal = room_check_assess (options, client, NULL, &(size_t){0});
+    if (status == CW_OK && risk->refusal == NULL) {
         risk->harm = s_judge (&self);
         risk->forecast = self.forecast;
         self.forecast = (cw_reply_t){0};

@@ -18,11 +18,15 @@
 #define MEMBER_MS 1000 /* time-out for one member's reply */
 #define AWAY_S 120     /* a change of n is watched so long without the connected node */
 #define SPREAD_S 3     /* a number that no member has reported for so long has lost */
+/* A member that is silent for so long is not asked again. A dead one is found down before. */
+#define SILENT_S 8
 
 /*  A member to poll. */
 typedef struct {
-    char *endpoint;
-    cw_client_t *client;
+    char *key; /* its name and endpoint: members behind forwarded ports may share the latter */
+    cw_client_t *client; /* NULL: the endpoint is invalid */
+    double heard_s;      /* when it last answered, was down, or was new */
+    bool silent;         /* the last request got no answer */
 } contact_t;
 
 /*  The result of polling all members once. */
@@ -31,8 +35,9 @@ typedef struct {
     uint64_t slots; /* of the connected node */
     reading_t reading;
     bool over;
+    bool unasked;      /* a reachable member was left out */
     char *missing;     /* names of members that do not answer, "node2, node3" */
-    char *obstacle;    /* the first thing that a change of n waits for, or NULL */
+    char *obstacle;    /* the first thing that the change waits for, or NULL */
     bool holds;        /* a member aims at the wanted n */
     uint32_t replicas; /* the aim of the connected node */
 } outlook_t;
@@ -46,20 +51,24 @@ typedef struct {
     size_t contacts_count;
 } transfer_wait_t;
 
-/*  The client of a member; NULL if its endpoint is invalid. */
-static cw_client_t *s_contact (transfer_wait_t *self, const member_status_t *fellow)
+static contact_t *s_contact (transfer_wait_t *self, const member_status_t *fellow)
 {
     char *text = print_text (fellow->client, false);
+    char *key =
+        print_format ("%.*s %s", (int) fellow->name.size, (const char *) fellow->name.data, text);
     for (size_t i = 0; i < self->contacts_count; i++)
-        if (!strcmp (self->contacts[i].endpoint, text)) {
+        if (!strcmp (self->contacts[i].key, key)) {
             free (text);
-            return self->contacts[i].client;
+            free (key);
+            return &self->contacts[i];
         }
     self->contacts = memory_grow (self->contacts, self->contacts_count, sizeof *self->contacts);
     contact_t *contact = &self->contacts[self->contacts_count++];
-    *contact = (contact_t){.endpoint = text,
+    *contact = (contact_t){.key = key,
+                           .heard_s = transfer_progress_seconds (&self->progress),
                            .client = connect_member (self->options, text, fellow->key, MEMBER_MS)};
-    return contact->client;
+    free (text);
+    return contact;
 }
 
 static void s_close (transfer_wait_t *self)
@@ -67,7 +76,7 @@ static void s_close (transfer_wait_t *self)
     transfer_progress_end (&self->progress);
     for (size_t i = 0; i < self->contacts_count; i++) {
         cw_destroy (&self->contacts[i].client);
-        free (self->contacts[i].endpoint);
+        free (self->contacts[i].key);
     }
     free (self->contacts);
 }
@@ -87,6 +96,8 @@ static void s_add_steps (const request_t *wanted, outlook_t *outlook,
     outlook->over = outlook->over && holds && condition->steps == 0;
     if (holds && condition->steps > outlook->reading.slots)
         outlook->reading.slots = condition->steps;
+    for (size_t i = 0; i < condition->regions.count; i++) /* it may have taken a rival order */
+        outlook->over &= !regions_is_away (&condition->regions.items[i]);
     for (size_t i = 0; i < condition->paused.count; i++)
         if (bytes_equal (condition->paused.items[i].name, bytes_text ("transfers")))
             s_obstruct (outlook, condition->node,
@@ -103,23 +114,58 @@ static void s_add (transfer_wait_t *self, outlook_t *outlook, const status_reply
                     condition->version == outlook->reading.version;
 }
 
-/*  Asks a member for its own transfers. */
-static void s_ask (transfer_wait_t *self, const member_status_t *fellow, outlook_t *outlook)
+/*  Adds a member's own transfers. Returns false if it is silent, or another node has answered. */
+static bool s_hear (transfer_wait_t *self, cw_client_t *client, const status_reply_t *view,
+                    bytes_t name, outlook_t *outlook)
 {
-    const char *why;
     status_reply_t condition;
     cw_reply_t reply = {0};
-    cw_client_t *client = s_contact (self, fellow);
     bool told = client != NULL && cw_status (client, &reply) == CW_OK &&
                 codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size), &condition,
-                              &why) == 0;
+                              NULL) == 0;
     if (told) {
-        s_add (self, outlook, &condition);
+        told = bytes_equal (condition.node, name) &&
+               (condition.cluster_id.size == 0 || view->cluster_id.size == 0 ||
+                bytes_equal (condition.cluster_id, view->cluster_id));
+        if (told)
+            s_add (self, outlook, &condition);
         codec_clear (&status_reply_schema, &condition);
-    } else {
-        outlook->over = false;
-        s_obstruct (outlook, fellow->name, "whose client endpoint does not answer");
     }
+    cw_reply_clear (&reply);
+    return told;
+}
+
+/*  Polls another member of `view`, unless it is down or stays silent. */
+static void s_ask (transfer_wait_t *self, const status_reply_t *view, const member_status_t *fellow,
+                   outlook_t *outlook)
+{
+    contact_t *contact = s_contact (self, fellow);
+    double now_s = transfer_progress_seconds (&self->progress);
+    if (fellow->reachable && contact->silent && now_s - contact->heard_s > SILENT_S) {
+        outlook->unasked = true;
+        outlook->reading.moving += fellow->rebuilding;
+        outlook->over &= fellow->rebuilding == 0;
+        return;
+    }
+    contact->silent =
+        fellow->reachable && !s_hear (self, contact->client, view, fellow->name, outlook);
+    contact->heard_s = contact->silent ? contact->heard_s : now_s;
+    outlook->over &= !contact->silent;
+}
+
+/*  Adds the slots that have yet to move, by the ring of the connected node. */
+static void s_add_moves (cw_client_t *client, outlook_t *outlook)
+{
+    plan_reply_t planned;
+    cw_reply_t reply = {0};
+    if (cw_plan (client, &(cw_plan_t){0}, &reply) == CW_OK &&
+        codec_decode (&plan_reply_schema, bytes_view (reply.data, reply.size), &planned, NULL) ==
+            0) {
+        outlook->over &= planned.moves == 0;
+        outlook->reading.slots += planned.moves;
+        codec_clear (&plan_reply_schema, &planned);
+    } else
+        outlook->over = false;
     cw_reply_clear (&reply);
 }
 
@@ -173,11 +219,16 @@ static command_exit_t s_look (transfer_wait_t *self, cw_client_t *client, outloo
                 outlook->slots = fellow->slots;
             if (fellow->disk_full)
                 s_obstruct (outlook, fellow->name, "whose disk is full: free some space");
+            if (fellow->disk_low)
+                s_obstruct (outlook, fellow->name, "which has no room for copies: free some space");
             if (!fellow->reachable)
                 s_miss (outlook, fellow->name);
-            else if (!bytes_equal (fellow->name, condition.node))
-                s_ask (self, fellow, outlook);
+            if (!bytes_equal (fellow->name, condition.node))
+                s_ask (self, &condition, fellow, outlook);
         }
+        /* Moves of a member that is down do not begin, and no command waits for them. */
+        if (outlook->over && outlook->unasked && outlook->missing[0] == 0)
+            s_add_moves (client, outlook);
         if (self->own) {
             outlook->reading.slots = s_lacking (&condition, outlook->slots);
             outlook->reading.keys = condition.keys;
@@ -197,6 +248,8 @@ static void s_explain (transfer_wait_t *self, const outlook_t *outlook)
             "the transfer is stalled: it needs data from %s, which cannot be reached. Start each "
             "node that is down, or remove it if it will never return",
             outlook->missing);
+    else if (outlook->obstacle != NULL)
+        line = memory_string (outlook->obstacle);
     else
         line =
             print_format ("the transfers are stalled, and %zu slots are waiting; check `cartwheel "

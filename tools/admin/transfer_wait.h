@@ -3,6 +3,9 @@
  *  A node knows only its own transfers, so all reachable members are polled. The change is complete
  *  when all are ready, have no transfers, and have the same ring. If progress stalls, the cause and
  *  the remedy are printed.
+ *
+ *  An operator may reach one node only. For a member that stays silent although that node reaches
+ *  it, that node's ring counts: no slot is in rebuild there, and none has yet to move.
  */
 #ifndef CARTWHEEL_TRANSFER_WAIT_H
 #define CARTWHEEL_TRANSFER_WAIT_H

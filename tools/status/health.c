@@ -82,6 +82,10 @@ static bool s_has_full_disk (const member_status_t *member)
 {
     return member->reachable && member->disk_full;
 }
+static bool s_has_low_disk (const member_status_t *member)
+{
+    return member->reachable && member->disk_low && !member->disk_full;
+}
 static bool s_is_contested (const member_status_t *member)
 {
     return member->contested;
@@ -257,6 +261,8 @@ static void s_note (FILE *out, const view_t *view)
     const status_reply_t *status = view->status_reply;
     if (s_name (out, view, "; the disk is full on ", s_has_full_disk) > 0)
         fputs (", so writes are refused there: free some space", out);
+    if (s_name (out, view, "; disk space is short on ", s_has_low_disk) > 0)
+        fputs (", so no slots are copied there: free some space", out);
     if (s_name (out, view, "; the same advertise/peer is set on ", s_is_contested) > 0)
         fputs (", so one of them gets no data: correct the setting and restart that node", out);
     s_note_clocks (out, view);
@@ -342,8 +348,8 @@ static void s_degraded (FILE *out, const view_t *view, const char *node, const c
         char *count = print_count (view->members, "member");
         fprintf (out,
                  "cluster %s has %s, but a read needs %" PRIu32 " and a write %" PRIu32
-                 ": add more nodes",
-                 cluster, count, status->r, status->w);
+                 ": add more nodes, or run `cartwheel replicas %zu`",
+                 cluster, count, status->r, status->w, view->members);
         free (count);
     } else
         fprintf (out, "cluster %s, %zu of %zu nodes reachable", cluster, view->reached,

@@ -390,3 +390,49 @@ Test (leaving, who_has_left_takes_no_slot_back)
     cr_assert_eq (rig_load (&rig, 2), 0);
     rig_close (&rig);
 }
+
+static void s_cancel (rig_t *rig, size_t node)
+{
+    message_t *admin = message_new (MESSAGE_admin);
+    admin->admin.op = OP_LEAVE;
+    admin->admin.cancel = true;
+    message_destroy (&rig->mesh.nodes[node].answer);
+    mesh_tell (&rig->mesh, node, ROLE_COORDINATOR, admin);
+}
+
+/*  Among three members it vacates its slots; among four they move. */
+Test (leaving, a_leave_is_called_off_at_any_stage)
+{
+    for (unsigned turn = 0; turn < 12; turn++) {
+        size_t count = 3 + turn % 2;
+        rig_t rig;
+        rig_open (&rig, count, count);
+        rig.discards = false;
+        rig_leave (&rig, 2);
+        rig_run (&rig, (200 + turn / 2 * 450) * MS);
+        s_cancel (&rig, 2);
+        cr_assert_null (rig.mesh.nodes[2].answer, "it is not recorded yet");
+        rig_run (&rig, 200 * MS);
+        cr_assert_eq (s_answer (&rig, 2), STATUS_OK);
+        rig.discards = true;
+        rig_restart (&rig, 2);
+        rig_run (&rig, 30 * SECOND);
+        cr_assert_eq (rig_state (&rig, 0, 2), MEMBER_UP, "%u", turn);
+        cr_assert_eq (rig_load (&rig, 2), 48 / count, "%u", turn);
+        rig_close (&rig);
+    }
+}
+
+Test (leaving, a_leave_goes_on_if_a_new_member_awaits_its_vacated_slots)
+{
+    rig_t rig;
+    rig_open (&rig, 4, 3);
+    rig.discards = false;
+    rig_leave (&rig, 2);
+    rig_run (&rig, 5 * SECOND);
+    mesh_start (&rig.mesh, 3);
+    rig_run (&rig, 5 * SECOND);
+    s_cancel (&rig, 2);
+    cr_assert_eq (s_answer (&rig, 2), STATUS_BAD_REQUEST);
+    rig_close (&rig);
+}

@@ -411,3 +411,28 @@ Test (placement, who_was_never_up_begins_when_nobody_else_is_left)
         cluster_state_clear (&table);
     }
 }
+
+/*  Each has vacated one slot, which closes only after it has left. */
+Test (placement, two_that_leave_go_on_after_n_is_lowered)
+{
+    cluster_state_t table = s_table (2);
+    const uint64_t target[] = {3, 3};
+    const member_t stays = {.node = 3,
+                            .name = bytes_text ("three"),
+                            .state = MEMBER_UP,
+                            .version = 1,
+                            .replicas_time = 1,
+                            .replicas = {.items = &(factor_t){.n = 1}, .count = 1}};
+    cluster_state_load_member (&table, &stays);
+    for (uint32_t partition = 0; partition < 2; partition++) {
+        s_member (&table, partition + 1, MEMBER_LEAVING);
+        s_own (&table, partition, 0, partition + 1);
+        s_own (&table, partition, 1, 0);
+        s_own (&table, partition, 2, 3);
+    }
+    placement_t plan;
+    placement_make (&plan, &table, target, 1, false, true, SLOT_REBUILD);
+    cr_assert_eq (plan.vacated.count, 1);
+    placement_clear (&plan);
+    cluster_state_clear (&table);
+}

@@ -127,3 +127,31 @@ Test (disk_space, a_small_margin_is_enough_once_it_has_lasted)
     context_clear (&context);
     rig_close (&rig);
 }
+
+/*  Whether a state from that actor of this node is refused. */
+static bool s_refuses (rig_t *rig, role_id_t role)
+{
+    message_t *replicate = message_new (MESSAGE_replicate);
+    replicate->replicate.key = bytes_copy (KEY, 4);
+    replicate->replicate.state = drive_state (&(uint64_t){5}, 1, bytes_text ("v"));
+    rig_message (rig, 0, role, replicate);
+    const effect_t *reply = drive_sent (&rig->drive, MESSAGE_replicate_reply, 0);
+    return reply != NULL && reply->message->replicate_reply.status == STATUS_READ_ONLY;
+}
+
+Test (disk_space, a_copy_stops_before_clients_and_repairs_do)
+{
+    for (slot_phase_t phase = SLOT_READY; phase <= SLOT_DOUBT; phase++) {
+        rig_t rig;
+        rig_open (&rig, DURABILITY_BATCH);
+        message_t *ring = drive_snapshot (&rig.settings, 3);
+        ring->snapshot.slots.items[0].phase = (uint8_t) phase;
+        drive_message (&rig.drive, 0, ROLE_GOSSIP, ring);
+        s_disk_free (&rig, 90);
+        cr_assert_eq (s_refuses (&rig, ROLE_ANTIENTROPY), phase == SLOT_REBUILD);
+        cr_assert_not (s_refuses (&rig, ROLE_COORDINATOR));
+        s_disk_free (&rig, 100);
+        cr_assert_not (s_refuses (&rig, ROLE_ANTIENTROPY));
+        rig_close (&rig);
+    }
+}
