@@ -147,6 +147,8 @@ bool add_take_ticket (coordinator_t *self, operation_t *operation, const attempt
     operation->ticket = operation->next_ticket;
     operation->next_ticket = bytes_view (NULL, 0);
     operation->doubtful = false;
+    for (size_t i = 0; i < operation->quorum.count; i++)
+        operation->quorum.items[i].mints = 0; /* a request for a ticket counts nothing */
     s_start_over (self, operation);
     return false;
 }

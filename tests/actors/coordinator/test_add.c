@@ -1,7 +1,7 @@
 /*  test_add.c - the choice of the home that counts an add, and the ticket in the reply. */
 #include "core/capabilities.h"
 #include "core/ticket.h"
-#include "put_rig.h"
+#include "fence_rig.h"
 
 #define NONCE 1002u /* of node 2, as set by rig_peers */
 
@@ -113,5 +113,19 @@ Test (add, without_a_ticket_gets_one_first)
     cr_assert (bytes_equal (added.ticket, ticket));
     codec_clear (&add_reply_schema, &added);
     bytes_clear (&ticket);
+    rig_close (&rig);
+}
+
+Test (add, that_a_fence_refuses_follows_its_slot)
+{
+    rig_t rig;
+    s_open (&rig);
+    s_add (&rig, 1, bytes_view (NULL, 0));
+    s_give (&rig, 1, s_ticket (NONCE));
+    rig_change (&rig, 0, 4, SLOT_READY);
+    rig_learn (&rig, 4);
+    fence_behind (&rig, 1, MESSAGE_mint_reply);
+    const effect_t *next = drive_sent (&rig.drive, MESSAGE_mint, 0);
+    cr_assert (next != NULL && next->message->mint.ticket.size == 0, "it asks for another ticket");
     rig_close (&rig);
 }
