@@ -85,7 +85,10 @@ slot_t slot_phase_row (const gossip_t *self, const slot_t *row)
     /* After an unclean stop, the last process may have owned the slot for a moment, and stored
      * writes. */
     bool once = self->doubt.unclean && row->phase == SLOT_READY && known->pending != self->node;
-    bool lost = self->table.identity.adopted || known->owner == self->node || once;
+    /* A copy that this process has just made is whole, whatever an earlier one has lost. */
+    bool moved = known->pending == self->node && row->version == known->version + 1 &&
+                 row->phase == SLOT_READY && !s_comes_early (self, known, row);
+    bool lost = (self->table.identity.adopted && !moved) || known->owner == self->node || once;
     bool whole = !s_comes_early (self, known, row) && !s_is_second (self, known, row);
     if (!whole && cluster_state_takes_slot (&self->table, row)) {
         taken.version += lost ? s_leap (self) : 1;

@@ -101,6 +101,19 @@ Test (transfers, the_whole_way)
     rig_close (&rig);
 }
 
+/*  A rebuild would answer no reads, and need all other owners. */
+Test (transfers, a_copy_is_whole_also_at_a_node_that_once_lost_its_disk)
+{
+    rig_t rig;
+    rig_open (&rig, 4, 3);
+    mesh_start (&rig.mesh, JOINER);
+    cr_assert (rig_until (&rig, s_offered, 60 * SECOND));
+    ((gossip_t *) rig.mesh.nodes[JOINER].drive.core)->table.identity.adopted = true;
+    cr_assert (rig_until (&rig, s_joined, 60 * SECOND));
+    cr_assert_eq (rig.rebuilt, 0);
+    rig_close (&rig);
+}
+
 Test (transfers, not_before_the_membership_is_quiet)
 {
     rig_t rig;
