@@ -20,7 +20,8 @@ typedef struct {
 } stand_ins_t;
 
 /*  The ability of each member, in the ring's order; the caller frees the array. */
-static ability_t *s_abilities (const ring_t *ring, uint8_t refuses, stand_ins_t *stand_ins)
+static ability_t *s_abilities (const ring_t *ring, uint8_t refuses, availability_counts_fn *counts,
+                               const void *argument, stand_ins_t *stand_ins)
 {
     size_t count;
     const member_t *members = ring_members (ring, &count);
@@ -30,7 +31,8 @@ static ability_t *s_abilities (const ring_t *ring, uint8_t refuses, stand_ins_t 
         uint64_t node = members[i].node;
         uint8_t lacks = node == ring_self (ring) ? refuses : ring_refuses (ring, node);
         ability_t *ability = &abilities[i];
-        ability->reads = members[i].state <= MEMBER_LEAVING && ring_reachable (ring, node);
+        ability->reads = members[i].state <= MEMBER_LEAVING && ring_reachable (ring, node) &&
+                         (counts == NULL || counts (argument, node));
         ability->writes = ability->reads && !(lacks & REFUSES_WRITES);
         ability->assists = ability->reads && members[i].state <= MEMBER_UP &&
                            region_id (members[i].region) == ring_local_region (ring, 0);
@@ -74,14 +76,15 @@ static void s_look (const ring_t *ring, uint32_t partition, const ability_t *abi
 }
 
 availability_t availability_compute (const ring_t *ring, const settings_t *settings,
-                                     uint8_t refuses)
+                                     uint8_t refuses, availability_counts_fn *counts,
+                                     const void *argument)
 {
     if (ring == NULL)
         return (availability_t){.unreadable = settings->partitions,
                                 .unwritable = settings->partitions};
     availability_t availability = {.spare_reads = UINT64_MAX, .spare_writes = UINT64_MAX};
     stand_ins_t stand_ins;
-    ability_t *abilities = s_abilities (ring, refuses, &stand_ins);
+    ability_t *abilities = s_abilities (ring, refuses, counts, argument, &stand_ins);
     for (uint32_t partition = 0; partition < ring_identity (ring)->partitions; partition++)
         s_look (ring, partition, abilities, stand_ins, quorum_rule (ring, settings, partition),
                 &availability);

@@ -19,9 +19,13 @@ typedef struct {
     uint64_t spare_writes; /* likewise */
 } availability_t;
 
+/*  Whether a member that gossip reaches counts. */
+typedef bool availability_counts_fn (const void *argument, uint64_t node);
+
 /*  `refuses` has the REFUSES_ bits of this node. If `ring` is NULL, all partitions are unreadable
- *  and unwritable. */
+ *  and unwritable. If `counts` is NULL, all members do. */
 availability_t availability_compute (const ring_t *ring, const settings_t *settings,
-                                     uint8_t refuses);
+                                     uint8_t refuses, availability_counts_fn *counts,
+                                     const void *argument);
 
 #endif

@@ -364,22 +364,26 @@ uint8_t ring_refused (const store_stats_reply_t *stats)
                   (stats->hints_full ? REFUSES_HINTS : 0) | (stats->counting ? REFUSES_REPAIR : 0));
 }
 
+const peer_status_t *ring_peer (const ring_t *self, uint64_t node)
+{
+    static const peer_status_t none;
+    size_t row = s_row (self, node);
+    return row < self->table.members.count ? &self->peers[row] : &none;
+}
+
 uint8_t ring_refuses (const ring_t *self, uint64_t node)
 {
-    size_t row = s_row (self, node);
-    return row < self->table.members.count ? self->peers[row].refuses : 0;
+    return ring_peer (self, node)->refuses;
 }
 
 uint32_t ring_release (const ring_t *self, uint64_t node)
 {
-    size_t row = s_row (self, node);
-    return row < self->table.members.count ? self->peers[row].release : 0;
+    return ring_peer (self, node)->release;
 }
 
 uint64_t ring_distance_us (const ring_t *self, uint64_t node)
 {
-    size_t row = s_row (self, node);
-    return row < self->table.members.count ? self->peers[row].rtt_us : 0;
+    return ring_peer (self, node)->rtt_us;
 }
 
 stamp_t ring_stamp (const ring_t *self, uint64_t node, uint64_t now_us, uint32_t *age_ms)

@@ -30,11 +30,13 @@ typedef enum { SLOT_READY, SLOT_REBUILD, SLOT_DOUBT } slot_phase_t;
 
 /*  Bits by which a node tells the others what it cannot take. */
 enum {
-    REFUSES_WRITES = 1, /* its disk is nearly full */
-    REFUSES_HINTS = 2,  /* limits/hints is reached: it keeps no more writes for others */
-    REFUSES_REPAIR = 4, /* it still counts its keys, and is no source for others */
-    REFUSES_ADDS = 8,   /* it stops, and its tickets end with it */
-    REFUSES_COPIES = 16 /* the rest of its disk is for clients: it takes no more slots */
+    REFUSES_WRITES = 1,     /* its disk is nearly full */
+    REFUSES_HINTS = 2,      /* limits/hints is reached: it keeps no more writes for others */
+    REFUSES_REPAIR = 4,     /* it still counts its keys, and is no source for others */
+    REFUSES_ADDS = 8,       /* it stops, and its tickets end with it */
+    REFUSES_COPIES = 16,    /* the rest of its disk is for clients: it takes no more slots */
+    REFUSES_UNCHECKED = 32, /* it joins, and has not checked its peer port yet */
+    REFUSES_STALLED = 64    /* its disk does not answer */
 };
 
 /*  Either bit keeps new slots away from a node. */
@@ -65,6 +67,8 @@ bool ring_reachable (const ring_t *self, uint64_t node);
 bool ring_takes_states (const ring_t *self, uint64_t node);
 /*  The REFUSES_ bits that another node last reported. For `ring_self` use ring_refused. */
 uint8_t ring_refuses (const ring_t *self, uint64_t node);
+/*  Gossip's last news of a member. Zeroed for this node, and for one that is no member. */
+const peer_status_t *ring_peer (const ring_t *self, uint64_t node);
 /*  The version that another node last reported (release.h); 0: none. */
 uint32_t ring_release (const ring_t *self, uint64_t node);
 /*  The round trip of gossip's probes to a node; 0: unknown, or the node is this one. */

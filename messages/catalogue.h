@@ -234,6 +234,7 @@
     F (U64, hinted_0, 0, UINT64_MAX) \
     F (U64, hinted_1, 0, UINT64_MAX) \
     F (U64, hinted_2, 0, UINT64_MAX) \
+    F (U64, unflushed, 0, UINT64_MAX) /* the first commit whose flush is awaited; 0: none */ \
     F (BOOL, counting, 0, 1)                /* the census has yet to cover all records ... */   \
     F (U8, counted, 0, 100)                 /* ... and has come so far, in percent */           \
     F (U64, room, 0, UINT64_MAX) /* bytes for copies of slots; 0: not known, ... */             \
@@ -276,7 +277,8 @@
 
 #define TAIL_peer_status(F, L, R)                               \
     F (U32, release, 0, UINT32_MAX) /* of its last probe */     \
-    F (U64, rtt_us, 0, UINT64_MAX)  /* of our probes; 0: none */
+    F (U64, rtt_us, 0, UINT64_MAX)  /* of our probes; 0: none */ \
+    FIELDS_MISSED (F)
 #define FIELDS_peer_status(F, L, R)       /* a peer, as gossip here sees it now */             \
     F (U64, node, 0, UINT64_MAX)                                                               \
     F (BOOL, reachable, 0, 1)                                                                  \
@@ -374,7 +376,7 @@
     RECORD (hint, ARRAY)              \
     RECORD (peer_status, TAILED)      \
     RECORD (hello, ARRAY)             \
-    RECORD (heartbeat, ARRAY)         \
+    RECORD (heartbeat, TAILED)        \
     RECORD (row_id, ARRAY)            \
     RECORD (hash, BARE)               \
     RECORD (public_key, BARE)         \
@@ -414,7 +416,9 @@
     RECORD (stats, MAP)               \
     RECORD (bucket, MAP)              \
     RECORD (latency_histogram, MAP)   \
+    RECORD (top_key, MAP) \
     RECORD (stats_reply, MAP)         \
+    RECORD (keyed_stats, MAP) \
     RECORD (member_event, MAP)        \
     RECORD (peer_event, MAP)          \
     RECORD (handoff_event, MAP)       \
@@ -491,6 +495,7 @@
     MESSAGE (delegated, ARRAY)             \
     MESSAGE (delegated_reply, ARRAY)       \
     MESSAGE (use_capabilities, ARRAY)      \
+    MESSAGE (path_report, ARRAY) \
     MESSAGE (no_cluster, ARRAY)
 
 /*  The last of those that travel between nodes. */

@@ -80,11 +80,11 @@
 
 /* ---- client replies ---- */
 
-#define FIELDS_HEAD(F) /* of every reply */    \
+#define FIELDS_OUTCOME(F) /* of every reply */ \
     F (TEXT, status, 0, LIMIT_NAME_BYTES)      \
     F (RAW, id, 0, LIMIT_ID_ENCODED_BYTES)     \
-    F (TEXT, message, 0, LIMIT_SENTENCE_BYTES) \
-    F (U32, acks, 0, LIMIT_N)
+    F (TEXT, message, 0, LIMIT_SENTENCE_BYTES)
+#define FIELDS_HEAD(F) FIELDS_OUTCOME (F) F (U32, acks, 0, LIMIT_N)
 
 #define FIELDS_error_reply(F, L, R)                                         \
     FIELDS_HEAD (F)                                                         \
@@ -218,6 +218,8 @@
     F (BOOL, disk_full, 0, 1)  /* it takes no writes */                                   \
     F (BOOL, hints_full, 0, 1) /* it keeps no more writes for others */                   \
     F (BOOL, contested, 0, 1)  /* another member has its advertise/peer, too */           \
+    F (TEXT, fault, 0, LIMIT_NAME_BYTES) /* "disk" or "peer port", if gossip answers */ \
+    F (TEXT, misses, 0, LIMIT_NAME_BYTES) /* a member that serves this node, but not it */ \
     F (TEXT, version, 0, LIMIT_NAME_BYTES) /* as in peer */                               \
     F (I64, clock_offset, 0, INT64_MAX) /* ms ahead of the median clock, if known */      \
     F (BOOL, counting, 0, 1) /* it counts its keys, and is no source of repair yet */ \
@@ -265,6 +267,8 @@
     /* Further nodes that may fail before a partition is unreadable. */                           \
     F (U64, spare_reads, 0, UINT64_MAX)                                                           \
     F (U64, spare_writes, 0, UINT64_MAX) /* likewise */                                           \
+    F (BOOL, confirmed, 0, 1) /* the other members say that they reach this node */ \
+    F (U64, moves, 0, UINT64_MAX) /* slots that move between any nodes; only if over 0 */ \
     L (label, paused, 3) /* background work here that an operator has paused */                   \
     F (TEXT, expiry_waits, 0, LIMIT_NAME_BYTES) /* ended values stay while that member is away */ \
     F (U64, rate, 0, LIMIT_RATE_BYTES) /* repair/rate, as it is now */                            \
@@ -417,13 +421,21 @@
     F (U64, sum, 0, UINT64_MAX) /* us */                                                         \
     L (bucket, buckets, LIMIT_BUCKETS_COUNT) /* rising; the last is of all */
 
+#define FIELDS_top_key(F, L, R) /* a busy or a large key */ \
+    F (DATA, key, 0, LIMIT_KEY_BYTES) \
+    F (F64, rate, 0, 0) /* requests a second; 0: it is listed for its size */ \
+    F (U64, bytes, 0, UINT64_MAX)
+
 /*  The reply to `stats`: the event's fields, the encoded event, and cumulative histograms. */
-#define FIELDS_stats_reply(F, L, R)                                                         \
-    FIELDS_HEAD (F)                                                                         \
+#define FIELDS_ALL_STATS(F, L, R)                                                           \
     FIELDS_STATS (F, L, R)                                                                  \
     F (RAW, stats, 0, LIMIT_EVENT_BYTES)                                                    \
     F (U64, interval, 0, UINT64_MAX) /* ms: monitor/interval, of which the latencies are */ \
     L (latency_histogram, spreads, 3)
+#define FIELDS_stats_reply(F, L, R) FIELDS_HEAD (F) FIELDS_ALL_STATS (F, L, R)
+/*  The same as a node writes it. A record has at most 64 fields, and `acks` is never sent. */
+#define FIELDS_keyed_stats(F, L, R) \
+    FIELDS_OUTCOME (F) FIELDS_ALL_STATS (F, L, R) L (top_key, top_keys, 256)
 
 #define FIELDS_event_time(F, L, R) F (U64, time, 0, UINT64_MAX) /* of any event */
 

@@ -4,6 +4,15 @@
 
 /* clang-format off */
 
+#define FIELDS_MISSED(F) /* the members that do not serve a node: actors/coordinator/paths.h */ \
+    F (U32, missed_count, 0, UINT32_MAX) \
+    F (U64, missed, 0, UINT64_MAX) /* the one that it has lost last */
+
+#define FIELDS_path_report(F, L, R) /* coordinator -> gossip here, for its probes */ \
+    F (U8, refuses, 0, UINT8_MAX) \
+    FIELDS_MISSED (F)
+
+#define TAIL_heartbeat(F, L, R) FIELDS_MISSED (F)
 #define FIELDS_heartbeat(F, L, R) /* a member's probe or reply, passed on unchanged */ \
     F (U64, node, 0, UINT64_MAX)                                                       \
     F (U64, nonce, 0, UINT64_MAX)    /* of its process */                              \
@@ -12,11 +21,13 @@
     F (U64, mark, 0, UINT64_MAX)                                                       \
     F (U8, refuses, 0, UINT8_MAX)                                                      \
     F (U64, capabilities, 0, UINT64_MAX)                                               \
-    F (U64, wall_ms, 0, UINT64_MAX)
+    F (U64, wall_ms, 0, UINT64_MAX) \
+    TAIL_heartbeat (F, L, R)
 
-#define TAIL_probe(F, L, R)                                           \
+#define FIELDS_NEWS(F, L)                                             \
     F (U32, release, 0, UINT32_MAX) /* core/release.h; 0: not said */ \
     L (heartbeat, heartbeats, LIMIT_MEMBERS_COUNT) /* in a large cluster: actors/gossip/probe.h */
+#define TAIL_probe(F, L, R) FIELDS_NEWS (F, L) FIELDS_MISSED (F)
 #define FIELDS_probe(F, L, R) /* answered at once */                                       \
     F (U64, sent_us, 0, UINT64_MAX)                                                        \
     F (BOOL, data, 0, 1) /* the sender holds a record */                                   \
@@ -27,8 +38,9 @@
     TAIL_probe (F, L, R)
 
 #define TAIL_probe_reply(F, L, R)                                    \
-    TAIL_probe (F, L, R) /* with heartbeats if the probe had some */ \
-    F (U8, withheld, 0, UINT8_MAX) /* as in allowance; 0: none, or not said */
+    FIELDS_NEWS (F, L)   /* with heartbeats if the probe had some */ \
+    F (U8, withheld, 0, UINT8_MAX) /* as in allowance; 0: none, or not said */ \
+    FIELDS_MISSED (F)
 #define FIELDS_probe_reply(F, L, R)                     \
     F (U64, sent_us, 0, UINT64_MAX)                     \
     F (BOOL, data, 0, 1)                                \

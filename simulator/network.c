@@ -133,6 +133,8 @@ static bool s_is_cut (sim_t *sim, const node_t *from, const node_t *to)
 /*  The frame has left its sender. */
 static void s_carry (sim_t *sim, node_t *from, node_t *to, role_id_t role, bytes_t frame)
 {
+    if ((to->port_closed && role == ROLE_REPLICA) || to->deaf_to == from)
+        return;
     if (s_is_cut (sim, from, to) || s_strikes (sim, FAULT_LOSS))
         return;
     /* TCP doubles no frame, but actors repeat requests after a time-out. This fault makes such

@@ -13,6 +13,7 @@
 #include "faults.h"
 #include "split_brain.h"
 #include "simulator/checkers/at_rest.h"
+#include "simulator/checkers/data_path.h"
 #include "simulator/checkers/lost_disks.h"
 #include "messages/memory.h"
 #include "duplicate_name.h"
@@ -196,14 +197,19 @@ void sim_bring_up (sim_t *self)
         membership_found (self);
 }
 
-void sim_conclude (sim_t *self)
+static void s_stop (sim_t *self)
 {
-    if (!self->failed)
-        at_rest_check (self);
     size_t stops = self->plan.first_n > 0 ? 1 : self->plan.nodes_count; /* those runs are short */
     for (size_t i = 0; i < stops && !self->failed; i++)
         sim_node_stop (self, &self->nodes[i]);
     self->score.us = self->now_us - START_US;
+}
+
+void sim_conclude (sim_t *self)
+{
+    if (!self->failed)
+        at_rest_check (self);
+    s_stop (self);
 }
 
 void sim_run (sim_t *self)
@@ -222,5 +228,9 @@ void sim_run (sim_t *self)
     }
     if (self->plan.wrong_folders)
         wrong_folders_play (self);
-    sim_conclude (self);
+    if (!self->failed)
+        at_rest_check (self);
+    if (!self->failed)
+        data_path_check (self);
+    s_stop (self);
 }

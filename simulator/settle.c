@@ -49,8 +49,7 @@ bool settle_ask (sim_t *sim, request_spec_t *spec)
     return false;
 }
 
-/*  Asks a node for its `status`. Returns false if that fails. */
-static bool s_status (sim_t *sim, const node_t *node, status_reply_t *status)
+bool settle_status (sim_t *sim, const node_t *node, status_reply_t *status)
 {
     request_spec_t spec = {.op = OP_STATUS};
     return s_try (sim, &spec, node) == STATUS_OK && !sim->failed &&
@@ -65,7 +64,7 @@ static bool s_all_ready (sim_t *sim, bool peace)
         status_reply_t status;
         if (!membership_has (&sim->nodes[i]))
             continue;
-        if (!s_status (sim, &sim->nodes[i], &status))
+        if (!settle_status (sim, &sim->nodes[i], &status))
             return false;
         bool ready = status.ready && status.members.count == membership_count (sim);
         for (size_t k = 0; peace && k < status.members.count; k++)

@@ -14,6 +14,9 @@
  *  if none does, or if the key's only copy is damaged. */
 bool settle_ask (sim_t *sim, request_spec_t *spec);
 
+/*  Asks a node for its `status`, which the caller clears. Returns false if that fails. */
+bool settle_status (sim_t *sim, const node_t *node, status_reply_t *status);
+
 /*  Waits until the nodes form a cluster. Frames may still be lost, doubled and reordered. */
 void settle_await_cluster (sim_t *sim);
 

@@ -143,6 +143,9 @@ struct node {
     uint64_t resumed_us;
     uint64_t due_check_us; /* the next run of checkers/due_times.h */
     uint64_t slow_until_us;
+    uint64_t hung_until_us; /* no flush ends before */
+    bool port_closed;       /* no frame reaches its replica */
+    const void *deaf_to;    /* no frame of that node reaches it */
     uint64_t full_until_us;
     int64_t clock_ms;         /* the offset of its wall clock */
     bool clock_was_wrong;     /* at any time */

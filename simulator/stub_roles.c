@@ -26,6 +26,8 @@ static void s_begin_flush (sim_t *sim, node_t *self)
     if (sim->plan.sluggish_us > 0 && !sim->healed)
         length +=
             scenario_between (&sim->rng_nodes, sim->plan.sluggish_us / 4, sim->plan.sluggish_us);
+    if (self->hung_until_us > sim->now_us)
+        length += self->hung_until_us - sim->now_us;
     self->flushing = true;
     self->flush_again = false;
     self->flush_sequence = store_sequence (self->store);

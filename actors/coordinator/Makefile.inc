@@ -22,6 +22,7 @@ libcore_a_SOURCES += \
 	%D%/lookup.c %D%/lookup.h \
 	%D%/memory_budget.c %D%/memory_budget.h \
 	%D%/operation.c %D%/operation.h \
+	%D%/paths.c %D%/paths.h \
 	%D%/peer_health.c %D%/peer_health.h \
 	%D%/permission.c %D%/permission.h \
 	%D%/plan.c %D%/plan.h \
@@ -33,6 +34,7 @@ libcore_a_SOURCES += \
 	%D%/report.c %D%/report.h \
 	%D%/restore.c %D%/restore.h \
 	%D%/throttle.c %D%/throttle.h \
+	%D%/top_keys.c %D%/top_keys.h \
 	%D%/transit.c %D%/transit.h \
 	%D%/values.c %D%/values.h \
 	%D%/waiting.c %D%/waiting.h

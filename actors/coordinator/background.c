@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "paths.h"
 #include "reply.h"
 
 #define TURN_US 1000000u
@@ -110,6 +111,8 @@ void background_tick (coordinator_t *self, uint64_t now_us, effects_t *effects)
         self->store_stats.hints_delivered >= self->last_stats.hints_delivered + MANY_HINTS;
     s_next_second (self, idle && !loaded, effects);
     s_tell (self, effects);
+    paths_tick (self, effects);
+    top_keys_tick (&self->top_keys);
 }
 
 void background_progress (coordinator_t *self, message_t *message)

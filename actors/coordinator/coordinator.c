@@ -22,6 +22,7 @@
 #include "inspect.h"
 #include "keys.h"
 #include "lag.h"
+#include "paths.h"
 #include "permission.h"
 #include "put.h"
 #include "report.h"
@@ -60,6 +61,7 @@ static void coordinator_destroy (void **core_p)
     operation_spares_clear (&self->spares);
     free (self->table);
     ring_destroy (&self->ring);
+    top_keys_clear (&self->top_keys);
     peer_health_clear (&self->peer_health);
     codec_clear (&repair_progress_schema, &self->progress);
     codec_clear (&allowed_keys_schema, &self->allowed_keys);
@@ -111,6 +113,8 @@ static void s_leave (coordinator_t *self, operation_t *operation)
     size_t place = operation->id & ((1u << LIMIT_PLACE_BITS) - 1);
     assert (self->table[place] == operation && operation->answered);
     lag_close (self, operation);
+    if (operation->key.size > 0)
+        top_keys_note (&self->top_keys, operation->key, operation->hash, operation->key_bytes);
     memory_budget_close (self, operation);
     operation_destroy (&self->spares, &self->table[place]);
     self->free_hint = place;
@@ -264,6 +268,7 @@ static operation_t *s_operation (coordinator_t *self, op_t asked, const request_
         operation->field = operation_keep (operation, request->field);
     if (HAS (request, request, value) && !operation->several)
         operation->value = bytes_share_part (event->frame, request->value);
+    operation->key_bytes = op == OP_DELETE && operation->field.size == 0 ? 1 : request->value.size;
     if (HAS (request, request, put_id) && (op == OP_PUT || latest || operation->several))
         operation->put_id = operation_keep (operation, request->put_id);
     if (HAS (request, request, ttl) || (op != OP_GET && operation->field.size > 0))
@@ -427,12 +432,15 @@ static void s_message (coordinator_t *self, const event_t *event, effects_t *eff
     case MESSAGE_scan_reply:      s_answered (self, message->scan_reply.request, event, effects); break;
     case MESSAGE_store_stats_reply:
         background_store_stats (self, &message->store_stats_reply, event->now_us);
+        paths_take (self, message, effects);
         s_answered (self, message->store_stats_reply.request, event, effects);
         break;
     case MESSAGE_admin_reply:     s_answered (self, message->admin_reply.request, event, effects); break;
     case MESSAGE_delegated_reply:    s_answered (self, message->delegated_reply.request, event, effects); break;
-    case MESSAGE_snapshot:        attempts_follow (self, event, effects); break;
-    case MESSAGE_peers:           attempts_follow (self, event, effects); break;
+    case MESSAGE_snapshot:
+    case MESSAGE_peers:           attempts_follow (self, event, effects); paths_take (self, message, effects); break;
+    case MESSAGE_roots:
+    case MESSAGE_roots_reply:     paths_take (self, message, effects); break;
     case MESSAGE_no_cluster:         self->outside = true; self->enters = message->no_cluster.enters; break;
     case MESSAGE_host_stats:            self->host = message->host_stats; break;
     case MESSAGE_allowed_keys:          permission_learn (self, &message->allowed_keys); break;
@@ -529,6 +537,7 @@ static void coordinator_step (void *core, const event_t *event, effects_t *effec
         self->started_us = event->now_us;
         self->publish_us = event->now_us;
         background_init (self, event->now_us);
+        paths_start (self, effects);
     } else if (event->kind == EVENT_MESSAGE)
         s_message (self, event, effects);
     else if (event->kind == EVENT_REQUEST)

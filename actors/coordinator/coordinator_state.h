@@ -11,7 +11,7 @@
  *  Each request is an operation_t in the table. coordinator.c has the table, the checks and the
  *  timers. Each op's state machine has a file: get.c, put.c with fanout.c, keys.c, inspect.c,
  *  report.c, delegate.c. They reach the replicas through attempts.c and fence.c. background.c
- *  controls background work.
+ *  controls background work. paths.c exchanges roots and roots_reply, and emits path_report.
  */
 #ifndef CARTWHEEL_COORDINATOR_STATE_H
 #define CARTWHEEL_COORDINATOR_STATE_H
@@ -25,6 +25,7 @@
 #include "throttle.h"
 #include "peer_health.h"
 #include "counters.h"
+#include "top_keys.h"
 
 /*  The rows that were last sent to gossip. */
 typedef struct {
@@ -41,6 +42,17 @@ typedef struct {
     uint64_t peer; /* the last of the r owners that the first read asked */
     bool ask_all;
 } read_group_t;
+
+/*  This node's part of paths.h. */
+typedef struct {
+    path_report_t report;  /* the last one to gossip */
+    uint64_t unflushed;    /* in the last store_stats */
+    unsigned disk_ticks;   /* since the store made progress, or had nothing to do */
+    unsigned agreed_ticks; /* for so long the reports of the peers agree with this one */
+    unsigned join_ticks;   /* for so long it is not `checked` */
+    bool answered, pinged; /* a ping has passed to a peer, and from one */
+    bool checked;          /* both, or the node is not joining */
+} paths_t;
 
 typedef struct {
     settings_t settings;
@@ -96,6 +108,8 @@ typedef struct {
     uint64_t background_us;     /* the next background tick */
     repair_progress_t progress; /* the latest report of anti-entropy */
     uint64_t exchanges;         /* its count at the last background tick */
+    paths_t paths;
+    top_keys_t top_keys;
 } coordinator_t;
 
 #endif

@@ -5,6 +5,7 @@
 
 #include "messages/memory.h"
 #include "core/replication.h"
+#include "paths.h"
 
 #define UNSENT_US 10000000u /* until the region knows of an unsent write, ... */
 #define START_US 3000000u   /* ... and of this node's start */
@@ -40,8 +41,9 @@ static void s_since (region_status_t *status, uint64_t since_us, uint64_t now_us
 }
 
 /*  Counts the region's slots. Returns a bit for each block in which it has a far one. */
-static unsigned s_count_slots (const ring_t *ring, uint32_t region, region_status_t *status)
+static unsigned s_count_slots (const coordinator_t *self, uint32_t region, region_status_t *status)
 {
+    const ring_t *ring = self->ring;
     unsigned blocks = 0;
     GIVE (region_status, status, n, LIMIT_N);
     GIVE (region_status, status, complete, true);
@@ -53,8 +55,8 @@ static unsigned s_count_slots (const ring_t *ring, uint32_t region, region_statu
                 continue;
             blocks |= 1u << slot / LIMIT_REGION_REPLICAS;
             open += !row_changes (row);
-            status->complete &= row_changes (row) ||
-                                (row->phase == SLOT_READY && ring_reachable (ring, row->owner));
+            status->complete &=
+                row_changes (row) || (row->phase == SLOT_READY && paths_serves (self, row->owner));
         }
         status->n = open < status->n ? open : status->n;
     }
@@ -109,14 +111,14 @@ region_status_list_t lag_regions (const coordinator_t *self, uint64_t now_us)
             status++;
         GIVE (region_status, status, nodes, status->nodes + active);
         GIVE (region_status, status, reachable,
-              status->reachable + (active && ring_reachable (self->ring, member->node)));
+              status->reachable + (active && paths_serves (self, member->node)));
         if (status < list.items + list.count)
             continue;
         list.count++;
         GIVE (region_status, status, name, region_shown (member->region));
         GIVE (region_status, status, replicas, replication_in (&wanted, region));
         GIVE (region_status, status, lag, 0);
-        unsigned blocks = s_count_slots (self->ring, region, status);
+        unsigned blocks = s_count_slots (self, region, status);
         if (blocks != 0)
             s_measure (self, region, blocks, now_us, status);
     }

@@ -54,6 +54,7 @@ void memory_budget_open (coordinator_t *self, operation_t *operation)
 
 bool memory_budget_has_room (coordinator_t *self, operation_t *operation, uint64_t bytes)
 {
+    operation->key_bytes = bytes > operation->key_bytes ? bytes : operation->key_bytes;
     uint64_t usual = bytes < USUAL_MOST ? bytes : USUAL_MOST;
     self->usual_bytes += (usual + USUAL_SHARE - 1) / USUAL_SHARE;
     self->usual_bytes -= self->usual_bytes / USUAL_SHARE;

@@ -63,8 +63,9 @@ typedef struct {
     bytes_t request;      /* its frame, if it may need that after a wait (waiting.h) */
     int64_t lead_ms;      /* of the cluster's time over this node's clock, when it was dated */
     bytes_t key;
-    bytes_t field; /* empty: the key's own value */
-    uint64_t hash; /* of the key */
+    bytes_t field;      /* empty: the key's own value */
+    uint64_t key_bytes; /* the largest state or value that it has seen (top_keys.h) */
+    uint64_t hash;      /* of the key */
     uint32_t partition;
     uint64_t versions[LIMIT_N]; /* of the partition's slots, from the ring in use (fence.h) */
     uint32_t stages;            /* likewise, ring_stages */

@@ -34,7 +34,7 @@ static size_t s_index (const peer_health_t *self, uint64_t node)
     return least;
 }
 
-static peer_entry_t *s_find (const peer_health_t *self, uint64_t node)
+peer_entry_t *peer_health_find (const peer_health_t *self, uint64_t node)
 {
     size_t index = s_index (self, node);
     return index < self->count && self->items[index].node == node ? &self->items[index] : NULL;
@@ -42,7 +42,7 @@ static peer_entry_t *s_find (const peer_health_t *self, uint64_t node)
 
 peer_entry_t *peer_health_entry (peer_health_t *self, uint64_t node)
 {
-    peer_entry_t *peer = s_find (self, node);
+    peer_entry_t *peer = peer_health_find (self, node);
     if (peer != NULL || self->count == LIMIT_MEMBERS_COUNT)
         return peer;
     size_t index = s_index (self, node);
@@ -53,9 +53,19 @@ peer_entry_t *peer_health_entry (peer_health_t *self, uint64_t node)
     return peer;
 }
 
-peer_entry_t *peer_health_heard (peer_health_t *self, uint64_t node)
+peer_entry_t *peer_health_reached (peer_health_t *self, uint64_t node)
 {
     peer_entry_t *peer = peer_health_entry (self, node);
+    if (peer != NULL) {
+        peer->path.silent_ticks = 0;
+        peer->path.awaited = false;
+    }
+    return peer;
+}
+
+peer_entry_t *peer_health_heard (peer_health_t *self, uint64_t node)
+{
+    peer_entry_t *peer = peer_health_reached (self, node);
     if (peer != NULL)
         peer->misses = 0;
     return peer;
@@ -73,7 +83,7 @@ void peer_health_answer (peer_health_t *self, uint64_t node, peer_health_kind_t 
 
 void peer_health_late (peer_health_t *self, uint64_t node, uint64_t waited_us)
 {
-    peer_entry_t *peer = s_find (self, node);
+    peer_entry_t *peer = peer_health_find (self, node);
     if (peer != NULL && waited_us > peer->rtt[PEER_HEALTH_QUICK].mean_us)
         rtt_answer (&peer->rtt[PEER_HEALTH_QUICK], waited_us);
 }
@@ -96,7 +106,7 @@ bool peer_health_miss (peer_health_t *self, uint64_t node, uint64_t sent_us, uin
 
 void peer_health_reset (peer_health_t *self, uint64_t node)
 {
-    peer_entry_t *peer = s_find (self, node);
+    peer_entry_t *peer = peer_health_find (self, node);
     if (peer == NULL)
         return;
     peer->misses = 0;
@@ -113,14 +123,14 @@ void peer_health_back (peer_health_t *self, uint64_t node, uint64_t now_us)
 
 bool peer_health_suspects (const peer_health_t *self, uint64_t node)
 {
-    const peer_entry_t *peer = s_find (self, node);
+    const peer_entry_t *peer = peer_health_find (self, node);
     return peer != NULL && peer->misses >= MISSES_MOST;
 }
 
 uint64_t peer_health_timeout (const peer_health_t *self, uint64_t node, peer_health_kind_t kind,
                               uint64_t first_us)
 {
-    const peer_entry_t *peer = s_find (self, node);
+    const peer_entry_t *peer = peer_health_find (self, node);
     if (peer == NULL || peer->rtt[kind].mean_us == 0)
         return first_us;
     return rtt_timeout (&peer->rtt[kind], PEER_HEALTH_MARGIN_US, MOST_US);
@@ -133,13 +143,13 @@ enum { RANK_OWN, RANK_FAVOURITE, RANK_HEALTHY, RANK_SLOW, RANK_LACKING, RANK_SUS
 /*  0 if the peer has never answered, so that it is asked once. */
 static uint64_t s_mean (const peer_health_t *self, uint64_t node)
 {
-    const peer_entry_t *peer = s_find (self, node);
+    const peer_entry_t *peer = peer_health_find (self, node);
     return peer != NULL ? peer->rtt[PEER_HEALTH_QUICK].mean_us : 0;
 }
 
 static bool s_lacks (const peer_health_t *self, uint64_t node, uint64_t now_us)
 {
-    const peer_entry_t *peer = s_find (self, node);
+    const peer_entry_t *peer = peer_health_find (self, node);
     return peer != NULL && peer->back_us > 0 && now_us < peer->back_us + CATCH_UP_US;
 }
 

@@ -20,8 +20,18 @@
 /*  A peer answers at once, or after a flush of its disk. */
 typedef enum { PEER_HEALTH_QUICK, PEER_HEALTH_FLUSH, PEER_HEALTH_KINDS } peer_health_kind_t;
 
+/*  The way to a peer's store (paths.h). */
+typedef struct {
+    uint64_t nonce;         /* of the process that gossip reaches; 0: none */
+    bool awaited;           /* that process has yet to answer for the first time */
+    unsigned silent_ticks;  /* since its last answer, while it is checked */
+    unsigned lost_ticks;    /* for so long this node has reported it as missed */
+    unsigned dissent_ticks; /* for so long it has missed a member that serves this node */
+} path_t;
+
 typedef struct {
     uint64_t node;
+    path_t path;
     rtt_t rtt[PEER_HEALTH_KINDS];
     unsigned misses;       /* time-outs in a row since the peer's last message */
     uint64_t missed_us;    /* when the last miss was counted */
@@ -42,6 +52,11 @@ void peer_health_clear (peer_health_t *self);
  *  LIMIT_MEMBERS_COUNT entries. */
 peer_entry_t *peer_health_entry (peer_health_t *self, uint64_t node);
 
+/*  Likewise, but NULL if there is none. */
+peer_entry_t *peer_health_find (const peer_health_t *self, uint64_t node);
+
+/*  The peer has answered a ping. That needs no disk, and so ends no suspicion. */
+peer_entry_t *peer_health_reached (peer_health_t *self, uint64_t node);
 /*  A message of the peer came, so it runs. Returns as peer_health_entry. */
 peer_entry_t *peer_health_heard (peer_health_t *self, uint64_t node);
 /*  The peer answered a request of this kind after `took_us`. */

@@ -11,10 +11,10 @@
 #include "messages/pack.h"
 #include "reply.h"
 #include "lag.h"
+#include "paths.h"
 #include "plan.h"
 #include "core/release.h"
 #include "core/replication.h"
-#include "core/availability.h"
 #include "core/wall_clocks.h"
 
 #define PROTOCOL 1
@@ -274,7 +274,7 @@ static member_status_list_t s_member_statuses (const coordinator_t *self, uint8_
         member_status_t *member = &statuses.items[statuses.count++];
         GIVE (member_status, member, name, bytes_lend (members[i].name));
         GIVE (member_status, member, state, bytes_text (member_state_name (members[i].state)));
-        GIVE (member_status, member, reachable, own || members[i].reachable);
+        paths_describe (self, members[i].node, member);
         GIVE (member_status, member, zone, bytes_lend (members[i].zone));
         if (ring_has_regions (ring))
             GIVE (member_status, member, region, region_shown (members[i].region));
@@ -385,8 +385,8 @@ static size_t s_transfers (const coordinator_t *self, transfer_t *transfers)
 static void s_serve (const coordinator_t *self, status_reply_t *status, label_t *paused)
 {
     const settings_t *settings = &self->settings;
-    availability_t availability =
-        availability_compute (self->ring, settings, ring_refused (&self->store_stats));
+    availability_t availability = paths_availability (self);
+    GIVE (status_reply, status, confirmed, paths_confirmed (self));
     GIVE (status_reply, status, partitions, settings->partitions);
     GIVE (status_reply, status, n, self->rule.n);
     GIVE (status_reply, status, r, self->rule.r);
@@ -396,6 +396,10 @@ static void s_serve (const coordinator_t *self, status_reply_t *status, label_t 
         GIVE (status_reply, status, replicas,
               replication_in (&wanted, ring_local_region (self->ring, 0)));
         GIVE (status_reply, status, steps, replication_steps (self->ring));
+        for (uint32_t partition = 0; partition < settings->partitions; partition++)
+            for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++)
+                if (ring_slot (self->ring, partition, slot)->pending != 0)
+                    GIVE (status_reply, status, moves, status->moves + 1);
     }
     GIVE (status_reply, status, unreadable, availability.unreadable);
     GIVE (status_reply, status, unwritable, availability.unwritable);
@@ -471,8 +475,8 @@ static void s_peers (const coordinator_t *self, stats_t *stats)
     for (size_t i = 0; i < count; i++) {
         if (members[i].node == ring_self (self->ring) || members[i].state > MEMBER_LEAVING)
             continue;
-        stats->peers_up += members[i].reachable;
-        stats->peers_down += !members[i].reachable;
+        stats->peers_up += paths_serves (self, members[i].node);
+        stats->peers_down += !paths_serves (self, members[i].node);
     }
 }
 
@@ -521,21 +525,22 @@ static void s_stats (coordinator_t *self, operation_t *operation, effects_t *eff
 {
     stats_t stats;
     s_gather (self, &stats);
-    stats_reply_t stats_reply = {0};
-#define STATS_F(kind, name, least, most) GIVE (stats_reply, &stats_reply, name, stats.name);
+    keyed_stats_t stats_reply = {0};
+#define STATS_F(kind, name, least, most) GIVE (keyed_stats, &stats_reply, name, stats.name);
 #define STATS_L(record, name, most)
-#define STATS_R(record, name) GIVE (stats_reply, &stats_reply, name, stats.name);
+#define STATS_R(record, name) GIVE (keyed_stats, &stats_reply, name, stats.name);
     FIELDS_STATS (STATS_F, STATS_L, STATS_R)
 #undef STATS_F
 #undef STATS_L
 #undef STATS_R
-    GIVE (stats_reply, &stats_reply, stats, s_event (&stats));
-    GIVE (stats_reply, &stats_reply, interval, self->settings.monitor_ms);
+    GIVE (keyed_stats, &stats_reply, stats, s_event (&stats));
+    GIVE (keyed_stats, &stats_reply, interval, self->settings.monitor_ms);
     latency_histogram_list_t spreads;
     counters_durations (&self->counters, &spreads);
-    GIVE (stats_reply, &stats_reply, spreads, spreads);
-    REPLY (self, operation, stats_reply, &stats_reply, STATUS_OK, effects);
-    codec_clear (&stats_reply_schema, &stats_reply);
+    GIVE (keyed_stats, &stats_reply, spreads, spreads);
+    GIVE (keyed_stats, &stats_reply, top_keys, top_keys_list (&self->top_keys));
+    REPLY (self, operation, keyed_stats, &stats_reply, STATUS_OK, effects);
+    codec_clear (&keyed_stats_schema, &stats_reply);
 }
 
 bool report_begin (operation_t *operation, effects_t *effects)

@@ -118,6 +118,8 @@ void announce_peers (gossip_t *self, effects_t *effects)
                                                          .stamp = peer->stamp,
                                                          .stamp_us = peer->stamp_us,
                                                          .refuses = peer->refuses | stops,
+                                                         .missed = peer->missed,
+                                                         .missed_count = peer->missed_count,
                                                          .capabilities = peer->capabilities,
                                                          .release = peer->release,
                                                          .rtt_us = peer->distance_us,

@@ -166,16 +166,16 @@ bool failure_detector_set_data (failure_detector_t *self, uint64_t node, bool da
     return some != failure_detector_data (self) || empty != failure_detector_empty (self);
 }
 
-bool failure_detector_refuse (failure_detector_t *self, uint64_t node, uint64_t nonce,
-                              uint8_t refuses)
+bool failure_detector_refuse (failure_detector_t *self, const heartbeat_t *beat)
 {
-    watched_peer_t *peer = s_find (self, node);
+    watched_peer_t *peer = s_find (self, beat->node);
     if (peer == NULL)
         return false;
-    bool changed = peer->refuses != refuses;
-    peer->refuses = refuses & (uint8_t) ~REFUSES_ADDS;
-    if (refuses & REFUSES_ADDS)
-        peer->stopping = nonce;
+    bool changed = peer->refuses != beat->refuses;
+    peer->refuses = beat->refuses & (uint8_t) ~REFUSES_ADDS;
+    peer->stopping = beat->refuses & REFUSES_ADDS ? beat->nonce : peer->stopping;
+    peer->missed = beat->missed;
+    peer->missed_count = beat->missed_count;
     return changed;
 }
 

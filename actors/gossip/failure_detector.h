@@ -50,6 +50,8 @@ typedef struct {
     uint64_t wall_us;      /* ... at this time of ours; 0: not known */
     uint64_t mark;         /* the highest store mark that the process of `stamp` reported */
     uint64_t stopping;     /* the nonce of its last process that reported REFUSES_ADDS; 0: none */
+    uint64_t missed;       /* as it reported: FIELDS_MISSED */
+    uint32_t missed_count;
     rtt_t rtt;
     uint64_t distance_us; /* the shorter of its last two round trips: one pause does not count */
     uint64_t stranger;    /* the nonce in the last frame that was not from the process of `stamp` */
@@ -95,9 +97,8 @@ bool failure_detector_empty (const failure_detector_t *self);
 /*  A member reports whether it holds a record. Returns whether one of the two answers above
  *  changed. */
 bool failure_detector_set_data (failure_detector_t *self, uint64_t node, bool data);
-/*  This process of a member reports its REFUSES_ bits. Returns whether they changed. */
-bool failure_detector_refuse (failure_detector_t *self, uint64_t node, uint64_t nonce,
-                              uint8_t refuses);
+/*  A member reports its REFUSES_ bits, and whom it misses. Returns whether the bits changed. */
+bool failure_detector_refuse (failure_detector_t *self, const heartbeat_t *beat);
 /*  Whether the process of the peer's stamp is stopping or has stopped (stop_notice.h). Neither a
  *  late frame nor a frame of the next process revokes that. */
 bool failure_detector_stops (const watched_peer_t *peer);

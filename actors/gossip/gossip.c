@@ -235,6 +235,7 @@ static void s_message (gossip_t *self, const message_t *message, effects_t *effe
     case MESSAGE_snapshot_ack:
         announce_seen (self, message->from.role, message->snapshot_ack.sequence);
         break;
+    case MESSAGE_path_report: probe_report (self, &message->path_report, effects); break;
     case MESSAGE_suspect: probe_suspect (self, message->suspect.node, effects); break;
     case MESSAGE_use_capabilities:
         upgrade_adopt (self, message->use_capabilities.capabilities);

@@ -92,6 +92,7 @@ struct gossip {
 
     /* The state of each module, as its header declares it. */
     cluster_state_t table; /* LOOKING, SERVING, DISSOLVING */
+    path_report_t paths;   /* the coordinator's last */
     failure_detector_t detector;
     announce_t announce;
     bootstrap_t bootstrap;

@@ -68,6 +68,25 @@ static void s_claim (gossip_t *self)
     free (members.items);
 }
 
+/*  Takes out the rows for joining members that have not checked their ports. */
+static void s_withhold (gossip_t *self, slot_list_t *rows)
+{
+    size_t count = rows->count;
+    rows->count = 0;
+    for (size_t i = 0; i < count; i++) {
+        uint64_t taker =
+            rows->items[i].pending != 0 ? rows->items[i].pending : rows->items[i].owner;
+        const watched_peer_t *peer = failure_detector_find (&self->detector, taker);
+        const member_t *member = cluster_state_member (&self->table, taker);
+        if (peer != NULL && member != NULL && member->state == MEMBER_JOINING &&
+            (peer->reachable || !peer->settled) &&
+            (!peer->reported || (peer->refuses & REFUSES_UNCHECKED)))
+            self->placement.withheld = true;
+        else
+            rows->items[rows->count++] = rows->items[i];
+    }
+}
+
 void placement_apply (gossip_t *self, effects_t *effects)
 {
     bool due = self->now_us >= self->placement.due_us && self->persist.flight == NULL;
@@ -85,7 +104,12 @@ void placement_apply (gossip_t *self, effects_t *effects)
     removal_give_up (self, &plan, effects);
     self->placement.replan = false;
     self->placement.due_us = UINT64_MAX;
-    if (departure_withhold (self, &plan.assigned))
+    self->placement.withheld = false;
+    s_withhold (self, &plan.assigned);
+    s_withhold (self, &plan.empty_moves);
+    s_withhold (self, &plan.moves);
+    s_withhold (self, &plan.steps);
+    if (departure_withhold (self, &plan.assigned) || self->placement.withheld)
         s_plan_by (self, self->now_us + GOSSIP_SECOND_US);
     transfers_consider (self, &plan.moves, plan.moving, effects);
     if (self->transfers.wanted && self->now_us < self->transfers.offer_us)

@@ -17,6 +17,7 @@ typedef struct {
     uint64_t quiet_us;     /* when the membership counts as quiet */
     uint64_t due_us;       /* when moves are to be made; UINT64_MAX: none are due */
     bool lost;             /* some partitions have lost all owners for good */
+    bool withheld;         /* slots wait for a joining member to check its ports */
     bool settled;          /* no slot is vacant or misplaced */
 } placement_apply_t;
 

@@ -20,7 +20,9 @@ static probe_t s_said (const gossip_t *self)
     uint8_t stops = self->stop.phase >= STOP_NOTICE_SENT ? REFUSES_ADDS : 0;
     return (probe_t){.data = gossip_own_data (self),
                      .mark = self->store.mark,
-                     .refuses = self->store.refuses | stops,
+                     .refuses = self->store.refuses | self->paths.refuses | stops,
+                     .missed = self->paths.missed,
+                     .missed_count = self->paths.missed_count,
                      .capabilities = gossip_capabilities (self),
                      .release = self->release,
                      .wall_ms = self->wall_ms};
@@ -36,6 +38,18 @@ void probe_suspect (gossip_t *self, uint64_t node, effects_t *effects)
 {
     const probe_t said = s_said (self);
     failure_detector_suspect (&self->detector, node, self->now_us, &said, effects);
+}
+
+void probe_report (gossip_t *self, const path_report_t *report, effects_t *effects)
+{
+    const member_t *own =
+        gossip_cluster (self) != 0 ? cluster_state_member (&self->table, self->node) : NULL;
+    bool awaited = own != NULL && own->state == MEMBER_JOINING &&
+                   (self->paths.refuses & ~report->refuses & REFUSES_UNCHECKED) &&
+                   !failure_detector_large (&self->detector);
+    self->paths = *report;
+    for (size_t i = 0; awaited && i < self->detector.count; i++)
+        probe_ask (self, self->detector.items[i].node, effects);
 }
 
 void probe_tick (gossip_t *self, effects_t *effects)
@@ -60,6 +74,8 @@ static heartbeat_list_t s_heartbeats (const failure_detector_t *detector)
                                                      .data = peer->data,
                                                      .mark = peer->mark,
                                                      .refuses = peer->refuses,
+                                                     .missed = peer->missed,
+                                                     .missed_count = peer->missed_count,
                                                      .capabilities = peer->capabilities,
                                                      .wall_ms = peer->wall_ms};
     }
@@ -114,9 +130,12 @@ static bool s_note (gossip_t *self, const heartbeat_t *beat)
 {
     if (!upgrade_hear (self, beat))
         return false;
+    const watched_peer_t *peer = failure_detector_find (&self->detector, beat->node);
+    bool first = peer != NULL && !peer->reported;
     self->placement.replan |= failure_detector_set_data (&self->detector, beat->node, beat->data);
-    self->announce.peers_late |=
-        failure_detector_refuse (&self->detector, beat->node, beat->nonce, beat->refuses);
+    bool changed = failure_detector_refuse (&self->detector, beat);
+    self->announce.peers_late |= changed;
+    self->placement.replan |= (changed || first) && self->placement.withheld;
     failure_detector_raise (&self->detector, beat->node, beat->nonce, beat->mark);
     failure_detector_date (&self->detector, beat->node,
                            (stamp_t){.nonce = beat->nonce, .clock_ms = beat->clock_ms});
@@ -147,6 +166,8 @@ static void s_note_relayed (gossip_t *self, const heartbeat_list_t *list)
                     .data = (body)->data,                   \
                     .mark = (body)->mark,                   \
                     .refuses = (body)->refuses,             \
+                    .missed = (body)->missed,               \
+                    .missed_count = (body)->missed_count,   \
                     .capabilities = (body)->capabilities,   \
                     .wall_ms = (body)->wall_ms})
 
@@ -167,6 +188,8 @@ void probe_take (gossip_t *self, const message_t *message, effects_t *effects)
                                          .data = said.data,
                                          .mark = said.mark,
                                          .refuses = said.refuses,
+                                         .missed = said.missed,
+                                         .missed_count = said.missed_count,
                                          .capabilities = said.capabilities,
                                          .release = said.release,
                                          .wall_ms = said.wall_ms,

@@ -23,6 +23,8 @@ void probe_beat (gossip_t *self, effects_t *effects);
 void probe_ask (gossip_t *self, uint64_t node, effects_t *effects);
 /*  The coordinator here reports that this member did not answer a request in time. */
 void probe_suspect (gossip_t *self, uint64_t node, effects_t *effects);
+/*  The coordinator here reports its findings, which all later probes carry. */
+void probe_report (gossip_t *self, const path_report_t *report, effects_t *effects);
 
 /*  A probe came from a member: replies to it. */
 void probe_take (gossip_t *self, const message_t *message, effects_t *effects);

@@ -158,6 +158,7 @@ static void s_store_stats (replica_t *self, const event_t *event, effects_t *eff
     reply->hints_stored = self->hints.stored;
     reply->hints_delivered = self->hints.delivered;
     reply->mark = store_mark (self->store);
+    reply->unflushed = self->flush_asked > self->flushed ? self->flushed + 1 : 0;
     reply->served = self->served;
     reply->background = self->background;
     const store_cache_t cache = store_cache (self->store);
@@ -471,6 +472,10 @@ static void s_tick (replica_t *self, const event_t *event, effects_t *effects)
 static void s_take (replica_t *self, const event_t *event, effects_t *effects)
 {
     message_t *message = event->message;
+    if (message->type == MESSAGE_roots && message->from.role == ROLE_COORDINATOR) {
+        repair_source_ping (self, message, effects);
+        return;
+    }
     bool may_wait = s_may_wait (message);
     bool serves = message->from.role == ROLE_COORDINATOR && message->type != MESSAGE_store_stats;
     self->served += serves;

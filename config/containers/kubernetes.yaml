@@ -66,9 +66,9 @@ spec:
           livenessProbe: # it must not fail because other nodes do
             tcpSocket: {port: 7101}
             failureThreshold: 60
-          readinessProbe:
+          readinessProbe: # when it passes, the next pod may be stopped
             exec:
-              command: [sh, -c, "cartwheel status --json | grep -q '\"ready\": *true'"]
+              command: [cartwheel, status, --ready]
             timeoutSeconds: 10
           resources:
             requests: {cpu: 500m, memory: 1Gi}

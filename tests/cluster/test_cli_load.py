@@ -276,7 +276,7 @@ class Commands(ClusterCase):
         self.assertGreater(max(node["hit_percent"] or 0 for node in document["nodes"]), 0)
         text = self.run_on("top").out.decode()
         rows = r"\nnode1 .*\nnode2 .*\nnode3 .*\n"
-        self.assertRegex(text, r"\A(.+\n)+\nNODE +STATE +GETS/S .*%s\nNODE +GET MS.*%s\nNODE +CACHE .*%s\Z" % (rows, rows, rows))
+        self.assertRegex(text, r"\A(.+\n)+\nNODE +STATE +GETS/S .*%s\nNODE +GET MS.*%s\nNODE +CACHE .*%s(\n\w+ KEYS .*\n(.+\n)+)*\Z" % (rows, rows, rows))
 
     def test_top_on_a_terminal(self):
         master, slave = os.openpty()

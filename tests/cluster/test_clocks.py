@@ -36,7 +36,7 @@ class Clocks(ClusterCase):
     def said(self, node):
         ran = Ran("--node", node.client_endpoint, "status")
         self.assertEqual(ran.status, DONE, ran)
-        return ran.out.decode().split("\n")[0]
+        return ran.out.decode().partition("\nas ")[0]
 
     def wait_said(self, node, start, words):
         wait_for(lambda: (text := self.said(node)).startswith(start) and words in text, "%s to say %r" % (node.name, words), SECONDS, 0.1)

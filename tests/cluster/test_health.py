@@ -5,11 +5,15 @@ names what is waited for, and `status --check` and `--wait` go by it.
 Environment: CARTWHEEL names the node's program; CARTWHEEL_BUILD the folder that holds `cartwheel` (that of the node).
 """
 import json
+import os
+import socket
+import unittest
 
 import harness
 from cluster import ClusterCase, seeds_all
 from harness import wait_for
 from test_cli import DONE, LATE, REFUSED, Ran, start
+from test_faildisk import LIBRARY
 from test_web import Web, parse_metrics
 from test_wipe import wipe
 
@@ -24,10 +28,10 @@ class Judgement(ClusterCase):
         return cluster
 
     def said(self, node, *options, status=DONE):
-        """The first two lines of `status`."""
+        """The lines on health of `status`."""
         ran = Ran("--node", node.client_endpoint, "status", *options)
         self.assertEqual(ran.status, status, ran)
-        return "\n".join(ran.out.decode().split("\n")[:2])
+        return ran.out.decode().partition("\nas ")[0]
 
     def wait_said(self, node, *words):
         def found():
@@ -114,6 +118,76 @@ class Judgement(ClusterCase):
         cluster.wait_drained()
         self.wait_said(first, "healthy: ")
         cluster.stop()
+
+    def closed_port(self):
+        holder = socket.socket()
+        self.addCleanup(holder.close)
+        holder.bind(("127.0.0.1", 0))
+        return "tcp://127.0.0.1:%d" % holder.getsockname()[1]
+
+    def test_a_closed_peer_port(self):
+        cluster = self.start()
+        first, _, third = cluster.nodes
+        third.restart(settings={"advertise/peer": self.closed_port()})
+        self.said(third, "--ready", status=REFUSED)
+        self.wait_said(first, "degraded: node1 reaches 2 of 3 nodes of cluster test, not node3 (peer port)\n", "One more failure stops")
+        self.assertRegex(Ran("--node", first.client_endpoint, "status").out.decode(), r"\nnode3 +down +no ")
+        self.wait_said(third, "degraded: ", "node1 does not reach node3", "One failure can stop")
+        self.said(third, "--ready", status=REFUSED)
+        self.said(first, "--ready", "--wait")
+        with Web(first) as web:
+            wait_for(lambda: parse_metrics(web.ask("/metrics")[2].decode())[0].get("cartwheel_node_up") ==
+                     {'node="node1"': 1, 'node="node2"': 1, 'node="node3"': 0} and web.status()["nodes"][2].get("fault"), "the metric")
+        third.restart(settings={"advertise/peer": third.peer})
+        self.said(third, "--ready", "--wait")
+        self.wait_said(first, "healthy: ")
+
+    def test_a_node_with_a_closed_peer_port_takes_no_slots(self):
+        cluster = self.start(1)
+        first = cluster[0]
+        second = cluster.add(settings={"advertise/peer": self.closed_port()})
+        cluster.set_seeds()
+        second.launch()
+        wait_for(lambda: "no member reaches its peer port" in second.errors(), "the warning", 60)
+        self.assertNotIn("serves clients", second.errors())
+        members = self.client_of(first).op("status")["members"]
+        self.assertEqual({one["name"]: one["slots"] for one in members}, {"node1": PARTITIONS, "node2": 0})
+        self.fill(first, b"key")
+        second.restart(settings={"advertise/peer": second.peer})
+        cluster.wait_ready()
+        self.assertIn("node2 serves clients", second.errors())
+
+    @unittest.skipUnless(LIBRARY, "FAILDISK_LIB does not name the library of faildisk.c")
+    def test_a_stalled_disk(self):
+        cluster = self.new_cluster(3, partitions=PARTITIONS, durability="batch")
+        first, _, third = cluster.nodes
+        order = os.path.join(third.folder, "order")
+        third.environment = {"LD_PRELOAD": os.path.abspath(LIBRARY), "CARTWHEEL_FAILDISK_FOLDER": third.data,
+                             "CARTWHEEL_FAILDISK_ORDER": order}
+        cluster.start()
+        with open(order, "w") as file:
+            file.write("fsync fdatasync hang\n")
+        self.fill(first, b"key")
+        for node in first, third:
+            self.wait_said(node, "degraded: ", "not node3 (disk)", "node3 has a stalled disk. One more failure stops")
+        os.unlink(order)
+        self.wait_said(first, "healthy: ")
+
+    def test_the_busiest_and_the_largest_key_are_named(self):
+        cluster = self.start()
+        first, second, _ = cluster.nodes
+        self.fill(first, b"key")
+        self.assertEqual(self.client_of(second).op("put", key=b"large\xff", value=b"v" * 50000)["status"], "ok")
+        list(cluster.bulk(second, ({"op": "get", "key": b"key%d" % (7 if number % 2 else number % KEYS)} for number in range(4000))))
+
+        def named(ranking):
+            return [one["key"] for name in ("busiest", "largest") for one in ranking[name][:1]] == ["key7", "large\\xff"]
+        for command in "hotkeys", "top":
+            wait_for(lambda: named(json.loads(Ran("--node", first.client_endpoint, command, "--json").out)), command)
+        self.assertRegex(Ran("--node", first.client_endpoint, "hotkeys").out.decode(), r"BUSIEST KEYS.*\nkey7 +\d+ ")
+        with Web(first) as web:
+            wait_for(lambda: named(json.loads(web.ask("/api/hotkeys")[2])), "the page")
+            self.assertNotIn("key7", json.dumps(web.status()))
 
     def test_paused_work_is_shown(self):
         cluster = self.start(1)

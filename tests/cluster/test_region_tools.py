@@ -39,7 +39,7 @@ class Regions(ClusterCase):
         return ran.out.decode() + ran.err
 
     def says(self, pattern, node=None):
-        return wait_for(lambda: re.search(pattern, self.command("status", node)), pattern, SECONDS, pause=0.3).string
+        return wait_for(lambda: re.search(pattern, self.command("status", node), re.S), pattern, SECONDS, pause=0.3).string
 
     def regions(self, line="status"):
         return {one["name"]: one for one in json.loads(self.command(line + " --json"))["regions"]}
@@ -92,7 +92,7 @@ class Regions(ClusterCase):
         self.command("replicas us=2")
         hosts.split(hosts.hosts[:2], hosts.hosts[2:])
         self.command("put cart milk", cluster[3])
-        self.says("^degraded.*region us is down or cut off; cannot lose region eu; eu lags")  # only a node in us knows that
+        self.says("^degraded[^;]*, not us1, us2\n.*region us is down or cut off\n  cannot lose region eu\n  eu lags")  # only a node in us knows that
         self.command("status --check")
         self.assertIn("could undo this one", self.command("replicas eu=1", status=3))
         self.assertIn("writes that only region us has", self.command("remove us2 --lose-data", status=3))

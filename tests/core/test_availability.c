@@ -30,8 +30,9 @@ static availability_t s_look (scene_t *scene)
                                                      .reachable = members->items[i].reachable,
                                                      .refuses = scene->refuses[i + 1]};
     ring_apply_peers (ring, &peers, 1);
-    availability_t availability = availability_compute (
-        ring, &(settings_t){.partitions = 4, .n = 3, .r = 2, .w = 2}, scene->refuses[1]);
+    availability_t availability =
+        availability_compute (ring, &(settings_t){.partitions = 4, .n = 3, .r = 2, .w = 2},
+                              scene->refuses[1], NULL, NULL);
     ring_destroy (&ring);
     message_destroy (&scene->snapshot);
     return availability;
@@ -55,8 +56,8 @@ Test (availability, all_is_served_and_some_may_fail)
 
 Test (availability, without_a_ring_there_is_nothing)
 {
-    availability_t availability =
-        availability_compute (NULL, &(settings_t){.partitions = 4, .n = 3, .r = 2, .w = 2}, 0);
+    availability_t availability = availability_compute (
+        NULL, &(settings_t){.partitions = 4, .n = 3, .r = 2, .w = 2}, 0, NULL, NULL);
     cr_assert_eq (availability.unreadable, 4);
     cr_assert_eq (availability.unwritable, 4);
 }

@@ -56,11 +56,15 @@ class Claims:
         return KNOWN_SECONDS if name in self.known else PATIENCE_SECONDS / 2
 
     @contextlib.contextmanager
-    def killed(self, nodes, rng):
+    def killed(self, nodes, rng, mend=lambda: None):
         kills = [faults.Kill(self.rig, rng) for _ in nodes]
         for kill, node in zip(kills, nodes):
             kill.take([node])
             kill.halt(node)
+        mend()
+        for kill, node in zip(kills, nodes):
+            if node.alive():  # the end of a fault has started it
+                kill.halt(node)
         yield
         for kill in kills:
             kill.end()
@@ -143,8 +147,8 @@ class Claims:
         return keys
 
     def says_no_lag(self, witness):
-        """The time before a status that makes the claim, and its first line; or None."""
-        since, line = self.rig.history.now(), self.rig.status(witness).partition("\n")[0]
+        """The time before a status that makes the claim, and its lines on health; or None."""
+        since, line = self.rig.history.now(), self.rig.status(witness).partition("\nas ")[0]
         return (since, line) if "no region lags" in line and CAN_LOSE.search(line) else None
 
     def lose_region(self, witness, since, line, rng, mend=lambda: None):
@@ -154,8 +158,7 @@ class Claims:
         self.taken["no region lags"] += 1
         keys, found = set(self.rig.history.keys()), {}
         rest = [node for node in self.rig.members if node.region != lost]
-        with self.killed(self.rig.of_region(lost), rng):
-            mend()
+        with self.killed(self.rig.of_region(lost), rng, mend):
             self.rig.until(lambda: not self.lacks(rest, keys, since, found), self.patience("false-no-lag"))
         if keys:
             first = next(iter(found.values()), Finding("", "they cannot be read"))

@@ -178,12 +178,13 @@ void default_config_announce (const char *file, const config_t *config)
     const settings_t *settings = &config->settings;
     bool local = listen_option_is_local (config), alone = local && settings->seeds_count == 0;
     log_print ("\n"
-               "%s%s serves clients at %s%s%s\n"
+               "%s%s %s clients at %s%s%s\n"
                "  its data         %s\n"
                "  its settings     %s\n"
                "  fixed for ever   node/name = %s, node/region = %s, cluster/name = %s\n"
                "  who has access   %s\n",
                alone ? "A node for this machine alone" : "Node ", alone ? "" : settings->name,
+               settings->seeds_count > 0 ? "joins its cluster, and listens for" : "serves",
                settings->client, *config->local ? " and " : "", config->local, config->data, file,
                settings->name, settings->region, settings->cluster,
                config->curve ? "only clients with a certificate"

@@ -1,6 +1,7 @@
 ##  Makefile.inc - the commands that show a cluster
 
 cartwheel_SOURCES += \
+	%D%/cmd_hotkeys.c \
 	%D%/cmd_monitor.c \
 	%D%/cmd_ping.c \
 	%D%/cmd_ring.c \
@@ -9,6 +10,7 @@ cartwheel_SOURCES += \
 	%D%/cmd_top.c \
 	%D%/event_text.c %D%/event_text.h \
 	%D%/health.c %D%/health.h \
+	%D%/key_ranking.c %D%/key_ranking.h \
 	%D%/legacy_availability.c %D%/legacy_availability.h \
 	%D%/regions.c %D%/regions.h \
 	%D%/roll_call.c %D%/roll_call.h \

@@ -32,7 +32,8 @@ static void s_print_members (const status_reply_t *status)
     for (size_t i = 0; i < status->members.count; i++) {
         const member_status_t *member = &status->members.items[i];
         table_add (&table, print_text (member->name, false));
-        table_add (&table, print_text (member->state, false));
+        bool down = !member->reachable && bytes_equal (member->state, bytes_text ("up"));
+        table_add (&table, down ? memory_string ("down") : print_text (member->state, false));
         table_add (&table, memory_string (member->reachable ? "yes" : "no"));
         table_add (&table, print_text (member->region, false));
         table_add (&table,
@@ -73,6 +74,18 @@ static void s_print_transfers (const status_reply_t *status)
     table_end (&table);
 }
 
+static void s_print_health (const char *health, const char *summary)
+{
+    size_t size = health_headline (health);
+    printf ("%.*s\n%s\n", (int) size, health, summary);
+    for (const char *part = health + size; *part; part += size) {
+        part += strlen ("; ");
+        const char *next = strstr (part, "; ");
+        size = next ? (size_t) (next - part) : strlen (part);
+        printf ("  %.*s\n", (int) size, part);
+    }
+}
+
 static void s_print (status_reply_t *status, const char *health, const json_t *regions)
 {
     if (status->members.count)
@@ -81,9 +94,10 @@ static void s_print (status_reply_t *status, const char *health, const json_t *r
     char *keys = print_count (status->keys, "key");
     char *hints = print_count (status->hints, "hint");
     char *transfers = print_count (status->transfers.count, "transfer");
-    printf ("%s\n%s\nas %s sees it: up for %" PRIu64 " s, ring version %" PRIu64
+    s_print_health (health, summary);
+    printf ("as %s sees it: up for %" PRIu64 " s, ring version %" PRIu64
             ", about %s here, %s for others, %s\n\n",
-            health, summary, node, status->uptime, status->version, keys, hints, transfers);
+            node, status->uptime, status->version, keys, hints, transfers);
     free (summary);
     free (node);
     free (keys);
@@ -146,7 +160,18 @@ static void s_show_regions (const options_t *options, status_reply_t *status,
     json_decref (view);
 }
 
-/*  Prints a node's status. Returns whether all keys can be read and written. */
+/*  Whether the status passes --check, or --ready if that is given. A node of 0.5.0 has no
+ *  confirmation by the others, and must reach them all. */
+static bool s_passes (const options_t *options, const status_reply_t *status)
+{
+    bool older = !HAS (status_reply, status, confirmed), confirmed = older || status->confirmed;
+    for (size_t i = 0; older && i < status->members.count; i++)
+        confirmed = confirmed && status->members.items[i].reachable;
+    return health_serves (status) &&
+           (!options_given (options, "--ready") || (status->ready && confirmed));
+}
+
+/*  Prints a node's status. Returns whether it passes. */
 static bool s_show (const options_t *options, cw_client_t *client, status_reply_t *status,
                     const cw_reply_t *reply)
 {
@@ -161,7 +186,7 @@ static bool s_show (const options_t *options, cw_client_t *client, status_reply_
     if (!options->json)
         s_print_time (status, client);
     free (health);
-    return health_serves (status);
+    return s_passes (options, status);
 }
 
 /*  Prints the reason for waiting: at once, and then every few seconds. */
@@ -191,7 +216,7 @@ static command_exit_t s_wait (const options_t *options, cw_client_t *client)
         bool served = false;
         if (told) {
             legacy_availability_fetch (&status, client);
-            served = health_serves (&status);
+            served = s_passes (options, &status);
         }
         bool over = options_given (options, "--timeout") && clock_now_ms () >= end_ms;
         if (!served && !over)
@@ -220,7 +245,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         command_decode (client, status, &reply, &status_reply_schema, &status_reply);
     if (result == COMMAND_DONE) {
         legacy_availability_fetch (&status_reply, client);
-        if (!s_show (options, client, &status_reply, &reply) && options_given (options, "--check"))
+        if (!s_show (options, client, &status_reply, &reply) &&
+            (options_given (options, "--check") || options_given (options, "--ready")))
             result = COMMAND_REFUSED;
         codec_clear (&status_reply_schema, &status_reply);
     }
@@ -230,6 +256,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 
 static const option_t s_options[] = {
     {"--check", .help = "exit with 3 unless all keys can be read and written"},
+    {"--ready", .help = "as --check, and the node must have its data, and the other members must "
+                        "reach it; --wait then waits for that"},
     {"--wait", .help = "wait until all keys can be read and written; with --timeout, exit with 4 "
                        "after that time"},
     {0},
@@ -238,7 +266,8 @@ static const option_t s_options[] = {
 const command_t command_status = {
     .name = "status",
     .summary = "Show the health of the cluster and its members",
-    .help = "The first line lists each fault. The second says what another failure would do. A "
+    .help = "The first line has the state and the faults. The second says what another failure "
+            "would do. A "
             "table of the members and their data transfers follows. All of it is the view of the "
             "node that answers. VERSION is `-` if the answering node does not know which release "
             "a member runs; `cartwheel ping` asks each member directly.",

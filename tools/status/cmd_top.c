@@ -3,6 +3,7 @@
  *  Without a terminal, or with --json, it prints once. One node lists the members, and each
  *  reachable member answers `stats`. Rates are the differences between two polls.
  */
+#include <limits.h>
 #include <math.h>
 #include <poll.h>
 #include <stdio.h>
@@ -14,6 +15,7 @@
 #include "tools/cli/command.h"
 #include "tools/cli/connect.h"
 #include "health.h"
+#include "key_ranking.h"
 #include "legacy_availability.h"
 #include "messages/certificate.h"
 #include "messages/memory.h"
@@ -21,6 +23,7 @@
 #include "tools/common/utf8.h"
 #include "screen.h"
 
+#define KEYS_COUNT 5u
 #define LOOK_MS 1000
 #define MEMBER_MS 500 /* time-out for one member's reply */
 
@@ -45,7 +48,9 @@ typedef struct {
     size_t count;
     char *health; /* the line and the summary of health.h */
     char *summary;
-    char sort; /* the key that selected the sort order */
+    json_t *ranking; /* key_ranking.h */
+    bool keys_only;  /* the screen shows just that */
+    char sort;       /* the key that selected the sort order */
     bool reversed;
 } top_t;
 
@@ -96,7 +101,7 @@ static void s_note_reads (node_t *node, const stats_reply_t *stats, double secon
     node->hit_percent = pages > 0 ? 100 * hits / pages : NAN;
 }
 
-static void s_ask (node_t *node)
+static void s_ask (node_t *node, json_t *replies)
 {
     stats_reply_t stats;
     cw_reply_t reply = {0};
@@ -113,6 +118,7 @@ static void s_ask (node_t *node)
             node->puts = (double) (stats.puts - node->last.puts) / seconds;
             s_note_reads (node, &stats, seconds);
         }
+        json_object_set_new (replies, node->name, print_json (bytes_view (reply.data, reply.size)));
         node->last = stats;
         codec_clear (&stats_reply_schema, &stats);
     }
@@ -122,6 +128,7 @@ static void s_ask (node_t *node)
 static void s_take (top_t *self, const status_reply_t *status)
 {
     node_t *nodes = memory_new (status->members.count, sizeof *nodes);
+    json_t *replies = json_object ();
     size_t count = 0;
     for (size_t i = 0; i < status->members.count; i++) {
         const member_status_t *member = &status->members.items[i];
@@ -131,7 +138,7 @@ static void s_take (top_t *self, const status_reply_t *status)
         node_t *node = &nodes[count++];
         *node = s_recall (self, member);
         if (member->reachable)
-            s_ask (node);
+            s_ask (node, replies);
         else
             node->told = false;
         node->state = member->reachable && !node->told ? memory_string ("silent")
@@ -139,6 +146,9 @@ static void s_take (top_t *self, const status_reply_t *status)
                                                        : memory_string ("unreachable");
     }
     s_clear_nodes (self->nodes, self->count);
+    json_decref (self->ranking);
+    self->ranking = key_ranking_merge (replies, KEYS_COUNT);
+    json_decref (replies);
     self->nodes = nodes;
     self->count = count;
     free (self->health);
@@ -364,10 +374,12 @@ static unsigned s_print (top_t *self, bool keys, FILE *file)
     lines += s_wrap (self->summary, file);
     if (keys)
         lines += s_wrap ("Sort by: n name, g gets, p puts, h hints, d disk, k keys, l get p99, "
-                         "w put p99, c disk waits. Press r to reverse, q to quit.",
+                         "w put p99, c disk waits. Press r to reverse, b for busy keys, q to quit.",
                          file);
-    for (unsigned i = 0; i < TABLES_COUNT; i++)
+    for (unsigned i = 0; i < TABLES_COUNT && !self->keys_only; i++)
         s_print_table (self, (i + (sorted ? sorted->table : 0)) % TABLES_COUNT, sorted, file);
+    if (!keys || self->keys_only)
+        key_ranking_print (self->ranking, print_columns (STDOUT_FILENO), file);
     return lines + 1;
 }
 
@@ -390,7 +402,9 @@ static void s_print_json (const top_t *self)
             json_object_set_new (json, s_columns[j].name, s_json_cell (&s_columns[j], node));
         json_array_append_new (nodes, json);
     }
-    print_json_line (json_pack ("{s:s,s:o}", "health", self->health, "nodes", nodes), stdout, 2);
+    json_t *all = json_pack ("{s:s,s:o}", "health", self->health, "nodes", nodes);
+    json_object_update (all, self->ranking);
+    print_json_line (all, stdout, 2);
 }
 
 /* ---- the terminal ---- */
@@ -407,7 +421,7 @@ static void s_draw (top_t *self, const screen_t *screen)
     uint64_t bad = 0;
     for (size_t i = 0; i < self->count && i < 63; i++)
         bad |= (uint64_t) !self->nodes[i].told << (i + 1);
-    screen_draw (screen, text, title, (unsigned) self->count + 2, bad);
+    screen_draw (screen, text, self->keys_only ? UINT_MAX : title, (unsigned) self->count + 2, bad);
     free (text);
 }
 
@@ -415,6 +429,8 @@ static void s_press (top_t *self, int key)
 {
     if (key == 'r')
         self->reversed = !self->reversed;
+    else if (key == 'b')
+        self->keys_only = !self->keys_only;
     else if (key == 'n' || (key > 0 && s_sorted_by ((char) key)))
         self->sort = (char) key;
 }
@@ -455,6 +471,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     }
     cw_destroy (&self.client);
     s_clear_nodes (self.nodes, self.count);
+    json_decref (self.ranking);
     free (self.health);
     free (self.summary);
     return result;
@@ -464,7 +481,8 @@ const command_t command_top = {
     .name = "top",
     .summary = "Show the load of each node, updated every second",
     .help = "Three tables show requests and disk use, latencies in milliseconds, and the cache and "
-            "disk waits. The screen shows what to press to sort them. Press q to quit.\n\n"
+            "disk waits. The screen shows what to press to sort them. Press b for the busiest and "
+            "the largest keys, and q to quit.\n\n"
             "Without a terminal, or with --json, it measures for one second and prints once. In "
             "JSON, latencies are in microseconds.",
     .example = "  cartwheel top --json\n",

@@ -4,11 +4,13 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "messages/memory.h"
 #include "tools/common/print.h"
 #include "regions.h"
 
+#define HEADLINE_CHARS 100u
 #define NAMES_COUNT 5u /* names in one list; further nodes are only counted */
 #define SAFE_N 3u      /* the least n whose majorities survive a failure */
 
@@ -20,6 +22,7 @@ typedef struct {
     size_t reached;
     size_t joining;
     size_t leaving;
+    size_t missing;            /* members that miss another one, which this node reaches */
     size_t near, near_reached; /* members in the node's region, if that has replicas; else all */
 } view_t;
 
@@ -51,6 +54,7 @@ static view_t s_view (const status_reply_t *status)
             continue;
         view.sorted[view.members++] = member;
         view.reached += member->reachable;
+        view.missing += HAS (member_status, member, misses);
         view.joining += s_is (member, "joining");
         view.leaving += s_is (member, "leaving");
     }
@@ -73,6 +77,18 @@ static const member_status_t *s_member (const status_reply_t *status, bytes_t na
 static bool s_is_missing (const member_status_t *member)
 {
     return !member->reachable;
+}
+static bool s_has_stalled_disk (const member_status_t *member)
+{
+    return bytes_equal (member->fault, bytes_text ("disk"));
+}
+static bool s_has_closed_port (const member_status_t *member)
+{
+    return bytes_equal (member->fault, bytes_text ("peer port"));
+}
+static bool s_misses (const member_status_t *member)
+{
+    return HAS (member_status, member, misses);
 }
 static bool s_is_rebuilding (const member_status_t *member)
 {
@@ -114,7 +130,11 @@ static const struct {
     health_t health;
     const char *one, *many; /* follows a name, or "2 nodes" */
 } s_troubles[] = {
+    {s_has_stalled_disk, HEALTH_DEGRADED, "has a stalled disk", "have a stalled disk"},
+    {s_has_closed_port, HEALTH_DEGRADED, "does not answer at its peer port",
+     "do not answer at their peer port"},
     {s_is_missing, HEALTH_DEGRADED, "is down", "are down"},
+    {s_misses, HEALTH_DEGRADED, "does not reach all members", "do not reach all members"},
     {s_has_full_disk, HEALTH_DEGRADED, "has a full disk", "have a full disk"},
     {s_is_contested, HEALTH_DEGRADED, "shares its address", "have the same address"},
     {s_is_skewed, HEALTH_DEGRADED, "has a wrong clock", "have a wrong clock"},
@@ -167,6 +187,8 @@ static size_t s_name (FILE *out, const view_t *view, const char *before,
             continue;
         fputs (count == 1 ? before : ", ", out);
         print_escaped (out, view->sorted[i]->name, false);
+        if (belongs == s_is_missing && view->sorted[i]->fault.size > 0)
+            fputs (s_has_stalled_disk (view->sorted[i]) ? " (disk)" : " (peer port)", out);
     }
     if (count > NAMES_COUNT)
         fprintf (out, " and %zu more", count - NAMES_COUNT);
@@ -255,10 +277,33 @@ void health_note_replicas (FILE *out, const status_reply_t *status)
     free (view.sorted);
 }
 
+/*  Writes the faults on the way to the members' stores. */
+static void s_note_paths (FILE *out, const view_t *view)
+{
+    if (s_name (out, view, "; the disk does not answer on ", s_has_stalled_disk) > 0)
+        fputs (": check that volume", out);
+    if (s_name (out, view, "; the peer port does not answer on ", s_has_closed_port) > 0)
+        fputs (": open listen/peer in the firewall, or correct advertise/peer", out);
+    size_t count = 0;
+    for (size_t i = 0; i < view->members && count < NAMES_COUNT; i++) {
+        const member_status_t *member = view->sorted[i];
+        if (!s_misses (member))
+            continue;
+        fputs (count++ == 0 ? "; " : ", ", out);
+        print_escaped (out, member->name, false);
+        fputs (" does not reach ", out);
+        print_escaped (out, member->misses.size ? member->misses : bytes_text ("all members"),
+                       false);
+    }
+    if (count > 0)
+        fputs (": check the peer and gossip ports between them", out);
+}
+
 /*  Writes the problems other than unreachable members, each after "; ". */
 static void s_note (FILE *out, const view_t *view)
 {
     const status_reply_t *status = view->status_reply;
+    s_note_paths (out, view);
     if (s_name (out, view, "; the disk is full on ", s_has_full_disk) > 0)
         fputs (", so writes are refused there: free some space", out);
     if (s_name (out, view, "; disk space is short on ", s_has_low_disk) > 0)
@@ -271,7 +316,7 @@ static void s_note (FILE *out, const view_t *view)
         print_escaped (out, status->expiry_waits, false);
         fputs (" is down: start it, or remove it if it will never return", out);
     }
-    if (s_name (out, view, "; a scan of the stored keys still runs on  ", s_is_counting) > 0)
+    if (s_name (out, view, "; a scan of the stored keys still runs on ", s_is_counting) > 0)
         fputs (", which delays repairs", out);
     if (HAS (status_reply, status, counted))
         fprintf (out, "; %" PRIu32 " %% of the keys on this node are counted so far",
@@ -368,6 +413,8 @@ static void s_moving (FILE *out, const view_t *view, const char *cluster)
     if (slots > 0)
         fprintf (out, ", %zu slot%s being moved to or from this node", slots,
                  slots == 1 ? "" : "s");
+    else if (view->status_reply->moves > 0)
+        fputs (", slots being moved between other nodes", out);
 }
 
 /*  Describes the cluster of a ready node. */
@@ -385,7 +432,8 @@ static health_t s_ready (FILE *out, const view_t *view, const char *node, const 
     } else if (health == HEALTH_DEGRADED || s_is_young (view)) {
         health = HEALTH_DEGRADED;
         s_degraded (out, view, node, cluster);
-    } else if (health == HEALTH_MOVING || status->transfers.count || status->steps) {
+    } else if (health == HEALTH_MOVING || status->transfers.count || status->steps ||
+               status->moves) {
         health = HEALTH_MOVING;
         s_moving (out, view, cluster);
     } else if (status->hints) {
@@ -435,6 +483,12 @@ health_t health_judge (const status_reply_t *status, char **line)
     return health;
 }
 
+size_t health_headline (const char *line)
+{
+    const char *missing = strstr (line, ", not "), *rest = missing ? strstr (missing, "; ") : NULL;
+    return rest && strlen (line) > HEADLINE_CHARS ? (size_t) (rest - line) : strlen (line);
+}
+
 /* ---- the summary ---- */
 
 /*  The effect on clients now, or else that of another failure. The caller frees it. */
@@ -461,7 +515,7 @@ static char *s_outlook (const view_t *view)
         return print_format ("Reads and writes continue if %" PRIu64 " %s%s.", spare, more,
                              spare == 1 ? "node fails" : "nodes fail");
     return print_format ("One %sfailure %s %s.", more,
-                         view->near > status->n ? "can stop" : "stops",
+                         view->near > status->n || view->missing > 0 ? "can stop" : "stops",
                          writes  ? "reads"
                          : reads ? "writes"
                                  : "reads and writes");

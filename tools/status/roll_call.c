@@ -23,11 +23,11 @@ static bool s_open (link_t *link, const options_t *options, const member_status_
     return known && link_open (link) == 0;
 }
 
-static void s_ask (link_t *link)
+static void s_ask (link_t *link, const char *op)
 {
     static const uint8_t id[LINK_ID_BYTES] = {0xc4, 8}; /* MessagePack: bin of 8 bytes */
     request_t request = {0};
-    GIVE (request, &request, op, bytes_text ("status"));
+    GIVE (request, &request, op, bytes_text (op));
     GIVE (request, &request, id, bytes_view (id, sizeof id));
     buffer_t buffer;
     buffer_init (&buffer, LIMIT_SENTENCE_BYTES);
@@ -38,12 +38,12 @@ static void s_ask (link_t *link)
 
 /*  Returns whether the reply is still to come. It is filed under the name that it gives, since
  *  another node may have the member's address by now. */
-static bool s_work (link_t *link, json_t *replies)
+static bool s_work (link_t *link, const char *op, json_t *replies)
 {
     uint64_t ignored = 0;
     bytes_t frame;
     if (link_connected (link) && !link->asked)
-        s_ask (link);
+        s_ask (link, op);
     if (!link->asked || !link_answer (link, &frame, &ignored, &ignored))
         return true;
     json_t *reply = print_json (frame);
@@ -57,6 +57,11 @@ static bool s_work (link_t *link, json_t *replies)
 
 json_t *roll_call (const options_t *options, const status_reply_t *view)
 {
+    return roll_call_with (options, view, "status");
+}
+
+json_t *roll_call_with (const options_t *options, const status_reply_t *view, const char *op)
+{
     size_t count = view->members.count;
     json_t *replies = json_object ();
     link_t *links = memory_new (count, sizeof *links);
@@ -69,7 +74,7 @@ json_t *roll_call (const options_t *options, const status_reply_t *view)
     for (;;) {
         nfds_t waiting = 0;
         for (size_t i = 0; i < count; i++)
-            if (until_ms[i] > 0 && s_work (&links[i], replies) && clock_now_ms () < until_ms[i])
+            if (until_ms[i] > 0 && s_work (&links[i], op, replies) && clock_now_ms () < until_ms[i])
                 items[waiting++] = link_pollfd (&links[i]);
             else
                 until_ms[i] = 0;

@@ -11,5 +11,7 @@
  *  the view calls unreachable gets a second to answer, and any other the command's time-out, but at
  *  most five. */
 json_t *roll_call (const options_t *options, const status_reply_t *view);
+/*  Likewise with another op that has no fields, and whose reply names the node. */
+json_t *roll_call_with (const options_t *options, const status_reply_t *view, const char *op);
 
 #endif

@@ -122,7 +122,7 @@ static const target_t *s_each (const poller_t *poller, size_t *at)
 
 static void s_up (FILE *out, const poller_t *poller)
 {
-    s_head (out, "node_up", "gauge", "Whether the node answers.");
+    s_head (out, "node_up", "gauge", "Whether the node, its peer port and its disk answer.");
     for (size_t i = 0; i < poller->count; i++)
         if (poller_shows (poller, poller->targets[i])) {
             const char *region = report_region (poller, poller->targets[i]->name);
@@ -131,7 +131,9 @@ static void s_up (FILE *out, const poller_t *poller)
                 fputs (",region=", out);
                 s_quote (out, region);
             }
-            fprintf (out, "} %d\n", poller_answers (poller->targets[i]));
+            fprintf (out, "} %d\n",
+                     poller_answers (poller->targets[i]) &&
+                         !report_fault (poller, poller->targets[i]->name));
         }
 }
 

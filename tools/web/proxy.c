@@ -9,6 +9,7 @@
 #include "messages/memory.h"
 #include "tools/http/auth.h"
 #include "tools/common/print.h"
+#include "tools/status/key_ranking.h"
 
 #define PROXY_THREADS_COUNT 4u
 #define PROXY_LOOK_MS 20
@@ -111,6 +112,19 @@ static void s_access (exchange_t *exchange)
                                          exchange->gateway->options->certificate != NULL));
 }
 
+static void s_hot_keys (exchange_t *exchange)
+{
+    const poller_t *poller = ((const proxy_t *) exchange->gateway)->poller;
+    if (!s_may_read (exchange))
+        return;
+    json_t *replies = json_object ();
+    for (size_t i = 0; i < poller->count; i++)
+        if (poller_answers (poller->targets[i]))
+            json_object_set (replies, poller->targets[i]->name, poller->targets[i]->stats);
+    exchange_answer_json (exchange, MHD_HTTP_OK, key_ranking_merge (replies, KEY_RANKING_COUNT));
+    json_decref (replies);
+}
+
 static void s_list (exchange_t *exchange)
 {
     if (s_admits (exchange, false))
@@ -155,6 +169,7 @@ static void s_change (exchange_t *exchange)
 
 static const gateway_route_t s_routes[] = {
     {"/api/access", "GET", s_access, ON_INFO},
+    {"/api/hotkeys", "GET", s_hot_keys, ON_INFO},
     {"/api/keys", "GET", s_list, ON_LIST},
     {"/api/key", "GET", s_object, ON_GET | ON_NAMED},
     {"/api/key", "PUT", s_object, ON_PUT | ON_NAMED},

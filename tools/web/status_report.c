@@ -68,6 +68,17 @@ json_t *report_clock_offset (const poller_t *poller, const char *name)
     return most;
 }
 
+const char *report_fault (const poller_t *poller, const char *name)
+{
+    for (size_t i = 0; i < poller->count; i++) {
+        const target_t *other = poller->targets[i];
+        const json_t *fault = json_object_get (s_member (other->status, name), "fault");
+        if (fault && poller_answers (other) && poller_shows (poller, other))
+            return json_string_value (fault);
+    }
+    return NULL;
+}
+
 const char *report_region (const poller_t *poller, const char *name)
 {
     for (size_t i = 0; i < poller->count; i++) {
@@ -125,6 +136,9 @@ static json_t *s_node (const poller_t *poller, const target_t *target, const jso
                              : json_null ());
     json_object_set_new (node, "missed_by", s_missed_by (poller, target->name));
     s_copy (node, s_member (view, target->name), of_member);
+    const char *fault = report_fault (poller, target->name);
+    if (fault)
+        json_object_set_new (node, "fault", json_string (fault));
     json_t *offset = report_clock_offset (poller, target->name);
     if (offset && llabs (json_integer_value (offset)) > LIMIT_CLOCK_MS)
         json_object_set (node, "clock_offset", offset);
@@ -140,6 +154,7 @@ static json_t *s_node (const poller_t *poller, const target_t *target, const jso
     json_object_set_new (node, "waits", s_rate (target->waits));
     json_object_set_new (node, "hit_percent", s_rate (target->hit_percent));
     json_t *stats = json_copy (target->stats);
+    json_object_del (stats, "top_keys"); /* names of keys need the token */
     json_object_del (stats, "failed");
     json_object_del (stats, "id");
     json_object_del (stats, "status");

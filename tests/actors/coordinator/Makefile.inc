@@ -32,6 +32,7 @@ unit_tests += %D%/unit
 	%D%/test_report.c \
 	%D%/test_restore.c \
 	%D%/test_throttle.c \
+	%D%/test_top_keys.c \
 	%D%/test_transit.c \
 	%D%/test_unready.c \
 	%D%/test_values.c \

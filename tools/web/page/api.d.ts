@@ -6,6 +6,7 @@ interface NodeStatus {
     answers: boolean;
     silent: number | null;
     missed_by: string[];
+    fault?: string;
     state?: string;
     region?: string;
     zone?: string;
@@ -64,6 +65,12 @@ interface Status {
     regions?: Region[];
     transfers: Transfer[];
     progress: {total: number, left: number, seconds: number, seconds_left: number | null} | null;
+}
+
+interface TopKey {
+    key: string;
+    rate: number;
+    bytes: number;
 }
 
 interface Ring {

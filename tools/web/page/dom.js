@@ -5,8 +5,8 @@
 
 const NODE_HUES = [213, 168, 283, 75, 328, 192, 250, 30];
 
-/** @type {Map<string, number>} */
-const places = new Map();
+/** @type {string[]} */
+const places = [];
 
 /**
  * @template {Element} T
@@ -96,11 +96,29 @@ export function onSubmit (id, note, action)
 }
 
 /** A node's place among the colours: the order in which they were seen. @param {string} name */
-export function place (name)
+function place (name)
 {
-    const index = places.get(name) ?? places.size;
-    places.set(name, index);
-    return index;
+    if (!places.includes(name))
+        places.push(name);
+    return places.indexOf(name);
+}
+
+/**
+ * Gives the nodes their places. The browser keeps them, so that a join or a leave changes no other
+ * node's colour at the next visit.
+ * @param {string | null} cluster @param {string[]} names
+ */
+export function keepPlaces (cluster, names)
+{
+    const item = `colours of ${cluster}`;
+    try {
+        if (!places.length)
+            places.push(...localStorage.getItem(item)?.split('\n') ?? []);
+        names.forEach(place);
+        localStorage.setItem(item, places.join('\n'));
+    } catch { // the browser allows no storage
+        names.forEach(place);
+    }
 }
 
 /**

@@ -5,6 +5,8 @@ import {known, latency, size, span, whole} from './format.js';
 /** Its tone and its words. @param {NodeStatus} node */
 function stateOf (node)
 {
+    if (node.fault)
+        return ['bad', `${node.fault} does not answer`];
     if (!node.answers) // if the other nodes reach it, only this page's server does not
         return ['bad', node.missed_by.length ? 'down' : 'no answer'];
     if (node.missed_by.length)
@@ -77,12 +79,26 @@ const memberRow = node => row(node, stateCell(node), releaseCell(node),
     cell('Weight', String(node.weight ?? '–')), cell('Slots', whole(node.slots)),
     cell('Uptime', known(node.uptime) ? span(node.uptime) : '–'));
 
+/**
+ * The rows of nodes that are sorted by region. With several regions, each has a heading.
+ * @param {NodeStatus[]} nodes @param {(node: NodeStatus) => HTMLElement} rowOf
+ * @param {number} colspan
+ */
+function byRegion (nodes, rowOf, colspan)
+{
+    const several = new Set(nodes.map(node => node.region).filter(known)).size > 1;
+    return nodes.flatMap((node, index) => several && node.region !== nodes[index - 1]?.region
+        ? [make('tr', {class: 'region'},
+            make('td', {class: 'whole', colspan}, `Region ${node.region}`)), rowOf(node)]
+        : [rowOf(node)]);
+}
+
 /** @param {NodeStatus[]} nodes */
 export function showNodes (nodes)
 {
-    $('node-rows').replaceChildren(...nodes.map(nodeRow));
-    $('cache-rows').replaceChildren(...nodes.map(cacheRow));
-    $('member-rows').replaceChildren(...nodes.map(memberRow));
+    $('node-rows').replaceChildren(...byRegion(nodes, nodeRow, 16));
+    $('cache-rows').replaceChildren(...byRegion(nodes, cacheRow, 9));
+    $('member-rows').replaceChildren(...byRegion(nodes, memberRow, 8));
     [...$('legend').children].forEach((one, index) =>
         one.classList.toggle('silent', !nodes[index].answers));
     // Nodes may differ in their monitor/interval, of which the latencies are.
@@ -101,7 +117,7 @@ function regionState ({nodes, reachable, replicas, can_lose: spare})
         return ['bad', nodes ? 'down or cut off' : 'no members'];
     if (!replicas)
         return ['warn', 'no replicas'];
-    return spare ? ['good', 'can be lost'] : ['warn', 'cannot be lost'];
+    return spare ? ['good', 'has a full copy elsewhere'] : ['warn', 'no full copy elsewhere'];
 }
 
 /** Rounds up, so that only no lag is 0. @param {Region} region */

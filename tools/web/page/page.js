@@ -1,9 +1,10 @@
 /*  page.js - starts the page, switches between its views, and asks for /api/status each second. */
 import {beginAccess} from './access.js';
 import {followHistory, singleInCharts} from './charts.js';
-import {$, place} from './dom.js';
+import {$, keepPlaces} from './dom.js';
 import {followEvents, showStreams} from './events.js';
 import {showHealth, showLoss} from './health.js';
+import {followHotKeys} from './hotkeys.js';
 import {showKeys} from './keys.js';
 import {showMembers} from './members.js';
 import {showLegend, showNodes, showRegions} from './nodes.js';
@@ -34,8 +35,9 @@ function showView ()
 /** @param {Status} status */
 function show (status)
 {
+    status.nodes.sort((one, other) => (one.region ?? '').localeCompare(other.region ?? ''));
     const names = status.nodes.map(node => node.name || node.client);
-    names.forEach(place); // before others are seen in events
+    keepPlaces(status.cluster, names); // before others are seen in events
     if (!begun) {
         begun = true;
         followEvents();
@@ -73,5 +75,8 @@ async function round ()
 
 addEventListener('hashchange', showView);
 showView();
-beginAccess(showView);
+beginAccess(() => {
+    showView();
+    followHotKeys();
+});
 round();

@@ -1,0 +1,296 @@
+/*  paths.c - see paths.h. */
+#include "paths.h"
+
+#include "core/capabilities.h"
+#include "reply.h"
+
+#define PING_TICKS 2u
+#define STALLED_TICKS 7u
+#define CLOSED_TICKS 9u  /* a stalled replica is silent too, and its own report comes first */
+#define DISSENT_TICKS 6u /* this node finds a dead member sooner by itself */
+#define AGREED_TICKS 3u  /* a peer's report may be older than this process for so long */
+#define SUCCESSORS_COUNT 3u
+
+static path_t s_path (const coordinator_t *self, uint64_t node)
+{
+    const peer_entry_t *peer = peer_health_find (&self->peer_health, node);
+    return peer != NULL ? peer->path : (path_t){0};
+}
+
+static uint8_t s_refuses (const coordinator_t *self, uint64_t node)
+{
+    return node == ring_self (self->ring) ? self->paths.report.refuses
+                                          : ring_refuses (self->ring, node);
+}
+
+bool paths_serves (const coordinator_t *self, uint64_t node)
+{
+    return ring_reachable (self->ring, node) && !(s_refuses (self, node) & REFUSES_STALLED) &&
+           s_path (self, node).silent_ticks < CLOSED_TICKS;
+}
+
+/*  The next current member after `member` in the table, or NULL at this node. Start with NULL. */
+static const member_t *s_next (const ring_t *ring, const member_t *member)
+{
+    size_t count;
+    const member_t *all = ring_members (ring, &count), *own = ring_member (ring, ring_self (ring));
+    if (own == NULL || own->state > MEMBER_LEAVING)
+        return NULL;
+    size_t at = (size_t) ((member != NULL ? member : own) - all);
+    do
+        at = (at + 1) % count;
+    while (all[at].state > MEMBER_LEAVING);
+    return &all[at] != own ? &all[at] : NULL;
+}
+
+/*  Whether all members send pings and reports. Release 0.5.0 does not. */
+static bool s_all_report (const coordinator_t *self)
+{
+    return ring_supports (self->ring, CAPABILITY_LIFETIMES);
+}
+
+/* ---- this node's checks ---- */
+
+static void s_ping (uint64_t node, effects_t *effects)
+{
+    message_t *ping = message_new (MESSAGE_roots);
+    effects_send (effects, (address_t){.node = node, .role = ROLE_REPLICA}, &ping);
+}
+
+static void s_count_silence (const coordinator_t *self, const member_t *member, path_t *path,
+                             effects_t *effects)
+{
+    uint8_t refuses = s_refuses (self, member->node);
+    path->silent_ticks = refuses & REFUSES_STALLED ? 0 : path->silent_ticks + 1;
+    if (path->silent_ticks >= PING_TICKS || path->awaited || !self->paths.checked ||
+        (refuses & REFUSES_UNCHECKED))
+        s_ping (member->node, effects);
+    if (path->silent_ticks == CLOSED_TICKS)
+        effects_log (effects, LEVEL_WARNING,
+                     "%.*s answers gossip, but not at its peer port %.*s; open that port, or "
+                     "correct its advertise/peer",
+                     (int) member->name.size, (const char *) member->name.data,
+                     (int) member->peer.size, (const char *) member->peer.data);
+}
+
+/*  Pings each process that gossip has newly reached, and at a `tick` the silent ones. */
+static void s_check_peers (coordinator_t *self, bool tick, effects_t *effects)
+{
+    size_t peers = 0, reached = 0;
+    for (const member_t *member = NULL; (member = s_next (self->ring, member)) != NULL;)
+        peers++;
+    for (const member_t *member = NULL; (member = s_next (self->ring, member)) != NULL;) {
+        peer_entry_t *peer = peer_health_entry (&self->peer_health, member->node);
+        if (peer == NULL)
+            continue;
+        path_t *path = &peer->path;
+        uint64_t nonce = member->reachable ? ring_peer (self->ring, member->node)->stamp.nonce : 0;
+        bool watched = nonce != 0 && (peers < LIMIT_MESH_COUNT || reached++ < SUCCESSORS_COUNT);
+        if (nonce != path->nonce) {
+            *path = (path_t){.nonce = nonce, .awaited = watched, .lost_ticks = path->lost_ticks};
+            if (watched)
+                s_ping (member->node, effects);
+        } else if (tick && nonce != 0 &&
+                   (watched || path->awaited || path->silent_ticks > 0 ||
+                    peer_health_suspects (&self->peer_health, member->node)))
+            s_count_silence (self, member, path, effects);
+    }
+}
+
+static void s_check_disk (coordinator_t *self, effects_t *effects)
+{
+    /* Each `stats` event asks the replica too. */
+    if (++self->paths.disk_ticks >= PING_TICKS && self->settings.monitor_ms > PING_TICKS * 1000) {
+        message_t *message = message_new (MESSAGE_store_stats);
+        effects_send_here (effects, ROLE_REPLICA, &message);
+    }
+    if (self->paths.disk_ticks == STALLED_TICKS)
+        effects_log (effects, LEVEL_WARNING,
+                     "the disk has not answered for %u s, so this node stores no writes; check the "
+                     "volume of node/data",
+                     STALLED_TICKS);
+}
+
+/*  Ends the check of a joining node's ports, if it has passed. */
+static void s_check_join (coordinator_t *self, effects_t *effects)
+{
+    paths_t *paths = &self->paths;
+    const member_t *own = ring_member (self->ring, ring_self (self->ring));
+    if (paths->checked || own == NULL)
+        return;
+    paths->checked = own->state != MEMBER_JOINING ||
+                     (paths->answered && (paths->pinged || !s_all_report (self)));
+    if (paths->checked && own->state <= MEMBER_LEAVING && self->settings.seeds_count > 0)
+        effects_log (effects, LEVEL_NOTICE, "%s serves clients at %s", self->settings.name,
+                     self->settings.client);
+}
+
+static void s_explain_join (const coordinator_t *self, effects_t *effects)
+{
+    if (self->paths.answered)
+        effects_log (effects, LEVEL_WARNING,
+                     "this node takes no slots, because no member reaches its peer port %s; open "
+                     "that port, or correct advertise/peer",
+                     self->settings.peer);
+    else
+        effects_log (effects, LEVEL_WARNING,
+                     "this node takes no slots, because it reaches the peer port of no member; "
+                     "open those ports");
+}
+
+/* ---- reports ---- */
+
+/*  Gives gossip the findings: `always`, or if the REFUSES_ bits have changed. */
+static void s_report (coordinator_t *self, bool always, effects_t *effects)
+{
+    paths_t *paths = &self->paths;
+    uint8_t refuses = (uint8_t) ((paths->checked ? 0 : REFUSES_UNCHECKED) |
+                                 (paths->disk_ticks >= STALLED_TICKS ? REFUSES_STALLED : 0));
+    if (!always && refuses == paths->report.refuses)
+        return;
+    paths->report.refuses = refuses;
+    message_t *message = message_new (MESSAGE_path_report);
+    message->path_report = paths->report;
+    effects_send_here (effects, ROLE_GOSSIP, &message);
+}
+
+static void s_count_missed (coordinator_t *self)
+{
+    path_report_t *report = &self->paths.report;
+    unsigned least = UINT32_MAX;
+    report->missed = report->missed_count = 0;
+    for (const member_t *member = NULL; (member = s_next (self->ring, member)) != NULL;) {
+        peer_entry_t *peer = peer_health_entry (&self->peer_health, member->node);
+        if (peer == NULL)
+            continue;
+        path_t *path = &peer->path;
+        bool lost = path->awaited || !paths_serves (self, member->node);
+        path->lost_ticks = lost ? path->lost_ticks + 1 : 0;
+        report->missed_count += lost;
+        if (lost && path->lost_ticks < least) {
+            least = path->lost_ticks;
+            report->missed = member->node;
+        }
+    }
+}
+
+/*  The member that a peer says it misses, if that one serves this node; else NULL. */
+static const member_t *s_disputed (const coordinator_t *self, uint64_t node)
+{
+    const member_t *missed = ring_member (self->ring, ring_peer (self->ring, node)->missed);
+    bool serves =
+        missed != NULL && missed->state <= MEMBER_LEAVING && paths_serves (self, missed->node);
+    return serves ? missed : NULL;
+}
+
+/*  Compares the reports of the peers with this node's. */
+static void s_compare (coordinator_t *self)
+{
+    uint32_t own = self->paths.report.missed_count;
+    bool agreed = true, heard = s_next (self->ring, NULL) == NULL, exact = s_all_report (self);
+    for (const member_t *member = NULL; (member = s_next (self->ring, member)) != NULL;) {
+        peer_entry_t *peer = peer_health_entry (&self->peer_health, member->node);
+        if (peer == NULL)
+            continue;
+        uint32_t its = ring_peer (self->ring, member->node)->missed_count;
+        bool counts = peer->path.lost_ticks == 0;
+        bool dissents = counts && (its > own || s_disputed (self, member->node) != NULL);
+        peer->path.dissent_ticks = dissents ? peer->path.dissent_ticks + 1 : 0;
+        agreed = agreed && !dissents && !(counts && exact && its < own);
+        heard = heard || counts;
+    }
+    self->paths.agreed_ticks = agreed && heard ? self->paths.agreed_ticks + 1 : 0;
+}
+
+/* ---- events ---- */
+
+void paths_start (coordinator_t *self, effects_t *effects)
+{
+    s_report (self, true, effects);
+}
+
+void paths_tick (coordinator_t *self, effects_t *effects)
+{
+    if (self->ring == NULL)
+        return;
+    s_check_disk (self, effects);
+    s_check_peers (self, true, effects);
+    s_count_missed (self);
+    s_compare (self);
+    if (!self->paths.checked && ++self->paths.join_ticks == CLOSED_TICKS)
+        s_explain_join (self, effects);
+    s_report (self, true, effects);
+}
+
+void paths_take (coordinator_t *self, const message_t *message, effects_t *effects)
+{
+    paths_t *paths = &self->paths;
+    if (self->ring == NULL || self->stopping)
+        return;
+    if (message->type == MESSAGE_store_stats_reply) {
+        uint64_t unflushed = message->store_stats_reply.unflushed;
+        if (unflushed == 0 || unflushed != paths->unflushed)
+            paths->disk_ticks = 0;
+        paths->unflushed = unflushed;
+    } else if (message->type == MESSAGE_roots)
+        paths->pinged = true;
+    else if (message->type == MESSAGE_roots_reply) {
+        paths->answered = true;
+        peer_health_reached (&self->peer_health, message->from.node);
+    } else
+        s_check_peers (self, false, effects);
+    s_check_join (self, effects);
+    s_report (self, false, effects);
+}
+
+/* ---- results ---- */
+
+static bool s_dissents (const coordinator_t *self, uint64_t node)
+{
+    return s_path (self, node).dissent_ticks >= DISSENT_TICKS &&
+           ring_peer (self->ring, node)->missed_count > 0;
+}
+
+void paths_describe (const coordinator_t *self, uint64_t node, member_status_t *member)
+{
+    uint8_t refuses = s_refuses (self, node);
+    GIVE (member_status, member, reachable, paths_serves (self, node));
+    if (!member->reachable && ring_reachable (self->ring, node))
+        GIVE (member_status, member, fault,
+              bytes_text (refuses & REFUSES_STALLED ? "disk" : "peer port"));
+    if (member->reachable && s_dissents (self, node)) {
+        const member_t *missed = s_disputed (self, node);
+        GIVE (member_status, member, misses, reply_node_name (self, missed ? missed->node : 0));
+    }
+}
+
+bool paths_confirmed (const coordinator_t *self)
+{
+    return self->paths.agreed_ticks >= AGREED_TICKS && self->paths.report.refuses == 0;
+}
+
+static bool s_serves (const void *self, uint64_t node)
+{
+    return paths_serves (self, node);
+}
+
+static bool s_is_spare (const void *argument, uint64_t node)
+{
+    const coordinator_t *self = argument;
+    if (!s_dissents (self, node))
+        return paths_serves (self, node);
+    const member_t *missed = s_disputed (self, node);
+    return missed != NULL && !bytes_equal (missed->region, ring_member (self->ring, node)->region);
+}
+
+availability_t paths_availability (const coordinator_t *self)
+{
+    uint8_t refuses = ring_refused (&self->store_stats);
+    availability_t now =
+        availability_compute (self->ring, &self->settings, refuses, s_serves, self);
+    availability_t sure =
+        availability_compute (self->ring, &self->settings, refuses, s_is_spare, self);
+    now.spare_reads = sure.spare_reads;
+    now.spare_writes = sure.spare_writes;
+    return now;
+}

@@ -1,0 +1,37 @@
+/*  paths.h - whether requests get through to each member's store. Gossip has its own port and needs
+ *  no disk, so its probes do not show that. The results serve `status`, and route no request.
+ *
+ *  Each answer of a replica proves its path. A silent one gets a *ping*: a request for no tree's
+ *  root, which all releases answer. In a large cluster a node checks only its next few members,
+ *  and those that fail. The own disk is *stalled* if the replica or a flush makes no progress.
+ *
+ *  Gossip's probes spread each node's findings. So a node also learns of a cut between two others,
+ *  and whether they reach it. A joining node takes no slots until a ping has passed each way.
+ *
+ *  Times are counted in ticks of a second, so a pause of this process accuses no member.
+ */
+#ifndef CARTWHEEL_PATHS_H
+#define CARTWHEEL_PATHS_H
+
+#include "core/availability.h"
+#include "coordinator_state.h"
+
+void paths_start (coordinator_t *self, effects_t *effects);
+/*  Call once a second. */
+void paths_tick (coordinator_t *self, effects_t *effects);
+/*  Call after each snapshot, peers, store_stats_reply and roots_reply, and with a ping that the
+ *  replica here has passed on. */
+void paths_take (coordinator_t *self, const message_t *message, effects_t *effects);
+
+/*  Whether gossip reaches the member, and neither its peer port nor its disk is silent. This
+ *  function and the next need a ring. */
+bool paths_serves (const coordinator_t *self, uint64_t node);
+/*  Fills in `reachable`, `fault` and `misses`. */
+void paths_describe (const coordinator_t *self, uint64_t node, member_status_t *member);
+/*  Whether the members in reach have confirmed that they reach this node, and the same others. */
+bool paths_confirmed (const coordinator_t *self);
+/*  The availability with the members that serve. A member that misses another one of the region is
+ *  no spare. */
+availability_t paths_availability (const coordinator_t *self);
+
+#endif

@@ -1,0 +1,19 @@
+/*  key_ranking.h - the busiest and the largest keys of a cluster, from its members' `stats`. */
+#ifndef CARTWHEEL_KEY_RANKING_H
+#define CARTWHEEL_KEY_RANKING_H
+
+#include <jansson.h>
+#include <stdio.h>
+
+#define KEY_RANKING_COUNT 10u
+
+/*  `replies` maps names of nodes to their replies, as print_json makes them. Returns a new object
+ *  with the arrays `busiest` and `largest`, of at most `most` objects with `key`, `rate` (requests
+ *  a second, of all nodes) and `bytes`. */
+json_t *key_ranking_merge (json_t *replies, size_t most);
+
+/*  Prints a table for each of the arrays that is not empty, after an empty line. Keys lose their
+ *  middle to keep `width` columns; 0: they do not. */
+void key_ranking_print (const json_t *ranking, size_t width, FILE *file);
+
+#endif
