@@ -11,6 +11,7 @@ libstore_a_SOURCES = \
 	%D%/control_file.c %D%/control_file.h \
 	%D%/diagnosis.c %D%/diagnosis.h \
 	%D%/environment.c %D%/environment.h \
+	%D%/failure.c %D%/failure.h \
 	%D%/file_limit.c %D%/file_limit.h \
 	%D%/folder.c %D%/folder.h \
 	%D%/hot_records.c %D%/hot_records.h \

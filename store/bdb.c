@@ -25,7 +25,7 @@
 #include "checkpoint.h"
 #include "checksum.h"
 #include "environment.h"
-#include "io_error.h"
+#include "failure.h"
 #include "control_file.h"
 #include "folder.h"
 #include "vfs.h"
@@ -49,7 +49,6 @@ typedef struct {
     char *folder;
     int lock_file; /* holds the folder's lock; -1: the caller holds it */
     watermark_t watermark;
-    io_error_t io_error;
     durability_t durability;
     cache_t *cache;
     checkpoint_t pages;
@@ -66,11 +65,7 @@ typedef struct {
     space_t space;
     uint64_t unmeasured; /* bytes of store_afford since it last found room */
     uint64_t sequence;
-    atomic_bool failed;
-    atomic_bool damaged;             /* the failure is damage (store_damaged) */
-    pthread_mutex_t lock;            /* guards the fields below, which any thread may write */
-    char said[LIMIT_SENTENCE_BYTES]; /* Berkeley DB's first messages */
-    char error[LIMIT_SENTENCE_BYTES];
+    failure_t failure;
 } bdb_t;
 
 static const store_vtable_t s_vtable;
@@ -84,42 +79,11 @@ static bdb_t *s_self (store_t *base)
     return (bdb_t *) base;
 }
 
-/* ---- errors ---- */
-
 static void s_keep_message (const DB_ENV *env, const char *prefix, const char *sentence)
 {
     (void) prefix;
-    if (readers_missed ())
-        return;
-    bdb_t *self = env->app_private;
-    pthread_mutex_lock (&self->lock);
-    size_t used = strlen (self->said);
-    snprintf (self->said + used, sizeof self->said - used, "%s%s", used ? "; " : "", sentence);
-    pthread_mutex_unlock (&self->lock);
-}
-
-/*  Marks the store as failed. Only the first failure is reported. */
-static int s_fail (bdb_t *self, const char *doing, int error)
-{
-    pthread_mutex_lock (&self->lock);
-    if (self->error[0] == '\0' &&
-        diagnosis_explain (self->error, self->folder, doing, error, self->said))
-        atomic_store (&self->damaged, true);
-    pthread_mutex_unlock (&self->lock);
-    atomic_store (&self->failed, true);
-    return STORE_FAILED;
-}
-
-/*  Each thread calls this before it calls Berkeley DB. Returns false if the store has failed. */
-static bool s_enter (bdb_t *self)
-{
-    if (atomic_load (&self->failed))
-        return false;
-    io_error_bind (&self->io_error);
-    int error = io_error_first ();
-    if (error)
-        s_fail (self, "writing", error);
-    return !error;
+    if (!readers_missed ())
+        failure_note (&((bdb_t *) env->app_private)->failure, sentence);
 }
 
 /* ---- the replica's thread ---- */
@@ -128,48 +92,48 @@ static int s_get (store_t *base, store_database_t database, bytes_t key, bytes_t
 {
     bdb_t *self = s_self (base);
     *value = (bytes_t){0};
-    if (!s_enter (self))
+    if (!failure_enter (&self->failure))
         return STORE_FAILED;
     int error = btrees_get (self->trees, database, key, value);
     if (error == DB_NOTFOUND)
         return STORE_ABSENT;
-    return error ? s_fail (self, "reading", error) : STORE_OK;
+    return error ? failure_set (&self->failure, "reading", error) : STORE_OK;
 }
 
 static int s_scan (store_t *base, store_database_t database, bytes_t first, bytes_t end,
                    size_t prefix, store_visit_fn *visit, void *argument)
 {
     bdb_t *self = s_self (base);
-    if (!s_enter (self))
+    if (!failure_enter (&self->failure))
         return STORE_FAILED;
     int error = btrees_scan (self->trees, database, first, end, prefix, visit, argument);
-    return error ? s_fail (self, "reading a range", error) : STORE_OK;
+    return error ? failure_set (&self->failure, "reading a range", error) : STORE_OK;
 }
 
 static int s_put (store_t *base, store_database_t database, bytes_t key, bytes_t value)
 {
     bdb_t *self = s_self (base);
-    if (!s_enter (self))
+    if (!failure_enter (&self->failure))
         return STORE_FAILED;
     int error = btrees_put (self->trees, database, key, value);
     repack_follow (self->repack, database, key, &value);
-    return error ? s_fail (self, "writing", error) : STORE_OK;
+    return error ? failure_set (&self->failure, "writing", error) : STORE_OK;
 }
 
 static int s_delete (store_t *base, store_database_t database, bytes_t key)
 {
     bdb_t *self = s_self (base);
-    if (!s_enter (self))
+    if (!failure_enter (&self->failure))
         return STORE_FAILED;
     int error = btrees_delete (self->trees, database, key);
     repack_follow (self->repack, database, key, NULL);
-    return error ? s_fail (self, "deleting", error) : STORE_OK;
+    return error ? failure_set (&self->failure, "deleting", error) : STORE_OK;
 }
 
 static int s_commit (store_t *base)
 {
     bdb_t *self = s_self (base);
-    if (!s_enter (self))
+    if (!failure_enter (&self->failure))
         return STORE_FAILED;
     if (!btrees_changed (self->trees))
         return STORE_OK;
@@ -180,7 +144,7 @@ static int s_commit (store_t *base)
     if (!error)
         error = checkpoint_stall (&self->pages, store_written (base));
     if (error)
-        return s_fail (self, "committing", error);
+        return failure_set (&self->failure, "committing", error);
     space_note_growth (&self->space);
     self->sequence++;
     return STORE_OK;
@@ -191,16 +155,15 @@ static uint64_t s_sequence (const store_t *base)
     return ((const bdb_t *) base)->sequence;
 }
 
-/*  The sentence is written once, before `failed` is set, and never again. */
 static const char *s_error (const store_t *base)
 {
     const bdb_t *self = (const bdb_t *) base;
-    return atomic_load (&self->failed) ? self->error : "";
+    return atomic_load (&self->failure.failed) ? self->failure.error : "";
 }
 
 static bool s_damaged (const store_t *base)
 {
-    return atomic_load (&((const bdb_t *) base)->damaged);
+    return atomic_load (&((const bdb_t *) base)->failure.damaged);
 }
 
 static uint64_t s_reserve (const store_t *base)
@@ -214,7 +177,7 @@ static uint64_t s_reserve (const store_t *base)
 static store_cache_t s_cache (store_t *base)
 {
     bdb_t *self = s_self (base);
-    if (!atomic_load (&self->failed))
+    if (!atomic_load (&self->failure.failed))
         cache_meter_update (&self->meter, self->env, cache_bytes (self->cache));
     return self->meter.figures;
 }
@@ -237,14 +200,14 @@ static int s_probed (bdb_t *self, const char *doing, int error)
     self->base.noted = readers_noted (self->readers);
     if (error == PROBES_COLD)
         return STORE_COLD;
-    return error ? s_fail (self, doing, error) : STORE_OK;
+    return error ? failure_set (&self->failure, doing, error) : STORE_OK;
 }
 
 static int s_probe (store_t *base, store_database_t database, bytes_t key, size_t put_bytes)
 {
     bdb_t *self = s_self (base);
     const probes_t probes = s_probes (self, database);
-    if (!s_enter (self))
+    if (!failure_enter (&self->failure))
         return STORE_FAILED;
     return s_probed (self, "reading", probes_key (&probes, key, put_bytes));
 }
@@ -254,7 +217,7 @@ static int s_try_scan (store_t *base, store_database_t database, bytes_t first, 
 {
     bdb_t *self = s_self (base);
     const probes_t probes = s_probes (self, database);
-    if (!s_enter (self))
+    if (!failure_enter (&self->failure))
         return STORE_FAILED;
     int error = probes_scan (&probes, first, end, prefix, visit, argument);
     return s_probed (self, "reading a range", error);
@@ -264,7 +227,7 @@ static int s_scrub (store_t *base, bool *ended)
 {
     bdb_t *self = s_self (base);
     btrees_scrub_t *at = &self->scrub, before = *at;
-    int rc = s_enter (self) ? STORE_OK : STORE_FAILED;
+    int rc = failure_enter (&self->failure) ? STORE_OK : STORE_FAILED;
     for (store_database_t i = at->database; i <= STORE_HINTS && i == at->database && !rc; i++) {
         const probes_t probes = s_probes (self, i);
         rc = s_probed (self, "checking the pages",
@@ -297,7 +260,7 @@ static int s_read_signal (const store_t *base)
 static int s_flush (store_t *base)
 {
     bdb_t *self = s_self (base);
-    if (!s_enter (self))
+    if (!failure_enter (&self->failure))
         return STORE_FAILED;
     uint64_t before = atomic_load (&self->watermark.mark);
     int error = self->env->log_flush (self->env, NULL);
@@ -305,7 +268,7 @@ static int s_flush (store_t *base)
         error = watermark_note (&self->watermark);
     if (!error)
         error = log_files_roll (self->env, before, atomic_load (&self->watermark.mark));
-    return error ? s_fail (self, "flushing the log", error) : STORE_OK;
+    return error ? failure_set (&self->failure, "flushing the log", error) : STORE_OK;
 }
 
 /*  Records the last checkpoint, and only then removes the logs before it. Returns 0 or an error. */
@@ -319,7 +282,7 @@ static int s_release_logs (bdb_t *self, bool gently)
 static int s_checkpoint_make (bdb_t *self, bool hurry, bool gently)
 {
     uint64_t written = store_written (&self->base), grown = self->space.grown_bytes;
-    if (!s_enter (self))
+    if (!failure_enter (&self->failure))
         return STORE_FAILED;
     int error = checkpoint_make (&self->pages, hurry);
     if (!error) {
@@ -327,20 +290,20 @@ static int s_checkpoint_make (bdb_t *self, bool hurry, bool gently)
         atomic_store (&self->grown, grown);
         error = s_release_logs (self, gently);
     }
-    return error ? s_fail (self, "checkpointing", error) : STORE_OK;
+    return error ? failure_set (&self->failure, "checkpointing", error) : STORE_OK;
 }
 
 static int s_checkpoint (store_t *base, bool force, bool *done)
 {
     bdb_t *self = s_self (base);
-    if (!s_enter (self) || !checkpoint_claim (&self->pages, true))
-        return atomic_load (&self->failed) ? STORE_FAILED : STORE_OK;
+    if (!failure_enter (&self->failure) || !checkpoint_claim (&self->pages, true))
+        return atomic_load (&self->failure.failed) ? STORE_FAILED : STORE_OK;
     checkpoint_attend (&self->pages);
     uint64_t logged, log, older, free_bytes = folder_free_bytes (self->folder);
     uint64_t most = reserve_log_bytes (self->pages.log_bytes, free_bytes);
     int error = checkpoint_logged (&self->pages, &logged);
     error = error ? error : log_files_measure (self->env, self->folder, &log, &older);
-    int rc = error ? s_fail (self, "measuring the log", error) : STORE_OK;
+    int rc = error ? failure_set (&self->failure, "measuring the log", error) : STORE_OK;
     *done =
         !error && (force || logged >= most || reserve_awaits (s_reserve (base), older, free_bytes));
     if (*done) /* if the disk is nearly full, writes may be waiting for this checkpoint */
@@ -362,9 +325,7 @@ static status_t s_backup (store_t *base, const char *folder, uint64_t *bytes, ch
     } else
         snprintf (why, LIMIT_SENTENCE_BYTES, "%s", s_error (base));
     checkpoint_release (&self->pages);
-    pthread_mutex_lock (&self->lock);
-    self->said[0] = '\0'; /* those messages concern the copy */
-    pthread_mutex_unlock (&self->lock);
+    failure_note (&self->failure, NULL); /* those messages concern the copy */
     return status;
 }
 
@@ -375,9 +336,10 @@ static uint64_t s_spare (store_t *base)
     bdb_t *self = s_self (base);
     uint64_t bytes = 0;
     self->unmeasured = UNMEASURED_BYTES; /* others may have filled the disk */
-    int error = s_enter (self) ? space_spare (&self->space, s_reserve (base), &bytes) : 0;
+    int error =
+        failure_enter (&self->failure) ? space_spare (&self->space, s_reserve (base), &bytes) : 0;
     if (error)
-        s_fail (self, "counting the free pages", error);
+        failure_set (&self->failure, "counting the free pages", error);
     return bytes;
 }
 
@@ -387,7 +349,7 @@ static int s_afford (store_t *base, uint64_t bytes)
     self->unmeasured += bytes + CHANGE_BYTES;
     if (self->unmeasured < UNMEASURED_BYTES)
         return STORE_OK;
-    if (!s_enter (self))
+    if (!failure_enter (&self->failure))
         return STORE_FAILED;
     uint64_t log, older = 0, need = bytes + bytes / 8 + LIMIT_DISK_LEAST_BYTES;
     bool fits = space_left (&self->space, s_reserve (base)) >= need;
@@ -396,7 +358,7 @@ static int s_afford (store_t *base, uint64_t bytes)
         s_checkpoint_make (self, true, false);
         checkpoint_release (&self->pages);
     }
-    if (!s_enter (self))
+    if (!failure_enter (&self->failure))
         return STORE_FAILED;
     if (!fits && space_left (&self->space, s_reserve (base)) < need)
         return STORE_FULL;
@@ -407,7 +369,7 @@ static int s_afford (store_t *base, uint64_t bytes)
 static uint64_t s_size (store_t *base, store_database_t database)
 {
     bdb_t *self = s_self (base);
-    return s_enter (self) ? space_database_bytes (self->databases[database]) : 0;
+    return failure_enter (&self->failure) ? space_database_bytes (self->databases[database]) : 0;
 }
 
 /* ---- opening and closing ---- */
@@ -439,7 +401,7 @@ static int s_environment_open (bdb_t *self, store_options_t *options)
     self->env->set_errcall (self->env, s_keep_message);
     self->options = options;
     self->env->set_feedback (self->env, s_feedback);
-    error = cache_new (&self->cache, self->env, options, &self->io_error);
+    error = cache_new (&self->cache, self->env, options, &self->failure.io_error);
     return error ? error : environment_open (self->env, options);
 }
 
@@ -458,7 +420,7 @@ static int s_compact (store_t *base, store_compaction_t *job)
     const repack_source_t source = {
         base,    &self->space, &self->pages, &self->trees, base->insists ? NULL : self->readers,
         s_reopen};
-    if (!s_enter (self))
+    if (!failure_enter (&self->failure))
         return STORE_FAILED;
     int error = repack_slice (&self->repack, &source, job);
     return s_probed (self, "compacting", error);
@@ -477,7 +439,7 @@ static int s_open (bdb_t *self, store_options_t *options)
     int error = self->watermark.file < 0 && errno != ENOENT ? errno : 0;
     if (!error && self->watermark.file >= 0)
         error = recovery_check_folder (self->folder, self->watermark.file, environment_files,
-                                       STORE_DATABASES, &end, self->said);
+                                       STORE_DATABASES, &end, self->failure.said);
     if (!error)
         prefetch_start (options, self->watermark.file);
     if (!error)
@@ -520,13 +482,13 @@ static void s_close (bdb_t *self)
     repack_destroy (&self->repack);
     btrees_destroy (&self->trees);
     cache_stop (self->cache);
-    environment_close (self->env, self->databases, atomic_load (&self->failed));
+    environment_close (self->env, self->databases, atomic_load (&self->failure.failed));
     cache_destroy (&self->cache);
     watermark_clear (&self->watermark);
     if (self->lock_file >= 0)
         close (self->lock_file);
     io_error_bind (NULL);
-    pthread_mutex_destroy (&self->lock);
+    pthread_mutex_destroy (&self->failure.lock);
     free (self->folder);
     free (self);
 }
@@ -534,7 +496,7 @@ static void s_close (bdb_t *self)
 static void s_destroy (store_t **base_p)
 {
     bdb_t *self = s_self (*base_p);
-    bool whole = s_enter (self);
+    bool whole = failure_enter (&self->failure);
     btrees_destroy (&self->trees);
     if (whole && checkpoint_make (&self->pages, true) == 0)
         watermark_note_checkpoint (&self->watermark);
@@ -574,11 +536,11 @@ store_t *bdb_open (store_options_t *options, char *why)
 {
     bdb_t *self = memory_new (1, sizeof *self);
     self->base.vtable = &s_vtable;
-    self->folder = memory_string (options->folder);
+    self->failure.folder = self->folder = memory_string (options->folder);
     self->lock_file = -1;
     watermark_init (&self->watermark);
     self->durability = options->durability;
-    pthread_mutex_init (&self->lock, NULL);
+    pthread_mutex_init (&self->failure.lock, NULL);
     why[0] = '\0';
     options->recovery_us = 0;
     options->damaged = false;
@@ -588,11 +550,12 @@ store_t *bdb_open (store_options_t *options, char *why)
         s_close (self);
         return NULL;
     }
-    io_error_bind (&self->io_error);
+    io_error_bind (&self->failure.io_error);
     int error = s_open (self, options);
     if (error) {
-        options->damaged = diagnosis_explain (why, self->folder, "opening", error, self->said);
-        atomic_store (&self->failed, true);
+        options->damaged =
+            diagnosis_explain (why, self->folder, "opening", error, self->failure.said);
+        atomic_store (&self->failure.failed, true);
         s_close (self);
         return NULL;
     }
