@@ -437,7 +437,7 @@ static int s_open (bdb_t *self, store_options_t *options)
         repack_tidy (self->folder);
     self->watermark.file = control_file_open (self->folder);
     int error = self->watermark.file < 0 && errno != ENOENT ? errno : 0;
-    if (!error && self->watermark.file >= 0)
+    if (!error)
         error = recovery_check_folder (self->folder, self->watermark.file, environment_files,
                                        STORE_DATABASES, &end, self->failure.said);
     if (!error)

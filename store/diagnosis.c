@@ -62,7 +62,7 @@ static const diagnosis_t s_causes[] = {
 static const diagnosis_t s_damages[] = {
     {0, DIAGNOSIS_MISSING, "is damaged: a file is missing", s_restore},
     {0, DIAGNOSIS_SHORT, "is damaged: the end of its log is missing", s_restore},
-    {0, "checksum error", s_page, s_restore},
+    {0, DIAGNOSIS_CHECKSUM, s_page, s_restore},
     {0, "Encrypted checksum", s_page, s_restore},
     {0, "illegal page type", s_page, s_restore},
     {0, "unexpected file type or format", s_page, s_restore},

@@ -8,6 +8,7 @@
 /* Phrases of recovery_check.c, which stand in the place of Berkeley DB's message. */
 #define DIAGNOSIS_MISSING "is missing"
 #define DIAGNOSIS_SHORT "was on disk up to"
+#define DIAGNOSIS_CHECKSUM "checksum error"
 /* The error of btrees_open for a folder that no release wrote. Berkeley DB leaves it unused. */
 #define DIAGNOSIS_PIECES (-1000)
 

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "diagnosis.h"
+#include "recovery_check.h"
 #include "vfs.h"
 
 static void s_walk (DB *db, store_visit_fn *visit, void *argument)
@@ -27,10 +28,11 @@ static void s_walk (DB *db, store_visit_fn *visit, void *argument)
 
 void members_file_scan (const char *folder, store_visit_fn *visit, void *argument)
 {
-    char path[PATH_MAX];
+    char path[PATH_MAX], said[LIMIT_SENTENCE_BYTES];
     DB *db;
     if (snprintf (path, sizeof path, "%s/members.db", folder) >= (int) sizeof path ||
-        access (path, R_OK) != 0 || db_create (&db, NULL, 0) != 0)
+        access (path, R_OK) != 0 || recovery_check_meta (folder, "members.db", said) != 0 ||
+        db_create (&db, NULL, 0) != 0)
         return;
     vfs_install (false, false);
     db->set_errcall (db, diagnosis_ignore); /* the open has reported the damage */

@@ -125,6 +125,23 @@ uint32_t page_next_free (const uint8_t *page, uint32_t number)
     return number == 0 ? s_word (page + AT_FREE) : page_header (page).next;
 }
 
+uint32_t page_meta_last (const uint8_t *meta)
+{
+    return s_word (meta + AT_LAST);
+}
+
+uint32_t page_meta_size (const uint8_t *meta)
+{
+    return s_word (meta + AT_SIZE);
+}
+
+bool page_is_plausible (const uint8_t *page, uint32_t number)
+{
+    if (number == 0)
+        return page_is_sound (page, PAGE_BYTES_LEAST, 0);
+    return page_header (page).number == number && page_header (page).type <= PAGE_OVERFLOW;
+}
+
 uint32_t page_size_of (int file)
 {
     uint8_t head[AT_SIZE + sizeof (uint32_t)];

@@ -59,6 +59,13 @@ size_t page_free_bytes (const uint8_t *page);
 /*  The free page behind a free page, or the first one if `number` is 0; 0: none. */
 uint32_t page_next_free (const uint8_t *page, uint32_t number);
 
+/*  The last page of the file, and the size of its pages, by a meta page. */
+uint32_t page_meta_last (const uint8_t *meta);
+uint32_t page_meta_size (const uint8_t *meta);
+/*  Whether Berkeley DB can be left to verify a page that was read as this number. It compares no
+ *  numbers, and believes a page that has the type of a meta page and claims to have no checksum. */
+bool page_is_plausible (const uint8_t *page, uint32_t number);
+
 /*  The page size in a file's meta page, unchecked; 0 for another file, such as a log. */
 uint32_t page_size_of (int file);
 /*  Fills PAGE_BYTES_LEAST with a meta page for a file of `pages`. It has no position in the log, so

@@ -3,15 +3,18 @@
 
 #include <db.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "control_file.h"
 #include "messages/limits.h"
 #include "diagnosis.h"
+#include "page.h"
 
 #define FILE_MODE 0640
 
@@ -35,6 +38,22 @@ static int s_find (const char *folder, const char *name, off_t least, char *said
     if (stat (path, &status))
         return errno == ENOENT ? s_tell (said, "%s " DIAGNOSIS_MISSING, name) : errno;
     return status.st_size >= least ? 0 : s_tell (said, "a part of %s " DIAGNOSIS_MISSING, name);
+}
+
+int recovery_check_meta (const char *folder, const char *name, char *said)
+{
+    char path[PATH_MAX];
+    uint8_t meta[PAGE_BYTES_LEAST];
+    snprintf (path, sizeof path, "%s/%s", folder, name);
+    int file = open (path, O_RDONLY | O_CLOEXEC);
+    if (file < 0)
+        return errno == ENOENT ? 0 : errno;
+    ssize_t got = pread (file, meta, sizeof meta, 0);
+    int error = got < 0 ? errno : 0;
+    close (file);
+    if (got <= 0 || (got == sizeof meta && page_is_sound (meta, sizeof meta, 0)))
+        return error;
+    return s_tell (said, "the first page of %s has a " DIAGNOSIS_CHECKSUM, name);
 }
 
 /*  Checks the log file in which recovery starts. */
@@ -72,6 +91,10 @@ int recovery_check_folder (const char *folder, int control_file, const char *con
 {
     int error = 0;
     *end = (lsn_t){0, 0};
+    for (size_t i = 0; i < count && !error; i++)
+        error = recovery_check_meta (folder, databases[i], said);
+    if (control_file < 0)
+        return error;
     for (size_t i = 0; i < count && !error; i++)
         error = s_find (folder, databases[i], 1, said);
     control_file_t flushed;

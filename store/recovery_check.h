@@ -1,7 +1,8 @@
-/*  recovery_check.h - checks before recovery that no database and no part of the log is missing.
+/*  recovery_check.h - looks for the damage that recovery would pass over, before it runs.
  *
- *  Recovery notices none of these. It starts at the oldest log that it finds, stops at the first
- *  damaged record, and creates a missing database anew.
+ *  Recovery starts at the oldest log that it finds, and stops at the first damaged record. It skips
+ *  a database that is missing or has a damaged meta page. It then writes a checkpoint, after which
+ *  no salvage can tell that changes are lost.
  */
 #ifndef CARTWHEEL_RECOVERY_CHECK_H
 #define CARTWHEEL_RECOVERY_CHECK_H
@@ -10,11 +11,14 @@
 
 #include "control_file.h"
 
-/*  `control_file` is a descriptor (control_file.h); `databases` names the required files. Returns
+/*  `control_file` is a descriptor or -1; with one, the files `databases` must exist. Returns
  *  0, an errno or an error of Berkeley DB; `said` (LIMIT_SENTENCE_BYTES) describes damage for
  *  diagnosis.h. An unreadable log is left for recovery to report. `end` gets the end of the log
  *  before recovery; file 0 if that is unknown. */
 int recovery_check_folder (const char *folder, int control_file, const char *const *databases,
                            size_t count, lsn_t *end, char *said);
+/*  Likewise for the meta page of one database, unless its file is absent or empty. Berkeley DB may
+ *  abort the process if it opens a damaged one. */
+int recovery_check_meta (const char *folder, const char *name, char *said);
 
 #endif

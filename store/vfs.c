@@ -130,13 +130,14 @@ static ssize_t s_write (int file, const void *data, size_t size)
 }
 
 /*  Checks a page that was read for the cache. A page of zeros or a misplaced page passes Berkeley
- *  DB's checksum, and keys would seem absent. So a page with a wrong page number is overwritten
+ *  DB's checksum, and keys would seem absent. So a page that is not plausible is overwritten
  *  here, and its checksum fails. A backup's reads of several pages pass unchanged. */
 static ssize_t s_check_page (int file, void *page, size_t size, off_t offset, ssize_t got)
 {
     if (got < 0 || (size_t) got != size || size < PAGE_BYTES_LEAST || offset % (off_t) size != 0)
         return got;
-    if (page_header (page).number != (uint64_t) offset / size && page_size_of (file) == size)
+    if (!page_is_plausible (page, (uint32_t) ((uint64_t) offset / size)) &&
+        page_size_of (file) == size)
         memset (page, 0xff, size);
     return got;
 }
@@ -160,6 +161,23 @@ static ssize_t s_read_overlay_page (int file, void *page, size_t size, off_t off
     return s_check_page (file, page, size, offset, overlay_read (file, page, size, offset));
 }
 
+/*  Recovery also reads pages that were never written. */
+static ssize_t s_check_written (int file, void *page, size_t size, off_t offset, ssize_t got)
+{
+    bool blank = got >= (ssize_t) PAGE_BYTES_LEAST && page_is_blank (page);
+    return blank ? got : s_check_page (file, page, size, offset, got);
+}
+
+static ssize_t s_recover_page (int file, void *page, size_t size, off_t offset)
+{
+    return s_check_written (file, page, size, offset, pread (file, page, size, offset));
+}
+
+static ssize_t s_recover_overlay_page (int file, void *page, size_t size, off_t offset)
+{
+    return s_check_written (file, page, size, offset, overlay_read (file, page, size, offset));
+}
+
 unsigned vfs_pages_read (void)
 {
     return s_pages_read;
@@ -176,8 +194,8 @@ void vfs_install (bool recovering, bool overlay)
     db_env_set_func_write (s_write);
     db_env_set_func_seek (s_seek);
     if (overlay)
-        db_env_set_func_pread (recovering ? overlay_read : s_read_overlay_page);
+        db_env_set_func_pread (recovering ? s_recover_overlay_page : s_read_overlay_page);
     else
-        db_env_set_func_pread (recovering ? pread : s_read_page);
+        db_env_set_func_pread (recovering ? s_recover_page : s_read_page);
     db_env_set_func_yield (checkpoint_pause);
 }

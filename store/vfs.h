@@ -3,7 +3,7 @@
  *  They add four guarantees:
  *  - A file's name is synced before anything relies on its content.
  *  - No call is retried or made after an I/O error (io_error.h).
- *  - A page of zeros, or a page at a wrong offset, fails its checksum.
+ *  - A page of zeros, of a wrong type or at a wrong offset fails its checksum.
  *  - A probe does not wait for a read (readers.h).
  */
 #ifndef CARTWHEEL_VFS_H
