@@ -28,6 +28,7 @@ libstore_a_SOURCES = \
 	%D%/overlay.c %D%/overlay.h \
 	%D%/page.c %D%/page.h \
 	%D%/prefetch.c %D%/prefetch.h \
+	%D%/presence.c %D%/presence.h \
 	%D%/probes.c %D%/probes.h \
 	%D%/readers.c %D%/readers.h \
 	%D%/record.c %D%/record.h \

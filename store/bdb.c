@@ -33,6 +33,7 @@
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "prefetch.h"
+#include "presence.h"
 #include "probes.h"
 #include "watermark.h"
 #include "recovery_check.h"
@@ -265,7 +266,8 @@ static int s_flush (store_t *base)
     uint64_t before = atomic_load (&self->watermark.mark);
     int error = self->env->log_flush (self->env, NULL);
     if (!error)
-        error = watermark_note (&self->watermark);
+        error =
+            presence_of_folder (self->folder) ? watermark_note (&self->watermark) : DIAGNOSIS_GONE;
     if (!error)
         error = log_files_roll (self->env, before, atomic_load (&self->watermark.mark));
     return error ? failure_set (&self->failure, "flushing the log", error) : STORE_OK;
@@ -293,6 +295,18 @@ static int s_checkpoint_make (bdb_t *self, bool hurry, bool gently)
     return error ? failure_set (&self->failure, "checkpointing", error) : STORE_OK;
 }
 
+/*  Likewise. If only the log is gone, a last checkpoint saves its changes. 0 or DIAGNOSIS_GONE. */
+static int s_check_names (bdb_t *self)
+{
+    if (!presence_of_files (self->folder, &self->watermark, self->databases))
+        return DIAGNOSIS_GONE;
+    if (presence_of_log (self->folder, &self->watermark))
+        return 0;
+    if (checkpoint_make (&self->pages, true) == 0)
+        watermark_note_checkpoint (&self->watermark);
+    return DIAGNOSIS_GONE;
+}
+
 static int s_checkpoint (store_t *base, bool force, bool *done)
 {
     bdb_t *self = s_self (base);
@@ -301,9 +315,10 @@ static int s_checkpoint (store_t *base, bool force, bool *done)
     checkpoint_attend (&self->pages);
     uint64_t logged, log, older, free_bytes = folder_free_bytes (self->folder);
     uint64_t most = reserve_log_bytes (self->pages.log_bytes, free_bytes);
-    int error = checkpoint_logged (&self->pages, &logged);
+    int error = s_check_names (self);
+    error = error ? error : checkpoint_logged (&self->pages, &logged);
     error = error ? error : log_files_measure (self->env, self->folder, &log, &older);
-    int rc = error ? failure_set (&self->failure, "measuring the log", error) : STORE_OK;
+    int rc = error ? failure_set (&self->failure, "checking the files", error) : STORE_OK;
     *done =
         !error && (force || logged >= most || reserve_awaits (s_reserve (base), older, free_bytes));
     if (*done) /* if the disk is nearly full, writes may be waiting for this checkpoint */

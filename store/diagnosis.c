@@ -34,6 +34,9 @@ static const char s_space[] = "free some space and start again; no acknowledged 
 static const char s_rights[] = "give the user that runs this node the right to read and write it";
 
 static const diagnosis_t s_causes[] = {
+    {DIAGNOSIS_GONE, NULL, "or a file in it was deleted, moved or replaced while the node ran",
+     "put it back or restore a backup, and start again; if other nodes have copies, they fill an "
+     "empty folder"},
     {EWOULDBLOCK, NULL, "is in use by another cartwheeld",
      "stop that one first, or give this node a folder of its own (node/data)"},
     {ENOSPC, "No space left", "is on a disk that has no space left", s_space},
@@ -144,7 +147,8 @@ bool diagnosis_explain (char *sentence, const char *folder, const char *doing, i
         cause = damage ? damage : &s_other;
     snprintf (sentence, LIMIT_SENTENCE_BYTES,
               "the folder `%.300s` %s; %s (error while %s: %s%s%.400s)", folder, cause->what,
-              cause->remedy, doing, db_strerror (error), said[0] ? "; " : "", said);
+              cause->remedy, doing, db_strerror (error == DIAGNOSIS_GONE ? ENOENT : error),
+              said[0] ? "; " : "", said);
     return damage != NULL;
 }
 

@@ -202,7 +202,8 @@ int store_read_signal (const store_t *self);
 /*  Puts every commit that ended before this call on disk. */
 int store_flush (store_t *self);
 /*  Writes the dirty pages and removes obsolete logs. Without `force` it does nothing until enough
- *  was logged, or the disk lacks the reserve. `done` tells whether a checkpoint was made. */
+ *  was logged, or the disk lacks the reserve. `done` tells whether a checkpoint was made. Each call
+ *  fails the store if one of its files has lost its name. */
 int store_checkpoint (store_t *self, bool force, bool *done);
 
 /*  Copies the store into `folder`, which is empty or absent, while reads and writes go on. The copy
