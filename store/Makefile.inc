@@ -9,6 +9,7 @@ libstore_a_SOURCES = \
 	%D%/checkpoint.c %D%/checkpoint.h \
 	%D%/checksum.c %D%/checksum.h \
 	%D%/control_file.c %D%/control_file.h \
+	%D%/copy_on_write.c %D%/copy_on_write.h \
 	%D%/diagnosis.c %D%/diagnosis.h \
 	%D%/environment.c %D%/environment.h \
 	%D%/failure.c %D%/failure.h \

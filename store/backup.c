@@ -16,6 +16,7 @@
 #include "messages/memory.h"
 #include "io_error.h"
 #include "control_file.h"
+#include "copy_on_write.h"
 #include "folder.h"
 
 #define FOLDER_MODE 0750
@@ -155,6 +156,7 @@ static int s_database_close (DB_ENV *env, const char *name, void *handle)
 static void s_copy_databases (struct backup *self)
 {
     const backup_source_t *source = self->source;
+    copy_on_write_disable (self->folder);
     source->store->backup = self;
     int error = source->env->set_backup_callbacks (source->env, s_database_open, s_database_write,
                                                    s_database_close);

@@ -27,6 +27,7 @@
 #include "environment.h"
 #include "failure.h"
 #include "control_file.h"
+#include "copy_on_write.h"
 #include "folder.h"
 #include "vfs.h"
 #include "log_files.h"
@@ -452,6 +453,8 @@ static int s_open (bdb_t *self, store_options_t *options)
         repack_tidy (self->folder);
     self->watermark.file = control_file_open (self->folder);
     int error = self->watermark.file < 0 && errno != ENOENT ? errno : 0;
+    if (!error && self->watermark.file < 0)
+        copy_on_write_disable (self->folder);
     if (!error)
         error = recovery_check_folder (self->folder, self->watermark.file, environment_files,
                                        STORE_DATABASES, &end, self->failure.said);

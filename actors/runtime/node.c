@@ -2,6 +2,7 @@
 #include "node.h"
 
 #include "messages/memory.h"
+#include "store/copy_on_write.h"
 #include "store/folder.h"
 #include "store/salvage.h"
 #include "actor.h"
@@ -237,6 +238,9 @@ node_t *node_new (const config_t *config, const char *version, char *why)
     }
     if (good && s_begin_patiently (self, why) != 0)
         good = s_is_damaged (self) && node_renew (self, why) == 0;
+    char warning[LIMIT_SENTENCE_BYTES];
+    if (good && config->engine == ENGINE_BDB && copy_on_write_warning (config->data, warning))
+        node_log (self, LEVEL_WARNING, "%s", warning);
     if (!good) {
         self->failed = true;
         node_destroy (&self, NULL);

@@ -1,0 +1,19 @@
+/*  copy_on_write.h - file systems that write each changed page to a new place.
+ *
+ *  The store counts a freed page as room, and expects that a page can be rewritten on a full disk
+ *  (space.h). Neither holds there. btrfs can write in place, but only to files that were created
+ *  so. The pages' checksums then stand in for those of btrfs.
+ */
+#ifndef CARTWHEEL_COPY_ON_WRITE_H
+#define CARTWHEEL_COPY_ON_WRITE_H
+
+#include <stdbool.h>
+
+/*  Has the future files of a folder written in place, if its file system can be told so. */
+void copy_on_write_disable (const char *folder);
+
+/*  Whether the store in the folder is copied on write. If so, `sentence` (LIMIT_SENTENCE_BYTES) has
+ *  the danger and the remedy. */
+bool copy_on_write_warning (const char *folder, char *sentence);
+
+#endif
