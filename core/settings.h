@@ -53,6 +53,7 @@ typedef struct {
     uint32_t shares_count;  /* 0: n + FOLD_SPARE_COUNT of core/fold.h; likewise */
     uint32_t summary_bytes; /* 0: the rest between rounds of actors/replica/summary.c; likewise */
     uint32_t repair_s;
+    uint32_t scrub_s;      /* store/scrub; 0: it is not repeated */
     uint64_t repair_bytes; /* repair/rate, a second; 0: no floor */
     uint32_t monitor_ms;
 } settings_t;

@@ -235,6 +235,7 @@
     F (U64, hinted_1, 0, UINT64_MAX) \
     F (U64, hinted_2, 0, UINT64_MAX) \
     F (U64, unflushed, 0, UINT64_MAX) /* the first commit whose flush is awaited; 0: none */ \
+    F (U64, scrubbed, 0, UINT64_MAX)        /* store_scrubbed */                                \
     F (BOOL, counting, 0, 1)                /* the census has yet to cover all records ... */   \
     F (U8, counted, 0, 100)                 /* ... and has come so far, in percent */           \
     F (U64, room, 0, UINT64_MAX) /* bytes for copies of slots; 0: not known, ... */             \
@@ -411,6 +412,7 @@
     RECORD (events_reply, MAP)        \
     RECORD (backup_reply, MAP)        \
     RECORD (compact_reply, MAP)       \
+    RECORD (scrub_reply, MAP)         \
     RECORD (event_time, MAP)          \
     RECORD (errors, MAP)              \
     RECORD (stats, MAP)               \

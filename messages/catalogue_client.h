@@ -283,7 +283,8 @@
     F (U64, siblings_limit, 0, UINT64_MAX)                                                        \
     F (U64, grace, 0, UINT64_MAX) /* s */                                                         \
     F (U64, bytes, 0, UINT64_MAX) /* of the records here, about */                                \
-    F (U64, room, 0, UINT64_MAX)  /* bytes that copies of slots may take here, if known */
+    F (U64, room, 0, UINT64_MAX)  /* bytes that copies of slots may take here, if known */           \
+    F (U64, scrubbed, 0, UINT64_MAX) /* the end of the last scrub, in s since 1970; 0: none */
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
 
@@ -311,6 +312,12 @@
     F (U8, percent, 0, 100)                                        \
     F (U64, before, 0, UINT64_MAX)                                 \
     F (U64, bytes, 0, UINT64_MAX)
+
+#define FIELDS_scrub_reply(F, L, R) /* the reply to `scrub` */ \
+    FIELDS_HEAD (F)                                            \
+    F (U8, percent, 0, 100)                                    \
+    F (U64, bytes, 0, UINT64_MAX)                              \
+    F (U64, mended, 0, UINT64_MAX) /* pages */
 
 /* ---- files of `cartwheel export` (docs/protocol.md, The export file) ---- */
 

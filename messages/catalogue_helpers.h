@@ -12,16 +12,17 @@
     F (U32, limit, 0, LIMIT_KEYS_COUNT)                                                      \
     F (TEXT, folder, 0, LIMIT_PATH_BYTES) /* backup */                                       \
     F (U64, deadline_us, 0, UINT64_MAX)   /* the client's, on this machine's steady clock */ \
-    F (BOOL, watch, 0, 1)                 /* compact (replica): none is begun */
+    F (BOOL, watch, 0, 1)                 /* compact, scrub (replica): none is begun */
 
 #define FIELDS_delegated_reply(F, L, R)                                                     \
     F (U64, request, 0, UINT64_MAX)                                                         \
     F (U8, status, 0, STATUS_COUNT - 1)                                                     \
     F (TEXT, message, 0, LIMIT_SENTENCE_BYTES)                                              \
     F (BIN, events, 0, LIMIT_TIMELINE_BYTES) /* an encoded array */                         \
-    F (U64, bytes, 0, UINT64_MAX)            /* of the backup, or of the compacted files */ \
+    F (U64, bytes, 0, UINT64_MAX)            /* of the backup, or of the databases */       \
     F (U64, before, 0, UINT64_MAX)           /* of those, before the compaction */          \
-    F (U8, percent, 0, 100)                  /* of it that is done */
+    F (U8, percent, 0, 100)                  /* of it, or of a scrub, that is done */       \
+    F (U64, mended, 0, UINT64_MAX)           /* pages, by the scrub */
 
 #define FIELDS_host_stats(F, L, R)          /* monitor -> coordinator, replica: machine measurements */ \
     F (U64, rss, 0, UINT64_MAX)       /* bytes */                                                  \

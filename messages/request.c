@@ -66,6 +66,7 @@ static const op_row_t s_ops[] = {
     [OP_PERSIST] = {"persist", BIT (key), WRITES},
     [OP_TTL] = {"ttl", BIT (key), READS | BIT (field)},
     [OP_REPLICAS] = {"replicas", BIT (n), BIT (regions)},
+    [OP_SCRUB] = {"scrub", 0, BIT (watch)},
 };
 _Static_assert(sizeof s_ops / sizeof s_ops[0] == OP_COUNT, "a row for each op");
 
@@ -104,7 +105,8 @@ bool op_reconfigures (op_t op)
 
 bool op_guarded (op_t op)
 {
-    return op_reconfigures (op) || op == OP_BACKGROUND || op == OP_BACKUP || op == OP_COMPACT;
+    return op_reconfigures (op) || op == OP_BACKGROUND || op == OP_BACKUP || op == OP_COMPACT ||
+           op == OP_SCRUB;
 }
 
 void request_clear (request_t *request)

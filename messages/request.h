@@ -34,7 +34,8 @@
     OP (EXPIRE, expire) \
     OP (PERSIST, persist) \
     OP (TTL, ttl) \
-    OP (REPLICAS, replicas)
+    OP (REPLICAS, replicas) \
+    OP (SCRUB, scrub)
 
 #define OP(upper, lower) OP_##upper,
 typedef enum { OPS (OP) OP_COUNT } op_t;

@@ -2,6 +2,7 @@
 
 libstore_a_SOURCES = \
 	%D%/backup.c %D%/backup.h \
+	%D%/backup_check.c %D%/backup_check.h \
 	%D%/bdb.c \
 	%D%/btrees.c %D%/btrees.h \
 	%D%/cache.c %D%/cache.h \
@@ -38,6 +39,7 @@ libstore_a_SOURCES = \
 	%D%/replay.c %D%/replay.h \
 	%D%/reserve.c %D%/reserve.h \
 	%D%/salvage.c %D%/salvage.h \
+	%D%/scrub.c %D%/scrub.h \
 	%D%/slabs.c %D%/slabs.h \
 	%D%/space.c %D%/space.h \
 	%D%/steady_clock.h \

@@ -9,15 +9,18 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "backup_check.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "io_error.h"
 #include "control_file.h"
 #include "copy_on_write.h"
 #include "folder.h"
+#include "recovery_check.h"
 
 #define FOLDER_MODE 0750
 #define FILE_MODE 0640
@@ -35,6 +38,8 @@ struct backup {
     uint64_t bytes;
     char **names; /* of the files created */
     size_t count;
+    size_t database; /* being copied */
+    backup_check_t check;
 };
 
 __attribute__ ((format (printf, 3, 4))) static status_t s_refuse (struct backup *self,
@@ -57,6 +62,15 @@ static int s_fail (struct backup *self, const char *name, int error)
               "folder: cannot write %.512s/%.64s: %s; the partial copy was removed", self->folder,
               name, strerror (error));
     return error;
+}
+
+static int s_refuse_damaged (struct backup *self, size_t database)
+{
+    s_refuse (self, STATUS_INTERNAL,
+              "%s has a damaged page; the node repairs its store now: wait "
+              "for `cartwheel scrub`, check the disk, and try again",
+              self->source->databases[database]);
+    return ECANCELED;
 }
 
 static void s_path (const char *folder, const char *name, char path[PATH_MAX])
@@ -141,9 +155,13 @@ static int s_database_write (DB_ENV *env, u_int32_t gigabytes, u_int32_t offset,
                              u_int8_t *data, void *handle)
 {
     (void) env;
+    struct backup *self = handle;
+    uint64_t at = ((uint64_t) gigabytes << 30) + offset;
     if (s_is_spoiled (data, size))
         return 0;
-    return s_write (handle, data, size, ((off_t) gigabytes << 30) + (off_t) offset);
+    if (!backup_check_pages (&self->check, self->database, bytes_view (data, size), at))
+        return s_refuse_damaged (self, self->database);
+    return s_write (self, data, size, (off_t) at);
 }
 
 static int s_database_close (DB_ENV *env, const char *name, void *handle)
@@ -161,7 +179,14 @@ static void s_copy_databases (struct backup *self)
     int error = source->env->set_backup_callbacks (source->env, s_database_open, s_database_write,
                                                    s_database_close);
     for (size_t i = 0; i < source->count && !error && self->status == STATUS_OK; i++) {
-        error = source->env->dbbackup (source->env, source->databases[i], self->folder, DB_EXCL);
+        char said[LIMIT_SENTENCE_BYTES];
+        self->database = i;
+        if (recovery_check_meta (source->folder, source->databases[i], said) == DB_RUNRECOVERY &&
+            recovery_check_meta (source->folder, source->databases[i], said) == DB_RUNRECOVERY)
+            error = s_refuse_damaged (self, i); /* twice, because one read may meet a write */
+        else
+            error =
+                source->env->dbbackup (source->env, source->databases[i], self->folder, DB_EXCL);
         if (error)
             s_refuse (self, STATUS_INTERNAL, "%s cannot be copied: %s; see this node's log",
                       source->databases[i], db_strerror (error));
@@ -171,7 +196,27 @@ static void s_copy_databases (struct backup *self)
 
 /* ---- the log ---- */
 
-static void s_copy_file (struct backup *self, const char *name)
+/*  No log is cut or removed during a backup, so it can be mapped. */
+static void s_check_log (struct backup *self, const char *name, int file, control_file_t flushed)
+{
+    off_t end = lseek (file, 0, SEEK_END);
+    size_t size = end > 0 ? (size_t) end : 0;
+    void *data = size > 0 ? mmap (NULL, size, PROT_READ, MAP_PRIVATE, file, 0) : NULL;
+    if (data == MAP_FAILED) {
+        s_refuse (self, STATUS_INTERNAL, "%.64s cannot be read: %s", name, strerror (errno));
+        return;
+    }
+    uint32_t number = (uint32_t) strtoul (name + strlen ("log."), NULL, 10);
+    if (!backup_check_log (&self->check, number, bytes_view (data, size), flushed))
+        s_refuse (self, STATUS_INTERNAL,
+                  "%.64s is damaged; restart the node, which repairs that, "
+                  "check the disk, and try again",
+                  name);
+    if (data)
+        munmap (data, size);
+}
+
+static void s_copy_file (struct backup *self, const char *name, control_file_t flushed)
 {
     char path[PATH_MAX];
     s_path (self->source->folder, name, path);
@@ -190,6 +235,8 @@ static void s_copy_file (struct backup *self, const char *name)
         s_refuse (self, STATUS_INTERNAL, "%.64s cannot be read: %s", name, strerror (errno));
     s_close (self);
     free (data);
+    if (self->status == STATUS_OK)
+        s_check_log (self, name, from, flushed);
     close (from);
 }
 
@@ -208,8 +255,11 @@ static void s_copy_log (struct backup *self)
     if (!known)
         s_refuse (self, STATUS_INTERNAL, "the log cannot be copied; see this node's log");
     for (size_t i = 0; logs && logs[i] && i < FILES_MOST && self->status == STATUS_OK; i++)
-        s_copy_file (self, logs[i]);
+        s_copy_file (self, logs[i], flushed);
     free (logs);
+    for (size_t i = 0; i < source->count; i++)
+        if (!backup_check_complete (&self->check, i))
+            s_refuse_damaged (self, i);
     if (self->status != STATUS_OK)
         return;
     char text[64];

@@ -40,6 +40,7 @@
 #include "recovery_check.h"
 #include "repack.h"
 #include "reserve.h"
+#include "scrub.h"
 #include "diagnosis.h"
 
 #define CHECKPOINT_BYTES (48u * 1024 * 1024) /* 7 to 10 ms of recovery each MiB */
@@ -63,7 +64,7 @@ typedef struct {
     readers_t *readers;
     repack_t *repack;               /* the running compaction, or NULL */
     const store_options_t *options; /* during the open */
-    btrees_scrub_t scrub;
+    scrub_t *scrub;                 /* the running one, or NULL */
     space_t space;
     uint64_t unmeasured; /* bytes of store_afford since it last found room */
     uint64_t sequence;
@@ -225,18 +226,13 @@ static int s_try_scan (store_t *base, store_database_t database, bytes_t first, 
     return s_probed (self, "reading a range", error);
 }
 
-static int s_scrub (store_t *base, bool *ended)
+static int s_scrub (store_t *base, store_scrub_t *job)
 {
     bdb_t *self = s_self (base);
-    btrees_scrub_t *at = &self->scrub, before = *at;
-    int rc = failure_enter (&self->failure) ? STORE_OK : STORE_FAILED;
-    for (store_database_t i = at->database; i <= STORE_HINTS && i == at->database && !rc; i++) {
-        const probes_t probes = s_probes (self, i);
-        rc = s_probed (self, "checking the pages",
-                       base->insists ? btrees_scrub (self->trees, at) : probes_scrub (&probes, at));
-    }
-    *ended = rc == STORE_OK && at->database > STORE_HINTS;
-    return rc == STORE_COLD && memcmp (at->key, before.key, sizeof at->key) != 0 ? STORE_OK : rc;
+    const scrub_source_t source = {base, self->databases, &self->pages};
+    if (!failure_enter (&self->failure))
+        return STORE_FAILED;
+    return s_probed (self, "reading all pages", scrub_slice (&self->scrub, &source, job));
 }
 
 static void s_read_ahead (store_t *base, const uint64_t *ticket)
@@ -314,6 +310,7 @@ static int s_checkpoint (store_t *base, bool force, bool *done)
     if (!failure_enter (&self->failure) || !checkpoint_claim (&self->pages, true))
         return atomic_load (&self->failure.failed) ? STORE_FAILED : STORE_OK;
     checkpoint_attend (&self->pages);
+    force |= atomic_exchange (&self->pages.wanted, false);
     uint64_t logged, log, older, free_bytes = folder_free_bytes (self->folder);
     uint64_t most = reserve_log_bytes (self->pages.log_bytes, free_bytes);
     int error = s_check_names (self);
@@ -425,6 +422,7 @@ static int s_environment_open (bdb_t *self, store_options_t *options)
 static int s_reopen (store_t *base, store_database_t database)
 {
     bdb_t *self = s_self (base);
+    scrub_discard_read (self->scrub);
     btrees_destroy (&self->trees);
     int error = environment_reopen_database (self->env, self->databases, database);
     return error ? error : btrees_open (&self->trees, self->env, self->databases);
@@ -491,6 +489,7 @@ static int s_open (bdb_t *self, store_options_t *options)
         return error;
     space_note_growth (&self->space);
     atomic_store (&self->grown, self->space.grown_bytes);
+    self->base.scrubbed_s = scrub_last_end (self->folder);
     return cache_start (self->cache);
 }
 
@@ -498,6 +497,7 @@ static void s_close (bdb_t *self)
 {
     readers_destroy (&self->readers);
     repack_destroy (&self->repack);
+    scrub_destroy (&self->scrub);
     btrees_destroy (&self->trees);
     cache_stop (self->cache);
     environment_close (self->env, self->databases, atomic_load (&self->failure.failed));

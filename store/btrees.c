@@ -12,8 +12,6 @@
 
 #define ROOM_BYTES_LEAST 4096u
 #define ROOM_BYTES_KEPT (1024u * 1024) /* a buffer that grew past this is not kept */
-/* A slice of the scrub. Its search reads the inner pages, which have more cells below them. */
-#define SCRUB_ENTRIES 100u
 
 /* A row of STORE_SLOTS, committed with the first stub. Release 0.3.0 would drop stubs and cells as
  * damaged records. It cannot decode this row, and so refuses to start. */
@@ -266,25 +264,6 @@ int btrees_scan (btrees_t *self, store_database_t database, bytes_t first, bytes
             break;
     }
     int closing = s_cursor_close (tree); /* it may be on a cell or hole, which a write deletes */
-    return error && error != DB_NOTFOUND ? error : closing;
-}
-
-int btrees_scrub (btrees_t *self, btrees_scrub_t *at)
-{
-    btree_t *tree = &self->trees[at->database];
-    bytes_t first = at->size > 0 ? bytes_view (at->key, at->size) : slabs_begin ();
-    int error = s_cursor_open (self, tree);
-    for (unsigned i = 0; i <= SCRUB_ENTRIES && !error; i++) {
-        error = s_move (self, tree, i == 0 ? DB_SET_RANGE : DB_NEXT, first, 1, &self->part);
-        tree->cursor->set_priority (tree->cursor, DB_PRIORITY_VERY_LOW); /* as in slabs.c */
-        if (!error && (!slabs_owns (s_view (&self->key)) || self->key.size > sizeof at->key))
-            error = DB_NOTFOUND;
-        if (!error)
-            memcpy (at->key, self->key.data, at->size = self->key.size);
-    }
-    int closing = s_cursor_close (tree);
-    if (error == DB_NOTFOUND)
-        *at = (btrees_scrub_t){.database = at->database + 1};
     return error && error != DB_NOTFOUND ? error : closing;
 }
 

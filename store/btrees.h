@@ -38,15 +38,6 @@ int btrees_delete (btrees_t *self, store_database_t database, bytes_t key);
 int btrees_scan (btrees_t *self, store_database_t database, bytes_t first, bytes_t end,
                  size_t prefix, store_visit_fn *visit, void *argument);
 
-/*  Where the scrub is. Zeroed: at its beginning. It has ended behind STORE_HINTS. */
-typedef struct {
-    store_database_t database;
-    uint8_t key[16]; /* of the last hole or cell that was read */
-    size_t size;
-} btrees_scrub_t;
-/*  Reads a slice of one tree's holes and cells, and moves `at` as far as it comes. */
-int btrees_scrub (btrees_t *self, btrees_scrub_t *at);
-
 /*  Closes the cursors, so that pages may move. */
 int btrees_rest (btrees_t *self);
 /*  Whether a key belongs to the engine (store.h), so that no scan shows it. */

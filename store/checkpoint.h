@@ -34,6 +34,7 @@ typedef struct {
     uint64_t paced;               /* `written`, when checkpoint_stall last measured the log */
     pthread_mutex_t claim;        /* checkpoint_claim; the caller initializes it */
     _Atomic bool frozen;          /* the claim is a backup's, and may last for hours */
+    _Atomic bool wanted;          /* a page is whole only in memory: the next checkpoint is due */
 } checkpoint_t;
 
 /*  Takes the end of the log as the last checkpoint. Call it once after recovery, with the fields up

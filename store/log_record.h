@@ -5,19 +5,36 @@
 #include <endian.h>
 #include <string.h>
 
+#include "checksum.h"
 #include "control_file.h"
 #include "page.h"
 
-/* The offsets in a record: its header, its type, and the fields of two types. */
+/* The offsets in a record: its header, its type, and the fields of some types. */
 enum { AT_PREVIOUS = 0, AT_SIZE = 4, AT_CHECKSUM = 8, AT_TYPE = 12, RECORD_BYTES_LEAST = 28 };
 enum { TYPE_CHECKPOINT = 11, AT_REDO = 28, AT_TIME = 44, CHECKPOINT_BYTES = 48 };
 enum { TYPE_OPEN = 2, AT_NAME = 32 }; /* a name's size, the name, the id's size, the id, a number */
+enum { TYPE_ALLOCATE = 49, AT_ALLOCATED = 52, TYPE_FREE = 50, TYPE_FREE_DATA = 52, AT_FREED = 32 };
 
 static inline uint32_t log_record_word (const uint8_t *data)
 {
     uint32_t number;
     memcpy (&number, data, sizeof number);
     return le32toh (number);
+}
+
+static inline uint32_t log_record_checksum (const uint8_t *record, uint32_t previous, uint32_t size)
+{
+    return checksum_bytes (NULL, record + AT_TYPE, size - AT_TYPE) ^ previous ^ size;
+}
+
+/*  The size of the record that begins these bytes; 0 if there is no valid one. */
+static inline uint32_t log_record_size (const uint8_t *record, size_t room)
+{
+    uint32_t size = room < RECORD_BYTES_LEAST ? 0 : log_record_word (record + AT_SIZE);
+    bool valid = size >= RECORD_BYTES_LEAST && size <= room &&
+                 log_record_word (record + AT_CHECKSUM) ==
+                     log_record_checksum (record, log_record_word (record + AT_PREVIOUS), size);
+    return valid ? size : 0;
 }
 
 /*  Where recovery begins, by the record of a checkpoint; file 0 if the record is another. */

@@ -20,15 +20,15 @@ static const struct {
     uint8_t file_at;
     uint8_t pages_at[3];
 } s_kinds[] = {
-    {41, 32, {36}},         /* addrem */
-    {43, 32, {36}},         /* big */
-    {49, 28, {52}},         /* pg_alloc */
-    {50, 28, {32}},         /* pg_free */
-    {52, 28, {32}},         /* pg_freedata */
-    {57, 28, {32}},         /* cdel */
-    {58, 28, {32}},         /* repl */
-    {62, 28, {36, 48, 64}}, /* split: left, right and next */
-    {147, 28, {40, 52}},    /* relink */
+    {41, 32, {36}},                      /* addrem */
+    {43, 32, {36}},                      /* big */
+    {TYPE_ALLOCATE, 28, {AT_ALLOCATED}}, /* pg_alloc */
+    {TYPE_FREE, 28, {AT_FREED}},         /* pg_free */
+    {TYPE_FREE_DATA, 28, {AT_FREED}},    /* pg_freedata */
+    {57, 28, {32}},                      /* cdel */
+    {58, 28, {32}},                      /* repl */
+    {62, 28, {36, 48, 64}},              /* split: left, right and next */
+    {147, 28, {40, 52}},                 /* relink */
 };
 
 typedef struct {

@@ -135,7 +135,9 @@ static uint32_t s_descend (const ahead_t *ahead, const uint8_t *page)
     return found;
 }
 
-int probes_read_ahead (const probes_t *self, bytes_t from, bytes_t end)
+/*  After a miss of a walk that has come to `from`: notes the next pages, up to `end` (empty: no
+ *  bound). Returns PROBES_COLD or an error. */
+static int s_read_ahead (const probes_t *self, bytes_t from, bytes_t end)
 {
     ahead_t ahead = {.probes = self, .page_bytes = s_page_bytes (self), .from = from, .end = end};
     int error = self->db->fd (self->db, &ahead.file);
@@ -178,16 +180,6 @@ int probes_scan (const probes_t *self, bytes_t first, bytes_t end, size_t prefix
                                           s_visit_one, &scanning));
     if (error != PROBES_COLD)
         return error;
-    return probes_read_ahead (
+    return s_read_ahead (
         self, scanning.size > 0 ? bytes_view (scanning.last, scanning.size) : first, end);
-}
-
-int probes_scrub (const probes_t *self, btrees_scrub_t *at)
-{
-    readers_probe (self->readers, (sequel_t){0});
-    int error = s_end (self, btrees_scrub (self->trees, at));
-    if (error != PROBES_COLD)
-        return error;
-    return probes_read_ahead (self, at->size > 0 ? bytes_view (at->key, at->size) : slabs_begin (),
-                              slabs_end ());
 }

@@ -28,11 +28,5 @@ typedef struct {
 int probes_key (const probes_t *self, bytes_t key, size_t put_bytes);
 int probes_scan (const probes_t *self, bytes_t first, bytes_t end, size_t prefix,
                  store_visit_fn *visit, void *argument);
-/*  `at` is in this database. */
-int probes_scrub (const probes_t *self, btrees_scrub_t *at);
-
-/*  After a miss of a walk that has come to `from`: notes the next pages, up to `end` (empty: no
- *  bound). Returns PROBES_COLD or an error. */
-int probes_read_ahead (const probes_t *self, bytes_t from, bytes_t end);
 
 #endif

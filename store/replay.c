@@ -11,7 +11,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "checksum.h"
 #include "control_file.h"
 #include "diagnosis.h"
 #include "io_error.h"
@@ -74,22 +73,10 @@ static bool s_log_read (work_t *self, uint32_t number, log_file_t *log)
     return true;
 }
 
-static uint32_t s_record_checksum (const uint8_t *record, uint32_t previous, uint32_t size)
-{
-    return checksum_bytes (NULL, record + AT_TYPE, size - AT_TYPE) ^ previous ^ size;
-}
-
 /*  The size of the record at an offset; 0 if there is no valid one. */
 static uint32_t s_record_size (const log_file_t *log, uint32_t offset)
 {
-    if (offset > log->size || log->size - offset < RECORD_BYTES_LEAST)
-        return 0;
-    const uint8_t *record = log->data + offset;
-    uint32_t size = log_record_word (record + AT_SIZE);
-    bool valid = size >= RECORD_BYTES_LEAST && size <= log->size - offset &&
-                 log_record_word (record + AT_CHECKSUM) ==
-                     s_record_checksum (record, log_record_word (record + AT_PREVIOUS), size);
-    return valid ? size : 0;
+    return offset > log->size ? 0 : log_record_size (log->data + offset, log->size - offset);
 }
 
 /*  Gives the bytes at an offset the header of a valid record, in memory and in the file. The first
@@ -98,7 +85,7 @@ static void s_record_seal (work_t *self, log_file_t *log, uint32_t offset, uint3
                            uint32_t size)
 {
     uint32_t header[] = {htole32 (previous), htole32 (size),
-                         htole32 (s_record_checksum (log->data + offset, previous, size))};
+                         htole32 (log_record_checksum (log->data + offset, previous, size))};
     memcpy (log->data + offset, header, sizeof header);
     int file = open (log->path, O_WRONLY | O_CLOEXEC);
     ssize_t bytes = offset == 0 ? size : sizeof header;

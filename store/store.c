@@ -145,10 +145,15 @@ int store_empty (store_t *self, store_database_t database, bytes_t first, bytes_
     return (wait ? store_scan : store_try_scan) (self, database, first, end, 1, s_found_one, empty);
 }
 
-int store_scrub (store_t *self, bool *ended)
+int store_scrub (store_t *self, store_scrub_t *job)
 {
-    *ended = !self->vtable->scrub;
-    return *ended ? STORE_OK : self->vtable->scrub (self, ended);
+    job->ended = !self->vtable->scrub;
+    return job->ended ? STORE_OK : self->vtable->scrub (self, job);
+}
+
+uint64_t store_scrubbed (const store_t *self)
+{
+    return self->scrubbed_s;
 }
 
 int store_commit (store_t *self)

@@ -53,6 +53,16 @@ typedef struct {
     char why[LIMIT_SENTENCE_BYTES];
 } store_compaction_t;
 
+/*  One pass over all pages (scrub.h). The caller zeroes it to begin. */
+typedef struct {
+    uint64_t wall_ms; /* the caller sets it for each slice */
+    uint64_t bytes;   /* of the databases, at the beginning */
+    uint64_t done_bytes;
+    uint64_t mended;  /* pages that were damaged on disk, and whole in memory */
+    uint64_t took_us; /* for the disk, if a read has ended since the last slice; else 0 */
+    bool ended;
+} store_scrub_t;
+
 /*  The engine's cache of pages. A miss reads the page from the kernel's cache, or from the disk. */
 typedef struct {
     uint64_t hits; /* pages, since the open */
@@ -81,9 +91,9 @@ typedef struct {
     bool (*damaged) (const store_t *self); /* NULL: the engine detects no damage */
     uint64_t (*mark) (const store_t *self);
     status_t (*backup) (store_t *self, const char *folder, uint64_t *bytes,
-                        char *why);            /* NULL: this engine has nothing on disk */
-    uint64_t (*reserve) (const store_t *self); /* likewise */
-    int (*scrub) (store_t *self, bool *ended); /* likewise, and so are the others */
+                        char *why);                   /* NULL: this engine has nothing on disk */
+    uint64_t (*reserve) (const store_t *self);        /* likewise */
+    int (*scrub) (store_t *self, store_scrub_t *job); /* likewise, and so are the others */
     uint64_t (*spare) (store_t *self);
     int (*afford) (store_t *self, uint64_t bytes);
     uint64_t (*size) (store_t *self, store_database_t database);
@@ -109,6 +119,7 @@ struct store {
     void *closing_argument;
     struct hot_records *hot; /* NULL before store_probe_hot, and for an engine without a cache */
     uint64_t hot_hits;
+    uint64_t scrubbed_s; /* store_scrubbed; the engine sets it */
 };
 
 /* ---- the replica's thread ---- */
@@ -126,10 +137,11 @@ int store_scan (store_t *self, store_database_t database, bytes_t first, bytes_t
 /*  Whether no record has first <= key < end. Without `wait` it may return STORE_COLD. */
 int store_empty (store_t *self, store_database_t database, bytes_t first, bytes_t end, bool wait,
                  bool *empty);
-/*  Reads the next slice of the cells, which a scan of headers skips. So a damaged page among them
- *  fails the store before a request needs it. `ended`: all cells were read since the open. It does
- *  not wait for the disk (see below), and returns STORE_COLD if it has made no progress. */
-int store_scrub (store_t *self, bool *ended);
+/*  The next slice of a scrub. It does not wait for the read that it starts, except under
+ *  store_insist. A damaged page that cannot be mended fails the store. */
+int store_scrub (store_t *self, store_scrub_t *job);
+/*  When a scrub of this folder last ended, in s since 1970; 0: never. */
+uint64_t store_scrubbed (const store_t *self);
 /*  Commits the open batch. With DURABILITY_BATCH a kill can lose the commit until the next flush.
  *  An empty batch is not committed, and the sequence stays. */
 int store_commit (store_t *self);
@@ -209,7 +221,7 @@ int store_checkpoint (store_t *self, bool force, bool *done);
 /*  Copies the store into `folder`, which is empty or absent, while reads and writes go on. The copy
  *  can replace the original. No checkpoint may run meanwhile, so the checkpointer's thread calls
  *  this. Returns STATUS_OK and the size in `bytes`. On failure the copy is removed, and `why`
- *  (LIMIT_SENTENCE_BYTES) has the remedy. */
+ *  (LIMIT_SENTENCE_BYTES) has the remedy. Damage is STATUS_INTERNAL. */
 status_t store_backup (store_t *self, const char *folder, uint64_t *bytes, char *why);
 /*  Prepares a shutdown: cancels running and later backups, and ends the pauses of checkpoints. Any
  *  thread may call this. */

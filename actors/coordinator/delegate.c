@@ -67,9 +67,9 @@ bool delegate_send (operation_t *operation, const request_t *request, effects_t 
     if (HAS (request, request, folder))
         delegated->folder = bytes_copy (request->folder.data, request->folder.size);
     delegated->watch = HAS (request, request, watch) && request->watch;
-    role_id_t role = operation->op == OP_BACKUP    ? ROLE_CHECKPOINTER
-                     : operation->op == OP_COMPACT ? ROLE_REPLICA
-                                                   : ROLE_MONITOR;
+    role_id_t role = operation->op == OP_BACKUP   ? ROLE_CHECKPOINTER
+                     : operation->op == OP_EVENTS ? ROLE_MONITOR
+                                                  : ROLE_REPLICA;
     effects_send_here (effects, role, &message);
     return false;
 }
@@ -95,6 +95,14 @@ bool delegate_take_reply (coordinator_t *self, operation_t *operation, message_t
         GIVE (compact_reply, &compacted, before, reply->before);
         GIVE (compact_reply, &compacted, bytes, reply->bytes);
         REPLY (self, operation, compact_reply, &compacted, STATUS_OK, effects);
+        return true;
+    }
+    if (operation->op == OP_SCRUB) {
+        scrub_reply_t scrubbed = {0};
+        GIVE (scrub_reply, &scrubbed, percent, reply->percent);
+        GIVE (scrub_reply, &scrubbed, bytes, reply->bytes);
+        GIVE (scrub_reply, &scrubbed, mended, reply->mended);
+        REPLY (self, operation, scrub_reply, &scrubbed, STATUS_OK, effects);
         return true;
     }
     events_reply_t events_reply = {0};

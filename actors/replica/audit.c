@@ -1,9 +1,13 @@
 /*  audit.c - see audit.h. */
 #include "audit.h"
 
-#include "census.h"
+#include <stdio.h>
+#include <string.h>
 
-#define IDLE_PAUSE_US 1000u  /* after a slice of about 100 KB */
+#include "census.h"
+#include "disk_space.h"
+
+#define IDLE_PAUSE_US 1000u  /* after a slice of 100 to 250 KB */
 #define BUSY_PAUSE_US 25000u /* if other work was done since the last one ... */
 #define BUSY_SHARE 9u        /* ... and so many times what the slice was late: the disk is slow */
 #define PAUSE_MOST_US 5000000u
@@ -25,8 +29,6 @@ int audit_begin (replica_t *self, effects_t *effects)
 bool audit_due (const replica_t *self, uint64_t *wake_us)
 {
     const audit_t *audit = &self->audit;
-    if (audit->ended)
-        return false;
     if (self->now_us < audit->due_us && audit->due_us < *wake_us)
         *wake_us = audit->due_us;
     return self->now_us >= audit->due_us;
@@ -68,18 +70,66 @@ static int s_check (replica_t *self, effects_t *effects)
     return rc;
 }
 
-int audit_walk (replica_t *self, effects_t *effects)
+static void s_end_scrub (replica_t *self, effects_t *effects)
 {
     audit_t *audit = &self->audit;
+    const store_scrub_t *scrub = &audit->scrub;
+    uint64_t every_us = scrub->bytes > 0 ? (uint64_t) self->settings.scrub_s * 1000000 : 0;
+    audit->due_us = every_us > 0 ? self->now_us + every_us : UINT64_MAX;
+    audit->requested = false;
+    if (scrub->mended == 0)
+        return;
+    char text[LIMIT_SENTENCE_BYTES];
+    snprintf (
+        text, sizeof text,
+        "the scrub has mended %llu damaged page%s from memory; nothing is lost, but check the disk",
+        (unsigned long long) scrub->mended, scrub->mended == 1 ? "" : "s");
+    disk_space_announce (self, LEVEL_WARNING, "scrub", text, scrub->wall_ms, effects);
+}
+
+int audit_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
+{
+    audit_t *audit = &self->audit;
+    if (audit->scrub.ended)
+        audit->scrub = (store_scrub_t){0};
+    audit->scrub.wall_ms = wall_ms;
     int rc = self->records.counted ? s_check (self, effects) : s_count (self, effects);
     if (rc == STORE_OK && self->records.walked)
-        rc = store_scrub (self->store, &audit->ended);
+        rc = store_scrub (self->store, &audit->scrub);
     uint64_t others = self->served + self->background;
     uint64_t late_us = audit->due_us > 0 ? self->now_us - audit->due_us : 0;
-    uint64_t pause_us =
-        others == audit->others ? IDLE_PAUSE_US : BUSY_PAUSE_US + BUSY_SHARE * late_us;
+    uint64_t pause_us = others == audit->others
+                            ? IDLE_PAUSE_US
+                            : BUSY_PAUSE_US + BUSY_SHARE * (late_us + audit->scrub.took_us);
     if (self->records.counted)
         audit->due_us = self->now_us + (pause_us < PAUSE_MOST_US ? pause_us : PAUSE_MOST_US);
     audit->others = others;
+    if (audit->scrub.ended)
+        s_end_scrub (self, effects);
     return rc;
+}
+
+void audit_delegated (replica_t *self, const message_t *message, effects_t *effects)
+{
+    static const char unasked[] =
+        "no scrub was requested since this node started or salvaged its store";
+    audit_t *audit = &self->audit;
+    const store_scrub_t *scrub = &audit->scrub;
+    if (!message->delegated.watch && !audit->requested) {
+        audit->asked = audit->requested = true;
+        audit->scrub = (store_scrub_t){0};
+        audit->due_us = self->now_us;
+    }
+    message_t *answer = message_new (MESSAGE_delegated_reply);
+    delegated_reply_t *reply = &answer->delegated_reply;
+    reply->request = message->delegated.request;
+    reply->bytes = scrub->bytes;
+    reply->mended = scrub->mended;
+    reply->percent =
+        audit->requested ? (uint8_t) (100 * scrub->done_bytes / (scrub->bytes + 1)) : 100;
+    if (!audit->asked) {
+        reply->status = STATUS_BAD_REQUEST;
+        reply->message = bytes_copy (unasked, strlen (unasked));
+    }
+    effects_send (effects, message->from, &answer);
 }

@@ -1,5 +1,6 @@
 /*  audit.h - what a replica reads after its start: the summary (summary.h), then the headers of
- *  all records (census.h), then their cells (store_scrub).
+ *  all records (census.h), then all pages (store_scrub). That scrub is repeated after each
+ *  `store/scrub`, and at an operator's request.
  *
  *  Without a summary, repair waits for the walk over the headers, which then runs at full speed.
  *  Nothing waits for the rest. It finds damaged pages before a request needs them, and pauses
@@ -15,6 +16,8 @@ int audit_begin (replica_t *self, effects_t *effects);
 /*  Whether a slice is due now. If not, `wake_us` is lowered to when it will be. */
 bool audit_due (const replica_t *self, uint64_t *wake_us);
 /*  The next slice. STORE_OK, STORE_COLD or STORE_FAILED. */
-int audit_walk (replica_t *self, effects_t *effects);
+int audit_walk (replica_t *self, uint64_t wall_ms, effects_t *effects);
+/*  A delegated `scrub`: begins one unless it only watches, and tells the progress. */
+void audit_delegated (replica_t *self, const message_t *message, effects_t *effects);
 
 #endif

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "messages/request.h"
 #include "census.h"
 #include "gathering.h"
 #include "dual_writes.h"
@@ -159,6 +160,7 @@ static void s_store_stats (replica_t *self, const event_t *event, effects_t *eff
     reply->hints_delivered = self->hints.delivered;
     reply->mark = store_mark (self->store);
     reply->unflushed = self->flush_asked > self->flushed ? self->flushed + 1 : 0;
+    reply->scrubbed = store_scrubbed (self->store);
     reply->served = self->served;
     reply->background = self->background;
     const store_cache_t cache = store_cache (self->store);
@@ -301,7 +303,7 @@ static int s_walk_slice (replica_t *self, uint64_t wall_ms, effects_t *effects)
     uint64_t wake_us = UINT64_MAX;
     bool cold = false, ok = true;
     if (audit_due (self, &wake_us))
-        ok = s_goes_on (audit_walk (self, effects), &cold);
+        ok = s_goes_on (audit_walk (self, wall_ms, effects), &cold);
     if (ok && summary_due (&self->summary))
         ok = summary_tend (&self->summary, self->disk_free) == STORE_OK;
     if (ok && hints_due (&self->hints, self->now_us, &wake_us))
@@ -371,7 +373,12 @@ static void s_message (replica_t *self, const event_t *event, effects_t *effects
     case MESSAGE_host_stats:
         disk_space_measured (self, &message->host_stats, event->wall_ms, effects);
         break;
-    case MESSAGE_delegated:    reclaim_delegated (self, message, effects); break;
+    case MESSAGE_delegated:
+        if (message->delegated.op == OP_SCRUB)
+            audit_delegated (self, message, effects);
+        else
+            reclaim_delegated (self, message, effects);
+        break;
     case MESSAGE_synced:    s_synced (self, message->synced.sequence, effects); break;
     default: break; /* a misdirected message is harmless */
     }

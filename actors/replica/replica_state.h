@@ -113,8 +113,10 @@ typedef struct {
 /*  The progress of audit.h. */
 typedef struct {
     bool begun;
-    bool ended;
-    uint64_t due_us;  /* of the next slice */
+    bool asked;     /* a scrub was requested since the process started */
+    bool requested; /* this one was */
+    store_scrub_t scrub;
+    uint64_t due_us;  /* of the next slice, or of the next scrub */
     uint64_t others;  /* `served` and `background` of the replica, at the last slice */
     uint64_t told_us; /* the last line about the census; 0: there was none */
 } audit_t;

@@ -56,6 +56,8 @@ static const config_table_row_t s_rows[] = {
          .least = MB, .most = 1024 * GB),
     ROW ("store", "page", SIZE, page_bytes, .initial = "4KB", .doubling = true, .least = 512,
          .most = 64 * KB),
+    ROW ("store", "scrub", NUMBER, settings.scrub_s, .initial = "604800", .unit = "s", .least = 1,
+         .most = 3650 * DAY_S),
     ROW ("conflict", "policy", CHOICE, settings.policy, .initial = "siblings",
          .choices = "siblings last-write-wins"),
     ROW ("limits", "value", SIZE, settings.value_bytes, .initial = "1MB", .least = KB,

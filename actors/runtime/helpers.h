@@ -24,7 +24,8 @@ typedef struct {
 extern const role_t syncer_role;
 
 /*  Takes   delegated of `backup`.
- *  Emits   delegated_reply; `store` events: "recovery" at the start, "checkpoint", "backup".
+ *  Emits   delegated_reply; `store` events: "recovery" at the start, "checkpoint", "backup";
+ *          delegated of `scrub` to the replica, if a backup has met damage.
  *  Four times a second it asks the store whether a checkpoint is due. If one fails, it halts. */
 extern const role_t checkpointer_role;
 

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "messages/memory.h"
+#include "messages/request.h"
 #include "store/control_file.h"
 #include "store/store.h"
 #include "host.h"
@@ -175,6 +176,11 @@ static void s_back_up (checkpointer_t *self, const event_t *event, effects_t *ef
         snprintf (text, sizeof text, "no backup was made: %.900s", why);
     effects_log (effects, status == STATUS_OK ? LEVEL_NOTICE : LEVEL_WARNING, "%s", text);
     s_publish (self, "backup", took_us, text, event->wall_ms + took_us / 1000, effects);
+    if (status == STATUS_INTERNAL) { /* a page may be damaged */
+        message_t *scrub = message_new (MESSAGE_delegated);
+        scrub->delegated.op = OP_SCRUB;
+        effects_send_here (effects, ROLE_REPLICA, &scrub);
+    }
 }
 
 /*  Whether the request repeats the last backup, whose result was not delivered. It does not if the

@@ -7,6 +7,7 @@ turns, and the table has medians of the rounds.
 
 Environment: NODES ("1 3"), SIZE of a field's value (10), ROUNDS (9), REQUESTS of a round (200).
 """
+import contextlib
 import glob
 import os
 import statistics
@@ -29,7 +30,7 @@ def cpu_us(pids: Sequence[int]) -> float:
     total = 0
     for pid in pids:
         for path in glob.glob("/proc/%d/task/*/schedstat" % pid):
-            with open(path, encoding="ascii") as file:
+            with contextlib.suppress(OSError), open(path, encoding="ascii") as file:
                 total += int(file.read().split()[0])
     return total / 1000
 

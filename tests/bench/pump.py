@@ -2,6 +2,7 @@
 CPU time.
 """
 import array
+import contextlib
 import os
 import subprocess
 import sys
@@ -86,7 +87,7 @@ def cpu_seconds(node: Any) -> float:
     total = 0
     tasks = "/proc/%d/task" % node.process.pid
     for task in os.listdir(tasks):
-        with open("%s/%s/schedstat" % (tasks, task)) as file:
+        with contextlib.suppress(OSError), open("%s/%s/schedstat" % (tasks, task)) as file:
             total += int(file.read().split()[0])
     return total / 1e9
 

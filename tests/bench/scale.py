@@ -71,8 +71,11 @@ class Node:
         return status["version"] if status["ready"] and up == reached else None
 
     def cpu_seconds(self) -> float:
-        threads = Path(f"/proc/{self.process.pid}/task").glob("*/schedstat")
-        return sum(int(thread.read_text().split()[0]) for thread in threads) / 1e9
+        total = 0
+        for thread in os.listdir(f"/proc/{self.process.pid}/task"):
+            with contextlib.suppress(OSError):  # it may have ended
+                total += int(Path(f"/proc/{self.process.pid}/task/{thread}/schedstat").read_text().split()[0])
+        return total / 1e9
 
     def megabytes(self, kind: str) -> float:
         words = Path(f"/proc/{self.process.pid}/smaps_rollup").read_text().split()

@@ -17,6 +17,7 @@ cluster_tests = \
 	%D%/test_containers.py \
 	%D%/test_contract.py \
 	%D%/test_counts.py \
+	%D%/test_crash_damage.py \
 	%D%/test_curve.py \
 	%D%/test_damage.py \
 	%D%/test_damaged_records.py \
@@ -32,6 +33,7 @@ cluster_tests = \
 	%D%/test_fields.py \
 	%D%/test_first_hour.py \
 	%D%/test_fold.py \
+	%D%/test_folder.py \
 	%D%/test_formats.py \
 	%D%/test_founding.py \
 	%D%/test_guides.py \
@@ -80,6 +82,7 @@ cluster_tests = \
 	%D%/test_round_trip.py \
 	%D%/test_salvage.py \
 	%D%/test_script.py \
+	%D%/test_scrub.py \
 	%D%/test_servers.py \
 	%D%/test_service.py \
 	%D%/test_setup.py \

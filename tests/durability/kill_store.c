@@ -163,6 +163,15 @@ static void s_change_ballast (store_t *store, bool add)
     }
 }
 
+/*  No crash and no concurrent write may look like damage. */
+static void s_scrub (store_t *store, store_scrub_t *job)
+{
+    if (job->ended)
+        *job = (store_scrub_t){0};
+    if (store_scrub (store, job) || job->mended > 0)
+        s_die (store, "scrub");
+}
+
 /*  Some slices of a compaction. With very many live bytes, no disk has room for a copy. */
 static void s_compact (store_t *store, store_compaction_t *job, uint64_t number)
 {
@@ -187,6 +196,7 @@ static void s_write (const char *folder, durability_t durability, uint64_t numbe
         pthread_create (&threads[1], NULL, s_checkpoint, &syncer))
         s_die (store, "thread");
     store_compaction_t job = {.ended = true};
+    store_scrub_t scrub = {0};
     for (;;) {
         uint64_t end = number + 1 + s_mix (number + 2) % 20;
         for (; number < end; number++) {
@@ -201,6 +211,7 @@ static void s_write (const char *folder, durability_t durability, uint64_t numbe
         printf ("acked %llu\n", (unsigned long long) number);
         fflush (stdout);
         s_compact (store, &job, number);
+        s_scrub (store, &scrub);
     }
 }
 
@@ -253,6 +264,9 @@ static void s_read (const char *folder, uint64_t acked)
 {
     store_t *store = s_open (folder, DURABILITY_BATCH);
     uint64_t number = 0, all = 0;
+    store_insist (store, true);
+    for (store_scrub_t scrub = {0}; !scrub.ended;)
+        s_scrub (store, &scrub);
     while (s_holds (store, number))
         number++;
     if (number < acked) {

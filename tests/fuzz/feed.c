@@ -321,6 +321,7 @@ static const struct {
     {OP_BACKGROUND, " op work state ", " id "},
     {OP_BACKUP, " op folder ", " id timeout "},
     {OP_COMPACT, " op ", " id watch "},
+    {OP_SCRUB, " op ", " id watch "},
     {OP_REPLICAS, " op n ", " id "},
     {OP_EVENTS, " op ", " id timeout since limit "},
     {OP_JOIN, " op ", " id seed "},

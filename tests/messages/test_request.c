@@ -279,6 +279,7 @@ Test (request, good_ones_are_read)
         {"{'op' 'background' 'work' 'anti_entropy' 'state' 'pause'}", OP_BACKGROUND},
         {"{'op' 'backup' 'folder' '/var/backups/node1'}", OP_BACKUP},
         {"{'op' 'compact'}", OP_COMPACT},
+        {"{'op' 'scrub'}", OP_SCRUB},
         {"{'op' 'events'}", OP_EVENTS},
         {"{'op' 'events' 'since' 1700000000000 'limit' 10}", OP_EVENTS},
     };

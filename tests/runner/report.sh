@@ -20,6 +20,7 @@ report_probe_machine () {
         excuses=.
     fi
     grep -qs ' lo$' /proc/net/if_inet6 || excuses+='|IPv6'
+    { grep -qsw btrfs /proc/filesystems && [ -b "$(losetup -f 2>/dev/null)" ]; } || excuses+='|btrfs'
     [ "$(stat -f -c %T "$work")" != tmpfs ] || excuses+='|is in memory'
 }
 

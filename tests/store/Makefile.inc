@@ -26,6 +26,7 @@ unit_tests += %D%/unit
 	%D%/test_repack.c \
 	%D%/test_reserve.c \
 	%D%/test_salvage.c \
+	%D%/test_scrub.c \
 	%D%/test_slabs.c \
 	%D%/test_store.c \
 	%D%/test_stub.c

@@ -244,8 +244,8 @@ static bool s_start_fails (store_t *store)
     bytes_t all = {0};
     store_insist (store, true);
     int result = store_scan (store, STORE_DATA, all, all, RECORD_HEADER_BYTES, s_skip, NULL);
-    for (bool ended = false; result == STORE_OK && !ended;)
-        result = store_scrub (store, &ended);
+    for (store_scrub_t job = {0}; result == STORE_OK && !job.ended;)
+        result = store_scrub (store, &job);
     return result == STORE_FAILED;
 }
 

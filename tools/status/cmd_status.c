@@ -94,10 +94,13 @@ static void s_print (status_reply_t *status, const char *health, const json_t *r
     char *keys = print_count (status->keys, "key");
     char *hints = print_count (status->hints, "hint");
     char *transfers = print_count (status->transfers.count, "transfer");
+    char *scrubbed = status->scrubbed > 0 ? print_time (status->scrubbed * 1000) : NULL;
     s_print_health (health, summary);
     printf ("as %s sees it: up for %" PRIu64 " s, ring version %" PRIu64
-            ", about %s here, %s for others, %s\n\n",
-            node, status->uptime, status->version, keys, hints, transfers);
+            ", about %s here, %s for others, %s%s%s\n\n",
+            node, status->uptime, status->version, keys, hints, transfers,
+            scrubbed ? ", last scrub " : "", scrubbed ? scrubbed : "");
+    free (scrubbed);
     free (summary);
     free (node);
     free (keys);
