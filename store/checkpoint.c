@@ -229,7 +229,8 @@ int checkpoint_make (checkpoint_t *self, bool hurry)
     self->attended_us = UINT64_MAX;
     self->began_at += logged;
     s_begin (self);
-    error = self->env->txn_checkpoint (self->env, 0, 0, hurry ? DB_FORCE : 0);
+    /* Without the flag, it writes nothing if all new log is from during the last checkpoint. */
+    error = self->env->txn_checkpoint (self->env, 0, 0, DB_FORCE);
     s_end ();
     self->recovery_at = self->began_at;
     checkpoint_attend (self);

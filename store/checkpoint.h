@@ -53,8 +53,7 @@ void checkpoint_attend (checkpoint_t *self);
 bool checkpoint_claim (checkpoint_t *self, bool wait);
 void checkpoint_release (checkpoint_t *self);
 
-/*  Writes and syncs all dirty pages. With `hurry`, pauses are minimal, and the checkpoint is made
- *  even if nothing was logged. Returns 0 or an error. */
+/*  Writes and syncs all dirty pages. With `hurry`, pauses are minimal. Returns 0 or an error. */
 int checkpoint_make (checkpoint_t *self, bool hurry);
 
 /*  A write stall, for the writer's thread after each commit; `written` is store_written. If a
