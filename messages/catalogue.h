@@ -248,7 +248,8 @@
     R (identity, identity)                   \
     L (member, members, LIMIT_MEMBERS_COUNT) \
     L (slot, slots, LIMIT_SLOTS_COUNT)       \
-    F (U64, mark, 0, UINT64_MAX) /* store_mark, as it was when the store was opened */
+    F (U64, mark, 0, UINT64_MAX) /* store_mark, as it was when the store was opened */ \
+    F (BOOL, orphaned, 0, 1)     /* the store has records or hints, and no cluster */
 
 #define FIELDS_persist_rows(F, L, R) /* gossip -> replica here: persist these rows, then answer */ \
     F (U64, request, 0, UINT64_MAX)                                                                \

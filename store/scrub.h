@@ -4,7 +4,7 @@
  *  reads a slice of the file past both caches, and verifies its pages. It takes no lock: a page
  *  that fails may also be new, or in the middle of a write. The replica's thread therefore fetches
  *  that page as a request would. If memory has it whole, it is marked as dirty and written again.
- *  That may be the only good copy, which a salvage would discard. Otherwise the fetch fails the store.
+ *  That may be the only good copy, which a salvage would discard. Otherwise the store fails.
  *
  *  Only the replica's thread calls these functions.
  */

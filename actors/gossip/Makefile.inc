@@ -31,6 +31,7 @@ libcore_a_SOURCES += \
 	%D%/removal_drain.c %D%/removal_drain.h \
 	%D%/removal_vote.c %D%/removal_vote.h \
 	%D%/replicas.c %D%/replicas.h \
+	%D%/salvaged.c %D%/salvaged.h \
 	%D%/slot_phase.c %D%/slot_phase.h \
 	%D%/stop_notice.c %D%/stop_notice.h \
 	%D%/strangers.c %D%/strangers.h \

@@ -11,6 +11,7 @@
 #include "hello.h"
 #include "horizon.h"
 #include "removal.h"
+#include "salvaged.h"
 #include "core/capabilities.h"
 #include "core/ring.h"
 
@@ -152,6 +153,7 @@ static void s_found (gossip_t *self, effects_t *effects)
     effects_log (effects, LEVEL_NOTICE, "founding cluster %s with %u partitions",
                  self->settings.cluster, self->settings.partitions);
     s_say_alone (self, effects);
+    self->bootstrap.salvaged = false;
     gossip_serve (self);
 }
 
@@ -258,6 +260,7 @@ void bootstrap_loaded (gossip_t *self, const load_rows_reply_t *loaded, effects_
         known = bytes_equal (identity->node_name, bytes_text (self->settings.name));
     self->node = known ? identity->node : rng_id (&self->rng);
     self->boots = known ? identity->boots + 1 : 1;
+    self->bootstrap.salvaged &= loaded->orphaned;
     gossip_ask_stats (self, effects); /* so that the other roles have an answer at once */
     if (known && identity->cluster != 0) {
         bootstrap_guard_clear (&self->bootstrap.guard); /* the folder knows more */
@@ -330,6 +333,7 @@ void bootstrap_ask (gossip_t *self, bytes_t endpoint, effects_t *effects)
     message_t *message = message_new (MESSAGE_ask_join);
     hello_fill (self, &message->ask_join.hello);
     s_introduce (self, &message->ask_join.member);
+    salvaged_mark (self, &message->ask_join);
     effects_send_endpoint (effects, endpoint, &message);
 }
 

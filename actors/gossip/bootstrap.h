@@ -34,6 +34,8 @@ typedef struct {
     bool own_seeds[LIMIT_SEEDS_COUNT]; /* a greeting to that seed has come back to this process */
     bool returns;         /* its folder was put aside: to the other nodes it is a member */
     uint64_t former;      /* the cluster of that folder; 0: unknown, or any will do */
+    uint64_t former_node; /* that folder's member; 0: unknown */
+    bool salvaged;        /* it has records of that folder, and no cluster yet (salvaged.h) */
     uint64_t inquired;    /* the cluster that got the last inquiry (strangers.h) */
     uint64_t inquire_us;  /* no further one is sent before */
     uint64_t declined_us; /* since when it declines welcomes (last_copy.h); 0: it does not */

@@ -44,6 +44,9 @@ static void *gossip_create (const setup_t *setup)
     self->bootstrap.guard.data_aside = self->bootstrap.returns && setup->data_aside;
     if (self->bootstrap.returns && setup->former->identity.node != 0)
         self->bootstrap.former = setup->former->identity.cluster;
+    if (setup->former != NULL && setup->former->identity.cluster != 0)
+        self->bootstrap.former_node = setup->former->identity.node;
+    self->bootstrap.salvaged = setup->former != NULL && setup->former->identity.node_name.size > 0;
     self->settings.lose_data |= setup->volatile_store; /* no folder can come back */
     self->public_key = bytes_copy (setup->public_key.data, setup->public_key.size);
     self->wake_us = self->placement.due_us = UINT64_MAX;

@@ -13,6 +13,7 @@
 #include "horizon.h"
 #include "last_copy.h"
 #include "removal.h"
+#include "salvaged.h"
 #include "strangers.h"
 #include "core/ring.h"
 
@@ -376,7 +377,7 @@ static void s_decide (gossip_t *self, const message_t *message, effects_t *effec
         hello_refuse (self, &ask->hello, false, why, effects);
         return;
     }
-    if (!member && ask->member.nonce == 0) {
+    if (!member && ask->member.nonce == 0 && !salvaged_is_marked (ask)) {
         s_answer_inquiry (self, &ask->hello, effects);
         return;
     }
@@ -399,6 +400,8 @@ static void s_decide (gossip_t *self, const message_t *message, effects_t *effec
         hello_refuse (self, &ask->hello, false, why, effects);
     } else if (taken != NULL)
         s_decide_name (self, &ask->hello, taken, effects);
+    else if (salvaged_is_marked (ask))
+        salvaged_refuse (self, &ask->hello, effects);
     else if (member && horizon_hides (self, ask->member.joined))
         s_turn_away (self, ask, effects);
     else if (self->table.members_count == LIMIT_MEMBERS_COUNT)

@@ -7,6 +7,7 @@
 #include "hello.h"
 #include "identity.h"
 #include "last_copy.h"
+#include "salvaged.h"
 #include "strangers.h"
 
 #define REFUSED_US 5000000u
@@ -114,7 +115,8 @@ void join_reply_welcome (gossip_t *self, const message_t *message, effects_t *ef
     }
     if ((self->phase != GOSSIP_JOINING && !merges) || self->bootstrap.target.size == 0 ||
         self->persist.flight != NULL || !s_welcome_valid (self, welcome) ||
-        removal_drain_declines (self, welcome) || last_copy_declines (self, welcome, effects))
+        removal_drain_declines (self, welcome) || salvaged_declines (self, welcome, effects) ||
+        last_copy_declines (self, welcome, effects))
         return;
     if (merges)
         join_merge_turn (self, effects);
@@ -135,7 +137,7 @@ void join_reply_welcome (gossip_t *self, const message_t *message, effects_t *ef
     incarnation_renew (self);
     incarnation_clear (self);
     bootstrap_guard_clear (&self->bootstrap.guard);
-    self->bootstrap.returns = false;
+    self->bootstrap.returns = self->bootstrap.salvaged = false;
     self->bootstrap.former = 0;
     effects_log (effects, LEVEL_NOTICE, "joining cluster %s through %.*s", self->settings.cluster,
                  HELLO_TEXT (self->bootstrap.target));

@@ -8,11 +8,24 @@
 #include "messages/memory.h"
 #include "core/row.h"
 
+/*  Whether the store has neither records nor hints. Returns STORE_OK or STORE_FAILED. */
+static int s_is_empty (replica_t *self, bool *empty)
+{
+    bytes_t all = bytes_view (NULL, 0);
+    int rc = store_empty (self->store, STORE_DATA, all, all, true, empty);
+    return rc == STORE_OK && *empty ? store_empty (self->store, STORE_HINTS, all, all, true, empty)
+                                    : rc;
+}
+
 void metadata_load (replica_t *self, const message_t *message, effects_t *effects)
 {
     message_t *reply = message_new (MESSAGE_load_rows_reply);
     int rc = metadata_store_load (self->store, &reply->load_rows_reply);
     reply->load_rows_reply.mark = self->found;
+    bool empty = true;
+    if (rc == STORE_OK && reply->load_rows_reply.identity.cluster == 0)
+        rc = s_is_empty (self, &empty);
+    reply->load_rows_reply.orphaned = !empty;
     if (rc == STORE_OK) {
         effects_send (effects, message->from, &reply);
         return;
@@ -113,10 +126,7 @@ static int s_replace (replica_t *self, const identity_t *identity)
  *  STORE_FAILED. */
 static int s_dissolve (replica_t *self, bool *dissolved)
 {
-    bytes_t all = bytes_view (NULL, 0);
-    int rc = store_empty (self->store, STORE_DATA, all, all, true, dissolved);
-    if (rc == STORE_OK && *dissolved)
-        rc = store_empty (self->store, STORE_HINTS, all, all, true, dissolved);
+    int rc = s_is_empty (self, dissolved);
     if (rc != STORE_OK || !*dissolved)
         return rc;
     return s_forget (self,

@@ -113,6 +113,32 @@ class Several(ClusterCase):
         wait_for(lambda: self.statuses(cluster) == {key_of(7): "internal"}, "all other keys", WHOLE_SECONDS, pause=0.5)
         self.assertEqual(ask(cluster[0], seconds=10, op="put", key=key_of(7), value=value_of(7), w=1)["status"], "ok")
 
+    def test_a_removed_node_stays_out(self):
+        """Also if it has lost its id, and if a replacement of its name is down."""
+        cluster = self.begin()
+        cluster.start()
+        node, others = cluster[2], cluster.nodes[:2]
+        node.stop()
+        removed = shutil.move(node.data, node.data + ".removed")
+        wait_for(lambda: Ran("--node", cluster[0].client_endpoint, "remove", node.name).status == 0, "the removal",
+                 WHOLE_SECONDS, pause=0.5)
+        cluster.wait_ready(others, WHOLE_SECONDS, members=[other.name for other in others])
+
+        def expect_refusals():
+            for name in "slots.db", "members.db":
+                shutil.copytree(removed, node.data)
+                os.unlink(os.path.join(node.data, name))
+                node.launch()
+                self.assertEqual(node.wait_end(WHOLE_SECONDS), 1)
+                self.assertRegex(node.errors().splitlines()[-1], "was removed.*`cartwheeld --export`")
+                shutil.rmtree(node.data)
+        expect_refusals()
+        node.launch()
+        cluster.wait_ready(seconds=WHOLE_SECONDS)
+        node.stop()
+        shutil.rmtree(node.data)
+        expect_refusals()
+
     def test_no_node_knows_the_cluster(self):
         """The commands that the log names bring all keys back."""
         cluster = self.begin()

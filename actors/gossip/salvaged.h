@@ -1,0 +1,23 @@
+/*  salvaged.h - records that were salvaged without their rows return only to their own member.
+ *
+ *  Such a node has a new id, so nobody recognizes it as a removed one. Purges do not wait for
+ *  removed members, and its records could bring deleted keys back.
+ *
+ *  It therefore asks to join with the nonce 0, with which no release admits a new member. Unlike an
+ *  inquiry (strangers.h), the request says that it has data. A member of its name may also be a
+ *  replacement, so the node checks the welcome.
+ */
+#ifndef CARTWHEEL_SALVAGED_H
+#define CARTWHEEL_SALVAGED_H
+
+#include "gossip_state.h"
+
+/*  Marks this node's request to join, if it has such records. */
+void salvaged_mark (const gossip_t *self, ask_join_t *ask);
+bool salvaged_is_marked (const ask_join_t *ask);
+/*  Answers a marked request whose name no member has. */
+void salvaged_refuse (gossip_t *self, const hello_t *hello, effects_t *effects);
+/*  Whether the welcome may offer the place of another member than the records'. The node ends. */
+bool salvaged_declines (gossip_t *self, const welcome_t *welcome, effects_t *effects);
+
+#endif
