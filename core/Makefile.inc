@@ -21,6 +21,7 @@ libcore_a_SOURCES += \
 	%D%/key_end.c %D%/key_end.h \
 	%D%/lifetime.c %D%/lifetime.h \
 	%D%/mark.c %D%/mark.h \
+	%D%/memory_share.h \
 	%D%/merkle.c %D%/merkle.h \
 	%D%/object.c %D%/object.h \
 	%D%/object_codec.c %D%/object_codec.h \

@@ -41,6 +41,7 @@ static void *coordinator_create (const setup_t *setup)
     self->settings = *setup->settings;
     snprintf (self->version, sizeof self->version, "%s", setup->version);
     self->rng = setup->rng;
+    self->memory_bytes = setup->memory_bytes;
     /* A random start, so that replies to the previous process match no operation. */
     self->generation = rng_next (&self->rng);
     self->rule = quorum_rule_least (NULL, &self->settings);

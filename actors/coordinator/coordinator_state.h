@@ -65,20 +65,21 @@ typedef struct {
     operation_spares_t spares;
     size_t used;    /* operations in the table */
     uint64_t bytes; /* that the operations in the table hold or are to hold (memory_budget.h) */
-    uint64_t usual_bytes; /* the recent average size of a state */
-    size_t giants;        /* operations that hold far more than others; one at most */
-    size_t unanswered;    /* client requests without a reply */
-    size_t free_hint;     /* where to look for a free place first */
-    uint64_t generation;  /* the high bits of the next id */
-    uint64_t next_due_us; /* the earliest due_us in the table, or earlier */
-    uint64_t write_hlc;   /* of the last write, under last-write-wins */
-    uint64_t lag_us;      /* the delay of the current tick */
-    uint64_t publish_us;  /* when the next `stats` event is due */
-    uint64_t wall_ms;     /* of the present step: this node's clock, ... */
-    uint64_t time_ms;     /* ... and the cluster's time */
-    unsigned wall_us;     /* within that millisecond */
-    wall_clocks_t clocks; /* of the peers */
-    uint64_t stepped_us;  /* the same on the steady clock */
+    uint64_t memory_bytes; /* as in setup_t */
+    uint64_t usual_bytes;  /* the recent average size of a state */
+    size_t giants;         /* operations that hold far more than others; one at most */
+    size_t unanswered;     /* client requests without a reply */
+    size_t free_hint;      /* where to look for a free place first */
+    uint64_t generation;   /* the high bits of the next id */
+    uint64_t next_due_us;  /* the earliest due_us in the table, or earlier */
+    uint64_t write_hlc;    /* of the last write, under last-write-wins */
+    uint64_t lag_us;       /* the delay of the current tick */
+    uint64_t publish_us;   /* when the next `stats` event is due */
+    uint64_t wall_ms;      /* of the present step: this node's clock, ... */
+    uint64_t time_ms;      /* ... and the cluster's time */
+    unsigned wall_us;      /* within that millisecond */
+    wall_clocks_t clocks;  /* of the peers */
+    uint64_t stepped_us;   /* the same on the steady clock */
     uint64_t started_us;
     uint64_t joined_us; /* the time of the first ring: soon after the start, or after joining */
     counters_t counters;

@@ -1,12 +1,18 @@
 /*  memory_budget.c - see memory_budget.h. */
 #include "memory_budget.h"
 
+#include "core/memory_share.h"
+
 #define USUAL_SHARE 8u        /* each new size counts for an eighth of the average */
 #define USUAL_MOST (1u << 20) /* larger states say nothing about the next one */
 #define PAGE_BYTES 65536u     /* of a page of keys */
 #define MANY_REQUESTS 8u      /* a client with so many requests in progress leaves ... */
 #define OTHERS_SHARE 4u       /* ... a fourth of the budget to others */
-#define GIANT_BYTES (LIMIT_GATHERED_BYTES / 4)
+
+static uint64_t s_giant_bytes (const coordinator_t *self)
+{
+    return memory_share (self->memory_bytes, LIMIT_GATHERED_BYTES) / 4;
+}
 
 static uint64_t s_expected (const coordinator_t *self, const operation_t *operation)
 {
@@ -27,7 +33,7 @@ bool memory_budget_admits (const coordinator_t *self, operation_t *operation, co
 {
     operation->kept = event->frame.size;
     operation->expected = event->frame.size + s_expected (self, operation);
-    uint64_t most = LIMIT_IN_FLIGHT_BYTES;
+    uint64_t most = memory_share (self->memory_bytes, LIMIT_IN_FLIGHT_BYTES);
     if (event->asked >= MANY_REQUESTS)
         most -= most / OTHERS_SHARE;
     return self->bytes == 0 || self->bytes + operation->expected <= most;
@@ -37,12 +43,12 @@ bool memory_budget_admits (const coordinator_t *self, operation_t *operation, co
 static void s_charge (coordinator_t *self, operation_t *operation)
 {
     uint64_t bytes = operation->kept > operation->expected ? operation->kept : operation->expected;
-    bool giant = operation->kept > GIANT_BYTES;
+    bool giant = operation->kept > s_giant_bytes (self);
     self->giants += giant;
     self->giants -= operation->giant;
     operation->giant = giant;
-    if (bytes > GIANT_BYTES)
-        bytes = GIANT_BYTES;
+    if (bytes > s_giant_bytes (self))
+        bytes = s_giant_bytes (self);
     self->bytes += bytes - operation->bytes; /* the difference may be negative */
     operation->bytes = bytes;
 }
@@ -59,11 +65,11 @@ bool memory_budget_has_room (coordinator_t *self, operation_t *operation, uint64
     self->usual_bytes += (usual + USUAL_SHARE - 1) / USUAL_SHARE;
     self->usual_bytes -= self->usual_bytes / USUAL_SHARE;
     uint64_t kept = operation->kept + bytes;
-    bool giant = kept > GIANT_BYTES;
-    uint64_t charge = giant ? GIANT_BYTES : kept;
+    bool giant = kept > s_giant_bytes (self);
+    uint64_t charge = giant ? s_giant_bytes (self) : kept;
     uint64_t more = charge > operation->bytes ? charge - operation->bytes : 0;
     bool only = !giant || operation->giant || self->giants == 0;
-    if (only && self->bytes + more <= LIMIT_GATHERED_BYTES)
+    if (only && self->bytes + more <= memory_share (self->memory_bytes, LIMIT_GATHERED_BYTES))
         return true;
     operation->starved = true;
     return false;
@@ -103,6 +109,6 @@ void memory_budget_drop (coordinator_t *self, operation_t *operation, bytes_t *p
 
 bool memory_budget_is_half_full (const coordinator_t *self)
 {
-    return self->bytes > LIMIT_IN_FLIGHT_BYTES / 2 ||
+    return self->bytes > memory_share (self->memory_bytes, LIMIT_IN_FLIGHT_BYTES) / 2 ||
            self->used > self->settings.in_flight_count / 2;
 }

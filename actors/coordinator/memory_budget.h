@@ -8,6 +8,8 @@
  *  LIMIT_GATHERED_BYTES bounds the states in memory if many are larger than expected: a request
  *  without space for a state ends as `overloaded` too. One request at a time may hold more than a
  *  fourth of that limit. It is charged for the fourth only, so that others go on.
+ *
+ *  Both limits are smaller in a node with little memory (core/memory_share.h).
  */
 #ifndef CARTWHEEL_MEMORY_BUDGET_H
 #define CARTWHEEL_MEMORY_BUDGET_H

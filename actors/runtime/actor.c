@@ -422,6 +422,7 @@ static int s_shell_init (shell_t *self, const actor_options_t *options, zsock_t 
         .curve = options->curve,
         .resolver = options->resolver,
         .eager = options->eager,
+        .memory_bytes = options->setup->memory_bytes,
         .drops = &self->drops,
     };
     self->transport = transport_new (&transport_options, why);

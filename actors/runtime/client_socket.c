@@ -33,7 +33,7 @@ client_socket_t *client_socket_new (listen_t listen, uint64_t value_bytes, drop_
     self->handle = zsock_resolve (self->socket);
     self->drops = drops;
     self->guarded = listen.curve != NULL;
-    self->clients = clients_new ();
+    self->clients = clients_new (socket_share (listen, LIMIT_REPLIES_BYTES));
     uint64_t least = value_bytes + 1024 * 1024;
     socket_limit (self->socket, listen.curve, 2 * value_bytes > least ? 2 * value_bytes : least,
                   LIMIT_CLIENT_FRAMES);

@@ -23,10 +23,10 @@ struct clients {
     size_t count;
 };
 
-clients_t *clients_new (void)
+clients_t *clients_new (uint64_t replies_bytes)
 {
     clients_t *self = memory_new (1, sizeof *self);
-    self->whole = send_window_new (NULL, LIMIT_REPLIES_BYTES);
+    self->whole = send_window_new (NULL, replies_bytes);
     self->capacity = CAPACITY_LEAST;
     self->chains = memory_new (self->capacity, sizeof *self->chains);
     return self;

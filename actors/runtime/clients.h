@@ -16,7 +16,8 @@ typedef struct {
 
 typedef struct clients clients_t;
 
-clients_t *clients_new (void);
+/*  `replies_bytes` bounds the unsent replies of all clients. */
+clients_t *clients_new (uint64_t replies_bytes);
 void clients_destroy (clients_t **self_p);
 
 /*  The client with this routing id; a new one if it is not known. Valid until the next call. */

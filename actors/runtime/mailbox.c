@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdatomic.h>
 
+#include "core/memory_share.h"
 #include "messages/control.h"
 #include "messages/memory.h"
 #include "tsan.h"
@@ -198,12 +199,19 @@ struct outbox {
     void *socket;
     void *handle;
     load_t *load;
+    uint64_t most_bytes;
     batch_t *batch; /* open; NULL when nothing was added */
 };
 
 outbox_t *outbox_new (const prefix_t *prefix, role_id_t role)
 {
+    return outbox_new_within (prefix, role, 0);
+}
+
+outbox_t *outbox_new_within (const prefix_t *prefix, role_id_t role, uint64_t memory_bytes)
+{
     outbox_t *self = memory_new (1, sizeof *self);
+    self->most_bytes = memory_share (memory_bytes, LIMIT_MAILBOX_BYTES);
     self->load = s_load_new ();
     self->socket = socket_new (ZMQ_PUSH);
     zsock_set_sndhwm (self->socket, 0);
@@ -236,7 +244,7 @@ static bool s_has_room (const outbox_t *self, uint64_t values)
     if (frames >= LIMIT_MAILBOX_FRAMES)
         return false;
     uint64_t bytes = atomic_load_explicit (&self->load->bytes, memory_order_relaxed);
-    uint64_t most = LIMIT_MAILBOX_BYTES;
+    uint64_t most = self->most_bytes;
     return bytes < (values > 0 ? most : most + most / LIGHT_SHARE);
 }
 

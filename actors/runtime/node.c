@@ -4,6 +4,7 @@
 #include "messages/memory.h"
 #include "store/copy_on_write.h"
 #include "store/folder.h"
+#include "store/machine.h"
 #include "store/salvage.h"
 #include "actor.h"
 #include "unclean_stop.h"
@@ -143,6 +144,7 @@ static actor_t *s_start (node_t *self, const roles_row_t *row, char *why)
     const helper_setup_t setup = {
         .setup = {.settings = &self->config->settings,
                   .store = row->store ? self->store : NULL,
+                  .memory_bytes = self->limits.memory_bytes,
                   .rng = host_rng (),
                   .nonce = self->nonce,
                   .version = self->version,
@@ -229,6 +231,7 @@ node_t *node_new (const config_t *config, const char *version, char *why)
     self->version = version;
     self->lock = -1;
     self->limits = CONNECTION_LIMITS_NONE;
+    self->limits.memory_bytes = machine_memory (NULL).limit_bytes;
     self->resolver = resolver_new ();
     log_init (&self->log, config->settings.name, config->level);
     bool good = s_take_folder (self, why) == 0;

@@ -3,8 +3,10 @@
 
 #include <inttypes.h>
 
+#include "core/memory_share.h"
 #include "messages/memory.h"
 #include "store/file_limit.h"
+#include "connection_limit.h"
 #include "host.h"
 
 /*  The connection to a silent peer, such as a machine without power, is closed after this time. */
@@ -86,8 +88,17 @@ static int s_bind (void *self, const char *setting, const char *endpoint, char *
     return -1;
 }
 
+uint64_t socket_share (listen_t listen, uint32_t bound)
+{
+    return memory_share (listen.limits ? listen.limits->memory_bytes : 0, bound);
+}
+
 int socket_bind (void *self, listen_t listen, char *why)
 {
+    uint32_t frames_in = (uint32_t) zsock_rcvhwm (self);
+    uint64_t fitting = socket_share (listen, frames_in);
+    if (frames_in > FRAMES_LEAST)
+        zsock_set_rcvhwm (self, (int) (fitting > FRAMES_LEAST ? fitting : FRAMES_LEAST));
     if (listen.curve)
         s_require_curve (self, listen);
     if (s_bind (self, listen.setting, listen.endpoint, why) != 0)

@@ -35,6 +35,9 @@ void *socket_open (const curve_t *curve, int type);
 void *socket_try (const curve_t *curve, int type);
 void socket_close (void **self_p);
 
+/*  A bound of this socket, fitted to its node's memory (core/memory_share.h). */
+uint64_t socket_share (listen_t listen, uint32_t bound);
+
 /*  With CURVE, `setting` is the ZAP domain. 0, or -1 with a sentence in `why`
  *  (LIMIT_SENTENCE_BYTES). */
 int socket_bind (void *self, listen_t listen, char *why);

@@ -2,6 +2,7 @@
 #include "transport.h"
 
 #include "core/capabilities.h"
+#include "core/memory_share.h"
 #include "messages/memory.h"
 #include "contacts.h"
 #include "host.h"
@@ -81,8 +82,7 @@ static int s_open_router (transport_t *self, const transport_options_t *options,
     socket_limit (router, options->peers.curve, s_message_bytes (options->role),
                   s_frames (options->role));
     zsock_set_router_mandatory (router, 1); /* else a message without a route counts as sent */
-    zsock_set_router_handover (router,
-                               1); /* a peer that reconnects before we notice keeps its id */
+    zsock_set_router_handover (router, 1);  /* a peer that reconnects unnoticed keeps its id */
     self->router = router;
     self->limit = connection_limit_new (router, CONNECTION_LIMIT_PEERS, options->peers);
     return socket_bind (router, options->peers, why);
@@ -95,7 +95,7 @@ transport_t *transport_new (const transport_options_t *options, char *why)
     self->options = *options;
     buffer_init (&self->buffer, s_frame_bytes (options->role));
     self->inbox = inbox_new (options->prefix, options->role);
-    self->whole = send_window_new (NULL, LIMIT_PEERS_BYTES);
+    self->whole = send_window_new (NULL, memory_share (options->memory_bytes, LIMIT_PEERS_BYTES));
     if (options->role != ROLE_GOSSIP)
         self->fragments = fragments_new (LIMIT_REASSEMBLY_BYTES);
     self->dealers = peer_sockets_new ((peer_sockets_options_t){
@@ -201,7 +201,8 @@ void transport_trust (transport_t *self, const allowed_keys_t *allowed_keys)
 static void s_send_here (transport_t *self, role_id_t role, message_t **message_p)
 {
     if (!self->outboxes[role])
-        self->outboxes[role] = outbox_new (self->options.prefix, role);
+        self->outboxes[role] =
+            outbox_new_within (self->options.prefix, role, self->options.memory_bytes);
     size_t lost = outbox_add (self->outboxes[role], message_p);
     drop_counters_add (self->options.drops, DROP_MAILBOX, lost, role_name (role));
 }

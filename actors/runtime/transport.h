@@ -31,6 +31,7 @@ typedef struct {
      * connections are opened on demand instead, and closed when they are idle. */
     bool eager;
     drop_counters_t *drops; /* the caller's; must outlive the transport */
+    uint64_t memory_bytes;  /* as in setup_t */
 } transport_options_t;
 
 typedef struct transport transport_t;

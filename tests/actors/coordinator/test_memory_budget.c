@@ -66,6 +66,20 @@ Test (memory_budget, gets_are_refused_by_the_size_that_is_usual)
     rig_close (&rig);
 }
 
+Test (memory_budget, a_node_with_little_memory_refuses_sooner)
+{
+    rig_t rig;
+    s_open (&rig, 2);
+    coordinator_t *core = (coordinator_t *) s_core (&rig);
+    core->memory_bytes = 240 * MB;
+    core->usual_bytes = MB;
+    uint64_t number, begun = 0;
+    while (s_begin (&rig, &number))
+        begun++;
+    cr_assert_eq (begun, 9, "20 MB, for two states and a request each");
+    rig_close (&rig);
+}
+
 Test (memory_budget, what_is_gathered_is_bounded_whatever_was_expected)
 {
     rig_t rig;

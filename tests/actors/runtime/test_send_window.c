@@ -155,7 +155,7 @@ static bytes_t s_name (char *text, unsigned number)
 Test (send_window, clients_who_have_read_all_are_forgotten)
 {
     pair_t pair = s_pair ("inproc://window-clients");
-    clients_t *clients = clients_new ();
+    clients_t *clients = clients_new (LIMIT_REPLIES_BYTES);
     char text[NAME_BYTES];
     client_t *deaf = clients_get (clients, bytes_text ("deaf"));
     send_window_send (deaf->window, zsock_resolve (pair.from), bytes_text ("reply"));
@@ -178,7 +178,7 @@ Test (send_window, clients_who_have_read_all_are_forgotten)
 Test (send_window, there_are_as_many_as_hold_something)
 {
     pair_t pair = s_pair ("inproc://window-many");
-    clients_t *clients = clients_new ();
+    clients_t *clients = clients_new (LIMIT_REPLIES_BYTES);
     char text[NAME_BYTES];
     for (unsigned i = 0; i < 1000; i++)
         send_window_send (clients_get (clients, s_name (text, i))->window,
