@@ -109,6 +109,7 @@ typedef struct {
     uint32_t add;        /* its number in counter_clients_t, plus one; 0: none */
     status_t expects;    /* the status for a deliberately wrong request; else STATUS_OK */
     bool nameless;       /* the id cannot be read, so the reply has none */
+    bool bad_disk;       /* excuses_bad_disk held when it was sent */
     bool late_mistake;   /* only a node with a ring can detect the mistake */
     uint8_t r;
     bool strict;

@@ -408,6 +408,7 @@ struct sim {
     uint64_t changed_us;     /* when a node or a link last failed, or a node started */
     uint64_t full_us;        /* when a replica last ran with a full disk */
     uint64_t broken_us;      /* likewise, with a broken one */
+    bool copy_kept;          /* an older copy was rebuilt in place, with its records */
     uint64_t misled_us;      /* a node last served a request by a time that was ahead */
     uint64_t wrong_clock_us; /* when an actor last ran with a wrong clock */
     /* By partition * n + slot: the least version which shows that the slot's loss was noticed. */

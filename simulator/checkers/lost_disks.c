@@ -175,6 +175,7 @@ void lost_disks_settle (sim_t *sim)
         return;
     inventory_t *inventories[SIM_NODES] = {0};
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
+        sim->copy_kept |= sim->nodes[i].restored;
         sim->nodes[i].lost = sim->nodes[i].restored = false;
         inventories[i] = inventory_new (sim, &sim->nodes[i]);
     }

@@ -177,8 +177,9 @@ static void s_judge_status (sim_t *sim, uint32_t index, status_t status)
     if (attempt->late && (status == STATUS_OK || status == STATUS_UNKNOWN))
         sim_fail (sim, "late-write", "attempt %u, a %s, was read after its time and answered %s",
                   index + 1, op, status_name (status));
-    if (status == STATUS_INTERNAL ? !excuses_bad_disk (sim, attempt->key, attempt->sent_us)
-                                  : !(s_permitted (sim, attempt) >> status & 1))
+    if (status == STATUS_INTERNAL
+            ? !attempt->bad_disk && !excuses_bad_disk (sim, attempt->key, attempt->sent_us)
+            : !(s_permitted (sim, attempt) >> status & 1))
         sim_fail (sim, "contract", "attempt %u, a %s, was answered %s", index + 1, op,
                   status_name (status));
     unsigned failures =
