@@ -12,6 +12,8 @@ libclient_a_SOURCES = \
 	%D%/counter.c %D%/counter.h \
 	%D%/curve.c %D%/curve.h \
 	%D%/data.c %D%/data.h \
+	%D%/detour.c %D%/detour.h \
+	%D%/directory.c %D%/directory.h \
 	%D%/dispatch.c %D%/dispatch.h \
 	%D%/dispatcher.c %D%/dispatcher.h \
 	%D%/envelope.c %D%/envelope.h \
@@ -43,6 +45,7 @@ EXTRA_DIST += \
 	%D%/node/certificate.js \
 	%D%/node/cluster.js \
 	%D%/node/curve.js \
+	%D%/node/discovery.js \
 	%D%/node/error.js \
 	%D%/node/examples/best_seller.js \
 	%D%/node/examples/cart.js \
@@ -70,10 +73,12 @@ EXTRA_DIST += \
 	%D%/python/cartwheel/certificate.py \
 	%D%/python/cartwheel/client.py \
 	%D%/python/cartwheel/cluster.py \
+	%D%/python/cartwheel/discovery.py \
 	%D%/python/cartwheel/engine.py \
 	%D%/python/cartwheel/fields.py \
 	%D%/python/cartwheel/link.py \
 	%D%/python/cartwheel/many.py \
+	%D%/python/cartwheel/names.py \
 	%D%/python/cartwheel/nodes.py \
 	%D%/python/cartwheel/py.typed \
 	%D%/python/cartwheel/ring.py \
@@ -100,7 +105,7 @@ lib_LTLIBRARIES = libcartwheel.la
 libcartwheel_la_SOURCES = $(libclient_a_SOURCES) $(libresolver_a_SOURCES) $(libmessages_a_SOURCES)
 libcartwheel_la_CFLAGS = $(AM_CFLAGS)
 libcartwheel_la_LIBADD = $(SODIUM_LIBS) $(MSGPACK_LIBS) $(XXHASH_LIBS)
-libcartwheel_la_LDFLAGS = -pthread $(INSTRUMENT) -version-info 2:1:2 -export-symbols-regex '^cw_'
+libcartwheel_la_LDFLAGS = -pthread $(INSTRUMENT) -version-info 3:0:3 -export-symbols-regex '^cw_'
 
 # What a program that uses the library is built with: pkg-config's file, and its manual page under
 # the name of each function.

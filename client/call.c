@@ -13,6 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "detour.h"
 #include "homes.h"
 #include "value_limit.h"
 #include "envelope.h"
@@ -74,8 +75,10 @@ uint64_t call_deadline_ms (const cw_client_t *client, int timeout_ms)
 void call_begin (cw_client_t *client)
 {
     pid_t process = process_id ();
-    if (process == client->process)
+    if (process == client->process) {
+        detour_catch_up (client);
         return;
+    }
     client->process = process;
     ticket_cache_free (client);
     for (size_t i = 0; i < client->count; i++)
@@ -113,7 +116,7 @@ static link_outcome_t s_try (cw_client_t *client, call_t *call, plan_t *plan)
         connect_ms = now_ms + most_ms;
     if (homes_open (client, plan->node, now_ms))
         return LINK_UNSENT;
-    if (link_wait_connected (link, connect_ms))
+    if (detour_wait (client, link, &call->request, connect_ms))
         return LINK_UNSENT;
     if (call->write && client->greets && greeting_is_due (link) &&
         !greeting_exchange (client, link, until_ms)) {
@@ -266,12 +269,16 @@ static bool s_was_held (const plan_t *plan)
 static bool s_answered (cw_client_t *client, call_t *call, plan_t *plan,
                         bool (*check) (const void *reply))
 {
+    link_t *link = &client->links[plan->node];
+    bool roams = detour_suits (client, &call->request);
     plan->status = call_read (call, plan->message, check);
     if (call->clock_ms > 0)
-        link_set_clock (&client->links[plan->node], call->clock_ms, plan->sent_ms);
+        link_set_clock (link, call->clock_ms, plan->sent_ms);
     if (plan->status == CW_OK || plan->status == CW_NOT_FOUND) {
         node_order_served (client, plan->node, call->region);
         homes_served (client, plan->node, call->write, plan->took_us);
+        if (roams)
+            detour_tend (client, link, true, plan->sent_ms);
         return true;
     }
     bytes_clear (&call->frame);
@@ -287,6 +294,7 @@ static bool s_answered (cw_client_t *client, call_t *call, plan_t *plan,
     /* The limit allows a resend after `unknown`, and ends any loop. A time-out of a brief try does
      * not count, so that the node gets a try of full length. */
     plan->inconclusive +=
+        !(roams && detour_excuses (client, link, plan->status, plan->message)) &&
         !s_was_held (plan) &&
         (!plan->brief || (plan->status != CW_TIMEOUT && plan->status != CW_UNKNOWN));
     if (call->write && in_doubt && plan->unanswered++ == 0)

@@ -36,6 +36,10 @@ struct cw_client {
     struct homes *homes;     /* state of direct routing; NULL: it is off */
     bool greets;             /* also the first write on a connection has `until` (greeting.h) */
     cw_quorum_t quorum;
+    bool discovers; /* see detour.h */
+    bool gateway;   /* it borrows the directory, learns at once, and asks nothing about one node */
+    struct directory *directory;
+    uint64_t learn_ms; /* when to ask for the members again */
     int timeout_ms;
     uint64_t id; /* of the last try; starts at a random number */
     cw_traffic_t traffic;

@@ -139,6 +139,12 @@ cw_client_t *cw_open (int timeout_ms, char *why, size_t size);
  *  requests. */
 void cw_set_direct (cw_client_t *self, bool direct);
 
+/*  Turns discovery on or off. It is on, unless $CARTWHEEL_DISCOVERY is `off`. With it, the client
+ *  learns the cluster's members after its first request about a key. While all nodes of cw_new
+ *  fail, such requests go to a member that has shown the same cluster id. Calls about a node, such
+ *  as cw_status, cw_leave and cw_backup, never do. Direct routing replaces discovery. */
+void cw_set_discovery (cw_client_t *self, bool discovery);
+
 /*  In a cluster with regions, the regions in which a request needs its r or w replicas. */
 typedef enum {
     CW_QUORUM_LOCAL, /* that of the node which serves it; the default */

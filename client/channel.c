@@ -1,6 +1,7 @@
 /*  channel.c - see channel.h. */
 #include "channel.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <netdb.h>
@@ -44,7 +45,8 @@ struct channel {
     size_t addresses;     /* number of the host's known addresses */
     int fd;               /* -1: none */
     bool connecting;
-    bool blocks; /* recv can wait, for RECEIVE_MS */
+    bool refused; /* the last attempt has found the only address closed */
+    bool blocks;  /* recv can wait, for RECEIVE_MS */
     uint64_t number;
     uint64_t again_ms; /* earliest time of the next attempt */
     uint64_t until_ms; /* deadline of the current attempt */
@@ -142,6 +144,20 @@ void channel_close (channel_t *self, const char *why)
         self->pause_ms *= 2;
 }
 
+void channel_redirect (channel_t **self_p, const char *endpoint)
+{
+    uint64_t number = (*self_p)->number;
+    channel_destroy (self_p);
+    *self_p = channel_new (endpoint);
+    assert (*self_p);
+    (*self_p)->number = number;
+}
+
+bool channel_is_refused (const channel_t *self)
+{
+    return self->refused;
+}
+
 void channel_reset_backoff (channel_t *self)
 {
     self->pause_ms = PAUSE_MS;
@@ -180,9 +196,10 @@ static const char *s_explain (int error)
 }
 
 /*  Moves to the next address. After the last, starts over with a longer time-out. */
-static void s_next_address (channel_t *self, const char *why)
+static void s_next_address (channel_t *self, int error)
 {
-    channel_close (self, why);
+    channel_close (self, s_explain (error));
+    self->refused = error == ECONNREFUSED && self->addresses == 1;
     if (++self->next % self->addresses != 0) {
         self->again_ms = 0;
         return;
@@ -228,12 +245,13 @@ static void s_connect (channel_t *self, uint64_t now_ms)
     s_set (fd, IPPROTO_TCP, TCP_KEEPCNT, PROBES);
     self->fd = fd;
     self->number++;
+    self->refused = false;
     self->until_ms = now_ms + self->try_ms;
     self->connecting = connect (fd, (const struct sockaddr *) &address, sizeof address) != 0;
     if (!self->connecting)
         s_established (self);
     else if (errno != EINPROGRESS && errno != EINTR)
-        s_next_address (self, s_explain (errno));
+        s_next_address (self, errno);
 }
 
 /*  Checks whether the pending connection is established. */
@@ -244,9 +262,9 @@ static void s_check_connected (channel_t *self, uint64_t now_ms)
     socklen_t size = sizeof error;
     if (poll (&item, 1, 0) <= 0) {
         if (now_ms >= self->until_ms)
-            s_next_address (self, s_explain (ETIMEDOUT));
+            s_next_address (self, ETIMEDOUT);
     } else if (getsockopt (self->fd, SOL_SOCKET, SO_ERROR, &error, &size) != 0 || error != 0)
-        s_next_address (self, s_explain (error));
+        s_next_address (self, error);
     else
         s_established (self);
 }

@@ -16,6 +16,10 @@ typedef struct channel channel_t;
 /*  Returns NULL with EINVAL unless the endpoint is tcp://HOST:PORT. Connects on first use. */
 channel_t *channel_new (const char *endpoint);
 void channel_destroy (channel_t **self_p);
+/*  Replaces the channel by one to a valid endpoint. The numbers of its connections go on. */
+void channel_redirect (channel_t **self_p, const char *endpoint);
+/*  Whether the last attempt has found that nothing listens there. */
+bool channel_is_refused (const channel_t *self);
 
 /*  Advances connecting. Returns whether the channel is connected. */
 bool channel_open (channel_t *self);

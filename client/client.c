@@ -8,6 +8,7 @@
 #include <sodium.h>
 #include <sys/random.h>
 
+#include "directory.h"
 #include "homes.h"
 #include "ticket_cache.h"
 #include "messages/memory.h"
@@ -82,6 +83,9 @@ static cw_client_t *s_new (const char *endpoints, int timeout_ms, const cw_certi
     self->process = process_id ();
     self->timeout_ms = timeout_ms;
     s_random (&self->id, sizeof self->id);
+    const char *discovery = getenv ("CARTWHEEL_DISCOVERY");
+    self->discovers = !discovery || strcmp (discovery, "off") != 0;
+    self->directory = directory_new ();
     if (own) {
         self->own = memory_new (1, sizeof *own);
         *self->own = *own;
@@ -125,6 +129,8 @@ void cw_destroy (cw_client_t **self_p)
     if (!self)
         return;
     homes_destroy (&self->homes);
+    if (!self->gateway)
+        directory_destroy (&self->directory);
     ticket_cache_free (self);
     free (self->doubts);
     for (size_t i = 0; i < self->count; i++)
@@ -137,9 +143,26 @@ void cw_destroy (cw_client_t **self_p)
     *self_p = NULL;
 }
 
+static void s_end_detours (cw_client_t *self)
+{
+    for (size_t i = 0; i < self->given; i++)
+        if (self->links[i].detour.away) {
+            link_close (&self->links[i]);
+            link_open (&self->links[i]); /* cannot fail: the endpoint was accepted earlier */
+        }
+}
+
+void cw_set_discovery (cw_client_t *self, bool discovery)
+{
+    assert (self);
+    self->discovers = discovery;
+    s_end_detours (self);
+}
+
 void cw_set_direct (cw_client_t *self, bool direct)
 {
     assert (self);
+    s_end_detours (self);
     if (direct && !self->homes)
         self->homes = homes_new ();
     if (direct)

@@ -6,6 +6,11 @@
 
 #include "messages/memory.h"
 
+bool dispatch_restores (const request_t *request)
+{
+    return bytes_equal (request->op, bytes_text ("restore"));
+}
+
 void dispatch_refuse (dispatch_t *job, cw_status_t status, const char *message)
 {
     job->status = status;

@@ -31,6 +31,9 @@ typedef struct dispatch {
     bool repeats;  /* this try goes to the node of the last one, which knows the put_id */
 } dispatch_t;
 
+/*  Whether the request is a `restore`: a write without a put_id or a ticket. */
+bool dispatch_restores (const request_t *request);
+
 /*  Records a failure as the job's latest. `message` is copied, and may be empty. */
 void dispatch_refuse (dispatch_t *job, cw_status_t status, const char *message);
 

@@ -14,6 +14,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "detour.h"
 #include "envelope.h"
 #include "greeting.h"
 #include "messages/memory.h"
@@ -153,11 +154,6 @@ static queue_t *s_plan (dispatcher_t *self, dispatch_t *job, bool in_doubt, bool
 
 /* ---- sending ---- */
 
-static bool s_is (const request_t *request, const char *op)
-{
-    return bytes_equal (request->op, bytes_text (op));
-}
-
 /*  Builds the job's request in self->prepared. */
 static request_t *s_prepare (dispatcher_t *self, dispatch_t *job)
 {
@@ -165,7 +161,7 @@ static request_t *s_prepare (dispatcher_t *self, dispatch_t *job)
     self->options.prepare (self->options.argument, job, &self->prepared);
     ticket_holder_prepare (&job->holder, self->client, &self->prepared);
     job->write = HAS (request, request, put_id) || HAS (request, request, ticket) ||
-                 s_is (request, "restore");
+                 dispatch_restores (request);
     return request;
 }
 
@@ -176,9 +172,9 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
     link_t *link = &self->client->links[job->link];
     lane_t *lane = &self->lanes[job->link];
     if (lane->number == 0 || lane->number != link_number (link) ||
-        (link_pollfd (link).events & POLLOUT))
+        (link_pollfd (link).events & POLLOUT) || !detour_tend (self->client, link, true, now_ms))
         return false;
-    bool restores = job->write && s_is (request, "restore");
+    bool restores = job->write && dispatch_restores (request);
     bool large = value_limit_bytes (request) >= VALUE_LIMIT_LEAST_BYTES;
     if (restores || large ? !greeting_is_answered (link)
                           : job->write && self->client->greets && greeting_is_due (link)) {
@@ -342,7 +338,8 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
         /* A node that took most of the try is slow or starting, and is asked again. */
         bool slow = 2 * now_ms > job->began_ms + job->until_ms;
         bool in_doubt = job->write && job->status == CW_UNKNOWN;
-        job->refusals += !slow && (!in_doubt || job->repeats); /* a repeat counts for both tries */
+        bool counts = !detour_excuses (self->client, link, job->status, job->message) && !slow;
+        job->refusals += counts && (!in_doubt || job->repeats); /* a repeat counts for both */
         /* Only `internal` from every node ends a job that persists: its key is damaged. */
         if (self->options.persists && job->status != CW_INTERNAL)
             job->refusals = 0;
@@ -427,10 +424,13 @@ static void s_tend (dispatcher_t *self, lane_t *lane, link_t *link)
         ticket_cache_free (self->client);
         s_expire (self, lane, &lane->flying, true);
     }
-    bool wanted = self->options.connections || !TAILQ_EMPTY (&lane->held);
-    if ((wanted || link_pollfd (link).fd >= 0) && !link_connected (link) && self->pending > 0)
+    bool wanted = self->options.connections || !TAILQ_EMPTY (&lane->held) ||
+                  link_pollfd (link).fd >= 0 ||
+                  (self->client->gateway && self->client->learn_ms == 0);
+    lane->number = wanted && link_connected (link) ? link_number (link) : 0;
+    if (wanted && !detour_tend (self->client, link, lane->flying_count > 0, self->pass_ms) &&
+        self->pending > 0)
         self->look_ms = MIN (self->look_ms, self->pass_ms + CONNECT_LOOK_MS);
-    lane->number = link_number (link);
     for (dispatch_t *job; (job = TAILQ_FIRST (&lane->held));) {
         uint64_t now_ms = clock_now_ms ();
         if (now_ms >= s_deadline (self, job) || !s_send (self, job, s_prepare (self, job), now_ms))
@@ -565,7 +565,7 @@ dispatcher_t *dispatcher_new (cw_client_t *client, const dispatcher_options_t *o
     self->answer_bytes = ANSWER_BYTES;
     self->pause_ms = PAUSE_MS;
     self->expiry_ms = self->resume_ms = UINT64_MAX;
-    self->look_ms = options->connections ? 0 : UINT64_MAX;
+    self->look_ms = options->connections || client->gateway ? 0 : UINT64_MAX;
     buffer_init (&self->buffer, LIMIT_PEER_FRAME_BYTES);
     TAILQ_INIT (&self->ready);
     TAILQ_INIT (&self->paused);

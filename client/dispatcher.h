@@ -49,7 +49,7 @@ typedef struct {
     data_request_t *decoded;
 } dispatch_outcome_t;
 
-/*  Borrows the client, which makes no other calls meanwhile. Only the nodes of cw_new are used. */
+/*  Borrows the client, which makes no other calls meanwhile. Only the links of cw_new are used. */
 dispatcher_t *dispatcher_new (cw_client_t *client, const dispatcher_options_t *options);
 /*  No job may be pending. */
 void dispatcher_destroy (dispatcher_t **self_p);

@@ -216,16 +216,7 @@ void homes_ask (cw_client_t *client, size_t node, uint64_t now_ms)
     }
     if (self->asked || (now_ms < self->due_ms && !(self->doubted && now_ms >= self->early_due_ms)))
         return;
-    uint8_t id[LINK_ID_BYTES];
-    request_t request = {0};
-    buffer_t buffer;
-    GIVE (request, &request, op, bytes_text ("ring"));
-    envelope_id (client, &request, id);
-    buffer_init (&buffer, LIMIT_KEY_BYTES);
-    int rc = codec_encode (&request_schema, &request, &buffer) ||
-             link_ask (&client->links[node], buffer_view (&buffer), id);
-    buffer_clear (&buffer);
-    if (rc)
+    if (envelope_ask (client, &client->links[node], "ring"))
         return;
     self->asked = true;
     self->asked_link = node;

@@ -26,6 +26,7 @@ void link_close (link_t *self)
 {
     zmtp_destroy (&self->zmtp);
     self->silent = self->greeted = self->measured = self->timed = 0; /* connections count anew */
+    self->detour = (link_detour_t){0};
     self->asked = false;
     bytes_clear (&self->answer);
 }
@@ -45,7 +46,7 @@ int link_open (link_t *self)
 
 const char *link_failure (const link_t *self)
 {
-    return self->zmtp ? zmtp_failure (self->zmtp) : "";
+    return self->zmtp && !self->detour.away ? zmtp_failure (self->zmtp) : "";
 }
 
 struct pollfd link_pollfd (const link_t *self)
@@ -187,11 +188,17 @@ int link_ask (link_t *self, bytes_t request, const uint8_t id[LINK_ID_BYTES])
     return 0;
 }
 
+void link_look (link_t *self, uint64_t *late, uint64_t *refused)
+{
+    bytes_t none;
+    for (int i = 0; self->asked && i < LINK_LOOK_MESSAGES; i++)
+        if (s_receive (self, NULL, &none, late, refused) == RECEIVED_NOTHING)
+            break;
+}
+
 bool link_answer (link_t *self, bytes_t *frame, uint64_t *late, uint64_t *refused)
 {
-    for (int i = 0; self->asked && i < LINK_LOOK_MESSAGES; i++)
-        if (s_receive (self, NULL, frame, late, refused) == RECEIVED_NOTHING)
-            break;
+    link_look (self, late, refused);
     if (!self->answer.data)
         return false;
     *frame = bytes_take (&self->answer);

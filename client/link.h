@@ -14,6 +14,20 @@
 /*  Size of an encoded request id: a MessagePack bin of 8 bytes, which nodes repeat unchanged. */
 #define LINK_ID_BYTES 10
 
+/*  A link's state in detour.c. */
+typedef struct {
+    bool away;           /* it leads to a learned member */
+    uint64_t asked;      /* number of the connection that carried the last `status` */
+    uint64_t proven;     /* the same, once a member has named our cluster on it; else 0 */
+    uint64_t refused;    /* number of the connection whose node sends clients away; else 0 */
+    uint64_t since_ms;   /* when it began to connect to this address */
+    uint64_t looked_ms;  /* when it last tried to */
+    uint64_t connect_ms; /* the time for that, if it is more than the least */
+    uint64_t down_ms;    /* until then, the given node counts as failed */
+    size_t turn;         /* of the next member */
+    unsigned stays;      /* with members, since the given node last served */
+} link_detour_t;
+
 typedef struct {
     char *endpoint;
     const cw_certificate_t *own; /* with CURVE, the client's; else NULL */
@@ -45,6 +59,7 @@ typedef struct {
     uint64_t opened_ms;  /* when the link was opened */
     uint64_t took_us[2]; /* moving mean of read and write latency; 0: unknown */
     uint64_t took_ms[2]; /* when each was updated */
+    link_detour_t detour;
 } link_t;
 
 typedef enum {
@@ -95,6 +110,8 @@ uint64_t link_clock (const link_t *self, uint64_t time_ms);
 
 /*  Sends a background request, which replaces any earlier one. Returns -1 without a connection. */
 int link_ask (link_t *self, bytes_t request, const uint8_t id[LINK_ID_BYTES]);
+/*  Reads its reply into `answer`, if that has arrived. No other request may be in flight. */
+void link_look (link_t *self, uint64_t *late, uint64_t *refused);
 /*  Returns whether its reply has arrived, without waiting. If so, the caller owns `frame`. */
 bool link_answer (link_t *self, bytes_t *frame, uint64_t *late, uint64_t *refused);
 

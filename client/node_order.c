@@ -107,7 +107,9 @@ void node_order_served (cw_client_t *client, size_t node, bytes_t region)
     link_t *link = &client->links[node];
     link->avoided_until_ms = 0;
     link->failures = 0;
-    if (region.size > 0 && region.size < sizeof link->region) {
+    if (!link->detour.away)
+        link->detour = (link_detour_t){0};
+    if (!link->detour.away && region.size > 0 && region.size < sizeof link->region) {
         memcpy (link->region, region.data, region.size);
         link->region[region.size] = 0;
     }

@@ -86,6 +86,18 @@ void zmtp_destroy (zmtp_t **self_p)
     *self_p = NULL;
 }
 
+void zmtp_redirect (zmtp_t *self, const char *endpoint, const uint8_t *node)
+{
+    channel_redirect (&self->channel, endpoint);
+    memcpy (self->node, node, CW_KEY_BYTES);
+    self->failure[0] = '\0';
+}
+
+bool zmtp_is_refused (const zmtp_t *self)
+{
+    return channel_is_refused (self->channel);
+}
+
 const char *zmtp_failure (const zmtp_t *self)
 {
     const char *failure = channel_failure (self->channel); /* it is newer */

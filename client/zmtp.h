@@ -28,6 +28,9 @@ zmtp_t *zmtp_new (const char *endpoint, const cw_certificate_t *own, const uint8
 /*  The same as a SUB. Frames are twice LIMIT_EVENT_BYTES at most. */
 zmtp_t *zmtp_new_sub (const char *endpoint, const cw_certificate_t *own, const uint8_t *node);
 void zmtp_destroy (zmtp_t **self_p);
+/*  As in channel.h. `node` is the key of the node there. */
+void zmtp_redirect (zmtp_t *self, const char *endpoint, const uint8_t *node);
+bool zmtp_is_refused (const zmtp_t *self);
 
 /*  Advances connecting. Returns whether messages can be sent. */
 bool zmtp_ready (zmtp_t *self);

@@ -71,7 +71,7 @@ static bool s_begin (coordinator_t *self, operation_t *operation, uint64_t now_u
 }
 
 /*  Why an operation that waits no longer cannot begin; NULL: it can. Gossip answers for changes of
- *  members, also outside a cluster. */
+ *  members, also outside a cluster. After "ask another", clients use members that they learned. */
 static const char *s_obstacle (const coordinator_t *self, const operation_t *operation,
                                uint64_t now_us)
 {

@@ -23,7 +23,7 @@ export function refuse (name, wanted, given) {
 const COMMON = ["timeout", "strict", "quorum", "explain"];
 /*  The options of each call, as in index.d.ts. Those of `ask` are fields, which the node checks. */
 const OPTIONS = {
-  Client: ["timeout", "direct", "certificate", "serverKeys", "logger"],
+  Client: ["timeout", "direct", "discovery", "certificate", "serverKeys", "logger"],
   get: ["field", "fields", "times", "newest", "bigint", "floor", "r", ...COMMON],
   put: ["context", "field", "ttl", "keepTtl", "putId", "w", ...COMMON],
   delete: ["field", "putId", "w", ...COMMON],
@@ -82,12 +82,12 @@ export function checkClientOptions (options, surplus) {
   if (logger && typeof logger.warn !== "function") throw new TypeError(`logger: an object with \`warn\`, not ${shown(logger)}`);
 }
 
-/*  The option `direct`. Text, as from process.env, means what it says. */
-export function directOf (given) {
+/*  The option `direct` or `discovery`. Text, as from process.env, means what it says. */
+export function switchOf (name, given) {
   if (typeof given !== "string") return Boolean(given);
   if (/^(true|yes|on|1)$/i.test(given)) return true;
   if (/^(false|no|off|0|)$/i.test(given)) return false;
-  throw new TypeError(`direct: true or false, not ${shown(given)}`);
+  throw new TypeError(`${name}: true or false, not ${shown(given)}`);
 }
 
 /*  Converts numeric text or a BigInt to a number. Returns anything else unchanged. */

@@ -207,12 +207,15 @@ export class Client {
    *  - `direct`: sends requests straight to a node that holds the key, which saves one hop. The
    *    client fetches the ring periodically, and connects to the endpoints that the nodes announce.
    *    Leave it off behind a load balancer or a firewall.
+   *  - `discovery`: learns the other members, and uses them for keys while all `endpoints` fail.
+   *    It is on, unless $CARTWHEEL_DISCOVERY is `off`.
    *  - `certificate`: for nodes with `security/curve`, the client's certificate file, with its
    *    secret key beside it. A node does not reply to an unknown client.
    *  - `serverKeys`: the nodes' public certificate files, one for each endpoint.
    *  - `logger`: an object such as `console`, which gets a warning for each failover. */
   constructor (endpoints?: string | string[], options?: {
-    timeout?: Numeric; direct?: boolean; certificate?: string; serverKeys?: string[]; logger?: { warn (sentence: string): void } | null;
+    timeout?: Numeric; direct?: boolean; discovery?: boolean; certificate?: string; serverKeys?: string[];
+    logger?: { warn (sentence: string): void } | null;
   });
 
   /** The current counters. */

@@ -6,8 +6,8 @@
  */
 import { createRequire } from "node:module";
 import {
-  addRequest, bytesOf, checkClientOptions, checkOptions, countTypeOf, deleteRequest, directOf,
-  expireRequest, getRequest, otherRequest, persistRequest, putRequest, ticketRequest, timeoutOf,
+  addRequest, bytesOf, checkClientOptions, checkOptions, countTypeOf, deleteRequest, expireRequest,
+  getRequest, otherRequest, persistRequest, putRequest, switchOf, ticketRequest, timeoutOf,
   ttlRequest, writeRequest,
 } from "./arguments.js";
 import { findCluster } from "./cluster.js";
@@ -116,7 +116,7 @@ class Call {
       asked.add(link);
       this.#nodes.traffic.resends += this.#sent;
       const request = this.#nextRequest();
-      const { reply, sent, silent, heldUp } = await link.exchange(request, Math.min(until, time + patience), until);
+      const { reply, sent, silent, heldUp } = await this.#nodes.discovery.exchange(link, request, Math.min(until, time + patience), until);
       if (typeof reply?.region === "string") link.region = reply.region;
       if (reply) this.#nodes.askRing(link);
       this.#sent ||= sent || silent;
@@ -234,6 +234,7 @@ export class Client {
   constructor (endpoints, options = {}, ...surplus) {
     checkClientOptions(options, surplus);
     const { timeout = TIMEOUT_MS, direct = false, logger } = options;
+    const discovery = switchOf("discovery", options.discovery ?? process.env.CARTWHEEL_DISCOVERY !== "off");
     let { certificate = null, serverKeys = [] } = options;
     const found = endpoints === undefined ? findCluster() : null;
     const given = found?.endpoints ?? [endpoints].flat();
@@ -246,7 +247,7 @@ export class Client {
     }
     const own = certificate && { publicKey: readPublic(certificate), secretKey: readSecret(certificate) };
     this.#timeout = timeoutOf(timeout);
-    this.#nodes = new Nodes(given, own, serverKeys.map(readPublic), directOf(direct), logger || null);
+    this.#nodes = new Nodes(given, own, serverKeys.map(readPublic), switchOf("direct", direct), discovery, logger || null);
   }
 
   get traffic () {

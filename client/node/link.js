@@ -38,6 +38,9 @@ export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 /*  Accepts only a single TCP address: a node must not name a Unix socket or a source. */
 export const isTcp = (endpoint) => typeof endpoint === "string" && /^tcp:\/\/[!-)+-.0-:<-~]+$/.test(endpoint);
 
+/*  The public key of a node in a reply, or null. */
+export const keyOf = (node) => (typeof node?.key === "string" && /^[!-~]{40}$/.test(node.key) ? node.key : null);
+
 const isRounded = (count) => Math.abs(count) > Number.MAX_SAFE_INTEGER;
 
 /*  If a count is too large for a number, reads the reply's counts again, the large ones as BigInt. */
@@ -80,6 +83,7 @@ export class Link {
   #sent = new Map(); // by id: { sentAt, until, bytes, resolve }
   #watching = null;
   #closed = false;
+  #heard = false;
   // Limit of requests in flight. A broken connection sets it to half of the requests lost, and each
   // reply adds one.
   #window = Infinity;
@@ -89,8 +93,12 @@ export class Link {
   // For the next add, by key. They end with the connection, because its node may have ended.
   #tickets = new Map();
 
-  /*  With CURVE, `own` has the client's keys, and `key` is the node's public key. */
-  constructor (endpoint, own = null, key = null) {
+  /*  With CURVE, `own` has the client's keys, and `key` is the node's public key. With `once`,
+   *  the first connection that brings a reply is the last: the next might reach another cluster. */
+  constructor (endpoint, own = null, key = null, once = false) {
+    this.once = once;
+    this.missedAt = Infinity; // since when calls have found it without a connection
+    this.refusesUntil = 0; // its node has sent a call away
     this.endpoint = endpoint;
     this.own = own;
     this.key = key;
@@ -113,6 +121,7 @@ export class Link {
    *  absent node. */
   async open () {
     if (this.#connection !== null || this.#resolving || this.#closed || now() < this.#dialAt) return;
+    if (this.once && this.#heard) return;
     this.openedAt ||= now();
     this.#resolving = true;
     try {
@@ -258,6 +267,8 @@ export class Link {
     if (Number.isInteger(reply.clock)) this.#aheadMs = reply.clock - request.sentAt;
     this.silent = false;
     this.failure = null;
+    this.missedAt = Infinity;
+    this.#heard = true;
     this.#failedDials = 0;
     this.#window++;
     request.resolve({ reply, sent: true });

@@ -6,7 +6,8 @@
  *  connection to a home.
  */
 import { createXXHash3 } from "hash-wasm";
-import { isTcp, Link, now } from "./link.js";
+import { Discovery } from "./discovery.js";
+import { isTcp, keyOf, Link, now } from "./link.js";
 
 const AVOID_MS = 500; // doubled by each further failure ...
 const DOUBLINGS = 5; // ... up to 16 s
@@ -39,7 +40,7 @@ export function readRing (reply) {
     homes.push([...new Set(entry.map((index) => endpoints[index]).filter((endpoint) => endpoint !== null))]);
   }
   // Maps each endpoint to the node's public key, if the cluster uses CURVE.
-  const keys = nodes.map((node) => (/^[!-~]{40}$/.test(node?.key) ? node.key : null));
+  const keys = nodes.map(keyOf);
   const known = endpoints.map((endpoint, index) => [endpoint, keys[index]]).filter(([endpoint]) => endpoint !== null);
   return { cluster, version, homes, endpoints: new Map(known) };
 }
@@ -68,9 +69,13 @@ export class Nodes {
   traffic = { requests: 0, resends: 0, failovers: 0 };
 
   /*  With CURVE, `own` has the client's keys, and `keys` has a public key for each endpoint. */
-  constructor (endpoints, own, keys, direct, logger) {
+  constructor (endpoints, own, keys, direct, discovery, logger) {
     this.#logger = logger;
     this.given = endpoints.map((endpoint, index) => new Link(endpoint, own, keys[index]));
+    this.discovery = new Discovery(this.given, discovery && !direct, (endpoint) => {
+      this.traffic.failovers++;
+      logger?.warn(`cartwheel: all given nodes fail; ${endpoint} serves`);
+    });
     this.own = own;
     this.others = new Map(); // links to the other nodes of the ring, by endpoint
     this.direct = direct;
@@ -92,6 +97,7 @@ export class Nodes {
 
   close () {
     this.closed = true;
+    this.discovery.close();
     for (const link of this.#all()) link.close();
   }
 

@@ -356,6 +356,8 @@ static json_t *s_connect (cw_client_t **client_p, const json_t *request)
     if (!*client_p)
         return json_pack ("{s:s}", "status", strerror (errno));
     cw_set_direct (*client_p, s_flag (request, "direct"));
+    if (json_object_get (request, "discovery"))
+        cw_set_discovery (*client_p, s_flag (request, "discovery"));
     return json_pack ("{s:s}", "status", "ok");
 }
 
@@ -368,6 +370,12 @@ static json_t *s_do (cw_client_t **client_p, const json_t *request)
         return json_pack ("{s:s}", "status", "there is no client; connect first");
     if (strcmp (what, "traffic") == 0)
         return s_traffic (*client_p);
+    if (strcmp (what, "ping") == 0) {
+        cw_reply_t reply = {0};
+        cw_status_t status = cw_ping (*client_p, &reply);
+        cw_reply_clear (&reply);
+        return json_pack ("{s:s}", "status", cw_status_name (status));
+    }
     uint64_t began_ms = s_now_ms ();
     json_t *answer = strcmp (what, "many") == 0    ? s_many (*client_p, request)
                      : strcmp (what, "value") == 0 ? s_value (*client_p, request)

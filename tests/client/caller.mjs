@@ -39,6 +39,7 @@ async function carryOut (request) {
     client?.close();
     client = new Client(request.endpoints ? request.endpoints.split(" ") : undefined, {
       timeout: request.timeout, direct: request.direct, certificate: request.certificate, serverKeys: request.server_keys,
+      discovery: request.discovery,
     });
     return { status: "ok" };
   }
@@ -54,6 +55,7 @@ async function carryOut (request) {
     const ends = await Promise.allSettled(request.calls.map((one) => call(client, one)));
     return { status: "ok", errors: ends.filter((end) => end.reason).map((end) => `${end.reason}`) };
   }
+  if (request.do === "ping") return { status: (await client.ask("ping")).status };
   if (request.do === "traffic") return { status: "ok", ...client.traffic };
   if (request.do === "keys") {
     const values = [];

@@ -86,8 +86,11 @@ async def run(kind):
                 if client is not None:
                     await finish(client.close())
                 client = kind(*request["endpoints"].split(), timeout=request["timeout"] / 1000, direct=request["direct"],
-                              certificate=request.get("certificate"), server_keys=request.get("server_keys", ()))
+                              certificate=request.get("certificate"), server_keys=request.get("server_keys", ()),
+                              discovery=request.get("discovery"))
                 found = {"status": "ok"}
+            elif request["do"] == "ping":
+                found = {"status": (await finish(client.ask("ping")))["status"]}
             elif request["do"] == "traffic":
                 found = {"status": "ok", **vars(client.traffic)}
             elif request["do"] == "keys":

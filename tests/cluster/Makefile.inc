@@ -22,6 +22,7 @@ cluster_tests = \
 	%D%/test_damage.py \
 	%D%/test_damaged_records.py \
 	%D%/test_direct.py \
+	%D%/test_discovery.py \
 	%D%/test_disk.py \
 	%D%/test_doc_client.py \
 	%D%/test_example_races.py \

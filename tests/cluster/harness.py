@@ -38,6 +38,8 @@ REPLY_SECONDS = 25
 TIMEOUT_MS = 10000
 PR_SET_PDEATHSIG = 1
 ABSENT = object()
+# A test that names a node or a proxy means that one. test_discovery.py has the clients' default.
+os.environ.setdefault("CARTWHEEL_DISCOVERY", "off")
 
 count = {"checks": 0}
 nodes = []  # all that were made, for the logs of those that a failed test used

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/directory.h"
 #include "command.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
@@ -334,6 +335,8 @@ int options_resolve (options_t *self)
     self->w = options_number (self, "--w");
     self->strict = options_given (self, "--strict");
     self->json = options_given (self, "--json");
+    if (s_find (self->command, "--no-discovery") && !options_given (self, "--no-discovery"))
+        self->directory = directory_new ();
     const char *value;
     for (size_t i = 0; (value = options_nth (self, "--node", i)); i++)
         s_add_node (self, value);
@@ -353,6 +356,7 @@ int options_resolve (options_t *self)
 void options_clear (options_t *self)
 {
     free (self->arguments);
+    directory_destroy (&self->directory);
     free (self->given);
     free (self->endpoints);
     free (self->certificate);

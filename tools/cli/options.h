@@ -28,6 +28,12 @@ typedef struct {
     bool once;   /* it selects something, so a second value is refused; else the last one counts */
 } option_t;
 
+/*  A command with this row goes on through other members. All others stay with their --node. */
+#define OPTIONS_NO_DISCOVERY                                                       \
+    {                                                                              \
+        "--no-discovery", .help = "use only each --node, even if all of them fail" \
+    }
+
 /*  The options of all commands. */
 extern const option_t options_common[];
 
@@ -49,6 +55,7 @@ typedef struct {
     cw_certificate_t *certificate; /* --certificate; owned; NULL: without CURVE */
     cw_certificate_t *server_keys; /* each --server-key, one for each node; owned */
     size_t server_keys_count;
+    struct directory *directory; /* that the clients of a gateway share; owned; else NULL */
     int timeout_ms;
     unsigned r; /* 0: the cluster's */
     unsigned w;

@@ -30,6 +30,7 @@ static const option_t s_options[] = {
      .help = "file with the token that clients must send as `Authorization: Bearer TOKEN` "
              "(default: the token in $CARTWHEEL_HTTP_TOKEN)"},
     LISTENER_TLS_OPTIONS ("HTTPS"),
+    OPTIONS_NO_DISCOVERY,
     {0},
 };
 

@@ -20,6 +20,7 @@ static const option_t s_options[] = {
     {"--allow-flush", .help = "allow FLUSHDB and FLUSHALL, which delete keys in the whole cluster"},
     {"--metrics", "ADDRESS:PORT", .help = "serve /metrics for Prometheus on this address"},
     LISTENER_TLS_OPTIONS ("TLS"),
+    OPTIONS_NO_DISCOVERY,
     {0},
 };
 

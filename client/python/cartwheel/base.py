@@ -1,6 +1,7 @@
 """base.py - what Client and AsyncClient share."""
 from __future__ import annotations
 
+import os
 import time
 from dataclasses import replace
 from typing import Any, Callable, List, Optional, Sequence, Tuple
@@ -34,9 +35,9 @@ def _requests(get: Get, put: Put) -> Tuple[Map, Map]:
 class Base:
     """The part that both clients share: the nodes, and the start of each call."""
 
-    def __init__(self, endpoints: Sequence[str], timeout: float, direct: bool, certificate: Optional[str],
-                 server_keys: Sequence[str], context: Optional["zmq.Context[Any]"], watch: Callable[[int], object],
-                 unwatch: Callable[[int], object]) -> None:
+    def __init__(self, endpoints: Sequence[str], timeout: float, direct: bool, discovery: Optional[bool],
+                 certificate: Optional[str], server_keys: Sequence[str], context: Optional["zmq.Context[Any]"],
+                 watch: Callable[[int], object], unwatch: Callable[[int], object]) -> None:
         if context is not None and not isinstance(context, zmq.Context):
             raise TypeError("context: a zmq.Context is wanted, not %s" % type(context).__name__)
         if server_keys and isinstance(server_keys, (str, bytes)):
@@ -53,7 +54,10 @@ class Base:
         keys: Sequence[Optional[bytes]] = [read_public(path) for path in server_keys] or [None] * len(endpoints)
         given = [Link(endpoint, key) for endpoint, key in dict(zip(endpoints, keys)).items()]
         self._timeout = seconds(timeout)
-        self._engine = Engine(given, own, bool(flag(direct, "direct")), context, watch, unwatch)
+        if discovery is None:
+            discovery = os.environ.get("CARTWHEEL_DISCOVERY") != "off"
+        self._engine = Engine(given, own, bool(flag(direct, "direct")), bool(flag(discovery, "discovery")),
+                              context, watch, unwatch)
 
     @property
     def _nodes(self) -> Nodes:

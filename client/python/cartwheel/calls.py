@@ -17,6 +17,7 @@ from typing import Any, Callable, Dict, Generator, List, Optional, Sequence, Set
 import msgpack  # type: ignore[import]
 
 from .arguments import Bytes, given, to_bytes
+from .discovery import suits
 from .link import WRITES, Answer, Link, Map, Try, lacks_descriptors
 from .nodes import Nodes
 
@@ -205,7 +206,8 @@ class Call:
             answer = Answer(sent=False)
             self.nodes.traffic.resends += self.sent
             if self.size < LARGE or (yield from self.fits(Try(link, {"op": "ping"}, min(until, now + patience), until, weight=self.size))):
-                answer = yield Try(link, self.next_request(), min(until, time.monotonic() + patience), until, weight=self.size)
+                one = Try(link, self.next_request(), min(until, time.monotonic() + patience), until, weight=self.size)
+                answer = yield from self.nodes.discovery.exchange(one, suits(self.request))
             if self.unmarks(answer):
                 now = time.monotonic()
                 continue
@@ -246,7 +248,7 @@ class Call:
 
     def fits(self, ping: Try) -> Steps[bool]:
         """Returns whether the node is there to accept the value. Raises if it is too large."""
-        answer = yield ping
+        answer = yield from self.nodes.discovery.exchange(ping, True)
         self.sent |= answer.sent
         most = value_limit(answer.reply)
         if answer.reply is not None:

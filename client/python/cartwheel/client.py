@@ -52,6 +52,8 @@ class Client(Base):
       client fetches the ring periodically, and connects to the endpoints that the nodes
       announce. Leave it off behind a load balancer or a firewall. It has no effect without the
       package `xxhash`.
+    - `discovery`: learns the other members, and uses them for keys while all `endpoints` fail.
+      It is on, unless $CARTWHEEL_DISCOVERY is `off`.
     - `certificate`: for nodes with `security/curve`, the client's certificate file, with its
       secret key beside it. A node does not reply to an unknown client.
     - `server_keys`: the nodes' public certificate files, one for each endpoint.
@@ -63,11 +65,11 @@ class Client(Base):
 
     def __init__(self, *endpoints: str, timeout: float = TIMEOUT, direct: bool = False,
                  certificate: Optional[str] = None, server_keys: Sequence[str] = (),
-                 context: Optional["zmq.Context[Any]"] = None) -> None:
+                 context: Optional["zmq.Context[Any]"] = None, discovery: Optional[bool] = None) -> None:
         self._watched: Set[int] = set()
         self._pid = os.getpid()
         self._locks: Dict[Tuple[int, object], threading.RLock] = {}
-        super().__init__(endpoints, timeout, direct, certificate, server_keys, context,
+        super().__init__(endpoints, timeout, direct, discovery, certificate, server_keys, context,
                          self._watched.add, self._watched.discard)
         _remember(self)
 
@@ -324,13 +326,15 @@ class Client(Base):
     def _turn(self, timeout: Optional[float]) -> Iterator[None]:
         """Admits one thread at a time. Cleans up after an exception such as KeyboardInterrupt."""
         waits = self._seconds(timeout)
-        lock = self._lock()
+        lock, deadline, discovery = self._lock(), time.monotonic() + waits, self._nodes.discovery
         if not lock.acquire(timeout=waits):
             raise CartwheelError("timeout", "another thread has been using this client for %g s, and nothing was sent; give each "
                                  "thread a client of its own" % waits)
         try:
             self._notice_fork()
             yield
+            if discovery.awaited_until:
+                self._drive(lambda: not discovery.awaited_until, min(deadline, discovery.awaited_until))
         except BaseException:
             self._watched.clear()
             self._engine.renew()

@@ -9,6 +9,7 @@ from __future__ import annotations
 import errno
 import heapq
 import itertools
+import math
 import time
 from collections import deque
 from typing import Any, Callable, Deque, Dict, List, Optional, Set, Tuple
@@ -46,9 +47,10 @@ class Flight:
 
 
 class Engine:
-    def __init__(self, given: List[Link], own: Optional[Own], direct: bool, context: Optional["zmq.Context[Any]"],
-                 watch: Callable[[int], object], unwatch: Callable[[int], object]) -> None:
-        self.nodes = Nodes(given, direct, self._open, self._close)
+    def __init__(self, given: List[Link], own: Optional[Own], direct: bool, discovery: bool,
+                 context: Optional["zmq.Context[Any]"], watch: Callable[[int], object],
+                 unwatch: Callable[[int], object]) -> None:
+        self.nodes = Nodes(given, direct, discovery, self._open, self._close, self._launch)
         self._own = own
         self._context = context
         self.renewals = 0
@@ -90,7 +92,7 @@ class Engine:
 
     def close(self) -> None:
         """Closes all connections permanently, and ends all calls."""
-        self.nodes.closed = True
+        self.nodes.closed = self.nodes.discovery.closed = True
         for link in self.nodes.links():
             for attempt in [*link.waiting, *link.sent.values()]:
                 self._answer(attempt, Answer(sent=self._forget(attempt)))
@@ -148,7 +150,11 @@ class Engine:
             self._begin(attempt)
             return
         if link is not None and self.nodes.wants_ring(link, time.monotonic()):
-            self._resume(Flight(self._ask_ring(link), _raise), None)
+            self._launch(self._ask_ring(link))
+
+    def _launch(self, steps: Steps[None]) -> None:
+        """Starts a request that no call waits for."""
+        self._resume(Flight(steps, _raise), None)
 
     def _end(self, flight: Flight, result: Any, error: Optional[BaseException]) -> None:
         flight.ended = True
@@ -211,7 +217,9 @@ class Engine:
         events = link.events()
         link.connected = bool(events & zmq.POLLOUT)
         link.reached |= link.connected
-        if not link.connected:
+        if link.connected:
+            link.missed = math.inf
+        else:
             link.ahead_ms = None  # the next connection may reach another node
             link.tickets.clear()
         if events & zmq.POLLIN:

@@ -19,11 +19,13 @@ import msgpack  # type: ignore[import]
 import zmq
 import zmq.asyncio
 
+from .names import name_of
+
 FRAME_BYTES = 1 << 30  # a larger reply closes the connection
 MARGIN_MS = 10         # the node's time-out is this much shorter, so that its "timeout" arrives
 TIMEOUT_MS = 20000     # the longest time-out that a node accepts
 PATIENCE = 5.0         # seconds after which a socket that does not connect is replaced
-NAME_PATIENCE = 1.0    # the same for a host name never reached: it may need the other family
+NAME_PATIENCE = 1.0    # the same if its host name has another address
 CONNECT_MS = 2000      # the kernel would keep trying a vanished machine for two minutes
 # Detection of a vanished machine, as in client/channel.c: DEAD_MS with unacknowledged data, TCP
 # keepalive without.
@@ -35,7 +37,6 @@ WRITES = ("put", "delete", "write", "expire", "persist")  # the ops that have a 
 
 # Accepts only a single TCP address: ZeroMQ must not interpret other syntax from a node.
 _TCP = re.compile(r"tcp://[!-)+-.0-:<-~]+\Z")
-_NAME = re.compile(r"tcp://[^\[]*[A-Za-z]")
 _numbers = itertools.count(int.from_bytes(os.urandom(7), "big"))
 
 Map = Dict[str, Any]
@@ -93,15 +94,18 @@ class Own:
 class Link:
     endpoint: str
     key: Optional[bytes] = None  # with CURVE, the node's public key
+    once: bool = False  # it makes no second connection, which might reach another cluster
     socket: Optional["zmq.Socket[bytes]"] = None
     descriptor: int = -1
     connected: bool = False
     opened: float = 0.0
     heard: float = 0.0
     silent: bool = False   # the last request timed out
-    reached: bool = False  # connected at least once
+    reached: bool = False  # this socket has connected at least once
     ahead_ms: Optional[int] = None  # upper bound of the node's clock minus ours; None: unknown
-    ipv6: bool = False     # libzmq looks for addresses of one family at a time
+    address: str = ""      # the endpoint that the socket connects to
+    missed: float = math.inf  # since when calls have found it without a connection
+    refuses_until: float = 0.0  # its node has sent a call away
     error: int = 0         # the errno of the last attempt to make a socket
     failures: int = 0  # consecutive
     region: str = ""  # from its replies; empty: none, or not known
@@ -114,15 +118,25 @@ class Link:
     # For the next add, by key. They end with the connection, because its node may have ended.
     tickets: Dict[bytes, bytes] = field(default_factory=dict)
 
+    def __post_init__(self) -> None:
+        self.name = name_of(self.endpoint)
+
     def open(self, context: "zmq.Context[Any]", own: Optional[Own]) -> None:
         """Starts connecting. Raises zmq.ZMQError for a bad endpoint, or if sockets run out."""
-        if self.is_name():
-            self.ipv6 = self.opened > 0 and not self.ipv6  # alternate between the families
-        else:
-            self.ipv6 = "[" in self.endpoint
+        if zmq.SOCKS_PROXY in context.sockopts:
+            self.name = None  # the proxy looks it up
+        if self.name:
+            self.name.refresh(True)
+        known = self.name.endpoints if self.name else [self.endpoint]
+        if not known:
+            raise zmq.ZMQError(errno.EHOSTUNREACH)
+        turn = known.index(self.address) + (not self.reached) if self.address in known else 0
+        self.address, self.reached = known[turn % len(known)], False
         socket = _dealer(context)
         try:
-            socket.ipv6 = self.ipv6
+            socket.ipv6 = "[" in self.address
+            if self.once:
+                socket.reconnect_ivl = -1
             socket.connect_timeout = CONNECT_MS
             socket.tcp_maxrt = DEAD_MS
             socket.tcp_keepalive, socket.tcp_keepalive_idle = 1, IDLE_S
@@ -133,7 +147,7 @@ class Link:
             socket.maxmsgsize = FRAME_BYTES
             if own is not None and self.key is not None:
                 socket.curve_serverkey, socket.curve_publickey, socket.curve_secretkey = self.key, own.public, own.secret
-            socket.connect(self.endpoint)
+            socket.connect(self.address)
         except zmq.ZMQError:
             socket.close()
             raise
@@ -142,7 +156,7 @@ class Link:
     def close(self) -> None:
         if self.socket is not None:
             self.socket.close()
-        self.socket, self.connected = None, False
+        self.socket, self.connected, self.ahead_ms = None, False, None
         self.tickets.clear()
 
     def abandon(self) -> None:
@@ -150,6 +164,8 @@ class Link:
         self.socket, self.connected = None, False
         self.waiting, self.sent = [], {}
         self.tickets.clear()  # after a fork, two adds with the same ticket would count as one
+        if self.name:
+            self.name.renew()
 
     def keep_ticket(self, key: bytes, ticket: bytes) -> None:
         if len(self.tickets) >= TICKETS:
@@ -163,12 +179,9 @@ class Link:
     def has_room(self) -> bool:
         return self.connected and len(self.sent) < self.window
 
-    def is_name(self) -> bool:
-        return _NAME.match(self.endpoint) is not None
-
     def patience(self) -> float:
         """The seconds that a socket gets to connect."""
-        return PATIENCE if self.reached or not self.is_name() else NAME_PATIENCE
+        return NAME_PATIENCE if self.name and len(self.name.endpoints) > 1 else PATIENCE
 
     def events(self) -> int:
         """The socket's current events. Reading them also makes it process connection changes."""
@@ -176,7 +189,13 @@ class Link:
 
     def stranded(self) -> bool:
         """Whether to replace the socket. After a protocol violation, ZeroMQ never reconnects."""
-        return not (self.connected or self.waiting or self.sent or self.events()) and time.monotonic() > self.opened + self.patience()
+        if self.name:
+            self.name.refresh(not self.connected)
+        if self.sent or (self.once and self.reached):
+            return False
+        if self.name and self.address not in self.name.endpoints:
+            return True
+        return not (self.connected or self.events()) and time.monotonic() > self.opened + self.patience()
 
     def send(self, one: Try, now: float) -> bool:
         """Sends a try's request. Returns False if the connection is gone."""

@@ -27,10 +27,6 @@ SLOW_WINDOW = 16   # time-outs shrink the window down to this
 Drive = Callable[[Callable[[], bool], float], None]
 
 
-def _once(one: Try) -> Steps[Answer]:
-    return (yield one)
-
-
 class Many:
     def __init__(self, engine: Engine, requests: List[Map], timeout: float, drive: Drive) -> None:
         self.engine, self.nodes, self.timeout, self.drive = engine, engine.nodes, timeout, drive
@@ -104,10 +100,11 @@ class Many:
             self.engine.cancel(flight)
             self._take(index, self.link, Answer(sent=sent))
 
-    def _try(self, link: Link, request: Map, size: int = 0) -> Try:
+    def _try(self, link: Link, request: Map, size: int = 0) -> Steps[Answer]:
         now = time.monotonic()
         connect = CONNECT if self.nodes.reach() > 1 else link.patience()
-        return Try(link, request, min(self.until, now + connect), now + self.patience, patience=self.patience, weight=size)
+        one = Try(link, request, min(self.until, now + connect), now + self.patience, patience=self.patience, weight=size)
+        return self.nodes.discovery.exchange(one, True)
 
     def _measure(self) -> Optional[int]:
         """Asks for the node's limit on values. Returns None if it reports none."""
@@ -117,7 +114,7 @@ class Many:
             if error is not None:
                 raise error
             answers.append(answer or Answer(sent=False))
-        flight = self.engine.begin(_once(self._try(self.link, {"op": "ping"})), done)
+        flight = self.engine.begin(self._try(self.link, {"op": "ping"}), done)
         self.drive(lambda: bool(answers), self.until)
         self.engine.cancel(flight)
         self.over = answers[0].reply is None
@@ -150,7 +147,7 @@ class Many:
         call = self.calls[index]
         self.nodes.traffic.resends += call.sent
         weight = int(self.answer) if call.request["op"] == "get" else call.size
-        self.flying[index] = self.engine.begin(_once(self._try(link, call.next_request(), weight)), done)
+        self.flying[index] = self.engine.begin(self._try(link, call.next_request(), weight), done)
 
     def _take(self, index: int, link: Link, answer: Answer) -> None:
         """Handles the outcome of a call's try."""

@@ -11,6 +11,7 @@ import logging
 from dataclasses import dataclass
 from typing import Callable, Collection, Dict, List, Optional
 
+from .discovery import Discovery, Errand
 from .link import Link, Map
 from .ring import Ring
 
@@ -38,8 +39,9 @@ class Traffic:
 
 
 class Nodes:
-    def __init__(self, given: List[Link], direct: bool, open_link: Callable[[Link], None],
-                 close_link: Callable[[Link], None]) -> None:
+    def __init__(self, given: List[Link], direct: bool, discovery: bool, open_link: Callable[[Link], None],
+                 close_link: Callable[[Link], None], launch: Callable[[Errand], None]) -> None:
+        self.discovery = Discovery(given, discovery and not direct, launch, close_link, self._switched)
         self.given = given
         self.others: Dict[str, Link] = {}  # the other nodes of the ring, by endpoint
         self.direct = direct
@@ -57,7 +59,11 @@ class Nodes:
         self._pause = RING_HURRY
 
     def links(self) -> List[Link]:
-        return [*self.given, *self.others.values()]
+        spare = self.discovery.spare
+        return [*self.given, *self.others.values(), *([spare] if spare else [])]
+
+    def _switched(self) -> None:
+        self.traffic.failovers += 1
 
     def doubt_write(self, put_id: bytes) -> None:
         """Remembers a write that the caller may send again."""
@@ -67,6 +73,7 @@ class Nodes:
 
     def renew(self) -> None:
         """Forgets a pending ring request after all connections were dropped."""
+        self.discovery.renew()
         self._asking = False
 
     # ---- choosing a node ----
@@ -100,7 +107,7 @@ class Nodes:
 
         Reconnects after a time-out, without waiting. The old connection to a vanished machine
         looks alive for seconds, but a new one succeeds only to a live node."""
-        if link.silent and not link.waiting and not link.sent:
+        if not link.waiting and not link.sent and (link.silent or link.name and link.socket and link.stranded()):
             self._close(link)
             self._open(link)
         return link.connected and not link.silent

@@ -32,9 +32,9 @@ class Ring:
         count = len(owners)
         if count != reply.get("partitions") or not 0 < count <= PARTITIONS or count & (count - 1):
             raise ValueError("there is an entry for each partition, and a power of two of them")
-        endpoints = [_endpoint(node) for node in nodes]
+        endpoints = [endpoint_of(node) for node in nodes]
         # Maps each endpoint to the node's public key, if the cluster uses CURVE.
-        self.endpoints = {endpoint: _key(node) for node, endpoint in zip(nodes, endpoints) if endpoint is not None}
+        self.endpoints = {endpoint: key_of(node) for node, endpoint in zip(nodes, endpoints) if endpoint is not None}
         self.cluster: object = reply.get("cluster")
         version = reply.get("version")
         if not isinstance(version, int):
@@ -56,12 +56,12 @@ class Ring:
         return found[first:] + found[:first]
 
 
-def _endpoint(node: object) -> Optional[str]:
+def endpoint_of(node: object) -> Optional[str]:
     endpoint = node.get("client") if isinstance(node, dict) else None
     return endpoint if isinstance(endpoint, str) and is_tcp(endpoint) else None
 
 
-def _key(node: Dict[str, Any]) -> Optional[bytes]:
+def key_of(node: Dict[str, Any]) -> Optional[bytes]:
     key = node.get("key")
     return key.encode() if isinstance(key, str) and re.fullmatch("[!-~]{40}", key) else None
 

@@ -241,7 +241,7 @@ int zmtp_send (zmtp_t *self, bytes_t body)
         cr_assert_fail ("seed %" PRIu64 ": a request is malformed, or has no connection", s.seed);
     if (!self->node->dead && bytes_equal (request.op, bytes_text ("ping")))
         s_reply (self, &request, "ok", s.now_ms + 1, s.now_ms + 2);
-    else if (!self->node->dead)
+    else if (!self->node->dead && !bytes_equal (request.op, bytes_text ("status")))
         s_serve (self, &request);
     codec_clear (&request_schema, &request);
     return 0;
@@ -271,6 +271,18 @@ void zmtp_cork (zmtp_t *self, bool corked)
 {
     (void) self;
     (void) corked;
+}
+
+void zmtp_redirect (zmtp_t *self, const char *endpoint, const uint8_t *node)
+{
+    (void) self, (void) endpoint, (void) node;
+    abort (); /* these nodes name no members */
+}
+
+bool zmtp_is_refused (const zmtp_t *self)
+{
+    (void) self;
+    return false;
 }
 
 void zmtp_resume (zmtp_t *self)

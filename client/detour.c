@@ -1,0 +1,204 @@
+/*  detour.c - see detour.h. */
+#include "detour.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "directory.h"
+#include "envelope.h"
+#include "ticket_cache.h"
+
+#define CONNECT_MS 250u /* for one address; it doubles with each round of the members */
+#define CONNECT_MS_MOST 2000u
+#define STAY_MS 2000u /* with a member; it doubles while the given node stays away */
+#define STAY_DOUBLINGS 3u
+#define FRESH_MS 3000u /* so long a failed attempt to connect counts */
+#define AGE_MS 10000u  /* of the directory, or AGE_MEMBER_MS for each member if that is more */
+#define AGE_MEMBER_MS 1000u
+#define LOOK_MS 10u
+
+static bool s_is_on (const cw_client_t *client)
+{
+    return client->discovers && !client->homes;
+}
+
+bool detour_suits (const cw_client_t *client, const request_t *request)
+{
+    return s_is_on (client) &&
+           (client->gateway || HAS (request, request, key) || HAS (request, request, partition) ||
+            bytes_equal (request->op, bytes_text ("ring")));
+}
+
+/* ---- learning ---- */
+
+static void s_ask (cw_client_t *client, link_t *link, uint64_t now_ms)
+{
+    link->detour.asked = link_number (link);
+    client->learn_ms = now_ms + AGE_MS;
+    envelope_ask (client, link, "status");
+}
+
+static void s_begin_stay (cw_client_t *client, link_t *link, uint64_t now_ms)
+{
+    link_detour_t *self = &link->detour;
+    if (self->stays == 0 && client->log) {
+        char sentence[LIMIT_SENTENCE_BYTES];
+        snprintf (sentence, sizeof sentence, "%s: all given nodes fail; another member serves",
+                  link->endpoint);
+        client->log (client->log_argument, sentence);
+    }
+    client->traffic.failovers++;
+    link->silent = 0;
+    self->proven = self->asked;
+    self->connect_ms = MIN (self->connect_ms, 2 * (now_ms - self->since_ms));
+    self->down_ms = now_ms + ((uint64_t) STAY_MS << self->stays);
+    self->stays += self->stays < STAY_DOUBLINGS;
+}
+
+static void s_take_answer (cw_client_t *client, link_t *link, uint64_t now_ms)
+{
+    if (!link->answer.data)
+        return;
+    size_t members = directory_take (client->directory, client, link->answer, !link->detour.away);
+    bytes_clear (&link->answer);
+    client->learn_ms += MAX (members * AGE_MEMBER_MS, AGE_MS) - AGE_MS;
+    if (link->detour.away && members > 0)
+        s_begin_stay (client, link, now_ms);
+    else if (link->detour.away)
+        link->detour.since_ms = 0; /* its time is over */
+}
+
+void detour_catch_up (cw_client_t *client)
+{
+    for (size_t i = 0; s_is_on (client) && i < client->given; i++) {
+        link_t *link = &client->links[i];
+        link_look (link, &client->traffic.late, &client->traffic.refused);
+        if (link->answer.data)
+            s_take_answer (client, link, clock_now_ms ());
+    }
+}
+
+/* ---- where a link leads ---- */
+
+/*  `entry` NULL: to its given node. */
+static void s_lead (cw_client_t *client, link_t *link, const directory_entry_t *entry,
+                    uint64_t now_ms)
+{
+    zmtp_redirect (link->zmtp, entry ? entry->endpoint : link->endpoint,
+                   entry ? entry->key : link->key);
+    ticket_cache_free (client);
+    link->asked = false;
+    bytes_clear (&link->answer);
+    link->detour.away = entry != NULL;
+    link->detour.proven = 0;
+    link->detour.since_ms = link->detour.looked_ms = now_ms;
+}
+
+/*  Whether the link is connected to a node that is silent, or sends its clients away. */
+static bool s_is_useless (const link_t *link)
+{
+    uint64_t number = link_number (link);
+    return number != 0 && (link->silent == number || link->detour.refused == number);
+}
+
+static bool s_has_time (const link_detour_t *self, uint64_t now_ms)
+{
+    return now_ms < self->since_ms + MAX (self->connect_ms, CONNECT_MS);
+}
+
+static bool s_do_all_fail (const cw_client_t *client, uint64_t now_ms)
+{
+    for (size_t i = 0; i < client->given; i++)
+        if (now_ms >= client->links[i].detour.down_ms && !s_is_useless (&client->links[i]))
+            return false;
+    return true;
+}
+
+static bool s_tend_given (cw_client_t *client, link_t *link, bool busy, uint64_t now_ms)
+{
+    link_detour_t *self = &link->detour;
+    uint64_t number = link_number (link);
+    if (number != 0 && !s_is_useless (link)) {
+        self->looked_ms = self->down_ms = 0;
+        /* A node whose replies have no clock is too old to name its cluster's id. */
+        if (now_ms >= client->learn_ms && (client->gateway || link->timed == number))
+            s_ask (client, link, now_ms);
+        return true;
+    }
+    if (number == 0) {
+        if (now_ms > self->looked_ms + FRESH_MS)
+            self->since_ms = now_ms;
+        self->looked_ms = now_ms;
+        /* Right after a stay, a closed port needs no second look. */
+        bool closed = self->stays > 0 && self->turn == 0 && zmtp_is_refused (link->zmtp);
+        if (s_has_time (self, now_ms) && !closed)
+            return false;
+    }
+    self->down_ms = now_ms + FRESH_MS;
+    directory_entry_t entry;
+    size_t count = directory_find (client->directory, self->turn, &entry);
+    if (count == 0 || !s_do_all_fail (client, now_ms))
+        return number != 0;
+    if (busy)
+        return false;
+    if (self->turn > 0 && self->turn % count == 0)
+        self->connect_ms = MIN (2 * MAX (self->connect_ms, CONNECT_MS), CONNECT_MS_MOST);
+    self->turn++;
+    s_lead (client, link, &entry, now_ms);
+    return false;
+}
+
+static bool s_tend_away (cw_client_t *client, link_t *link, bool busy, uint64_t now_ms)
+{
+    link_detour_t *self = &link->detour;
+    uint64_t number = link_number (link);
+    if (self->proven == 0 && s_has_time (self, now_ms) && !zmtp_is_refused (link->zmtp)) {
+        if (number != 0 && number != self->asked)
+            s_ask (client, link, now_ms);
+        return false;
+    }
+    bool serves = number != 0 && number == self->proven && !s_is_useless (link);
+    if (serves && now_ms < self->down_ms)
+        return true;
+    if (serves)
+        self->turn = 0;
+    if (!busy)
+        s_lead (client, link, NULL, now_ms);
+    return false;
+}
+
+bool detour_tend (cw_client_t *client, link_t *link, bool busy, uint64_t now_ms)
+{
+    if (!s_is_on (client))
+        return link_number (link) != 0;
+    s_take_answer (client, link, now_ms);
+    return (link->detour.away ? s_tend_away : s_tend_given) (client, link, busy, now_ms);
+}
+
+int detour_wait (cw_client_t *client, link_t *link, const request_t *request, uint64_t deadline_ms)
+{
+    if (!detour_suits (client, request)) {
+        if (link->detour.away)
+            s_lead (client, link, NULL, clock_now_ms ());
+        return link_wait_connected (link, deadline_ms);
+    }
+    for (;;) {
+        link_look (link, &client->traffic.late, &client->traffic.refused);
+        link_wait_connected (link, 0);
+        uint64_t now_ms = clock_now_ms ();
+        if (detour_tend (client, link, false, now_ms))
+            return 0;
+        if (now_ms >= deadline_ms)
+            return -1;
+        zmtp_wait (link->zmtp, MIN (deadline_ms - now_ms, LOOK_MS));
+    }
+}
+
+bool detour_excuses (cw_client_t *client, link_t *link, cw_status_t status, const char *message)
+{
+    if (!s_is_on (client) || status != CW_UNAVAILABLE || !strstr (message, "ask another"))
+        return false;
+    link->detour.refused = link_number (link);
+    return link->detour.turn < directory_find (client->directory, 0, NULL);
+}

@@ -1,0 +1,29 @@
+/*  directory.h - the members that a client has learned of, from replies to `status`.
+ *
+ *  Only a given node says which cluster is meant. Clients of several threads may share a directory,
+ *  so that one which has made no request yet knows the members too.
+ */
+#ifndef CARTWHEEL_CLIENT_DIRECTORY_H
+#define CARTWHEEL_CLIENT_DIRECTORY_H
+
+#include "call.h"
+
+typedef struct directory directory_t;
+
+typedef struct {
+    char endpoint[LIMIT_ENDPOINT_BYTES + 1];
+    uint8_t key[CW_KEY_BYTES]; /* with CURVE */
+} directory_entry_t;
+
+directory_t *directory_new (void);
+void directory_destroy (directory_t **self_p);
+
+/*  Takes a reply to `status`, of a `given` node or a learned one. Returns the number of members, or
+ *  0 if the reply does not name the client's cluster. */
+size_t directory_take (directory_t *self, const cw_client_t *client, bytes_t reply, bool given);
+
+/*  Returns the number of entries. If there are any, `entry` gets number `turn`, modulo that; it may
+ *  be NULL. Reachable members come first, and among them those of the client's region. */
+size_t directory_find (directory_t *self, size_t turn, directory_entry_t *entry);
+
+#endif

@@ -1,0 +1,156 @@
+/*  discovery.js - learns the cluster's members, and uses one while all given nodes fail.
+ *
+ *  A call still makes its tries at the given nodes, with their time limits. `exchange` hands such a
+ *  try to the *spare*: a connection on which a member has named our cluster's id. client/README.md
+ *  has the rules.
+ */
+import { isTcp, keyOf, Link, now, pause } from "./link.js";
+
+/** @typedef {Record<string, any>} Fields */
+/** @typedef {{ reply?: Fields, sent: boolean, silent?: boolean, heldUp: number }} Answer */
+
+const CONNECT_MS = 250; // for one address; for members it doubles with each round ...
+const DOUBLINGS = 3; // ... up to 2 s
+const HOLD_MS = 1000; // so long a try waits for a spare, rather than go to a node that has failed
+const AGE_MS = 10000; // of what was learned, or AGE_MEMBER_MS for each member if that is more
+const AGE_MEMBER_MS = 1000;
+const ANSWER_MS = 2000; // time-out of a request in the background
+const LOOK_MS = 20; // a try without a connection looks for another way so often
+const LEFT_MS = 100; // a refused try with less time is not sent again
+const MEMBERS = 16;
+
+/** Whether any member can answer the request.
+ *  @type {(request: Fields) => boolean} */
+const suits = ({ op, key, partition }) => key !== undefined || partition !== undefined || op === "ring";
+
+/** @type {(link: Link) => boolean} */
+const fails = (link) => (link.connected ? link.silent || now() < link.refusesUntil : now() > link.missedAt + CONNECT_MS);
+
+/** @type {(reply: Fields) => boolean} */
+const sendsAway = ({ status, message }) =>
+  status === "unavailable" && typeof message === "string" && message.includes("ask another");
+
+export class Discovery {
+  #given;
+  #on;
+  #switched;
+  #closed = false;
+  /** @type {Link | null} */
+  #spare = null;
+  #proven = false;
+  #cluster = ""; // its id
+  /** @type {unknown} */
+  #region;
+  /** @type {Fields[]} the best first */
+  #members = [];
+  #turn = 0;
+  #learnAt = 0;
+  #probeAt = 0;
+  #searchAt = 0;
+  #holdUntil = 0; // 0: some given node serves
+
+  /** @param {Link[]} given @param {boolean} on @param {(endpoint: string) => void} switched */
+  constructor (given, on, switched) {
+    this.#given = given;
+    this.#on = on;
+    this.#switched = switched;
+  }
+
+  close () {
+    this.#closed = true;
+    this.#dropSpare();
+  }
+
+  /** As Link.exchange.
+   *  @type {(given: Link, request: Fields, connectUntil: number, until: number) => Promise<Answer>} */
+  async exchange (given, request, connectUntil, until) {
+    if (!this.#on || !suits(request)) return given.exchange(request, connectUntil, until);
+    for (let limit = connectUntil, heldUp = 0, refusal = null; ;) {
+      const link = this.#members.length > 0 ? this.#choose(given) : given;
+      const look = Math.min(limit + heldUp, now() + LOOK_MS);
+      const answer = await (link ? link.exchange(request, look, until + heldUp) : pause(look - now()));
+      heldUp += answer?.heldUp ?? 0;
+      if (link && answer.reply) this.#note(link, answer.reply);
+      if (answer?.reply && sendsAway(answer.reply) && !refusal && this.#members.length > 0 && this.#given.every(fails)) {
+        refusal = answer;
+        limit = until - LEFT_MS;
+      } else if (answer?.sent || answer?.reply || answer?.silent) return { ...answer, heldUp };
+      if (now() >= limit + heldUp || this.#closed) return { sent: false, ...refusal, heldUp };
+    }
+  }
+
+  // ---- learning ----
+
+  /** @type {(link: Link, reply: Fields) => void} */
+  #note (link, reply) {
+    link.refusesUntil = sendsAway(reply) ? now() + HOLD_MS : 0;
+    if (link.once) delete reply.region; // it is not that of the given node
+    if (reply.clock === undefined || now() < this.#learnAt) return; // older nodes name no id
+    this.#learnAt = now() + AGE_MS;
+    const until = now() + (link.once ? ANSWER_MS : AGE_MS); // a spare with a request is not replaced
+    link.exchange({ op: "status" }, 0, until).then((answer) => this.#take(answer.reply, !link.once));
+  }
+
+  /** Returns whether the reply names our cluster. Only a given node says which that is.
+   *  @type {(status: Fields | undefined, given: boolean) => boolean} */
+  #take (status, given) {
+    const { cluster_id: cluster, members, node } = status ?? {};
+    if (typeof cluster !== "string" || !Array.isArray(members) || !(given || cluster === this.#cluster)) return false;
+    const itself = members.find((one) => one?.name === node);
+    if (cluster !== this.#cluster) this.#region = itself?.region;
+    this.#cluster = cluster;
+    this.#learnAt += Math.max(members.length * AGE_MEMBER_MS - AGE_MS, 0);
+    this.#members = members
+      .filter((one) => ["up", "joining"].includes(one?.state) && !(given && one === itself) && isTcp(one.client) &&
+        this.#given.every((link) => link.endpoint !== one.client && (!link.own || keyOf(one))))
+      .map((one) => ({ ...one, rank: (one.reachable ? 0 : 2) + (one.region === this.#region ? 0 : 1) + Math.random() }))
+      .sort((a, b) => a.rank - b.rank).slice(0, MEMBERS);
+    return true;
+  }
+
+  // ---- the spare ----
+
+  #dropSpare () {
+    this.#spare?.close();
+    this.#spare = null;
+    this.#proven = false;
+  }
+
+  /** The link for a try at this given node; null: the try waits.
+   *  @type {(link: Link) => Link | null} */
+  #choose (link) {
+    if (!link.connected) link.missedAt = Math.min(link.missedAt, now());
+    const needed = this.#given.every(fails);
+    if (needed && now() >= this.#probeAt) { // it connects, and an answer ends a node's silence
+      this.#probeAt = now() + HOLD_MS;
+      for (const one of this.#given) one.exchange({ op: "ping" }, 0, now() + HOLD_MS);
+    }
+    if (this.#spare && this.#proven) {
+      if (needed && this.#spare.connected && !fails(this.#spare)) {
+        this.#holdUntil = now() + HOLD_MS;
+        return this.#spare;
+      }
+      if (!this.#spare.busy) this.#dropSpare();
+    }
+    this.#holdUntil = needed ? this.#holdUntil || now() + HOLD_MS : 0;
+    if (needed && !this.#spare && now() >= this.#searchAt) this.#search();
+    return link.connected && now() < this.#holdUntil ? null : link;
+  }
+
+  /*  Tries the next member. */
+  async #search () {
+    const rounds = Math.floor(this.#turn / this.#members.length);
+    const member = this.#members[this.#turn++ % this.#members.length];
+    const spare = this.#spare = new Link(member.client, this.#given[0].own, keyOf(member), true);
+    const until = now() + CONNECT_MS * 2 ** Math.min(rounds, DOUBLINGS);
+    this.#searchAt = now() + CONNECT_MS;
+    const { reply } = await spare.exchange({ op: "status" }, until, until);
+    if (!this.#take(reply, false)) {
+      this.#dropSpare();
+      return;
+    }
+    this.#proven = true;
+    this.#turn = 0;
+    this.#switched(spare.endpoint);
+  }
+}

@@ -1,0 +1,166 @@
+"""discovery.py - learns the cluster's members, and uses one while all given nodes fail.
+
+A call still makes its tries at the given nodes, with their time limits. `exchange` hands such a try
+to the *spare*: a connection on which a member has named our cluster's id. client/README.md has the
+rules.
+"""
+from __future__ import annotations
+
+import logging
+import random
+import time
+from typing import Any, Callable, Generator, List, Optional, Tuple
+
+from .link import Answer, Link, Map, Try
+from .ring import endpoint_of, key_of
+
+CONNECT = 0.25  # seconds for one address; for members it doubles with each round ...
+DOUBLINGS = 3   # ... up to 2
+HOLD = 1.0      # so long a try waits for a spare, rather than go to a node that has just failed
+AGE = 10.0      # of what was learned, or a second for each member if that is more
+ANSWER = 2.0    # time-out of a request in the background
+LOOK = 0.02     # a try without a connection looks for another way so often
+LEFT = 0.1      # a refused try with less time is not sent again
+FIRST = 0.25    # so long a blocking client waits for its first `status`
+MEMBERS = 16
+
+Exchange = Generator[Try, Answer, Answer]
+Errand = Generator[Try, Answer, None]
+
+
+def suits(request: Map) -> bool:
+    """Whether any member can answer the request."""
+    return "key" in request or "partition" in request or request["op"] == "ring"
+
+
+def _fails(link: Link, now: float) -> bool:
+    return link.silent or now < link.refuses_until if link.connected else now > link.missed + CONNECT
+
+
+def _sends_away(reply: Map) -> bool:
+    return reply.get("status") == "unavailable" and "ask another" in str(reply.get("message"))
+
+
+def _errand(one: Try, take: Callable[[Optional[Map]], object]) -> Errand:
+    take((yield one).reply)
+
+
+class Discovery:
+    def __init__(self, given: List[Link], on: bool, launch: Callable[[Errand], None],
+                 close_link: Callable[[Link], None], switched: Callable[[], None]) -> None:
+        self._given, self._on = given, on
+        self._launch, self._close, self._switched = launch, close_link, switched
+        self.closed = False
+        # libzmq drops an unread reply with its connection, and a blocking client reads only in a
+        # call. So the first call stays for the members until this time; 0: they have come.
+        self.awaited_until = 0.0
+        self.spare: Optional[Link] = None
+        self._proven = False
+        self._cluster = ""  # its id
+        self._region: object = None
+        self._members: List[Tuple[str, Optional[bytes]]] = []  # endpoint and key, the best first
+        self._turn = 0
+        self._learn_at = self._probe_at = 0.0
+        self._hold_until: Optional[float] = None  # None: some given node serves
+
+    def renew(self) -> None:
+        """Forgets the spare after all connections were dropped."""
+        self.spare, self._proven = None, False
+
+    def exchange(self, one: Try, anywhere: bool) -> Exchange:
+        """Makes a try. It waits for a connection in slices, since a lookup or a search may end."""
+        roams = anywhere and self._on
+        limit, refusal = one.connect_until, None
+        while True:
+            now = time.monotonic()
+            link = self._choose(one.link, now) if roams and self._members else one.link
+            look = min(limit, now + LOOK) if self._members or one.link.name else limit
+            answer = yield (Try(link, dict(one.request), look, one.until, patience=one.patience, weight=one.weight)
+                            if link else Try(one.link, {}, look, look))
+            now = time.monotonic()
+            if roams and link and answer.reply is not None and not self.closed:
+                self._note(link, answer.reply, now)
+                if not refusal and self._members and _sends_away(answer.reply) and self._all_fail(now):
+                    limit, refusal, answer = one.until - LEFT, answer, Answer(sent=False)
+            if answer.sent:
+                return answer
+            if now >= limit or self.closed:
+                return refusal or answer
+
+    # ---- learning ----
+
+    def _note(self, link: Link, reply: Map, now: float) -> None:
+        link.refuses_until = now + HOLD if _sends_away(reply) else 0.0
+        if link.once:
+            reply.pop("region", None)  # it is not that of the given node
+        if "clock" in reply and now >= self._learn_at:  # older nodes name no id
+            self.awaited_until = 0.0 if self._learn_at else now + FIRST
+            self._learn_at = now + AGE
+            until = now + (ANSWER if link.once else AGE)  # a spare with a request is not replaced
+            self._launch(_errand(Try(link, {"op": "status"}, until, until),
+                                 lambda status: self._take(status, not link.once)))
+
+    def _take(self, status: Optional[Map], given: bool) -> bool:
+        """Returns whether the reply names our cluster. Only a given node says which that is."""
+        status, self.awaited_until = status or {}, 0.0
+        cluster, listed = status.get("cluster_id"), status.get("members")
+        if not isinstance(cluster, str) or not isinstance(listed, list) or not (given or cluster == self._cluster):
+            return False
+        members: List[Any] = [one for one in listed if isinstance(one, dict)]
+        itself: Map = next((one for one in members if one.get("name") == status.get("node")), {})
+        if cluster != self._cluster:
+            self._cluster, self._region = cluster, itself.get("region")
+        self._learn_at += max(len(members) - AGE, 0)
+        random.SystemRandom().shuffle(members)
+        members.sort(key=lambda one: (not one.get("reachable"), one.get("region") != self._region))
+        found = [(endpoint_of(one), key_of(one)) for one in members
+                 if one.get("state") in ("up", "joining") and not (given and one is itself)]
+        known = {link.endpoint for link in self._given}
+        self._members = [(endpoint, key) for endpoint, key in found
+                         if endpoint and endpoint not in known and (key or not self._given[0].key)][:MEMBERS]
+        return True
+
+    # ---- the spare ----
+
+    def _all_fail(self, now: float) -> bool:
+        return all(_fails(link, now) for link in self._given)
+
+    def _choose(self, link: Link, now: float) -> Optional[Link]:
+        """The link for a try at this given node. None: the try waits."""
+        if not link.connected:
+            link.missed = min(link.missed, now)
+        needed, spare = _fails(link, now) and self._all_fail(now), self.spare
+        if needed and now >= self._probe_at:  # an answer ends a node's silence
+            self._probe_at = now + HOLD
+            for one in self._given:
+                self._launch(_errand(Try(one, {"op": "ping"}, now + HOLD, now + ANSWER), bool))
+        if spare and self._proven:
+            if needed and spare.connected and not _fails(spare, now):
+                self._hold_until = now + HOLD
+                return spare
+            if not spare.sent and not spare.waiting:
+                self._close(spare)
+                self.renew()
+        if not needed:
+            self._hold_until = None
+            return link
+        self._hold_until = self._hold_until or now + HOLD
+        if self.spare is None:
+            self._launch(self._search(now))
+        return None if link.connected and now < self._hold_until else link
+
+    def _search(self, now: float) -> Errand:
+        """Tries the next member."""
+        rounds, index = divmod(self._turn, len(self._members))
+        self._turn += 1
+        spare = self.spare = Link(*self._members[index], once=True)
+        until = now + CONNECT * 2 ** min(rounds, DOUBLINGS)
+        answer = yield from self.exchange(Try(spare, {"op": "status"}, until, until), False)
+        if self._take(answer.reply, False):
+            self._proven, self._turn = True, 0
+            self._switched()
+            logging.getLogger("cartwheel").warning("all given nodes fail; %s serves", spare.endpoint)
+            return
+        self._close(spare)
+        yield Try(spare, {}, 0.0, min(until, now + CONNECT))  # another cluster is not asked in a loop
+        self.renew()
