@@ -10,6 +10,7 @@ EXTRA_DIST += \
 	%D%/disk-format.md \
 	%D%/getting-started.md \
 	%D%/glossary.md \
+	%D%/go-java.md \
 	%D%/http.md \
 	%D%/import-export.md \
 	%D%/metrics.md \
@@ -30,7 +31,7 @@ dist_man_MANS = \
 	%D%/man/libcartwheel.3
 
 # What a user without the sources reads, and starts from.
-guides = c consistency getting-started http import-export metrics node operations protocol python redis regions security
+guides = c consistency getting-started go-java http import-export metrics node operations protocol python redis regions security
 EXTRA_DIST += %D%/installed.sed
 install-guides:
 	$(MKDIR_P) '$(DESTDIR)$(docdir)/examples/three' '$(DESTDIR)$(docdir)/examples/five' '$(DESTDIR)$(docdir)/examples/prometheus'

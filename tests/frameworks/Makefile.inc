@@ -1,4 +1,4 @@
-##  Makefile.inc - the recipes of docs/redis.md, in real frameworks
+##  Makefile.inc - the recipes of docs/redis.md, in real frameworks, and those of docs/go-java.md
 
 EXTRA_DIST += \
 	%D%/django_shop.py.in \
@@ -6,14 +6,17 @@ EXTRA_DIST += \
 	%D%/flask_shop.py.in \
 	%D%/rails_shop.rb.in \
 	%D%/shop.php.in \
-	%D%/test_frameworks.py
+	%D%/test_frameworks.py \
+	%D%/test_languages.py
 
 # Express comes from npm, into the build folder; node-redis needs Node.js 20.
 check-frameworks: all
-	@command -v php >/dev/null && command -v ruby >/dev/null && command -v npm >/dev/null || \
+	@command -v php >/dev/null && command -v ruby >/dev/null && command -v npm >/dev/null && \
+	    command -v go >/dev/null && command -v javac >/dev/null || \
 	    { echo 'make check-frameworks needs: bash tools/install frameworks' >&2; exit 1; }
 	@[ -d frameworks/node_modules/redis ] || \
 	    npm install --silent --no-audit --no-fund --ignore-scripts --prefix frameworks \
 	        express@5 express-session@1.19 connect-redis@9 redis@6
 	NODE_PATH='$(abs_builddir)/frameworks/node_modules' $(watch) $(PYTHON3) -B $(srcdir)/%D%/test_frameworks.py
+	$(watch) $(PYTHON3) -B $(srcdir)/%D%/test_languages.py
 .PHONY: check-frameworks
