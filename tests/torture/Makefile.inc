@@ -13,7 +13,8 @@ EXTRA_DIST += \
 	%D%/rig.py \
 	%D%/run \
 	%D%/test_checker.py \
-	%D%/users.py
+	%D%/users.py \
+	%D%/wrong_folders.py
 
 torture: all tests/client/caller$(EXEEXT) tests/durability/faildisk.so tests/bench/clock_shift.so
 	@MAKE='$(MAKE)' BINDIR='$(bindir)' LIBDIR='$(libdir)' \

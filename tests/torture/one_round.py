@@ -73,6 +73,11 @@ class Round:
         self.rig.go_on(rng.uniform(1, 3))
         self.claims.no_lag(rng.choice(self.rig.free()), lambda: self.end(faults[0]), rng)
 
+    def swap(self, faults, _rng):
+        faults[0].prepare()
+        self.begin(faults[0])
+        self.end(faults[0])
+
     def readers(self, key):
         """All members read a key. The many sessions are read by one member of each region."""
         if not key.startswith("session/"):

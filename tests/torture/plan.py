@@ -3,6 +3,7 @@
     storm    up to three faults overlap for a few seconds; one may be a loss or an operator's order
     inquiry  one fault lasts, and `status` is taken at its word
     lag      the same for "no region lags"
+    swap     machines run on wrong folders, without another fault
 
 Faults come from shuffled decks, so that a round repeats none before it has had all. The plan does
 nothing that no store could survive: one episode has at most one loss of data, and none beside a
@@ -13,6 +14,7 @@ import dataclasses
 import random
 
 import faults as f
+import wrong_folders
 from rig import STORIES
 
 PASSING = (f.Kill, f.Stop, f.KillGateway, f.Pause, f.Clock, f.Split, f.OneWay, f.PeerPort, f.GossipPort,
@@ -23,6 +25,7 @@ LAGGING = (f.RegionCut, f.OneWay, f.PeerPort, f.GossipPort, f.Resets, f.Slow, f.
 GRAVE = (f.LostFolder, f.FlippedBits, f.FirstPage, f.Join, f.Leave, f.Remove, f.Replicas)
 FIRST_SEED, SHORT_SECONDS = 792, 60  # this round and the next three have each fault
 USUAL_SECONDS = {"storm": 9, "inquiry": 25, "lag": 12}
+FIRST_SWAP, SWAP_PERIOD = 2, 6  # places in a plan; swaps come on top of its seconds
 
 
 @dataclasses.dataclass
@@ -73,4 +76,7 @@ def draw(seed, seconds):
             chosen = [next(grave), *dict.fromkeys((*chosen, next(decks[kind])))]
         episodes.append(Episode(kind, chosen, rng.random()))
         seconds -= USUAL_SECONDS[kind]
+    first = FIRST_SWAP + SWAP_PERIOD * story.upgrade  # the last release admits wrong folders
+    for turn, place in enumerate(range(first, len(episodes), SWAP_PERIOD), seed):
+        episodes.insert(place, Episode("swap", [wrong_folders.ALL[turn % len(wrong_folders.ALL)]], turn))
     return episodes

@@ -8,6 +8,7 @@ sys.path.insert(1, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 import checker  # noqa: E402
 import faults  # noqa: E402
 import plan  # noqa: E402
+import wrong_folders  # noqa: E402
 from history import (BASE, BREAK, DONE, FAST_CLOCK, FIRST_PAGE, OLD_RELEASE, MAX_ADDS, READ, REFUSED, REMOVE,  # noqa: E402
                      UNKNOWN, WRITE, Mark, Operation, adds_in)
 
@@ -141,7 +142,7 @@ class Plans(unittest.TestCase):
         seeds = range(plan.FIRST_SEED, plan.FIRST_SEED + len(plan.STORIES))
         drawn = {one for seed in seeds for episode in plan.draw(seed, plan.SHORT_SECONDS) for one in episode.faults}
         self.assertEqual(drawn, {one for one in vars(faults).values() if isinstance(one, type) and "name" in vars(one)}
-                         - {faults.Fault})
+                         - {faults.Fault} | set(wrong_folders.ALL))
 
 
 if __name__ == "__main__":
