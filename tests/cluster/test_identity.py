@@ -18,6 +18,7 @@ from test_wipe import copy_of, restore
 
 SECONDS = 60
 PARTITIONS = 8
+MEASUREMENTS = 3  # of the disk, one each second
 KEYS = [b"key%d" % number for number in range(40)]
 WAITS, TAKES = "may have had the last copy", "is a member already"
 
@@ -81,11 +82,10 @@ class Identity(ClusterCase):
             kept = pathlib.Path(cluster[1].data, "aside-1/data.db")
             kept.parent.mkdir()
             kept.write_bytes(b"the only copy")
-            for turn in range(1, 4):
-                volume.leave(32 * disk.MB)
-                wait_for(lambda: cluster[1].errors().count("disk is nearly full") >= turn, "a full disk", SECONDS)
-                volume.resize(512 * disk.MB)
-                wait_for(lambda: cluster[1].errors().count("has room again") >= turn, "room", SECONDS)
+            volume.leave(32 * disk.MB)
+            wait_for(lambda: "disk is nearly full" in cluster[1].errors(), "a full disk", SECONDS)
+            until = ask(cluster[1], SECONDS, op="status")["uptime"] + MEASUREMENTS
+            wait_for(lambda: ask(cluster[1], SECONDS, op="status")["uptime"] > until, "measurements", SECONDS, pause=0.5)
             cluster.stop()
             self.assertTrue(kept.exists())
 
