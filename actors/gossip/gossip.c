@@ -42,7 +42,7 @@ static void *gossip_create (const setup_t *setup)
         self->bootstrap.returns =
             bootstrap_guard_inherit (&self->bootstrap.guard, &self->settings, setup->former);
     self->bootstrap.guard.data_aside = self->bootstrap.returns && setup->data_aside;
-    if (self->bootstrap.returns && setup->former->identity.node != 0)
+    if (setup->former != NULL && self->bootstrap.returns && setup->former->identity.node != 0)
         self->bootstrap.former = setup->former->identity.cluster;
     if (setup->former != NULL && setup->former->identity.cluster != 0)
         self->bootstrap.former_node = setup->former->identity.node;

@@ -74,12 +74,10 @@ static void s_advise (const gossip_t *self, uint32_t count, effects_t *effects)
 bool last_copy_declines (gossip_t *self, const welcome_t *welcome, effects_t *effects)
 {
     bootstrap_t *bootstrap = &self->bootstrap;
-    bool salvaged = bootstrap->returns && self->store.data; /* it brings the member's records */
-    if (welcome->last_copies == 0 || salvaged || self->settings.lose_data) {
+    if (welcome->last_copies == 0 || bootstrap->salvaged || self->settings.lose_data) {
         bootstrap->declined_us = 0;
         return false;
     }
-    gossip_ask_stats (self, effects); /* the replica may still be counting such records */
     if (bootstrap->declined_us == 0)
         bootstrap->declined_us = self->now_us;
     if (self->now_us - bootstrap->declined_us < PROOF_US)

@@ -19,7 +19,8 @@
  *  time is past, such owners are asked, so a later call may count fewer. */
 uint32_t last_copy_count (gossip_t *self, uint64_t member, uint64_t since_us, effects_t *effects);
 
-/*  Whether this node must not take the place that the welcome offers. It then asks again. */
+/*  Whether this node must not take the place that the welcome offers. It then asks again. A node
+ *  that brings the member's salvaged records takes it. */
 bool last_copy_declines (gossip_t *self, const welcome_t *welcome, effects_t *effects);
 
 #endif
