@@ -171,6 +171,16 @@ static int s_database_close (DB_ENV *env, const char *name, void *handle)
     return handle ? s_close (handle) : 0;
 }
 
+/*  Berkeley DB opens the file anew. The page is read twice, because one read may meet a write. */
+static bool s_has_damaged_meta (const backup_source_t *source, size_t i)
+{
+    char said[LIMIT_SENTENCE_BYTES];
+    for (int tries = 0; tries < 2; tries++)
+        if (recovery_check_meta (source->folder, source->databases[i], said) != DB_RUNRECOVERY)
+            return false;
+    return true;
+}
+
 static void s_copy_databases (struct backup *self)
 {
     const backup_source_t *source = self->source;
@@ -179,11 +189,9 @@ static void s_copy_databases (struct backup *self)
     int error = source->env->set_backup_callbacks (source->env, s_database_open, s_database_write,
                                                    s_database_close);
     for (size_t i = 0; i < source->count && !error && self->status == STATUS_OK; i++) {
-        char said[LIMIT_SENTENCE_BYTES];
         self->database = i;
-        if (recovery_check_meta (source->folder, source->databases[i], said) == DB_RUNRECOVERY &&
-            recovery_check_meta (source->folder, source->databases[i], said) == DB_RUNRECOVERY)
-            error = s_refuse_damaged (self, i); /* twice, because one read may meet a write */
+        if (s_has_damaged_meta (source, i))
+            error = s_refuse_damaged (self, i);
         else
             error =
                 source->env->dbbackup (source->env, source->databases[i], self->folder, DB_EXCL);

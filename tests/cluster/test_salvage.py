@@ -120,9 +120,11 @@ class Several(ClusterCase):
         node, others = cluster[2], cluster.nodes[:2]
         node.stop()
         removed = shutil.move(node.data, node.data + ".removed")
-        wait_for(lambda: Ran("--node", cluster[0].client_endpoint, "remove", node.name).status == 0, "the removal",
-                 WHOLE_SECONDS, pause=0.5)
-        cluster.wait_ready(others, WHOLE_SECONDS, members=[other.name for other in others])
+
+        def is_removed():
+            Ran("--node", cluster[0].client_endpoint, "remove", node.name)
+            return cluster.trouble(others, [other.name for other in others]) is None
+        wait_for(is_removed, "the removal", WHOLE_SECONDS, pause=0.5)
 
         def expect_refusals():
             for name in "slots.db", "members.db":
