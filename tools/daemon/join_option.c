@@ -8,6 +8,7 @@
 
 #include "actors/gossip/hello.h"
 #include "actors/gossip/identity.h"
+#include "actors/runtime/log.h"
 #include "actors/runtime/preflight.h"
 #include "core/region.h"
 #include "listen_option.h"
@@ -112,8 +113,8 @@ static void s_choose_name (joiner_t *self)
     if (given)
         hello_clean (bytes_text (given), self->name);
     else if (former) {
-        fprintf (stderr, "cartwheeld: this node has the address of %s, and asks for its place\n",
-                 hello_clean (former->name, self->name));
+        log_print ("cartwheeld: this node has the address of %s, and asks for its place\n",
+                   hello_clean (former->name, self->name));
     } else {
         snprintf (self->name, sizeof self->name, "%s-%u", own.host, own.port);
         for (unsigned i = 2; s_named (self, bytes_text (self->name)); i++) /* that one has moved */
@@ -263,7 +264,7 @@ static member_query_t s_ask (joiner_t *self, bool optional, char *why)
             return MEMBER_QUERY_FAILED;
         }
         if (tries % QUIET_TRIES == 0)
-            fprintf (stderr, "cartwheeld: waiting for %s: %s\n", option->host, cause);
+            log_print ("cartwheeld: waiting for %s: %s\n", option->host, cause);
     }
 }
 
