@@ -137,8 +137,9 @@ static bool s_note (gossip_t *self, const heartbeat_t *beat)
     self->announce.peers_late |= changed;
     self->placement.replan |= (changed || first) && self->placement.withheld;
     failure_detector_raise (&self->detector, beat->node, beat->nonce, beat->mark);
-    failure_detector_date (&self->detector, beat->node,
-                           (stamp_t){.nonce = beat->nonce, .clock_ms = beat->clock_ms});
+    if (peer != NULL && peer->wall_ms == beat->wall_ms) /* the detector has taken its clock */
+        failure_detector_date (&self->detector, beat->node,
+                               (stamp_t){.nonce = beat->nonce, .clock_ms = beat->clock_ms});
     return true;
 }
 
