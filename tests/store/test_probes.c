@@ -451,6 +451,7 @@ Test (probes, a_miss_changes_nothing)
     char path[FOLDER_PATH_BYTES + 16];
     snprintf (path, sizeof path, "%s/data.db", s_folder);
     cr_assert_eq (db_create (&db, NULL, 0), 0);
+    db_env_set_func_pread (NULL); /* the scratch files of `verify` have no checksums */
     cr_assert_eq (db->verify (db, path, NULL, NULL, 0), 0);
 }
 

@@ -206,6 +206,7 @@ static void s_verify (void)
     snprintf (path, sizeof path, "%s/data.db", s_folder);
     store_destroy (&s_store);
     cr_assert_eq (db_create (&db, NULL, 0), 0);
+    db_env_set_func_pread (NULL); /* the scratch files of `verify` have no checksums */
     cr_assert_eq (db->verify (db, path, NULL, NULL, 0), 0);
 }
 
