@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <limits.h>
 #include <poll.h>
-#include <pthread.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -14,17 +13,14 @@
 #include "host.h"
 
 #define PATIENCE_MS 1000
+#define PRINT_MS 250 /* for a text outside the log, of which there are only a few */
 
-/*  O_NONBLOCK would also change the descriptor for other processes. So a writer polls first, and
- *  the lock keeps other threads from taking the room that it has found. */
-static pthread_mutex_t s_lock = PTHREAD_MUTEX_INITIALIZER;
-static unsigned long s_dropped;
-
-/*  Returns false if there is no room. */
-static bool s_put (int fd, const char *text)
+/*  Returns false if there is no room. O_NONBLOCK would also change the descriptor for other
+ *  processes, so it polls first. */
+static bool s_put (int fd, const char *text, int wait_ms)
 {
     struct pollfd item = {.fd = fd, .events = POLLOUT};
-    if (fd >= 0 && poll (&item, 1, s_dropped ? 0 : PATIENCE_MS) == 0)
+    if (fd >= 0 && poll (&item, 1, wait_ms) == 0)
         return false;
     while (write (fd, text, strlen (text)) < 0 && errno == EINTR)
         ; /* other failures cannot be reported */
@@ -36,6 +32,8 @@ void log_init (log_t *self, const char *node, level_t level)
     snprintf (self->node, sizeof self->node, "%s", node);
     self->level = level;
     self->fd = STDERR_FILENO;
+    self->dropped = 0;
+    pthread_mutex_init (&self->lock, NULL);
 }
 
 static bool s_is_enabled (const log_t *self, level_t level)
@@ -71,24 +69,26 @@ static bool s_put_line (const log_t *self, const char *who, level_t level, const
     char line[sizeof node + sizeof message + 128];
     snprintf (line, sizeof line, "time=%s.%03uZ level=%s node=%s thread=%s message=%s\n", stamp,
               (unsigned) (wall_ms % 1000), level_name (level), node, who, message);
-    return s_put (self->fd, line);
+    return s_put (self->fd, line, self->dropped ? 0 : PATIENCE_MS);
 }
 
 void log_write (const log_t *self, const char *who, level_t level, const char *text)
 {
     if (!s_is_enabled (self, level))
         return;
-    pthread_mutex_lock (&s_lock);
-    if (s_dropped > 0) {
+    log_t *shared = (log_t *) self; /* its last two members change */
+    pthread_mutex_lock (&shared->lock);
+    if (shared->dropped > 0) {
         char warning[LIMIT_SENTENCE_BYTES];
         snprintf (warning, sizeof warning,
-                  "%lu lines of the log were dropped, because its reader had stopped", s_dropped);
+                  "%lu lines of the log were dropped, because its reader had stopped",
+                  shared->dropped);
         if (s_put_line (self, who, LEVEL_WARNING, warning))
-            s_dropped = 0;
+            shared->dropped = 0;
     }
     if (!s_put_line (self, who, level, text))
-        s_dropped++;
-    pthread_mutex_unlock (&s_lock);
+        shared->dropped++;
+    pthread_mutex_unlock (&shared->lock);
 }
 
 void log_print (const char *format, ...)
@@ -98,10 +98,7 @@ void log_print (const char *format, ...)
     va_start (arguments, format);
     vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
-    pthread_mutex_lock (&s_lock);
-    if (!s_put (STDERR_FILENO, text))
-        s_dropped++;
-    pthread_mutex_unlock (&s_lock);
+    s_put (STDERR_FILENO, text, PRINT_MS);
 }
 
 bytes_t log_event (const log_t *self, level_t level, const char *text)

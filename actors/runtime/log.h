@@ -3,8 +3,7 @@
  *      time=2026-03-01T12:00:00.123Z level=notice node="node1" thread=replica message="the message"
  *
  *  A line is one write (2), so lines of several threads and processes never mix. Its text may come
- *  from a socket, so control characters are replaced. A log does not change after log_init, so all
- *  threads may read it.
+ *  from a socket, so control characters are replaced. All threads may share a log.
  *
  *  A reader that has stopped must not stop the node. A line waits for room for a second. From then
  *  on, lines are dropped at once until there is room again, and a warning says how many.
@@ -12,12 +11,16 @@
 #ifndef CARTWHEEL_LOG_H
 #define CARTWHEEL_LOG_H
 
+#include <pthread.h>
+
 #include "core/effects.h"
 
 typedef struct {
     char node[LIMIT_NAME_BYTES + 1];
-    level_t level; /* less urgent lines are not written */
-    int fd;        /* standard error, but for tests */
+    level_t level;         /* less urgent lines are not written */
+    int fd;                /* standard error, but for tests */
+    pthread_mutex_t lock;  /* no other thread takes the room that a writer has found */
+    unsigned long dropped; /* lines, since the last one that was written */
 } log_t;
 
 void log_init (log_t *self, const char *node, level_t level);
@@ -25,7 +28,7 @@ void log_init (log_t *self, const char *node, level_t level);
 /*  Writes the line if its level is enabled. `who` is a role, or "main". */
 void log_write (const log_t *self, const char *who, level_t level, const char *text);
 
-/*  As fprintf to standard error, for a text below PIPE_BUF. It is dropped as a line would be. */
+/*  As fprintf to standard error, for a text below PIPE_BUF. It is dropped if there is no room. */
 void log_print (const char *format, ...) __attribute__ ((format (printf, 1, 2)));
 
 /*  The line as an event of topic `log` on the monitor stream; the caller owns it. Empty if the
