@@ -63,6 +63,8 @@ bool strangers_told (const gossip_t *self, const hello_t *hello, const message_t
 static bool s_is_free (const gossip_t *self)
 {
     const bootstrap_t *bootstrap = &self->bootstrap;
+    if (self->drain.on)
+        return false;
     if (gossip_cluster (self) != 0)
         return self->table.members_count == 1 && !gossip_data (self);
     return bootstrap_seeks (self) && bootstrap->target.size == 0 && bootstrap->former == 0 &&
@@ -82,6 +84,7 @@ void strangers_inquire (gossip_t *self, const hello_t *hello, effects_t *effects
     message_t *message = message_new (MESSAGE_ask_join);
     hello_fill (self, &message->ask_join.hello);
     message->ask_join.hello.cluster = 0;
+    message->ask_join.hello.data = false; /* else it is the request of salvaged.h */
     codec_copy (&member_schema, &own, &message->ask_join.member);
     effects_send_endpoint (effects, hello->gossip, &message);
 }
