@@ -43,7 +43,7 @@ typedef struct {
     uint8_t unaware; /* the regions in which the coordinator knew no open slot, as bits */
 } locality_t;
 
-/*  What the `ok` of a put's last try has covered (checkers/twins.h). */
+/*  The coverage of the `ok` of a put's last try (checkers/twins.h). */
 typedef struct {
     uint64_t tried_us; /* when that try was sent; 0: there is no such reply */
     uint64_t acked_us;
