@@ -71,6 +71,12 @@ static size_t s_quota (const connection_limit_t *self)
     return s_queue (self) + HELD_MORE;
 }
 
+/*  The number of highest descriptors that no accepted connection may keep. */
+static rlim_t s_floor (const connection_limit_t *self)
+{
+    return self->reserve < self->most ? self->reserve / 2 : 0;
+}
+
 /*  Fills the quota of held descriptors. False if too few are left. */
 static bool s_hold (connection_limit_t *self)
 {
@@ -97,6 +103,8 @@ static void s_notice (connection_limit_t *self, int event, uint32_t value)
         self->listener = (int) value;
     else if (event == ZMQ_EVENT_LISTENING)
         self->local = (int) value;
+    else if (event == ZMQ_EVENT_ACCEPTED && value >= self->most - s_floor (self))
+        shutdown ((int) value, SHUT_RDWR); /* libzmq reads the end, and closes the descriptor */
     self->stopped = self->stopped || event == ZMQ_EVENT_MONITOR_STOPPED;
     if (self->handshakes)
         failed_handshakes_notice (self->handshakes, event, value);

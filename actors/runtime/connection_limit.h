@@ -10,7 +10,8 @@
  *
  *  The kernel accepts more connections until the thread wakes. Each open socket therefore holds
  *  some descriptors in reserve. They are released when all sockets of the node are shut. A thread
- *  that wakes too late finds no descriptor free, and the store waits (store/file_limit.h).
+ *  that wakes too late finds no descriptor free, and the store waits (store/file_limit.h). The
+ *  thread then ends the connections that took the last descriptors, so that this wait ends.
  */
 #ifndef CARTWHEEL_CONNECTION_LIMIT_H
 #define CARTWHEEL_CONNECTION_LIMIT_H

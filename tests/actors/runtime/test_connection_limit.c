@@ -103,6 +103,21 @@ Test (connection_limit, it_shuts_before_the_last_descriptor_and_opens_again)
     s_clear (&rig);
 }
 
+Test (connection_limit, no_connection_keeps_one_of_the_last_descriptors)
+{
+    rig_t rig;
+    s_init (&rig);
+    pthread_mutex_lock (&rig.limits.mutex); /* the guarding thread is late */
+    do
+        rig.clients[rig.count] = dup (0);
+    while (rig.clients[rig.count++] < (int) MOST - 5);
+    cr_assert (s_connect (&rig, 20000));
+    pthread_mutex_unlock (&rig.limits.mutex);
+    struct pollfd client = {.fd = rig.clients[rig.count - 1], .events = POLLRDHUP};
+    cr_assert_eq (poll (&client, 1, 20000), 1);
+    s_clear (&rig);
+}
+
 Test (connection_limit, a_crowd_at_one_socket_shuts_the_other)
 {
     rig_t rig;
