@@ -2,6 +2,7 @@
 
 No such process may get into the cluster. The real folders then return, so nothing may be lost.
 """
+import functools
 import glob
 import os
 import shutil
@@ -88,14 +89,16 @@ class AllOwners(WrongFolder):
     name, SAYS = "all-owners", "may have had the last copy"
 
     def begin(self) -> str:
-        ring = self.rig.need(lambda: ask(self.rig.members[0], op="ring"), "never-healthy")
-        names = [ring["nodes"][index]["name"] for index in self.rng.choice(ring["owners"])]
+        partition, names = self.rng.randrange(PARTITIONS), set()
+        for member in self.rig.members:  # each names the owners of its own region
+            ring = self.rig.need(functools.partial(ask, member, op="ring"), "never-healthy")
+            names |= {ring["nodes"][index]["name"] for index in ring["owners"][partition]}
         for node in self.rig.members:
             if node.name in names:
                 self.stop(node)
                 for path in glob.glob(self.copy(node, SAME_PORTS).data + "/log.*"):
                     os.unlink(path)
-        return "%s, all owners of a partition, start on folders without logs" % ", ".join(names)
+        return "%s, all owners of a partition, start on folders without logs" % ", ".join(sorted(names))
 
     def has_struck(self, double: Node) -> bool:
         """If all members are owners, none is left to tell of a last copy."""
