@@ -100,19 +100,19 @@ void effects_publish (effects_t *self, const char *topic, const schema_t *schema
 }
 
 /*  Appends an effect that carries a text. */
-static void s_say (effects_t *self, effect_kind_t kind, level_t level, const char *format,
-                   va_list arguments)
+static void s_say (effects_t *self, effect_t effect, const char *format, va_list arguments)
 {
     char text[LIMIT_SENTENCE_BYTES];
     vsnprintf (text, sizeof text, format, arguments);
-    s_append (self, (effect_t){.kind = kind, .level = level, .text = memory_string (text)});
+    effect.text = memory_string (text);
+    s_append (self, effect);
 }
 
 void effects_log (effects_t *self, level_t level, const char *format, ...)
 {
     va_list arguments;
     va_start (arguments, format);
-    s_say (self, EFFECT_LOG, level, format, arguments);
+    s_say (self, (effect_t){.kind = EFFECT_LOG, .level = level}, format, arguments);
     va_end (arguments);
 }
 
@@ -120,15 +120,16 @@ void effects_halt (effects_t *self, const char *format, ...)
 {
     va_list arguments;
     va_start (arguments, format);
-    s_say (self, EFFECT_HALT, LEVEL_ERROR, format, arguments);
+    s_say (self, (effect_t){.kind = EFFECT_HALT, .level = LEVEL_ERROR}, format, arguments);
     va_end (arguments);
 }
 
-void effects_aside (effects_t *self, const char *format, ...)
+void effects_aside (effects_t *self, uint64_t cutoff_ms, const char *format, ...)
 {
     va_list arguments;
     va_start (arguments, format);
-    s_say (self, EFFECT_ASIDE, LEVEL_ERROR, format, arguments);
+    s_say (self, (effect_t){.kind = EFFECT_ASIDE, .level = LEVEL_ERROR, .cutoff_ms = cutoff_ms},
+           format, arguments);
     va_end (arguments);
 }
 

@@ -29,6 +29,7 @@ typedef struct {
     bytes_t instead;
     level_t level;
     char *text;
+    uint64_t cutoff_ms; /* ASIDE: see effects_aside */
 } effect_t;
 
 typedef struct {
@@ -61,9 +62,10 @@ void effects_log (effects_t *self, level_t level, const char *format, ...)
 void effects_halt (effects_t *self, const char *format, ...)
     __attribute__ ((format (printf, 2, 3)));
 /*  As effects_halt, but the node starts again with an empty folder. The old folder stays beside it
- *  under another name. */
-void effects_aside (effects_t *self, const char *format, ...)
-    __attribute__ ((format (printf, 2, 3)));
+ *  under another name. Unless `cutoff_ms` is 0, the new folder gets the versions from that time
+ *  on. */
+void effects_aside (effects_t *self, uint64_t cutoff_ms, const char *format, ...)
+    __attribute__ ((format (printf, 3, 4)));
 /*  Requests an EVENT_TICK at `at_us` or soon after. The earliest deadline of a step counts, and
  *  each step sets its deadlines again. */
 void effects_wake (effects_t *self, uint64_t at_us);

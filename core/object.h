@@ -124,7 +124,7 @@ uint64_t object_ends (const object_t *object);
  *  delete. A version of the key's own value stays without the value. So no older one wins under
  *  last-write-wins, and a renewal that this owner has missed still holds. */
 void object_expire (const object_t *object, uint64_t wall_ms, object_t *result);
-/*  The number of idle entries in its context: entries of actors that have no sibling. */
+/*  The number of idle entries in its context: their actors have no sibling and no exception. */
 size_t object_idle (const object_t *object);
 /*  Whether the object covers all dots of the actor up to `dot`, and has none of them as a sibling.
  *  Then no merge can bring one back. */

@@ -22,9 +22,15 @@ static bool s_needs (const object_t *object, uint64_t actor)
 
 size_t object_idle (const object_t *object)
 {
-    size_t count = 0;
-    for (size_t i = 0; i < object->context.vv.count; i++)
-        count += !s_needs (object, object->context.vv.items[i].actor);
+    const dot_list_t *entries = &object->context.vv, *unseen = &object->context.ex;
+    size_t count = 0, next = 0;
+    for (size_t i = 0; i < entries->count; i++) {
+        uint64_t actor = entries->items[i].actor;
+        while (next < unseen->count && unseen->items[next].actor < actor)
+            next++;
+        bool awaits = next < unseen->count && unseen->items[next].actor == actor;
+        count += !awaits && !s_needs (object, actor);
+    }
     return count;
 }
 

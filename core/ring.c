@@ -413,6 +413,11 @@ bool ring_heard (const ring_t *self)
     return self->table.heard;
 }
 
+bool ring_unconfirmed (const ring_t *self)
+{
+    return self->table.unconfirmed;
+}
+
 bool ring_heard_near (const ring_t *self)
 {
     return self->table.heard || self->table.heard_near;

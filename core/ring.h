@@ -102,6 +102,8 @@ bool ring_settled (const ring_t *self);
 bool ring_heard (const ring_t *self);
 /*  Likewise each member of this node's region. */
 bool ring_heard_near (const ring_t *self);
+/*  Whether this node serves from a folder that no member has checked (gossip/incarnation.h). */
+bool ring_unconfirmed (const ring_t *self);
 
 /*  Whether the ring has a newer version of any slot than the list. A version that the list lacks
  *  counts as 0. False for an empty list. */

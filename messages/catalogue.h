@@ -249,7 +249,8 @@
     L (member, members, LIMIT_MEMBERS_COUNT) \
     L (slot, slots, LIMIT_SLOTS_COUNT)       \
     F (U64, mark, 0, UINT64_MAX) /* store_mark, as it was when the store was opened */ \
-    F (BOOL, orphaned, 0, 1)     /* the store has records or hints, and no cluster */
+    F (BOOL, orphaned, 0, 1)     /* the store has records or hints, and no cluster */ \
+    F (BOOL, outdated, 0, 1)     /* of a folder that was moved aside: it was an older copy */
 
 #define FIELDS_persist_rows(F, L, R) /* gossip -> replica here: persist these rows, then answer */ \
     F (U64, request, 0, UINT64_MAX)                                                                \
@@ -272,7 +273,8 @@
     L (member, members, LIMIT_MEMBERS_COUNT)                                         \
     L (slot, slots, LIMIT_SLOTS_COUNT)                                               \
     F (BOOL, heard, 0, 1) /* each member has shown this process its whole table */ \
-    F (BOOL, heard_near, 0, 1) /* with regions: each of this node's region has */
+    F (BOOL, heard_near, 0, 1) /* with regions: each of this node's region has */ \
+    F (BOOL, unconfirmed, 0, 1) /* no member has checked whether the folder is an older copy */
 
 #define FIELDS_snapshot_ack(F, L, R) /* an actor -> gossip here: acknowledges a snapshot */ \
     F (U64, sequence, 0, UINT64_MAX)

@@ -8,6 +8,8 @@
 #include "simulator/checkers/membership.h"
 #include "actors/gossip/gossip_state.h"
 #include "actors/replica/metadata_store.h"
+#include "actors/replica/older_copy.h"
+#include "clocks.h"
 #include "core/ring.h"
 #include "disk_damage.h"
 #include "simulator/checkers/lost_disks.h"
@@ -106,10 +108,47 @@ bool disk_faults_may_lose (const sim_t *sim, const node_t *node)
     return sim->plan.reckless ? lost_disks_intact (sim) > 2 : lost_disks_whole (sim);
 }
 
-static void s_empty (sim_t *sim, node_t *self, unsigned how)
+/*  The state of a scan that copies the recent versions of one database. */
+typedef struct {
+    store_t *to;
+    store_database_t database;
+    uint64_t cutoff_ms;
+} pruned_t;
+
+static bool s_prune_one (void *argument, bytes_t key, bytes_t value)
+{
+    const pruned_t *pruned = argument;
+    buffer_t buffer;
+    buffer_init (&buffer, SIZE_MAX);
+    store_put (
+        pruned->to, pruned->database, key,
+        older_copy_prune (value, pruned->database == STORE_HINTS, pruned->cutoff_ms, &buffer));
+    buffer_clear (&buffer);
+    return true;
+}
+
+static void s_prune (store_t *store, uint64_t cutoff_ms)
+{
+    memory_store_clear_faults (store);
+    store_flush (store);
+    store_t *old = memory_store_backup (store);
+    memory_store_wipe (store);
+    for (store_database_t i = 0; i < STORE_SLOTS; i++)
+        store_scan (old, i, (bytes_t){0}, (bytes_t){0}, 0, s_prune_one,
+                    &(pruned_t){store, i, cutoff_ms});
+    store_destroy (&old);
+    store_commit (store);
+    store_flush (store);
+}
+
+/*  `cutoff_ms` is that of effects_aside. */
+static void s_empty (sim_t *sim, node_t *self, unsigned how, uint64_t cutoff_ms)
 {
     inventory_t *before = inventory_new (sim, self);
-    memory_store_wipe (self->store);
+    if (cutoff_ms > 0)
+        s_prune (self->store, cutoff_ms);
+    else
+        memory_store_wipe (self->store);
     lost_disks_count (sim, self, &before, how);
     ownership_forget (sim, self);
     self->restored = self->unclean = false;
@@ -119,7 +158,7 @@ static void s_empty (sim_t *sim, node_t *self, unsigned how)
 
 static void s_wipe (sim_t *sim, node_t *self)
 {
-    s_empty (sim, self, 0);
+    s_empty (sim, self, 0, 0);
     s_name_seeds (sim, self);
 }
 
@@ -130,11 +169,11 @@ void disk_faults_lose_node (sim_t *sim, node_t *self)
     s_wipe (sim, self);
 }
 
-/*  Isolates the node until it has founded its own cluster, and clients have tried to write
+/*  Isolates the node until it has started after that fault, and clients have tried to write
  *  there. */
-static void s_leave_alone (sim_t *sim, const node_t *self)
+static void s_leave_alone (sim_t *sim, const node_t *self, fault_t fault)
 {
-    uint64_t until_us = sim->now_us + sim->plan.length_us[FAULT_WIPE] +
+    uint64_t until_us = sim->now_us + sim->plan.length_us[fault] +
                         scenario_between (&sim->rng_faults, ALONE_LEAST_US, ALONE_MOST_US);
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         sim->links[self->index][i].dead_until_us = sim->links[i][self->index].dead_until_us =
@@ -169,7 +208,7 @@ static void s_come_home (sim_t *sim, node_t *self)
         sim_after (sim, at_us,
                    (action_t){.kind = ACTION_RESTART, .who = (uint32_t) i, .life = node->life});
     }
-    s_empty (sim, self, 0);
+    s_empty (sim, self, 0, 0);
     if (rng_below (&sim->rng_faults, 2))
         s_move (sim, self);
 }
@@ -261,11 +300,12 @@ static void s_strike_wipe (sim_t *sim, node_t *self)
     }
     s_wipe (sim, self);
     if (s_may_found (sim, self))
-        s_leave_alone (sim, self);
+        s_leave_alone (sim, self, FAULT_WIPE);
 }
 
-void disk_faults_put_aside (sim_t *sim, node_t *self, const char *why)
+void disk_faults_put_aside (sim_t *sim, node_t *self, const effect_t *effect)
 {
+    const char *why = effect->text;
     trace_say (&sim->trace, sim->now_us, "node%zu puts its folder aside: %s", self->index + 1, why);
     sim->score.asides++;
     if (self->foreign)
@@ -281,7 +321,8 @@ void disk_faults_put_aside (sim_t *sim, node_t *self, const char *why)
     if (metadata_store_load (self->store, &former) != STORE_OK)
         sim_fail (sim, "identity", "node%zu: nobody can read who was in its cluster",
                   self->index + 1);
-    s_empty (sim, self, restored ? LOSS_AGAIN : 0);
+    s_empty (sim, self, restored ? LOSS_AGAIN : 0, effect->cutoff_ms);
+    former.outdated = true;
     self->former = former;
     sim_after (
         sim, scenario_between (&sim->rng_nodes, 1, 1000000),
@@ -363,6 +404,10 @@ static void s_strike_restore (sim_t *sim, node_t *self)
     lost_disks_count (sim, self, &before, LOSS_UNNOTICED);
     ownership_forget (sim, self);
     self->restored = true;
+    if (sim->plan.purges && self->clock_ms < 0)
+        clocks_set (self, 0);
+    if (sim->plan.purges && sim->plan.on[FAULT_PARTITION])
+        s_leave_alone (sim, self, FAULT_RESTORE);
 }
 
 /* ---- two processes ---- */

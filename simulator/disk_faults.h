@@ -18,7 +18,7 @@ bool disk_faults_may_lose (const sim_t *sim, const node_t *node);
 void disk_faults_lose_node (sim_t *sim, node_t *self);
 
 /*  Carries out EFFECT_ASIDE: ends the process and empties the folder. */
-void disk_faults_put_aside (sim_t *sim, node_t *self, const char *why);
+void disk_faults_put_aside (sim_t *sim, node_t *self, const effect_t *effect);
 
 /*  Checks that clone number `which` has ended. */
 void disk_faults_end_clone (sim_t *sim, uint64_t which);

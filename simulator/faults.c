@@ -98,6 +98,8 @@ static void s_clock (sim_t *sim, node_t *node)
 {
     if (sim->plan.seed / 8 % 2) /* always the same clock */
         node = &sim->nodes[sim->plan.seed % sim->plan.first_count];
+    if (node->restored && sim->plan.purges)
+        return; /* an older copy tells its recent versions by the clock */
     int64_t hour = 3600000;
     int64_t most = rng_below (&sim->rng_faults, 4) == 0 ? 365 * 24 * hour : hour;
     bool right = rng_below (&sim->rng_faults, 3) == 0;

@@ -164,7 +164,7 @@ static void s_carry_out (sim_t *sim, node_t *self, role_id_t role, effect_t *eff
     case EFFECT_LOG:
         trace_log (&sim->trace, sim->now_us, self->index, role, effect->level, effect->text);
         break;
-    case EFFECT_ASIDE: sim->observers->put_aside (sim, self, effect->text); break;
+    case EFFECT_ASIDE: sim->observers->put_aside (sim, self, effect); break;
     case EFFECT_HALT:
         trace_say (&sim->trace, sim->now_us, "node%zu %-11s halts: %s", self->index + 1,
                    role_name (role), effect->text);

@@ -67,6 +67,7 @@ typedef struct {
 typedef struct {
     uint64_t cluster; /* of its replica's last snapshot in this process; 0: none */
     uint64_t node;
+    bool unconfirmed; /* as in the identity on its disk */
     bool settled;
     bool unsure;            /* its folder was replaced, so it may load any rows */
     uint32_t up_count;      /* members that are up */
@@ -366,8 +367,8 @@ typedef struct {
     /* A coordinator takes the request of that connection, and answers it. */
     void (*taken) (sim_t *sim, const node_t *node, bytes_t connection);
     void (*answered) (sim_t *sim, const node_t *node, bytes_t connection, bytes_t frame);
-    void (*halted) (sim_t *sim, node_t *node);                     /* an actor halts its node */
-    void (*put_aside) (sim_t *sim, node_t *node, const char *why); /* and moves its folder aside */
+    void (*halted) (sim_t *sim, node_t *node); /* an actor halts its node */
+    void (*put_aside) (sim_t *sim, node_t *node, const effect_t *effect); /* with EFFECT_ASIDE */
     /* A node has started; a letter reaches an actor of stub_roles.h. */
     void (*beat) (sim_t *sim, node_t *node);
     void (*stand_in) (sim_t *sim, node_t *node, letter_t *letter);
@@ -408,7 +409,6 @@ struct sim {
     uint64_t changed_us;     /* when a node or a link last failed, or a node started */
     uint64_t full_us;        /* when a replica last ran with a full disk */
     uint64_t broken_us;      /* likewise, with a broken one */
-    bool copy_kept;          /* an older copy was rebuilt in place, with its records */
     uint64_t misled_us;      /* a node last served a request by a time that was ahead */
     uint64_t wrong_clock_us; /* when an actor last ran with a wrong clock */
     /* By partition * n + slot: the least version which shows that the slot's loss was noticed. */

@@ -96,6 +96,17 @@ static bool s_region_replace (scenario_t *plan)
     return s_with_regions (plan, PLOT_REPLACE);
 }
 
+/*  Folders are put back to copies from before a purge, and their nodes start cut off. */
+static bool s_older_copy (scenario_t *plan)
+{
+    if (plan->on[FAULT_CLONE] || plan->lone || plan->first_count < 2 || plan->first_count > 4 ||
+        plan->settings.n < 2 || !s_draw_clients (plan, 8) || !plan->purges)
+        return false;
+    scenario_set_fault (plan, FAULT_RESTORE, plan->folds ? 200000000 : 25000000, 1000000);
+    scenario_set_fault (plan, FAULT_PARTITION, 1000000000, 1000000);
+    return true;
+}
+
 /*  Gives the links a bandwidth, and the connections queues that can fill within a run. */
 static void s_narrow (scenario_t *plan, rng_t *rng)
 {
@@ -157,7 +168,8 @@ static bool s_mix (scenario_t *plan)
 
 /*  The turns add up to a prime, so each story meets each trait of scenario.c. */
 static const story_t s_stories[] = {
-    {"plain", 16, s_plain},
+    {"plain", 15, s_plain},
+    {"older-copy", 1, s_older_copy},
     {"retreat", 1, s_retreat},
     {"wrong-folders", 1, directed_wrong_folders},
     {"purges", 2, s_purges},

@@ -63,6 +63,7 @@ static message_t *s_snapshot (const gossip_t *self)
     cluster_state_snapshot (&self->table, snapshot);
     snapshot->sequence = self->announce.sequence;
     snapshot->settled = self->placement.settled;
+    snapshot->unconfirmed = self->incarnation.unconfirmed;
     snapshot->heard = self->announce.heard;
     snapshot->heard_near = self->announce.heard_near;
     for (size_t i = 0; i < snapshot->members.count; i++) {

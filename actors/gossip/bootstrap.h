@@ -36,6 +36,7 @@ typedef struct {
     uint64_t former;      /* the cluster of that folder; 0: unknown, or any will do */
     uint64_t former_node; /* that folder's member; 0: unknown */
     bool salvaged;        /* it has records of that folder, and no cluster yet (salvaged.h) */
+    bool outdated;        /* these are only the recent versions of an older copy */
     uint64_t inquired;    /* the cluster that got the last inquiry (strangers.h) */
     uint64_t inquire_us;  /* no further one is sent before */
     uint64_t declined_us; /* since when it declines welcomes (last_copy.h); 0: it does not */

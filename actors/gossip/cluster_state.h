@@ -82,6 +82,8 @@ void cluster_state_know (cluster_state_t *self, uint64_t node, uint64_t nonce, u
 /*  Queues an identity with the number of times that the folder was opened, and whether it is
  *  adopted. */
 void cluster_state_set_identity (cluster_state_t *self, uint64_t boots, bool adopted);
+/*  Notes the first start that no member has confirmed (incarnation.h); 0: there is none. */
+void cluster_state_set_unconfirmed (cluster_state_t *self, uint64_t boots);
 /*  Queues an identity with the capabilities that are used (core/capabilities.h). */
 void cluster_state_use (cluster_state_t *self, uint32_t capabilities);
 

@@ -47,6 +47,7 @@ static void *gossip_create (const setup_t *setup)
     if (setup->former != NULL && setup->former->identity.cluster != 0)
         self->bootstrap.former_node = setup->former->identity.node;
     self->bootstrap.salvaged = setup->former != NULL && setup->former->identity.node_name.size > 0;
+    self->bootstrap.outdated = setup->former != NULL && setup->former->outdated;
     self->settings.lose_data |= setup->volatile_store; /* no folder can come back */
     self->public_key = bytes_copy (setup->public_key.data, setup->public_key.size);
     self->wake_us = self->placement.due_us = UINT64_MAX;
@@ -117,6 +118,7 @@ static void s_take_effect (gossip_t *self, const persist_rows_t *persist, const 
     const member_list_t nobody = {0};
     bool first = !self->persist.in_effect;
     self->persist.in_effect = true;
+    incarnation_persisted (self, &persist->identity);
     /* After each flight the table is copied for the actors. If it is large, a pause gathers more
      * changes for one flight. */
     const identity_t *identity = &self->table.identity;
@@ -197,6 +199,8 @@ static bool s_from_here (const message_t *message)
 
 static void s_from_peer (gossip_t *self, const message_t *message, effects_t *effects)
 {
+    if (incarnation_defers (self, message, effects))
+        return;
     uint64_t node = message->from.node;
     bool stale = failure_detector_stale (&self->detector, node, self->now_us);
     bool known = s_from_member (self, message);
@@ -259,7 +263,10 @@ static void s_message (gossip_t *self, const message_t *message, effects_t *effe
         break;
     case MESSAGE_greeting: join_greeting (self, message, effects); break;
     case MESSAGE_ask_join: join_ask (self, message, effects); break;
-    case MESSAGE_refusal: join_reply_refusal (self, message, effects); break;
+    case MESSAGE_refusal:
+        incarnation_answered (self, &message->refusal.hello);
+        join_reply_refusal (self, message, effects);
+        break;
     case MESSAGE_welcome: join_reply_welcome (self, message, effects); break;
     case MESSAGE_slot_rebuilt:
         slot_phase_rebuilt (self, &message->slot_rebuilt);

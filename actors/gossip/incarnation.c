@@ -137,6 +137,19 @@ static void s_note (gossip_t *self, const member_t *row, uint64_t patience_us)
 
 /* ---- at the start ---- */
 
+static bool s_is_peer (const gossip_t *self, const member_t *row)
+{
+    return row->node != self->node && row->state <= MEMBER_LEAVING;
+}
+
+static bool s_has_peers (const gossip_t *self)
+{
+    for (size_t i = 0; i < self->table.members_count; i++)
+        if (s_is_peer (self, &self->table.members[i].newest))
+            return true;
+    return false;
+}
+
 /*  Greets up to GREETED members, others each time, and all seeds. Returns whether one of them is
  *  another node. */
 static bool s_greet_all (gossip_t *self, effects_t *effects)
@@ -145,7 +158,7 @@ static bool s_greet_all (gossip_t *self, effects_t *effects)
     size_t first = count > 0 ? (size_t) rng_below (&self->rng, count) : 0;
     for (size_t i = 0; i < count && greeted < GREETED; i++) {
         const member_t *row = &self->table.members[(first + i) % count].newest;
-        if (row->node == self->node || row->state > MEMBER_LEAVING)
+        if (!s_is_peer (self, row))
             continue;
         hello_greet (self, row->gossip, effects);
         greeted++;
@@ -161,14 +174,15 @@ static void s_put_aside (gossip_t *self, bool outdated, effects_t *effects)
     self->phase = GOSSIP_HALTED;
     if (outdated)
         effects_aside (
-            effects,
+            effects, 0,
             "the data folder is an older copy (this is its start number %llu, and the cluster has "
             "seen number %llu); the node moves it aside, and fetches all data from the other nodes",
             (unsigned long long) self->boots, (unsigned long long) self->incarnation.boots);
     else
         effects_aside (
-            effects, "the data folder is an older copy (the node has reported more writes than it "
-                     "holds); the node moves it aside, and fetches all data from the other nodes");
+            effects, 0,
+            "the data folder is an older copy (the node has reported more writes than it "
+            "holds); the node moves it aside, and fetches all data from the other nodes");
 }
 
 /*  Whether the cluster keeps more than one replica. The folder may be older than a change of n. */
@@ -209,9 +223,15 @@ static void s_conclude (gossip_t *self, effects_t *effects)
         s_amend (self, effects);
         s_reclaim (self);
     }
-    uint64_t origin = incarnation->origin;
+    const incarnation_t kept = {.origin = incarnation->origin,
+                                .former = incarnation->former,
+                                .found = incarnation->found,
+                                .unconfirmed = !incarnation->answered && s_has_peers (self),
+                                .began_ms = self->wall_ms};
     incarnation_clear (self);
-    self->incarnation.origin = origin;
+    self->incarnation = kept;
+    if (!kept.unconfirmed || self->table.identity.unconfirmed == 0)
+        cluster_state_set_unconfirmed (&self->table, kept.unconfirmed ? self->boots : 0);
     gossip_serve (self);
 }
 
@@ -219,6 +239,7 @@ void incarnation_look (gossip_t *self, uint64_t found, effects_t *effects)
 {
     incarnation_t *incarnation = &self->incarnation;
     incarnation->found = found;
+    incarnation->began_ms = self->wall_ms;
     self->phase = GOSSIP_LOOKING;
     incarnation->since_us = self->now_us;
     incarnation->until_us = self->now_us + (s_greet_all (self, effects) ? LOOK_US : 0);
@@ -248,6 +269,8 @@ static void s_look (gossip_t *self, effects_t *effects)
 void incarnation_tick (gossip_t *self, effects_t *effects)
 {
     incarnation_t *incarnation = &self->incarnation;
+    if (self->wall_ms < incarnation->began_ms)
+        incarnation->began_ms = self->wall_ms;
     if (incarnation_wake (self) > self->now_us)
         return;
     bool soon = self->now_us - incarnation->since_us < 10 * SOON_US;
@@ -272,25 +295,93 @@ uint64_t incarnation_wake (const gossip_t *self)
 /*  A folder still holds all that its process reported as stored, unless an older copy replaced
  *  it. The mark counts only if it comes from the folder's own last process: other processes may
  *  have had another store. */
+static bool s_is_behind (const incarnation_t *incarnation, const greeting_t *greeting)
+{
+    uint64_t nonce = greeting->you.items[0].nonce;
+    return nonce != 0 && nonce == incarnation->former && greeting->mark > incarnation->found;
+}
+
 static void s_compare (gossip_t *self, const greeting_t *greeting)
 {
     incarnation_t *incarnation = &self->incarnation;
-    uint64_t nonce = greeting->you.items[0].nonce;
-    if (nonce != 0 && nonce == incarnation->former && greeting->mark > incarnation->found)
-        incarnation->older = true;
+    incarnation->older |= s_is_behind (incarnation, greeting);
     incarnation->elsewhere |= !gossip_is_own (self, greeting->you.items[0].gossip);
     if (gossip_had_endpoint (self, greeting->hello.gossip)) /* else it may be a copy too */
         incarnation->origin = 0;
+}
+
+static bool s_is_of_cluster (const gossip_t *self, const hello_t *hello)
+{
+    return cluster_state_find (&self->table, hello->node) != NULL ||
+           hello->cluster == self->table.identity.cluster;
+}
+
+void incarnation_ask (gossip_t *self, uint64_t node, const hello_t *hello, effects_t *effects)
+{
+    if (!self->incarnation.unconfirmed)
+        return;
+    const member_t *member = cluster_state_member (&self->table, node);
+    if (hello != NULL && hello_valid (hello) && s_is_of_cluster (self, hello))
+        hello_greet (self, hello->gossip, effects);
+    else if (member != NULL)
+        hello_greet (self, member->gossip, effects);
+}
+
+bool incarnation_defers (gossip_t *self, const message_t *message, effects_t *effects)
+{
+    if (!self->incarnation.unconfirmed || message->origin.cluster != self->table.identity.cluster)
+        return false;
+    incarnation_ask (self, message->from.node,
+                     message->type == MESSAGE_digest ? &message->digest.hello : NULL, effects);
+    return true;
+}
+
+void incarnation_answered (gossip_t *self, const hello_t *hello)
+{
+    if (self->incarnation.unconfirmed && s_is_of_cluster (self, hello))
+        cluster_state_set_unconfirmed (&self->table, 0);
+}
+
+void incarnation_persisted (gossip_t *self, const identity_t *identity)
+{
+    if (identity->node != 0 && identity->unconfirmed == 0)
+        self->incarnation.unconfirmed = false;
+}
+
+/*  Judges a folder that has served unconfirmed, in this process or in those before it. No member
+ *  knows of these starts, so they do not count. Returns whether the folder goes aside. */
+static bool s_check_late (gossip_t *self, const greeting_t *greeting, effects_t *effects)
+{
+    incarnation_t *incarnation = &self->incarnation;
+    const member_t *row = &greeting->you.items[0];
+    bool later = row->nonce != self->nonce && row->nonce != incarnation->former &&
+                 row->boots >= self->table.identity.unconfirmed;
+    replication_merge (&incarnation->replication, row);
+    if (row->state > MEMBER_LEAVING || !(later || s_is_behind (incarnation, greeting)) ||
+        !s_is_replicated (self) || !(gossip_is_own (self, row->gossip) || self->settings.lose_data))
+        return false;
+    uint64_t grace_ms = self->settings.grace_s * 1000;
+    self->phase = GOSSIP_HALTED;
+    effects_aside (effects, incarnation->began_ms > grace_ms ? incarnation->began_ms - grace_ms : 1,
+                   "a later process of this node was seen, so the data folder is an older copy; "
+                   "the node moves it aside, keeps its recent writes, and fetches all other data "
+                   "from the other nodes");
+    return true;
 }
 
 void incarnation_shown (gossip_t *self, const message_t *greeting, effects_t *effects)
 {
     const member_list_t *you = &greeting->greeting.you;
     const hello_t *hello = &greeting->greeting.hello;
-    if (cluster_state_find (&self->table, hello->node) == NULL &&
-        hello->cluster != self->table.identity.cluster)
+    if (!s_is_of_cluster (self, hello))
         return; /* a node outside the cluster cannot have a folder put aside */
-    if (you->count == 0 || you->items[0].node != self->node || !row_member_valid (&you->items[0]))
+    bool shown =
+        you->count > 0 && you->items[0].node == self->node && row_member_valid (&you->items[0]);
+    if (shown && self->table.identity.unconfirmed > 0 &&
+        s_check_late (self, &greeting->greeting, effects))
+        return;
+    incarnation_answered (self, hello);
+    if (!shown)
         return;
     bool outlives = removal_outlived (self, &greeting->greeting, effects);
     if (self->phase == GOSSIP_SERVING)
@@ -307,6 +398,7 @@ void incarnation_shown (gossip_t *self, const message_t *greeting, effects_t *ef
         gossip_serve (self);
         return;
     }
+    self->incarnation.answered = true;
     self->incarnation.until_us = self->incarnation.next_us = self->now_us;
     incarnation_tick (self, effects);
 }

@@ -3,14 +3,14 @@
  *  Each process of a node enters itself in the node's row, with a nonce and the number of times
  *  that the folder was opened. When a node starts, it asks other members which process they saw
  *  last. If that was a later one, the folder is an older copy: it is put aside before the node
- *  serves any request. If this turns out later, all slots of the node are rebuilt in place.
+ *  serves any request.
+ *
+ *  If no member answers, the node serves *unconfirmed*: it exchanges no data with other nodes until
+ *  one does. An older copy then goes aside too, but the node keeps its recent versions
+ *  (replica/older_copy.h). If a confirmed node learns of a later process, it rebuilds in place.
  *
  *  An older copy at another address ends instead: the real folder may still be where it was. If two
  *  processes of one node run at once, the younger one ends.
- *
- *  A copy from the time of the folder's last process is found by store_mark: each process tells the
- *  other members how far its store has come on disk. The first member that answers reports what it
- *  was told. If it was told nothing, the copy is not noticed.
  */
 #ifndef CARTWHEEL_INCARNATION_H
 #define CARTWHEEL_INCARNATION_H
@@ -33,6 +33,9 @@ typedef struct {
     uint64_t found;    /* store_mark, when this process opened the store */
     bool older;        /* a member was told a higher mark by the folder's last process */
     bool elsewhere;    /* a member knows this node under another address */
+    bool answered;     /* a member has shown its row of this node */
+    bool unconfirmed;  /* the node serves, and no member has answered yet */
+    uint64_t began_ms; /* unconfirmed: the earliest time that its wall clock has shown */
     /* The hash of the address from which the folder has moved, until a member has checked it. */
     uint64_t origin;
     replication_t replication; /* the newest in this node's rows at other members */
@@ -44,11 +47,28 @@ void incarnation_clear (gossip_t *self);
 void incarnation_renew (gossip_t *self);
 /*  The table is filled from the folder: asks the other members what they know of this node. Then it
  *  serves, or has the folder put aside. `found` is store_mark, as it was when the store was
- *  opened. */
+ *  opened.
+ *
+ *  A copy from the time of the folder's last process is found by store_mark: each process tells the
+ *  other members how far its store has come on disk. The first member that answers reports what it
+ *  was told. If it was told nothing, the copy is not noticed.
+ */
 void incarnation_look (gossip_t *self, uint64_t found, effects_t *effects);
 /*  Does what is due; `incarnation_wake` is when the next tick is due. */
 void incarnation_tick (gossip_t *self, effects_t *effects);
 uint64_t incarnation_wake (const gossip_t *self);
+
+/*  If this node is unconfirmed, greets that member: at the endpoint of `hello`, unless it is
+ *  NULL. */
+void incarnation_ask (gossip_t *self, uint64_t node, const hello_t *hello, effects_t *effects);
+/*  Whether an unconfirmed node must ignore this message of a peer. It asks the peer instead. The
+ *  two then have no stamps of each other, so neither takes the other's writes. */
+bool incarnation_defers (gossip_t *self, const message_t *message, effects_t *effects);
+/*  A node has answered a greeting. If it is of this cluster, it confirms this node. */
+void incarnation_answered (gossip_t *self, const hello_t *hello);
+/*  A confirmation takes effect when it is on disk. If members learned of this process earlier, its
+ *  folder would seem an older copy after a crash. */
+void incarnation_persisted (gossip_t *self, const identity_t *identity);
 
 /*  A greeting came. It may have the sender's row of this node. */
 void incarnation_shown (gossip_t *self, const message_t *greeting, effects_t *effects);

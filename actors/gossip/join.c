@@ -147,6 +147,7 @@ void join_greet (gossip_t *self, const hello_t *hello, const message_t *message,
         s_consider (self, hello, told, effects);
         s_check_gossip (self, hello, effects);
         hello_answer (self, hello, effects);
+        incarnation_ask (self, hello->node, hello, effects);
     }
 }
 
@@ -225,6 +226,11 @@ void join_ask (gossip_t *self, const message_t *message, effects_t *effects)
     if (gossip_cluster (self) == 0 || self->phase != GOSSIP_SERVING || !hello_valid (&ask->hello) ||
         self->join.awaiting_stats_count == JOIN_REQUESTS)
         return;
+    if (self->incarnation
+            .unconfirmed) { /* a welcome shows this node's row; the sender asks again */
+        cluster_state_set_unconfirmed (&self->table, 0);
+        return;
+    }
     self->join.awaiting_stats[self->join.awaiting_stats_count++] = message_copy (message);
     gossip_ask_stats (self, effects);
 }

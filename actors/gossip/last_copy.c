@@ -74,7 +74,8 @@ static void s_advise (const gossip_t *self, uint32_t count, effects_t *effects)
 bool last_copy_declines (gossip_t *self, const welcome_t *welcome, effects_t *effects)
 {
     bootstrap_t *bootstrap = &self->bootstrap;
-    if (welcome->last_copies == 0 || bootstrap->salvaged || self->settings.lose_data) {
+    bool brings = bootstrap->salvaged && !bootstrap->outdated;
+    if (welcome->last_copies == 0 || brings || self->settings.lose_data) {
         bootstrap->declined_us = 0;
         return false;
     }

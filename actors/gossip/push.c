@@ -389,7 +389,8 @@ void push_partitions (gossip_t *self, push_t *pushes, size_t count, effects_t *e
 void push_changes (gossip_t *self, const member_list_t *members, const slot_list_t *slots,
                    const slot_list_t *empty_moves, effects_t *effects)
 {
-    if (members->count + slots->count + empty_moves->count == 0 || self->detector.count == 0)
+    if (members->count + slots->count + empty_moves->count == 0 || self->detector.count == 0 ||
+        self->incarnation.unconfirmed) /* its own row would replace the evidence */
         return;
     bool *partitions = memory_new (self->table.identity.partitions, sizeof *partitions);
     bool *marked = memory_new (self->detector.count, sizeof *marked);

@@ -91,6 +91,19 @@ bool records_is_wide (const records_t *self, const object_t *object)
            object_idle (object) > self->idle_most;
 }
 
+void records_set_time (stored_t *record, const object_t *object, uint64_t seen_ms)
+{
+    uint64_t key_ms =
+        record->live > 0 && (record->flags & RECORD_TYPED) ? key_end_first (object) : UINT64_MAX;
+    if (key_ms < UINT64_MAX && key_ms <= object_ends (object)) {
+        record->flags |= RECORD_ENDS | RECORD_KEY_ENDS;
+        record->seen_ms = key_ms;
+    } else if (record->flags & RECORD_ENDS)
+        record->seen_ms = object_ends (object);
+    else if (record->live == 0 || record->flags & RECORD_WIDE)
+        record->seen_ms = seen_ms;
+}
+
 int records_save (records_t *self, place_t place, const object_t *object, const stored_t *before,
                   uint64_t wall_ms, bytes_t *state)
 {
@@ -103,15 +116,7 @@ int records_save (records_t *self, place_t place, const object_t *object, const 
         record.flags |= RECORD_WIDE;
     /* The grace period starts with this exact state, so any change restarts it. */
     bool same = existed && before->seen_ms > 0 && before->hash == record.hash;
-    uint64_t key_ms =
-        record.live > 0 && (record.flags & RECORD_TYPED) ? key_end_first (object) : UINT64_MAX;
-    if (key_ms < UINT64_MAX && key_ms <= object_ends (object)) {
-        record.flags |= RECORD_ENDS | RECORD_KEY_ENDS;
-        record.seen_ms = key_ms;
-    } else if (record.flags & RECORD_ENDS)
-        record.seen_ms = object_ends (object);
-    else if (record.live == 0 || record.flags & RECORD_WIDE)
-        record.seen_ms = same ? before->seen_ms : wall_ms;
+    records_set_time (&record, object, same ? before->seen_ms : wall_ms);
     record_head (&record, self->buffer.data);
     int rc = s_write (self, place, &record, existed ? before : NULL);
     if (rc == STORE_OK && state != NULL)

@@ -57,6 +57,9 @@ typedef struct {
 /*  Encodes an object into `buffer`, after room for the header that record_head writes. `record`
  *  gets the header's fields and a view of the object. -1 if the buffer's maximum is exceeded. */
 int records_encode (const object_t *object, buffer_t *buffer, stored_t *record);
+/*  Sets the time in the header of an encoded object: its first expiry time, or else `seen_ms` if a
+ *  purge will need it. */
+void records_set_time (stored_t *record, const object_t *object, uint64_t seen_ms);
 
 void records_init (records_t *self, store_t *store, uint32_t partitions);
 void records_clear (records_t *self);

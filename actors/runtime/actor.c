@@ -65,7 +65,7 @@ typedef struct {
     uint64_t asked_us; /* the time of the last client request */
     uint64_t shut_us;  /* while stopping: clients are read until this time at most */
     char *halted;      /* the sentence, once the role has halted */
-    bool aside;        /* the node must restart with an empty store */
+    char aside[32];    /* the frame ACTOR_ASIDE, if the node must restart with an empty store */
     bool replied;      /* something was sent to a client since the last wait */
     bool killed;
 } shell_t;
@@ -144,7 +144,9 @@ static void s_carry_out (shell_t *self)
         case EFFECT_LOG: s_log (self, effect->level, effect->text); break;
         case EFFECT_ASIDE:
         case EFFECT_HALT:
-            self->aside = effect->kind == EFFECT_ASIDE;
+            if (effect->kind == EFFECT_ASIDE)
+                snprintf (self->aside, sizeof self->aside, ACTOR_ASIDE "%" PRIu64,
+                          effect->cutoff_ms);
             s_log (self, LEVEL_ERROR, effect->text);
             self->halted = memory_string (effect->text);
             break;
@@ -393,7 +395,7 @@ static void s_report_halt (shell_t *self)
 {
     transport_flush (self->transport);
     const char *kind = self->role->id == ROLE_GOSSIP ? ACTOR_UNFIT : NULL;
-    zstr_sendx (self->main, self->halted, self->aside ? ACTOR_ASIDE : kind, NULL);
+    zstr_sendx (self->main, self->halted, *self->aside ? self->aside : kind, NULL);
     while (!self->killed && !s_stopping (self))
         s_read_pipe (self);
 }

@@ -21,7 +21,8 @@
 #include "socket.h"
 
 /*  The last part of inproc://PREFIX/main, where a PULL socket receives the reason for a halt. If
- *  the node must restart with an empty store, ACTOR_ASIDE follows as a second frame. */
+ *  the node must restart with an empty store, ACTOR_ASIDE follows as a second frame, with the
+ *  cutoff of effects_aside in decimal. */
 #define ACTOR_MAIN "main"
 #define ACTOR_UNFIT "unfit" /* that frame if gossip halts: the node cannot be a member as it is */
 #define ACTOR_ASIDE "aside"

@@ -44,10 +44,13 @@ static bool s_row (void *argument, bytes_t key, bytes_t value)
 }
 
 /*  Identity and members; zeroed where none can be read. The caller clears it. */
-static load_rows_reply_t s_find (const char *folder)
+static load_rows_reply_t s_find (const char *folder, store_t *recovered)
 {
     load_rows_reply_t former = {.identity = {.cluster = 0}};
-    members_file_scan (folder, s_row, &former);
+    if (recovered)
+        store_scan (recovered, STORE_MEMBERS, (bytes_t){0}, (bytes_t){0}, 0, s_row, &former);
+    else
+        members_file_scan (folder, s_row, &former);
     return former;
 }
 
@@ -75,15 +78,17 @@ static int s_write (const char *folder, bytes_t bytes)
     return done && rename (fresh, path) == 0 ? folder_sync (folder) : -1;
 }
 
-int former_members_write (const char *folder, const settings_t *settings)
+int former_members_write (const char *folder, store_t *recovered, const settings_t *settings,
+                          bool outdated)
 {
-    load_rows_reply_t former = s_find (folder);
+    load_rows_reply_t former = s_find (folder, recovered);
     if (former.identity.node == 0) { /* nothing can be read */
         codec_clear (&load_rows_reply_schema, &former);
         former.identity = (identity_t){.cluster = UINT64_MAX,
                                        .cluster_name = bytes_text (settings->cluster),
                                        .node_name = bytes_text (settings->name)};
     }
+    former.outdated = outdated;
     buffer_t buffer;
     buffer_init (&buffer, FILE_BYTES_MOST);
     int result = -1;

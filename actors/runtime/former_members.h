@@ -10,10 +10,14 @@
 
 #include "core/settings.h"
 #include "messages/message.h"
+#include "store/store.h"
 
-/*  Writes the file from the readable part of the closed store, and returns when it is on disk. If
- *  nothing is readable, the file records a cluster with unknown members. 0, or -1 with errno. */
-int former_members_write (const char *folder, const settings_t *settings);
+/*  Writes the file, and returns when it is on disk. Its rows come from `recovered`, which also has
+ *  those that were only in the log. If that is NULL, they come from the closed store's file. If
+ *  nothing is readable, the file records a cluster with unknown members. `outdated` says that the
+ *  store is an older copy. 0, or -1 with errno. */
+int former_members_write (const char *folder, store_t *recovered, const settings_t *settings,
+                          bool outdated);
 
 /*  Reads the file; `former` stays empty without one. The caller clears it
  *  (load_rows_reply_schema). */

@@ -34,9 +34,10 @@ struct node {
     outbox_t *monitor;    /* for lines of the log */
     void *failures;       /* PULL: the sentences of roles that halted */
     bool failed;
-    bool unfit;   /* see NODE_UNFIT */
-    bool aside;   /* a role asked for a restart with an empty store */
-    bool damaged; /* the store could not be opened because it is damaged */
+    bool unfit;         /* see NODE_UNFIT */
+    bool aside;         /* a role asked for a restart with an empty store */
+    uint64_t cutoff_ms; /* that store gets the versions from this time on; 0: none */
+    bool damaged;       /* the store could not be opened because it is damaged */
     store_t *store;
     load_rows_reply_t former; /* the members known to a store that was moved aside */
     bool data_aside;          /* the files of such a store are still in the folder */
@@ -122,7 +123,7 @@ static int s_replace_store (node_t *self, char *why)
     const config_t *config = self->config;
     if (config->engine == ENGINE_MEMORY)
         return 0;
-    int result = self->aside ? renewal_empty (config, &self->log, why)
+    int result = self->aside ? renewal_outdated (config, &self->log, self->cutoff_ms, why)
                              : renewal_salvage (config, &self->log, false, why);
     if (result != 0)
         return -1;
@@ -264,9 +265,12 @@ static bool s_failure (node_t *self, char *why)
                   (const char *) zmq_msg_data (&frame));
     while (failed && zmq_msg_more (&frame) && zmq_msg_recv (&frame, socket, 0) >= 0)
         if (!self->failed) { /* there is one such frame */
-            self->unfit = bytes_equal (bytes_view (zmq_msg_data (&frame), zmq_msg_size (&frame)),
-                                       bytes_text (ACTOR_UNFIT));
+            char kind[32] = {0};
+            snprintf (kind, sizeof kind, "%.*s", (int) zmq_msg_size (&frame),
+                      (const char *) zmq_msg_data (&frame));
+            self->unfit = strcmp (kind, ACTOR_UNFIT) == 0;
             self->aside = !self->unfit;
+            self->cutoff_ms = strtoull (kind + strlen (ACTOR_ASIDE), NULL, 10);
         }
     self->failed = self->failed || failed;
     zmq_msg_close (&frame);

@@ -111,37 +111,6 @@ int renewal_resume (const config_t *config, const log_t *log, char *why)
     return 0;
 }
 
-/* ---- an empty store ---- */
-
-/*  Logs advice if the disk has no room for a second copy of the data that was moved aside. */
-static void s_check_aside_space (const config_t *config, const log_t *log)
-{
-    uint64_t free_bytes = folder_free_bytes (config->data);
-    uint64_t bytes = folder_aside_bytes (config->data);
-    char text[LIMIT_SENTENCE_BYTES];
-    if (free_bytes >= bytes + LIMIT_DISK_RESERVE_BYTES)
-        return;
-    snprintf (text, sizeof text,
-              "the disk has %llu MB free, and may need %llu MB to fetch all data again: move the "
-              "folders " FOLDER_ASIDE "* in %.200s to another disk, or this node will have to stop "
-              "halfway",
-              (unsigned long long) (free_bytes >> 20),
-              (unsigned long long) ((bytes + LIMIT_DISK_RESERVE_BYTES) >> 20), config->data);
-    log_write (log, "main", LEVEL_ERROR, text);
-}
-
-int renewal_empty (const config_t *config, const log_t *log, char *why)
-{
-    if (s_check_asides (config, why) != 0)
-        return -1;
-    log_write (log, "main", LEVEL_ERROR, why);
-    if (former_members_write (config->data, &config->settings) != 0 ||
-        s_move_aside (config, log) != 0)
-        return s_cannot_move (config, why);
-    s_check_aside_space (config, log);
-    return 0;
-}
-
 /* ---- a salvaged store ---- */
 
 /*  Decides what to copy. Returns -1 if a row passes its page's checksum, and cannot be decoded. */
@@ -209,8 +178,9 @@ static int s_write_store (salvage_work_t *self, char *why)
     if (result == 0)
         return 0;
     folder_delete (path);
-    return s_refuse (why, "the folder `%.200s` is damaged, and its salvage failed: %.600s; %s",
-                     config->data, why, ADVICE_EXPORT);
+    return s_refuse (why, "the folder `%.200s` is %s, and its salvage failed: %.600s; %s",
+                     config->data, self->copy.cutoff_ms > 0 ? "an older copy" : "damaged", why,
+                     ADVICE_EXPORT);
 }
 
 static void s_describe (salvage_work_t *self)
@@ -229,17 +199,26 @@ static int s_salvage (salvage_work_t *self, bool accept_loss, char *why)
 {
     const config_t *config = self->config;
     overlay_t overlay;
+    systemd_set_patient (true);
     if (overlay_open_inside (&overlay, config->data, why) == 0)
         self->copy.from = salvage_open (overlay.shadow, config->settings.partitions,
                                         config->cache_bytes, &self->report, why);
     s_describe (self);
-    int result = self->copy.from ? s_check_plan (self, accept_loss, why)
-                                 : s_refuse (why, "the folder `%.200s` is damaged: %.600s; %s",
-                                             config->data, why, ADVICE_EXPORT);
+    int result = 0;
+    if (!self->copy.from)
+        result = s_refuse (why, "the folder `%.200s` is damaged: %.600s; %s", config->data, why,
+                           ADVICE_EXPORT);
+    else if (self->copy.cutoff_ms == 0)
+        result = s_check_plan (self, accept_loss, why);
     if (result == 0)
         result = s_write_store (self, why);
+    if (result == 0 && self->others &&
+        former_members_write (config->data, self->copy.from, &config->settings,
+                              self->copy.cutoff_ms > 0) != 0)
+        result = s_cannot_move (config, why);
     store_destroy (&self->copy.from);
     overlay_close (&overlay);
+    systemd_set_patient (false);
     return result;
 }
 
@@ -273,14 +252,51 @@ int renewal_salvage (const config_t *config, const log_t *log, bool accept_loss,
               "salvaging the store in %.200s; this node serves afterwards: %.700s", config->data,
               why);
     log_write (log, "main", LEVEL_ERROR, text);
-    systemd_set_patient (true);
-    int result = s_salvage (&self, accept_loss, why);
-    systemd_set_patient (false);
-    if (result != 0)
+    if (s_salvage (&self, accept_loss, why) != 0)
         return -1;
-    if ((self.others && former_members_write (config->data, &config->settings) != 0) ||
-        s_advance (config, STAGE_WRITING, STAGE_WRITTEN) != 0)
+    if (s_advance (config, STAGE_WRITING, STAGE_WRITTEN) != 0)
         return s_cannot_move (config, why);
     s_tell_result (&self);
     return renewal_resume (config, log, why);
+}
+
+/* ---- an outdated store ---- */
+
+/*  Logs advice if the disk has no room for a second copy of the data that was moved aside. */
+static void s_check_aside_space (const config_t *config, const log_t *log)
+{
+    uint64_t free_bytes = folder_free_bytes (config->data);
+    uint64_t bytes = folder_aside_bytes (config->data);
+    char text[LIMIT_SENTENCE_BYTES];
+    if (free_bytes >= bytes + LIMIT_DISK_RESERVE_BYTES)
+        return;
+    snprintf (text, sizeof text,
+              "the disk has %llu MB free, and may need %llu MB to fetch all data again: move the "
+              "folders " FOLDER_ASIDE "* in %.200s to another disk, or this node will have to stop "
+              "halfway",
+              (unsigned long long) (free_bytes >> 20),
+              (unsigned long long) ((bytes + LIMIT_DISK_RESERVE_BYTES) >> 20), config->data);
+    log_write (log, "main", LEVEL_ERROR, text);
+}
+
+int renewal_outdated (const config_t *config, const log_t *log, uint64_t cutoff_ms, char *why)
+{
+    salvage_work_t self = {
+        .config = config,
+        .log = log,
+        .others = true,
+        .copy = {.config = config, .log = log, .records = true, .cutoff_ms = cutoff_ms}};
+    if (s_check_asides (config, why) != 0)
+        return -1;
+    log_write (log, "main", LEVEL_ERROR, why);
+    if (cutoff_ms > 0 && s_salvage (&self, false, why) != 0)
+        return -1;
+    if (cutoff_ms > 0 ? s_advance (config, STAGE_WRITING, STAGE_WRITTEN) != 0
+                      : former_members_write (config->data, NULL, &config->settings, true) != 0 ||
+                            s_move_aside (config, log) != 0)
+        return s_cannot_move (config, why);
+    if (renewal_resume (config, log, why) != 0)
+        return -1;
+    s_check_aside_space (config, log);
+    return 0;
 }

@@ -18,8 +18,9 @@
 #include "config.h"
 #include "log.h"
 
-/*  `why` has the cause. */
-int renewal_empty (const config_t *config, const log_t *log, char *why);
+/*  `why` has the cause. Unless `cutoff_ms` is 0, the new store is not empty: it gets the versions
+ *  from that time on (actors/replica/older_copy.h). */
+int renewal_outdated (const config_t *config, const log_t *log, uint64_t cutoff_ms, char *why);
 
 /*  If no other node has a copy and keys are lost with their names, gets of those keys would answer
  *  `not_found`. The folder then stays as it is, unless the operator has said `accept_loss`. */

@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "actors/replica/metadata_store.h"
+#include "actors/replica/older_copy.h"
 #include "host.h"
 #include "store/record.h"
 
@@ -17,7 +18,7 @@ typedef struct {
     store_t *to;
     store_database_t database;
     rng_t rng;
-    buffer_t marked;    /* a damaged record */
+    buffer_t marked;    /* a damaged or pruned record */
     uint64_t committed; /* store_written at the last commit */
     uint64_t told_us;
     const char *wrong; /* the error that ended the copy, unless it is a store's */
@@ -80,6 +81,9 @@ static bool s_visit (void *argument, bytes_t key, bytes_t value)
 {
     writer_t *self = argument;
     bool record = self->database == STORE_DATA || self->database == STORE_HINTS;
+    if (record && self->copy->cutoff_ms > 0)
+        value = older_copy_prune (value, self->database == STORE_HINTS, self->copy->cutoff_ms,
+                                  &self->marked);
     if ((record && !s_check (self, key, &value)) ||
         store_put (self->to, self->database, key, value) != STORE_OK)
         return false;

@@ -15,10 +15,11 @@ typedef struct {
     const config_t *config;
     const log_t *log; /* for the progress */
     store_t *from;
-    bool rows;        /* copy the rows of members and slots */
-    bool records;     /* copy records and hints */
-    uint64_t whole;   /* out: records and hints */
-    uint64_t damaged; /* out: likewise */
+    bool rows;          /* copy the rows of members and slots */
+    bool records;       /* copy records and hints */
+    uint64_t cutoff_ms; /* leave out older versions (actors/replica/older_copy.h); 0: none */
+    uint64_t whole;     /* out: records and hints */
+    uint64_t damaged;   /* out: likewise */
 } salvage_copy_t;
 
 /*  Makes the new store in `folder`, which is empty, and closes it. Gives up if SIGTERM or SIGINT is

@@ -173,9 +173,11 @@ void lost_disks_settle (sim_t *sim)
     if ((lost_disks_whole (sim) && !pending) || !membership_whole (sim) ||
         inventory_damaged (sim) > 0)
         return;
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        if (slot_rows_are_void (&sim->nodes[i]))
+            return;
     inventory_t *inventories[SIM_NODES] = {0};
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
-        sim->copy_kept |= sim->nodes[i].restored;
         sim->nodes[i].lost = sim->nodes[i].restored = false;
         inventories[i] = inventory_new (sim, &sim->nodes[i]);
     }

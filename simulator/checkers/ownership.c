@@ -45,14 +45,19 @@ void ownership_ended (node_t *self)
 
 /* ---- owners ---- */
 
-/*  Compares this node's current rows with those of the others. Removed nodes are exempt: after a
- *  restart they use their old rows until they learn of their removal. So is the owner of a
- *  reclaimed slot. */
+/*  A removed node and an older copy use their old rows until a member answers them. */
+static bool s_has_old_rows (const node_t *node)
+{
+    return node->standing == STANDING_REMOVED || slot_rows_are_void (node);
+}
+
+/*  Compares this node's current rows with those of the others. The owner of a reclaimed slot is
+ *  exempt. */
 static void s_check_owned (sim_t *sim, const node_t *self)
 {
     const node_view_t *mine = &self->view;
     uint8_t n = sim->plan.settings.n;
-    if (self->standing == STANDING_REMOVED)
+    if (s_has_old_rows (self))
         return;
     for (size_t i = 0; i < slot_table_places (sim) && mine->cluster != 0; i++) {
         if (mine->slots[i].owner != mine->node)
@@ -67,7 +72,7 @@ static void s_check_owned (sim_t *sim, const node_t *self)
                           self->index + 1, i / n);
         for (size_t k = 0; k < sim->plan.nodes_count; k++) {
             const node_view_t *other = &sim->nodes[k].view;
-            if (&sim->nodes[k] != self && sim->nodes[k].standing != STANDING_REMOVED &&
+            if (&sim->nodes[k] != self && !s_has_old_rows (&sim->nodes[k]) &&
                 other->cluster == mine->cluster && other->slots[i].owner == other->node &&
                 !slot_table_reclaimed (sim, &mine->slots[i]) &&
                 !slot_table_reclaimed (sim, &other->slots[i]))
@@ -285,7 +290,8 @@ static void s_confirmed (sim_t *sim, node_t *self, const persist_rows_reply_t *r
         s_keep_slots (sim, view, &reply->empty_moves);
         s_is_member (sim, self, view->identity.cluster, view->identity.node);
         slot_rows_flushed (sim, self);
-        slot_rows_kept (sim, view->identity.cluster, &persist->slots);
+        if (!slot_rows_are_void (self))
+            slot_rows_kept (sim, view->identity.cluster, &persist->slots);
         slot_rows_told (sim, self, view->identity.cluster, &reply->empty_moves);
         slot_rows_kept (sim, view->identity.cluster, &reply->empty_moves);
         s_obey (sim, self, &reply->empty_moves);
@@ -352,6 +358,7 @@ static void s_loaded (sim_t *sim, node_t *self, const load_rows_reply_t *reply)
 {
     node_view_t *view = &self->view;
     const message_t *persisting = view->persisting;
+    view->unconfirmed = reply->identity.unconfirmed > 0;
     slot_rows_loaded (sim, self, reply->identity.cluster, &reply->slots);
     if (view->unsure) {
         s_learn (sim, view, reply);
@@ -423,6 +430,8 @@ void ownership_taken (sim_t *sim, node_t *self, role_id_t role, const message_t 
     else if (message->type == MESSAGE_persist_rows) {
         message_destroy (&self->view.persisting);
         self->view.persisting = message_copy (message);
+        if (message->persist_rows.identity.node != 0)
+            self->view.unconfirmed = message->persist_rows.identity.unconfirmed > 0;
         if (!message->persist_rows.dissolve) {
             slot_rows_told (sim, self, s_cluster (self, &message->persist_rows),
                             &message->persist_rows.slots);

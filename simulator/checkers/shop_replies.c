@@ -57,7 +57,7 @@ static void s_take_field (sim_t *sim, shop_read_t *read, unsigned field, const f
                   read->attempt + 1, field, attempt->key);
     if (rest != 0)
         sim_fail (
-            sim, sim->copy_kept && sim->plan.folds ? "older-copy-returns" : "reset",
+            sim, "reset",
             "attempt %u shows the count %llx in field %u of key-%u, which is no sum of its adds",
             read->attempt + 1, (unsigned long long) got->count, field, attempt->key);
     if (got->times.count != (attempt->times ? got->values.count : 0) ||

@@ -217,12 +217,17 @@ static void s_check_same (sim_t *sim, const node_t *self, const row_version_t *e
 
 /*  ---- observed messages ---- */
 
+bool slot_rows_are_void (const node_t *self)
+{
+    return self->restored && self->view.unconfirmed;
+}
+
 void slot_rows_told (sim_t *sim, const node_t *self, uint64_t cluster, const slot_list_t *rows)
 {
     for (size_t i = 0; i < rows->count && !sim->failed; i++) {
         const slot_t *row = &rows->items[i];
         row_version_t *entry = slot_table_fit (sim, row) ? s_find (sim, cluster, row) : NULL;
-        if (!slot_table_fit (sim, row))
+        if (!slot_table_fit (sim, row) || slot_rows_are_void (self))
             continue;
         if (entry && entry->lost && !entry->kept && !s_same (&entry->row, row)) {
             entry->cluster = 0; /* only its writer had it, and writes another after the loss */
@@ -276,7 +281,8 @@ void slot_rows_loaded (sim_t *sim, const node_t *self, uint64_t cluster, const s
         row_version_t *entry = slot_table_fit (sim, row) ? s_find (sim, cluster, row) : NULL;
         /* An empty move whose replica died before it confirmed it, unless the folder was
          * replaced. */
-        if (!entry && slot_table_fit (sim, row) && !self->view.unsure) {
+        if (!entry && slot_table_fit (sim, row) && !self->view.unsure &&
+            !slot_rows_are_void (self)) {
             s_check_writer (sim, self, cluster, s_before (sim, cluster, row), row);
             entry = s_add (sim, cluster, row, self->index);
             entry->taken = by;
@@ -329,6 +335,8 @@ void slot_rows_lost (sim_t *sim, const node_t *self)
 void slot_rows_seen (sim_t *sim, const node_t *self, uint64_t cluster, const slot_t *row)
 {
     const row_version_t *entry = s_find (sim, cluster, row);
+    if (slot_rows_are_void (self))
+        return;
     if (entry)
         s_check_same (sim, self, entry, row);
     else if (!sim->observed.founded || cluster != sim->observed.cluster)

@@ -42,4 +42,8 @@ uint64_t slot_rows_newest (const sim_t *sim, const node_t *self, uint32_t partit
 /*  Whether the slot is pending to the node, in this row or a newer one. */
 bool slot_rows_await (const sim_t *sim, const slot_t *place, uint64_t id);
 
+/*  Whether the node serves unconfirmed from an older copy. Its rows go aside with the folder, so
+ *  they are not recorded. If another node gets one, that node counts as its writer. */
+bool slot_rows_are_void (const node_t *self);
+
 #endif

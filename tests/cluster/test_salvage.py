@@ -137,6 +137,10 @@ class Several(ClusterCase):
         expect_refusals()
         node.launch()
         cluster.wait_ready(seconds=WHOLE_SECONDS)
+        node.kill()  # the replacement may return, although only its log has its id
+        os.unlink(os.path.join(node.data, "slots.db"))
+        node.launch()
+        cluster.wait_ready(seconds=WHOLE_SECONDS)
         node.stop()
         shutil.rmtree(node.data)
         expect_refusals()

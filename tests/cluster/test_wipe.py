@@ -47,8 +47,8 @@ def restore(node, copy):
 
 
 class Folders(ClusterCase):
-    def start(self, number=3, **options):
-        settings = {"repair/interval": REPAIR_SECONDS}
+    def start(self, number=3, settings=None, **options):
+        settings = {"repair/interval": REPAIR_SECONDS, **(settings or {})}
         cluster = self.new_cluster(number, partitions=PARTITIONS, settings=settings, **options)
         cluster.start()
         self.live = {}  # key -> sorted values that it must hold; none: deleted
@@ -265,6 +265,38 @@ class Restored(Folders):
                 victim.kill()
                 self.through(cluster, victim, copy, "copy of the same life, " + durability)
                 cluster.stop()
+
+    def test_copy_that_starts_alone_after_a_purge(self):
+        """Its own writes and deletes stay. The values that were deleted and purged since the copy do not return."""
+        cluster = self.start(settings={"delete/grace": 1})
+        victim, rest = cluster[2], cluster.nodes[:2]
+        self.client = self.client_of(rest[0])
+        seen = {key: self.put(key, b"old", w=3) for key in (b"kept", b"purged", b"purged, then set", b"deleted alone")}
+        victim.stop()
+        copy = copy_of(victim)
+        victim.launch()
+        cluster.wait_ready()
+        for key in (b"purged", b"purged, then set"):
+            self.delete(key, seen[key], w=3)
+        wait_for(lambda: not any(ask(node, 20, op="stats")["tombstones"] for node in cluster.nodes), "the purge", 240, 0.5)
+        cluster.kill(cluster.nodes)
+        restore(victim, copy)
+        victim.launch()
+        wait_for(lambda: (ask(victim, op="get", key=b"purged", r=1) or {}).get("values"), "the copy to serve", END_SECONDS)
+        for other in rest:
+            cluster.wait_down(other, by=[victim])
+        self.client = self.client_of(victim)
+        self.put(b"purged, then set", b"new", w=1)
+        self.put(b"set alone", b"new", w=1)
+        self.delete(b"deleted alone", seen[b"deleted alone"], w=1)
+        for other in rest:
+            other.launch()
+        wait_for(lambda: self.folders(victim), "the copy to go aside", REBUILD_SECONDS)
+        self.live = {b"kept": [b"old"], b"purged": [], b"purged, then set": [b"new"], b"set alone": [b"new"],
+                     b"deleted alone": []}
+        self.whole(cluster, "copy that starts alone")
+        self.holds(cluster, rest[0], r=3)
+        cluster.stop()
 
     def test_killed_again_and_again(self):
         """What it told is there after each end, so that a sound folder is never put aside."""

@@ -141,9 +141,14 @@ Test (object, compact_forgets_only_actors_without_a_sibling)
         object_compact (&object, &compact);
         s_check_sound (&compact);
         cr_assert_eq (compact.siblings.count, object.siblings.count);
-        cr_assert_eq (object.context.vv.count - compact.context.vv.count, object_idle (&object));
+        uint32_t awaiting = 0; /* dropped actors that have an exception, a bit each */
+        for (size_t k = 0; k < object.context.ex.count; k++)
+            if (context_counter (&compact.context, object.context.ex.items[k].actor) == 0)
+                awaiting |= 1u << object.context.ex.items[k].actor;
+        cr_assert_eq (object.context.vv.count - compact.context.vv.count,
+                      object_idle (&object) + (size_t) __builtin_popcount (awaiting));
         cr_assert_eq (object_idle (&compact), 0);
-        dropped += object_idle (&object);
+        dropped += object.context.vv.count - compact.context.vv.count;
         uint32_t needed = 0; /* actors, a bit each */
         for (size_t k = 0; k < object.siblings.count; k++)
             needed |= 1u << object.siblings.items[k].dot.actor;

@@ -114,7 +114,7 @@ Test (incarnation, an_older_folder_is_put_aside)
     }
 }
 
-Test (incarnation, an_older_folder_that_served_unasked_is_rebuilt_in_place)
+Test (incarnation, an_older_folder_that_served_unasked_is_put_aside_later)
 {
     for (size_t starts = 1; starts < 4; starts++) {
         mesh_t mesh;
@@ -125,17 +125,18 @@ Test (incarnation, an_older_folder_that_served_unasked_is_rebuilt_in_place)
         mesh_run (&mesh, 6 * SECOND);
         cr_assert_eq (rig_count (&mesh, 1, id, SLOT_READY), 16, "it cannot know");
         cr_assert_eq (mesh_ring (&mesh, 1)->identity.boots, 2);
+        cr_assert (mesh_ring (&mesh, 1)->unconfirmed);
         rig_cut (&mesh, 1, false);
-        mesh_run (&mesh, 5 * SECOND);
-        cr_assert_eq (mesh.nodes[1].asides, 0, "what it took meanwhile stays");
+        mesh_run (&mesh, 10 * SECOND);
+        cr_assert_eq (mesh.nodes[1].asides, 1);
+        cr_assert_not (mesh_ring (&mesh, 1)->unconfirmed);
         for (size_t i = 0; i < 3; i++) {
             cr_assert_eq (rig_count (&mesh, i, id, SLOT_REBUILD), 16, "%zu starts: %s", starts,
                           mesh.nodes[1].log);
             cr_assert_eq (mesh_row (&mesh.nodes[i], id)->nonce, mesh.nodes[1].nonce);
-            cr_assert_eq (mesh_row (&mesh.nodes[i], id)->boots, starts + 2, "above the other's");
+            cr_assert_gt (mesh_row (&mesh.nodes[i], id)->boots, starts + 1, "above the other's");
         }
-        cr_assert_eq (mesh.nodes[1].folder.identity.boots, starts + 2);
-        cr_assert (mesh_said (&mesh, 1, "error: a later process of this node"));
+        cr_assert_eq (mesh.nodes[1].folder.identity.boots, mesh_row (&mesh.nodes[0], id)->boots);
         rig_rebuild (&mesh, 1);
         rig_restart (&mesh, 1);
         cr_assert_eq (rig_count (&mesh, 0, id, SLOT_READY), 16);

@@ -53,7 +53,7 @@ Test (former_members, the_next_folder_knows_the_members)
     cr_assert_eq (former.identity.cluster, 0);
     for (int round = 0; round < 2; round++) {
         s_fill (folder);
-        cr_assert_eq (former_members_write (folder, &settings), 0);
+        cr_assert_eq (former_members_write (folder, NULL, &settings, false), 0);
         cr_assert_eq (folder_aside (folder, name, sizeof name), 0);
         former_members_read (folder, &former);
         cr_assert_eq (former.identity.cluster, 7);
@@ -73,7 +73,7 @@ Test (former_members, that_there_was_a_cluster_is_known_at_least)
     s_fill (folder);
     snprintf (path, sizeof path, "%s/members.db", folder);
     cr_assert_eq (truncate (path, 100), 0);
-    cr_assert_eq (former_members_write (folder, &settings), 0);
+    cr_assert_eq (former_members_write (folder, NULL, &settings, false), 0);
     former_members_read (folder, &former);
     cr_assert_neq (former.identity.cluster, 0);
     cr_assert_eq (former.members.count, 0);

@@ -1,0 +1,42 @@
+/*  older_copy.c - see older_copy.h. */
+#include "older_copy.h"
+
+#include "core/hlc.h"
+#include "core/witness.h"
+#include "messages/memory.h"
+#include "records.h"
+
+/*  The result borrows its values from `object`. Witnesses have no time and no value, and stay. */
+static void s_forget (const object_t *object, uint64_t cutoff_ms, object_t *result)
+{
+    codec_copy (&context_schema, &object->context, &result->context);
+    result->siblings.items = memory_new (object->siblings.count, sizeof (sibling_t));
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *sibling = &object->siblings.items[i];
+        if (sibling->hlc < hlc_at (cutoff_ms, 0) && !witness_is (sibling->dot))
+            context_except_in (&result->context, sibling->field, sibling->dot);
+        else
+            result->siblings.items[result->siblings.count++] = object_lend (sibling);
+    }
+}
+
+bytes_t older_copy_prune (bytes_t record, bool hint, uint64_t cutoff_ms, buffer_t *buffer)
+{
+    stored_t before, after;
+    object_t object, recent = {0};
+    if (record_decode (record, &before, NULL) != 0 || object_decode (before.object, &object) != 0)
+        return record;
+    s_forget (&object, cutoff_ms, &recent);
+    if (recent.siblings.count < object.siblings.count && object_fits (&recent) &&
+        records_encode (&recent, buffer, &after) == 0) {
+        if (hint)
+            after.seen_ms = before.seen_ms;
+        else
+            records_set_time (&after, &recent, cutoff_ms);
+        record_head (&after, buffer->data);
+        record = buffer_view (buffer);
+    }
+    object_clear (&recent);
+    object_clear (&object);
+    return record;
+}
