@@ -29,7 +29,7 @@ EXTRA_PROGRAMS =
 
 # ---- what a release holds and a clean-up removes ----
 
-EXTRA_DIST = .ci/run .clang-format .clang-tidy .dockerignore .editorconfig .shellcheckrc ARCHITECTURE.md CONTRIBUTING.md LICENSE README.md m4/README.md package.json
+EXTRA_DIST = .ci/run .clang-format .clang-tidy .dockerignore .editorconfig .shellcheckrc ARCHITECTURE.md CONTRIBUTING.md LICENSE NEWS.md README.md m4/README.md package.json
 AM_DISTCHECK_CONFIGURE_FLAGS = --enable-werror
 CLEANFILES = coverage.info
 clean-local:

@@ -3,22 +3,28 @@
 EXTRA_DIST += \
 	%D%/README.md \
 	%D%/algorithms.md \
+	%D%/backups.md \
 	%D%/benchmarks.md \
 	%D%/c.md \
 	%D%/comparison.md \
 	%D%/consistency.md \
+	%D%/deployment.md \
 	%D%/disk-format.md \
+	%D%/disk-space.md \
 	%D%/getting-started.md \
 	%D%/glossary.md \
 	%D%/go-java.md \
 	%D%/http.md \
 	%D%/import-export.md \
+	%D%/log-messages.md \
+	%D%/members.md \
 	%D%/metrics.md \
 	%D%/node.md \
 	%D%/operations.md \
 	%D%/page.png \
 	%D%/protocol.md \
 	%D%/python.md \
+	%D%/recovery.md \
 	%D%/regions.md \
 	%D%/redis.md \
 	%D%/security.md \
@@ -31,13 +37,14 @@ dist_man_MANS = \
 	%D%/man/libcartwheel.3
 
 # What a user without the sources reads, and starts from.
-guides = c consistency getting-started go-java http import-export metrics node operations protocol python redis regions security
+guides = ../NEWS backups c consistency deployment disk-space getting-started go-java http import-export \
+	log-messages members metrics node operations protocol python recovery redis regions security
 EXTRA_DIST += %D%/installed.sed
 install-guides:
 	$(MKDIR_P) '$(DESTDIR)$(docdir)/examples/three' '$(DESTDIR)$(docdir)/examples/five' '$(DESTDIR)$(docdir)/examples/prometheus'
 	for guide in $(guides); do \
 	    $(SED) -E -f '$(srcdir)/%D%/installed.sed' "$(srcdir)/%D%/$$guide.md" | $(SED) 's|{docdir}|$(docdir)|g' \
-	        >"$(DESTDIR)$(docdir)/$$guide.md" || exit 1; \
+	        >"$(DESTDIR)$(docdir)/$${guide#../}.md" || exit 1; \
 	done
 	$(INSTALL_DATA) '$(srcdir)/config/node.cfg' '$(DESTDIR)$(docdir)/examples/'
 	$(INSTALL_DATA) '$(srcdir)'/config/three/*.cfg '$(DESTDIR)$(docdir)/examples/three/'

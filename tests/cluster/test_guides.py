@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_guides.py - README.md, those of config/ and config/five/, and operations.md, regions.md, security.md and disk-format.md in docs/, from top to bottom, as a
+"""test_guides.py - README.md, those of config/ and config/five/, and the operator's pages in docs/, from top to bottom, as a
 reader would type them, in one shell.
 
 Blocks marked `sh` are run; a block marked `text` behind one has lines that its output must have, in order, with `...` for
@@ -50,9 +50,9 @@ class Reader(unittest.TestCase):
     def moved(self, text):
         return text.replace("127.0.0.1", harness.address())
 
-    def follow(self, page, end="cartwheel-cluster stop ~/shop", seconds=SECONDS):
-        """Each command does what the page says; `end` ends the nodes that it started. Returns all output."""
-        steps = list(blocks(page))
+    def follow(self, page, end="cartwheel-cluster stop ~/shop", seconds=SECONDS, then=()):
+        """Each command does what the page says, and `then` the next pages; `end` ends the nodes. Returns all output."""
+        steps = [step for one in (page, *then) for step in blocks(one)]
         self.assertGreater(sum(len(text.splitlines()) for text, _ in steps), 5)
         marks = "".join("echo '==== %d'\n%s" % pair for pair in enumerate(self.moved(text) for text, _ in steps))
         script = "set -eu\ntrap '%s' EXIT\n" % end + marks
@@ -89,7 +89,7 @@ class Guides(Reader):
         self.follow("config/README.md", "kill $(jobs -p) 2>/dev/null || true")
 
     def test_operations(self):
-        self.follow("docs/operations.md")
+        self.follow("docs/operations.md", then=["docs/deployment.md", "docs/members.md", "docs/recovery.md", "docs/backups.md"])
 
     def test_readme(self):
         """Also its program, and a node without a configuration: that gets the file which its first start would write."""

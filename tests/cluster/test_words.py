@@ -108,7 +108,7 @@ class Complaints(harness.Case):
 
 
 class Manual(harness.Case):
-    """The table of what the log says, in docs/operations.md, against the sources."""
+    """The table of what the log says, in docs/log-messages.md, against the sources."""
     options = None
 
     def test_it_has_each_warning_and_error(self):
@@ -117,8 +117,8 @@ class Manual(harness.Case):
             for path in sorted(glob.glob(os.path.join(SOURCE, files))):
                 with open(path, encoding="utf-8") as file:
                     sources += file.read()
-        with open(os.path.join(SOURCE, "docs/operations.md"), encoding="utf-8") as file:
-            table = file.read().split("## What the log says")[1].split("\n## ")[0]
+        with open(os.path.join(SOURCE, "docs/log-messages.md"), encoding="utf-8") as file:
+            table = file.read()
         phrases = [cell for cell in re.findall(r"^\| (.*?) \|", table, re.MULTILINE) if cell not in ("it says", "---")]
         rows = [re.compile(".*".join(map(re.escape, phrase.strip(". ").split("...")))) for phrase in phrases]
         self.assertGreater(len(rows), 30)

@@ -3,6 +3,7 @@
 EXTRA_DIST += \
 	%D%/choose.py \
 	%D%/circles.py \
+	%D%/links.py \
 	%D%/run
 
 # clang-tidy, and the house's own rules.

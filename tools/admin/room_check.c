@@ -7,7 +7,7 @@
 #include "tools/common/print.h"
 #include "tools/status/roll_call.h"
 
-/*  A store's files by its records, after the sizes in docs/operations.md (Sizing). */
+/*  A store's files by its records, after the sizes in docs/deployment.md (Sizing). */
 #define PAGES_FACTOR 1.1
 #define KEY_BYTES 150
 

@@ -1,0 +1,30 @@
+#!/usr/bin/python3
+"""links.py PAGE ... - prints each link in these Markdown pages that leads to no file or heading."""
+import functools
+import re
+import sys
+from pathlib import Path
+
+
+def prose(page: Path) -> str:
+    return re.sub(r"(?ms)^```.*?^```$", "", page.read_text(encoding="utf-8"))
+
+
+@functools.cache
+def anchors(page: Path) -> set[str]:
+    """The anchors that GitHub gives to the page's headings."""
+    headings = re.findall(r"(?m)^#+ (.*)", prose(page))
+    return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
+
+
+def main() -> None:
+    for page in map(Path, sys.argv[1:]):
+        for link in re.findall(r"\]\((?!https?:)([^)\s]+)", prose(page)):
+            path, _, anchor = link.partition("#")
+            target = page.parent / path if path else page
+            if not target.exists() or (anchor and target.suffix == ".md" and anchor not in anchors(target)):
+                print(f"{page}: {link}")
+
+
+if __name__ == "__main__":
+    main()
