@@ -11,6 +11,7 @@ import glob
 import os
 import re
 import subprocess
+from pathlib import Path
 
 import harness
 
@@ -108,8 +109,17 @@ class Complaints(harness.Case):
 
 
 class Manual(harness.Case):
-    """The table of what the log says, in docs/log-messages.md, against the sources."""
+    """The manual's lists of log messages and of Redis commands, against the sources."""
     options = None
+
+    def test_it_has_each_redis_command(self):
+        sources = "".join(path.read_text(encoding="utf-8") for path in Path(SOURCE, "tools/redis").glob("on_*.c"))
+        tables = "".join(re.findall(r"(?ms)^const verb_t .*?};", sources))
+        served = set(re.findall(r'\{"(\w+)", -?\d', tables.upper()))
+        self.assertGreater(len(served), 60)
+        for page, section in ("docs/redis.md", r"## Commands\n.*?\|\n\n"), ("docs/man/cartwheel.1", r"\.It Cm redis\n.*?\.Ss"):
+            text = re.search(section, Path(SOURCE, page).read_text(encoding="utf-8"), re.DOTALL)[0]
+            self.assertEqual(served - set(re.findall(r"\w+", text)), set(), "not in " + page)
 
     def test_it_has_each_warning_and_error(self):
         sources = ""

@@ -56,9 +56,9 @@ const command_t command_add = {
     .name = "add",
     .synopsis = "KEY [AMOUNT]",
     .summary = "Add to a counter and print the new count",
-    .help = "AMOUNT is 1 by default, and may be negative. Each add counts once, even if a node "
-            "fails and the request is sent again. If the exit status is 4, the add may have been "
-            "counted: do not repeat it.",
+    .help = "AMOUNT is 1 by default, and may be negative. Each increment counts once, even if a "
+            "node fails and the request is sent again. If the exit status is 4, the increment may "
+            "have been counted: do not repeat it.",
     .example = "  cartwheel add sold\n"
                "  cartwheel add sold -2\n"
                "  cartwheel add visits/14h --ttl 2h\n"

@@ -122,11 +122,11 @@ const command_t command_write = {
     .name = "write",
     .synopsis = "KEY CHANGE ...",
     .summary = "Change several fields of a key at once",
-    .help =
-        "A CHANGE is " FORMS ". "
-        "Readers see all changes or none. Deletes take effect first. The new count of each add is "
-        "printed.\n\n"
-        "If the exit status is 4, the write may have been stored: do not repeat one with an add.",
+    .help = "A CHANGE is " FORMS ". "
+            "Readers see all changes or none. Deletes take effect first. The new count of each "
+            "increment is printed.\n\n"
+            "If the exit status is 4, the write may have been stored: do not repeat one with an "
+            "increment.",
     .example = "  cartwheel write cart put milk 2 delete eggs add clicks 1 --ttl 7d\n",
     .options = s_options,
     .least = 1,

@@ -27,9 +27,9 @@ static const option_t s_options[] = {
 const command_t command_redis = {
     .name = "redis",
     .summary = "Serve keys over the Redis protocol",
-    .help = "Serves strings, counts, hashes and sets, with expiry. It is no Redis for locks, "
+    .help = "Serves strings, counters, hashes and sets, with expiry. It is no Redis for locks, "
             "queues, scripts or rate limits, and refuses them. Of two SETs at the same moment, the "
-            "later one wins.\n\n"
+            "later one wins. The guide redis.md lists the commands and the differences.\n\n"
             "The gateway keeps no state, so you can run several. On SIGTERM it finishes open "
             "commands and exits. If other machines can reach the address, a password is required.",
     .example = "  cartwheel redis --node tcp://127.0.0.1:7101\n"

@@ -289,7 +289,7 @@ const command_t command_timeline = {
             "afterwards. Times come from each node's own clock. Nodes that do not answer are "
             "reported on standard error.\n\n"
             "The topics are those of `cartwheel monitor`. By default all but stats are shown, and "
-            "related events are folded into one line.",
+            "related events are combined into one line.",
     .example = "  cartwheel timeline --since 10m member peer log\n",
     .options = s_options,
     .words = "stats member peer transfer handoff repair store log",
