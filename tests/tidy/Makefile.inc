@@ -4,7 +4,8 @@ EXTRA_DIST += \
 	%D%/choose.py \
 	%D%/circles.py \
 	%D%/links.py \
-	%D%/run
+	%D%/run \
+	%D%/tables.py
 
 # clang-tidy, and the house's own rules.
 tidy:
