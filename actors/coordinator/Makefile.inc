@@ -16,6 +16,7 @@ libcore_a_SOURCES += \
 	%D%/fence.c %D%/fence.h \
 	%D%/get.c %D%/get.h \
 	%D%/hedge.c %D%/hedge.h \
+	%D%/home.c %D%/home.h \
 	%D%/inspect.c %D%/inspect.h \
 	%D%/keys.c %D%/keys.h \
 	%D%/lag.c %D%/lag.h \
@@ -33,8 +34,10 @@ libcore_a_SOURCES += \
 	%D%/reply.c %D%/reply.h \
 	%D%/report.c %D%/report.h \
 	%D%/restore.c %D%/restore.h \
+	%D%/ring_updates.c %D%/ring_updates.h \
 	%D%/throttle.c %D%/throttle.h \
 	%D%/top_keys.c %D%/top_keys.h \
 	%D%/transit.c %D%/transit.h \
 	%D%/values.c %D%/values.h \
-	%D%/waiting.c %D%/waiting.h
+	%D%/waiting.c %D%/waiting.h \
+	%D%/warmup.c %D%/warmup.h

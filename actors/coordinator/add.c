@@ -13,17 +13,18 @@ bool add_open (coordinator_t *self, operation_t *operation, const request_t *req
 {
     ticket_t ticket;
     operation->needs |= CAPABILITY_TYPES;
-    operation->amount = HAS (request, request, amount) && !operation->several ? request->amount : 1;
-    self->counters.adds += operation->amount != 0;
-    if (!HAS (request, request, ticket) || operation->amount == 0)
+    operation->add.amount =
+        HAS (request, request, amount) && !operation->write.several ? request->amount : 1;
+    self->counters.adds += operation->add.amount != 0;
+    if (!HAS (request, request, ticket) || operation->add.amount == 0)
         return true;
     if (ticket_open (request->ticket, operation->hash, &ticket) != 0) {
         reply_failure (self, operation, effects, STATUS_BAD_CONTEXT,
                        "ticket: it is damaged, or belongs to another key; nothing was counted");
         return false;
     }
-    operation->ticket = operation_keep (operation, request->ticket);
-    operation->home = ticket.node;
+    operation->add.ticket = operation_keep (operation, request->ticket);
+    operation->add.home = ticket.node;
     return true;
 }
 
@@ -46,15 +47,15 @@ bool add_find_home (coordinator_t *self, operation_t *operation, uint64_t now_us
 {
     ticket_t ticket;
     uint32_t age_ms;
-    if (operation->home == 0)
+    if (operation->add.home == 0)
         return true;
-    const attempt_state_t *home = s_attempt (operation, operation->home);
-    uint64_t nonce = ring_stamp (self->ring, operation->home, now_us, &age_ms).nonce;
-    ticket_open (operation->ticket, operation->hash, &ticket);
+    const attempt_state_t *home = s_attempt (operation, operation->add.home);
+    uint64_t nonce = ring_stamp (self->ring, operation->add.home, now_us, &age_ms).nonce;
+    ticket_open (operation->add.ticket, operation->hash, &ticket);
     if (home == NULL || (nonce != 0 && nonce != ticket.nonce)) {
-        operation->is_void = true;
-        operation->home = 0;
-        bytes_clear (&operation->ticket);
+        operation->add.is_void = true;
+        operation->add.home = 0;
+        bytes_clear (&operation->add.ticket);
         return true;
     }
     if (home->result == RESULT_PENDING && nonce != 0 && !s_stops (self, home->node))
@@ -67,43 +68,29 @@ bool add_find_home (coordinator_t *self, operation_t *operation, uint64_t now_us
     return false;
 }
 
-bool add_seeks (const operation_t *operation)
-{
-    return operation->op == OP_ADD && operation->home == 0;
-}
-
 bool add_may_ask (const coordinator_t *self, const operation_t *operation,
                   const attempt_state_t *home)
 {
     if (operation->op != OP_ADD)
         return true;
-    return operation->home == 0 ? !home->unready && !s_stops (self, home->node)
-                                : home->node == operation->home;
-}
-
-void add_describe (const operation_t *operation, mint_t *mint)
-{
-    if (operation->op != OP_ADD)
-        return;
-    mint->add = true;
-    mint->amount = operation->amount;
-    mint->ticket = bytes_copy (operation->ticket.data, operation->ticket.size);
+    return operation->add.home == 0 ? !home->unready && !s_stops (self, home->node)
+                                    : home->node == operation->add.home;
 }
 
 void add_note (operation_t *operation, const attempt_state_t *home, mint_reply_t *reply)
 {
-    operation->count = reply->sum;
-    free (operation->counts.items);
-    operation->counts = reply->counts;
+    operation->add.count = reply->sum;
+    free (operation->add.counts.items);
+    operation->add.counts = reply->counts;
     reply->counts = (count_list_t){0};
-    bytes_clear (&operation->next_ticket);
+    bytes_clear (&operation->add.next_ticket);
     ticket_t ticket;
-    if (operation->minted && quorum_is_far (&operation->quorum, home->slot) &&
+    if (operation_is_minted (operation) && quorum_is_far (&operation->quorum, home->slot) &&
         ticket_open (reply->ticket, operation->hash, &ticket) == 0) {
         ticket.nonce++; /* void, so that the client's next add gets a home in this region */
-        operation->next_ticket = ticket_seal (&ticket);
+        operation->add.next_ticket = ticket_seal (&ticket);
     } else
-        operation->next_ticket = bytes_copy (reply->ticket.data, reply->ticket.size);
+        operation->add.next_ticket = bytes_copy (reply->ticket.data, reply->ticket.size);
 }
 
 /*  Answers about tickets and answers to the add must not be taken for each other. */
@@ -115,38 +102,40 @@ static void s_start_over (coordinator_t *self, operation_t *operation)
             fence_expire (self, operation, &operation->quorum.items[i]);
 }
 
-void add_follow_home (coordinator_t *self, operation_t *operation)
+bool add_follow_home (coordinator_t *self, operation_t *operation)
 {
-    attempt_state_t *home = operation->home != 0 ? s_attempt (operation, operation->home) : NULL;
+    attempt_state_t *home =
+        operation->add.home != 0 ? s_attempt (operation, operation->add.home) : NULL;
     if (home == NULL || !fence_is_elsewhere (self, operation, home))
-        return;
-    operation->is_void = !operation->own_ticket;
-    operation->home = 0;
-    bytes_clear (&operation->ticket);
+        return false;
+    operation->add.is_void = !operation->add.own_ticket;
+    operation->add.home = 0;
+    bytes_clear (&operation->add.ticket);
     fence_expire (self, operation, home);
     s_start_over (self, operation);
+    return true;
 }
 
 bool add_take_ticket (coordinator_t *self, operation_t *operation, const attempt_state_t *home,
                       mint_reply_t *reply, uint64_t now_us, effects_t *effects)
 {
     add_note (operation, home, reply);
-    if (operation->is_void) {
+    if (operation->add.is_void) {
         reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
                        "the ticket is void, because its node has restarted or no longer holds the "
                        "key; this attempt counted nothing; unless an earlier attempt had an "
                        "unknown outcome, send the add again with the ticket of this reply");
         return true;
     }
-    if (operation->amount == 0) {
+    if (operation->add.amount == 0) {
         add_answer (self, operation, 0, now_us, effects);
         return true;
     }
-    operation->home = home->node;
-    operation->own_ticket = true;
-    operation->ticket = operation->next_ticket;
-    operation->next_ticket = bytes_view (NULL, 0);
-    operation->doubtful = false;
+    operation->add.home = home->node;
+    operation->add.own_ticket = true;
+    operation->add.ticket = operation->add.next_ticket;
+    operation->add.next_ticket = bytes_view (NULL, 0);
+    operation->write.doubtful = false;
     for (size_t i = 0; i < operation->quorum.count; i++)
         operation->quorum.items[i].mints = 0; /* a request for a ticket counts nothing */
     s_start_over (self, operation);
@@ -155,9 +144,9 @@ bool add_take_ticket (coordinator_t *self, operation_t *operation, const attempt
 
 bool add_is_lost (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
-    if (operation->op != OP_ADD || operation->home == 0)
+    if (operation->op != OP_ADD || operation->add.home == 0)
         return false;
-    const attempt_state_t *home = s_attempt (operation, operation->home);
+    const attempt_state_t *home = s_attempt (operation, operation->add.home);
     if (home != NULL && home->result != RESULT_DOWN)
         return false;
     reply_failure (self, operation, effects, STATUS_UNKNOWN,
@@ -170,8 +159,8 @@ void add_answer (coordinator_t *self, operation_t *operation, size_t acks, uint6
                  effects_t *effects)
 {
     add_reply_t added = {0};
-    GIVE (add_reply, &added, count, operation->count);
-    GIVE (add_reply, &added, ticket, bytes_lend (operation->next_ticket));
+    GIVE (add_reply, &added, count, operation->add.count);
+    GIVE (add_reply, &added, ticket, bytes_lend (operation->add.next_ticket));
     GIVE (add_reply, &added, acks, (uint32_t) acks);
     if (operation->explain)
         GIVE (add_reply, &added, explain, reply_explain (self, operation, now_us));

@@ -24,14 +24,9 @@ bool add_open (coordinator_t *self, operation_t *operation, const request_t *req
 bool add_find_home (coordinator_t *self, operation_t *operation, uint64_t now_us,
                     effects_t *effects);
 
-/*  Whether the operation is an add that has no valid ticket yet: nothing of it can be counted. */
-bool add_seeks (const operation_t *operation);
-
 /*  Whether this home may be asked to mint. True for each home of other writes. */
 bool add_may_ask (const coordinator_t *self, const operation_t *operation,
                   const attempt_state_t *home);
-
-void add_describe (const operation_t *operation, mint_t *mint);
 
 /*  Takes a ticket from a home. Returns true if the operation is over, else the home is to be asked
  *  to count. */
@@ -48,8 +43,8 @@ bool add_is_lost (coordinator_t *self, operation_t *operation, effects_t *effect
 void add_answer (coordinator_t *self, operation_t *operation, size_t acks, uint64_t now_us,
                  effects_t *effects);
 
-/*  For an add that no home can have counted: if its home has lost the slot, it seeks a new
- *  ticket. */
-void add_follow_home (coordinator_t *self, operation_t *operation);
+/*  If the home has lost its slot, drops the ticket and returns true. Call it only if no home can
+ *  have applied the increment. */
+bool add_follow_home (coordinator_t *self, operation_t *operation);
 
 #endif

@@ -1,15 +1,15 @@
 /*  adoption.c - see adoption.h. */
 #include "adoption.h"
 
-#include "attempts.h"
 #include "core/capabilities.h"
 #include "reply.h"
+#include "warmup.h"
 
 /*  The capabilities that the operation needs, and that are not in use yet. Shares in a context
  *  leave marks. */
 static uint32_t s_needs (const coordinator_t *self, const operation_t *operation)
 {
-    uint32_t needs = operation->needs | (operation->shares.size > 0 ? CAPABILITY_CHANGES : 0);
+    uint32_t needs = operation->needs | (operation->seen.shares.size > 0 ? CAPABILITY_CHANGES : 0);
     return needs == 0 ? 0 : needs & ~ring_identity (self->ring)->used;
 }
 
@@ -21,9 +21,9 @@ bool adoption_refuses (coordinator_t *self, operation_t *operation, bool patient
         return false;
     if (!(operation->needs & CAPABILITY_CHANGES) &&
         ring_lacking (self->ring, CAPABILITY_CHANGES, &asked) != NULL && !asked)
-        bytes_clear (&operation->shares); /* a count is deleted as the older release does it */
+        bytes_clear (&operation->seen.shares); /* a count is deleted as the older release does it */
     const member_t *older = ring_lacking (self->ring, s_needs (self, operation), &asked);
-    if (older == NULL || asked || (patient && attempts_is_awaited (self, older->node, now_us)))
+    if (older == NULL || asked || (patient && warmup_is_awaited (self, older->node, now_us)))
         return false;
     reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
                    "%s need support on all members, and %.*s has not confirmed "

@@ -2,11 +2,8 @@
 #include "attempts.h"
 
 #include "reply.h"
-#include "background.h"
 #include "fence.h"
 #include "memory_budget.h"
-#include "core/capabilities.h"
-#include "core/replication.h"
 
 #define FIRST_READ_US 50000u   /* the time-out of a peer that has not answered yet */
 #define FIRST_MINT_US 100000u  /* most mints are answered before they are flushed */
@@ -19,100 +16,11 @@
 #define BACKOFF_FROM 2u
 #define BACKOFF_MOST 4u
 #define TRIES_MOST 3u /* after so many time-outs, the operation no longer counts on the node */
-/* until all running members have connected to this process and answered */
-#define GREETINGS_US 1000000u
-#define FOUND_DOWN_US 5000000u /* a member that is silent so long after the start counts as down */
-/* after the first ring; a slot in doubt waits 5 s for an owner that is down */
-#define MOMENT_US 6000000u
-#define AGAIN_US 10000u /* between two checks whether an early operation may begin */
-#define WORK_SHARE 8u
 /* if a tick is so late, this node was suspended: that says nothing about others */
 #define LAG_US 100000u
 #define LAG_GRACE_US 20000u
 #define LINGER_US 5000000u  /* from the start; the stamp of a hint is still good then */
 #define STAMP_SLACK_MS 500u /* the age of a stamp lacks the time that it was on its way */
-
-/*  Whether this process has had no message from the member yet. */
-static bool s_unheard (const coordinator_t *self, uint64_t node, uint64_t now_us)
-{
-    uint32_t age_ms;
-    return !ring_reachable (self->ring, node) &&
-           ring_stamp (self->ring, node, now_us, &age_ms).nonce == 0;
-}
-
-bool attempts_is_awaited (const coordinator_t *self, uint64_t node, uint64_t now_us)
-{
-    return now_us - self->joined_us < FOUND_DOWN_US && s_unheard (self, node, now_us);
-}
-
-bool attempts_is_early (const coordinator_t *self, const operation_t *operation, uint64_t now_us)
-{
-    uint64_t since_us =
-        operation->began_us > self->joined_us ? operation->began_us : self->joined_us;
-    if (now_us - self->joined_us >= GREETINGS_US || 2 * now_us >= since_us + operation->deadline_us)
-        return false;
-    for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++) {
-        uint64_t owner = ring_slot (self->ring, operation->partition, slot)->owner;
-        if (owner != 0 && quorum_counts (&operation->quorum, slot) &&
-            s_unheard (self, owner, now_us))
-            return true;
-    }
-    return false;
-}
-
-bool attempts_has_time (const coordinator_t *self, const operation_t *operation, uint64_t now_us)
-{
-    uint64_t work_us = (operation->deadline_us - operation->began_us) / WORK_SHARE;
-    return !self->stopping && now_us + work_us + AGAIN_US < operation->deadline_us;
-}
-
-/*  Whether the start may still bring a node that answers for this slot. */
-static bool s_comes (const coordinator_t *self, const operation_t *operation, const slot_t *row,
-                     uint64_t now_us)
-{
-    size_t members;
-    ring_members (self->ring, &members);
-    if (row->owner == 0) /* the other nodes of a new cluster join a moment after its founding */
-        return operation->began_us < self->joined_us || members < self->settings.seeds_count ||
-               ring_fillable (self->ring, row->partition, row->region);
-    if (ring_reachable (self->ring, row->owner))
-        return row->phase != SLOT_READY;
-    return attempts_is_awaited (self, row->owner, now_us);
-}
-
-bool attempts_awaits_slots (const coordinator_t *self, const operation_t *operation,
-                            uint64_t now_us)
-{
-    if (now_us - self->joined_us >= MOMENT_US || operation->op == OP_INSPECT ||
-        !attempts_has_time (self, operation, now_us))
-        return false;
-    bool comes = false;
-    size_t ready = 0;
-    for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++) {
-        const slot_t *row = ring_slot (self->ring, operation->partition, slot);
-        if (!quorum_counts (&operation->quorum, slot))
-            continue;
-        ready += row->phase == SLOT_READY && ring_reachable (self->ring, row->owner);
-        comes = comes || s_comes (self, operation, row, now_us);
-    }
-    if (!comes || operation_reads (operation))
-        return comes && ready < operation->need;
-    quorum_t quorum = operation->quorum;
-    quorum_init (&quorum, self->ring, operation->partition, 0);
-    return quorum_available (&quorum, self->ring, operation->strict) < operation->need ||
-           (operation->op == OP_ADD && ready == 0);
-}
-
-void attempts_put_off (coordinator_t *self, operation_t *operation, uint64_t now_us)
-{
-    for (size_t i = 0; i < operation->quorum.count; i++)
-        fence_expire (self, operation, &operation->quorum.items[i]);
-    if (operation->quorum.count > 0)
-        operation_renumber (operation, ++self->generation);
-    operation->quorum.count = 0;
-    operation->early = true;
-    operation_wake (operation, now_us + AGAIN_US);
-}
 
 bool attempts_open (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
@@ -372,126 +280,4 @@ void attempts_note_overdue (coordinator_t *self, operation_t *operation, uint64_
 {
     for (size_t i = 0; i < operation->quorum.count; i++)
         attempts_overdue (self, operation, &operation->quorum.items[i], now_us, effects);
-}
-
-/* ---- read repair ---- */
-
-bool attempts_may_repair (coordinator_t *self, uint64_t node, uint64_t now_us)
-{
-    uint64_t most = background_repairs (self); /* a second */
-    uint64_t more = (now_us - self->repairs_us) * most / 1000000;
-    if (more >= most || self->repairs + more > most) {
-        self->repairs = most;
-        self->repairs_us = now_us;
-    } else if (more > 0) {
-        self->repairs += more;
-        self->repairs_us += more * 1000000 / most;
-    }
-    if (self->repairs == 0)
-        return false;
-    self->repairs--;
-    peer_entry_t *peer = peer_health_entry (&self->peer_health, node);
-    if (peer != NULL)
-        peer->repaired++;
-    return true;
-}
-
-void attempts_publish_repairs (coordinator_t *self, effects_t *effects)
-{
-    for (size_t i = 0; i < self->peer_health.count; i++) {
-        peer_entry_t *peer = &self->peer_health.items[i];
-        if (peer->repaired == 0)
-            continue;
-        repair_event_t event = {0};
-        GIVE (repair_event, &event, node, bytes_text (self->settings.name));
-        GIVE (repair_event, &event, time, self->wall_ms);
-        GIVE (repair_event, &event, kind, bytes_text ("read"));
-        GIVE (repair_event, &event, peer, reply_node_name (self, peer->node));
-        GIVE (repair_event, &event, keys, peer->repaired);
-        peer->repaired = 0;
-        effects_publish (effects, "repair", &repair_event_schema, &event);
-    }
-}
-
-/* ---- reachable nodes ---- */
-
-/*  Attempts at unreachable nodes are down, and their operations go on at once. */
-static void s_reconsider (coordinator_t *self, operation_t *operation, uint64_t now_us)
-{
-    for (size_t i = 0; i < operation->quorum.count; i++) {
-        attempt_state_t *attempt = &operation->quorum.items[i];
-        if (attempt->result != RESULT_PENDING || ring_reachable (self->ring, attempt->node))
-            continue;
-        attempt->result = RESULT_DOWN;
-        operation_wake (operation, now_us);
-    }
-    if (operation->holders_count > 0)
-        operation_wake (operation, now_us);
-    if (operation->due_us < self->next_due_us)
-        self->next_due_us = operation->due_us;
-}
-
-/*  Whether a node became unreachable. A node that is back is no longer suspected. */
-static bool s_lost_sight (coordinator_t *self, const peers_t *peers, uint64_t now_us)
-{
-    bool lost = false;
-    for (size_t i = 0; i < peers->peers.count; i++) {
-        const peer_status_t *peer = &peers->peers.items[i];
-        bool before = ring_reachable (self->ring, peer->node);
-        lost = lost || (before && !peer->reachable);
-        if (before || !peer->reachable)
-            continue;
-        peer_health_reset (&self->peer_health, peer->node);
-        /* otherwise this node may have been the one that was cut off */
-        if (!s_unheard (self, peer->node, now_us))
-            peer_health_back (&self->peer_health, peer->node, now_us);
-    }
-    return lost;
-}
-
-static void s_follow_rule (coordinator_t *self, effects_t *effects)
-{
-    if (self->ring == NULL || !(ring_identity (self->ring)->used & CAPABILITY_REPLICAS))
-        return;
-    bool configured = self->rule.n == self->settings.n;
-    self->rule = quorum_rule_least (self->ring, &self->settings);
-    replication_t wanted = replication_of (self->ring);
-    /* A new region passes through smaller numbers. */
-    if (configured && self->rule.n != self->settings.n &&
-        replication_in (&wanted, ring_region (self->ring)) != self->settings.n)
-        effects_log (
-            effects, LEVEL_NOTICE,
-            "the cluster has another n than cluster/n = %u, so cluster/r and cluster/w are "
-            "not used: r and w are majorities, as `cartwheel replicas` shows",
-            self->settings.n);
-}
-
-void attempts_follow (coordinator_t *self, const event_t *event, effects_t *effects)
-{
-    const message_t *message = event->message;
-    bool look = true;
-    if (message->type == MESSAGE_snapshot) {
-        bool first = self->ring == NULL;
-        if (first)
-            self->joined_us = event->now_us;
-        ring_follow (&self->ring, message, effects);
-        if (self->ring != NULL)
-            peer_health_follow (&self->peer_health, self->ring);
-        s_follow_rule (self, effects);
-        if (first && self->ring != NULL && ring_identity (self->ring)->boots > 1)
-            peer_health_back (&self->peer_health, ring_self (self->ring), event->now_us);
-    } else if (self->ring != NULL) {
-        look = s_lost_sight (self, &message->peers, event->now_us);
-        ring_apply_peers (self->ring, &message->peers, event->now_us);
-        self->throttle.elsewhere = message->peers.withheld;
-    }
-    if (self->ring != NULL)
-        self->clocks = wall_clocks_read (self->ring, event->now_us);
-    for (size_t i = 0; i < self->capacity && look && self->ring != NULL; i++) {
-        if (self->table[i] == NULL)
-            continue;
-        if (message->type == MESSAGE_snapshot)
-            fence_follow (self, self->table[i], event->now_us);
-        s_reconsider (self, self->table[i], event->now_us);
-    }
 }

@@ -12,23 +12,6 @@
 
 #include "coordinator_state.h"
 
-/*  Whether this process has had no message from the member yet, nor the time to find it down. */
-bool attempts_is_awaited (const coordinator_t *self, uint64_t node, uint64_t now_us);
-/*  Whether the operation should wait, because this process started a moment ago and an owner has
- *  not answered it yet. Without the wait, a write would go to fallbacks only, and a read of the
- *  owners would miss it. The wait takes half of the time that is left at most. */
-bool attempts_is_early (const coordinator_t *self, const operation_t *operation, uint64_t now_us);
-
-/*  Whether the operation may wait on for the start: an eighth of its time is for the work. */
-bool attempts_has_time (const coordinator_t *self, const operation_t *operation, uint64_t now_us);
-/*  Whether the operation should wait, because too few nodes can serve it, and the start may still
- *  change that. A read asks again before it fails: the rows of a peer may have been outdated. */
-bool attempts_awaits_slots (const coordinator_t *self, const operation_t *operation,
-                            uint64_t now_us);
-/*  Makes the operation `early`, to be begun a moment later (waiting.h). A read forgets its answers;
- *  a write must have asked no node. */
-void attempts_put_off (coordinator_t *self, operation_t *operation, uint64_t now_us);
-
 /*  Fills the operation's quorum with the slots of its partition, in the order in which to ask them.
  *  If fewer than `need` nodes are reachable, it sends the client `unavailable` and returns false.
  *  Fallbacks count unless the operation is strict. */
@@ -76,13 +59,5 @@ bool attempts_overdue (coordinator_t *self, const operation_t *operation, attemp
 /*  The same for all attempts of an operation. */
 void attempts_note_overdue (coordinator_t *self, operation_t *operation, uint64_t now_us,
                             effects_t *effects);
-
-/*  Whether the budget of read repair allows one more key on `node`. If so, the key is counted. */
-bool attempts_may_repair (coordinator_t *self, uint64_t node, uint64_t now_us);
-/*  Publishes the read repairs since the last call: one event for each peer. */
-void attempts_publish_repairs (coordinator_t *self, effects_t *effects);
-
-/*  Takes MESSAGE_peers or MESSAGE_snapshot. Attempts at nodes that became unreachable are down. */
-void attempts_follow (coordinator_t *self, const event_t *event, effects_t *effects);
 
 #endif

@@ -129,7 +129,41 @@ void background_store_stats (coordinator_t *self, const store_stats_reply_t *sta
     self->stats_since = true;
 }
 
-uint64_t background_repairs (const coordinator_t *self)
+/* ---- read repair ---- */
+
+bool background_may_repair (coordinator_t *self, uint64_t node, uint64_t now_us)
 {
-    return SLICE_REPAIRS * (uint64_t) self->allowance.slices;
+    uint64_t max = SLICE_REPAIRS * (uint64_t) self->allowance.slices; /* a second */
+    uint64_t more = (now_us - self->repairs_us) * max / 1000000;
+    if (more >= max || self->repairs + more > max) {
+        self->repairs = max;
+        self->repairs_us = now_us;
+    } else if (more > 0) {
+        self->repairs += more;
+        self->repairs_us += more * 1000000 / max;
+    }
+    if (self->repairs == 0)
+        return false;
+    self->repairs--;
+    peer_entry_t *peer = peer_health_entry (&self->peer_health, node);
+    if (peer != NULL)
+        peer->repaired++;
+    return true;
+}
+
+void background_publish_repairs (coordinator_t *self, effects_t *effects)
+{
+    for (size_t i = 0; i < self->peer_health.count; i++) {
+        peer_entry_t *peer = &self->peer_health.items[i];
+        if (peer->repaired == 0)
+            continue;
+        repair_event_t event = {0};
+        GIVE (repair_event, &event, node, bytes_text (self->settings.name));
+        GIVE (repair_event, &event, time, self->wall_ms);
+        GIVE (repair_event, &event, kind, bytes_text ("read"));
+        GIVE (repair_event, &event, peer, reply_node_name (self, peer->node));
+        GIVE (repair_event, &event, keys, peer->repaired);
+        peer->repaired = 0;
+        effects_publish (effects, "repair", &repair_event_schema, &event);
+    }
 }

@@ -27,6 +27,7 @@
 #include "put.h"
 #include "report.h"
 #include "restore.h"
+#include "ring_updates.h"
 #include "waiting.h"
 #include "core/context.h"
 
@@ -181,19 +182,15 @@ static bool s_contexts_open (coordinator_t *self, const request_t *request, oper
     seen_times_t seen = {.hlc = 0}, floor = {.hlc = 0};
     const char *bad = NULL;
     if (HAS (request, request, context) &&
-        context_open (request->context, operation->hash, &operation->context, &seen))
+        context_open (request->context, operation->hash, &operation->write.context, &seen))
         bad = "context";
     else if (HAS (request, request, floor) &&
-             context_open (request->floor, operation->hash, &operation->floor, &floor))
+             context_open (request->floor, operation->hash, &operation->get.floor, &floor))
         bad = "floor";
-    operation->seen_hlc = seen.hlc;
-    operation->hidden = seen.hidden > floor.hidden ? seen.hidden : floor.hidden;
-    operation->seen_fields = seen.fields;
-    operation->seen_ends = seen.ends;
-    operation->over = seen.over;
-    operation->lifetime = seen.lifetime;
-    if (seen.shares.size > 0)
-        operation->shares = operation_keep (operation, seen.shares);
+    operation->seen = seen;
+    operation->seen.hidden = seen.hidden > floor.hidden ? seen.hidden : floor.hidden;
+    operation->seen.shares =
+        seen.shares.size > 0 ? operation_keep (operation, seen.shares) : bytes_view (NULL, 0);
     if (bad == NULL)
         return true;
     reply_failure (self, operation, effects, STATUS_BAD_CONTEXT,
@@ -214,9 +211,9 @@ static bool s_page_fits (coordinator_t *self, const request_t *request, operatio
         return false;
     }
     operation->partition = request->partition;
-    operation->limit = HAS (request, request, limit) ? request->limit : 1000;
-    operation->start = request->start;
-    operation->prefix = bytes_copy (request->prefix.data, request->prefix.size);
+    operation->keys.limit = HAS (request, request, limit) ? request->limit : 1000;
+    operation->keys.start = request->start;
+    operation->keys.prefix = bytes_copy (request->prefix.data, request->prefix.size);
     if (!HAS (request, request, after) || request->after.size == 0)
         return true;
     if (ring_partition (partitions, hash_bytes (request->after)) != request->partition) {
@@ -225,18 +222,40 @@ static bool s_page_fits (coordinator_t *self, const request_t *request, operatio
                        "previous reply");
         return false;
     }
-    operation->after = bytes_copy (request->after.data, request->after.size);
+    operation->keys.after = bytes_copy (request->after.data, request->after.size);
     return true;
+}
+
+static void s_take_get (operation_t *operation, const request_t *request)
+{
+    get_part_t *get = &operation->get;
+    bool ttl = operation->asked == OP_TTL;
+    get->has_floor = HAS (request, request, floor);
+    get->whole = HAS (request, request, whole) && request->whole;
+    get->fields = get->whole || request->fields || (ttl && request->field.size == 0);
+    get->times = request->times || ttl;
+    get->newest = request->newest;
+}
+
+static void s_take_write (const coordinator_t *self, operation_t *operation,
+                          const request_t *request, bytes_t frame)
+{
+    write_part_t *write = &operation->write;
+    bool latest = self->settings.policy == POLICY_LAST_WRITE_WINS;
+    write->several = edits_are_needed (operation->asked, request);
+    write->repeats.again = request->again;
+    if (HAS (request, request, value) && !write->several)
+        write->value = bytes_share_part (frame, request->value);
+    if (HAS (request, request, put_id) && (operation->op == OP_PUT || latest || write->several))
+        write->put_id = operation_keep (operation, request->put_id);
 }
 
 static operation_t *s_operation (coordinator_t *self, op_t asked, const request_t *request,
                                  const event_t *event)
 {
-    bool latest = self->settings.policy == POLICY_LAST_WRITE_WINS;
     op_t op = asked == OP_TTL ? OP_GET : edits_op (asked, request);
     operation_t *operation = operation_new (&self->spares, op);
     operation->asked = asked;
-    operation->several = edits_are_needed (asked, request);
     uint32_t timeout_ms =
         HAS (request, request, timeout) ? request->timeout : self->settings.timeout_ms;
     operation->client = operation_keep (operation, event->client);
@@ -253,13 +272,6 @@ static operation_t *s_operation (coordinator_t *self, op_t asked, const request_
     operation->until_ms = HAS (request, request, until) ? request->until : 0;
     if (op == OP_PLAN || op_reconfigures (op))
         operation->request = bytes_share (event->frame);
-    operation->has_floor = HAS (request, request, floor);
-    operation->whole = HAS (request, request, whole) && request->whole;
-    operation->fields =
-        operation->whole || request->fields || (asked == OP_TTL && request->field.size == 0);
-    operation->times = request->times || asked == OP_TTL;
-    operation->newest = request->newest;
-    operation->repeats.again = request->again;
     if (HAS (request, request, key)) {
         operation->key = operation_keep (operation, request->key);
         operation->hash = hash_bytes (operation->key);
@@ -267,11 +279,11 @@ static operation_t *s_operation (coordinator_t *self, op_t asked, const request_
     }
     if (HAS (request, request, field))
         operation->field = operation_keep (operation, request->field);
-    if (HAS (request, request, value) && !operation->several)
-        operation->value = bytes_share_part (event->frame, request->value);
     operation->key_bytes = op == OP_DELETE && operation->field.size == 0 ? 1 : request->value.size;
-    if (HAS (request, request, put_id) && (op == OP_PUT || latest || operation->several))
-        operation->put_id = operation_keep (operation, request->put_id);
+    if (op == OP_GET)
+        s_take_get (operation, request);
+    else if (operation_writes (operation))
+        s_take_write (self, operation, request, event->frame);
     if (HAS (request, request, ttl) || (op != OP_GET && operation->field.size > 0))
         operation->needs = CAPABILITY_TYPES;
     return operation;
@@ -300,7 +312,7 @@ static bool s_begin (coordinator_t *self, const request_t *request, operation_t 
         return true;
     if (HAS (request, request, object) && !restore_take (self, operation, request, effects))
         return true;
-    if (!operation->minted && !dating_apply (self, operation, request, effects))
+    if (dating_is_needed (operation) && !dating_apply (self, operation, request, effects))
         return true;
     if (operation->op == OP_ADD && !add_open (self, operation, request, effects))
         return true;
@@ -346,7 +358,7 @@ static void s_start (coordinator_t *self, op_t op, const request_t *request, con
         s_leave (self, operation);
         return;
     }
-    if (operation->early && operation_writes (operation))
+    if (operation->phase == PHASE_WAITING && operation_writes (operation))
         operation->request = bytes_share (event->frame);
     s_note_due (self, operation->due_us);
 }
@@ -439,7 +451,7 @@ static void s_message (coordinator_t *self, const event_t *event, effects_t *eff
     case MESSAGE_admin_reply:     s_answered (self, message->admin_reply.request, event, effects); break;
     case MESSAGE_delegated_reply:    s_answered (self, message->delegated_reply.request, event, effects); break;
     case MESSAGE_snapshot:
-    case MESSAGE_peers:           attempts_follow (self, event, effects); paths_take (self, message, effects); break;
+    case MESSAGE_peers:           ring_updates_take (self, event, effects); paths_take (self, message, effects); break;
     case MESSAGE_roots:
     case MESSAGE_roots_reply:     paths_take (self, message, effects); break;
     case MESSAGE_no_cluster:         self->outside = true; self->enters = message->no_cluster.enters; break;
@@ -475,7 +487,7 @@ static bool s_advance (coordinator_t *self, operation_t *operation, uint64_t now
                        effects_t *effects)
 {
     operation->due_us = now_us < operation->deadline_us ? operation->deadline_us : UINT64_MAX;
-    if (operation->early)
+    if (operation->phase == PHASE_WAITING)
         return waiting_begin (self, operation, now_us, effects);
     if (s_tick_one (self, operation, now_us, effects))
         return true;
@@ -514,7 +526,7 @@ static void s_publish (coordinator_t *self, uint64_t now_us, effects_t *effects)
     self->publish_us += interval_us;
     if (self->publish_us <= now_us) /* the machine slept */
         self->publish_us = now_us + interval_us;
-    attempts_publish_repairs (self, effects);
+    background_publish_repairs (self, effects);
     operation_t *operation = operation_new (&self->spares, OP_STATS);
     operation->began_us = now_us;
     operation->deadline_us = now_us + interval_us;

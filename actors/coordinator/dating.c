@@ -30,28 +30,35 @@ static uint64_t s_next_hlc (coordinator_t *self)
     return self->write_hlc;
 }
 
+bool dating_is_needed (const operation_t *operation)
+{
+    return operation_writes (operation) && operation->asked != OP_RESTORE;
+}
+
 bool dating_apply (coordinator_t *self, operation_t *operation, const request_t *request,
                    effects_t *effects)
 {
     bool latest = self->settings.policy == POLICY_LAST_WRITE_WINS &&
                   (operation->op == OP_PUT || operation->op == OP_DELETE);
-    uint64_t hlc = operation->several || latest ? s_next_hlc (self) : 0; /* else the home's time */
-    operation->hlc = hlc > operation->seen_hlc ? hlc : operation->seen_hlc;
-    operation->lead_ms = s_lead_ms (self);
+    uint64_t hlc =
+        operation->write.several || latest ? s_next_hlc (self) : 0; /* else the home's time */
+    operation->write.hlc = hlc > operation->seen.hlc ? hlc : operation->seen.hlc;
+    operation->write.lead_ms = s_lead_ms (self);
     if (HAS (request, request, ttl))
-        operation->ends = self->time_ms + request->ttl * (uint64_t) 1000;
-    return !operation->several || edits_take (self, operation, request, effects);
+        operation->write.expires_ms = self->time_ms + request->ttl * (uint64_t) 1000;
+    return !operation->write.several || edits_take (self, operation, request, effects);
 }
 
 bool dating_review (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     char why[LIMIT_SENTENCE_BYTES];
     request_t request;
-    if (operation->request.size == 0 || operation->minted || operation->lead_ms == s_lead_ms (self))
+    if (operation->request.size == 0 || !dating_is_needed (operation) ||
+        operation->write.lead_ms == s_lead_ms (self))
         return true;
     request_decode (operation->request, &request, why, sizeof why); /* it was checked before */
-    if (operation->several)
-        memory_budget_drop (self, operation, &operation->value);
+    if (operation->write.several)
+        memory_budget_drop (self, operation, &operation->write.value);
     bool taken = dating_apply (self, operation, &request, effects);
     request_clear (&request);
     return taken;

@@ -13,6 +13,9 @@
 /*  Sets the times of the present step. */
 void dating_step (coordinator_t *self, const event_t *event);
 
+/*  Returns true for each write except a restore, whose versions have their times already. */
+bool dating_is_needed (const operation_t *operation);
+
 /*  Dates an operation whose context is open, and takes its changes (edits.h). False: the client has
  *  a refusal. */
 bool dating_apply (coordinator_t *self, operation_t *operation, const request_t *request,

@@ -64,7 +64,7 @@ static edit_list_t s_edits (const operation_t *operation, const request_t *reque
         if (change->ttl > 0)
             edit->ends = wall_ms + change->ttl * (uint64_t) 1000;
         else if (request->keep_ttl && edit->kind == EDIT_PUT)
-            edit->ends = operation->seen_ends;
+            edit->ends = operation->seen.ends;
     }
     return edits;
 }
@@ -100,11 +100,11 @@ bool edits_take (coordinator_t *self, operation_t *operation, const request_t *r
         buffer_init (&buffer, SIZE_MAX);
         codec_encode (&changes_schema, &changes, &buffer);
         bytes_t encoded = buffer_take (&buffer);
-        memory_budget_keep (self, operation, &operation->value, &encoded);
+        memory_budget_keep (self, operation, &operation->write.value, &encoded);
         operation->needs = CAPABILITY_TYPES | CAPABILITY_CHANGES;
-        operation->lookup.pending = changes.edits.count == 0 || changes.keep_ttl;
+        operation->write.lookup.required = changes.edits.count == 0 || changes.keep_ttl;
         for (size_t i = 0; i < changes.edits.count; i++)
-            operation->seen_fields |= changes.edits.items[i].field.size > 0;
+            operation->seen.fields |= changes.edits.items[i].field.size > 0;
     }
     free (changes.edits.items);
     return mistake == NULL;

@@ -18,7 +18,7 @@ static message_t *s_message (const coordinator_t *self, const operation_t *opera
     replicate->hint = hint;
     replicate->stamp = attempts_stamp (self, operation, node, now_us, NULL);
     replicate->key = bytes_copy (operation->key.data, operation->key.size);
-    replicate->state = bytes_share (operation->state);
+    replicate->state = bytes_share (operation->write.state);
     if (!hint)
         fence_fill (self, operation, &replicate->versions);
     return message;
@@ -83,7 +83,7 @@ static void s_cover (coordinator_t *self, operation_t *operation, uint8_t slot, 
 void fanout_state (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
     quorum_t *quorum = &operation->quorum;
-    if (operation->state.size == 0)
+    if (operation->write.state.size == 0)
         return;
     fence_add_owners (self, operation);
     unsigned troubled = 0; /* a bit for each slot that may need a fallback */
@@ -121,10 +121,10 @@ void fanout_shed (coordinator_t *self, operation_t *operation, uint64_t now_us, 
 static bool s_is_twin (const operation_t *operation, const object_t *ours, const object_t *both,
                        const sibling_t *sibling)
 {
-    if (!changes_made (sibling, operation->put_id) ||
-        (!operation->several && !bytes_equal (sibling->field, operation->field)))
+    if (!changes_made (sibling, operation->write.put_id) ||
+        (!operation->write.several && !bytes_equal (sibling->field, operation->field)))
         return false;
-    if (operation->repeats.wanted && !(sibling->flags & SIBLING_END))
+    if (operation->write.repeats.wanted && !(sibling->flags & SIBLING_END))
         return false; /* it goes with its witness */
     uint8_t flags = sibling->flags & SIBLING_END ? sibling->flags : 0;
     const sibling_t *held = object_find_put (ours, sibling->field, sibling->put_id, flags);
@@ -132,7 +132,7 @@ static bool s_is_twin (const operation_t *operation, const object_t *ours, const
     bool there = false;
     for (size_t i = 0; i < both->siblings.count && order > 0; i++)
         there = there || context_compare_dots (both->siblings.items[i].dot, held->dot) == 0;
-    return order != 0 && (operation->own_id || there);
+    return order != 0 && (operation->write.own_id || there);
 }
 
 static void s_drop_twins (const operation_t *operation, const object_t *ours, object_t *both)
@@ -149,9 +149,9 @@ void fanout_twin (coordinator_t *self, operation_t *operation, bytes_t state, ui
                   effects_t *effects)
 {
     object_t ours, theirs, both;
-    if (operation->state.size == 0 || state.size == 0 || object_decode (state, &theirs) != 0)
+    if (operation->write.state.size == 0 || state.size == 0 || object_decode (state, &theirs) != 0)
         return;
-    if (object_decode (operation->state, &ours) != 0) {
+    if (object_decode (operation->write.state, &ours) != 0) {
         object_clear (&theirs);
         return;
     }
@@ -163,8 +163,8 @@ void fanout_twin (coordinator_t *self, operation_t *operation, bytes_t state, ui
     object_clear (&theirs);
     if (merged.size == 0)
         return;
-    memory_budget_drop (self, operation, &operation->state);
-    memory_budget_keep (self, operation, &operation->state, &merged);
+    memory_budget_drop (self, operation, &operation->write.state);
+    memory_budget_keep (self, operation, &operation->write.state, &merged);
     for (size_t i = 0; i < operation->quorum.count; i++) {
         const attempt_state_t *attempt = &operation->quorum.items[i];
         if (!attempt->asked || attempt->result == RESULT_DOWN || attempt->result == RESULT_REFUSED)
@@ -184,8 +184,8 @@ bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *
         return false;
     bool stored = reply->result == RESULT_STORED;
     /* A replica that was asked to mint may acknowledge a twin, or a state without the witnesses. */
-    bool minter = attempt->minting || operation->repeats.added;
-    if (stored && minter && reply->hash != hash_bytes (operation->state))
+    bool minter = attempt->minting || operation->write.repeats.added;
+    if (stored && minter && reply->hash != hash_bytes (operation->write.state))
         return false;
     if (stored && !fence_counts (operation, attempt, reply->version))
         return false;
@@ -207,7 +207,7 @@ bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *
 void fanout_end (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
     uint64_t own = ring_self (self->ring);
-    if (operation->state.size == 0)
+    if (operation->write.state.size == 0)
         return;
     for (uint8_t slot = 0; slot < LIMIT_N; slot++) {
         const attempt_state_t *owner = quorum_slot (&operation->quorum, slot);
@@ -223,7 +223,7 @@ void fanout_end (coordinator_t *self, operation_t *operation, uint64_t now_us, e
 bool fanout_done (const operation_t *operation)
 {
     const quorum_t *quorum = &operation->quorum;
-    for (size_t i = 0; i < quorum->count && operation->state.size > 0; i++)
+    for (size_t i = 0; i < quorum->count && operation->write.state.size > 0; i++)
         if (quorum->items[i].result == RESULT_PENDING &&
             !quorum_has (quorum, quorum->items[i].slot, QUORUM_STORED))
             return false;

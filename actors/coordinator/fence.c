@@ -104,8 +104,8 @@ void fence_need (const coordinator_t *self, operation_t *operation)
     quorum->parts_count = quorum->first = 0;
     if (quorum->far != 0 || ring_has_regions (self->ring))
         s_add_parts (self, operation, rule.slots);
-    if (operation->lookup.need < rule.r || operation->lookup.again_us == 0)
-        operation->lookup.need = rule.r;
+    if (writes && (operation->write.lookup.need < rule.r || operation->write.lookup.again_us == 0))
+        operation->write.lookup.need = rule.r;
     operation->stages = ring_stages (self->ring, operation->partition);
 }
 
@@ -200,8 +200,9 @@ bool fence_refused (coordinator_t *self, operation_t *operation, attempt_state_t
         return false;
     if (!newer && attempt->edition == operation->edition)
         return true; /* it refused an earlier message: nothing is known about the last one */
-    /* If put.c has repeated the mint, one refusal does not show the outcome of the other try. */
-    operation->doubtful = operation->doubtful || (attempt->minting && attempt->mints > 1);
+    /* If the mint was repeated, one refusal does not show the outcome of the other try. */
+    if (attempt->minting && attempt->mints > 1)
+        operation->write.doubtful = true;
     if (!newer) {
         attempt->setbacks = 0;
         fence_renew (attempt);
@@ -296,9 +297,9 @@ static void s_change (coordinator_t *self, operation_t *operation, attempt_state
     /* The result of a mint is still to be learned. If another node has minted, this one gets that
      * state too. */
     attempt->setbacks = 0;
-    if (operation->minted)
+    if (operation_is_minted (operation))
         attempt->due_us = UINT64_MAX;
-    if (operation->minted && fence_is_elsewhere (self, operation, attempt))
+    if (operation_is_minted (operation) && fence_is_elsewhere (self, operation, attempt))
         attempt->result = RESULT_REFUSED;
 }
 

@@ -5,10 +5,12 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "background.h"
 #include "reply.h"
 #include "memory_budget.h"
 #include "fence.h"
 #include "values.h"
+#include "warmup.h"
 #include "core/hash.h"
 #include "core/capabilities.h"
 #include "core/lifetime.h"
@@ -32,7 +34,7 @@ void get_ask (coordinator_t *self, operation_t *operation, attempt_state_t *atte
     message->read.hint = attempt->hint;
     message->read.key = bytes_copy (operation->key.data, operation->key.size);
     message->read.whole = operation->op == OP_GET; /* `inspect` tells slots apart */
-    message->read.bulk = operation->whole;
+    message->read.bulk = operation->get.whole;
     if (!attempt->hint)
         fence_fill (self, operation, &message->read.versions);
     attempts_ask (self, operation, attempt, &message, now_us, effects);
@@ -113,7 +115,7 @@ static void s_merge (coordinator_t *self, operation_t *operation, object_t *obje
  *  clock. */
 static uint64_t s_time_ms (const coordinator_t *self, const operation_t *operation)
 {
-    return operation->hidden > self->time_ms ? operation->hidden : self->time_ms;
+    return operation->seen.hidden > self->time_ms ? operation->seen.hidden : self->time_ms;
 }
 
 /*  The context of the reply, which covers the values shown. Without fields, or if the key is over,
@@ -131,7 +133,7 @@ static bytes_t s_context (const coordinator_t *self, const operation_t *operatio
                                       ring_supports (self->ring, CAPABILITY_LIFETIMES));
         seen.lifetime = lifetime_view (object, view->wall_ms);
     }
-    bool whole = !seen.fields || operation->fields || seen.over;
+    bool whole = !seen.fields || operation->get.fields || seen.over;
     context_t shown = object->context;
     if (!whole)
         context_restrict (&object->context, operation->field, &shown);
@@ -149,18 +151,18 @@ static bool s_show (const coordinator_t *self, const operation_t *operation, con
                     get_reply_t *got)
 {
     reader_view_t view = {.wall_ms = s_time_ms (self, operation),
-                          .newest = operation->newest,
-                          .times = operation->times,
-                          .hidden = operation->hidden};
+                          .newest = operation->get.newest,
+                          .times = operation->get.times,
+                          .hidden = operation->seen.hidden};
     uint64_t ends_ms =
-        view.times ? key_end_last (object, operation->fields ? NULL : &operation->field) : 0;
+        view.times ? key_end_last (object, operation->get.fields ? NULL : &operation->field) : 0;
     if (ends_ms > view.wall_ms && ends_ms < UINT64_MAX) {
         GIVE (get_reply, got, ends, ends_ms);
         GIVE (get_reply, got, ttl_ms, ends_ms - view.wall_ms);
     }
     if (operation->asked == OP_TTL)
         return ends_ms > view.wall_ms;
-    if (view.times || operation->whole)
+    if (view.times || operation->get.whole)
         GIVE (get_reply, got, now, view.wall_ms);
     field_values_t own;
     values_view (object, operation->field, &view, &own);
@@ -169,13 +171,13 @@ static bool s_show (const coordinator_t *self, const operation_t *operation, con
         GIVE (get_reply, got, times, own.times);
     if (HAS (field_values, &own, count))
         GIVE (get_reply, got, count, own.count);
-    if (operation->fields)
+    if (operation->get.fields)
         values_view_fields (object, &view, &got->fields);
-    if (operation->whole)
+    if (operation->get.whole)
         ended_part_split (object, view.wall_ms, got);
     else
-        got->has |=
-            CODEC_BIT (get_reply, values) | (operation->fields ? CODEC_BIT (get_reply, fields) : 0);
+        got->has |= CODEC_BIT (get_reply, values) |
+                    (operation->get.fields ? CODEC_BIT (get_reply, fields) : 0);
     GIVE (get_reply, got, context, s_context (self, operation, object, &view, got->ends));
     bool found = got->values.count + got->fields.count > 0 || HAS (get_reply, got, count);
     if (!found && operation->field.size == 0 && object_has_fields (object) &&
@@ -244,7 +246,7 @@ static void s_repair (coordinator_t *self, operation_t *operation, uint64_t now_
         bool answered = attempt->result == RESULT_FOUND || attempt->result == RESULT_ABSENT;
         bool lacks = attempt->beyond || !bytes_equal (operation->states[i], merged);
         if (attempt->hint || !answered || !lacks ||
-            !attempts_may_repair (self, attempt->node, now_us))
+            !background_may_repair (self, attempt->node, now_us))
             continue;
         differ = true;
         message_t *message = message_new (MESSAGE_replicate);
@@ -280,13 +282,13 @@ static bool s_ask_owner (coordinator_t *self, operation_t *operation, uint64_t n
 static void s_hedge (coordinator_t *self, operation_t *operation, uint64_t now_us,
                      effects_t *effects)
 {
-    if (operation->answered || operation->hedge_us == UINT64_MAX)
+    if (operation->answered || operation->get.hedge_us == UINT64_MAX)
         return;
-    if (now_us < operation->hedge_us) {
-        operation_wake (operation, operation->hedge_us);
+    if (now_us < operation->get.hedge_us) {
+        operation_wake (operation, operation->get.hedge_us);
         return;
     }
-    operation->hedge_us = UINT64_MAX;
+    operation->get.hedge_us = UINT64_MAX;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         const attempt_state_t *attempt = &operation->quorum.items[i];
         if (attempt->asked && attempt->result == RESULT_PENDING)
@@ -383,17 +385,18 @@ static void s_try_answer (coordinator_t *self, operation_t *operation, uint64_t 
     object_t object;
     bytes_t merged;
     s_merge (self, operation, &object, &merged);
-    bool stale = operation->has_floor && !context_includes (&object.context, &operation->floor);
+    bool stale =
+        operation->get.has_floor && !context_includes (&object.context, &operation->get.floor);
     /* The hints of a fallback may have only some of the fields. */
-    stale = stale || (operation->fields && quorum_count (quorum, QUORUM_READ, true) == 0);
+    stale = stale || (operation->get.fields && quorum_count (quorum, QUORUM_READ, true) == 0);
     /* `not_found` needs r owners, because a fallback has only its hints. */
-    const bytes_t *field = operation->fields ? NULL : &operation->field;
+    const bytes_t *field = operation->get.fields ? NULL : &operation->field;
     bool unconfirmed = values_none (&object, field, s_time_ms (self, operation)) &&
                        quorum_count (quorum, QUORUM_READ, true) < operation->need;
     unconfirmed = unconfirmed || !s_knows_enough (operation); /* a state could not be read */
     if (stale || unconfirmed)
         s_ask_all (self, operation, now_us, effects);
-    if (stale && operation->has_floor && quorum_outstanding (quorum) == 0 && quorum->far != 0) {
+    if (stale && operation->get.has_floor && quorum_outstanding (quorum) == 0 && quorum->far != 0) {
         operation->quorum.ignored &= ~quorum->far; /* the client may come from another region */
         fence_add_owners (self, operation);
         s_ask_owners (self, operation, now_us, effects);
@@ -417,8 +420,8 @@ static bool s_advance (coordinator_t *self, operation_t *operation, uint64_t now
         fence_add_owners (self, operation);
         s_ask_enough (self, operation, now_us, effects);
         bool stuck = quorum_outstanding (&operation->quorum) == 0;
-        if (stuck && attempts_awaits_slots (self, operation, now_us))
-            attempts_put_off (self, operation, now_us);
+        if (stuck && warmup_awaits_slots (self, operation, now_us))
+            warmup_postpone (self, operation, now_us);
         else if (stuck)
             reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
                            "fewer than r=%u nodes that hold this key could answer; try again "
@@ -460,7 +463,7 @@ bool get_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, ef
     bool spare = operation->quorum.count > operation->need; /* owners that are not asked */
     if (spare && s_join_group (self, operation))
         s_ask_owners (self, operation, now_us, effects);
-    operation->hedge_us = spare ? now_us + hedge_begin (&self->hedge) : UINT64_MAX;
+    operation->get.hedge_us = spare ? now_us + hedge_begin (&self->hedge) : UINT64_MAX;
     s_hedge (self, operation, now_us, effects);
     return false;
 }

@@ -93,7 +93,8 @@ static bool s_answer (coordinator_t *self, operation_t *operation, effects_t *ef
     inspect_reply_t inspected = {0};
     const quorum_t *quorum = &operation->quorum;
     replica_status_list_t replicas = {
-        .items = memory_new (quorum->count + operation->holders_count, sizeof (replica_status_t))};
+        .items =
+            memory_new (quorum->count + operation->get.holders_count, sizeof (replica_status_t))};
     for (size_t i = 0; i < quorum->count; i++) {
         const attempt_state_t *attempt = &quorum->items[i];
         replica_status_t *replica = &replicas.items[replicas.count++];
@@ -102,8 +103,8 @@ static bool s_answer (coordinator_t *self, operation_t *operation, effects_t *ef
         if (attempt->result == RESULT_FOUND || attempt->result == RESULT_ABSENT)
             s_tell (replica, operation->states[i]);
     }
-    for (size_t i = 0; i < operation->holders_count; i++) {
-        const holder_t *holder = &operation->holders[i];
+    for (size_t i = 0; i < operation->get.holders_count; i++) {
+        const holder_t *holder = &operation->get.holders[i];
         if (holder->state.size == 0 || replicas.count == LIMIT_MEMBERS_COUNT)
             continue;
         replica_status_t *replica = &replicas.items[replicas.count++];
@@ -135,14 +136,14 @@ static void s_ask_holders (coordinator_t *self, operation_t *operation, effects_
     const quorum_t *quorum = &operation->quorum;
     size_t members;
     const member_t *member = ring_members (self->ring, &members);
-    operation->holders = memory_new (members * quorum->count, sizeof *operation->holders);
+    operation->get.holders = memory_new (members * quorum->count, sizeof *operation->get.holders);
     for (size_t i = 0; i < members; i++)
         for (size_t k = 0; k < quorum->count; k++) {
             uint64_t node = member[i].node;
             uint8_t slot = quorum->items[k].slot;
             if (quorum->items[k].node == node || !ring_reachable (self->ring, node))
                 continue;
-            operation->holders[operation->holders_count++] =
+            operation->get.holders[operation->get.holders_count++] =
                 (holder_t){.node = node, .slot = slot, .pending = true};
             message_t *message = message_new (MESSAGE_read);
             message->read.request = operation->id;
@@ -157,8 +158,8 @@ static void s_ask_holders (coordinator_t *self, operation_t *operation, effects_
 static bool s_take (coordinator_t *self, operation_t *operation, message_t *message)
 {
     read_reply_t *reply = &message->read_reply;
-    for (size_t i = 0; i < operation->holders_count; i++) {
-        holder_t *holder = &operation->holders[i];
+    for (size_t i = 0; i < operation->get.holders_count; i++) {
+        holder_t *holder = &operation->get.holders[i];
         if (holder->node != message->from.node || holder->slot != reply->slot || !holder->pending)
             continue;
         holder->pending = false;
@@ -176,8 +177,8 @@ static bool s_take (coordinator_t *self, operation_t *operation, message_t *mess
 
 static bool s_complete (const operation_t *operation)
 {
-    for (size_t i = 0; i < operation->holders_count; i++)
-        if (operation->holders[i].pending)
+    for (size_t i = 0; i < operation->get.holders_count; i++)
+        if (operation->get.holders[i].pending)
             return false;
     return quorum_outstanding (&operation->quorum) == 0;
 }
@@ -206,8 +207,9 @@ bool inspect_reply (coordinator_t *self, operation_t *operation, message_t *mess
 bool inspect_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
     attempts_note_overdue (self, operation, now_us, effects);
-    for (size_t i = 0; i < operation->holders_count; i++)
-        operation->holders[i].pending &= ring_reachable (self->ring, operation->holders[i].node);
+    for (size_t i = 0; i < operation->get.holders_count; i++)
+        operation->get.holders[i].pending &=
+            ring_reachable (self->ring, operation->get.holders[i].node);
     s_ask_owners (self, operation, now_us, effects);
     bool over = now_us >= operation->deadline_us || s_complete (operation);
     return over && s_answer (self, operation, effects);

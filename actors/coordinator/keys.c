@@ -9,6 +9,7 @@
 #include "reply.h"
 #include "memory_budget.h"
 #include "fence.h"
+#include "warmup.h"
 #include "core/hash.h"
 
 static int s_compare (bytes_t a, bytes_t b)
@@ -45,11 +46,12 @@ static void s_ask (coordinator_t *self, operation_t *operation, size_t count, ui
         message->scan.request = operation->id;
         message->scan.slot = attempt->slot;
         message->scan.partition = operation->partition;
-        message->scan.after = bytes_copy (operation->after.data, operation->after.size);
-        message->scan.start = operation->start;
-        message->scan.limit = operation->limit;
+        message->scan.after = bytes_copy (operation->keys.after.data, operation->keys.after.size);
+        message->scan.start = operation->keys.start;
+        message->scan.limit = operation->keys.limit;
         message->scan.wall_ms = self->time_ms;
-        message->scan.prefix = bytes_copy (operation->prefix.data, operation->prefix.size);
+        message->scan.prefix =
+            bytes_copy (operation->keys.prefix.data, operation->keys.prefix.size);
         fence_fill (self, operation, &message->scan.versions);
         attempts_ask (self, operation, attempt, &message, now_us, effects);
         count--;
@@ -68,7 +70,7 @@ bool keys_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, e
 /*  Replicas of 0.3.0 ignore `prefix`, and those of 0.4.0 still ignore `start`. */
 static bool s_wanted (const operation_t *operation, bytes_t key)
 {
-    return bytes_begin (key, operation->prefix) && hash_bytes (key) >= operation->start;
+    return bytes_begin (key, operation->keys.prefix) && hash_bytes (key) >= operation->keys.start;
 }
 
 /*  The smallest wanted key from the positions `at` of the pages on; NULL at the end of all. */
@@ -104,10 +106,10 @@ static void s_answer (coordinator_t *self, operation_t *operation, effects_t *ef
 {
     size_t at[LIMIT_N] = {0};
     bytes_t next = s_bound (operation);
-    key_name_list_t keys = {.items = memory_new (operation->limit, sizeof (key_name_t))};
+    key_name_list_t keys = {.items = memory_new (operation->keys.limit, sizeof (key_name_t))};
     const bytes_t *head = s_head (operation, at);
     while (head != NULL && (next.size == 0 || s_compare (*head, next) <= 0)) {
-        if (keys.count == operation->limit) {
+        if (keys.count == operation->keys.limit) {
             next = keys.items[keys.count - 1].bytes;
             break;
         }
@@ -136,8 +138,8 @@ static void s_answer (coordinator_t *self, operation_t *operation, effects_t *ef
 static bool s_fail (coordinator_t *self, operation_t *operation, uint64_t now_us,
                     effects_t *effects)
 {
-    if (attempts_awaits_slots (self, operation, now_us)) {
-        attempts_put_off (self, operation, now_us);
+    if (warmup_awaits_slots (self, operation, now_us)) {
+        warmup_postpone (self, operation, now_us);
         return false;
     }
     reply_failure (self, operation, effects, STATUS_UNAVAILABLE,

@@ -15,7 +15,8 @@ static unsigned s_lacking (const operation_t *operation)
 {
     const quorum_t *quorum = &operation->quorum;
     unsigned slots = 0;
-    for (size_t i = 0; operation->minted && quorum->far != 0 && i < quorum->count; i++)
+    for (size_t i = 0; operation_is_minted (operation) && quorum->far != 0 && i < quorum->count;
+         i++)
         if (!quorum_has (quorum, quorum->items[i].slot, QUORUM_STORED))
             slots |= 1u << quorum->items[i].slot;
     return slots & quorum->far;

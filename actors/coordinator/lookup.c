@@ -11,7 +11,7 @@
 
 void lookup_take (coordinator_t *self, operation_t *operation, const message_t *message)
 {
-    lookup_t *lookup = &operation->lookup;
+    lookup_t *lookup = &operation->write.lookup;
     const read_reply_t *reply = &message->read_reply;
     if ((reply->result != RESULT_FOUND && reply->result != RESULT_ABSENT) ||
         reply->slot >= ring_identity (self->ring)->n ||
@@ -30,18 +30,18 @@ bool lookup_is_quorum (const operation_t *operation)
 {
     unsigned count = 0;
     for (uint8_t slot = 0; slot < LIMIT_N; slot++)
-        count += (operation->lookup.answers >> slot) & 1;
-    return count >= operation->lookup.need;
+        count += (operation->write.lookup.answers >> slot) & 1;
+    return count >= operation->write.lookup.need;
 }
 
 bool lookup_is_vain (const operation_t *operation)
 {
     object_t found;
     if ((operation->asked != OP_EXPIRE && operation->asked != OP_PERSIST) ||
-        !lookup_is_quorum (operation) || object_decode (operation->lookup.found, &found) != 0)
+        !lookup_is_quorum (operation) || object_decode (operation->write.lookup.found, &found) != 0)
         return false;
-    bool vain = key_end_last (&found, NULL) <= operation->lookup.done_ms &&
-                !changes_are_in (&(changes_t){.ends = UINT64_MAX}, &found, operation->put_id);
+    bool vain = key_end_last (&found, NULL) <= operation->write.lookup.done_ms &&
+                !changes_are_in (&(changes_t){.ends = UINT64_MAX}, &found, operation->write.put_id);
     object_clear (&found);
     return vain;
 }
@@ -61,7 +61,7 @@ static void s_ask (const coordinator_t *self, const operation_t *operation, cons
 bool lookup_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
                      effects_t *effects)
 {
-    lookup_t *lookup = &operation->lookup;
+    lookup_t *lookup = &operation->write.lookup;
     bool enough = lookup_is_quorum (operation), awaited = false;
     bool late = lookup->again_us > 0 && 2 * now_us >= operation->began_us + operation->deadline_us;
     for (uint8_t slot = 0; slot < ring_identity (self->ring)->n && !enough; slot++) {
@@ -75,8 +75,8 @@ bool lookup_advance (coordinator_t *self, operation_t *operation, uint64_t now_u
             s_ask (self, operation, row, effects);
     }
     if (enough || (!operation->strict && (!awaited || late))) {
-        lookup->pending = false;
-        lookup->done_ms = operation->hidden > self->time_ms ? operation->hidden : self->time_ms;
+        lookup->done_ms =
+            operation->seen.hidden > self->time_ms ? operation->seen.hidden : self->time_ms;
         return true;
     }
     if (now_us >= lookup->again_us)

@@ -16,7 +16,7 @@ static uint64_t s_giant_bytes (const coordinator_t *self)
 
 static uint64_t s_expected (const coordinator_t *self, const operation_t *operation)
 {
-    uint64_t value = operation->value.size;
+    uint64_t value = operation_writes (operation) ? operation->write.value.size : 0;
     /* clang-format off */
     switch ((int) operation->op) {
     case OP_GET: return self->rule.r * self->usual_bytes;

@@ -43,26 +43,29 @@ void operation_destroy (operation_spares_t *spares, operation_t **self_p)
     bytes_clear (&self->request);
     bytes_clear (&self->key);
     bytes_clear (&self->field);
-    bytes_clear (&self->value);
-    bytes_clear (&self->put_id);
-    bytes_clear (&self->state);
-    bytes_clear (&self->after);
-    bytes_clear (&self->prefix);
-    bytes_clear (&self->ticket);
-    bytes_clear (&self->next_ticket);
-    bytes_clear (&self->shares);
-    bytes_clear (&self->lookup.found);
-    free (self->counts.items);
-    context_clear (&self->floor);
-    context_clear (&self->context);
+    bytes_clear (&self->seen.shares);
     for (size_t i = 0; i < self->quorum.count; i++)
         bytes_clear (&self->states[i]);
-    if (self->op == OP_KEYS)
+    if (operation_writes (self)) {
+        bytes_clear (&self->write.value);
+        bytes_clear (&self->write.put_id);
+        bytes_clear (&self->write.state);
+        bytes_clear (&self->write.lookup.found);
+        context_clear (&self->write.context);
+        bytes_clear (&self->add.ticket);
+        bytes_clear (&self->add.next_ticket);
+        free (self->add.counts.items);
+    } else if (self->op == OP_KEYS) {
+        bytes_clear (&self->keys.after);
+        bytes_clear (&self->keys.prefix);
         for (size_t i = 0; i < LIMIT_N; i++)
             codec_clear (&scan_reply_schema, &self->pages[i]);
-    for (size_t i = 0; i < self->holders_count; i++)
-        bytes_clear (&self->holders[i].state);
-    free (self->holders);
+    } else if (operation_reads (self)) {
+        context_clear (&self->get.floor);
+        for (size_t i = 0; i < self->get.holders_count; i++)
+            bytes_clear (&self->get.holders[i].state);
+        free (self->get.holders);
+    }
     *self_p = NULL;
     if (spares->count == OPERATION_SPARES_MOST) {
         free (self);
@@ -103,6 +106,11 @@ bool operation_reads (const operation_t *self)
 bool operation_writes (const operation_t *self)
 {
     return self->op == OP_PUT || self->op == OP_DELETE || self->op == OP_ADD;
+}
+
+bool operation_is_minted (const operation_t *self)
+{
+    return self->phase >= PHASE_REPLICATE;
 }
 
 void operation_renumber (operation_t *self, uint64_t generation)

@@ -20,7 +20,7 @@ typedef struct {
 
 /*  The read before a write (lookup.h). */
 typedef struct {
-    bool pending;      /* the write waits for it */
+    bool required;     /* the write begins with it */
     uint8_t need;      /* the largest r since the write began, because answers stay */
     uint16_t answers;  /* a bit for each slot */
     uint64_t again_us; /* when the other owners are asked again */
@@ -37,92 +37,119 @@ typedef struct {
     bool added;        /* the state has witnesses that its home has not minted */
 } repeats_t;
 
-typedef struct {
-    uint64_t id;       /* `request` in the messages about it */
-    op_t op;           /* as which it runs: each write as a put, a delete or an add */
-    op_t asked;        /* the request's, which decides the reply */
-    bytes_t client;    /* the reply's address; empty: an internal operation */
-    bytes_t reply_id;  /* RAW: the request's id, or empty */
-    uint64_t kept;     /* bytes of the request, and of the states that are kept */
-    uint64_t expected; /* the estimate of that, before any state arrives */
-    uint64_t bytes;    /* its charge: the larger of the two (memory_budget.h) */
-    bool giant;        /* it holds far more than others */
-    bool starved;      /* there was no room for a state that came */
-    bool answered;     /* the client has its reply; late answers may still be wanted */
-    bool early;  /* it has not begun: it waits for the start, or for a capability (waiting.h) */
-    bool strict; /* only owners count */
-    bool each;   /* it needs a quorum in each region */
-    bool explain;
-    uint32_t given; /* the request's r or w; 0: that of the quorum rule */
-    uint8_t need;   /* r or w; with `each`, their sum */
-    uint8_t extra;  /* a sloppy write waits for so many more, while they are likely */
-    uint64_t began_us;
-    uint64_t deadline_us; /* the client's */
-    uint64_t due_us;      /* its next tick; at most the deadline */
-    uint64_t until_ms;    /* a write must not begin later; 0: no such time */
-    bytes_t request;      /* its frame, if it may need that after a wait (waiting.h) */
-    int64_t lead_ms;      /* of the cluster's time over this node's clock, when it was dated */
-    bytes_t key;
-    bytes_t field;      /* empty: the key's own value */
-    uint64_t key_bytes; /* the largest state or value that it has seen (top_keys.h) */
-    uint64_t hash;      /* of the key */
-    uint32_t partition;
-    uint64_t versions[LIMIT_N]; /* of the partition's slots, from the ring in use (fence.h) */
-    uint32_t stages;            /* likewise, ring_stages */
-    uint32_t edition;           /* how often that has changed since it began */
-    size_t room_used;
+/*  What an operation waits for. put.h shows how a write moves through its phases. */
+typedef enum {
+    PHASE_RUNNING,   /* It was just admitted, or it is no write and has no finer phases. */
+    PHASE_WAITING,   /* It cannot begin until the node is ready for it (waiting.h). */
+    PHASE_LOOKUP,    /* The owners are asked when the key expires (lookup.h). */
+    PHASE_TICKET,    /* A home is asked for the ticket of an increment (add.h). */
+    PHASE_MINT,      /* A home is asked to make the new version (home.h). */
+    PHASE_REPLICATE, /* The version exists, and the client waits for w acknowledgements. */
+    PHASE_SETTLE,    /* The client has its reply, and some slots have yet to acknowledge. */
+} operation_phase_t;
 
-    /* get */
-    uint64_t hedge_us;    /* when to hedge; UINT64_MAX: done, or no owner is left */
-    uint64_t large_bytes; /* of the first large state that came; 0: none */
-    bool has_floor;
-    bool whole;  /* the reply is the state, and not its values */
-    bool fields; /* it is about all fields */
+/*  The part of an operation that only `get` and `inspect` have. */
+typedef struct {
+    uint64_t hedge_us; /* when to hedge; UINT64_MAX: done, or no owner is left */
+    bool whole;        /* The reply is the encoded state instead of its values. */
+    bool fields;       /* The client asks for all fields. */
     bool times;
     bool newest;
+    bool has_floor;
     context_t floor;
-    uint64_t hidden; /* also for writes: the latest end of a value hidden from the client */
-
-    /* inspect */
-    holder_t *holders;
+    holder_t *holders; /* Only `inspect` has them. */
     size_t holders_count;
+} get_part_t;
 
-    /* put, delete */
-    bytes_t value;
-    uint64_t ends;       /* of the value: ms since 1970; 0: never */
-    uint32_t needs;      /* capabilities, on all members */
-    bool several;        /* `value` is an encoded `changes` (edits.h) */
-    bytes_t shares;      /* of the client's context (seen_times_t), ... */
-    bool over;           /* ... as this ... */
-    uint64_t seen_hlc;   /* ... this ... */
-    lifetime_t lifetime; /* ... this ... */
-    uint64_t seen_ends;  /* ... and this */
-    lookup_t lookup;
-    repeats_t repeats;
-    bytes_t put_id;
-    bool own_id;       /* put_id was drawn here, so no other coordinator has this write */
-    context_t context; /* of the request, then of the reply */
-    bool seen_fields;  /* the client has seen that the key has fields */
-    uint64_t hlc;      /* the newest time seen; under last-write-wins, the write's own */
-    bool minted;       /* some replica has made the version */
-    bool doubtful;     /* a replica may have made it: a mint has timed out */
-    bytes_t state;     /* for the other slots to merge */
-
-    /* add */
-    int64_t amount;
-    bytes_t ticket;      /* of the add; empty: it is to get one */
-    uint64_t home;       /* gave the ticket, and alone may count the add; 0: not known yet */
-    bool is_void;        /* the client's ticket was void: it gets a new one, nothing is counted */
-    bool own_ticket;     /* it was fetched here, and the client does not know it */
-    bytes_t next_ticket; /* for the client */
-    int64_t count;
-    count_list_t counts; /* of several changes */
-
-    /* keys */
+/*  The part that only `keys` has. */
+typedef struct {
     bytes_t after;
     bytes_t prefix;
-    uint64_t start; /* the least hash */
+    uint64_t start; /* Keys with a smaller hash are skipped. */
     uint32_t limit;
+} keys_part_t;
+
+/*  The part that all writes have. */
+typedef struct {
+    bytes_t value;
+    bool several;        /* `value` is an encoded `changes` (edits.h). */
+    bool own_id;         /* put_id was drawn here, so no other coordinator has this write. */
+    bool doubtful;       /* The outcome of some mint is unknown, so a version may exist. */
+    uint64_t expires_ms; /* the value's expiry time since 1970; 0: never */
+    uint64_t hlc;        /* the newest time seen; under last-write-wins, the write's own */
+    int64_t lead_ms;     /* The cluster's time was this far ahead when the write was dated. */
+    bytes_t put_id;
+    context_t context; /* It is the request's until the mint, and then the reply's. */
+    bytes_t state;     /* The home has minted it, and the other slots merge it. */
+    lookup_t lookup;
+    repeats_t repeats;
+} write_part_t;
+
+/*  The part of a write that increments counters. It is zero in other writes. */
+typedef struct {
+    int64_t amount;
+    bytes_t ticket;
+    uint64_t home;       /* This node issued the ticket, and alone may mint. 0: no ticket yet. */
+    bool is_void;        /* The client's ticket was void, so it only gets a new one. */
+    bool own_ticket;     /* The ticket was fetched here, and the client does not know it. */
+    bytes_t next_ticket; /* The client gets it for its next increment. */
+    int64_t count;       /* the counter's new value */
+    count_list_t counts; /* the new values, if the write has several changes */
+} add_part_t;
+
+typedef struct {
+    uint64_t id; /* Messages about the operation carry it as `request`. */
+    op_t op;     /* This decides how it runs: each write is a put, a delete or an add. */
+    op_t asked;  /* The client sent this op, which decides the form of the reply. */
+    operation_phase_t phase;
+    bool answered; /* The client has its reply. Late answers may still be useful. */
+
+    /* The request. */
+    bool explain;
+    bytes_t client;   /* the reply's address; empty: an internal operation */
+    bytes_t reply_id; /* RAW: the request's id, or empty */
+    bytes_t request;  /* The frame is kept if it is decoded again after a wait (waiting.h). */
+    bytes_t key;
+    bytes_t field; /* empty: the key's own value */
+    uint64_t hash; /* of the key */
+    uint32_t partition;
+    uint32_t needs;    /* All members must have these capabilities. */
+    seen_times_t seen; /* The client's context says this about its last read. */
+
+    /* Its times. */
+    uint64_t began_us;
+    uint64_t deadline_us; /* The client waits until then. */
+    uint64_t due_us;      /* the next tick */
+    uint64_t until_ms;    /* A write must not begin later. 0: there is no such limit. */
+
+    /* Its quorum, under the ring in use (fence.h). */
+    bool strict;    /* Only owners count. */
+    bool each;      /* It needs a quorum in each region. */
+    uint8_t need;   /* r or w; with `each`, the sum over the regions */
+    uint8_t extra;  /* A sloppy write waits for this many more answers, while they are likely. */
+    uint32_t given; /* the request's r or w; 0: that of the quorum rule */
+    uint64_t versions[LIMIT_N]; /* of the partition's slots */
+    uint32_t stages;            /* ring_stages of the partition */
+    uint32_t edition;           /* It counts how often `versions` has changed. */
+
+    /* Its memory (memory_budget.h). */
+    uint64_t kept;        /* bytes of the request, and of the states that it holds */
+    uint64_t expected;    /* the estimate of `kept`, made before any state arrived */
+    uint64_t bytes;       /* The budget is charged the larger of the two. */
+    bool giant;           /* It holds far more than other operations. */
+    bool starved;         /* A state arrived for which there was no room. */
+    uint64_t key_bytes;   /* the largest state or value that it has seen (top_keys.h) */
+    uint64_t large_bytes; /* the size of the first large state that it has read; 0: none */
+    size_t room_used;
+
+    union { /* `op` says which member is valid. */
+        get_part_t get;
+        keys_part_t keys;
+        struct {
+            write_part_t write;
+            add_part_t add;
+        };
+    };
 
     /* The answer of each attempt, by its place in the quorum: encoded objects for get and inspect,
      * pages for keys, which asks only owners. */
@@ -158,6 +185,8 @@ attempt_state_t *operation_attempt (operation_t *self, uint64_t node, uint8_t sl
 bool operation_reads (const operation_t *self);
 /*  Whether it is a put, a delete or an add. */
 bool operation_writes (const operation_t *self);
+/*  Returns true if it is a write whose new version is known to exist. */
+bool operation_is_minted (const operation_t *self);
 
 /*  Gives it a new id at the same place, so that answers to earlier requests do not match. */
 void operation_renumber (operation_t *self, uint64_t generation);

@@ -1,14 +1,15 @@
 /*  put.h - writes or deletes a key (Dynamo 4.5, 5): one home mints, and the others merge its state.
  *
- *  This node mints if it is a home; otherwise a reachable home that is neither suspected nor slow.
- *  Its replica drops the versions that the context covers, adds the new one, and returns the state.
- *  fanout.c sends that to the other slots. The client's reply needs w durable acknowledgements from
- *  distinct nodes.
+ *      WAITING -> LOOKUP -> TICKET -> MINT -> REPLICATE -> SETTLE        (operation_phase_t)
  *
- *  Each put has a put_id, the client's or a random one, so a mint can be repeated after a time-out.
- *  If its home is down or times out three times, another home mints with the same put_id. At worst
- *  the version then has a twin (repeats.h). If no home is reachable, a fallback mints
- *  into its hint. A write that may have been stored is never reported as failed.
+ *  A write skips the phases that it does not need: a plain put begins at MINT, and a restore at
+ *  REPLICATE. Two events lead back. If the home finds the key expired, the write returns to LOOKUP.
+ *  If the home of a ticket loses its slot, the write returns to TICKET. As in Riak's put_fsm, put.c
+ *  has one section for each phase, in this order.
+ *
+ *  The home (home.h) drops the versions that the context covers, adds the new one, and returns the
+ *  state. fanout.h sends that to the other slots. The client's reply needs w acknowledgements from
+ *  distinct nodes. A write that may have been stored is never reported as failed.
  *
  *  Each function returns whether the operation is over and may be destroyed.
  */

@@ -10,7 +10,7 @@
 void repeats_describe (const coordinator_t *self, operation_t *operation,
                        const attempt_state_t *home, bool doubt, mint_t *mint)
 {
-    repeats_t *repeats = &operation->repeats;
+    repeats_t *repeats = &operation->write.repeats;
     if (operation->op != OP_PUT)
         return;
     if (repeats->begun_ms == 0)
@@ -26,21 +26,21 @@ void repeats_describe (const coordinator_t *self, operation_t *operation,
 
 bool repeats_witness (coordinator_t *self, operation_t *operation)
 {
-    if (!operation->repeats.wanted)
+    if (!operation->write.repeats.wanted)
         return false;
-    const bytes_t *field = operation->several ? NULL : &operation->field;
-    context_t *reply = &operation->context;
+    const bytes_t *field = operation->write.several ? NULL : &operation->field;
+    context_t *reply = &operation->write.context;
     uint8_t id[LIMIT_PUT_ID_BYTES];
     bytes_t state;
     unsigned ids = 0;
-    memcpy (id, operation->put_id.data, sizeof id);
+    memcpy (id, operation->write.put_id.data, sizeof id);
     do /* the home may have used a later put_id */
-        state = witness_add (operation->state, bytes_view (id, sizeof id), field, reply);
+        state = witness_add (operation->write.state, bytes_view (id, sizeof id), field, reply);
     while (state.size == 0 && ++ids < WITNESS_IDS_COUNT && witness_next_id (reply, id));
     if (state.size == 0)
         return false;
-    memory_budget_drop (self, operation, &operation->state);
-    memory_budget_keep (self, operation, &operation->state, &state);
-    operation->repeats.added = true;
+    memory_budget_drop (self, operation, &operation->write.state);
+    memory_budget_keep (self, operation, &operation->write.state, &state);
+    operation->write.repeats.added = true;
     return true;
 }

@@ -81,8 +81,9 @@ static void s_refuse (coordinator_t *self, bytes_t client, bytes_t id, effects_t
         GIVE (error_reply, &failure, acks,
               (uint32_t) quorum_count (&operation->quorum, QUORUM_READ | QUORUM_STORED,
                                        operation->strict));
-    if (operation != NULL && operation->is_void && operation->next_ticket.size > 0)
-        GIVE (error_reply, &failure, ticket, bytes_lend (operation->next_ticket));
+    if (operation != NULL && operation->op == OP_ADD && operation->add.is_void &&
+        operation->add.next_ticket.size > 0)
+        GIVE (error_reply, &failure, ticket, bytes_lend (operation->add.next_ticket));
     if (operation != NULL && operation->explain)
         GIVE (error_reply, &failure, explain, reply_explain (self, operation, self->stepped_us));
     GIVE (error_reply, &failure, clock, self->stepped_us / 1000);
@@ -156,7 +157,7 @@ void reply_unminted (coordinator_t *self, operation_t *operation, status_t statu
                      effects_t *effects)
 {
     const char *text = "no owner of this key can accept the write; try again later";
-    bool fields = operation->field.size > 0 || (operation->several && operation->seen_fields);
+    bool fields = operation->field.size > 0 || (operation->write.several && operation->seen.fields);
     if (status == STATUS_TOO_MANY_SIBLINGS && fields)
         text = "the field has too many siblings, or the key's values have reached 4 times "
                "limits/value: get the field and put a merged value with that context, or remove "

@@ -1,6 +1,5 @@
 /*  report.c - see report.h. */
 #include "report.h"
-#include "attempts.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,6 +12,7 @@
 #include "lag.h"
 #include "paths.h"
 #include "plan.h"
+#include "warmup.h"
 #include "core/release.h"
 #include "core/replication.h"
 #include "core/wall_clocks.h"
@@ -189,8 +189,7 @@ static bool s_all_known (const coordinator_t *self, uint64_t now_us)
     size_t count;
     const member_t *members = ring_members (self->ring, &count);
     for (size_t i = 0; i < count; i++) {
-        if (members[i].state <= MEMBER_LEAVING &&
-            attempts_is_awaited (self, members[i].node, now_us))
+        if (members[i].state <= MEMBER_LEAVING && warmup_is_awaited (self, members[i].node, now_us))
             return false;
     }
     return true;

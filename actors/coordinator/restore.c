@@ -62,10 +62,10 @@ bool restore_take (coordinator_t *self, operation_t *operation, const request_t 
     object_merge (&object, &empty, &whole); /* makes its context canonical */
     if (allowed) {
         bytes_t state = object_encode (&whole);
-        memory_budget_keep (self, operation, &operation->state, &state);
-        codec_clear (&context_schema, &operation->context);
-        codec_copy (&context_schema, &whole.context, &operation->context);
-        operation->hlc = object_hlc (&whole);
+        memory_budget_keep (self, operation, &operation->write.state, &state);
+        codec_clear (&context_schema, &operation->write.context);
+        codec_copy (&context_schema, &whole.context, &operation->write.context);
+        operation->write.hlc = object_hlc (&whole);
         if (object_ends (&whole) < UINT64_MAX || object_typed (&whole))
             operation->needs = CAPABILITY_TYPES;
         if (object_has (&whole, SIBLINGS_OF_CHANGES))
@@ -73,7 +73,6 @@ bool restore_take (coordinator_t *self, operation_t *operation, const request_t 
         for (size_t i = 0; i < whole.siblings.count; i++)
             if (whole.siblings.items[i].note > 0)
                 operation->needs |= CAPABILITY_CHANGES | CAPABILITY_LIFETIMES;
-        operation->minted = true;
     }
     object_clear (&whole);
     object_clear (&object);

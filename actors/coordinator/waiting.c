@@ -2,7 +2,6 @@
 #include "waiting.h"
 
 #include "adoption.h"
-#include "attempts.h"
 #include "dating.h"
 #include "delegate.h"
 #include "fence.h"
@@ -12,6 +11,7 @@
 #include "put.h"
 #include "reply.h"
 #include "report.h"
+#include "warmup.h"
 
 #define STATUS_US 250000u /* `status` has to answer also while the start hangs */
 
@@ -54,7 +54,7 @@ static bool s_begin_with_request (coordinator_t *self, operation_t *operation, u
 static bool s_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
                      effects_t *effects)
 {
-    operation->early = false;
+    operation->phase = PHASE_RUNNING;
     switch ((int) operation->op) {
     case OP_GET: return get_begin (self, operation, now_us, effects);
     case OP_KEYS: return keys_begin (self, operation, now_us, effects);
@@ -78,7 +78,7 @@ static const char *s_obstacle (const coordinator_t *self, const operation_t *ope
     op_t op = operation->op;
     if (op == OP_STATUS)
         return NULL;
-    if (operation->early && self->stopping)
+    if (operation->phase == PHASE_WAITING && self->stopping)
         return "this node is stopping; ask another one";
     if (s_is_starting (self))
         return "this node is starting, and has not checked its data folder yet; nothing was done; "
@@ -86,7 +86,7 @@ static const char *s_obstacle (const coordinator_t *self, const operation_t *ope
     if (!s_is_member (self) && !op_reconfigures (op))
         return "this node is not a member of a cluster; try again, or ask another";
     bool late = operation->until_ms != 0 && now_us / 1000 > operation->until_ms;
-    if (operation->early && (late || now_us >= operation->deadline_us))
+    if (operation->phase == PHASE_WAITING && (late || now_us >= operation->deadline_us))
         return "this node has just started, and has not reached the key's owners yet; nothing was "
                "done; try again";
     return NULL;
@@ -112,9 +112,9 @@ static bool s_refuses_quorum (coordinator_t *self, operation_t *operation, effec
 bool waiting_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
                     effects_t *effects)
 {
-    bool patient = attempts_has_time (self, operation, now_us);
+    bool patient = warmup_has_time (self, operation, now_us);
     if (patient && s_awaits_ring (self, operation, now_us)) {
-        attempts_put_off (self, operation, now_us);
+        warmup_postpone (self, operation, now_us);
         return false;
     }
     if (s_refuses_quorum (self, operation, effects))
@@ -129,10 +129,10 @@ bool waiting_begin (coordinator_t *self, operation_t *operation, uint64_t now_us
     fence_need (self, operation);
     if (adoption_refuses (self, operation, patient, now_us, effects))
         return true;
-    if (attempts_is_early (self, operation, now_us) ||
-        attempts_awaits_slots (self, operation, now_us) ||
+    if (warmup_awaits_owner (self, operation, now_us) ||
+        warmup_awaits_slots (self, operation, now_us) ||
         adoption_waits (self, operation, effects)) {
-        attempts_put_off (self, operation, now_us);
+        warmup_postpone (self, operation, now_us);
         return false;
     }
     return s_begin (self, operation, now_us, effects);

@@ -5,15 +5,15 @@
  *  a lasting fault, so the node waits for all clients alike.
  *
  *  A waiting operation has its place in the table, so limits/in_flight and the memory budget bound
- *  them. A write has asked no replica yet. attempts.h has the conditions that concern the owners.
+ *  them. A write has asked no replica yet. warmup.h has the conditions that concern the owners.
  */
 #ifndef CARTWHEEL_COORDINATOR_WAITING_H
 #define CARTWHEEL_COORDINATOR_WAITING_H
 
 #include "coordinator_state.h"
 
-/*  Starts the op's own state machine, refuses the operation, or marks it `early`. An early one is
- *  passed here again when it is due. Returns whether the operation is over. */
+/*  Starts the op's own state machine, refuses the operation, or postpones it. An operation in
+ *  PHASE_WAITING comes here again when it is due. Returns whether the operation is over. */
 bool waiting_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
                     effects_t *effects);
 

@@ -1,0 +1,132 @@
+/*  home.c - see home.h. */
+#include "home.h"
+
+#include "add.h"
+#include "attempts.h"
+#include "fence.h"
+#include "lookup.h"
+#include "repeats.h"
+
+#define MINT_TRIES_MAX 3u /* After this many tries at one home, another home is asked. */
+
+bool home_is_awaited (const operation_t *operation)
+{
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        const attempt_state_t *home = &operation->quorum.items[i];
+        if (home->result == RESULT_PENDING && (home->minting || home->behind))
+            return true;
+    }
+    return false;
+}
+
+bool home_minted_nothing (const operation_t *operation)
+{
+    bool possible = operation_is_minted (operation) || operation->write.doubtful;
+    for (size_t i = 0; i < operation->quorum.count; i++)
+        possible = possible || operation->quorum.items[i].minting;
+    return !possible || operation->phase == PHASE_TICKET;
+}
+
+void home_ask (coordinator_t *self, operation_t *operation, attempt_state_t *home, uint64_t now_us,
+               effects_t *effects)
+{
+    message_t *message = message_new (MESSAGE_mint);
+    mint_t *mint = &message->mint;
+    mint->request = operation->id;
+    mint->slot = home->slot;
+    mint->hint = home->hint;
+    mint->stamp = attempts_stamp (self, operation, home->node, now_us, &mint->patience_ms);
+    mint->key = bytes_copy (operation->key.data, operation->key.size);
+    mint->remove = operation->op == OP_DELETE;
+    mint->value = bytes_share (operation->write.value);
+    mint->put_id = bytes_copy (operation->write.put_id.data, operation->write.put_id.size);
+    codec_copy (&context_schema, &operation->write.context, &mint->context);
+    mint->hlc = operation->write.hlc;
+    mint->ends = operation->write.expires_ms;
+    if (operation->op == OP_ADD) {
+        mint->add = true;
+        mint->amount = operation->add.amount;
+        mint->ticket = bytes_copy (operation->add.ticket.data, operation->add.ticket.size);
+    }
+    mint->field = bytes_copy (operation->field.data, operation->field.size);
+    mint->fields = operation->seen.fields;
+    mint->several = operation->write.several;
+    mint->over = operation->seen.over;
+    mint->key_ends = operation->seen.lifetime.ends_ms;
+    mint->key_since = operation->seen.lifetime.since;
+    if (operation->seen.shares.size > 0)
+        mint->shares = bytes_copy (operation->seen.shares.data, operation->seen.shares.size);
+    mint->looked_ms = operation->write.lookup.done_ms;
+    if (mint->looked_ms > 0) {
+        mint->found = bytes_share (operation->write.lookup.found);
+        mint->confirmed = lookup_is_quorum (operation);
+    }
+    for (size_t i = 0; i < operation->quorum.count; i++)
+        mint->state_wanted |= operation->quorum.items[i].slot != home->slot;
+    if (!home->hint)
+        fence_fill (self, operation, &mint->versions);
+    repeats_describe (self, operation, home, !home_minted_nothing (operation), mint);
+    home->minting = true;
+    home->mints++;
+    attempts_ask (self, operation, home, &message, now_us, effects);
+}
+
+bool home_ask_next (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                    effects_t *effects)
+{
+    quorum_t *quorum = &operation->quorum;
+    bool waiting = operation->strict || operation->op == OP_ADD;
+    for (size_t i = 0; i < quorum->count; i++) {
+        attempt_state_t *home = &quorum->items[i];
+        bool remote = quorum_is_far (quorum, home->slot) && home->node != operation->add.home;
+        if (home->hint || home->result != RESULT_PENDING || remote ||
+            !add_may_ask (self, operation, home))
+            continue;
+        if (!home->asked) {
+            home_ask (self, operation, home, now_us, effects);
+            return true;
+        }
+        waiting = waiting || home->behind || (home->minting && !home->late);
+    }
+    for (uint8_t slot = 0; slot < LIMIT_N && !waiting; slot++) {
+        if (quorum_slot (quorum, slot) == NULL || quorum_is_far (quorum, slot) ||
+            !quorum_lacks (quorum, slot))
+            continue;
+        attempt_state_t *fallback = quorum_add_fallback (quorum, self->ring, slot);
+        if (fallback != NULL)
+            home_ask (self, operation, fallback, now_us, effects);
+        return fallback != NULL;
+    }
+    return false;
+}
+
+void home_retry (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
+{
+    quorum_t *quorum = &operation->quorum;
+    bool next = false;
+    size_t count = quorum->count;
+    for (size_t i = 0; i < count; i++) {
+        attempt_state_t *home = &quorum->items[i];
+        if (home->behind)
+            attempts_overdue (self, operation, home, now_us, effects);
+        bool down = home->minting && home->result == RESULT_DOWN && home->due_us != UINT64_MAX;
+        if (down)
+            home->due_us = UINT64_MAX;
+        else if (!home->minting || !attempts_overdue (self, operation, home, now_us, effects))
+            continue;
+        operation->write.doubtful = true;
+        if (down || home->tries >= MINT_TRIES_MAX ||
+            peer_health_suspects (&self->peer_health, home->node) ||
+            fence_is_elsewhere (self, operation, home))
+            next = true;
+        else
+            home_ask (self, operation, home, now_us, effects);
+    }
+    if ((!next && home_is_awaited (operation)) || home_ask_next (self, operation, now_us, effects))
+        return;
+    for (size_t i = 0; i < count; i++) {
+        attempt_state_t *home = &quorum->items[i];
+        if (home->minting && home->result == RESULT_PENDING && home->due_us == UINT64_MAX)
+            home_ask (self, operation, home, now_us, effects);
+    }
+}

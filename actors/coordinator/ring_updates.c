@@ -1,0 +1,88 @@
+/*  ring_updates.c - see ring_updates.h. */
+#include "ring_updates.h"
+
+#include "core/capabilities.h"
+#include "core/replication.h"
+#include "fence.h"
+#include "warmup.h"
+
+/*  Attempts at unreachable nodes are down, and their operations go on at once. */
+static void s_reconsider (coordinator_t *self, operation_t *operation, uint64_t now_us)
+{
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        attempt_state_t *attempt = &operation->quorum.items[i];
+        if (attempt->result != RESULT_PENDING || ring_reachable (self->ring, attempt->node))
+            continue;
+        attempt->result = RESULT_DOWN;
+        operation_wake (operation, now_us);
+    }
+    if (operation->op == OP_INSPECT && operation->get.holders_count > 0)
+        operation_wake (operation, now_us);
+    if (operation->due_us < self->next_due_us)
+        self->next_due_us = operation->due_us;
+}
+
+/*  Whether a node became unreachable. A node that is back is no longer suspected. */
+static bool s_lost_sight (coordinator_t *self, const peers_t *peers, uint64_t now_us)
+{
+    bool lost = false;
+    for (size_t i = 0; i < peers->peers.count; i++) {
+        const peer_status_t *peer = &peers->peers.items[i];
+        bool before = ring_reachable (self->ring, peer->node);
+        lost = lost || (before && !peer->reachable);
+        if (before || !peer->reachable)
+            continue;
+        peer_health_reset (&self->peer_health, peer->node);
+        /* otherwise this node may have been the one that was cut off */
+        if (!warmup_is_unheard (self, peer->node, now_us))
+            peer_health_back (&self->peer_health, peer->node, now_us);
+    }
+    return lost;
+}
+
+static void s_follow_rule (coordinator_t *self, effects_t *effects)
+{
+    if (self->ring == NULL || !(ring_identity (self->ring)->used & CAPABILITY_REPLICAS))
+        return;
+    bool configured = self->rule.n == self->settings.n;
+    self->rule = quorum_rule_least (self->ring, &self->settings);
+    replication_t wanted = replication_of (self->ring);
+    /* A new region passes through smaller numbers. */
+    if (configured && self->rule.n != self->settings.n &&
+        replication_in (&wanted, ring_region (self->ring)) != self->settings.n)
+        effects_log (
+            effects, LEVEL_NOTICE,
+            "the cluster has another n than cluster/n = %u, so cluster/r and cluster/w are "
+            "not used: r and w are majorities, as `cartwheel replicas` shows",
+            self->settings.n);
+}
+
+void ring_updates_take (coordinator_t *self, const event_t *event, effects_t *effects)
+{
+    const message_t *message = event->message;
+    bool look = true;
+    if (message->type == MESSAGE_snapshot) {
+        bool first = self->ring == NULL;
+        if (first)
+            self->joined_us = event->now_us;
+        ring_follow (&self->ring, message, effects);
+        if (self->ring != NULL)
+            peer_health_follow (&self->peer_health, self->ring);
+        s_follow_rule (self, effects);
+        if (first && self->ring != NULL && ring_identity (self->ring)->boots > 1)
+            peer_health_back (&self->peer_health, ring_self (self->ring), event->now_us);
+    } else if (self->ring != NULL) {
+        look = s_lost_sight (self, &message->peers, event->now_us);
+        ring_apply_peers (self->ring, &message->peers, event->now_us);
+        self->throttle.elsewhere = message->peers.withheld;
+    }
+    if (self->ring != NULL)
+        self->clocks = wall_clocks_read (self->ring, event->now_us);
+    for (size_t i = 0; i < self->capacity && look && self->ring != NULL; i++) {
+        if (self->table[i] == NULL)
+            continue;
+        if (message->type == MESSAGE_snapshot)
+            fence_follow (self, self->table[i], event->now_us);
+        s_reconsider (self, self->table[i], event->now_us);
+    }
+}

@@ -1,0 +1,92 @@
+/*  warmup.c - see warmup.h. */
+#include "warmup.h"
+
+#include "fence.h"
+
+/* These three times count from the first ring of this process. */
+#define GREETINGS_US 1000000u  /* By then, all running members have connected and answered. */
+#define FOUND_DOWN_US 5000000u /* A member that is still silent then counts as down. */
+#define WARMUP_US 6000000u     /* A slot in doubt waits 5 s for an owner that is down. */
+
+#define RETRY_US 10000u /* A waiting operation checks this often whether it may begin. */
+#define WORK_SHARE 8u
+
+bool warmup_is_unheard (const coordinator_t *self, uint64_t node, uint64_t now_us)
+{
+    uint32_t age_ms;
+    return !ring_reachable (self->ring, node) &&
+           ring_stamp (self->ring, node, now_us, &age_ms).nonce == 0;
+}
+
+bool warmup_is_awaited (const coordinator_t *self, uint64_t node, uint64_t now_us)
+{
+    return now_us - self->joined_us < FOUND_DOWN_US && warmup_is_unheard (self, node, now_us);
+}
+
+bool warmup_awaits_owner (const coordinator_t *self, const operation_t *operation, uint64_t now_us)
+{
+    uint64_t since_us =
+        operation->began_us > self->joined_us ? operation->began_us : self->joined_us;
+    if (now_us - self->joined_us >= GREETINGS_US || 2 * now_us >= since_us + operation->deadline_us)
+        return false;
+    for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++) {
+        uint64_t owner = ring_slot (self->ring, operation->partition, slot)->owner;
+        if (owner != 0 && quorum_counts (&operation->quorum, slot) &&
+            warmup_is_unheard (self, owner, now_us))
+            return true;
+    }
+    return false;
+}
+
+bool warmup_has_time (const coordinator_t *self, const operation_t *operation, uint64_t now_us)
+{
+    uint64_t work_us = (operation->deadline_us - operation->began_us) / WORK_SHARE;
+    return !self->stopping && now_us + work_us + RETRY_US < operation->deadline_us;
+}
+
+/*  Whether the start may still bring a node that answers for this slot. */
+static bool s_comes (const coordinator_t *self, const operation_t *operation, const slot_t *row,
+                     uint64_t now_us)
+{
+    size_t members;
+    ring_members (self->ring, &members);
+    if (row->owner == 0) /* the other nodes of a new cluster join a moment after its founding */
+        return operation->began_us < self->joined_us || members < self->settings.seeds_count ||
+               ring_fillable (self->ring, row->partition, row->region);
+    if (ring_reachable (self->ring, row->owner))
+        return row->phase != SLOT_READY;
+    return warmup_is_awaited (self, row->owner, now_us);
+}
+
+bool warmup_awaits_slots (const coordinator_t *self, const operation_t *operation, uint64_t now_us)
+{
+    if (now_us - self->joined_us >= WARMUP_US || operation->op == OP_INSPECT ||
+        !warmup_has_time (self, operation, now_us))
+        return false;
+    bool comes = false;
+    size_t ready = 0;
+    for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++) {
+        const slot_t *row = ring_slot (self->ring, operation->partition, slot);
+        if (!quorum_counts (&operation->quorum, slot))
+            continue;
+        ready += row->phase == SLOT_READY && ring_reachable (self->ring, row->owner);
+        comes = comes || s_comes (self, operation, row, now_us);
+    }
+    if (!comes || operation_reads (operation))
+        return comes && ready < operation->need;
+    quorum_t quorum = operation->quorum;
+    quorum_init (&quorum, self->ring, operation->partition, 0);
+    return quorum_available (&quorum, self->ring, operation->strict) < operation->need ||
+           (operation->op == OP_ADD && ready == 0);
+}
+
+void warmup_postpone (coordinator_t *self, operation_t *operation, uint64_t now_us)
+{
+    for (size_t i = 0; i < operation->quorum.count; i++)
+        fence_expire (self, operation, &operation->quorum.items[i]);
+    if (operation->quorum.count > 0)
+        operation_renumber (operation, ++self->generation);
+    operation->quorum.count = 0;
+    operation->phase = PHASE_WAITING;
+    operation_wake (operation, now_us + RETRY_US);
+}
