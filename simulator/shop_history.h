@@ -59,7 +59,8 @@ typedef struct {
     unsigned puts, adds, deletes;   /* sets of fields; SHOP_ALL deletes the key */
     shop_end_t key_end, value_end;
     bool keep_ttl;
-    bool under_end; /* at each mint, its context had the key's last end, which had not passed */
+    bool under_end;     /* at each mint, its context had the key's last end, which had not passed */
+    bool takes_old_end; /* it has no context, and its home had missed a write */
     bool strict;
     uint8_t w;
     shop_basis_t basis;

@@ -188,8 +188,11 @@ bool failure_detector_stops (const watched_peer_t *peer)
  *  have waited for long, so the peer's steady clock says when it was made at the latest. */
 static bool s_note_clock (watched_peer_t *peer, const heartbeat_t *beat, uint64_t now_us)
 {
-    if (peer->stamp.nonce != 0 && beat->nonce != peer->stamp.nonce && beat->wall_ms < peer->wall_ms)
-        return false; /* a late report of an ended process */
+    uint64_t known_ms = peer->wall_ms > 0 ? peer->wall_ms + (now_us - peer->wall_us) / 1000 : 0;
+    bool stranger = peer->stamp.nonce != 0 && beat->nonce != peer->stamp.nonce;
+    bool delayed = peer->vague && beat->wall_ms + peer->delay_us / 1000 >= known_ms;
+    if ((stranger || delayed) && beat->wall_ms > 0 && beat->wall_ms < known_ms)
+        return false; /* the report may be late, and no timely answer of its process dates it */
     uint64_t steady_ms = beat->clock_ms - peer->said.clock_ms; /* wraps if it was overtaken */
     bool follows = peer->wall_us > 0 && beat->nonce == peer->said.nonce;
     bool set = beat->wall_ms - peer->wall_ms - steady_ms + CLOCK_STEP_MS > 2 * CLOCK_STEP_MS;

@@ -242,6 +242,7 @@ void shop_mints_after (sim_t *sim, const node_t *node, const mint_t *mint, shop_
     if (looked)
         shop_history_lapse (sim, key, wall_ms, sure ? write->sent_us : 0);
     excuses_note_time (sim, wall_ms);
+    write->takes_old_end |= write->basis.context.size == 0 && !looked && !before.complete;
     key->server.left |= s_times_disagree (sim, node, mint, write, wall_ms);
     one_server_write (sim, key, write, wall_ms, looked || reads || before.complete);
     trace_say (&sim->trace, sim->now_us, "node%zu mints write %u of key-%u at %llu%s%s%s",

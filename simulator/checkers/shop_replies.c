@@ -134,6 +134,7 @@ static end_verdict_t s_weigh_ends (const sim_t *sim, const shop_key_t *key, unsi
     bool skewed = shop_history_is_skewed (sim, key);
     uint64_t written_ms = skewed ? 0 : sim->wall_ms + write->sent_us / 1000;
     end_verdict_t best = END_UNRELATED;
+    bool inherited = false;
     for (unsigned i = 0; i < key->count; i++) {
         const shop_write_t *other = &key->writes[i];
         bool past = (write->basis.past >> i & 1) && other->mints == 1;
@@ -142,8 +143,11 @@ static end_verdict_t s_weigh_ends (const sim_t *sim, const shop_key_t *key, unsi
         end_verdict_t of_value = applies ? s_weigh (&other->value_end, skewed, 0) : END_UNRELATED;
         best = of_key > best ? of_key : best;
         best = of_value > best ? of_value : best;
+        inherited |= write->takes_old_end && i < number && other->key_end.last_ms > written_ms &&
+                     other->key_end.at_ms <= sim->wall_ms + sim->now_us / 1000;
     }
-    return best;
+    /* The key had ended, but the write's home still had a later end, which has now come too. */
+    return best == END_EARLIER && inherited ? END_EXPLAINS : best;
 }
 
 /*  Whether the write's context may be older than the plan of a fold that was carried out before the
