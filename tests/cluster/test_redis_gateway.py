@@ -153,6 +153,13 @@ class Data(Base):
                 pattern = form % "".join(self.rng.choices(("a", "?", "[a-c]", "a*"), (9, 9, 9, 1), k=size))
                 self.assertEqual([one.decode() for one in wire("SSCAN", "long", 0, "MATCH", pattern)[1]], fnmatch.filter(members, pattern), pattern)
 
+    def test_a_long_transaction_is_refused_whole(self):
+        wire = self.serve()
+        wire("SADD", "scanned", *[str(number).ljust(200, "a") for number in range(1000)])
+        scans = [["SSCAN", "scanned", 0, "MATCH", "*aaab"]] * 4000
+        self.fails("^ERR .*CPU time", "MULTI", "EXPIRE scanned 1000", *scans, "EXEC")
+        self.assertEqual(wire("TTL", "scanned"), -1)
+
     def test_a_scan_goes_on_at_any_gateway(self):
         wires = [self.serve(*LOOSE), self.serve()]
         keys = [b"key%d" % i for i in range(1500)]

@@ -190,8 +190,8 @@ static enum MHD_Result s_take_body (exchange_t *self, const char *data, size_t s
         self->ignored += size;
         return self->ignored > GATEWAY_IGNORED_BYTES ? MHD_NO : MHD_YES;
     }
-    self->held += size;
-    gateway->held += size;
+    self->held += 2 * size; /* the request to the node is a second copy */
+    gateway->held += 2 * size;
     if (gateway->held > LIMIT_HTTP_HELD_BYTES)
         exchange_fail (self, CW_OVERLOADED, GATEWAY_BUSY);
     else if (buffer_append (&self->body, data, size))

@@ -158,7 +158,10 @@ static void s_written (order_t *order)
 {
     exchange_t *self = (exchange_t *) order;
     const cw_call_t *call = &order->call;
-    if (call->status == CW_TOO_MANY_SIBLINGS && self->write != WRITE_BLIND) {
+    self->hot.repeatable = self->write == WRITE_OVER && !self->removes;
+    if (call->status == CW_UNKNOWN
+            ? self->hot.repeatable
+            : call->status == CW_TOO_MANY_SIBLINGS && self->write != WRITE_BLIND) {
         exchange_submit (self, self->gateway->workers, (task_t){.run = s_pause, .done = s_paused});
     } else if (call->status != CW_OK)
         exchange_fail (self, call->status, order->why);

@@ -13,8 +13,10 @@
 #include "messages/memory.h"
 
 #define BUCKETS_COUNT 65536u
-#define UNITS_COUNT 4096u        /* of one round */
-#define RUN_MS 10u               /* of one round; then it takes no further unit */
+#define UNITS_COUNT 4096u /* of one round */
+#define RUN_MS 10u        /* of one round; then it takes no further unit */
+#define UNIT_CPU_MS 250u  /* a round that computes longer is refused, as it holds up all clients */
+#define CHECK_COUNT 16u   /* jobs between two checks of that */
 #define FLYING_BYTES (16u << 20) /* that all rounds are expected to move; more would time out */
 #define REPEATS_COUNT 8u         /* of a round whose write another writer has overtaken */
 
@@ -189,14 +191,26 @@ static bool s_may_run (const job_t *job)
     return !over;
 }
 
+/*  Whether the round has used UNIT_CPU_MS since its first check, which sets `began_ms`. */
+static bool s_is_overlong (uint64_t *began_ms)
+{
+    struct timespec used;
+    clock_gettime (CLOCK_THREAD_CPUTIME_ID, &used);
+    uint64_t now_ms = 1 + (uint64_t) used.tv_sec * 1000 + (uint64_t) used.tv_nsec / 1000000;
+    *began_ms = *began_ms > 0 ? *began_ms : now_ms;
+    return now_ms - *began_ms > UNIT_CPU_MS;
+}
+
 /*  Takes the jobs for this round, and runs them unless `copy` is NULL. Once a job is passed over,
- *  so are the later ones of its connection, because the sums of replies only grow here. */
-static void s_take (flight_t *self, key_copy_t *copy)
+ *  so are the later ones of its connection, because the sums of replies only grow here. Returns
+ *  whether all taken jobs have run. */
+static bool s_take (flight_t *self, key_copy_t *copy)
 {
     round_t *round = self->round;
     const job_t *root = NULL;
     size_t units = 0, reply_bytes = 0;
     uint64_t until_ms = self->early > 1 && copy ? clock_now_ms () + RUN_MS : UINT64_MAX;
+    uint64_t began_ms = 0;
     bool runs = false;
     job_t *next = TAILQ_FIRST (&round->waiting);
     for (size_t i = 0; i < self->early; i++) {
@@ -216,10 +230,13 @@ static void s_take (flight_t *self, key_copy_t *copy)
         TAILQ_INSERT_TAIL (&self->taken, job, waiting);
         if (job->holds)
             round->holder = job->parent;
+        if (copy && job != root && (i + 1) % CHECK_COUNT == 0 && s_is_overlong (&began_ms))
+            copy = NULL;
         if (copy)
             job_run (job, copy);
         reply_bytes += job->reply_bytes;
     }
+    return copy != NULL;
 }
 
 /*  Lets the taken jobs wait again, before all others. Returns the number of their units. */
@@ -402,13 +419,17 @@ static void s_run (flight_t *self)
         return;
     }
     self->copy.folds = self->round->folds;
-    s_take (self, &self->copy);
-    if (s_is_refused (self)) {
-        if (s_has_several_units (self)) { /* only the one that deletes may fail */
+    bool ran = s_take (self, &self->copy);
+    if (!ran || s_is_refused (self)) {
+        if (s_has_several_units (self)) { /* only the one at fault may fail */
             self->round->units = s_put_back (self) / 2;
             s_land (self);
-        } else
+        } else if (ran)
             s_fail (self, FATE_AGAIN, PRIOR_READ_NO_OWNER);
+        else
+            s_fail (
+                self, FATE_REFUSED,
+                "the commands for one key need over 250 ms of CPU time; send fewer in one MULTI");
         return;
     }
     if (self->detailed || !key_copy_needs_details (&self->copy)) {
