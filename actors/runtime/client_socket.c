@@ -6,6 +6,7 @@
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "clients.h"
+#include "input_budget.h"
 
 /*  The time that closing waits for queued replies, so that clients get their acknowledgements. */
 #define LINGER_MS 1000
@@ -124,8 +125,10 @@ static bool s_is_backed_up (client_socket_t *self, event_t *event)
 
 client_socket_outcome_t client_socket_next (client_socket_t *self, event_t *event)
 {
-    if (socket_receive (self->handle, &self->identity) < 0)
+    if (socket_receive (self->handle, &self->identity) < 0) {
+        input_budget_taken (SIZE_MAX);
         return CLIENT_SOCKET_EMPTY;
+    }
     /* The parts of one message arrive together, so the rest can be read at once. */
     event->client = s_delimited (self);
     if (event->client.size == 0) {
@@ -150,6 +153,7 @@ client_socket_outcome_t client_socket_next (client_socket_t *self, event_t *even
             "a request must be one frame after the empty delimiter; this message has more";
         return CLIENT_SOCKET_EVENT;
     }
+    input_budget_taken (zmq_msg_size (&self->body));
     event->kind = EVENT_REQUEST;
     event->key = s_key (self, &self->body); /* goes with the frame */
     event->frame = socket_bytes (&self->body);

@@ -11,6 +11,7 @@ import itertools
 import os
 import resource
 import select
+import selectors
 import socket
 import time
 
@@ -32,6 +33,7 @@ RSS_STUCK = 450 * MB  # that a node may gain while a peer stands still: caches, 
 RSS_DEAF = 400 * MB  # the limits: 32 MB of replies for each of four that do not read, and 256 MB in progress
 RSS_HEARD = 50 * MB  # above what it was, once their connections are closed
 RSS_FLOOD = 1500 * MB  # usually 700 to 1100; more of what ZeroMQ has read waits where the machine is busy
+RSS_BURST = 900 * MB  # 160 MB that arrive, 256 MB in progress, and their copies
 RSS_AFTER = 150 * MB  # above what it was, some seconds after a flood
 CROWD = 800  # connections of which most are too many for a node with few file descriptors
 SPARE = 4  # file descriptors that nobody who connects may take, however late the gates wake
@@ -295,6 +297,63 @@ class Flood(harness.Case):
             return left[0] < RSS_AFTER
         wait_for(free, "memory to be free again", 20)
         print("afterwards it is %d MB above what it was" % (left[0] // MB))
+
+
+class Burst(harness.Case):
+    """Connections that speak ZMTP themselves, so that their requests arrive side by side."""
+    HELLO = (b"\xff" + bytes(8) + b"\x7f\x03\x00NULL").ljust(64, b"\0") + b"\x04\x19\x05READY\x0bSocket-Type\0\0\0\x03REQ"
+    VALUE = bytes(1_000_000)
+
+    def setUp(self):
+        super().setUp()
+        self.node = Node(value="1MB", settings={"store/cache": "8MB"})
+        self.addCleanup(self.node.close)
+        with open("/proc/%d/exe" % self.node.process.pid, "rb") as program:
+            if b"CARTWHEEL_SHIM" not in program.read():
+                self.skipTest("this build has no shim")
+        most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+        resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
+
+    def send(self, number, withheld=0):
+        """Sends a put on each of so many connections, all but its last bytes. Returns the connections."""
+        streams, waiting = [], selectors.DefaultSelector()
+        self.addCleanup(waiting.close)
+        for index in range(number):
+            stream = socket.create_connection(host_port(self.node.client_endpoint), 60)
+            self.addCleanup(stream.close)
+            stream.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 32768)
+            stream.sendall(self.HELLO)
+            self.receive(stream, b"ROUTER")
+            body = pack({"op": "put", "key": b"key %d" % index, "value": self.VALUE})
+            stream.sendall(b"\x01\0\x02" + len(body).to_bytes(8, "big") + body[:-len(self.VALUE)])
+            waiting.register(stream, selectors.EVENT_WRITE, [len(self.VALUE) - withheld])
+            streams.append(stream)
+        while waiting.get_map():
+            ready = waiting.select(60)
+            self.assertTrue(ready, "the node reads nothing")
+            for (stream, _, _, left), _ in ready:
+                left[0] -= stream.send(self.VALUE[:min(left[0], 50_000)])
+                if left[0] == 0:
+                    waiting.unregister(stream)
+        return streams
+
+    def receive(self, stream, word):
+        got = b""
+        while word not in got:
+            more = stream.recv(4096)
+            self.assertTrue(more, "the node has closed the connection")
+            got += more
+
+    def test_1200_large_puts_at_once(self):
+        for stream in self.send(1200):
+            self.receive(stream, b"status")
+        peak = harness.memory(self.node.process.pid, "VmHWM")
+        print("1,200 puts of 1 MB: the node took %d MB at most" % (peak // MB))
+        self.assertLess(peak, RSS_BURST)
+
+    def test_stalled_requests_keep_no_other_out(self):
+        self.send(200, withheld=100)
+        self.receive(self.send(1)[0], b"\xa2ok")
 
 
 class Few:

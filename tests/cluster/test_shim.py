@@ -3,7 +3,6 @@
 
 tests/tools/test_syscall_shim.c tests its functions.
 """
-import glob
 import os
 import socket
 import struct
@@ -67,9 +66,11 @@ class Shim(harness.Case):
                 harness.wait_for(lambda: node.client.op("get", key=b"last")["status"] == "ok", "the last request")
 
     def test_switch_passes_signals_to_the_kernel(self):
-        source, = glob.glob(os.path.join(os.path.abspath(SOURCE), "tools/**/syscall_shim.c"), recursive=True)
+        root = os.path.abspath(SOURCE)
+        sources = [os.path.join(root, name) for name in (
+            "tools/daemon/syscall_shim.c", "actors/runtime/input_budget.c", "actors/runtime/host.c")]
         library = os.path.join(self.folder, "shim.so")
-        built = self.run_in("cc", "-D_GNU_SOURCE", "-shared", "-fPIC", "-o", library, source, "-ldl")
+        built = self.run_in("cc", "-D_GNU_SOURCE", "-shared", "-fPIC", "-I", root, "-o", library, *sources, "-ldl")
         self.assertEqual(built.returncode, 0, built.stdout)
         for switch, in_kernel in (("", 0), ("on", 0), ("off", 7)):
             said = self.run_in(sys.executable, "-c", SIGNAL, LD_PRELOAD=library, CARTWHEEL_SHIM=switch).stdout

@@ -8,14 +8,16 @@
  *  - epoll: libzmq asks for EPOLLOUT before each send, and takes that back after it. A connection
  *    nearly always has room, so EPOLLOUT is reported at once. If the connection still has data
  *    after ROOM_GUESSES such reports, the kernel watches it.
+ *  - recv: a client's large message may have to wait for memory (actors/runtime/input_budget.h).
  *
- *  CARTWHEEL_SHIM=off passes each call on: the node behaves the same, and takes more CPU time.
+ *  CARTWHEEL_SHIM=off spares no call: the node behaves the same, and takes more CPU time.
  *  Sanitizers replace the same functions, so their builds lack this file.
  */
 #undef _FORTIFY_SOURCE /* it defines some of these functions inline */
 
 #include <assert.h>
 #include <dlfcn.h>
+#include <errno.h>
 #include <limits.h>
 #include <linux/futex.h>
 #include <poll.h>
@@ -27,11 +29,15 @@
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
+#include <sys/socket.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#define DESCRIPTORS_COUNT 65536u /* calls about higher ones all go to the kernel */
-#define SENDERS_COUNT 256u       /* of one thread; the kernel watches further ones */
+#include "actors/runtime/input_budget.h"
+
+#define RESUME_MS 2 /* between two checks of paused connections */
+#define DESCRIPTORS_COUNT INPUT_BUDGET_DESCRIPTORS_COUNT /* higher ones go to the kernel */
+#define SENDERS_COUNT 256u /* of one thread; the kernel watches further ones */
 #define ROOM_GUESSES 3u
 #define FUTEXES_COUNT 64u /* the bits of s_deferred */
 #define CACHE_LINE_BYTES 64
@@ -54,7 +60,9 @@ typedef struct {
     _Atomic int64_t written; /* those that it has got, and that are not read yet */
     futex_t *_Atomic futex;  /* of the reader; NULL: the reader waits in the kernel */
     atomic_bool is_event;
-    atomic_bool reads; /* the kernel watches it for EPOLLIN alone */
+    atomic_bool reads;         /* the kernel watches it for EPOLLIN alone */
+    bool paused;               /* the kernel does not watch it for EPOLLIN (input_budget.h) */
+    struct epoll_event wanted; /* by libzmq's last epoll_ctl */
 } descriptor_t;
 
 static descriptor_t s_descriptors[DESCRIPTORS_COUNT];
@@ -150,6 +158,7 @@ int eventfd (unsigned count, int flags)
 int close (int file)
 {
     NEXT (close);
+    input_budget_close (file);
     if (s_event (file))
         s_descriptors[file].is_event = false;
     return next (file);
@@ -340,6 +349,13 @@ static bool s_spare (int file, const struct epoll_event *event)
 static int s_control (int epoll, int operation, int file, struct epoll_event *event)
 {
     NEXT (epoll_ctl);
+    struct epoll_event unread;
+    if (operation == EPOLL_CTL_MOD && (unsigned) file < DESCRIPTORS_COUNT &&
+        s_descriptors[file].paused) {
+        unread = *event;
+        unread.events &= ~(uint32_t) EPOLLIN;
+        event = &unread;
+    }
     if (s_is_known (file))
         s_descriptors[file].reads = operation != EPOLL_CTL_DEL && event->events == EPOLLIN;
     if (operation != EPOLL_CTL_DEL && event->events == 0) /* a hidden error wakes only once */
@@ -351,6 +367,10 @@ static int s_control (int epoll, int operation, int file, struct epoll_event *ev
 int epoll_ctl (int epoll, int operation, int file, struct epoll_event *event)
 {
     s_give_back (file);
+    if (operation != EPOLL_CTL_DEL && (unsigned) file < DESCRIPTORS_COUNT) {
+        s_descriptors[file].wanted = *event;
+        s_descriptors[file].paused &= operation == EPOLL_CTL_MOD;
+    }
     if (s_is_io_thread && s_thread.epoll == epoll) {
         s_forget_sender (file);
         if (operation == EPOLL_CTL_MOD && s_spare (file, event))
@@ -386,6 +406,13 @@ static void s_hide_errors (struct epoll_event *events, int count)
         events[i].events &= ~(uint32_t) (EPOLLERR | EPOLLHUP);
 }
 
+static void s_pause (int file, bool paused)
+{
+    s_descriptors[file].paused = paused;
+    s_forget_sender (file);
+    s_control (s_thread.epoll, EPOLL_CTL_MOD, file, &s_descriptors[file].wanted);
+}
+
 int epoll_wait (int epoll, struct epoll_event *events, int most, int timeout_ms)
 {
     NEXT (epoll_wait);
@@ -395,8 +422,43 @@ int epoll_wait (int epoll, struct epoll_event *events, int most, int timeout_ms)
     int count = s_thread.epoll == epoll ? s_guess (events, most) : 0;
     if (count > 0)
         return count;
+    bool waiting;
+    for (int file; (file = input_budget_resume (&waiting)) >= 0;)
+        s_pause (file, false);
+    if (waiting && (timeout_ms < 0 || timeout_ms > RESUME_MS))
+        timeout_ms = RESUME_MS;
     s_wake_deferred ();
     count = next (epoll, events, most, timeout_ms);
     s_hide_errors (events, count);
     return count;
+}
+
+/* ---- large messages of clients ---- */
+
+/*  Under another name in C: the C library declares the address as a union. */
+int syscall_shim_accept4 (int listener, struct sockaddr *address, socklen_t *size,
+                          int flags) __asm__("accept4");
+
+int syscall_shim_accept4 (int listener, struct sockaddr *address, socklen_t *size, int flags)
+{
+    NEXT (accept4);
+    int file = next (listener, address, size, flags);
+    input_budget_accept (listener, file);
+    return file;
+}
+
+ssize_t recv (int file, void *data, size_t size, int flags)
+{
+    NEXT (recv);
+    if (!input_budget_counts (file, size))
+        return next (file, data, size, flags);
+    if (!input_budget_admits (file, size)) {
+        s_pause (file, true);
+        errno = EAGAIN;
+        return -1;
+    }
+    ssize_t got = next (file, data, size, flags);
+    if (got > 0)
+        input_budget_received (file, (size_t) got);
+    return got;
 }
