@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "core/rate_limit.h"
 #include "core/ring.h"
 
 #define SLOWER 32u /* a wire has this part of its bandwidth while SLOW_LINK strikes */
@@ -187,7 +188,10 @@ static void s_enqueue (sim_t *sim, node_t *from, node_t *to, role_id_t sender, l
     uint64_t connection = from->life << 32 | from->index << 24 | to->index << 16 |
                           (uint64_t) sender << 8 | letter->role;
     queued_frame_t frame = {letter, to->index, from->life, sim->now_us};
-    if (!bottleneck_push (&wire->queues, connection, frame, sim->plan.queue_bytes)) {
+    /* Queues are smaller than real ones. Those always hold the window of anti-entropy. */
+    uint32_t queue_bytes =
+        sim->plan.queue_bytes + (sender == ROLE_ANTIENTROPY ? RATE_LIMIT_BYTES : 0);
+    if (!bottleneck_push (&wire->queues, connection, frame, queue_bytes)) {
         trace_say (&sim->trace, sim->now_us,
                    "node%zu %s loses a frame: its queue to node%zu is full", from->index + 1,
                    role_name (sender), to->index + 1);

@@ -189,10 +189,8 @@ bool failure_detector_stops (const watched_peer_t *peer)
 static bool s_note_clock (watched_peer_t *peer, const heartbeat_t *beat, uint64_t now_us)
 {
     uint64_t known_ms = peer->wall_ms > 0 ? peer->wall_ms + (now_us - peer->wall_us) / 1000 : 0;
-    bool stranger = peer->stamp.nonce != 0 && beat->nonce != peer->stamp.nonce;
-    bool delayed = peer->vague && beat->wall_ms + peer->delay_us / 1000 >= known_ms;
-    if ((stranger || delayed) && beat->wall_ms > 0 && beat->wall_ms < known_ms)
-        return false; /* the report may be late, and no timely answer of its process dates it */
+    if (peer->stamp.nonce != 0 && beat->nonce != peer->stamp.nonce && beat->wall_ms < known_ms)
+        return false; /* the report may be late: its process has ended, or has not answered yet */
     uint64_t steady_ms = beat->clock_ms - peer->said.clock_ms; /* wraps if it was overtaken */
     bool follows = peer->wall_us > 0 && beat->nonce == peer->said.nonce;
     bool set = beat->wall_ms - peer->wall_ms - steady_ms + CLOCK_STEP_MS > 2 * CLOCK_STEP_MS;
@@ -304,7 +302,8 @@ static void s_sign (failure_detector_t *self, watched_peer_t *peer, stamp_t sign
         s_restamp (peer, sign.clock_ms, now_us);
         bool slow =
             peer->delay_us > PROBE_BUDGET_TIMELY_US && now_us - peer->probed_us < peer->delay_us;
-        bool owes = peer->vague || (peer->probed_us > peer->newest_us && !slow);
+        bool owes = peer->vague || (peer->probed_us > peer->newest_us && !slow) ||
+                    probe_budget_unanswered (self, now_us);
         if (peer->reachable && !owes && peer->since_us < peer->stamp_us)
             peer->since_us = peer->stamp_us;
     }
@@ -460,6 +459,7 @@ void failure_detector_ask (failure_detector_t *self, uint64_t node, uint64_t now
                            const probe_t *said, effects_t *effects)
 {
     watched_peer_t *peer = s_find (self, node);
+    self->unanswered++;
     if (peer != NULL)
         s_probe (peer, now_us, said, effects);
 }
@@ -512,7 +512,7 @@ bool failure_detector_ask_overdue (failure_detector_t *self, uint64_t now_us, co
 static void s_demand (failure_detector_t *self, watched_peer_t *peer, uint64_t now_us,
                       const probe_t *said, effects_t *effects)
 {
-    if (s_awaited (peer) && peer->tries >= PROBE_BUDGET_TRIES &&
+    if (s_awaited (peer) && probe_budget_exhausted (self, peer, now_us) &&
         now_us >= s_silent_us (self, peer)) {
         s_turn (self, peer, false);
         return;

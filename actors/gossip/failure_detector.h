@@ -79,6 +79,7 @@ typedef struct {
     uint64_t tardy_us;   /* ... and the last late one; 0: never */
     uint64_t delay_us;   /* of the last answer */
     unsigned vain;       /* probes on demand since the last timely answer */
+    unsigned unanswered; /* calls of failure_detector_ask since the last answer */
 } failure_detector_t;
 
 void failure_detector_init (failure_detector_t *self);

@@ -11,7 +11,8 @@
 #include "probe_budget.h"
 #include "push.h"
 
-#define EXCHANGES 2u    /* of heartbeats, that a node begins each second */
+#define EXCHANGES 2u       /* of heartbeats, that a node begins each second */
+#define OVERTAKEN_MS 1000u /* a peer of a small cluster has reported again after this time */
 #define MANY_PEERS 128u /* above so many one more, so that a heartbeat reaches all within 3.5 s */
 
 /*  The fields of this node's own probes. */
@@ -133,7 +134,11 @@ static bool s_note (gossip_t *self, const heartbeat_t *beat)
     const watched_peer_t *peer = failure_detector_find (&self->detector, beat->node);
     bool first = peer != NULL && !peer->reported;
     self->placement.replan |= failure_detector_set_data (&self->detector, beat->node, beat->data);
-    bool changed = failure_detector_refuse (&self->detector, beat);
+    /* In a large cluster, s_note_relayed passes only newer heartbeats. */
+    bool overtaken = peer != NULL && beat->nonce == peer->stamp.nonce &&
+                     beat->clock_ms + OVERTAKEN_MS < peer->stamp.clock_ms &&
+                     !failure_detector_large (&self->detector);
+    bool changed = !overtaken && failure_detector_refuse (&self->detector, beat);
     self->announce.peers_late |= changed;
     self->placement.replan |= (changed || first) && self->placement.withheld;
     failure_detector_raise (&self->detector, beat->node, beat->nonce, beat->mark);

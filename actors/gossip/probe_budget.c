@@ -16,6 +16,7 @@ void probe_budget_answered (failure_detector_t *self, watched_peer_t *peer, uint
                             uint64_t now_us)
 {
     self->delay_us = delay_us;
+    self->unanswered = 0;
     if (delay_us <= PROBE_BUDGET_TIMELY_US) {
         self->timely_us = now_us;
         self->vain = 0;
@@ -27,6 +28,12 @@ bool probe_budget_lags (const failure_detector_t *self, uint64_t now_us)
 {
     return self->tardy_us > self->timely_us && now_us - self->timely_us >= LAG_US &&
            now_us - self->tardy_us < PROBE_BUDGET_SILENCE_US;
+}
+
+bool probe_budget_unanswered (const failure_detector_t *self, uint64_t now_us)
+{
+    return self->unanswered > PROBE_BUDGET_TRIES && self->tardy_us <= self->timely_us &&
+           now_us - self->timely_us >= DOUBT_US;
 }
 
 bool probe_budget_rations (const failure_detector_t *self, uint64_t now_us)
@@ -65,6 +72,13 @@ uint64_t probe_budget_reason_us (const failure_detector_t *self, const watched_p
         self->delay_us < PROBE_BUDGET_TIMELY_US ? self->delay_us : PROBE_BUDGET_TIMELY_US;
     uint64_t due_us = s_doubt_us (self, peer) + 2 * delay_us;
     return peer->stamp_us + REFRESH_US < due_us ? peer->stamp_us + REFRESH_US : due_us;
+}
+
+bool probe_budget_exhausted (const failure_detector_t *self, const watched_peer_t *peer,
+                             uint64_t now_us)
+{
+    return peer->tries >= PROBE_BUDGET_TRIES ||
+           (probe_budget_rations (self, now_us) && probe_budget_unanswered (self, now_us));
 }
 
 /*  The budget holds all tries for each peer. */

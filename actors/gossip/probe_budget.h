@@ -29,6 +29,8 @@ void probe_budget_answered (failure_detector_t *self, watched_peer_t *peer, uint
                             uint64_t now_us);
 /*  Whether answers come, and all of them late. */
 bool probe_budget_lags (const failure_detector_t *self, uint64_t now_us);
+/*  Whether probes stay unanswered: the last answer of any peer was timely, and is 3.5 s old. */
+bool probe_budget_unanswered (const failure_detector_t *self, uint64_t now_us);
 /*  Whether probes on demand have to take the place of exchanges. */
 bool probe_budget_rations (const failure_detector_t *self, uint64_t now_us);
 /*  Whether a late answer of the peer came within 5 s. It runs, even if it counts as down. */
@@ -36,6 +38,10 @@ bool probe_budget_tardy (const watched_peer_t *peer, uint64_t now_us);
 
 /*  From when on there is a reason to probe the peer; UINT64_MAX: there is none. */
 uint64_t probe_budget_reason_us (const failure_detector_t *self, const watched_peer_t *peer);
+/*  Whether a silent peer needs no further probe to be down. It has had its tries, or this node is
+ *  cut off: no peer answers, so rationed probes would only delay the result. */
+bool probe_budget_exhausted (const failure_detector_t *self, const watched_peer_t *peer,
+                             uint64_t now_us);
 /*  Takes a probe for the peer from the budget. False: it has to wait. */
 bool probe_budget_spend (failure_detector_t *self, const watched_peer_t *peer, uint64_t now_us);
 /*  Until when it has to wait. */
