@@ -35,7 +35,6 @@
 /* In place. */
 #define FILL_PERCENT 75u
 #define MOVE_SLICE_BYTES (6u << 20)
-#define MOVE_SHARE 3u                /* such slices are long, and take only this part of the time */
 #define MOVE_FILE_BYTES (512u << 20) /* sorting the pages of such a file takes up to a second */
 
 typedef enum { STEP_COPY, STEP_REPLACE, STEP_CUT, STEP_JOIN, STEP_MOVE, STEP_END } step_t;
@@ -348,7 +347,7 @@ static int s_in_place_slice (repack_t *self, store_compaction_t *job)
     error = s_compact_range (self, end);
     checkpoint_release (source->pages);
     if (self->step == STEP_MOVE)
-        job->pause_us = MOVE_SHARE * (steady_clock_us () - began_us);
+        job->took_us = steady_clock_us () - began_us;
     job->done_bytes += s_may_move (self) ? bytes / 2 : bytes;
     bytes_clear (&self->from);
     self->from = end;
@@ -415,7 +414,7 @@ int repack_slice (repack_t **self_p, const repack_source_t *source, store_compac
 {
     repack_t *self = *self_p = *self_p ? *self_p : s_new (source, job);
     int error = 0;
-    job->pause_us = 0;
+    job->pause_us = job->took_us = 0;
     if (self->io_error)
         s_give_up (self, job);
     else if (self->step == STEP_COPY)

@@ -48,6 +48,7 @@ typedef struct {
     uint64_t live_bytes; /* of its keys and values, about */
     uint64_t done_bytes; /* of those */
     uint64_t pause_us;   /* the next slice should not come sooner after the start of the last */
+    uint64_t took_us;    /* A slice that moves pages is long, and reports its time here. Else 0. */
     bool ended;
     status_t status; /* set if the file could not be made smaller; `why` then has the remedy */
     char why[LIMIT_SENTENCE_BYTES];

@@ -4,6 +4,7 @@ libcore_a_SOURCES += \
 	%D%/additions.c %D%/additions.h \
 	%D%/audit.c %D%/audit.h \
 	%D%/backlog.c %D%/backlog.h \
+	%D%/budget.c %D%/budget.h \
 	%D%/census.c %D%/census.h \
 	%D%/commit_queue.c %D%/commit_queue.h \
 	%D%/compaction.c %D%/compaction.h \
@@ -17,6 +18,7 @@ libcore_a_SOURCES += \
 	%D%/folding.c %D%/folding.h \
 	%D%/gathering.c %D%/gathering.h \
 	%D%/hints.c %D%/hints.h \
+	%D%/jobs.c %D%/jobs.h \
 	%D%/key_limits.c %D%/key_limits.h \
 	%D%/listing.c %D%/listing.h \
 	%D%/metadata.c %D%/metadata.h \

@@ -7,10 +7,6 @@
 #include "census.h"
 #include "disk_space.h"
 
-#define IDLE_PAUSE_US 1000u  /* after a slice of 100 to 250 KB */
-#define BUSY_PAUSE_US 25000u /* if other work was done since the last one ... */
-#define BUSY_SHARE 9u        /* ... and so many times what the slice was late: the disk is slow */
-#define PAUSE_MOST_US 5000000u
 #define PROGRESS_US 10000000u
 
 int audit_begin (replica_t *self, effects_t *effects)
@@ -26,12 +22,9 @@ int audit_begin (replica_t *self, effects_t *effects)
     return rc;
 }
 
-bool audit_due (const replica_t *self, uint64_t *wake_us)
+uint64_t audit_due_us (const replica_t *self)
 {
-    const audit_t *audit = &self->audit;
-    if (self->now_us < audit->due_us && audit->due_us < *wake_us)
-        *wake_us = audit->due_us;
-    return self->now_us >= audit->due_us;
+    return self->audit.due_us;
 }
 
 /*  A slice of the census. One that ends with its first slice is not worth a line. */
@@ -96,14 +89,12 @@ int audit_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
     int rc = self->records.counted ? s_check (self, effects) : s_count (self, effects);
     if (rc == STORE_OK && self->records.walked)
         rc = store_scrub (self->store, &audit->scrub);
-    uint64_t others = self->served + self->background;
-    uint64_t late_us = audit->due_us > 0 ? self->now_us - audit->due_us : 0;
-    uint64_t pause_us = others == audit->others
-                            ? IDLE_PAUSE_US
-                            : BUSY_PAUSE_US + BUSY_SHARE * (late_us + audit->scrub.took_us);
-    if (self->records.counted)
-        audit->due_us = self->now_us + (pause_us < PAUSE_MOST_US ? pause_us : PAUSE_MOST_US);
-    audit->others = others;
+    if (self->records.counted) {
+        /* A slice that is late has waited for a slow disk, so the delay is part of its cost. */
+        uint64_t late_us = audit->due_us > 0 ? self->now_us - audit->due_us : 0;
+        budget_spend (&self->budget, ACCOUNT_SCRUB, late_us + audit->scrub.took_us, self->now_us);
+        audit->due_us = self->budget.ready_us[ACCOUNT_SCRUB];
+    }
     if (audit->scrub.ended)
         s_end_scrub (self, effects);
     return rc;
@@ -118,7 +109,7 @@ void audit_delegated (replica_t *self, const message_t *message, effects_t *effe
     if (!message->delegated.watch && !audit->requested) {
         audit->asked = audit->requested = true;
         audit->scrub = (store_scrub_t){0};
-        audit->due_us = self->now_us;
+        audit->due_us = self->budget.ready_us[ACCOUNT_SCRUB] = self->now_us;
     }
     message_t *answer = message_new (MESSAGE_delegated_reply);
     delegated_reply_t *reply = &answer->delegated_reply;

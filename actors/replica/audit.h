@@ -4,7 +4,7 @@
  *
  *  Without a summary, repair waits for the walk over the headers, which then runs at full speed.
  *  Nothing waits for the rest. It finds damaged pages before a request needs them, and pauses
- *  between its slices: briefly on an idle node, and longer beside clients.
+ *  between its slices (budget.h).
  */
 #ifndef CARTWHEEL_REPLICA_AUDIT_H
 #define CARTWHEEL_REPLICA_AUDIT_H
@@ -13,9 +13,8 @@
 
 /*  Reads the summary, before all other work. STORE_OK or STORE_FAILED. */
 int audit_begin (replica_t *self, effects_t *effects);
-/*  Whether a slice is due now. If not, `wake_us` is lowered to when it will be. */
-bool audit_due (const replica_t *self, uint64_t *wake_us);
-/*  The next slice. STORE_OK, STORE_COLD or STORE_FAILED. */
+/*  These two run the census or the scrub as a job (jobs.h). */
+uint64_t audit_due_us (const replica_t *self);
 int audit_walk (replica_t *self, uint64_t wall_ms, effects_t *effects);
 /*  A delegated `scrub`: begins one unless it only watches, and tells the progress. */
 void audit_delegated (replica_t *self, const message_t *message, effects_t *effects);

@@ -23,13 +23,13 @@ bool backlog_put (backlog_t *self, message_t *message, uint64_t now_us)
     return true;
 }
 
-task_t *backlog_next (backlog_t *self, uint64_t now_us)
+task_t *backlog_next (backlog_t *self, bool listings_rest)
 {
     bool purge_waits = false;
     for (size_t i = 0; i < self->count; i++) {
         task_t *task = &self->items[i];
         bool purges = task->message->type == MESSAGE_purge;
-        bool rests = task->message->type == MESSAGE_scan && now_us < self->listings_us;
+        bool rests = task->message->type == MESSAGE_scan && listings_rest;
         if (task->ticket == 0 && !rests && !(purges && purge_waits))
             return task;
         purge_waits = purge_waits || purges;
@@ -37,11 +37,11 @@ task_t *backlog_next (backlog_t *self, uint64_t now_us)
     return NULL;
 }
 
-uint64_t backlog_wake_us (backlog_t *self, uint64_t now_us)
+uint64_t backlog_wake_us (backlog_t *self, uint64_t listings_us, uint64_t now_us)
 {
-    if (backlog_next (self, now_us) != NULL)
+    if (backlog_next (self, now_us < listings_us) != NULL)
         return now_us;
-    return backlog_next (self, self->listings_us) != NULL ? self->listings_us : UINT64_MAX;
+    return backlog_next (self, false) != NULL ? listings_us : UINT64_MAX;
 }
 
 void backlog_remove (backlog_t *self, task_t *task)

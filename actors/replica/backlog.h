@@ -2,9 +2,8 @@
  *  6.5).
  *
  *  Anti-entropy, rebuild and handoff send bursts of requests that may take a millisecond each. In
- *  the order of arrival they would delay reads by tens of milliseconds. The replica takes one from
- *  this queue each turn, and one more for each 64 other messages. So background work keeps its
- *  share in long turns too.
+ *  the order of arrival they would delay reads by tens of milliseconds. budget.h says how many
+ *  of them the replica takes in a turn.
  *
  *  A request that needs the disk keeps its place, and later ones pass it. Only the steps of purges
  *  keep their order, since a late one could undo a newer one.
@@ -31,9 +30,8 @@ typedef struct {
 typedef struct {
     task_t items[LIMIT_BACKLOG_COUNT]; /* the oldest first */
     size_t count;
-    size_t bytes;         /* of all of them */
-    uint64_t listings_us; /* listings rest until then */
-    uint64_t tickets;     /* given so far */
+    size_t bytes;     /* of all of them */
+    uint64_t tickets; /* given so far */
 } backlog_t;
 
 /*  Moves the message's content into the queue. If the queue is full, the result is false and the
@@ -41,9 +39,9 @@ typedef struct {
 bool backlog_put (backlog_t *self, message_t *message, uint64_t now_us);
 
 /*  The oldest task that can be handled now, or NULL. Valid until the next backlog_remove. */
-task_t *backlog_next (backlog_t *self, uint64_t now_us);
-/*  When there is one, unless a read ends before; UINT64_MAX: never. */
-uint64_t backlog_wake_us (backlog_t *self, uint64_t now_us);
+task_t *backlog_next (backlog_t *self, bool listings_rest);
+/*  Returns when there will be one, if listings rest until `listings_us` and no read ends. */
+uint64_t backlog_wake_us (backlog_t *self, uint64_t listings_us, uint64_t now_us);
 void backlog_remove (backlog_t *self, task_t *task);
 
 /*  Lets the task wait for a read. Returns that read's ticket. */

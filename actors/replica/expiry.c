@@ -101,14 +101,11 @@ static uint64_t s_until_ms (replica_t *self, uint64_t wall_ms, effects_t *effect
     return slowest_ms - slowest_ms % period_ms;
 }
 
-bool expiry_due (const replica_t *self, uint64_t *wake_us)
+uint64_t expiry_due_us (const replica_t *self)
 {
-    const expiry_t *expiry = &self->expiry;
     if (self->ring == NULL || !self->records.counted || self->records.ending == 0)
-        return false;
-    if (!expiry->sweep.walking && self->now_us < expiry->look_us && expiry->look_us < *wake_us)
-        *wake_us = expiry->look_us;
-    return expiry->sweep.walking || self->now_us >= expiry->look_us;
+        return UINT64_MAX;
+    return self->expiry.sweep.walking ? 0 : self->expiry.look_us;
 }
 
 /*  Whether the member has a slot of the partition, or is to get one. */

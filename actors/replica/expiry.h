@@ -22,9 +22,8 @@ uint64_t expiry_keys_until_ms (const replica_t *self, uint64_t wall_ms);
  *  STORE_OK or STORE_FAILED. */
 int expiry_end_key (replica_t *self, const purge_task_t *task, bool *held);
 
-/*  Whether a removal may be due. If not, `wake_us` is lowered to the time of the next check. */
-bool expiry_due (const replica_t *self, uint64_t *wake_us);
-/*  One slice of it. STORE_OK, STORE_COLD or STORE_FAILED. */
+/*  These two run the removal of expired values as a job (jobs.h). */
+uint64_t expiry_due_us (const replica_t *self);
 int expiry_walk (replica_t *self, uint64_t wall_ms, effects_t *effects);
 
 #endif

@@ -72,14 +72,11 @@ static bool s_walk_one (void *argument, bytes_t key, bytes_t value)
     return true;
 }
 
-bool hints_due (const hints_t *self, uint64_t now_us, uint64_t *wake_us)
+uint64_t hints_due_us (const hints_t *self)
 {
     if (!self->counted || self->walking)
-        return true;
-    if (!self->stale)
-        return false;
-    *wake_us = self->due_us;
-    return now_us >= *wake_us;
+        return 0;
+    return self->stale ? self->due_us : UINT64_MAX;
 }
 
 int hints_walk (hints_t *self, uint64_t now_us)

@@ -101,9 +101,8 @@ int hints_drop (hints_t *self, place_t place, const hint_id_t *id);
 /*  Whether the key has a hint, damaged or not, for any of `n` slots. STORE_OK or STORE_FAILED. */
 int hints_has (hints_t *self, place_t place, uint8_t n, bool *has);
 
-/*  Whether a walk over the headers has work to do now, or `wake_us` gets the time when it will. */
-bool hints_due (const hints_t *self, uint64_t now_us, uint64_t *wake_us);
-/*  One slice of it. Returns as walk_slice. */
+/*  These two run the walk over the headers as a job (jobs.h). */
+uint64_t hints_due_us (const hints_t *self);
 int hints_walk (hints_t *self, uint64_t now_us);
 
 /*  The age of the oldest hint, in s. After that hint is deleted, the age is too high until the next

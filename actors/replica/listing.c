@@ -3,19 +3,6 @@
 
 #define SLICE_RECORDS 128u /* take about as long as a get's round trip */
 #define PAGE_US 100000u
-#define COLD_PAGE_US 120u /* about three times what a page from the disk costs the processors */
-#define SAVED_US 1000u    /* a timer may be so much late */
-
-/*  Beside clients, listings of cold data leave two thirds of the time to them. */
-static void s_rest (replica_t *self)
-{
-    uint64_t *until_us = &self->backlog.listings_us;
-    if (!replica_has_clients (self))
-        return;
-    if (*until_us + SAVED_US < self->now_us)
-        *until_us = self->now_us - SAVED_US;
-    *until_us += store_noted (self->store) * COLD_PAGE_US;
-}
 
 /*  Whether the slot can be listed, and is the same as in the slices before. */
 static bool s_may_list (replica_t *self, const task_t *task, scan_reply_t *reply)
@@ -43,7 +30,8 @@ static int s_list (replica_t *self, task_t *task, scan_reply_t *reply)
                          .most = left < SLICE_RECORDS ? left : SLICE_RECORDS,
                          .keys = &reply->keys};
     int rc = records_list (&self->records, scan->partition, &listing);
-    s_rest (self);
+    budget_spend (&self->budget, ACCOUNT_LISTING, store_noted (self->store) * BUDGET_PAGE_US,
+                  self->now_us);
     if (rc == STORE_FAILED || (rc == STORE_COLD && listing.looked == 0)) {
         bytes_clear (&listing.next);
         return rc;

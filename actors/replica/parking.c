@@ -196,7 +196,8 @@ void parking_clear (parking_t *self)
 static bool s_must_queue (const replica_t *replica)
 {
     const parking_t *self = &replica->parking;
-    return self->queued != NULL || (self->bulk_lanes > 0 && replica_has_clients (replica));
+    return self->queued != NULL ||
+           (self->bulk_lanes > 0 && budget_has_clients (&replica->budget, replica->now_us));
 }
 
 /*  Probes for the lane's first message. */
@@ -213,7 +214,7 @@ static void s_look_ahead (replica_t *replica)
     size_t mean_bytes = replica->parking.bulk_bytes;
     const lane_t *lane = replica->parking.queued;
     for (unsigned i = 2;
-         i <= PARKING_BULK_LANES && i * mean_bytes <= PARKING_BULK_BYTES && lane != NULL;
+         i <= BUDGET_EXPORT_RECORDS && i * mean_bytes <= BUDGET_EXPORT_BYTES && lane != NULL;
          i++, lane = lane->behind)
         s_lane_is_cold (replica, lane);
 }

@@ -10,8 +10,8 @@
  *  would show its age.
  *
  *  An export has so many gets in flight that cold ones would take all processors. Beside clients,
- *  their lanes form a queue. The first one reads the pages of PARKING_BULK_LANES lanes in one job.
- *  Large records make that fewer, because a client's request waits behind all answers of a job.
+ *  their lanes form a queue. The first one also reads the pages of those behind it, up to the
+ *  limits in budget.h.
  */
 #ifndef CARTWHEEL_PARKING_H
 #define CARTWHEEL_PARKING_H
@@ -21,12 +21,10 @@
 
 /*  After so many misses in a row, work waits for the disk. Its pages do not stay in memory. */
 #define PARKING_TRIES 32u
-#define PARKING_BULK_LANES 32u
-#define PARKING_BULK_BYTES (96u << 10) /* of their records, estimated by the last answers */
 
 /*  The tickets of the replica's reads. Those of lanes have the top bit, and the backlog has the
  *  rest. */
-enum { TICKET_NOBODY, TICKET_WALKS, TICKET_BACKLOG };
+enum { TICKET_NOBODY, TICKET_JOBS, TICKET_BACKLOG };
 #define TICKET_LANE (UINT64_C (1) << 63)
 
 struct replica;

@@ -108,14 +108,9 @@ void reclaim_delegated (replica_t *self, const message_t *message, effects_t *ef
     effects_send (effects, message->from, &answer);
 }
 
-bool reclaim_due (const replica_t *self, uint64_t *wake_us)
+uint64_t reclaim_due_us (const replica_t *self)
 {
-    const reclaim_t *reclaim = &self->reclaim;
-    if (!s_is_running (reclaim) || !s_is_counted (self))
-        return false;
-    if (self->now_us < reclaim->due_us && reclaim->due_us < *wake_us)
-        *wake_us = reclaim->due_us;
-    return self->now_us >= reclaim->due_us;
+    return s_is_running (&self->reclaim) && s_is_counted (self) ? self->reclaim.due_us : UINT64_MAX;
 }
 
 static void s_tell_end (const replica_t *self, uint64_t wall_ms, effects_t *effects)
@@ -148,6 +143,7 @@ int reclaim_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
     int rc = store_compact (self->store, job);
     reclaim->working = !job->ended;
     reclaim->due_us = self->now_us + job->pause_us;
+    budget_spend (&self->budget, ACCOUNT_COMPACTION, job->took_us, self->now_us);
     if (rc == STORE_OK && !s_is_running (reclaim))
         s_tell_end (self, wall_ms, effects);
     return rc;

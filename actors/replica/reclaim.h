@@ -14,9 +14,8 @@ void reclaim_delegated (replica_t *self, const message_t *message, effects_t *ef
 /*  Begins a compaction if one is worth it. Call it after each batch. */
 void reclaim_consider (replica_t *self);
 
-/*  Whether a compaction has work to do now. If it will have later, lowers `wake_us` to then. */
-bool reclaim_due (const replica_t *self, uint64_t *wake_us);
-/*  A slice of it. STORE_OK or STORE_FAILED. */
+/*  These two run a compaction as a job (jobs.h). */
+uint64_t reclaim_due_us (const replica_t *self);
 int reclaim_walk (replica_t *self, uint64_t wall_ms, effects_t *effects);
 
 #endif

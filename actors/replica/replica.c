@@ -12,8 +12,8 @@
 #include "dual_writes.h"
 #include "discard.h"
 #include "core/fold.h"
-#include "expiry.h"
 #include "audit.h"
+#include "jobs.h"
 #include "listing.h"
 #include "metadata.h"
 #include "reads.h"
@@ -25,9 +25,6 @@
 #include "writes.h"
 
 #define FLUSH_REPEAT_US 100000u /* a sync that got lost on its way is asked for again */
-#define CATCH_UP_WRITES 8u      /* of background work, in one piece */
-#define CATCH_UP_BYTES 65536u   /* or so many bytes of them */
-#define CATCH_UP_SHARE 64u      /* messages of others in a turn earn one more piece */
 
 /* ---- life ---- */
 
@@ -278,70 +275,6 @@ static void s_synced (replica_t *self, uint64_t sequence, effects_t *effects)
     s_release (self, effects);
 }
 
-/*  Whether a walk over the store has work. If not, `wake_us` gets when it will. */
-static bool s_walk_due (const replica_t *self, uint64_t *wake_us)
-{
-    *wake_us = UINT64_MAX;
-    bool due = hints_due (&self->hints, self->now_us, wake_us);
-    due = tombstones_due (self, wake_us) || due;
-    due = expiry_due (self, wake_us) || due;
-    due = reclaim_due (self, wake_us) || due;
-    due = audit_due (self, wake_us) || due;
-    return due || summary_due (&self->summary);
-}
-
-/*  Whether the other walks may go on after one has returned `rc`. Notes a miss in `cold`. */
-static bool s_goes_on (int rc, bool *cold)
-{
-    *cold = *cold || rc == STORE_COLD;
-    return rc != STORE_FAILED;
-}
-
-/*  A slice of each walk. STORE_OK, STORE_FAILED, or STORE_COLD if one has made no progress. */
-static int s_walk_slice (replica_t *self, uint64_t wall_ms, effects_t *effects)
-{
-    uint64_t wake_us = UINT64_MAX;
-    bool cold = false, ok = true;
-    if (audit_due (self, &wake_us))
-        ok = s_goes_on (audit_walk (self, wall_ms, effects), &cold);
-    if (ok && summary_due (&self->summary))
-        ok = summary_tend (&self->summary, self->disk_free) == STORE_OK;
-    if (ok && hints_due (&self->hints, self->now_us, &wake_us))
-        ok = s_goes_on (hints_walk (&self->hints, self->now_us), &cold);
-    if (ok && tombstones_due (self, &wake_us))
-        ok = s_goes_on (tombstones_walk (self), &cold);
-    if (ok && expiry_due (self, &wake_us))
-        ok = s_goes_on (expiry_walk (self, wall_ms, effects), &cold);
-    if (ok && reclaim_due (self, &wake_us))
-        ok = s_goes_on (reclaim_walk (self, wall_ms, effects), &cold);
-    return !ok ? STORE_FAILED : cold ? STORE_COLD : STORE_OK;
-}
-
-/*  Runs a slice of the walks, and sets the timer for the next one. If a walk needs the disk, all of
- *  them wait for that read. */
-static void s_walk (replica_t *self, const event_t *event, effects_t *effects)
-{
-    uint64_t wake_us;
-    if (self->walks_wait)
-        return;
-    bool due = s_walk_due (self, &wake_us);
-    if (due && (event->kind == EVENT_START || event->kind == EVENT_TICK)) {
-        store_insist (self->store, self->walk_tries == PARKING_TRIES);
-        int rc = s_walk_slice (self, event->wall_ms, effects);
-        store_insist (self->store, false);
-        self->walk_tries = rc == STORE_COLD ? self->walk_tries + 1 : 0;
-        if (rc == STORE_FAILED) {
-            replica_halt (self, effects);
-            return;
-        }
-        self->walks_wait = store_noted (self->store) > 0;
-        store_read_ahead (self->store, TICKET_WALKS);
-        due = s_walk_due (self, &wake_us);
-    }
-    if (!self->walks_wait)
-        effects_wake (effects, due ? event->now_us : wake_us);
-}
-
 /* ---- the step ---- */
 
 static void s_peers (replica_t *self, const event_t *event)
@@ -446,34 +379,27 @@ static bool s_work (replica_t *self, const event_t *event, task_t *task, effects
     if (store_noted (self->store) > 0)
         store_read_ahead (self->store,
                           over ? TICKET_NOBODY : backlog_suspend (&self->backlog, task));
-    self->background +=
-        over && (type == MESSAGE_replicate || type == MESSAGE_fetch || type == MESSAGE_discard);
+    if (over && (type == MESSAGE_replicate || type == MESSAGE_fetch || type == MESSAGE_discard)) {
+        self->background++;
+        self->budget.worked = true;
+    }
     return over;
 }
 
-/*  Handles one piece of the backlog: a few writes, or one other request. */
+/*  Handles one slice of the backlog: a few writes, or one other request. */
 static void s_catch_up (replica_t *self, const event_t *event, effects_t *effects)
 {
     size_t writes = 0, bytes = 0;
-    while (writes < CATCH_UP_WRITES && bytes < CATCH_UP_BYTES && !self->halted) {
-        task_t *task = backlog_next (&self->backlog, self->now_us);
+    while (writes < BUDGET_SLICE_WRITES && bytes < BUDGET_SLICE_BYTES && !self->halted) {
+        task_t *task =
+            backlog_next (&self->backlog, self->now_us < self->budget.ready_us[ACCOUNT_LISTING]);
         if (task == NULL)
             return;
-        writes += task->message->type == MESSAGE_replicate ? 1 : CATCH_UP_WRITES;
+        writes += task->message->type == MESSAGE_replicate ? 1 : BUDGET_SLICE_WRITES;
         bytes += backlog_bytes (task->message);
         if (s_work (self, event, task, effects))
             backlog_remove (&self->backlog, task);
     }
-}
-
-/*  After a turn's messages: one piece of the backlog, or more after a long turn. With only one a
- *  turn, background requests would time out under load. */
-static void s_tick (replica_t *self, const event_t *event, effects_t *effects)
-{
-    uint64_t pieces = 1 + self->others / CATCH_UP_SHARE;
-    self->others = 0;
-    for (; pieces > 0 && self->backlog.count > 0 && !self->halted; pieces--)
-        s_catch_up (self, event, effects);
 }
 
 static void s_take (replica_t *self, const event_t *event, effects_t *effects)
@@ -488,12 +414,13 @@ static void s_take (replica_t *self, const event_t *event, effects_t *effects)
     bool may_wait = s_may_wait (message);
     bool serves = message->from.role == ROLE_COORDINATOR && message->type != MESSAGE_store_stats;
     self->served += serves;
+    self->budget.worked |= serves;
     if (may_wait && backlog_put (&self->backlog, message, self->now_us))
         return;
-    self->others += self->backlog.count > 0;
+    self->budget.overtakers += self->backlog.count > 0;
     if (serves && message->type != MESSAGE_scan &&
         !(message->type == MESSAGE_read && message->read.bulk))
-        self->served_us = self->now_us;
+        self->budget.client_us = self->now_us;
     if (!may_wait) {
         s_message (self, event, effects);
         return;
@@ -521,8 +448,8 @@ static message_t *replica_unpark (void *core, uint64_t now_us)
     while ((message = parking_next (self)) == NULL && store_next_read (self->store, &ticket))
         if (ticket & TICKET_LANE)
             parking_open (&self->parking, ticket);
-        else if (ticket == TICKET_WALKS)
-            self->walks_wait = false;
+        else if (ticket == TICKET_JOBS)
+            self->jobs_wait = false;
         else if (ticket != TICKET_NOBODY)
             backlog_resume (&self->backlog, ticket);
     return message;
@@ -539,7 +466,8 @@ static void replica_step (void *core, const event_t *event, effects_t *effects)
     if (self->started_us == 0)
         self->started_us = event->now_us;
     if (event->kind == EVENT_TICK)
-        s_tick (self, event, effects);
+        for (uint64_t slices = budget_end_turn (&self->budget); slices > 0; slices--)
+            s_catch_up (self, event, effects);
     else if (event->kind == EVENT_MESSAGE)
         s_take (self, event, effects);
     else if (event->kind == EVENT_DRAINED)
@@ -547,7 +475,7 @@ static void replica_step (void *core, const event_t *event, effects_t *effects)
     if (event->kind == EVENT_TICK && dual_writes_tick (self, effects) != STORE_OK)
         replica_halt (self, effects);
     disk_space_count (self, event->wall_ms, effects);
-    s_walk (self, event, effects);
+    jobs_run (self, event, effects);
     if (!self->halted && summary_split (&self->summary, self->disk_free) != STORE_OK)
         replica_halt (self, effects);
     if (self->forwards.count > 0)
@@ -557,7 +485,9 @@ static void replica_step (void *core, const event_t *event, effects_t *effects)
     if (event->kind != EVENT_MESSAGE)
         parking_sweep (self, effects);
     if (self->backlog.count > 0)
-        effects_wake (effects, backlog_wake_us (&self->backlog, event->now_us));
+        effects_wake (effects,
+                      backlog_wake_us (&self->backlog, self->budget.ready_us[ACCOUNT_LISTING],
+                                       event->now_us));
 }
 
 const role_t replica_role = {

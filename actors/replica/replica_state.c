@@ -4,7 +4,6 @@
 #include "messages/memory.h"
 
 #define COMPLAINT_US 10000000u /* between two log lines about the same kind of trouble */
-#define CLIENTS_US 100000u     /* after a request, clients count as present for so long */
 
 void replica_halt (replica_t *self, effects_t *effects)
 {
@@ -19,11 +18,6 @@ bool replica_may_complain (replica_t *self)
         return false;
     self->complained_us = self->now_us;
     return true;
-}
-
-bool replica_has_clients (const replica_t *self)
-{
-    return self->now_us < self->served_us + CLIENTS_US;
 }
 
 bool replica_serves (const replica_t *self, uint32_t partition, uint8_t slot, bool hint)

@@ -17,6 +17,7 @@
 #define CARTWHEEL_REPLICA_STATE_H
 
 #include "backlog.h"
+#include "budget.h"
 #include "compaction.h"
 #include "damage.h"
 #include "commit_queue.h"
@@ -117,7 +118,6 @@ typedef struct {
     bool requested; /* this one was */
     store_scrub_t scrub;
     uint64_t due_us;  /* of the next slice, or of the next scrub */
-    uint64_t others;  /* `served` and `background` of the replica, at the last slice */
     uint64_t told_us; /* the last line about the census; 0: there was none */
 } audit_t;
 
@@ -146,12 +146,11 @@ typedef struct replica {
     compaction_t compaction;
     recent_replies_t recent_replies;
     parking_t parking;
-    bool walks_wait;     /* for a read */
-    unsigned walk_tries; /* slices that ended with STORE_COLD, in a row */
+    budget_t budget;
+    bool jobs_wait;      /* The jobs of jobs.h wait for a read. */
+    unsigned job_tries;  /* This many of their turns in a row have ended with STORE_COLD. */
     backlog_t backlog;   /* of background requests */
-    uint64_t others;     /* other messages since the last tick, while the backlog waited */
     uint64_t served;     /* messages of coordinators, which clients wait for */
-    uint64_t served_us;  /* the last of them, without listings and bulk reads */
     uint64_t background; /* requests of background work that move or delete data */
     forwards_t forwards; /* of slots that are on their way to another node */
     minter_t minter;
@@ -188,9 +187,6 @@ void replica_halt (replica_t *self, effects_t *effects);
 /*  Whether another log line is allowed. Limits the rate of lines that peers or clients can
  *  trigger. */
 bool replica_may_complain (replica_t *self);
-
-/*  Whether clients were served just now, to whom listings and bulk reads should yield. */
-bool replica_has_clients (const replica_t *self);
 
 /*  Whether this node owns the slot; for a hint, whether it does not. */
 bool replica_serves (const replica_t *self, uint32_t partition, uint8_t slot, bool hint);

@@ -516,20 +516,18 @@ static int s_unmark_some (replica_t *self)
     return rc;
 }
 
-bool tombstones_due (const replica_t *self, uint64_t *wake_us)
+uint64_t tombstones_due_us (const replica_t *self)
 {
-    const tombstones_t *purges = &self->tombstones;
-    if (purges->marks.walking) /* also behind the last mark: s_may waits for its end */
-        return true;
+    if (self->tombstones.marks.walking) /* also behind the last mark: s_may waits for its end */
+        return 0;
     if (self->ring == NULL || !self->records.counted || self->records.stable == 0)
-        return false;
-    if (self->now_us < purges->look_us && purges->look_us < *wake_us)
-        *wake_us = purges->look_us;
-    return self->now_us >= purges->look_us;
+        return UINT64_MAX;
+    return self->tombstones.look_us;
 }
 
-int tombstones_walk (replica_t *self)
+int tombstones_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
 {
+    (void) wall_ms, (void) effects;
     tombstones_t *purges = &self->tombstones;
     uint32_t partitions = self->records.merkle.partitions;
     for (uint32_t i = 1; i <= partitions && !purges->marks.walking; i++) { /* they take turns */

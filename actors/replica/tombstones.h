@@ -24,10 +24,9 @@ int tombstones_list (replica_t *self, const event_t *event, effects_t *effects);
 /*  Whether the partition's tree omits STABLE tombstones that a rebuild or a move must see. */
 bool tombstones_hidden (const replica_t *self, uint32_t partition);
 
-/*  Whether marks may be due for removal. If not, `wake_us` is lowered to the next check. */
-bool tombstones_due (const replica_t *self, uint64_t *wake_us);
-/*  One slice of that removal. STORE_OK, STORE_COLD or STORE_FAILED. */
-int tombstones_walk (replica_t *self);
+/*  These two run the removal of marks as a job (jobs.h). */
+uint64_t tombstones_due_us (const replica_t *self);
+int tombstones_walk (replica_t *self, uint64_t wall_ms, effects_t *effects);
 
 void tombstones_clear (tombstones_t *self);
 

@@ -31,7 +31,7 @@ static void s_expect (backlog_t *backlog, uint64_t request)
 Test (backlog, what_was_put_first_comes_first)
 {
     backlog_t backlog = {0};
-    cr_assert_null (backlog_next (&backlog, 0));
+    cr_assert_null (backlog_next (&backlog, false));
     uint64_t put = 0, taken = 0;
     for (uint64_t round = 0; round < 2 * LIMIT_BACKLOG_COUNT; round++) {
         for (uint64_t i = 0; i < round % 3; i++)
@@ -41,7 +41,7 @@ Test (backlog, what_was_put_first_comes_first)
     }
     while (taken < put)
         s_expect (&backlog, taken++);
-    cr_assert_null (backlog_next (&backlog, 0));
+    cr_assert_null (backlog_next (&backlog, false));
     cr_assert_eq (backlog.bytes, 0);
 }
 
@@ -86,7 +86,7 @@ Test (backlog, writes_of_this_node_count_by_their_states)
     message_t *one = s_own_write (large), *other = s_own_write (large);
     cr_assert (backlog_put (&backlog, one, 0));
     cr_assert_not (backlog_put (&backlog, other, 0), "their states are more than fit");
-    backlog_remove (&backlog, backlog_next (&backlog, 0));
+    backlog_remove (&backlog, backlog_next (&backlog, false));
     cr_assert_eq (backlog.bytes, 0);
     message_destroy (&one);
     message_destroy (&other);

@@ -20,8 +20,7 @@ typedef struct {
 static unsigned s_count_all (rig_t *rig)
 {
     unsigned slices = 0;
-    uint64_t wake_us = 0;
-    for (; hints_due (&rig->hints, 5000, &wake_us); slices++)
+    for (; hints_due_us (&rig->hints) <= 5000; slices++)
         cr_assert_eq (hints_walk (&rig->hints, 5000), STORE_OK);
     return slices;
 }
@@ -268,15 +267,15 @@ Test (hints, the_age_is_that_of_the_oldest_that_is_left)
     s_count_all (&rig);
     cr_assert_eq (hints_oldest_s (&rig.hints, rig.wall_ms), 65, "also after a restart");
     s_deliver (&rig, "milk", 1);
-    cr_assert_not (hints_due (&rig.hints, 5001, &wake_us));
+    wake_us = hints_due_us (&rig.hints);
+    cr_assert_gt (wake_us, 5001);
     cr_assert_leq (wake_us, 5000 + HINTS_WALK_US);
-    cr_assert (hints_due (&rig.hints, wake_us, &wake_us));
     cr_assert_eq (hints_walk (&rig.hints, wake_us), STORE_OK);
     cr_assert_eq (hints_oldest_s (&rig.hints, rig.wall_ms), 5);
-    cr_assert_not (hints_due (&rig.hints, UINT64_MAX, &wake_us), "it is found");
+    cr_assert_eq (hints_due_us (&rig.hints), UINT64_MAX, "it is found");
     s_deliver (&rig, "eggs", 2);
     cr_assert_eq (hints_oldest_s (&rig.hints, rig.wall_ms), 0);
-    cr_assert_not (hints_due (&rig.hints, UINT64_MAX, &wake_us), "there is none to look for");
+    cr_assert_eq (hints_due_us (&rig.hints), UINT64_MAX, "there is none to look for");
     s_close (&rig);
 }
 
@@ -286,14 +285,13 @@ Test (hints, a_long_walk_is_followed_by_a_longer_rest)
     rig_t rig;
     s_open (&rig, UINT64_MAX);
     s_fill (&rig, 2500, 1, 10);
-    uint64_t now_us = 20000 * MS, began_us = now_us, wake_us;
+    uint64_t now_us = 20000 * MS, began_us = now_us;
     s_deliver (&rig, "key0", 1);
-    cr_assert (hints_due (&rig.hints, now_us, &wake_us));
-    for (; hints_due (&rig.hints, now_us, &wake_us); now_us += 200 * MS)
+    cr_assert (hints_due_us (&rig.hints) <= now_us);
+    for (; hints_due_us (&rig.hints) <= now_us; now_us += 200 * MS)
         cr_assert_eq (hints_walk (&rig.hints, now_us), STORE_OK);
     s_deliver (&rig, "key1", 1);
-    cr_assert_not (hints_due (&rig.hints, now_us, &wake_us));
-    cr_assert_gt (wake_us - now_us, 15 * (now_us - began_us));
+    cr_assert_gt (hints_due_us (&rig.hints), now_us + 15 * (now_us - began_us));
     s_close (&rig);
 }
 

@@ -172,7 +172,7 @@ Test (parking, beside_clients_an_export_has_one_job_under_way)
 /*  The pages in a job of an export's queue, after it has read a value of this size. */
 static size_t s_bulk_pages (size_t value_bytes)
 {
-    static const uint8_t zeros[PARKING_BULK_BYTES];
+    static const uint8_t zeros[BUDGET_EXPORT_BYTES];
     message_t *mint = rig_mint (&s_rig, "", &NOTHING);
     bytes_clear (&mint->mint.value);
     mint->mint.value = bytes_copy (zeros, value_bytes);
@@ -187,7 +187,7 @@ static size_t s_bulk_pages (size_t value_bytes)
 
 Test (parking, a_job_of_an_export_reads_many_small_records)
 {
-    cr_assert_eq (s_bulk_pages (1000), PARKING_BULK_LANES);
+    cr_assert_eq (s_bulk_pages (1000), BUDGET_EXPORT_RECORDS);
 }
 
 Test (parking, a_job_of_an_export_reads_few_large_records)
@@ -209,7 +209,7 @@ Test (parking, records_that_an_export_does_not_read_do_not_size_its_job)
 
 Test (parking, a_job_of_an_export_reads_at_least_one_record)
 {
-    cr_assert_eq (s_bulk_pages (PARKING_BULK_BYTES), 1);
+    cr_assert_eq (s_bulk_pages (BUDGET_EXPORT_BYTES), 1);
 }
 
 /*  Clients come and go, reads end in any order, and pages leave the memory again. */
@@ -353,9 +353,9 @@ Test (parking, but_no_purge_passes_another)
         cr_assert (backlog_put (&backlog, message, 0));
         message_destroy (&message);
     }
-    uint64_t ticket = backlog_suspend (&backlog, backlog_next (&backlog, 0));
-    cr_assert_eq (backlog_next (&backlog, 0), &backlog.items[2]);
+    uint64_t ticket = backlog_suspend (&backlog, backlog_next (&backlog, false));
+    cr_assert_eq (backlog_next (&backlog, false), &backlog.items[2]);
     backlog_resume (&backlog, ticket);
-    cr_assert_eq (backlog_next (&backlog, 0), &backlog.items[0]);
+    cr_assert_eq (backlog_next (&backlog, false), &backlog.items[0]);
     backlog_clear (&backlog);
 }

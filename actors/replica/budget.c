@@ -1,0 +1,48 @@
+/*  budget.c - see budget.h. */
+#include "budget.h"
+
+#define CLIENTS_US 100000u /* Clients count as present for this long after a request. */
+#define REST_MAX_US 5000000u
+#define OVERTAKERS_PER_SLICE 64u
+
+/*  The next slice begins `fixed_us + factor * cost` after the last one. */
+typedef struct {
+    uint64_t fixed_us;
+    uint64_t factor;
+} rest_t;
+
+static const struct {
+    rest_t busy, idle;
+    uint64_t credit_us; /* A job whose timer was late may make up for this much time. */
+} s_rules[ACCOUNT_COUNT] = {
+    [ACCOUNT_LISTING] = {.busy = {0, 3}, .credit_us = 1000},
+    [ACCOUNT_SCRUB] = {.busy = {25000, 9}, .idle = {1000, 0}}, /* A slice has up to 250 KB. */
+    [ACCOUNT_COMPACTION] = {.busy = {0, 3}, .idle = {0, 3}},
+};
+
+bool budget_has_clients (const budget_t *self, uint64_t now_us)
+{
+    return now_us < self->client_us + CLIENTS_US;
+}
+
+void budget_spend (budget_t *self, account_t account, uint64_t cost_us, uint64_t now_us)
+{
+    bool busy = budget_has_clients (self, now_us);
+    if (account == ACCOUNT_SCRUB) { /* It also yields to listings, exports and repair. */
+        busy = self->worked;
+        self->worked = false;
+    }
+    rest_t rest = busy ? s_rules[account].busy : s_rules[account].idle;
+    uint64_t rest_us = rest.fixed_us + rest.factor * cost_us;
+    uint64_t *ready_us = &self->ready_us[account];
+    if (*ready_us + s_rules[account].credit_us < now_us)
+        *ready_us = now_us - s_rules[account].credit_us;
+    *ready_us += rest_us < REST_MAX_US ? rest_us : REST_MAX_US;
+}
+
+uint64_t budget_end_turn (budget_t *self)
+{
+    uint64_t slices = 1 + self->overtakers / OVERTAKERS_PER_SLICE;
+    self->overtakers = 0;
+    return slices;
+}

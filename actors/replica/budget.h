@@ -1,0 +1,51 @@
+/*  budget.h - how much of the replica's time background work may take from clients.
+ *
+ *  All limits are in this module. After a slice, a job reports what the slice has cost, and must
+ *  then rest for a multiple of that. Each kind of work has its own account: on a slow disk a scrub
+ *  rests for seconds, and a listing that waited with it would time out.
+ *
+ *  Requests of repair and handoff have no account, because their senders pace them
+ *  (coordinator/throttle.h). They are only limited for each turn.
+ */
+#ifndef CARTWHEEL_REPLICA_BUDGET_H
+#define CARTWHEEL_REPLICA_BUDGET_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define BUDGET_PAGE_US 40u /* A page from the disk costs about this much CPU time. */
+
+/*  A slice of the backlog is one request, or several writes up to these limits. */
+#define BUDGET_SLICE_WRITES 8u
+#define BUDGET_SLICE_BYTES 65536u
+
+/*  Beside clients, all exports together have one read of the disk under way (parking.h). It has
+ *  these limits, because a client's request waits behind all answers that follow it. */
+#define BUDGET_EXPORT_RECORDS 32u
+#define BUDGET_EXPORT_BYTES (96u << 10)
+
+typedef enum {
+    ACCOUNT_NONE, /* The job has short slices, and may run one in each turn. */
+    ACCOUNT_LISTING,
+    ACCOUNT_SCRUB,
+    ACCOUNT_COMPACTION,
+    ACCOUNT_COUNT
+} account_t;
+
+/*  It starts zeroed. The replica keeps the last three fields up to date. */
+typedef struct {
+    uint64_t ready_us[ACCOUNT_COUNT]; /* The account's jobs rest until then. */
+    uint64_t client_us;  /* the last request of a client, except listings and exports */
+    uint64_t overtakers; /* This many messages have overtaken the backlog in this turn. */
+    bool worked;         /* Some request for data was handled since the scrub's last slice. */
+} budget_t;
+
+/*  Returns true if a client was served so recently that more requests are likely. */
+bool budget_has_clients (const budget_t *self, uint64_t now_us);
+/*  Charges a slice that began at `now_us` to an account, and sets that account's `ready_us`. */
+void budget_spend (budget_t *self, account_t account, uint64_t cost_us, uint64_t now_us);
+/*  Ends a turn, and returns how many slices of the backlog may run now. A long turn earns more
+ *  than one, because background requests would otherwise time out under load. */
+uint64_t budget_end_turn (budget_t *self);
+
+#endif
