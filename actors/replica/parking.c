@@ -9,7 +9,6 @@
 
 #define BUCKETS_COUNT 1024u
 #define SWEEP_US 1000000u
-#define MEAN_ANSWERS 16u /* the weight of a new answer in `bulk_bytes` is one in so many */
 
 typedef struct parked {
     struct parked *next;
@@ -208,21 +207,35 @@ static bool s_lane_is_cold (replica_t *replica, const lane_t *lane)
            s_is_cold (replica, &need, place_of (replica->settings.partitions, need.key));
 }
 
-/*  Notes the pages of the next lanes in the queue. */
-static void s_look_ahead (replica_t *replica)
+static bool s_add_size (void *bytes, place_t place, const stored_t *header)
 {
-    size_t mean_bytes = replica->parking.bulk_bytes;
-    const lane_t *lane = replica->parking.queued;
-    for (unsigned i = 2;
-         i <= BUDGET_EXPORT_RECORDS && i * mean_bytes <= BUDGET_EXPORT_BYTES && lane != NULL;
-         i++, lane = lane->behind)
-        s_lane_is_cold (replica, lane);
+    (void) place;
+    *(size_t *) bytes += header != NULL ? header->bytes : 0;
+    return false;
 }
 
-void parking_answered_bulk (parking_t *self, size_t bytes)
+/*  Adds the size of the lane's record to `bytes`. If the record's header is not in memory, it notes
+ *  the header's page and returns false. */
+static bool s_measure (replica_t *replica, const lane_t *lane, size_t *bytes)
 {
-    size_t before = self->bulk_bytes > 0 ? self->bulk_bytes : bytes;
-    self->bulk_bytes = (before * (MEAN_ANSWERS - 1) + bytes) / MEAN_ANSWERS;
+    need_t need;
+    if (lane->first == NULL || !s_need (lane->first->message, &need))
+        return false;
+    uint64_t hash = place_of (replica->settings.partitions, need.key).hash;
+    return records_try_visit (&replica->records, hash, hash, s_add_size, bytes) == STORE_OK;
+}
+
+/*  Notes the pages of the lanes that wait behind the open one. A value is only read once its header
+ *  has shown that it fits into the budget. */
+static void s_look_ahead (replica_t *replica)
+{
+    size_t bytes = 0;
+    s_measure (replica, replica->parking.open, &bytes);
+    const lane_t *lane = replica->parking.queued;
+    for (unsigned i = 1; i < BUDGET_EXPORT_RECORDS && bytes < BUDGET_EXPORT_BYTES && lane != NULL;
+         i++, lane = lane->behind)
+        if (s_measure (replica, lane, &bytes) && bytes <= BUDGET_EXPORT_BYTES)
+            s_lane_is_cold (replica, lane);
 }
 
 void parking_put (replica_t *replica, message_t **message_p)

@@ -36,12 +36,11 @@ typedef struct {
     struct lane *queued;   /* the first bulk lane that waits for its turn; or NULL */
     struct lane *last_queued;
     size_t lanes;
-    size_t bulk_lanes; /* of those, with a read for a bulk message */
-    size_t bulk_bytes; /* the moving average of the states in answers to such messages */
-    size_t count;      /* of messages that wait now */
-    size_t bytes;      /* of those */
-    uint64_t sweep_us; /* the next search for overdue ones */
-    histogram_t waits; /* that have ended in this monitor/interval */
+    size_t bulk_lanes;                /* of those, with a read for a bulk message */
+    size_t count;                     /* of messages that wait now */
+    size_t bytes;                     /* of those */
+    uint64_t sweep_us;                /* the next search for overdue ones */
+    histogram_t waits;                /* that have ended in this monitor/interval */
     uint64_t p50_us, p99_us, p999_us; /* of those in the last one */
     /* Since the process started: */
     uint64_t waited; /* messages that were parked, and then stepped */
@@ -58,8 +57,6 @@ void parking_put (struct replica *replica, message_t **message_p);
 void parking_open (parking_t *self, uint64_t ticket);
 /*  The next message that can be stepped now, which the caller owns; or NULL. */
 message_t *parking_next (struct replica *replica);
-/*  A bulk read was answered with a state of this size. */
-void parking_answered_bulk (parking_t *self, size_t bytes);
 
 /*  Drops overdue messages, logs losses, and sets the timer. */
 void parking_sweep (struct replica *replica, effects_t *effects);

@@ -98,8 +98,6 @@ static bool s_answer (replica_t *self, const read_t *read, read_reply_t *reply, 
     if (rc == STORE_OK) {
         reply->result = RESULT_FOUND;
         reply->state = bytes_copy (record.object.data, record.object.size);
-        if (read->bulk)
-            parking_answered_bulk (&self->parking, record.object.size);
     } else if (rc == STORE_ABSENT)
         reply->result = RESULT_ABSENT;
     else

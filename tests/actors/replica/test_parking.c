@@ -169,47 +169,70 @@ Test (parking, beside_clients_an_export_has_one_job_under_way)
     }
 }
 
-/*  The pages in a job of an export's queue, after it has read a value of this size. */
-static size_t s_bulk_pages (size_t value_bytes)
+/*  Stores values under the keys that s_park_export reads. */
+static void s_store_values (unsigned first, unsigned end, size_t bytes)
 {
     static const uint8_t zeros[BUDGET_EXPORT_BYTES];
-    message_t *mint = rig_mint (&s_rig, "", &NOTHING);
-    bytes_clear (&mint->mint.value);
-    mint->mint.value = bytes_copy (zeros, value_bytes);
-    rig_ask (&s_rig, mint);
-    rig_ask (&s_rig, s_bulk_read (KEY));
+    char key[16];
+    for (unsigned i = first; i < end; i++) {
+        message_t *mint = rig_mint (&s_rig, "", &NOTHING);
+        bytes_clear (&mint->mint.key);
+        bytes_clear (&mint->mint.value);
+        mint->mint.key = bytes_copy (key, (size_t) snprintf (key, sizeof key, "key %u", i));
+        mint->mint.value = bytes_copy (zeros, bytes);
+        rig_ask (&s_rig, mint);
+    }
+    cr_assert_eq (s_store_stats (false).keys, end);
+}
+
+/*  Returns the number of pages in a job of an export's queue, if all values are cold. */
+static size_t s_bulk_pages (bool cold_headers)
+{
+    replica_t *replica = s_rig.drive.core;
+    store_t *headers = s_rig.store;
+    if (!cold_headers) /* A memory store is cold as a whole, so a second one takes the probes. */
+        s_rig.store = replica->store = memory_store_new (DURABILITY_NONE);
     s_park_export ();
     memory_store_chill (s_rig.store, ALL_COLD, 0);
     memory_store_end_read (s_rig.store, 0);
     cr_assert_eq (s_next (), 0);
-    return memory_store_read_pages (s_rig.store);
+    size_t pages = memory_store_read_pages (s_rig.store);
+    if (!cold_headers)
+        store_destroy (&s_rig.store);
+    s_rig.store = replica->store = headers;
+    return pages;
 }
 
 Test (parking, a_job_of_an_export_reads_many_small_records)
 {
-    cr_assert_eq (s_bulk_pages (1000), BUDGET_EXPORT_RECORDS);
+    s_store_values (0, 40, 1000);
+    cr_assert_eq (s_bulk_pages (false), BUDGET_EXPORT_RECORDS);
 }
 
 Test (parking, a_job_of_an_export_reads_few_large_records)
 {
-    cr_assert_eq (s_bulk_pages (20000), 4);
+    s_store_values (0, 40, 20000);
+    cr_assert_eq (s_bulk_pages (false), 4);
 }
 
-Test (parking, records_that_an_export_does_not_read_do_not_size_its_job)
+Test (parking, a_job_of_an_export_goes_by_the_size_of_each_record)
 {
-    for (uint8_t i = 0; i < 100; i++) {
-        message_t *mint = rig_mint (&s_rig, "small", &NOTHING);
-        bytes_clear (&mint->mint.key);
-        mint->mint.key = bytes_copy (&i, 1);
-        rig_ask (&s_rig, mint);
-    }
-    cr_assert_gt (s_store_stats (false).keys, 20);
-    cr_assert_eq (s_bulk_pages (20000), 4);
+    s_store_values (0, 10, 10);
+    s_store_values (10, 40, 20000);
+    rig_ask (&s_rig, s_bulk_read ("key 0"));
+    cr_assert_eq (s_bulk_pages (false), 10 + 4);
+}
+
+Test (parking, a_job_of_an_export_reads_no_value_of_unknown_size_but_the_first)
+{
+    s_store_values (0, 40, 20000);
+    cr_assert_eq (s_bulk_pages (true), 1 + BUDGET_EXPORT_RECORDS, "one value, and the headers");
 }
 
 Test (parking, a_job_of_an_export_reads_at_least_one_record)
 {
-    cr_assert_eq (s_bulk_pages (BUDGET_EXPORT_BYTES), 1);
+    s_store_values (0, 2, BUDGET_EXPORT_BYTES);
+    cr_assert_eq (s_bulk_pages (false), 1);
 }
 
 /*  Clients come and go, reads end in any order, and pages leave the memory again. */
