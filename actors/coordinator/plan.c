@@ -343,10 +343,9 @@ static uint64_t s_estimate_bytes (plan_t *self, plan_disk_t disk)
             self,
             "this node holds no data, so it cannot estimate the bytes to move; ask another node");
     double slot_bytes = own > 0 ? (double) disk.bytes / (double) own : 0;
-    uint64_t kept = LIMIT_DISK_RESERVE_BYTES + LIMIT_DISK_COPIES_BYTES;
-    double room = disk.disk_free > kept ? (double) (disk.disk_free - kept) : 0;
+    double room = (double) disk.room;
     double need = slot_bytes * (double) self->gains;
-    if (disk.disk_free > 0 && need > room)
+    if ((disk.room > 0 || disk.low) && need > room)
         plan_warn (
             self,
             "disk space is short on this node: %llu slots would need about %.0f MB, and %.0f "

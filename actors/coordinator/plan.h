@@ -20,8 +20,9 @@
 /*  This node's own data. No node knows how much the others hold. Partitions are about equal, so its
  *  own slots are the measure. */
 typedef struct {
-    uint64_t bytes;     /* of its records, about */
-    uint64_t disk_free; /* on its file system; 0: not known yet */
+    uint64_t bytes; /* of its records, about */
+    uint64_t room;  /* Copies of slots may take this many bytes. 0: not known yet, unless `low`. */
+    bool low;       /* The disk has no room for copies. */
     uint64_t keys;
 } plan_disk_t;
 

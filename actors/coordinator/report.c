@@ -150,7 +150,8 @@ void report_plan (coordinator_t *self, operation_t *operation, const request_t *
     plan_reply_t planned;
     char why[LIMIT_SENTENCE_BYTES];
     plan_disk_t disk = {.bytes = self->store_stats.bytes,
-                        .disk_free = self->host.disk_free,
+                        .room = self->store_stats.room,
+                        .low = self->store_stats.disk_low,
                         .keys = self->store_stats.keys};
     if (!plan_make (self->ring, request, &self->settings, disk, &planned, why, sizeof why)) {
         reply_failure (self, operation, effects, STATUS_BAD_REQUEST, "%s", why);

@@ -47,7 +47,7 @@ static void s_open (desk_t *self, size_t count, uint8_t n, size_t zones)
                                                                       .version = 1,
                                                                       .owner = target[place]};
     free (target);
-    self->disk = (plan_disk_t){.bytes = 64000, .disk_free = 1ull << 40};
+    self->disk = (plan_disk_t){.bytes = 64000, .room = 1ull << 40};
 }
 
 static void s_join (desk_t *self, const char *name, const char *zone, double weight)
@@ -384,15 +384,15 @@ Test (plan, a_disk_without_room_is_told)
 {
     desk_t desk;
     s_open (&desk, 4, 3, 0);
-    desk.disk = (plan_disk_t){.bytes = 48ull << 30, .disk_free = (300ull << 20)};
+    desk.disk = (plan_disk_t){.bytes = 48ull << 30, .room = (300ull << 20)};
     s_name (&desk.request.leave, "node4");
     s_plan (&desk);
     cr_assert (s_warns (&desk, "disk space is short on this node"));
-    desk.disk.disk_free = 0; /* not known yet */
+    desk.disk.room = 0; /* not known yet */
     s_plan (&desk);
     s_quiet (&desk);
     desk.request.leave.items[0].name = bytes_text ("node1");
-    desk.disk.disk_free = 1;
+    desk.disk.low = true;
     s_plan (&desk);
     s_quiet (&desk);
     s_close (&desk);
