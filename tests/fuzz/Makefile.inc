@@ -2,41 +2,9 @@
 
 EXTRA_DIST += %D%/corpus %D%/run
 
-# What a fuzzer links besides messages/ and core/.
+# The code that the fuzzers share.
 EXTRA_LIBRARIES = libfuzz.a
 libfuzz_a_SOURCES = \
-	actors/runtime/config.c \
-	actors/runtime/config_errors.c \
-	actors/runtime/config_table.c \
-	actors/runtime/config_value.c \
-	actors/runtime/zpl.c \
-	store/hot_records.c \
-	store/identity_row.c \
-	store/map.c \
-	store/memory_store.c \
-	store/record.c \
-	store/store.c \
-	tools/cli/shell_line.c \
-	tools/common/base64.c \
-	tools/common/json_text.c \
-	tools/common/print.c \
-	tools/common/utf8.c \
-	tools/export/csv_reader.c \
-	tools/export/entry.c \
-	tools/export/json_reader.c \
-	tools/export/line_reader.c \
-	tools/export/timestamp.c \
-	tools/http/input.c \
-	tools/http/tag.c \
-	tools/redis/key_copy.c \
-	tools/redis/layout.c \
-	tools/redis/on_expiry.c \
-	tools/redis/on_fields.c \
-	tools/redis/on_strings.c \
-	tools/redis/pattern.c \
-	tools/redis/resp.c \
-	tools/redis/resp_parser.c \
-	tools/redis/verb.c \
 	%D%/feed.c %D%/feed.h \
 	%D%/rings.c %D%/rings.h \
 	%D%/stage.c %D%/stage.h
@@ -57,11 +25,12 @@ EXTRA_libfuzz_a_SOURCES = \
 	%D%/fuzz_shell_line.c
 
 fuzzers = $(EXTRA_libfuzz_a_SOURCES:.c=)
-CLEANFILES += libfuzz.a $(fuzzers)
-# libcore.a and libfuzz.a call each other, so the second is named twice.
-$(fuzzers): %: %.$(OBJEXT) libfuzz.a libcore.a libmessages.a
-	$(AM_V_CCLD)$(LINK) -fsanitize=fuzzer $^ libfuzz.a libmessages.a $(MSGPACK_LIBS) $(XXHASH_LIBS) \
-	    $(JANSSON_LIBS) $(SODIUM_LIBS) $(CSV_LIBS) -lm
+CLEANFILES += libfuzz.a libcommands.a $(fuzzers)
+# A fuzzer may call any module of `cartwheel`. From an archive, the linker takes only what it needs.
+libcommands.a: $(cartwheel_OBJECTS)
+	$(AM_V_AR)rm -f $@ && $(AR) crs $@ $(filter-out %/main.$(OBJEXT),$^)
+$(fuzzers): %: %.$(OBJEXT) libfuzz.a libcommands.a $(filter %.a,$(cartwheel_LDADD))
+	$(AM_V_CCLD)$(LINK) -fsanitize=fuzzer $< libfuzz.a libcommands.a $(cartwheel_LDADD)
 
 # A build without --enable-fuzzers makes one with it, in fuzz-build/.
 FUZZ_SECONDS = 60

@@ -3,11 +3,10 @@
 #  mistake in core/ or an actor. The checker that its header names must find it, on its own, within
 #  a few hundred seeds. A header may name a file of unit tests instead.
 #
-#      tests/sim/broken.sh [NAME ...]        all of them, or those named
+#      make broken [BROKEN='NAME ...']        all of them, or those named
 #
-#  It compiles in a temporary folder. CC, CFLAGS and SEEDS may be set. WHOLE names the objects and
-#  libraries of the unpatched simulator, and LIBS the libraries to link with. Without WHOLE the
-#  script compiles them first.
+#  It compiles the patched files in a temporary folder. CC, CFLAGS and SEEDS may be set. make sets
+#  WHOLE to the objects and libraries of the unpatched simulator, and LIBS to the other libraries.
 #  Exit status: 0 if each mistake is caught, and the unpatched build passes all checkers.
 set -euo pipefail
 
@@ -18,27 +17,18 @@ rare_from=50
 known=(--known "$root/tests/known-failures")
 cc=${CC:-cc}
 read -r -a flags <<<"${CFLAGS:--O1}"
-read -r -a whole <<<"${WHOLE:-}"
-read -r -a libs <<<"${LIBS:-$(pkg-config --silence-errors --libs msgpack-c || pkg-config --libs msgpack) -lm -lpthread}"
+read -r -a whole <<<"${WHOLE:?run make broken in the build folder}"
+read -r -a libs <<<"${LIBS:-}"
 work=$(mktemp -d "${TMPDIR:-/tmp}/cartwheel-broken.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 
-sources=("$root"/tests/sim/main.c "$root"/simulator/*.c "$root"/simulator/checkers/*.c "$root"/messages/*.c "$root"/store/{hot_records,identity_row,map,memory_store,record,store,walk}.c)
-
-#  pure TREE: lists the files that a patch may change, relative to TREE.
-pure () {
-    (cd "$1" && ls core/*.c actors/{antientropy,coordinator,gossip,handoff,replica}/*.c)
-}
-
-#  compile TREE OUT FILE ...: an object for each file, $jobs at a time, with includes from TREE.
+#  compile TREE OUT PATCH: makes an object in OUT for each file of TREE that PATCH changes.
 compile () {
-    local tree=$1 out=$2
-    shift 2
-    mkdir -p "$out"
-    # shellcheck disable=SC2016 # the inner shell expands them
-    printf '%s\0' "$@" | xargs -0 -P "${jobs:-1}" -I{} sh -c '
-        name=$(echo "$1" | tr "/" "_")
-        exec '"$cc"' -std=c11 -D_GNU_SOURCE '"${flags[*]}"' -I "$2" -c "$1" -o "$3/${name%.c}.o"' _ {} "$tree" "$out"
+    local file
+    mkdir -p "$2"
+    while read -r file; do
+        $cc -std=c11 -D_GNU_SOURCE "${flags[@]}" -I "$1" -c "$1/$file" -o "$2/${file//\//_}.o" || return 1
+    done < <(sed -n 's|^+++ b/\([^[:space:]]*\.c\).*|\1|p' "$3")
 }
 
 #  link PROGRAM OBJECT ... (`cc` may have arguments, as CC may)
@@ -89,22 +79,14 @@ try () {
         sed 's/^/    /' "$own.log"
         return 1
     fi
-    local changed=() objects=()
-    for file in $(pure "$tree"); do
-        if cmp -s "$tree/$file" "$work/whole/$file"; then
-            [ "${#whole[@]}" -gt 0 ] || objects+=("$work/core/$(echo "$work/whole/$file" | tr / _ | sed 's/\.c$/.o/')")
-        else
-            changed+=("$tree/$file")
-        fi
-    done
-    if ! compile "$tree" "$own/mutant" "${changed[@]}" ||
-        ! link "$own/broken" "$own"/mutant/*.o "${objects[@]}" "${rest[@]}"; then
+    if ! compile "$tree" "$own/mutant" "$patch" ||
+        ! link "$own/broken" "$own"/mutant/*.o "${whole[@]}"; then
         echo "FAILED $name: it does not compile"
         return 1
     fi
     file=$(sed -n 's/^test: //p' "$patch")
     if [ -n "$file" ]; then
-        try_unit "$name" "$file" "$own"/mutant/*.o "${objects[@]}" "${rest[@]}"
+        try_unit "$name" "$file" "$own"/mutant/*.o "${whole[@]}"
         return
     fi
     [ "$checker" = same-trace ] || twice=0
@@ -133,17 +115,6 @@ try () {
 }
 
 plant "$work/whole" "$root"
-rest=("${whole[@]}")
-core=()
-if [ "${#whole[@]}" -eq 0 ]; then
-    jobs=$(nproc)
-    compile "$root" "$work/rest" "${sources[@]}"
-    mapfile -t files < <(pure "$work/whole")
-    compile "$root" "$work/core" "${files[@]/#/$work/whole/}"
-    rest=("$work"/rest/*.o)
-    core=("$work"/core/*.o)
-fi
-jobs=1
 
 names=("$@")
 if [ ${#names[@]} -eq 0 ]; then
@@ -151,7 +122,7 @@ if [ ${#names[@]} -eq 0 ]; then
         name=${patch##*/}
         names+=("${name%.patch}")
     done
-    link "$work/sim" "${rest[@]}" "${core[@]}"
+    link "$work/sim" "${whole[@]}"
     "$work/sim" --seeds 25 "${known[@]}" >"$work/log" || {
         cat "$work/log"
         echo "FAILED: the simulator is not content with the sources as they are"
