@@ -66,6 +66,11 @@ class Cold(ClusterCase):
     def compare(self, cluster, node):
         for key, reply in self.ok(cluster, node, ({"op": "get", "key": key} for key in self.rng.sample(KEYS, len(KEYS)))):
             self.assertEqual(reply["values"], [self.model[key]] if key in self.model else [], key)
+        # An export's gets form a queue, because every tenth get is a client's.
+        keys = self.rng.sample(sorted(self.model), 500)
+        gets = ({"op": "get", "key": key, "whole": number % 10 > 0} for number, key in enumerate(keys))
+        for key, reply in self.ok(cluster, node, gets):
+            self.assertIn(self.model[key], reply.get("object") or reply["values"], key)
         evict(node)
         ran = Ran("--node", node.client_endpoint, "--timeout", str(TIMEOUT_MS), "keys")
         self.assertEqual((ran.status, sorted(ran.out.split())), (DONE, sorted(self.model)))
