@@ -6,7 +6,7 @@ libclient_a_SOURCES = \
 	%D%/call.c %D%/call.h \
 	%D%/certificate_file.c \
 	%D%/channel.c %D%/channel.h \
-	%D%/client.c \
+	%D%/client.c %D%/client.h \
 	%D%/clock.c %D%/clock.h \
 	%D%/cluster.c \
 	%D%/counter.c %D%/counter.h \
@@ -31,7 +31,6 @@ libclient_a_SOURCES = \
 	%D%/short.c %D%/short.h \
 	%D%/single.c %D%/single.h \
 	%D%/ticket_cache.c %D%/ticket_cache.h \
-	%D%/ticket_holder.c %D%/ticket_holder.h \
 	%D%/update.c \
 	%D%/value_limit.c %D%/value_limit.h \
 	%D%/write.c %D%/write.h \

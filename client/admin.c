@@ -1,6 +1,6 @@
 /*  admin.c - key listings, inspection, membership, backup and background work. */
 #include "admin.h"
-#include "call.h"
+#include "dispatcher.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -52,7 +52,7 @@ static cw_status_t s_list (cw_client_t *self, const admin_listing_t *listing, by
                            cw_page_t *page)
 {
     keys_reply_t listed;
-    call_t call = {.schema = &keys_reply_schema, .reply = &listed};
+    call_t call = {.schema = &keys_reply_schema, .check = s_listed_whole, .reply = &listed};
     GIVE (request, &call.request, op, bytes_text ("keys"));
     GIVE (request, &call.request, partition, listing->partition);
     if (listing->start)
@@ -63,7 +63,7 @@ static cw_status_t s_list (cw_client_t *self, const admin_listing_t *listing, by
         GIVE (request, &call.request, limit, listing->limit);
     if (asked.size)
         GIVE (request, &call.request, prefix, asked);
-    cw_status_t status = call_run (self, &call, s_listed_whole);
+    cw_status_t status = dispatcher_call (self, &call);
     if (status == CW_BAD_REQUEST && asked.size)
         return status; /* `page` may hold `after`, which the retry needs */
     /* Cleared this late because `after` may point into the page. */
@@ -124,7 +124,7 @@ static cw_status_t s_ask (cw_client_t *self, call_t *call, const char *op, cw_re
     call->schema = &error_reply_schema;
     call->reply = &head;
     GIVE (request, &call->request, op, bytes_text (op));
-    cw_status_t status = call_run (self, call, NULL);
+    cw_status_t status = dispatcher_call (self, call);
     cw_reply_clear (reply);
     if (!call->frame.data)
         return status;

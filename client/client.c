@@ -1,5 +1,5 @@
 /*  client.c - creates and destroys a client; its error, counters and log. */
-#include "call.h"
+#include "client.h"
 
 #include <assert.h>
 #include <errno.h>

@@ -107,7 +107,7 @@ static void s_init_write (request_t *request, const cw_call_t *what)
 
 void data_request_init (data_request_t *self, const cw_call_t *what)
 {
-    *self = (data_request_t){.check = s_ops[what->op].check};
+    *self = (data_request_t){.call.check = s_ops[what->op].check};
     request_t *request = &self->call.request;
     self->call.schema = s_ops[what->op].schema;
     self->call.write = self->call.schema != &get_reply_schema;

@@ -12,7 +12,6 @@ typedef struct {
         write_reply_t written;
         add_reply_t added;
     } reply;
-    bool (*check) (const void *reply); /* whether the reply has all required fields */
 } data_request_t;
 
 /*  Rejects sizes that no node accepts. A node's transport would drop them without a reply. */

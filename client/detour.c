@@ -16,7 +16,6 @@
 #define FRESH_MS 3000u /* so long a failed attempt to connect counts */
 #define AGE_MS 10000u  /* of the directory, or AGE_MEMBER_MS for each member if that is more */
 #define AGE_MEMBER_MS 1000u
-#define LOOK_MS 10u
 
 static bool s_is_on (const cw_client_t *client)
 {
@@ -87,7 +86,7 @@ static void s_lead (cw_client_t *client, link_t *link, const directory_entry_t *
 {
     zmtp_redirect (link->zmtp, entry ? entry->endpoint : link->endpoint,
                    entry ? entry->key : link->key);
-    ticket_cache_free (client);
+    ticket_cache_drop (client, link);
     link->asked = false;
     bytes_clear (&link->answer);
     link->detour.away = entry != NULL;
@@ -176,23 +175,10 @@ bool detour_tend (cw_client_t *client, link_t *link, bool busy, uint64_t now_ms)
     return (link->detour.away ? s_tend_away : s_tend_given) (client, link, busy, now_ms);
 }
 
-int detour_wait (cw_client_t *client, link_t *link, const request_t *request, uint64_t deadline_ms)
+void detour_end (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
-    if (!detour_suits (client, request)) {
-        if (link->detour.away)
-            s_lead (client, link, NULL, clock_now_ms ());
-        return link_wait_connected (link, deadline_ms);
-    }
-    for (;;) {
-        link_look (link, &client->traffic.late, &client->traffic.refused);
-        link_wait_connected (link, 0);
-        uint64_t now_ms = clock_now_ms ();
-        if (detour_tend (client, link, false, now_ms))
-            return 0;
-        if (now_ms >= deadline_ms)
-            return -1;
-        zmtp_wait (link->zmtp, MIN (deadline_ms - now_ms, LOOK_MS));
-    }
+    if (link->detour.away)
+        s_lead (client, link, NULL, now_ms);
 }
 
 bool detour_excuses (cw_client_t *client, link_t *link, cw_status_t status, const char *message)

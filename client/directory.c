@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "client.h"
 #include "messages/certificate.h"
 #include "messages/endpoint.h"
 #include "messages/memory.h"
@@ -34,6 +35,16 @@ void directory_destroy (directory_t **self_p)
         pthread_mutex_destroy (&(*self_p)->lock);
     free (*self_p);
     *self_p = NULL;
+}
+
+void directory_lend (directory_t *self, cw_client_t *client)
+{
+    client->greets = true;
+    client->gateway = client->discovers = client->discovers && self;
+    if (client->gateway) {
+        directory_destroy (&client->directory);
+        client->directory = self;
+    }
 }
 
 static void s_copy (char *to, size_t size, bytes_t text)

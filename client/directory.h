@@ -18,6 +18,10 @@ typedef struct {
 directory_t *directory_new (void);
 void directory_destroy (directory_t **self_p);
 
+/*  Makes a new client one of a command: even its first write has `until` (greeting.h). A gateway
+ *  lends it a directory. With NULL, the client stays with its given nodes. */
+void directory_lend (directory_t *self, cw_client_t *client);
+
 /*  Takes a reply to `status`, of a `given` node or a learned one. Returns the number of members, or
  *  0 if the reply does not name the client's cluster. */
 size_t directory_take (directory_t *self, const cw_client_t *client, bytes_t reply, bool given);

@@ -3,8 +3,25 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
+#include "detour.h"
+#include "envelope.h"
+#include "greeting.h"
+#include "homes.h"
 #include "messages/memory.h"
+#include "node_order.h"
+#include "ticket_cache.h"
+#include "value_limit.h"
+
+/*  The time-out is divided among this many nodes at most. Shorter tries would fail on a slow
+ *  cluster. */
+#define SHARES_COUNT 3u
+/*  The limit of the first tries if other nodes remain. It is a node's default time-out. */
+#define FIRST_TRY_MS 1000u
+/*  A call tries at most this many nodes beyond those of cw_new. Without the limit, one refusal in a
+ *  large overloaded cluster could cause a thousand more requests. */
+#define EXTRA_NODES_COUNT 8u
 
 bool dispatch_restores (const request_t *request)
 {
@@ -18,26 +35,190 @@ void dispatch_refuse (dispatch_t *job, cw_status_t status, const char *message)
     job->message = memory_string (message[0] ? message : cw_status_name (status));
 }
 
-cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client, size_t nodes,
-                               char message[CALL_MESSAGE_CHARS])
+/* ---- the next try ---- */
+
+uint32_t dispatch_try_ms (size_t nodes, uint32_t timeout_ms)
 {
-    const link_t *link = &client->links[job->link];
+    uint32_t share_ms = 1 + timeout_ms / (uint32_t) (1 + MIN (nodes, SHARES_COUNT));
+    return nodes > 1 ? MIN (share_ms, FIRST_TRY_MS) : share_ms;
+}
+
+static uint32_t s_choose (const dispatch_t *job, const cw_client_t *client, size_t first,
+                          bool connects, uint64_t now_ms)
+{
+    uint64_t asked = job->repeats ? ~node_order_bit (job->link % job->nodes) : job->asked;
+    const node_choice_t choice = {job->links, job->nodes, first, asked, connects};
+    return (uint32_t) node_order_choose (client, choice, now_ms);
+}
+
+void dispatch_choose (dispatch_t *job, const cw_client_t *client, bool spread, uint64_t now_ms)
+{
+    job->link =
+        s_choose (job, client, job->asked || spread ? job->link : client->current, false, now_ms);
+}
+
+void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, uint64_t now_ms)
+{
+    if (job->share_ms == 0) {
+        job->link = s_choose (job, client, client->current, true, now_ms);
+        if (call->keyed) {
+            job->link =
+                (uint32_t) homes_first (client, call->request.key, job->write, job->link, now_ms);
+            job->links = job->nodes = (uint32_t) client->count;
+        }
+        job->persists = job->counter.needed;
+        job->pinned = !detour_suits (client, &call->request);
+        job->share_ms = 1 + job->timeout_ms / (MIN (job->nodes, SHARES_COUNT) +
+                                               (job->write || job->counter.needed));
+    } else if (job->tries > 0 && !job->repeats)
+        job->link = s_choose (job, client, job->link + 1, true, now_ms);
+    if (homes_open (client, job->link, now_ms))
+        job->link = (uint32_t) (job->tries % client->given);
+    if (job->pinned)
+        detour_end (client, &client->links[job->link], now_ms);
+    /* Later tries get their full share, in case the whole cluster is slow. */
+    bool brief = job->tries++ <= SHARES_COUNT && job->nodes > 1;
+    job->try_ms = brief ? MIN (job->share_ms, FIRST_TRY_MS) : job->share_ms;
+}
+
+/*  Nodes before 0.5.0 refuse `until` in a restore, and only a greeting tells them apart. */
+bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request, uint64_t now_ms,
+                      uint64_t until_ms, buffer_t *buffer)
+{
+    link_t *link = &client->links[job->link];
+    bool restores = job->write && dispatch_restores (request);
+    bool large = value_limit_bytes (request) >= VALUE_LIMIT_LEAST_BYTES;
+    if (restores || large ? !greeting_is_answered (link)
+                          : job->write && client->greets && greeting_is_due (link)) {
+        greeting_send (link);
+        return false;
+    }
+    uint8_t id[LINK_ID_BYTES];
+    envelope_id (client, request, id);
+    envelope_quorum (client, request);
+    resend_mark (&job->resend, client, request, job->doubtful);
+    envelope_limit (request, restores ? link->times_restores : job->write, link, now_ms, until_ms);
+    buffer_trim (buffer);
+    char message[CALL_MESSAGE_CHARS];
+    if (large && value_limit_refuses (request, link->value_bytes, message))
+        dispatch_refuse (job, CW_TOO_LARGE, message);
+    else if (codec_encode (&request_schema, request, buffer))
+        dispatch_refuse (job, CW_BAD_REQUEST, "a field of the request is out of range");
+    return true;
+}
+
+/* ---- a failed try ---- */
+
+/*  `in_doubt`: the try may have stored something. */
+static dispatch_step_t s_plan (dispatch_t *job, cw_client_t *client, bool in_doubt, bool slow,
+                               const char *reason, uint64_t now_ms)
+{
+    uint64_t all = job->nodes < 64 ? node_order_bit (job->nodes) - 1 : UINT64_MAX;
+    job->doubtful |= in_doubt;
+    job->repeats = in_doubt && !job->repeats;
+    job->asked |= node_order_bit (job->link % job->nodes);
+    /* Many tries that fail together count as one failure of their node. */
+    if (job->links > 1 &&
+        (job->share_ms ? !job->repeats : !node_order_is_avoided (client, job->link, now_ms))) {
+        node_order_failed (client, job->link, reason, now_ms);
+        homes_doubt (client);
+    }
+    uint32_t max_ms = job->persists ? (uint32_t) client->timeout_ms : LIMIT_TIMEOUT_MS;
+    if (slow && job->asked == all && job->try_ms < max_ms)
+        job->try_ms *= 2;
+    if (job->repeats)
+        return DISPATCH_RETRY;
+    if (job->refusals >= MIN (job->nodes, client->given + EXTRA_NODES_COUNT))
+        return DISPATCH_END;
+    if (job->asked != all && job->tries <= client->given + EXTRA_NODES_COUNT)
+        return DISPATCH_RETRY;
+    if (job->asked == all)
+        job->asked = 0;
+    return job->persists ? DISPATCH_PAUSE : DISPATCH_RETRY;
+}
+
+dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
+{
+    /* A node that took most of the try is slow or starting, and is asked again. So is one that has
+ * timed out with less than its share. */
+    bool late = job->status == CW_TIMEOUT || job->status == CW_UNKNOWN;
+    bool slow = 2 * now_ms > job->began_ms + job->until_ms || (late && job->try_ms < job->share_ms);
+    bool in_doubt = job->write && job->status == CW_UNKNOWN;
+    bool excused = !job->pinned &&
+                   detour_excuses (client, &client->links[job->link], job->status, job->message);
+    job->refusals += !excused && !slow && (!in_doubt || job->repeats); /* a repeat counts once */
+    /* Only `internal` from every node ends a job that persists: its key is damaged. */
+    if (job->persists && job->status != CW_INTERNAL)
+        job->refusals = 0;
+    return s_plan (job, client, in_doubt, slow, job->message, now_ms);
+}
+
+dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool sent, bool silent,
+                                     uint64_t now_ms)
+{
+    link_t *link = &client->links[job->link];
+    ticket_cache_drop (client, link);
+    if (!sent && !job->doubtful)
+        bytes_clear (&job->counter.ticket);
+    if (silent)
+        link->silent = link_number (link);
+    bool stranger = link->detour.away && !link->detour.proven;
+    if (job->status == CW_NO_NODE && (sent || (silent && !stranger)))
+        job->status = CW_TIMEOUT;
+    return s_plan (job, client, sent && job->write, silent,
+                   sent || silent ? "no answer" : "no connection", now_ms);
+}
+
+/* ---- the end ---- */
+
+/*  Only a blocking call gets advice. The gateways and the bulk commands add their own. */
+static void s_explain (const dispatch_t *job, const link_t *link, bool doubt,
+                       char message[CALL_MESSAGE_CHARS])
+{
+    bool advises = job->share_ms > 0;
     const char *failure = link_failure (link);
-    bool doubt = job->doubtful && call_leaves_doubt (job->status);
-    if (doubt && job->holder.needed)
+    char within[32] = "";
+    if (advises)
+        snprintf (within, sizeof within, " within %u ms", job->timeout_ms);
+    if (doubt && job->counter.needed)
         snprintf (message, CALL_MESSAGE_CHARS, COUNTER_DOUBT);
     else if (doubt)
-        snprintf (message, CALL_MESSAGE_CHARS, "the write may or may not have been stored: %s",
-                  job->message ? job->message : "no answer came in time");
+        snprintf (message, CALL_MESSAGE_CHARS, "the write may or may not have been stored: %s%s%s",
+                  advises && job->message ? "the last answer was: " : "",
+                  job->message ? job->message : "no answer came in time",
+                  advises ? "; read the key, or send it again with the same put_id" : "");
     else if (job->message)
         snprintf (message, CALL_MESSAGE_CHARS, "%s", job->message);
     else if (job->status == CW_TIMEOUT)
-        snprintf (message, CALL_MESSAGE_CHARS, "%s did not answer in time", link->endpoint);
-    else if (job->status == CW_NO_NODE)
-        snprintf (message, CALL_MESSAGE_CHARS, "no node could be reached at %s%s%s%s",
-                  link->endpoint, nodes > 1 ? " or the other endpoints" : "",
-                  failure[0] ? ": " : "", failure);
-    bytes_clear (&job->holder.ticket);
+        snprintf (message, CALL_MESSAGE_CHARS, "%s did not answer%s%s", link->endpoint, within,
+                  advises ? "; try again, or with a longer time-out" : " in time");
+    else
+        snprintf (
+            message, CALL_MESSAGE_CHARS, "no node could be reached at %s%s%s%s%s", link->endpoint,
+            job->nodes > 1 ? " or the other endpoints" : "", within, failure[0] ? ": " : "",
+            failure[0] || !advises
+                ? failure
+                : "; check that the node is running, and that this is its listen/client endpoint");
+}
+
+cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,
+                               char message[CALL_MESSAGE_CHARS])
+{
+    link_t *link = &client->links[job->link];
+    bool doubt = job->doubtful && call_leaves_doubt (job->status);
+    bool served = job->status == CW_OK || job->status == CW_NOT_FOUND;
+    message[0] = 0;
+    if (!served)
+        s_explain (job, link, doubt, message);
+    /* Nothing runs between two blocking calls, so the client asks for news of the cluster now. */
+    if (job->share_ms > 0) {
+        if (served)
+            homes_served (client, job->link, job->write, link->answered_us - job->sent_us);
+        if (served && !job->pinned)
+            detour_tend (client, link, true, job->began_ms);
+        homes_ask (client, job->link, served ? link->answered_us / 1000 : clock_now_ms ());
+    }
+    bytes_clear (&job->counter.ticket);
     free (job->message);
     return resend_conclude (&job->resend, client, doubt ? CW_UNKNOWN : job->status);
 }

@@ -1,30 +1,42 @@
-/*  dispatch.h - a job of the dispatcher, and what its caller is told about its tries. */
+/*  dispatch.h - a job of the dispatcher, and the rules for its tries: where each goes, how long it
+ *  may take, and when the job gives up.
+ *
+ *  Once a try of a write has an unknown outcome, a later "nothing was stored" applies only to the
+ *  later try. The job as a whole then ends as `unknown`.
+ */
 #ifndef CARTWHEEL_CLIENT_DISPATCH_H
 #define CARTWHEEL_CLIENT_DISPATCH_H
 
 #include <sys/queue.h>
 
+#include "counter.h"
 #include "resend.h"
-#include "ticket_holder.h"
 
 /*  A request from dispatcher_start until dispatcher_next returns it. Embed it in your struct. */
 typedef struct dispatch {
     /* Set by the caller: */
-    uint64_t deadline_ms; /* for all tries, on the clock of clock.h */
-    uint32_t try_ms;      /* for one try; it doubles once all nodes have been too slow */
-    uint32_t link;        /* with `connections`, the one to prefer; later that of the last try */
+    uint32_t timeout_ms; /* for all tries; 0 in a batch */
+    uint32_t try_ms; /* for one try, or 0 for the default; it doubles if all nodes are too slow */
+    uint32_t link;   /* with `connections`, the one to prefer; later that of the last try */
     /* Internal: */
     TAILQ_ENTRY (dispatch) queue;
+    uint64_t deadline_ms;
+    uint32_t links, nodes; /* that it may use; link i leads to node i % nodes */
+    uint32_t share_ms;     /* a blocking call's full time for one try; else 0 */
+    uint32_t tries;
+    uint64_t sent_us;
     uint64_t id;       /* of the current try */
     uint64_t began_ms; /* when it was sent, or began to wait for its connection */
     uint64_t until_ms; /* its time-out */
     uint64_t asked;    /* a bit for each node that has failed in this round */
     char *message;     /* of the last refusal; owned */
-    ticket_holder_t holder;
+    counter_t counter;
     resend_t resend;
     uint32_t bytes;     /* of the request and its expected reply */
     uint32_t refusals;  /* that came at once */
     cw_status_t status; /* of the last reply; CW_NO_NODE: no node was reached */
+    bool persists;      /* as in dispatcher_options_t */
+    bool pinned;        /* only a given node can answer it, so it takes no detour */
     bool write;
     bool sent;
     bool doubtful; /* a try of this write has an unknown outcome */
@@ -37,9 +49,30 @@ bool dispatch_restores (const request_t *request);
 /*  Records a failure as the job's latest. `message` is copied, and may be empty. */
 void dispatch_refuse (dispatch_t *job, cw_status_t status, const char *message);
 
+/*  The default of `try_ms`. */
+uint32_t dispatch_try_ms (size_t nodes, uint32_t timeout_ms);
+
+/*  Sets the link of the next try. With `spread`, a job begins at the link that its caller chose. */
+void dispatch_choose (dispatch_t *job, const cw_client_t *client, bool spread, uint64_t now_ms);
+/*  The same for a blocking call, which may also go to its key's homes. It sets `try_ms` too. */
+void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, uint64_t now_ms);
+
+/*  Encodes a try that ends at `until_ms`. Returns false if its link has to greet the node first.
+ *  If the node would not take the request, the job is refused and the buffer is left empty. */
+bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request, uint64_t now_ms,
+                      uint64_t until_ms, buffer_t *buffer);
+
+typedef enum { DISPATCH_RETRY, DISPATCH_PAUSE, DISPATCH_END } dispatch_step_t;
+
+/*  These say what follows a try that a node has refused, and one that got no reply. `sent`: it has
+ *  left this process. `silent`: its connection is still up. */
+dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, uint64_t now_ms);
+dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool sent, bool silent,
+                                     uint64_t now_ms);
+
 /*  Returns the status of a job that has ended, writes the reason of a failure, and frees what the
- *  job owns. The client has so many `nodes`. */
-cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client, size_t nodes,
+ *  job owns. */
+cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,
                                char message[CALL_MESSAGE_CHARS]);
 
 #endif

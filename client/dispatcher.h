@@ -1,8 +1,8 @@
-/*  dispatcher.h - many requests in flight, for cw_many, the bulk commands and the gateways.
+/*  dispatcher.h - sends all requests of the library, the commands and the gateways.
  *
  *  The dispatcher follows the rules in README.md for each request: it chooses the node, gives each
  *  try an id and time limits, retries, and decides when a write is `unknown`. Only dispatcher_wait
- *  blocks, so any event loop can drive it:
+ *  and dispatcher_call block, so any event loop can drive it:
  *
  *      count = dispatcher_poll (self, items);
  *      poll (items, count, the time until dispatcher_due_ms (self));
@@ -15,6 +15,8 @@
  */
 #ifndef CARTWHEEL_CLIENT_DISPATCHER_H
 #define CARTWHEEL_CLIENT_DISPATCHER_H
+
+#include <poll.h>
 
 #include "dispatch.h"
 
@@ -49,13 +51,14 @@ typedef struct {
     data_request_t *decoded;
 } dispatch_outcome_t;
 
+/*  Runs the call as one job, and waits for it. Any status but CW_OK sets the client's error. */
+cw_status_t dispatcher_call (cw_client_t *client, call_t *call);
+
 /*  Borrows the client, which makes no other calls meanwhile. Only the links of cw_new are used. */
 dispatcher_t *dispatcher_new (cw_client_t *client, const dispatcher_options_t *options);
 /*  No job may be pending. */
 void dispatcher_destroy (dispatcher_t **self_p);
 
-/*  A job's `try_ms` by rule 3 of README.md. */
-uint32_t dispatcher_try_ms (size_t nodes, uint32_t timeout_ms);
 /*  Starts a job, and sends it at once if possible. */
 void dispatcher_start (dispatcher_t *self, dispatch_t *job);
 /*  While it is corked, the requests to a node share system calls. Uncork it before the poll. */

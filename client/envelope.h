@@ -2,7 +2,7 @@
 #ifndef CARTWHEEL_CLIENT_ENVELOPE_H
 #define CARTWHEEL_CLIENT_ENVELOPE_H
 
-#include "call.h"
+#include "client.h"
 
 /*  Gives a request an id that is unique within this client. The request borrows `wire`, and the
  *  reply repeats it. */

@@ -1,10 +1,6 @@
 /*  greeting.c - see greeting.h. */
 #include "greeting.h"
 
-#include <assert.h>
-
-#include "envelope.h"
-
 #define AGAIN_MS 1000u /* then a greeting without an answer is repeated */
 
 /*  The id of greeting_send. A client's ids begin at random, so none of its tries has this one. */
@@ -20,24 +16,12 @@ bool greeting_is_due (const link_t *link)
     return link_clock (link, clock_now_ms ()) == 0 && !greeting_is_answered (link);
 }
 
-static bytes_t s_encode (link_t *link, request_t *request)
-{
-    buffer_t buffer;
-    buffer_init (&buffer, LIMIT_KEY_BYTES);
-    GIVE (request, request, op, bytes_text ("ping"));
-    int rc = codec_encode (&request_schema, request, &buffer);
-    assert (rc == 0);
-    link->greeted = link_number (link);
-    link->greeted_ms = clock_now_ms ();
-    return buffer_take (&buffer);
-}
-
-static bool s_take (link_t *link, bytes_t frame, bytes_t id)
+bool greeting_take (link_t *link, bytes_t frame)
 {
     ping_reply_t pong;
     if (codec_decode (&ping_reply_schema, frame, &pong, NULL) != 0)
         return false;
-    bool answers = bytes_equal (pong.id, id);
+    bool answers = bytes_equal (pong.id, bytes_view (s_id, sizeof s_id));
     if (answers) {
         link->measured = link_number (link);
         link->value_bytes = HAS (ping_reply, &pong, value_limit) ? pong.value_limit : UINT64_MAX;
@@ -49,34 +33,18 @@ static bool s_take (link_t *link, bytes_t frame, bytes_t id)
     return answers;
 }
 
-bool greeting_exchange (cw_client_t *client, link_t *link, uint64_t deadline_ms)
-{
-    if (greeting_is_answered (link))
-        return true;
-    uint8_t id[LINK_ID_BYTES];
-    request_t request = {0};
-    envelope_id (client, &request, id);
-    bytes_t ping = s_encode (link, &request), frame = {0};
-    bool answered = link_exchange (link, ping, id, deadline_ms, &frame, &client->traffic.late,
-                                   &client->traffic.refused) == LINK_ANSWERED &&
-                    s_take (link, frame, request.id);
-    bytes_clear (&ping);
-    bytes_clear (&frame);
-    return answered;
-}
-
 void greeting_send (link_t *link)
 {
     if (link->greeted == link_number (link) && clock_now_ms () < link->greeted_ms + AGAIN_MS)
         return;
     request_t request = {0};
     GIVE (request, &request, id, bytes_view (s_id, sizeof s_id));
-    bytes_t ping = s_encode (link, &request);
-    link_send (link, ping);
-    bytes_clear (&ping);
-}
-
-bool greeting_take (link_t *link, bytes_t frame)
-{
-    return s_take (link, frame, bytes_view (s_id, sizeof s_id));
+    GIVE (request, &request, op, bytes_text ("ping"));
+    link->greeted = link_number (link);
+    link->greeted_ms = clock_now_ms ();
+    buffer_t buffer;
+    buffer_init (&buffer, LIMIT_KEY_BYTES);
+    if (codec_encode (&request_schema, &request, &buffer) == 0)
+        link_send (link, buffer_view (&buffer));
+    buffer_clear (&buffer);
 }

@@ -7,18 +7,14 @@
 #ifndef CARTWHEEL_CLIENT_GREETING_H
 #define CARTWHEEL_CLIENT_GREETING_H
 
-#include "call.h"
+#include "client.h"
 
 /*  Whether the node has answered a greeting on the current connection. */
 bool greeting_is_answered (const link_t *link);
 /*  Whether a write would go without `until`, and a greeting may change that. */
 bool greeting_is_due (const link_t *link);
 
-/*  Greets and waits, unless the node has answered before. Returns whether it has answered. The link
- *  must be connected, and have no request in flight. */
-bool greeting_exchange (cw_client_t *client, link_t *link, uint64_t deadline_ms);
-
-/*  For pipelining: greets without waiting, unless a greeting is under way. */
+/*  Greets without waiting, unless a greeting is under way. */
 void greeting_send (link_t *link);
 /*  Takes a reply that belongs to no other request. Returns whether it answers greeting_send. */
 bool greeting_take (link_t *link, bytes_t frame);

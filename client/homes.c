@@ -283,7 +283,6 @@ size_t homes_first (cw_client_t *client, bytes_t key, bool write, size_t otherwi
     if (!self)
         return otherwise;
     s_take (client);
-    client->reach = client->count;
     uint16_t nodes[LIMIT_N];
     size_t count = route_homes (&self->route, key, nodes);
     size_t best = HOMES_CLOSED;

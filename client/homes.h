@@ -12,7 +12,7 @@
 #ifndef CARTWHEEL_HOMES_H
 #define CARTWHEEL_HOMES_H
 
-#include "call.h"
+#include "client.h"
 #include "route.h"
 
 typedef struct homes {
@@ -33,7 +33,7 @@ homes_t *homes_new (void);
 /*  The client keeps the links that were added. */
 void homes_destroy (homes_t **self_p);
 
-/*  Starts a call about a key: adopts a received ring, and lets the call use all known nodes.
+/*  Starts a call about a key: adopts a ring, if one has arrived.
  *  Returns the home to try first, or `otherwise` if no home is connected and healthy. The links may
  *  move. */
 size_t homes_first (cw_client_t *client, bytes_t key, bool write, size_t otherwise,

@@ -1,13 +1,10 @@
 /*  link.c - see link.h. */
 #include "link.h"
 
-#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "messages/memory.h"
-
-typedef enum { RECEIVED_REPLY, RECEIVED_OTHER, RECEIVED_NOTHING } received_t;
 
 /*  link_answer reads at most this many messages, so that a flood cannot delay the caller. */
 #define LINK_LOOK_MESSAGES 16
@@ -64,94 +61,10 @@ bool link_connected (link_t *self)
     return self->zmtp && zmtp_ready (self->zmtp);
 }
 
-int link_wait_connected (link_t *self, uint64_t deadline_ms)
+void link_resume (link_t *self, uint64_t now_us)
 {
-    assert (self->zmtp);
-    if (clock_now_us () - self->answered_us > FRESH_US)
+    if (now_us - self->answered_us > FRESH_US)
         zmtp_resume (self->zmtp);
-    while (!zmtp_ready (self->zmtp)) {
-        uint64_t now_ms = clock_now_ms ();
-        if (now_ms >= deadline_ms)
-            return -1;
-        zmtp_wait (self->zmtp, deadline_ms - now_ms);
-    }
-    return 0;
-}
-
-/*  Checks that `body` is a map with this id. A reply to link_ask is kept for link_answer. Any other
- *  id belongs to an earlier try. */
-static received_t s_validate (link_t *self, bytes_t body, const uint8_t *id, uint64_t *late,
-                              uint64_t *refused)
-{
-    error_reply_t head;
-    if (codec_decode (&error_reply_schema, body, &head, NULL)) {
-        ++*refused;
-        return RECEIVED_OTHER;
-    }
-    bool answer = self->asked && bytes_equal (head.id, bytes_view (self->asked_id, LINK_ID_BYTES));
-    bool ours = !answer && id && bytes_equal (head.id, bytes_view (id, LINK_ID_BYTES));
-    codec_clear (&error_reply_schema, &head);
-    if (answer) {
-        self->asked = false;
-        self->answer = bytes_copy (body.data, body.size);
-    } else if (!ours)
-        ++*late;
-    return ours ? RECEIVED_REPLY : RECEIVED_OTHER;
-}
-
-/*  Receives one message, if there is one. `id` is the expected reply's, or NULL. */
-static received_t s_receive (link_t *self, const uint8_t *id, bytes_t *frame, uint64_t *late,
-                             uint64_t *refused)
-{
-    bytes_t body;
-    int got = zmtp_receive (self->zmtp, &body);
-    if (got == 0)
-        return RECEIVED_NOTHING;
-    if (got < 0) {
-        ++*refused;
-        return RECEIVED_OTHER;
-    }
-    received_t received = s_validate (self, body, id, late, refused);
-    if (received == RECEIVED_REPLY)
-        *frame = bytes_copy (body.data, body.size);
-    return received;
-}
-
-static link_outcome_t s_await (link_t *self, const uint8_t *id, uint64_t deadline_ms,
-                               bytes_t *frame, uint64_t *late, uint64_t *refused)
-{
-    for (;;) {
-        received_t received = s_receive (self, id, frame, late, refused);
-        if (received == RECEIVED_REPLY) {
-            self->silent = 0;
-            self->answered_us = clock_now_us ();
-            return LINK_ANSWERED;
-        }
-        /* Checked after each message too, so that a flood cannot extend the wait. */
-        uint64_t now_ms = clock_now_ms ();
-        if (now_ms >= deadline_ms) {
-            self->silent = zmtp_number (self->zmtp);
-            return LINK_SILENT;
-        }
-        if (received == RECEIVED_OTHER)
-            continue;
-        if (zmtp_number (self->zmtp) == 0)
-            return LINK_LOST;
-        zmtp_wait (self->zmtp, deadline_ms - now_ms);
-    }
-}
-
-link_outcome_t link_exchange (link_t *self, bytes_t request, const uint8_t id[LINK_ID_BYTES],
-                              uint64_t deadline_ms, bytes_t *frame, uint64_t *late,
-                              uint64_t *refused)
-{
-    assert (self->zmtp);
-    if (zmtp_send (self->zmtp, request))
-        return LINK_UNSENT;
-    uint64_t now_ms = clock_now_ms ();
-    if (now_ms < deadline_ms) /* a read before the wait would find nothing */
-        zmtp_await (self->zmtp, deadline_ms - now_ms);
-    return s_await (self, id, deadline_ms, frame, late, refused);
 }
 
 int link_send (link_t *self, bytes_t request)
@@ -161,7 +74,15 @@ int link_send (link_t *self, bytes_t request)
 
 void link_take_other (link_t *self, bytes_t body, uint64_t *late, uint64_t *refused)
 {
-    s_validate (self, body, NULL, late, refused);
+    error_reply_t head;
+    if (codec_decode (&error_reply_schema, body, &head, NULL))
+        ++*refused;
+    else if (self->asked && bytes_equal (head.id, bytes_view (self->asked_id, LINK_ID_BYTES))) {
+        self->asked = false;
+        self->answer = bytes_copy (body.data, body.size);
+    } else
+        ++*late;
+    codec_clear (&error_reply_schema, &head);
 }
 
 /*  The node read its clock after the request was sent. The offset is therefore never too small, and
@@ -190,10 +111,16 @@ int link_ask (link_t *self, bytes_t request, const uint8_t id[LINK_ID_BYTES])
 
 void link_look (link_t *self, uint64_t *late, uint64_t *refused)
 {
-    bytes_t none;
-    for (int i = 0; self->asked && i < LINK_LOOK_MESSAGES; i++)
-        if (s_receive (self, NULL, &none, late, refused) == RECEIVED_NOTHING)
+    for (int i = 0; self->asked && i < LINK_LOOK_MESSAGES; i++) {
+        bytes_t body;
+        int got = zmtp_receive (self->zmtp, &body);
+        if (got == 0)
             break;
+        if (got < 0)
+            ++*refused;
+        else
+            link_take_other (self, body, late, refused);
+    }
 }
 
 bool link_answer (link_t *self, bytes_t *frame, uint64_t *late, uint64_t *refused)

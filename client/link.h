@@ -1,4 +1,4 @@
-/*  link.h - one endpoint and its connection: sends a request, and waits for the reply with its id.
+/*  link.h - one endpoint and its connection, with what the client knows of that node.
  *
  *  Unlike a REQ socket, a link allows several requests at a time. Each reply repeats its request's
  *  id, which separates late replies from the expected one.
@@ -43,7 +43,6 @@ typedef struct {
     uint64_t timed;    /* number of that connection; 0: no reply had a clock */
     uint64_t ahead_ms; /* upper bound of its lead over this machine's clock */
     /* For node_order.c: */
-    uint64_t call;                     /* number of the last call that tried this node */
     uint64_t avoided_until_ms;         /* after a failure, the node is tried last until then */
     unsigned failures;                 /* consecutive failures, capped at the longest backoff */
     char region[LIMIT_NAME_BYTES + 1]; /* from its replies; empty: none, or not known */
@@ -61,14 +60,6 @@ typedef struct {
     uint64_t took_ms[2]; /* when each was updated */
     link_detour_t detour;
 } link_t;
-
-typedef enum {
-    LINK_ANSWERED, /* `frame` is a well-formed map with the id that was asked for */
-    LINK_UNSENT,   /* no connection within the time; nothing left this process */
-    LINK_REFUSED,  /* nothing was sent, because the node would refuse it */
-    LINK_SILENT,   /* sent, and no answer in time */
-    LINK_LOST      /* sent, and the connection broke: no answer will come on it */
-} link_outcome_t;
 
 /*  Copies the endpoint; does not connect. With CURVE, `own` is the client's certificate, which must
  *  outlive the link, and `key` is the node's public key. Otherwise both are NULL. */
@@ -89,16 +80,10 @@ struct pollfd link_pollfd (const link_t *self);
 uint64_t link_number (const link_t *self);
 /*  Whether a connection is up now. */
 bool link_connected (link_t *self);
-/*  Waits until an open link is connected. Returns 0, or -1 at `deadline_ms`. */
-int link_wait_connected (link_t *self, uint64_t deadline_ms);
+/*  Finds out whether the node has closed the connection while the link was idle. */
+void link_resume (link_t *self, uint64_t now_us);
 
-/*  Sends `request` and waits for its reply; call link_wait_connected first. After LINK_ANSWERED the
- *  caller owns `frame`. Increments `late` and `refused` for other messages. */
-link_outcome_t link_exchange (link_t *self, bytes_t request, const uint8_t id[LINK_ID_BYTES],
-                              uint64_t deadline_ms, bytes_t *frame, uint64_t *late,
-                              uint64_t *refused);
-
-/*  For pipelining: sends a request without waiting. Returns -1 if there is no connection. */
+/*  Sends a request without waiting. Returns -1 if there is no connection. */
 int link_send (link_t *self, bytes_t request);
 /*  Takes a reply that the caller has read and does not expect. It may answer link_ask. */
 void link_take_other (link_t *self, bytes_t body, uint64_t *late, uint64_t *refused);

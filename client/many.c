@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client.h"
 #include "dispatcher.h"
 #include "messages/memory.h"
 #include "write.h"
@@ -99,15 +100,12 @@ static void s_check (many_t *self, size_t index)
 static void s_run (many_t *self, size_t count)
 {
     cw_client_t *client = self->client;
-    uint32_t try_ms = dispatcher_try_ms (client->given, (uint32_t) client->timeout_ms);
     const dispatcher_options_t options = {
         .prepare = s_prepare, .argument = self, .persists = true, .batch = true};
     dispatcher_t *dispatcher = dispatcher_new (client, &options);
-    for (size_t i = 0; i < count; i++) {
-        self->states[i].job.try_ms = try_ms;
+    for (size_t i = 0; i < count; i++)
         if (self->calls[i].status == CW_OK)
             dispatcher_start (dispatcher, &self->states[i].job);
-    }
     while (dispatcher_pending (dispatcher) > 0) {
         dispatch_outcome_t outcome;
         dispatch_t *job = dispatcher_next (dispatcher, &outcome);

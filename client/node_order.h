@@ -10,30 +10,29 @@
 #ifndef CARTWHEEL_NODE_ORDER_H
 #define CARTWHEEL_NODE_ORDER_H
 
-#include "call.h"
+#include "client.h"
 
-/*  Returns the node of cw_new that replied last, unless it is avoided or far. */
-size_t node_order_first (const cw_client_t *client, uint64_t now_ms);
-/*  Returns the node to try after `from`, or `from` itself if the call may use no other. */
-size_t node_order_next (const cw_client_t *client, size_t from, uint64_t now_ms);
+typedef struct {
+    size_t links, nodes; /* link i leads to node i % nodes */
+    size_t first;        /* among equal links, the next one from here is chosen */
+    uint64_t asked;      /* has the bit of each node that the call has tried */
+    bool connects;       /* a link without a connection is as good as one with it */
+} node_choice_t;
+
+/*  Beyond 64 nodes, several share a bit. To try one of them counts for all. */
+uint64_t node_order_bit (size_t node);
+/*  Returns the link for a try. */
+size_t node_order_choose (const cw_client_t *client, node_choice_t choice, uint64_t now_ms);
 
 /*  Whether the node has failed recently. */
 bool node_order_is_avoided (const cw_client_t *client, size_t node, uint64_t now_ms);
 
-/*  Whether the node is known to be outside the client's region. */
-bool node_order_is_far (const cw_client_t *client, size_t node);
 /*  Whether the client may stay with the node: it has named the same region as the first node of
  *  cw_new, or neither has named one. */
 bool node_order_is_local (const cw_client_t *client, size_t node);
 
-/*  Records that the current call tries the node. */
-void node_order_tried (cw_client_t *client, size_t node);
-/*  Records a failure: no connection, no reply, or a reply that sends the client elsewhere. */
-void node_order_failed (cw_client_t *client, size_t node, uint64_t now_ms);
-/*  Reports a node's failure to the program's log callback. */
-void node_order_log (const cw_client_t *client, size_t node, const char *reason);
-/*  Both, for one of many tries in flight. Those that fail together count as one failure. */
-void node_order_avoid (cw_client_t *client, size_t node, const char *reason, uint64_t now_ms);
+/*  Records and logs a failure: no connection, no reply, or one that sends the client elsewhere. */
+void node_order_failed (cw_client_t *client, size_t node, const char *reason, uint64_t now_ms);
 /*  Records a reply, with the region that it names, if any. */
 void node_order_served (cw_client_t *client, size_t node, bytes_t region);
 

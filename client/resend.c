@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "client.h"
 #include "messages/memory.h"
 
 #define BUCKETS_BITS 10u

@@ -8,6 +8,7 @@
 
 #include <assert.h>
 
+#include "client.h"
 #include "hot_key.h"
 #include "single.h"
 #include "write.h"

@@ -4,7 +4,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "counter.h"
+#include "dispatcher.h"
 #include "write.h"
 
 cw_status_t single_run (cw_client_t *self, cw_call_t what, cw_call_options_t more,
@@ -27,9 +27,8 @@ cw_status_t single_run (cw_client_t *self, cw_call_t what, cw_call_options_t mor
         data_request_add_options (&prepared, &more);
         if (what.op == CW_WRITE)
             GIVE (request, &prepared.call.request, changes, changes);
-        status = counter_needs_ticket (&prepared.call.request) || what.op == CW_ADD
-                     ? counter_run (self, &prepared)
-                     : call_run (self, &prepared.call, prepared.check);
+        prepared.call.increments = what.op == CW_ADD;
+        status = dispatcher_call (self, &prepared.call);
     }
     free (changes.items);
     if (status == CW_NOT_FOUND && what.op == CW_GET && prepared.reply.got.has_fields)

@@ -2,14 +2,16 @@
 #include "ticket_cache.h"
 
 #include <stdlib.h>
+#include <xxhash.h>
 
 #include "messages/memory.h"
 
 #define KEPT_COUNT 64u
 
 typedef struct {
-    bytes_t key;    /* owned; empty: a free place */
-    bytes_t ticket; /* owned */
+    bytes_t key;     /* owned; empty: a free place */
+    bytes_t ticket;  /* owned */
+    uint64_t source; /* a hash of the endpoint that it came from */
 } kept_t;
 
 struct tickets {
@@ -31,6 +33,19 @@ void ticket_cache_free (cw_client_t *client)
     client->tickets = NULL;
 }
 
+static uint64_t s_source (const link_t *link)
+{
+    return XXH3_64bits (link->endpoint, strlen (link->endpoint));
+}
+
+void ticket_cache_drop (cw_client_t *client, const link_t *link)
+{
+    uint64_t source = s_source (link);
+    for (size_t i = 0; client->tickets && i < KEPT_COUNT; i++)
+        if (client->tickets->items[i].source == source)
+            s_clear (&client->tickets->items[i]);
+}
+
 bytes_t ticket_cache_take (cw_client_t *client, bytes_t key)
 {
     bytes_t ticket = {0};
@@ -45,11 +60,13 @@ bytes_t ticket_cache_take (cw_client_t *client, bytes_t key)
     return ticket;
 }
 
-void ticket_cache_keep (cw_client_t *client, bytes_t key, bytes_t *ticket)
+void ticket_cache_keep (cw_client_t *client, const link_t *link, bytes_t key, bytes_t *ticket)
 {
     if (!client->tickets)
         client->tickets = memory_new (1, sizeof *client->tickets);
     kept_t *kept = &client->tickets->items[client->tickets->next++ % KEPT_COUNT];
     s_clear (kept);
-    *kept = (kept_t){.key = bytes_copy (key.data, key.size), .ticket = bytes_take (ticket)};
+    *kept = (kept_t){.key = bytes_copy (key.data, key.size),
+                     .ticket = bytes_take (ticket),
+                     .source = s_source (link)};
 }

@@ -4,6 +4,7 @@
  *  So the update reads again, and merges while there are siblings. If all writers merge alike, they
  *  reach equal values, which count as one.
  */
+#include "client.h"
 #include "single.h"
 
 #include <assert.h>

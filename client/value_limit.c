@@ -5,17 +5,9 @@
 #include <stdio.h>
 #include <sys/param.h>
 
-#include "greeting.h"
-
 /*  The most that names, numbers and MessagePack add to a request, and to each of its changes. */
 #define REQUEST_BYTES 512u
 #define CHANGE_BYTES 40u
-
-uint64_t value_limit_get (cw_client_t *client, size_t node, uint64_t deadline_ms)
-{
-    link_t *link = &client->links[node];
-    return greeting_exchange (client, link, deadline_ms) ? link->value_bytes : UINT64_MAX;
-}
 
 uint64_t value_limit_bytes (const request_t *request)
 {

@@ -12,9 +12,6 @@
 /*  Every node replies to a value below this size. */
 #define VALUE_LIMIT_LEAST_BYTES (900u * 1024)
 
-/*  Returns the node's limit, or UINT64_MAX if it reports none. The link must be connected and have
- *  no request in flight. The limit is cached for each connection, since a restart may change it. */
-uint64_t value_limit_get (cw_client_t *client, size_t node, uint64_t deadline_ms);
 /*  The size of a request's value. With several changes, an upper bound of the whole message. */
 uint64_t value_limit_bytes (const request_t *request);
 /*  Whether the request is too large for a node with this limit. If so, `message` says why. */

@@ -307,7 +307,10 @@ Test (client, a_new_connection_knows_no_clock_of_the_one_before)
     link_init (&link, server->endpoint, NULL, NULL);
     for (int i = 0; i < 2; i++) {
         cr_assert_eq (link_open (&link), 0);
-        cr_assert_eq (link_wait_connected (&link, clock_now_ms () + 20000), 0);
+        for (uint64_t until_ms = clock_now_ms () + PATIENCE_MS; !link_connected (&link);) {
+            cr_assert_lt (clock_now_ms (), until_ms);
+            zmtp_wait (link.zmtp, 100);
+        }
         cr_expect_eq (link_clock (&link, 1000), 0);
         link_set_clock (&link, 5000, 900);
         cr_expect_eq (link_clock (&link, 1000), 5100);

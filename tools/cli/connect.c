@@ -12,13 +12,8 @@ cw_client_t *connect_cluster (const options_t *options)
                             options->server_keys, options->server_keys_count)
             : cw_new (options->endpoints, options->timeout_ms);
     if (client) {
-        client->greets = true;
         cw_set_quorum (client, options->quorum);
-        client->gateway = client->discovers = client->discovers && options->directory;
-    }
-    if (client && client->gateway) {
-        directory_destroy (&client->directory);
-        client->directory = options->directory;
+        directory_lend (options->directory, client);
     }
     return client;
 }

@@ -56,13 +56,13 @@ static bool s_connect (pipeline_t *self, int timeout_ms)
 {
     uint64_t now_us = clock_now_us (), until_us = now_us + (uint64_t) timeout_ms * 1000;
     size_t up = 0;
-    while (up < self->client->given && now_us < until_us) {
+    while (up < call_count_links (self->client) && now_us < until_us) {
         dispatcher_wait (self->dispatcher, now_us + LOOK_US);
         dispatcher_next (self->dispatcher, &(dispatch_outcome_t){0});
         now_us = clock_now_us ();
         up = 0;
-        for (size_t i = 0; i < self->client->given; i++)
-            up += link_number (&self->client->links[i]) != 0;
+        for (size_t i = 0; i < call_count_links (self->client); i++)
+            up += call_connection (self->client, i) != 0;
         if (up > 0 && now_us + OTHERS_US < until_us)
             until_us = now_us + OTHERS_US;
     }
@@ -82,7 +82,7 @@ pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t d
         .prepare = s_prepare, .persists = patience_ms > 0, .connections = connections};
     pipeline_t *self = memory_new (1, sizeof *self);
     self->client = client;
-    self->nodes_count = client->given;
+    self->nodes_count = call_count_links (client);
     self->dispatcher = dispatcher_new (client, &dispatching);
     self->depth = depth;
     self->try_ms =
@@ -91,7 +91,7 @@ pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t d
     self->places_count = connections * depth;
     self->places = memory_new (self->places_count, sizeof *self->places);
     if (!s_connect (self, options->timeout_ms)) {
-        const char *why = link_failure (&client->links[0]);
+        const char *why = call_connection_failure (client, 0);
         command_say ("no_node: none of %s could be reached within %d ms%s%s", options->endpoints,
                      options->timeout_ms, why[0] ? ": " : "", why);
         pipeline_destroy (&self);
@@ -120,7 +120,7 @@ void pipeline_destroy (pipeline_t **self_p)
 static size_t s_next_in_turn (pipeline_t *self)
 {
     size_t nodes = self->nodes_count, turn = self->started++, node = turn % nodes;
-    size_t links = (self->client->given - node + nodes - 1) / nodes;
+    size_t links = (call_count_links (self->client) - node + nodes - 1) / nodes;
     return node + turn / nodes % links * nodes;
 }
 
@@ -136,7 +136,7 @@ void pipeline_start (pipeline_t *self, size_t number, const request_t *request)
         GIVE (request, &place->request, put_id, bytes_copy (put_id, sizeof put_id));
     }
     place->began_us = clock_now_us ();
-    place->job.deadline_ms = place->began_us / 1000 + self->patience_ms;
+    place->job.timeout_ms = self->patience_ms;
     place->job.try_ms = self->try_ms;
     place->job.link = (uint32_t) (self->rotates ? s_next_in_turn (self) : number / self->depth);
     dispatcher_start (self->dispatcher, &place->job);

@@ -110,7 +110,7 @@ static command_exit_t s_compare (cluster_time_t *self, cw_client_t *client,
             result = COMMAND_REFUSED;
         }
         s_name_wrong (self, status.members,
-                      client->given == 1 ? reading->node : bytes_view (NULL, 0));
+                      call_count_links (client) == 1 ? reading->node : bytes_view (NULL, 0));
         codec_clear (&status_reply_schema, &status);
     }
     cw_reply_clear (&reply);

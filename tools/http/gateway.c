@@ -7,7 +7,7 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "client/link.h"
+#include "client/clock.h"
 #include "auth.h"
 #include "body_sum.h"
 #include "messages/memory.h"

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "client/link.h"
+#include "client/clock.h"
 #include "gateway.h"
 #include "messages/memory.h"
 #include "tools/cli/key.h"

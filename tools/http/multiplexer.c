@@ -38,7 +38,7 @@ static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared
         GIVE (request, &prepared->call.request, quorum, bytes_text (order->quorum));
     if (reads && order->whole) {
         GIVE (request, &prepared->call.request, whole, true);
-        prepared->check = NULL; /* the reply has no values */
+        prepared->call.check = NULL; /* the reply has no values */
         return;
     }
     if (reads && order->fields)
@@ -71,10 +71,7 @@ void multiplexer_destroy (multiplexer_t **self_p)
 
 void multiplexer_start (multiplexer_t *self, order_t *order)
 {
-    uint32_t timeout_ms = (uint32_t) order->call.options.timeout_ms;
-    size_t nodes = self->clients[SMALL]->given;
-    order->job.deadline_ms = clock_now_ms () + timeout_ms;
-    order->job.try_ms = dispatcher_try_ms (nodes, timeout_ms);
+    order->job = (dispatch_t){.timeout_ms = (uint32_t) order->call.options.timeout_ms};
     uint64_t bytes = order->request ? value_limit_bytes (order->request) : order->call.value.size;
     int size = bytes < VALUE_LIMIT_LEAST_BYTES ? SMALL : LARGE;
     dispatcher_start (self->dispatchers[size], &order->job);
@@ -88,8 +85,8 @@ size_t multiplexer_poll (const multiplexer_t *self, struct pollfd *items)
 
 uint64_t multiplexer_connection (const multiplexer_t *self, size_t item)
 {
-    size_t nodes = self->clients[SMALL]->given;
-    return link_number (&self->clients[item / nodes]->links[item % nodes]);
+    size_t nodes = call_count_links (self->clients[SMALL]);
+    return call_connection (self->clients[item / nodes], item % nodes);
 }
 
 void multiplexer_cork (multiplexer_t *self, bool corked)
@@ -111,7 +108,7 @@ long multiplexer_wait_ms (const multiplexer_t *self, long most_ms)
 void multiplexer_work (multiplexer_t *self, const struct pollfd *items)
 {
     dispatch_outcome_t outcome;
-    for (int i = 0; i < SIZES; items += self->clients[i++]->given) {
+    for (int i = 0; i < SIZES; items += call_count_links (self->clients[i++])) {
         dispatcher_wake (self->dispatchers[i], items);
         for (dispatch_t *job; (job = dispatcher_next (self->dispatchers[i], &outcome));) {
             order_t *order = s_order (job);

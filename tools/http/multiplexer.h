@@ -38,7 +38,7 @@ void multiplexer_start (multiplexer_t *self, order_t *order);
 /*  As in dispatcher.h. There are MULTIPLEXER_POLL_COUNT items at most. */
 #define MULTIPLEXER_POLL_COUNT (2 * 256u)
 size_t multiplexer_poll (const multiplexer_t *self, struct pollfd *items);
-/*  The link_number of an item. While it stays the same and is not 0, so does the socket. */
+/*  The call_connection of an item. While it stays the same and is not 0, so does the socket. */
 uint64_t multiplexer_connection (const multiplexer_t *self, size_t item);
 void multiplexer_cork (multiplexer_t *self, bool corked);
 /*  The time until multiplexer_work is due, `most_ms` at most. `self` may be NULL. */

@@ -1,7 +1,7 @@
 /*  seen.c - see seen.h. */
 #include "seen.h"
 
-#include "client/data.h"
+#include "client/dispatcher.h"
 #include "core/ended_part.h"
 #include "core/hash.h"
 #include "core/mark.h"
@@ -60,7 +60,8 @@ static int s_read_state (seen_t *self, cw_client_t *client, const cw_call_t *wri
     data_request_t prepared;
     data_request_init (&prepared, get);
     GIVE (request, &prepared.call.request, whole, true);
-    get->status = call_run (client, &prepared.call, NULL);
+    prepared.call.check = NULL; /* the reply has no values */
+    get->status = dispatcher_call (client, &prepared.call);
     if (get->status == CW_OK || get->status == CW_NOT_FOUND)
         data_deliver (&prepared, &get->result);
     return s_take_state (self, get);

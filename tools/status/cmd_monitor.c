@@ -9,7 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "client/link.h"
+#include "client/clock.h"
 #include "tools/cli/command.h"
 #include "tools/cli/connect.h"
 #include "event_text.h"

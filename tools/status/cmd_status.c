@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "client/link.h"
+#include "client/clock.h"
 #include "tools/cli/command.h"
 #include "health.h"
 #include "legacy_availability.h"

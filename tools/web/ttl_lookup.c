@@ -1,7 +1,7 @@
 /*  ttl_lookup.c - see ttl_lookup.h. */
 #include "ttl_lookup.h"
 
-#include "client/data.h"
+#include "client/dispatcher.h"
 #include "core/key_end.h"
 #include "tools/common/print.h"
 #include "tools/export/timestamp.h"
@@ -37,7 +37,8 @@ static void s_run (task_t *task, cw_client_t *client)
     data_request_t prepared;
     data_request_init (&prepared, call);
     GIVE (request, &prepared.call.request, whole, true);
-    call->status = call_run (client, &prepared.call, NULL);
+    prepared.call.check = NULL; /* the reply has no values */
+    call->status = dispatcher_call (client, &prepared.call);
     if (call->status == CW_OK || call->status == CW_NOT_FOUND) {
         object_t object;
         if (object_decode (prepared.reply.got.object, &object))

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "client/client.h"
 #include "client/dispatcher.h"
 #include "core/rng.h"
 #include "messages/memory.h"
@@ -335,8 +336,8 @@ static task_t *s_start (size_t number, cw_op_t op)
     task_t *task = &s.tasks[number];
     bytes_write_number (task->put_id, number, 2);
     task->call = (cw_call_t){.op = op, .key = {task->put_id, 2}, .options.put_id = task->put_id};
-    task->job = (dispatch_t){.deadline_ms = s.now_ms + TIMEOUT_MS,
-                             .try_ms = dispatcher_try_ms (NODES, TIMEOUT_MS),
+    task->job = (dispatch_t){.timeout_ms = TIMEOUT_MS,
+                             .try_ms = dispatch_try_ms (NODES, TIMEOUT_MS),
                              .link = (uint32_t) number};
     dispatcher_start (s.dispatcher, &task->job);
     return task;
@@ -435,6 +436,25 @@ Test (dispatcher, an_add_uses_the_last_ticket_and_replaces_a_void_one)
         }
         s_end ();
     }
+}
+
+Test (dispatcher, a_failed_node_takes_only_its_own_tickets_along)
+{
+    s_begin (0, "a b", s_users[1]);
+    s_run (s.now_ms + 100);
+    s_start (0, CW_ADD);
+    s_start (1, CW_ADD);
+    s_run (UINT64_MAX);
+    s.nodes[0].dead = true;
+    s_run (s.now_ms + 100);
+    for (unsigned i = 0; i < 2; i++) {
+        s.tasks[i] = (task_t){0};
+        s.nodes[1].asked = 0;
+        s_start (i, CW_ADD);
+        s_run (UINT64_MAX);
+        cr_expect_eq (s.nodes[1].asked, 2 - i);
+    }
+    s_end ();
 }
 
 Test (dispatcher, no_job_fails_while_only_one_node_does)

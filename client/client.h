@@ -1,0 +1,34 @@
+/*  client.h - the inner state of a client. Only the files of this folder may read it. */
+#ifndef CARTWHEEL_CLIENT_STATE_H
+#define CARTWHEEL_CLIENT_STATE_H
+
+#include <sys/types.h>
+
+#include "call.h"
+#include "link.h"
+
+struct cw_client {
+    pid_t process;           /* owner of the connections; a forked child opens its own */
+    cw_certificate_t *own;   /* with CURVE; else NULL */
+    link_t *links;           /* to the nodes of cw_new, then to those that only the ring names */
+    size_t count;            /* of all links */
+    size_t given;            /* the first links, those of cw_new */
+    struct tickets *tickets; /* for adds, from earlier replies (ticket_cache.h); NULL: none */
+    uint64_t *doubts;        /* of writes that ended in doubt (resend.h); NULL: none */
+    size_t current;          /* the node of cw_new that replied last */
+    struct homes *homes;     /* state of direct routing; NULL: it is off */
+    bool greets;             /* also the first write on a connection has `until` (greeting.h) */
+    cw_quorum_t quorum;
+    bool discovers; /* see detour.h */
+    bool gateway;   /* it borrows the directory, learns at once, and asks nothing about one node */
+    struct directory *directory;
+    uint64_t learn_ms; /* when to ask for the members again */
+    int timeout_ms;
+    uint64_t id; /* of the last try; starts at a random number */
+    cw_traffic_t traffic;
+    cw_log_t *log; /* may be NULL */
+    void *log_argument;
+    char error[LIMIT_SENTENCE_BYTES + 512];
+};
+
+#endif
