@@ -3,6 +3,7 @@
 include_HEADERS = %D%/cartwheel.h %D%/cartwheel_admin.h
 libclient_a_SOURCES = \
 	%D%/admin.c %D%/admin.h \
+	%D%/answer.c %D%/answer.h \
 	%D%/call.c %D%/call.h \
 	%D%/certificate_file.c \
 	%D%/channel.c %D%/channel.h \

@@ -88,7 +88,9 @@ int call_decode (call_t *call, char message[CALL_MESSAGE_CHARS])
             return 0;
         codec_clear (call->schema, call->reply);
     }
-    snprintf (message, CALL_MESSAGE_CHARS, "the reply is malformed: %s", why);
+    snprintf (message, CALL_MESSAGE_CHARS,
+              "the reply is malformed: %s; check that the node's version matches this program's",
+              why);
     return -1;
 }
 

@@ -6,7 +6,7 @@
 #include "clock.h"
 #include "messages/codec.h"
 
-typedef struct {
+typedef struct call {
     request_t request;                 /* without id and timeout, which each try sets */
     bool write;                        /* an unanswered try may have changed something */
     bool keyed;                        /* concerns request.key, so the key's homes are preferred */

@@ -1,4 +1,4 @@
-/*  counter.h - requests that add to a count (docs/protocol.md, Counts).
+/*  counter.h - requests that add to a count (docs/protocol.md, Counters).
  *
  *  The client gets a ticket, then sends the request with it until the outcome is known. If the
  *  ticket is void or its node is unreachable, the client gets a new one, unless a try is in doubt.

@@ -135,7 +135,10 @@ static queue_t *s_queue (dispatcher_t *self, const dispatch_t *job, dispatch_ste
 static request_t *s_prepare (dispatcher_t *self, dispatch_t *job)
 {
     request_t *request = &self->prepared.call.request;
-    self->options.prepare (self->options.argument, job, &self->prepared);
+    if (self->options.prepare)
+        self->options.prepare (self->options.argument, job, &self->prepared);
+    else
+        self->prepared.call = *(const call_t *) self->options.argument;
     counter_prepare (&job->counter, self->client, &self->prepared);
     job->write = HAS (request, request, put_id) || HAS (request, request, ticket) ||
                  dispatch_restores (request);
@@ -558,12 +561,6 @@ void dispatcher_destroy (dispatcher_t **self_p)
 
 /* ---- a blocking call ---- */
 
-static void s_prepare_call (void *call, dispatch_t *job, data_request_t *prepared)
-{
-    (void) job;
-    prepared->call = *(const call_t *) call;
-}
-
 /*  It waits in recv, which saves the system call of a poll. */
 cw_status_t dispatcher_call (cw_client_t *client, call_t *call)
 {
@@ -572,7 +569,7 @@ cw_status_t dispatcher_call (cw_client_t *client, call_t *call)
     dispatch_t job = {
         .timeout_ms = (uint32_t) (call->timeout_ms > 0 ? call->timeout_ms : client->timeout_ms)};
     dispatch_outcome_t outcome;
-    s_init (&self, client, &(dispatcher_options_t){.prepare = s_prepare_call, .argument = call});
+    s_init (&self, client, &(dispatcher_options_t){.argument = call});
     dispatcher_start (&self, &job);
     while (!dispatcher_next (&self, &outcome)) {
         uint64_t now_ms = clock_now_ms (),

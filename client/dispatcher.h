@@ -29,7 +29,7 @@ typedef struct dispatcher dispatcher_t;
 typedef void dispatcher_prepare_fn (void *argument, dispatch_t *job, data_request_t *prepared);
 
 typedef struct {
-    dispatcher_prepare_fn *prepare;
+    dispatcher_prepare_fn *prepare; /* if it is NULL, `argument` is the call_t of the only job */
     void *argument;
     /* If all nodes refuse a request, it is repeated until its deadline instead of failing. */
     bool persists;

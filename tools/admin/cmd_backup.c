@@ -19,15 +19,6 @@ static char *s_absolute (const char *folder)
     return path;
 }
 
-/*  After a time-out: whether the node still replies at all. */
-static bool s_lives (cw_client_t *client)
-{
-    cw_reply_t reply = {0};
-    bool lives = cw_ping (client, &reply) == CW_OK;
-    cw_reply_clear (&reply);
-    return lives;
-}
-
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     char *folder = s_absolute (options->arguments[0]);
@@ -35,7 +26,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     cw_status_t status = cw_backup (client, folder, &reply);
     if (status == CW_TIMEOUT)
         command_say ("waiting for the node to finish the backup");
-    while (status == CW_TIMEOUT && s_lives (client))
+    while (status == CW_TIMEOUT && answer_ask (NULL, client, "ping", NULL) == CW_OK)
         status = cw_backup (client, folder, &reply);
     backup_reply_t copied;
     command_exit_t result = command_decode (client, status, &reply, &backup_reply_schema, &copied);

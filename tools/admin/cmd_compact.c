@@ -1,71 +1,99 @@
-/*  cmd_compact.c - `cartwheel compact`: a node gives back the space of deleted keys.
+/*  cmd_compact.c - `cartwheel compact` and `scrub`, which make a node go through all of its pages.
  *
  *  The node answers at once and works on. The command asks for the progress until it is done.
  */
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 
 #include "tools/cli/command.h"
 #include "tools/common/print.h"
 #include "tools/common/progress_bar.h"
 
-#define PAUSE_NS 100000000L
+#define PAUSE_MS 100
 #define ALL_PERCENT 100u
 
-static void s_print (const compact_reply_t *compacted, bool json)
+/*  Starts the op, which nodes know since that release. */
+static command_exit_t s_begin (answer_t *answer, cw_client_t *client, const char *op,
+                               const char *release)
 {
-    char *before = print_bytes (compacted->before), *after = print_bytes (compacted->bytes);
-    fprintf (json ? stderr : stdout, "the node's databases take %s; before, they took %s\n", after,
-             before);
-    free (before);
-    free (after);
+    cw_status_t status = answer_ask (answer, client, op, NULL);
+    command_exit_t result = status == CW_OK ? COMMAND_DONE : command_fail (client, status);
+    if (status == CW_BAD_REQUEST)
+        command_say ("%s requires a node of release %s or later; upgrade the node", op, release);
+    return result;
 }
 
-/*  Shows the progress until the node is done. Returns the status of the last reply. */
-static cw_status_t s_watch (cw_client_t *client, cw_reply_t *reply)
+/*  Renews the answer until its member `percent` says that the node is done. */
+static cw_status_t s_watch (answer_t *answer, cw_client_t *client, const char *op,
+                            const uint8_t *percent, const char *unit, size_t total)
 {
+    request_t request = {0};
+    GIVE (request, &request, watch, true);
+    progress_bar_t bar;
+    progress_bar_begin (&bar, unit, total);
     cw_status_t status = CW_OK;
-    progress_bar_t bar = {0};
-    compact_reply_t compacted;
-    while (status == CW_OK &&
-           codec_decode (&compact_reply_schema, bytes_view (reply->data, reply->size), &compacted,
-                         NULL) == 0) {
-        unsigned percent = compacted.percent;
-        if (bar.total == 0) {
-            progress_bar_begin (&bar, "compacted MB", (size_t) (compacted.before >> 20) + 1);
-            command_say ("waiting for the node to finish the compaction");
-        }
-        codec_clear (&compact_reply_schema, &compacted);
-        progress_bar_show (&bar, bar.total * percent / ALL_PERCENT);
-        if (percent == ALL_PERCENT)
+    while (status == CW_OK) {
+        progress_bar_show (&bar, total * *percent / ALL_PERCENT);
+        if (*percent == ALL_PERCENT)
             break;
-        nanosleep (&(struct timespec){.tv_nsec = PAUSE_NS}, NULL);
-        status = cw_compact (client, true, reply);
+        poll (NULL, 0, PAUSE_MS);
+        answer_clear (answer);
+        status = answer_ask (answer, client, op, &request);
     }
     progress_bar_break (&bar);
     return status;
 }
 
-static command_exit_t s_run (const options_t *options, cw_client_t *client)
+static command_exit_t s_compact (const options_t *options, cw_client_t *client)
 {
-    cw_reply_t reply = {0};
-    cw_status_t status = cw_compact (client, false, &reply);
-    bool begun = status == CW_OK;
-    if (begun)
-        status = s_watch (client, &reply);
-    compact_reply_t compacted;
-    command_exit_t result =
-        command_decode (client, status, &reply, &compact_reply_schema, &compacted);
-    if (result == COMMAND_DONE) {
-        s_print (&compacted, options->json);
-        codec_clear (&compact_reply_schema, &compacted);
-    } else if (!begun && status == CW_BAD_REQUEST)
-        command_say ("compact requires a node of release 0.5.0 or later; upgrade the node");
-    else if (status == CW_BAD_REQUEST)
-        command_say ("the node restarted during the compaction; see its log");
-    cw_reply_clear (&reply);
-    return result;
+    answer_t answer;
+    command_exit_t result = s_begin (&answer, client, "compact", "0.5.0");
+    if (result != COMMAND_DONE)
+        return result;
+    command_say ("waiting for the node to finish the compaction");
+    cw_status_t status = s_watch (&answer, client, "compact", &answer.compact.percent,
+                                  "compacted MB", (size_t) (answer.compact.before >> 20) + 1);
+    if (status != CW_OK) {
+        result = command_fail (client, status);
+        if (status == CW_BAD_REQUEST)
+            command_say ("the node restarted during the compaction; see its log");
+        return result;
+    }
+    char *before = print_bytes (answer.compact.before), *after = print_bytes (answer.compact.bytes);
+    fprintf (options->json ? stderr : stdout,
+             "the node's databases take %s; before, they took %s\n", after, before);
+    free (before);
+    free (after);
+    answer_clear (&answer);
+    return COMMAND_DONE;
+}
+
+static command_exit_t s_scrub (const options_t *options, cw_client_t *client)
+{
+    answer_t answer;
+    const scrub_reply_t *scrub = &answer.scrub;
+    command_exit_t result = s_begin (&answer, client, "scrub", "0.6.0");
+    if (result != COMMAND_DONE)
+        return result;
+    command_say ("waiting for the node to finish the scrub");
+    cw_status_t status =
+        s_watch (&answer, client, "scrub", &scrub->percent, "percent read", ALL_PERCENT);
+    if (status != CW_OK) {
+        command_fail (client, status);
+        command_say ("the node may have found damage; see its log");
+        return COMMAND_REFUSED;
+    }
+    char *size = print_bytes (scrub->bytes), *pages = print_count (scrub->mended, "damaged page");
+    FILE *out = options->json ? stderr : stdout;
+    if (scrub->mended == 0)
+        fprintf (out, "the node has read %s, and found no damage\n", size);
+    else
+        fprintf (out, "the node has read %s, and mended %s; check its disk\n", size, pages);
+    free (size);
+    free (pages);
+    answer_clear (&answer);
+    return COMMAND_DONE;
 }
 
 const command_t command_compact = {
@@ -77,5 +105,18 @@ const command_t command_compact = {
             "takes about 100 bytes until the time in the setting delete/grace has passed.",
     .example = "  cartwheel --node tcp://127.0.0.1:7201 compact\n",
     .single = true,
-    .run = s_run,
+    .run = s_compact,
+};
+
+const command_t command_scrub = {
+    .name = "scrub",
+    .summary = "Check a running node's disk for damaged pages",
+    .help = "The node reads all its pages while it serves requests, and continues if you "
+            "interrupt the command. Give exactly one --node.\n\n"
+            "The node rewrites a damaged page from memory if it can. Otherwise it salvages its "
+            "store, and the command exits with 3. A node also scrubs after each start, and then "
+            "weekly (the setting store/scrub).",
+    .example = "  cartwheel --node tcp://127.0.0.1:7201 scrub\n",
+    .single = true,
+    .run = s_scrub,
 };

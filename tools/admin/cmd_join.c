@@ -23,23 +23,18 @@ static void s_print_json (const status_reply_t *condition, const transfer_wait_r
 static command_exit_t s_print (const options_t *options, cw_client_t *client,
                                const transfer_wait_result_t *followed)
 {
-    cw_reply_t reply = {0};
-    cw_status_t status = cw_status (client, &reply);
-    status_reply_t condition;
-    command_exit_t result =
-        command_decode (client, status, &reply, &status_reply_schema, &condition);
+    answer_t answer;
+    command_exit_t result = command_ask (&answer, client, "status", NULL);
     if (result == COMMAND_DONE && options->json)
-        s_print_json (&condition, followed);
+        s_print_json (&answer.status, followed);
     else if (result == COMMAND_DONE) {
-        print_escaped (stdout, condition.node, false);
+        print_escaped (stdout, answer.status.node, false);
         fputs (" is a member of ", stdout);
-        print_escaped (stdout, condition.cluster, false);
+        print_escaped (stdout, answer.status.cluster, false);
         printf (", one of %zu, with %" PRIu64 " slots, after %.1f s\n", followed->members,
                 followed->slots, followed->seconds);
     }
-    if (result == COMMAND_DONE)
-        codec_clear (&status_reply_schema, &condition);
-    cw_reply_clear (&reply);
+    answer_clear (&answer);
     return result;
 }
 

@@ -5,7 +5,6 @@
 #include <string.h>
 #include <time.h>
 
-#include "client/admin.h"
 #include "room_check.h"
 #include "safety_check.h"
 #include "tools/cli/command.h"
@@ -57,37 +56,31 @@ static void s_complain (leaving_t *leaving, const status_reply_t *condition)
 /*  Polls the node once. */
 static command_exit_t s_look (leaving_t *leaving, cw_client_t *client)
 {
-    cw_reply_t reply = {0};
-    cw_status_t status = cw_status (client, &reply);
-    status_reply_t condition;
-    command_exit_t result =
-        command_decode (client, status, &reply, &status_reply_schema, &condition);
+    answer_t answer;
+    command_exit_t result = command_ask (&answer, client, "status", NULL);
     if (result == COMMAND_DONE) {
-        const member_status_t *own = s_own (&condition);
+        const member_status_t *own = s_own (&answer.status);
         bool listed = own != NULL; /* it stays listed for a while after leaving */
         leaving->left = !listed || bytes_equal (own->state, bytes_text ("left"));
         leaving->stays = listed && bytes_equal (own->state, bytes_text ("up"));
-        leaving->members = condition.members.count - listed;
+        leaving->members = answer.status.members.count - listed;
         if (!leaving->left && !leaving->stays &&
             transfer_progress_show (&leaving->progress,
                                     (reading_t){.slots = own->slots,
-                                                .moving = condition.transfers.count,
-                                                .keys = condition.keys,
-                                                .version = condition.version}))
-            s_complain (leaving, &condition);
-        codec_clear (&status_reply_schema, &condition);
+                                                .moving = answer.status.transfers.count,
+                                                .keys = answer.status.keys,
+                                                .version = answer.status.version}))
+            s_complain (leaving, &answer.status);
     }
-    cw_reply_clear (&reply);
+    answer_clear (&answer);
     return result;
 }
 
 static command_exit_t s_cancel (const options_t *options, cw_client_t *client)
 {
     request_t request = {0};
-    cw_reply_t reply = {0};
     GIVE (request, &request, cancel, true);
-    cw_status_t status = admin_ask (client, "leave", &request, &reply);
-    cw_reply_clear (&reply);
+    cw_status_t status = answer_ask (NULL, client, "leave", &request);
     if (status == CW_BAD_REQUEST && strstr (cw_error (client), "cancel")) {
         command_say ("this node cannot call a leave off: upgrade it to release 0.6.0");
         return COMMAND_REFUSED;
@@ -111,11 +104,9 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         return result;
     if (!room_check_passes (options, client, NULL))
         return COMMAND_REFUSED;
-    cw_reply_t reply = {0};
-    cw_status_t status = cw_leave (client, &reply);
-    cw_reply_clear (&reply);
-    if (status != CW_OK)
-        return command_fail (client, status);
+    result = command_ask (NULL, client, "leave", NULL);
+    if (result != COMMAND_DONE)
+        return result;
     leaving_t leaving = {0};
     transfer_progress_begin (&leaving.progress, "leaving");
     while ((result = s_look (&leaving, client)) == COMMAND_DONE && !leaving.left && !leaving.stays)

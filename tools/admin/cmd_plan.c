@@ -189,16 +189,11 @@ static cw_status_t s_replicas (const options_t *options, cw_client_t *client, cw
 /*  Prints the plan beside the members' current slots. */
 static command_exit_t s_show_beside (const plan_reply_t *planned, cw_client_t *client)
 {
-    cw_reply_t reply = {0};
-    cw_status_t status = cw_status (client, &reply);
-    status_reply_t condition;
-    command_exit_t result =
-        command_decode (client, status, &reply, &status_reply_schema, &condition);
-    if (result == COMMAND_DONE) {
-        result = s_print (planned, &condition);
-        codec_clear (&status_reply_schema, &condition);
-    }
-    cw_reply_clear (&reply);
+    answer_t answer;
+    command_exit_t result = command_ask (&answer, client, "status", NULL);
+    if (result == COMMAND_DONE)
+        result = s_print (planned, &answer.status);
+    answer_clear (&answer);
     return result;
 }
 

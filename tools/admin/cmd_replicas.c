@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "client/admin.h"
+#include "client/answer.h"
 #include "tools/common/print.h"
 #include "tools/status/health.h"
 #include "tools/status/legacy_availability.h"
@@ -49,17 +49,13 @@ static void s_print (const options_t *options, const status_reply_t *status)
 
 static command_exit_t s_show (const options_t *options, cw_client_t *client)
 {
-    cw_reply_t reply = {0};
-    status_reply_t condition;
-    cw_status_t status = cw_status (client, &reply);
-    command_exit_t result =
-        command_decode (client, status, &reply, &status_reply_schema, &condition);
+    answer_t answer;
+    command_exit_t result = command_ask (&answer, client, "status", NULL);
     if (result == COMMAND_DONE) {
-        legacy_availability_fetch (&condition, client);
-        s_print (options, &condition);
-        codec_clear (&status_reply_schema, &condition);
+        legacy_availability_fetch (&answer.status, client);
+        s_print (options, &answer.status);
     }
-    cw_reply_clear (&reply);
+    answer_clear (&answer);
     return result;
 }
 
@@ -76,9 +72,7 @@ static command_exit_t s_change (const options_t *options, cw_client_t *client,
         return command_fail (client, status);
     if (!room_check_passes (options, client, request))
         return COMMAND_REFUSED;
-    cw_reply_t reply = {0};
-    status = admin_ask (client, "replicas", request, &reply);
-    cw_reply_clear (&reply);
+    status = answer_ask (NULL, client, "replicas", request);
     return status == CW_OK ? transfer_wait_replicas (options, client, request)
                            : command_fail (client, status);
 }

@@ -19,16 +19,12 @@ static bool s_is_named (const options_t *options, bytes_t region)
 }
 
 /*  Reads the status, and checks the regions' names. The caller clears both results. */
-static cw_status_t s_look (const options_t *options, cw_client_t *client, cw_reply_t *reply,
-                           status_reply_t *view)
+static cw_status_t s_look (const options_t *options, cw_client_t *client, answer_t *view)
 {
     const char *name;
-    cw_status_t status = cw_status (client, reply);
-    if (status != CW_OK ||
-        codec_decode (&status_reply_schema, bytes_view (reply->data, reply->size), view, NULL) != 0)
-        *view = (status_reply_t){0};
+    cw_status_t status = answer_ask (view, client, "status", NULL);
     for (size_t i = 0; status == CW_OK && (name = options_nth (options, "--region", i)); i++)
-        if (!regions_find (view, bytes_text (name)))
+        if (!regions_find (&view->status, bytes_text (name)))
             status = call_fail (
                 client, CW_BAD_REQUEST,
                 "no member has node/region = %s; `cartwheel status` lists the members", name);
@@ -37,16 +33,16 @@ static cw_status_t s_look (const options_t *options, cw_client_t *client, cw_rep
 
 cw_status_t plan_region_lose (const options_t *options, cw_client_t *client, cw_reply_t *reply)
 {
-    status_reply_t view;
-    cw_status_t status = s_look (options, client, reply, &view);
-    char **names = memory_new (view.members.count + options->count, sizeof *names);
+    answer_t view;
+    cw_status_t status = s_look (options, client, &view);
+    char **names = memory_new (view.status.members.count + options->count, sizeof *names);
     cw_plan_t plan = {.lose = (const char *const *) names};
     for (size_t i = 1; i < options->count; i++)
         names[plan.lose_count++] = memory_string (options->arguments[i]);
-    for (size_t i = 0; i < view.members.count; i++)
-        if (s_is_named (options, view.members.items[i].region))
-            names[plan.lose_count++] = print_text (view.members.items[i].name, false);
-    codec_clear (&status_reply_schema, &view);
+    for (size_t i = 0; i < view.status.members.count; i++)
+        if (s_is_named (options, view.status.members.items[i].region))
+            names[plan.lose_count++] = print_text (view.status.members.items[i].name, false);
+    answer_clear (&view);
     if (status == CW_OK)
         status = cw_plan (client, &plan, reply);
     for (size_t i = 0; i < plan.lose_count; i++)
@@ -89,7 +85,7 @@ static json_t *s_serves (const status_reply_t *view, const region_status_t *regi
 
 static void s_print_cut (const options_t *options, const status_reply_t *view)
 {
-    json_t *replies = roll_call (options, view), *regions = json_array ();
+    json_t *replies = roll_call (options, view, "status"), *regions = json_array ();
     size_t copies = 0;
     for (size_t i = 0; i < view->regions.count; i++) {
         const region_status_t *region = &view->regions.items[i];
@@ -119,12 +115,10 @@ static void s_print_cut (const options_t *options, const status_reply_t *view)
 
 command_exit_t plan_region_cut (const options_t *options, cw_client_t *client)
 {
-    cw_reply_t reply = {0};
-    status_reply_t view;
-    cw_status_t status = s_look (options, client, &reply, &view);
+    answer_t view;
+    cw_status_t status = s_look (options, client, &view);
     if (status == CW_OK)
-        s_print_cut (options, &view);
-    codec_clear (&status_reply_schema, &view);
-    cw_reply_clear (&reply);
+        s_print_cut (options, &view.status);
+    answer_clear (&view);
     return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
 }

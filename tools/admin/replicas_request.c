@@ -4,6 +4,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "client/answer.h"
 #include "client/call.h"
 #include "core/region.h"
 #include "messages/memory.h"
@@ -71,27 +72,25 @@ static const region_status_t *s_away (const request_t *self, const status_reply_
 
 static cw_status_t s_admit (cw_client_t *client, const request_t *self, bool acts, bool *cut)
 {
-    status_reply_t condition;
-    cw_reply_t reply = {0};
-    cw_status_t status = cw_status (client, &reply);
-    if (status == CW_OK && codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size),
-                                         &condition, NULL) == 0) {
-        const region_status_t *away = acts ? s_away (self, &condition) : NULL;
+    answer_t answer;
+    cw_status_t status = answer_ask (&answer, client, "status", NULL);
+    if (status == CW_OK) {
+        const region_status_t *away = acts ? s_away (self, &answer.status) : NULL;
         *cut = away != NULL;
-        if (condition.members.count > 0 && !HAS (status_reply, &condition, replicas))
-            status = call_fail (client, CW_BAD_REQUEST,
-                                "a change of n needs release 0.5.0 on all members, and %.*s runs "
-                                "an older one: upgrade that node; nothing was changed",
-                                (int) condition.node.size, (const char *) condition.node.data);
+        if (answer.status.members.count > 0 && !HAS (status_reply, &answer.status, replicas))
+            status =
+                call_fail (client, CW_BAD_REQUEST,
+                           "a change of n needs release 0.5.0 on all members, and %.*s runs "
+                           "an older one: upgrade that node; nothing was changed",
+                           (int) answer.status.node.size, (const char *) answer.status.node.data);
         else if (away != NULL)
             status =
                 call_fail (client, CW_BAD_REQUEST,
                            "region %.*s is down or cut off, and an order given there could undo "
                            "this one: bring it back, or remove its members; nothing was changed",
                            (int) away->name.size, (const char *) away->name.data);
-        codec_clear (&status_reply_schema, &condition);
     }
-    cw_reply_clear (&reply);
+    answer_clear (&answer);
     return status;
 }
 

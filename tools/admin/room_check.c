@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "client/admin.h"
+#include "client/answer.h"
 #include "tools/common/print.h"
 #include "tools/status/roll_call.h"
 
@@ -91,41 +91,38 @@ static char *s_judge (const member_status_list_t *members, const json_t *load,
 /*  The reply to `plan`, or NULL. */
 static json_t *s_plan (cw_client_t *client, const status_reply_t *view, const request_t *change)
 {
-    cw_reply_t reply = {0};
+    answer_t answer;
     request_t leave = {0};
     label_t own = {.name = view->node};
     const label_list_t names = {.items = &own, .count = 1};
     GIVE (request, &leave, leave, names);
-    bool made = admin_ask (client, "plan", change ? change : &leave, &reply) == CW_OK;
-    json_t *plan = made ? print_json (bytes_view (reply.data, reply.size)) : NULL;
-    cw_reply_clear (&reply);
+    bool made = answer_ask (&answer, client, "plan", change ? change : &leave) == CW_OK;
+    json_t *plan = made ? print_json (answer.frame) : NULL;
+    answer_clear (&answer);
     return plan;
 }
 
 char *room_check_assess (const options_t *options, cw_client_t *client, const request_t *change,
                          size_t *unknown)
 {
-    cw_reply_t reply = {0};
-    status_reply_t view;
+    answer_t answer;
     char *shortage = NULL;
     *unknown = 0;
-    if (cw_status (client, &reply) == CW_OK &&
-        codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size), &view, NULL) ==
-            0) {
-        json_t *plan = s_plan (client, &view, change);
+    if (answer_ask (&answer, client, "status", NULL) == CW_OK) {
+        json_t *plan = s_plan (client, &answer.status, change);
         if (s_number (plan, "moves") > 0) {
-            json_t *replies = roll_call (options, &view);
+            json_t *replies = roll_call (options, &answer.status, "status");
             /* The operator may reach this node only under another address than it advertises. */
-            char *name = print_text (view.node, true);
-            json_object_set_new (replies, name, print_json (bytes_view (reply.data, reply.size)));
+            char *name = print_text (answer.status.node, true);
+            json_object_set_new (replies, name, print_json (answer.frame));
             free (name);
-            shortage = s_judge (&view.members, json_object_get (plan, "load"), replies, unknown);
+            shortage =
+                s_judge (&answer.status.members, json_object_get (plan, "load"), replies, unknown);
             json_decref (replies);
         }
         json_decref (plan);
-        codec_clear (&status_reply_schema, &view);
     }
-    cw_reply_clear (&reply);
+    answer_clear (&answer);
     return shortage;
 }
 

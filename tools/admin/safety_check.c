@@ -8,34 +8,30 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "client/call.h"
+#include "client/answer.h"
 #include "room_check.h"
-#include "tools/cli/connect.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
 #include "tools/status/regions.h"
 #include "tools/status/roll_call.h"
 
 #define LOOK_MS 200
-#define MEMBER_MS 1000 /* time-out for one member's reply */
 
 typedef struct {
     const options_t *options;
-    bool leaves;         /* true: it hands over and leaves; false: it is dead and is removed */
-    char *name;          /* of the departing member */
-    bool own;            /* it is the node that the client is connected to */
-    bool dead;           /* that node cannot reach it */
-    bool answers;        /* that node can reach it */
-    bool silent;         /* a member does not reply, and the node has not noticed yet */
-    bool told;           /* it is already leaving */
-    char *down;          /* members that do not answer, "node2, node3" */
-    char *region;        /* the departing member's, if there are several; else NULL */
-    bool cut;            /* the node cannot reach it, but it answers this program */
-    size_t staying;      /* other members of its region that reply */
-    uint64_t w;          /* the write quorum there */
-    cw_reply_t forecast; /* the worst reply to `plan`; may be empty */
-    uint64_t lost;       /* partitions that the forecast loses */
-    uint64_t below_r;
+    bool leaves;       /* true: it hands over and leaves; false: it is dead and is removed */
+    char *name;        /* of the departing member */
+    bool own;          /* it is the node that the client is connected to */
+    bool dead;         /* that node cannot reach it */
+    bool answers;      /* that node can reach it */
+    bool silent;       /* a member does not reply, and the node has not noticed yet */
+    bool told;         /* it is already leaving */
+    char *down;        /* members that do not answer, "node2, node3" */
+    char *region;      /* the departing member's, if there are several; else NULL */
+    bool cut;          /* the node cannot reach it, but it answers this program */
+    size_t staying;    /* other members of its region that reply */
+    uint64_t w;        /* the write quorum there */
+    answer_t forecast; /* the worst reply to `plan`; may be empty */
 } safety_check_t;
 
 static void s_clear (safety_check_t *self)
@@ -43,7 +39,7 @@ static void s_clear (safety_check_t *self)
     free (self->name);
     free (self->region);
     free (self->down);
-    cw_reply_clear (&self->forecast);
+    answer_clear (&self->forecast);
     *self = (safety_check_t){.options = self->options, .leaves = self->leaves};
 }
 
@@ -68,7 +64,7 @@ static void s_note_region (safety_check_t *self, const status_reply_t *condition
         self->w = 0; /* no write depends on it */
     if (!regions_is_away (region))
         return;
-    json_t *replies = roll_call (self->options, condition);
+    json_t *replies = roll_call (self->options, condition, "status");
     self->cut = json_object_get (replies, self->name) != NULL;
     json_decref (replies);
 }
@@ -95,57 +91,49 @@ static void s_note (safety_check_t *self, const member_status_t *fellow,
     free (name);
 }
 
-/*  Asks one node for its forecast, and keeps it if it is the worst so far. */
-static cw_status_t s_ask (safety_check_t *self, cw_client_t *client)
+/*  Keeps a node's forecast if it is the worst so far. */
+static void s_keep_worst (safety_check_t *self, answer_t *answer)
 {
-    const char *names[] = {self->name};
-    cw_plan_t plan = {.lose = names, .lose_count = 1};
-    if (self->leaves)
-        plan = (cw_plan_t){.leave = names, .leave_count = 1};
-    cw_reply_t reply = {0};
-    plan_reply_t planned;
-    cw_status_t status = cw_plan (client, &plan, &reply);
-    if (status == CW_OK && codec_decode (&plan_reply_schema, bytes_view (reply.data, reply.size),
-                                         &planned, NULL) == 0) {
-        if (!self->forecast.size || planned.lost > self->lost ||
-            (planned.lost == self->lost && planned.below_r > self->below_r)) {
-            cw_reply_clear (&self->forecast);
-            self->forecast = reply;
-            reply = (cw_reply_t){0};
-            self->lost = planned.lost;
-            self->below_r = planned.below_r;
-        }
-        codec_clear (&plan_reply_schema, &planned);
-    }
-    cw_reply_clear (&reply);
-    return status;
+    const plan_reply_t *worst = &self->forecast.plan;
+    if (answer->plan.lost > worst->lost ||
+        (answer->plan.lost == worst->lost && answer->plan.below_r > worst->below_r))
+        answer_move (&self->forecast, answer);
 }
 
-static void s_ask_others (safety_check_t *self, const status_reply_t *condition)
+/*  Asks the connected node for its forecast, and then the other members. */
+static cw_status_t s_ask (safety_check_t *self, cw_client_t *client, const status_reply_t *view)
 {
-    for (size_t i = 0; i < condition->members.count; i++) {
-        const member_status_t *fellow = &condition->members.items[i];
-        if (!fellow->reachable || bytes_equal (fellow->name, condition->node))
-            continue;
-        char *endpoint = print_text (fellow->client, false);
-        cw_client_t *client = connect_member (self->options, endpoint, fellow->key, MEMBER_MS);
-        cw_status_t status = client ? s_ask (self, client) : CW_OK;
-        self->silent |= status == CW_NO_NODE || status == CW_TIMEOUT;
-        cw_destroy (&client);
-        free (endpoint);
+    request_t request = {0};
+    const label_list_t names = {&(label_t){.name = bytes_text (self->name)}, 1};
+    if (self->leaves)
+        GIVE (request, &request, leave, names);
+    else
+        GIVE (request, &request, lose, names);
+    cw_status_t status = answer_ask (&self->forecast, client, "plan", &request);
+    if (status != CW_OK)
+        return status;
+    roll_call_t all = {.options = self->options};
+    roll_call_update (&all, view, true);
+    for (size_t i = 0; i < all.count; i++) {
+        all.members[i]->skipped |= bytes_equal (view->members.items[i].name, view->node);
+        all.members[i]->request = request;
     }
+    roll_call_run (&all, "plan", ROLL_CALL_BRIEF_MS);
+    for (size_t i = 0; i < all.count; i++) {
+        contact_t *contact = &all.members[i]->contact;
+        self->silent |= contact->status == CW_NO_NODE || contact->status == CW_TIMEOUT;
+        s_keep_worst (self, &contact->answer);
+    }
+    roll_call_clear (&all);
+    return CW_OK;
 }
 
 static void s_read_w (safety_check_t *self, cw_client_t *client)
 {
-    cw_reply_t reply = {0};
-    ring_reply_t rings;
-    if (cw_ring (client, &reply) == CW_OK &&
-        codec_decode (&ring_reply_schema, bytes_view (reply.data, reply.size), &rings, NULL) == 0) {
-        self->w = rings.w;
-        codec_clear (&ring_reply_schema, &rings);
-    }
-    cw_reply_clear (&reply);
+    answer_t answer;
+    if (answer_ask (&answer, client, "ring", NULL) == CW_OK)
+        self->w = answer.ring.w;
+    answer_clear (&answer);
 }
 
 /*  Gathers the members' state and the forecast once. If the node rejects the plan, there is no
@@ -153,37 +141,25 @@ static void s_read_w (safety_check_t *self, cw_client_t *client)
  *  no data. */
 static cw_status_t s_look (safety_check_t *self, cw_client_t *client, const char *name)
 {
-    cw_reply_t reply = {0};
-    status_reply_t condition;
+    answer_t answer;
+    const status_reply_t *view = &answer.status;
     s_clear (self);
-    cw_status_t status = cw_status (client, &reply);
-    const char *why = NULL;
-    if (status == CW_OK &&
-        codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size), &condition, &why))
-        status = call_fail (
-            client, CW_INTERNAL,
-            "the node's reply is malformed (%s); check that its version matches this program's",
-            why);
-    else if (status == CW_OK) {
-        self->name = name ? memory_string (name) : print_text (condition.node, false);
-        self->own = bytes_equal (bytes_text (self->name), condition.node);
-        self->down = memory_string ("");
-        const region_status_t *region = s_region (self, &condition);
-        for (size_t i = 0; i < condition.members.count; i++)
-            s_note (self, &condition.members.items[i], region);
-        status = s_ask (self, client);
-        if (status == CW_OK) {
-            s_ask_others (self, &condition);
-            if (region)
-                s_note_region (self, &condition, region);
-            else
-                s_read_w (self, client);
-        } else if (status == CW_BAD_REQUEST || self->leaves)
-            status = CW_OK;
-        codec_clear (&status_reply_schema, &condition);
-    }
-    cw_reply_clear (&reply);
-    return status;
+    cw_status_t status = answer_ask (&answer, client, "status", NULL);
+    if (status != CW_OK)
+        return status;
+    self->name = name ? memory_string (name) : print_text (view->node, false);
+    self->own = bytes_equal (bytes_text (self->name), view->node);
+    self->down = memory_string ("");
+    const region_status_t *region = s_region (self, view);
+    for (size_t i = 0; i < view->members.count; i++)
+        s_note (self, &view->members.items[i], region);
+    status = s_ask (self, client, view);
+    if (status == CW_OK && region)
+        s_note_region (self, view, region);
+    else if (status == CW_OK)
+        s_read_w (self, client);
+    answer_clear (&answer);
+    return status == CW_BAD_REQUEST || self->leaves ? CW_OK : status;
 }
 
 /*  Repeats s_look until the node knows which members are dead, or the time-out passes. */
@@ -200,11 +176,11 @@ static cw_status_t s_foresee (safety_check_t *self, cw_client_t *client, const c
 
 static harm_t s_judge (const safety_check_t *self)
 {
-    if (!self->forecast.size || self->told)
+    if (!self->forecast.frame.size || self->told)
         return HARM_NONE;
-    if (self->lost)
+    if (self->forecast.plan.lost)
         return HARM_LOSES;
-    return self->below_r || self->staying < self->w ? HARM_ENDS : HARM_NONE;
+    return self->forecast.plan.below_r || self->staying < self->w ? HARM_ENDS : HARM_NONE;
 }
 
 /*  Whether the node would refuse the removal because the member responds. The order must still not
@@ -218,37 +194,35 @@ static bool s_is_refused (const safety_check_t *self)
 
 static void s_foretell (const safety_check_t *self)
 {
-    plan_reply_t planned;
-    if (s_is_refused (self) || !self->forecast.size ||
-        codec_decode (&plan_reply_schema, bytes_view (self->forecast.data, self->forecast.size),
-                      &planned, NULL) != 0)
+    const plan_reply_t *planned = &self->forecast.plan;
+    if (s_is_refused (self) || !self->forecast.frame.size)
         return;
-    char *bytes = print_bytes (planned.bytes);
+    char *bytes = print_bytes (planned->bytes);
     command_say ("forecast: slots to move %" PRIu64 ", about %s; partitions at risk: %" PRIu64
                  " below r, %" PRIu64 " below w, %" PRIu64 " lost",
-                 planned.moves, bytes, planned.below_r, planned.below_w, planned.lost);
-    if (planned.below_r || planned.below_w)
+                 planned->moves, bytes, planned->below_r, planned->below_w, planned->lost);
+    if (planned->below_r || planned->below_w)
         command_say ("`below r` means too few replicas for a read, and `below w` for a write");
-    for (size_t i = 0; i < planned.warnings.count; i++) {
-        char *text = print_text (planned.warnings.items[i].text, false);
+    for (size_t i = 0; i < planned->warnings.count; i++) {
+        char *text = print_text (planned->warnings.items[i].text, false);
         command_say ("warning: %s", text);
         free (text);
     }
     free (bytes);
-    codec_clear (&plan_reply_schema, &planned);
 }
 
 static char *s_danger (const safety_check_t *self, harm_t harm)
 {
-    char *partitions = print_count (harm == HARM_LOSES ? self->lost : self->below_r, "partition");
+    char *partitions = print_count (
+        harm == HARM_LOSES ? self->forecast.plan.lost : self->forecast.plan.below_r, "partition");
     char *text;
     if (harm == HARM_LOSES)
         text = print_format ("without %s the data of %s is lost: no other member has all of it",
                              self->name, partitions);
     else if (self->region && self->staying < self->w)
         text = print_format ("without %s %sall writes are refused in region %s", self->name,
-                             self->below_r ? "reads and " : "", self->region);
-    else if (!self->below_r)
+                             self->forecast.plan.below_r ? "reads and " : "", self->region);
+    else if (!self->forecast.plan.below_r)
         text = print_format ("without %s all writes are refused", self->name);
     else
         text = print_format ("without %s reads of %s%s are refused", self->name, partitions,
@@ -261,7 +235,7 @@ static char *s_advice (const safety_check_t *self)
 {
     if (self->down && *self->down)
         return print_format ("to avoid this, first start the nodes that are down: %s", self->down);
-    if (self->staying == 0 || self->lost > 0)
+    if (self->staying == 0 || self->forecast.plan.lost > 0)
         return print_format ("to avoid this, add another node first");
     return print_format ("to avoid this, add another node first, or lower n with `cartwheel "
                          "replicas %s%s%zu`, which also works afterwards",
@@ -346,8 +320,8 @@ cw_status_t safety_check_assess (const options_t *options, cw_client_t *client, 
         risk->refusal = room_check_assess (options, client, NULL, &(size_t){0});
     if (status == CW_OK && risk->refusal == NULL) {
         risk->harm = s_judge (&self);
-        risk->forecast = self.forecast;
-        self.forecast = (cw_reply_t){0};
+        risk->forecast = (cw_reply_t){self.forecast.frame.data, self.forecast.frame.size};
+        self.forecast.frame = (bytes_t){0};
     }
     if (risk->harm != HARM_NONE) {
         risk->danger = s_danger (&self, risk->harm);

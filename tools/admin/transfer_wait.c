@@ -8,26 +8,17 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "tools/cli/connect.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
 #include "replicas_request.h"
 #include "tools/status/regions.h"
+#include "tools/status/roll_call.h"
 
 #define LOOK_MS 200
-#define MEMBER_MS 1000 /* time-out for one member's reply */
-#define AWAY_S 120     /* a change of n is watched so long without the connected node */
-#define SPREAD_S 3     /* a number that no member has reported for so long has lost */
+#define AWAY_S 120 /* a change of n is watched so long without the connected node */
+#define SPREAD_S 3 /* a number that no member has reported for so long has lost */
 /* A member that is silent for so long is not asked again. A dead one is found down before. */
-#define SILENT_S 8
-
-/*  A member to poll. */
-typedef struct {
-    char *key; /* its name and endpoint: members behind forwarded ports may share the latter */
-    cw_client_t *client; /* NULL: the endpoint is invalid */
-    double heard_s;      /* when it last answered, was down, or was new */
-    bool silent;         /* the last request got no answer */
-} contact_t;
+#define SILENT_MS 8000
 
 /*  The result of polling all members once. */
 typedef struct {
@@ -43,42 +34,16 @@ typedef struct {
 } outlook_t;
 
 typedef struct {
-    const options_t *options;
+    roll_call_t all;
     transfer_progress_t progress;
     bool own;                /* only slots that move to the connected node count */
     const request_t *wanted; /* of a change of n; else NULL */
-    contact_t *contacts;
-    size_t contacts_count;
 } transfer_wait_t;
-
-static contact_t *s_contact (transfer_wait_t *self, const member_status_t *fellow)
-{
-    char *text = print_text (fellow->client, false);
-    char *key =
-        print_format ("%.*s %s", (int) fellow->name.size, (const char *) fellow->name.data, text);
-    for (size_t i = 0; i < self->contacts_count; i++)
-        if (!strcmp (self->contacts[i].key, key)) {
-            free (text);
-            free (key);
-            return &self->contacts[i];
-        }
-    self->contacts = memory_grow (self->contacts, self->contacts_count, sizeof *self->contacts);
-    contact_t *contact = &self->contacts[self->contacts_count++];
-    *contact = (contact_t){.key = key,
-                           .heard_s = transfer_progress_seconds (&self->progress),
-                           .client = connect_member (self->options, text, fellow->key, MEMBER_MS)};
-    free (text);
-    return contact;
-}
 
 static void s_close (transfer_wait_t *self)
 {
     transfer_progress_end (&self->progress);
-    for (size_t i = 0; i < self->contacts_count; i++) {
-        cw_destroy (&self->contacts[i].client);
-        free (self->contacts[i].key);
-    }
-    free (self->contacts);
+    roll_call_clear (&self->all);
 }
 
 static void s_obstruct (outlook_t *outlook, bytes_t node, const char *why)
@@ -114,59 +79,46 @@ static void s_add (transfer_wait_t *self, outlook_t *outlook, const status_reply
                     condition->version == outlook->reading.version;
 }
 
-/*  Adds a member's own transfers. Returns false if it is silent, or another node has answered. */
-static bool s_hear (transfer_wait_t *self, cw_client_t *client, const status_reply_t *view,
-                    bytes_t name, outlook_t *outlook)
+/*  Adds the own transfers of the other members, unless they are down or stay silent. */
+static void s_ask_others (transfer_wait_t *self, const status_reply_t *view, outlook_t *outlook)
 {
-    status_reply_t condition;
-    cw_reply_t reply = {0};
-    bool told = client != NULL && cw_status (client, &reply) == CW_OK &&
-                codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size), &condition,
-                              NULL) == 0;
-    if (told) {
-        told = bytes_equal (condition.node, name) &&
-               (condition.cluster_id.size == 0 || view->cluster_id.size == 0 ||
-                bytes_equal (condition.cluster_id, view->cluster_id));
-        if (told)
-            s_add (self, outlook, &condition);
-        codec_clear (&status_reply_schema, &condition);
+    uint64_t now_ms = clock_now_ms ();
+    roll_call_update (&self->all, view, true);
+    for (size_t i = 0; i < self->all.count; i++) {
+        callee_t *member = self->all.members[i];
+        member->skipped |= bytes_equal (view->members.items[i].name, view->node);
+        if (member->skipped)
+            member->silent_ms = 0;
+        else if (member->silent_ms > 0 && now_ms > member->silent_ms + SILENT_MS) {
+            member->skipped = outlook->unasked = true;
+            outlook->reading.moving += view->members.items[i].rebuilding;
+            outlook->over &= view->members.items[i].rebuilding == 0;
+        }
     }
-    cw_reply_clear (&reply);
-    return told;
-}
-
-/*  Polls another member of `view`, unless it is down or stays silent. */
-static void s_ask (transfer_wait_t *self, const status_reply_t *view, const member_status_t *fellow,
-                   outlook_t *outlook)
-{
-    contact_t *contact = s_contact (self, fellow);
-    double now_s = transfer_progress_seconds (&self->progress);
-    if (fellow->reachable && contact->silent && now_s - contact->heard_s > SILENT_S) {
-        outlook->unasked = true;
-        outlook->reading.moving += fellow->rebuilding;
-        outlook->over &= fellow->rebuilding == 0;
-        return;
+    roll_call_run (&self->all, "status", ROLL_CALL_BRIEF_MS);
+    for (size_t i = 0; i < self->all.count; i++) {
+        callee_t *member = self->all.members[i];
+        const status_reply_t *own = &member->contact.answer.status;
+        /* Another node may have the member's address. */
+        if (member->answered && bytes_equal (own->node, bytes_text (member->name)) &&
+            (own->cluster_id.size == 0 || view->cluster_id.size == 0 ||
+             bytes_equal (own->cluster_id, view->cluster_id))) {
+            member->silent_ms = 0;
+            s_add (self, outlook, own);
+        } else if (!member->skipped) {
+            member->silent_ms = member->silent_ms ? member->silent_ms : now_ms;
+            outlook->over = false;
+        }
     }
-    contact->silent =
-        fellow->reachable && !s_hear (self, contact->client, view, fellow->name, outlook);
-    contact->heard_s = contact->silent ? contact->heard_s : now_s;
-    outlook->over &= !contact->silent;
 }
 
 /*  Adds the slots that have yet to move, by the ring of the connected node. */
 static void s_add_moves (cw_client_t *client, outlook_t *outlook)
 {
-    plan_reply_t planned;
-    cw_reply_t reply = {0};
-    if (cw_plan (client, &(cw_plan_t){0}, &reply) == CW_OK &&
-        codec_decode (&plan_reply_schema, bytes_view (reply.data, reply.size), &planned, NULL) ==
-            0) {
-        outlook->over &= planned.moves == 0;
-        outlook->reading.slots += planned.moves;
-        codec_clear (&plan_reply_schema, &planned);
-    } else
-        outlook->over = false;
-    cw_reply_clear (&reply);
+    answer_t answer;
+    outlook->over &= answer_ask (&answer, client, "plan", NULL) == CW_OK && answer.plan.moves == 0;
+    outlook->reading.slots += answer.plan.moves;
+    answer_clear (&answer);
 }
 
 static void s_miss (outlook_t *outlook, bytes_t name)
@@ -200,43 +152,37 @@ static uint64_t s_lacking (const status_reply_t *condition, uint64_t slots)
 
 static command_exit_t s_look (transfer_wait_t *self, cw_client_t *client, outlook_t *outlook)
 {
-    status_reply_t condition;
-    cw_reply_t reply = {0};
-    cw_status_t status = cw_status (client, &reply);
-    if (self->wanted != NULL && status != CW_OK)
-        return COMMAND_LATE;
-    command_exit_t result =
-        command_decode (client, status, &reply, &status_reply_schema, &condition);
-    if (result == COMMAND_DONE) {
-        outlook->reading.version = condition.version;
-        outlook->members = condition.members.count;
-        outlook->replicas = condition.replicas;
-        outlook->over = true;
-        s_add (self, outlook, &condition);
-        for (size_t i = 0; i < condition.members.count; i++) {
-            const member_status_t *fellow = &condition.members.items[i];
-            if (bytes_equal (fellow->name, condition.node))
-                outlook->slots = fellow->slots;
-            if (fellow->disk_full)
-                s_obstruct (outlook, fellow->name, "whose disk is full: free some space");
-            if (fellow->disk_low)
-                s_obstruct (outlook, fellow->name, "which has no room for copies: free some space");
-            if (!fellow->reachable)
-                s_miss (outlook, fellow->name);
-            if (!bytes_equal (fellow->name, condition.node))
-                s_ask (self, &condition, fellow, outlook);
-        }
-        /* Moves of a member that is down do not begin, and no command waits for them. */
-        if (outlook->over && outlook->unasked && outlook->missing[0] == 0)
-            s_add_moves (client, outlook);
-        if (self->own) {
-            outlook->reading.slots = s_lacking (&condition, outlook->slots);
-            outlook->reading.keys = condition.keys;
-        }
-        codec_clear (&status_reply_schema, &condition);
+    answer_t answer;
+    const status_reply_t *view = &answer.status;
+    cw_status_t status = answer_ask (&answer, client, "status", NULL);
+    if (status != CW_OK)
+        return self->wanted ? COMMAND_LATE : command_fail (client, status);
+    outlook->reading.version = view->version;
+    outlook->members = view->members.count;
+    outlook->replicas = view->replicas;
+    outlook->over = true;
+    s_add (self, outlook, view);
+    for (size_t i = 0; i < view->members.count; i++) {
+        const member_status_t *fellow = &view->members.items[i];
+        if (bytes_equal (fellow->name, view->node))
+            outlook->slots = fellow->slots;
+        if (fellow->disk_full)
+            s_obstruct (outlook, fellow->name, "whose disk is full: free some space");
+        if (fellow->disk_low)
+            s_obstruct (outlook, fellow->name, "which has no room for copies: free some space");
+        if (!fellow->reachable)
+            s_miss (outlook, fellow->name);
     }
-    cw_reply_clear (&reply);
-    return result;
+    s_ask_others (self, view, outlook);
+    /* Moves of a member that is down do not begin, and no command waits for them. */
+    if (outlook->over && outlook->unasked && outlook->missing[0] == 0)
+        s_add_moves (client, outlook);
+    if (self->own) {
+        outlook->reading.slots = s_lacking (view, outlook->slots);
+        outlook->reading.keys = view->keys;
+    }
+    answer_clear (&answer);
+    return COMMAND_DONE;
 }
 
 /*  Prints why nothing moves, and the remedy. */
@@ -262,7 +208,7 @@ static void s_explain (transfer_wait_t *self, const outlook_t *outlook)
 static command_exit_t s_follow (const options_t *options, cw_client_t *client, const char *what,
                                 bool own, transfer_wait_result_t *followed)
 {
-    transfer_wait_t self = {.options = options, .own = own};
+    transfer_wait_t self = {.all.options = options, .own = own};
     transfer_progress_begin (&self.progress, what);
     command_exit_t result = COMMAND_DONE;
     for (bool over = false; !over && result == COMMAND_DONE;) {
@@ -306,7 +252,7 @@ static void s_show_steps (transfer_wait_t *self, outlook_t *outlook, char **said
     if (outlook->reading.slots == 0) /* slots move to their final owners */
         outlook->reading.slots = outlook->reading.moving;
     if (outlook->members == 0)
-        s_obstruct (outlook, bytes_text (self->options->endpoints), "where no member answers");
+        s_obstruct (outlook, bytes_text (self->all.options->endpoints), "where no member answers");
     else if (outlook->holds && transfer_progress_show (&self->progress, outlook->reading) &&
              !outlook->obstacle)
         s_explain (self, outlook);
@@ -320,7 +266,7 @@ static void s_show_steps (transfer_wait_t *self, outlook_t *outlook, char **said
 command_exit_t transfer_wait_replicas (const options_t *options, cw_client_t *client,
                                        const request_t *wanted)
 {
-    transfer_wait_t self = {.options = options, .wanted = wanted};
+    transfer_wait_t self = {.all.options = options, .wanted = wanted};
     transfer_progress_begin (&self.progress, "changing n");
     double answered_s = 0, held_s = 0;
     char *said = NULL;

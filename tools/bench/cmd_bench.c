@@ -81,7 +81,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
                      bench.clients * bench.depth);
         return COMMAND_USAGE;
     }
-    command_exit_t result = command_reach (client);
+    command_exit_t result = command_ask (NULL, client, "ping", NULL);
     if (result != COMMAND_DONE)
         return result;
     atomic_file_t csv = {0}, svg = {0};

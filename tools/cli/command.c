@@ -100,11 +100,10 @@ command_exit_t command_fail (const cw_client_t *client, cw_status_t status)
     return s_exit (status);
 }
 
-command_exit_t command_reach (cw_client_t *client)
+command_exit_t command_ask (answer_t *answer, cw_client_t *client, const char *op,
+                            const request_t *request)
 {
-    cw_reply_t reply = {0};
-    cw_status_t status = cw_ping (client, &reply);
-    cw_reply_clear (&reply);
+    cw_status_t status = answer_ask (answer, client, op, request);
     return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
 }
 

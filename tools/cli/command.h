@@ -5,8 +5,7 @@
 #ifndef CARTWHEEL_COMMAND_H
 #define CARTWHEEL_COMMAND_H
 
-#include "client/cartwheel.h"
-#include "messages/codec.h"
+#include "client/answer.h"
 #include "options.h"
 
 /*  Exit statuses, as documented in docs/man/cartwheel.1. */
@@ -59,8 +58,9 @@ extern const command_group_t command_groups[];
 
 /*  Prints the client's last error on standard error, and returns the matching exit status. */
 command_exit_t command_fail (const cw_client_t *client, cw_status_t status);
-/*  Pings a node. Returns COMMAND_DONE, or the result of command_fail. */
-command_exit_t command_reach (cw_client_t *client);
+/*  As answer_ask. Returns COMMAND_DONE, or the result of command_fail. */
+command_exit_t command_ask (answer_t *answer, cw_client_t *client, const char *op,
+                            const request_t *request);
 /*  Prints `cartwheel: ...` on standard error, and escapes all bytes outside printable ASCII. */
 void command_say (const char *format, ...) __attribute__ ((format (printf, 1, 2)));
 /*  The i-th command; NULL: there are no more. */

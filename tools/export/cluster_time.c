@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "client/answer.h"
 #include "client/call.h"
 #include "client/clock.h"
 #include "messages/catalogue.h"
@@ -98,39 +99,34 @@ static void s_name_wrong (cluster_time_t *self, member_status_list_t members, by
 static command_exit_t s_compare (cluster_time_t *self, cw_client_t *client,
                                  const reading_t *reading)
 {
-    cw_reply_t reply = {0};
-    status_reply_t status;
-    command_exit_t result =
-        command_decode (client, cw_status (client, &reply), &reply, &status_reply_schema, &status);
+    answer_t answer;
+    command_exit_t result = command_ask (&answer, client, "status", NULL);
     if (result == COMMAND_DONE) {
-        if (!s_choose (self, status.members, reading)) {
+        if (!s_choose (self, answer.status.members, reading)) {
             command_say ("the clocks of %.*s and this machine differ, and too few others are known "
                          "to tell what has expired; set the wrong clock (NTP)",
                          (int) reading->node.size, reading->node.data);
             result = COMMAND_REFUSED;
         }
-        s_name_wrong (self, status.members,
+        s_name_wrong (self, answer.status.members,
                       call_count_links (client) == 1 ? reading->node : bytes_view (NULL, 0));
-        codec_clear (&status_reply_schema, &status);
     }
-    cw_reply_clear (&reply);
+    answer_clear (&answer);
     return result;
 }
 
 command_exit_t cluster_time_ask (cluster_time_t *self, cw_client_t *client)
 {
-    cw_reply_t reply = {0};
-    stats_reply_t stats;
+    answer_t answer;
     *self = (cluster_time_t){0};
     uint64_t sent_ms = clock_now_us () / 1000;
-    command_exit_t result =
-        command_decode (client, cw_stats (client, &reply), &reply, &stats_reply_schema, &stats);
+    command_exit_t result = command_ask (&answer, client, "stats", NULL);
     if (result == COMMAND_DONE) {
         uint64_t got_ms = clock_now_us () / 1000;
-        reading_t reading = {stats.node, stats.time - got_ms, (int64_t) (got_ms - sent_ms)};
+        reading_t reading = {answer.stats.node, answer.stats.time - got_ms,
+                             (int64_t) (got_ms - sent_ms)};
         result = s_compare (self, client, &reading);
-        codec_clear (&stats_reply_schema, &stats);
     }
-    cw_reply_clear (&reply);
+    answer_clear (&answer);
     return result;
 }

@@ -269,20 +269,16 @@ static command_exit_t s_export (export_t *self)
 /*  Estimates the number of keys for the progress bar, from the node's keys in each of its slots. */
 static size_t s_estimate (const export_t *self, cw_client_t *client)
 {
-    cw_reply_t reply = {0};
-    status_reply_t condition;
+    answer_t answer;
     size_t keys = 0;
-    if (cw_status (client, &reply) == CW_OK &&
-        codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size), &condition,
-                      NULL) == 0) {
-        for (size_t i = 0; i < condition.members.count; i++) {
-            const member_status_t *fellow = &condition.members.items[i];
-            if (bytes_equal (fellow->name, condition.node) && fellow->slots)
-                keys = (size_t) (condition.keys * self->partitions / fellow->slots);
+    if (answer_ask (&answer, client, "status", NULL) == CW_OK) {
+        for (size_t i = 0; i < answer.status.members.count; i++) {
+            const member_status_t *fellow = &answer.status.members.items[i];
+            if (bytes_equal (fellow->name, answer.status.node) && fellow->slots)
+                keys = (size_t) (answer.status.keys * self->partitions / fellow->slots);
         }
-        codec_clear (&status_reply_schema, &condition);
     }
-    cw_reply_clear (&reply);
+    answer_clear (&answer);
     return keys;
 }
 
@@ -299,24 +295,21 @@ static command_exit_t s_ask_time (export_t *self, cw_client_t *client)
 
 static command_exit_t s_begin (export_t *self, cw_client_t *client, FILE *file)
 {
-    cw_reply_t reply = {0};
-    ring_reply_t rings;
-    command_exit_t result =
-        command_decode (client, cw_ring (client, &reply), &reply, &ring_reply_schema, &rings);
+    answer_t answer;
+    command_exit_t result = command_ask (&answer, client, "ring", NULL);
     if (result == COMMAND_DONE) {
-        self->partitions = rings.partitions;
+        self->partitions = answer.ring.partitions;
         int rc = s_is_text (self->options)
                      ? text_export_begin (&self->text, file, options_given (self->options, "--csv"),
                                           options_given (self->options, "--raw-cells"))
-                     : archive_create (&self->archive, file, rings.cluster, bytes_view (NULL, 0),
-                                       cluster_time_ms (&self->time));
+                     : archive_create (&self->archive, file, answer.ring.cluster,
+                                       bytes_view (NULL, 0), cluster_time_ms (&self->time));
         if (rc != 0) {
             command_say ("the export cannot be written: %s", strerror (errno));
             result = COMMAND_REFUSED;
         }
-        codec_clear (&ring_reply_schema, &rings);
     }
-    cw_reply_clear (&reply);
+    answer_clear (&answer);
     if (result != COMMAND_DONE)
         return result;
     self->pipeline =

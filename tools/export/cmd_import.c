@@ -403,7 +403,7 @@ static command_exit_t s_import_from (const options_t *options, cw_client_t *clie
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     const char *path = options->count ? options->arguments[0] : "-";
-    command_exit_t result = command_reach (client);
+    command_exit_t result = command_ask (NULL, client, "ping", NULL);
     if (result != COMMAND_DONE)
         return result;
     const redis_source_options_t redis = {.address = options_text (options, "--redis"),

@@ -22,24 +22,17 @@ static void s_note_version (import_limits_t *self, bytes_t node, bytes_t version
 
 command_exit_t import_limits_ask (import_limits_t *self, cw_client_t *client)
 {
-    cw_reply_t reply = {0};
-    ping_reply_t pong;
-    ring_reply_t ring;
-    command_exit_t result =
-        command_decode (client, cw_ping (client, &reply), &reply, &ping_reply_schema, &pong);
-    if (result == COMMAND_DONE) {
-        *self = (import_limits_t){
-            .draft = draft_limits (&pong), .types = true, .changes = true, .lifetimes = true};
-        s_note_version (self, pong.node, pong.version);
-        codec_clear (&ping_reply_schema, &pong);
-        result =
-            command_decode (client, cw_ring (client, &reply), &reply, &ring_reply_schema, &ring);
-    }
-    if (result == COMMAND_DONE) {
-        for (size_t i = 0; i < ring.nodes.count; i++)
-            s_note_version (self, ring.nodes.items[i].name, ring.nodes.items[i].version);
-        codec_clear (&ring_reply_schema, &ring);
-    }
-    cw_reply_clear (&reply);
+    answer_t answer;
+    command_exit_t result = command_ask (&answer, client, "ping", NULL);
+    if (result != COMMAND_DONE)
+        return result;
+    *self = (import_limits_t){
+        .draft = draft_limits (&answer.ping), .types = true, .changes = true, .lifetimes = true};
+    s_note_version (self, answer.ping.node, answer.ping.version);
+    answer_clear (&answer);
+    result = command_ask (&answer, client, "ring", NULL);
+    for (size_t i = 0; i < answer.ring.nodes.count; i++)
+        s_note_version (self, answer.ring.nodes.items[i].name, answer.ring.nodes.items[i].version);
+    answer_clear (&answer);
     return result == COMMAND_DONE ? cluster_time_ask (&self->time, client) : result;
 }

@@ -148,14 +148,11 @@ static void s_show (const inspect_reply_t *inspected, cw_client_t *client)
     bool wide = false;
     for (size_t i = 0; i < inspected->replicas.count; i++)
         wide |= inspected->replicas.items[i].slot >= LIMIT_REGION_REPLICAS;
-    cw_reply_t reply = {0};
-    ring_reply_t ring;
-    if (!wide || cw_ring (client, &reply) != CW_OK ||
-        codec_decode (&ring_reply_schema, bytes_view (reply.data, reply.size), &ring, NULL) != 0)
-        ring = (ring_reply_t){0};
-    s_print (inspected, &ring);
-    codec_clear (&ring_reply_schema, &ring);
-    cw_reply_clear (&reply);
+    answer_t answer = {.ring = {0}};
+    if (wide)
+        answer_ask (&answer, client, "ring", NULL);
+    s_print (inspected, &answer.ring);
+    answer_clear (&answer);
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)

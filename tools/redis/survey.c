@@ -1,41 +1,30 @@
 /*  survey.c - see survey.h. */
 #include "survey.h"
 
+#include "client/answer.h"
 #include "client/clock.h"
-#include "messages/codec.h"
 
 #define PING_MS 1000u
 #define RING_MS 10000u
 #define RETRY_MS 200u
 
-static bool s_decode (const cw_reply_t *reply, const schema_t *schema, void *record)
-{
-    return codec_decode (schema, bytes_view (reply->data, reply->size), record, NULL) == 0;
-}
-
 static void s_run (task_t *task, cw_client_t *client)
 {
     survey_t *self = (survey_t *) task;
-    cw_reply_t reply = {0};
-    ping_reply_t pong;
-    ring_reply_t ring;
+    answer_t answer;
     cluster_facts_t *found = &self->found;
-    cw_status_t status = cw_ping (client, &reply);
+    cw_status_t status = answer_ask (&answer, client, "ping", NULL);
     found->reach = status == CW_OK || status == CW_OVERLOADED ? REACH_NODE : REACH_NONE;
-    if (status == CW_OK && s_decode (&reply, &ping_reply_schema, &pong)) {
-        found->value_bytes = pong.value_limit ? pong.value_limit : LIMIT_VALUE_BYTES;
-        codec_clear (&ping_reply_schema, &pong);
-    }
+    if (status == CW_OK)
+        found->value_bytes = answer.ping.value_limit ? answer.ping.value_limit : LIMIT_VALUE_BYTES;
+    answer_clear (&answer);
     if (status == CW_OK && clock_now_ms () >= self->ring_due_ms &&
-        cw_ring (client, &reply) == CW_OK && s_decode (&reply, &ring_reply_schema, &ring)) {
-        if (ring.partitions > 0) {
-            *found =
-                (cluster_facts_t){found->value_bytes, ring.partitions, ring.n, ring.r, REACH_NODE};
-            self->ring_due_ms = clock_now_ms () + RING_MS;
-        }
-        codec_clear (&ring_reply_schema, &ring);
+        answer_ask (&answer, client, "ring", NULL) == CW_OK && answer.ring.partitions > 0) {
+        *found = (cluster_facts_t){found->value_bytes, answer.ring.partitions, answer.ring.n,
+                                   answer.ring.r, REACH_NODE};
+        self->ring_due_ms = clock_now_ms () + RING_MS;
     }
-    cw_reply_clear (&reply);
+    answer_clear (&answer);
 }
 
 static void s_done (task_t *task)

@@ -6,7 +6,7 @@
 
 static void s_show (const options_t *options, const status_reply_t *view)
 {
-    json_t *replies = roll_call_with (options, view, "stats"), *reply;
+    json_t *replies = roll_call (options, view, "stats"), *reply;
     json_t *ranking = key_ranking_merge (replies, KEY_RANKING_COUNT);
     const char *node;
     size_t count = 0;
@@ -32,15 +32,11 @@ static void s_show (const options_t *options, const status_reply_t *view)
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    cw_reply_t reply = {0};
-    status_reply_t view;
-    command_exit_t result =
-        command_decode (client, cw_status (client, &reply), &reply, &status_reply_schema, &view);
-    if (result == COMMAND_DONE) {
-        s_show (options, &view);
-        codec_clear (&status_reply_schema, &view);
-    }
-    cw_reply_clear (&reply);
+    answer_t answer;
+    command_exit_t result = command_ask (&answer, client, "status", NULL);
+    if (result == COMMAND_DONE)
+        s_show (options, &answer.status);
+    answer_clear (&answer);
     return result;
 }
 

@@ -67,15 +67,11 @@ static char *s_find (listener_t *self, const char *node, size_t i)
     const options_t *options = self->options;
     int timeout_ms = options->timeout_ms < MONITOR_ASK_MS ? options->timeout_ms : MONITOR_ASK_MS;
     cw_client_t *client = connect_node (options, node, i, timeout_ms);
-    cw_reply_t reply = {0};
-    status_reply_t condition = {0};
-    if (client && cw_status (client, &reply) == CW_OK)
-        codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size), &condition, NULL);
-    else if (client && !self->why)
+    answer_t answer = {.status = {0}};
+    if (client && answer_ask (&answer, client, "status", NULL) != CW_OK && !self->why)
         self->why = memory_string (cw_error (client));
-    char *endpoint = stream_endpoint (node, condition.monitor);
-    codec_clear (&status_reply_schema, &condition);
-    cw_reply_clear (&reply);
+    char *endpoint = stream_endpoint (node, answer.status.monitor);
+    answer_clear (&answer);
     cw_destroy (&client);
     return endpoint;
 }
@@ -236,18 +232,15 @@ static command_exit_t s_monitor (const options_t *options)
 static command_exit_t s_widen (const options_t *options, options_t *wide)
 {
     cw_client_t *client = connect_cluster (options);
-    cw_reply_t reply = {0};
-    status_reply_t condition;
-    command_exit_t result = client ? command_decode (client, cw_status (client, &reply), &reply,
-                                                     &status_reply_schema, &condition)
-                                   : COMMAND_USAGE;
+    answer_t answer = {0};
+    command_exit_t result = client ? command_ask (&answer, client, "status", NULL) : COMMAND_USAGE;
     *wide = *options;
     if (result == COMMAND_DONE) {
         wide->endpoints = memory_string ("");
-        wide->server_keys = memory_new (condition.members.count + 1, sizeof *wide->server_keys);
+        wide->server_keys = memory_new (answer.status.members.count + 1, sizeof *wide->server_keys);
         wide->server_keys_count = 0;
-        for (size_t i = 0; i < condition.members.count; i++) {
-            const member_status_t *fellow = &condition.members.items[i];
+        for (size_t i = 0; i < answer.status.members.count; i++) {
+            const member_status_t *fellow = &answer.status.members.items[i];
             char *endpoint = print_text (fellow->client, false);
             char *longer = print_format ("%s %s", wide->endpoints, endpoint);
             free (endpoint);
@@ -257,9 +250,8 @@ static command_exit_t s_widen (const options_t *options, options_t *wide)
                 certificate_decode (fellow->key,
                                     wide->server_keys[wide->server_keys_count++].public_key);
         }
-        codec_clear (&status_reply_schema, &condition);
     }
-    cw_reply_clear (&reply);
+    answer_clear (&answer);
     cw_destroy (&client);
     return result;
 }

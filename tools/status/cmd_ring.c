@@ -232,32 +232,24 @@ static command_exit_t s_print (const ring_reply_t *rings, const status_reply_t *
 
 static command_exit_t s_show (const ring_reply_t *rings, cw_client_t *client)
 {
-    cw_reply_t reply = {0};
-    status_reply_t status;
-    if (cw_status (client, &reply) != CW_OK ||
-        codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size), &status, NULL) !=
-            0)
-        status = (status_reply_t){0};
-    command_exit_t result = s_print (rings, &status);
-    codec_clear (&status_reply_schema, &status);
-    cw_reply_clear (&reply);
+    answer_t answer;
+    answer_ask (&answer, client, "status", NULL);
+    command_exit_t result = s_print (rings, &answer.status);
+    answer_clear (&answer);
     return result;
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    cw_reply_t reply = {0};
-    cw_status_t status = cw_ring (client, &reply);
-    ring_reply_t rings;
-    command_exit_t result = command_decode (client, status, &reply, &ring_reply_schema, &rings);
+    answer_t answer;
+    command_exit_t result = command_ask (&answer, client, "ring", NULL);
     if (result == COMMAND_DONE) {
         if (options->json)
-            print_json_reply (bytes_view (reply.data, reply.size), NULL);
+            print_json_reply (answer.frame, NULL);
         else
-            result = s_show (&rings, client);
-        codec_clear (&ring_reply_schema, &rings);
+            result = s_show (&answer.ring, client);
     }
-    cw_reply_clear (&reply);
+    answer_clear (&answer);
     return result;
 }
 

@@ -126,27 +126,23 @@ static void s_print_time (const status_reply_t *status, cw_client_t *client)
                 bytes_equal (member->state, bytes_text ("joining")) ||
                 bytes_equal (member->state, bytes_text ("leaving"));
     }
-    cw_reply_t reply = {0};
-    plan_reply_t planned;
-    if (moves && status->rate > 0 && cw_plan (client, &(cw_plan_t){0}, &reply) == CW_OK &&
-        codec_decode (&plan_reply_schema, bytes_view (reply.data, reply.size), &planned, NULL) ==
-            0) {
-        char *time = print_duration (planned.seconds), *rate = print_bytes (status->rate);
-        if (planned.seconds > 0)
-            printf ("\ntime remaining: about %s at %s per second (repair/rate)\n", time, rate);
-        free (time);
-        free (rate);
-        codec_clear (&plan_reply_schema, &planned);
-    }
-    cw_reply_clear (&reply);
+    answer_t answer;
+    if (!moves || status->rate == 0 || answer_ask (&answer, client, "plan", NULL) != CW_OK)
+        return;
+    char *time = print_duration (answer.plan.seconds), *rate = print_bytes (status->rate);
+    if (answer.plan.seconds > 0)
+        printf ("\ntime remaining: about %s at %s per second (repair/rate)\n", time, rate);
+    free (time);
+    free (rate);
+    answer_clear (&answer);
 }
 
 /*  With regions, the lags are those of all members. */
-static void s_show_regions (const options_t *options, status_reply_t *status,
-                            const cw_reply_t *reply, const char *health)
+static void s_show_regions (const options_t *options, status_reply_t *status, bytes_t reply,
+                            const char *health)
 {
-    json_t *view = print_json (bytes_view (reply->data, reply->size));
-    json_t *replies = status->regions.count > 1 ? roll_call (options, status) : NULL;
+    json_t *view = print_json (reply);
+    json_t *replies = status->regions.count > 1 ? roll_call (options, status, "status") : NULL;
     regions_mark (view, status);
     json_t *regions = regions_merge (view, replies);
     char *lags = regions_lags (regions), *line = print_format ("%s%s", health, lags);
@@ -176,14 +172,14 @@ static bool s_passes (const options_t *options, const status_reply_t *status)
 
 /*  Prints a node's status. Returns whether it passes. */
 static bool s_show (const options_t *options, cw_client_t *client, status_reply_t *status,
-                    const cw_reply_t *reply)
+                    bytes_t reply)
 {
     char *health;
     health_judge (status, &health);
     if (status->regions.count > 0)
         s_show_regions (options, status, reply, health);
     else if (options->json)
-        print_json_reply (bytes_view (reply->data, reply->size), health);
+        print_json_reply (reply, health);
     else
         s_print (status, health, NULL);
     if (!options->json)
@@ -211,26 +207,19 @@ static command_exit_t s_wait (const options_t *options, cw_client_t *client)
 {
     uint64_t said_ms = 0, end_ms = clock_now_ms () + (uint64_t) options->timeout_ms;
     for (;;) {
-        cw_reply_t reply = {0};
-        status_reply_t status;
-        bool told = cw_status (client, &reply) == CW_OK &&
-                    codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size),
-                                  &status, NULL) == 0;
-        bool served = false;
-        if (told) {
-            legacy_availability_fetch (&status, client);
-            served = s_passes (options, &status);
-        }
+        answer_t answer;
+        bool told = answer_ask (&answer, client, "status", NULL) == CW_OK;
+        if (told)
+            legacy_availability_fetch (&answer.status, client);
+        bool served = told && s_passes (options, &answer.status);
         bool over = options_given (options, "--timeout") && clock_now_ms () >= end_ms;
         if (!served && !over)
-            s_explain (told ? &status : NULL, client, &said_ms);
+            s_explain (told ? &answer.status : NULL, client, &said_ms);
         else if (told)
-            s_show (options, client, &status, &reply);
+            s_show (options, client, &answer.status, answer.frame);
         else
             command_say ("%s", cw_error (client));
-        if (told)
-            codec_clear (&status_reply_schema, &status);
-        cw_reply_clear (&reply);
+        answer_clear (&answer);
         if (served || over)
             return served ? COMMAND_DONE : COMMAND_LATE;
         poll (NULL, 0, AGAIN_MS);
@@ -241,19 +230,15 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     if (options_given (options, "--wait"))
         return s_wait (options, client);
-    cw_reply_t reply = {0};
-    cw_status_t status = cw_status (client, &reply);
-    status_reply_t status_reply;
-    command_exit_t result =
-        command_decode (client, status, &reply, &status_reply_schema, &status_reply);
+    answer_t answer;
+    command_exit_t result = command_ask (&answer, client, "status", NULL);
     if (result == COMMAND_DONE) {
-        legacy_availability_fetch (&status_reply, client);
-        if (!s_show (options, client, &status_reply, &reply) &&
+        legacy_availability_fetch (&answer.status, client);
+        if (!s_show (options, client, &answer.status, answer.frame) &&
             (options_given (options, "--check") || options_given (options, "--ready")))
             result = COMMAND_REFUSED;
-        codec_clear (&status_reply_schema, &status_reply);
     }
-    cw_reply_clear (&reply);
+    answer_clear (&answer);
     return result;
 }
 

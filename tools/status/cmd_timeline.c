@@ -7,14 +7,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "roll_call.h"
 #include "tools/cli/command.h"
-#include "tools/cli/connect.h"
 #include "event_text.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
 #include "tools/export/timestamp.h"
 
-#define ABSENT_MS 500 /* time-out for a member that the others cannot reach */
 #define FOLD_MS 60000 /* after this gap, the next slot starts a new line */
 
 typedef struct {
@@ -59,61 +58,44 @@ static void s_add (timeline_t *self, json_t *events)
     }
 }
 
-static void s_miss (timeline_t *self, const char *name, const char *why)
+static void s_take (timeline_t *self, const callee_t *member)
 {
-    command_say ("cannot get the events of %s: %s", name, why);
-    json_array_append_new (self->missing, json_string (name));
+    const contact_t *contact = &member->contact;
+    char *name = print_text (bytes_text (member->name), true);
+    json_t *events = member->answered ? print_json (contact->answer.events.events) : NULL;
+    if (!member->answered) {
+        command_say ("cannot get the events of %s: %s", name,
+                     contact->client ? cw_error (contact->client)
+                                     : "its client endpoint is invalid");
+        json_array_append_new (self->missing, json_string (name));
+    } else if (json_array_size (events) == LIMIT_KEYS_COUNT)
+        command_say ("%s has more than %u events in that time; only the newest are shown", name,
+                     LIMIT_KEYS_COUNT);
+    s_add (self, events);
+    json_decref (events);
+    free (name);
 }
 
 /*  A node dates its events by its own clock, so an age counts from that. */
-static uint64_t s_since_ms (const timeline_t *self, cw_client_t *client, bool reachable)
+static void s_ask (timeline_t *self, const status_reply_t *view, const char *since)
 {
-    const char *since = options_text (self->options, "--since");
-    if (!since)
-        return 0;
-    uint64_t now_ms = timestamp_now_ms (), since_ms = 0;
-    cw_reply_t reply = {0};
-    stats_reply_t stats;
-    if (reachable && cw_stats (client, &reply) == CW_OK &&
-        codec_decode (&stats_reply_schema, bytes_view (reply.data, reply.size), &stats, NULL) ==
-            0) {
-        now_ms = stats.time;
-        codec_clear (&stats_reply_schema, &stats);
+    roll_call_t all = {.options = self->options};
+    roll_call_update (&all, view, true);
+    if (since)
+        roll_call_run (&all, "stats", (uint32_t) self->options->timeout_ms);
+    for (size_t i = 0; i < all.count; i++) {
+        callee_t *member = all.members[i];
+        uint64_t now_ms = member->contact.answer.stats.time, since_ms = 0;
+        if (since)
+            event_time (since, member->answered ? now_ms : timestamp_now_ms (), &since_ms);
+        GIVE (request, &member->request, since, since_ms);
+        GIVE (request, &member->request, limit, LIMIT_KEYS_COUNT);
+        member->skipped = false;
     }
-    cw_reply_clear (&reply);
-    event_time (since, now_ms, &since_ms);
-    return since_ms;
-}
-
-static void s_ask (timeline_t *self, const member_status_t *fellow)
-{
-    char *endpoint = print_text (fellow->client, false), *name = print_text (fellow->name, true);
-    cw_client_t *client =
-        connect_member (self->options, endpoint, fellow->key,
-                        fellow->reachable ? self->options->timeout_ms : ABSENT_MS);
-    cw_reply_t reply = {0};
-    events_reply_t recorded;
-    if (!client)
-        s_miss (self, name, "its client endpoint is invalid");
-    else if (cw_events (client, s_since_ms (self, client, fellow->reachable), LIMIT_KEYS_COUNT,
-                        &reply) != CW_OK)
-        s_miss (self, name, cw_error (client));
-    else if (codec_decode (&events_reply_schema, bytes_view (reply.data, reply.size), &recorded,
-                           NULL) != 0)
-        s_miss (self, name, "its reply is malformed");
-    else {
-        json_t *events = print_json (recorded.events);
-        s_add (self, events);
-        if (json_array_size (events) == LIMIT_KEYS_COUNT)
-            command_say ("%s has more than %u events in that time; only the newest are shown", name,
-                         LIMIT_KEYS_COUNT);
-        json_decref (events);
-        codec_clear (&events_reply_schema, &recorded);
-    }
-    cw_reply_clear (&reply);
-    cw_destroy (&client);
-    free (endpoint);
-    free (name);
+    roll_call_run (&all, "events", (uint32_t) self->options->timeout_ms);
+    for (size_t i = 0; i < all.count; i++)
+        s_take (self, all.members[i]);
+    roll_call_clear (&all);
 }
 
 static int s_by_time (const void *left, const void *right)
@@ -252,15 +234,11 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
                      since);
         return COMMAND_USAGE;
     }
-    cw_reply_t reply = {0};
-    status_reply_t condition;
-    cw_status_t status = cw_status (client, &reply);
-    command_exit_t result =
-        command_decode (client, status, &reply, &status_reply_schema, &condition);
+    answer_t answer;
+    command_exit_t result = command_ask (&answer, client, "status", NULL);
     if (result == COMMAND_DONE) {
         self.missing = json_array ();
-        for (size_t i = 0; i < condition.members.count; i++)
-            s_ask (&self, &condition.members.items[i]);
+        s_ask (&self, &answer.status, since);
         s_print (&self);
         for (size_t i = 0; i < self.count; i++) {
             json_decref (self.entries[i].event);
@@ -268,9 +246,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         }
         free (self.entries);
         json_decref (self.missing);
-        codec_clear (&status_reply_schema, &condition);
     }
-    cw_reply_clear (&reply);
+    answer_clear (&answer);
     return result;
 }
 

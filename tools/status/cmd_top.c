@@ -12,12 +12,11 @@
 #include <unistd.h>
 
 #include "client/clock.h"
+#include "roll_call.h"
 #include "tools/cli/command.h"
-#include "tools/cli/connect.h"
 #include "health.h"
 #include "key_ranking.h"
 #include "legacy_availability.h"
-#include "messages/certificate.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
 #include "tools/common/utf8.h"
@@ -25,16 +24,13 @@
 
 #define KEYS_COUNT 5u
 #define LOOK_MS 1000
-#define MEMBER_MS 500 /* time-out for one member's reply */
 
 typedef struct {
     char *name;
     char *state;
-    char *endpoint;
-    cw_certificate_t key; /* with CURVE, its public key */
-    cw_client_t *client;
+    const contact_t *contact;
     bool told;          /* it replied */
-    stats_reply_t last; /* only the numbers are valid; the texts are freed */
+    stats_reply_t last; /* a view of the contact's answer */
     double gets;        /* per second */
     double puts;
     double waits;       /* for the disk; NAN: not known, as from a node of 0.4.0 */
@@ -44,6 +40,7 @@ typedef struct {
 typedef struct {
     const options_t *options;
     cw_client_t *client; /* of all members known at the first poll */
+    roll_call_t all;
     node_t *nodes;
     size_t count;
     char *health; /* the line and the summary of health.h */
@@ -59,39 +56,21 @@ typedef struct {
 static void s_clear_nodes (node_t *nodes, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        cw_destroy (&nodes[i].client);
         free (nodes[i].name);
         free (nodes[i].state);
-        free (nodes[i].endpoint);
     }
     free (nodes);
 }
 
-/*  Returns the member's node from the last poll, with its connection, or a new one. */
-static node_t s_recall (top_t *self, const member_status_t *member)
+/*  Sets the rates since the reply before. A restarted process counts from 0, and has none. */
+static void s_note_rates (node_t *node, const stats_reply_t *last)
 {
-    node_t node = {.name = print_text (member->name, false),
-                   .endpoint = print_text (member->client, false),
-                   .waits = NAN,
-                   .hit_percent = NAN};
-    for (size_t i = 0; i < self->count; i++) {
-        node_t *old = &self->nodes[i];
-        if (strcmp (old->name, node.name) != 0 || strcmp (old->endpoint, node.endpoint) != 0)
-            continue;
-        node.client = old->client;
-        node.last = old->last;
-        node.told = old->told;
-        old->client = NULL;
-    }
-    if (!node.client)
-        node.client = connect_member (self->options, node.endpoint, member->key, MEMBER_MS);
-    certificate_decode (member->key, node.key.public_key);
-    return node;
-}
-
-static void s_note_reads (node_t *node, const stats_reply_t *stats, double seconds)
-{
-    const stats_reply_t *last = &node->last;
+    const stats_reply_t *stats = &node->last;
+    double seconds = ((double) stats->time - (double) last->time) / 1e3;
+    if (seconds <= 0 || stats->gets < last->gets || stats->puts < last->puts)
+        return;
+    node->gets = (double) (stats->gets - last->gets) / seconds;
+    node->puts = (double) (stats->puts - last->puts) / seconds;
     if (!HAS (stats_reply, stats, disk_waits) || stats->disk_waits < last->disk_waits ||
         stats->cache_hits < last->cache_hits || stats->cache_misses < last->cache_misses)
         return;
@@ -101,46 +80,30 @@ static void s_note_reads (node_t *node, const stats_reply_t *stats, double secon
     node->hit_percent = pages > 0 ? 100 * hits / pages : NAN;
 }
 
-static void s_ask (node_t *node, json_t *replies)
-{
-    stats_reply_t stats;
-    cw_reply_t reply = {0};
-    bool before = node->told;
-    node->told =
-        node->client && cw_stats (node->client, &reply) == CW_OK &&
-        codec_decode (&stats_reply_schema, bytes_view (reply.data, reply.size), &stats, NULL) == 0;
-    if (node->told) {
-        double seconds = ((double) stats.time - (double) node->last.time) / 1e3;
-        /* A restarted process counts from 0. */
-        if (before && seconds > 0 && stats.gets >= node->last.gets &&
-            stats.puts >= node->last.puts) {
-            node->gets = (double) (stats.gets - node->last.gets) / seconds;
-            node->puts = (double) (stats.puts - node->last.puts) / seconds;
-            s_note_reads (node, &stats, seconds);
-        }
-        json_object_set_new (replies, node->name, print_json (bytes_view (reply.data, reply.size)));
-        node->last = stats;
-        codec_clear (&stats_reply_schema, &stats);
-    }
-    cw_reply_clear (&reply);
-}
-
 static void s_take (top_t *self, const status_reply_t *status)
 {
     node_t *nodes = memory_new (status->members.count, sizeof *nodes);
     json_t *replies = json_object ();
     size_t count = 0;
+    roll_call_update (&self->all, status, true);
+    roll_call_run (&self->all, "stats", ROLL_CALL_BRIEF_MS);
     for (size_t i = 0; i < status->members.count; i++) {
         const member_status_t *member = &status->members.items[i];
         if (bytes_equal (member->state, bytes_text ("left")) ||
             bytes_equal (member->state, bytes_text ("removed")))
             continue;
         node_t *node = &nodes[count++];
-        *node = s_recall (self, member);
-        if (member->reachable)
-            s_ask (node, replies);
-        else
-            node->told = false;
+        const callee_t *callee = self->all.members[i];
+        *node = (node_t){print_text (member->name, false),
+                         .contact = &callee->contact,
+                         .told = callee->answered,
+                         .last = callee->contact.answer.stats,
+                         .waits = NAN,
+                         .hit_percent = NAN};
+        if (node->told)
+            json_object_set_new (replies, node->name, print_json (callee->contact.answer.frame));
+        if (node->told && callee->before.frame.size > 0)
+            s_note_rates (node, &callee->before.stats);
         node->state = member->reachable && !node->told ? memory_string ("silent")
                       : member->reachable              ? print_text (member->state, false)
                                                        : memory_string ("unreachable");
@@ -167,10 +130,10 @@ static void s_widen (top_t *self)
     if (count > 0)
         memcpy (keys, options->server_keys, count * sizeof *keys);
     for (size_t i = 0; i < self->count; i++) {
-        char *longer = print_format ("%s %s", all, self->nodes[i].endpoint);
+        char *longer = print_format ("%s %s", all, self->nodes[i].contact->endpoint);
         free (all);
         all = longer;
-        keys[count++] = self->nodes[i].key;
+        keys[count++] = self->nodes[i].contact->key;
     }
     self->client = options->certificate
                        ? cw_new_curve (NULL, all, LOOK_MS, options->certificate, keys, count)
@@ -182,25 +145,23 @@ static void s_widen (top_t *self)
 static command_exit_t s_look (top_t *self, cw_client_t *client)
 {
     cw_client_t *asked = self->client ? self->client : client;
-    cw_reply_t reply = {0};
-    status_reply_t status_reply;
-    cw_status_t status = cw_status (asked, &reply);
-    command_exit_t result = COMMAND_REFUSED;
+    answer_t answer;
+    cw_status_t status = answer_ask (&answer, asked, "status", NULL);
     if (status != CW_OK && self->client) { /* the screen has no room for a separate error message */
         free (self->health);
         self->health = print_format ("no node answers: %s", cw_error (asked));
         self->summary[0] = '\0';
-    } else
-        result = command_decode (asked, status, &reply, &status_reply_schema, &status_reply);
-    if (result == COMMAND_DONE) {
-        legacy_availability_fetch (&status_reply, asked);
-        s_take (self, &status_reply);
-        codec_clear (&status_reply_schema, &status_reply);
-        if (!self->client)
-            s_widen (self);
+        return COMMAND_REFUSED;
     }
-    cw_reply_clear (&reply);
-    return result;
+    command_exit_t result = status == CW_OK ? COMMAND_DONE : command_fail (asked, status);
+    if (result != COMMAND_DONE)
+        return result;
+    legacy_availability_fetch (&answer.status, asked);
+    s_take (self, &answer.status);
+    answer_clear (&answer);
+    if (!self->client)
+        s_widen (self);
+    return COMMAND_DONE;
 }
 
 /* ---- display ---- */
@@ -453,7 +414,7 @@ static void s_follow (top_t *self, screen_t *screen)
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    top_t self = {.options = options, .sort = 'n'};
+    top_t self = {.options = options, .all.options = options, .sort = 'n'};
     screen_t screen;
     command_exit_t result = s_look (&self, client);
     if (result == COMMAND_DONE && !options->json && screen_open (&screen) == 0) {
@@ -469,6 +430,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         else
             s_print (&self, false, stdout);
     }
+    roll_call_clear (&self.all);
     cw_destroy (&self.client);
     s_clear_nodes (self.nodes, self.count);
     json_decref (self.ranking);

@@ -74,14 +74,10 @@ void legacy_availability_fill (status_reply_t *status, const ring_reply_t *ring)
 
 void legacy_availability_fetch (status_reply_t *status, cw_client_t *client)
 {
-    cw_reply_t reply = {0};
-    ring_reply_t ring;
-    if (HAS (status_reply, status, unreadable) || cw_ring (client, &reply) != CW_OK ||
-        codec_decode (&ring_reply_schema, bytes_view (reply.data, reply.size), &ring, NULL) != 0) {
-        cw_reply_clear (&reply);
+    answer_t answer;
+    if (HAS (status_reply, status, unreadable) ||
+        answer_ask (&answer, client, "ring", NULL) != CW_OK)
         return;
-    }
-    legacy_availability_fill (status, &ring);
-    codec_clear (&ring_reply_schema, &ring);
-    cw_reply_clear (&reply);
+    legacy_availability_fill (status, &answer.ring);
+    answer_clear (&answer);
 }

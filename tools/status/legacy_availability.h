@@ -6,8 +6,7 @@
 #ifndef CARTWHEEL_LEGACY_AVAILABILITY_H
 #define CARTWHEEL_LEGACY_AVAILABILITY_H
 
-#include "client/cartwheel.h"
-#include "messages/codec.h"
+#include "client/answer.h"
 
 /*  Fills in the fields from `partitions` to `spare_writes`. Does nothing if `status_reply` has
  *  them, or if the ring is invalid. */

@@ -1,91 +1,105 @@
 /*  roll_call.c - see roll_call.h. */
 #include "roll_call.h"
 
-#include <poll.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
-#include "client/link.h"
 #include "messages/certificate.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
 
-#define DOWN_MS 1000
-#define UP_MS 5000
 #define POLL_MS 20
 
-static bool s_open (link_t *link, const options_t *options, const member_status_t *member)
+/*  Takes the member out of the list, or makes it. Members behind forwarded ports may share an
+ *  endpoint, so the name counts too. */
+static callee_t *s_recall (roll_call_t *self, const member_status_t *member)
 {
+    for (size_t i = 0; i < self->count; i++) {
+        callee_t *known = self->members[i];
+        if (bytes_equal (member->name, bytes_text (known->name)) &&
+            bytes_equal (member->client, bytes_text (known->contact.endpoint))) {
+            self->members[i] = self->members[--self->count];
+            return known;
+        }
+    }
+    const cw_certificate_t *own = self->options->certificate;
     uint8_t key[CW_KEY_BYTES] = {0};
-    bool known = !options->certificate || certificate_decode (member->key, key) == 0;
+    bool valid = !own || certificate_decode (member->key, key) == 0;
     char *endpoint = print_text (member->client, false);
-    link_init (link, endpoint, options->certificate, options->certificate ? key : NULL);
+    callee_t *callee = memory_new (1, sizeof *callee);
+    callee->name = memory_text (member->name.data, member->name.size);
+    contact_open (&callee->contact, own, valid ? endpoint : "", key);
     free (endpoint);
-    return known && link_open (link) == 0;
+    return callee;
 }
 
-static void s_ask (link_t *link, const char *op)
+void roll_call_update (roll_call_t *self, const status_reply_t *view, bool skips_down)
 {
-    static const uint8_t id[LINK_ID_BYTES] = {0xc4, 8}; /* MessagePack: bin of 8 bytes */
-    request_t request = {0};
-    GIVE (request, &request, op, bytes_text (op));
-    GIVE (request, &request, id, bytes_view (id, sizeof id));
-    buffer_t buffer;
-    buffer_init (&buffer, LIMIT_SENTENCE_BYTES);
-    codec_encode (&request_schema, &request, &buffer);
-    link_ask (link, buffer_view (&buffer), id);
-    buffer_clear (&buffer);
+    callee_t **members = memory_new (view->members.count, sizeof (callee_t *));
+    for (size_t i = 0; i < view->members.count; i++) {
+        members[i] = s_recall (self, &view->members.items[i]);
+        members[i]->reachable = view->members.items[i].reachable;
+        members[i]->skipped = skips_down && !members[i]->reachable;
+    }
+    roll_call_clear (self);
+    *self = (roll_call_t){self->options, members, view->members.count};
 }
 
-/*  Returns whether the reply is still to come. It is filed under the name that it gives, since
- *  another node may have the member's address by now. */
-static bool s_work (link_t *link, const char *op, json_t *replies)
+void roll_call_run (roll_call_t *self, const char *op, uint32_t wait_ms)
 {
-    uint64_t ignored = 0;
-    bytes_t frame;
-    if (link_connected (link) && !link->asked)
-        s_ask (link, op);
-    if (!link->asked || !link_answer (link, &frame, &ignored, &ignored))
-        return true;
-    json_t *reply = print_json (frame);
-    const char *name = json_string_value (json_object_get (reply, "node"));
-    if (name)
-        json_object_set (replies, name, reply);
-    json_decref (reply);
-    bytes_clear (&frame);
-    return false;
-}
-
-json_t *roll_call (const options_t *options, const status_reply_t *view)
-{
-    return roll_call_with (options, view, "status");
-}
-
-json_t *roll_call_with (const options_t *options, const status_reply_t *view, const char *op)
-{
-    size_t count = view->members.count;
-    json_t *replies = json_object ();
-    link_t *links = memory_new (count, sizeof *links);
-    struct pollfd *items = memory_new (count, sizeof *items);
-    uint64_t *until_ms = memory_new (count, sizeof *until_ms);
-    uint64_t up_ms = options->timeout_ms < UP_MS ? (uint64_t) options->timeout_ms : UP_MS;
-    for (size_t i = 0; i < count; i++)
-        if (s_open (&links[i], options, &view->members.items[i]))
-            until_ms[i] = clock_now_ms () + (view->members.items[i].reachable ? up_ms : DOWN_MS);
+    for (size_t i = 0; i < self->count; i++) {
+        callee_t *member = self->members[i];
+        answer_move (&member->before, &member->contact.answer);
+        member->answered = false;
+        if (!member->skipped && member->contact.client)
+            contact_ask (&member->contact, op, &member->request,
+                         member->reachable ? wait_ms : MIN (wait_ms, ROLL_CALL_DOWN_MS));
+    }
+    struct pollfd *items = memory_new (self->count, sizeof *items);
     for (;;) {
         nfds_t waiting = 0;
-        for (size_t i = 0; i < count; i++)
-            if (until_ms[i] > 0 && s_work (&links[i], op, replies) && clock_now_ms () < until_ms[i])
-                items[waiting++] = link_pollfd (&links[i]);
-            else
-                until_ms[i] = 0;
+        for (size_t i = 0; i < self->count; i++) {
+            contact_t *contact = &self->members[i]->contact;
+            if (contact_work (contact))
+                self->members[i]->answered = contact->status == CW_OK;
+            else if (contact->busy)
+                items[waiting++] = contact_poll (contact);
+        }
         if (waiting == 0)
             break;
         poll (items, waiting, POLL_MS);
     }
-    for (size_t i = 0; i < count; i++)
-        link_clear (&links[i]);
-    free (until_ms);
     free (items);
-    free (links);
+}
+
+void roll_call_clear (roll_call_t *self)
+{
+    while (self->count > 0) {
+        callee_t *member = self->members[--self->count];
+        contact_close (&member->contact);
+        answer_clear (&member->before);
+        free (member->name);
+        free (member);
+    }
+    free (self->members);
+    self->members = NULL;
+}
+
+/*  A reply is filed under the name that it gives: another node may have the member's address. */
+json_t *roll_call (const options_t *options, const status_reply_t *view, const char *op)
+{
+    roll_call_t self = {.options = options};
+    roll_call_update (&self, view, false);
+    roll_call_run (&self, op, MIN ((uint32_t) options->timeout_ms, ROLL_CALL_REPORT_MS));
+    json_t *replies = json_object ();
+    for (size_t i = 0; i < self.count; i++) {
+        const callee_t *member = self.members[i];
+        json_t *reply = member->answered ? print_json (member->contact.answer.frame) : NULL;
+        const char *name = json_string_value (json_object_get (reply, "node"));
+        if (name)
+            json_object_set (replies, name, reply);
+        json_decref (reply);
+    }
+    roll_call_clear (&self);
     return replies;
 }

@@ -1,17 +1,43 @@
-/*  roll_call.h - asks all members for their own status, side by side. */
+/*  roll_call.h - sends one request to every member, side by side. */
 #ifndef CARTWHEEL_ROLL_CALL_H
 #define CARTWHEEL_ROLL_CALL_H
 
 #include <jansson.h>
 
-#include "messages/codec.h"
+#include "tools/cli/contact.h"
 #include "tools/cli/options.h"
 
-/*  Returns a new map from names to replies, of the members of `view` that answer. A member that
- *  the view calls unreachable gets a second to answer, and any other the command's time-out, but at
- *  most five. */
-json_t *roll_call (const options_t *options, const status_reply_t *view);
-/*  Likewise with another op that has no fields, and whose reply names the node. */
-json_t *roll_call_with (const options_t *options, const status_reply_t *view, const char *op);
+/*  How long a command waits for a silent member. */
+#define ROLL_CALL_BRIEF_MS 1000u  /* for `ping`, and commands that ask again and again */
+#define ROLL_CALL_REPORT_MS 5000u /* for a report, unless --timeout is shorter */
+#define ROLL_CALL_DOWN_MS 1000u   /* at most, if the other members cannot reach it either */
+
+typedef struct {
+    char *name;
+    bool reachable;
+    bool skipped;       /* the caller sets it to leave the member out */
+    request_t request;  /* the caller may set fields for the op */
+    bool answered;      /* contact.answer has its reply */
+    answer_t before;    /* its reply in the previous run; may be empty */
+    uint64_t silent_ms; /* the caller may note here since when it is silent */
+    contact_t contact;
+} callee_t;
+
+/*  Set `options`, and zero the rest. */
+typedef struct {
+    const options_t *options;
+    callee_t **members; /* in the order of the view */
+    size_t count;
+} roll_call_t;
+
+/*  Takes the members of `view`. Those that were known keep their connections. With `skips_down`,
+ *  those that the view calls unreachable are skipped. */
+void roll_call_update (roll_call_t *self, const status_reply_t *view, bool skips_down);
+/*  Asks the members, and waits for their replies. */
+void roll_call_run (roll_call_t *self, const char *op, uint32_t wait_ms);
+void roll_call_clear (roll_call_t *self);
+
+/*  All of that once, for a report. Returns a new map from names to replies. */
+json_t *roll_call (const options_t *options, const status_reply_t *view, const char *op);
 
 #endif

@@ -10,8 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "client/cartwheel.h"
-#include "messages/codec.h"
+#include "client/answer.h"
 
 #define NODE_STOP_MS 60000u
 #define NODE_LOOK_MS 10u
@@ -124,19 +123,15 @@ bool node_process_view (const node_process_t *self, node_view_t *view)
 {
     *view = (node_view_t){0};
     cw_client_t *client = cw_new (self->client, NODE_ANSWER_MS);
-    cw_reply_t reply = {0};
-    status_reply_t condition;
-    bool answered =
-        client && cw_status (client, &reply) == CW_OK &&
-        !codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size), &condition, NULL);
+    answer_t answer;
+    bool answered = client && answer_ask (&answer, client, "status", NULL) == CW_OK;
     if (answered) {
-        view->ready = condition.ready;
-        view->hints = condition.hints;
-        for (size_t i = 0; i < condition.members.count; i++)
-            view->reached += condition.members.items[i].reachable;
-        codec_clear (&status_reply_schema, &condition);
+        view->ready = answer.status.ready;
+        view->hints = answer.status.hints;
+        for (size_t i = 0; i < answer.status.members.count; i++)
+            view->reached += answer.status.members.items[i].reachable;
+        answer_clear (&answer);
     }
-    cw_reply_clear (&reply);
     cw_destroy (&client);
     return answered;
 }

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "messages/codec.h"
+#include "client/answer.h"
 
 #define TASK_LOOK_MS 20
 
@@ -70,16 +70,12 @@ static bool s_equal (const inspect_reply_t *inspected)
 /*  Inspects the replicas. `agree` receives whether their states are equal. */
 static cw_status_t s_inspect (worker_t *self, const record_t *record, bool *agree)
 {
-    cw_reply_t reply = {0};
-    inspect_reply_t inspected;
-    cw_status_t status = cw_inspect (self->client, record->key, strlen (record->key), &reply);
-    *agree = false;
-    if (status == CW_OK && !codec_decode (&inspect_reply_schema,
-                                          bytes_view (reply.data, reply.size), &inspected, NULL)) {
-        *agree = s_equal (&inspected);
-        codec_clear (&inspect_reply_schema, &inspected);
-    }
-    cw_reply_clear (&reply);
+    answer_t answer;
+    request_t request = {0};
+    GIVE (request, &request, key, bytes_text (record->key));
+    cw_status_t status = answer_ask (&answer, self->client, "inspect", &request);
+    *agree = status == CW_OK && s_equal (&answer.inspect);
+    answer_clear (&answer);
     return status;
 }
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "client/admin.h"
+#include "client/answer.h"
 #include "client/call.h"
 #include "messages/memory.h"
 #include "tools/admin/safety_check.h"
@@ -50,17 +51,13 @@ static bool s_went (member_change_t *self, const cw_client_t *client, cw_status_
 /*  Whether the client reaches the node that the plan is about. */
 static bool s_is_meant (member_change_t *self, cw_client_t *node)
 {
-    cw_reply_t reply = {0};
-    ping_reply_t pong = {0};
-    cw_status_t status = cw_ping (node, &reply);
-    if (status == CW_OK &&
-        (codec_decode (&ping_reply_schema, bytes_view (reply.data, reply.size), &pong, NULL) ||
-         !bytes_equal (pong.node, bytes_text (self->node.name))))
+    answer_t answer;
+    cw_status_t status = answer_ask (&answer, node, "ping", NULL);
+    if (status == CW_OK && !bytes_equal (answer.ping.node, bytes_text (self->node.name)))
         status =
             call_fail (node, CW_BAD_REQUEST,
                        "the node at that endpoint is not %s; see its node/name", self->node.name);
-    codec_clear (&ping_reply_schema, &pong);
-    cw_reply_clear (&reply);
+    answer_clear (&answer);
     return s_went (self, node, status);
 }
 
@@ -84,14 +81,12 @@ static cw_client_t *s_reach (member_change_t *self, const char *endpoint, bytes_
 /*  Like s_reach, with the member list. If two members share the name, the responding one leaves. */
 static cw_client_t *s_reach_member (member_change_t *self, cw_client_t *client)
 {
-    cw_reply_t reply = {0};
-    status_reply_t condition = {0};
+    answer_t answer;
     const member_status_t *found = NULL;
     cw_client_t *node = NULL;
-    if (s_went (self, client, cw_status (client, &reply)) &&
-        !codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size), &condition, NULL))
-        for (size_t i = 0; i < condition.members.count; i++) {
-            const member_status_t *fellow = &condition.members.items[i];
+    if (s_went (self, client, answer_ask (&answer, client, "status", NULL)))
+        for (size_t i = 0; i < answer.status.members.count; i++) {
+            const member_status_t *fellow = &answer.status.members.items[i];
             if (fellow->reachable && bytes_equal (fellow->name, bytes_text (self->node.name)))
                 found = fellow;
         }
@@ -105,8 +100,7 @@ static cw_client_t *s_reach_member (member_change_t *self, cw_client_t *client)
                     client, CW_BAD_REQUEST,
                     "%s does not answer, so it cannot hand over its data: start it, or remove it",
                     self->node.name));
-    codec_clear (&status_reply_schema, &condition);
-    cw_reply_clear (&reply);
+    answer_clear (&answer);
     return node;
 }
 

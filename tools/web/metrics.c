@@ -108,7 +108,7 @@ static void s_quote (FILE *out, const char *text)
 static void s_sample (FILE *out, const char *name, const target_t *target)
 {
     fprintf (out, "cartwheel_%s{node=", name);
-    s_quote (out, target->name ? target->name : target->link.endpoint);
+    s_quote (out, target->name ? target->name : target->contact.endpoint);
 }
 
 /*  The next node to report, from `*at` on, or NULL. */

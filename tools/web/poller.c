@@ -24,35 +24,26 @@
 static target_t *s_find (const poller_t *self, const char *endpoint)
 {
     for (size_t i = 0; i < self->count; i++)
-        if (!strcmp (self->targets[i]->link.endpoint, endpoint))
+        if (!strcmp (self->targets[i]->contact.endpoint, endpoint))
             return self->targets[i];
     return NULL;
-}
-
-/*  Starts connecting to a node. Returns -1 for an invalid endpoint, and leaves nothing to clear. */
-static int s_connect (link_t *link, const char *endpoint, const cw_certificate_t *own,
-                      const uint8_t *key)
-{
-    link_init (link, endpoint, own, key);
-    if (link_open (link) == 0)
-        return 0;
-    link_clear (link);
-    return -1;
 }
 
 /*  Finds or adds the node at the endpoint. Returns NULL if it is invalid, or there are too many. */
 static target_t *s_meet (poller_t *self, const char *endpoint, const uint8_t *key)
 {
     target_t *target = s_find (self, endpoint);
-    if (target && self->own && key && memcmp (target->link.key, key, CW_KEY_BYTES) != 0) {
-        link_close (&target->link); /* the node has another certificate now */
-        memcpy (target->link.key, key, CW_KEY_BYTES);
-        link_open (&target->link);
+    if (target && self->own && key &&
+        memcmp (target->contact.key.public_key, key, CW_KEY_BYTES) != 0) {
+        contact_close (&target->contact); /* the node has another certificate now */
+        contact_open (&target->contact, self->own, endpoint, key);
+        target->pinged = 0;
     }
     if (target || self->count == LIMIT_WEB_NODES_COUNT)
         return target;
     target = memory_new (1, sizeof *target);
-    if (s_connect (&target->link, endpoint, self->own, key)) {
+    if (!contact_open (&target->contact, self->own, endpoint, key)) {
+        contact_close (&target->contact);
         free (target);
         return NULL;
     }
@@ -72,7 +63,7 @@ static void s_rename (target_t *target, const char *name)
 
 static void s_destroy (target_t *target)
 {
-    link_clear (&target->link);
+    contact_close (&target->contact);
     json_decref (target->status);
     json_decref (target->stats);
     json_decref (target->pong);
@@ -109,7 +100,7 @@ void poller_end (poller_t *self)
         s_destroy (self->targets[i]);
     free (self->targets);
     json_decref (self->ring);
-    bytes_clear (&self->ring_frame);
+    answer_clear (&self->ring_answer);
     *self = (poller_t){0};
 }
 
@@ -253,43 +244,28 @@ static void s_meet_members (poller_t *self, const json_t *status)
     }
 }
 
-/*  Computes the availability for a node of 0.3.0, from the last ring. */
-static void s_complete (const poller_t *self, status_reply_t *condition)
+static void s_take_status (poller_t *self, target_t *target)
 {
-    ring_reply_t ring;
-    if (HAS (status_reply, condition, unreadable) || self->ring_frame.size == 0 ||
-        codec_decode (&ring_reply_schema, self->ring_frame, &ring, NULL) != 0)
-        return;
-    legacy_availability_fill (condition, &ring);
-    codec_clear (&ring_reply_schema, &ring);
-}
-
-static void s_take_status (poller_t *self, target_t *target, bytes_t frame)
-{
-    status_reply_t condition;
-    if (codec_decode (&status_reply_schema, frame, &condition, NULL))
-        return;
-    if (bytes_equal (condition.status, bytes_text ("ok"))) {
-        uint64_t now_ms = clock_now_ms ();
-        json_t *status = print_json (frame);
-        regions_mark (status, &condition);
-        s_rate_transfers (target->status, status, now_ms - target->answered_ms);
-        json_decref (target->status);
-        target->status = status;
-        free (target->sentence);
-        free (target->summary);
-        s_complete (self, &condition);
-        target->summary = health_summary (&condition);
-        target->health = health_judge (&condition, &target->sentence);
-        target->answered_ms = now_ms;
-        free (target->stream);
-        target->stream = stream_endpoint (target->link.endpoint, condition.monitor);
-        const char *name = json_string_value (json_object_get (status, "node"));
-        if (name)
-            s_rename (target, name);
-        s_meet_members (self, status);
-    }
-    codec_clear (&status_reply_schema, &condition);
+    status_reply_t *condition = &target->contact.answer.status;
+    uint64_t now_ms = clock_now_ms ();
+    json_t *status = print_json (target->contact.answer.frame);
+    regions_mark (status, condition);
+    s_rate_transfers (target->status, status, now_ms - target->answered_ms);
+    json_decref (target->status);
+    target->status = status;
+    free (target->sentence);
+    free (target->summary);
+    if (self->ring)
+        legacy_availability_fill (condition, &self->ring_answer.ring);
+    target->summary = health_summary (condition);
+    target->health = health_judge (condition, &target->sentence);
+    target->answered_ms = now_ms;
+    free (target->stream);
+    target->stream = stream_endpoint (target->contact.endpoint, condition->monitor);
+    const char *name = json_string_value (json_object_get (status, "node"));
+    if (name)
+        s_rename (target, name);
+    s_meet_members (self, status);
 }
 
 /*  A latency of 0 means an interval without requests. */
@@ -336,40 +312,32 @@ static void s_take_stats (target_t *target, json_t *stats)
     s_note_latency (target, HISTORY_WRITE, "put_p99");
 }
 
-/*  Frees the reply. */
-static void s_take_plan (poller_t *self, const target_t *target, json_t *plan)
+static void s_take_plan (poller_t *self, const target_t *target)
 {
-    uint64_t now_ms = clock_now_ms ();
-    self->moves = (uint64_t) s_number (plan, "moves");
+    const contact_t *contact = &target->contact;
+    self->moves = contact->answer.plan.moves;
     self->planned = s_number (target->status, "version");
-    uint64_t pause_ms = POLLER_PLAN_PAUSE * (now_ms - target->asked_ms);
-    self->plan_due_ms = now_ms + (pause_ms < POLLER_PLAN_MS ? pause_ms : POLLER_PLAN_MS);
-    json_decref (plan);
+    uint64_t pause_ms = POLLER_PLAN_PAUSE * (contact->answered_us - contact->asked_us) / 1000;
+    self->plan_due_ms = clock_now_ms () + (pause_ms < POLLER_PLAN_MS ? pause_ms : POLLER_PLAN_MS);
 }
 
-static void s_take (poller_t *self, target_t *target, bytes_t frame)
+static void s_take (poller_t *self, target_t *target)
 {
+    answer_t *answer = &target->contact.answer;
     if (target->ask == ASK_STATUS)
-        s_take_status (self, target, frame);
-    else {
-        json_t *reply = print_json (frame);
-        const char *status = json_string_value (json_object_get (reply, "status"));
-        if (!status || strcmp (status, "ok"))
-            json_decref (reply);
-        else if (target->ask == ASK_STATS)
-            s_take_stats (target, reply);
-        else if (target->ask == ASK_PLAN)
-            s_take_plan (self, target, reply);
-        else if (target->ask == ASK_PING) {
-            json_decref (target->pong);
-            target->pong = reply;
-            target->pinged = link_number (&target->link);
-        } else {
-            json_decref (self->ring);
-            self->ring = reply;
-            bytes_clear (&self->ring_frame);
-            self->ring_frame = bytes_copy (frame.data, frame.size);
-        }
+        s_take_status (self, target);
+    else if (target->ask == ASK_STATS)
+        s_take_stats (target, print_json (answer->frame));
+    else if (target->ask == ASK_PLAN)
+        s_take_plan (self, target);
+    else if (target->ask == ASK_PING) {
+        json_decref (target->pong);
+        target->pong = print_json (answer->frame);
+        target->pinged = call_connection (target->contact.client, 0);
+    } else {
+        json_decref (self->ring);
+        self->ring = print_json (answer->frame);
+        answer_move (&self->ring_answer, answer);
     }
 }
 
@@ -418,22 +386,6 @@ json_t *poller_transfers (const poller_t *self)
 
 /* ---- requests ---- */
 
-/*  Sends a request with `number` as its id, over a connected link. */
-static int s_send (link_t *link, request_t *request, uint64_t number)
-{
-    uint8_t id[LINK_ID_BYTES] = {0xc4, 8}; /* MessagePack: bin of 8 bytes */
-    bytes_write_number (id + 2, number, 8);
-    GIVE (request, request, id, bytes_view (id, sizeof id));
-    GIVE (request, request, timeout, POLLER_ANSWER_MS);
-    buffer_t buffer;
-    buffer_init (&buffer, LIMIT_KEY_BYTES + 256);
-    int rc = codec_encode (&request_schema, request, &buffer);
-    if (!rc)
-        rc = link_ask (link, buffer_view (&buffer), id);
-    buffer_clear (&buffer);
-    return rc;
-}
-
 /*  Whether the displayed ring differs from that of the node whose view is shown. */
 static bool s_ring_old (const poller_t *self, const target_t *target)
 {
@@ -453,7 +405,7 @@ static bool s_plan_old (const poller_t *self, const target_t *target)
 static bool s_is_known (const poller_t *self, target_t *target)
 {
     if (target->ask == ASK_PING)
-        return target->pong && target->pinged == link_number (&target->link);
+        return target->pong && target->pinged == call_connection (target->contact.client, 0);
     if (target->ask == ASK_RING)
         return !s_ring_old (self, target);
     return target->ask == ASK_PLAN && !s_plan_old (self, target);
@@ -473,26 +425,19 @@ static void s_next (poller_t *self, target_t *target)
 static void s_work (poller_t *self, target_t *target)
 {
     static const char *const ops[ASK_NOTHING] = {"status", "stats", "ping", "ring", "plan"};
-    uint64_t ignored = 0;
-    bytes_t frame;
-    uint64_t now_ms = clock_now_ms ();
-    if (target->link.asked && link_answer (&target->link, &frame, &ignored, &ignored)) {
-        s_take (self, target, frame);
-        bytes_clear (&frame);
-        s_next (self, target);
+    contact_t *contact = &target->contact;
+    for (;;) {
+        if (!contact->busy && clock_now_ms () >= target->due_ms)
+            contact_ask (contact, ops[target->ask], NULL, POLLER_ANSWER_MS);
+        if (!contact_work (contact))
+            return;
+        if (contact->status == CW_OK)
+            s_take (self, target);
+        if (contact->status != CW_OK && clock_now_ms () >= contact->job.deadline_ms)
+            target->ask = ASK_STATUS; /* after a time-out, the requests start over */
+        else
+            s_next (self, target);
     }
-    /* After a time-out or a lost connection, the round of requests starts over. */
-    if (target->link.asked &&
-        (!link_connected (&target->link) || now_ms > target->asked_ms + POLLER_ANSWER_MS)) {
-        target->link.asked = false;
-        target->ask = ASK_STATUS;
-    }
-    if (target->link.asked || now_ms < target->due_ms || !link_connected (&target->link))
-        return;
-    request_t request = {0};
-    GIVE (request, &request, op, bytes_text (ops[target->ask]));
-    if (!s_send (&target->link, &request, ++self->id))
-        target->asked_ms = now_ms;
 }
 
 /*  Drops the nodes that no member lists, provided that some member responds. */
@@ -540,6 +485,6 @@ void poller_work (poller_t *self)
 size_t poller_poll (const poller_t *self, struct pollfd *items)
 {
     for (size_t i = 0; i < self->count; i++)
-        items[i] = link_pollfd (&self->targets[i]->link);
+        items[i] = contact_poll (&self->targets[i]->contact);
     return self->count;
 }

@@ -9,9 +9,9 @@
 #include <jansson.h>
 #include <poll.h>
 
-#include "client/link.h"
 #include "time_series.h"
 #include "rebalance.h"
+#include "tools/cli/contact.h"
 #include "tools/status/health.h"
 #include "tools/cli/options.h"
 
@@ -19,13 +19,12 @@ typedef enum { ASK_STATUS, ASK_STATS, ASK_PING, ASK_RING, ASK_PLAN, ASK_NOTHING 
 
 /*  A node, or an endpoint at which there should be one. */
 typedef struct {
-    link_t link;
+    contact_t contact;
     char *name;   /* NULL: unknown */
     char *stream; /* where its monitor stream should be; NULL: it has not answered yet */
     bool given;   /* named on the command line, so it is polled even if it is no member */
     bool listed;  /* a responding node lists it as a member */
     ask_t ask;    /* the pending or the next request */
-    uint64_t asked_ms;
     uint64_t due_ms;
     uint64_t answered_ms; /* 0: never */
     uint64_t heard_ms;    /* time of its last monitor event; 0: never */
@@ -35,7 +34,7 @@ typedef struct {
     json_t *status; /* its last replies; NULL: none */
     json_t *stats;
     json_t *pong;
-    uint64_t pinged; /* the link_number of that reply: a new process has a new connection */
+    uint64_t pinged; /* the connection of that reply; a new process has a new one */
     double reads;    /* per second; negative: unknown */
     double writes;
     double errors;
@@ -49,8 +48,7 @@ typedef struct {
     target_t **targets;
     size_t count;
     json_t *ring;         /* the reply to `ring` of one of them; NULL: none yet */
-    bytes_t ring_frame;   /* as it came; owned */
-    uint64_t id;          /* of the last request */
+    answer_t ring_answer; /* the same, decoded */
     uint64_t swept_ms;    /* when departed nodes were last dropped */
     uint64_t moves;       /* slots that have yet to move, by the reply to an empty `plan` */
     json_int_t planned;   /* the version of the ring of that reply */

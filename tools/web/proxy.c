@@ -26,10 +26,10 @@ static char *s_list_members (const poller_t *poller, cw_certificate_t *keys, siz
         if (!poller_answers (target) || target->health == HEALTH_LEFT ||
             !json_integer_value (json_object_get (target->status, "version")))
             continue;
-        char *longer = print_format ("%s%s%s", list, *list ? " " : "", target->link.endpoint);
+        char *longer = print_format ("%s%s%s", list, *list ? " " : "", target->contact.endpoint);
         free (list);
         list = longer;
-        memcpy (keys[(*count)++].public_key, target->link.key, CW_KEY_BYTES);
+        memcpy (keys[(*count)++].public_key, target->contact.key.public_key, CW_KEY_BYTES);
     }
     return list;
 }

@@ -128,7 +128,7 @@ static json_t *s_node (const poller_t *poller, const target_t *target, const jso
     uint64_t now_ms = clock_now_ms ();
     json_t *node = json_object ();
     json_object_set_new (node, "name", json_string (target->name ? target->name : ""));
-    json_object_set_new (node, "client", json_string (target->link.endpoint));
+    json_object_set_new (node, "client", json_string (target->contact.endpoint));
     json_object_set_new (node, "answers", json_boolean (answers));
     json_object_set_new (node, "silent",
                          target->answered_ms
@@ -167,7 +167,7 @@ static int s_by_name (const void *left, const void *right)
     const target_t *a = *(target_t *const *) left;
     const target_t *b = *(target_t *const *) right;
     int order = strcmp (a->name ? a->name : "~", b->name ? b->name : "~");
-    return order ? order : strcmp (a->link.endpoint, b->link.endpoint);
+    return order ? order : strcmp (a->contact.endpoint, b->contact.endpoint);
 }
 
 /*  The nodes to show, sorted by name. The caller frees the list. */
@@ -189,7 +189,7 @@ static json_t *s_silence (const poller_t *poller)
     return cluster ? json_sprintf ("unreachable: no node of cluster %s answers", cluster)
                    : json_sprintf ("unreachable: no node answers at %s; check that one runs with "
                                    "that listen/client",
-                                   poller->targets[0]->link.endpoint);
+                                   poller->targets[0]->contact.endpoint);
 }
 
 /*  Adds `state`, `health` and `summary`, as the node in the worst state reports them. */

@@ -1,0 +1,70 @@
+/*  contact.c - see contact.h. */
+#include "contact.h"
+
+#include <stdlib.h>
+
+#include "messages/memory.h"
+
+bool contact_open (contact_t *self, const cw_certificate_t *own, const char *endpoint,
+                   const uint8_t *key)
+{
+    *self = (contact_t){.endpoint = memory_string (endpoint)};
+    if (own)
+        memcpy (self->key.public_key, key, CW_KEY_BYTES);
+    self->client = own ? cw_new_curve (NULL, endpoint, LIMIT_TIMEOUT_MS, own, &self->key, 1)
+                       : cw_new (endpoint, LIMIT_TIMEOUT_MS);
+    if (!self->client || call_count_links (self->client) > 1) {
+        cw_destroy (&self->client);
+        return false;
+    }
+    cw_set_discovery (self->client, false);
+    self->dispatcher =
+        dispatcher_new (self->client, &(dispatcher_options_t){.argument = &self->call});
+    return true;
+}
+
+void contact_close (contact_t *self)
+{
+    while (self->busy) {
+        dispatcher_stop (self->dispatcher);
+        contact_work (self);
+    }
+    dispatcher_destroy (&self->dispatcher);
+    cw_destroy (&self->client);
+    answer_clear (&self->answer);
+    free (self->endpoint);
+}
+
+void contact_ask (contact_t *self, const char *op, const request_t *request, uint32_t timeout_ms)
+{
+    answer_clear (&self->answer);
+    self->call = answer_prepare (&self->answer, op, request);
+    self->job = (dispatch_t){.timeout_ms = timeout_ms, .try_ms = timeout_ms};
+    self->asked_us = clock_now_us ();
+    self->busy = true;
+    dispatcher_start (self->dispatcher, &self->job);
+}
+
+struct pollfd contact_poll (const contact_t *self)
+{
+    struct pollfd item = {.fd = -1};
+    if (self->busy)
+        dispatcher_poll (self->dispatcher, &item);
+    return item;
+}
+
+bool contact_work (contact_t *self)
+{
+    if (!self->busy)
+        return false;
+    dispatch_outcome_t outcome;
+    dispatcher_wake (self->dispatcher, &(struct pollfd){.revents = contact_poll (self).events});
+    if (!dispatcher_next (self->dispatcher, &outcome))
+        return false;
+    self->busy = false;
+    self->answered_us = clock_now_us ();
+    self->status = call_fail (self->client, outcome.status, "%s", outcome.message);
+    if (outcome.decoded)
+        self->answer.frame = outcome.decoded->call.frame;
+    return true;
+}

@@ -1,0 +1,33 @@
+/*  contact.h - one request at a time to one node, for a loop that asks many nodes. */
+#ifndef CARTWHEEL_CONTACT_H
+#define CARTWHEEL_CONTACT_H
+
+#include "client/answer.h"
+#include "client/dispatcher.h"
+
+/*  It points into itself, so it must not be moved. */
+typedef struct {
+    char *endpoint;
+    cw_certificate_t key; /* the node's, with CURVE */
+    cw_client_t *client;  /* NULL if the endpoint is invalid */
+    dispatcher_t *dispatcher;
+    dispatch_t job;
+    call_t call;
+    bool busy;
+    uint64_t asked_us, answered_us;
+    cw_status_t status; /* of the last request; cw_error has the reason of a failure */
+    answer_t answer;
+} contact_t;
+
+/*  `own` is NULL without CURVE. Returns whether the endpoint is valid. Close it in any case. */
+bool contact_open (contact_t *self, const cw_certificate_t *own, const char *endpoint,
+                   const uint8_t *key);
+void contact_close (contact_t *self);
+
+/*  Starts a request as answer_ask does. Its bytes must stay valid while the contact is busy. */
+void contact_ask (contact_t *self, const char *op, const request_t *request, uint32_t timeout_ms);
+struct pollfd contact_poll (const contact_t *self);
+/*  Call this after each poll, and several times a second. Returns true when the request ends. */
+bool contact_work (contact_t *self);
+
+#endif
