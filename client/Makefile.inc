@@ -21,15 +21,17 @@ libclient_a_SOURCES = \
 	%D%/greeting.c %D%/greeting.h \
 	%D%/homes.c %D%/homes.h \
 	%D%/hot_key.c %D%/hot_key.h \
+	%D%/key_pager.c %D%/key_pager.h \
 	%D%/link.c %D%/link.h \
 	%D%/many.c %D%/many.h \
 	%D%/node_order.c %D%/node_order.h \
 	%D%/prior_read.c %D%/prior_read.h \
 	%D%/process.c %D%/process.h \
+	%D%/replace.c %D%/replace.h \
 	%D%/resend.c %D%/resend.h \
 	%D%/result.c \
 	%D%/route.c %D%/route.h \
-	%D%/short.c %D%/short.h \
+	%D%/short.c \
 	%D%/single.c %D%/single.h \
 	%D%/ticket_cache.c %D%/ticket_cache.h \
 	%D%/update.c \

@@ -1,4 +1,4 @@
-/*  admin.c - key listings, inspection, membership, backup and background work. */
+/*  admin.c - inspection, membership, backup and background work. */
 #include "admin.h"
 #include "dispatcher.h"
 
@@ -7,106 +7,6 @@
 #include <string.h>
 
 #include "messages/memory.h"
-
-/* ---- keys ---- */
-
-void cw_page_clear (cw_page_t *page)
-{
-    assert (page);
-    free (page->keys);
-    free ((void *) page->reply.data);
-    *page = (cw_page_t){0};
-}
-
-/*  Decodes a MessagePack bin of up to 65535 bytes. Nil is empty. Returns false for other types. */
-static bool s_read_bin (bytes_t value, bytes_t *run)
-{
-    *run = bytes_view (NULL, 0);
-    if (value.size == 0 || (value.size == 1 && value.data[0] == 0xc0))
-        return true;
-    size_t head = 0;
-    size_t size = 0;
-    if (value.size >= 2 && value.data[0] == 0xc4) {
-        head = 2;
-        size = value.data[1];
-    } else if (value.size >= 3 && value.data[0] == 0xc5) {
-        head = 3;
-        size = (size_t) value.data[1] << 8 | value.data[2];
-    }
-    if (!head || value.size != head + size)
-        return false;
-    *run = bytes_view (value.data + head, size);
-    return true;
-}
-
-static bool s_listed_whole (const void *reply)
-{
-    const keys_reply_t *listed = reply;
-    bytes_t next;
-    return HAS (keys_reply, listed, keys) && HAS (keys_reply, listed, next) &&
-           s_read_bin (listed->next, &next);
-}
-
-/*  `asked` is the prefix sent to the node; that of `listing` filters the page in the client. */
-static cw_status_t s_list (cw_client_t *self, const admin_listing_t *listing, bytes_t asked,
-                           cw_page_t *page)
-{
-    keys_reply_t listed;
-    call_t call = {.schema = &keys_reply_schema, .check = s_listed_whole, .reply = &listed};
-    GIVE (request, &call.request, op, bytes_text ("keys"));
-    GIVE (request, &call.request, partition, listing->partition);
-    if (listing->start)
-        GIVE (request, &call.request, start, listing->start);
-    if (listing->after.size)
-        GIVE (request, &call.request, after, bytes_view (listing->after.data, listing->after.size));
-    if (listing->limit)
-        GIVE (request, &call.request, limit, listing->limit);
-    if (asked.size)
-        GIVE (request, &call.request, prefix, asked);
-    cw_status_t status = dispatcher_call (self, &call);
-    if (status == CW_BAD_REQUEST && asked.size)
-        return status; /* `page` may hold `after`, which the retry needs */
-    /* Cleared this late because `after` may point into the page. */
-    cw_page_clear (page);
-    if (!call.frame.data)
-        return status;
-    bytes_t next;
-    s_read_bin (listed.next, &next);
-    page->keys = memory_new (listed.keys.count, sizeof *page->keys);
-    for (size_t i = 0; i < listed.keys.count; i++) {
-        bytes_t key = listed.keys.items[i].bytes;
-        if (bytes_begin (key, listing->prefix))
-            page->keys[page->count++] = (cw_bytes_t){.data = key.data, .size = key.size};
-    }
-    page->next = (cw_bytes_t){.data = next.data, .size = next.size};
-    page->reply = (cw_bytes_t){.data = call.frame.data, .size = call.frame.size};
-    codec_clear (&keys_reply_schema, &listed);
-    return status;
-}
-
-cw_status_t admin_list (cw_client_t *self, const admin_listing_t *listing, cw_page_t *page)
-{
-    cw_status_t status = s_list (self, listing, listing->prefix, page);
-    if (status != CW_BAD_REQUEST || !listing->prefix.size)
-        return status;
-    /* A node of 0.3.0 refuses the field. */
-    return s_list (self, listing, bytes_view (NULL, 0), page);
-}
-
-cw_status_t cw_keys_with_prefix (cw_client_t *self, uint32_t partition, cw_bytes_t prefix,
-                                 cw_bytes_t after, unsigned limit, cw_page_t *page)
-{
-    assert (self && page);
-    const admin_listing_t listing = {partition, bytes_view (prefix.data, prefix.size),
-                                     .after = after, .limit = limit};
-    return admin_list (self, &listing, page);
-}
-
-cw_status_t cw_keys (cw_client_t *self, uint32_t partition, cw_bytes_t after, unsigned limit,
-                     cw_page_t *page)
-{
-    return cw_keys_with_prefix (self, partition, (cw_bytes_t){0}, after, limit, page);
-}
 
 /* ---- whole replies ---- */
 

@@ -11,6 +11,7 @@ typedef struct call {
     bool write;                        /* an unanswered try may have changed something */
     bool keyed;                        /* concerns request.key, so the key's homes are preferred */
     int timeout_ms;                    /* 0: the client's */
+    struct replace *replace;           /* for dispatcher_call: as in dispatch_t */
     const schema_t *schema;            /* of the reply */
     bool (*check) (const void *reply); /* whether it has all required fields; may be NULL */
     void *reply;     /* out: points into `frame`; clear it after CW_OK and CW_NOT_FOUND */

@@ -43,6 +43,35 @@ uint32_t dispatch_try_ms (size_t nodes, uint32_t timeout_ms)
     return nodes > 1 ? MIN (share_ms, FIRST_TRY_MS) : share_ms;
 }
 
+void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool persists,
+                     uint64_t now_ms)
+{
+    if (job->replace && job->replace->shares_time)
+        job->timeout_ms = (uint32_t) (MAX (job->replace->hot.deadline_ms, now_ms + 1) - now_ms);
+    uint32_t timeout_ms = job->timeout_ms ? job->timeout_ms : (uint32_t) client->timeout_ms;
+    *job = (dispatch_t){.timeout_ms = job->timeout_ms,
+                        .try_ms = job->try_ms ? job->try_ms : dispatch_try_ms (nodes, timeout_ms),
+                        .link = (uint32_t) (job->link % client->given),
+                        .replace = job->replace,
+                        .deadline_ms = now_ms + job->timeout_ms,
+                        .links = (uint32_t) client->given,
+                        .nodes = (uint32_t) nodes,
+                        .persists = persists,
+                        .status = CW_NO_NODE};
+    client->traffic.requests++;
+}
+
+request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_t *prepared)
+{
+    request_t *request = &prepared->call.request;
+    if (job->replace)
+        replace_prepare (job->replace, prepared);
+    counter_prepare (&job->counter, client, prepared);
+    job->write = HAS (request, request, put_id) || HAS (request, request, ticket) ||
+                 dispatch_restores (request);
+    return request;
+}
+
 static uint32_t s_choose (const dispatch_t *job, const cw_client_t *client, size_t first,
                           bool connects, uint64_t now_ms)
 {

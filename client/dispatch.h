@@ -10,6 +10,7 @@
 #include <sys/queue.h>
 
 #include "counter.h"
+#include "replace.h"
 #include "resend.h"
 
 /*  A request from dispatcher_start until dispatcher_next returns it. Embed it in your struct. */
@@ -18,6 +19,7 @@ typedef struct dispatch {
     uint32_t timeout_ms; /* for all tries; 0 in a batch */
     uint32_t try_ms; /* for one try, or 0 for the default; it doubles if all nodes are too slow */
     uint32_t link;   /* with `connections`, the one to prefer; later that of the last try */
+    replace_t *replace; /* makes a write read its context first; else NULL */
     /* Internal: */
     TAILQ_ENTRY (dispatch) queue;
     uint64_t deadline_ms;
@@ -27,7 +29,7 @@ typedef struct dispatch {
     uint64_t sent_us;
     uint64_t id;       /* of the current try */
     uint64_t began_ms; /* when it was sent, or began to wait for its connection */
-    uint64_t until_ms; /* its time-out */
+    uint64_t until_ms; /* its time-out, or the end of a pause */
     uint64_t asked;    /* a bit for each node that has failed in this round */
     char *message;     /* of the last refusal; owned */
     counter_t counter;
@@ -42,6 +44,12 @@ typedef struct dispatch {
     bool doubtful; /* a try of this write has an unknown outcome */
     bool repeats;  /* this try goes to the node of the last one, which knows the put_id */
 } dispatch_t;
+
+/*  Begins the job's first request, or the next one of a replace. `nodes` is as in the job. */
+void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool persists,
+                     uint64_t now_ms);
+/*  Turns the caller's request into the one that the job has to send now. */
+request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_t *prepared);
 
 /*  Whether the request is a `restore`: a write without a put_id or a ticket. */
 bool dispatch_restores (const request_t *request);

@@ -120,12 +120,12 @@ static void s_end_try (dispatcher_t *self, queue_t *from, queue_t *to, dispatch_
 }
 
 /*  The queue in which a job waits for that step. */
-static queue_t *s_queue (dispatcher_t *self, const dispatch_t *job, dispatch_step_t step,
-                         uint64_t now_ms)
+static queue_t *s_queue (dispatcher_t *self, dispatch_t *job, dispatch_step_t step, uint64_t now_ms)
 {
     if (step != DISPATCH_PAUSE)
         return step == DISPATCH_END ? &self->ended : &self->ready;
     self->resume_ms = MIN (self->resume_ms, MIN (now_ms + self->pause_ms, s_deadline (self, job)));
+    job->until_ms = 0; /* it goes on with the first of the paused jobs */
     return &self->paused;
 }
 
@@ -134,15 +134,11 @@ static queue_t *s_queue (dispatcher_t *self, const dispatch_t *job, dispatch_ste
 /*  Builds the job's request in self->prepared. */
 static request_t *s_prepare (dispatcher_t *self, dispatch_t *job)
 {
-    request_t *request = &self->prepared.call.request;
     if (self->options.prepare)
         self->options.prepare (self->options.argument, job, &self->prepared);
     else
         self->prepared.call = *(const call_t *) self->options.argument;
-    counter_prepare (&job->counter, self->client, &self->prepared);
-    job->write = HAS (request, request, put_id) || HAS (request, request, ticket) ||
-                 dispatch_restores (request);
-    return request;
+    return dispatch_prepare (job, self->client, &self->prepared);
 }
 
 /*  Sends the first held try of a link, whose request is given. Returns whether it has left the
@@ -213,18 +209,8 @@ static void s_dispatch (dispatcher_t *self)
 void dispatcher_start (dispatcher_t *self, dispatch_t *job)
 {
     uint64_t now_ms = clock_now_ms ();
-    uint32_t timeout_ms = job->timeout_ms ? job->timeout_ms : (uint32_t) self->client->timeout_ms;
-    *job = (dispatch_t){.timeout_ms = job->timeout_ms,
-                        .deadline_ms = now_ms + job->timeout_ms,
-                        .try_ms =
-                            job->try_ms ? job->try_ms : dispatch_try_ms (self->nodes, timeout_ms),
-                        .link = (uint32_t) (job->link % self->client->given),
-                        .links = (uint32_t) self->client->given,
-                        .nodes = (uint32_t) self->nodes,
-                        .persists = self->options.persists,
-                        .status = CW_NO_NODE};
+    dispatch_begin (job, self->client, self->nodes, self->options.persists, now_ms);
     s_note_progress (self, now_ms);
-    self->client->traffic.requests++;
     self->pending++;
     TAILQ_INSERT_TAIL (&self->ready, job, queue);
     s_dispatch (self);
@@ -414,26 +400,46 @@ static void s_end_pass (dispatcher_t *self)
             s_expire (self, lane, &lane->flying, false);
     }
     if (self->pass_ms >= self->resume_ms || self->stopped) {
-        TAILQ_CONCAT (&self->ready, &self->paused, queue);
         self->resume_ms = UINT64_MAX;
+        for (dispatch_t *job = TAILQ_FIRST (&self->paused), *after; job; job = after) {
+            after = TAILQ_NEXT (job, queue);
+            if (job->until_ms <= self->pass_ms)
+                s_move (&self->paused, &self->ready, job);
+            else
+                self->resume_ms = MIN (self->resume_ms, job->until_ms);
+        }
         self->pause_ms = MIN (2 * self->pause_ms, PAUSE_MS_MOST);
     }
 }
 
 /* ---- the loop ---- */
 
-static void s_conclude (dispatcher_t *self, dispatch_t *job, dispatch_outcome_t *outcome)
+/*  Ends a request. Returns false if its job goes on with another one. */
+static bool s_conclude (dispatcher_t *self, dispatch_t *job, dispatch_outcome_t *outcome)
 {
     bool good = job->status == CW_OK || job->status == CW_NOT_FOUND;
     outcome->status = dispatch_conclude (job, self->client, self->message);
     outcome->message = self->message;
     outcome->decoded = good && self->prepared.call.schema ? &self->prepared : NULL;
     TAILQ_REMOVE (&self->ended, job, queue);
-    self->pending--;
+    int pause_ms = job->replace ? replace_take (job->replace, &outcome->status, &outcome->decoded,
+                                                self->message)
+                                : -1;
+    if (pause_ms < 0) {
+        self->pending--;
+        return true;
+    }
+    uint64_t due_ms = clock_now_ms () + (uint64_t) pause_ms;
+    dispatch_begin (job, self->client, self->nodes, self->options.persists, due_ms);
+    job->until_ms = due_ms;
+    if (pause_ms > 0)
+        self->resume_ms = MIN (self->resume_ms, due_ms);
+    TAILQ_INSERT_TAIL (pause_ms > 0 ? &self->paused : &self->ready, job, queue);
+    return false;
 }
 
 /*  A message is read only while no job has ended, so its job is the first to be returned. */
-dispatch_t *dispatcher_next (dispatcher_t *self, dispatch_outcome_t *outcome)
+static dispatch_t *s_next_ended (dispatcher_t *self, dispatch_outcome_t *outcome)
 {
     *outcome = (dispatch_outcome_t){0};
     while (!outcome->reply.data) {
@@ -448,8 +454,15 @@ dispatch_t *dispatcher_next (dispatcher_t *self, dispatch_outcome_t *outcome)
         else if (self->visited++ == self->count)
             s_end_pass (self);
     }
-    dispatch_t *job = TAILQ_FIRST (&self->ended);
-    s_conclude (self, job, outcome);
+    return TAILQ_FIRST (&self->ended);
+}
+
+dispatch_t *dispatcher_next (dispatcher_t *self, dispatch_outcome_t *outcome)
+{
+    dispatch_t *job;
+    do
+        job = s_next_ended (self, outcome);
+    while (job && !s_conclude (self, job, outcome));
     return job;
 }
 
@@ -566,8 +579,8 @@ cw_status_t dispatcher_call (cw_client_t *client, call_t *call)
 {
     lane_t lane;
     dispatcher_t self = {.links = client->links, .lanes = &lane, .count = 1, .blocks = true};
-    dispatch_t job = {
-        .timeout_ms = (uint32_t) (call->timeout_ms > 0 ? call->timeout_ms : client->timeout_ms)};
+    int timeout_ms = call->timeout_ms > 0 ? call->timeout_ms : client->timeout_ms;
+    dispatch_t job = {.timeout_ms = (uint32_t) timeout_ms, .replace = call->replace};
     dispatch_outcome_t outcome;
     s_init (&self, client, &(dispatcher_options_t){.argument = call});
     dispatcher_start (&self, &job);

@@ -1,7 +1,6 @@
 /*  hot_key.c - see hot_key.h. */
 #include "hot_key.h"
 
-#include <poll.h>
 #include <sys/param.h>
 #include <xxhash.h>
 
@@ -11,11 +10,11 @@
 #define DOUBLINGS_COUNT 5u
 #define LEFT_MS 100u /* a try with less time would only turn the refusal into `unknown` */
 
-bool hot_key_retry (hot_key_t *self, cw_status_t status, cw_bytes_t context)
+int hot_key_pause_ms (hot_key_t *self, cw_status_t status, cw_bytes_t context)
 {
     bool in_doubt = status == CW_UNKNOWN && self->repeatable;
     if (in_doubt ? ++self->doubts > DOUBTS_COUNT : status != CW_TOO_MANY_SIBLINGS)
-        return false;
+        return -1;
     uint64_t hash = XXH3_64bits (context.data, context.size);
     self->unchanged = hash == self->context_hash ? self->unchanged + 1 : 0;
     self->context_hash = hash;
@@ -25,17 +24,6 @@ bool hot_key_retry (hot_key_t *self, cw_status_t status, cw_bytes_t context)
     self->refusals++;
     if (self->unchanged >= UNCHANGED_COUNT ||
         clock_now_ms () + pause_ms + LEFT_MS >= self->deadline_ms)
-        return false;
-    poll (NULL, 0, (int) pause_ms);
-    return true;
-}
-
-cw_status_t hot_key_conclude (const hot_key_t *self, cw_client_t *client, cw_status_t status)
-{
-    if (self->doubts == 0 || status == CW_OK || status == CW_UNKNOWN)
-        return status;
-    return call_fail (
-        client, CW_UNKNOWN,
-        "the write may or may not have been stored: its last try ended as %s; write it again",
-        cw_status_name (status));
+        return -1;
+    return (int) pause_ms;
 }

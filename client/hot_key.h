@@ -20,10 +20,8 @@ typedef struct {
     unsigned doubts;
 } hot_key_t;
 
-/*  Takes the status of a write, and the context that it had. If the key is to be read again, pauses
- *  and returns true. */
-bool hot_key_retry (hot_key_t *self, cw_status_t status, cw_bytes_t context);
-/*  The status of all tries, from that of the last read or write. */
-cw_status_t hot_key_conclude (const hot_key_t *self, cw_client_t *client, cw_status_t status);
+/*  Takes the status of a write, and the context that it had. Returns the pause before the key is
+ *  read again, or -1 if the tries end. */
+int hot_key_pause_ms (hot_key_t *self, cw_status_t status, cw_bytes_t context);
 
 #endif

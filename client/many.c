@@ -125,11 +125,11 @@ size_t cw_many (cw_client_t *self, cw_call_t *calls, size_t count)
 size_t cw_many_with (cw_client_t *self, cw_call_t *calls, const cw_call_options_t *with,
                      size_t count)
 {
-    return many_run (self, calls, with, count, NULL);
+    return many_run (self, calls, with, count, NULL, NULL);
 }
 
 size_t many_run (cw_client_t *self, cw_call_t *calls, const cw_call_options_t *with, size_t count,
-                 char **reasons)
+                 char **reasons, replace_t **replaces)
 {
     assert (self && (calls || count == 0));
     many_t many = {.client = self, .calls = calls, .with = with, .reasons = reasons};
@@ -137,6 +137,8 @@ size_t many_run (cw_client_t *self, cw_call_t *calls, const cw_call_options_t *w
     /* Before the time-out starts: checking a million calls takes long on a busy machine. */
     for (size_t i = 0; i < count; i++)
         s_check (&many, i);
+    for (size_t i = 0; replaces && i < count; i++)
+        many.states[i].job.replace = replaces[i];
     s_run (&many, count);
     free (many.states);
     self->error[0] = 0;

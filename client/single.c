@@ -10,6 +10,12 @@
 cw_status_t single_run (cw_client_t *self, cw_call_t what, cw_call_options_t more,
                         cw_result_t *result)
 {
+    return single_replace (self, what, more, NULL, result);
+}
+
+cw_status_t single_replace (cw_client_t *self, cw_call_t what, cw_call_options_t more,
+                            replace_t *replace, cw_result_t *result)
+{
     uint8_t drawn[CW_PUT_ID_BYTES];
     data_request_t prepared = {0};
     change_list_t changes = {0};
@@ -28,7 +34,12 @@ cw_status_t single_run (cw_client_t *self, cw_call_t what, cw_call_options_t mor
         if (what.op == CW_WRITE)
             GIVE (request, &prepared.call.request, changes, changes);
         prepared.call.increments = what.op == CW_ADD;
+        prepared.call.replace = replace;
+        if (replace)
+            replace_init (replace, &what, &more);
         status = dispatcher_call (self, &prepared.call);
+        if (replace)
+            bytes_clear (&replace->context);
     }
     free (changes.items);
     if (status == CW_NOT_FOUND && what.op == CW_GET && prepared.reply.got.has_fields)

@@ -2,13 +2,16 @@
 #ifndef CARTWHEEL_CLIENT_SINGLE_H
 #define CARTWHEEL_CLIENT_SINGLE_H
 
-#include "data.h"
+#include "replace.h"
 
 /*  `options` may be NULL. */
 cw_call_t single_call (cw_op_t op, const void *key, size_t key_size, const cw_options_t *options);
 /*  Checks and runs one call of any op. `result` may be NULL. */
 cw_status_t single_run (cw_client_t *self, cw_call_t what, cw_call_options_t more,
                         cw_result_t *result);
+/*  The same for a write that reads first. It initializes `replace`, and clears its context. */
+cw_status_t single_replace (cw_client_t *self, cw_call_t what, cw_call_options_t more,
+                            replace_t *replace, cw_result_t *result);
 
 /*  The options of a put, which may be NULL, as those of a call. */
 cw_call_options_t single_put_options (const cw_put_options_t *with);

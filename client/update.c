@@ -8,11 +8,11 @@
 #include "single.h"
 
 #include <assert.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "hot_key.h"
-#include "short.h"
 
 /*  Maximum puts of one update. Siblings may remain afterwards; the next update merges them. */
 #define UPDATE_ROUNDS 4u
@@ -46,11 +46,13 @@ static cw_status_t s_set_remaining_time (update_t *self)
 /*  Returns whether a write may follow. */
 static bool s_read (update_t *self, cw_status_t *status)
 {
-    cw_call_t call = single_call (CW_PUT, self->key, self->key_size, &self->options);
+    cw_call_t call = single_call (CW_GET, self->key, self->key_size, &self->options);
     if (self->rounds)
         call.options.floor = self->wrote.context;
     const cw_call_options_t more = single_put_options (self->with);
-    return short_read (self->client, &call, &more, (prior_read_t){0}, &self->seen, status);
+    const cw_call_options_t read = {.field = more.field, .times = more.keep_ttl};
+    *status = single_run (self->client, call, read, &self->seen);
+    return *status == CW_OK || *status == CW_NOT_FOUND;
 }
 
 /*  Calls the merge function. Returns true if the value or its expiry changes; the caller then puts
@@ -104,7 +106,10 @@ static cw_status_t s_round (update_t *self, bool *more)
         status = s_write (self, merged);
     else
         free ((void *) merged.data);
-    *more = status == CW_OK || hot_key_retry (&self->hot, status, self->seen.context);
+    int pause_ms = hot_key_pause_ms (&self->hot, status, self->seen.context);
+    *more = status == CW_OK || pause_ms >= 0;
+    if (pause_ms > 0)
+        poll (NULL, 0, pause_ms);
     if (status == CW_OK)
         cw_result_clear (&self->seen);
     return status;

@@ -107,21 +107,12 @@ void bench_load_result_clear (bench_load_result_t *result)
 static void s_send (bench_load_t *self, size_t place)
 {
     const task_t *task = &self->tasks[place];
-    const options_t *options = self->options;
     target_t *key = &self->keys[task->key];
     char name[32];
     snprintf (name, sizeof name, "bench/%u", task->key);
     uint64_t put_id[2];
     request_t request = {0};
-    GIVE (request, &request, op, bytes_text (task->kind == BENCH_LOAD_PUT ? "put" : "get"));
-    GIVE (request, &request, key, bytes_text (name));
-    if (options->strict)
-        GIVE (request, &request, strict, true);
-    if (task->kind == BENCH_LOAD_GET && options->r)
-        GIVE (request, &request, r, options->r);
     if (task->kind == BENCH_LOAD_PUT) {
-        if (options->w)
-            GIVE (request, &request, w, options->w);
         if (key->size)
             GIVE (request, &request, context, bytes_view (key->context, key->size));
         /* Each value is unique, and its put_id keeps a retry from adding a second version. */
@@ -133,7 +124,8 @@ static void s_send (bench_load_t *self, size_t place)
         GIVE (request, &request, value, bytes_view (self->value, size));
         key->writing = true;
     }
-    pipeline_start (self->pipeline, place, &request);
+    pipeline_send (self->pipeline, place, task->kind == BENCH_LOAD_PUT ? "put" : "get",
+                   bytes_text (name), &request);
 }
 
 /*  Returns whether the request succeeded. Keeps its context, unless a put came between. */

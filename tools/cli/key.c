@@ -95,35 +95,6 @@ bool key_begins (bytes_t key, const char *prefix)
     return begins;
 }
 
-int key_read_page (bytes_t reply, keys_reply_t *page, bytes_t *next)
-{
-    key_name_t name = {0};
-    if (codec_decode (&keys_reply_schema, reply, page, NULL) != 0)
-        return -1;
-    bool end = page->next.size == 0 || page->next.data[0] == 0xc0; /* nil */
-    if (!end && codec_decode (&key_name_schema, page->next, &name, NULL) != 0) {
-        codec_clear (&keys_reply_schema, page);
-        return -1;
-    }
-    *next = name.bytes;
-    return 0;
-}
-
-cw_status_t key_count_partitions (cw_client_t *client, uint32_t *partitions)
-{
-    cw_reply_t reply = {0};
-    cw_status_t status = cw_ring (client, &reply);
-    ring_reply_t ring;
-    *partitions = 0;
-    if (status == CW_OK &&
-        codec_decode (&ring_reply_schema, bytes_view (reply.data, reply.size), &ring, NULL) == 0) {
-        *partitions = ring.partitions;
-        codec_clear (&ring_reply_schema, &ring);
-    }
-    cw_reply_clear (&reply);
-    return status;
-}
-
 cw_bytes_t key_field (const options_t *options, cw_client_t *client, bytes_t key, key_field_t *room)
 {
     return key_find_field (client, key, options_text (options, "--field"), room);

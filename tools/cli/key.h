@@ -20,13 +20,6 @@ bytes_t key_read (const char *text);
  *  caller frees the result. */
 bytes_t key_find (cw_client_t *client, const char *text);
 
-/*  Decodes a reply to `keys`. `page` and `next`, the cursor, point into the reply; `next` is empty
- *  on the last page. Returns -1 for a malformed reply, and leaves nothing to clear. */
-int key_read_page (bytes_t reply, keys_reply_t *page, bytes_t *next);
-
-/*  Gets the cluster's number of partitions; 0 if the reply lacks it. */
-cw_status_t key_count_partitions (cw_client_t *client, uint32_t *partitions);
-
 /*  The prefix that all matches of key_begins share, for filtering on the nodes. The caller frees
  *  it. */
 bytes_t key_read_prefix (const char *text);

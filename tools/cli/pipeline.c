@@ -4,7 +4,6 @@
 #include <stdlib.h>
 
 #include "client/dispatcher.h"
-#include "command.h"
 #include "connect.h"
 #include "messages/memory.h"
 
@@ -15,9 +14,11 @@ typedef struct {
     dispatch_t job; /* must be the first member */
     uint64_t began_us;
     request_t request; /* owned */
+    bool busy;
 } place_t;
 
 struct pipeline {
+    const options_t *options;
     cw_client_t *client;
     dispatcher_t *dispatcher;
     size_t depth;
@@ -81,6 +82,7 @@ pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t d
     const dispatcher_options_t dispatching = {
         .prepare = s_prepare, .persists = patience_ms > 0, .connections = connections};
     pipeline_t *self = memory_new (1, sizeof *self);
+    self->options = options;
     self->client = client;
     self->nodes_count = call_count_links (client);
     self->dispatcher = dispatcher_new (client, &dispatching);
@@ -129,12 +131,7 @@ void pipeline_start (pipeline_t *self, size_t number, const request_t *request)
     place_t *place = &self->places[number];
     codec_clear (&request_schema, &place->request);
     codec_copy (&request_schema, request, &place->request);
-    if (!HAS (request, request, put_id) && (bytes_equal (request->op, bytes_text ("put")) ||
-                                            bytes_equal (request->op, bytes_text ("delete")))) {
-        uint8_t put_id[CW_PUT_ID_BYTES];
-        cw_put_id (put_id);
-        GIVE (request, &place->request, put_id, bytes_copy (put_id, sizeof put_id));
-    }
+    place->busy = true;
     place->began_us = clock_now_us ();
     place->job.timeout_ms = self->patience_ms;
     place->job.try_ms = self->try_ms;
@@ -142,16 +139,47 @@ void pipeline_start (pipeline_t *self, size_t number, const request_t *request)
     dispatcher_start (self->dispatcher, &place->job);
 }
 
+void pipeline_send (pipeline_t *self, size_t place, const char *op, bytes_t key, request_t *request)
+{
+    uint8_t put_id[CW_PUT_ID_BYTES];
+    bool reads = !strcmp (op, "get");
+    GIVE (request, request, op, bytes_text (op));
+    GIVE (request, request, key, bytes_lend (key));
+    if (reads && self->options->r)
+        GIVE (request, request, r, self->options->r);
+    if (!reads && self->options->w)
+        GIVE (request, request, w, self->options->w);
+    if (self->options->strict && !HAS (request, request, strict))
+        GIVE (request, request, strict, true);
+    if (!reads && !HAS (request, request, put_id) && !HAS (request, request, amount) &&
+        !dispatch_restores (request)) {
+        cw_put_id (put_id);
+        GIVE (request, request, put_id, bytes_view (put_id, sizeof put_id));
+    }
+    pipeline_start (self, place, request);
+}
+
+void pipeline_set_replace (pipeline_t *self, size_t place, replace_t *replace)
+{
+    self->places[place].job.replace = replace;
+}
+
+bool pipeline_is_idle (const pipeline_t *self, size_t place)
+{
+    return !self->places[place].busy;
+}
+
 bool pipeline_next (pipeline_t *self, completion_t *completion, uint64_t until_us)
 {
     dispatch_outcome_t outcome;
-    const place_t *place;
+    place_t *place;
     for (bool waited = false; !(place = (place_t *) dispatcher_next (self->dispatcher, &outcome));
          waited = true) {
         if (waited && clock_now_us () >= until_us)
             return false;
         dispatcher_wait (self->dispatcher, until_us);
     }
+    place->busy = false;
     *completion = (completion_t){.place = (size_t) (place - self->places),
                                  .status = outcome.status == CW_NO_NODE ? STATUS_TIMEOUT
                                                                         : (status_t) outcome.status,
@@ -161,6 +189,20 @@ bool pipeline_next (pipeline_t *self, completion_t *completion, uint64_t until_u
                                  .sent_us = place->began_us,
                                  .ended_us = clock_now_us ()};
     return true;
+}
+
+bool pipeline_wait (pipeline_t *self, completion_t *completion)
+{
+    return dispatcher_pending (self->dispatcher) > 0 &&
+           pipeline_next (self, completion, UINT64_MAX);
+}
+
+command_exit_t pipeline_fail (const completion_t *completion)
+{
+    status_t status = completion->status;
+    command_say ("%s: %.*s", status_name (status), (int) completion->message.size,
+                 (const char *) completion->message.data);
+    return status == STATUS_TIMEOUT || status == STATUS_UNKNOWN ? COMMAND_LATE : COMMAND_REFUSED;
 }
 
 prior_verdict_t pipeline_judge (completion_t *completion, prior_read_t read)

@@ -7,9 +7,9 @@
 #define CARTWHEEL_PIPELINE_H
 
 #include "client/clock.h"
-#include "client/prior_read.h"
+#include "client/replace.h"
 #include "messages/codec.h"
-#include "options.h"
+#include "command.h"
 
 typedef struct pipeline pipeline_t;
 
@@ -39,10 +39,20 @@ size_t pipeline_nodes (const pipeline_t *self);
 /*  From now on, requests go to the nodes in turn, whatever their places. */
 void pipeline_rotate (pipeline_t *self);
 
-/*  Sends a copy of the request from a free place. A put or delete without a `put_id` gets one. */
+bool pipeline_is_idle (const pipeline_t *self, size_t place);
+/*  Sends a copy of the request from an idle place. */
 void pipeline_start (pipeline_t *self, size_t place, const request_t *request);
+/*  The same for an op on a key. It adds a write's `put_id`, and --r, --w and --strict. */
+void pipeline_send (pipeline_t *self, size_t place, const char *op, bytes_t key,
+                    request_t *request);
+/*  From now on, the writes of that place read their context first. */
+void pipeline_set_replace (pipeline_t *self, size_t place, replace_t *replace);
 /*  Waits until `until_us` for a request to complete. Returns whether one did. */
 bool pipeline_next (pipeline_t *self, completion_t *completion, uint64_t until_us);
+/*  The same without a limit. Returns false if all places are idle. */
+bool pipeline_wait (pipeline_t *self, completion_t *completion);
+/*  Prints why a request has failed, and returns the exit status. */
+command_exit_t pipeline_fail (const completion_t *completion);
 
 /*  Judges a get that a write is to follow. A refusal becomes its status and message. */
 prior_verdict_t pipeline_judge (completion_t *completion, prior_read_t read);

@@ -62,14 +62,6 @@ void batch_plan (entries_t *entries, const get_reply_t *got, uint64_t now_ms)
     }
 }
 
-bool batch_has_adds (const entries_t *entries)
-{
-    for (size_t i = 0; i < entries->count; i++)
-        if (entries->items[i].is_count && entries->items[i].batch == ENTRY_DUE)
-            return true;
-    return false;
-}
-
 static change_t s_change (const entry_t *entry, uint64_t now_ms)
 {
     change_t change = {0};
@@ -86,12 +78,11 @@ static change_t s_change (const entry_t *entry, uint64_t now_ms)
     return change;
 }
 
-change_list_t batch_next (entries_t *entries, size_t room_bytes, uint64_t now_ms, bool *adds)
+change_list_t batch_next (entries_t *entries, size_t room_bytes, uint64_t now_ms)
 {
     change_list_t changes = {0};
     const entry_t *last = NULL;
     size_t bytes = 0;
-    *adds = false;
     for (entry_t *entry = entries->items; entry < entries->items + entries->count; entry++) {
         if (entry->batch == ENTRY_SENT)
             entry->batch = ENTRY_WRITTEN;
@@ -104,7 +95,6 @@ change_list_t batch_next (entries_t *entries, size_t room_bytes, uint64_t now_ms
         changes.items = memory_grow (changes.items, changes.count, sizeof *changes.items);
         changes.items[changes.count++] = s_change (entry, now_ms);
         entry->batch = ENTRY_SENT;
-        *adds = *adds || entry->is_count;
         last = entry;
     }
     return changes;

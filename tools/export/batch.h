@@ -17,13 +17,10 @@
 /*  Chooses the entries, given the reply to a get of all fields. Left to single writes are entries
  *  that have expired, fields beyond the limit, and counts that one add does not reach. */
 void batch_plan (entries_t *entries, const get_reply_t *got, uint64_t now_ms);
-/*  Whether an add is still to be sent. */
-bool batch_has_adds (const entries_t *entries);
 
 /*  The changes of the next write, after the one before it was stored. They have about `room_bytes`,
- *  and borrow from the entries. The caller frees the list, which is empty at the end. `adds`
- *  receives whether one is an add. */
-change_list_t batch_next (entries_t *entries, size_t room_bytes, uint64_t now_ms, bool *adds);
+ *  and borrow from the entries. The caller frees the list, which is empty at the end. */
+change_list_t batch_next (entries_t *entries, size_t room_bytes, uint64_t now_ms);
 
 /*  Leaves each field that is not written in full to single writes. */
 void batch_cancel (entries_t *entries);

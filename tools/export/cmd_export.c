@@ -12,8 +12,6 @@
 #include <unistd.h>
 
 #include "tools/common/archive.h"
-#include "tools/cli/command.h"
-#include "tools/cli/pipeline.h"
 #include "tools/cli/key.h"
 #include "messages/memory.h"
 #include "tools/common/progress_bar.h"
@@ -23,18 +21,11 @@
 #include "core/key_end.h"
 #include "cluster_time.h"
 #include "text_export.h"
+#include "tools/keys/key_scan.h"
 
 #define CONNECTIONS 4u
 #define DEPTH 32u          /* the first place of each connection lists, the others get */
 #define KEYS_WAITING 4000u /* listing pauses while this many keys wait to be read */
-
-/*  Lists one partition after another. */
-typedef struct {
-    bool listing; /* a page request is in flight */
-    bool open;    /* the partition has more pages */
-    uint32_t partition;
-    bytes_t after;
-} lister_t;
 
 typedef struct {
     const options_t *options;
@@ -43,17 +34,10 @@ typedef struct {
     archive_t archive;
     text_export_t text; /* used instead of the archive if its file is set */
     progress_bar_t progress;
-    const char *prefix; /* or NULL */
-    bytes_t filter;     /* the part of it that the nodes apply; owned */
-    uint32_t partitions;
-    uint32_t begun; /* partitions that a lister has taken */
-    lister_t listers[CONNECTIONS];
-    size_t listing; /* listers with a request in flight */
-    bytes_t *keys;  /* to be read; owned */
+    key_scan_t scan;
+    bytes_t *keys; /* to be read; owned */
     size_t keys_count;
     bytes_t reading[CONNECTIONS * DEPTH]; /* the key of each place; owned */
-    size_t idle[CONNECTIONS * DEPTH];     /* free places for gets */
-    size_t idle_count;
     uint64_t values;
     uint64_t missing; /* keys that cannot be read */
     bool plain;       /* a node of an older release returns values without versions */
@@ -66,51 +50,34 @@ static bool s_is_text (const options_t *options)
     return options_given (options, "--json-lines") || options_given (options, "--csv");
 }
 
-static void s_list (export_t *self, size_t number)
+static bool s_note_key (void *argument, bytes_t key)
 {
-    lister_t *lister = &self->listers[number];
-    if (!lister->open) {
-        lister->partition = self->begun++;
-        lister->open = true;
-    }
-    request_t request = {0};
-    GIVE (request, &request, op, bytes_text ("keys"));
-    GIVE (request, &request, partition, lister->partition);
-    if (lister->after.size)
-        GIVE (request, &request, after, bytes_lend (lister->after));
-    if (self->filter.size)
-        GIVE (request, &request, prefix, bytes_lend (self->filter));
-    pipeline_start (self->pipeline, number * DEPTH, &request);
-    lister->listing = true;
-    self->listing++;
+    export_t *self = argument;
+    self->keys = memory_grow (self->keys, self->keys_count, sizeof *self->keys);
+    self->keys[self->keys_count++] = bytes_copy (key.data, key.size);
+    return true;
 }
 
 static void s_get (export_t *self, size_t place, bool strict)
 {
     request_t request = {0};
-    GIVE (request, &request, op, bytes_text ("get"));
-    GIVE (request, &request, key, bytes_lend (self->reading[place]));
     if (!self->plain)
         GIVE (request, &request, whole, true);
-    if (self->options->r)
-        GIVE (request, &request, r, self->options->r);
     if (strict)
         GIVE (request, &request, strict, true);
-    pipeline_start (self->pipeline, place, &request);
+    pipeline_send (self->pipeline, place, "get", self->reading[place], &request);
 }
 
-/*  Starts all possible requests. Returns whether any is in flight. */
-static bool s_start (export_t *self)
+/*  Starts all possible requests. */
+static void s_start (export_t *self)
 {
-    for (size_t i = 0; i < CONNECTIONS && self->keys_count < KEYS_WAITING; i++)
-        if (!self->listers[i].listing && (self->listers[i].open || self->begun < self->partitions))
-            s_list (self, i);
-    while (self->keys_count && self->idle_count) {
-        size_t place = self->idle[--self->idle_count];
-        self->reading[place] = self->keys[--self->keys_count];
-        s_get (self, place, self->options->strict);
-    }
-    return self->listing || self->idle_count < CONNECTIONS * (DEPTH - 1);
+    if (self->keys_count < KEYS_WAITING)
+        key_scan_send (&self->scan);
+    for (size_t place = 0; place < CONNECTIONS * DEPTH && self->keys_count; place++)
+        if (place % DEPTH != 0 && pipeline_is_idle (self->pipeline, place)) {
+            self->reading[place] = self->keys[--self->keys_count];
+            s_get (self, place, false);
+        }
 }
 
 /* ---- replies ---- */
@@ -118,29 +85,6 @@ static bool s_start (export_t *self)
 static uint64_t s_written_keys (const export_t *self)
 {
     return self->text.file ? self->text.keys : self->archive.keys;
-}
-
-static command_exit_t s_take_page (export_t *self, const completion_t *completion)
-{
-    lister_t *lister = &self->listers[completion->place / DEPTH];
-    keys_reply_t listed;
-    bytes_t next;
-    if (key_read_page (completion->reply, &listed, &next) != 0)
-        return command_fail_reply ("`keys` is not a list of keys");
-    for (size_t i = 0; i < listed.keys.count; i++) {
-        bytes_t key = listed.keys.items[i].bytes;
-        if (self->prefix && !key_begins (key, self->prefix))
-            continue;
-        self->keys = memory_grow (self->keys, self->keys_count, sizeof *self->keys);
-        self->keys[self->keys_count++] = bytes_copy (key.data, key.size);
-    }
-    bytes_clear (&lister->after);
-    lister->after = bytes_copy (next.data, next.size);
-    lister->open = next.size > 0;
-    lister->listing = false;
-    self->listing--;
-    codec_clear (&keys_reply_schema, &listed);
-    return COMMAND_DONE;
 }
 
 /*  Writes a key with its versions, or only its values if the node is older. Skips a key that has
@@ -185,7 +129,6 @@ static command_exit_t s_take_values (export_t *self, const completion_t *complet
     int rc = s_write (self, bytes_lend (*key), &got);
     codec_clear (&get_reply_schema, &got);
     bytes_clear (key);
-    self->idle[self->idle_count++] = completion->place;
     progress_bar_show (&self->progress, s_written_keys (self));
     if (rc == 0)
         return COMMAND_DONE;
@@ -193,21 +136,6 @@ static command_exit_t s_take_values (export_t *self, const completion_t *complet
         return command_fail_reply ("a key's state cannot be decoded");
     command_say ("the export cannot be written: %s", strerror (errno));
     return COMMAND_REFUSED;
-}
-
-/*  Whether the node refused the request because of a field, which is given with a colon. */
-static bool s_refuses (const completion_t *completion, const char *field)
-{
-    return completion->status == STATUS_BAD_REQUEST &&
-           bytes_begin (completion->message, bytes_text (field));
-}
-
-/*  Has the page listed again with all keys, for a node of 0.3.0. */
-static void s_list_plain (export_t *self, size_t place)
-{
-    self->filter.size = 0; /* other requests still borrow its bytes */
-    self->listers[place / DEPTH].listing = false;
-    self->listing--;
 }
 
 /*  Reads the key again without versions, for a node of an older release. */
@@ -219,10 +147,7 @@ static void s_read_plain (export_t *self, size_t place)
                      "are newer; upgrade all nodes, and export again");
     }
     self->plain = true;
-    self->keys = memory_grow (self->keys, self->keys_count, sizeof *self->keys);
-    self->keys[self->keys_count++] = self->reading[place];
-    self->reading[place] = bytes_view (NULL, 0);
-    self->idle[self->idle_count++] = place;
+    s_get (self, place, false);
 }
 
 /*  Skips a key that no node can read, so that the other keys are still exported. */
@@ -234,30 +159,26 @@ static void s_pass_over (export_t *self, size_t place)
     command_say ("internal: %s is damaged, and was not exported", name);
     free (name);
     bytes_clear (key);
-    self->idle[self->idle_count++] = place;
     self->missing++;
 }
 
 static command_exit_t s_export (export_t *self)
 {
     command_exit_t result = COMMAND_DONE;
-    completion_t completion;
-    while (result == COMMAND_DONE && s_start (self)) {
-        if (!pipeline_next (self->pipeline, &completion, clock_now_us () + 1000000))
+    while (result == COMMAND_DONE) {
+        completion_t completion;
+        s_start (self);
+        if (!pipeline_wait (self->pipeline, &completion))
+            break;
+        if (key_scan_take (&self->scan, &completion, &result))
             continue;
-        if (completion.status == STATUS_INTERNAL && completion.place % DEPTH != 0)
+        if (completion.status == STATUS_INTERNAL)
             s_pass_over (self, completion.place);
-        else if (s_refuses (&completion, "prefix:"))
-            s_list_plain (self, completion.place);
-        else if (s_refuses (&completion, "whole:"))
+        else if (completion.status == STATUS_BAD_REQUEST &&
+                 bytes_begin (completion.message, bytes_text ("whole:")))
             s_read_plain (self, completion.place);
-        else if (completion.status != STATUS_OK && completion.status != STATUS_NOT_FOUND) {
-            char *why = memory_text (completion.message.data, completion.message.size);
-            command_say ("%s: %s", status_name (completion.status), why);
-            free (why);
-            result = completion.status == STATUS_TIMEOUT ? COMMAND_LATE : COMMAND_REFUSED;
-        } else if (completion.place % DEPTH == 0)
-            result = s_take_page (self, &completion);
+        else if (completion.status != STATUS_OK && completion.status != STATUS_NOT_FOUND)
+            result = pipeline_fail (&completion);
         else
             result = s_take_values (self, &completion);
     }
@@ -275,7 +196,7 @@ static size_t s_estimate (const export_t *self, cw_client_t *client)
         for (size_t i = 0; i < answer.status.members.count; i++) {
             const member_status_t *fellow = &answer.status.members.items[i];
             if (bytes_equal (fellow->name, answer.status.node) && fellow->slots)
-                keys = (size_t) (answer.status.keys * self->partitions / fellow->slots);
+                keys = (size_t) (answer.status.keys * self->scan.partitions / fellow->slots);
         }
     }
     answer_clear (&answer);
@@ -298,7 +219,7 @@ static command_exit_t s_begin (export_t *self, cw_client_t *client, FILE *file)
     answer_t answer;
     command_exit_t result = command_ask (&answer, client, "ring", NULL);
     if (result == COMMAND_DONE) {
-        self->partitions = answer.ring.partitions;
+        self->scan.partitions = answer.ring.partitions;
         int rc = s_is_text (self->options)
                      ? text_export_begin (&self->text, file, options_given (self->options, "--csv"),
                                           options_given (self->options, "--raw-cells"))
@@ -316,25 +237,23 @@ static command_exit_t s_begin (export_t *self, cw_client_t *client, FILE *file)
         pipeline_new (self->options, CONNECTIONS, DEPTH, 10 * (unsigned) self->options->timeout_ms);
     if (!self->pipeline)
         return COMMAND_REFUSED;
-    for (size_t i = 0; i < CONNECTIONS * DEPTH; i++)
-        if (i % DEPTH)
-            self->idle[self->idle_count++] = i;
-    progress_bar_begin (&self->progress, "exporting", self->prefix ? 0 : s_estimate (self, client));
+    self->scan.pipeline = self->pipeline;
+    key_scan_begin (&self->scan);
+    progress_bar_begin (&self->progress, "exporting",
+                        self->scan.prefix ? 0 : s_estimate (self, client));
     return COMMAND_DONE;
 }
 
 static void s_clear (export_t *self)
 {
     pipeline_destroy (&self->pipeline);
-    bytes_clear (&self->filter);
+    key_scan_clear (&self->scan);
     archive_clear (&self->archive);
     for (size_t i = 0; i < self->keys_count; i++)
         bytes_clear (&self->keys[i]);
     free (self->keys);
     for (size_t i = 0; i < CONNECTIONS * DEPTH; i++)
         bytes_clear (&self->reading[i]);
-    for (size_t i = 0; i < CONNECTIONS; i++)
-        bytes_clear (&self->listers[i].after);
 }
 
 /*  `missing` receives the number of unreadable keys. The file has all other keys. */
@@ -343,9 +262,10 @@ static command_exit_t s_export_to (const options_t *options, cw_client_t *client
 {
     export_t *self = memory_new (1, sizeof *self);
     self->options = options;
-    self->prefix = options_text (options, "--prefix");
-    if (self->prefix)
-        self->filter = key_read_prefix (self->prefix);
+    self->scan = (key_scan_t){.width = CONNECTIONS,
+                              .prefix = options_text (options, "--prefix"),
+                              .visit = s_note_key,
+                              .argument = self};
     command_exit_t result = s_ask_time (self, client);
     if (result == COMMAND_DONE)
         result = s_begin (self, client, file);

@@ -46,8 +46,6 @@ typedef struct {
     archive_t archive;
     progress_bar_t progress;
     job_t jobs[PLACES];
-    size_t idle[PLACES];
-    size_t idle_count;
     import_rules_t rules;
     cluster_time_t time;
     key_selection_t selection;
@@ -70,28 +68,17 @@ static void s_get (import_t *self, size_t place)
 {
     request_t request = {0};
     self->jobs[place].read = false;
-    GIVE (request, &request, op, bytes_text ("get"));
-    GIVE (request, &request, key, self->jobs[place].archived.record.key);
     GIVE (request, &request, whole, true);
-    if (self->options->r)
-        GIVE (request, &request, r, self->options->r);
-    if (self->jobs[place].strict)
-        GIVE (request, &request, strict, true);
-    pipeline_start (self->pipeline, place, &request);
+    GIVE (request, &request, strict, self->jobs[place].strict);
+    pipeline_send (self->pipeline, place, "get", self->jobs[place].archived.record.key, &request);
 }
 
 static void s_restore (import_t *self, size_t place)
 {
     const job_t *job = &self->jobs[place];
     request_t request = {0};
-    GIVE (request, &request, op, bytes_text ("restore"));
-    GIVE (request, &request, key, job->archived.record.key);
     GIVE (request, &request, object, bytes_lend (job->plan.parts.items[job->part]));
-    if (self->options->w)
-        GIVE (request, &request, w, self->options->w);
-    if (self->options->strict)
-        GIVE (request, &request, strict, true);
-    pipeline_start (self->pipeline, place, &request);
+    pipeline_send (self->pipeline, place, "restore", job->archived.record.key, &request);
 }
 
 /* ---- replies ---- */
@@ -107,7 +94,6 @@ static void s_arrive (import_t *self, size_t place)
 {
     self->done += self->jobs[place].archived.record.values.count > 0;
     s_clear_journey (&self->jobs[place]);
-    self->idle[self->idle_count++] = place;
     progress_bar_show (&self->progress, self->done);
 }
 
@@ -269,11 +255,11 @@ static void s_refuse_unknown_field (import_t *self, const archived_t *archived)
     self->done++;
 }
 
-/*  Starts the next keys while places are idle. Returns whether more remain. Sets `why` if the file
+/*  Starts the next key in an idle place. Returns false if there is none, and sets `why` if the file
  *  is damaged. */
-static bool s_send (import_t *self, const char **why)
+static bool s_send (import_t *self, size_t place, const char **why)
 {
-    while (self->idle_count) {
+    while (pipeline_is_idle (self->pipeline, place)) {
         archived_t archived;
         if (archive_next (&self->archive, &archived, why) != ARCHIVE_KEY)
             return false;
@@ -284,7 +270,6 @@ static bool s_send (import_t *self, const char **why)
             archived_clear (&archived);
             continue;
         }
-        size_t place = self->idle[--self->idle_count];
         self->jobs[place] = (job_t){.archived = archived};
         s_get (self, place);
     }
@@ -297,13 +282,12 @@ static command_exit_t s_import (import_t *self)
     command_exit_t result = COMMAND_DONE;
     const char *why = NULL;
     bool more = true;
-    while (result == COMMAND_DONE && (more || self->idle_count < PLACES)) {
-        more = more && s_send (self, &why);
-        completion_t completion;
-        if (self->idle_count < PLACES &&
-            pipeline_next (self->pipeline, &completion, clock_now_us () + 1000000))
-            result = s_take (self, &completion);
-    }
+    for (size_t place = 0; place < PLACES && more; place++)
+        more = s_send (self, place, &why);
+    completion_t completion;
+    while (pipeline_wait (self->pipeline, &completion) &&
+           (result = s_take (self, &completion)) == COMMAND_DONE)
+        more = more && s_send (self, completion.place, &why);
     return result == COMMAND_DONE && why ? s_fail_file (self, why) : result;
 }
 
@@ -319,8 +303,6 @@ static command_exit_t s_begin (import_t *self, FILE *file)
         pipeline_new (self->options, CONNECTIONS, DEPTH, 10 * (unsigned) self->options->timeout_ms);
     if (!self->pipeline)
         return COMMAND_REFUSED;
-    for (size_t i = 0; i < PLACES; i++)
-        self->idle[self->idle_count++] = i;
     /* A cluster's export restores old values. Exports of single nodes are merged, so that the
      * newest version wins. */
     self->rules.revive = options_given (self->options, "--revive") ||

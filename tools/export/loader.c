@@ -23,7 +23,6 @@ typedef enum {
     STEP_RESTORE,
     STEP_EXPIRE,  /* after single writes */
     STEP_GET_ALL, /* a batch */
-    STEP_TICKET,
     STEP_WRITE
 } step_t;
 
@@ -47,7 +46,6 @@ typedef struct {
     draft_parts_t parts;   /* of a large count */
     size_t part;           /* the next one to be restored */
     target_t target;
-    bytes_t ticket; /* for the next add; owned */
     int64_t amount; /* of the add in flight */
     bool written;
     bool
@@ -62,7 +60,6 @@ typedef struct {
     progress_bar_t progress;
     import_limits_t limits;
     job_t jobs[PLACES];
-    size_t running;
     uint64_t keys, values, counts, siblings, expired, refused;
     uint64_t sibling_line; /* of one of the siblings */
 } loader_t;
@@ -82,7 +79,6 @@ static void s_clear_job (job_t *job)
 {
     entries_clear (&job->entries);
     s_clear_target (&job->target);
-    bytes_clear (&job->ticket);
     draft_parts_clear (&job->parts);
     *job = (job_t){0};
 }
@@ -108,27 +104,15 @@ static const entry_t *s_entry (const job_t *job)
 
 static void s_send (loader_t *self, job_t *job, step_t step, request_t *request)
 {
-    static const char *const ops[] = {"get",    "put", "add", "get",  "restore",
-                                      "expire", "get", "add", "write"};
-    bool reads = step == STEP_GET || step == STEP_GET_WHOLE || step == STEP_GET_ALL;
+    static const char *const ops[] = {"get",     "put",    "add", "get",
+                                      "restore", "expire", "get", "write"};
     const entry_t *entry = s_entry (job);
-    uint8_t put_id[CW_PUT_ID_BYTES];
-    if (step == STEP_EXPIRE || (step == STEP_WRITE && !HAS (request, request, ticket))) {
-        cw_put_id (put_id);
-        GIVE (request, request, put_id, bytes_view (put_id, sizeof put_id));
-    }
     job->step = step;
-    GIVE (request, request, op, bytes_text (ops[step]));
-    GIVE (request, request, key, bytes_lend (entry->key));
     if (entry->field.size > 0 && step < STEP_GET_WHOLE)
         GIVE (request, request, field, bytes_lend (entry->field));
-    if (reads && self->options->r)
-        GIVE (request, request, r, self->options->r);
-    if (!reads && self->options->w)
-        GIVE (request, request, w, self->options->w);
-    if (self->options->strict || step == STEP_GET_WHOLE)
+    if (step == STEP_GET_WHOLE)
         GIVE (request, request, strict, true);
-    pipeline_start (self->pipeline, (size_t) (job - self->jobs), request);
+    pipeline_send (self->pipeline, (size_t) (job - self->jobs), ops[step], entry->key, request);
 }
 
 static void s_put (loader_t *self, job_t *job, const entry_t *entry)
@@ -164,7 +148,7 @@ static void s_set_large (loader_t *self, job_t *job)
     s_send (self, job, job->parts.count > 0 ? STEP_RESTORE : STEP_GET_WHOLE, &request);
 }
 
-/*  False if the count is the entry's. The first add of a key only fetches a ticket. */
+/*  False if the count is the entry's. */
 static bool s_add (loader_t *self, job_t *job, const entry_t *entry)
 {
     if (job->target.counted && job->target.count == entry->count) {
@@ -183,10 +167,8 @@ static bool s_add (loader_t *self, job_t *job, const entry_t *entry)
         return true;
     }
     request_t request = {0};
-    job->amount = job->ticket.size > 0 ? s_amount (job->target.count, entry->count) : 0;
+    job->amount = s_amount (job->target.count, entry->count);
     GIVE (request, &request, amount, job->amount);
-    if (job->ticket.size > 0)
-        GIVE (request, &request, ticket, bytes_lend (job->ticket));
     s_send (self, job, STEP_ADD, &request);
     return true;
 }
@@ -213,20 +195,12 @@ static bool s_batch (loader_t *self, job_t *job)
         s_send (self, job, STEP_GET_ALL, &request);
         return true;
     }
-    if (job->ticket.size == 0 && batch_has_adds (&job->entries)) {
-        GIVE (request, &request, amount, 0);
-        s_send (self, job, STEP_TICKET, &request);
-        return true;
-    }
-    bool adds;
     GIVE (request, &request, changes,
           batch_next (&job->entries, self->limits.draft.value_bytes + BATCH_SPARE_BYTES,
-                      s_now_ms (self), &adds));
+                      s_now_ms (self)));
     job->batching = request.changes.count > 0;
     if (job->batching) {
         GIVE (request, &request, context, bytes_lend (job->target.context));
-        if (adds)
-            GIVE (request, &request, ticket, bytes_lend (job->ticket));
         s_give_end (job, &request);
         s_send (self, job, STEP_WRITE, &request);
     } else
@@ -264,21 +238,21 @@ static void s_next_entry (job_t *job)
         s_clear_target (&job->target);
 }
 
-/*  Sends the next request of the job's key, or of the next key. False if no key is left. */
-static bool s_continue (loader_t *self, job_t *job)
+/*  Sends the next request of the job's key, or of the next key, if there is one. */
+static void s_continue (loader_t *self, job_t *job)
 {
     for (;; s_next_entry (job)) {
         if (job->at == job->entries.count) {
             request_t request = {0};
             if (job->written && s_give_end (job, &request)) {
                 s_send (self, job, STEP_EXPIRE, &request);
-                return true;
+                return;
             }
             if (!s_next_key (self, job))
-                return false;
+                return;
         }
         if (job->batching && s_batch (self, job))
-            return true;
+            return;
         const entry_t *entry = &job->entries.items[job->at];
         if (entry->batch == ENTRY_WRITTEN) {
             s_note (self, job, entry);
@@ -290,12 +264,12 @@ static bool s_continue (loader_t *self, job_t *job)
         }
         if (!job->target.read) {
             s_send (self, job, STEP_GET, &(request_t){0});
-            return true;
+            return;
         }
         if (!entry->is_count)
             s_put (self, job, entry);
         if (!entry->is_count || s_add (self, job, entry))
-            return true;
+            return;
     }
 }
 
@@ -316,20 +290,6 @@ static command_exit_t s_take_get (const loader_t *self, job_t *job, const comple
         batch_plan (&job->entries, &got, s_now_ms (self));
     codec_clear (&get_reply_schema, &got);
     return COMMAND_DONE;
-}
-
-static command_exit_t s_take_add (job_t *job, const completion_t *completion)
-{
-    add_reply_t added;
-    bytes_clear (&job->ticket);
-    if (codec_decode (&add_reply_schema, completion->reply, &added, NULL) == 0) {
-        job->ticket = bytes_share (added.ticket);
-        codec_clear (&add_reply_schema, &added);
-    }
-    job->target.count += job->amount;
-    job->target.counted |= job->amount != 0;
-    return job->ticket.size > 0 ? COMMAND_DONE
-                                : command_fail_reply ("the reply to an add has no ticket");
 }
 
 /*  A limit of one key does not stop the other keys. */
@@ -376,8 +336,6 @@ static command_exit_t s_take_large (loader_t *self, job_t *job, const completion
 static command_exit_t s_take_batch (loader_t *self, job_t *job, const completion_t *completion)
 {
     status_t status = completion->status;
-    if (job->step == STEP_WRITE)
-        bytes_clear (&job->ticket);
     if (status == STATUS_TOO_LARGE || status == STATUS_TOO_MANY_SIBLINGS ||
         status == STATUS_BAD_REQUEST || status == STATUS_INTERNAL) {
         batch_cancel (&job->entries);
@@ -387,10 +345,7 @@ static command_exit_t s_take_batch (loader_t *self, job_t *job, const completion
     }
     if (status != STATUS_OK && status != STATUS_NOT_FOUND)
         return s_take_refusal (self, job, completion);
-    if (job->step == STEP_WRITE)
-        return COMMAND_DONE;
-    return job->step == STEP_TICKET ? s_take_add (job, completion)
-                                    : s_take_get (self, job, completion);
+    return job->step == STEP_WRITE ? COMMAND_DONE : s_take_get (self, job, completion);
 }
 
 static command_exit_t s_take (loader_t *self, job_t *job, completion_t *completion)
@@ -408,9 +363,13 @@ static command_exit_t s_take (loader_t *self, job_t *job, completion_t *completi
         return s_take_refusal (self, job, completion);
     if (job->step >= STEP_GET_WHOLE)
         return job->step == STEP_EXPIRE ? COMMAND_DONE : s_take_large (self, job, completion);
-    if (job->step != STEP_PUT)
-        return job->step == STEP_GET ? s_take_get (self, job, completion)
-                                     : s_take_add (job, completion);
+    if (job->step == STEP_GET)
+        return s_take_get (self, job, completion);
+    if (job->step == STEP_ADD) {
+        job->target.count += job->amount;
+        job->target.counted = true;
+        return COMMAND_DONE;
+    }
     job->verify |= job->target.counted;
     s_note (self, job, entry);
     s_next_entry (job);
@@ -451,16 +410,12 @@ command_exit_t loader_run (const options_t *options, const char *name, spool_t *
         return COMMAND_REFUSED;
     progress_bar_begin (&self.progress, "importing", keys);
     for (size_t i = 0; i < PLACES; i++)
-        self.running += s_continue (&self, &self.jobs[i]);
+        s_continue (&self, &self.jobs[i]);
     command_exit_t result = COMMAND_DONE;
-    while (result == COMMAND_DONE && self.running > 0) {
-        completion_t completion;
-        if (!pipeline_next (self.pipeline, &completion, clock_now_us () + 1000000))
-            continue;
-        result = s_take (&self, &self.jobs[completion.place], &completion);
-        if (result == COMMAND_DONE && !s_continue (&self, &self.jobs[completion.place]))
-            self.running--;
-    }
+    completion_t completion;
+    while (pipeline_wait (self.pipeline, &completion) &&
+           (result = s_take (&self, &self.jobs[completion.place], &completion)) == COMMAND_DONE)
+        s_continue (&self, &self.jobs[completion.place]);
     progress_bar_break (&self.progress);
     s_print_summary (&self);
     if (result != COMMAND_DONE)

@@ -33,7 +33,6 @@ typedef struct {
     redis_source_page_t *page;
     size_t begun; /* keys of the page */
     job_t jobs[PLACES];
-    size_t running;
     uint64_t imported, skipped;
 } redis_import_t;
 
@@ -47,13 +46,8 @@ static void s_name (redis_import_t *self, const redis_source_key_t *key, const c
 
 static void s_send (redis_import_t *self, job_t *job, const char *op, request_t *request)
 {
-    GIVE (request, request, op, bytes_text (op));
-    GIVE (request, request, key, bytes_lend (job->key->entries.items[0].key));
-    /* A fallback does not know what there is to replace. */
-    if (self->options->strict || !job->read)
-        GIVE (request, request, strict, true);
-    pipeline_start (self->pipeline, (size_t) (job - self->jobs), request);
-    self->running++;
+    pipeline_send (self->pipeline, (size_t) (job - self->jobs), op, job->key->entries.items[0].key,
+                   request);
 }
 
 /*  Starts the page's next key, if there is one. */
@@ -70,8 +64,7 @@ static void s_begin (redis_import_t *self, job_t *job)
             continue;
         request_t request = {0};
         GIVE (request, &request, fields, true);
-        if (self->options->r)
-            GIVE (request, &request, r, self->options->r);
+        GIVE (request, &request, strict, true); /* a fallback does not know what to replace */
         s_send (self, job, "get", &request);
         return;
     }
@@ -80,10 +73,9 @@ static void s_begin (redis_import_t *self, job_t *job)
 /*  False if all of the key is written. Each write has the end, which may pass between two. */
 static bool s_write (redis_import_t *self, job_t *job)
 {
-    bool adds;
     change_list_t changes =
         batch_next (&job->key->entries, self->limits.draft.value_bytes + BATCH_SPARE_BYTES,
-                    cluster_time_ms (&self->limits.time), &adds);
+                    cluster_time_ms (&self->limits.time));
     if (changes.count == 0)
         return false;
     request_t request = {0};
@@ -94,17 +86,12 @@ static bool s_write (redis_import_t *self, job_t *job)
         changes.items[changes.count++] = removal;
         GIVE (request, &request, context, bytes_lend (job->context));
     }
-    uint8_t put_id[CW_PUT_ID_BYTES];
-    cw_put_id (put_id);
-    GIVE (request, &request, put_id, bytes_view (put_id, sizeof put_id));
     GIVE (request, &request, changes, changes);
     uint64_t ends_ms = job->key->entries.items[0].key_end.expires_ms;
     if (ends_ms > 0)
         GIVE (request, &request, ends, ends_ms);
     else
         GIVE (request, &request, persist, true);
-    if (self->options->w)
-        GIVE (request, &request, w, self->options->w);
     s_send (self, job, "write", &request);
     free (changes.items);
     return true;
@@ -119,7 +106,6 @@ static command_exit_t s_take (redis_import_t *self, completion_t *completion)
                     ? completion->status == STATUS_OK || completion->status == STATUS_NOT_FOUND
                     : pipeline_judge (completion, read) == PRIOR_WRITE;
     status_t status = completion->status;
-    self->running--;
     if (good) {
         if (!job->read)
             job->context = bytes_share (completion->context);
@@ -153,9 +139,9 @@ static command_exit_t s_copy (redis_import_t *self, redis_source_t *source, bool
         self->begun = 0;
         for (size_t i = 0; i < PLACES; i++)
             s_begin (self, &self->jobs[i]);
-        for (completion_t completion; result == COMMAND_DONE && self->running > 0;)
-            if (pipeline_next (self->pipeline, &completion, UINT64_MAX))
-                result = s_take (self, &completion);
+        for (completion_t completion;
+             result == COMMAND_DONE && pipeline_wait (self->pipeline, &completion);)
+            result = s_take (self, &completion);
         size_t done = self->imported + self->skipped;
         if (all && done > self->progress.total)
             self->progress.total = done;

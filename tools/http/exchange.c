@@ -139,10 +139,6 @@ unsigned exchange_code (cw_status_t status)
 
 void exchange_fail (exchange_t *self, cw_status_t status, const char *why)
 {
-    if (self->hot.doubts > 0 && status != CW_UNKNOWN) {
-        status = CW_UNKNOWN;
-        why = "one try of the write got no answer, and the next one failed";
-    }
     outcome_t outcome = s_outcome (status);
     char *sentence = exchange_explain (status, why, &self->order.call, &self->order.with);
     exchange_refuse (self, outcome.code, cw_status_name (status), sentence);

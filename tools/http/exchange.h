@@ -9,30 +9,19 @@
 #include <jansson.h>
 #include <microhttpd.h>
 
-#include "client/hot_key.h"
+#include "client/key_pager.h"
 #include "input.h"
 #include "multiplexer.h"
 #include "messages/bytes.h"
 #include "tag.h"
 
-/*  How a write depends on the key's current state. */
-typedef enum {
-    WRITE_BLIND,    /* no read: the request has the context */
-    WRITE_OVER,     /* replaces the current values, if any */
-    WRITE_NEW,      /* If-None-Match: *, only if the key is absent */
-    WRITE_EXISTING, /* If-Match: *, only if the key exists */
-    WRITE_SAME      /* only if the context has the tag's hash */
-} write_mode_t;
-
 typedef struct exchange exchange_t;
 
 /*  A page of a listing, which a worker thread builds. */
 typedef struct {
-    bytes_t prefix;
+    key_pager_t pager;
     unsigned limit;      /* of keys */
     uint32_t partitions; /* 0: not known yet */
-    uint32_t partition;
-    bytes_t after; /* the position in `partition`; owned */
 } listing_t;
 
 struct exchange {
@@ -48,15 +37,11 @@ struct exchange {
     buffer_t body;
     uint8_t put_id[CW_PUT_ID_BYTES];
     tag_t tag;
-    write_mode_t write;
+    replace_t replace; /* of a write whose tag has no context */
     bool http_1_0;
-    bool writes;      /* PUT or DELETE */
-    bool removes;     /* DELETE */
-    bool named;       /* it has an Idempotency-Key */
-    unsigned rereads; /* repeated reads before a write */
-    bool absent;      /* the read before a write found nothing */
-    unsigned r;       /* as requested; 0: the cluster's default */
-    hot_key_t hot;
+    bool writes;   /* PUT or DELETE */
+    bool removes;  /* DELETE */
+    bool named;    /* it has an Idempotency-Key */
     bool proceeds; /* the verdict of a worker thread on a write */
     listing_t listing;
     struct patch *patch; /* of a PATCH, until its response */

@@ -273,7 +273,8 @@ void gateway_completed (void *argument, struct MHD_Connection *connection, void 
     bytes_clear (&self->key);
     bytes_clear (&self->shortened);
     input_clear (&self->input);
-    bytes_clear (&self->listing.after);
+    bytes_clear (&self->replace.context);
+    bytes_clear (&self->listing.pager.after);
     buffer_clear (&self->body);
     tag_clear (&self->tag);
     free (self->text);

@@ -6,11 +6,11 @@
  */
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "client/clock.h"
 #include "gateway.h"
 #include "messages/memory.h"
-#include "tools/cli/key.h"
 #include "tools/common/base64.h"
 #include "tools/common/print.h"
 
@@ -23,12 +23,12 @@
 
 static char *s_write_cursor (const listing_t *listing)
 {
-    size_t size = LISTING_HEAD_BYTES + listing->after.size;
+    size_t size = LISTING_HEAD_BYTES + listing->pager.after.size;
     uint8_t *bytes = memory_new (size, 1);
     bytes_write_number (bytes, listing->partitions, 4);
-    bytes_write_number (bytes + 4, listing->partition, 4);
-    if (listing->after.size)
-        memcpy (bytes + LISTING_HEAD_BYTES, listing->after.data, listing->after.size);
+    bytes_write_number (bytes + 4, listing->pager.partition, 4);
+    if (listing->pager.after.size)
+        memcpy (bytes + LISTING_HEAD_BYTES, listing->pager.after.data, listing->pager.after.size);
     size_t most = sodium_base64_ENCODED_LEN (size, LISTING_VARIANT);
     char *text = memory_new (most, 1);
     sodium_bin2base64 (text, most, bytes, size, LISTING_VARIANT);
@@ -43,51 +43,34 @@ static int s_read_cursor (listing_t *listing, bytes_t text)
     bytes_t bytes;
     if (!base64_decode (text, LISTING_VARIANT, NULL, &bytes) && bytes.size >= LISTING_HEAD_BYTES) {
         listing->partitions = (uint32_t) bytes_read_number (bytes.data, 4);
-        listing->partition = (uint32_t) bytes_read_number (bytes.data + 4, 4);
-        listing->after =
+        listing->pager.partition = (uint32_t) bytes_read_number (bytes.data + 4, 4);
+        listing->pager.after =
             bytes_copy (bytes.data + LISTING_HEAD_BYTES, bytes.size - LISTING_HEAD_BYTES);
     }
     bytes_clear (&bytes);
-    return listing->partition < listing->partitions ? 0 : -1;
+    return listing->pager.partition < listing->partitions ? 0 : -1;
 }
 
 /* ---- building a page, in a worker thread ---- */
-
-/*  Adds at most `room` keys of the current partition. */
-static cw_status_t s_add_keys (listing_t *self, cw_client_t *client, json_t *keys, size_t room)
-{
-    cw_page_t page = {0};
-    cw_bytes_t after = {self->after.data, self->after.size};
-    cw_bytes_t prefix = {self->prefix.data, self->prefix.size};
-    unsigned limit = room < LISTING_KEYS ? (unsigned) room : LISTING_KEYS;
-    cw_status_t status = cw_keys_with_prefix (client, self->partition, prefix, after, limit, &page);
-    for (size_t i = 0; status == CW_OK && i < page.count; i++)
-        json_array_append_new (
-            keys, print_json_bytes (bytes_view (page.keys[i].data, page.keys[i].size)));
-    if (status == CW_OK) {
-        bytes_clear (&self->after);
-        if (page.next.size)
-            self->after = bytes_copy (page.next.data, page.next.size);
-        else
-            self->partition++;
-    }
-    cw_page_clear (&page);
-    return status;
-}
 
 static void s_run (task_t *task, cw_client_t *client)
 {
     exchange_t *exchange = (exchange_t *) task;
     listing_t *self = &exchange->listing;
-    cw_status_t status = CW_OK;
+    cw_page_t page = {0};
     json_t *keys = json_array ();
     uint64_t until_ms = clock_now_ms () + LISTING_MS;
-    if (!self->partitions)
-        status = key_count_partitions (client, &self->partitions);
-    while (status == CW_OK && self->partition < self->partitions &&
-           json_array_size (keys) < self->limit && clock_now_ms () < until_ms)
-        status = s_add_keys (self, client, keys, self->limit - json_array_size (keys));
-    char *next = self->partition < self->partitions ? s_write_cursor (self) : NULL;
+    cw_status_t status = key_pager_count (client, &self->partitions);
+    while (status == CW_OK && self->pager.partition < self->partitions &&
+           json_array_size (keys) < self->limit && clock_now_ms () < until_ms) {
+        self->pager.limit = (unsigned) MIN (self->limit - json_array_size (keys), LISTING_KEYS);
+        status = key_pager_next (&self->pager, client, &page);
+        for (size_t i = 0; i < page.count; i++)
+            json_array_append_new (
+                keys, print_json_bytes (bytes_view (page.keys[i].data, page.keys[i].size)));
+    }
+    cw_page_clear (&page);
+    char *next = self->pager.partition < self->partitions ? s_write_cursor (self) : NULL;
     exchange_write_json (exchange, json_pack ("{s:o,s:s?}", "keys", keys, "next", next));
     free (next);
     exchange->order.call.status = status;
@@ -98,7 +81,7 @@ void listing_begin (exchange_t *self)
 {
     listing_t *listing = &self->listing;
     listing->limit = (unsigned) input_number (&self->input, "limit", LISTING_KEYS);
-    listing->prefix = input_bytes (&self->input, "prefix");
+    listing->pager.prefix = input_bytes (&self->input, "prefix");
     if (s_read_cursor (listing, input_bytes (&self->input, "after")))
         input_refuse (&self->input,
                       "after is not valid; send the value of `next` from the previous page");

@@ -71,7 +71,8 @@ void multiplexer_destroy (multiplexer_t **self_p)
 
 void multiplexer_start (multiplexer_t *self, order_t *order)
 {
-    order->job = (dispatch_t){.timeout_ms = (uint32_t) order->call.options.timeout_ms};
+    order->job = (dispatch_t){.timeout_ms = (uint32_t) order->call.options.timeout_ms,
+                              .replace = order->call.op == CW_GET ? NULL : order->replace};
     uint64_t bytes = order->request ? value_limit_bytes (order->request) : order->call.value.size;
     int size = bytes < VALUE_LIMIT_LEAST_BYTES ? SMALL : LARGE;
     dispatcher_start (self->dispatchers[size], &order->job);

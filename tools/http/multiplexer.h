@@ -21,6 +21,7 @@ typedef struct order {
     const char *quorum;     /* as in a request; NULL: that of --quorum */
                             /* Sent as it is. Of `call`, only the op and the time-out count then. */
     const request_t *request;
+    replace_t *replace; /* as in dispatch_t; a get ignores it */
     void (*done) (struct order *self);
     /* Set before `done` is called: */
     char why[512]; /* the error message; empty after CW_OK */

@@ -13,7 +13,6 @@
 #include <time.h>
 #include <xxhash.h>
 
-#include "client/prior_read.h"
 #include "gateway.h"
 #include "seen.h"
 #include "siblings.h"
@@ -113,7 +112,9 @@ static void s_got (order_t *order)
 
 static void s_confirm (exchange_t *self, cw_bytes_t context)
 {
-    exchange_answer (self, self->absent ? MHD_HTTP_CREATED : MHD_HTTP_NO_CONTENT, NULL, "", 0);
+    exchange_answer (self,
+                     self->replace.found == CW_NOT_FOUND ? MHD_HTTP_CREATED : MHD_HTTP_NO_CONTENT,
+                     NULL, "", 0);
     char *tag =
         seen_tag (self->order.call.key, context,
                   tag_digest (&self->order.call.value, self->removes ? 0 : 1, SIBLINGS_NONE));
@@ -134,36 +135,30 @@ static void s_shortened (task_t *task)
     s_confirm (self, (cw_bytes_t){self->shortened.data, self->shortened.size});
 }
 
-static void s_start_read (exchange_t *self, unsigned r);
-
-/*  Runs in a worker thread. */
-static void s_pause (task_t *task, cw_client_t *client)
+static void s_refuse_condition (exchange_t *self, const char *sentence)
 {
-    (void) client;
-    exchange_t *self = (exchange_t *) task;
-    const cw_call_t *call = &self->order.call;
-    self->proceeds = hot_key_retry (&self->hot, call->status, call->options.context);
+    exchange_refuse (self, MHD_HTTP_PRECONDITION_FAILED, "precondition_failed", sentence);
 }
 
-static void s_paused (task_t *task)
-{
-    exchange_t *self = (exchange_t *) task;
-    if (self->proceeds)
-        s_start_read (self, self->r);
-    else
-        exchange_fail (self, self->order.call.status, self->order.why);
-}
+static void s_start_write (exchange_t *self);
+static void s_start_judging (exchange_t *self);
 
 static void s_written (order_t *order)
 {
     exchange_t *self = (exchange_t *) order;
     const cw_call_t *call = &order->call;
-    self->hot.repeatable = self->write == WRITE_OVER && !self->removes;
-    if (call->status == CW_UNKNOWN
-            ? self->hot.repeatable
-            : call->status == CW_TOO_MANY_SIBLINGS && self->write != WRITE_BLIND) {
-        exchange_submit (self, self->gateway->workers, (task_t){.run = s_pause, .done = s_paused});
-    } else if (call->status != CW_OK)
+    const replace_t *replace = &self->replace;
+    static const char *const unmet[] = {[REPLACE_ABSENT] = "the key already has a value",
+                                        [REPLACE_PRESENT] =
+                                            "the key has no value, and If-Match: * requires one",
+                                        [REPLACE_SAME] = TAG_CHANGED};
+    if (replace->phase == REPLACE_UNMET)
+        s_refuse_condition (self, unmet[replace->condition]);
+    else if (replace->phase == REPLACE_HELD && replace->found == CW_OK)
+        s_start_judging (self);
+    else if (replace->phase == REPLACE_HELD)
+        s_start_write (self);
+    else if (call->status != CW_OK)
         exchange_fail (self, call->status, order->why);
     else if (tag_holds (call->result.context.size))
         s_confirm (self, call->result.context);
@@ -184,46 +179,28 @@ static void s_start_write (exchange_t *self)
     multiplexer_start (self->gateway->multiplexer, &self->order);
 }
 
-static void s_refuse_condition (exchange_t *self, const char *sentence)
-{
-    exchange_refuse (self, MHD_HTTP_PRECONDITION_FAILED, "precondition_failed", sentence);
-}
-
-/*  Checks the write's condition against the read. If it fails, the request has its response. */
-static bool s_meets_condition (exchange_t *self)
-{
-    cw_call_t *call = &self->order.call;
-    bool there = call->status == CW_OK;
-    if (self->write == WRITE_NEW && there)
-        s_refuse_condition (self, "the key already has a value");
-    else if (self->write == WRITE_EXISTING && !there)
-        s_refuse_condition (self, "the key has no value, and If-Match: * requires one");
-    else if (self->write == WRITE_SAME &&
-             seen_hash (call->key, call->result.context) != self->tag.hash)
-        s_refuse_condition (self, TAG_CHANGED);
-    else
-        return true;
-    return false;
-}
-
 /* ---- writes with an Idempotency-Key ---- */
 
 static void s_judged (order_t *order)
 {
     exchange_t *self = (exchange_t *) order;
-    seen_verdict_t verdict = seen_judge (&order->call, order->with.field);
-    bool tagged = self->write == WRITE_BLIND;
+    bool tagged = !order->replace;
+    cw_call_t write = order->call;
+    if (!tagged)
+        write.options.context =
+            (cw_bytes_t){self->replace.context.data, self->replace.context.size};
+    seen_verdict_t verdict = seen_judge (&write, order->with.field);
     order->whole = false;
     /* A resend replaces nothing more. It is written, as the first try may lack copies. */
     if (!tagged && verdict == SEEN_STORED)
-        order->call.options.context = (cw_bytes_t){0};
+        bytes_clear (&self->replace.context);
     if (tagged && verdict == SEEN_OVERTAKEN)
         s_refuse_condition (self, TAG_CHANGED);
     else
         s_start_write (self);
 }
 
-/*  Reads the key's state, to recognize a resend. The write's context is in `tag`. */
+/*  Reads the key's state, to recognize a resend. */
 static void s_start_judging (exchange_t *self)
 {
     self->order.call.op = CW_GET;
@@ -250,74 +227,6 @@ static void s_name_write (exchange_t *self)
         hash = XXH3_128bits_withSeed (parts[i].data, parts[i].size, hash.low64);
     bytes_write_number (self->put_id, hash.high64, 8);
     bytes_write_number (self->put_id + 8, hash.low64, 8);
-}
-
-/* ---- the read before a write ---- */
-
-/*  Whether the read before a write is repeated in the other form: with or without all fields. */
-static bool s_reads_again (exchange_t *self, prior_verdict_t verdict)
-{
-    const cw_call_t *call = &self->order.call;
-    bool found = verdict == PRIOR_WRITE || verdict == PRIOR_NOTHING;
-    bool older = verdict == PRIOR_AGAIN_WITHOUT_FIELDS;
-    /* The tag may come from a response with all fields. */
-    bool other = self->write == WRITE_SAME && !self->order.fields && found &&
-                 seen_hash (call->key, call->result.context) != self->tag.hash;
-    if ((!older && !other) || self->rereads == 2)
-        return false;
-    self->rereads++;
-    self->order.fields = other;
-    s_start_read (self, call->options.r);
-    return true;
-}
-
-static void s_write_over (exchange_t *self, prior_verdict_t verdict)
-{
-    cw_call_t *call = &self->order.call;
-    if (!s_meets_condition (self))
-        return;
-    self->absent = call->status == CW_NOT_FOUND;
-    call->options.context = verdict == PRIOR_WRITE ? call->result.context : (cw_bytes_t){0};
-    if (verdict == PRIOR_NOTHING)
-        exchange_fail (self, CW_NOT_FOUND, "");
-    else if (self->named && !self->removes && call->status == CW_OK && self->write != WRITE_SAME) {
-        bytes_clear (&self->tag.context);
-        self->tag.context = bytes_copy (call->options.context.data, call->options.context.size);
-        call->options.context.data = self->tag.context.data;
-        s_start_judging (self);
-    } else
-        s_start_write (self);
-}
-
-static void s_found (order_t *order)
-{
-    exchange_t *self = (exchange_t *) order;
-    const cw_call_t *call = &order->call;
-    bool over = self->write == WRITE_OVER; /* no condition depends on the read */
-    const prior_read_t read = {.purpose = self->removes ? PRIOR_FOR_DELETE : PRIOR_FOR_PUT,
-                               .optional_fields = order->fields,
-                               .over_damage = over,
-                               .best_effort = over && !self->r && !call->options.strict,
-                               .lowered = call->options.r != self->r};
-    prior_verdict_t verdict = prior_read_judge_reply (read, call->status, call->result.reply);
-    if (s_reads_again (self, verdict))
-        return;
-    if (verdict == PRIOR_AGAIN_WITH_ONE)
-        s_start_read (self, 1);
-    else if (verdict == PRIOR_REFUSE)
-        exchange_fail (self, CW_UNAVAILABLE, PRIOR_READ_REFUSAL);
-    else if (verdict == PRIOR_NOTHING || prior_read_allows_write (verdict))
-        s_write_over (self, verdict);
-    else
-        exchange_fail (self, call->status, order->why);
-}
-
-static void s_start_read (exchange_t *self, unsigned r)
-{
-    self->order.call.op = CW_GET;
-    self->order.call.options.r = r;
-    self->order.done = s_found;
-    multiplexer_start (self->gateway->multiplexer, &self->order);
 }
 
 /* ---- writes with the context of their tag ---- */
@@ -354,7 +263,7 @@ static int s_take_condition (exchange_t *self)
 {
     const char *match = input_text (&self->input, "If-Match");
     const char *none = input_text (&self->input, "If-None-Match");
-    self->write = none ? WRITE_NEW : WRITE_OVER;
+    self->replace.condition = none ? REPLACE_ABSENT : REPLACE_ANY;
     if (none && (match || strcmp (none, "*")))
         input_refuse (&self->input,
                       "in a PUT, If-None-Match must be `*`, and cannot be used with If-Match");
@@ -367,11 +276,8 @@ static int s_take_condition (exchange_t *self)
         s_refuse_condition (self, "If-Match must be `*`, or one ETag from a response for this key");
         return -1;
     }
-    const write_mode_t writes[] = {[TAG_NONE] = WRITE_OVER,
-                                   [TAG_ANY] = WRITE_EXISTING,
-                                   [TAG_CONTEXT] = WRITE_BLIND,
-                                   [TAG_HASH] = WRITE_SAME};
-    self->write = writes[self->tag.kind];
+    if (self->tag.kind == TAG_ANY || self->tag.kind == TAG_HASH)
+        self->replace.condition = self->tag.kind == TAG_ANY ? REPLACE_PRESENT : REPLACE_SAME;
     return 0;
 }
 
@@ -386,24 +292,36 @@ static void s_begin_get (exchange_t *self)
     multiplexer_start (self->gateway->multiplexer, &self->order);
 }
 
+static void s_begin_replace (exchange_t *self)
+{
+    const cw_options_t *options = &self->order.call.options;
+    replace_t *replace = self->order.replace = &self->replace;
+    replace->read.over_damage = replace->condition == REPLACE_ANY;
+    replace->read.best_effort =
+        replace->condition == REPLACE_ANY && !options->r && !options->strict;
+    replace->hot.deadline_ms = clock_now_ms () + (uint64_t) options->timeout_ms;
+    replace->hot.repeatable = replace->condition == REPLACE_ANY && !self->removes;
+    replace->holds = self->named && !self->removes && replace->condition != REPLACE_SAME;
+    replace->hash = self->tag.hash;
+    replace->hash_of = seen_hash;
+    replace_init (replace, &self->order.call, &self->order.with);
+    s_start_write (self);
+}
+
 void object_begin (exchange_t *self)
 {
     cw_options_t *options = &self->order.call.options;
     exchange_fill_order (self);
-    self->r = options->r;
     if (!self->writes) {
         s_begin_get (self);
         return;
     }
     if (s_take_condition (self))
         return;
-    self->hot.deadline_ms = clock_now_ms () + (uint64_t) options->timeout_ms;
+    self->order.call.op = self->removes ? CW_DELETE : CW_PUT;
     s_name_write (self);
-    if (self->write != WRITE_BLIND) {
-        /* A delete without a field removes all fields too. */
-        self->order.fields =
-            self->removes && !self->order.with.field.size && self->write != WRITE_SAME;
-        s_start_read (self, options->r);
+    if (self->tag.kind != TAG_CONTEXT) {
+        s_begin_replace (self);
         return;
     }
     options->context = (cw_bytes_t){self->tag.context.data, self->tag.context.size};
@@ -411,6 +329,5 @@ void object_begin (exchange_t *self)
         s_start_blind (self);
         return;
     }
-    self->order.call.op = self->removes ? CW_DELETE : CW_PUT;
     exchange_submit (self, self->gateway->workers, (task_t){.run = s_restore, .done = s_restored});
 }

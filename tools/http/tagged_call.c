@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "client/hot_key.h"
 #include "client/many.h"
 #include "messages/memory.h"
 #include "seen.h"
@@ -13,7 +12,7 @@
 void tagged_call_clear (tagged_call_t *item)
 {
     cw_result_clear (&item->call.result);
-    cw_result_clear (&item->found);
+    bytes_clear (&item->replace.context);
     input_clear (&item->input);
     cw_fields_clear (&item->fields);
     tag_clear (&item->tag);
@@ -29,100 +28,37 @@ static bool s_is_over (const tagged_call_t *item)
     return !item->input.wrong && replaces && item->tag.kind != TAG_CONTEXT;
 }
 
-static void s_refuse (tagged_call_t *item, const char *why)
-{
-    item->call.status = CW_UNAVAILABLE;
-    free (item->why);
-    item->why = memory_string (why);
-}
-
-/*  Consumes the result of the read, and its reason. */
-static void s_take_read (tagged_call_t *item, const cw_call_t *get, char *why, bool optional_fields)
-{
-    const prior_read_t read = {.purpose = prior_read_purpose (item->call.op, &item->with),
-                               .optional_fields = optional_fields,
-                               .over_damage = true};
-    cw_result_clear (&item->found);
-    item->found = get->result;
-    item->verdict = prior_read_judge_reply (read, get->status, item->found.reply);
-    item->call.options.context = item->found.context;
-    item->call.status = get->status;
-    free (item->why);
-    item->why = why;
-    item->changed = item->tag.kind == TAG_HASH && item->found.context.size &&
-                    item->verdict != PRIOR_REFUSE &&
-                    seen_hash (item->call.key, item->found.context) != item->tag.hash;
-    if (item->verdict == PRIOR_REFUSE)
-        s_refuse (item, PRIOR_READ_REFUSAL);
-}
-
-/*  Reads the values that the writes without a tag replace. If a read fails, its write is skipped. A
- *  delete of a key reads its fields too. A node of 0.3.0 refuses that, so `again` repeats those
- *  reads without fields. It also repeats a read with all fields, if its tag's hash has not
- *  matched. */
-static void s_find (cw_client_t *client, tagged_call_t *items, size_t count, bool again)
-{
-    cw_call_t gets[TAGGED_CALL_COUNT];
-    cw_call_options_t with[TAGGED_CALL_COUNT];
-    tagged_call_t *readers[TAGGED_CALL_COUNT];
-    size_t gets_count = 0;
-    for (tagged_call_t *item = items; item < items + count; item++) {
-        const cw_call_t *call = &item->call;
-        bool hashed = item->tag.kind == TAG_HASH;
-        bool whole = call->op == CW_DELETE && !item->with.field.size && !hashed;
-        bool repeats = item->changed || item->verdict == PRIOR_AGAIN_WITHOUT_FIELDS;
-        if (!s_is_over (item) || (again && !repeats))
-            continue;
-        gets[gets_count] =
-            (cw_call_t){.op = CW_GET,
-                        .key = call->key,
-                        .options = {.r = call->options.r, .strict = call->options.strict}};
-        with[gets_count] = (cw_call_options_t){.size = sizeof *with, .times = item->with.keep_ttl};
-        if (again ? hashed : whole || (call->op == CW_WRITE && !hashed))
-            with[gets_count].fields = &item->fields;
-        else
-            with[gets_count].field = item->with.field;
-        readers[gets_count++] = item;
-    }
-    if (!gets_count)
-        return;
-    char *reasons[TAGGED_CALL_COUNT] = {0};
-    many_run (client, gets, with, gets_count, reasons);
-    for (size_t i = 0; i < gets_count; i++)
-        s_take_read (readers[i], &gets[i], reasons[i],
-                     !again && with[i].fields && readers[i]->call.op == CW_DELETE);
-}
-
-/*  Whether to run the call after the reads. */
-static bool s_is_due (const tagged_call_t *item)
-{
-    if (item->input.wrong || item->changed)
-        return false;
-    return !s_is_over (item) || prior_read_allows_write (item->verdict);
-}
-
-static void s_carry_out (cw_client_t *client, tagged_call_t *items, size_t count)
+/*  Runs the writes that read first and are in that phase. After the reads, the other calls run with
+ *  them, so that all are sent in their order. */
+static void s_carry_out (cw_client_t *client, tagged_call_t *items, size_t count,
+                         replace_phase_t phase)
 {
     cw_call_t calls[TAGGED_CALL_COUNT];
     cw_call_options_t with[TAGGED_CALL_COUNT];
-    size_t calls_count = 0;
-    s_find (client, items, count, false);
-    s_find (client, items, count, true);
-    for (size_t i = 0; i < count; i++)
-        if (s_is_due (&items[i])) {
-            with[calls_count] = items[i].with;
-            calls[calls_count++] = items[i].call;
-        }
-    if (!calls_count)
-        return;
+    replace_t *replaces[TAGGED_CALL_COUNT];
+    tagged_call_t *chosen[TAGGED_CALL_COUNT];
     char *reasons[TAGGED_CALL_COUNT] = {0};
-    many_run (client, calls, with, calls_count, reasons);
-    for (size_t i = 0, next = 0; i < count; i++)
-        if (s_is_due (&items[i])) {
-            free (items[i].why);
-            items[i].why = reasons[next];
-            items[i].call = calls[next++];
-        }
+    size_t due = 0;
+    for (tagged_call_t *item = items; item < items + count; item++) {
+        replace_t *replace = s_is_over (item) ? &item->replace : NULL;
+        if (item->input.wrong || item->changed ||
+            phase != (replace ? replace->phase : REPLACE_HELD))
+            continue;
+        item->replace.holds = phase == REPLACE_READING;
+        item->replace.hot.deadline_ms = call_deadline_ms (client, 0);
+        calls[due] = item->call;
+        with[due] = item->with;
+        replaces[due] = replace;
+        chosen[due++] = item;
+    }
+    if (due > 0)
+        many_run (client, calls, with, due, reasons, replaces);
+    for (size_t i = 0; i < due; i++) {
+        free (chosen[i]->why);
+        chosen[i]->why = reasons[i];
+        chosen[i]->call = calls[i];
+        chosen[i]->changed = chosen[i]->replace.phase == REPLACE_UNMET;
+    }
 }
 
 void tagged_call_run (cw_client_t *client, tagged_call_t *items, size_t count)
@@ -132,16 +68,20 @@ void tagged_call_run (cw_client_t *client, tagged_call_t *items, size_t count)
         if (!item->input.wrong && item->tag.kind == TAG_CONTEXT && seen_lacks_shares (&item->call))
             item->changed =
                 !seen_restore_shares (client, &item->call, &item->with, &item->tag.context);
+        item->replace =
+            (replace_t){.read.over_damage = true,
+                        .condition = item->tag.kind == TAG_HASH ? REPLACE_SAME : REPLACE_ANY,
+                        .hash = item->tag.hash,
+                        .hash_of = seen_hash};
+        replace_init (&item->replace, &item->call, &item->with);
     }
-    s_carry_out (client, items, count);
-    uint64_t deadline_ms = call_deadline_ms (client, 0);
-    for (tagged_call_t *item = items; item < items + count; item++) {
-        hot_key_t hot = {.deadline_ms = deadline_ms};
-        while (s_is_over (item) && hot_key_retry (&hot, item->call.status, item->found.context))
-            s_carry_out (client, item, 1);
-        if (item->call.result.stale)
-            s_refuse (item, EXCHANGE_STALE);
-    }
+    s_carry_out (client, items, count, REPLACE_READING);
+    s_carry_out (client, items, count, REPLACE_HELD);
+    for (tagged_call_t *item = items; item < items + count; item++)
+        if (item->call.result.stale) {
+            item->call.status = CW_UNAVAILABLE;
+            item->why = memory_string (EXCHANGE_STALE);
+        }
 }
 
 /*  The digest for the tag, as in the answer to a GET or PUT. `shown` is NULL for a write. */

@@ -5,7 +5,7 @@
 #ifndef CARTWHEEL_TAGGED_CALL_H
 #define CARTWHEEL_TAGGED_CALL_H
 
-#include "client/prior_read.h"
+#include "client/replace.h"
 #include "input.h"
 #include "tag.h"
 
@@ -13,10 +13,9 @@
 
 typedef struct {
     cw_call_t call;
-    cw_result_t found;       /* the values that a write without a tag replaces */
-    prior_verdict_t verdict; /* on that read */
+    replace_t replace; /* of a write whose tag has no context */
     cw_call_options_t with;
-    cw_fields_t fields; /* of the last read with all fields */
+    cw_fields_t fields; /* of a get with all fields */
     input_t input;      /* if it is refused, the call is not run */
     tag_t tag;
     bool changed; /* the tag is incomplete, and the key has changed since */

@@ -4,7 +4,6 @@
 
 #include "tools/cli/command.h"
 #include "bulk_delete.h"
-#include "client/short.h"
 #include "client/single.h"
 #include "tools/cli/key.h"
 #include "messages/memory.h"
@@ -81,15 +80,11 @@ static command_exit_t s_delete (const options_t *options, cw_client_t *client, c
                       .options = {.r = options->r, .w = options->w, .strict = options->strict}};
     key_field_t room;
     const cw_call_options_t more = {.field = key_field (options, client, key, &room)};
-    cw_result_t seen = {0};
-    cw_status_t status;
-    if (short_read (client, &call, &more, (prior_read_t){.over_damage = true}, &seen, &status)) {
-        call.options.context = seen.context;
-        status = single_run (client, call, more, NULL);
-    } else if (status == CW_NOT_FOUND)
+    replace_t replace = {.read.over_damage = true};
+    cw_status_t status = single_replace (client, call, more, &replace, NULL);
+    if (status == CW_NOT_FOUND)
         command_say ("not_found: the key \"%s\" has no %s, so there is nothing to delete", name,
                      options_given (options, "--field") ? "such field" : "value");
-    cw_result_clear (&seen);
     bytes_clear (&key);
     if (status == CW_OK)
         return COMMAND_DONE;

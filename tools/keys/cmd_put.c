@@ -5,8 +5,6 @@
 #include <string.h>
 
 #include "argument.h"
-#include "client/hot_key.h"
-#include "client/short.h"
 #include "client/single.h"
 #include "tools/cli/key.h"
 #include "messages/bytes.h"
@@ -38,36 +36,21 @@ static cw_status_t s_replace (const options_t *options, cw_client_t *client, byt
                                     .ttl = argument_ttl (options_text (options, "--ttl")),
                                     .field = key_field (options, client, key, &room),
                                     .keep_ttl = options_given (options, "--keep-ttl")};
-    uint8_t put_id[CW_PUT_ID_BYTES];
-    cw_put_id (put_id);
-    cw_call_t call = {
-        .op = CW_PUT,
-        .key = {key.data, key.size},
-        .value = {value.data ? (const void *) value.data : "", value.size},
-        .options = {.r = options->r, .w = options->w, .strict = options->strict, .put_id = put_id}};
-    const prior_read_t read = {.over_damage = true,
-                               .best_effort = !options->strict && !options->r && !more.keep_ttl};
-    hot_key_t hot = {.deadline_ms = call_deadline_ms (client, 0), .repeatable = true};
-    cw_result_t seen = {0};
-    cw_status_t status;
-    bool blind = false;
-    do {
-        call.options.context = (cw_bytes_t){0};
-        if (!short_read (client, &call, &more, read, &seen, &status))
-            break;
-        blind = status == CW_UNAVAILABLE || status == CW_TIMEOUT;
-        call.options.context = seen.context;
-        status = single_run (client, call, more, NULL);
-    } while (!blind && hot_key_retry (&hot, status, seen.context));
-    status = hot_key_conclude (&hot, client, status);
-    if (blind && (status == CW_OK || status == CW_UNKNOWN))
+    cw_call_t call = {.op = CW_PUT,
+                      .key = {key.data, key.size},
+                      .value = {value.data ? (const void *) value.data : "", value.size},
+                      .options = {.r = options->r, .w = options->w, .strict = options->strict}};
+    replace_t replace = {.read = {.over_damage = true,
+                                  .best_effort = !options->strict && !options->r && !more.keep_ttl},
+                         .hot = {.deadline_ms = call_deadline_ms (client, 0), .repeatable = true}};
+    cw_status_t status = single_replace (client, call, more, &replace, NULL);
+    if (replace.unread && (status == CW_OK || status == CW_UNKNOWN))
         command_say ("%s could not be read first, so its old values are not replaced: they "
                      "stay as siblings",
                      options->arguments[0]);
-    if (status == CW_OK && seen.count > 1)
+    if (status == CW_OK && replace.siblings > 1)
         command_say ("%s had %zu siblings; this value replaces all of them", options->arguments[0],
-                     seen.count);
-    cw_result_clear (&seen);
+                     replace.siblings);
     bytes_clear (&key);
     return status;
 }

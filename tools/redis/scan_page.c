@@ -5,13 +5,11 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "client/admin.h"
-#include "client/clock.h"
+#include "client/key_pager.h"
 #include "core/hash.h"
 #include "layout.h"
 #include "messages/memory.h"
 #include "pattern.h"
-#include "tools/cli/key.h"
 
 #define DROPPED_BITS 12u
 #define CURSORS_COUNT (UINT64_C (1) << (64 - DROPPED_BITS))
@@ -54,24 +52,21 @@ static void s_walk (scan_page_t *self, cw_client_t *client)
     bytes_t prefix = layout_prefix (room, self->database, pattern_prefix (self->pattern));
     uint64_t width = CURSORS_COUNT / self->partitions, first = self->cursor;
     uint64_t until_ms = clock_now_ms () + PAGE_MS;
+    key_pager_t pager = {prefix, first << DROPPED_BITS, .partition = (uint32_t) (first / width)};
     cw_page_t listed = {0};
     pattern_t pattern;
     pattern_init (&pattern, self->pattern);
     while (self->cursor < CURSORS_COUNT && (self->cursor == first || clock_now_ms () < until_ms)) {
-        const admin_listing_t listing = {
-            .partition = (uint32_t) (self->cursor / width),
-            .prefix = prefix,
-            .start = first << DROPPED_BITS,
-            .after = listed.next,
-            .limit =
-                listed.next.size ? ASKED_COUNT : (unsigned) MIN (self->wanted + 1, ASKED_COUNT)};
-        self->status = admin_list (client, &listing, &listed);
+        pager.limit =
+            listed.next.size ? ASKED_COUNT : (unsigned) MIN (self->wanted + 1, ASKED_COUNT);
+        self->status = key_pager_next (&pager, client, &listed);
         if (self->status != CW_OK || s_take (self, &pattern, &listed))
             break;
         self->cursor = listed.next.size ? MAX (first, s_cursor (listed.next.data, listed.next.size))
-                                        : (listing.partition + 1) * width;
+                                        : pager.partition * width;
     }
     pattern_clear (&pattern);
+    bytes_clear (&pager.after);
     cw_page_clear (&listed);
     while (s_ends_at (self, self->cursor)) /* the next page has it */
         bytes_clear (&self->keys[--self->count]);
@@ -81,7 +76,7 @@ static void s_walk (scan_page_t *self, cw_client_t *client)
 
 void scan_page_fill (scan_page_t *self, cw_client_t *client)
 {
-    self->status = self->partitions ? CW_OK : key_count_partitions (client, &self->partitions);
+    self->status = key_pager_count (client, &self->partitions);
     if (self->partitions)
         s_walk (self, client);
     else if (self->status == CW_OK)

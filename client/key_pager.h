@@ -1,0 +1,29 @@
+/*  key_pager.h - pages through the keys of the partitions, from a cursor on. */
+#ifndef CARTWHEEL_KEY_PAGER_H
+#define CARTWHEEL_KEY_PAGER_H
+
+#include "call.h"
+
+/*  The fields are those of `keys` in docs/protocol.md. One that is 0 or empty is left out. */
+typedef struct {
+    bytes_t prefix;
+    uint64_t start;
+    unsigned limit;
+    uint32_t partition; /* it moves on after its last page */
+    bytes_t after;      /* the caller clears it in the end */
+    bool unfiltered;    /* a node of 0.3.0 has refused the prefix, so only the pager applies it */
+} key_pager_t;
+
+/*  Asks for the number of partitions, unless `partitions` has it already. */
+cw_status_t key_pager_count (cw_client_t *client, uint32_t *partitions);
+/*  Waits for the next page, which replaces `page`. */
+cw_status_t key_pager_next (key_pager_t *self, cw_client_t *client, cw_page_t *page);
+
+/*  The steps of key_pager_next, for a caller that sends the request itself. */
+request_t key_pager_request (const key_pager_t *self);
+/*  Returns whether the request has changed after this status, and is to be sent again. */
+bool key_pager_adapts (key_pager_t *self, cw_status_t status);
+/*  Fills an empty page with views of the reply, and moves on. Returns -1 if it is malformed. */
+int key_pager_take (key_pager_t *self, bytes_t reply, cw_page_t *page);
+
+#endif

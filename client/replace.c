@@ -1,0 +1,109 @@
+/*  replace.c - see replace.h. */
+#include "replace.h"
+
+#include <stdio.h>
+
+void replace_init (replace_t *self, const cw_call_t *write, const cw_call_options_t *with)
+{
+    self->get = (cw_call_t){.op = CW_GET, .key = write->key, .options = write->options};
+    self->field = with->field;
+    self->times = with->keep_ttl;
+    self->fields = write->op != CW_PUT && !with->field.size && self->condition != REPLACE_SAME;
+    self->read.purpose = prior_read_purpose (write->op, with);
+    self->read.optional_fields = self->fields && write->op == CW_DELETE;
+}
+
+void replace_prepare (replace_t *self, data_request_t *prepared)
+{
+    request_t *request = &prepared->call.request;
+    if (self->phase != REPLACE_READING) {
+        request->has &= ~CODEC_BIT (request, context);
+        if (self->context.size || self->read.purpose == PRIOR_FOR_DELETE)
+            GIVE (request, request, context, bytes_lend (self->context));
+        return;
+    }
+    bytes_t quorum = request->quorum;
+    const cw_call_options_t with = {.field = self->fields ? (cw_bytes_t){0} : self->field,
+                                    .times = self->times};
+    data_request_init (prepared, &self->get);
+    data_request_add_options (prepared, &with);
+    if (self->fields)
+        GIVE (request, request, fields, true);
+    if (self->read.lowered)
+        GIVE (request, request, r, 1);
+    if (quorum.size)
+        GIVE (request, request, quorum, quorum);
+}
+
+static bool s_meets_condition (const replace_t *self)
+{
+    const cw_bytes_t context = {self->context.data, self->context.size};
+    if (self->condition == REPLACE_SAME)
+        return self->hash_of (self->get.key, context) == self->hash;
+    return self->condition != (self->found == CW_OK ? REPLACE_ABSENT : REPLACE_PRESENT);
+}
+
+/*  Returns whether a request follows. `got` is NULL if the read has failed. */
+static bool s_take_read (replace_t *self, cw_status_t *status, const get_reply_t *got,
+                         char message[CALL_MESSAGE_CHARS])
+{
+    prior_verdict_t verdict =
+        prior_read_judge (self->read, *status, got && prior_read_lacks_owner (got, false));
+    bytes_clear (&self->context);
+    if (got)
+        self->context = bytes_copy (got->context.data, got->context.size);
+    self->siblings = got ? got->values.count : 0;
+    self->found = *status;
+    self->unread = verdict == PRIOR_WRITE_BLIND && *status != CW_INTERNAL;
+    if (verdict == PRIOR_REFUSE) {
+        *status = CW_UNAVAILABLE;
+        snprintf (message, CALL_MESSAGE_CHARS, PRIOR_READ_REFUSAL);
+        return false;
+    }
+    if (verdict == PRIOR_AGAIN_WITHOUT_FIELDS)
+        self->fields = self->read.optional_fields = false;
+    else if (verdict == PRIOR_AGAIN_WITH_ONE)
+        self->read.lowered = true;
+    else if (got && !s_meets_condition (self)) {
+        if (self->condition == REPLACE_SAME && !self->widened) /* the hash may be of all fields */
+            self->fields = self->read.optional_fields = self->widened = true;
+        else
+            self->phase = REPLACE_UNMET;
+    } else if (prior_read_allows_write (verdict))
+        self->phase = self->holds ? REPLACE_HELD : REPLACE_WRITING;
+    else
+        return false;
+    return self->phase == REPLACE_READING || self->phase == REPLACE_WRITING;
+}
+
+int replace_take (replace_t *self, cw_status_t *status, data_request_t **decoded,
+                  char message[CALL_MESSAGE_CHARS])
+{
+    int pause_ms;
+    if (self->phase == REPLACE_READING) {
+        pause_ms =
+            s_take_read (self, status, *decoded ? &(*decoded)->reply.got : NULL, message) ? 0 : -1;
+        data_conclude (*decoded, NULL, NULL);
+        *decoded = NULL;
+    } else {
+        const cw_bytes_t context = {self->context.data, self->context.size};
+        pause_ms = self->unread ? -1 : hot_key_pause_ms (&self->hot, *status, context);
+        self->phase = pause_ms < 0 ? REPLACE_WRITING : REPLACE_READING;
+        self->read.lowered = false;
+    }
+    if (pause_ms >= 0) {
+        if (!self->shares_time || clock_now_ms () < self->hot.deadline_ms)
+            return pause_ms;
+        *status = CW_TIMEOUT;
+        snprintf (message, CALL_MESSAGE_CHARS,
+                  "the time limit passed before the write was sent; nothing was changed");
+    }
+    if (self->hot.doubts > 0 && *status != CW_OK && *status != CW_UNKNOWN) {
+        snprintf (
+            message, CALL_MESSAGE_CHARS,
+            "the write may or may not have been stored: its last try ended as %s; write it again",
+            cw_status_name (*status));
+        *status = CW_UNKNOWN;
+    }
+    return -1;
+}
