@@ -288,6 +288,12 @@ availability_t paths_availability (const coordinator_t *self)
     uint8_t refuses = ring_refused (&self->store_stats);
     availability_t now =
         availability_compute (self->ring, &self->settings, refuses, s_serves, self);
+    size_t count = 0;
+    const member_t *members = self->ring ? ring_members (self->ring, &count) : NULL;
+    while (count > 0 && !s_dissents (self, members[count - 1].node))
+        count--;
+    if (count == 0) /* Only a member that misses another one can lower the spares. */
+        return now;
     availability_t sure =
         availability_compute (self->ring, &self->settings, refuses, s_is_spare, self);
     now.spare_reads = sure.spare_reads;
