@@ -19,20 +19,6 @@ prior_verdict_t prior_read_judge (prior_read_t read, cw_status_t status, bool no
     return read.purpose == PRIOR_FOR_PUT ? PRIOR_WRITE_BLIND : PRIOR_FAIL;
 }
 
-prior_verdict_t prior_read_judge_reply (prior_read_t read, cw_status_t status, cw_bytes_t reply)
-{
-    prior_verdict_t verdict = prior_read_judge (read, status, false);
-    if (verdict == prior_read_judge (read, status, true)) /* so a put decodes nothing */
-        return verdict;
-    get_reply_t got;
-    bool no_owner = true;
-    if (codec_decode (&get_reply_schema, bytes_view (reply.data, reply.size), &got, NULL) == 0) {
-        no_owner = prior_read_lacks_owner (&got, false);
-        codec_clear (&get_reply_schema, &got);
-    }
-    return prior_read_judge (read, status, no_owner);
-}
-
 bool prior_read_lacks_owner (const get_reply_t *reply, bool has_floor)
 {
     return reply->no_owner || (reply->stale && !has_floor);
@@ -44,9 +30,4 @@ prior_purpose_t prior_read_purpose (cw_op_t op, const cw_call_options_t *with)
         if (with->changes[i].op == CW_DELETE)
             return PRIOR_FOR_REWRITE;
     return op == CW_DELETE ? PRIOR_FOR_DELETE : PRIOR_FOR_PUT;
-}
-
-bool prior_read_allows_write (prior_verdict_t verdict)
-{
-    return verdict == PRIOR_WRITE || verdict == PRIOR_WRITE_BLIND;
 }

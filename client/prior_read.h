@@ -41,13 +41,10 @@ typedef enum {
 
 /*  `no_owner`: only fallbacks have answered. */
 prior_verdict_t prior_read_judge (prior_read_t read, cw_status_t status, bool no_owner);
-/*  The same for the encoded reply to a get without a floor. It may be empty after a failure. */
-prior_verdict_t prior_read_judge_reply (prior_read_t read, cw_status_t status, cw_bytes_t reply);
 
 /*  Whether the reply says so. A node before 0.6.0 says only `stale`, for a get of all fields. With
  *  a floor, that word has a second meaning. */
 bool prior_read_lacks_owner (const get_reply_t *reply, bool has_floor);
 prior_purpose_t prior_read_purpose (cw_op_t op, const cw_call_options_t *with);
-bool prior_read_allows_write (prior_verdict_t verdict);
 
 #endif

@@ -69,7 +69,7 @@ static bool s_take_read (replace_t *self, cw_status_t *status, const get_reply_t
             self->fields = self->read.optional_fields = self->widened = true;
         else
             self->phase = REPLACE_UNMET;
-    } else if (prior_read_allows_write (verdict))
+    } else if (verdict == PRIOR_WRITE || verdict == PRIOR_WRITE_BLIND)
         self->phase = self->holds ? REPLACE_HELD : REPLACE_WRITING;
     else
         return false;

@@ -6,7 +6,6 @@
 #include <xxhash.h>
 
 #include "messages/certificate.h"
-#include "messages/codec.h"
 #include "messages/endpoint.h"
 #include "messages/memory.h"
 
@@ -16,14 +15,8 @@ _Static_assert(LIMIT_MEMBERS_COUNT < ROUTE_NOBODY, "a node's index has 16 bits")
 
 /* ---- owners: an array with an array for each partition, of indexes into the nodes ---- */
 
-/*  The unread part of a value that the codec has checked to be well-formed. */
-typedef struct {
-    const uint8_t *data;
-    size_t size;
-} cursor_t;
-
 /*  Reads a number of `width` bytes after the type byte. Returns -1 if the input is too short. */
-static int s_number (cursor_t *cursor, size_t width, uint64_t *number)
+static int s_number (bytes_t *cursor, size_t width, uint64_t *number)
 {
     if (cursor->size < 1 + width)
         return -1;
@@ -34,7 +27,7 @@ static int s_number (cursor_t *cursor, size_t width, uint64_t *number)
 }
 
 /*  Reads an array's header into `count`. */
-static int s_array (cursor_t *cursor, uint64_t *count)
+static int s_array (bytes_t *cursor, uint64_t *count)
 {
     uint8_t head = cursor->size ? cursor->data[0] : 0;
     if (head == 0xdc || head == 0xdd)
@@ -47,7 +40,7 @@ static int s_array (cursor_t *cursor, uint64_t *count)
     return 0;
 }
 
-static int s_index (cursor_t *cursor, uint64_t *index)
+static int s_index (bytes_t *cursor, uint64_t *index)
 {
     uint8_t head = cursor->size ? cursor->data[0] : 0xc0;
     if (head >= 0xcc && head <= 0xcf)
@@ -68,36 +61,36 @@ static bool s_among (const uint16_t *homes, size_t count, uint16_t node)
     return false;
 }
 
-/*  Reads the homes of one partition, without duplicates. */
-static int s_read_partition (const route_t *self, cursor_t *cursor, uint16_t *homes)
+int route_each_partition (const ring_reply_t *ring, route_visit_fn *visit, void *argument)
 {
-    uint64_t count;
-    size_t filled = 0;
-    if (s_array (cursor, &count) || count > self->n)
+    bytes_t cursor = bytes_lend (ring->owners);
+    uint64_t partitions, count, owners[LIMIT_N];
+    if (s_array (&cursor, &partitions) || partitions != ring->partitions)
         return -1;
-    for (uint64_t i = 0; i < count; i++) {
-        uint64_t index;
-        if (s_index (cursor, &index) || index >= self->nodes_count)
+    for (size_t partition = 0; partition < partitions; partition++) {
+        if (s_array (&cursor, &count) || count > LIMIT_N)
             return -1;
-        if (self->endpoints[index] && !s_among (homes, filled, (uint16_t) index))
-            homes[filled++] = (uint16_t) index;
+        for (size_t i = 0; i < count; i++)
+            if (s_index (&cursor, &owners[i]) || owners[i] >= ring->nodes.count)
+                return -1;
+        if (!visit (argument, partition, owners, (size_t) count))
+            return -1;
     }
-    while (filled < self->n)
-        homes[filled++] = ROUTE_NOBODY;
-    return 0;
+    return cursor.size ? -1 : 0;
 }
 
-static int s_read_owners (route_t *self, bytes_t owners)
+/*  Keeps the homes of one partition, without duplicates. */
+static bool s_keep_homes (void *argument, size_t partition, const uint64_t *owners, size_t count)
 {
-    cursor_t cursor = {.data = owners.data, .size = owners.size};
-    uint64_t count;
-    if (s_array (&cursor, &count) || count != self->partitions)
-        return -1;
-    self->homes = memory_new ((size_t) self->partitions * self->n, sizeof *self->homes);
-    for (size_t i = 0; i < self->partitions; i++)
-        if (s_read_partition (self, &cursor, self->homes + i * self->n))
-            return -1;
-    return cursor.size ? -1 : 0;
+    const route_t *self = argument;
+    uint16_t *homes = self->homes + partition * self->n;
+    size_t filled = 0;
+    for (size_t i = 0; i < count && i < self->n; i++)
+        if (self->endpoints[owners[i]] && !s_among (homes, filled, (uint16_t) owners[i]))
+            homes[filled++] = (uint16_t) owners[i];
+    while (filled < self->n)
+        homes[filled++] = ROUTE_NOBODY;
+    return count <= self->n;
 }
 
 /* ---- the reply ---- */
@@ -147,7 +140,8 @@ int route_read (route_t *self, bytes_t reply, const char **why)
                 !HAS (ring_node, node, key) || !certificate_decode (node->key, self->keys[i]);
             self->endpoints[i] = sound ? s_endpoint (node->client) : NULL;
         }
-        if (s_read_owners (self, ring.owners))
+        self->homes = memory_new ((size_t) self->partitions * self->n, sizeof *self->homes);
+        if (route_each_partition (&ring, s_keep_homes, self))
             *why = "`owners` is not a list of node indexes for each partition";
     }
     codec_clear (&ring_reply_schema, &ring);

@@ -7,8 +7,7 @@
 #ifndef CARTWHEEL_ROUTE_H
 #define CARTWHEEL_ROUTE_H
 
-#include "messages/bytes.h"
-#include "messages/limits.h"
+#include "messages/codec.h"
 
 typedef struct {
     char *cluster;
@@ -22,6 +21,12 @@ typedef struct {
 } route_t;
 
 #define ROUTE_NOBODY UINT16_MAX
+
+/*  Visits the owners of each partition, which are indexes into the ring's nodes. Returns -1 if the
+ *  list is malformed, or if `visit` returns false. */
+typedef bool route_visit_fn (void *argument, size_t partition, const uint64_t *owners,
+                             size_t count);
+int route_each_partition (const ring_reply_t *ring, route_visit_fn *visit, void *argument);
 
 /*  Builds a table from a reply to `ring`. Returns 0, or -1 with an empty table and a constant
  *  string in `why`. A malformed reply, an error reply and an unknown hash function all fail. */

@@ -4,9 +4,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "client/clock.h"
 #include "tools/cli/command.h"
 #include "tools/common/print.h"
 
@@ -15,9 +15,7 @@
 
 static double s_now (void)
 {
-    struct timespec now;
-    clock_gettime (CLOCK_MONOTONIC, &now);
-    return (double) now.tv_sec + (double) now.tv_nsec / 1e9;
+    return (double) clock_now_us () / 1e6;
 }
 
 void transfer_progress_begin (transfer_progress_t *self, const char *what)

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "connect.h"
 #include "messages/memory.h"
 
 bool contact_open (contact_t *self, const cw_certificate_t *own, const char *endpoint,
@@ -11,13 +12,9 @@ bool contact_open (contact_t *self, const cw_certificate_t *own, const char *end
     *self = (contact_t){.endpoint = memory_string (endpoint)};
     if (own)
         memcpy (self->key.public_key, key, CW_KEY_BYTES);
-    self->client = own ? cw_new_curve (NULL, endpoint, LIMIT_TIMEOUT_MS, own, &self->key, 1)
-                       : cw_new (endpoint, LIMIT_TIMEOUT_MS);
-    if (!self->client || call_count_links (self->client) > 1) {
-        cw_destroy (&self->client);
+    self->client = connect_member (own, endpoint, &self->key, LIMIT_TIMEOUT_MS);
+    if (!self->client)
         return false;
-    }
-    cw_set_discovery (self->client, false);
     self->dispatcher =
         dispatcher_new (self->client, &(dispatcher_options_t){.argument = &self->call});
     return true;

@@ -204,15 +204,3 @@ command_exit_t pipeline_fail (const completion_t *completion)
                  (const char *) completion->message.data);
     return status == STATUS_TIMEOUT || status == STATUS_UNKNOWN ? COMMAND_LATE : COMMAND_REFUSED;
 }
-
-prior_verdict_t pipeline_judge (completion_t *completion, prior_read_t read)
-{
-    cw_bytes_t reply = {completion->reply.data, completion->reply.size};
-    prior_verdict_t verdict =
-        prior_read_judge_reply (read, (cw_status_t) completion->status, reply);
-    if (verdict == PRIOR_REFUSE) {
-        completion->status = STATUS_UNAVAILABLE;
-        completion->message = bytes_text (PRIOR_READ_NO_OWNER);
-    }
-    return verdict;
-}

@@ -54,7 +54,4 @@ bool pipeline_wait (pipeline_t *self, completion_t *completion);
 /*  Prints why a request has failed, and returns the exit status. */
 command_exit_t pipeline_fail (const completion_t *completion);
 
-/*  Judges a get that a write is to follow. A refusal becomes its status and message. */
-prior_verdict_t pipeline_judge (completion_t *completion, prior_read_t read);
-
 #endif

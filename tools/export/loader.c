@@ -275,23 +275,6 @@ static void s_continue (loader_t *self, job_t *job)
 
 /* ---- replies ---- */
 
-static command_exit_t s_take_get (const loader_t *self, job_t *job, const completion_t *completion)
-{
-    get_reply_t got;
-    if (codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
-        return command_fail_reply ("it has no list of values");
-    job->target = (target_t){.read = true,
-                             .context = bytes_share (got.context),
-                             .counted = HAS (get_reply, &got, count),
-                             .count = got.count};
-    const prior_read_t read = {.purpose = PRIOR_FOR_REWRITE}; /* if refused, single writes follow */
-    if (job->batching &&
-        prior_read_judge (read, CW_OK, prior_read_lacks_owner (&got, false)) == PRIOR_WRITE)
-        batch_plan (&job->entries, &got, s_now_ms (self));
-    codec_clear (&get_reply_schema, &got);
-    return COMMAND_DONE;
-}
-
 /*  A limit of one key does not stop the other keys. */
 static command_exit_t s_take_refusal (loader_t *self, job_t *job, const completion_t *completion)
 {
@@ -309,6 +292,26 @@ static command_exit_t s_take_refusal (loader_t *self, job_t *job, const completi
     if (job->step != STEP_EXPIRE)
         s_next_entry (job);
     return COMMAND_DONE;
+}
+
+static command_exit_t s_take_get (loader_t *self, job_t *job, const completion_t *completion)
+{
+    get_reply_t got;
+    if (codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
+        return command_fail_reply ("it has no list of values");
+    job->target = (target_t){.read = true,
+                             .context = bytes_share (got.context),
+                             .counted = HAS (get_reply, &got, count),
+                             .count = got.count};
+    bool rewrites = job->batching || s_entry (job)->is_count;
+    const prior_read_t read = {.purpose = rewrites ? PRIOR_FOR_REWRITE : PRIOR_FOR_PUT};
+    bool good = prior_read_judge (read, CW_OK, prior_read_lacks_owner (&got, false)) == PRIOR_WRITE;
+    if (good && job->batching) /* otherwise single writes follow */
+        batch_plan (&job->entries, &got, s_now_ms (self));
+    codec_clear (&get_reply_schema, &got);
+    const completion_t refusal = {.status = STATUS_UNAVAILABLE,
+                                  .message = bytes_text (PRIOR_READ_NO_OWNER)};
+    return good || job->batching ? COMMAND_DONE : s_take_refusal (self, job, &refusal);
 }
 
 static command_exit_t s_take_large (loader_t *self, job_t *job, const completion_t *completion)
@@ -348,14 +351,14 @@ static command_exit_t s_take_batch (loader_t *self, job_t *job, const completion
     return job->step == STEP_WRITE ? COMMAND_DONE : s_take_get (self, job, completion);
 }
 
-static command_exit_t s_take (loader_t *self, job_t *job, completion_t *completion)
+static command_exit_t s_take (loader_t *self, job_t *job, const completion_t *completion)
 {
     if (job->batching)
         return s_take_batch (self, job, completion);
     const entry_t *entry = s_entry (job);
-    const prior_read_t read = {.purpose = entry->is_count ? PRIOR_FOR_REWRITE : PRIOR_FOR_PUT,
-                               .over_damage = !entry->is_count};
-    if (job->step == STEP_GET && pipeline_judge (completion, read) == PRIOR_WRITE_BLIND) {
+    const prior_read_t read = {.over_damage = !entry->is_count};
+    if (job->step == STEP_GET &&
+        prior_read_judge (read, (cw_status_t) completion->status, false) == PRIOR_WRITE_BLIND) {
         job->target.read = true; /* the key is damaged, and any put replaces it */
         return COMMAND_DONE;
     }

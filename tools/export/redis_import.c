@@ -98,15 +98,11 @@ static bool s_write (redis_import_t *self, job_t *job)
 }
 
 /*  A limit of one key does not stop the other keys. */
-static command_exit_t s_take (redis_import_t *self, completion_t *completion)
+static command_exit_t s_take (redis_import_t *self, const completion_t *completion)
 {
     job_t *job = &self->jobs[completion->place];
-    const prior_read_t read = {.purpose = PRIOR_FOR_REWRITE};
-    bool good = job->read
-                    ? completion->status == STATUS_OK || completion->status == STATUS_NOT_FOUND
-                    : pipeline_judge (completion, read) == PRIOR_WRITE;
     status_t status = completion->status;
-    if (good) {
+    if (status == STATUS_OK || status == STATUS_NOT_FOUND) {
         if (!job->read)
             job->context = bytes_share (completion->context);
         job->read = true;

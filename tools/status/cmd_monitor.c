@@ -7,21 +7,18 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
-#include "client/clock.h"
+#include "roll_call.h"
 #include "tools/cli/command.h"
 #include "tools/cli/connect.h"
 #include "event_text.h"
 #include "tools/cli/interrupt.h"
-#include "messages/certificate.h"
-#include "messages/codec.h"
 #include "messages/memory.h"
 #include "messages/skim.h"
 #include "tools/common/print.h"
 #include "stream.h"
-
-#define MONITOR_ASK_MS 1000 /* short, because a dead node delays the other streams */
 
 typedef struct {
     stream_t stream;
@@ -36,10 +33,9 @@ typedef struct {
     char *why; /* why a node did not report its stream, or NULL; owned */
 } listener_t;
 
-static int s_add (listener_t *self, const char *endpoint)
+static int s_add (listener_t *self, const char *endpoint, const uint8_t *key)
 {
     const options_t *options = self->options;
-    const uint8_t *key = connect_server_key (options, self->count);
     if (options->certificate && !key) {
         command_say ("%s has no --server-key; give one --node and one --server-key for each node",
                      endpoint);
@@ -60,28 +56,41 @@ static int s_add (listener_t *self, const char *endpoint)
     return -1;
 }
 
-/*  Returns the endpoint of the i-th node's stream, which the caller frees. Returns NULL if the
- *  client endpoint is invalid. */
-static char *s_find (listener_t *self, const char *node, size_t i)
+/*  Asks the nodes for the endpoints of their streams, and adds those. */
+static int s_add_nodes (listener_t *self, roll_call_t *nodes)
 {
-    const options_t *options = self->options;
-    int timeout_ms = options->timeout_ms < MONITOR_ASK_MS ? options->timeout_ms : MONITOR_ASK_MS;
-    cw_client_t *client = connect_node (options, node, i, timeout_ms);
-    answer_t answer = {.status = {0}};
-    if (client && answer_ask (&answer, client, "status", NULL) != CW_OK && !self->why)
-        self->why = memory_string (cw_error (client));
-    char *endpoint = stream_endpoint (node, answer.status.monitor);
-    answer_clear (&answer);
-    cw_destroy (&client);
-    return endpoint;
+    int rc = 0;
+    roll_call_run (nodes, "status", MIN ((uint32_t) self->options->timeout_ms, ROLL_CALL_BRIEF_MS));
+    for (size_t i = 0; i < nodes->count && !rc; i++) {
+        const contact_t *node = &nodes->members[i]->contact;
+        if (node->status != CW_OK && !self->why)
+            self->why = memory_string (cw_error (node->client));
+        char *endpoint = stream_endpoint (node->endpoint, node->answer.status.monitor);
+        rc = s_add (self, endpoint, node->key.public_key);
+        free (endpoint);
+    }
+    return rc;
 }
 
-/*  Adds all requested streams. */
-static int s_add_all (listener_t *self)
+static command_exit_t s_list_members (roll_call_t *nodes)
+{
+    cw_client_t *client = connect_cluster (nodes->options);
+    if (!client)
+        return COMMAND_USAGE;
+    answer_t answer;
+    command_exit_t result = command_ask (&answer, client, "status", NULL);
+    roll_call_update (nodes, &answer.status, false);
+    answer_clear (&answer);
+    cw_destroy (&client);
+    return result;
+}
+
+/*  Adds the streams of --monitor, or else lists each --node. */
+static command_exit_t s_list_given (listener_t *self, roll_call_t *nodes)
 {
     const options_t *options = self->options;
     const char *given = options_text (options, "--monitor");
-    if (!given && !options_given (options, "--all"))
+    if (!given)
         given = getenv ("CARTWHEEL_MONITOR");
     bool derive = !given || !*given;
     char *list = memory_string (derive ? options->endpoints : given);
@@ -89,12 +98,14 @@ static int s_add_all (listener_t *self)
     int rc = 0;
     for (char *word = strtok_r (list, " ", &state); word && !rc;
          word = strtok_r (NULL, " ", &state)) {
-        char *endpoint = derive ? s_find (self, word, self->count) : memory_string (word);
-        rc = s_add (self, endpoint);
-        free (endpoint);
+        const uint8_t *key = connect_server_key (options, self->count + nodes->count);
+        if (derive && (key || !options->certificate))
+            roll_call_add (nodes, (bytes_t){0}, word, key);
+        else
+            rc = s_add (self, word, key);
     }
     free (list);
-    return rc;
+    return rc ? COMMAND_USAGE : COMMAND_DONE;
 }
 
 /*  Whether the topic matches exactly. A subscription also passes topics that only begin with it. */
@@ -207,11 +218,19 @@ static void s_follow (listener_t *self, struct pollfd *items, int signals)
     } while (!ferror (stdout) && !items[SIGNALS].revents && !items[READER].revents);
 }
 
-static command_exit_t s_monitor (const options_t *options)
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
+    (void) client;
+    if (!event_topics (options))
+        return COMMAND_USAGE;
     listener_t self = {.options = options};
-    command_exit_t result = COMMAND_USAGE;
-    if (s_add_all (&self) == 0) {
+    roll_call_t nodes = {.options = options};
+    command_exit_t result =
+        options_given (options, "--all") ? s_list_members (&nodes) : s_list_given (&self, &nodes);
+    if (result == COMMAND_DONE && s_add_nodes (&self, &nodes))
+        result = COMMAND_USAGE;
+    roll_call_clear (&nodes);
+    if (result == COMMAND_DONE) {
         struct pollfd *items = memory_new (self.count + 2, sizeof *items);
         result = s_wait_connected (&self, items);
         if (result == COMMAND_DONE) {
@@ -228,34 +247,6 @@ static command_exit_t s_monitor (const options_t *options)
     return result;
 }
 
-/*  Builds options that list every member as a --node, with its key under CURVE. */
-static command_exit_t s_widen (const options_t *options, options_t *wide)
-{
-    cw_client_t *client = connect_cluster (options);
-    answer_t answer = {0};
-    command_exit_t result = client ? command_ask (&answer, client, "status", NULL) : COMMAND_USAGE;
-    *wide = *options;
-    if (result == COMMAND_DONE) {
-        wide->endpoints = memory_string ("");
-        wide->server_keys = memory_new (answer.status.members.count + 1, sizeof *wide->server_keys);
-        wide->server_keys_count = 0;
-        for (size_t i = 0; i < answer.status.members.count; i++) {
-            const member_status_t *fellow = &answer.status.members.items[i];
-            char *endpoint = print_text (fellow->client, false);
-            char *longer = print_format ("%s %s", wide->endpoints, endpoint);
-            free (endpoint);
-            free (wide->endpoints);
-            wide->endpoints = longer;
-            if (options->certificate)
-                certificate_decode (fellow->key,
-                                    wide->server_keys[wide->server_keys_count++].public_key);
-        }
-    }
-    answer_clear (&answer);
-    cw_destroy (&client);
-    return result;
-}
-
 static const char *s_check (const options_t *options)
 {
     if (options_given (options, "--short") && options->json)
@@ -263,23 +254,6 @@ static const char *s_check (const options_t *options)
     if (options_given (options, "--all") && options_given (options, "--monitor"))
         return "--all and --monitor cannot be used together";
     return NULL;
-}
-
-static command_exit_t s_run (const options_t *options, cw_client_t *client)
-{
-    (void) client;
-    if (!event_topics (options))
-        return COMMAND_USAGE;
-    if (!options_given (options, "--all"))
-        return s_monitor (options);
-    options_t wide;
-    command_exit_t result = s_widen (options, &wide);
-    if (result != COMMAND_DONE)
-        return result;
-    result = s_monitor (&wide);
-    free (wide.endpoints);
-    free (wide.server_keys);
-    return result;
 }
 
 static const option_t s_options[] = {

@@ -1,10 +1,10 @@
 /*  cmd_ring.c - `cartwheel ring`: each node's slots, their balance, and their spread over zones. */
 #include <inttypes.h>
-#include <msgpack.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/route.h"
 #include "tools/cli/command.h"
 #include "health.h"
 #include "messages/memory.h"
@@ -33,46 +33,22 @@ static bool s_same_zone (const ring_reply_t *rings, uint64_t a, uint64_t b)
     return zone.size && bytes_equal (zone, rings->nodes.items[b].zone);
 }
 
-/*  Counts one partition's owners, which are indexes into the nodes. Returns -1 if malformed. */
-static int s_count_partition (tally_ring_t *tally, const msgpack_object *owners)
+static bool s_count_partition (void *argument, size_t partition, const uint64_t *owners,
+                               size_t count)
 {
-    if (owners->type != MSGPACK_OBJECT_ARRAY || owners->via.array.size > LIMIT_N)
-        return -1;
+    (void) partition;
+    tally_ring_t *tally = argument;
     bool crowded = false;
-    const msgpack_object_array *list = &owners->via.array;
-    for (uint32_t i = 0; i < list->size; i++) {
-        if (list->ptr[i].type != MSGPACK_OBJECT_POSITIVE_INTEGER ||
-            list->ptr[i].via.u64 >= tally->rings->nodes.count)
-            return -1;
-        tally->slots[list->ptr[i].via.u64]++;
-        tally->total++;
-        for (uint32_t j = 0; j < i; j++)
-            crowded |= s_same_zone (tally->rings, list->ptr[i].via.u64, list->ptr[j].via.u64);
+    for (size_t i = 0; i < count; i++) {
+        tally->slots[owners[i]]++;
+        for (size_t j = 0; j < i; j++)
+            crowded |= s_same_zone (tally->rings, owners[i], owners[j]);
     }
+    tally->total += count;
     tally->crowded += crowded;
-    if (list->size < tally->n)
-        tally->vacant += tally->n - list->size;
-    return 0;
-}
-
-/*  Counts the slots. Returns -1 if `owners` is malformed. The client library has checked the reply,
- *  so it is safe for msgpack-c. */
-static int s_count (tally_ring_t *tally)
-{
-    const ring_reply_t *rings = tally->rings;
-    tally->slots = memory_new (rings->nodes.count, sizeof *tally->slots);
-    msgpack_unpacked unpacked;
-    msgpack_unpacked_init (&unpacked);
-    int rc = -1;
-    if (msgpack_unpack_next (&unpacked, (const char *) rings->owners.data, rings->owners.size,
-                             NULL) == MSGPACK_UNPACK_SUCCESS &&
-        unpacked.data.type == MSGPACK_OBJECT_ARRAY) {
-        rc = 0;
-        for (uint32_t i = 0; i < unpacked.data.via.array.size && !rc; i++)
-            rc = s_count_partition (tally, &unpacked.data.via.array.ptr[i]);
-    }
-    msgpack_unpacked_destroy (&unpacked);
-    return rc;
+    if (count < tally->n)
+        tally->vacant += tally->n - count;
+    return true;
 }
 
 /*  Chooses the nodes to show, and adds up their weights. */
@@ -208,7 +184,8 @@ static void s_print_regions (const tally_ring_t *tally)
 static command_exit_t s_print (const ring_reply_t *rings, const status_reply_t *status)
 {
     tally_ring_t tally = {.rings = rings, .n = status->steps > 0 ? status->n : rings->n};
-    if (s_count (&tally)) {
+    tally.slots = memory_new (rings->nodes.count, sizeof *tally.slots);
+    if (route_each_partition (rings, s_count_partition, &tally)) {
         free (tally.slots);
         return command_fail_reply ("`owners` has an invalid index");
     }

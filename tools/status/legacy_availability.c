@@ -1,9 +1,9 @@
 /*  legacy_availability.c - see legacy_availability.h. */
 #include "legacy_availability.h"
 
-#include <msgpack.h>
 #include <stdlib.h>
 
+#include "client/route.h"
 #include "messages/memory.h"
 
 static bool s_reached (const status_reply_t *status, bytes_t name)
@@ -14,38 +14,22 @@ static bool s_reached (const status_reply_t *status, bytes_t name)
     return false;
 }
 
-/*  Counts a partition's reachable owners, which are indexes into `up`; 0 for a malformed list. */
-static size_t s_owners_up (const msgpack_object *owners, const bool *up, size_t nodes)
-{
-    size_t count = 0;
-    if (owners->type != MSGPACK_OBJECT_ARRAY)
-        return 0;
-    for (uint32_t i = 0; i < owners->via.array.size; i++) {
-        const msgpack_object *index = &owners->via.array.ptr[i];
-        count += index->type == MSGPACK_OBJECT_POSITIVE_INTEGER && index->via.u64 < nodes &&
-                 up[index->via.u64];
-    }
-    return count;
-}
+typedef struct {
+    const bool *up; /* of each node */
+    size_t r, unreadable;
+    size_t min_owners; /* that a partition can reach */
+} count_owners_t;
 
-/*  Counts the partitions with fewer than r reachable owners, and finds the minimum. Returns whether
- *  there is any partition. */
-static bool s_count (const ring_reply_t *ring, const bool *up, uint64_t *unreadable, size_t *fewest)
+static bool s_count (void *argument, size_t partition, const uint64_t *owners, size_t count)
 {
-    *unreadable = 0;
-    *fewest = SIZE_MAX;
-    msgpack_unpacked unpacked;
-    msgpack_unpacked_init (&unpacked);
-    if (msgpack_unpack_next (&unpacked, (const char *) ring->owners.data, ring->owners.size,
-                             NULL) == MSGPACK_UNPACK_SUCCESS &&
-        unpacked.data.type == MSGPACK_OBJECT_ARRAY)
-        for (uint32_t i = 0; i < unpacked.data.via.array.size; i++) {
-            size_t count = s_owners_up (&unpacked.data.via.array.ptr[i], up, ring->nodes.count);
-            *unreadable += count < ring->r;
-            *fewest = count < *fewest ? count : *fewest;
-        }
-    msgpack_unpacked_destroy (&unpacked);
-    return *fewest != SIZE_MAX;
+    count_owners_t *self = argument;
+    size_t up = 0;
+    for (size_t i = 0; i < count; i++)
+        up += self->up[owners[i]];
+    self->unreadable += up < self->r;
+    if (partition == 0 || up < self->min_owners)
+        self->min_owners = up;
+    return true;
 }
 
 void legacy_availability_fill (status_reply_t *status, const ring_reply_t *ring)
@@ -53,18 +37,19 @@ void legacy_availability_fill (status_reply_t *status, const ring_reply_t *ring)
     if (HAS (status_reply, status, unreadable))
         return;
     bool *up = memory_new (ring->nodes.count + 1, sizeof *up);
-    size_t nodes = 0, owners;
-    uint64_t unreadable;
+    size_t nodes = 0;
+    count_owners_t found = {.up = up, .r = ring->r};
     for (size_t i = 0; i < ring->nodes.count; i++) {
         up[i] = s_reached (status, ring->nodes.items[i].name);
         nodes += up[i];
     }
-    if (s_count (ring, up, &unreadable, &owners)) {
+    if (ring->partitions > 0 && route_each_partition (ring, s_count, &found) == 0) {
+        size_t owners = found.min_owners;
         GIVE (status_reply, status, partitions, ring->partitions);
         GIVE (status_reply, status, n, ring->n);
         GIVE (status_reply, status, r, ring->r);
         GIVE (status_reply, status, w, ring->w);
-        GIVE (status_reply, status, unreadable, unreadable);
+        GIVE (status_reply, status, unreadable, found.unreadable);
         GIVE (status_reply, status, unwritable, nodes < ring->w ? ring->partitions : 0);
         GIVE (status_reply, status, spare_reads, owners < ring->r ? 0 : owners - ring->r);
         GIVE (status_reply, status, spare_writes, nodes < ring->w ? 0 : nodes - ring->w);

@@ -10,6 +10,15 @@
 
 #define POLL_MS 20
 
+void roll_call_add (roll_call_t *self, bytes_t name, const char *endpoint, const uint8_t *key)
+{
+    callee_t *callee = memory_new (1, sizeof *callee);
+    callee->name = memory_text (name.data, name.size);
+    contact_open (&callee->contact, self->options->certificate, endpoint, key);
+    self->members = memory_resize (self->members, self->count + 1, sizeof (callee_t *));
+    self->members[self->count++] = callee;
+}
+
 /*  Takes the member out of the list, or makes it. Members behind forwarded ports may share an
  *  endpoint, so the name counts too. */
 static callee_t *s_recall (roll_call_t *self, const member_status_t *member)
@@ -26,11 +35,9 @@ static callee_t *s_recall (roll_call_t *self, const member_status_t *member)
     uint8_t key[CW_KEY_BYTES] = {0};
     bool valid = !own || certificate_decode (member->key, key) == 0;
     char *endpoint = print_text (member->client, false);
-    callee_t *callee = memory_new (1, sizeof *callee);
-    callee->name = memory_text (member->name.data, member->name.size);
-    contact_open (&callee->contact, own, valid ? endpoint : "", key);
+    roll_call_add (self, member->name, valid ? endpoint : "", key);
     free (endpoint);
-    return callee;
+    return self->members[--self->count];
 }
 
 void roll_call_update (roll_call_t *self, const status_reply_t *view, bool skips_down)

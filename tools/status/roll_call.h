@@ -33,6 +33,8 @@ typedef struct {
 /*  Takes the members of `view`. Those that were known keep their connections. With `skips_down`,
  *  those that the view calls unreachable are skipped. */
 void roll_call_update (roll_call_t *self, const status_reply_t *view, bool skips_down);
+/*  Adds a node that no view names. */
+void roll_call_add (roll_call_t *self, bytes_t name, const char *endpoint, const uint8_t *key);
 /*  Asks the members, and waits for their replies. */
 void roll_call_run (roll_call_t *self, const char *op, uint32_t wait_ms);
 void roll_call_clear (roll_call_t *self);
