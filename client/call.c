@@ -80,42 +80,39 @@ const char *call_connection_failure (const cw_client_t *client, size_t link)
     return link_failure (&client->links[link]);
 }
 
-int call_decode (call_t *call, char message[CALL_MESSAGE_CHARS])
+static cw_status_t s_read_refusal (call_t *call, const write_reply_t *head,
+                                   char message[CALL_MESSAGE_CHARS])
 {
+    char *name = memory_text (head->status.data, head->status.size);
+    status_t found = strlen (name) == head->status.size ? status_find (name) : STATUS_COUNT;
+    free (name);
+    call->is_void = found == STATUS_UNAVAILABLE && HAS (write_reply, head, ticket);
+    s_keep_message (message, head->message);
+    if (found != STATUS_COUNT)
+        return (cw_status_t) found;
+    snprintf (message, CALL_MESSAGE_CHARS, "the reply has no status that is known here");
+    return CW_INTERNAL;
+}
+
+cw_status_t call_read (call_t *call, const write_reply_t *head, bytes_t reply,
+                       char message[CALL_MESSAGE_CHARS])
+{
+    cw_status_t status = bytes_equal (head->status, bytes_text ("ok")) ? CW_OK : CW_NOT_FOUND;
+    if (status != CW_OK && !bytes_equal (head->status, bytes_text ("not_found")))
+        return s_read_refusal (call, head, message);
+    if (!call->schema)
+        return status;
     const char *why = "a field is missing";
-    if (codec_decode (call->schema, call->frame, call->reply, &why) == 0) {
-        if (!call->check || call->check (call->reply))
-            return 0;
-        codec_clear (call->schema, call->reply);
-    }
+    call->frame = bytes_copy (reply.data, reply.size);
+    if (codec_decode (call->schema, call->frame, call->reply, &why) == 0 &&
+        (!call->check || call->check (call->reply)))
+        return status;
+    codec_clear (call->schema, call->reply);
+    bytes_clear (&call->frame);
     snprintf (message, CALL_MESSAGE_CHARS,
               "the reply is malformed: %s; check that the node's version matches this program's",
               why);
-    return -1;
-}
-
-cw_status_t call_read (call_t *call, char message[CALL_MESSAGE_CHARS])
-{
-    error_reply_t head;
-    const char *why = "it is not a map";
-    if (codec_decode (&error_reply_schema, call->frame, &head, &why)) {
-        snprintf (message, CALL_MESSAGE_CHARS, "the reply is malformed: %s", why);
-        return CW_INTERNAL;
-    }
-    s_keep_message (message, head.message);
-    char *name = memory_text (head.status.data, head.status.size);
-    status_t found = strlen (name) == head.status.size ? status_find (name) : STATUS_COUNT;
-    free (name);
-    bool known = found != STATUS_COUNT && HAS (error_reply, &head, status);
-    call->is_void = found == STATUS_UNAVAILABLE && HAS (error_reply, &head, ticket);
-    codec_clear (&error_reply_schema, &head);
-    if (!known) {
-        snprintf (message, CALL_MESSAGE_CHARS, "the reply has no status that is known here");
-        return CW_INTERNAL;
-    }
-    if (found != STATUS_OK && found != STATUS_NOT_FOUND)
-        return (cw_status_t) found;
-    return call_decode (call, message) ? CW_INTERNAL : (cw_status_t) found;
+    return CW_INTERNAL;
 }
 
 bool call_settles (cw_status_t status, bool write)

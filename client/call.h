@@ -22,11 +22,10 @@ typedef struct call {
 
 #define CALL_MESSAGE_CHARS (LIMIT_SENTENCE_BYTES + 1)
 
-/*  Decodes the reply in call->frame, and copies the node's message to `message`. If the reply does
- *  not fit the op, returns CW_INTERNAL with the reason in `message`. */
-cw_status_t call_read (call_t *call, char message[CALL_MESSAGE_CHARS]);
-/*  Its second half, for a reply with `ok` or `not_found`. Returns -1 for CW_INTERNAL. */
-int call_decode (call_t *call, char message[CALL_MESSAGE_CHARS]);
+/*  Returns the status of a reply, whose common fields are in `head`. A good reply is copied and
+ *  decoded, if the call has a schema. Otherwise `message` gets the reason. */
+cw_status_t call_read (call_t *call, const write_reply_t *head, bytes_t reply,
+                       char message[CALL_MESSAGE_CHARS]);
 /*  Whether this status applies only to its own try, so that an earlier try stays in doubt. */
 bool call_leaves_doubt (cw_status_t status);
 /*  Whether this status is final, so that no other node is tried. */

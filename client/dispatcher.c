@@ -70,8 +70,8 @@ struct dispatcher {
     size_t visited;   /* links that it has read; more than `count` when it has ended */
     bool stopped;
     buffer_t buffer;
-    data_request_t prepared;
-    char message[CALL_MESSAGE_CHARS];
+    data_request_t *prepared;
+    char *message; /* of CALL_MESSAGE_CHARS */
 };
 
 static lane_t *s_lane (const dispatcher_t *self, const dispatch_t *job)
@@ -131,14 +131,14 @@ static queue_t *s_queue (dispatcher_t *self, dispatch_t *job, dispatch_step_t st
 
 /* ---- sending ---- */
 
-/*  Builds the job's request in self->prepared. */
+/*  Builds the job's request in self->prepared-> */
 static request_t *s_prepare (dispatcher_t *self, dispatch_t *job)
 {
     if (self->options.prepare)
-        self->options.prepare (self->options.argument, job, &self->prepared);
+        self->options.prepare (self->options.argument, job, self->prepared);
     else
-        self->prepared.call = *(const call_t *) self->options.argument;
-    return dispatch_prepare (job, self->client, &self->prepared);
+        self->prepared->call = *(const call_t *) self->options.argument;
+    return dispatch_prepare (job, self->client, self->prepared);
 }
 
 /*  Sends the first held try of a link, whose request is given. Returns whether it has left the
@@ -187,7 +187,7 @@ static void s_dispatch (dispatcher_t *self)
         }
         request_t *request = s_prepare (self, job);
         if (self->blocks) {
-            dispatch_route (job, self->client, &self->prepared.call, now_ms);
+            dispatch_route (job, self->client, &self->prepared->call, now_ms);
             self->links = &self->client->links[job->link];
             self->pinned = job->pinned;
             s_open_lane (self->lanes, self->links, now_us);
@@ -230,26 +230,6 @@ static dispatch_t *s_find (const lane_t *lane, bytes_t id)
     return job && job->id == number ? job : NULL;
 }
 
-/*  Reads the status of a reply, and decodes the reply if it is good and the caller wants that. */
-static cw_status_t s_read (dispatcher_t *self, dispatch_t *job, const write_reply_t *head,
-                           bytes_t reply)
-{
-    call_t *call = &self->prepared.call;
-    bool found = bytes_equal (head->status, bytes_text ("ok"));
-    s_prepare (self, job);
-    call->frame = reply;
-    if (!found && !bytes_equal (head->status, bytes_text ("not_found")))
-        return call_read (call, self->message);
-    if (call->schema) {
-        call->frame = bytes_copy (reply.data, reply.size);
-        if (call_decode (call, self->message)) {
-            bytes_clear (&call->frame);
-            return CW_INTERNAL;
-        }
-    }
-    return found ? CW_OK : CW_NOT_FOUND;
-}
-
 /*  Ends a try that has changed the job's request. The job goes first, while a ticket is fresh. */
 static void s_go_on (dispatcher_t *self, dispatch_t *job)
 {
@@ -275,9 +255,11 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
     if (head->clock > 0)
         link_set_clock (link, head->clock, job->began_ms);
     queue_t *next = &self->ended;
-    cw_status_t status = s_read (self, job, head, reply);
+    if (!self->blocks) /* otherwise the request of its only job is still there */
+        s_prepare (self, job);
+    cw_status_t status = call_read (&self->prepared->call, head, reply, self->message);
     if (resend_is_refused (&job->resend, status, self->message) ||
-        counter_take (&job->counter, self->client, job->link, &self->prepared, status, head->ticket,
+        counter_take (&job->counter, self->client, job->link, self->prepared, status, head->ticket,
                       job->doubtful)) {
         s_go_on (self, job);
         return false;
@@ -293,7 +275,7 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
         dispatch_refuse (job, CW_UNAVAILABLE, COUNTER_NO_TICKET);
     else
         dispatch_refuse (job, job->status, self->message);
-    if (call_settles (job->status, job->write) || self->prepared.call.is_void)
+    if (call_settles (job->status, job->write) || self->prepared->call.is_void)
         s_note_progress (self, now_ms);
     else {
         if (job->status == CW_OVERLOADED && self->options.batch)
@@ -420,7 +402,7 @@ static bool s_conclude (dispatcher_t *self, dispatch_t *job, dispatch_outcome_t 
     bool good = job->status == CW_OK || job->status == CW_NOT_FOUND;
     outcome->status = dispatch_conclude (job, self->client, self->message);
     outcome->message = self->message;
-    outcome->decoded = good && self->prepared.call.schema ? &self->prepared : NULL;
+    outcome->decoded = good && self->prepared->call.schema ? self->prepared : NULL;
     TAILQ_REMOVE (&self->ended, job, queue);
     int pause_ms = job->replace ? replace_take (job->replace, &outcome->status, &outcome->decoded,
                                                 self->message)
@@ -552,6 +534,8 @@ dispatcher_t *dispatcher_new (cw_client_t *client, const dispatcher_options_t *o
     call_add_links (client, options->connections);
     self->links = client->links;
     self->count = client->given;
+    self->prepared = memory_new (1, sizeof *self->prepared);
+    self->message = memory_new (CALL_MESSAGE_CHARS, 1);
     self->items = memory_new (self->count, sizeof *self->items);
     self->lanes = memory_new (self->count, sizeof *self->lanes);
     for (size_t i = 0; i < self->count; i++)
@@ -568,6 +552,8 @@ void dispatcher_destroy (dispatcher_t **self_p)
     buffer_clear (&self->buffer);
     free (self->lanes);
     free (self->items);
+    free (self->prepared);
+    free (self->message);
     free (self);
     *self_p = NULL;
 }
@@ -578,7 +564,14 @@ void dispatcher_destroy (dispatcher_t **self_p)
 cw_status_t dispatcher_call (cw_client_t *client, call_t *call)
 {
     lane_t lane;
-    dispatcher_t self = {.links = client->links, .lanes = &lane, .count = 1, .blocks = true};
+    data_request_t prepared;
+    dispatcher_t self = {.prepared = &prepared,
+                         .message = client->error,
+                         .links = client->links,
+                         .lanes = &lane,
+                         .items = &(struct pollfd){.revents = POLLIN},
+                         .count = 1,
+                         .blocks = true};
     int timeout_ms = call->timeout_ms > 0 ? call->timeout_ms : client->timeout_ms;
     dispatch_t job = {.timeout_ms = (uint32_t) timeout_ms, .replace = call->replace};
     dispatch_outcome_t outcome;
@@ -588,13 +581,11 @@ cw_status_t dispatcher_call (cw_client_t *client, call_t *call)
         uint64_t now_ms = clock_now_ms (),
                  due_ms = MIN (dispatcher_due_ms (&self), job.deadline_ms);
         zmtp_await (self.links->zmtp, due_ms > now_ms ? due_ms - now_ms : 0);
-        dispatcher_wake (&self, &(struct pollfd){.revents = POLLIN});
+        dispatcher_wake (&self, self.items);
     }
     buffer_clear (&self.buffer);
     call->frame = outcome.decoded ? outcome.decoded->call.frame : (bytes_t){0};
-    client->error[0] = 0;
-    if (outcome.status != CW_OK)
-        call_fail (client, outcome.status, "%s",
-                   outcome.status == CW_NOT_FOUND ? "the key has no value" : outcome.message);
+    if (outcome.status == CW_NOT_FOUND)
+        data_say_missing (client, false);
     return outcome.status;
 }

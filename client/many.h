@@ -5,8 +5,8 @@
 #include "replace.h"
 
 /*  Like cw_many_with. `reasons` is NULL, or has one element for each call. That of a failed call
- *  receives its message, which the caller frees. The others are unchanged. `replaces` is NULL, or has
- *  the `replace` of each job. */
+ *  receives its message, which the caller frees. The others are unchanged. `replaces` is NULL, or
+ *  has the `replace` of each job. */
 size_t many_run (cw_client_t *self, cw_call_t *calls, const cw_call_options_t *with, size_t count,
                  char **reasons, replace_t **replaces);
 

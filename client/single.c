@@ -17,7 +17,8 @@ cw_status_t single_replace (cw_client_t *self, cw_call_t what, cw_call_options_t
                             replace_t *replace, cw_result_t *result)
 {
     uint8_t drawn[CW_PUT_ID_BYTES];
-    data_request_t prepared = {0};
+    data_request_t prepared;
+    prepared.call.frame = (bytes_t){0}; /* to zero all of it twice would cost time */
     change_list_t changes = {0};
     cw_status_t status = data_check (self, &what);
     if (status == CW_OK)
@@ -42,7 +43,8 @@ cw_status_t single_replace (cw_client_t *self, cw_call_t what, cw_call_options_t
             bytes_clear (&replace->context);
     }
     free (changes.items);
-    if (status == CW_NOT_FOUND && what.op == CW_GET && prepared.reply.got.has_fields)
+    if (prepared.call.frame.data && status == CW_NOT_FOUND && what.op == CW_GET &&
+        prepared.reply.got.has_fields)
         data_say_missing (self, true);
     /* Cleared this late because the options may point into the result. */
     data_conclude (prepared.call.frame.data ? &prepared : NULL, result, more.fields);
