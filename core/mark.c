@@ -58,6 +58,49 @@ bytes_t mark_carry (const object_t *object, const bytes_t *field)
     return buffer_take (&buffer);
 }
 
+/*  Enters the mark in place of an earlier one of its share. Returns whether the list has
+ *  changed. */
+static bool s_enter (read_share_list_t *list, read_share_t mark)
+{
+    size_t at = list->count;
+    for (size_t i = 0; i < list->count; i++) {
+        const read_share_t *known = &list->items[i];
+        if (known->dot.actor != mark.dot.actor || !bytes_equal (known->field, mark.field))
+            continue;
+        if (known->dot.counter >= mark.dot.counter)
+            return false;
+        at = i;
+    }
+    list->count += at == list->count;
+    list->items[at] = mark;
+    return true;
+}
+
+bytes_t mark_carry_on (bytes_t carried, const object_t *result, const context_t *reply)
+{
+    if (!object_has (result, SIBLING_MARK))
+        return bytes_view (NULL, 0);
+    read_shares_t all = {0};
+    if (carried.size > 0)
+        codec_decode (&read_shares_schema, carried, &all, NULL);
+    all.list.items = memory_resize (all.list.items, all.list.count + result->siblings.count,
+                                    sizeof *all.list.items);
+    bool changed = false;
+    for (size_t i = 0; i < result->siblings.count; i++) {
+        if (!(result->siblings.items[i].flags & SIBLING_MARK))
+            continue;
+        read_share_t mark = share_read (&result->siblings.items[i]);
+        if (mark.dot.counter > 0 && context_covers_in (reply, mark.field, mark.dot))
+            changed |= s_enter (&all.list, mark);
+    }
+    buffer_t buffer;
+    buffer_init (&buffer, LIMIT_READ_SHARES_BYTES);
+    if (changed && codec_encode (&read_shares_schema, &all, &buffer) != 0)
+        buffer_clear (&buffer);
+    free (all.list.items);
+    return buffer_take (&buffer);
+}
+
 sibling_t mark_make (const read_share_t *read, dot_t dot, uint64_t hlc)
 {
     uint8_t value[MARK_BYTES];

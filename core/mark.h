@@ -17,6 +17,11 @@
  *  out: their actors are the least likely to add again. */
 bytes_t mark_carry (const object_t *object, const bytes_t *field);
 
+/*  The same for the reply to a write: the request's `carried`, and the marks of the result. Its
+ *  context covers the marks that these have replaced, so a stale home would otherwise drop those
+ *  and leave none. The bytes are empty if `carried` suffices. */
+bytes_t mark_carry_on (bytes_t carried, const object_t *result, const context_t *reply);
+
 /*  The version for a mark. It owns its value, and borrows its field. */
 sibling_t mark_make (const read_share_t *read, dot_t dot, uint64_t hlc);
 

@@ -104,7 +104,8 @@
     F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* for the next add to this key */ \
     L (count, counts, LIMIT_CHANGES_COUNT) /* as `sum`, for each add of several changes */ \
     F (BOOL, over, 0, 1) /* refused, because the key is over here: read it, and ask again */ \
-    FIELDS_LIFETIME (F) /* for the client's context */
+    FIELDS_LIFETIME (F) /* for the client's context */ \
+    F (BIN, shares, 0, LIMIT_READ_SHARES_BYTES) /* likewise; empty: those of the mint */
 #define FIELDS_mint_reply(F, L, R)                                                            \
     F (U64, request, 0, UINT64_MAX)                                                           \
     F (U8, slot, 0, LIMIT_N - 1)                                                              \

@@ -104,6 +104,11 @@ void fence_need (const coordinator_t *self, operation_t *operation)
     quorum->parts_count = quorum->first = 0;
     if (quorum->far != 0 || ring_has_regions (self->ring))
         s_add_parts (self, operation, rule.slots);
+    if (writes && operation->phase == PHASE_LOOKUP && rule.r < operation->write.lookup.need) {
+        /* The remaining owners may be too few for the old quorum, so the lookup begins again. */
+        operation->write.lookup.answers = 0;
+        operation->write.lookup.again_us = 0;
+    }
     if (writes && (operation->write.lookup.need < rule.r || operation->write.lookup.again_us == 0))
         operation->write.lookup.need = rule.r;
     operation->stages = ring_stages (self->ring, operation->partition);

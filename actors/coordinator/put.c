@@ -249,6 +249,10 @@ static void s_keep_minted (coordinator_t *self, operation_t *operation, const at
     context_own (&write->context);
     write->hlc = reply->hlc;
     operation->seen.lifetime = (lifetime_t){reply->key_ends, reply->key_since};
+    if (reply->shares.size > 0) {
+        bytes_clear (&operation->seen.shares);
+        operation->seen.shares = bytes_copy (reply->shares.data, reply->shares.size);
+    }
     if (!memory_budget_has_room (self, operation, reply->state.size))
         bytes_clear (&reply->state); /* Anti-entropy will bring it to the other slots. */
     bytes_t state = message_keep (message, &reply->state);

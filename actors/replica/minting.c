@@ -208,8 +208,11 @@ status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *write
     s_view (minting, writer);
     /* A hint may have the end alone, although the key is not empty. */
     if (status == STATUS_OK && first && !mint->hint && writer->seen.since == LIFETIME_ENDED &&
-        lifetime_is_over (local, writer->time_ms, true))
+        lifetime_is_over (local, writer->time_ms, true)) {
         status = s_remove (self, minting, s_any, NULL);
+        if (mint->key_since != LIFETIME_ENDED && mint->key_ends > writer->time_ms)
+            s_view (minting, writer); /* as after a delete, the client's expiry time counts */
+    }
     key_end_collect (local, &writer->ends);
     if (status == STATUS_OK && !minting->again && minting->changes.ends > 0) {
         status = s_remove (self, minting, lifetime_is_outlived, writer);
@@ -223,6 +226,7 @@ void minting_end (minting_t *minting, mint_reply_t *reply)
 {
     const key_writer_t *writer = minting->writer;
     object_t *result = &minting->result;
+    reply->shares = mark_carry_on (minting->mint->shares, result, &reply->context);
     if (writer == NULL)
         return;
     lifetime_hand_down (writer, minting->changes.ends > 0, result);

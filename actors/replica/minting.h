@@ -37,7 +37,7 @@ status_t minting_rebase (minting_t *minting, bytes_t state);
  *  read has not reached r owners. */
 status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *writer,
                         mint_reply_t *reply, effects_t *effects);
-/*  Completes the notes of the result, and the lifetime in the reply. */
+/*  Completes the notes of the result, and the lifetime and the marks in the reply. */
 void minting_end (minting_t *minting, mint_reply_t *reply);
 
 /*  Whether a single put of the key's own value leaves fields, and so the end. */

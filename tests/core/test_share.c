@@ -182,6 +182,39 @@ static size_t s_shows (bytes_t state, int64_t count)
     return siblings;
 }
 
+Test (share, the_reply_to_a_write_carries_the_marks_of_its_home)
+{
+    bytes_t read = {0}, home = {0}, stale = {0};
+    s_add (&read, (dot_t){1, 5}, "", 1);
+    s_merge (&home, read);
+    s_add (&home, (dot_t){1, 6}, "", 10);
+    s_reset (&home, read);
+    s_merge (&stale, home);
+    s_reset (&home, read); /* its mark replaces the one that `stale` has */
+    object_t written, local, result;
+    cr_assert (object_decode (home, &written) == 0 && object_decode (stale, &local) == 0);
+    context_t seen = {0}, reply;
+    codec_copy (&context_schema, &written.context, &seen);
+    for (size_t i = 0; i < written.siblings.count; i++)
+        context_except (&seen, written.siblings.items[i].dot);
+    bytes_t shares = mark_carry_on ((bytes_t){0}, &written, &seen);
+    object_delete (&local, &seen, &result, &reply);
+    cr_assert_eq (s_count (&result, ""), 11);
+    uint64_t counter = 0;
+    write_t write = {.context = &seen};
+    mark_leave (&result, &(marking_t){shares, object_is_replaced, &write, {77, &counter}, 0});
+    cr_assert_eq (s_count (&result, ""), 10);
+    context_clear (&reply);
+    context_clear (&seen);
+    object_clear (&result);
+    object_clear (&local);
+    object_clear (&written);
+    bytes_clear (&shares);
+    bytes_clear (&stale);
+    bytes_clear (&home);
+    bytes_clear (&read);
+}
+
 /*  The states of one count, each after the one before, and a spare one. */
 enum { ONE, ALL, PLANNED, FOLDED, OWN, STATES };
 static bytes_t s_states[STATES];
