@@ -137,7 +137,7 @@ static void s_print_zones (const tally_ring_t *tally)
     for (size_t i = 0; sorted[i]; i++) {
         bytes_t zone = sorted[i]->zone;
         size_t first = 0;
-        while (!bytes_equal (sorted[first]->zone, zone))
+        while (first < i && !bytes_equal (sorted[first]->zone, zone))
             first++;
         if (first < i)
             continue;
