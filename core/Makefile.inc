@@ -31,7 +31,7 @@ libcore_a_SOURCES += \
 	%D%/region.c %D%/region.h \
 	%D%/release.c %D%/release.h \
 	%D%/replication.c %D%/replication.h \
-	%D%/ring.c %D%/ring.h %D%/ring_owners.c \
+	%D%/ring.c %D%/ring.h %D%/ring_links.c %D%/ring_owners.c \
 	%D%/rng.c %D%/rng.h \
 	%D%/role.h \
 	%D%/row.c %D%/row.h \

@@ -18,11 +18,12 @@
 #define CAPABILITY_REPLICAS 16u  /* a change of n: the tails of member and slot */
 #define CAPABILITY_REGIONS 32u   /* a member has named a region */
 #define CAPABILITY_LIFETIMES 64u /* an end for each version; witnesses, which need it only known */
+#define CAPABILITY_OUTBOX 128u   /* a relay serves outboxes, and keeps hints; never `used` */
 
 /*  The capabilities of this program. */
 #define CAPABILITIES_KNOWN                                                                \
     (CAPABILITY_TYPES | CAPABILITY_BUNDLES | CAPABILITY_HEARTBEATS | CAPABILITY_CHANGES | \
-     CAPABILITY_REPLICAS | CAPABILITY_REGIONS | CAPABILITY_LIFETIMES)
+     CAPABILITY_REPLICAS | CAPABILITY_REGIONS | CAPABILITY_LIFETIMES | CAPABILITY_OUTBOX)
 
 #define CAPABILITIES_SAY(known, used) ((uint64_t) (used) << 32 | (known))
 #define CAPABILITIES_USED(said) ((uint32_t) ((said) >> 32))

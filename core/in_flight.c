@@ -38,8 +38,8 @@ bool in_flight_may_fetch (const in_flight_t *self, uint64_t now_us)
            rate_limit_is_free (&self->rate_limit, now_us);
 }
 
-void in_flight_send (in_flight_t *self, uint64_t owner, in_flight_state_t *state, uint64_t now_us,
-                     effects_t *effects)
+message_t *in_flight_enter (in_flight_t *self, uint64_t owner, in_flight_state_t *state,
+                            uint64_t now_us)
 {
     in_flight_entry_t *place;
     uint64_t request;
@@ -55,6 +55,8 @@ void in_flight_send (in_flight_t *self, uint64_t owner, in_flight_state_t *state
                                  .counts = state->counts};
     rate_limit_take (&self->rate_limit, place->bytes, now_us);
     place->due_us = rate_limit_due_us (&self->rate_limit, now_us);
+    if (place->due_us < now_us + state->patience_us)
+        place->due_us = now_us + state->patience_us;
     if (place->due_us < self->due_us)
         self->due_us = place->due_us;
     message_t *message = message_new (MESSAGE_replicate);
@@ -65,11 +67,23 @@ void in_flight_send (in_flight_t *self, uint64_t owner, in_flight_state_t *state
     message->replicate.key = bytes_take (&state->key);
     message->replicate.state = bytes_take (&state->state);
     state->key = state->state = bytes_view (NULL, 0);
+    return message;
+}
+
+void in_flight_send (in_flight_t *self, uint64_t owner, in_flight_state_t *state, uint64_t now_us,
+                     effects_t *effects)
+{
+    message_t *message = in_flight_enter (self, owner, state, now_us);
     effects_send (effects, (address_t){.node = state->node, .role = ROLE_REPLICA}, &message);
 }
 
-/*  Ends an entry, which frees its place. */
-static void s_end (in_flight_t *self, in_flight_entry_t *place, in_flight_entry_t *ended)
+in_flight_entry_t *in_flight_find (in_flight_t *self, uint64_t request)
+{
+    in_flight_entry_t *place = &self->places[request % IN_FLIGHT_PLACES];
+    return request != 0 && place->request == request ? place : NULL;
+}
+
+void in_flight_end (in_flight_t *self, in_flight_entry_t *place, in_flight_entry_t *ended)
 {
     *ended = *place;
     rate_limit_give_back (&self->rate_limit, place->bytes);
@@ -79,11 +93,11 @@ static void s_end (in_flight_t *self, in_flight_entry_t *place, in_flight_entry_
 bool in_flight_settle (in_flight_t *self, const replicate_reply_t *reply, uint64_t node,
                        in_flight_entry_t *ended, bool *stored)
 {
-    in_flight_entry_t *place = &self->places[reply->request % IN_FLIGHT_PLACES];
-    if (reply->request == 0 || place->request != reply->request || place->node != node)
+    in_flight_entry_t *place = in_flight_find (self, reply->request);
+    if (place == NULL || place->node != node)
         return false;
     *stored = reply->result == RESULT_STORED && reply->hash == place->hash;
-    s_end (self, place, ended);
+    in_flight_end (self, place, ended);
     return true;
 }
 
@@ -103,7 +117,7 @@ bool in_flight_expire (in_flight_t *self, uint64_t now_us, in_flight_entry_t *en
             self->due_us = place->due_us;
     }
     if (overdue != NULL)
-        s_end (self, overdue, ended);
+        in_flight_end (self, overdue, ended);
     return overdue != NULL;
 }
 

@@ -1,5 +1,5 @@
 /*  in_flight.h - states on their way from one replica to another, for anti-entropy and
- *  for the delivery of hints. Each of the two actors has one table.
+ *  for the delivery of hints. Each sender has its own table.
  *
  *  `replicate` carries each state, and the receiver merges it. The state's entry stays here until
  *  the acknowledgement comes or is overdue. The number of a request is its place in the table, so
@@ -58,12 +58,22 @@ typedef struct {
     stamp_t stamp;
     uint64_t hash; /* of the state: the acknowledgement must have it */
     bool counts;
-    bytes_t key; /* taken, like the state */
+    uint64_t patience_us; /* it is not overdue sooner */
+    bytes_t key;          /* taken, like the state */
     bytes_t state;
 } in_flight_state_t;
 
 void in_flight_send (in_flight_t *self, uint64_t owner, in_flight_state_t *state, uint64_t now_us,
                      effects_t *effects);
+
+/*  Likewise, but returns the message for the caller to send. */
+message_t *in_flight_enter (in_flight_t *self, uint64_t owner, in_flight_state_t *state,
+                            uint64_t now_us);
+
+/*  The entry of a request, or NULL. */
+in_flight_entry_t *in_flight_find (in_flight_t *self, uint64_t request);
+/*  Ends an entry, which frees its place. */
+void in_flight_end (in_flight_t *self, in_flight_entry_t *place, in_flight_entry_t *ended);
 
 /*  Ends the entry that a replicate_reply is about. Returns false if there is none. `node` is the
  *  sender of the reply; 0: this node. */

@@ -30,13 +30,14 @@ typedef enum { SLOT_READY, SLOT_REBUILD, SLOT_DOUBT } slot_phase_t;
 
 /*  Bits by which a node tells the others what it cannot take. */
 enum {
-    REFUSES_WRITES = 1,     /* its disk is nearly full */
-    REFUSES_HINTS = 2,      /* limits/hints is reached: it keeps no more writes for others */
-    REFUSES_REPAIR = 4,     /* it still counts its keys, and is no source for others */
-    REFUSES_ADDS = 8,       /* it stops, and its tickets end with it */
-    REFUSES_COPIES = 16,    /* the rest of its disk is for clients: it takes no more slots */
-    REFUSES_UNCHECKED = 32, /* it joins, and has not checked its peer port yet */
-    REFUSES_STALLED = 64    /* its disk does not answer */
+    REFUSES_WRITES = 1,       /* its disk is nearly full */
+    REFUSES_HINTS = 2,        /* limits/hints is reached: it keeps no more writes for others */
+    REFUSES_REPAIR = 4,       /* it still counts its keys, and is no source for others */
+    REFUSES_ADDS = 8,         /* it stops, and its tickets end with it */
+    REFUSES_COPIES = 16,      /* the rest of its disk is for clients: it takes no more slots */
+    REFUSES_UNCHECKED = 32,   /* it joins, and has not checked its peer port yet */
+    REFUSES_STALLED = 64,     /* its disk does not answer */
+    REFUSES_COMPARISONS = 128 /* between distant nodes: it delivers a backlog of hints */
 };
 
 /*  Either bit keeps new slots away from a node. */
@@ -73,6 +74,11 @@ const peer_status_t *ring_peer (const ring_t *self, uint64_t node);
 uint32_t ring_release (const ring_t *self, uint64_t node);
 /*  The round trip of gossip's probes to a node; 0: unknown, or the node is this one. */
 uint64_t ring_distance_us (const ring_t *self, uint64_t node);
+/*  Whether a link lies between: the node is in another region, or its round trip is long. */
+bool ring_is_distant (const ring_t *self, uint64_t node);
+/*  Whether another node has reported CAPABILITY_OUTBOX; whether it takes hints. */
+bool ring_relays (const ring_t *self, uint64_t node);
+bool ring_keeps_hints (const ring_t *self, uint64_t node);
 /*  The REFUSES_ bits of this node, from the store_stats of its replica. */
 uint8_t ring_refused (const store_stats_reply_t *stats);
 /*  A member that has not reported all these CAPABILITY_ bits, or NULL. Until it reports to this
@@ -144,6 +150,10 @@ const slot_t *ring_slot (const ring_t *self, uint32_t partition, uint8_t slot);
 uint64_t ring_first (const ring_t *self, uint32_t partition);
 /*  The slot of the partition that `node` owns, or -1. A closing one only if it has no other. */
 int ring_slot_of (const ring_t *self, uint32_t partition, uint64_t node);
+
+/*  If the slot is in another region, a hint for it here is for all slots that serve there. Returns
+ *  a bit for each of those; 0 for any other slot, also for one out of range. */
+unsigned ring_outbox_slots (const ring_t *self, uint32_t partition, uint8_t slot);
 
 /*  How many slots of the partition have an owner. */
 uint8_t ring_owners (const ring_t *self, uint32_t partition);

@@ -124,7 +124,8 @@
 
 #define TAIL_replicate(F, L, R)                    \
     L (relay, relays, LIMIT_REGION_REPLICAS - 1)   \
-    F (U64, coordinator, 0, UINT64_MAX) /* if a relay sends it: for that node */
+    F (U64, coordinator, 0, UINT64_MAX) /* if a relay sends it: for that node */ \
+    F (BOOL, outbox, 0, 1) /* and for its handoff */
 #define FIELDS_replicate(F, L, R) /* -> replica: merge this state into slot `slot` of the key */ \
     F (U64, request, 0, UINT64_MAX)                                                              \
     F (U8, slot, 0, LIMIT_N - 1)                                                                 \
@@ -137,7 +138,8 @@
 
 #define TAIL_replicate_reply(F, L, R)                                       \
     F (U64, coordinator, 0, UINT64_MAX) /* to a relay: as in the request */ \
-    F (U64, node, 0, UINT64_MAX)        /* from a relay: the node that has answered */
+    F (U64, node, 0, UINT64_MAX)        /* from a relay: the node that has answered */ \
+    F (BOOL, outbox, 0, 1) /* as in the request */
 #define FIELDS_replicate_reply(F, L, R) /* it is as durable as the cluster promises, or refused */ \
     F (U64, request, 0, UINT64_MAX)                                                                \
     F (U8, slot, 0, LIMIT_N - 1)                                                                   \
@@ -179,7 +181,8 @@
     F (BOOL, transfers_paused, 0, 1)                                               \
     F (U8, withheld, 0, UINT8_MAX) /* slices that the clients of this node need */ \
     F (U64, rate, 0, LIMIT_RATE_BYTES) /* a second: the floor for transfers and hints */ \
-    F (U64, unsent, 0, UINT64_MAX) /* writes that a far slot may never get (coordinator/lag.h) */
+    F (U64, unsent, 0, UINT64_MAX) /* writes that a far slot may never get (coordinator/lag.h) */ \
+    F (BOOL, backlog, 0, 1) /* this node has REFUSES_COMPARISONS */
 
 #define FIELDS_hint_id(F, L, R) /* a hint, and which state of it */ \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)               \
@@ -235,6 +238,7 @@
     F (U64, hinted_0, 0, UINT64_MAX) \
     F (U64, hinted_1, 0, UINT64_MAX) \
     F (U64, hinted_2, 0, UINT64_MAX) \
+    F (U64, hints_sole, 0, UINT64_MAX) /* hints_t.sole */ \
     F (U64, unflushed, 0, UINT64_MAX) /* the first commit whose flush is awaited; 0: none */ \
     F (U64, scrubbed, 0, UINT64_MAX)        /* store_scrubbed */                                \
     F (BOOL, counting, 0, 1)                /* the census has yet to cover all records ... */   \

@@ -234,7 +234,8 @@
     F (U64, nodes, 0, UINT64_MAX)                                                       \
     F (U64, reachable, 0, UINT64_MAX)                                                   \
     F (U64, lag, 0, UINT64_MAX) /* ms behind this node */                               \
-    F (BOOL, complete, 0, 1)    /* n is over 0, and each open slot is ready at a reachable owner */
+    F (U64, silent, 0, UINT64_MAX) /* ms since the last news from there, if none is reachable */ \
+    F (BOOL, complete, 0, 1)    /* n is over 0, and each open slot is ready, reached and writable */
 
 #define FIELDS_transfer(F, L, R)                      \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1) \

@@ -8,7 +8,7 @@
     F (U32, missed_count, 0, UINT32_MAX) \
     F (U64, missed, 0, UINT64_MAX) /* the one that it has lost last */
 
-#define FIELDS_path_report(F, L, R) /* coordinator -> gossip here, for its probes */ \
+#define FIELDS_path_report(F, L, R) /* handoff -> coordinator -> gossip here, for its probes */ \
     F (U8, refuses, 0, UINT8_MAX) \
     FIELDS_MISSED (F)
 

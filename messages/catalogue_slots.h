@@ -99,7 +99,8 @@
     F (U64, exchanges, 0, UINT64_MAX)                   \
     F (U64, repairs, 0, UINT64_MAX) /* keys repaired */ \
     L (rebuilding, slots, LIMIT_SLOTS_COUNT) \
-    L (region_lag, owed, LIMIT_MEMBERS_COUNT)
+    L (region_lag, owed, LIMIT_MEMBERS_COUNT) \
+    F (U64, version, 0, UINT64_MAX) /* of the ring that `owed` follows */
 
 /* ---- purges (actors/antientropy/purge.h): the first filled slot's owner -> replicas ---- */
 

@@ -39,8 +39,7 @@ typedef struct {
 typedef struct {
     uint8_t region; /* of its coordinator */
     bool each;
-    bool abroad;     /* that region had no open slot, so the request used another */
-    uint8_t unaware; /* the regions in which the coordinator knew no open slot, as bits */
+    bool abroad; /* that region had no open slot, so the request used another */
 } locality_t;
 
 /*  The coverage of the `ok` of a put's last try (checkers/twins.h). */

@@ -183,7 +183,7 @@ static void s_spoil (sim_t *sim, const request_spec_t *spec, request_t *request,
  *  checkers hold in all regions. */
 static bool s_draw_each (sim_t *sim, const request_spec_t *spec)
 {
-    if (sim->plan.regions_count == 0 ||
+    if (sim->plan.regions_count == 0 || sim->plan.plot == PLOT_BACKLOG ||
         !(spec->op == OP_GET || spec->op == OP_KEYS || history_is_write (spec->op)))
         return false;
     return (spec->shop_write > 0 && spec->strict) || rng_below (&sim->rng_clients, 4) == 0;
@@ -313,6 +313,8 @@ static uint8_t s_quorum (const sim_t *sim, client_t *self, uint8_t usual)
 
 static size_t s_value_size (const sim_t *sim, client_t *self)
 {
+    if (sim->plan.plot == PLOT_BACKLOG)
+        return sim->plan.value_bytes;
     size_t most = sim->plan.settings.value_bytes;
     uint64_t kind = rng_below (&self->rng, 200);
     if (kind == 0)
@@ -438,6 +440,13 @@ static void s_begin (sim_t *sim, uint32_t client)
     if (!random_clients_take_op (sim, client))
         return;
     self->tries = 1;
+    if (sim->plan.plot == PLOT_BACKLOG) {
+        request_spec_t put = {.op = OP_PUT, .client = client, .key = sim->ops_left};
+        put.change = s_new_change (sim, client, put.key, false, NULL);
+        put.strict = sim->history.changes[put.change].strict;
+        random_clients_ask (sim, client, &put, &sim->nodes[put.key % 2 * sim->plan.regions_count]);
+        return;
+    }
     request_spec_t spec = s_draw_request (sim, client);
     s_err (sim, self, &spec);
     if (spec.change != NO_CHANGE)

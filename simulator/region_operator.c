@@ -1,6 +1,7 @@
 /*  region_operator.c - see region_operator.h. */
 #include "region_operator.h"
 
+#include "simulator/checkers/backlogs.h"
 #include "simulator/checkers/lags.h"
 #include "simulator/checkers/membership.h"
 #include "simulator/checkers/region_loss.h"
@@ -10,6 +11,7 @@
 #include "random_clients.h"
 
 #define STEP_US 500000ull
+#define BACKLOG_STEP 6u
 #define SPREAD_US 300000000u
 #define REPLACE_US 40000000u
 
@@ -179,14 +181,27 @@ static void s_cut_before_loss (sim_t *sim, const node_t *victim)
                 sim->links[i][k].dead_until_us = sim->links[k][i].dead_until_us = until_us;
 }
 
+/*  Cuts the first region off, or one far node from all others. */
+static void s_make_backlog (sim_t *sim)
+{
+    uint64_t until_us = sim->now_us + BACKLOGS_AWAY_US;
+    if (sim->plan.seed % 4 > 0)
+        faults_cut_region (sim, &sim->nodes[0], until_us);
+    for (size_t i = 0; sim->plan.seed % 4 == 0 && i < sim->plan.nodes_count; i++)
+        sim->links[i][1].dead_until_us = sim->links[1][i].dead_until_us = until_us;
+}
+
 uint64_t region_operator_act (sim_t *sim, operator_command_t *command)
 {
     plot_t plot = sim->plan.plot;
-    s_ask_lags (sim);
+    if (plot != PLOT_BACKLOG || sim->healed) /* a check of so many keys is slow */
+        s_ask_lags (sim);
     if (sim->healed && !command->begun) /* under load some region nearly always lags */
         return lags_are_open (sim) ? STEP_US : 0;
     if (plot == PLOT_RESIZE)
         return s_resize (sim);
+    if (plot == PLOT_BACKLOG && (sim->now_us - sim->regions.begun_us) / STEP_US == BACKLOG_STEP)
+        s_make_backlog (sim);
     command->node = sim->plan.plot_us % sim->plan.first_count;
     if (plot == PLOT_LOSS && !command->begun &&
         sim->now_us >= sim->regions.begun_us + sim->plan.plot_us / 2)

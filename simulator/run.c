@@ -13,6 +13,7 @@
 #include "faults.h"
 #include "split_brain.h"
 #include "simulator/checkers/at_rest.h"
+#include "simulator/checkers/backlogs.h"
 #include "simulator/checkers/data_path.h"
 #include "simulator/checkers/lost_disks.h"
 #include "messages/memory.h"
@@ -226,6 +227,8 @@ void sim_run (sim_t *self)
         sim_pass (self, self->now_us + 100000, false);
         lost_disks_settle (self);
     }
+    if (self->plan.plot == PLOT_BACKLOG && !self->failed)
+        backlogs_check (self);
     if (self->plan.wrong_folders)
         wrong_folders_play (self);
     if (!self->failed)

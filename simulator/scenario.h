@@ -88,7 +88,8 @@ typedef enum { SEEDINGS (SEEDING) SEEDING_COUNT } seeding_t;
     PLOT (RESIZE, resize)   /* likewise, and regions get and give up replicas all the time */ \
     PLOT (LOSS, loss)       /* likewise, and one region is destroyed */                       \
     PLOT (CUTS, cuts)       /* only cuts, or nothing */                                       \
-    PLOT (REPLACE, replace) /* only one disk is lost, mostly while its region is cut off */
+    PLOT (REPLACE, replace) /* only one disk is lost, mostly while its region is cut off */   \
+    PLOT (BACKLOG, backlog) /* only that of checkers/backlogs.h */
 
 #define PLOT(upper, lower) PLOT_##upper,
 typedef enum { PLOTS (PLOT) PLOT_COUNT } plot_t;

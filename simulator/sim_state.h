@@ -299,6 +299,7 @@ typedef struct {
 typedef struct {
     uint64_t begun_us;                  /* the load; 0: not yet, or there are no regions */
     uint64_t level_us[SIM_NODES];       /* by node: when it was last asked and had no lag */
+    uint32_t followers[LIMIT_REGIONS];  /* the nodes that knew its replicas then, as bits */
     uint64_t crossed_us[LIMIT_REGIONS]; /* likewise for all nodes of a region at once */
     uint64_t even_us;                   /* likewise for all members */
     uint64_t written_us;                /* the last acknowledged write */
@@ -307,6 +308,7 @@ typedef struct {
     uint64_t cleared_us[PLAN_PARTITIONS][SIM_NODES]; /* when a purge last asked that node */
     uint32_t writes;
     uint32_t crossings; /* states that their coordinators sent to other regions */
+    uint32_t states;    /* likewise from any actor */
 } sim_regions_t;
 
 /*  A record that cannot be read. */

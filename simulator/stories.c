@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "simulator/checkers/backlogs.h"
 #include "directed_scenarios.h"
 #include "resize_scenarios.h"
 
@@ -137,6 +138,30 @@ static bool s_congestion (scenario_t *plan)
     return true;
 }
 
+/*  Puts of new keys, which need 10 to 70 % of the links between regions. */
+static bool s_region_backlog (scenario_t *plan)
+{
+    if (plan->settings.value_bytes < 65536 || !s_draw_clients (plan, 16))
+        return false;
+    plan->ops_count = plan->ops_given ? plan->ops_count : 900;
+    resize_scenarios_regions (plan, PLOT_BACKLOG);
+    scenario_drop_faults (plan);
+    plan->settings.in_flight_count = 4096;
+    plan->settings.hints_bytes = 1u << 30;
+    plan->settings.repair_s = 30;
+    plan->settings.durability = DURABILITY_PERIODIC;
+    plan->keys_count = plan->ops_count;
+    plan->value_bytes = 12000;
+    plan->rest_us = 0;
+    plan->mean_think_us = BACKLOGS_LOAD_US / plan->ops_count * plan->clients_count;
+    uint64_t load = (uint64_t) plan->ops_count * plan->value_bytes * 1000000 / BACKLOGS_LOAD_US;
+    plan->far_bytes = (uint32_t) (load * 100 / (10 + plan->seed % 3 * 30));
+    plan->link_bytes = 100u << 20;
+    plan->queue_bytes = LIMIT_PEER_BYTES;
+    scenario_set_fault (plan, FAULT_SLOW_LINK, 0, 0);
+    return true;
+}
+
 /*  Draws the clients, the replicas and each further fault by itself, so that all of them meet. */
 static bool s_mix (scenario_t *plan)
 {
@@ -168,7 +193,7 @@ static bool s_mix (scenario_t *plan)
 
 /*  The turns add up to a prime, so each story meets each trait of scenario.c. */
 static const story_t s_stories[] = {
-    {"plain", 15, s_plain},
+    {"plain", 14, s_plain},
     {"older-copy", 1, s_older_copy},
     {"retreat", 1, s_retreat},
     {"wrong-folders", 1, directed_wrong_folders},
@@ -194,6 +219,7 @@ static const story_t s_stories[] = {
     {"region-loss", 2, s_region_loss},
     {"region-cuts", 1, s_region_cuts},
     {"region-replace", 1, s_region_replace},
+    {"region-backlog", 1, s_region_backlog},
     {"congestion", 2, s_congestion},
     {"mix", 6, s_mix},
 };

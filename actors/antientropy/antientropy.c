@@ -154,23 +154,22 @@ static void s_end (antientropy_t *self, size_t index, bool aborted, const event_
 }
 
 /*  Whether the compared slots still have the owners and phases that they had at the start. */
-static bool s_holds (const antientropy_t *self, const comparison_t *comparison)
+static bool s_holds (const antientropy_t *self, const comparison_t *comparison, uint64_t now_us)
 {
     if (comparison->fenced)
         return rebuild_holds (self->ring, &comparison->pair, comparison->version);
     if (comparison->mend == MEND_THERE)
         return cleanup_holds (self->ring, &comparison->pair);
-    return schedule_holds (self->ring, &comparison->pair);
+    return schedule_admits (&self->schedule, self->ring, &comparison->pair, now_us);
 }
 
-/*  Aborts comparisons whose slots have changed, whose peer is unreachable, or whose task is
- *  paused. */
+/*  Aborts comparisons that no longer hold, whose peer is unreachable, or whose task is paused. */
 static void s_review (antientropy_t *self, const event_t *event, effects_t *effects)
 {
     for (size_t i = self->count; i-- > 0;) {
         const comparison_t *comparison = self->comparisons[i];
         bool paused = comparison->mend == MEND_BOTH ? self->exchanges_paused : self->rebuild_paused;
-        if (!s_holds (self, comparison) || paused ||
+        if (!s_holds (self, comparison, event->now_us) || paused ||
             !ring_reachable (self->ring, comparison->pair.peer))
             s_end (self, i, true, event, effects);
     }
@@ -269,7 +268,8 @@ static void s_begin_exchanges (antientropy_t *self, means_t *means)
     while (self->waiting_next < self->waiting_count && count < EXCHANGES_COUNT && active < lanes &&
            self->count < COMPARISONS_COUNT) {
         const pair_t *pair = &self->waiting[self->waiting_next++];
-        if (!schedule_holds (self->ring, pair) || !ring_takes_states (self->ring, pair->peer)) {
+        if (!schedule_admits (&self->schedule, self->ring, pair, means->now_us) ||
+            !ring_takes_states (self->ring, pair->peer)) {
             schedule_retry (&self->schedule, pair, means->now_us);
             continue;
         }
@@ -392,6 +392,7 @@ static void s_allowance (antientropy_t *self, const event_t *event, effects_t *e
 {
     const allowance_t *allowance = &event->message->allowance;
     self->allowance = *allowance;
+    schedule_allow (&self->schedule, allowance, event->now_us);
     s_limit (self);
     self->exchanges_paused = allowance->anti_entropy_paused;
     self->rebuild_paused = allowance->transfers_paused;
@@ -495,7 +496,7 @@ static void s_progress (antientropy_t *self, const event_t *event, effects_t *ef
     message_t *message = message_new (MESSAGE_repair_progress);
     message->repair_progress.exchanges = self->exchanges;
     message->repair_progress.repairs = self->repairs;
-    schedule_owed (&self->schedule, &message->repair_progress.owed);
+    schedule_owed (&self->schedule, &message->repair_progress);
     rebuild_report (&self->rebuild, &message->repair_progress.slots);
     effects_send_here (effects, ROLE_COORDINATOR, &message);
     self->progress_us = event->now_us + PROGRESS_US;

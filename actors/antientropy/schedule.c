@@ -11,6 +11,7 @@
 #define NEVER (UINT32_MAX - 1) /* ... of a pair that the other owner begins */
 #define SOON_US 1000000u
 #define AFTER_YOU_US 3000000u /* for the other owner to begin, if it saw the same change */
+#define WAIT_US 4000000u      /* until the news of a backlog has spread */
 #define RETRY_US 1000000u
 #define RETRY_MOST_US 60000000u
 #define LOOKS_COUNT 65536u /* turns that one step examines */
@@ -125,6 +126,8 @@ static void s_hear_near (schedule_t *self, const ring_t *ring, uint64_t now_us)
     for (size_t i = 0; i < count; i++)
         if (region_id (members[i].region) == ring_region (ring))
             near += (members[i].node | 1) * (2 * members[i].version + members[i].reachable);
+        else if (members[i].state > MEMBER_LEAVING)
+            near += members[i].node | 1;
     for (size_t i = 0; i < self->count && near != self->near; i++) {
         fellow_owner_t *peer = &self->peers[self->turns[i].peer];
         if (peer->region != ring_region (ring))
@@ -133,8 +136,10 @@ static void s_hear_near (schedule_t *self, const ring_t *ring, uint64_t now_us)
     self->near = near;
 }
 
-void schedule_owed (schedule_t *self, region_lag_list_t *owed)
+void schedule_owed (schedule_t *self, repair_progress_t *progress)
 {
+    region_lag_list_t *owed = &progress->owed;
+    progress->version = self->version;
     bool any = self->owes_anew = false;
     for (size_t i = 0; i < self->peers_count; i++)
         any |= self->peers[i].owed_us != 0;
@@ -170,6 +175,10 @@ void schedule_hear (schedule_t *self, const ring_t *ring, uint64_t now_us)
             continue;
         bool back = !peer->reachable;
         bool changed = peer->ours ? back || peer->nonce != members[i].nonce : back && peer->met;
+        bool delivers = ring_refuses (ring, peer->node) & REFUSES_COMPARISONS;
+        if (members[i].reachable ? back || delivers || peer->nonce != members[i].nonce
+                                 : peer->reachable)
+            self->wait_us = now_us + WAIT_US;
         peer->reachable = members[i].reachable;
         peer->nonce = members[i].nonce;
         peer->met = peer->met || peer->reachable;
@@ -194,11 +203,18 @@ void schedule_hear (schedule_t *self, const ring_t *ring, uint64_t now_us)
         self->peers[i].due = false;
 }
 
+void schedule_allow (schedule_t *self, const allowance_t *allowance, uint64_t now_us)
+{
+    if (allowance->backlog)
+        self->wait_us = now_us + WAIT_US;
+}
+
 /* ---- pairs ---- */
 
-bool schedule_holds (const ring_t *ring, const pair_t *pair)
+bool schedule_admits (const schedule_t *self, const ring_t *ring, const pair_t *pair,
+                      uint64_t now_us)
 {
-    if (!pair_exists (pair, ring))
+    if (!pair_exists (pair, ring) || (now_us < self->wait_us && ring_is_distant (ring, pair->peer)))
         return false;
     const slot_t *here = ring_slot (ring, pair->partition, pair->here);
     const slot_t *there = ring_slot (ring, pair->partition, pair->there);
@@ -279,6 +295,7 @@ void schedule_follow (schedule_t *self, const ring_t *ring, uint64_t now_us)
     for (uint32_t p = 0; making.peers_count > 0 && p < ring_identity (ring)->partitions; p++)
         s_add_partition (self, &making, p);
     schedule_clear (self);
+    self->version = ring_version (ring);
     self->turns = making.turns;
     self->count = making.count;
     self->peers = making.peers;
@@ -389,10 +406,10 @@ void schedule_retry (schedule_t *self, const pair_t *pair, uint64_t now_us)
         return;
     uint64_t wait_us = (uint64_t) RETRY_US << turn->failures;
     uint64_t most_us = self->interval_us < RETRY_MOST_US ? self->interval_us : RETRY_MOST_US;
-    if (wait_us < most_us)
-        turn->failures++;
-    else
+    if (wait_us >= most_us)
         wait_us = most_us;
+    else if (turn->failures == 0 || now_us >= self->wait_us) /* a wait for hints is no failure */
+        turn->failures++;
     s_put_back (self, pair, now_us, wait_us + rng_below (&self->rng, wait_us / 4 + 1));
 }
 

@@ -8,10 +8,8 @@
  *
  *  A coordinator may end before it has sent a write to the other regions. So all pairs with those
  *  are *owed* a comparison whenever a member of this region goes down, returns, or has a new row.
- *  So is each new pair with another region.
- *
- *  A pair takes 16 bytes. Pairs are sorted by partition and slot, and are searched only when one is
- *  due, so 65,536 partitions cost nothing in between.
+ *  So is each new pair with another region. A member that leaves or is removed may have reached
+ *  only some regions, so then all regions owe comparisons.
  */
 #ifndef CARTWHEEL_SCHEDULE_H
 #define CARTWHEEL_SCHEDULE_H
@@ -19,7 +17,8 @@
 #include "key_repair.h"
 #include "core/rng.h"
 
-/*  When a pair's turn comes. */
+/*  When a pair's turn comes. A pair takes 16 bytes. Pairs are sorted by partition and slot, and are
+ *  searched only when one is due, so 65,536 partitions cost nothing in between. */
 typedef struct {
     uint32_t partition;
     uint32_t due;  /* tenths of a second after `begun_us`; UINT32_MAX: being compared */
@@ -55,8 +54,10 @@ typedef struct {
     uint32_t earliest;     /* the lowest `due` of these, and of turns put back meanwhile */
     fellow_owner_t *peers; /* sorted by node; owned */
     size_t peers_count;
-    uint64_t near;  /* changes with the members of this region */
-    bool owes_anew; /* since the last schedule_owed */
+    uint64_t near;    /* changes with the members of this region */
+    uint64_t version; /* of the ring that the pairs are from */
+    uint64_t wait_us; /* distant replicas wait until then */
+    bool owes_anew;   /* since the last schedule_owed */
 } schedule_t;
 
 void schedule_init (schedule_t *self, rng_t rng, uint32_t interval_s, uint64_t now_us);
@@ -78,10 +79,15 @@ void schedule_done (schedule_t *self, const pair_t *pair, uint64_t now_us);
 void schedule_retry (schedule_t *self, const pair_t *pair, uint64_t now_us);
 void schedule_again (schedule_t *self, const pair_t *pair, uint64_t now_us);
 
-/*  Lists the region of each peer that is owed a comparison. The list owns its items. */
-void schedule_owed (schedule_t *self, region_lag_list_t *owed);
+/*  Takes an allowance, which tells of this node's backlog. */
+void schedule_allow (schedule_t *self, const allowance_t *allowance, uint64_t now_us);
+/*  Whether both slots of the pair are READY, still have the same owners, and need not wait.
+ *  Distant replicas wait while any member delivers a backlog of hints, and after a member's loss or
+ *  return until that is known. Each pair would send the same keys again. */
+bool schedule_admits (const schedule_t *self, const ring_t *ring, const pair_t *pair,
+                      uint64_t now_us);
 
-/*  Whether both slots of the pair are READY, and still have the same owners. */
-bool schedule_holds (const ring_t *ring, const pair_t *pair);
+/*  Lists the region of each peer that is owed a comparison. The list owns its items. */
+void schedule_owed (schedule_t *self, repair_progress_t *progress);
 
 #endif

@@ -9,6 +9,7 @@ libcore_a_SOURCES += \
 	%D%/coordinator.c \
 	%D%/coordinator_state.h \
 	%D%/counters.c %D%/counters.h \
+	%D%/crossing.c %D%/crossing.h \
 	%D%/dating.c %D%/dating.h \
 	%D%/delegate.c %D%/delegate.h \
 	%D%/edits.c %D%/edits.h \

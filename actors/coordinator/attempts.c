@@ -2,8 +2,8 @@
 #include "attempts.h"
 
 #include "reply.h"
+#include "crossing.h"
 #include "fence.h"
-#include "memory_budget.h"
 
 #define FIRST_READ_US 50000u   /* the time-out of a peer that has not answered yet */
 #define FIRST_MINT_US 100000u  /* most mints are answered before they are flushed */
@@ -19,7 +19,6 @@
 /* if a tick is so late, this node was suspended: that says nothing about others */
 #define LAG_US 100000u
 #define LAG_GRACE_US 20000u
-#define LINGER_US 5000000u  /* from the start; the stamp of a hint is still good then */
 #define STAMP_SLACK_MS 500u /* the age of a stamp lacks the time that it was on its way */
 
 bool attempts_open (coordinator_t *self, operation_t *operation, effects_t *effects)
@@ -209,6 +208,8 @@ attempt_state_t *attempts_find (const coordinator_t *self, operation_t *operatio
 void attempts_hear (coordinator_t *self, uint64_t node, uint64_t request, uint64_t now_us)
 {
     peer_entry_t *peer = peer_health_heard (&self->peer_health, node);
+    if (peer != NULL)
+        crossing_hear (&peer->link, request);
     if (peer != NULL && peer->transit.count > 0)
         transit_answer (&peer->transit, request, ring_distance_us (self->ring, node), now_us);
 }
@@ -223,23 +224,6 @@ static uint64_t s_excused_us (coordinator_t *self, const attempt_state_t *attemp
     uint64_t back_us = attempt->sent_us + distance_us + PEER_HEALTH_MARGIN_US;
     bool crosses = attempt->crossed_us > back_us && !transit_is_stuck (&peer->transit, now_us);
     return crosses ? attempt->crossed_us : back_us;
-}
-
-bool attempts_linger (coordinator_t *self, operation_t *operation, uint64_t now_us)
-{
-    uint64_t end_us = operation->began_us + LINGER_US;
-    if (!operation->answered || now_us >= end_us || self->giants > 0 ||
-        memory_budget_is_half_full (self))
-        return false;
-    for (size_t i = 0; i < operation->quorum.count; i++) {
-        const attempt_state_t *attempt = &operation->quorum.items[i];
-        if (attempt->result == RESULT_PENDING && attempt->asked && !attempt->late &&
-            now_us < s_excused_us (self, attempt, now_us)) {
-            operation_wake (operation, end_us);
-            return true;
-        }
-    }
-    return false;
 }
 
 bool attempts_overdue (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt,
@@ -260,6 +244,8 @@ bool attempts_overdue (coordinator_t *self, const operation_t *operation, attemp
     uint64_t half_us = (operation->began_us + operation->deadline_us) / 2;
     if (!operation->answered && excused_us > half_us)
         excused_us = half_us; /* another node needs time to stand in */
+    uint64_t look_us = crossing_wait_us (self, operation, attempt, now_us);
+    excused_us = look_us > 0 ? look_us : excused_us;
     if (now_us < excused_us) {
         attempt->due_us = excused_us;
         return false;

@@ -48,9 +48,6 @@ attempt_state_t *attempts_find (const coordinator_t *self, operation_t *operatio
 
 /*  A node has answered a request, whose operation may be over. */
 void attempts_hear (coordinator_t *self, uint64_t node, uint64_t request, uint64_t now_us);
-/*  Whether an answered write should outlast its deadline, because its state is on its way to a far
- *  node. A hint would cross the link again. False if new requests may need the room. */
-bool attempts_linger (coordinator_t *self, operation_t *operation, uint64_t now_us);
 
 /*  Whether the attempt's time-out has just ended. The attempt is then late, and the miss counts
  *  against its node (peer_health.h). */

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "lag.h"
 #include "paths.h"
 #include "reply.h"
 
@@ -25,6 +26,7 @@ static void s_tell (const coordinator_t *self, effects_t *effects)
         message_t *message = message_new (MESSAGE_allowance);
         message->allowance = self->allowance;
         message->allowance.rate = self->settings.repair_bytes;
+        message->allowance.backlog = self->paths.backlog_ticks > 0;
         message->allowance.anti_entropy_paused |= self->delivers;
         effects_send_here (effects, roles[i], &message);
     }
@@ -127,6 +129,7 @@ void background_store_stats (coordinator_t *self, const store_stats_reply_t *sta
     self->store_stats = *stats;
     self->stats_came_us = now_us;
     self->stats_since = true;
+    lag_follow_hints (self);
 }
 
 /* ---- read repair ---- */

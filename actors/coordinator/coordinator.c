@@ -452,6 +452,7 @@ static void s_message (coordinator_t *self, const event_t *event, effects_t *eff
     case MESSAGE_delegated_reply:    s_answered (self, message->delegated_reply.request, event, effects); break;
     case MESSAGE_snapshot:
     case MESSAGE_peers:           ring_updates_take (self, event, effects); paths_take (self, message, effects); break;
+    case MESSAGE_path_report:
     case MESSAGE_roots:
     case MESSAGE_roots_reply:     paths_take (self, message, effects); break;
     case MESSAGE_no_cluster:         self->outside = true; self->enters = message->no_cluster.enters; break;

@@ -45,13 +45,14 @@ typedef struct {
 
 /*  This node's part of paths.h. */
 typedef struct {
-    path_report_t report;  /* the last one to gossip */
-    uint64_t unflushed;    /* in the last store_stats */
-    unsigned disk_ticks;   /* since the store made progress, or had nothing to do */
-    unsigned agreed_ticks; /* for so long the reports of the peers agree with this one */
-    unsigned join_ticks;   /* for so long it is not `checked` */
-    bool answered, pinged; /* a ping has passed to a peer, and from one */
-    bool checked;          /* both, or the node is not joining */
+    path_report_t report;   /* the last one to gossip */
+    uint64_t unflushed;     /* in the last store_stats */
+    unsigned disk_ticks;    /* since the store made progress, or had nothing to do */
+    unsigned agreed_ticks;  /* for so long the reports of the peers agree with this one */
+    unsigned backlog_ticks; /* for so long the last report of the handoff holds */
+    unsigned join_ticks;    /* for so long it is not `checked` */
+    bool answered, pinged;  /* a ping has passed to a peer, and from one */
+    bool checked;           /* both, or the node is not joining */
 } paths_t;
 
 typedef struct {
@@ -101,11 +102,12 @@ typedef struct {
     uint64_t repairs;    /* that the budget of read repair has left */
     uint64_t repairs_us; /* when that was */
     passed_t passed;
-    uint64_t unsent_us;         /* of the last write in `allowance.unsent`, ... */
-    uint64_t unsent_first_us;   /* ... and of the first in a row */
-    throttle_t throttle;        /* computes the slices of background work from client latency */
-    allowance_t allowance;      /* that, and which work is paused */
-    bool delivers;              /* many hints, while clients wait */
+    uint64_t unsent_us;       /* of the last write in `allowance.unsent`, ... */
+    uint64_t unsent_first_us; /* ... and of the first in a row */
+    uint64_t sole;         /* `hints_sole` when the hints for this region were last all delivered */
+    throttle_t throttle;   /* computes the slices of background work from client latency */
+    allowance_t allowance; /* that, and which work is paused */
+    bool delivers;         /* many hints, while clients wait */
     uint64_t background_us;     /* the next background tick */
     repair_progress_t progress; /* the latest report of anti-entropy */
     uint64_t exchanges;         /* its count at the last background tick */

@@ -3,6 +3,7 @@
 #include "attempts.h"
 
 #include "messages/memory.h"
+#include "crossing.h"
 #include "memory_budget.h"
 #include "fence.h"
 #include "core/hash.h"
@@ -24,24 +25,42 @@ static message_t *s_message (const coordinator_t *self, const operation_t *opera
     return message;
 }
 
-/*  Has the far owner of `first` pass the state on to the unasked owners of its region. */
-static void s_relay (coordinator_t *self, operation_t *operation, const attempt_state_t *first,
+/*  The attempt by which the relay `first` serves another slot of its region, or NULL. */
+static attempt_state_t *s_relayed (const coordinator_t *self, quorum_t *quorum,
+                                   const attempt_state_t *first, uint8_t slot)
+{
+    attempt_state_t *owner = quorum_slot (quorum, slot);
+    if (owner == NULL || owner->node == first->node || owner->asked)
+        return NULL;
+    if (owner->result == RESULT_PENDING)
+        return owner;
+    bool keeps =
+        ring_relays (self->ring, first->node) && ring_keeps_hints (self->ring, first->node);
+    if (!keeps || !quorum_lacks (quorum, slot) || quorum_find (quorum, slot, first->node) != NULL ||
+        quorum->count >= LIMIT_ATTEMPTS_COUNT - LIMIT_N)
+        return NULL;
+    return quorum_add (quorum, slot, first->node, true);
+}
+
+/*  Has a far owner pass the state on to the other slots of its region. */
+static void s_relay (coordinator_t *self, operation_t *operation, const attempt_state_t *attempt,
                      message_t *message, uint64_t now_us)
 {
     relay_list_t *relays = &message->replicate.relays;
-    const slot_t *rows = ring_slot (self->ring, operation->partition, 0);
-    for (size_t i = 0; i < operation->quorum.count && relays->count < LIMIT_REGION_REPLICAS - 1;
-         i++) {
-        attempt_state_t *other = &operation->quorum.items[i];
-        if (other->node == first->node || other->asked || other->hint ||
-            other->result != RESULT_PENDING || !quorum_is_far (&operation->quorum, other->slot) ||
-            rows[other->slot].region != rows[first->slot].region)
+    unsigned slots = ring_outbox_slots (self->ring, operation->partition, attempt->slot) &
+                     operation->quorum.far & ~(1u << attempt->slot);
+    for (uint8_t slot = 0; slots >> slot != 0; slot++) {
+        attempt_state_t *other =
+            slots >> slot & 1 ? s_relayed (self, &operation->quorum, attempt, slot) : NULL;
+        if (other == NULL)
             continue;
         stamp_t stamp = attempts_stamp (self, operation, other->node, now_us, NULL);
         relays->items = memory_grow (relays->items, relays->count, sizeof *relays->items);
         relays->items[relays->count++] =
-            (relay_t){.slot = other->slot, .node = other->node, .stamp = stamp};
+            (relay_t){.slot = slot, .node = other->node, .stamp = stamp};
         attempts_begin_try (self, operation, other, message, now_us);
+        if (!other->hint)
+            crossing_note (self, other->node, &message->replicate, now_us);
     }
 }
 
@@ -50,7 +69,8 @@ static void s_send (coordinator_t *self, operation_t *operation, attempt_state_t
 {
     message_t *message =
         s_message (self, operation, attempt->slot, attempt->node, attempt->hint, now_us);
-    if (!attempt->asked && !attempt->hint && quorum_is_far (&operation->quorum, attempt->slot))
+    crossing_note (self, attempt->node, &message->replicate, now_us);
+    if (!attempt->asked && !attempt->hint && operation->quorum.far != 0)
         s_relay (self, operation, attempt, message, now_us);
     attempts_ask (self, operation, attempt, &message, now_us, effects);
 }
@@ -70,13 +90,20 @@ static attempt_state_t *s_here (coordinator_t *self, operation_t *operation, uin
 static void s_cover (coordinator_t *self, operation_t *operation, uint8_t slot, uint64_t now_us,
                      effects_t *effects)
 {
+    if (quorum_is_far (&operation->quorum, slot) &&
+        (quorum_has (&operation->quorum, slot, QUORUM_PENDING) ||
+         (crossing_outbox (self, operation, ~0u) >> slot & 1)))
+        return;
     while (quorum_lacks (&operation->quorum, slot)) {
         attempt_state_t *attempt = quorum_add_fallback (&operation->quorum, self->ring, slot);
         if (attempt == NULL)
             attempt = s_here (self, operation, slot);
         if (attempt == NULL)
             return;
-        s_send (self, operation, attempt, now_us, effects);
+        crossing_give_up (self, operation, now_us);
+        if (attempt->result == RESULT_PENDING &&
+            !crossing_defers (self, operation, attempt, now_us))
+            s_send (self, operation, attempt, now_us, effects);
     }
 }
 
@@ -86,11 +113,13 @@ void fanout_state (coordinator_t *self, operation_t *operation, uint64_t now_us,
     if (operation->write.state.size == 0)
         return;
     fence_add_owners (self, operation);
+    crossing_give_up (self, operation, now_us);
     unsigned troubled = 0; /* a bit for each slot that may need a fallback */
     for (size_t i = 0; i < quorum->count; i++) {
         attempt_state_t *attempt = &quorum->items[i];
         if (attempt->result == RESULT_PENDING && attempt->due_us == UINT64_MAX &&
-            !quorum_has (quorum, attempt->slot, QUORUM_STORED))
+            !quorum_has (quorum, attempt->slot, QUORUM_STORED) &&
+            !crossing_defers (self, operation, attempt, now_us))
             s_send (self, operation, attempt, now_us, effects);
         if (attempt->result != RESULT_STORED &&
             (attempt->result != RESULT_PENDING || attempt->late))
@@ -99,20 +128,6 @@ void fanout_state (coordinator_t *self, operation_t *operation, uint64_t now_us,
     for (uint8_t slot = 0; troubled >> slot != 0; slot++)
         if ((troubled >> slot & 1) && quorum_slot (quorum, slot) != NULL)
             s_cover (self, operation, slot, now_us, effects);
-}
-
-void fanout_shed (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
-{
-    quorum_t *quorum = &operation->quorum;
-    if (!memory_budget_is_half_full (self) && !operation->giant)
-        return;
-    for (size_t i = 0; i < quorum->count; i++) {
-        attempt_state_t *attempt = &quorum->items[i];
-        if (!attempt->hint && attempt->result == RESULT_PENDING &&
-            quorum_is_far (quorum, attempt->slot))
-            attempt->result = RESULT_DOWN;
-    }
-    fanout_state (self, operation, now_us, effects);
 }
 
 /*  Whether a sibling of the merged state is a twin of a version in `ours`, and is to go. The client
@@ -209,12 +224,14 @@ void fanout_end (coordinator_t *self, operation_t *operation, uint64_t now_us, e
     uint64_t own = ring_self (self->ring);
     if (operation->write.state.size == 0)
         return;
+    unsigned kept = crossing_outbox (self, operation, ~0u);
     for (uint8_t slot = 0; slot < LIMIT_N; slot++) {
         const attempt_state_t *owner = quorum_slot (&operation->quorum, slot);
         const attempt_state_t *here = quorum_find (&operation->quorum, slot, own);
         if (owner == NULL || quorum_has (&operation->quorum, slot, QUORUM_STORED) ||
-            (here != NULL && !here->minting))
+            (here != NULL && !here->minting) || (kept >> slot & 1))
             continue;
+        kept |= ring_outbox_slots (self->ring, operation->partition, slot) & operation->quorum.far;
         message_t *message = s_message (self, operation, slot, own, owner->node != own, now_us);
         attempts_send (self, own, &message, effects);
     }

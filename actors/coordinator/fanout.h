@@ -7,8 +7,8 @@
  *  stale without any failure.
  *
  *  If no fallback is left, this node keeps the hint. It counts only if the node has not counted
- *  yet. It always keeps those for other regions, which never count. The first try sends the state
- *  to one owner of each such region (replica/relay.h).
+ *  yet. It always keeps those for other regions, which never count. crossing.h has the rules for
+ *  distant owners.
  */
 #ifndef CARTWHEEL_FANOUT_H
 #define CARTWHEEL_FANOUT_H
@@ -19,10 +19,6 @@
  *  nothing if there is no state to send. */
 void fanout_state (coordinator_t *self, operation_t *operation, uint64_t now_us,
                    effects_t *effects);
-
-/*  If new requests may need the room, an answered write waits no longer for other regions: it
- *  becomes hints for them. */
-void fanout_shed (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
 
 /*  Another replica has minted a version for the same put. The state becomes the merge of both, and
  *  all owners get it. */

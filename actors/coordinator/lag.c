@@ -5,13 +5,14 @@
 
 #include "messages/memory.h"
 #include "core/replication.h"
+#include "crossing.h"
 #include "paths.h"
 
 #define UNSENT_US 10000000u /* until the region knows of an unsent write, ... */
 #define START_US 3000000u   /* ... and of this node's start */
 
 /*  The far slots with an owner that have neither acknowledged a write, nor a hint of it. */
-static unsigned s_lacking (const operation_t *operation)
+static unsigned s_lacking (const coordinator_t *self, const operation_t *operation)
 {
     const quorum_t *quorum = &operation->quorum;
     unsigned slots = 0;
@@ -19,16 +20,53 @@ static unsigned s_lacking (const operation_t *operation)
          i++)
         if (!quorum_has (quorum, quorum->items[i].slot, QUORUM_STORED))
             slots |= 1u << quorum->items[i].slot;
-    return slots & quorum->far;
+    return slots & quorum->far & ~crossing_outbox (self, operation, QUORUM_STORED);
+}
+
+static void s_note_unsent (coordinator_t *self, uint64_t since_us)
+{
+    if (self->allowance.unsent++ == 0 || self->stepped_us >= self->unsent_us + UNSENT_US)
+        self->unsent_first_us = since_us;
+    self->unsent_us = self->stepped_us;
 }
 
 void lag_close (coordinator_t *self, const operation_t *operation)
 {
-    if (s_lacking (operation) == 0)
+    if (s_lacking (self, operation) != 0)
+        s_note_unsent (self, operation->began_us);
+}
+
+/*  The age of the oldest hint in these blocks of slots, in ms; 0: there is none. */
+static uint64_t s_hinted_ms (const coordinator_t *self, unsigned blocks)
+{
+    const store_stats_reply_t *stats = &self->store_stats;
+    const uint64_t hinted[LIMIT_REGIONS] = {stats->hinted_0, stats->hinted_1, stats->hinted_2};
+    uint64_t most = 0;
+    for (unsigned block = 0; block < LIMIT_REGIONS; block++)
+        if ((blocks >> block & 1) && hinted[block] > most)
+            most = hinted[block];
+    return most;
+}
+
+/*  A bit for each block of another region that this node does not use for local requests. */
+static unsigned s_far_blocks (const ring_t *ring)
+{
+    unsigned blocks = 0;
+    for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++)
+        if (ring_outbox_slots (ring, 0, slot) != 0 &&
+            ring_slot (ring, 0, slot)->region != ring_local_region (ring, 0))
+            blocks |= 1u << slot / LIMIT_REGION_REPLICAS;
+    return blocks;
+}
+
+void lag_follow_hints (coordinator_t *self)
+{
+    if (self->ring == NULL || self->sole == self->store_stats.hints_sole ||
+        s_hinted_ms (self, ~s_far_blocks (self->ring)) > 0)
         return;
-    if (self->allowance.unsent++ == 0 || self->stepped_us >= self->unsent_us + UNSENT_US)
-        self->unsent_first_us = operation->began_us;
-    self->unsent_us = self->stepped_us;
+    self->sole = self->store_stats.hints_sole;
+    if (ring_has_regions (self->ring))
+        s_note_unsent (self, self->stepped_us);
 }
 
 static void s_raise (region_status_t *status, uint64_t lag_ms)
@@ -41,7 +79,14 @@ static void s_since (region_status_t *status, uint64_t since_us, uint64_t now_us
     s_raise (status, since_us < now_us ? (now_us - since_us) / 1000 + 1 : 1);
 }
 
-/*  Counts the region's slots. Returns a bit for each block in which it has a far one. */
+static bool s_takes_writes (const coordinator_t *self, uint64_t node)
+{
+    bool own = node == ring_self (self->ring);
+    uint8_t refuses = own ? ring_refused (&self->store_stats) : ring_refuses (self->ring, node);
+    return paths_serves (self, node) && !(refuses & REFUSES_WRITES);
+}
+
+/*  Counts the region's slots. Returns a bit for each block in which it has one. */
 static unsigned s_count_slots (const coordinator_t *self, uint32_t region, region_status_t *status)
 {
     const ring_t *ring = self->ring;
@@ -56,22 +101,25 @@ static unsigned s_count_slots (const coordinator_t *self, uint32_t region, regio
                 continue;
             blocks |= 1u << slot / LIMIT_REGION_REPLICAS;
             open += !row_changes (row);
-            status->complete &=
-                row_changes (row) || (row->phase == SLOT_READY && paths_serves (self, row->owner));
+            status->complete &= row_changes (row) ||
+                                (row->phase == SLOT_READY && s_takes_writes (self, row->owner));
         }
         status->n = open < status->n ? open : status->n;
     }
     status->complete &= status->n > 0;
-    return region != ring_region (ring) ? blocks : 0;
+    return blocks;
 }
 
 static void s_measure (const coordinator_t *self, uint32_t region, unsigned blocks, uint64_t now_us,
                        region_status_t *status)
 {
-    const store_stats_reply_t *stats = &self->store_stats;
-    const uint64_t hinted[LIMIT_REGIONS] = {stats->hinted_0, stats->hinted_1, stats->hinted_2};
-    for (unsigned block = 0; block < LIMIT_REGIONS; block++)
-        s_raise (status, blocks >> block & 1 ? hinted[block] : 0);
+    s_raise (status, s_hinted_ms (self, blocks));
+    if (region == ring_region (self->ring))
+        return;
+    if (self->sole != self->store_stats.hints_sole)
+        s_raise (status, s_hinted_ms (self, ~s_far_blocks (self->ring)));
+    if (self->progress.version != ring_version (self->ring)) /* more may be owed by now */
+        s_raise (status, 1);
     if (self->stats_came_us != now_us) /* the replica has not answered */
         s_since (status, self->stats_came_us > 0 ? self->stats_came_us : self->started_us, now_us);
     if (now_us < self->joined_us + START_US)
@@ -83,11 +131,25 @@ static void s_measure (const coordinator_t *self, uint32_t region, unsigned bloc
             s_since (status, self->progress.owed.items[i].since_us, now_us);
     for (size_t i = 0; i < self->capacity; i++) {
         const operation_t *operation = self->table[i];
-        unsigned slots = operation != NULL ? s_lacking (operation) : 0;
+        unsigned slots = operation != NULL ? s_lacking (self, operation) : 0;
         for (uint8_t slot = 0; slots != 0 && slot < ring_identity (self->ring)->n; slot++)
             if ((slots >> slot & 1) &&
                 ring_slot (self->ring, operation->partition, slot)->region == region)
                 s_since (status, operation->began_us, now_us);
+    }
+}
+
+/*  Notes the age of the last news from a region that is out of reach, if this process had any. */
+static void s_note_silence (const ring_t *ring, uint64_t now_us, region_status_t *status)
+{
+    size_t count;
+    const member_t *members = ring_members (ring, &count);
+    for (size_t i = 0; i < count && status->reachable == 0; i++) {
+        uint32_t age_ms;
+        if (region_id (members[i].region) == region_id (status->name) &&
+            ring_stamp (ring, members[i].node, now_us, &age_ms).nonce != 0 &&
+            (!HAS (region_status, status, silent) || age_ms < status->silent))
+            GIVE (region_status, status, silent, age_ms);
     }
 }
 
@@ -120,9 +182,11 @@ region_status_list_t lag_regions (const coordinator_t *self, uint64_t now_us)
         GIVE (region_status, status, replicas, replication_in (&wanted, region));
         GIVE (region_status, status, lag, 0);
         unsigned blocks = s_count_slots (self, region, status);
-        if (blocks != 0)
+        if (blocks != 0 && (region != ring_region (self->ring) || s_far_blocks (self->ring) != 0))
             s_measure (self, region, blocks, now_us, status);
     }
+    for (size_t i = 0; i < list.count; i++)
+        s_note_silence (self->ring, now_us, &list.items[i]);
     qsort (list.items, list.count, sizeof *list.items, s_by_name);
     return list;
 }

@@ -3,7 +3,10 @@
  *  A region's lag is the age of the oldest of: a write that it has not acknowledged, a hint for it,
  *  and a comparison that it is owed (antientropy/schedule.h). A write that ends with neither an
  *  acknowledgement nor a hint is *unsent*. Gossip then has the region compare its replicas
- *  (gossip/replicas.h), and the write counts until that is known.
+ *  (gossip/replicas.h), and the write counts until that is known. So does a version that a
+ *  fallback has minted: no comparison finds it until that hint is delivered.
+ *
+ *  This node's own region lags by the hints for it, among them those that a relay keeps.
  */
 #ifndef CARTWHEEL_COORDINATOR_LAG_H
 #define CARTWHEEL_COORDINATOR_LAG_H
@@ -12,6 +15,9 @@
 
 /*  The operation ends. */
 void lag_close (coordinator_t *self, const operation_t *operation);
+
+/*  Call when new store_stats have come. */
+void lag_follow_hints (coordinator_t *self);
 
 /*  Each region that has members or is to have replicas, by name. The list owns its items, and
  *  borrows the names from the ring. */

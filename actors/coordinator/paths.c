@@ -9,6 +9,7 @@
 #define CLOSED_TICKS 9u  /* a stalled replica is silent too, and its own report comes first */
 #define DISSENT_TICKS 6u /* this node finds a dead member sooner by itself */
 #define AGREED_TICKS 3u  /* a peer's report may be older than this process for so long */
+#define BACKLOG_TICKS 3u
 #define SUCCESSORS_COUNT 3u
 
 static path_t s_path (const coordinator_t *self, uint64_t node)
@@ -145,6 +146,7 @@ static void s_report (coordinator_t *self, bool always, effects_t *effects)
 {
     paths_t *paths = &self->paths;
     uint8_t refuses = (uint8_t) ((paths->checked ? 0 : REFUSES_UNCHECKED) |
+                                 (paths->backlog_ticks > 0 ? REFUSES_COMPARISONS : 0) |
                                  (paths->disk_ticks >= STALLED_TICKS ? REFUSES_STALLED : 0));
     if (!always && refuses == paths->report.refuses)
         return;
@@ -213,6 +215,7 @@ void paths_tick (coordinator_t *self, effects_t *effects)
 {
     if (self->ring == NULL)
         return;
+    self->paths.backlog_ticks -= self->paths.backlog_ticks > 0;
     s_check_disk (self, effects);
     s_check_peers (self, true, effects);
     s_count_missed (self);
@@ -232,7 +235,9 @@ void paths_take (coordinator_t *self, const message_t *message, effects_t *effec
         if (unflushed == 0 || unflushed != paths->unflushed)
             paths->disk_ticks = 0;
         paths->unflushed = unflushed;
-    } else if (message->type == MESSAGE_roots)
+    } else if (message->type == MESSAGE_path_report)
+        paths->backlog_ticks = BACKLOG_TICKS;
+    else if (message->type == MESSAGE_roots)
         paths->pinged = true;
     else if (message->type == MESSAGE_roots_reply) {
         paths->answered = true;
@@ -266,7 +271,8 @@ void paths_describe (const coordinator_t *self, uint64_t node, member_status_t *
 
 bool paths_confirmed (const coordinator_t *self)
 {
-    return self->paths.agreed_ticks >= AGREED_TICKS && self->paths.report.refuses == 0;
+    return self->paths.agreed_ticks >= AGREED_TICKS &&
+           !(self->paths.report.refuses & ~REFUSES_COMPARISONS);
 }
 
 static bool s_serves (const void *self, uint64_t node)

@@ -112,6 +112,7 @@ void peer_health_reset (peer_health_t *self, uint64_t node)
     peer->misses = 0;
     peer->suspected_us = 0;
     transit_forget (&peer->transit);
+    peer->link = (unanswered_t){0};
 }
 
 void peer_health_back (peer_health_t *self, uint64_t node, uint64_t now_us)

@@ -30,6 +30,19 @@ typedef struct {
 } path_t;
 
 typedef struct {
+    uint64_t request;
+    uint64_t end; /* the bytes of all states up to this one */
+    uint64_t sent_us;
+} link_mark_t;
+
+/*  The states on their way to a distant peer (crossing.h). Zeroed: none. */
+typedef struct {
+    uint64_t crossed; /* bytes that have arrived or are lost */
+    link_mark_t last;
+    link_mark_t watched; /* when it is answered, `last` takes its place */
+} unanswered_t;
+
+typedef struct {
     uint64_t node;
     path_t path;
     rtt_t rtt[PEER_HEALTH_KINDS];
@@ -39,6 +52,7 @@ typedef struct {
     uint64_t back_us;      /* when gossip last reached it again; 0: it was never away */
     uint64_t repaired;     /* keys repaired there since the last `repair` event */
     transit_t transit;
+    unanswered_t link;
 } peer_entry_t;
 
 typedef struct {

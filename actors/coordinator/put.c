@@ -4,6 +4,7 @@
 
 #include "add.h"
 #include "attempts.h"
+#include "crossing.h"
 #include "fanout.h"
 #include "fence.h"
 #include "home.h"
@@ -395,8 +396,8 @@ static bool s_settle (coordinator_t *self, operation_t *operation, uint64_t now_
                       effects_t *effects)
 {
     operation->phase = PHASE_SETTLE;
-    if (operation->quorum.far != 0)
-        fanout_shed (self, operation, now_us, effects);
+    if (crossing_give_up (self, operation, now_us))
+        fanout_state (self, operation, now_us, effects);
     if (!fanout_done (operation) || s_awaits_twin (operation))
         return false;
     if (s_is_at_all_owners (operation))
@@ -468,7 +469,7 @@ static bool s_on_deadline (coordinator_t *self, operation_t *operation, uint64_t
                            effects_t *effects)
 {
     attempts_note_overdue (self, operation, now_us, effects);
-    if (attempts_linger (self, operation, now_us))
+    if (crossing_lingers (self, operation, now_us))
         return s_replicate (self, operation, now_us, effects);
     fanout_end (self, operation, now_us, effects);
     if (operation->phase == PHASE_SETTLE)

@@ -1,4 +1,6 @@
 ##  Makefile.inc - the files of this actor
 
 libcore_a_SOURCES += \
-	%D%/handoff.c
+	%D%/courier.c %D%/courier.h \
+	%D%/handoff.c \
+	%D%/routes.c %D%/routes.h

@@ -96,6 +96,7 @@ int hints_walk (hints_t *self, uint64_t now_us)
     uint64_t rest_us = (now_us - self->walked_us) * WALK_REST;
     self->due_us = now_us + (rest_us > HINTS_WALK_US ? rest_us : HINTS_WALK_US);
     self->walking = false;
+    self->sole += !self->counted && self->count > 0;
     self->counted = true;
     self->oldest_ms = self->count > 0 ? self->found_ms : UINT64_MAX;
     return rc;

@@ -49,6 +49,7 @@ typedef struct {
     uint64_t refusals;                /* writes that were not kept, since the process started */
     uint64_t stored;                  /* hints that were made since then */
     uint64_t delivered;               /* hints delivered since then */
+    uint64_t sole;                    /* rises if a hint may have a version that no owner has */
     bytes_t cursor;                   /* the last record that the census has passed */
     bool counted;                     /* it has passed all */
     bool walking;         /* a walk that looks for the oldest is under way, from `cursor` */

@@ -1,16 +1,17 @@
-/*  relay.h - passes a state from a far coordinator on to the other owners of this region, so that
+/*  relay.h - passes a state from another region on to the other owners of this region, so that
  *  it crosses the link once. Their replies go back the same way.
  *
- *  The relay keeps nothing. Each state has the stamp that the coordinator took for its receiver, so
- *  it keeps its age. If a message is lost, the coordinator sends the state directly.
+ *  For an owner that is away, the sender names the relay itself, which then keeps a hint. Each
+ *  state has the stamp that the sender took for its receiver, so it keeps its age. The relay
+ *  repeats nothing: a write stays with its sender until each slot has answered.
  */
 #ifndef CARTWHEEL_REPLICA_RELAY_H
 #define CARTWHEEL_REPLICA_RELAY_H
 
 #include "core/effects.h"
 
-/*  Sends a MESSAGE_replicate on to each of its `relays`. */
-void relay_forward (const message_t *message, effects_t *effects);
+/*  Sends a MESSAGE_replicate on to each of its `relays`. `own` is this node. */
+void relay_forward (const message_t *message, uint64_t own, effects_t *effects);
 
 /*  Sends a MESSAGE_replicate_reply on to its `coordinator`. Returns false if it names none. */
 bool relay_answer (const message_t *message, effects_t *effects);

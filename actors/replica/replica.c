@@ -149,6 +149,7 @@ static void s_store_stats (replica_t *self, const event_t *event, effects_t *eff
     reply->hinted_0 = hints_block_ms (&self->hints, 0, event->wall_ms);
     reply->hinted_1 = hints_block_ms (&self->hints, 1, event->wall_ms);
     reply->hinted_2 = hints_block_ms (&self->hints, 2, event->wall_ms);
+    reply->hints_sole = self->hints.sole;
     reply->hint_oldest = hints_oldest_s (&self->hints, event->wall_ms);
     disk_space_report (self, reply);
     reply->hints_stored = self->hints.stored;
@@ -290,7 +291,7 @@ static void s_message (replica_t *self, const event_t *event, effects_t *effects
     switch ((int) message->type) {
     case MESSAGE_read:      s_read (self, message, effects); break;
     case MESSAGE_mint:      writes_mint (self, event, effects); break;
-    case MESSAGE_replicate: relay_forward (message, effects); writes_replicate (self, event, effects); break;
+    case MESSAGE_replicate: writes_replicate (self, event, effects); break;
     case MESSAGE_replicate_reply:
         if (!relay_answer (message, effects))
             dual_writes_answer (self, message);

@@ -15,6 +15,7 @@
 #include "core/share.h"
 #include "core/witness.h"
 #include "reads.h"
+#include "relay.h"
 
 /* ---- a key's state, in a slot of ours or in a hint ---- */
 
@@ -178,6 +179,7 @@ static void s_answer_mint (replica_t *self, place_t place, const message_t *mess
                            message_t *reply, bytes_t *state_p)
 {
     const mint_t *mint = &message->mint;
+    self->hints.sole += mint->hint;
     if (!mint->state_wanted) {
         reply->mint_reply.durable = true;
         s_acknowledge (self, place, mint->slot, mint->hint, *state_p, message->from, &reply);
@@ -575,11 +577,13 @@ void writes_replicate (replica_t *self, const event_t *event, effects_t *effects
     const message_t *message = event->message;
     const replicate_t *replicate = &message->replicate;
     place_t place = place_of (self->settings.partitions, replicate->key);
+    relay_forward (message, self->ring != NULL ? ring_self (self->ring) : 0, effects);
     message_t *reply = message_new (MESSAGE_replicate_reply);
     reply->replicate_reply.version =
         replica_version (self, place.partition, replicate->slot, replicate->hint);
     reply->replicate_reply.request = replicate->request;
     reply->replicate_reply.coordinator = replicate->coordinator;
+    reply->replicate_reply.outbox = replicate->outbox;
     reply->replicate_reply.slot = replicate->slot;
     reply->replicate_reply.result = RESULT_STORED;
     reply->replicate_reply.hash = hash_bytes (replicate->state);

@@ -2,6 +2,7 @@
 
 libsimulator_a_SOURCES += \
 	%D%/at_rest.c %D%/at_rest.h \
+	%D%/backlogs.c %D%/backlogs.h \
 	%D%/counts.c %D%/counts.h \
 	%D%/data_path.c %D%/data_path.h \
 	%D%/deliveries.c %D%/deliveries.h \

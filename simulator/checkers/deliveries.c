@@ -4,8 +4,19 @@
 #include "actors/coordinator/coordinator_state.h"
 #include "core/object.h"
 #include "inventory.h"
+#include "membership.h"
 #include "slot_table.h"
 #include "ttl.h"
+
+/*  A bit for each slot that the node's copy for `slot` is for: an outbox serves a whole block. */
+static unsigned s_slots (sim_t *sim, const node_t *self, uint32_t key, uint8_t slot)
+{
+    size_t place = (size_t) slot_table_partition (sim, key) * sim->plan.settings.n + slot;
+    if (sim->plan.settings.n < LIMIT_N ||
+        sim->observed.now[place].region == membership_region (self))
+        return 1u << slot;
+    return ((1u << LIMIT_REGION_REPLICAS) - 1) << (slot - slot % LIMIT_REGION_REPLICAS);
+}
 
 void deliveries_count (sim_t *sim, const node_t *self, const message_t *message, int step)
 {
@@ -16,8 +27,12 @@ void deliveries_count (sim_t *sim, const node_t *self, const message_t *message,
         return;
     for (size_t i = 0; i < object.siblings.count; i++) {
         uint32_t put = history_put (&sim->history, object.siblings.items[i].value);
-        if (put != NO_CHANGE)
-            sim->history.changes[put].dropped[message->replicate.slot] += step;
+        if (put == NO_CHANGE)
+            continue;
+        past_write_t *change = &sim->history.changes[put];
+        unsigned slots = s_slots (sim, self, change->key, message->replicate.slot);
+        for (unsigned slot = 0; slot < LIMIT_N; slot++)
+            change->dropped[slot] += slots >> slot & 1 ? step : 0;
     }
     object_clear (&object);
 }

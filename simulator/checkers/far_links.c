@@ -1,6 +1,7 @@
 /*  far_links.c - see far_links.h. */
 #include "far_links.h"
 
+#include "backlogs.h"
 #include "membership.h"
 
 #define CLEARED_US 100000000u /* from CLEAR to REMOVE, with repeats and a paused thread */
@@ -22,6 +23,7 @@ void far_links_sent (sim_t *sim, const node_t *self, const node_t *to, const mes
         s_check_purge (sim, self, to, &message->purge);
     if (self->region == to->region || sim->regions.begun_us == 0)
         return;
+    backlogs_sent (sim, message);
     /* Repairs and hints have no versions. */
     sim->regions.crossings +=
         message->type == MESSAGE_replicate && message->replicate.versions.count > 0;
@@ -40,7 +42,8 @@ void far_links_answered (sim_t *sim, uint32_t index, status_t status)
         sim->regions.writes++;
         sim->regions.written_us = sim->now_us;
     }
-    if (sim->plan.plot != PLOT_CUTS || attempt->scope.each || attempt->floor || attempt->ticket ||
+    if ((sim->plan.plot != PLOT_CUTS && sim->plan.plot != PLOT_BACKLOG) || attempt->scope.each ||
+        attempt->floor || attempt->ticket ||
         !(writes || attempt->op == OP_GET || attempt->op == OP_KEYS))
         return;
     if (took_us >= 2ull * sim->plan.far_delay_us ||

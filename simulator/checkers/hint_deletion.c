@@ -8,6 +8,7 @@
 #include "core/ring.h"
 #include "messages/memory.h"
 #include "store/record.h"
+#include "simulator/network.h"
 #include "slot_table.h"
 
 #define LOST_US 10000000u /* longer than an acknowledgement from a lost disk can be in flight */
@@ -95,13 +96,24 @@ static bool s_comes_back (sim_t *sim, const hint_id_t *id, bytes_t state)
     return has;
 }
 
-/*  Whether a leaving node has passed the hint on to another node. */
-static bool s_passed_on (const sim_t *sim, const node_t *self, const hint_id_t *id, bytes_t state)
+static bool s_is_lost (const sim_t *sim, const node_t *node)
+{
+    return node->lost_us > 0 && node->lost_us + LOST_US > sim->now_us;
+}
+
+/*  Whether a leaving node has passed the hint on to another node, or an outbox to a neighbour of
+ *  the owner. */
+static bool s_passed_on (const sim_t *sim, const node_t *self, const node_t *owner,
+                         const hint_id_t *id, bytes_t state)
 {
     uint8_t data[RECORD_HINT_KEY_BYTES];
     bytes_t key = record_hint_key (data, id->partition, id->slot, hash_bytes (id->key), id->key);
-    for (size_t i = 0; i < sim->plan.nodes_count && self->standing >= STANDING_LEAVING; i++) {
-        if (&sim->nodes[i] != self && s_keeps (sim, &sim->nodes[i], STORE_HINTS, key, state))
+    for (size_t i = 0; i < sim->plan.nodes_count; i++) {
+        bool relays = network_is_far (self, owner) && !network_is_far (&sim->nodes[i], owner);
+        if (relays && s_is_lost (sim, &sim->nodes[i]))
+            return true;
+        if ((relays || self->standing >= STANDING_LEAVING) && &sim->nodes[i] != self &&
+            s_keeps (sim, &sim->nodes[i], STORE_HINTS, key, state))
             return true;
     }
     return false;
@@ -113,10 +125,10 @@ void hint_deletion_after (sim_t *sim, const node_t *self, const hint_drop_t *dro
         const hint_id_t *id = &drop->hints.items[i];
         bytes_t left = s_hint (self, id);
         const node_t *owner = slot_table_owner (sim, id->partition, id->slot);
-        bool lost = owner && owner->lost_us > 0 && owner->lost_us + LOST_US > sim->now_us;
+        bool lost = owner && s_is_lost (sim, owner);
         bytes_t state = sim->dropping[i];
         if (state.size > 0 && left.size == 0 && owner && !lost && !s_has (sim, owner, id, state) &&
-            !s_passed_on (sim, self, id, state) && !s_comes_back (sim, id, state))
+            !s_passed_on (sim, self, owner, id, state) && !s_comes_back (sim, id, state))
             sim_fail (sim, "hint-kept",
                       "node%zu has deleted its hint of %.*s, and node%zu does not have all "
                       "that was in it",

@@ -34,10 +34,7 @@ static void s_report (sim_t *sim, const claim_of_lag_t *claim, locality_t scope,
 {
     if (!(claim->sources >> scope.region & 1) || (lost && !claim->all))
         return; /* another member may report it */
-    const char *checker = scope.unaware >> claim->far & 1 ? "lag-of-new-region" : "lag";
-    if (s_living (sim, 1u << scope.region) == 0)
-        checker = "lag-after-lost-region";
-    sim_fail (sim, checker, "no member%s reports a lag, and %s lacks %s %u of key-%u from %s",
+    sim_fail (sim, "lag", "no member%s reports a lag, and %s lacks %s %u of key-%u from %s",
               claim->all ? "" : " of its region", sim->nodes[claim->far].settings.region, what,
               number, key, sim->nodes[scope.region].settings.region);
 }
@@ -105,6 +102,12 @@ static bool s_are_level (const sim_t *sim, unsigned regions, uint64_t sent_us)
     return true;
 }
 
+/*  Whether each member in the regions knows the replicas of `far`. If not, its lag is unknown. */
+static bool s_all_follow (const sim_t *sim, unsigned regions, uint8_t far)
+{
+    return (s_living (sim, regions) & ~sim->regions.followers[far]) == 0;
+}
+
 void lags_status (sim_t *sim, const call_t *attempt, const status_reply_t *status)
 {
     uint8_t region = attempt->scope.region;
@@ -114,6 +117,10 @@ void lags_status (sim_t *sim, const call_t *attempt, const status_reply_t *statu
         if (status->regions.items[i].lag > 0 && s_can_lag (&status->regions.items[i]))
             return;
     sim->regions.level_us[attempt->node] = attempt->sent_us;
+    for (uint8_t far = 0; far < sim->plan.regions_count; far++) {
+        sim->regions.followers[far] &= ~(1u << attempt->node);
+        sim->regions.followers[far] |= (uint32_t) s_follows (sim, status, far) << attempt->node;
+    }
     if (!s_are_level (sim, 1u << region, attempt->sent_us))
         return;
     claim_of_lag_t claim = {.since_us = attempt->sent_us};
@@ -127,7 +134,8 @@ void lags_status (sim_t *sim, const call_t *attempt, const status_reply_t *statu
     if (claim.all)
         sim->regions.even_us = attempt->sent_us;
     for (; claim.far < sim->plan.regions_count; claim.far++)
-        if ((claim.all || claim.far != region) && s_follows (sim, status, claim.far))
+        if ((claim.all || claim.far != region) && s_follows (sim, status, claim.far) &&
+            s_all_follow (sim, claim.sources, claim.far))
             s_check (sim, &claim);
 }
 

@@ -4,8 +4,7 @@
  *  and add that it had acknowledged before. If all members do, `status` says "no region lags". Then
  *  each region has each acknowledged write that is left anywhere.
  *
- *  Two causes have findings of their own. `lag-after-lost-region`: the write's region is lost.
- *  `lag-of-new-region`: its coordinator knew no open slot in the region that lacks it.
+ *  As in tools/status/regions.h, a member that knows no replicas of a region makes its lag unknown.
  */
 #ifndef CARTWHEEL_SIM_LAGS_H
 #define CARTWHEEL_SIM_LAGS_H

@@ -45,10 +45,6 @@ void open_regions_observe (sim_t *sim, call_t *attempt)
         return;
     uint32_t partition = slot_table_partition (sim, attempt->key);
     attempt->scope.abroad |= ring_local_region (ring, partition) != ring_region (ring);
-    for (uint8_t region = 0; region < sim->plan.regions_count; region++)
-        if (!s_is_open (ring_slot (ring, partition, 0), ring_identity (ring)->n,
-                        s_id (sim, region)))
-            attempt->scope.unaware |= (uint8_t) (1u << region);
 }
 
 void open_regions_acknowledged (sim_t *sim, const call_t *attempt)

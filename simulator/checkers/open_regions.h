@@ -10,7 +10,7 @@
 
 /*  A slot has a new newest row. */
 void open_regions_written (sim_t *sim);
-/*  Call when a coordinator takes the request, and when it answers. Sets `abroad` and `unaware`. */
+/*  Call when a coordinator takes the request, and when it answers. Sets `abroad`. */
 void open_regions_observe (sim_t *sim, call_t *attempt);
 /*  A put or delete is answered `ok`. */
 void open_regions_acknowledged (sim_t *sim, const call_t *attempt);

@@ -55,6 +55,7 @@ EXTRA_DIST += \
 	%D%/large.py \
 	%D%/large_rig.py \
 	%D%/large_table.py \
+	%D%/link.py \
 	%D%/moves.py \
 	%D%/overload.py \
 	%D%/pump.py \
@@ -164,6 +165,11 @@ bench-gossip: %D%/gossip$(EXEEXT)
 bench-idle: %D%/idle$(EXEEXT)
 	%D%/idle$(EXEEXT) $(BENCH_IDLE)
 .PHONY: bench-idle
+
+# How replicas behind a narrow link catch up. link.py explains LOADS, FAULT and LABEL.
+bench-link: all
+	$(environment) PYTHONPATH='$(abs_srcdir)/tests/cluster' $(PYTHON3) -B $(srcdir)/%D%/link.py
+.PHONY: bench-link
 
 # The cost of a real node in clusters of 10, 40 and 100. scale.py explains CLUSTERS, RING, KEYS and
 # SECONDS. The time of a join and a leave: moves.py explains RINGS and LOADS.

@@ -136,8 +136,13 @@ class Formats(ClusterCase):
         held = described(folder)
         cluster = extracted(self, folder).start()
         cluster.wait_drained()
-        self.assertEqual(sum(self.client_of(node).op("stats")["hints_delivered"] for node in cluster.nodes), held["hints"])
         cluster.wait_equal(samples.keys(held))
+        clients = [self.client_of(node) for node in cluster.nodes]
+
+        def delivered():
+            """Without the new hints that a relay has kept for a neighbour that started later."""
+            return sum(stats["hints_delivered"] - stats["hints_stored"] for stats in (client.op("stats") for client in clients))
+        harness.wait_for(lambda: delivered() == held["hints"], "the delivery of exactly the recorded hints", 60)
         for node in cluster.nodes:
             self.client = self.client_of(node)
             samples.expect(self, held)

@@ -60,6 +60,30 @@ class LastRelease(ClusterCase):
         self.assertEqual(done.returncode, status, done)
         return done.stdout
 
+    def test_regions_upgrade_with_their_hints(self):
+        """Region us is down during the writes. Each mixture of versions delivers the hints."""
+        cluster = self.new_cluster(0, n=2, r=1, w=2, settings={"request/timeout": 20000})
+        for name in "eu1", "eu2", "us1", "us2":
+            cluster.add(name=name, settings={"node/region": name[:2]})
+            cluster[-1].program = OLD
+        cluster.set_seeds()
+        cluster.start()
+        self.command(OLD, cluster[0], "replicas", "us=2")
+        cluster.options["n"] = 4  # the owners that wait_equal expects
+        for node in cluster[0], cluster[2], cluster[3], cluster[1]:
+            cluster.stop(cluster[2:])
+            keys = [b"%s-%d" % (node.name.encode(), number) for number in range(20)]
+            for key, client in zip(keys, itertools.cycle(map(self.client_of, cluster[:2]))):
+                self.assertEqual(client.request({"op": "put", "key": key, "value": key})["status"], "ok")
+            if node in cluster[:2]:
+                node.stop()
+            node.program = NEW
+            for stopped in set(cluster.nodes) - set(cluster.live()):
+                stopped.start()
+            cluster.wait_ready()
+            cluster.wait_drained()
+            cluster.wait_equal(keys, SECONDS)
+
     def test_a_rolling_upgrade_and_the_way_back(self):
         """Each node gets hints from the others, and each mixture of the two versions takes writes through both."""
         cluster = self.begin(OLD, OLD, OLD)

@@ -78,8 +78,11 @@ class Regions(ClusterCase):
         for node in cluster[:2]:
             self.says("region us is down.*the lag of eu is unknown", node)
         self.assertIsNone(self.regions()["eu"]["lag"])
+        self.assertRegex(self.command("export --json-lines"), "region us has been silent .* may lack")
         for node in cluster[2:]:  # the first leaves slots that only a dead member could fill
-            self.assertNotIn("refused", self.command("remove " + node.name))
+            said = self.command("remove " + node.name)
+            self.assertNotRegex(said, "refused|0 lost")
+            self.assertRegex(said, r"region us has been silent for \d")
         self.command("replicas us=0")
         self.says("^healthy: [^;]*\n")
 

@@ -28,6 +28,7 @@ typedef struct {
     bool told;         /* it is already leaving */
     char *down;        /* members that do not answer, "node2, node3" */
     char *region;      /* the departing member's, if there are several; else NULL */
+    char *silence;     /* if that region is away and has replicas: since when; else NULL */
     bool cut;          /* the node cannot reach it, but it answers this program */
     size_t staying;    /* other members of its region that reply */
     uint64_t w;        /* the write quorum there */
@@ -38,6 +39,7 @@ static void s_clear (safety_check_t *self)
 {
     free (self->name);
     free (self->region);
+    free (self->silence);
     free (self->down);
     answer_clear (&self->forecast);
     *self = (safety_check_t){.options = self->options, .leaves = self->leaves};
@@ -64,6 +66,8 @@ static void s_note_region (safety_check_t *self, const status_reply_t *condition
         self->w = 0; /* no write depends on it */
     if (!regions_is_away (region))
         return;
+    if (region->n > 0 || region->replicas > 0)
+        self->silence = regions_silence (region);
     json_t *replies = roll_call (self->options, condition, "status");
     self->cut = json_object_get (replies, self->name) != NULL;
     json_decref (replies);
@@ -180,7 +184,8 @@ static harm_t s_judge (const safety_check_t *self)
         return HARM_NONE;
     if (self->forecast.plan.lost)
         return HARM_LOSES;
-    return self->forecast.plan.below_r || self->staying < self->w ? HARM_ENDS : HARM_NONE;
+    return self->silence || self->forecast.plan.below_r || self->staying < self->w ? HARM_ENDS
+                                                                                   : HARM_NONE;
 }
 
 /*  Whether the node would refuse the removal because the member responds. The order must still not
@@ -198,9 +203,16 @@ static void s_foretell (const safety_check_t *self)
     if (s_is_refused (self) || !self->forecast.frame.size)
         return;
     char *bytes = print_bytes (planned->bytes);
+    char *lost = self->silence && planned->lost == 0
+                     ? memory_string ("")
+                     : print_format (", %" PRIu64 " lost", planned->lost);
     command_say ("forecast: slots to move %" PRIu64 ", about %s; partitions at risk: %" PRIu64
-                 " below r, %" PRIu64 " below w, %" PRIu64 " lost",
-                 planned->moves, bytes, planned->below_r, planned->below_w, planned->lost);
+                 " below r, %" PRIu64 " below w%s",
+                 planned->moves, bytes, planned->below_r, planned->below_w, lost);
+    free (lost);
+    if (self->silence)
+        command_say ("%s: its writes since then, and those within its lag, are unknown here",
+                     self->silence);
     if (planned->below_r || planned->below_w)
         command_say ("`below r` means too few replicas for a read, and `below w` for a write");
     for (size_t i = 0; i < planned->warnings.count; i++) {
@@ -219,6 +231,9 @@ static char *s_danger (const safety_check_t *self, harm_t harm)
     if (harm == HARM_LOSES)
         text = print_format ("without %s the data of %s is lost: no other member has all of it",
                              self->name, partitions);
+    else if (self->silence && !self->forecast.plan.below_r)
+        text = print_format ("%s; without %s the writes that only it has are lost", self->silence,
+                             self->name);
     else if (self->region && self->staying < self->w)
         text = print_format ("without %s %sall writes are refused in region %s", self->name,
                              self->forecast.plan.below_r ? "reads and " : "", self->region);

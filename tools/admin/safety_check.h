@@ -13,8 +13,9 @@
  *  COMMAND_DONE; otherwise the reason has been printed.
  *
  *  If data would be lost, a user at a terminal must confirm, and a script must pass --lose-data. If
- *  reads or writes would be refused, a user must confirm, and a script gets a warning. `loses` says
- *  whether --lose-data was given, and receives whether data loss was accepted. */
+ *  reads or writes would be refused, a user must confirm, and a script gets a warning. The same
+ *  holds if the member's region is silent. `loses` says whether --lose-data was given, and receives
+ *  whether data loss was accepted. */
 command_exit_t safety_check_confirm (const options_t *options, cw_client_t *client,
                                      const char *name, bool *loses);
 

@@ -17,6 +17,7 @@
 #include "tools/common/progress_bar.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/print.h"
+#include "tools/status/regions.h"
 #include "core/ended_part.h"
 #include "core/key_end.h"
 #include "cluster_time.h"
@@ -312,6 +313,23 @@ static command_exit_t s_tell_missing (uint64_t missing, const char *path, bool b
 
 /*  A failed or incomplete export leaves the previous file intact: it may have keys that are
  *  unreadable today. */
+static void s_warn_of_regions (cw_client_t *client)
+{
+    answer_t answer = {0};
+    bool known = answer_ask (&answer, client, "status", NULL) == CW_OK;
+    for (size_t i = 0; known && i < answer.status.regions.count; i++) {
+        const region_status_t *region = &answer.status.regions.items[i];
+        if (region->n == 0 || !regions_is_away (region))
+            continue;
+        char *silence = regions_silence (region);
+        command_say ("warning: %s; the export may lack its writes since then, and those within "
+                     "its lag",
+                     silence);
+        free (silence);
+    }
+    answer_clear (&answer);
+}
+
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     const char *path = options->count ? options->arguments[0] : "-";
@@ -339,6 +357,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         result = COMMAND_REFUSED;
     }
     atomic_file_discard (&output);
+    if (result == COMMAND_DONE)
+        s_warn_of_regions (client);
     return result == COMMAND_DONE && missing ? s_tell_missing (missing, path, beside) : result;
 }
 

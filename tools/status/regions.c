@@ -29,6 +29,17 @@ bool regions_is_away (const region_status_t *region)
     return region->nodes > 0 && region->reachable == 0;
 }
 
+char *regions_silence (const region_status_t *region)
+{
+    char *name = print_text (region->name, false), *time = print_duration (region->silent / 1000);
+    char *text = HAS (region_status, region, silent)
+                     ? print_format ("region %s has been silent for %s", name, time)
+                     : print_format ("region %s has been silent for an unknown time", name);
+    free (name);
+    free (time);
+    return text;
+}
+
 static bool s_can_lose (const status_reply_t *status, const region_status_t *region)
 {
     for (size_t i = 0; i < status->regions.count; i++) {
@@ -116,17 +127,17 @@ static const char *s_name (const json_t *map)
     return name ? name : "";
 }
 
-/*  The lag that a reply has for the region; -1: none. */
-static json_int_t s_reported (const json_t *reply, const json_t *name)
+/*  A reply's entry for the region, or NULL. */
+static const json_t *s_reported (const json_t *reply, const json_t *name)
 {
     size_t i;
     json_t *region;
     json_array_foreach (json_object_get (reply, "regions"), i, region)
     {
         if (json_equal (json_object_get (region, "name"), name))
-            return s_number (region, "lag");
+            return region;
     }
-    return -1;
+    return NULL;
 }
 
 static void s_merge (json_t *region, const json_t *view, const json_t *replies)
@@ -139,12 +150,13 @@ static void s_merge (json_t *region, const json_t *view, const json_t *replies)
         json_object_set_new (region, "n", json_integer (0));
     json_array_foreach (json_object_get (view, "members"), i, member)
     {
-        if (json_equal (json_object_get (member, "region"), name) ||
-            json_equal (json_object_get (member, "name"), json_object_get (view, "node")))
+        if (json_equal (json_object_get (member, "name"), json_object_get (view, "node")))
             continue;
-        json_int_t lag = s_reported (json_object_get (replies, s_name (member)), name);
-        most = lag > most ? lag : most;
-        known &= lag >= 0 || s_number (region, "replicas") == 0;
+        const json_t *its = s_reported (json_object_get (replies, s_name (member)), name);
+        bool inside = json_equal (json_object_get (member, "region"), name);
+        most = s_number (its, "lag") > most ? s_number (its, "lag") : most;
+        known &= its != NULL ? s_number (its, "n") > 0 || s_number (region, "n") == 0
+                             : inside || s_number (region, "replicas") == 0;
     }
     json_object_set_new (region, "lag", known ? json_integer (most) : json_null ());
     json_object_set_new (region, "lag_least", json_integer (most));

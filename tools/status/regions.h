@@ -1,8 +1,9 @@
 /*  regions.h - what the loss of a region would cost, for `status`, `plan` and the page.
  *
- *  A node reports only how far the other regions are behind itself (coordinator/lag.h). So a
+ *  A node reports only how far the regions are behind itself (coordinator/lag.h). So a
  *  region's lag is the largest that any member reports. While a member of another region is silent,
- *  the lag is unknown: that member may hold writes for it.
+ *  the lag is unknown: that member may hold writes for it. So may one that does not know its
+ *  replicas yet.
  */
 #ifndef CARTWHEEL_REGIONS_H
 #define CARTWHEEL_REGIONS_H
@@ -21,11 +22,14 @@ bytes_t regions_own (const status_reply_t *status);
 /*  Whether the region has members, and the node reaches none of them. */
 bool regions_is_away (const region_status_t *region);
 
+/*  "region us has been silent for 12 s", of such a region. The caller frees it. */
+char *regions_silence (const region_status_t *region);
+
 /*  Like health_note_replicas, for a cluster with several regions. */
 void regions_note (FILE *out, const status_reply_t *status);
 
 /*  Adds `can_lose` to each region of `view`, which is `status` as JSON. It is true if another
- *  region has all its replicas, ready and reachable. */
+ *  region has all its replicas, ready, reachable and with room for writes. */
 void regions_mark (json_t *view, const status_reply_t *status);
 
 /*  A copy of the view's `regions`, or NULL if it has none. `replies` maps members' names to their

@@ -65,7 +65,7 @@ Test (regions, each_needs_a_majority_in_both)
     rig_close (&rig);
 }
 
-Test (regions, in_a_cut_far_slots_get_hints_here)
+Test (regions, in_a_cut_a_write_becomes_one_entry_of_the_outbox)
 {
     rig_t rig;
     s_open (&rig, FAR);
@@ -74,7 +74,36 @@ Test (regions, in_a_cut_far_slots_get_hints_here)
     s_put (&rig, "local");
     put_minted (&rig, 1, true);
     for (uint8_t slot = 3; slot < 6; slot++)
-        cr_assert_eq (rig_hinted (&rig, MESSAGE_replicate, slot), 1);
+        cr_assert_eq (rig_hinted (&rig, MESSAGE_replicate, slot), slot == 3 ? 1 : 0);
+    rig_close (&rig);
+}
+
+static void s_put_locally (rig_t *rig)
+{
+    s_put (rig, "local");
+    put_minted (rig, 1, true);
+}
+
+Test (regions, a_late_link_gets_no_copy_and_no_further_state_until_it_answers)
+{
+    rig_t rig;
+    s_open (&rig, 0);
+    s_put_locally (&rig);
+    uint64_t first = rig.request;
+    for (uint64_t node = 1; node <= 3; node++)
+        rig_stored (&rig, node, STATUS_OK);
+    for (int i = 0; i < 300; i++) {
+        drive_tick (&rig.drive, 10 * MS);
+        cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_replicate), 0);
+    }
+    s_put_locally (&rig);
+    cr_assert_eq (rig_asked (&rig, MESSAGE_replicate) & FAR, 0);
+    cr_assert_eq (rig_hinted (&rig, MESSAGE_replicate, 3), 1);
+    rig.request = first;
+    for (uint64_t node = 4; node <= 6; node++)
+        rig_stored (&rig, node, STATUS_OK);
+    s_put_locally (&rig);
+    cr_assert_eq (rig_asked (&rig, MESSAGE_replicate) & FAR, 1u << 4);
     rig_close (&rig);
 }
 

@@ -75,9 +75,15 @@ Test (transit, a_silent_far_owner_gets_a_hint_in_the_end)
     rig_t rig;
     s_open (&rig, FAR_US);
     s_put (&rig, 2, LARGE);
-    cr_assert_neq (s_pass (&rig, 1100, MESSAGE_replicate) & ~NODE (3), 0);
-    s_put (&rig, 2, LARGE);
-    cr_assert_neq (s_pass (&rig, 110, MESSAGE_replicate) & ~NODE (3), 0, "and the next one soon");
+    cr_assert_eq (s_pass (&rig, 4900, MESSAGE_replicate), 0);
+    unsigned nodes = s_pass (&rig, 400, MESSAGE_replicate);
+    cr_assert (nodes != 0 && !(nodes & NODE (3)));
+    put_ask (&rig, 2);
+    put_minted (&rig, 1, true);
+    cr_assert_eq (rig_asked (&rig, MESSAGE_replicate), NODE (2));
+    rig_stored (&rig, 1, STATUS_OK);
+    rig_stored (&rig, 2, STATUS_OK);
+    cr_assert_neq (rig_hinted (&rig, MESSAGE_replicate, 2), 0, "and the next one at once");
     rig_close (&rig);
 }
 
@@ -120,7 +126,7 @@ Test (transit, a_refused_state_is_not_on_its_way)
 {
     rig_t rig;
     s_open (&rig, FAR_US);
-    s_put (&rig, 2, LARGE);
+    s_put (&rig, 3, LARGE);
     rig_stored (&rig, 3, STATUS_UNAVAILABLE);
     cr_assert (s_pass (&rig, 100, MESSAGE_replicate) & NODE (3));
     rig_close (&rig);
@@ -131,7 +137,7 @@ Test (transit, no_time_out_is_shorter_than_the_distance)
 {
     rig_t rig;
     s_open (&rig, FAR_US);
-    s_put (&rig, 2, 1);
+    s_put (&rig, 3, 1);
     cr_assert_eq (put_until (&rig, MESSAGE_replicate), FAR_US + 20 * MS);
     rig_close (&rig);
 }

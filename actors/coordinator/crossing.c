@@ -1,0 +1,149 @@
+/*  crossing.c - see crossing.h. */
+#include "crossing.h"
+
+#include "memory_budget.h"
+
+#define QUEUED_US 1000000u       /* a link with an older unanswered state is not clear, ... */
+#define QUEUED_BYTES (16u << 20) /* ... nor one with so many bytes */
+#define LOST_US 10000000u        /* after so long without a state, a link is tried again */
+#define WAIT_US 5000000u         /* from the start; the stamp of a hint is still good then */
+#define HINT_US 1000000u         /* more, for that hint */
+#define LOOK_US 250000u          /* between two checks whether the coordinator needs the room */
+
+/* ---- a link ---- */
+
+static bool s_is_empty (const unanswered_t *link, uint64_t now_us)
+{
+    return link->crossed == link->last.end || now_us >= link->last.sent_us + LOST_US;
+}
+
+static bool s_is_clear (const coordinator_t *self, uint64_t node, uint64_t now_us)
+{
+    const peer_entry_t *peer = peer_health_find (&self->peer_health, node);
+    if (peer == NULL || s_is_empty (&peer->link, now_us))
+        return true;
+    return now_us < peer->link.watched.sent_us + QUEUED_US &&
+           peer->link.last.end - peer->link.crossed < QUEUED_BYTES;
+}
+
+void crossing_note (coordinator_t *self, uint64_t node, const replicate_t *state, uint64_t now_us)
+{
+    peer_entry_t *peer =
+        ring_is_distant (self->ring, node) ? peer_health_entry (&self->peer_health, node) : NULL;
+    if (peer == NULL)
+        return;
+    unanswered_t *link = &peer->link;
+    bool empty = s_is_empty (link, now_us);
+    if (empty)
+        link->crossed = link->last.end;
+    link->last = (link_mark_t){state->request, link->last.end + state->state.size, now_us};
+    if (empty)
+        link->watched = link->last;
+}
+
+/*  Requests rise, and a connection keeps its order. So a later answer stands for a lost one. */
+void crossing_hear (unanswered_t *link, uint64_t request)
+{
+    if ((int64_t) (request - link->watched.request) < 0)
+        return;
+    link->crossed = request == link->last.request ? link->last.end : link->watched.end;
+    link->watched = link->last;
+}
+
+/* ---- an attempt ---- */
+
+/*  Whether the attempt is open, behind a link, and no client waits for it. */
+static bool s_is_spare (const coordinator_t *self, const operation_t *operation,
+                        const attempt_state_t *attempt)
+{
+    const quorum_t *quorum = &operation->quorum;
+    return attempt->result == RESULT_PENDING && !attempt->minting &&
+           (operation->answered || !quorum_counts (quorum, attempt->slot) ||
+            (attempt->hint && quorum_is_far (quorum, attempt->slot))) &&
+           ring_is_distant (self->ring, attempt->node);
+}
+
+static bool s_was_sent (const attempt_state_t *attempt)
+{
+    return attempt->asked && attempt->carrier == MESSAGE_replicate && !attempt->behind;
+}
+
+static bool s_needs_room (const coordinator_t *self)
+{
+    return self->stopping || self->giants > 0 || memory_budget_is_half_full (self);
+}
+
+bool crossing_give_up (coordinator_t *self, operation_t *operation, uint64_t now_us)
+{
+    bool any = false;
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        attempt_state_t *attempt = &operation->quorum.items[i];
+        if (!s_is_spare (self, operation, attempt))
+            continue;
+        bool far = quorum_is_far (&operation->quorum, attempt->slot);
+        bool vain = s_was_sent (attempt)
+                        ? attempt->due_us == UINT64_MAX || attempt->status != STATUS_OK
+                        : !s_is_clear (self, attempt->node, now_us) ||
+                              (far && (ring_refuses (self->ring, attempt->node) & REFUSES_WRITES));
+        if (vain || (far && operation->answered && s_needs_room (self))) {
+            attempt->result = RESULT_DOWN;
+            any = true;
+        }
+    }
+    return any;
+}
+
+bool crossing_defers (const coordinator_t *self, const operation_t *operation,
+                      const attempt_state_t *attempt, uint64_t now_us)
+{
+    const quorum_t *quorum = &operation->quorum;
+    if (attempt->asked || operation->answered || quorum->parts_count > 0 ||
+        s_is_clear (self, attempt->node, now_us) || !ring_is_distant (self->ring, attempt->node))
+        return false;
+    size_t others = 0;
+    for (const attempt_state_t *other = quorum->items; other < quorum->items + quorum->count;
+         other++)
+        others +=
+            !other->hint && quorum_counts (quorum, other->slot) &&
+            (other->result == RESULT_STORED || (other->result == RESULT_PENDING && !other->late &&
+                                                s_is_clear (self, other->node, now_us)));
+    return others >= (size_t) operation->need + operation->extra;
+}
+
+uint64_t crossing_wait_us (const coordinator_t *self, const operation_t *operation,
+                           const attempt_state_t *attempt, uint64_t now_us)
+{
+    bool waits = s_was_sent (attempt) && s_is_spare (self, operation, attempt) &&
+                 now_us < operation->began_us + WAIT_US && !s_needs_room (self);
+    return waits ? now_us + LOOK_US : 0;
+}
+
+/* ---- an operation ---- */
+
+bool crossing_lingers (const coordinator_t *self, operation_t *operation, uint64_t now_us)
+{
+    uint64_t end_us = operation->began_us + WAIT_US + HINT_US;
+    if (!operation->answered || now_us >= end_us || s_needs_room (self))
+        return false;
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        const attempt_state_t *attempt = &operation->quorum.items[i];
+        if (s_was_sent (attempt) && ring_is_distant (self->ring, attempt->node) &&
+            !quorum_has (&operation->quorum, attempt->slot, QUORUM_STORED)) {
+            operation_wake (operation, end_us);
+            return true;
+        }
+    }
+    return false;
+}
+
+unsigned crossing_outbox (const coordinator_t *self, const operation_t *operation, unsigned results)
+{
+    unsigned slots = 0;
+    for (size_t i = 0; operation->quorum.far != 0 && i < operation->quorum.count; i++) {
+        const attempt_state_t *attempt = &operation->quorum.items[i];
+        if (attempt->hint && attempt->node == ring_self (self->ring) &&
+            (QUORUM_RESULT (attempt->result) & results))
+            slots |= ring_outbox_slots (self->ring, operation->partition, attempt->slot);
+    }
+    return slots & operation->quorum.far;
+}

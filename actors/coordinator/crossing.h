@@ -1,0 +1,36 @@
+/*  crossing.h - sends a write's state across a link (ring_is_distant) at most once, unless the
+ *  client waits for that owner.
+ *
+ *  While a link is *clear*, the state goes at once. One owner of each far region passes it on
+ *  (replica/relay.h). If an answer is a second late, or many bytes are unanswered, the link is not
+ *  clear, and nothing is added to its queue. A state that is not sent, is refused, or has no answer
+ *  in five seconds becomes a hint. For another region that is one entry in this node's outbox,
+ *  whatever its number of owners (handoff/routes.h).
+ */
+#ifndef CARTWHEEL_CROSSING_H
+#define CARTWHEEL_CROSSING_H
+
+#include "coordinator_state.h"
+
+/*  Gives up the distant owners that are to get the state from a hint. Returns whether it did. */
+bool crossing_give_up (coordinator_t *self, operation_t *operation, uint64_t now_us);
+/*  Whether the state is kept from an owner behind a full link, since the others may suffice. */
+bool crossing_defers (const coordinator_t *self, const operation_t *operation,
+                      const attempt_state_t *attempt, uint64_t now_us);
+
+/*  A state goes to a node, directly or by a relay. */
+void crossing_note (coordinator_t *self, uint64_t node, const replicate_t *state, uint64_t now_us);
+/*  A peer has answered a request. */
+void crossing_hear (unanswered_t *link, uint64_t request);
+
+/*  If the attempt's only copy may be on its way: when to look again. Else 0. */
+uint64_t crossing_wait_us (const coordinator_t *self, const operation_t *operation,
+                           const attempt_state_t *attempt, uint64_t now_us);
+/*  Whether an answered write outlasts its deadline for such a copy, or the hint in its place. */
+bool crossing_lingers (const coordinator_t *self, operation_t *operation, uint64_t now_us);
+
+/*  A bit for each far slot whose entry in the outbox has one of `results` (QUORUM_RESULT). */
+unsigned crossing_outbox (const coordinator_t *self, const operation_t *operation,
+                          unsigned results);
+
+#endif

@@ -1,0 +1,38 @@
+/*  courier.h - delivers one lane of this node's hints: those for its region, or an outbox.
+ *
+ *  A walk visits all slots of the lane that have hints here: at start, when owners or their
+ *  reachability change, and every few seconds. It skips slots without a route (routes.h), and sends
+ *  pages of the others. The receivers' stamps are taken before a page is requested, so no state is
+ *  older than its stamp. The replica deletes a hint only if each acknowledgement and the stored
+ *  hint have the sent hash. A walk sends no hint twice, and the next begins after its last answer.
+ *
+ *  States for distant nodes go under a window of unacknowledged bytes. It shrinks when answers
+ *  take longer than the distance explains. So the link's queue stays short, and new writes pass.
+ */
+#ifndef CARTWHEEL_COURIER_H
+#define CARTWHEEL_COURIER_H
+
+#include "core/role.h"
+#include "routes.h"
+
+typedef struct courier courier_t;
+
+/*  `name` is this node's, and must outlive the courier. `seed` is as in in_flight_init. */
+courier_t *courier_new (unsigned lane, const char *name, uint64_t seed);
+void courier_destroy (courier_t **self_p);
+
+/*  Takes an allowance, a hint_page_reply or a replicate_reply, and ignores replies to other lanes.
+ *  `ring` is NULL until gossip has sent one. */
+void courier_take (courier_t *self, const ring_t *ring, const event_t *event, effects_t *effects);
+/*  Starts a walk at once, or after the current one. */
+void courier_hurry (courier_t *self, uint64_t now_us);
+/*  Runs all due work, and sets the next tick. */
+void courier_advance (courier_t *self, const ring_t *ring, const event_t *event,
+                      effects_t *effects);
+/*  Has the replica delete the delivered hints. */
+void courier_flush (courier_t *self, effects_t *effects);
+
+/*  Whether a long walk makes progress, whose keys a comparison would send across a link too. */
+bool courier_has_backlog (const courier_t *self, uint64_t now_us);
+
+#endif

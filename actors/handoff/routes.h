@@ -1,0 +1,54 @@
+/*  routes.h - who gets the hints of a slot.
+ *
+ *  A hint for a slot of this region goes to the slot's owner. A leaving node waits for no owner:
+ *  its hints go to the partition's first reachable fallback.
+ *
+ *  The hints for the slots of another region are that region's *outbox*. Each entry is for all
+ *  owners there. It crosses the link to one of them, which passes it on (replica/relay.h), and
+ *  keeps a hint for each owner that is away or fails. Nodes of release 0.5.0 get a copy each.
+ */
+#ifndef CARTWHEEL_ROUTES_H
+#define CARTWHEEL_ROUTES_H
+
+#include "core/ring.h"
+
+/*  Lane 0 has the hints for this region, and each block of slots has one for its outbox. */
+#define ROUTES_LANES (1u + LIMIT_REGIONS)
+
+typedef struct {
+    uint64_t node;
+    uint8_t slot; /* to write to */
+    bool hint;    /* the node keeps a hint for that slot */
+} route_stop_t;
+
+typedef struct {
+    route_stop_t stops[LIMIT_REGION_REPLICAS]; /* of distinct slots */
+    size_t count;                              /* 0: the hints have to wait */
+    bool relayed;                              /* the first node passes the state on */
+} hint_route_t;
+
+/*  A node's results in one walk. */
+typedef struct {
+    uint64_t node;
+    uint64_t delivered;
+    uint64_t left;
+    unsigned failures; /* each success subtracts one */
+    bool failed;       /* it had failures at the end of the walk before */
+} receiver_t;
+
+/*  Zeroed: none. */
+typedef struct {
+    receiver_t *items; /* owned */
+    size_t count;
+    uint64_t walks;
+} receivers_t;
+
+/*  The node's entry, valid until the next call. It is made if there is none. */
+receiver_t *routes_receiver (receivers_t *receivers, uint64_t node);
+void routes_begin_walk (receivers_t *receivers);
+
+unsigned routes_lane (const ring_t *ring, slot_id_t id);
+hint_route_t routes_find (const ring_t *ring, receivers_t *receivers, slot_id_t id);
+bool routes_equal (const hint_route_t *one, const hint_route_t *other);
+
+#endif

@@ -1,0 +1,19 @@
+/*  backlogs.h - steady puts in the first region use a part of a narrow link. Early in the run the
+ *  link is cut, or a far node is away, for BACKLOGS_AWAY_US. Checkers, when the puts end:
+ *
+ *  - `catches-up`: no node has hints of more than the last few seconds.
+ *  - `crosses-once`: the missed writes have crossed at most 1.5 times, and the others once.
+ */
+#ifndef CARTWHEEL_SIM_BACKLOGS_H
+#define CARTWHEEL_SIM_BACKLOGS_H
+
+#include "simulator/sim_state.h"
+
+#define BACKLOGS_LOAD_US 75000000u
+#define BACKLOGS_AWAY_US 12000000u
+
+/*  Call for each message between two regions. */
+void backlogs_sent (sim_t *sim, const message_t *message);
+void backlogs_check (sim_t *sim);
+
+#endif
