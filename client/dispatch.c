@@ -169,7 +169,7 @@ static dispatch_step_t s_plan (dispatch_t *job, cw_client_t *client, bool in_dou
 dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
 {
     /* A node that took most of the try is slow or starting, and is asked again. So is one that has
- * timed out with less than its share. */
+     * timed out with less than its share. */
     bool late = job->status == CW_TIMEOUT || job->status == CW_UNKNOWN;
     bool slow = 2 * now_ms > job->began_ms + job->until_ms || (late && job->try_ms < job->share_ms);
     bool in_doubt = job->write && job->status == CW_UNKNOWN;
