@@ -107,6 +107,17 @@ static void s_cover (coordinator_t *self, operation_t *operation, uint8_t slot, 
     }
 }
 
+/*  Whether the attempt's slot lacks a copy. A hint at this node may add no node to the quorum, so
+ *  it does not replace an owner while the client waits. */
+static bool s_is_needed (const coordinator_t *self, operation_t *operation,
+                         const attempt_state_t *attempt)
+{
+    quorum_t *quorum = &operation->quorum;
+    return !quorum_has (quorum, attempt->slot, QUORUM_STORED) ||
+           (!operation->answered && !attempt->hint && !quorum_is_far (quorum, attempt->slot) &&
+            quorum_find (quorum, attempt->slot, ring_self (self->ring)) != NULL);
+}
+
 void fanout_state (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
     quorum_t *quorum = &operation->quorum;
@@ -118,7 +129,7 @@ void fanout_state (coordinator_t *self, operation_t *operation, uint64_t now_us,
     for (size_t i = 0; i < quorum->count; i++) {
         attempt_state_t *attempt = &quorum->items[i];
         if (attempt->result == RESULT_PENDING && attempt->due_us == UINT64_MAX &&
-            !quorum_has (quorum, attempt->slot, QUORUM_STORED) &&
+            s_is_needed (self, operation, attempt) &&
             !crossing_defers (self, operation, attempt, now_us))
             s_send (self, operation, attempt, now_us, effects);
         if (attempt->result != RESULT_STORED &&

@@ -10,6 +10,9 @@
 #define DISSENT_TICKS 6u /* this node finds a dead member sooner by itself */
 #define AGREED_TICKS 3u  /* a peer's report may be older than this process for so long */
 #define BACKLOG_TICKS 3u
+#define SLOW_US 1500000u   /* a peer that answers a ping later is no spare, ... */
+#define RECENT_US 3000000u /* ... for so long; a time-out causes such pings for as long */
+#define STALE_MS 4000u     /* nor is a peer of a small cluster whose last frame is older */
 #define SUCCESSORS_COUNT 3u
 
 static path_t s_path (const coordinator_t *self, uint64_t node)
@@ -52,9 +55,10 @@ static bool s_all_report (const coordinator_t *self)
 
 /* ---- this node's checks ---- */
 
-static void s_ping (uint64_t node, effects_t *effects)
+static void s_ping (const coordinator_t *self, uint64_t node, effects_t *effects)
 {
     message_t *ping = message_new (MESSAGE_roots);
+    ping->roots.request = self->stepped_us;
     effects_send (effects, (address_t){.node = node, .role = ROLE_REPLICA}, &ping);
 }
 
@@ -63,9 +67,15 @@ static void s_count_silence (const coordinator_t *self, const member_t *member, 
 {
     uint8_t refuses = s_refuses (self, member->node);
     path->silent_ticks = refuses & REFUSES_STALLED ? 0 : path->silent_ticks + 1;
-    if (path->silent_ticks >= PING_TICKS || path->awaited || !self->paths.checked ||
-        (refuses & REFUSES_UNCHECKED))
-        s_ping (member->node, effects);
+    /* A congested peer is never silent, so only the delay of a ping shows it. */
+    uint64_t missed_us = peer_health_find (&self->peer_health, member->node)->missed_us;
+    if (path->pinged_us > 0 && self->stepped_us - path->pinged_us > SLOW_US)
+        path->slow_us = self->stepped_us;
+    else if (path->pinged_us == 0 && missed_us > 0 && self->stepped_us - missed_us < RECENT_US)
+        path->pinged_us = self->stepped_us;
+    if (path->silent_ticks >= PING_TICKS || path->pinged_us > 0 || path->awaited ||
+        !self->paths.checked || (refuses & REFUSES_UNCHECKED))
+        s_ping (self, member->node, effects);
     if (path->silent_ticks == CLOSED_TICKS)
         effects_log (effects, LEVEL_WARNING,
                      "%.*s answers gossip, but not at its peer port %.*s; open that port, or "
@@ -90,9 +100,9 @@ static void s_check_peers (coordinator_t *self, bool tick, effects_t *effects)
         if (nonce != path->nonce) {
             *path = (path_t){.nonce = nonce, .awaited = watched, .lost_ticks = path->lost_ticks};
             if (watched)
-                s_ping (member->node, effects);
+                s_ping (self, member->node, effects);
         } else if (tick && nonce != 0 &&
-                   (watched || path->awaited || path->silent_ticks > 0 ||
+                   (watched || path->awaited || path->silent_ticks > 0 || path->pinged_us > 0 ||
                     peer_health_suspects (&self->peer_health, member->node)))
             s_count_silence (self, member, path, effects);
     }
@@ -241,7 +251,9 @@ void paths_take (coordinator_t *self, const message_t *message, effects_t *effec
         paths->pinged = true;
     else if (message->type == MESSAGE_roots_reply) {
         paths->answered = true;
-        peer_health_reached (&self->peer_health, message->from.node);
+        peer_entry_t *peer = peer_health_reached (&self->peer_health, message->from.node);
+        if (peer != NULL && self->stepped_us - message->roots_reply.request <= SLOW_US)
+            peer->path.pinged_us = 0;
     } else
         s_check_peers (self, false, effects);
     s_check_join (self, effects);
@@ -280,11 +292,23 @@ static bool s_serves (const void *self, uint64_t node)
     return paths_serves (self, node);
 }
 
+/*  After a pause of this process, a dead peer counts as reachable for some more seconds. */
+static bool s_is_slow (const coordinator_t *self, uint64_t node)
+{
+    path_t path = s_path (self, node);
+    size_t count;
+    uint32_t age_ms = 0;
+    ring_members (self->ring, &count);
+    if (path.nonce != 0 && count <= LIMIT_MESH_COUNT)
+        ring_stamp (self->ring, node, self->stepped_us, &age_ms);
+    return age_ms > STALE_MS || (path.slow_us > 0 && self->stepped_us - path.slow_us < RECENT_US);
+}
+
 static bool s_is_spare (const void *argument, uint64_t node)
 {
     const coordinator_t *self = argument;
     if (!s_dissents (self, node))
-        return paths_serves (self, node);
+        return paths_serves (self, node) && !s_is_slow (self, node);
     const member_t *missed = s_disputed (self, node);
     return missed != NULL && !bytes_equal (missed->region, ring_member (self->ring, node)->region);
 }
@@ -296,9 +320,10 @@ availability_t paths_availability (const coordinator_t *self)
         availability_compute (self->ring, &self->settings, refuses, s_serves, self);
     size_t count = 0;
     const member_t *members = self->ring ? ring_members (self->ring, &count) : NULL;
-    while (count > 0 && !s_dissents (self, members[count - 1].node))
+    while (count > 0 && !s_dissents (self, members[count - 1].node) &&
+           !s_is_slow (self, members[count - 1].node))
         count--;
-    if (count == 0) /* Only a member that misses another one can lower the spares. */
+    if (count == 0) /* Only a member that is slow or misses another one can lower the spares. */
         return now;
     availability_t sure =
         availability_compute (self->ring, &self->settings, refuses, s_is_spare, self);

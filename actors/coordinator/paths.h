@@ -8,7 +8,8 @@
  *  Gossip's probes spread each node's findings. So a node also learns of a cut between two others,
  *  and whether they reach it. A joining node takes no slots until a ping has passed each way.
  *
- *  Times are counted in ticks of a second, so a pause of this process accuses no member.
+ *  Times are counted in ticks of a second, so a pause of this process accuses no member. A member
+ *  without a recent and timely answer still serves, but is no spare.
  */
 #ifndef CARTWHEEL_PATHS_H
 #define CARTWHEEL_PATHS_H

@@ -27,6 +27,8 @@ typedef struct {
     unsigned silent_ticks;  /* since its last answer, while it is checked */
     unsigned lost_ticks;    /* for so long this node has reported it as missed */
     unsigned dissent_ticks; /* for so long it has missed a member that serves this node */
+    uint64_t pinged_us;     /* since then no ping was answered in time; 0: the last one was */
+    uint64_t slow_us;       /* when such a ping was last overdue; 0: never */
 } path_t;
 
 typedef struct {

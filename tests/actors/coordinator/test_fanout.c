@@ -56,6 +56,33 @@ Test (fanout, strict_writes_count_owners_alone)
     rig_close (&rig);
 }
 
+Test (fanout, a_hint_here_does_not_replace_an_owner_that_the_client_needs)
+{
+    rig_t rig;
+    uint64_t fallbacks[2];
+    rig_open_five (&rig, 0, fallbacks);
+    rig_ring (&rig, 5, 1u << fallbacks[0] | 1u << fallbacks[1]);
+    request_t request = rig_put ("milk");
+    GIVE (request, &request, w, 3);
+    GIVE (request, &request, timeout, 20000);
+    rig_ask (&rig, &request);
+    put_minted (&rig, 1, true);
+    rig_stored (&rig, 1, STATUS_OK);
+    rig_stored (&rig, 2, STATUS_OK);
+    while (rig_hinted (&rig, STATES, 2) != 1) {
+        cr_assert_not (rig_answered (&rig));
+        rig_tick (&rig);
+    }
+    rig_stored_for (&rig, 1, 2, STATUS_OK);
+    while (put_spread (&rig) != NODE (3)) {
+        cr_assert_not (rig_answered (&rig));
+        rig_tick (&rig);
+    }
+    rig_stored (&rig, 3, STATUS_OK);
+    put_written (&rig, 3);
+    rig_close (&rig);
+}
+
 Test (fanout, unavailable_at_once_counts_who_could_stand_in)
 {
     rig_t rig;

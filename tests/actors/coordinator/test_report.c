@@ -498,3 +498,23 @@ Test (report, counters_count_and_latencies_are_the_last_intervals)
     cr_assert_eq (stats.bytes_in, bytes_in);
     rig_close (&rig);
 }
+
+Test (report, a_node_that_was_paused_counts_no_spares_until_it_hears_them)
+{
+    rig_t rig;
+    rig_open (&rig, 3, 2, 2);
+    for (unsigned turn = 0; turn < 3; turn++) {
+        if (turn == 1)
+            drive_tick (&rig.drive, 4500 * MS);
+        else
+            rig_peers (&rig, 3, 0, 10000 * (turn + 1));
+        request_t request = rig_request ("status");
+        rig_ask (&rig, &request);
+        rig_store_stats (&rig, 0);
+        status_reply_t reply;
+        rig_reply (&rig, &status_reply_schema, &reply, "ok");
+        cr_assert_eq (reply.spare_reads, turn != 1, "turn %u", turn);
+        codec_clear (&status_reply_schema, &reply);
+    }
+    rig_close (&rig);
+}
