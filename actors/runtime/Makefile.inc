@@ -19,7 +19,7 @@ libactors_a_SOURCES = \
 	%D%/fragments.c %D%/fragments.h \
 	%D%/helpers.h \
 	%D%/host.c %D%/host.h \
-	%D%/input_budget.c %D%/input_budget.h \
+	%D%/input_hooks.h \
 	%D%/log.c %D%/log.h \
 	%D%/mailbox.c %D%/mailbox.h \
 	%D%/monitor.c \

@@ -6,7 +6,6 @@
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "clients.h"
-#include "input_budget.h"
 
 /*  The time that closing waits for queued replies, so that clients get their acknowledgements. */
 #define LINGER_MS 1000
@@ -20,6 +19,7 @@ struct client_socket {
     drop_counters_t *drops;
     clients_t *clients;
     connection_limit_t *limit;
+    input_hooks_t input;
     bool guarded;                                       /* with CURVE */
     zmq_msg_t identity;                                 /* of the current message */
     uint8_t address[1 + NUMBER_BYTES + IDENTITY_BYTES]; /* likewise: where its reply goes */
@@ -33,6 +33,7 @@ client_socket_t *client_socket_new (listen_t listen, uint64_t value_bytes, drop_
     self->socket = socket_open (listen.curve, ZMQ_ROUTER);
     self->handle = zsock_resolve (self->socket);
     self->drops = drops;
+    self->input = listen.limits ? listen.limits->input : (input_hooks_t){0};
     self->guarded = listen.curve != NULL;
     self->clients = clients_new (socket_share (listen, LIMIT_REPLIES_BYTES));
     uint64_t least = value_bytes + 1024 * 1024;
@@ -126,7 +127,8 @@ static bool s_is_backed_up (client_socket_t *self, event_t *event)
 client_socket_outcome_t client_socket_next (client_socket_t *self, event_t *event)
 {
     if (socket_receive (self->handle, &self->identity) < 0) {
-        input_budget_taken (SIZE_MAX);
+        if (self->input.taken)
+            self->input.taken (SIZE_MAX);
         return CLIENT_SOCKET_EMPTY;
     }
     /* The parts of one message arrive together, so the rest can be read at once. */
@@ -153,7 +155,8 @@ client_socket_outcome_t client_socket_next (client_socket_t *self, event_t *even
             "a request must be one frame after the empty delimiter; this message has more";
         return CLIENT_SOCKET_EVENT;
     }
-    input_budget_taken (zmq_msg_size (&self->body));
+    if (self->input.taken)
+        self->input.taken (zmq_msg_size (&self->body));
     event->kind = EVENT_REQUEST;
     event->key = s_key (self, &self->body); /* goes with the frame */
     event->frame = socket_bytes (&self->body);

@@ -10,6 +10,7 @@
 #ifndef CARTWHEEL_CONFIG_H
 #define CARTWHEEL_CONFIG_H
 
+#include "input_hooks.h"
 #include "core/effects.h"
 #include "core/settings.h"
 #include "scheduling.h"
@@ -44,6 +45,7 @@ typedef struct {
     char nodes[LIMIT_PATH_BYTES + 1];
     char clients[LIMIT_PATH_BYTES + 1];
     char operators[LIMIT_PATH_BYTES + 1];
+    input_hooks_t input; /* set by the program, not by a file */
 } config_t;
 
 /*  Reads `file`, applies the `count` `overrides` ("section/name=value"), and checks the result. The

@@ -11,7 +11,6 @@
 #include "messages/memory.h"
 #include "store/file_limit.h"
 #include "failed_handshakes.h"
-#include "input_budget.h"
 
 #define RESERVE 24u        /* for the store's files, and sockets within the node */
 #define RESERVE_SHARE 8u   /* plus an eighth of all, for connections to peers */
@@ -33,7 +32,7 @@ struct connection_limit {
     rlim_t reserve;                  /* of those, the number that must stay free */
     int held[QUEUE_MOST + HELD_MORE];
     size_t held_count;
-    uint64_t input_bytes; /* the budget of input_budget.h; 0: the socket is for peers */
+    connection_limit_kind_t kind;
     bool shut;
     connection_limits_t *all;  /* of the node */
     connection_limits_t alone; /* replaces them if `listen` has none */
@@ -101,8 +100,9 @@ static void s_release (connection_limit_t *self)
 
 static void s_notice (connection_limit_t *self, int event, uint32_t value)
 {
-    if (event == ZMQ_EVENT_LISTENING && self->input_bytes > 0)
-        input_budget_listen ((int) value, self->input_bytes);
+    if (event == ZMQ_EVENT_LISTENING && self->kind == CONNECTION_LIMIT_CLIENTS &&
+        self->all->input.listen)
+        self->all->input.listen ((int) value, self->all->memory_bytes);
     if (event == ZMQ_EVENT_LISTENING && self->listener < 0)
         self->listener = (int) value;
     else if (event == ZMQ_EVENT_LISTENING)
@@ -206,8 +206,7 @@ connection_limit_t *connection_limit_new (void *socket, connection_limit_kind_t 
     self->reserve = (RESERVE + (share < RESERVE_MOST ? share : RESERVE_MOST)) /
                     (kind == CONNECTION_LIMIT_PEERS ? 2 : 1);
     s_hold (self);
-    self->input_bytes =
-        kind == CONNECTION_LIMIT_CLIENTS ? socket_share (listen, INPUT_BUDGET_BYTES) : 0;
+    self->kind = kind;
     self->alone = CONNECTION_LIMITS_NONE;
     self->all = listen.limits ? listen.limits : &self->alone;
     pthread_mutex_lock (&self->all->mutex);

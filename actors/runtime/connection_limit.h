@@ -18,6 +18,7 @@
 
 #include <pthread.h>
 
+#include "input_hooks.h"
 #include "socket.h"
 
 typedef struct connection_limit connection_limit_t;
@@ -27,6 +28,7 @@ typedef struct connection_limits {
     pthread_mutex_t mutex; /* for the list, and for what each limit has shut and holds */
     connection_limit_t *first;
     uint64_t memory_bytes; /* as in setup_t; constant */
+    input_hooks_t input;   /* constant */
 } connection_limits_t;
 
 #define CONNECTION_LIMITS_NONE ((connection_limits_t){.mutex = PTHREAD_MUTEX_INITIALIZER})

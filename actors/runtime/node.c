@@ -233,6 +233,7 @@ node_t *node_new (const config_t *config, const char *version, char *why)
     self->lock = -1;
     self->limits = CONNECTION_LIMITS_NONE;
     self->limits.memory_bytes = machine_memory (NULL).limit_bytes;
+    self->limits.input = config->input;
     self->resolver = resolver_new ();
     log_init (&self->log, config->settings.name, config->level);
     bool good = s_take_folder (self, why) == 0;

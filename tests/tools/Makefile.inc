@@ -5,6 +5,7 @@ unit_tests += %D%/unit
 endif
 %C%_unit_SOURCES = \
 	%D%/test_syscall_shim.c \
+	tools/daemon/input_budget.c \
 	tools/daemon/syscall_shim.c
 EXTRA_DIST += %D%/broken \
 	%D%/broken.sh

@@ -5,6 +5,7 @@ cartwheeld_SOURCES = \
 	%D%/config_draft.c %D%/config_draft.h \
 	%D%/default_config.c %D%/default_config.h \
 	%D%/folder_export.c %D%/folder_export.h \
+	%D%/input_budget.c %D%/input_budget.h \
 	%D%/join_option.c %D%/join_option.h \
 	%D%/listen_option.c %D%/listen_option.h \
 	%D%/member_query.c %D%/member_query.h \

@@ -18,6 +18,7 @@
 #include "tools/common/descriptors.h"
 #include "folder_export.h"
 #include "default_config.h"
+#include "input_budget.h"
 #include "join_option.h"
 #include "listen_option.h"
 #include "store/verify.h"
@@ -329,9 +330,10 @@ static uint32_t s_heed (node_t *node, int signals)
 }
 
 /*  Runs the node to its end; the exit status. */
-static int s_run (const arguments_t *arguments, const config_t *config, int signals)
+static int s_run (const arguments_t *arguments, config_t *config, int signals)
 {
     char why[LIMIT_SENTENCE_BYTES] = "";
+    config->input = (input_hooks_t){input_budget_listen, input_budget_taken};
     node_t *node =
         preflight_descriptors (config, why) == 0 ? node_new (config, PACKAGE_VERSION, why) : NULL;
     if (!node) {

@@ -8,7 +8,7 @@
  *  - epoll: libzmq asks for EPOLLOUT before each send, and takes that back after it. A connection
  *    nearly always has room, so EPOLLOUT is reported at once. If the connection still has data
  *    after ROOM_GUESSES such reports, the kernel watches it.
- *  - recv: a client's large message may have to wait for memory (actors/runtime/input_budget.h).
+ *  - recv: a client's large message may have to wait for memory (input_budget.h).
  *
  *  CARTWHEEL_SHIM=off spares no call: the node behaves the same, and takes more CPU time.
  *  Sanitizers replace the same functions, so their builds lack this file.
@@ -33,7 +33,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "actors/runtime/input_budget.h"
+#include "input_budget.h"
 
 #define RESUME_MS 2 /* between two checks of paused connections */
 #define DESCRIPTORS_COUNT INPUT_BUDGET_DESCRIPTORS_COUNT /* higher ones go to the kernel */

@@ -7,7 +7,8 @@
 #include <sys/queue.h>
 #include <sys/socket.h>
 
-#include "host.h"
+#include "actors/runtime/host.h"
+#include "core/memory_share.h"
 
 #define BATCH_BYTES 8192u    /* libzmq reads all but large messages into a buffer of this size */
 #define STALL_US 2000000u    /* a connection has stalled if it needs longer ... */
@@ -76,10 +77,10 @@ static void s_end_message (connection_t *self)
     *self = (connection_t){.missing = 0};
 }
 
-void input_budget_listen (int listener, uint64_t budget_bytes)
+void input_budget_listen (int listener, uint64_t memory_bytes)
 {
     pthread_mutex_lock (&s_all.mutex);
-    s_all.budget = budget_bytes;
+    s_all.budget = memory_share (memory_bytes, INPUT_BUDGET_BYTES);
     pthread_mutex_unlock (&s_all.mutex);
     s_add (listener);
 }

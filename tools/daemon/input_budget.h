@@ -23,7 +23,7 @@
 #define INPUT_BUDGET_DESCRIPTORS_COUNT 65536u /* higher descriptors are not counted */
 
 /*  The connections that this listening socket accepts count against the budget. */
-void input_budget_listen (int listener, uint64_t budget_bytes);
+void input_budget_listen (int listener, uint64_t memory_bytes);
 void input_budget_accept (int listener, int file);
 /*  To be called before any descriptor is closed. */
 void input_budget_close (int file);
