@@ -10,7 +10,7 @@
 #include "hot_key.h"
 #include "prior_read.h"
 
-/*  What the read must find. With REPLACE_SAME, its context must have a certain hash. */
+/*  The read must meet this condition. With REPLACE_SAME, its context must have a certain hash. */
 typedef enum { REPLACE_ANY, REPLACE_ABSENT, REPLACE_PRESENT, REPLACE_SAME } replace_condition_t;
 
 typedef enum {

@@ -37,7 +37,7 @@ typedef struct {
     bool added;        /* the state has witnesses that its home has not minted */
 } repeats_t;
 
-/*  What an operation waits for. put.h shows how a write moves through its phases. */
+/*  An operation waits in one of these phases. put.h shows their order for a write. */
 typedef enum {
     PHASE_RUNNING,   /* It was just admitted, or it is no write and has no finer phases. */
     PHASE_WAITING,   /* It cannot begin until the node is ready for it (waiting.h). */

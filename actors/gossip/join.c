@@ -226,8 +226,8 @@ void join_ask (gossip_t *self, const message_t *message, effects_t *effects)
     if (gossip_cluster (self) == 0 || self->phase != GOSSIP_SERVING || !hello_valid (&ask->hello) ||
         self->join.awaiting_stats_count == JOIN_REQUESTS)
         return;
-    if (self->incarnation
-            .unconfirmed) { /* a welcome shows this node's row; the sender asks again */
+    /* A welcome shows this node's row, so the confirmation comes first. The sender asks again. */
+    if (self->incarnation.unconfirmed) {
         cluster_state_set_unconfirmed (&self->table, 0);
         return;
     }
