@@ -47,6 +47,16 @@ static const member_t *s_next (const ring_t *ring, const member_t *member)
     return &all[at] != own ? &all[at] : NULL;
 }
 
+/*  Returns true if the cluster is so small that each member probes all others. */
+static bool s_is_mesh (const ring_t *ring)
+{
+    size_t peers = 0;
+    for (const member_t *member = NULL; (member = s_next (ring, member)) != NULL;)
+        if (++peers == LIMIT_MESH_COUNT)
+            return false;
+    return true;
+}
+
 /*  Whether all members send pings and reports. Release 0.5.0 does not. */
 static bool s_all_report (const coordinator_t *self)
 {
@@ -87,16 +97,15 @@ static void s_count_silence (const coordinator_t *self, const member_t *member, 
 /*  Pings each process that gossip has newly reached, and at a `tick` the silent ones. */
 static void s_check_peers (coordinator_t *self, bool tick, effects_t *effects)
 {
-    size_t peers = 0, reached = 0;
-    for (const member_t *member = NULL; (member = s_next (self->ring, member)) != NULL;)
-        peers++;
+    bool mesh = s_is_mesh (self->ring);
+    size_t reached = 0;
     for (const member_t *member = NULL; (member = s_next (self->ring, member)) != NULL;) {
         peer_entry_t *peer = peer_health_entry (&self->peer_health, member->node);
         if (peer == NULL)
             continue;
         path_t *path = &peer->path;
         uint64_t nonce = member->reachable ? ring_peer (self->ring, member->node)->stamp.nonce : 0;
-        bool watched = nonce != 0 && (peers < LIMIT_MESH_COUNT || reached++ < SUCCESSORS_COUNT);
+        bool watched = nonce != 0 && (mesh || reached++ < SUCCESSORS_COUNT);
         if (nonce != path->nonce) {
             *path = (path_t){.nonce = nonce, .awaited = watched, .lost_ticks = path->lost_ticks};
             if (watched)
@@ -296,10 +305,8 @@ static bool s_serves (const void *self, uint64_t node)
 static bool s_is_slow (const coordinator_t *self, uint64_t node)
 {
     path_t path = s_path (self, node);
-    size_t count;
     uint32_t age_ms = 0;
-    ring_members (self->ring, &count);
-    if (path.nonce != 0 && count <= LIMIT_MESH_COUNT)
+    if (path.nonce != 0 && s_is_mesh (self->ring))
         ring_stamp (self->ring, node, self->stepped_us, &age_ms);
     return age_ms > STALE_MS || (path.slow_us > 0 && self->stepped_us - path.slow_us < RECENT_US);
 }
@@ -307,8 +314,10 @@ static bool s_is_slow (const coordinator_t *self, uint64_t node)
 static bool s_is_spare (const void *argument, uint64_t node)
 {
     const coordinator_t *self = argument;
+    if (!paths_serves (self, node) || s_is_slow (self, node))
+        return false;
     if (!s_dissents (self, node))
-        return paths_serves (self, node) && !s_is_slow (self, node);
+        return true;
     const member_t *missed = s_disputed (self, node);
     return missed != NULL && !bytes_equal (missed->region, ring_member (self->ring, node)->region);
 }
