@@ -124,6 +124,7 @@ bool call_settles (cw_status_t status, bool write)
     case CW_BAD_CONTEXT:
     case CW_TOO_LARGE:
     case CW_TOO_MANY_SIBLINGS:
+    case CW_CHANGED:
     case CW_FORBIDDEN: return true;
     case CW_INTERNAL: return write;
     case CW_UNAVAILABLE:
@@ -144,6 +145,7 @@ bool call_leaves_doubt (cw_status_t status)
     case CW_BAD_REQUEST: /* an earlier try was refused for the same reason */
     case CW_BAD_CONTEXT:
     case CW_TOO_LARGE:
+    case CW_CHANGED:
     case CW_INTERNAL: return false;
     case CW_TOO_MANY_SIBLINGS:
     case CW_UNAVAILABLE:

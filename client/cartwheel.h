@@ -24,8 +24,8 @@
 extern "C" {
 #endif
 
-/*  The outcome of a request. The first thirteen are statuses of the protocol (docs/protocol.md,
- *  Replies). CW_NO_NODE comes from the library. */
+/*  The outcome of a request. CW_NO_NODE comes from the library. The others are statuses of the
+ *  protocol (docs/protocol.md, Replies). */
 typedef enum {
     CW_OK,                /* done */
     CW_NOT_FOUND,         /* a get of a key that has no live value */
@@ -40,7 +40,8 @@ typedef enum {
     CW_READ_ONLY,         /* the disk is full or failing; nothing was stored */
     CW_FORBIDDEN,         /* the client's certificate does not allow this */
     CW_INTERNAL,          /* a fault of the node, which it logs */
-    CW_NO_NODE            /* no node could be reached in time; nothing was sent */
+    CW_NO_NODE,           /* no node could be reached in time; nothing was sent */
+    CW_CHANGED            /* the key has changed since its tag was read; nothing was stored */
 } cw_status_t;
 
 /*  "ok", "not_found", ..., "no_node". */

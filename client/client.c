@@ -24,11 +24,10 @@
 #define STATUS(upper, lower) _Static_assert((int) CW_##upper == (int) STATUS_##upper, #lower);
 STATUSES (STATUS)
 #undef STATUS
-_Static_assert((int) CW_NO_NODE == (int) STATUS_COUNT, "no_node follows the node's own");
 
 const char *cw_status_name (cw_status_t status)
 {
-    return status == CW_NO_NODE ? "no_node" : status_name ((status_t) status);
+    return status_name ((status_t) status);
 }
 
 /*  For so few bytes, getrandom does not fail once the machine has booted. */

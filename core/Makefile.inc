@@ -4,6 +4,7 @@ libcore_a_SOURCES += \
 	%D%/apportion.c %D%/apportion.h \
 	%D%/assignment.c %D%/assignment.h \
 	%D%/availability.c %D%/availability.h \
+	%D%/ballot.c %D%/ballot.h \
 	%D%/bootstrap_guard.c %D%/bootstrap_guard.h \
 	%D%/bytes_map.c %D%/bytes_map.h \
 	%D%/capabilities.h \
@@ -26,11 +27,13 @@ libcore_a_SOURCES += \
 	%D%/object.c %D%/object.h \
 	%D%/object_codec.c %D%/object_codec.h \
 	%D%/object_idle.c \
+	%D%/paxos.c %D%/paxos.h \
 	%D%/quorum_rule.c %D%/quorum_rule.h \
 	%D%/rate_limit.c %D%/rate_limit.h \
 	%D%/region.c %D%/region.h \
 	%D%/release.c %D%/release.h \
 	%D%/replication.c %D%/replication.h \
+	%D%/revisions.c %D%/revisions.h \
 	%D%/ring.c %D%/ring.h %D%/ring_links.c %D%/ring_owners.c \
 	%D%/rng.c %D%/rng.h \
 	%D%/role.h \

@@ -19,6 +19,7 @@
 #define CAPABILITY_REGIONS 32u   /* a member has named a region */
 #define CAPABILITY_LIFETIMES 64u /* an end for each version; witnesses, which need it only known */
 #define CAPABILITY_OUTBOX 128u   /* a relay serves outboxes, and keeps hints; never `used` */
+#define CAPABILITY_PAXOS 256u    /* conditional writes: the tail of object */
 
 /*  The capabilities of this program. */
 #define CAPABILITIES_KNOWN                                                                \

@@ -285,7 +285,7 @@ bool changes_apply (const changes_t *changes, const changer_t *changer, const ob
     self.whole = changes_delete_key (changes);
     if (changes->keep_ttl)
         s_keep_ends (&self, local);
-    *result = (object_t){0};
+    *result = ballot_keep (local);
     bool fits = s_remember (&self, &local->context, &result->context);
     object_keep (local, s_goes, &self, siblings);
     if (changes->ends > 0)

@@ -147,7 +147,7 @@ void key_end_empty (sibling_t *version)
 void key_end_drop (const object_t *object, object_goes_fn *goes, const void *argument,
                    object_t *result)
 {
-    *result = (object_t){0};
+    *result = ballot_keep (object);
     codec_copy (&context_schema, &object->context, &result->context);
     result->siblings.items = memory_new (object->siblings.count, sizeof (sibling_t));
     for (size_t i = 0; i < object->siblings.count; i++) {

@@ -95,6 +95,8 @@ bool object_fits (const object_t *object)
     uint64_t bytes = object_value_bytes (object) + siblings * SIBLING_BYTES + context_bytes;
     for (size_t i = 0; i < siblings; i++)
         bytes += object->siblings.items[i].field.size;
+    if (ballot_any (object))
+        bytes += object->proposal.size + object->revisions.size + SIBLING_BYTES;
     return bytes <= LIMIT_STATE_BYTES && context_bytes <= LIMIT_CONTEXT_BYTES;
 }
 
@@ -150,7 +152,7 @@ static bool s_is_later (const sibling_t *one, const sibling_t *other)
 void object_merge (const object_t *a, const object_t *b, object_t *result)
 {
     uint8_t flags = 0;
-    memset (result, 0, sizeof *result);
+    *result = ballot_merge (a, b);
     context_join (&a->context, &b->context, &result->context);
     size_t most = a->siblings.count + b->siblings.count;
     result->siblings.items = memory_new (most, sizeof (sibling_t));
@@ -246,7 +248,7 @@ uint64_t object_hlc (const object_t *object)
 
 bool object_typed (const object_t *object)
 {
-    if (object->context.scopes.count > 0)
+    if (object->context.scopes.count > 0 || ballot_any (object))
         return true;
     for (size_t i = 0; i < object->siblings.count; i++)
         if (object->siblings.items[i].field.size > 0 || object->siblings.items[i].note > 0)
@@ -406,7 +408,7 @@ static bool s_has_ended (const sibling_t *sibling, const void *argument)
 
 void object_expire (const object_t *object, uint64_t wall_ms, object_t *result)
 {
-    memset (result, 0, sizeof *result);
+    *result = ballot_keep (object);
     codec_copy (&context_schema, &object->context, &result->context);
     sibling_list_t live = {0};
     object_keep (object, s_has_ended, &wall_ms, &live);
@@ -524,7 +526,7 @@ bool object_mint (const object_t *local, const write_t *write, object_t *result,
         s_reply_put (result, write, &made->dot, reply);
         return false;
     }
-    memset (result, 0, sizeof *result);
+    *result = ballot_keep (local);
     object_keep (local, object_is_replaced, write, &result->siblings);
     object_insert (&result->siblings, (sibling_t){
                                           .dot = write->dot,
@@ -546,7 +548,7 @@ bool object_delete (const object_t *local, const context_t *context, object_t *r
                     context_t *reply)
 {
     write_t write = {.context = context};
-    memset (result, 0, sizeof *result);
+    *result = ballot_keep (local);
     object_keep (local, object_is_replaced, &write, &result->siblings);
     context_join (&local->context, context, &result->context);
     if (object_has_fields (local)) /* the client has seen no more than it had */
@@ -561,7 +563,7 @@ bool object_delete_field (const object_t *local, const context_t *context, bytes
                           object_t *result, context_t *reply)
 {
     write_t write = {.context = context, .field = field};
-    memset (result, 0, sizeof *result);
+    *result = ballot_keep (local);
     object_keep (local, object_is_replaced, &write, &result->siblings);
     s_remember (&local->context, &write, &result->context);
     codec_copy (&context_schema, context, reply);

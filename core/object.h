@@ -16,6 +16,7 @@
 #ifndef CARTWHEEL_OBJECT_H
 #define CARTWHEEL_OBJECT_H
 
+#include "ballot.h"
 #include "context.h"
 
 /*  A sibling is a version of the key's own value, or of the field that it names. All siblings share
@@ -108,7 +109,7 @@ size_t object_live (const object_t *object);
 uint64_t object_value_bytes (const object_t *object);
 /*  The newest hybrid clock of its siblings, 0 when there are none. */
 uint64_t object_hlc (const object_t *object);
-/*  Whether it has fields or counts, which programs of 0.3.0 would lose. */
+/*  Whether it has fields, counts or ballots, which programs of 0.3.0 would lose. */
 bool object_typed (const object_t *object);
 /*  Whether a sibling other than a witness has one of these flags. */
 bool object_has (const object_t *object, unsigned flags);
@@ -130,7 +131,8 @@ size_t object_idle (const object_t *object);
  *  Then no merge can bring one back. */
 bool object_outlives (const object_t *object, dot_t dot);
 /*  Drops idle entries that reach no further than `dots` (sorted by actor) from `context`. That is
- *  the object's own context or another one of the same key. A tombstone keeps all entries. */
+ *  the object's own context or another one of the same key. A tombstone keeps all entries. So does a
+ *  state with an open proposal, which may have versions that only these entries cover. */
 void object_forget (const object_t *object, const dot_list_t *dots, context_t *context);
 /*  The object without its idle entries. docs/consistency.md says when that is allowed. */
 void object_compact (const object_t *object, object_t *result);

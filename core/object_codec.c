@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "ballot.h"
 #include "messages/memory.h"
 #include "messages/pack.h"
 
@@ -278,6 +279,8 @@ static int s_append_sibling (const sibling_t *sibling, buffer_t *buffer)
 int object_codec_encode (const object_t *object, buffer_t *buffer)
 {
     const sibling_list_t *siblings = &object->siblings;
+    if (ballot_any (object))
+        return codec_encode (&object_schema, object, buffer);
     size_t before = buffer->size;
     bool failed = siblings->count > LIMIT_SIBLINGS_COUNT || pack_array (buffer, 2) != 0 ||
                   s_append_context (&object->context, buffer) != 0 ||
@@ -305,6 +308,8 @@ void object_codec_clear (object_t *object)
         s_clear_run (&object->siblings.items[i].field);
     }
     free (object->siblings.items);
-    object->siblings = (sibling_list_t){.items = NULL};
     codec_clear (&context_schema, &object->context);
+    s_clear_run (&object->revisions);
+    s_clear_run (&object->proposal);
+    *object = (object_t){0};
 }

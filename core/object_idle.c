@@ -75,7 +75,7 @@ static void s_forget (const object_t *object, const dot_list_t *dots, context_t 
 void object_forget (const object_t *object, const dot_list_t *dots, context_t *context)
 {
     size_t kept = 0;
-    if (object->siblings.count == 0)
+    if (object->siblings.count == 0 || object->proposal.size > 0)
         return;
     s_forget (object, dots, context);
     for (size_t i = 0; i < context->scopes.count; i++) {
@@ -107,7 +107,7 @@ void object_compact (const object_t *object, object_t *result)
     context_t needed = {.vv = s_needed (object, &object->context.vv),
                         .ex = s_needed (object, &object->context.ex)};
     context_t scopes = {.scopes = object->context.scopes};
-    memset (result, 0, sizeof *result);
+    *result = ballot_keep (object);
     context_join (&needed, &scopes, &result->context);
     context_clear (&needed);
     result->siblings.items = memory_new (object->siblings.count, sizeof (sibling_t));

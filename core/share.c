@@ -130,7 +130,7 @@ bool share_add (const object_t *local, const addition_t *addition, object_t *res
     addition_t total = *addition;
     const sibling_t *replaced = s_replaced (local, addition);
     dot_t origin = replaced != NULL ? share_origin (replaced) : addition->dot;
-    memset (result, 0, sizeof *result);
+    *result = ballot_keep (local);
     if (replaced != NULL)
         share_take (replaced, &total.amount);
     if (total.amount > LIMIT_COUNT_MOST || total.amount < -LIMIT_COUNT_MOST)

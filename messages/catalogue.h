@@ -125,7 +125,8 @@
 #define TAIL_replicate(F, L, R)                    \
     L (relay, relays, LIMIT_REGION_REPLICAS - 1)   \
     F (U64, coordinator, 0, UINT64_MAX) /* if a relay sends it: for that node */ \
-    F (BOOL, outbox, 0, 1) /* and for its handoff */
+    F (BOOL, outbox, 0, 1) /* and for its handoff */                             \
+    F (BOOL, vote, 0, 1)   /* a step of Paxos: the reply has the result */
 #define FIELDS_replicate(F, L, R) /* -> replica: merge this state into slot `slot` of the key */ \
     F (U64, request, 0, UINT64_MAX)                                                              \
     F (U8, slot, 0, LIMIT_N - 1)                                                                 \
@@ -139,7 +140,8 @@
 #define TAIL_replicate_reply(F, L, R)                                       \
     F (U64, coordinator, 0, UINT64_MAX) /* to a relay: as in the request */ \
     F (U64, node, 0, UINT64_MAX)        /* from a relay: the node that has answered */ \
-    F (BOOL, outbox, 0, 1) /* as in the request */
+    F (BOOL, outbox, 0, 1) /* as in the request */                                     \
+    F (BIN, state, 0, LIMIT_STATE_BYTES) /* of a vote (replica/acceptor.h) */
 #define FIELDS_replicate_reply(F, L, R) /* it is as durable as the cluster promises, or refused */ \
     F (U64, request, 0, UINT64_MAX)                                                                \
     F (U8, slot, 0, LIMIT_N - 1)                                                                   \
@@ -183,6 +185,10 @@
     F (U64, rate, 0, LIMIT_RATE_BYTES) /* a second: the floor for transfers and hints */ \
     F (U64, unsent, 0, UINT64_MAX) /* writes that a far slot may never get (coordinator/lag.h) */ \
     F (BOOL, backlog, 0, 1) /* this node has REFUSES_COMPARISONS */
+
+/* Coordinator -> replica here: apply this mint to its `found` alone, and store nothing. A
+ * mint_reply has the result, which the coordinator proposes. */
+#define FIELDS_dry_mint(F, L, R) R (mint, mint)
 
 #define FIELDS_hint_id(F, L, R) /* a hint, and which state of it */ \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)               \
@@ -354,7 +360,7 @@
     RECORD (scope, ARRAY)             \
     RECORD (context, TAILED)          \
     RECORD (sibling, TAILED)          \
-    RECORD (object, ARRAY)            \
+    RECORD (object, TAILED)           \
     RECORD (context_token, TAILED)    \
     RECORD (read_share, ARRAY) \
     RECORD (read_shares, ARRAY) \
@@ -505,6 +511,7 @@
     MESSAGE (delegated, ARRAY)             \
     MESSAGE (delegated_reply, ARRAY)       \
     MESSAGE (use_capabilities, ARRAY)      \
+    MESSAGE (dry_mint, ARRAY)              \
     MESSAGE (path_report, ARRAY) \
     MESSAGE (no_cluster, ARRAY)
 

@@ -75,7 +75,9 @@
     F (TEXT, quorum, 1, LIMIT_NAME_BYTES) \
     L (change, changes, LIMIT_CHANGES_COUNT) \
     F (U64, start, 0, UINT64_MAX) /* a hash */ \
-    F (BOOL, again, 0, 1)                                         \
+    F (BOOL, again, 0, 1)                      \
+    F (BOOL, decided, 0, 1)                    \
+    F (BIN, if_unchanged, LIMIT_TAG_BYTES, LIMIT_TAG_BYTES) \
     F (BOOL, cancel, 0, 1)
 
 /* ---- client replies ---- */
@@ -122,6 +124,10 @@
     F (I64, count, 0, INT64_MAX) /* where something was counted */ \
     L (value_times, times, LIMIT_SIBLINGS_COUNT)
 
+#define FIELDS_DECIDED(F) /* of a decided get or a conditional write (core/paxos.h) */ \
+    F (BIN, tag, LIMIT_TAG_BYTES, LIMIT_TAG_BYTES)                                     \
+    F (U64, revision, 0, UINT64_MAX)
+
 #define FIELDS_get_reply(F, L, R)                                                           \
     FIELDS_HEAD (F)                                                                         \
     L (value, values, LIMIT_SIBLINGS_COUNT)                                                 \
@@ -137,7 +143,8 @@
     F (U64, ttl_ms, 0, UINT64_MAX) \
     F (BOOL, has_fields, 0, 1) \
     F (TEXT, region, 0, LIMIT_NAME_BYTES) /* of this node, if there are regions */ \
-    F (BOOL, no_owner, 0, 1) /* only fallbacks have answered */ \
+    F (BOOL, no_owner, 0, 1) /* only fallbacks have answered */                    \
+    FIELDS_DECIDED (F)                                                             \
     F (U64, now, 0, UINT64_MAX) /* with `times` or `whole`: the time that has judged expiry */ \
     F (BIN, ended, 0, LIMIT_STATE_BYTES) /* what `object` leaves out (core/ended_part.h) */
 
@@ -147,7 +154,8 @@
     L (attempt, explain, 64)                             \
     F (U64, clock, 0, UINT64_MAX) \
     L (count, counts, LIMIT_CHANGES_COUNT) /* of a `write` with adds */ \
-    F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* likewise */ \
+    F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* likewise */               \
+    FIELDS_DECIDED (F)                                                  \
     F (TEXT, region, 0, LIMIT_NAME_BYTES)
 
 #define FIELDS_add_reply(F, L, R) /* add */ \

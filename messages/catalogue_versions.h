@@ -37,9 +37,17 @@
     F (BIN, value, 0, LIMIT_VALUE_BYTES)                                                   \
     TAIL_sibling (F, L, R)
 
+#define TAIL_object(F, L, R) /* only after a conditional write (core/paxos.h) */  \
+    F (U64, promise_us, 0, INT64_MAX) /* the highest ballot that was promised */  \
+    F (U64, promise_id, 0, UINT64_MAX)                                            \
+    F (U64, accepted_us, 0, INT64_MAX) /* the highest one with a proposal */      \
+    F (U64, accepted_id, 0, UINT64_MAX)                                           \
+    F (BIN, revisions, 0, LIMIT_REVISIONS_BYTES) /* core/revisions.h */           \
+    F (BIN, proposal, 0, LIMIT_STATE_BYTES) /* a state; empty after its commit */
 #define FIELDS_object(F, L, R) /* the whole state of a key; no live siblings: a tombstone */ \
     R (context, context)                                                                     \
-    L (sibling, siblings, LIMIT_SIBLINGS_COUNT) /* sorted by dot */
+    L (sibling, siblings, LIMIT_SIBLINGS_COUNT) /* sorted by dot */                          \
+    TAIL_object (F, L, R)
 
 #define FIELDS_read_share(F, L, R) /* a share of a count, as a client has read it */ \
     R (dot, dot)                                                                     \

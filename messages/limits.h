@@ -24,6 +24,11 @@
 #define LIMIT_PUT_ID_BYTES 16u
 #define LIMIT_CONTEXT_BYTES (2u * 1024 * 1024) /* a context blob */
 
+/* Conditional writes (core/revisions.h). */
+#define LIMIT_TAG_BYTES 16u
+#define LIMIT_REVISIONS_COUNT 32u /* that a key remembers */
+#define LIMIT_REVISIONS_BYTES ((LIMIT_REVISIONS_COUNT + 1) * 16u)
+
 /* Versions: far above the limits of client puts, because a replica must accept others' states. */
 #define LIMIT_ENTRIES_COUNT 65536u
 #define LIMIT_VERSIONS_COUNT 65536u /* up to which a client's write lets a key grow */

@@ -21,7 +21,7 @@ const char *result_name (result_t result)
 status_t status_find (const char *name)
 {
     for (unsigned i = 0; i < STATUS_COUNT; i++)
-        if (strcmp (s_statuses[i], name) == 0)
+        if (i != STATUS_NO_NODE && strcmp (s_statuses[i], name) == 0)
             return (status_t) i;
     return STATUS_COUNT;
 }

@@ -5,7 +5,8 @@
 
 #include <stdint.h>
 
-/*  STATUS (name in C, name for clients). Nodes exchange the number, so new ones go at the end. */
+/*  STATUS (name in C, name for clients). Nodes exchange the number, so new ones go at the end.
+ *  No node sends `no_node`, but the C client has released its number. */
 #define STATUSES(STATUS)                          \
     STATUS (OK, ok)                               \
     STATUS (NOT_FOUND, not_found)                 \
@@ -19,7 +20,9 @@
     STATUS (OVERLOADED, overloaded)               \
     STATUS (READ_ONLY, read_only)                 \
     STATUS (FORBIDDEN, forbidden)                 \
-    STATUS (INTERNAL, internal)
+    STATUS (INTERNAL, internal)                   \
+    STATUS (NO_NODE, no_node)                     \
+    STATUS (CHANGED, changed)
 
 #define STATUS(upper, lower) STATUS_##upper,
 typedef enum { STATUSES (STATUS) STATUS_COUNT } status_t;
@@ -55,7 +58,7 @@ typedef enum {
 /*  The name on the wire; "internal" or "refused" for a number that is none. */
 const char *status_name (status_t status);
 const char *result_name (result_t result);
-/*  The status of that name, or STATUS_COUNT. */
+/*  The status that a node sends under that name, or STATUS_COUNT. */
 status_t status_find (const char *name);
 
 #endif

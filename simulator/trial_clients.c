@@ -87,7 +87,7 @@ static void s_begin (sim_t *sim, uint32_t client, op_t op, uint32_t key, uint32_
                                                    .change = change,
                                                    .began_us = sim->now_us,
                                                    .phase = sim->users->phase,
-                                                   .status = USERS_NO_NODE};
+                                                   .status = STATUS_NO_NODE};
     s_ask (sim, client);
 }
 

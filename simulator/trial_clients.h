@@ -12,14 +12,12 @@
 
 typedef enum { PHASE_BEFORE, PHASE_DURING, PHASE_AFTER, PHASE_COUNT } phase_t;
 
-#define USERS_NO_NODE STATUS_COUNT /* an outcome: no node was running, or none replied */
-
 /*  How requests of one kind and phase ended. */
 typedef struct {
     uint64_t count;
-    uint64_t outcomes[STATUS_COUNT + 1]; /* by status, and USERS_NO_NODE */
-    uint64_t conflicts;                  /* reads that showed more than one value */
-    histogram_t latency;                 /* of all of them, in virtual time */
+    uint64_t outcomes[STATUS_COUNT]; /* STATUS_NO_NODE: no node was running, or none replied */
+    uint64_t conflicts;              /* reads that showed more than one value */
+    histogram_t latency;             /* of all of them, in virtual time */
 } experience_t;
 
 typedef struct operation operation_t;

@@ -155,8 +155,8 @@ Test (changes, the_largest_states_of_all_homes_merge)
             shares[i] = one;
             shares[i].dot = (dot_t){actor, ++last.counter};
         }
-        bytes_t state =
-            object_encode (&(object_t){{.vv = {&last, 1}}, {shares, LIMIT_VERSIONS_COUNT}});
+        bytes_t state = object_encode (
+            &(object_t){.context.vv = {&last, 1}, .siblings = {shares, LIMIT_VERSIONS_COUNT}});
         s_merge (&all, state);
         bytes_clear (&state);
     }

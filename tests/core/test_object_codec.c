@@ -68,7 +68,7 @@ static bool s_decodes_alike (const uint8_t *data, size_t size)
 
 Test (object_codec, knows_each_member)
 {
-    cr_expect (object_schema.count == 2 && sibling_schema.count == 8 && dot_schema.count == 2,
+    cr_expect (object_schema.count == 8 && sibling_schema.count == 8 && dot_schema.count == 2,
                "a record of a state has changed: change core/object_codec.c with it");
 }
 

@@ -196,7 +196,8 @@ Test (bytes, names_are_those_of_the_contract)
     cr_assert_str_eq (result_name (RESULT_STORED), "stored");
     cr_assert_str_eq (result_name (RESULT_COUNT), "refused");
     for (unsigned i = 0; i < STATUS_COUNT; i++)
-        cr_assert_eq (status_find (status_name ((status_t) i)), i);
+        cr_assert_eq (status_find (status_name ((status_t) i)),
+                      i == STATUS_NO_NODE ? STATUS_COUNT : i);
     cr_assert_eq (status_find ("fine"), STATUS_COUNT);
     cr_assert_eq (status_find (""), STATUS_COUNT);
 }

@@ -85,6 +85,7 @@ static command_exit_t s_exit (cw_status_t status)
     case CW_OVERLOADED:
     case CW_READ_ONLY:
     case CW_FORBIDDEN:
+    case CW_CHANGED:
     case CW_INTERNAL:
     case CW_NO_NODE: return COMMAND_REFUSED;
     }

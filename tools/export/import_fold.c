@@ -134,10 +134,12 @@ void import_fold_settle (const draft_t *present, object_t *filed, import_fold_lo
     filed->siblings.count = 0;
     for (size_t i = 0; i < sorted.sorted.count;) {
         bytes_t name = sorted.sorted.items[i].field;
-        object_t here = {present->base->context, draft_field (present, name).siblings};
+        object_t here = {.context = present->base->context,
+                         .siblings = draft_field (present, name).siblings};
         sibling_list_t versions = draft_field (&sorted, name).siblings;
-        object_t there = {filed->context,
-                          {filed->siblings.items + filed->siblings.count, versions.count}};
+        object_t there = {
+            .context = filed->context,
+            .siblings = {filed->siblings.items + filed->siblings.count, versions.count}};
         for (size_t k = 0; k < versions.count; k++)
             there.siblings.items[k] = versions.items[k];
         if (object_has (&there, SIBLING_SHARE) && s_settle (&here, &there))

@@ -94,6 +94,8 @@ static outcome_t s_outcome (cw_status_t status)
     case CW_READ_ONLY:
         return (outcome_t){MHD_HTTP_INSUFFICIENT_STORAGE,
                            "nothing was stored; a node's disk is full: free some space"};
+    case CW_CHANGED:
+        return (outcome_t){MHD_HTTP_PRECONDITION_FAILED, "nothing was stored; get the key again"};
     case CW_FORBIDDEN:
         return (outcome_t){MHD_HTTP_FORBIDDEN,
                            "start the gateway with a --certificate that the nodes allow"};

@@ -21,7 +21,7 @@ static const experience_t *s_experience (const trial_t *trial, bool read, phase_
 static uint64_t s_failed (const experience_t *experience)
 {
     uint64_t failed = 0;
-    for (int status = 0; status <= USERS_NO_NODE; status++)
+    for (int status = 0; status < STATUS_COUNT; status++)
         failed += trial_clients_are_served ((status_t) status) ? 0 : experience->outcomes[status];
     return failed;
 }
@@ -123,11 +123,11 @@ static char *s_ms (uint64_t us)
 static char *s_answers (const experience_t *experience)
 {
     char *text = memory_string ("");
-    for (int status = 0; status <= USERS_NO_NODE; status++) {
+    for (int status = 0; status < STATUS_COUNT; status++) {
         uint64_t count = experience->outcomes[status];
         if (count == 0)
             continue;
-        const char *name = status == USERS_NO_NODE ? "no answer" : status_name ((status_t) status);
+        const char *name = status == STATUS_NO_NODE ? "no answer" : status_name ((status_t) status);
         char *longer = print_format ("%s%s%" PRIu64 " %s", text, *text ? ", " : "", count, name);
         free (text);
         text = longer;
@@ -223,11 +223,11 @@ void simulate_report_print (const trial_t *trial)
 static json_t *s_json_experience (const experience_t *experience, bool read, phase_t phase)
 {
     json_t *answers = json_object ();
-    for (int status = 0; status <= USERS_NO_NODE; status++)
+    for (int status = 0; status < STATUS_COUNT; status++)
         if (experience->outcomes[status])
-            json_object_set_new (answers,
-                                 status == USERS_NO_NODE ? "none" : status_name ((status_t) status),
-                                 json_integer ((json_int_t) experience->outcomes[status]));
+            json_object_set_new (
+                answers, status == STATUS_NO_NODE ? "none" : status_name ((status_t) status),
+                json_integer ((json_int_t) experience->outcomes[status]));
     return json_pack ("{s:s,s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:o}", "requests",
                       read ? "reads" : "writes", "when", s_phases[phase], "count",
                       (json_int_t) experience->count, "failed", (json_int_t) s_failed (experience),

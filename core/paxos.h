@@ -1,0 +1,52 @@
+/*  paxos.h - the rules of conditional writes: Paxos for one key, without a leader (Lamport 1998;
+ *  CASPaxos, Rystsov 2018). docs/algorithms.md has their reasons.
+ *
+ *  The owners only merge states (ballot.h), flush, and answer with the result. A coordinator
+ *  (actors/coordinator/proposer.h) sends a majority a promise, then a proposal, then a commit. A
+ *  proposal is the whole next state of the key. No reader sees it until its commit makes it data.
+ */
+#ifndef CARTWHEEL_PAXOS_H
+#define CARTWHEEL_PAXOS_H
+
+#include "object.h"
+#include "revisions.h"
+
+/*  Returns the tag of the versions that are visible at `time_ms`. */
+revision_tag_t paxos_tag (const object_t *object, uint64_t key_hash, uint64_t time_ms);
+/*  Returns the bytes that a client carries. The caller owns them. */
+bytes_t paxos_encode_tag (revision_tag_t tag);
+/*  `bytes` has LIMIT_TAG_BYTES. */
+revision_tag_t paxos_decode_tag (bytes_t bytes);
+
+/*  Makes the *base* of a state: its data merged with its open proposal, without ballots. The result
+ *  borrows from `seen`, and the caller clears it. */
+void paxos_base (const object_t *seen, object_t *base);
+
+/*  Returns a ballot at `time_us` or later, and above all that `seen` has. */
+ballot_t paxos_next_ballot (const object_t *seen, uint64_t time_us, uint64_t id);
+
+/*  These return the states that a coordinator sends. The caller owns them. `value` is a valid
+ *  encoded state without ballots. */
+bytes_t paxos_promise (ballot_t ballot);
+bytes_t paxos_propose (ballot_t ballot, bytes_t value);
+bytes_t paxos_commit (ballot_t ballot, bytes_t value);
+
+typedef struct {
+    revision_tag_t tag; /* The client has read this one. */
+    uint64_t id;        /* It is the same in each try of the write, and never 0. */
+    bool doubtful;      /* An earlier proposal of this write may exist. */
+} paxos_write_t;
+
+typedef enum {
+    PAXOS_APPLY,     /* The tag matches. */
+    PAXOS_DONE,      /* An earlier try of the write has made a revision. */
+    PAXOS_CHANGED,   /* The tag differs, and no try of the write can take effect. */
+    PAXOS_OVERRULE,  /* The tag differs, but only a higher ballot ends the earlier tries. */
+    PAXOS_FORGOTTEN, /* The revisions no longer show whether an earlier try has taken effect. */
+} paxos_verdict_t;
+
+/*  Judges a write by the revisions and the tag of a state. The verdict holds once that state is
+ *  chosen. */
+paxos_verdict_t paxos_judge (const paxos_write_t *write, bytes_t revisions, revision_tag_t tag);
+
+#endif
