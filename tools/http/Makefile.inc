@@ -1,7 +1,6 @@
 ##  Makefile.inc - `cartwheel http`
 
 cartwheel_SOURCES += \
-	%D%/auth.c %D%/auth.h \
 	%D%/body_sum.c %D%/body_sum.h \
 	%D%/bulk.c \
 	%D%/cmd_http.c \
@@ -12,16 +11,13 @@ cartwheel_SOURCES += \
 	%D%/input.c %D%/input.h \
 	%D%/key_ttl.c \
 	%D%/list_keys.c \
-	%D%/listener.c %D%/listener.h \
-	%D%/multiplexer.c %D%/multiplexer.h \
 	%D%/openapi.h \
 	%D%/patch.c \
 	%D%/seen.c %D%/seen.h \
 	%D%/siblings.c %D%/siblings.h \
 	%D%/single_key.c \
 	%D%/tag.c %D%/tag.h \
-	%D%/tagged_call.c %D%/tagged_call.h \
-	%D%/workers.c %D%/workers.h
+	%D%/tagged_call.c %D%/tagged_call.h
 EXTRA_DIST += %D%/README.md %D%/openapi.json
 
 # openapi.json as an array, so that the program is all there is.

@@ -11,7 +11,7 @@
 
 #include "client/key_pager.h"
 #include "input.h"
-#include "multiplexer.h"
+#include "tools/gateway/multiplexer.h"
 #include "messages/bytes.h"
 #include "tag.h"
 

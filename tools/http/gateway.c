@@ -2,13 +2,14 @@
 #include "gateway.h"
 
 #include <poll.h>
+#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <unistd.h>
 
 #include "client/clock.h"
-#include "auth.h"
+#include "tools/gateway/auth.h"
 #include "body_sum.h"
 #include "messages/memory.h"
 #include "openapi.h"
@@ -141,6 +142,47 @@ static void s_route (exchange_t *self, const char *path, const char *method)
     free (sentence);
 }
 
+/* ---- access check ---- */
+
+static bool s_knows (const char *authorization, const char *token)
+{
+    size_t size = strlen (token);
+    if (!authorization || strncasecmp (authorization, "Bearer ", 7))
+        return false;
+    authorization += 7;
+    authorization += strspn (authorization, " ");
+    return strlen (authorization) == size && !sodium_memcmp (authorization, token, size);
+}
+
+/*  Whether the request may be served. If not, it has received an error response. */
+static bool s_admits (exchange_t *self)
+{
+    const gateway_t *gateway = self->gateway;
+    const char *host = exchange_header (self, MHD_HTTP_HEADER_HOST);
+    const char *origin = exchange_header (self, MHD_HTTP_HEADER_ORIGIN);
+    if (!gateway->token && !http_server_is_own_host (&gateway->http, host)) {
+        exchange_refuse (self, MHD_HTTP_MISDIRECTED_REQUEST, "misdirected",
+                         "the Host header must be this server's address, localhost, or the name in "
+                         "--listen; with a token, any name is accepted");
+        return false;
+    }
+    if (http_server_is_cross_site (exchange_header (self, "Sec-Fetch-Site")) ||
+        http_server_is_other_origin (origin, host)) {
+        exchange_refuse (self, MHD_HTTP_FORBIDDEN, "foreign_page",
+                         "cross-origin requests from browsers are not allowed; send the request "
+                         "from your server");
+        return false;
+    }
+    if (!gateway->token ||
+        s_knows (exchange_header (self, MHD_HTTP_HEADER_AUTHORIZATION), gateway->token))
+        return true;
+    exchange_refuse (
+        self, MHD_HTTP_UNAUTHORIZED, "unauthorized",
+        "the token is missing or wrong; send it in the header Authorization: Bearer TOKEN");
+    exchange_add_header (self, MHD_HTTP_HEADER_WWW_AUTHENTICATE, "Bearer");
+    return false;
+}
+
 /* ---- requests ---- */
 
 /*  The body's announced length; 0 if there is none. In an unknown coding, a body has no end. */
@@ -170,7 +212,7 @@ static exchange_t *s_meet (gateway_t *self, struct MHD_Connection *connection, c
     exchange->gateway = self;
     exchange->connection = connection;
     self->exchanges++;
-    if (!auth_admits (exchange))
+    if (!s_admits (exchange))
         return exchange;
     http_server_admit (&self->http, connection);
     if (self->held > LIMIT_HTTP_HELD_BYTES)

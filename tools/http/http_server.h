@@ -14,7 +14,7 @@
 #include <microhttpd.h>
 #include <sys/queue.h>
 
-#include "listener.h"
+#include "tools/gateway/listener.h"
 
 /*  The request handlers, and the server's limits. */
 typedef struct {

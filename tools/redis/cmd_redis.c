@@ -1,6 +1,6 @@
 /*  cmd_redis.c - `cartwheel redis`: serves keys over the Redis protocol until it is interrupted. */
 #include "redis_server.h"
-#include "tools/http/listener.h"
+#include "tools/gateway/listener.h"
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {

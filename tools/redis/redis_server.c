@@ -10,7 +10,7 @@
 #include "redis_report.h"
 #include "rounds.h"
 #include "tools/cli/interrupt.h"
-#include "tools/http/auth.h"
+#include "tools/gateway/auth.h"
 
 #define LOOK_MS 500      /* between two ticks */
 #define SURVEY_MS 500    /* the wait for the first survey */

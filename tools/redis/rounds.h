@@ -8,7 +8,7 @@
 #define CARTWHEEL_ROUNDS_H
 
 #include "job.h"
-#include "tools/http/multiplexer.h"
+#include "tools/gateway/multiplexer.h"
 
 typedef struct rounds rounds_t;
 

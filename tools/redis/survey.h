@@ -2,7 +2,7 @@
 #ifndef CARTWHEEL_SURVEY_H
 #define CARTWHEEL_SURVEY_H
 
-#include "tools/http/workers.h"
+#include "tools/gateway/workers.h"
 
 #define SURVEY_NO_NODE "no node answers; check the nodes with `cartwheel status`"
 

@@ -7,7 +7,7 @@
 #include "ttl_lookup.h"
 #include "members.h"
 #include "messages/memory.h"
-#include "tools/http/auth.h"
+#include "tools/gateway/auth.h"
 #include "tools/common/print.h"
 #include "tools/status/key_ranking.h"
 

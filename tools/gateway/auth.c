@@ -2,18 +2,15 @@
 #include "auth.h"
 
 #include <errno.h>
-#include <sodium.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 #include <sys/stat.h>
 
 #include "messages/memory.h"
 
 #define AUTH_TOKEN_CHARS 16u /* minimum length, since guesses are not rate-limited */
 #define AUTH_TOKEN_CHARS_MOST 1024u
-
-/* ---- the token ---- */
 
 const secret_t auth_token = {"token", "CARTWHEEL_HTTP_TOKEN", true};
 
@@ -77,44 +74,4 @@ int auth_read_secret (const secret_t *secret, const char *file, const listener_t
                  ">%s; chmod 600 %s`, then add --%s %s",
                  name, listener->text, name, name, name, name);
     return -1;
-}
-
-/* ---- access check ---- */
-
-static bool s_knows (const char *authorization, const char *token)
-{
-    size_t size = strlen (token);
-    if (!authorization || strncasecmp (authorization, "Bearer ", 7))
-        return false;
-    authorization += 7;
-    authorization += strspn (authorization, " ");
-    return strlen (authorization) == size && !sodium_memcmp (authorization, token, size);
-}
-
-bool auth_admits (exchange_t *self)
-{
-    const gateway_t *gateway = self->gateway;
-    const char *host = exchange_header (self, MHD_HTTP_HEADER_HOST);
-    const char *origin = exchange_header (self, MHD_HTTP_HEADER_ORIGIN);
-    if (!gateway->token && !http_server_is_own_host (&gateway->http, host)) {
-        exchange_refuse (self, MHD_HTTP_MISDIRECTED_REQUEST, "misdirected",
-                         "the Host header must be this server's address, localhost, or the name in "
-                         "--listen; with a token, any name is accepted");
-        return false;
-    }
-    if (http_server_is_cross_site (exchange_header (self, "Sec-Fetch-Site")) ||
-        http_server_is_other_origin (origin, host)) {
-        exchange_refuse (self, MHD_HTTP_FORBIDDEN, "foreign_page",
-                         "cross-origin requests from browsers are not allowed; send the request "
-                         "from your server");
-        return false;
-    }
-    if (!gateway->token ||
-        s_knows (exchange_header (self, MHD_HTTP_HEADER_AUTHORIZATION), gateway->token))
-        return true;
-    exchange_refuse (
-        self, MHD_HTTP_UNAUTHORIZED, "unauthorized",
-        "the token is missing or wrong; send it in the header Authorization: Bearer TOKEN");
-    exchange_add_header (self, MHD_HTTP_HEADER_WWW_AUTHENTICATE, "Bearer");
-    return false;
 }

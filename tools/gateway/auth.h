@@ -1,10 +1,10 @@
-/*  auth.h - access control of `cartwheel http`: the origin checks and the token. */
+/*  auth.h - reads the token or password that a gateway's clients must give. */
 #ifndef CARTWHEEL_AUTH_H
 #define CARTWHEEL_AUTH_H
 
-#include "gateway.h"
+#include "listener.h"
 
-/*  A kind of secret. `cartwheel redis` has one too. */
+/*  A kind of secret. */
 typedef struct {
     const char *name;     /* also of the option that names its file */
     const char *variable; /* of the environment, which has it if there is no file */
@@ -16,8 +16,5 @@ extern const secret_t auth_token;
  *  machines can reach `listener`, which may be NULL. Prints any error, and returns -1 then. */
 int auth_read_secret (const secret_t *secret, const char *file, const listener_t *listener,
                       char **text);
-
-/*  Whether the request may be served. If not, it has received an error response. */
-bool auth_admits (exchange_t *self);
 
 #endif

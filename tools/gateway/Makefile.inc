@@ -1,0 +1,7 @@
+##  Makefile.inc - what `cartwheel http`, `redis` and `web` share
+
+cartwheel_SOURCES += \
+	%D%/auth.c %D%/auth.h \
+	%D%/listener.c %D%/listener.h \
+	%D%/multiplexer.c %D%/multiplexer.h \
+	%D%/workers.c %D%/workers.h
