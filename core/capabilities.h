@@ -22,9 +22,10 @@
 #define CAPABILITY_PAXOS 256u    /* conditional writes: the tail of object */
 
 /*  The capabilities of this program. */
-#define CAPABILITIES_KNOWN                                                                \
-    (CAPABILITY_TYPES | CAPABILITY_BUNDLES | CAPABILITY_HEARTBEATS | CAPABILITY_CHANGES | \
-     CAPABILITY_REPLICAS | CAPABILITY_REGIONS | CAPABILITY_LIFETIMES | CAPABILITY_OUTBOX)
+#define CAPABILITIES_KNOWN                                                                 \
+    (CAPABILITY_TYPES | CAPABILITY_BUNDLES | CAPABILITY_HEARTBEATS | CAPABILITY_CHANGES |  \
+     CAPABILITY_REPLICAS | CAPABILITY_REGIONS | CAPABILITY_LIFETIMES | CAPABILITY_OUTBOX | \
+     CAPABILITY_PAXOS)
 
 #define CAPABILITIES_SAY(known, used) ((uint64_t) (used) << 32 | (known))
 #define CAPABILITIES_USED(said) ((uint32_t) ((said) >> 32))

@@ -247,7 +247,7 @@ uint64_t fold_advance (const object_t *object, const fold_step_t *step, object_t
     folder_t self = {.step = step, .result = result};
     size_t all = object->siblings.count;
     *result = ballot_keep (object);
-    if (all == 0 || context_reach (&object->context, step->actor) > 0)
+    if (all == 0 || object->proposal.size > 0 || context_reach (&object->context, step->actor) > 0)
         return 0;
     key_end_collect (object, &self.ends);
     sibling_list_t past = {.items = memory_new (all, sizeof (sibling_t))};

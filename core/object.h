@@ -131,8 +131,8 @@ size_t object_idle (const object_t *object);
  *  Then no merge can bring one back. */
 bool object_outlives (const object_t *object, dot_t dot);
 /*  Drops idle entries that reach no further than `dots` (sorted by actor) from `context`. That is
- *  the object's own context or another one of the same key. A tombstone keeps all entries. So does a
- *  state with an open proposal, which may have versions that only these entries cover. */
+ *  the object's own context or another one of the same key. A tombstone keeps all entries. So does
+ *  a state with an open proposal, whose stale versions only these entries cover. */
 void object_forget (const object_t *object, const dot_list_t *dots, context_t *context);
 /*  The object without its idle entries. docs/consistency.md says when that is allowed. */
 void object_compact (const object_t *object, object_t *result);

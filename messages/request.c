@@ -24,6 +24,7 @@
 #define RESENDS (BIT (put_id) | BIT (again))
 #define WRITES (BIT (w) | BIT (quorum) | BIT (strict) | RESENDS | BIT (explain) | BIT (until))
 
+#define BASES (BIT (context) | BIT (if_unchanged))
 #define ENDS (BIT (ttl) | BIT (ttl_ms) | BIT (ends))
 #define LISTS (BIT (join) | BIT (leave) | BIT (lose))
 #define LEAST_WEIGHT 0.01 /* of a node, as its configuration may have it */
@@ -39,10 +40,11 @@ typedef struct {
 static const op_row_t s_ops[] = {
     [OP_PING] = {"ping", 0, 0},
     [OP_GET] = {"get", BIT (key),
-                READS | BIT (whole) | BIT (field) | BIT (fields) | BIT (times) | BIT (newest)},
+                READS | BIT (whole) | BIT (field) | BIT (fields) | BIT (times) | BIT (newest) |
+                    BIT (decided)},
     [OP_PUT] = {"put", BIT (key) | BIT (value),
-                BIT (context) | BIT (ttl) | BIT (keep_ttl) | BIT (field) | WRITES},
-    [OP_DELETE] = {"delete", BIT (key) | BIT (context), BIT (field) | WRITES},
+                BASES | BIT (ttl) | BIT (keep_ttl) | BIT (field) | WRITES},
+    [OP_DELETE] = {"delete", BIT (key) | BIT (context), BASES | BIT (field) | WRITES},
     [OP_KEYS] = {"keys", BIT (partition),
                  BIT (quorum) | BIT (after) | BIT (limit) | BIT (prefix) | BIT (start)},
     [OP_INSPECT] = {"inspect", BIT (key), 0},
@@ -61,7 +63,7 @@ static const op_row_t s_ops[] = {
                 BIT (field) | BIT (amount) | BIT (ticket) | ENDS | (WRITES & ~RESENDS)},
     [OP_COMPACT] = {"compact", 0, BIT (watch)},
     [OP_WRITE] = {"write", BIT (key) | BIT (changes),
-                  BIT (context) | BIT (ticket) | ENDS | BIT (persist) | BIT (keep_ttl) | WRITES},
+                  BASES | BIT (ticket) | ENDS | BIT (persist) | BIT (keep_ttl) | WRITES},
     [OP_EXPIRE] = {"expire", BIT (key), ENDS | WRITES},
     [OP_PERSIST] = {"persist", BIT (key), WRITES},
     [OP_TTL] = {"ttl", BIT (key), READS | BIT (field)},
@@ -396,13 +398,17 @@ static int s_read_change (reading_t *self, msgpack_object value, change_t *chang
     return 0;
 }
 
+static int s_needed_changes (reading_t *self)
+{
+    return s_wrong (self, "changes: an array of 1 to %u maps is needed", LIMIT_CHANGES_COUNT);
+}
+
 /*  The request owns the list, even after an error. */
 static int s_read_changes (reading_t *self, msgpack_object value)
 {
     change_list_t *changes = &self->request->changes;
-    if (value.type != MSGPACK_OBJECT_ARRAY || value.via.array.size == 0 ||
-        value.via.array.size > LIMIT_CHANGES_COUNT)
-        return s_wrong (self, "changes: an array of 1 to %u maps is needed", LIMIT_CHANGES_COUNT);
+    if (value.type != MSGPACK_OBJECT_ARRAY || value.via.array.size > LIMIT_CHANGES_COUNT)
+        return s_needed_changes (self);
     changes->count = value.via.array.size;
     changes->items = memory_new (changes->count, sizeof *changes->items);
     char why[LIMIT_SENTENCE_BYTES];
@@ -480,7 +486,14 @@ static int s_read_fields (reading_t *self)
     uint64_t shown = request->times ? BIT (times) : request->newest ? BIT (newest) : 0;
     if (HAS (request, request, regions))
         missing &= ~BIT (n);
-    if (s_at_most_one (self, ends) != 0 ||
+    bool conditional = HAS (request, request, if_unchanged);
+    bool renews = conditional && ends != 0 && !request->keep_ttl;
+    missing &= ~((conditional ? BIT (context) : 0) | (renews ? BIT (changes) : 0));
+    if (conditional && request->again && !HAS (request, request, put_id))
+        return s_wrong (self, "put_id: it is missing; a conditional write with `again` needs it");
+    if (HAS (request, request, changes) && request->changes.count == 0 && !renews)
+        return s_needed_changes (self);
+    if (s_at_most_one (self, ends) != 0 || s_at_most_one (self, request->has & BASES) != 0 ||
         s_at_most_one (self, request->has & (BIT (n) | BIT (regions))) != 0 ||
         (request->whole && s_at_most_one (self, BIT (whole) | shown) != 0))
         return -1;

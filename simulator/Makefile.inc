@@ -14,6 +14,7 @@ libsimulator_a_SOURCES += \
 	%D%/event_loop.c \
 	%D%/faults.c %D%/faults.h \
 	%D%/history.c %D%/history.h \
+	%D%/lock_clients.c %D%/lock_clients.h \
 	%D%/names.c %D%/names.h \
 	%D%/network.c %D%/network.h \
 	%D%/node_settings.c %D%/node_settings.h \

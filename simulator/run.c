@@ -18,6 +18,7 @@
 #include "simulator/checkers/lost_disks.h"
 #include "messages/memory.h"
 #include "duplicate_name.h"
+#include "lock_clients.h"
 #include "network.h"
 #include "sim_node.h"
 #include "operator.h"
@@ -71,6 +72,7 @@ static void s_act (sim_t *self, action_t *action)
             random_clients_act (self, action->who);
         break;
     case ACTION_REPLY: random_clients_receive (self, action->letter); break;
+    case ACTION_LOCK: lock_clients_act (self, action->who, action->life); break;
     case ACTION_DEADLINE: random_clients_deadline (self, (uint32_t) action->life); break;
     case ACTION_RECONFIG: operator_act (self, action->who, action->life); break;
     case ACTION_PROOF: disk_faults_end_clone (self, action->life); break;
@@ -89,11 +91,25 @@ static void s_halted (sim_t *self, node_t *node)
     duplicate_name_halted (self, node);
 }
 
+static void s_taken (sim_t *self, const node_t *node, bytes_t connection)
+{
+    if (!lock_clients_have (connection))
+        random_clients_taken (self, node, connection);
+}
+
+static void s_answered (sim_t *self, const node_t *node, bytes_t connection, bytes_t frame)
+{
+    if (lock_clients_have (connection))
+        lock_clients_answer (self, connection, frame);
+    else
+        random_clients_answer (self, node, connection, frame);
+}
+
 static const observers_t s_observers = {
     .act = s_act,
     .silences = split_brain_silences,
-    .taken = random_clients_taken,
-    .answered = random_clients_answer,
+    .taken = s_taken,
+    .answered = s_answered,
     .halted = s_halted,
     .put_aside = disk_faults_put_aside,
     .beat = stub_roles_beat,
@@ -168,6 +184,7 @@ void sim_destroy (sim_t **self_p)
     history_clear (&self->history);
     counter_clients_clear (self);
     shop_clients_clear (self);
+    lock_clients_clear (self);
     trace_clear (&self->trace);
     effects_clear (&self->effects);
     bytes_clear (&self->answer);
@@ -221,6 +238,8 @@ void sim_run (sim_t *self)
     if (self->plan.regions_count > 0)
         region_operator_spread (self);
     random_clients_start (self);
+    if (self->plan.locks)
+        lock_clients_start (self);
     operator_start (self);
     faults_start (self);
     while (self->clients_left > 0 && !self->failed) {

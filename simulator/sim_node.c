@@ -13,7 +13,9 @@
 #include "simulator/checkers/shop_space.h"
 #include "simulator/checkers/fences.h"
 #include "simulator/checkers/hint_deletion.h"
+#include "simulator/checkers/linearizable.h"
 #include "simulator/checkers/twins.h"
+#include "names.h"
 #include "messages/control.h"
 #include "messages/memory.h"
 #include "network.h"
@@ -110,6 +112,7 @@ static void s_check_sent (sim_t *sim, node_t *self, role_id_t from, const node_t
         slot_acks_said (sim, self, effect->to, message);
     if (message->type == MESSAGE_purge && message->purge.step == PURGE_REMOVE) {
         slot_acks_purged (sim, self, to, &message->purge);
+        linearizable_purged (sim, &message->purge);
         for (size_t i = 0; i < message->purge.entries.count; i++) {
             sim->score.purges += message->purge.entries.items[i].idle.count == 0;
             sim->score.compactions += message->purge.entries.items[i].idle.count > 0;
@@ -248,7 +251,8 @@ static void s_step_checked (sim_t *sim, node_t *self, role_id_t role, const even
         event->message && role == ROLE_REPLICA ? fences_before (sim, self, event->message) : NULL;
     if (drop)
         hint_deletion_before (sim, self, drop);
-    bool mints = event->message && event->message->type == MESSAGE_mint,
+    bool mints = event->message && event->message->type == MESSAGE_mint &&
+                 !names_is_lock (event->message->mint.key),
          shops = mints && sim->plan.shop;
     if (mints)
         ttl_minted (sim, &event->message->mint);

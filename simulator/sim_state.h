@@ -333,6 +333,7 @@ typedef struct {
     uint64_t actions;
     uint64_t restarts;
     uint64_t notices;
+    uint64_t revisions;                 /* conditional writes that were acknowledged */
     uint64_t parked;                    /* messages that waited for the disk */
     uint64_t checked;                   /* keys compared at rest */
     uint64_t compared;                  /* reads compared with checkers/one_server.h */
@@ -403,6 +404,8 @@ struct sim {
     struct counter_clients *counter_clients; /* likewise, if plan.counts */
     struct shop_clients *shop_clients;       /* likewise, if plan.shop */
     struct shop_key *shop;                   /* their history, by key; NULL: none */
+    struct lock_clients *lock_clients;       /* beside any of those, if plan.locks */
+    struct lock_history *locks;              /* their history; NULL: none */
     uint32_t ops_left;
     uint32_t clients_left;
     bool healed;             /* faults are over */

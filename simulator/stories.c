@@ -189,11 +189,23 @@ static bool s_mix (scenario_t *plan)
     return true;
 }
 
+/*  Conditional writes run beside any other story. Left out are plans in which two sides both take
+ *  themselves for the cluster, and those that measure a link or read repair. */
+static bool s_conditional (scenario_t *plan)
+{
+    const story_t *story = stories_of_seed (plan->seed);
+    if (story->direct != s_conditional)
+        stories_draw (story, plan->seed, plan->ops_given ? plan->ops_count : 0, plan);
+    plan->locks = true;
+    return !plan->split_brain && plan->plot != PLOT_BACKLOG && scenario_compares (plan);
+}
+
 /* ---- the table ---- */
 
 /*  The turns add up to a prime, so each story meets each trait of scenario.c. */
 static const story_t s_stories[] = {
-    {"plain", 14, s_plain},
+    {"plain", 10, s_plain},
+    {"conditional", 4, s_conditional},
     {"older-copy", 1, s_older_copy},
     {"retreat", 1, s_retreat},
     {"wrong-folders", 1, directed_wrong_folders},

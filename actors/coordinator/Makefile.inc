@@ -19,6 +19,7 @@ libcore_a_SOURCES += \
 	%D%/hedge.c %D%/hedge.h \
 	%D%/home.c %D%/home.h \
 	%D%/inspect.c %D%/inspect.h \
+	%D%/key_queue.c %D%/key_queue.h \
 	%D%/keys.c %D%/keys.h \
 	%D%/lag.c %D%/lag.h \
 	%D%/lookup.c %D%/lookup.h \
@@ -29,6 +30,7 @@ libcore_a_SOURCES += \
 	%D%/permission.c %D%/permission.h \
 	%D%/plan.c %D%/plan.h \
 	%D%/plan_state.h %D%/plan_warnings.c \
+	%D%/proposer.c %D%/proposer.h \
 	%D%/put.c %D%/put.h \
 	%D%/quorum.c %D%/quorum.h \
 	%D%/repeats.c %D%/repeats.h \
@@ -40,5 +42,6 @@ libcore_a_SOURCES += \
 	%D%/top_keys.c %D%/top_keys.h \
 	%D%/transit.c %D%/transit.h \
 	%D%/values.c %D%/values.h \
+	%D%/votes.c %D%/votes.h \
 	%D%/waiting.c %D%/waiting.h \
 	%D%/warmup.c %D%/warmup.h

@@ -10,6 +10,8 @@
 static uint32_t s_needs (const coordinator_t *self, const operation_t *operation)
 {
     uint32_t needs = operation->needs | (operation->seen.shares.size > 0 ? CAPABILITY_CHANGES : 0);
+    if (operation->paxos != NULL)
+        needs |= CAPABILITY_TYPES | CAPABILITY_CHANGES | CAPABILITY_LIFETIMES | CAPABILITY_PAXOS;
     return needs == 0 ? 0 : needs & ~ring_identity (self->ring)->used;
 }
 
@@ -28,7 +30,8 @@ bool adoption_refuses (coordinator_t *self, operation_t *operation, bool patient
     reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
                    "%s need support on all members, and %.*s has not confirmed "
                    "it: start or upgrade that node; nothing was stored",
-                   operation->needs & CAPABILITY_CHANGES
+                   operation->paxos != NULL ? "decided gets and conditional writes"
+                   : operation->needs & CAPABILITY_CHANGES
                        ? "the end of a key and writes with several changes"
                        : "ttl, fields and counts",
                    (int) older->name.size, (const char *) older->name.data);

@@ -24,6 +24,7 @@
 #include "lag.h"
 #include "paths.h"
 #include "permission.h"
+#include "proposer.h"
 #include "put.h"
 #include "report.h"
 #include "restore.h"
@@ -286,6 +287,7 @@ static operation_t *s_operation (coordinator_t *self, op_t asked, const request_
         s_take_write (self, operation, request, event->frame);
     if (HAS (request, request, ttl) || (op != OP_GET && operation->field.size > 0))
         operation->needs = CAPABILITY_TYPES;
+    proposer_take (self, operation, request);
     return operation;
 }
 
@@ -385,7 +387,7 @@ static void s_request (coordinator_t *self, const event_t *event, effects_t *eff
 static bool s_has_queued (const coordinator_t *self, const operation_t *operation,
                           const message_t *message)
 {
-    if (message->from.node != 0)
+    if (message->from.node != 0 || operation->paxos != NULL)
         return false;
     if (message->type == MESSAGE_mint_reply)
         return !message->mint_reply.durable || self->settings.durability != DURABILITY_BATCH;
@@ -411,7 +413,9 @@ static void s_answered (coordinator_t *self, uint64_t id, const event_t *event, 
     bool get = operation->op == OP_GET;
     bool put = operation_writes (operation);
     uint64_t now_us = event->now_us;
-    if (message->type == MESSAGE_read_reply && get)
+    if (operation_proposes (operation))
+        over = proposer_reply (self, operation, message, now_us, effects);
+    else if (message->type == MESSAGE_read_reply && get)
         over = get_reply (self, operation, message, now_us, effects);
     else if (message->type == MESSAGE_read_reply && operation->op == OP_INSPECT)
         over = inspect_reply (self, operation, message, now_us, effects);
@@ -469,6 +473,8 @@ static void s_message (coordinator_t *self, const event_t *event, effects_t *eff
 static bool s_tick_one (coordinator_t *self, operation_t *operation, uint64_t now_us,
                         effects_t *effects)
 {
+    if (operation_proposes (operation))
+        return proposer_tick (self, operation, now_us, effects);
     /* clang-format off */
     switch ((int) operation->op) {
     case OP_GET: return get_tick (self, operation, now_us, effects);

@@ -43,6 +43,14 @@ typedef struct {
     bool ask_all;
 } read_group_t;
 
+/*  The conditional writes whose keys have the same low bits in their hashes (key_queue.h). */
+#define KEY_BUCKETS_COUNT 256u
+typedef struct {
+    operation_t *first;
+    uint64_t rival_hash; /* The key with this hash had two writers ... */
+    uint64_t rival_us;   /* ... at this time. */
+} key_bucket_t;
+
 /*  This node's part of paths.h. */
 typedef struct {
     path_report_t report;   /* the last one to gossip */
@@ -113,6 +121,7 @@ typedef struct {
     uint64_t exchanges;         /* its count at the last background tick */
     paths_t paths;
     top_keys_t top_keys;
+    key_bucket_t key_buckets[KEY_BUCKETS_COUNT];
 } coordinator_t;
 
 #endif

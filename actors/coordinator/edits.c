@@ -79,7 +79,10 @@ static const char *s_mistake (const changes_t *changes, const request_t *request
         return "ends: it is more than ten years ahead; the unit is ms since 1970";
     if (changes_repeated (changes) != NULL)
         return "changes: two of them have the same `op` and `field`";
-    if (changes_has (changes, EDIT_DELETE) && !HAS (request, request, context))
+    bool conditional = HAS (request, request, if_unchanged);
+    if (conditional && changes_has (changes, EDIT_ADD))
+        return "if_unchanged: it cannot be combined with an `add`; put the sum";
+    if (changes_has (changes, EDIT_DELETE) && !HAS (request, request, context) && !conditional)
         return "context: it is missing; a delete needs it";
     if (HAS (request, request, ticket) && !changes_has (changes, EDIT_ADD))
         return "ticket: only a write with an add takes one";

@@ -19,9 +19,17 @@ static uint64_t s_owner (const coordinator_t *self, const operation_t *operation
                : ring_slot (self->ring, operation->partition, slot)->owner;
 }
 
+uint8_t fence_majority (const operation_t *operation, quorum_rule_t rule)
+{
+    uint32_t need = operation->given > rule.n / 2u ? operation->given : rule.n / 2u + 1;
+    return need < rule.n ? (uint8_t) need : rule.n;
+}
+
 /*  The slots that the operation needs under a region's rule. */
 static uint8_t s_need (const operation_t *operation, quorum_rule_t rule)
 {
+    if (operation->paxos != NULL && rule.n > 0)
+        return (uint8_t) (fence_majority (operation, rule) + rule.opening);
     if (operation->given > 0)
         return (uint8_t) operation->given;
     if (!operation_writes (operation))
@@ -55,7 +63,7 @@ static void s_add_closing (const coordinator_t *self, operation_t *operation)
 static uint8_t s_need_far (const operation_t *operation, quorum_rule_t rule)
 {
     if (rule.n > 0)
-        return operation->given > rule.n ? rule.n : s_need (operation, rule);
+        return operation->given > rule.n && !operation->paxos ? rule.n : s_need (operation, rule);
     bool promises = operation->strict || (operation->each && operation_writes (operation));
     return promises && operation->op != OP_INSPECT ? rule.opening : 0;
 }
@@ -262,6 +270,15 @@ void fence_expire (coordinator_t *self, operation_t *operation, attempt_state_t 
 }
 
 /* ---- a new ring ---- */
+
+bool fence_has_changed (const coordinator_t *self, const operation_t *operation)
+{
+    for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++)
+        if (operation->versions[slot] !=
+            ring_slot (self->ring, operation->partition, slot)->version)
+            return true;
+    return false;
+}
 
 bool fence_is_elsewhere (const coordinator_t *self, const operation_t *operation,
                          const attempt_state_t *attempt)

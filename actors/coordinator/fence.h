@@ -19,6 +19,10 @@
  *  (core/quorum_rule.h). */
 void fence_need (const coordinator_t *self, operation_t *operation);
 
+/*  Returns the open slots of a region that a request of proposer.h needs: a majority, or the
+ *  request's r or w if that is larger. */
+uint8_t fence_majority (const operation_t *operation, quorum_rule_t rule);
+
 /*  A new quorum uses the present ring. For an operation that reads, slots that are not READY count
  *  as refused. */
 void fence_open (const coordinator_t *self, operation_t *operation);
@@ -51,6 +55,8 @@ bool fence_still_opens (const operation_t *operation, const attempt_state_t *att
 /*  Drops the attempt's answer: the slot's present owner must be asked. */
 void fence_expire (coordinator_t *self, operation_t *operation, attempt_state_t *attempt);
 
+/*  Returns true if a slot has another version than the operation uses. */
+bool fence_has_changed (const coordinator_t *self, const operation_t *operation);
 /*  After a snapshot: the operation uses the new ring. */
 void fence_follow (coordinator_t *self, operation_t *operation, uint64_t now_us);
 /*  Whether the attempt's slot has another owner than the node that was asked. */

@@ -72,9 +72,7 @@ bool get_take (coordinator_t *self, operation_t *operation, message_t *message, 
     return true;
 }
 
-/*  Merges all received states. The object borrows from them and from `merged`, so clear it first.
- *  An undecodable state counts as a refusal. */
-static void s_merge (coordinator_t *self, operation_t *operation, object_t *object, bytes_t *merged)
+void get_merge (coordinator_t *self, operation_t *operation, object_t *object, bytes_t *merged)
 {
     memset (object, 0, sizeof *object);
     *merged = bytes_view (NULL, 0);
@@ -118,21 +116,28 @@ static uint64_t s_time_ms (const coordinator_t *self, const operation_t *operati
     return operation->seen.hidden > self->time_ms ? operation->seen.hidden : self->time_ms;
 }
 
+seen_times_t get_seen (const coordinator_t *self, const operation_t *operation,
+                       const object_t *object, uint64_t time_ms)
+{
+    seen_times_t seen = {.hlc = object_hlc (object),
+                         .fields = operation->field.size > 0 ||
+                                   lifetime_has_fields (object, NULL, time_ms)};
+    if (key_end_any (object)) {
+        seen.over =
+            lifetime_is_over (object, time_ms, ring_supports (self->ring, CAPABILITY_LIFETIMES));
+        seen.lifetime = lifetime_view (object, time_ms);
+    }
+    return seen;
+}
+
 /*  The context of the reply, which covers the values shown. Without fields, or if the key is over,
  *  that is the whole key. */
 static bytes_t s_context (const coordinator_t *self, const operation_t *operation,
                           const object_t *object, const reader_view_t *view, uint64_t ends_ms)
 {
-    seen_times_t seen = {.hlc = object_hlc (object),
-                         .hidden = view->hidden,
-                         .fields = operation->field.size > 0 ||
-                                   lifetime_has_fields (object, NULL, view->wall_ms),
-                         .ends = ends_ms};
-    if (key_end_any (object)) {
-        seen.over = lifetime_is_over (object, view->wall_ms,
-                                      ring_supports (self->ring, CAPABILITY_LIFETIMES));
-        seen.lifetime = lifetime_view (object, view->wall_ms);
-    }
+    seen_times_t seen = get_seen (self, operation, object, view->wall_ms);
+    seen.hidden = view->hidden;
+    seen.ends = ends_ms;
     bool whole = !seen.fields || operation->get.fields || seen.over;
     context_t shown = object->context;
     if (!whole)
@@ -196,7 +201,11 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
         return;
     }
     get_reply_t got = {0};
-    bool found = s_show (self, operation, object, &got);
+    object_t data = ballot_strip (object);
+    bool found = s_show (self, operation, &data, &got);
+    if (operation->paxos != NULL)
+        REPLY_TAG (get_reply, &got,
+                   paxos_tag (object, operation->hash, s_time_ms (self, operation)));
     status_t status = found ? STATUS_OK : STATUS_NOT_FOUND;
     self->counters.conflicts += got.values.count > 1;
     self->counters.not_found += !found;
@@ -212,7 +221,19 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
     uint64_t took_us = now_us - operation->began_us;
     histogram_add (&self->counters.filling.get, took_us);
     throttle_note (&self->throttle, FOREGROUND_READ, took_us);
-    hedge_note (&self->hedge, took_us);
+    if (operation->paxos == NULL)
+        hedge_note (&self->hedge, took_us);
+}
+
+static bool s_misses_floor (const operation_t *operation, const object_t *object)
+{
+    return operation->get.has_floor && !context_includes (&object->context, &operation->get.floor);
+}
+
+void get_answer (coordinator_t *self, operation_t *operation, const object_t *object,
+                 uint64_t now_us, effects_t *effects)
+{
+    s_answer (self, operation, object, s_misses_floor (operation, object), now_us, effects);
 }
 
 /*  Whether all answers have the same state, in the slots that were asked for. */
@@ -231,15 +252,13 @@ static bool s_agree (const operation_t *operation)
     return true;
 }
 
-/*  Sends the merged state to each owner whose own differs. */
-static void s_repair (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                      effects_t *effects)
+void get_repair (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
     if (s_agree (operation))
         return;
     object_t object;
     bytes_t merged;
-    s_merge (self, operation, &object, &merged);
+    get_merge (self, operation, &object, &merged);
     bool differ = false;
     for (size_t i = 0; i < operation->quorum.count && merged.size > 0; i++) {
         attempt_state_t *attempt = &operation->quorum.items[i];
@@ -384,9 +403,8 @@ static void s_try_answer (coordinator_t *self, operation_t *operation, uint64_t 
         return;
     object_t object;
     bytes_t merged;
-    s_merge (self, operation, &object, &merged);
-    bool stale =
-        operation->get.has_floor && !context_includes (&object.context, &operation->get.floor);
+    get_merge (self, operation, &object, &merged);
+    bool stale = s_misses_floor (operation, &object);
     /* The hints of a fallback may have only some of the fields. */
     stale = stale || (operation->get.fields && quorum_count (quorum, QUORUM_READ, true) == 0);
     /* `not_found` needs r owners, because a fallback has only its hints. */
@@ -434,7 +452,7 @@ static bool s_advance (coordinator_t *self, operation_t *operation, uint64_t now
         operation_wake (operation, operation->began_us + LATE_US);
         return false;
     }
-    s_repair (self, operation, now_us, effects);
+    get_repair (self, operation, now_us, effects);
     return true;
 }
 

@@ -27,15 +27,9 @@ bool home_minted_nothing (const operation_t *operation)
     return !possible || operation->phase == PHASE_TICKET;
 }
 
-void home_ask (coordinator_t *self, operation_t *operation, attempt_state_t *home, uint64_t now_us,
-               effects_t *effects)
+void home_describe (const operation_t *operation, mint_t *mint)
 {
-    message_t *message = message_new (MESSAGE_mint);
-    mint_t *mint = &message->mint;
     mint->request = operation->id;
-    mint->slot = home->slot;
-    mint->hint = home->hint;
-    mint->stamp = attempts_stamp (self, operation, home->node, now_us, &mint->patience_ms);
     mint->key = bytes_copy (operation->key.data, operation->key.size);
     mint->remove = operation->op == OP_DELETE;
     mint->value = bytes_share (operation->write.value);
@@ -56,6 +50,17 @@ void home_ask (coordinator_t *self, operation_t *operation, attempt_state_t *hom
     mint->key_since = operation->seen.lifetime.since;
     if (operation->seen.shares.size > 0)
         mint->shares = bytes_copy (operation->seen.shares.data, operation->seen.shares.size);
+}
+
+void home_ask (coordinator_t *self, operation_t *operation, attempt_state_t *home, uint64_t now_us,
+               effects_t *effects)
+{
+    message_t *message = message_new (MESSAGE_mint);
+    mint_t *mint = &message->mint;
+    home_describe (operation, mint);
+    mint->slot = home->slot;
+    mint->hint = home->hint;
+    mint->stamp = attempts_stamp (self, operation, home->node, now_us, &mint->patience_ms);
     mint->looked_ms = operation->write.lookup.done_ms;
     if (mint->looked_ms > 0) {
         mint->found = bytes_share (operation->write.lookup.found);
@@ -128,5 +133,20 @@ void home_retry (coordinator_t *self, operation_t *operation, uint64_t now_us, e
         attempt_state_t *home = &quorum->items[i];
         if (home->minting && home->result == RESULT_PENDING && home->due_us == UINT64_MAX)
             home_ask (self, operation, home, now_us, effects);
+    }
+}
+
+void home_keep_context (operation_t *operation, mint_reply_t *reply)
+{
+    write_part_t *write = &operation->write;
+    context_clear (&write->context);
+    write->context = reply->context;
+    reply->context = (context_t){0};
+    context_own (&write->context);
+    write->hlc = reply->hlc;
+    operation->seen.lifetime = (lifetime_t){reply->key_ends, reply->key_since};
+    if (reply->shares.size > 0) {
+        bytes_clear (&operation->seen.shares);
+        operation->seen.shares = bytes_copy (reply->shares.data, reply->shares.size);
     }
 }

@@ -17,6 +17,11 @@ bool home_is_awaited (const operation_t *operation);
 /*  Returns true if it is certain that no home has minted. Only then may the write be refused. */
 bool home_minted_nothing (const operation_t *operation);
 
+/*  Fills the fields of a mint that say what the client writes, and what it has seen. */
+void home_describe (const operation_t *operation, mint_t *mint);
+/*  Moves the context for the client from the reply into the operation. */
+void home_keep_context (operation_t *operation, mint_reply_t *reply);
+
 /*  Sends the mint to this home. */
 void home_ask (coordinator_t *self, operation_t *operation, attempt_state_t *home, uint64_t now_us,
                effects_t *effects);

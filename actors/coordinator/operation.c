@@ -46,6 +46,11 @@ void operation_destroy (operation_spares_t *spares, operation_t **self_p)
     bytes_clear (&self->seen.shares);
     for (size_t i = 0; i < self->quorum.count; i++)
         bytes_clear (&self->states[i]);
+    if (self->paxos != NULL) {
+        bytes_clear (&self->paxos->sent);
+        bytes_clear (&self->paxos->value);
+        free (self->paxos);
+    }
     if (operation_writes (self)) {
         bytes_clear (&self->write.value);
         bytes_clear (&self->write.put_id);

@@ -2,7 +2,7 @@
 #ifndef CARTWHEEL_OPERATION_H
 #define CARTWHEEL_OPERATION_H
 
-#include "core/context.h"
+#include "core/paxos.h"
 #include "messages/request.h"
 #include "core/effects.h"
 #include "quorum.h"
@@ -37,10 +37,16 @@ typedef struct {
     bool added;        /* the state has witnesses that its home has not minted */
 } repeats_t;
 
-/*  An operation waits in one of these phases. put.h shows their order for a write. */
+/*  An operation waits in one of these phases. put.h and proposer.h show their order. */
 typedef enum {
     PHASE_RUNNING,   /* It was just admitted, or it is no write and has no finer phases. */
     PHASE_WAITING,   /* It cannot begin until the node is ready for it (waiting.h). */
+    PHASE_QUEUED,    /* An earlier conditional write of the key runs here (key_queue.h). */
+    PHASE_BACKOFF,   /* Another coordinator gets time to finish its ballot. */
+    PHASE_LOOK,      /* The owners show their states. */
+    PHASE_PROMISE,   /* They promise the ballot. */
+    PHASE_DRY_MINT,  /* The replica here applies the write to the base. */
+    PHASE_PROPOSE,   /* The owners accept the proposal. */
     PHASE_LOOKUP,    /* The owners are asked when the key expires (lookup.h). */
     PHASE_TICKET,    /* A home is asked for the ticket of an increment (add.h). */
     PHASE_MINT,      /* A home is asked to make the new version (home.h). */
@@ -97,7 +103,26 @@ typedef struct {
     count_list_t counts; /* the new values, if the write has several changes */
 } add_part_t;
 
+/*  The part of a decided get or a conditional write (proposer.h). */
 typedef struct {
+    paxos_write_t write;
+    struct operation *next; /* in the bucket of key_queue.h */
+    bool stale;             /* The key has changed while the write was queued. */
+    bool proposed;          /* This operation has proposed its write, ... */
+    bool minted;            /* ... under the present ballot. */
+    unsigned defeats;       /* by higher ballots */
+    uint64_t floor;         /* the highest revision in the first answers */
+    ballot_t ballot;
+    ballot_t rival;      /* The request waits for the commit of this ballot, ... */
+    uint64_t rival_us;   /* ... since then. */
+    uint64_t entered_us; /* the start of the round */
+    uint64_t resume_us;  /* the end of PHASE_BACKOFF or PHASE_DRY_MINT */
+    bytes_t sent;        /* the state of the round */
+    bytes_t value;       /* the last proposal */
+    revision_tag_t tag;  /* of the revision that the write has made */
+} paxos_part_t;
+
+typedef struct operation {
     uint64_t id; /* Messages about the operation carry it as `request`. */
     op_t op;     /* This decides how it runs: each write is a put, a delete or an add. */
     op_t asked;  /* The client sent this op, which decides the form of the reply. */
@@ -142,7 +167,8 @@ typedef struct {
     uint64_t large_bytes; /* the size of the first large state that it has read; 0: none */
     size_t room_used;
 
-    union { /* `op` says which member is valid. */
+    paxos_part_t *paxos; /* It is owned, and NULL in a plain request. */
+    union {              /* `op` says which member is valid. */
         get_part_t get;
         keys_part_t keys;
         struct {
@@ -187,6 +213,12 @@ bool operation_reads (const operation_t *self);
 bool operation_writes (const operation_t *self);
 /*  Returns true if it is a write whose new version is known to exist. */
 bool operation_is_minted (const operation_t *self);
+
+/*  Returns true if proposer.h handles its events. */
+static inline bool operation_proposes (const operation_t *self)
+{
+    return self->phase >= PHASE_QUEUED && self->phase <= PHASE_PROPOSE;
+}
 
 /*  Gives it a new id at the same place, so that answers to earlier requests do not match. */
 void operation_renumber (operation_t *self, uint64_t generation);

@@ -42,6 +42,8 @@ static void s_answer (coordinator_t *self, operation_t *operation, size_t acks, 
         GIVE (write_reply, &written, counts, operation->add.counts);
         operation->add.counts = (count_list_t){0};
     }
+    if (operation->paxos != NULL)
+        REPLY_TAG (write_reply, &written, operation->paxos->tag);
     GIVE (write_reply, &written, acks, (uint32_t) acks);
     if (operation->explain)
         GIVE (write_reply, &written, explain, reply_explain (self, operation, now_us));
@@ -55,6 +57,8 @@ static void s_answer (coordinator_t *self, operation_t *operation, size_t acks, 
 /*  Names the fields that a client must repeat to retry a write with an unknown outcome. */
 static const char *s_retry_fields (const operation_t *operation)
 {
+    if (operation->paxos != NULL)
+        return "put_id and tag, and with `again`";
     return operation->op == OP_ADD ? "ticket" : "put_id and context";
 }
 
@@ -89,6 +93,13 @@ static bytes_t s_random_id (rng_t *rng)
     return bytes_copy (words, sizeof words);
 }
 
+bool put_replicate (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                    effects_t *effects)
+{
+    operation->phase = PHASE_REPLICATE;
+    return s_replicate (self, operation, now_us, effects);
+}
+
 bool put_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
     if (operation->op == OP_PUT)
@@ -98,10 +109,8 @@ bool put_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, ef
     if (!attempts_open (self, operation, effects) ||
         !add_find_home (self, operation, now_us, effects))
         return true;
-    if (operation->asked == OP_RESTORE) {
-        operation->phase = PHASE_REPLICATE;
-        return s_replicate (self, operation, now_us, effects);
-    }
+    if (operation->asked == OP_RESTORE)
+        return put_replicate (self, operation, now_us, effects);
     /* A write that makes a version needs a put_id, so that a repeated mint makes no second one.
      * Under last-write-wins, a delete is a version too. */
     bool makes = operation->op == OP_PUT || operation->write.several ||
@@ -244,16 +253,7 @@ static void s_keep_minted (coordinator_t *self, operation_t *operation, const at
     }
     if (operation->op == OP_ADD)
         add_note (operation, home, reply);
-    context_clear (&write->context);
-    write->context = reply->context;
-    reply->context = (context_t){0};
-    context_own (&write->context);
-    write->hlc = reply->hlc;
-    operation->seen.lifetime = (lifetime_t){reply->key_ends, reply->key_since};
-    if (reply->shares.size > 0) {
-        bytes_clear (&operation->seen.shares);
-        operation->seen.shares = bytes_copy (reply->shares.data, reply->shares.size);
-    }
+    home_keep_context (operation, reply);
     if (!memory_budget_has_room (self, operation, reply->state.size))
         bytes_clear (&reply->state); /* Anti-entropy will bring it to the other slots. */
     bytes_t state = message_keep (message, &reply->state);

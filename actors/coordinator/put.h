@@ -19,6 +19,9 @@
 #include "coordinator_state.h"
 
 bool put_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
+/*  Goes on with a write whose quorum is open, and whose `write.state` was made elsewhere. */
+bool put_replicate (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                    effects_t *effects);
 /*  Of a mint_reply, a replicate_reply, or a read_reply (lookup.h). */
 bool put_reply (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
                 effects_t *effects);

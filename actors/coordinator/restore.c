@@ -59,7 +59,8 @@ bool restore_take (coordinator_t *self, operation_t *operation, const request_t 
     }
     object_adapt (&object, self->settings.policy == POLICY_LAST_WRITE_WINS);
     bool allowed = s_is_allowed (self, operation, &object, effects);
-    object_merge (&object, &empty, &whole); /* makes its context canonical */
+    object_t data = ballot_strip (&object); /* Ballots hold only in their own cluster. */
+    object_merge (&data, &empty, &whole);   /* makes its context canonical */
     if (allowed) {
         bytes_t state = object_encode (&whole);
         memory_budget_keep (self, operation, &operation->write.state, &state);

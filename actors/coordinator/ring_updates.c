@@ -4,6 +4,7 @@
 #include "core/capabilities.h"
 #include "core/replication.h"
 #include "fence.h"
+#include "proposer.h"
 #include "warmup.h"
 
 /*  Attempts at unreachable nodes are down, and their operations go on at once. */
@@ -84,7 +85,9 @@ void ring_updates_take (coordinator_t *self, const event_t *event, effects_t *ef
     for (size_t i = 0; i < self->capacity && look && self->ring != NULL; i++) {
         if (self->table[i] == NULL)
             continue;
-        if (message->type == MESSAGE_snapshot)
+        if (operation_proposes (self->table[i]))
+            proposer_follow (self, self->table[i], event->now_us);
+        else if (message->type == MESSAGE_snapshot)
             fence_follow (self, self->table[i], event->now_us);
         s_reconsider (self, self->table[i], event->now_us);
     }

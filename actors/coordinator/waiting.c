@@ -8,6 +8,7 @@
 #include "get.h"
 #include "inspect.h"
 #include "keys.h"
+#include "proposer.h"
 #include "put.h"
 #include "reply.h"
 #include "report.h"
@@ -55,6 +56,10 @@ static bool s_begin (coordinator_t *self, operation_t *operation, uint64_t now_u
                      effects_t *effects)
 {
     operation->phase = PHASE_RUNNING;
+    if (!dating_review (self, operation, effects))
+        return true;
+    if (operation->paxos != NULL)
+        return proposer_begin (self, operation, now_us, effects);
     switch ((int) operation->op) {
     case OP_GET: return get_begin (self, operation, now_us, effects);
     case OP_KEYS: return keys_begin (self, operation, now_us, effects);
@@ -63,9 +68,7 @@ static bool s_begin (coordinator_t *self, operation_t *operation, uint64_t now_u
     case OP_RING: report_ring (self, operation, effects); return true;
     case OP_PUT:
     case OP_DELETE:
-    case OP_ADD:
-        return !dating_review (self, operation, effects) ||
-               put_begin (self, operation, now_us, effects);
+    case OP_ADD: return put_begin (self, operation, now_us, effects);
     default: return s_begin_with_request (self, operation, now_us, effects);
     }
 }

@@ -1,6 +1,7 @@
 ##  Makefile.inc - the files of this actor
 
 libcore_a_SOURCES += \
+	%D%/acceptor.c %D%/acceptor.h \
 	%D%/additions.c %D%/additions.h \
 	%D%/audit.c %D%/audit.h \
 	%D%/backlog.c %D%/backlog.h \

@@ -3,6 +3,8 @@
 
 #include <stdio.h>
 
+#include "core/paxos.h"
+
 #define LOG_COPIES 3u /* log bytes for each written byte: old, new and overhead */
 
 void disk_space_announce (const replica_t *self, level_t level, const char *name, const char *text,
@@ -84,10 +86,10 @@ void disk_space_count (replica_t *self, uint64_t wall_ms, effects_t *effects)
         s_set_read_only (self, true, wall_ms, effects);
 }
 
-bool disk_space_takes (const replica_t *self, const object_t *local, const object_t *merged)
+static bool s_needs_no_room (const object_t *local, const object_t *merged)
 {
-    if (!self->read_only || (object_live (merged) < object_live (local) &&
-                             object_value_bytes (merged) <= object_value_bytes (local)))
+    if (object_live (merged) < object_live (local) &&
+        object_value_bytes (merged) <= object_value_bytes (local))
         return true;
     for (size_t i = 0; i < merged->siblings.count; i++) {
         const sibling_t *sibling = &merged->siblings.items[i];
@@ -96,6 +98,19 @@ bool disk_space_takes (const replica_t *self, const object_t *local, const objec
             return false;
     }
     return true;
+}
+
+bool disk_space_takes (const replica_t *self, const object_t *local, const object_t *merged)
+{
+    if (!self->read_only)
+        return true;
+    object_t before, after; /* A proposal counts as stored, so that its commit is never refused. */
+    paxos_base (local, &before);
+    paxos_base (merged, &after);
+    bool takes = s_needs_no_room (&before, &after);
+    object_clear (&before);
+    object_clear (&after);
+    return takes;
 }
 
 bool disk_space_stops_copy (const replica_t *self, const message_t *message, slot_id_t id)

@@ -143,7 +143,7 @@ void dual_writes_answer (replica_t *self, const message_t *message)
     if (s_row (self, forward) == NULL)
         s_free (forwards, forward);
     else if (reply->result == RESULT_STORED) {
-        commit_queue_add (&self->acks, forward->to, &forward->reply, false);
+        commit_queue_add (replica_acks (self, forward->reply), forward->to, &forward->reply, false);
         s_free (forwards, forward);
     } else {
         forward->due_us = self->now_us + REFUSED_US;

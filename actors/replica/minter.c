@@ -42,3 +42,10 @@ bool minter_check (minter_t *self, uint32_t partition, const context_t *seen, rn
     minter_init (self, self->partitions, rng);
     return false;
 }
+
+uint64_t minter_proposer (minter_t *self, const context_t *seen, rng_t *rng)
+{
+    if (self->proposer == 0 || context_reach (seen, self->proposer) > self->counter)
+        self->proposer = rng_id (rng);
+    return self->proposer;
+}

@@ -15,9 +15,10 @@
 
 typedef struct {
     uint32_t partitions;
-    uint64_t actor;   /* of partitions that have lost nothing */
-    uint64_t *actors; /* by partition; 0, or a NULL array: `actor`. Owned */
-    uint64_t counter; /* of the last dot of any actor */
+    uint64_t actor;    /* of partitions that have lost nothing */
+    uint64_t *actors;  /* by partition; 0, or a NULL array: `actor`. Owned */
+    uint64_t proposer; /* of conditional writes; 0: not drawn yet */
+    uint64_t counter;  /* of the last dot of any actor */
 } minter_t;
 
 void minter_init (minter_t *self, uint32_t partitions, rng_t *rng);
@@ -35,5 +36,9 @@ void minter_forget (minter_t *self, uint32_t partition, rng_t *rng);
  *  does, memory was lost unnoticed, as after a machine is reverted to a snapshot. All actors are
  *  then replaced, and the result is false. */
 bool minter_check (minter_t *self, uint32_t partition, const context_t *seen, rng_t *rng);
+
+/*  Returns the actor for a conditional write to a state with this context. It is not that of a
+ *  partition, whose next dot would cover a proposal that is committed later. */
+uint64_t minter_proposer (minter_t *self, const context_t *seen, rng_t *rng);
 
 #endif

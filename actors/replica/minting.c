@@ -13,6 +13,8 @@
 dot_t minting_dot (replica_t *self, const minting_t *minting)
 {
     const mint_t *mint = minting->mint;
+    if (minting->actor != 0)
+        return (dot_t){minting->actor, ++self->minter.counter};
     if (!mint->hint)
         return minter_next (&self->minter, minting->place.partition);
     bool fresh = minting->record.object.size == 0;
@@ -279,4 +281,60 @@ status_t minting_change (replica_t *self, minting_t *minting, bool done, mint_re
     uint64_t newest = object_hlc (&minting->result);
     reply->hlc = newest > mint->hlc ? newest : mint->hlc;
     return STATUS_OK;
+}
+
+/* ---- a single put or delete ---- */
+
+uint8_t minting_flags (const replica_t *self, const mint_t *mint)
+{
+    if (self->settings.policy != POLICY_LAST_WRITE_WINS || mint->field.size > 0)
+        return 0;
+    return mint->remove ? SIBLING_LATEST | SIBLING_DELETED : SIBLING_LATEST;
+}
+
+void minting_apply (replica_t *self, minting_t *minting, mint_reply_t *reply)
+{
+    const mint_t *mint = minting->mint;
+    const object_t *local = &minting->local;
+    object_t *result = &minting->result;
+    uint8_t flags = minting_flags (self, mint);
+    write_t write = {.context = &mint->context, .field = mint->field};
+    reply->hlc = mint->hlc;
+    if (mint->remove && mint->field.size > 0)
+        minting->changed =
+            object_delete_field (local, &mint->context, mint->field, result, &reply->context);
+    else if (mint->remove && !flags)
+        minting->changed = object_delete (local, &mint->context, result, &reply->context);
+    else {
+        uint64_t newest = object_hlc (local);
+        write = (write_t){
+            .context = &mint->context,
+            .put_id = mint->put_id,
+            .value = mint->value,
+            .spared_hlc = key_limits_spared (self, minting),
+            .dot = minting_dot (self, minting),
+            /* Under last-write-wins, the coordinator has set the time. */
+            .hlc = hlc_next (flags ? 0 : minting->time_ms,
+                             newest > minting->hlc ? newest : minting->hlc),
+            .flags = flags,
+            .ends = mint->ends,
+            .field = mint->field,
+            .note = minting->writer != NULL && !mint->remove ? minting->writer->note : 0,
+            .fields = minting_has_fields (minting),
+        };
+        minting->changed = object_mint (local, &write, result, &reply->context);
+        reply->hlc = object_hlc (result);
+        if (!minting->changed)
+            return;
+    }
+    minting_mark (self, minting, &write);
+}
+
+void minting_clear (minting_t *minting)
+{
+    object_clear (&minting->result);
+    object_clear (&minting->local);
+    bytes_clear (&minting->whole);
+    if (minting->mint->several)
+        codec_clear (&changes_schema, &minting->changes);
 }

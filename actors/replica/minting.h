@@ -1,5 +1,5 @@
-/*  minting.h - a mint under way, and its steps that concern the whole key: the key's end, several
- *  changes, and the marks of counts. writes.c loads, stores and answers.
+/*  minting.h - a mint under way, and the steps that make its result: the key's end, the new
+ *  versions, and the marks of counts. writes.c loads, stores and answers.
  */
 #ifndef CARTWHEEL_MINTING_H
 #define CARTWHEEL_MINTING_H
@@ -10,6 +10,7 @@
 typedef struct {
     const mint_t *mint;
     place_t place;
+    uint64_t actor;             /* of a dry mint (acceptor.h); 0: that of the slot or hint */
     uint64_t wall_ms;           /* on this node's clock */
     uint64_t time_ms;           /* the cluster's */
     uint64_t hlc;               /* new versions are later */
@@ -48,5 +49,12 @@ void minting_mark (replica_t *self, minting_t *minting, const write_t *write);
 
 /*  Makes the result and the reply's context of several changes. `done`: an earlier try has. */
 status_t minting_change (replica_t *self, minting_t *minting, bool done, mint_reply_t *reply);
+
+/*  The flags of a new version. Fields get none, because each removed field would leave a marker. */
+uint8_t minting_flags (const replica_t *self, const mint_t *mint);
+/*  Makes the version, or deletes. The caller clears the result and the reply's context. */
+void minting_apply (replica_t *self, minting_t *minting, mint_reply_t *reply);
+
+void minting_clear (minting_t *minting);
 
 #endif

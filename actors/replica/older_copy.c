@@ -9,6 +9,8 @@
 /*  The result borrows its values from `object`. Witnesses have no time and no value, and stay. */
 static void s_forget (const object_t *object, uint64_t cutoff_ms, object_t *result)
 {
+    if (object->accepted_us / 1000 >= cutoff_ms) /* An older proposal may have purged versions. */
+        *result = ballot_keep (object);
     codec_copy (&context_schema, &object->context, &result->context);
     result->siblings.items = memory_new (object->siblings.count, sizeof (sibling_t));
     for (size_t i = 0; i < object->siblings.count; i++) {
@@ -27,7 +29,7 @@ bytes_t older_copy_prune (bytes_t record, bool hint, uint64_t cutoff_ms, buffer_
     if (record_decode (record, &before, NULL) != 0 || object_decode (before.object, &object) != 0)
         return record;
     s_forget (&object, cutoff_ms, &recent);
-    if (recent.siblings.count < object.siblings.count && object_fits (&recent) &&
+    if (!codec_equal (&object_schema, &recent, &object) && object_fits (&recent) &&
         records_encode (&recent, buffer, &after) == 0) {
         if (hint)
             after.seen_ms = before.seen_ms;

@@ -7,6 +7,7 @@
 
 #include "messages/memory.h"
 #include "messages/request.h"
+#include "acceptor.h"
 #include "census.h"
 #include "gathering.h"
 #include "dual_writes.h"
@@ -291,6 +292,7 @@ static void s_message (replica_t *self, const event_t *event, effects_t *effects
     switch ((int) message->type) {
     case MESSAGE_read:      s_read (self, message, effects); break;
     case MESSAGE_mint:      writes_mint (self, event, effects); break;
+    case MESSAGE_dry_mint: acceptor_dry_mint (self, event, effects); break;
     case MESSAGE_replicate: writes_replicate (self, event, effects); break;
     case MESSAGE_replicate_reply:
         if (!relay_answer (message, effects))

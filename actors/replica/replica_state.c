@@ -79,6 +79,12 @@ void replica_answer (replica_t *self, address_t to, message_t **answer_p, const 
         effects_send (effects, to, answer_p);
 }
 
+commit_queue_t *replica_acks (replica_t *self, const message_t *ack)
+{
+    bool votes = ack->type == MESSAGE_replicate_reply && ack->replicate_reply.state.size > 0;
+    return votes ? &self->flushes : &self->acks;
+}
+
 void replica_note_time (replica_t *self, uint64_t **times, uint32_t partition)
 {
     uint32_t partitions = self->records.merkle.partitions;

@@ -214,6 +214,10 @@ bool replica_fenced (const replica_t *self, uint32_t partition, const slot_versi
 void replica_answer (replica_t *self, address_t to, message_t **answer_p, const slot_list_t *rows,
                      effects_t *effects);
 
+/*  Returns the queue in which this acknowledgement waits: `flushes` if it reports a ballot
+ *  (acceptor.h), and otherwise `acks`. */
+commit_queue_t *replica_acks (replica_t *self, const message_t *ack);
+
 /*  Writes the present time to the partition's entry in `times`, which is created if it is NULL. */
 void replica_note_time (replica_t *self, uint64_t **times, uint32_t partition);
 /*  Notes that a hint of the partition was sent to handoff or deleted, or a leftover record was

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "acceptor.h"
 #include "census.h"
 #include "expiry.h"
 #include "folding.h"
@@ -275,6 +276,16 @@ static void s_propose (search_t *search, place_t place, purge_entry_t entry)
     search->entries->items[search->entries->count++] = entry;
 }
 
+/*  Returns true if a conditional write keeps the record from its purge. The purge goes by the hash
+ *  of this state, so the other owners need no such test. */
+static bool s_is_held (const search_t *search, place_t place, const stored_t *header)
+{
+    stored_t record;
+    return (header->flags & RECORD_TYPED) &&
+           records_load (&search->replica->records, place, &record) == STORE_OK &&
+           !acceptor_allows_purge (search->replica, record.object, search->wall_ms);
+}
+
 static void s_keep_due (search_t *search, due_kind_t kind, place_t place, uint64_t wall_ms)
 {
     due_t *due = &search->replica->records.due;
@@ -356,7 +367,8 @@ static int s_search_one (void *argument, place_t place, const stored_t *header)
     bool misdated = dated && s_is_misdated (header, search->wall_ms);
     uint64_t since_ms = dated && !misdated ? header->seen_ms : search->wall_ms;
     int rc = misdated ? s_date (search, place) : STORE_OK;
-    bool old = dated && !misdated && since_ms <= search->before_ms;
+    bool old =
+        dated && !misdated && since_ms <= search->before_ms && !s_is_held (search, place, header);
     if (old && header->live == 0)
         s_propose (search, place, (purge_entry_t){.hash = header->hash});
     else if (rc == STORE_OK && header->live > 0)
@@ -369,9 +381,10 @@ static int s_search_one (void *argument, place_t place, const stored_t *header)
 static int s_search_ended (void *argument, place_t place, const stored_t *header)
 {
     search_t *search = argument;
-    s_propose (
-        search, place,
-        (purge_entry_t){.aim = PURGE_ENDS, .hash = header->hash, .wall_ms = search->ended_ms});
+    if (!s_is_held (search, place, header))
+        s_propose (
+            search, place,
+            (purge_entry_t){.aim = PURGE_ENDS, .hash = header->hash, .wall_ms = search->ended_ms});
     s_keep_due (search, DUE_KEYS, place, header->seen_ms);
     return STORE_OK;
 }

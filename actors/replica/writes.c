@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "acceptor.h"
 #include "additions.h"
 #include "disk_space.h"
 #include "gathering.h"
@@ -84,14 +85,6 @@ static uint64_t s_time_ms (const replica_t *self, const event_t *event)
 
 /* ---- mints ---- */
 
-/*  The flags of a new version. Fields get none, because each removed field would leave a marker. */
-static uint8_t s_flags (const replica_t *self, const mint_t *mint)
-{
-    if (self->settings.policy != POLICY_LAST_WRITE_WINS || mint->field.size > 0)
-        return 0;
-    return mint->remove ? SIBLING_LATEST | SIBLING_DELETED : SIBLING_LATEST;
-}
-
 /*  Under last-write-wins: whether the time is not far ahead of this node's clock. If it is, logs a
  *  warning. */
 static bool s_in_time (replica_t *self, uint64_t hlc, uint64_t wall_ms, effects_t *effects)
@@ -115,45 +108,6 @@ static bool s_accepts_time (replica_t *self, const minting_t *minting, effects_t
     return hlc <= object_hlc (&minting->local) || s_in_time (self, hlc, minting->time_ms, effects);
 }
 
-/*  Makes the version, or deletes. The caller clears the result and the reply's context. */
-static void s_apply (replica_t *self, minting_t *minting, mint_reply_t *reply)
-{
-    const mint_t *mint = minting->mint;
-    const object_t *local = &minting->local;
-    object_t *result = &minting->result;
-    uint8_t flags = s_flags (self, mint);
-    write_t write = {.context = &mint->context, .field = mint->field};
-    reply->hlc = mint->hlc;
-    if (mint->remove && mint->field.size > 0)
-        minting->changed =
-            object_delete_field (local, &mint->context, mint->field, result, &reply->context);
-    else if (mint->remove && !flags)
-        minting->changed = object_delete (local, &mint->context, result, &reply->context);
-    else {
-        uint64_t newest = object_hlc (local);
-        write = (write_t){
-            .context = &mint->context,
-            .put_id = mint->put_id,
-            .value = mint->value,
-            .spared_hlc = key_limits_spared (self, minting),
-            .dot = minting_dot (self, minting),
-            /* Under last-write-wins, the coordinator has set the time. */
-            .hlc = hlc_next (flags ? 0 : minting->time_ms,
-                             newest > minting->hlc ? newest : minting->hlc),
-            .flags = flags,
-            .ends = mint->ends,
-            .field = mint->field,
-            .note = minting->writer != NULL && !mint->remove ? minting->writer->note : 0,
-            .fields = minting_has_fields (minting),
-        };
-        minting->changed = object_mint (local, &write, result, &reply->context);
-        reply->hlc = object_hlc (result);
-        if (!minting->changed)
-            return;
-    }
-    minting_mark (self, minting, &write);
-}
-
 /*  Whether a slot's acknowledgements wait for another replica too. */
 static bool s_is_dual (const replica_t *self, place_t place, uint8_t slot, bool hint)
 {
@@ -169,7 +123,7 @@ static void s_acknowledge (replica_t *self, place_t place, uint8_t slot, bool hi
         bytes_t own = bytes_share (state);
         dual_writes_hold (self, place, slot, &own, to, reply_p);
     } else
-        commit_queue_add (&self->acks, to, reply_p, false);
+        commit_queue_add (replica_acks (self, *reply_p), to, reply_p, false);
 }
 
 /*  Queues the answers to a mint: the state at the commit, and an acknowledgement when it is
@@ -265,7 +219,7 @@ static status_t s_carry_out (replica_t *self, const message_t *message, minting_
     const mint_t *mint = minting->mint;
     /* A repeated mint whose version was already replaced must not be made again. It gets no
      * answer. */
-    uint8_t flags = s_flags (self, mint);
+    uint8_t flags = minting_flags (self, mint);
     bool makes =
         !mint->remove || (flags && (!mint->several || changes_delete_key (&minting->changes)));
     bool done = mint->several ? changes_are_in (&minting->changes, &minting->local, mint->put_id)
@@ -279,7 +233,7 @@ static status_t s_carry_out (replica_t *self, const message_t *message, minting_
     if (mint->several)
         status = minting_change (self, minting, done, &reply->mint_reply);
     else
-        s_apply (self, minting, &reply->mint_reply);
+        minting_apply (self, minting, &reply->mint_reply);
     return status == STATUS_OK ? s_finish (self, message, minting, reply, effects) : status;
 }
 
@@ -418,11 +372,7 @@ static status_t s_try_mint (replica_t *self, const event_t *event, place_t place
         s_choose_id (&minting, &copy, id);
     if (status == STATUS_OK)
         status = (mint->add ? s_add : s_carry_out) (self, event->message, &minting, reply, effects);
-    object_clear (&minting.result);
-    object_clear (&minting.local);
-    bytes_clear (&minting.whole);
-    if (mint->several)
-        codec_clear (&changes_schema, &minting.changes);
+    minting_clear (&minting);
     return status;
 }
 
@@ -540,7 +490,8 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
     if (replica_fenced (self, place.partition, &replicate->versions,
                         &(*reply_p)->replicate_reply.rows) ||
         !s_timely (self, event->message, &replicate->stamp, LIMIT_MESSAGE_AGE_MS) ||
-        !s_takes (self, place.partition, replicate->slot, replicate->hint))
+        !s_takes (self, place.partition, replicate->slot, replicate->hint) ||
+        (replicate->vote && !acceptor_may_vote (self, place.partition)))
         return STATUS_UNAVAILABLE;
     if (disk_space_stops_copy (self, event->message, (slot_id_t){place.partition, replicate->slot}))
         return STATUS_READ_ONLY;
@@ -561,10 +512,16 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
             status = STATUS_READ_ONLY;
         else if (!object_fits (&merged))
             status = STATUS_TOO_LARGE;
-        else
-            status = s_keep (self, event, place, &merged,
-                             codec_equal (&object_schema, &merged, &local) ? NULL : &record,
-                             reply_p, effects);
+        else {
+            acceptor_describe (self, event->message, &theirs, &merged,
+                               &(*reply_p)->replicate_reply);
+            if (replicate->vote && replicate->state.size == 0) /* A look stores nothing. */
+                effects_send (effects, event->message->from, reply_p);
+            else
+                status = s_keep (self, event, place, &merged,
+                                 codec_equal (&object_schema, &merged, &local) ? NULL : &record,
+                                 reply_p, effects);
+        }
         object_clear (&merged);
     }
     object_clear (&local);

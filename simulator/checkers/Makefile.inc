@@ -14,6 +14,7 @@ libsimulator_a_SOURCES += \
 	%D%/inventory.c %D%/inventory.h \
 	%D%/lags.c %D%/lags.h \
 	%D%/last_write_wins.c %D%/last_write_wins.h \
+	%D%/linearizable.c %D%/linearizable.h \
 	%D%/lost_disks.c %D%/lost_disks.h \
 	%D%/membership.c %D%/membership.h \
 	%D%/merkle_trees.c %D%/merkle_trees.h \

@@ -20,7 +20,9 @@
 #include "shop_space.h"
 #include "stores.h"
 #include "merkle_trees.h"
+#include "simulator/lock_clients.h"
 #include "simulator/names.h"
+#include "linearizable.h"
 #include "far_links.h"
 #include "twins.h"
 #include "deliveries.h"
@@ -146,7 +148,8 @@ static void s_check_listing (sim_t *sim, const size_t *live)
             bytes_t next = s_list_page (sim, p, after, listed);
             bytes_clear (&after);
             after = next;
-        } while (after.size > 0 && !sim->failed && pages++ <= sim->plan.keys_count);
+        } while (after.size > 0 && !sim->failed &&
+                 pages++ <= sim->plan.keys_count + LOCK_KEYS_COUNT);
         bytes_clear (&after);
     }
     for (uint32_t key = 0; key < sim->plan.keys_count; key++)
@@ -184,6 +187,10 @@ void at_rest_check (sim_t *sim)
     disk_faults_check (sim);
     far_links_check (sim);
     deliveries_check (sim);
+    if (sim->plan.locks) {
+        lock_clients_finish (sim);
+        settle_await_peace (sim);
+    }
     if (scenario_compares (&sim->plan) && !sim->failed)
         stores_await_equal (sim);
     lost_disks_settle (sim);
@@ -207,7 +214,8 @@ void at_rest_check (sim_t *sim)
         if (sim->plan.on[FAULT_DAMAGE]) /* the reads have found the damage */
             settle_await_peace (sim);
     }
-    if (!sim->failed && sim->plan.shop) /* owners may be removing what has ended */
+    if (!sim->failed &&
+        (sim->plan.shop || sim->plan.locks)) /* owners may be removing what has ended */
         stores_await_equal (sim);
     if (!sim->failed)
         stores_check (sim);

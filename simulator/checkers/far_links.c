@@ -3,6 +3,7 @@
 
 #include "backlogs.h"
 #include "membership.h"
+#include "simulator/names.h"
 
 #define CLEARED_US 100000000u /* from CLEAR to REMOVE, with repeats and a paused thread */
 
@@ -25,8 +26,9 @@ void far_links_sent (sim_t *sim, const node_t *self, const node_t *to, const mes
         return;
     backlogs_sent (sim, message);
     /* Repairs and hints have no versions. */
-    sim->regions.crossings +=
-        message->type == MESSAGE_replicate && message->replicate.versions.count > 0;
+    sim->regions.crossings += message->type == MESSAGE_replicate &&
+                              message->replicate.versions.count > 0 &&
+                              !names_is_lock (message->replicate.key);
     if (sim->plan.plot == PLOT_REPLACE && message->type == MESSAGE_branches &&
         message->branches.rows.count > 0)
         sim_fail (sim, "near-rebuild", "node%zu rebuilds partition %u from node%zu, which is far",

@@ -86,7 +86,9 @@ static bool s_visit (void *argument, bytes_t key, bytes_t value)
     if (!damaged && hash_bytes (record.object) != record.hash)
         sim_fail (copies->sim, "equal-replicas",
                   "node%zu holds a record whose hash is another state's", copies->node + 1);
-    if (!damaged && !copies->sim->plan.shop) /* its puts are not in that history */
+    bytes_t name =
+        bytes_view (key.data + RECORD_KEY_PREFIX_BYTES, key.size - RECORD_KEY_PREFIX_BYTES);
+    if (!damaged && !copies->sim->plan.shop && !names_is_lock (name)) /* else not in that history */
         s_check_twins (copies->sim, copies->node, record.object);
     if (copies->count == copies->capacity) {
         copies->capacity = copies->capacity ? copies->capacity * 2 : 64;
@@ -200,9 +202,20 @@ void stores_await_equal (sim_t *sim)
 /* ---- purges ---- */
 
 typedef struct {
-    uint32_t count; /* of tombstones */
-    char name[40];  /* of one of them */
+    uint64_t time_us; /* since 1970, when the wait began */
+    uint32_t count;   /* of tombstones */
+    char name[40];    /* of one of them */
 } tombstones_left_t;
+
+/*  Whether the state has an open proposal, or a promise by a clock that was ahead. */
+static bool s_has_ballot (bytes_t state, uint64_t time_us)
+{
+    object_t object;
+    object_decode (state, &object);
+    bool has = object.proposal.size > 0 || object.promise_us > time_us;
+    object_clear (&object);
+    return has;
+}
 
 static bool s_find_tombstone (void *argument, bytes_t key, bytes_t value)
 {
@@ -210,7 +223,7 @@ static bool s_find_tombstone (void *argument, bytes_t key, bytes_t value)
     stored_t record;
     if (record_decode (value, &record, NULL) == 0 &&
         (record.live == 0 || (record.flags & (RECORD_WIDE | RECORD_TYPED)) == RECORD_WIDE) &&
-        key.size > RECORD_KEY_PREFIX_BYTES) {
+        key.size > RECORD_KEY_PREFIX_BYTES && !s_has_ballot (record.object, left->time_us)) {
         left->count++;
         snprintf (left->name, sizeof left->name, "%.*s", (int) (key.size - RECORD_KEY_PREFIX_BYTES),
                   (const char *) key.data + RECORD_KEY_PREFIX_BYTES);
@@ -222,11 +235,12 @@ void stores_await_purged (sim_t *sim)
 {
     /* If a clock was ahead, a tombstone's grace period begins again when that is noticed. */
     uint64_t until_us = sim->now_us + 2 * sim->plan.settings.grace_s * 1000000u + PURGED_US;
+    uint64_t time_us = sim->wall_ms * 1000 + sim->now_us;
     if (!sim->plan.purges)
         return;
     for (;;) {
         size_t node = 0;
-        tombstones_left_t left = {0};
+        tombstones_left_t left = {.time_us = time_us};
         for (; node < sim->plan.nodes_count && left.count == 0; node++)
             store_scan (sim->nodes[node].store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0,
                         s_find_tombstone, &left);

@@ -12,6 +12,7 @@ cluster_tests = \
 	%D%/test_client_changes.py \
 	%D%/test_clients.py \
 	%D%/test_clocks.py \
+	%D%/test_decided.py \
 	%D%/test_cluster.py \
 	%D%/test_cold.py \
 	%D%/test_containers.py \

@@ -17,6 +17,7 @@ unit_tests += %D%/unit
 	%D%/test_object.c \
 	%D%/test_object_codec.c \
 	%D%/test_object_expiry.c \
+	%D%/test_paxos.c \
 	%D%/test_replication.c \
 	%D%/test_ring.c \
 	%D%/test_rng.c \

@@ -58,6 +58,7 @@ static void s_add (score_t *sum, const score_t *score)
     sum->restarts += score->restarts;
     sum->parked += score->parked;
     sum->notices += score->notices;
+    sum->revisions += score->revisions;
     sum->checked += score->checked;
     sum->compared += score->compared;
     sum->siblings += score->siblings;
@@ -195,7 +196,7 @@ static void s_print_counts (const totals_t *totals)
             score->attempts);
     for (int i = 0; i < STATUS_COUNT; i++)
         printf (" %s %" PRIu64, status_name ((status_t) i), score->statuses[i]);
-    printf ("\nfaults:");
+    printf ("; %" PRIu64 " conditional writes\nfaults:", score->revisions);
     for (int i = 0; i < FAULT_COUNT; i++)
         printf (" %s %" PRIu64, fault_name ((fault_t) i), score->faults[i]);
     printf ("\n%" PRIu64 " messages between nodes, %" PRIu64 " restarts, %" PRIu64

@@ -5,6 +5,7 @@ unit_tests += %D%/unit
 	%D%/damage.h \
 	%D%/purge_rig.h \
 	%D%/replica_rig.h \
+	%D%/test_acceptor.c \
 	%D%/test_additions.c \
 	%D%/test_backlog.c \
 	%D%/test_budget.c \

@@ -1,0 +1,78 @@
+/*  key_queue.c - see key_queue.h. */
+#include "key_queue.h"
+
+#define RIVAL_US 1000000u
+
+static key_bucket_t *s_bucket (coordinator_t *self, const operation_t *operation)
+{
+    return &self->key_buckets[operation->hash % KEY_BUCKETS_COUNT];
+}
+
+/*  Returns the first write of the operation's key from `other` on, or NULL. */
+static operation_t *s_find (operation_t *other, const operation_t *operation)
+{
+    while (other != NULL && !bytes_equal (other->key, operation->key))
+        other = other->paxos->next;
+    return other;
+}
+
+/*  Returns the link to the operation, or the empty link at the end of its bucket. */
+static operation_t **s_link (coordinator_t *self, const operation_t *operation)
+{
+    operation_t **link = &s_bucket (self, operation)->first;
+    while (*link != NULL && *link != operation)
+        link = &(*link)->paxos->next;
+    return link;
+}
+
+static void s_wake (coordinator_t *self, operation_t *operation)
+{
+    if (operation == NULL || operation->phase != PHASE_QUEUED)
+        return;
+    operation_wake (operation, self->stepped_us);
+    if (self->next_due_us > self->stepped_us)
+        self->next_due_us = self->stepped_us;
+}
+
+bool key_queue_enter (coordinator_t *self, operation_t *operation)
+{
+    *s_link (self, operation) = operation;
+    return s_find (s_bucket (self, operation)->first, operation) == operation;
+}
+
+void key_queue_leave (coordinator_t *self, operation_t *operation)
+{
+    operation_t **link = s_link (self, operation);
+    if (*link == NULL)
+        return;
+    *link = operation->paxos->next;
+    operation->paxos->next = NULL;
+    s_wake (self, s_find (s_bucket (self, operation)->first, operation));
+}
+
+void key_queue_outdate (coordinator_t *self, const operation_t *operation, bytes_t revisions)
+{
+    revision_tag_t tag = {.revision = revisions_last (revisions)};
+    for (operation_t *other = s_find (operation->paxos->next, operation); other != NULL;
+         other = s_find (other->paxos->next, operation)) {
+        const paxos_write_t *write = &other->paxos->write;
+        if (tag.revision > write->tag.revision &&
+            paxos_judge (write, revisions, tag) == PAXOS_CHANGED) {
+            other->paxos->stale = true;
+            s_wake (self, other);
+        }
+    }
+}
+
+void key_queue_note_rival (coordinator_t *self, const operation_t *operation)
+{
+    key_bucket_t *bucket = s_bucket (self, operation);
+    bucket->rival_hash = operation->hash;
+    bucket->rival_us = self->stepped_us;
+}
+
+bool key_queue_has_rival (coordinator_t *self, const operation_t *operation)
+{
+    const key_bucket_t *bucket = s_bucket (self, operation);
+    return bucket->rival_hash == operation->hash && self->stepped_us - bucket->rival_us < RIVAL_US;
+}

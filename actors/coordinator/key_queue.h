@@ -1,0 +1,22 @@
+/*  key_queue.h - lets a coordinator run one conditional write of a key at a time, in the order of
+ *  their arrival. Each new ballot would otherwise defeat the one before it.
+ */
+#ifndef CARTWHEEL_KEY_QUEUE_H
+#define CARTWHEEL_KEY_QUEUE_H
+
+#include "coordinator_state.h"
+
+/*  Appends the write, unless it is in the queue. Returns true if it is the first of its key. */
+bool key_queue_enter (coordinator_t *self, operation_t *operation);
+
+/*  Removes the operation, if it is in the queue, and wakes the next write of its key. */
+void key_queue_leave (coordinator_t *self, operation_t *operation);
+
+/*  Wakes the writes behind this one that these chosen revisions refuse, and sets their `stale`. */
+void key_queue_outdate (coordinator_t *self, const operation_t *operation, bytes_t revisions);
+
+/*  Notes that another client writes the operation's key too. The note holds for a second. */
+void key_queue_note_rival (coordinator_t *self, const operation_t *operation);
+bool key_queue_has_rival (coordinator_t *self, const operation_t *operation);
+
+#endif

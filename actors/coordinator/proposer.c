@@ -1,0 +1,446 @@
+/*  proposer.c - see proposer.h. A phase ends by entering the next one, or by answering the client.
+ */
+#include "proposer.h"
+
+#include <string.h>
+
+#include "attempts.h"
+#include "core/changes.h"
+#include "core/hash.h"
+#include "core/mark.h"
+#include "fence.h"
+#include "get.h"
+#include "home.h"
+#include "key_queue.h"
+#include "memory_budget.h"
+#include "messages/memory.h"
+#include "put.h"
+#include "reply.h"
+#include "votes.h"
+#include "warmup.h"
+
+#define BACKOFF_MIN_US 300u
+#define BACKOFF_DOUBLINGS_MAX 5u
+#define PATIENCE_US 50000u /* An open proposal gets this time and some rounds for its commit. */
+#define PATIENCE_ROUNDS 4u
+#define DRY_MINT_US 500000u /* After this time, the request or its reply counts as lost. */
+#define PROPOSAL_MAX_BYTES (LIMIT_STATE_BYTES / LIMIT_REPLICAS)
+
+void proposer_take (coordinator_t *self, operation_t *operation, const request_t *request)
+{
+    if (!request->decided && !HAS (request, request, if_unchanged))
+        return;
+    paxos_part_t *paxos = operation->paxos = memory_new (1, sizeof *paxos);
+    operation->strict = operation->each = true;
+    if (request->decided)
+        return;
+    /* A put_id that is used again with another tag names another write. */
+    uint8_t name[LIMIT_TAG_BYTES + LIMIT_PUT_ID_BYTES] = {0};
+    memcpy (name, request->if_unchanged.data, LIMIT_TAG_BYTES);
+    if (HAS (request, request, put_id))
+        memcpy (name + LIMIT_TAG_BYTES, request->put_id.data, LIMIT_PUT_ID_BYTES);
+    else
+        bytes_write_number (name + LIMIT_TAG_BYTES, rng_next (&self->rng), 8);
+    paxos->write = (paxos_write_t){.tag = paxos_decode_tag (request->if_unchanged),
+                                   .id = hash_bytes (bytes_view (name, sizeof name)) | 1,
+                                   .doubtful = request->again};
+    bytes_clear (&operation->write.put_id);
+    operation->write.put_id = context_dot_as_id ((dot_t){paxos->write.id, paxos->write.tag.digest});
+}
+
+/* ---- replies to the client ---- */
+
+/*  Ends a request that has no outcome. `why` is the first clause of the message. */
+static void s_give_up (coordinator_t *self, operation_t *operation, status_t status,
+                       const char *why, effects_t *effects)
+{
+    if (operation->paxos->proposed)
+        reply_failure (self, operation, effects, STATUS_UNKNOWN,
+                       "%s; the write may still take effect; send it again with the same put_id "
+                       "and tag, and with `again`",
+                       why);
+    else if (reply_overloaded (self, operation, effects))
+        return;
+    else if (operation->op == OP_GET)
+        reply_failure (self, operation, effects,
+                       status == STATUS_TIMEOUT ? status : STATUS_UNAVAILABLE,
+                       "%s; try again later, or read without `decided`", why);
+    else if (status == STATUS_UNAVAILABLE || status == STATUS_TIMEOUT)
+        reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
+                       "%s; nothing was written; try again later", why);
+    else if (status == STATUS_NOT_FOUND)
+        reply_failure (self, operation, effects, status, "the key has no value to renew");
+    else
+        reply_unminted (self, operation, status, effects);
+}
+
+static void s_answer_changed (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    key_queue_note_rival (self, operation);
+    reply_failure (self, operation, effects, STATUS_CHANGED,
+                   "the key has changed since its tag was read, and nothing was written; get it "
+                   "again with `decided`");
+}
+
+static void s_answer_forgotten (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    reply_failure (self, operation, effects, STATUS_UNKNOWN,
+                   "the key has changed so often or so long ago that the outcome of an earlier try "
+                   "is not known any more; get the key with `decided`");
+}
+
+/* ---- entering a phase ---- */
+
+static void s_round (coordinator_t *self, operation_t *operation, operation_phase_t phase,
+                     bytes_t state)
+{
+    votes_begin (self, operation, &state);
+    operation->phase = phase;
+    operation->paxos->entered_us = self->stepped_us;
+}
+
+static void s_look (coordinator_t *self, operation_t *operation)
+{
+    s_round (self, operation, PHASE_LOOK, bytes_view (NULL, 0));
+}
+
+static void s_promise (coordinator_t *self, operation_t *operation, const object_t *seen)
+{
+    paxos_part_t *paxos = operation->paxos;
+    uint64_t time_us = self->time_ms * 1000 + self->wall_us;
+    paxos->ballot = paxos_next_ballot (seen, time_us, rng_next (&self->rng));
+    s_round (self, operation, PHASE_PROMISE, paxos_promise (paxos->ballot));
+}
+
+/*  Waits for a random time around `mean_us`, and then looks. */
+static void s_back_off (coordinator_t *self, operation_t *operation, uint64_t mean_us)
+{
+    mean_us = mean_us > BACKOFF_MIN_US ? mean_us : BACKOFF_MIN_US;
+    key_queue_note_rival (self, operation);
+    votes_end (self, operation);
+    operation->phase = PHASE_BACKOFF;
+    operation->paxos->resume_us = self->stepped_us + mean_us / 2 + rng_below (&self->rng, mean_us);
+}
+
+/*  A higher ballot has defeated this one, and gets time to finish. */
+static void s_yield (coordinator_t *self, operation_t *operation)
+{
+    paxos_part_t *paxos = operation->paxos;
+    s_back_off (self, operation, (self->stepped_us - paxos->entered_us) << paxos->defeats);
+    paxos->defeats += paxos->defeats < BACKOFF_DOUBLINGS_MAX;
+}
+
+static void s_propose (coordinator_t *self, operation_t *operation, const object_t *value,
+                       effects_t *effects)
+{
+    paxos_part_t *paxos = operation->paxos;
+    bytes_t encoded = object_fits (value) ? object_encode (value) : bytes_view (NULL, 0);
+    memory_budget_drop (self, operation, &paxos->value);
+    memory_budget_keep (self, operation, &paxos->value, &encoded);
+    if (paxos->value.size == 0 || paxos->value.size > PROPOSAL_MAX_BYTES) {
+        s_give_up (self, operation, STATUS_TOO_LARGE, "the key is too large", effects);
+        return;
+    }
+    paxos->rival = paxos->ballot; /* No other request will commit it soon. */
+    paxos->rival_us = 0;
+    s_round (self, operation, PHASE_PROPOSE, paxos_propose (paxos->ballot, paxos->value));
+}
+
+/*  Adds a revision to a state that borrows its revisions. */
+static void s_revise (const coordinator_t *self, const operation_t *operation, object_t *value,
+                      uint64_t write_id)
+{
+    uint64_t ballot_us = operation->paxos->ballot.us;
+    revision_tag_t tag = paxos_tag (value, operation->hash, self->time_ms);
+    tag.revision = ballot_us > tag.revision ? ballot_us : tag.revision + 1;
+    value->revisions = revisions_add (value->revisions, tag, write_id);
+}
+
+/*  Has the write applied as if its client had just read all of `base`. */
+static void s_dry_mint (coordinator_t *self, operation_t *operation, const object_t *base,
+                        effects_t *effects)
+{
+    bool fields = operation->seen.fields;
+    bytes_clear (&operation->seen.shares);
+    operation->seen = get_seen (self, operation, base, self->time_ms);
+    operation->seen.fields |= fields;
+    operation->seen.shares = mark_carry (base, NULL);
+    if (operation->write.hlc < operation->seen.hlc)
+        operation->write.hlc = operation->seen.hlc;
+    context_clear (&operation->write.context);
+    codec_copy (&context_schema, &base->context, &operation->write.context);
+
+    message_t *message = message_new (MESSAGE_dry_mint);
+    mint_t *mint = &message->dry_mint.mint;
+    mint->found = object_encode (base);
+    mint->looked_ms = self->time_ms;
+    votes_end (self, operation);
+    home_describe (operation, mint);
+    effects_send_here (effects, ROLE_REPLICA, &message);
+    operation->phase = PHASE_DRY_MINT;
+    operation->paxos->resume_us = self->stepped_us + DRY_MINT_US;
+}
+
+/*  The write is among the chosen revisions of `value`. Takes the state that commits them. */
+static void s_commit (coordinator_t *self, operation_t *operation, const object_t *value,
+                      bytes_t state)
+{
+    paxos_part_t *paxos = operation->paxos;
+    paxos->tag = revisions_find (value->revisions, paxos->write.id);
+    if (!paxos->minted) { /* The context of a dry mint holds only under its ballot. */
+        bytes_clear (&operation->seen.shares);
+        operation->seen = (seen_times_t){.fields = object_has_fields (value)};
+        operation->write.hlc = object_hlc (value);
+        context_clear (&operation->write.context);
+        changes_reply (value, &(context_t){0}, operation->write.put_id, &operation->write.context);
+    }
+    memory_budget_keep (self, operation, &operation->write.state, &state);
+    key_queue_leave (self, operation);
+    votes_begin (self, operation, &(bytes_t){0});
+    operation->phase = PHASE_REPLICATE;
+}
+
+/* ---- the end of a round; `seen` is the merge of its answers ---- */
+
+static paxos_verdict_t s_judge (const coordinator_t *self, const operation_t *operation,
+                                const object_t *state)
+{
+    return paxos_judge (&operation->paxos->write, state->revisions,
+                        paxos_tag (state, operation->hash, self->time_ms));
+}
+
+/*  Returns true if the committed data decides the request, whatever becomes of an open proposal. */
+static bool s_settles (coordinator_t *self, operation_t *operation, const object_t *seen,
+                       const object_t *base, effects_t *effects)
+{
+    paxos_part_t *paxos = operation->paxos;
+    /* No revision beyond those of the first answers was reported before the request began. */
+    if (paxos->floor == 0)
+        paxos->floor = revisions_last (base->revisions);
+    uint64_t wanted = operation->op == OP_GET ? paxos->floor : paxos->write.tag.revision;
+    if (seen->proposal.size > 0 && revisions_last (seen->revisions) < wanted)
+        return false;
+    key_queue_outdate (self, operation, seen->revisions);
+    if (operation->op == OP_GET)
+        get_answer (self, operation, seen, self->stepped_us, effects);
+    else
+        switch (s_judge (self, operation, seen)) {
+        case PAXOS_DONE: s_commit (self, operation, seen, object_encode (seen)); return true;
+        case PAXOS_CHANGED: s_answer_changed (self, operation, effects); break;
+        case PAXOS_FORGOTTEN: s_answer_forgotten (self, operation, effects); break;
+        case PAXOS_APPLY:
+        case PAXOS_OVERRULE: return false;
+        }
+    /* A plain write on a minority would otherwise give each quorum another tag. */
+    if (seen->proposal.size == 0)
+        get_repair (self, operation, self->stepped_us, effects);
+    return true;
+}
+
+static void s_on_look (coordinator_t *self, operation_t *operation, const object_t *seen)
+{
+    paxos_part_t *paxos = operation->paxos;
+    uint64_t now_us = self->stepped_us, round_us = now_us - paxos->entered_us;
+    if (ballot_compare (ballot_accepted (seen), paxos->rival) != 0) {
+        paxos->rival = ballot_accepted (seen);
+        paxos->rival_us = now_us;
+    }
+    uint64_t waited_us = now_us - paxos->rival_us;
+    if (seen->proposal.size > 0 && waited_us < PATIENCE_US + PATIENCE_ROUNDS * round_us &&
+        4 * waited_us < operation->deadline_us - operation->began_us)
+        s_back_off (self, operation, waited_us / 4);
+    else
+        s_promise (self, operation, seen);
+}
+
+static void s_on_promise (coordinator_t *self, operation_t *operation, object_t *base,
+                          effects_t *effects)
+{
+    paxos_verdict_t verdict =
+        operation->op == OP_GET ? PAXOS_DONE : s_judge (self, operation, base);
+    if (verdict == PAXOS_APPLY && object_fits (base)) {
+        s_dry_mint (self, operation, base, effects);
+        return;
+    }
+    /* An earlier try may still run, and a plain write may make its tag match again. */
+    if (verdict == PAXOS_OVERRULE &&
+        revisions_last (base->revisions) <= operation->paxos->write.tag.revision)
+        s_revise (self, operation, base, 0);
+    s_propose (self, operation, base, effects);
+}
+
+static void s_on_chosen (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    paxos_part_t *paxos = operation->paxos;
+    object_t value;
+    object_decode (paxos->value, &value);
+    bytes_t state = paxos_commit (paxos->ballot, paxos->value);
+    bool reads = operation->op == OP_GET;
+    paxos_verdict_t verdict = reads ? PAXOS_CHANGED : s_judge (self, operation, &value);
+    key_queue_outdate (self, operation, value.revisions);
+    if (verdict == PAXOS_DONE)
+        s_commit (self, operation, &value, bytes_take (&state));
+    else {
+        votes_tell (self, operation, state, self->stepped_us, effects);
+        if (reads)
+            get_answer (self, operation, &value, self->stepped_us, effects);
+        else if (verdict == PAXOS_FORGOTTEN)
+            s_answer_forgotten (self, operation, effects);
+        else
+            s_answer_changed (self, operation, effects);
+    }
+    bytes_clear (&state);
+    object_clear (&value);
+}
+
+static void s_on_votes (coordinator_t *self, operation_t *operation, const object_t *seen,
+                        effects_t *effects)
+{
+    bool granted = ballot_compare (ballot_promised (seen), operation->paxos->ballot) == 0;
+    if (operation->phase == PHASE_PROPOSE) {
+        if (granted)
+            s_on_chosen (self, operation, effects);
+        else
+            s_yield (self, operation);
+        return;
+    }
+    object_t base;
+    paxos_base (seen, &base);
+    operation->paxos->minted = false;
+    if (!s_settles (self, operation, seen, &base, effects)) {
+        if (operation->phase == PHASE_LOOK)
+            s_on_look (self, operation, seen);
+        else if (granted)
+            s_on_promise (self, operation, &base, effects);
+        else
+            s_yield (self, operation);
+    }
+    object_clear (&base);
+}
+
+static void s_on_dry_mint (coordinator_t *self, operation_t *operation, mint_reply_t *reply,
+                           effects_t *effects)
+{
+    paxos_part_t *paxos = operation->paxos;
+    object_t value;
+    if (reply->status != STATUS_OK || object_decode (reply->state, &value) != 0) {
+        s_give_up (self, operation,
+                   reply->status != STATUS_OK ? (status_t) reply->status : STATUS_INTERNAL,
+                   "this node cannot apply the write", effects);
+        return;
+    }
+    home_keep_context (operation, reply);
+    s_revise (self, operation, &value, paxos->write.id);
+    s_propose (self, operation, &value, effects);
+    paxos->minted = paxos->proposed = paxos->write.doubtful = true;
+    object_clear (&value);
+}
+
+/* ---- events ---- */
+
+/*  Returns true if the round has ended. */
+static bool s_count_votes (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                           effects_t *effects)
+{
+    votes_outcome_t outcome = votes_advance (self, operation, now_us, effects);
+    if (outcome == VOTES_ENOUGH) {
+        object_t seen;
+        bytes_t merged;
+        get_merge (self, operation, &seen, &merged); /* It turns a malformed vote into a refusal. */
+        if (votes_advance (self, operation, now_us, effects) == VOTES_ENOUGH)
+            s_on_votes (self, operation, &seen, effects);
+        object_clear (&seen);
+        bytes_clear (&merged);
+    } else if (outcome == VOTES_TOO_FEW && warmup_awaits_slots (self, operation, now_us))
+        s_back_off (self, operation, PATIENCE_US);
+    else if (outcome == VOTES_TOO_FEW)
+        s_give_up (self, operation, votes_refusal (operation),
+                   "the request needs a majority of the key's owners in each region, and too few "
+                   "are reachable and ready",
+                   effects);
+    return outcome != VOTES_AWAITED;
+}
+
+/*  Returns true if the write's turn has come. */
+static bool s_leave_queue (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    if (operation->paxos->stale)
+        s_answer_changed (self, operation, effects);
+    else if (!key_queue_enter (self, operation))
+        return false;
+    else if (operation->paxos->write.doubtful || key_queue_has_rival (self, operation))
+        s_look (self, operation); /* A vain promise would defeat the ballot of a rival. */
+    else
+        s_promise (self, operation, &(object_t){0});
+    return true;
+}
+
+/*  Runs phases until one has to wait. */
+static bool s_run (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
+{
+    for (bool ended = true; ended && !operation->answered;)
+        switch ((int) operation->phase) {
+        case PHASE_QUEUED: ended = s_leave_queue (self, operation, effects); break;
+        case PHASE_BACKOFF:
+        case PHASE_DRY_MINT:
+            ended = now_us >= operation->paxos->resume_us;
+            if (ended)
+                s_look (self, operation);
+            else
+                operation_wake (operation, operation->paxos->resume_us);
+            break;
+        case PHASE_REPLICATE: return put_replicate (self, operation, now_us, effects);
+        default: ended = s_count_votes (self, operation, now_us, effects);
+        }
+    if (operation->answered)
+        key_queue_leave (self, operation);
+    return operation->answered;
+}
+
+bool proposer_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                     effects_t *effects)
+{
+    self->counters.gets += operation->op == OP_GET;
+    self->counters.puts += operation->op == OP_PUT;
+    self->counters.deletes += operation->op == OP_DELETE;
+    operation->phase = PHASE_QUEUED;
+    if (operation->op == OP_GET)
+        s_look (self, operation);
+    return s_run (self, operation, now_us, effects);
+}
+
+void proposer_follow (coordinator_t *self, operation_t *operation, uint64_t now_us)
+{
+    if (operation->phase <= PHASE_BACKOFF || !fence_has_changed (self, operation))
+        return;
+    votes_end (self, operation);
+    operation->phase = PHASE_BACKOFF;
+    operation->paxos->resume_us = now_us;
+    operation_wake (operation, now_us);
+}
+
+bool proposer_reply (coordinator_t *self, operation_t *operation, message_t *message,
+                     uint64_t now_us, effects_t *effects)
+{
+    if (message->type == MESSAGE_replicate_reply && operation->quorum.count > 0)
+        votes_take (self, operation, message, now_us, effects);
+    else if (message->type == MESSAGE_mint_reply && operation->phase == PHASE_DRY_MINT &&
+             message->from.node == ring_self (self->ring))
+        s_on_dry_mint (self, operation, &message->mint_reply, effects);
+    else
+        return false;
+    return s_run (self, operation, now_us, effects);
+}
+
+bool proposer_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                    effects_t *effects)
+{
+    attempts_note_overdue (self, operation, now_us, effects);
+    if (now_us >= operation->deadline_us)
+        s_give_up (self, operation, STATUS_TIMEOUT,
+                   operation->phase <= PHASE_BACKOFF
+                       ? "other conditional writes kept the key busy until the time-out"
+                       : "no majority of the key's owners answered within the time-out",
+                   effects);
+    return s_run (self, operation, now_us, effects);
+}

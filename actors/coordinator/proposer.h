@@ -1,0 +1,33 @@
+/*  proposer.h - decided gets and conditional writes: the proposer of Paxos (core/paxos.h).
+ *
+ *      QUEUED -> LOOK -> PROMISE -> DRY_MINT -> PROPOSE -> REPLICATE (put.h)
+ *                 ^ BACKOFF <-'-------------------'
+ *
+ *  A look only reads, and settles most gets and refusals. A write to a key without recent rivals
+ *  begins with its promise. The replica here applies the write, by the rules of a plain one. The
+ *  commit of a write is a strict plain write, so it leaves hints for owners that are down.
+ *
+ *  A request that finds another one's open proposal waits for its commit. If none comes, the
+ *  request proposes that state again under its own ballot. A change of any slot ends a ballot.
+ *
+ *  Each function that returns a bool says whether the operation is over and may be destroyed.
+ */
+#ifndef CARTWHEEL_PROPOSER_H
+#define CARTWHEEL_PROPOSER_H
+
+#include "coordinator_state.h"
+
+/*  Gives a new operation its `paxos`, if the request has `decided` or `if_unchanged`. */
+void proposer_take (coordinator_t *self, operation_t *operation, const request_t *request);
+
+bool proposer_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                     effects_t *effects);
+bool proposer_reply (coordinator_t *self, operation_t *operation, message_t *message,
+                     uint64_t now_us, effects_t *effects);
+bool proposer_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                    effects_t *effects);
+
+/*  Call after a new snapshot, in place of fence_follow. */
+void proposer_follow (coordinator_t *self, operation_t *operation, uint64_t now_us);
+
+#endif

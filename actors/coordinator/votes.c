@@ -1,0 +1,139 @@
+/*  votes.c - see votes.h. */
+#include "votes.h"
+
+#include "attempts.h"
+#include "fence.h"
+#include "memory_budget.h"
+
+/*  Time-outs are learned from plain writes, which may wait for no flush. */
+#define FLUSH_US 100000u
+
+void votes_end (coordinator_t *self, operation_t *operation)
+{
+    memory_budget_drop (self, operation, &operation->paxos->sent);
+    for (size_t i = 0; i < operation->quorum.count; i++)
+        memory_budget_drop (self, operation, &operation->states[i]);
+    operation->quorum.count = 0;
+    operation_renumber (operation, ++self->generation);
+}
+
+void votes_begin (coordinator_t *self, operation_t *operation, bytes_t *state)
+{
+    votes_end (self, operation);
+    memory_budget_keep (self, operation, &operation->paxos->sent, state);
+    fence_need (self, operation);
+    fence_open (self, operation);
+    quorum_init (&operation->quorum, self->ring, operation->partition, 0);
+}
+
+/*  Returns true if the attempts with these results are a quorum. */
+static bool s_is_quorum (const coordinator_t *self, const operation_t *operation, unsigned results)
+{
+    const slot_t *rows = ring_slot (self->ring, operation->partition, 0);
+    unsigned all = 0, ready = 0, counted = 0, open = 0;
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        const attempt_state_t *attempt = &operation->quorum.items[i];
+        unsigned bit = QUORUM_RESULT (attempt->result) & results ? 1u << attempt->slot : 0;
+        all |= bit;
+        if (!attempt->unready && row_stage (&rows[attempt->slot]) == STAGE_OPEN)
+            ready |= bit;
+    }
+    for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++) {
+        if ((counted >> slot & 1) || !row_serves (&rows[slot]))
+            continue;
+        quorum_rule_t rule =
+            quorum_rule_in (self->ring, &self->settings, operation->partition, rows[slot].region);
+        int majority = fence_majority (operation, rule);
+        if (__builtin_popcount (ready & rule.slots) < majority ||
+            __builtin_popcount (all & rule.slots) < majority + rule.opening)
+            return false;
+        counted |= rule.slots;
+        open += rule.n;
+    }
+    return open > 0;
+}
+
+static message_t *s_message (const coordinator_t *self, const operation_t *operation,
+                             const attempt_state_t *owner, bytes_t state, uint64_t now_us)
+{
+    message_t *message = message_new (MESSAGE_replicate);
+    replicate_t *replicate = &message->replicate;
+    replicate->request = operation->id;
+    replicate->slot = owner->slot;
+    replicate->stamp = attempts_stamp (self, operation, owner->node, now_us, NULL);
+    replicate->key = bytes_copy (operation->key.data, operation->key.size);
+    replicate->state = bytes_share (state);
+    return message;
+}
+
+votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                               effects_t *effects)
+{
+    if (s_is_quorum (self, operation, QUORUM_READ))
+        return VOTES_ENOUGH;
+    if (!s_is_quorum (self, operation, QUORUM_READ | QUORUM_PENDING))
+        return VOTES_TOO_FEW;
+    bytes_t state = operation->paxos->sent;
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        attempt_state_t *owner = &operation->quorum.items[i];
+        if (owner->result != RESULT_PENDING || owner->due_us != UINT64_MAX)
+            continue;
+        message_t *message = s_message (self, operation, owner, state, now_us);
+        message->replicate.vote = true;
+        fence_fill (self, operation, &message->replicate.versions);
+        attempts_ask (self, operation, owner, &message, now_us, effects);
+        if (state.size > 0 && self->settings.durability != DURABILITY_BATCH)
+            owner->due_us += FLUSH_US;
+    }
+    return VOTES_AWAITED;
+}
+
+void votes_take (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
+                 effects_t *effects)
+{
+    replicate_reply_t *reply = &message->replicate_reply;
+    attempt_state_t *owner = attempts_find (self, operation, message, reply->slot, now_us);
+    if (owner == NULL)
+        return;
+    bool stored = reply->result == RESULT_STORED;
+    if (!stored && reply->status == STATUS_UNAVAILABLE) { /* The owner is asked again. */
+        fence_refused (self, operation, owner, reply->status, &reply->rows, now_us, effects);
+        return;
+    }
+    if (stored && !fence_counts (operation, owner, reply->version))
+        return;
+    /* A put that a full disk would refuse ends at its promise, so its outcome is certain. */
+    bool full = reply->status == STATUS_READ_ONLY && operation->phase == PHASE_PROMISE &&
+                operation->op == OP_PUT && !operation->paxos->write.doubtful;
+    owner->status = (status_t) reply->status;
+    owner->result = RESULT_REFUSED;
+    if (!stored || full || !memory_budget_has_room (self, operation, reply->state.size))
+        return;
+    owner->result = reply->state.size > 0 ? RESULT_FOUND : RESULT_ABSENT;
+    bytes_t state = message_keep (message, &reply->state);
+    memory_budget_keep (self, operation, &operation->states[owner - operation->quorum.items],
+                        &state);
+}
+
+status_t votes_refusal (const operation_t *operation)
+{
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        const attempt_state_t *owner = &operation->quorum.items[i];
+        if (owner->result == RESULT_REFUSED &&
+            (owner->status == STATUS_READ_ONLY || owner->status == STATUS_TOO_LARGE))
+            return owner->status;
+    }
+    return STATUS_UNAVAILABLE;
+}
+
+void votes_tell (const coordinator_t *self, const operation_t *operation, bytes_t state,
+                 uint64_t now_us, effects_t *effects)
+{
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        const attempt_state_t *owner = &operation->quorum.items[i];
+        if (owner->result == RESULT_DOWN)
+            continue;
+        message_t *message = s_message (self, operation, owner, state, now_us);
+        attempts_send (self, owner->node, &message, effects);
+    }
+}

@@ -1,0 +1,39 @@
+/*  votes.h - one round of Paxos: sends a state to all owners of a key, and counts their answers.
+ *
+ *  A round needs a majority of the open slots in each region, whatever the settings say. Only ready
+ *  slots count toward it, because a slot in rebuild has forgotten its promises. Like a strict
+ *  write, a round needs one more answer for each slot that opens. Fallbacks never vote.
+ */
+#ifndef CARTWHEEL_VOTES_H
+#define CARTWHEEL_VOTES_H
+
+#include "coordinator_state.h"
+
+typedef enum {
+    VOTES_AWAITED,
+    VOTES_ENOUGH,
+    VOTES_TOO_FEW, /* Too many owners are down, are not ready, or have refused. */
+} votes_outcome_t;
+
+/*  Begins a round, and takes the state. With an empty state the owners only show their own. */
+void votes_begin (coordinator_t *self, operation_t *operation, bytes_t *state);
+
+/*  Counts the answers. While more are awaited, it asks each owner that is due. */
+votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                               effects_t *effects);
+
+/*  Keeps the state of a replicate_reply in `operation->states`. */
+void votes_take (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
+                 effects_t *effects);
+
+/*  Returns the reason of an owner's refusal, or STATUS_UNAVAILABLE. */
+status_t votes_refusal (const operation_t *operation);
+
+/*  Sends a state to the owners of the last round, and awaits no answer. */
+void votes_tell (const coordinator_t *self, const operation_t *operation, bytes_t state,
+                 uint64_t now_us, effects_t *effects);
+
+/*  Forgets the last round. Its late answers then match no request. */
+void votes_end (coordinator_t *self, operation_t *operation);
+
+#endif

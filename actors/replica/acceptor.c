@@ -1,0 +1,80 @@
+/*  acceptor.c - see acceptor.h. */
+#include "acceptor.h"
+
+#include "core/paxos.h"
+#include "core/witness.h"
+#include "key_limits.h"
+
+bool acceptor_may_vote (const replica_t *self, uint32_t partition)
+{
+    return !ring_unconfirmed (self->ring) || ring_owners (self->ring, partition) == 1;
+}
+
+void acceptor_describe (const replica_t *self, const message_t *message, const object_t *theirs,
+                        const object_t *merged, replicate_reply_t *reply)
+{
+    const replicate_t *replicate = &message->replicate;
+    /* A slot that moves or closes hands its promises over, so the receiver flushes them too. */
+    bool inherits = message->from.role == ROLE_ANTIENTROPY ||
+                    (message->from.role == ROLE_REPLICA && replicate->coordinator == 0);
+    if (!replicate->vote && !(inherits && ballot_any (theirs)))
+        return;
+    if (!replicate->vote || theirs->proposal.size > 0)
+        reply->state = paxos_promise (ballot_promised (merged));
+    else if (!codec_equal (&object_schema, merged, &(object_t){0}))
+        reply->state = object_encode (merged);
+    if (replicate->vote && self->read_only)
+        reply->status = STATUS_READ_ONLY;
+}
+
+static status_t s_mint (replica_t *self, minting_t *minting, key_writer_t *writer,
+                        mint_reply_t *reply, effects_t *effects)
+{
+    const mint_t *mint = minting->mint;
+    if (self->ring == NULL || object_decode (mint->found, &minting->local) != 0 ||
+        (mint->several && codec_decode (&changes_schema, mint->value, &minting->changes, NULL)))
+        return STATUS_UNAVAILABLE;
+    minting->actor = minter_proposer (&self->minter, &mint->context, &self->rng);
+    status_t status = minting_begin (self, minting, writer, reply, effects);
+    if (status == STATUS_OK && mint->several)
+        status = minting_change (self, minting, false, reply);
+    else if (status == STATUS_OK)
+        minting_apply (self, minting, reply);
+    if (status != STATUS_OK)
+        return status;
+    witness_settle (&minting->result);
+    minting_end (minting, reply);
+    status = key_limits_check (self, minting);
+    return status != STATUS_OK || object_fits (&minting->result) ? status : STATUS_TOO_LARGE;
+}
+
+void acceptor_dry_mint (replica_t *self, const event_t *event, effects_t *effects)
+{
+    const mint_t *mint = &event->message->dry_mint.mint;
+    minting_t minting = {
+        .mint = mint, .wall_ms = event->wall_ms, .time_ms = mint->looked_ms, .hlc = mint->hlc};
+    key_writer_t writer;
+    message_t *message = message_new (MESSAGE_mint_reply);
+    mint_reply_t *reply = &message->mint_reply;
+    reply->request = mint->request;
+    reply->status = (uint8_t) s_mint (self, &minting, &writer, reply, effects);
+    if (reply->status == STATUS_OK)
+        reply->state = object_encode (&minting.result);
+    context_own (&reply->context);
+    effects_send (effects, event->message->from, &message);
+    minting_clear (&minting);
+}
+
+bool acceptor_allows_purge (const replica_t *self, bytes_t state, uint64_t wall_ms)
+{
+    object_t object;
+    const member_t *slow;
+    object_decode (state, &object); /* A malformed one is empty, and the purge reports it. */
+    bool allows = object.proposal.size == 0;
+    /* After the purge, ballots and revisions begin again at the time of some clock. */
+    if (allows && object.promise_us > 0 && object_live (&object) == 0)
+        allows = object.promise_us / 1000 + self->settings.grace_s * 1000 <
+                 wall_clocks_slowest_ms (self->ring, wall_ms, self->now_us, &slow);
+    object_clear (&object);
+    return allows;
+}

@@ -1,0 +1,28 @@
+/*  acceptor.h - a replica's part in conditional writes (core/paxos.h).
+ *
+ *  A vote is a `replicate`, which writes.c merges like any other. Its reply has the resulting
+ *  state, from which the coordinator learns whether its ballot still holds. A reply with a state
+ *  waits for the flush in every durability (replica_acks), because a promise must survive a crash.
+ */
+#ifndef CARTWHEEL_ACCEPTOR_H
+#define CARTWHEEL_ACCEPTOR_H
+
+#include "replica_state.h"
+
+/*  Returns false if this node's folder may be an older copy, which has forgotten promises. A
+ *  majority of several owners includes a member that checks the folder. */
+bool acceptor_may_vote (const replica_t *self, uint32_t partition);
+
+/*  Adds the state to the reply to a `replicate`, if it needs one. `theirs` has arrived, and
+ *  `merged` is the result. The reply to a vote has STATUS_READ_ONLY if the disk is full. */
+void acceptor_describe (const replica_t *self, const message_t *message, const object_t *theirs,
+                        const object_t *merged, replicate_reply_t *reply);
+
+/*  Answers a dry_mint. It touches no record, so this node need not own the key. */
+void acceptor_dry_mint (replica_t *self, const event_t *event, effects_t *effects);
+
+/*  Returns false if a purge must leave this state alone: it has an open proposal, or it is a
+ *  tombstone whose promise is not yet `delete/grace` behind the slowest clock. */
+bool acceptor_allows_purge (const replica_t *self, bytes_t state, uint64_t wall_ms);
+
+#endif

@@ -1,0 +1,171 @@
+/*  linearizable.c - see linearizable.h. */
+#include "linearizable.h"
+
+#include "simulator/names.h"
+
+static void s_fail (sim_t *sim, const char *checker, unsigned key, unsigned number,
+                    const char *what)
+{
+    if (!sim->locks->keys[key].forfeit)
+        sim_fail (sim, checker, "write %u of lock-%u %s", number, key, what);
+}
+
+static bool s_is_conditional (const lock_write_t *write)
+{
+    return write->kind < LOCK_PLAIN_PUT;
+}
+
+/*  Returns true if a decided request of that time must see the write. */
+static bool s_precedes (const lock_key_t *self, const lock_write_t *write, uint64_t sent_us)
+{
+    return write->acked_us > 0 && write->acked_us < sent_us &&
+           (s_is_conditional (write) || !self->unflushed);
+}
+
+/*  Compares the values that a request has found with the writes before it. `own` is left out. */
+static void s_check_values (sim_t *sim, const char *checker, unsigned key, uint64_t shown,
+                            uint64_t sent_us, const lock_write_t *own)
+{
+    const lock_key_t *self = &sim->locks->keys[key];
+    for (unsigned i = 0; i < self->count; i++) {
+        const lock_write_t *value = &self->writes[i];
+        bool may_go = value->kind == LOCK_DELETE || value->kind == LOCK_RENEW ||
+                      value->kind == LOCK_PLAIN_DELETE;
+        uint64_t expires_us = value->expires_us;
+        for (const lock_write_t *by = self->writes; by < self->writes + self->count; by++) {
+            if (by->kind == LOCK_RENEW && (by->basis.shown >> i & 1) &&
+                s_precedes (self, by, sent_us) && by->expires_us > expires_us)
+                expires_us = by->expires_us;
+            if (by == own || !(by->removes >> i & 1) || by->refused_us > 0)
+                continue;
+            may_go = true;
+            bool twinless = s_is_conditional (value) || s_precedes (self, value, by->basis.sent_us);
+            if ((shown >> i & 1) && twinless && s_precedes (self, by, sent_us))
+                s_fail (sim, checker, key, i, "is there, although a write has removed it");
+        }
+        may_go |= expires_us > 0 && (expires_us <= sim->now_us || sim->wrong_clock_us > 0);
+        if (!(shown >> i & 1) && !may_go && s_precedes (self, value, sent_us))
+            s_fail (sim, checker, key, i, "was acknowledged, and is missing");
+    }
+}
+
+/*  Returns true if a request may find the revision `found` after `known`. */
+static bool s_may_follow (const lock_key_t *self, uint64_t found, uint64_t known)
+{
+    return found >= known || (found == 0 && known < self->purged);
+}
+
+static void s_check_effect (sim_t *sim, unsigned key, unsigned number)
+{
+    lock_key_t *self = &sim->locks->keys[key];
+    lock_write_t *write = &self->writes[number];
+    write->effective = true;
+    if (!s_is_conditional (write))
+        return;
+    if (write->refused_us > 0)
+        s_fail (sim, "once", key, number, "was answered `changed`, and has taken effect");
+    uint64_t basis = write->basis.revision;
+    if (!s_may_follow (self, basis, write->floor))
+        s_fail (sim, "linearizable", key, number, "has taken effect with an outdated tag");
+    for (const lock_write_t *other = self->writes; other < self->writes + self->count; other++) {
+        if (other == write || !other->effective || !s_is_conditional (other))
+            continue;
+        const lock_write_t *first = other->revision < write->revision ? other : write;
+        const lock_write_t *second = first == write ? other : write;
+        bool overlap = first->revision > 0
+                           ? !s_may_follow (self, second->basis.revision, first->revision)
+                           : other->basis.revision == basis && (basis > 0 || self->purged == 0);
+        if (overlap)
+            s_fail (sim, "linearizable", key, number, "and another took effect on the same state");
+    }
+}
+
+void linearizable_read (sim_t *sim, unsigned key, const lock_view_t *view, bool decided)
+{
+    lock_key_t *self = &sim->locks->keys[key];
+    if (view->shown >> self->count != 0)
+        s_fail (sim, "decided-value", key, self->count,
+                "or a later one is shown, but was not sent");
+    if (decided || !self->unflushed)
+        s_check_values (sim, "decided-value", key, view->shown, view->sent_us, NULL);
+    for (unsigned i = 0; i < self->count; i++)
+        if (view->shown >> i & 1)
+            s_check_effect (sim, key, i);
+    if (decided && !self->forfeit && !s_may_follow (self, view->revision, view->floor))
+        sim_fail (sim, "linearizable", "a decided get of lock-%u is older than an earlier reply",
+                  key);
+    self->reported = view->revision > self->reported ? view->revision : self->reported;
+}
+
+void linearizable_acked (sim_t *sim, unsigned key, unsigned number, uint64_t revision)
+{
+    lock_key_t *self = &sim->locks->keys[key];
+    lock_write_t *write = &self->writes[number];
+    if (write->acked_us > 0 && write->revision != revision)
+        s_fail (sim, "once", key, number, "has made two revisions");
+    if (s_is_conditional (write) && revision <= write->floor)
+        s_fail (sim, "linearizable", key, number, "has no higher revision than an earlier reply");
+    if (s_is_conditional (write))
+        s_check_values (sim, "condition", key, write->basis.shown, write->sent_us, write);
+    write->acked_us = write->acked_us > 0 ? write->acked_us : sim->now_us;
+    write->revision = revision;
+    s_check_effect (sim, key, number);
+    self->reported = revision > self->reported ? revision : self->reported;
+}
+
+void linearizable_refused (sim_t *sim, unsigned key, unsigned number)
+{
+    lock_key_t *self = &sim->locks->keys[key];
+    lock_write_t *write = &self->writes[number];
+    bool alone = self->purged == 0;
+    for (const lock_write_t *other = self->writes; other < self->writes + self->count; other++)
+        alone = alone && other->expires_us == 0 && s_is_conditional (other) &&
+                (other == write || s_precedes (self, other, write->basis.sent_us) ||
+                 other->refused_us > 0);
+    if (alone)
+        s_fail (sim, "condition", key, number, "was answered `changed`, and nothing has changed");
+    write->refused_us = sim->now_us;
+    if (write->effective)
+        s_check_effect (sim, key, number);
+}
+
+void linearizable_purged (sim_t *sim, const purge_t *purge)
+{
+    for (size_t i = 0; sim->locks != NULL && i < purge->entries.count; i++) {
+        uint32_t key = names_lock_number (purge->entries.items[i].key);
+        if (key >= LOCK_KEYS_COUNT)
+            continue;
+        lock_key_t *self = &sim->locks->keys[key];
+        /* The purged revision may be one that no client has seen yet. */
+        uint64_t time_us = sim->wall_ms * 1000 + sim->now_us;
+        self->purged = self->reported >= time_us ? self->reported + 1 : time_us;
+    }
+}
+
+/*  Notes the present losses in the keys from `first` on. */
+static void s_note_losses (sim_t *sim, unsigned first)
+{
+    lock_history_t *self = sim->locks;
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        if (!sim->nodes[i].lost)
+            self->lost &= ~(1u << i);
+    int n = sim->plan.first_n > 0 ? sim->plan.least_n : sim->plan.settings.n;
+    for (unsigned key = first; key < self->used; key++)
+        self->keys[key].forfeit |= __builtin_popcount (self->lost) > n / 2;
+}
+
+void linearizable_open_key (sim_t *sim)
+{
+    if (sim->locks->used < LOCK_KEYS_COUNT)
+        s_note_losses (sim, sim->locks->used++);
+}
+
+void linearizable_lose (sim_t *sim, const node_t *node, bool only_unflushed)
+{
+    if (sim->locks == NULL)
+        return;
+    for (unsigned key = 0; key < sim->locks->used; key++)
+        sim->locks->keys[key].unflushed |= only_unflushed;
+    sim->locks->lost |= only_unflushed ? 0 : 1u << node->index;
+    s_note_losses (sim, 0);
+}

@@ -1,0 +1,83 @@
+/*  linearizable.h - checks decided gets and conditional writes by their replies alone.
+ *
+ *  Revisions give the order of a key's conditional writes, so no search for an order is needed.
+ *
+ *      linearizable   No reply is older than one that came before its request. Each write takes
+ *                     effect on the revision of its tag, and no other write does.
+ *      once           A write takes effect at most once, and never if it was answered `changed`.
+ *      condition      A condition fails if an acknowledged plain write has changed the key, and
+ *                     holds if no other write was under way.
+ *      decided-value  A read shows each acknowledged value that no write has seen and removed, and
+ *                     none that an acknowledged write has removed.
+ */
+#ifndef CARTWHEEL_SIM_LINEARIZABLE_H
+#define CARTWHEEL_SIM_LINEARIZABLE_H
+
+#include "simulator/sim_state.h"
+
+#define LOCK_KEYS_COUNT 16u
+#define LOCK_WRITES_COUNT 50u /* of a key; each has a bit in a set, and in the key's counter */
+
+/*  The reply to a read, or to a conditional write. */
+typedef struct {
+    uint64_t sent_us; /* 0: there is none */
+    uint64_t floor;   /* the highest revision that had been reported by then */
+    uint64_t revision;
+    uint64_t shown; /* the set of writes whose values are there */
+    uint8_t tag[LIMIT_TAG_BYTES];
+} lock_view_t;
+
+typedef enum {
+    LOCK_REPLACE, /* These four are conditional. */
+    LOCK_PUT,
+    LOCK_DELETE,
+    LOCK_RENEW,
+    LOCK_PLAIN_PUT,
+    LOCK_PLAIN_ADD,
+    LOCK_PLAIN_DELETE,
+} lock_kind_t;
+
+typedef struct {
+    lock_kind_t kind;
+    lock_view_t basis;
+    uint64_t removes;    /* a part of basis.shown */
+    uint64_t sent_us;    /* the first try */
+    uint64_t floor;      /* as in a view */
+    uint64_t expires_us; /* Its value lives at least until then; 0: for ever. */
+    uint64_t acked_us;
+    uint64_t refused_us; /* Its last try was answered `changed`. */
+    uint64_t revision;   /* of its `ok` */
+    unsigned tries;
+    bool effective; /* It was acknowledged, or a read has shown it. */
+} lock_write_t;
+
+typedef struct {
+    lock_write_t writes[LOCK_WRITES_COUNT];
+    unsigned count;
+    uint64_t reported; /* the highest revision in any reply */
+    uint64_t purged;   /* A purge may have removed the revisions below this one. */
+    bool forfeit;      /* A majority of its owners may have lost their disks. */
+    bool unflushed;    /* A power cut may have taken plain writes and commits. */
+} lock_key_t;
+
+typedef struct lock_history {
+    lock_key_t keys[LOCK_KEYS_COUNT];
+    unsigned used; /* keys */
+    unsigned lost; /* nodes that have lost data since all slots were ready, as bits */
+} lock_history_t;
+
+/*  Takes the next unused key, if there is one. */
+void linearizable_open_key (sim_t *sim);
+
+/*  A read was answered. If it was not `decided`, it was strict, and has no revision. */
+void linearizable_read (sim_t *sim, unsigned key, const lock_view_t *view, bool decided);
+/*  A try of a write was answered `ok`. */
+void linearizable_acked (sim_t *sim, unsigned key, unsigned number, uint64_t revision);
+/*  The last try of a write was answered `changed`. */
+void linearizable_refused (sim_t *sim, unsigned key, unsigned number);
+
+/*  These do nothing in a run without such clients. */
+void linearizable_purged (sim_t *sim, const purge_t *purge);
+void linearizable_lose (sim_t *sim, const node_t *node, bool only_unflushed);
+
+#endif

@@ -1,0 +1,73 @@
+/*  test_acceptor.c - votes wait for the flush, and purges spare ballots that still count. */
+#include "purge_rig.h"
+
+#include "core/paxos.h"
+
+#define HOUR_MS 3600000ull
+
+/*  Sends a state, which it takes, and commits it. */
+static void s_send (rig_t *rig, role_id_t from, bytes_t state)
+{
+    message_t *message = message_new (MESSAGE_replicate);
+    message->replicate.key = bytes_copy (KEY, strlen (KEY));
+    message->replicate.state = state;
+    message->replicate.vote = from == ROLE_COORDINATOR;
+    rig_stamp (rig, message);
+    rig_message (rig, PEER, from, message);
+    drive_kind (&rig->drive, EVENT_DRAINED);
+}
+
+Test (acceptor, a_promise_is_flushed_in_every_durability)
+{
+    static const role_id_t senders[] = {ROLE_COORDINATOR, ROLE_REPLICA, ROLE_ANTIENTROPY};
+    rig_t rig;
+    rig_open (&rig, DURABILITY_NONE);
+    for (size_t i = 0; i < sizeof senders / sizeof *senders; i++) {
+        s_send (&rig, senders[i], paxos_promise ((ballot_t){i + 1, 1}));
+        cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_replicate_reply), 0);
+        rig_synced (&rig, store_sequence (rig.store));
+        cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_replicate_reply), 1);
+    }
+    rig_close (&rig);
+}
+
+/*  Lets the grace period and so many hours pass, on all clocks. */
+static bool s_is_purged_after (rig_t *rig, uint64_t hours)
+{
+    rig->drive.wall_ms += rig->settings.grace_s * 1000 + hours * HOUR_MS;
+    message_t *message = message_new (MESSAGE_peers);
+    message->peers.at_us = rig->drive.now_us;
+    message->peers.peers = (peer_status_list_t){memory_new (2, sizeof (peer_status_t)), 2};
+    for (size_t i = 0; i < 2; i++)
+        message->peers.peers.items[i] =
+            (peer_status_t){.node = i + 2, .reachable = true, .wall_ms = rig->drive.wall_ms};
+    drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
+    purge_entry_t entry = rig_purge_found (rig);
+    bool found = entry.key.size > 0;
+    codec_clear (&purge_entry_schema, &entry);
+    return found;
+}
+
+Test (acceptor, a_promise_stays_until_all_clocks_have_passed_it)
+{
+    rig_t rig;
+    rig_open (&rig, DURABILITY_BATCH);
+    ballot_t ahead = {(rig.drive.wall_ms + 2 * HOUR_MS) * 1000, 1};
+    s_send (&rig, ROLE_COORDINATOR, paxos_promise (ahead));
+    cr_assert_not (s_is_purged_after (&rig, 1));
+    cr_assert (s_is_purged_after (&rig, 2));
+    rig_close (&rig);
+}
+
+Test (acceptor, a_proposal_stays_until_its_commit)
+{
+    rig_t rig;
+    rig_open (&rig, DURABILITY_BATCH);
+    bytes_t deleted = object_encode (&(object_t){0});
+    s_send (&rig, ROLE_COORDINATOR, paxos_propose ((ballot_t){1, 1}, deleted));
+    cr_assert_not (s_is_purged_after (&rig, 1));
+    s_send (&rig, ROLE_COORDINATOR, paxos_commit ((ballot_t){1, 1}, deleted));
+    cr_assert (s_is_purged_after (&rig, 1));
+    bytes_clear (&deleted);
+    rig_close (&rig);
+}

@@ -1,0 +1,83 @@
+#!/usr/bin/python3
+"""test_decided.py - `decided` and `if_unchanged` in the protocol, on one node. Environment as for test_contract.py."""
+import os
+
+import harness
+from harness import wait_for
+
+
+class Decided(harness.Case):
+    def put(self, key, value, **fields):
+        return self.ok("put", key=key, value=value, **fields)
+
+    def tag(self, key):
+        return self.get(key, decided=True)["tag"]
+
+    def test_a_tag_holds_once(self):
+        key = self.new_key()
+        absent = self.get(key, decided=True)
+        self.assertEqual((absent["status"], absent["revision"]), ("not_found", 0))
+        first = self.put(key, b"one", if_unchanged=absent["tag"])
+        self.refused("changed", dict(op="put", key=key, value=b"two", if_unchanged=absent["tag"]))
+        self.assertEqual(self.tag(key), first["tag"])
+        deleted = self.ok("delete", key=key, if_unchanged=first["tag"])
+        self.assertGreater(deleted["revision"], first["revision"])
+        self.refused("changed", dict(op="put", key=key, value=b"two", if_unchanged=absent["tag"]))
+        self.refused("changed", dict(op="put", key=self.new_key(), value=b"two", if_unchanged=absent["tag"]))
+
+    def test_a_resend_gets_its_first_answer(self):
+        key, put_id = self.new_key(), os.urandom(16)
+        tag = self.tag(key)
+        first = self.put(key, b"one", if_unchanged=tag, put_id=put_id)
+        self.put(key, b"beside")
+        second = self.put(key, b"one", if_unchanged=tag, put_id=put_id, again=True)
+        self.assertEqual((second["revision"], second["tag"]), (first["revision"], first["tag"]))
+        self.delete(key, second["context"])
+        self.expect_values(key, b"beside")
+        self.put(key, b"two", if_unchanged=self.tag(key), put_id=put_id)
+        self.expect_values(key, b"two")
+
+    def test_each_plain_write_changes_the_tag(self):
+        key = self.new_key()
+        for op, fields in (("put", dict(value=b"v")), ("put", dict(field=b"f")), ("add", {}), ("add", {}), ("expire", dict(ttl=600)),
+                           ("persist", {})):
+            tag = self.tag(key)
+            self.ok(op, key=key, **fields)
+            self.refused("changed", dict(op="delete", key=key, if_unchanged=tag))
+        self.put(key, b"2", if_unchanged=self.tag(key))
+        got = self.get(key, fields=True)
+        self.assertEqual((got["values"], got.get("count"), len(got["fields"])), ([b"2"], None, 1))
+
+    def test_a_lease_is_renewed_and_expires(self):
+        key = self.new_key()
+        tag = self.put(key, b"holder", ttl=600, if_unchanged=self.tag(key))["tag"]
+        tag = self.ok("write", key=key, ttl=6000, changes=[], if_unchanged=tag)["tag"]
+        tag = self.put(key, b"still", keep_ttl=True, if_unchanged=tag)["tag"]
+        self.assertGreater(self.ok("ttl", key=key)["ttl_ms"], 600_000)
+        self.ok("write", key=key, ttl_ms=200, if_unchanged=tag)
+        wait_for(lambda: self.get(key, decided=True)["status"] == "not_found", "the lease to expire")
+        self.assertEqual(self.client.op("write", key=key, ttl=60, if_unchanged=self.tag(key))["status"], "not_found")
+        self.put(key, b"next", if_unchanged=self.tag(key))
+        self.expect_values(key, b"next")
+
+    def test_a_whole_state_has_no_ballots(self):
+        key, copy = self.new_key(), self.new_key()
+        self.put(key, b"v", if_unchanged=self.tag(key))
+        state = self.ok("get", key=key, whole=True)["object"]
+        self.assertEqual(state[0], 0x92)
+        self.ok("restore", key=copy, object=b"\x93" + state[1:] + harness.pack(2 ** 62))
+        self.assertLess(self.put(copy, b"w", if_unchanged=self.tag(copy))["revision"], 2 ** 53)
+
+    def test_mistakes_are_named(self):
+        key = self.new_key()
+        put = dict(op="put", key=key, value=b"v", if_unchanged=self.tag(key))
+        write = dict(op="write", key=key, if_unchanged=put["if_unchanged"])
+        for field, request in (("if_unchanged", dict(put, if_unchanged=b"short")), ("if_unchanged", dict(put, context=b"")),
+                               ("put_id", dict(put, again=True)), ("decided", dict(put, decided=True)),
+                               ("if_unchanged", dict(write, changes=[dict(op="add")])), ("if_unchanged", dict(write, op="add")),
+                               ("changes", write), ("changes", dict(write, changes=[]))):
+            self.refused("bad_request", request, field)
+
+
+if __name__ == "__main__":
+    harness.main()
