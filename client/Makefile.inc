@@ -4,6 +4,7 @@ include_HEADERS = %D%/cartwheel.h %D%/cartwheel_admin.h
 libclient_a_SOURCES = \
 	%D%/admin.c %D%/admin.h \
 	%D%/answer.c %D%/answer.h \
+	%D%/atomic.c \
 	%D%/call.c %D%/call.h \
 	%D%/certificate_file.c \
 	%D%/channel.c %D%/channel.h \
@@ -44,6 +45,7 @@ EXTRA_DIST += \
 	%D%/node/README.md \
 	%D%/node/address.js \
 	%D%/node/arguments.js \
+	%D%/node/atomic.js \
 	%D%/node/certificate.js \
 	%D%/node/cluster.js \
 	%D%/node/curve.js \
@@ -70,6 +72,7 @@ EXTRA_DIST += \
 	%D%/python/cartwheel/__init__.py \
 	%D%/python/cartwheel/arguments.py \
 	%D%/python/cartwheel/async_client.py \
+	%D%/python/cartwheel/atomic.py \
 	%D%/python/cartwheel/base.py \
 	%D%/python/cartwheel/calls.py \
 	%D%/python/cartwheel/certificate.py \

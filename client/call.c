@@ -100,6 +100,11 @@ cw_status_t call_read (call_t *call, const write_reply_t *head, bytes_t reply,
     cw_status_t status = bytes_equal (head->status, bytes_text ("ok")) ? CW_OK : CW_NOT_FOUND;
     if (status != CW_OK && !bytes_equal (head->status, bytes_text ("not_found")))
         return s_read_refusal (call, head, message);
+    if ((call->request.decided || (call->request.if_unchanged.size > 0 && status == CW_OK)) &&
+        head->tag.size == 0) {
+        snprintf (message, CALL_MESSAGE_CHARS, "the reply is malformed: it has no tag");
+        return CW_INTERNAL;
+    }
     if (!call->schema)
         return status;
     const char *why = "a field is missing";

@@ -246,6 +246,8 @@ typedef struct {
     /* Instead of a ttl: the value ends when the key would have. The context should be of a get with
      * `times`, as in cw_set_with and cw_update_with. Needs release 0.5.0 (see cw_expire). */
     bool keep_ttl;
+    cw_bytes_t if_unchanged; /* from cw_tag, in place of a context: a conditional write */
+    bool again; /* it repeats a conditional write that ended as CW_UNKNOWN in another client */
 } cw_put_options_t;
 
 /*  Like cw_put; `with` may be NULL. A node of release 0.3.0 answers a ttl or a field with
@@ -310,6 +312,8 @@ typedef struct {
     cw_fields_t *fields; /* if set, receives all fields; the result has the key's own value */
     bool times;          /* for cw_times */
     bool newest; /* of siblings, only the value that was written last; the context covers all */
+    size_t : 0;
+    bool decided; /* a linearizable read, for cw_tag and cw_revision */
 } cw_get_options_t;
 
 /*  Like cw_get; `with` may be NULL. The result's context covers the part that was read: one field,
@@ -345,7 +349,9 @@ void cw_times_clear (cw_times_t *times);
 /*  Further options of a delete. Initialise with {.size = sizeof (cw_delete_options_t)}. */
 typedef struct {
     size_t size;
-    cw_bytes_t field; /* the field to delete; empty: everything that the context covers */
+    cw_bytes_t field;        /* the field to delete; empty: everything that the context covers */
+    cw_bytes_t if_unchanged; /* as in cw_put_options_t */
+    bool again;
 } cw_delete_options_t;
 
 /*  Like cw_delete; `with` may be NULL. */
@@ -418,9 +424,11 @@ typedef struct {
  *  sizeof (cw_write_options_t)}. */
 typedef struct {
     size_t size;
-    uint32_t ttl;  /* as cw_expire */
-    bool persist;  /* as cw_persist */
-    bool keep_ttl; /* as in cw_put_options_t */
+    uint32_t ttl;            /* as cw_expire */
+    bool persist;            /* as cw_persist */
+    bool keep_ttl;           /* as in cw_put_options_t */
+    cw_bytes_t if_unchanged; /* as in cw_put_options_t */
+    bool again;
 } cw_write_options_t;
 
 /*  Makes 1 .. 4096 changes, of which a reader sees all or none. Puts and deletes remove what
@@ -436,6 +444,31 @@ cw_status_t cw_set_fields (cw_client_t *self, const void *key, size_t key_size,
                            const cw_write_options_t *with, cw_result_t *result);
 /*  Copies the new counts of a write's adds, in their order and `room` at most. Returns how many. */
 size_t cw_counts (const cw_result_t *result, int64_t *counts, size_t room);
+
+/* ---- conditional writes (docs/conditional-writes.md; nodes of 0.6.0) ---- */
+
+/*  The tag of a decided get, also after CW_NOT_FOUND, or of a conditional write. The result owns
+ *  it. A write with it as `if_unchanged` returns CW_CHANGED if the key has changed since. After
+ *  CW_UNKNOWN, repeat that write with the same put_id. Other results give an empty tag, which a
+ *  write refuses. A conditional cw_write has no CW_ADD, and needs no change if it sets the end. */
+cw_bytes_t cw_tag (const cw_result_t *result);
+/*  The revision of such a result, or 0. It rises with each conditional write of the key. */
+uint64_t cw_revision (const cw_result_t *result);
+
+/*  Stores a value only if the key has nothing; with a field in `with`, only if that has nothing.
+ *  Otherwise returns CW_CHANGED, and `result` has what is there. After CW_UNKNOWN, call again and
+ *  compare that value. `options` takes no put_id or context. The last three may be NULL. */
+cw_status_t cw_create (cw_client_t *self, const void *key, size_t key_size, const void *value,
+                       size_t value_size, const cw_options_t *options, const cw_put_options_t *with,
+                       cw_result_t *result);
+
+/*  Like cw_update_with, but no other conditional write comes between its read and its put. `merge`
+ *  may run several times, and only its last output is stored, so it need not be idempotent. If it
+ *  declines, the status and `result` are those of the get, and result->acks is 0. After CW_UNKNOWN
+ *  the change is made once or never. Options are as in cw_create. */
+cw_status_t cw_update_atomic (cw_client_t *self, const void *key, size_t key_size,
+                              cw_merge_t *merge, void *argument, const cw_options_t *options,
+                              const cw_put_options_t *with, cw_result_t *result);
 
 /* ---- short forms ---- */
 
@@ -513,6 +546,9 @@ typedef struct {
     int64_t amount;             /* add; its statuses are those of cw_add */
     const cw_change_t *changes; /* write */
     size_t changes_count;
+    cw_bytes_t if_unchanged; /* put, delete, write */
+    bool again;
+    bool decided; /* get */
 } cw_call_options_t;
 
 /*  Like cw_many. `with` is NULL, or an array with one element for each call. The `size` of the

@@ -217,6 +217,10 @@ static const char *s_misplaced (cw_op_t op, const cw_call_options_t *more)
         return more->fields ? "fields" : more->times ? "times" : "newest";
     if (op != CW_WRITE && (more->changes_count > 0 || more->persist))
         return more->persist ? "persist" : "changes";
+    if (op != CW_GET && more->decided)
+        return "decided";
+    if (op != CW_PUT && op != CW_DELETE && op != CW_WRITE && more->if_unchanged.data)
+        return "if_unchanged";
     if (op != CW_ADD && more->amount != 0)
         return "amount";
     if (more->field.size > 0 && (op == CW_WRITE || op == CW_EXPIRE || op == CW_PERSIST))
@@ -234,6 +238,9 @@ cw_status_t data_check_options (cw_client_t *self, cw_op_t op, const cw_call_opt
     if (misplaced)
         return call_fail (self, CW_BAD_REQUEST, "`%s` is not an option of `%s`", misplaced,
                           s_ops[op].name);
+    if ((more->if_unchanged.data || more->again) && more->if_unchanged.size != LIMIT_TAG_BYTES)
+        return call_fail (self, CW_BAD_REQUEST,
+                          "`if_unchanged` needs the tag of a decided get or a conditional write");
     if (more->amount > LIMIT_COUNT_MOST || more->amount < -LIMIT_COUNT_MOST)
         return call_fail (self, CW_BAD_REQUEST, "an amount is from -2^53 to 2^53");
     if (op == CW_EXPIRE && more->ttl == 0)
@@ -266,4 +273,14 @@ void data_request_add_options (data_request_t *self, const cw_call_options_t *mo
         GIVE (request, request, persist, true);
     if (more->amount != 0)
         GIVE (request, request, amount, more->amount);
+    if (more->decided)
+        GIVE (request, request, decided, true);
+    if (!more->if_unchanged.data)
+        return;
+    GIVE (request, request, if_unchanged, s_view (more->if_unchanged));
+    self->call.check = NULL; /* a write that only sets the end may find no key */
+    if (more->again)
+        GIVE (request, request, again, true);
+    if (request->context.size == 0)
+        request->has &= ~CODEC_BIT (request, context);
 }

@@ -28,6 +28,11 @@ bool data_has_put_id (cw_op_t op);
 #define DATA_HAS_MEMBER(with, member) \
     ((with) && (with)->size >= offsetof (__typeof__ (*(with)), member) + sizeof (with)->member)
 
+/*  The initializers of a call's condition, from the options of a put, delete or write. */
+#define DATA_CONDITION(with)                                                                \
+    .if_unchanged = DATA_HAS_MEMBER (with, again) ? (with)->if_unchanged : (cw_bytes_t){0}, \
+    .again = DATA_HAS_MEMBER (with, again) && (with)->again
+
 /*  Sets the client's error for a get that has found no value. */
 void data_say_missing (cw_client_t *client, bool has_fields);
 /*  After CW_OK or CW_NOT_FOUND: moves the reply into `result`, which is empty or NULL. */

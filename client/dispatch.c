@@ -67,6 +67,7 @@ request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_
     if (job->replace)
         replace_prepare (job->replace, prepared);
     counter_prepare (&job->counter, client, prepared);
+    job->doubtful |= resend_prepare (&job->resend, client, request);
     job->write = HAS (request, request, put_id) || HAS (request, request, ticket) ||
                  dispatch_restores (request);
     return request;
@@ -234,8 +235,9 @@ cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,
                                char message[CALL_MESSAGE_CHARS])
 {
     link_t *link = &client->links[job->link];
-    bool doubt = job->doubtful && call_leaves_doubt (job->status);
     bool served = job->status == CW_OK || job->status == CW_NOT_FOUND;
+    bool doubt = job->doubtful && (job->resend.conditional ? !served && job->status != CW_CHANGED
+                                                           : call_leaves_doubt (job->status));
     message[0] = 0;
     if (!served)
         s_explain (job, link, doubt, message);

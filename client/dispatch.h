@@ -2,7 +2,8 @@
  *  may take, and when the job gives up.
  *
  *  Once a try of a write has an unknown outcome, a later "nothing was stored" applies only to the
- *  later try. The job as a whole then ends as `unknown`.
+ *  later try. The job as a whole then ends as `unknown`. Only `ok` and `changed` settle the earlier
+ *  tries of a conditional write.
  */
 #ifndef CARTWHEEL_CLIENT_DISPATCH_H
 #define CARTWHEEL_CLIENT_DISPATCH_H

@@ -18,12 +18,16 @@ int hot_key_pause_ms (hot_key_t *self, cw_status_t status, cw_bytes_t context)
     uint64_t hash = XXH3_64bits (context.data, context.size);
     self->unchanged = hash == self->context_hash ? self->unchanged + 1 : 0;
     self->context_hash = hash;
+    return self->unchanged >= UNCHANGED_COUNT ? -1 : hot_key_back_off_ms (self);
+}
+
+int hot_key_back_off_ms (hot_key_t *self)
+{
     uint8_t drawn[CW_PUT_ID_BYTES];
     cw_put_id (drawn);
     unsigned pause_ms = drawn[0] % (PAUSE_MS << MIN (self->refusals, DOUBLINGS_COUNT));
     self->refusals++;
-    if (self->unchanged >= UNCHANGED_COUNT ||
-        clock_now_ms () + pause_ms + LEFT_MS >= self->deadline_ms)
+    if (clock_now_ms () + pause_ms + LEFT_MS >= self->deadline_ms)
         return -1;
     return (int) pause_ms;
 }

@@ -25,12 +25,20 @@ static bool s_is_known (const resend_t *self, const cw_client_t *client)
     return false;
 }
 
-void resend_mark (resend_t *self, const cw_client_t *client, request_t *request, bool doubtful)
+bool resend_prepare (resend_t *self, const cw_client_t *client, const request_t *request)
 {
     if (!HAS (request, request, put_id) || request->put_id.size != CW_PUT_ID_BYTES)
-        return;
+        return false;
     const uint8_t *id = request->put_id.data;
     self->id = (bytes_read_number (id, 8) * SPREAD + bytes_read_number (id + 8, 8)) * SPREAD | 1;
+    self->conditional = HAS (request, request, if_unchanged);
+    return self->conditional && (request->again || s_is_known (self, client));
+}
+
+void resend_mark (resend_t *self, const cw_client_t *client, request_t *request, bool doubtful)
+{
+    if (!HAS (request, request, put_id))
+        return;
     self->marked = !self->refused && (doubtful || s_is_known (self, client));
     request->has &= ~CODEC_BIT (request, again);
     if (self->marked)
@@ -39,7 +47,7 @@ void resend_mark (resend_t *self, const cw_client_t *client, request_t *request,
 
 bool resend_is_refused (resend_t *self, cw_status_t status, const char *message)
 {
-    bool refused = self->marked && status == CW_BAD_REQUEST &&
+    bool refused = self->marked && !self->conditional && status == CW_BAD_REQUEST &&
                    strncmp (message, s_refusal, sizeof s_refusal - 1) == 0;
     self->refused |= refused;
     return refused;

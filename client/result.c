@@ -67,6 +67,33 @@ size_t cw_counts (const cw_result_t *result, int64_t *counts, size_t room)
     return copied;
 }
 
+/*  The replies to gets and writes share these two fields. An empty tag has an address, so that it
+ *  does not read as "no condition". */
+static uint64_t s_decided (const cw_result_t *result, cw_bytes_t *tag)
+{
+    write_reply_t head;
+    *tag = (cw_bytes_t){"", 0};
+    if (!s_decode (result, &write_reply_schema, &head))
+        return 0;
+    uint64_t revision = head.revision;
+    if (head.tag.size > 0)
+        *tag = (cw_bytes_t){head.tag.data, head.tag.size};
+    codec_clear (&write_reply_schema, &head);
+    return revision;
+}
+
+cw_bytes_t cw_tag (const cw_result_t *result)
+{
+    cw_bytes_t tag;
+    s_decided (result, &tag);
+    return tag;
+}
+
+uint64_t cw_revision (const cw_result_t *result)
+{
+    return s_decided (result, &(cw_bytes_t){0});
+}
+
 bool cw_has_fields (const cw_result_t *result)
 {
     get_reply_t got;

@@ -65,13 +65,17 @@ cw_status_t cw_get (cw_client_t *self, const void *key, size_t key_size,
     return cw_get_with (self, key, key_size, options, NULL, result);
 }
 
+_Static_assert(offsetof (cw_get_options_t, decided) % sizeof (size_t) == 0,
+               "not in the padding of 0.5.0");
+
 static cw_call_options_t s_get_options (const cw_get_options_t *with)
 {
     return (cw_call_options_t){.field =
                                    DATA_HAS_MEMBER (with, field) ? with->field : (cw_bytes_t){0},
                                .fields = DATA_HAS_MEMBER (with, fields) ? with->fields : NULL,
                                .times = DATA_HAS_MEMBER (with, times) && with->times,
-                               .newest = DATA_HAS_MEMBER (with, newest) && with->newest};
+                               .newest = DATA_HAS_MEMBER (with, newest) && with->newest,
+                               .decided = DATA_HAS_MEMBER (with, decided) && with->decided};
 }
 
 cw_status_t cw_get_with (cw_client_t *self, const void *key, size_t key_size,
@@ -94,7 +98,8 @@ cw_call_options_t single_put_options (const cw_put_options_t *with)
     return (cw_call_options_t){.ttl = DATA_HAS_MEMBER (with, ttl) ? with->ttl : 0,
                                .field =
                                    DATA_HAS_MEMBER (with, field) ? with->field : (cw_bytes_t){0},
-                               .keep_ttl = DATA_HAS_MEMBER (with, keep_ttl) && with->keep_ttl};
+                               .keep_ttl = DATA_HAS_MEMBER (with, keep_ttl) && with->keep_ttl,
+                               DATA_CONDITION (with)};
 }
 
 cw_status_t cw_put_with (cw_client_t *self, const void *key, size_t key_size, const void *value,
@@ -118,7 +123,7 @@ cw_status_t cw_delete_with (cw_client_t *self, const void *key, size_t key_size,
                             cw_result_t *result)
 {
     assert (self && key);
-    cw_call_options_t more = {0};
+    cw_call_options_t more = {DATA_CONDITION (with)};
     if (DATA_HAS_MEMBER (with, field))
         more.field = with->field;
     return single_run (self, single_call (CW_DELETE, key, key_size, options), more, result);

@@ -37,14 +37,17 @@ static void s_convert (const cw_change_t *from, change_t *to)
 cw_status_t write_convert (cw_client_t *client, const cw_call_options_t *more, change_list_t *list)
 {
     size_t count = more->changes_count;
-    if (count == 0 || count > LIMIT_CHANGES_COUNT)
+    if ((count == 0 && !more->if_unchanged.data) || count > LIMIT_CHANGES_COUNT)
         return call_fail (client, CW_BAD_REQUEST, "a write has 1 to %u changes; this one has %zu",
                           LIMIT_CHANGES_COUNT, count);
-    assert (more->changes);
+    assert (more->changes || count == 0);
     for (size_t i = 0; i < count; i++) {
         cw_status_t status = s_check (client, &more->changes[i]);
         if (status != CW_OK)
             return status;
+        if (more->if_unchanged.data && more->changes[i].op == CW_ADD)
+            return call_fail (client, CW_BAD_REQUEST,
+                              "a conditional write has no add; put the sum");
     }
     *list = (change_list_t){.items = memory_new (count, sizeof (change_t)), .count = count};
     for (size_t i = 0; i < count; i++)
@@ -59,5 +62,6 @@ cw_call_options_t write_options (const cw_change_t *changes, size_t count,
                                .changes_count = count,
                                .ttl = DATA_HAS_MEMBER (with, ttl) ? with->ttl : 0,
                                .persist = DATA_HAS_MEMBER (with, persist) && with->persist,
-                               .keep_ttl = DATA_HAS_MEMBER (with, keep_ttl) && with->keep_ttl};
+                               .keep_ttl = DATA_HAS_MEMBER (with, keep_ttl) && with->keep_ttl,
+                               DATA_CONDITION (with)};
 }

@@ -13,6 +13,7 @@ const KEY_BYTES = 1024;
 const VALUE_BYTES = 16 * 2 ** 20; // the largest that limits/value may be set to
 const CONTEXT_BYTES = 2 * 2 ** 20;
 export const PUT_ID_BYTES = 16;
+const TAG_BYTES = 16;
 
 const shown = (given) => inspect(given, { depth: 0, breakLength: Infinity, maxStringLength: 40, maxArrayLength: 4 });
 
@@ -20,19 +21,21 @@ export function refuse (name, wanted, given) {
   throw new CartwheelError("bad_request", `${name}: ${wanted}, not ${shown(given)}`);
 }
 
+const CONDITION = ["ifUnchanged", "again"];
 const COMMON = ["timeout", "strict", "quorum", "explain"];
 /*  The options of each call, as in index.d.ts. Those of `ask` are fields, which the node checks. */
 const OPTIONS = {
   Client: ["timeout", "direct", "discovery", "certificate", "serverKeys", "logger"],
-  get: ["field", "fields", "times", "newest", "bigint", "floor", "r", ...COMMON],
-  put: ["context", "field", "ttl", "keepTtl", "putId", "w", ...COMMON],
-  delete: ["field", "putId", "w", ...COMMON],
+  get: ["field", "fields", "times", "newest", "bigint", "floor", "decided", "r", ...COMMON],
+  put: ["context", "field", "ttl", "keepTtl", "putId", "w", ...CONDITION, ...COMMON],
+  delete: ["field", "putId", "w", ...CONDITION, ...COMMON],
+  create: ["field", "ttl", "timeout"],
   set: ["field", "ttl", "keepTtl", "putId", "r", "w", ...COMMON],
   remove: ["field", "putId", "r", "w", ...COMMON],
   exists: ["field", "floor", "r", ...COMMON],
-  update: ["field", "fields", "ttl", "keepTtl", "floor", "putId", "r", "w", ...COMMON],
+  update: ["field", "fields", "ttl", "keepTtl", "atomic", "floor", "putId", "r", "w", ...COMMON],
   add: ["field", "ttl", "bigint", "w", "timeout", "strict", "quorum"],
-  write: ["context", "ttl", "persist", "keepTtl", "bigint", "putId", "w", ...COMMON],
+  write: ["context", "ttl", "persist", "keepTtl", "bigint", "putId", "w", ...CONDITION, ...COMMON],
   expire: ["w", "timeout", "strict", "quorum"],
   persist: ["w", "timeout", "strict", "quorum"],
   ttl: ["field", "r", "timeout", "strict", "quorum"],
@@ -143,16 +146,27 @@ function countOf (name, given) {
   return Number.isSafeInteger(count) ? count : refuse(name, "a whole number", given);
 }
 
-const flagOf = (name, given) => (typeof given === "boolean" ? given : refuse(name, "true or false", given));
+export const flagOf = (name, given) => (typeof given === "boolean" ? given : refuse(name, "true or false", given));
 
 const FIELDS = {
   context: ["context", contextOf], floor: ["floor", contextOf], putId: ["put_id", putIdOf],
   r: ["r", countOf], w: ["w", countOf], strict: ["strict", flagOf], explain: ["explain", flagOf],
   ttl: ["ttl", countOf], field: ["field", bytesOf], fields: ["fields", flagOf],
   times: ["times", flagOf], newest: ["newest", flagOf], keepTtl: ["keep_ttl", flagOf],
-  persist: ["persist", flagOf], amount: ["amount", countOf],
+  persist: ["persist", flagOf], amount: ["amount", countOf], decided: ["decided", flagOf],
   value: ["value", (_, given) => valueOf(given)],
 };
+
+/*  A plain reply has no tag. Its `undefined` must not make a write unconditional. */
+function conditionOf (options) {
+  const { ifUnchanged } = options;
+  const again = flagOf("again", options.again ?? false);
+  if (!("ifUnchanged" in options) && !again) return null;
+  if (!ArrayBuffer.isView(ifUnchanged) || ifUnchanged.byteLength !== TAG_BYTES) {
+    refuse("ifUnchanged", "the tag of a decided get or a conditional write", ifUnchanged);
+  }
+  return { if_unchanged: bytesOf("ifUnchanged", ifUnchanged), ...again && { again } };
+}
 
 /*  Builds the request for an op on a key, with the `named` options that were given. */
 function request (op, key, options, named) {
@@ -167,14 +181,14 @@ function request (op, key, options, named) {
   if (quorum === "each") found.quorum = quorum; // nodes before 0.5.0 would refuse "local"
   else if (isGiven(quorum) && quorum !== "local") refuse("quorum", '"local" or "each"', quorum);
   if (named.includes("putId")) found.put_id ??= randomBytes(PUT_ID_BYTES);
-  return found;
+  return Object.assign(found, conditionOf(options));
 }
 
 /*  The function that converts the counts of a reply. */
 export const countTypeOf = ({ bigint }) => (flagOf("bigint", bigint ?? false) ? BigInt : Number);
 
 export const getRequest = (key, options) =>
-  request("get", key, options, ["floor", "r", "field", "fields", "times", "newest"]);
+  request("get", key, options, ["floor", "r", "field", "fields", "times", "newest", "decided"]);
 
 export const ttlRequest = (key, options) => request("ttl", key, options, ["r", "field"]);
 
@@ -183,9 +197,10 @@ export const persistRequest = (key, options) => request("persist", key, options,
 export const expireRequest = (key, seconds, options) =>
   ({ ...request("expire", key, options, ["putId", "w"]), ttl: countOf("seconds", seconds) });
 
-/*  The protocol requires a context in a delete; an empty one covers nothing. */
+/*  The protocol requires a context or a tag in a delete. An empty context covers nothing. */
 export function deleteRequest (key, context, options) {
   const found = request("delete", key, options, ["putId", "w", "field"]);
+  if (found.if_unchanged && !isGiven(context)) return found;
   return { ...found, context: contextOf("context", context) };
 }
 
@@ -225,6 +240,9 @@ export function writeRequest (key, changes, options) {
   if (!Array.isArray(changes)) refuse("changes", "an array", changes);
   const named = ["context", "putId", "w", "ttl", "persist", "keepTtl"];
   const found = { ...request("write", key, options, named), changes: Array.from(changes, changeOf) };
+  if (found.if_unchanged && changes.some(({ op }) => op === "add")) {
+    throw new CartwheelError("bad_request", "changes: a conditional write has no add; put the sum");
+  }
   if (isGiven(options.putId) && changes.some(({ op }) => op === "add")) {
     throw new CartwheelError("bad_request", "putId: a write with an add cannot be repeated");
   }

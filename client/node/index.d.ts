@@ -73,6 +73,26 @@ export interface Answer<Count = number> extends Reply<Count> {
   readonly counts: Map<string | Buffer, Count>;
 }
 
+/** The reply to a decided get or a conditional write (docs/conditional-writes.md). */
+export interface Decided<Count = number> extends Answer<Count> {
+  /** For the next `ifUnchanged`. A missing key has one too. */
+  tag: Buffer;
+  /** Rises with each conditional write of the key, so it serves as a fencing token. */
+  revision: number;
+}
+
+/** Makes a put, delete or write conditional. Such a `write` has no add, and needs no change if it
+ *  sets the end. */
+export interface Condition {
+  /** A reply's `tag`, in place of a context. The call rejects with `changed` if the key has changed
+   *  since. */
+  ifUnchanged: Uint8Array;
+  /** This repeats a write that ended as `unknown` in another client. */
+  again?: boolean;
+}
+
+export type Merge = (siblings: Buffer[]) => Bytes | null | undefined | Promise<Bytes | null | undefined>;
+
 export interface Options {
   /** Limits the whole call, with all retries, from the moment it leaves the client's queue. The
    *  default is the client's. A reply that arrives while the event loop is blocked still counts. */
@@ -280,16 +300,20 @@ export class Client {
    *  deleted meanwhile may or may not appear. `timeout` applies to each page. */
   keys (prefix?: Bytes, options?: { timeout?: Numeric }): AsyncGenerator<Buffer, void, undefined>;
 
-  /** Reads all live values of a key, or of one field. */
+  /** Reads all live values of a key, or of one field. With `decided`, the read is linearizable. */
+  get (key: Bytes, options: GetOptions & Exact & { decided: true }): Promise<Decided<bigint>>;
+  get (key: Bytes, options: GetOptions & { decided: true }): Promise<Decided>;
   get (key: Bytes, options: GetOptions & Exact): Promise<Answer<bigint>>;
-  get (key: Bytes, options?: GetOptions): Promise<Answer>;
+  get (key: Bytes, options?: GetOptions & { decided?: boolean }): Promise<Answer>;
 
   /** Stores a value, and replaces the versions that `options.context` covers. With `field`, it
    *  changes only that field. Fields with empty values make the key a set of names. */
+  put (key: Bytes, value: Bytes, options: Omit<PutOptions, "context"> & Condition): Promise<Decided>;
   put (key: Bytes, value: Bytes, options?: PutOptions): Promise<Answer>;
 
   /** Deletes exactly the versions that the context covers; with `field`, only in that field. A
    *  concurrent put survives. */
+  delete (key: Bytes, options: DeleteOptions & Condition): Promise<Decided>;
   delete (key: Bytes, context: Uint8Array, options?: DeleteOptions): Promise<Answer>;
 
   /** Adds to the count of a key or of its `field`, once, regardless of retries. Resolves to the new
@@ -304,14 +328,26 @@ export class Client {
    *
    *  With adds, the reply has their results in `count` and `counts`. Such a write takes no `putId`:
    *  do not repeat it after `unknown`. */
+  write (key: Bytes, changes: readonly Change[],
+    options: Omit<WriteOptions, "context"> & Condition): Promise<Decided>;
   write (key: Bytes, changes: readonly Change[], options: WriteOptions & Exact): Promise<Answer<bigint>>;
   write (key: Bytes, changes: readonly Change[], options?: WriteOptions): Promise<Answer>;
 
+  /** Stores a value only if the key, or its `field`, has nothing. Otherwise resolves to null. Of
+   *  concurrent calls one succeeds. After `unknown`, call again; if that gives null, a decided get
+   *  shows whose value is there. */
+  create (key: Bytes, value: Bytes,
+    options?: Pick<SetOptions, "field" | "ttl" | "timeout">): Promise<Decided | null>;
+
+  /** With `atomic`, no other conditional write comes between the read and the put. Only the last
+   *  result of `merge` is stored, so it need not be idempotent. If there is none, the reply's `acks`
+   *  is 0. After `unknown`, the change is made once or never. */
+  update (key: Bytes, merge: Merge, options: SetOptions & { atomic: true }): Promise<Decided>;
   /** Reads a key or one field, calls `merge`, and puts its result over the versions read. `merge`
    *  combines the siblings, which may be none, and applies the change. It is called again after a
    *  concurrent write, so the change must be idempotent. If it returns null or undefined, the key
    *  is unchanged. With a `ttl`, even an unchanged value is written. `keepTtl` keeps the end. */
-  update (key: Bytes, merge: (siblings: Buffer[]) => Bytes | null | undefined | Promise<Bytes | null | undefined>,
+  update (key: Bytes, merge: Merge,
     options?: Omit<GetOptions, "fields" | "newest" | "times"> & Omit<PutOptions, "context">): Promise<Answer>;
 
   /** Sends another read-only op, such as `status`, `ring`, `inspect` or `keys`, with the given

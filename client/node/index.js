@@ -2,14 +2,15 @@
  *
  *  The rules are those of libcartwheel (client/README.md). Once a try of a write has an unknown
  *  outcome, a later "nothing was stored" applies only to the later try. The call as a whole then
- *  ends as `unknown`.
+ *  ends as `unknown`. Only `ok` and `changed` settle the earlier tries of a conditional write.
  */
 import { createRequire } from "node:module";
 import {
   addRequest, bytesOf, checkClientOptions, checkOptions, countTypeOf, deleteRequest, expireRequest,
-  getRequest, otherRequest, persistRequest, putRequest, switchOf, ticketRequest, timeoutOf,
+  flagOf, getRequest, otherRequest, persistRequest, putRequest, switchOf, ticketRequest, timeoutOf,
   ttlRequest, writeRequest,
 } from "./arguments.js";
+import { change } from "./atomic.js";
 import { findCluster } from "./cluster.js";
 import { readPublic, readSecret } from "./certificate.js";
 import { CartwheelError, UNSUPPORTED } from "./error.js";
@@ -35,7 +36,7 @@ const ROUNDS = 4; // maximum puts of one update; the next update merges remainin
 const CROWDED = new Set(["too_many_siblings", "unknown"]);
 const UNCHANGED = 5; // after so many further refusals with the same context, a key counts as full
 
-const SETTLED = new Set(["bad_request", "bad_context", "too_large", "too_many_siblings", "forbidden"]);
+const SETTLED = new Set(["bad_request", "bad_context", "too_large", "too_many_siblings", "forbidden", "changed"]);
 const STATUSES = new Set([...SETTLED, "ok", "not_found", "unavailable", "timeout", "unknown", "overloaded", "read_only", "internal"]);
 // Statuses that end a call regardless of earlier tries.
 const FINAL = new Set(["bad_request", "bad_context", "too_large", "internal"]);
@@ -49,9 +50,10 @@ const isBytes = (value) => value instanceof Uint8Array;
 
 const areBytes = (values) => Array.isArray(values) && values.every(isBytes);
 
-function isWhole (request, { status, values, context, acks, count, counts, ticket, fields = [] }) {
+function isWhole (request, { status, values, context, acks, count, counts, ticket, tag, revision, fields = [] }) {
   const { op } = request;
   const counted = isCount(count);
+  if ((request.decided || request.if_unchanged) && !(isBytes(tag) && isCount(revision))) return false;
   if (op === "get") {
     return isBytes(context) && areBytes(values) && Array.isArray(fields) && fields.every((one) => isBytes(one?.name) && areBytes(one.values)) &&
       (values.length + fields.length > 0 || counted) === (status === "ok");
@@ -99,6 +101,7 @@ class Call {
     this.#timeout = timeout;
     this.#write = WRITES.has(request.op) || request.ticket !== undefined;
     this.#homes = nodes.homes(request.key);
+    if (request.if_unchanged && request.put_id) this.#doubtful = request.again || nodes.isInDoubt(request.put_id);
   }
 
   async run () {
@@ -122,7 +125,7 @@ class Call {
       this.#sent ||= sent || silent;
       deadline += heldUp;
       if (request.again && reply?.status === "bad_request" && typeof reply.message === "string" &&
-        reply.message.startsWith("again: ")) {
+        reply.message.startsWith("again: ") && !request.if_unchanged) {
         this.#marks = false;
         continue;
       }
@@ -166,6 +169,8 @@ class Call {
     if (!STATUSES.has(reply.status)) {
       this.#status = "internal";
       this.#message = "the reply has no status that is known here";
+    } else if (reply.status === "not_found" && this.#request.if_unchanged) { // it only sets the end of a missing key
+      throw new CartwheelError(reply.status, this.#message);
     } else if (reply.status === "ok" || reply.status === "not_found") {
       if (isWhole(this.#request, reply)) {
         if (this.#request[KEEP]) link.keepTicket(this.#request.key, reply.ticket);
@@ -203,7 +208,8 @@ class Call {
 
   #error (link) {
     if (this.#doubtful && this.#request.put_id) this.#nodes.doubtWrite(this.#request.put_id);
-    if (this.#doubtful && !FINAL.has(this.#status)) {
+    const final = this.#request.if_unchanged ? this.#status === "changed" : FINAL.has(this.#status);
+    if (this.#doubtful && !final) {
       const silence = link.mayRefuse(this.#request)
         ? `no answer came, and a value of ${this.#request.value.length} bytes may be over the node's limits/value` : "no answer came in time";
       return new CartwheelError("unknown", "the write may or may not have been stored: " +
@@ -423,6 +429,7 @@ export class Client {
   }
 
   async delete (key, context, options = {}, ...surplus) {
+    if (context instanceof Object && "ifUnchanged" in context) return this.delete(key, null, { ...options, ...context }, ...surplus);
     checkOptions("delete", options, surplus);
     return this.#delete(key, context, options);
   }
@@ -474,10 +481,22 @@ export class Client {
     }
   }
 
+  async create (key, value, options = {}, ...surplus) {
+    checkOptions("create", options, surplus);
+    const put = putRequest(key, value, options);
+    const done = await this.#change(key, (seen) => (seen.found || seen.hasFields ? null : put.value), options);
+    return done.acks > 0 ? done : null;
+  }
+
+  #change (key, choose, options) {
+    return change(key, choose, options, (request, ms) => this.#run(request, ms), this.#countdown(options));
+  }
+
   async update (key, merge, options = {}, ...surplus) {
     checkOptions("update", options, surplus);
     if (typeof merge !== "function") throw new CartwheelError("bad_request", `merge: a function of the siblings, not ${typeof merge}`);
     putRequest(key, "", { ...options, context: null }); // validates the arguments before the read
+    if (flagOf("atomic", options.atomic ?? false)) return this.#change(key, (seen) => merge([...seen.values]), options);
     const left = this.#countdown(options);
     let { floor, putId } = options;
     let wrote = null;

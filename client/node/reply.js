@@ -47,6 +47,9 @@ export function answerOf (request, reply, toCount) {
     count: count === undefined ? count : toCount(count),
   };
   if (request.times) Object.assign(found, { times, ends: reply.ends });
+  if (request.decided || request.if_unchanged) {
+    Object.assign(found, { tag: toBuffer(reply.tag), revision: Number(reply.revision) });
+  }
   if (reply.has_fields === true) found.hasFields = true;
   if (reply.no_owner === true) found.noOwner = true;
   if (request.fields || request.changes) {

@@ -118,7 +118,8 @@ static json_t *s_answer (const cw_client_t *client, cw_status_t status, const cw
 }
 
 static cw_status_t s_write (cw_client_t *client, const json_t *request, cw_bytes_t key,
-                            const cw_options_t *options, cw_result_t *result)
+                            const cw_options_t *options, const cw_put_options_t *put,
+                            cw_result_t *result)
 {
     const json_t *list = json_object_get (request, "changes");
     size_t count = json_array_size (list);
@@ -139,6 +140,7 @@ static cw_status_t s_write (cw_client_t *client, const json_t *request, cw_bytes
     const cw_write_options_t with = {.size = sizeof with,
                                      .ttl = (uint32_t) s_number (request, "ttl"),
                                      .persist = s_flag (request, "persist"),
+                                     .if_unchanged = put->if_unchanged,
                                      .keep_ttl = s_flag (request, "keep_ttl")};
     cw_status_t status =
         strcmp (s_text (request, "do"), "write") == 0
@@ -161,23 +163,35 @@ static json_t *s_sums (const cw_result_t *result)
     return list;
 }
 
+/*  The caller frees `field` and `if_unchanged`. */
+static cw_put_options_t s_put_options (const json_t *request)
+{
+    cw_put_options_t put = {.size = sizeof put,
+                            .ttl = (uint32_t) s_number (request, "ttl"),
+                            .field = s_bytes (request, "field"),
+                            .keep_ttl = s_flag (request, "keep_ttl"),
+                            .again = s_flag (request, "again")};
+    if (json_object_get (request, "if_unchanged"))
+        put.if_unchanged = s_bytes (request, "if_unchanged");
+    return put;
+}
+
 /*  The calls about one key. `count` receives the number that `add` or `ttl` returns. */
 static cw_status_t s_call_key (cw_client_t *client, const char *what, const json_t *request,
                                cw_bytes_t key, cw_bytes_t value, const cw_options_t *options,
                                cw_result_t *result, cw_fields_t *fields, int64_t *count)
 {
-    cw_bytes_t field = s_bytes (request, "field");
-    const cw_put_options_t put = {.size = sizeof put,
-                                  .ttl = (uint32_t) s_number (request, "ttl"),
-                                  .field = field,
-                                  .keep_ttl = s_flag (request, "keep_ttl")};
+    const cw_put_options_t put = s_put_options (request);
+    cw_bytes_t field = put.field;
     const cw_add_options_t add = {.size = sizeof add, .field = field, .ttl = put.ttl};
     bool whole = !json_object_get (request, "field");
-    const cw_delete_options_t gone = {.size = sizeof gone, .field = field};
+    const cw_delete_options_t gone = {
+        .size = sizeof gone, .field = field, .if_unchanged = put.if_unchanged};
     const cw_get_options_t get = {.size = sizeof get,
                                   .field = field,
                                   .fields = s_flag (request, "fields") ? fields : NULL,
-                                  .newest = s_flag (request, "newest")};
+                                  .newest = s_flag (request, "newest"),
+                                  .decided = s_flag (request, "decided")};
     cw_status_t status;
     if (strcmp (what, "ttl") == 0) {
         uint32_t seconds;
@@ -189,13 +203,19 @@ static cw_status_t s_call_key (cw_client_t *client, const char *what, const json
     else if (strcmp (what, "persist") == 0)
         status = cw_persist (client, key.data, key.size, options);
     else if (json_object_get (request, "changes"))
-        status = s_write (client, request, key, options, result);
+        status = s_write (client, request, key, options, &put, result);
     else if (strcmp (what, "remove") == 0)
         status = whole ? cw_remove_key (client, key.data, key.size)
                        : cw_remove_field (client, key.data, key.size, field.data, field.size);
     else if (strcmp (what, "exists") == 0)
         status = whole ? cw_exists (client, key.data, key.size)
                        : cw_field_exists (client, key.data, key.size, field.data, field.size);
+    else if (strcmp (what, "create") == 0)
+        status =
+            cw_create (client, key.data, key.size, value.data, value.size, options, &put, result);
+    else if (s_flag (request, "atomic"))
+        status =
+            cw_update_atomic (client, key.data, key.size, s_unite, &value, options, &put, result);
     else if (strcmp (what, "update") == 0)
         status =
             cw_update_with (client, key.data, key.size, s_unite, &value, options, &put, result);
@@ -213,6 +233,7 @@ static cw_status_t s_call_key (cw_client_t *client, const char *what, const json
     else
         status = cw_delete_with (client, key.data, key.size, options, &gone, result);
     free ((void *) field.data);
+    free ((void *) put.if_unchanged.data);
     return status;
 }
 
@@ -234,6 +255,8 @@ static json_t *s_call (cw_client_t *client, const char *what, const json_t *requ
     cw_status_t status =
         s_call_key (client, what, request, key, value, &options, &result, &fields, &count);
     json_t *answer = s_answer (client, status, &result, &fields);
+    json_object_set_new (answer, "tag", s_json (cw_tag (&result)));
+    json_object_set_new (answer, "revision", json_integer ((json_int_t) cw_revision (&result)));
     if (strcmp (what, "add") == 0)
         json_object_set_new (answer, "count", json_integer (count));
     if (strcmp (what, "ttl") == 0)

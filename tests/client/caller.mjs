@@ -7,12 +7,12 @@ const toHex = (bytes) => Buffer.from(bytes).toString("hex");
 const byName = (map, convert) => Object.fromEntries([...map].map(([name, one]) => [toHex(name), convert(one)]));
 const camel = (name) => name.replace(/_(.)/g, (_, letter) => letter.toUpperCase());
 
-const BYTES = ["key", "value", "context", "floor", "put_id", "field"];
+const BYTES = ["key", "value", "context", "floor", "put_id", "field", "if_unchanged"];
 /*  The arguments of a call after its key. All other members of a request are passed as options. */
 const ARGUMENTS = {
   put: ["value"], set: ["value"], update: ["value"], delete: ["context"], add: ["amount"],
   set_fields: ["entries"], add_members: ["names"], remove_fields: ["names"], remove_members: ["names"],
-  expire: ["seconds"], write: ["changes"],
+  expire: ["seconds"], write: ["changes"], create: ["value"],
 };
 
 /*  A merge function: the sorted union of the bytes of all siblings and of `value`. */
@@ -64,6 +64,7 @@ async function carryOut (request) {
   }
   const reply = await call(client, request);
   if (request.do === "ttl") return { status: reply === null ? "not_found" : "ok", ttl: reply }; // Infinity becomes null
+  if (reply === null) return { status: "changed" };
   if (typeof reply === "boolean") return { status: reply ? "ok" : "not_found" };
   if (request.do === "value") return { status: reply.found ? "ok" : "not_found", values: reply.value === null ? [] : [toHex(reply.value)] };
   if (typeof reply !== "object") return { status: "ok", count: reply };
@@ -73,6 +74,7 @@ async function carryOut (request) {
   return {
     status: found || acks ? "ok" : "not_found", values: values.map(toHex), context: toHex(context), acks, stale, count,
     fields: byName(reply.fields, (list) => list.map(toHex)), counts: byName(reply.counts, Number),
+    tag: toHex(reply.tag ?? ""), revision: reply.revision ?? 0,
     has_fields: reply.hasFields ?? false, ends: reply.ends ?? null,
     times: [reply, ...reply.fields.values()].flatMap((one) => one.times ?? []).map((one) => ({ ends: null, ...one })),
   };

@@ -10,9 +10,9 @@ import time
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "client", "python"))
 from cartwheel import Add, AsyncClient, CartwheelError, Change, Client, Get, Put, Reply  # noqa: E402
 
-BYTES = ("key", "value", "context", "floor", "put_id", "field")
+BYTES = ("key", "value", "context", "floor", "put_id", "field", "if_unchanged")
 # The arguments of a call after its key. All other members of a request are passed as options.
-ARGUMENTS = {"put": ["value"], "set": ["value"], "update": ["value"], "delete": ["context"],
+ARGUMENTS = {"put": ["value"], "set": ["value"], "update": ["value"], "create": ["value"],
              "set_fields": ["entries"], "add_members": ["names"], "remove_fields": ["names"],
              "remove_members": ["names"]}
 
@@ -45,6 +45,8 @@ def call(client, request):
 def answer(reply, what):
     if what == "ttl":
         return {"status": "not_found" if reply is None else "ok", "ttl": None if reply == math.inf else reply}
+    if reply is None and what == "create":
+        return {"status": "changed"}
     if reply is None or what in ("add", "remove_fields", "remove_members"):
         return {"status": "ok", "count": reply}
     if what == "members":
@@ -58,6 +60,7 @@ def answer(reply, what):
     return {"status": "ok" if reply.found or reply.acks else "not_found", "values": [value.hex() for value in reply.values],
             "context": reply.context.hex(), "acks": reply.acks, "stale": reply.stale, "has_fields": reply.has_fields, "ends": reply.ends,
             "times": [vars(one) for values in (reply, *reply.fields.values()) for one in values.times],
+            "tag": reply.tag.hex(), "revision": reply.revision,
             "count": reply.count, "counts": {name.hex(): count for name, count in reply.counts.items()},
             "fields": {name.hex(): [value.hex() for value in values] for name, values in reply.fields.items()}}
 

@@ -7,7 +7,8 @@ An answer to a get with `fields` has them and their `counts` by their names. `ad
 Python and Node.js also do `get_fields`, `set_fields` (`entries`: pairs), `members`, `add_members`, `remove_members` and `remove_fields`
 (`names`), and `together` (`calls`, at once; it answers their `errors`).
 All do `expire` (`seconds`), `persist`, `ttl` and `write` (`changes`). C answers a write with the
-`sums` of its adds, and also does `overwrite`, which reads first.
+`sums` of its adds, and also does `overwrite`, which reads first. A `create` of a key that
+exists answers `changed`.
 """
 import fcntl
 import json
@@ -164,7 +165,7 @@ class Caller:
         line = self.process.stdout.readline()
         assert line, "the caller ended with %s" % self.process.wait(harness.STOP_SECONDS)
         answer = json.loads(line)
-        for name in ("values", "context"):
+        for name in ("values", "context", "tag"):
             if name in answer:
                 found = answer[name]
                 answer[name] = bytes.fromhex(found) if isinstance(found, str) else [bytes.fromhex(one) for one in found]

@@ -289,7 +289,7 @@ class Faked(Clients):
             for language, caller in chosen.items():
                 caller.connect([node.endpoint for node in nodes[language]], ring is not None, case.get("timeout", 3000))
             for step in case["calls"]:
-                fields = {name: value.encode() if name in ("value", "floor", "context", "put_id") else value for name, value in step.items()
+                fields = {name: value.encode() if name in ("value", "floor", "context", "put_id", "if_unchanged") else value for name, value in step.items()
                           if name not in ("expect", "within")}
                 for caller in chosen.values():
                     caller.send(key=b"key", **fields)

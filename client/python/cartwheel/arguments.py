@@ -12,6 +12,7 @@ import msgpack  # type: ignore[import]
 from .link import Map
 
 LEAST, MOST = -(1 << 63), (1 << 64) - 1  # what MessagePack can carry
+TAG_BYTES = 16
 
 Bytes = Union[bytes, str]
 Quorum = Literal["local", "each"]
@@ -93,6 +94,14 @@ def _quorum(quorum: Quorum) -> Optional[str]:
     return None if quorum == "local" else quorum
 
 
+def _condition(if_unchanged: Optional[bytes], again: bool) -> Map:
+    """The empty tag of a plain reply is refused: it must not make a write unconditional."""
+    tag, resent = _opaque(if_unchanged, "if_unchanged"), flag(again, "again")
+    if (tag is not None or resent) and len(tag or b"") != TAG_BYTES:
+        raise ValueError("if_unchanged: the tag of a decided get or a conditional write is wanted")
+    return {"if_unchanged": tag, "again": resent}
+
+
 def checked(fields: Map) -> Map:
     """Checks that MessagePack can encode each field of another op."""
     if "id" in fields:
@@ -128,13 +137,14 @@ class Get:
     times: bool = False
     newest: bool = False
     quorum: Quorum = "local"
+    decided: bool = False
 
     def request(self) -> Map:
         return {"op": "get", "key": to_bytes(self.key, "key"), "floor": _opaque(self.floor, "floor") or None,
                 "r": _number(self.r, "r"), "strict": flag(self.strict, "strict"), "explain": flag(self.explain, "explain"),
                 "field": _name(self.field), "fields": _only_bool(self.fields, "fields"),
                 "times": flag(self.times, "times"), "newest": flag(self.newest, "newest"),
-                "quorum": _quorum(self.quorum)}
+                "quorum": _quorum(self.quorum), "decided": flag(self.decided, "decided")}
 
 
 @dataclass(frozen=True)
@@ -151,32 +161,38 @@ class Put:
     field: Optional[Bytes] = None
     keep_ttl: bool = False
     quorum: Quorum = "local"
+    if_unchanged: Optional[bytes] = None
+    again: bool = False
 
     def request(self) -> Map:
         return {"op": "put", "ttl": _number(self.ttl, "ttl"), "key": to_bytes(self.key, "key"), "value": to_bytes(self.value, "value"),
                 "context": _opaque(self.context, "context") or None, "put_id": _opaque(self.put_id, "put_id"),
                 "w": _number(self.w, "w"), "strict": flag(self.strict, "strict"), "explain": flag(self.explain, "explain"),
                 "field": _name(self.field), "keep_ttl": flag(self.keep_ttl, "keep_ttl"),
-                "quorum": _quorum(self.quorum)}
+                "quorum": _quorum(self.quorum), **_condition(self.if_unchanged, self.again)}
 
 
 @dataclass(frozen=True)
 class Delete:
     """A delete for Client.many; the fields are those of Client.delete."""
     key: Bytes
-    context: bytes
+    context: Optional[bytes] = None
     w: Optional[int] = None
     strict: bool = False
     explain: bool = False
     put_id: Optional[bytes] = None
     field: Optional[Bytes] = None
     quorum: Quorum = "local"
+    if_unchanged: Optional[bytes] = None
+    again: bool = False
 
     def request(self) -> Map:
+        if self.context is None and self.if_unchanged is None:
+            raise TypeError("context: a delete needs one, or `if_unchanged`; `remove` needs neither")
         return {"op": "delete", "key": to_bytes(self.key, "key"), "context": _opaque(self.context, "context"),
                 "put_id": _opaque(self.put_id, "put_id"), "w": _number(self.w, "w"), "strict": flag(self.strict, "strict"), "explain": flag(self.explain, "explain"),
                 "field": _name(self.field),
-                "quorum": _quorum(self.quorum)}
+                "quorum": _quorum(self.quorum), **_condition(self.if_unchanged, self.again)}
 
 
 def _writing(op: str, key: Bytes, w: Optional[int], strict: bool, quorum: Quorum) -> Map:
@@ -227,7 +243,8 @@ class Change:
 
 def write_request(key: Bytes, changes: Iterable[Change], context: Optional[bytes],
                   ttl: Optional[int], persist: bool, keep_ttl: bool, put_id: Optional[bytes],
-                  w: Optional[int], strict: bool, quorum: Quorum) -> Map:
+                  w: Optional[int], strict: bool, quorum: Quorum, if_unchanged: Optional[bytes],
+                  again: bool) -> Map:
     if not isinstance(changes, Iterable):
         raise TypeError("changes: a list is wanted, not %s" % type(changes).__name__)
     changes = list(changes)
@@ -236,7 +253,9 @@ def write_request(key: Bytes, changes: Iterable[Change], context: Optional[bytes
             raise TypeError("changes: each is a Change, not %s" % type(one).__name__)
         if put_id is not None and one.request["op"] == "add":
             raise ValueError("put_id: a write with an add cannot be repeated")
-    return {**_writing("write", key, w, strict, quorum),
+        if if_unchanged is not None and one.request["op"] == "add":
+            raise ValueError("changes: a conditional write has no add; put the sum")
+    return {**_writing("write", key, w, strict, quorum), **_condition(if_unchanged, again),
             "changes": [one.request for one in changes],
             "context": _opaque(context, "context"), "put_id": _opaque(put_id, "put_id"),
             "ttl": _number(ttl, "ttl"), "persist": flag(persist, "persist"),

@@ -11,6 +11,7 @@ import zmq
 from . import short
 from .arguments import (Add, Bytes, Change, Delete, Get, Put, Quorum, Request, expire_request,
                         persist_request, to_bytes, write_request)
+from .atomic import create
 from .base import TIMEOUT, Base
 from .calls import CartwheelError, Merge, Reply, Steps, T, add, write
 from .fields import FieldMapping, names_of, read_mapping, read_set, write_mapping, write_set
@@ -123,22 +124,27 @@ class AsyncClient(Base):
     async def get(self, key: Bytes, *, floor: Optional[bytes] = None, r: Optional[int] = None,
                   strict: bool = False, explain: bool = False, timeout: Optional[float] = None,
                   field: Optional[Bytes] = None, fields: bool = False, times: bool = False,
-                  newest: bool = False, quorum: Quorum = "local") -> Reply:
-        get = Get(key, floor, r, strict, explain, field, fields, times, newest, quorum=quorum)
+                  newest: bool = False, quorum: Quorum = "local", decided: bool = False) -> Reply:
+        get = Get(key, floor, r, strict, explain, field, fields, times, newest, quorum, decided)
         return await self._run(self._one(get, timeout))
 
     async def put(self, key: Bytes, value: Bytes, context: Optional[bytes] = None, *,
                   put_id: Optional[bytes] = None, w: Optional[int] = None, strict: bool = False,
                   explain: bool = False, timeout: Optional[float] = None, ttl: Optional[int] = None,
                   field: Optional[Bytes] = None, keep_ttl: bool = False,
-                  quorum: Quorum = "local") -> Reply:
-        put = Put(key, value, context, put_id, w, strict, explain, ttl, field, keep_ttl, quorum)
+                  quorum: Quorum = "local",
+                  if_unchanged: Optional[bytes] = None, again: bool = False) -> Reply:
+        put = Put(key, value, context, put_id, w, strict, explain, ttl, field, keep_ttl, quorum,
+                  if_unchanged, again)
         return await self._run(self._one(put, timeout))
 
-    async def delete(self, key: Bytes, context: bytes, *, w: Optional[int] = None, strict: bool = False,
+    async def delete(self, key: Bytes, context: Optional[bytes] = None, *,
+                     w: Optional[int] = None, strict: bool = False,
                      explain: bool = False, timeout: Optional[float] = None, put_id: Optional[bytes] = None,
-                     field: Optional[Bytes] = None, quorum: Quorum = "local") -> Reply:
-        delete = Delete(key, context, w, strict, explain, put_id, field, quorum=quorum)
+                     field: Optional[Bytes] = None, quorum: Quorum = "local",
+                     if_unchanged: Optional[bytes] = None, again: bool = False) -> Reply:
+        delete = Delete(key, context, w, strict, explain, put_id, field, quorum,
+                        if_unchanged, again)
         return await self._run(self._one(delete, timeout))
 
     async def add(self, key: Bytes, amount: int = 1, *, field: Optional[Bytes] = None,
@@ -150,20 +156,27 @@ class AsyncClient(Base):
     async def write(self, key: Bytes, changes: Iterable[Change], context: Optional[bytes] = None, *,
                     ttl: Optional[int] = None, persist: bool = False, keep_ttl: bool = False,
                     put_id: Optional[bytes] = None, w: Optional[int] = None, strict: bool = False,
-                    timeout: Optional[float] = None, quorum: Quorum = "local") -> Reply:
+                    timeout: Optional[float] = None, quorum: Quorum = "local",
+                    if_unchanged: Optional[bytes] = None, again: bool = False) -> Reply:
         request = write_request(key, changes, context, ttl, persist, keep_ttl, put_id, w, strict,
-                                quorum)
+                                quorum, if_unchanged, again)
         return await self._run(self._begin(write, request, timeout))
+
+    async def create(self, key: Bytes, value: Bytes, *, ttl: Optional[int] = None,
+                     field: Optional[Bytes] = None,
+                     timeout: Optional[float] = None) -> Optional[Reply]:
+        request = Put(key, value, ttl=ttl, field=field).request()
+        return await self._run(self._begin(create, request, timeout))
 
     async def update(self, key: Bytes, merge: Merge, *, floor: Optional[bytes] = None,
                      put_id: Optional[bytes] = None, r: Optional[int] = None,
                      w: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
                      ttl: Optional[int] = None, field: Optional[Bytes] = None,
-                     keep_ttl: bool = False, quorum: Quorum = "local") -> Reply:
+                     keep_ttl: bool = False, quorum: Quorum = "local", atomic: bool = False) -> Reply:
         get = Get(key, floor, r, strict, field=field, quorum=quorum)
         put = Put(key, b"", None, put_id, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl,
                   quorum=quorum)
-        return await self._run(self._update(get, put, merge, timeout))
+        return await self._run(self._update(get, put, merge, atomic, timeout))
 
     async def many(self, requests: Iterable[Request], *, timeout: Optional[float] = None) -> List[Union[Reply, CartwheelError]]:
         """Like Client.many, but `timeout` applies to each call, from when it leaves the queue."""

@@ -10,6 +10,7 @@ import zmq
 
 from . import cluster, short
 from .arguments import Add, Bytes, Delete, Get, Put, Quorum, Request, checked, flag, seconds
+from .atomic import change
 from .calls import Merge, Reply, Steps, T, about_key, ask, update
 from .certificate import read_public, read_secret
 from .engine import Engine
@@ -83,9 +84,15 @@ class Base:
     def _any(self, op: str, fields: Map, timeout: Optional[float]) -> Steps[Map]:
         return self._begin(ask, checked({"op": op, **fields}), timeout)
 
-    def _update(self, get: Get, put: Put, merge: Merge, timeout: Optional[float]) -> Steps[Reply]:
+    def _update(self, get: Get, put: Put, merge: Merge, atomic: bool,
+                timeout: Optional[float]) -> Steps[Reply]:
         if not callable(merge):
             raise TypeError("merge: a function of the siblings is wanted, not %s" % type(merge).__name__)
+        if flag(atomic, "atomic"):
+            if put.put_id is not None:
+                raise ValueError("put_id: an atomic update cannot be repeated")
+            return change(self._nodes, *_requests(get, put), lambda seen: merge(list(seen.values)),
+                          self._seconds(timeout), time.monotonic())
         return update(self._nodes, *_requests(get, put), merge, self._seconds(timeout), time.monotonic())
 
     def _set(self, get: Get, put: Put, timeout: Optional[float]) -> Steps[Reply]:

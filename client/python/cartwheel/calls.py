@@ -2,7 +2,8 @@
 
 The engine sends each try's outcome back. The rules are those of libcartwheel (client/README.md).
 Once a try of a write has an unknown outcome, a later "nothing was stored" applies only to the
-later try. The call as a whole then ends as `unknown`.
+later try. The call as a whole then ends as `unknown`. Only `ok` and `changed` settle the earlier
+tries of a conditional write.
 """
 from __future__ import annotations
 
@@ -32,7 +33,8 @@ SHED = 0.02          # seconds before retrying nodes that shed load; doubles wit
 SHED_MOST = 0.5      # the longest such pause
 ROUNDS = 4           # maximum puts of one update; the next update merges remaining siblings
 
-SETTLED = frozenset(("bad_request", "bad_context", "too_large", "too_many_siblings", "forbidden"))
+SETTLED = frozenset(("bad_request", "bad_context", "too_large", "too_many_siblings", "forbidden",
+                     "changed"))
 # Statuses of an add after which a retry can help.
 OPEN = frozenset(("unknown", "unavailable", "overloaded", "read_only"))
 UNSUPPORTED = "need support on all members"  # in a refusal while a member runs an older release
@@ -109,6 +111,9 @@ class Reply:
     ends: Optional[int] = None
     has_fields: bool = False     # for a plain get that found nothing: the key has fields
     no_owner: bool = False       # for a get: only fallbacks have answered (nodes from 0.6.0 on)
+    # For a decided get or a conditional write: the next `if_unchanged`, and the fencing token.
+    tag: bytes = b""
+    revision: int = 0
 
     @property
     def found(self) -> bool:
@@ -140,6 +145,9 @@ def _is_got(reply: Map) -> bool:
 
 def _is_whole(request: Map, reply: Map) -> bool:
     op = request["op"]
+    if ("if_unchanged" in request or request.get("decided")) and not (
+            isinstance(reply.get("tag"), bytes) and isinstance(reply.get("revision"), int)):
+        return False
     if op == "get":
         return _is_got(reply)
     if op == "ttl":
@@ -178,7 +186,10 @@ class Call:
         self.server: Optional[Link] = None  # the node whose reply completed the call
         self.homes = nodes.homes(request.get("key"))
         self.status, self.message = "no_node", ""
-        self.sent = self.doubtful = False
+        self.sent = False
+        self.conditional = "if_unchanged" in request
+        self.doubtful = self.conditional and (
+            "again" in request or request.get("put_id") in nodes.doubts)
         self.marks = "put_id" in request  # a resend has `again`, until a node refuses that
         self.unmeasured = False  # the value is large, and the node (before 0.4.0) reports no limit
         # Unanswered tries at this node, and replies in this round that were not final.
@@ -243,7 +254,7 @@ class Call:
         """Whether a node before 0.6.0 has refused `again`. The next try goes without it."""
         if not self.marks or answer.reply is None or answer.reply.get("status") != "bad_request":
             return False
-        self.marks = not str(answer.reply.get("message")).startswith("again: ")
+        self.marks = self.conditional or not str(answer.reply.get("message")).startswith("again: ")
         return not self.marks
 
     def fits(self, ping: Try) -> Steps[bool]:
@@ -272,6 +283,8 @@ class Call:
         status, message = reply.get("status"), reply.get("message", "")
         if not isinstance(status, str) or status not in STATUSES:
             status, message = "internal", "the reply has no status that is known here"
+        elif status == "not_found" and self.conditional:  # it only sets the end of a missing key
+            raise CartwheelError(status, _sentence(message))
         elif status in ("ok", "not_found"):
             if _is_whole(self.request, reply):
                 self.server = link
@@ -304,7 +317,8 @@ class Call:
     def error(self, link: Link) -> CartwheelError:
         if self.doubtful and "put_id" in self.request:
             self.nodes.doubt_write(bytes(self.request["put_id"]))
-        final = self.status in ("bad_request", "bad_context", "too_large", "internal")
+        final = self.status in (("changed",) if self.conditional else
+                                ("bad_request", "bad_context", "too_large", "internal"))
         if self.doubtful and not final:
             silence = "no answer came in time"
             if self.unmeasured:
@@ -368,7 +382,7 @@ def to_reply(found: Map) -> Reply:
                  {one["name"]: _field(one) for one in fields},
                  {one["name"]: one["count"] for one in fields if "count" in one},
                  _times(found), found.get("ends"), found.get("has_fields") is True,
-                 found.get("no_owner") is True)
+                 found.get("no_owner") is True, found.get("tag", b""), found.get("revision", 0))
 
 
 def ask(nodes: Nodes, request: Map, timeout: float, began: float = math.inf) -> Steps[Map]:
@@ -387,7 +401,8 @@ def write(nodes: Nodes, request: Map, timeout: float, began: float) -> Steps[Rep
     added = [one.get("field") for one in request["changes"] if one["op"] == "add"]
     found = yield from (_counted if added else ask)(nodes, complete(request), timeout, began)
     counts = dict(zip(added, found["counts"])) if added else {}
-    return Reply([], found["context"], found["acks"], count=counts.pop(None, None), counts=counts)
+    return Reply([], found["context"], found["acks"], count=counts.pop(None, None), counts=counts,
+                 tag=found.get("tag", b""), revision=found.get("revision", 0))
 
 
 def add(nodes: Nodes, request: Map, timeout: float, began: float) -> Steps[int]:

@@ -16,6 +16,7 @@ from . import short
 from .arguments import (Add, Bytes, Change, Delete, Get, Put, Quorum, Request, expire_request,
                         persist_request, to_bytes, write_request)
 from .async_client import AsyncClient
+from .atomic import create
 from .base import TIMEOUT, Base, request_of
 from .calls import CartwheelError, Merge, Reply, Steps, T, add, complete, write
 from .fields import FieldMapping, names_of, read_mapping, read_set, write_mapping, write_set
@@ -200,7 +201,7 @@ class Client(Base):
     def get(self, key: Bytes, *, floor: Optional[bytes] = None, r: Optional[int] = None,
             strict: bool = False, explain: bool = False, timeout: Optional[float] = None,
             field: Optional[Bytes] = None, fields: bool = False, times: bool = False,
-            newest: bool = False, quorum: Quorum = "local") -> Reply:
+            newest: bool = False, quorum: Quorum = "local", decided: bool = False) -> Reply:
         """Reads all live values of a key or of one `field`. A missing key has no values.
 
         - `fields`: the reply also has all fields, and its context covers them. If no owner
@@ -210,15 +211,18 @@ class Client(Base):
         - `times`: the reply and each field have `times`, one for each value.
         - `floor`: a context from an earlier reply about this key. A reply that does not cover it
           is `stale`.
-        - `r`: replicas that must reply."""
-        get = Get(key, floor, r, strict, explain, field, fields, times, newest, quorum=quorum)
+        - `r`: replicas that must reply.
+        - `decided`: a linearizable read. The reply has `tag` and `revision`, also for a missing
+          key (docs/conditional-writes.md)."""
+        get = Get(key, floor, r, strict, explain, field, fields, times, newest, quorum, decided)
         return self._run(self._one(get, timeout), timeout)
 
     def put(self, key: Bytes, value: Bytes, context: Optional[bytes] = None, *,
             put_id: Optional[bytes] = None, w: Optional[int] = None, strict: bool = False,
             explain: bool = False, timeout: Optional[float] = None, ttl: Optional[int] = None,
             field: Optional[Bytes] = None, keep_ttl: bool = False,
-            quorum: Quorum = "local") -> Reply:
+            quorum: Quorum = "local",
+            if_unchanged: Optional[bytes] = None, again: bool = False) -> Reply:
         """Stores a value, and replaces exactly the versions that `context` covers.
 
         - `context`: from the reply that the write is based on. Without it, nothing is replaced.
@@ -229,17 +233,25 @@ class Client(Base):
         - `keep_ttl`: the value ends when the present one does. Take the context from a get with
           `times`: the end then holds even if the key has gone meanwhile.
         - `field`: changes only this field. Fields with empty values make the key a set of
-          names."""
-        put = Put(key, value, context, put_id, w, strict, explain, ttl, field, keep_ttl, quorum)
+          names.
+        - `if_unchanged`: a reply's `tag`, in place of `context`. Raises `changed` if the key has
+          changed since. The reply has the new `tag` and `revision`.
+        - `again`: this repeats a conditional write that ended as `unknown` in another client."""
+        put = Put(key, value, context, put_id, w, strict, explain, ttl, field, keep_ttl, quorum,
+                  if_unchanged, again)
         return self._run(self._one(put, timeout), timeout)
 
-    def delete(self, key: Bytes, context: bytes, *, w: Optional[int] = None, strict: bool = False, explain: bool = False,
+    def delete(self, key: Bytes, context: Optional[bytes] = None, *,
+               w: Optional[int] = None, strict: bool = False, explain: bool = False,
                timeout: Optional[float] = None, put_id: Optional[bytes] = None,
-               field: Optional[Bytes] = None, quorum: Quorum = "local") -> Reply:
+               field: Optional[Bytes] = None, quorum: Quorum = "local",
+               if_unchanged: Optional[bytes] = None, again: bool = False) -> Reply:
         """Deletes exactly the versions that the context covers; with `field`, only in that field.
 
-        A concurrent put survives. `put_id` is as in `put`, and matters with last-write-wins."""
-        delete = Delete(key, context, w, strict, explain, put_id, field, quorum=quorum)
+        A concurrent put survives. `put_id` is as in `put`, and matters with last-write-wins.
+        `if_unchanged` and `again` are as in `put`."""
+        delete = Delete(key, context, w, strict, explain, put_id, field, quorum,
+                        if_unchanged, again)
         return self._run(self._one(delete, timeout), timeout)
 
     def add(self, key: Bytes, amount: int = 1, *, field: Optional[Bytes] = None,
@@ -256,34 +268,50 @@ class Client(Base):
     def write(self, key: Bytes, changes: Iterable[Change], context: Optional[bytes] = None, *,
               ttl: Optional[int] = None, persist: bool = False, keep_ttl: bool = False,
               put_id: Optional[bytes] = None, w: Optional[int] = None, strict: bool = False,
-              timeout: Optional[float] = None, quorum: Quorum = "local") -> Reply:
+              timeout: Optional[float] = None, quorum: Quorum = "local",
+              if_unchanged: Optional[bytes] = None, again: bool = False) -> Reply:
         """Makes 1 to 4096 changes to one key. A reader sees all of them or none.
 
         Puts and deletes remove what `context` covers; then the values and amounts are added. A
         field may have one change of each kind. `ttl` and `persist` set the end of the whole key.
-        `keep_ttl` and `put_id` are as in `put`.
+        `keep_ttl`, `put_id`, `if_unchanged` and `again` are as in `put`. A conditional write has no
+        add, and needs no change if it sets the end.
 
         With adds, the reply has their results in `count` and `counts`. Such a write takes no
         `put_id`: do not repeat it after `unknown`."""
         request = write_request(key, changes, context, ttl, persist, keep_ttl, put_id, w, strict,
-                                quorum)
+                                quorum, if_unchanged, again)
         return self._run(self._begin(write, request, timeout), timeout)
+
+    def create(self, key: Bytes, value: Bytes, *, ttl: Optional[int] = None,
+               field: Optional[Bytes] = None,
+               timeout: Optional[float] = None) -> Optional[Reply]:
+        """Stores a value only if the key, or its `field`, has nothing. Otherwise returns None.
+
+        Of concurrent calls one succeeds. The reply has `tag` and `revision`. After `unknown`, call
+        again; if that returns None, a decided get shows whose value is there."""
+        request = Put(key, value, ttl=ttl, field=field).request()
+        return self._run(self._begin(create, request, timeout), timeout)
 
     def update(self, key: Bytes, merge: Merge, *, floor: Optional[bytes] = None,
                put_id: Optional[bytes] = None, r: Optional[int] = None, w: Optional[int] = None,
                strict: bool = False, timeout: Optional[float] = None, ttl: Optional[int] = None,
                field: Optional[Bytes] = None, keep_ttl: bool = False,
-               quorum: Quorum = "local") -> Reply:
+               quorum: Quorum = "local", atomic: bool = False) -> Reply:
         """Reads a key or one `field`, calls `merge`, and puts its result over the versions read.
 
         `merge` combines a list of siblings, which may be empty, and applies the change. It is
         called again after a concurrent write, so the change must be idempotent. If it returns
         None, the key is unchanged. With a `ttl`, even an unchanged value is written. `keep_ttl`
-        keeps the present end."""
+        keeps the present end.
+
+        With `atomic`, no other conditional write comes between the read and the put. Only the last
+        result of `merge` is stored, so it need not be idempotent. If that is None, the reply's
+        `acks` is 0. After `unknown`, the change is made once or never."""
         get = Get(key, floor, r, strict, field=field, quorum=quorum)
         put = Put(key, b"", None, put_id, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl,
                   quorum=quorum)
-        return self._run(self._update(get, put, merge, timeout), timeout)
+        return self._run(self._update(get, put, merge, atomic, timeout), timeout)
 
     def many(self, requests: Iterable[Request], *, timeout: Optional[float] = None) -> List[Union[Reply, CartwheelError]]:
         """Runs a batch of gets, puts, deletes and adds, pipelined and in no particular order.

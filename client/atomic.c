@@ -1,0 +1,108 @@
+/*  atomic.c - cw_create and cw_update_atomic: a decided get, then a put on its tag.
+ *
+ *  `changed` says that the put has stored nothing and never will, so both begin again. They never
+ *  do after `unknown`, which could apply the change twice.
+ */
+#include <assert.h>
+#include <poll.h>
+#include <stdlib.h>
+
+#include "single.h"
+
+typedef struct {
+    cw_client_t *client;
+    cw_call_t put;
+    cw_call_options_t more; /* of the put */
+    cw_merge_t *merge;      /* NULL: the put has its value, and needs an absent key */
+    void *argument;
+    hot_key_t hot;
+    cw_result_t last; /* of the get or the put */
+} atomic_t;
+
+static cw_status_t s_run (atomic_t *self, cw_call_t call, cw_call_options_t more)
+{
+    uint64_t now_ms = clock_now_ms ();
+    if (now_ms >= self->hot.deadline_ms)
+        return call_fail (self->client, CW_TIMEOUT,
+                          "the time limit passed before the write was sent; nothing was changed");
+    call.options.timeout_ms = (int) (self->hot.deadline_ms - now_ms);
+    return single_run (self->client, call, more, &self->last);
+}
+
+/*  `lost` receives whether another write has come between the get and the put. */
+static cw_status_t s_round (atomic_t *self, bool *lost)
+{
+    const cw_call_t get = {.op = CW_GET, .key = self->put.key, .options = self->put.options};
+    cw_status_t status =
+        s_run (self, get, (cw_call_options_t){.field = self->more.field, .decided = true});
+    *lost = false;
+    if (status != CW_OK && status != CW_NOT_FOUND)
+        return status;
+    if (!self->merge && (status == CW_OK || cw_has_fields (&self->last)))
+        return call_fail (self->client, CW_CHANGED, "the %s exists already; nothing was stored",
+                          self->more.field.size ? "field" : "key");
+    if (self->merge)
+        self->put.value = (cw_bytes_t){0};
+    if (!self->merge ||
+        self->merge (self->argument, self->last.values, self->last.count, &self->put.value) == 0) {
+        self->more.if_unchanged = cw_tag (&self->last);
+        status = s_run (self, self->put, self->more);
+        *lost = status == CW_CHANGED;
+    }
+    if (self->merge)
+        free ((void *) self->put.value.data);
+    return status;
+}
+
+static cw_status_t s_repeat (atomic_t *self)
+{
+    if (self->put.options.put_id || self->put.options.context.size || self->more.if_unchanged.data)
+        return call_fail (self->client, CW_BAD_REQUEST,
+                          "this call chooses `put_id`, `context` and `if_unchanged` itself");
+    self->hot.deadline_ms = call_deadline_ms (self->client, self->put.options.timeout_ms);
+    for (;;) {
+        bool lost;
+        cw_status_t status = s_round (self, &lost);
+        if (!lost)
+            return status;
+        int pause_ms = hot_key_back_off_ms (&self->hot);
+        if (pause_ms < 0)
+            return call_fail (self->client, CW_TIMEOUT, HOT_KEY_LOST);
+        poll (NULL, 0, pause_ms);
+    }
+}
+
+static cw_status_t s_call (atomic_t *self, const cw_put_options_t *with, cw_result_t *result)
+{
+    self->more = single_put_options (with);
+    cw_status_t status = s_repeat (self);
+    if (!result || (status != CW_OK && status != CW_NOT_FOUND && status != CW_CHANGED))
+        cw_result_clear (&self->last);
+    if (result) {
+        cw_result_clear (result);
+        *result = self->last;
+    }
+    return status;
+}
+
+cw_status_t cw_create (cw_client_t *self, const void *key, size_t key_size, const void *value,
+                       size_t value_size, const cw_options_t *options, const cw_put_options_t *with,
+                       cw_result_t *result)
+{
+    assert (self && key && (value || value_size == 0));
+    atomic_t atomic = {.client = self, .put = single_call (CW_PUT, key, key_size, options)};
+    atomic.put.value = (cw_bytes_t){value, value_size};
+    return s_call (&atomic, with, result);
+}
+
+cw_status_t cw_update_atomic (cw_client_t *self, const void *key, size_t key_size,
+                              cw_merge_t *merge, void *argument, const cw_options_t *options,
+                              const cw_put_options_t *with, cw_result_t *result)
+{
+    assert (self && key && merge);
+    atomic_t atomic = {.client = self,
+                       .put = single_call (CW_PUT, key, key_size, options),
+                       .merge = merge,
+                       .argument = argument};
+    return s_call (&atomic, with, result);
+}

@@ -1,0 +1,36 @@
+/*  atomic.js - `create` and the atomic `update`: a decided get, then a put on its tag.
+ *
+ *  `changed` says that the put has stored nothing and never will, so both begin again. They never
+ *  do after `unknown`, which could apply the change twice.
+ */
+import { bytesOf, getRequest, putRequest } from "./arguments.js";
+import { CartwheelError } from "./error.js";
+import { now, pause } from "./link.js";
+
+const PAUSE_MS = 8; // the bound of the first pause, which is random; it doubles
+const PAUSE_MAX_MS = 256;
+const LEFT_MS = 100; // a round with less time would only turn the refusal into `unknown`
+
+/*  Puts the value that `choose` makes of a read. If there is none, resolves to the read. `run`
+ *  sends a request with a time-out, and `left` gives the time that the call has left. */
+export async function change (key, choose, options, run, left) {
+  if (options.putId) throw new CartwheelError("bad_request", "putId: an atomic update cannot be repeated");
+  const deadline = now() + left();
+  for (let most = PAUSE_MS; ; most = Math.min(2 * most, PAUSE_MAX_MS)) {
+    const seen = await run(getRequest(key, { ...options, decided: true }), left());
+    const chosen = await choose(seen) ?? null;
+    if (chosen === null) return Object.assign(seen, { acks: 0 });
+    const value = bytesOf("what merge returns", chosen);
+    try {
+      const done = await run(putRequest(key, value, { ...options, ifUnchanged: seen.tag }), left());
+      return Object.assign(done, { values: [value] });
+    } catch (error) {
+      if (error.status !== "changed") throw error;
+    }
+    const ms = most * Math.random();
+    if (now() + ms + LEFT_MS >= deadline) {
+      throw new CartwheelError("timeout", "other writes of the key came first until the time limit; nothing was stored");
+    }
+    await pause(ms);
+  }
+}
