@@ -75,6 +75,7 @@
     F (TEXT, quorum, 1, LIMIT_NAME_BYTES) \
     L (change, changes, LIMIT_CHANGES_COUNT) \
     F (U64, start, 0, UINT64_MAX) /* a hash */ \
+    F (TEXT, wait_for, 1, LIMIT_NAME_BYTES)    \
     F (BOOL, again, 0, 1)                      \
     F (BOOL, decided, 0, 1)                    \
     F (BIN, if_unchanged, LIMIT_TAG_BYTES, LIMIT_TAG_BYTES) \

@@ -20,7 +20,7 @@
 
 #define BIT(field) CODEC_BIT (request, field)
 #define EVERYWHERE (BIT (op) | BIT (id) | BIT (timeout))
-#define READS (BIT (r) | BIT (quorum) | BIT (strict) | BIT (floor) | BIT (explain))
+#define READS (BIT (r) | BIT (quorum) | BIT (strict) | BIT (floor) | BIT (wait_for) | BIT (explain))
 #define RESENDS (BIT (put_id) | BIT (again))
 #define WRITES (BIT (w) | BIT (quorum) | BIT (strict) | RESENDS | BIT (explain) | BIT (until))
 
@@ -83,6 +83,7 @@ static const struct {
      "transfers, hints, anti_entropy or all"},
     {BIT (state), {"run", "pause", NULL, NULL}, "run or pause"},
     {BIT (quorum), {"local", "each", NULL, NULL}, "local or each"},
+    {BIT (wait_for), {"increments", "owners", NULL, NULL}, "increments or owners"},
 };
 
 /*  A request that is being read. */

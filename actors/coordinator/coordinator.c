@@ -188,6 +188,8 @@ static bool s_contexts_open (coordinator_t *self, const request_t *request, oper
     else if (HAS (request, request, floor) &&
              context_open (request->floor, operation->hash, &operation->get.floor, &floor))
         bad = "floor";
+    if (bytes_equal (request->wait_for, bytes_text ("increments")))
+        operation->get.floor.ex.count = 0; /* a write's context lists them as exceptions */
     operation->seen = seen;
     operation->seen.hidden = seen.hidden > floor.hidden ? seen.hidden : floor.hidden;
     operation->seen.shares =
@@ -232,6 +234,7 @@ static void s_take_get (operation_t *operation, const request_t *request)
     get_part_t *get = &operation->get;
     bool ttl = operation->asked == OP_TTL;
     get->has_floor = HAS (request, request, floor);
+    get->awaits_owners = bytes_equal (request->wait_for, bytes_text ("owners"));
     get->whole = HAS (request, request, whole) && request->whole;
     get->fields = get->whole || request->fields || (ttl && request->field.size == 0);
     get->times = request->times || ttl;

@@ -412,7 +412,8 @@ static void s_try_answer (coordinator_t *self, operation_t *operation, uint64_t 
     bool unconfirmed = values_none (&object, field, s_time_ms (self, operation)) &&
                        quorum_count (quorum, QUORUM_READ, true) < operation->need;
     unconfirmed = unconfirmed || !s_knows_enough (operation); /* a state could not be read */
-    if (stale || unconfirmed)
+    bool waits = stale || operation->get.awaits_owners;
+    if (waits || unconfirmed)
         s_ask_all (self, operation, now_us, effects);
     if (stale && operation->get.has_floor && quorum_outstanding (quorum) == 0 && quorum->far != 0) {
         operation->quorum.ignored &= ~quorum->far; /* the client may come from another region */
@@ -420,9 +421,9 @@ static void s_try_answer (coordinator_t *self, operation_t *operation, uint64_t 
         s_ask_owners (self, operation, now_us, effects);
     }
     bool last = now_us >= s_floor_deadline (operation) || quorum_outstanding (quorum) == 0;
-    if (stale && !last)
+    if (waits && !last)
         operation_wake (operation, s_floor_deadline (operation));
-    if (!unconfirmed && (!stale || last))
+    if (!unconfirmed && (!waits || last))
         s_answer (self, operation, &object, stale, now_us, effects);
     object_clear (&object);
     bytes_clear (&merged);

@@ -62,6 +62,7 @@ typedef struct {
     bool times;
     bool newest;
     bool has_floor;
+    bool awaits_owners; /* the reply waits for each owner that is up */
     context_t floor;
     holder_t *holders; /* Only `inspect` has them. */
     size_t holders_count;

@@ -128,7 +128,7 @@ class Failures(ClusterCase):
         cluster = self.new_cluster(2, engine="memory")
         cluster.start()
         node, behind = self.client_of(cluster[0]), self.client_of(self.enterContext(harness.Node(engine="memory")))
-        [endpoint], requests = harness.free_endpoints(1), []
+        [endpoint], requests, older = harness.free_endpoints(1), [], False
         relay = zmq.Context.instance().socket(zmq.ROUTER)
         self.addCleanup(relay.close, 0)
         relay.bind(endpoint)
@@ -139,20 +139,30 @@ class Failures(ClusterCase):
             while relay in zmq.select([relay, wire.socket], [], [], SECONDS)[0]:
                 *envelope, body = relay.recv_multipart()
                 requests.append(harness.unpack(body))
+                if older and "wait_for" in requests[-1]:
+                    body = body.replace(b"wait_for", b"wait_xyz")
                 node.send_frames(b"", body)
                 relay.send_multipart([*envelope, node.receive_body(SECONDS)])
             return plain(wire.receive())
 
-        def is_stale(command):
+        def read_after(command):
+            """The next get, if it has `wait_for`. It has none if both nodes have confirmed the write."""
             ask("SET k 1")
             behind.op("restore", key=b"k", object=node.op("get", key=b"k", whole=True)["object"])
             ask(command)
-            ask("GET k")
-            floor = [request for request in requests if request["op"] == "get"][-1]["floor"]
-            return behind.op("get", key=b"k", floor=floor).get("stale")
+            self.assertEqual(ask("EXISTS k"), command != "DEL k")
+            gets = [request for request in requests if request["op"] == "get"]
+            return "wait_for" in gets[-2 if older else -1] and gets[-1]
 
         for command in ("SET k 2", "INCR k", "DEL k", "EXPIRE k 900"):
-            wait_for(lambda: is_stale(command), "a floor for " + command, 30)  # if both nodes confirm, none is needed
+            get = wait_for(lambda: read_after(command), "a floor for " + command, 30)
+            asked = {"key": b"k", "floor": get["floor"], "wait_for": get["wait_for"], "r": 1}
+            if command in ("SET k 2", "INCR k"):
+                self.assertTrue(behind.op("get", **asked).get("stale"), command)
+            else:
+                self.assertEqual(get["wait_for"], "owners")
+        older = True
+        self.assertEqual(wait_for(lambda: read_after("DEL k"), "a read of all owners", 30)["r"], 2)
 
     def test_one_owner_is_enough(self):
         cluster = self.new_cluster(3, engine="memory")

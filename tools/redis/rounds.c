@@ -7,8 +7,6 @@
 
 #include "client/prior_read.h"
 #include "client/value_limit.h"
-#include "core/context.h"
-#include "core/hash.h"
 #include "layout.h"
 #include "messages/memory.h"
 
@@ -30,10 +28,11 @@ typedef struct round {
     const job_t *holder; /* only the children of this job run */
     size_t units;        /* the most for the next round; fewer after a refusal */
     unsigned repeats;
-    bool folds;    /* one node's share of a count may be at its limit */
-    bytes_t floor; /* the context of the last write; owned */
-    size_t users;  /* places in the `floors` of callers */
-    bytes_t key;   /* as stored; it follows the struct */
+    bool folds;           /* one node's share of a count may be at its limit */
+    bytes_t floor;        /* the context of the last write; owned */
+    const char *wait_for; /* as in a get, if r owners may lack that write; else NULL */
+    size_t users;         /* places in the `floors` of callers */
+    bytes_t key;          /* as stored; it follows the struct */
 } round_t;
 
 /*  A round that is under way. */
@@ -47,6 +46,7 @@ typedef struct {
     get_reply_t read;
     key_details_t details;
     bool detailed;
+    uint32_t old_r; /* the r that stands in for `wait_for` at an older node; else 0 */
     key_copy_t copy;
     job_list_t taken; /* the jobs that have run */
     uint8_t put_id[CW_PUT_ID_BYTES];
@@ -144,21 +144,13 @@ void rounds_forget (caller_t *caller)
         s_use (&caller->floors[i], NULL);
 }
 
-/*  A write's context covers only its puts. It lists its adds as exceptions, so those are dropped.
- *  A delete or a renewal gets a floor that no owner reaches, which makes a get ask all of them. */
-static bytes_t s_raise_floor (const flight_t *self, bytes_t written)
+/*  A context shows no delete or renewal, so only all owners together are sure to have one. */
+static const char *s_wait_for (const request_t *write)
 {
-    uint64_t hash = hash_bytes (self->round->key);
-    context_t context = {0};
-    seen_times_t seen = {0};
-    bool makes = false;
-    for (size_t i = 0; i < self->request.changes.count; i++)
-        makes |= !bytes_equal (self->request.changes.items[i].op, bytes_text ("delete"));
-    if (context_open (written, hash, &context, &seen) || !makes)
-        context_add (&context, (dot_t){.actor = 1, .counter = 1});
-    bytes_t floor = context_seal (&(context_t){.vv = context.vv}, hash, seen);
-    context_clear (&context);
-    return floor;
+    for (size_t i = 0; i < write->changes.count; i++)
+        if (!bytes_equal (write->changes.items[i].op, bytes_text ("delete")))
+            return "increments";
+    return "owners";
 }
 
 static void s_remember (flight_t *self, const write_reply_t *written)
@@ -167,9 +159,8 @@ static void s_remember (flight_t *self, const write_reply_t *written)
     const service_t *service = round->rounds->service;
     uint32_t r = service->options->r ? service->options->r : service->cluster.r;
     bool fits = round->rounds->floor_bytes < LIMIT_REDIS_FLOORS_BYTES;
-    if (r + written->acks <= service->cluster.n)
-        s_set_floor (round, s_raise_floor (self, written->context));
-    else if (written->context.size > 0)
+    round->wait_for = r + written->acks <= service->cluster.n ? s_wait_for (&self->request) : NULL;
+    if (written->context.size > 0)
         s_set_floor (round, bytes_copy (written->context.data, written->context.size));
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
         if (job->changed)
@@ -442,6 +433,20 @@ static void s_run (flight_t *self)
     s_read (self);
 }
 
+/*  Nodes before 0.6.0 refuse `wait_for`. They are asked for all owners, and then for fewer. */
+static bool s_read_older (flight_t *self)
+{
+    const service_t *service = self->round->rounds->service;
+    if (self->order.call.status == CW_BAD_REQUEST && HAS (request, &self->request, wait_for))
+        self->old_r = service->cluster.n;
+    else if (self->old_r > (service->options->r ? service->options->r : service->cluster.r))
+        self->old_r--;
+    else
+        return false;
+    s_read (self);
+    return true;
+}
+
 static void s_got (order_t *order)
 {
     flight_t *self = (flight_t *) order;
@@ -456,7 +461,7 @@ static void s_got (order_t *order)
     }
     if (got)
         s_run (self);
-    else if (!s_insist (self))
+    else if (!s_insist (self) && !s_read_older (self))
         s_fail (self, job_fate (order->call.status, false), order->why);
 }
 
@@ -475,8 +480,10 @@ static void s_read (flight_t *self)
     }
     if (round->floor.size > 0)
         GIVE (request, request, floor, bytes_lend (round->floor));
-    if (options->r)
-        GIVE (request, request, r, options->r);
+    if (round->wait_for && !self->old_r)
+        GIVE (request, request, wait_for, bytes_text (round->wait_for));
+    if (self->old_r || options->r)
+        GIVE (request, request, r, self->old_r ? self->old_r : options->r);
     s_send (self, CW_GET, options->timeout_ms, s_got);
 }
 

@@ -358,6 +358,29 @@ Test (get, a_floor_waits_for_an_owner_that_covers_it)
     rig_close (&rig);
 }
 
+Test (get, wait_for_owners_waits_for_the_last_one_but_not_beyond_the_timeout)
+{
+    for (int answers = 0; answers < 2; answers++) {
+        rig_t rig;
+        rig_open (&rig, 3, 1, 2);
+        request_t request = rig_about ("get");
+        GIVE (request, &request, wait_for, bytes_text ("owners"));
+        rig_ask (&rig, &request);
+        rig_found (&rig, 1, s_state (ONE, 1, "milk"));
+        rig_found (&rig, 2, s_state (ONE, 1, "milk"));
+        cr_assert_not (rig_answered (&rig));
+        if (answers)
+            rig_found (&rig, 3, s_state (ONE, 1, "milk"));
+        while (!answers && !rig_answered (&rig))
+            drive_tick (&rig.drive, rig.drive.effects.wake_us - rig.drive.now_us);
+        get_reply_t got;
+        rig_reply (&rig, &get_reply_schema, &got, "ok");
+        cr_assert_not (got.stale);
+        codec_clear (&get_reply_schema, &got);
+        rig_close (&rig);
+    }
+}
+
 Test (get, a_floor_that_nobody_covers_is_stale)
 {
     for (int found = 0; found < 2; found++) {
