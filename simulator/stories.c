@@ -200,12 +200,30 @@ static bool s_conditional (scenario_t *plan)
     return !plan->split_brain && plan->plot != PLOT_BACKLOG && scenario_compares (plan);
 }
 
+/*  Owners miss many conditional writes, and one after another loses its disk or gets an old one. */
+static bool s_lost_ballots (scenario_t *plan)
+{
+    if (plan->settings.n != 3 || plan->first_count < 3 || plan->first_count > 4 || plan->purges ||
+        plan->lone || plan->lasting || plan->on[FAULT_CLONE] || !s_draw_clients (plan, 16))
+        return false;
+    plan->locks = true;
+    plan->reckless = false;
+    plan->settings.hints_bytes = 1;
+    plan->settings.repair_s = 30;
+    scenario_pace (plan);
+    scenario_spare_nodes (plan, FAULT_COUNT);
+    scenario_set_fault (plan, FAULT_CUT_OFF, 700000, 1500000);
+    scenario_set_fault (plan, plan->seed % 3 ? FAULT_WIPE : FAULT_RESTORE, 1000000, 50000);
+    return true;
+}
+
 /* ---- the table ---- */
 
 /*  The turns add up to a prime, so each story meets each trait of scenario.c. */
 static const story_t s_stories[] = {
     {"plain", 10, s_plain},
-    {"conditional", 4, s_conditional},
+    {"conditional", 3, s_conditional},
+    {"lost-ballots", 1, s_lost_ballots},
     {"older-copy", 1, s_older_copy},
     {"retreat", 1, s_retreat},
     {"wrong-folders", 1, directed_wrong_folders},

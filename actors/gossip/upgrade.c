@@ -54,6 +54,8 @@ void upgrade_adopt (gossip_t *self, uint32_t wanted)
 
 static const char *s_feature (uint32_t capabilities)
 {
+    if (capabilities & CAPABILITY_PAXOS)
+        return "conditional writes";
     if (capabilities == CAPABILITY_LIFETIMES)
         return "keys that expire by the rules of 0.6.0";
     if (capabilities & CAPABILITY_REGIONS)

@@ -24,6 +24,7 @@ unit_tests += %D%/unit
 	%D%/test_peer_health.c \
 	%D%/test_permission.c \
 	%D%/test_plan.c \
+	%D%/test_proposer.c \
 	%D%/test_put.c \
 	%D%/test_quorum.c \
 	%D%/test_regions.c \
