@@ -11,6 +11,7 @@ typedef struct {
     const schema_t *schema;
     union {
         error_reply_t other;
+        changes_reply_t changes;
         compact_reply_t compact;
         events_reply_t events;
         inspect_reply_t inspect;

@@ -151,6 +151,7 @@
     FIELDS_FENCED (F, L) \
     TAIL_replicate_reply (F, L, R)
 
+#define TAIL_scan(F, L, R) F (BOOL, digests, 0, 1)
 #define FIELDS_scan(F, L, R) /* coordinator -> replica: a page of a partition's live keys */ \
     F (U64, request, 0, UINT64_MAX)                                                          \
     F (U8, slot, 0, LIMIT_N - 1)                                                             \
@@ -160,10 +161,12 @@
     FIELDS_FENCE (L)                                                                         \
     F (BIN, prefix, 0, LIMIT_KEY_BYTES) /* only keys that begin with it */ \
  F (U64, wall_ms, 0, UINT64_MAX) /* none that have ended by then */ \
-    F (U64, start, 0, UINT64_MAX) /* none with a lower hash */
+    F (U64, start, 0, UINT64_MAX) /* none with a lower hash */ \
+    TAIL_scan (F, L, R)
 
 #define FIELDS_key_name(F, L, R) F (DATA, bytes, 0, LIMIT_KEY_BYTES)
 
+#define TAIL_scan_reply(F, L, R) L (hash, digests, LIMIT_KEYS_COUNT) /* if wanted: of each key */
 #define FIELDS_scan_reply(F, L, R)                                                             \
     F (U64, request, 0, UINT64_MAX)                                                            \
     F (U8, slot, 0, LIMIT_N - 1)                                                               \
@@ -171,7 +174,8 @@
     F (U8, status, 0, STATUS_COUNT - 1)                                                        \
     L (key_name, keys, LIMIT_KEYS_COUNT)  /* in the order of (hash, key) */                    \
     F (BIN, next, 0, LIMIT_KEY_BYTES) /* the last key looked at; empty: the partition ended */ \
-    FIELDS_FENCED (F, L)
+    FIELDS_FENCED (F, L) \
+    TAIL_scan_reply (F, L, R)
 
 /* ---- between roles of one node ---- */
 
@@ -411,6 +415,7 @@
     RECORD (write_reply, MAP)         \
     RECORD (add_reply, MAP)           \
     RECORD (keys_reply, MAP)          \
+    RECORD (changes_reply, MAP)       \
     RECORD (replica_status, MAP)      \
     RECORD (inspect_reply, MAP)       \
     RECORD (ring_node, MAP)           \
@@ -422,6 +427,7 @@
     RECORD (plan_reply, MAP)          \
     RECORD (exported_version, TAILED) \
     RECORD (exported_tombstone, MAP)  \
+    RECORD (backup_rounds, MAP)       \
     RECORD (export_record, MAP)       \
     RECORD (events_reply, MAP)        \
     RECORD (backup_reply, MAP)        \
@@ -452,8 +458,8 @@
     MESSAGE (mint_reply, TAILED)           \
     MESSAGE (replicate, TAILED)            \
     MESSAGE (replicate_reply, TAILED)      \
-    MESSAGE (scan, ARRAY)                  \
-    MESSAGE (scan_reply, ARRAY)            \
+    MESSAGE (scan, TAILED)                 \
+    MESSAGE (scan_reply, TAILED)           \
     MESSAGE (greet, ARRAY)                 \
     MESSAGE (greeting, ARRAY)              \
     MESSAGE (refusal, ARRAY)               \

@@ -76,6 +76,8 @@
     L (change, changes, LIMIT_CHANGES_COUNT) \
     F (U64, start, 0, UINT64_MAX) /* a hash */ \
     F (TEXT, wait_for, 1, LIMIT_NAME_BYTES)    \
+    F (BIN, cursor, 0, LIMIT_CURSOR_BYTES)     \
+    F (BOOL, digests, 0, 1)                    \
     F (BOOL, again, 0, 1)                      \
     F (BOOL, decided, 0, 1)                    \
     F (BIN, if_unchanged, LIMIT_TAG_BYTES, LIMIT_TAG_BYTES) \
@@ -145,6 +147,7 @@
     F (BOOL, has_fields, 0, 1) \
     F (TEXT, region, 0, LIMIT_NAME_BYTES) /* of this node, if there are regions */ \
     F (BOOL, no_owner, 0, 1) /* only fallbacks have answered */                    \
+    F (U64, digest, 0, UINT64_MAX) /* with `whole`: of the state with its ballots, if any */ \
     FIELDS_DECIDED (F)                                                             \
     F (U64, now, 0, UINT64_MAX) /* with `times` or `whole`: the time that has judged expiry */ \
     F (BIN, ended, 0, LIMIT_STATE_BYTES) /* what `object` leaves out (core/ended_part.h) */
@@ -170,7 +173,10 @@
 #define FIELDS_keys_reply(F, L, R)       \
     FIELDS_HEAD (F)                      \
     L (key_name, keys, LIMIT_KEYS_COUNT) \
+    L (hash, digests, LIMIT_KEYS_COUNT)  \
     F (RAW, next, 0, LIMIT_KEY_BYTES + 8) /* bin, or nil at the end */
+
+#define FIELDS_changes_reply(F, L, R) FIELDS_HEAD (F) FIELDS_CHANGED (F, L)
 
 #define FIELDS_replica_status(F, L, R) /* one replica's state of a key; nil: it did not say */ \
     F (U32, slot, 0, LIMIT_N - 1)                                                              \
@@ -349,6 +355,19 @@
     R (context, context)                                                \
     L (exported_version, versions, LIMIT_SIBLINGS_COUNT)
 
+#define FIELDS_backup_rounds(F, L, R) /* of a file in a backup (tools/follow/backup_folder.h) */ \
+    F (TEXT, cluster_id, 0, LIMIT_NAME_BYTES)                                                    \
+    F (U64, first, 1, INT64_MAX)   /* Rounds are numbered from 1. */                             \
+    F (U64, last, 1, INT64_MAX)                                                                  \
+    F (U64, id, 0, UINT64_MAX)     /* This random number identifies the last round, ... */       \
+    F (U64, parent, 0, UINT64_MAX) /* ... and this one the round before the first. */            \
+    F (U64, began, 0, INT64_MAX)   /* of the last round, in ms since 1970 */                     \
+    F (U64, ended, 0, INT64_MAX)                                                                 \
+    F (U64, merged, 0, INT64_MAX)  /* when thinning wrote the file; otherwise 0 */               \
+    F (BOOL, whole, 0, 1)          /* The last round has all writes from before `began`. */      \
+    F (BOOL, gap, 0, 1)            /* No time between the parent and `ended` is covered. */      \
+    F (BOOL, undo, 0, 1)           /* The folder says nothing about keys that it lacks. */
+
 #define FIELDS_export_record(F, L, R) /* the first has a version, the last `keys`, each other a key */ \
     F (U32, version, 1, UINT32_MAX)                                                                \
     F (TEXT, cluster, 0, LIMIT_NAME_BYTES)                                                         \
@@ -361,6 +380,7 @@
     L (exported_version, versions, LIMIT_SIBLINGS_COUNT)                                           \
     L (exported_tombstone, erased, LIMIT_ERASED_COUNT) \
     L (value, ends_and_marks, LIMIT_SIBLINGS_COUNT) \
+    R (backup_rounds, rounds) /* in the last record of version 2 */ \
     F (BOOL, lifetimes, 0, 1) /* the newest end does not hold for all versions */
 
 /* ---- the monitor stream (docs/protocol.md, The monitor stream) ---- */

@@ -11,14 +11,24 @@
     F (U64, since, 0, UINT64_MAX) /* events: ms since 1970 */                                \
     F (U32, limit, 0, LIMIT_KEYS_COUNT)                                                      \
     F (TEXT, folder, 0, LIMIT_PATH_BYTES) /* backup */                                       \
+    F (BIN, cursor, 0, LIMIT_CURSOR_BYTES) /* changes (replica) */                           \
+    F (BIN, prefix, 0, LIMIT_KEY_BYTES)                                                      \
     F (U64, deadline_us, 0, UINT64_MAX)   /* the client's, on this machine's steady clock */ \
     F (BOOL, watch, 0, 1)                 /* compact, scrub (replica): none is begun */
+
+#define FIELDS_CHANGED(F, L) /* a page of actors/replica/change_log.h */ \
+    L (key_name, keys, LIMIT_KEYS_COUNT)                                 \
+    L (hash, digests, LIMIT_KEYS_COUNT)                                  \
+    F (BIN, cursor, 0, LIMIT_CURSOR_BYTES)                               \
+    F (BOOL, missed, 0, 1)                                               \
+    F (BOOL, more, 0, 1)
 
 #define FIELDS_delegated_reply(F, L, R)                                                     \
     F (U64, request, 0, UINT64_MAX)                                                         \
     F (U8, status, 0, STATUS_COUNT - 1)                                                     \
     F (TEXT, message, 0, LIMIT_SENTENCE_BYTES)                                              \
     F (BIN, events, 0, LIMIT_TIMELINE_BYTES) /* an encoded array */                         \
+    FIELDS_CHANGED (F, L)                                                                   \
     F (U64, bytes, 0, UINT64_MAX)            /* of the backup, or of the databases */       \
     F (U64, before, 0, UINT64_MAX)           /* of those, before the compaction */          \
     F (U8, percent, 0, 100)                  /* of it, or of a scrub, that is done */       \

@@ -46,7 +46,8 @@ static const op_row_t s_ops[] = {
                 BASES | BIT (ttl) | BIT (keep_ttl) | BIT (field) | WRITES},
     [OP_DELETE] = {"delete", BIT (key) | BIT (context), BASES | BIT (field) | WRITES},
     [OP_KEYS] = {"keys", BIT (partition),
-                 BIT (quorum) | BIT (after) | BIT (limit) | BIT (prefix) | BIT (start)},
+                 BIT (quorum) | BIT (after) | BIT (limit) | BIT (prefix) | BIT (start) | BIT (r) |
+                     BIT (digests)},
     [OP_INSPECT] = {"inspect", BIT (key), 0},
     [OP_RING] = {"ring", 0, 0},
     [OP_STATUS] = {"status", 0, 0},
@@ -69,6 +70,7 @@ static const op_row_t s_ops[] = {
     [OP_TTL] = {"ttl", BIT (key), READS | BIT (field)},
     [OP_REPLICAS] = {"replicas", BIT (n), BIT (regions)},
     [OP_SCRUB] = {"scrub", 0, BIT (watch)},
+    [OP_CHANGES] = {"changes", 0, BIT (cursor) | BIT (prefix)},
 };
 _Static_assert(sizeof s_ops / sizeof s_ops[0] == OP_COUNT, "a row for each op");
 

@@ -35,7 +35,8 @@
     OP (PERSIST, persist) \
     OP (TTL, ttl) \
     OP (REPLICAS, replicas) \
-    OP (SCRUB, scrub)
+    OP (SCRUB, scrub) \
+    OP (CHANGES, changes)
 
 #define OP(upper, lower) OP_##upper,
 typedef enum { OPS (OP) OP_COUNT } op_t;

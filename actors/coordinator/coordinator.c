@@ -216,6 +216,7 @@ static bool s_page_fits (coordinator_t *self, const request_t *request, operatio
     operation->partition = request->partition;
     operation->keys.limit = HAS (request, request, limit) ? request->limit : 1000;
     operation->keys.start = request->start;
+    operation->keys.digests = request->digests;
     operation->keys.prefix = bytes_copy (request->prefix.data, request->prefix.size);
     if (!HAS (request, request, after) || request->after.size == 0)
         return true;
@@ -307,7 +308,7 @@ static bool s_begin (coordinator_t *self, const request_t *request, operation_t 
     case OP_BACKGROUND: background_set (self, operation, request, effects); return true;
     case OP_STATUS: case OP_JOIN: case OP_LEAVE: case OP_REMOVE: case OP_REPLICAS:
         return waiting_begin (self, operation, now_us, effects);
-    case OP_BACKUP: case OP_EVENTS: case OP_COMPACT: case OP_SCRUB:
+    case OP_BACKUP: case OP_EVENTS: case OP_COMPACT: case OP_SCRUB: case OP_CHANGES:
         return delegate_send (operation, request, effects);
     default: break;
     }
@@ -486,7 +487,7 @@ static bool s_tick_one (coordinator_t *self, operation_t *operation, uint64_t no
     case OP_INSPECT: return inspect_tick (self, operation, now_us, effects);
     case OP_JOIN: case OP_LEAVE: case OP_REMOVE: case OP_REPLICAS:
         return delegate_change_tick (self, operation, now_us, effects);
-    case OP_BACKUP: case OP_EVENTS: case OP_COMPACT: case OP_SCRUB:
+    case OP_BACKUP: case OP_EVENTS: case OP_COMPACT: case OP_SCRUB: case OP_CHANGES:
         return delegate_tick (self, operation, now_us, effects);
     default: return report_tick (self, operation, now_us, effects);
     }

@@ -67,6 +67,8 @@ bool delegate_send (operation_t *operation, const request_t *request, effects_t 
     if (HAS (request, request, folder))
         delegated->folder = bytes_copy (request->folder.data, request->folder.size);
     delegated->watch = HAS (request, request, watch) && request->watch;
+    delegated->cursor = bytes_copy (request->cursor.data, request->cursor.size);
+    delegated->prefix = bytes_copy (request->prefix.data, request->prefix.size);
     role_id_t role = operation->op == OP_BACKUP   ? ROLE_CHECKPOINTER
                      : operation->op == OP_EVENTS ? ROLE_MONITOR
                                                   : ROLE_REPLICA;
@@ -103,6 +105,16 @@ bool delegate_take_reply (coordinator_t *self, operation_t *operation, message_t
         GIVE (scrub_reply, &scrubbed, bytes, reply->bytes);
         GIVE (scrub_reply, &scrubbed, mended, reply->mended);
         REPLY (self, operation, scrub_reply, &scrubbed, STATUS_OK, effects);
+        return true;
+    }
+    if (operation->op == OP_CHANGES) {
+        changes_reply_t page = {0};
+        GIVE (changes_reply, &page, keys, reply->keys);
+        GIVE (changes_reply, &page, digests, reply->digests);
+        GIVE (changes_reply, &page, cursor, bytes_lend (reply->cursor));
+        GIVE (changes_reply, &page, missed, reply->missed);
+        GIVE (changes_reply, &page, more, reply->more);
+        REPLY (self, operation, changes_reply, &page, STATUS_OK, effects);
         return true;
     }
     events_reply_t events_reply = {0};

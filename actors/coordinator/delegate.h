@@ -19,7 +19,7 @@ bool delegate_change_reply (coordinator_t *self, operation_t *operation, const m
 bool delegate_change_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
                            effects_t *effects);
 
-/*  `events`, `backup`, `compact` or `scrub`: begins, gets its reply, and may be overdue. */
+/*  Any other delegated op: begins, gets its reply, and may be overdue. */
 bool delegate_send (operation_t *operation, const request_t *request, effects_t *effects);
 bool delegate_take_reply (coordinator_t *self, operation_t *operation, message_t *message,
                           effects_t *effects);

@@ -206,6 +206,11 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
     if (operation->paxos != NULL)
         REPLY_TAG (get_reply, &got,
                    paxos_tag (object, operation->hash, s_time_ms (self, operation)));
+    if (operation->get.whole && ballot_any (object)) {
+        bytes_t stored = object_encode (object);
+        GIVE (get_reply, &got, digest, hash_bytes (stored));
+        bytes_clear (&stored);
+    }
     status_t status = found ? STATUS_OK : STATUS_NOT_FOUND;
     self->counters.conflicts += got.values.count > 1;
     self->counters.not_found += !found;

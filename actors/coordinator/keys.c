@@ -2,6 +2,7 @@
 #include "keys.h"
 #include "attempts.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "messages/memory.h"
@@ -23,7 +24,7 @@ static int s_compare (bytes_t a, bytes_t b)
 
 static uint64_t s_page_bytes (const scan_reply_t *page)
 {
-    uint64_t bytes = page->keys.count * sizeof (key_name_t);
+    uint64_t bytes = page->keys.count * sizeof (key_name_t) + page->digests.count * sizeof (hash_t);
     for (size_t i = 0; i < page->keys.count; i++)
         bytes += page->keys.items[i].bytes.size;
     return bytes;
@@ -49,6 +50,7 @@ static void s_ask (coordinator_t *self, operation_t *operation, size_t count, ui
         message->scan.after = bytes_copy (operation->keys.after.data, operation->keys.after.size);
         message->scan.start = operation->keys.start;
         message->scan.limit = operation->keys.limit;
+        message->scan.digests = operation->keys.digests;
         message->scan.wall_ms = self->time_ms;
         message->scan.prefix =
             bytes_copy (operation->keys.prefix.data, operation->keys.prefix.size);
@@ -102,11 +104,28 @@ static bytes_t s_bound (const operation_t *operation)
     return bound;
 }
 
+/*  Moves all pages past the key. Returns its digest, or 0 unless all answers have the same. */
+static uint64_t s_pass (const operation_t *operation, size_t *at, bytes_t key)
+{
+    uint64_t digest = 0;
+    size_t answers = 0;
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        const scan_reply_t *page = &operation->pages[i];
+        bool listed = at[i] < page->keys.count && bytes_equal (page->keys.items[at[i]].bytes, key);
+        uint64_t its = listed && at[i] < page->digests.count ? page->digests.items[at[i]].hash : 0;
+        if (operation->quorum.items[i].result == RESULT_FOUND)
+            digest = answers++ == 0 || its == digest ? its : 0;
+        at[i] += listed;
+    }
+    return digest;
+}
+
 static void s_answer (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     size_t at[LIMIT_N] = {0};
     bytes_t next = s_bound (operation);
     key_name_list_t keys = {.items = memory_new (operation->keys.limit, sizeof (key_name_t))};
+    hash_list_t digests = {.items = memory_new (operation->keys.limit, sizeof (hash_t))};
     const bytes_t *head = s_head (operation, at);
     while (head != NULL && (next.size == 0 || s_compare (*head, next) <= 0)) {
         if (keys.count == operation->keys.limit) {
@@ -115,10 +134,7 @@ static void s_answer (coordinator_t *self, operation_t *operation, effects_t *ef
         }
         bytes_t key = bytes_view (head->data, head->size);
         keys.items[keys.count++].bytes = key;
-        for (size_t i = 0; i < operation->quorum.count; i++) {
-            const key_name_list_t *page = &operation->pages[i].keys;
-            at[i] += at[i] < page->count && bytes_equal (page->items[at[i]].bytes, key);
-        }
+        digests.items[digests.count++].hash = s_pass (operation, at, key);
         head = s_head (operation, at);
     }
     buffer_t buffer;
@@ -129,6 +145,10 @@ static void s_answer (coordinator_t *self, operation_t *operation, effects_t *ef
         pack_nil (&buffer);
     keys_reply_t listed = {0};
     GIVE (keys_reply, &listed, keys, keys);
+    if (operation->keys.digests)
+        GIVE (keys_reply, &listed, digests, digests);
+    else
+        free (digests.items);
     GIVE (keys_reply, &listed, next, buffer_take (&buffer));
     REPLY (self, operation, keys_reply, &listed, STATUS_OK, effects);
     codec_clear (&keys_reply_schema, &listed);

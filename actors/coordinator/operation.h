@@ -73,6 +73,7 @@ typedef struct {
     bytes_t after;
     bytes_t prefix;
     uint64_t start; /* Keys with a smaller hash are skipped. */
+    bool digests;
     uint32_t limit;
 } keys_part_t;
 

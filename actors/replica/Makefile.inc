@@ -7,6 +7,7 @@ libcore_a_SOURCES += \
 	%D%/backlog.c %D%/backlog.h \
 	%D%/budget.c %D%/budget.h \
 	%D%/census.c %D%/census.h \
+	%D%/change_log.c %D%/change_log.h \
 	%D%/commit_queue.c %D%/commit_queue.h \
 	%D%/compaction.c %D%/compaction.h \
 	%D%/damage.c %D%/damage.h \

@@ -28,7 +28,8 @@ static int s_list (replica_t *self, task_t *task, scan_reply_t *reply)
                          .wall_ms = scan->wall_ms,
                          .limit = scan->limit,
                          .most = left < SLICE_RECORDS ? left : SLICE_RECORDS,
-                         .keys = &reply->keys};
+                         .keys = &reply->keys,
+                         .digests = scan->digests ? &reply->digests : NULL};
     int rc = records_list (&self->records, scan->partition, &listing);
     budget_spend (&self->budget, ACCOUNT_LISTING, store_noted (self->store) * BUDGET_PAGE_US,
                   self->now_us);

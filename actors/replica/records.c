@@ -40,6 +40,7 @@ void records_clear (records_t *self)
     buffer_clear (&self->buffer);
     merkle_clear (&self->merkle);
     due_clear (&self->due);
+    change_log_clear (&self->changes);
     free (self->census);
     self->census = NULL;
     free (self->recount.hashes);
@@ -119,6 +120,7 @@ int records_save (records_t *self, place_t place, const object_t *object, const 
     records_set_time (&record, object, same ? before->seen_ms : wall_ms);
     record_head (&record, self->buffer.data);
     int rc = s_write (self, place, &record, existed ? before : NULL);
+    change_log_add (&self->changes, place.key, &record);
     if (rc == STORE_OK && state != NULL)
         *state = buffer_share (&self->buffer, RECORD_HEADER_BYTES);
     buffer_trim (&self->buffer);
@@ -325,7 +327,7 @@ static bool s_list_one (void *argument, bytes_t key, bytes_t value)
         return true;
     stored_t record;
     /* A damaged header is listed: the key exists, and a get of it says what is wrong. */
-    census_read_header (value, &record);
+    bool intact = census_read_header (value, &record);
     bool ended = (record.flags & RECORD_ENDS) && record.seen_ms <= listing->wall_ms;
     if (record.live == 0 || (ended && record.live == 1 && !(record.flags & RECORD_KEY_ENDS)))
         return true;
@@ -334,6 +336,8 @@ static bool s_list_one (void *argument, bytes_t key, bytes_t value)
         lister->unclear[lister->unclear_count++] = listing->keys->count;
         lister->unclear_bytes += record.bytes;
     }
+    if (listing->digests != NULL)
+        listing->digests->items[listing->keys->count].hash = intact ? record.hash : 0;
     listing->keys->items[listing->keys->count++].bytes = bytes_copy (name.data, name.size);
     return true;
 }
@@ -368,9 +372,11 @@ static int s_clarify (records_t *self, const lister_t *lister, size_t first)
         rc = s_unlist_ended (self, &keys[lister->unclear[i]].bytes, listing->wall_ms);
     size_t kept = first;
     for (size_t i = first; i < listing->keys->count; i++)
-        if (rc == STORE_OK && keys[i].bytes.size > 0)
+        if (rc == STORE_OK && keys[i].bytes.size > 0) {
+            if (listing->digests != NULL)
+                listing->digests->items[kept] = listing->digests->items[i];
             keys[kept++] = keys[i];
-        else
+        } else
             bytes_clear (&keys[i].bytes);
     listing->keys->count = kept;
     if (rc != STORE_OK)
@@ -483,6 +489,8 @@ int records_list (records_t *self, uint32_t partition, listing_t *listing)
     buffer_init (&lister.last, LIMIT_KEY_BYTES);
     if (listing->keys->items == NULL)
         listing->keys->items = memory_new (listing->limit, sizeof *listing->keys->items);
+    if (listing->digests != NULL && listing->digests->items == NULL)
+        listing->digests->items = memory_new (listing->limit, sizeof (hash_t));
     size_t before = listing->keys->count;
     int rc = store_try_scan (self->store, STORE_DATA, first, end, RECORD_HEADER_BYTES, s_list_one,
                              &lister);
@@ -491,6 +499,8 @@ int records_list (records_t *self, uint32_t partition, listing_t *listing)
         rc = clarified != STORE_OK ? clarified : rc;
     }
     free (lister.unclear);
+    if (listing->digests != NULL)
+        listing->digests->count = listing->keys->count;
     if (listing->looked > 0 && (listing->more || rc == STORE_COLD))
         listing->next = buffer_take (&lister.last);
     buffer_clear (&lister.last);

@@ -6,6 +6,7 @@
 #ifndef CARTWHEEL_REPLICA_RECORDS_H
 #define CARTWHEEL_REPLICA_RECORDS_H
 
+#include "change_log.h"
 #include "delta.h"
 #include "store/record.h"
 #include "store/store.h"
@@ -52,6 +53,7 @@ typedef struct {
     census_t *census;   /* by partition; owned */
     size_t idle_most;   /* a context with more unneeded entries is WIDE */
     size_t shares_most; /* so is a count with more shares (core/fold.h) */
+    change_log_t changes;
 } records_t;
 
 /*  Encodes an object into `buffer`, after room for the header that record_head writes. `record`
@@ -111,7 +113,7 @@ int records_probe (records_t *self, place_t place);
 /*  Likewise for the first `count` records of a partition, or for fewer if they are large. */
 int records_probe_first (records_t *self, uint32_t partition, uint32_t count);
 
-/*  A slice of the live keys of a partition, by (hash, key). The caller sets the first seven fields,
+/*  A slice of the live keys of a partition, by (hash, key). The caller sets the first eight fields,
  *  and zeroes the others. */
 typedef struct {
     bytes_t after; /* it begins behind this key, unless that is empty */
@@ -121,6 +123,7 @@ typedef struct {
     uint32_t limit;        /* of `keys` */
     uint32_t most;         /* records to read */
     key_name_list_t *keys; /* gets those with the prefix; empty, or filled by the slices before */
+    hash_list_t *digests;  /* likewise gets their digests, unless it is NULL */
     uint32_t looked;       /* records that were read */
     bool more;             /* a limit has ended it */
     bytes_t next; /* the last key read, owned; empty if none was, or at the partition's end */

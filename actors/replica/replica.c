@@ -306,10 +306,13 @@ static void s_message (replica_t *self, const event_t *event, effects_t *effects
     case MESSAGE_peers:     s_peers (self, event); break;
     case MESSAGE_host_stats:
         disk_space_measured (self, &message->host_stats, event->wall_ms, effects);
+        change_log_expire (&self->records.changes, self->now_us);
         break;
     case MESSAGE_delegated:
         if (message->delegated.op == OP_SCRUB)
             audit_delegated (self, message, effects);
+        else if (message->delegated.op == OP_CHANGES)
+            change_log_answer (&self->records.changes, message, self->nonce, self->now_us, effects);
         else
             reclaim_delegated (self, message, effects);
         break;
@@ -413,7 +416,8 @@ static void s_take (replica_t *self, const event_t *event, effects_t *effects)
         return;
     }
     bool may_wait = s_may_wait (message);
-    bool serves = message->from.role == ROLE_COORDINATOR && message->type != MESSAGE_store_stats;
+    bool serves = message->from.role == ROLE_COORDINATOR && message->type != MESSAGE_store_stats &&
+                  message->type != MESSAGE_delegated;
     self->served += serves;
     self->budget.worked |= serves;
     if (may_wait && backlog_put (&self->backlog, message, self->now_us))

@@ -56,6 +56,13 @@ static status_t s_save (replica_t *self, place_t place, uint8_t slot, bool hint,
     return STATUS_INTERNAL;
 }
 
+/*  A write that changes nothing here still counts toward its quorum, so the change log names it. */
+static void s_name_unchanged (replica_t *self, place_t place, bool hint, const stored_t *record)
+{
+    if (!hint)
+        change_log_add (&self->records.changes, place.key, record);
+}
+
 /*  Whether a message is young enough to be carried out. A local one without a stamp always is. */
 static bool s_timely (const replica_t *self, const message_t *message, const stamp_t *stamp,
                       uint64_t patience_ms)
@@ -204,8 +211,10 @@ static status_t s_finish (replica_t *self, const message_t *message, minting_t *
     if (minting->changed || minting->beyond)
         status = s_save (self, minting->place, mint->slot, mint->hint, &minting->result,
                          &minting->record, minting->wall_ms, wanted ? &state : NULL, effects);
-    else if (wanted)
-        state = object_encode (&minting->result);
+    else {
+        s_name_unchanged (self, minting->place, mint->hint, &minting->record);
+        state = wanted ? object_encode (&minting->result) : state;
+    }
     if (status == STATUS_OK)
         s_answer_mint (self, minting->place, message, reply, &state);
     bytes_clear (&state);
@@ -508,6 +517,9 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
         object_t merged;
         object_merge (&local, &theirs, &merged);
         compaction_trim (&self->compaction, place, true, self->now_us, &merged, NULL);
+        bool same = codec_equal (&object_schema, &merged, &local);
+        if (same && replicate->state.size > 0)
+            s_name_unchanged (self, place, replicate->hint, &record);
         if (!disk_space_takes (self, &local, &merged))
             status = STATUS_READ_ONLY;
         else if (!object_fits (&merged))
@@ -518,9 +530,8 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
             if (replicate->vote && replicate->state.size == 0) /* A look stores nothing. */
                 effects_send (effects, event->message->from, reply_p);
             else
-                status = s_keep (self, event, place, &merged,
-                                 codec_equal (&object_schema, &merged, &local) ? NULL : &record,
-                                 reply_p, effects);
+                status =
+                    s_keep (self, event, place, &merged, same ? NULL : &record, reply_p, effects);
         }
         object_clear (&merged);
     }

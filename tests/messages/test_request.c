@@ -280,6 +280,7 @@ Test (request, good_ones_are_read)
         {"{'op' 'backup' 'folder' '/var/backups/node1'}", OP_BACKUP},
         {"{'op' 'compact'}", OP_COMPACT},
         {"{'op' 'scrub'}", OP_SCRUB},
+        {"{'op' 'changes' 'cursor' b'c'*16 'prefix' 'cart/'}", OP_CHANGES},
         {"{'op' 'events'}", OP_EVENTS},
         {"{'op' 'events' 'since' 1700000000000 'limit' 10}", OP_EVENTS},
     };

@@ -9,6 +9,7 @@ unit_tests += %D%/unit
 	%D%/test_additions.c \
 	%D%/test_backlog.c \
 	%D%/test_budget.c \
+	%D%/test_change_log.c \
 	%D%/test_commit_queue.c \
 	%D%/test_compaction.c \
 	%D%/test_damaged_record.c \

@@ -1,0 +1,37 @@
+/*  change_log.h - names the keys that this node has stored lately, for the op `changes`.
+ *
+ *  The log is a circular buffer in memory, and has no values. A reader that falls behind is told
+ *  so, and never holds up a write. The first request allocates the buffer, and a minute without a
+ *  request frees it. tools/follow/tracker.h is the reader.
+ */
+#ifndef CARTWHEEL_CHANGE_LOG_H
+#define CARTWHEEL_CHANGE_LOG_H
+
+#include "core/effects.h"
+#include "store/record.h"
+
+#define CHANGE_LOG_ENTRIES_COUNT (1u << 18) /* They take 6 MB. */
+#define CHANGE_LOG_KEYS_BYTES (10u << 20)
+#define CHANGE_LOG_IDLE_US 60000000u
+
+/*  A zeroed log is off. */
+typedef struct {
+    struct change_buffer *buffer; /* It is owned, and NULL while the log is off. */
+    uint64_t id;                  /* Each buffer has another one. */
+    uint64_t entries, bytes;      /* These count all that the buffer was ever given. */
+    uint64_t asked_us;
+} change_log_t;
+
+void change_log_clear (change_log_t *self);
+
+/*  Names a key with the digest of its record, or with 0 if that has no live version. */
+void change_log_add (change_log_t *self, bytes_t key, const stored_t *record);
+
+/*  Answers a `delegated` request for `changes`. `nonce` identifies this process. */
+void change_log_answer (change_log_t *self, const message_t *message, uint64_t nonce,
+                        uint64_t now_us, effects_t *effects);
+
+/*  Turns the log off if nobody reads it. */
+void change_log_expire (change_log_t *self, uint64_t now_us);
+
+#endif
