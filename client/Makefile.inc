@@ -54,7 +54,10 @@ EXTRA_DIST += \
 	%D%/node/examples/best_seller.js \
 	%D%/node/examples/cart.js \
 	%D%/node/examples/cart_fields.js \
+	%D%/node/examples/lock.js \
 	%D%/node/examples/session.js \
+	%D%/node/examples/stock.js \
+	%D%/node/examples/user_name.js \
 	%D%/node/fields.js \
 	%D%/node/index.d.ts \
 	%D%/node/index.js \
@@ -91,7 +94,10 @@ EXTRA_DIST += \
 	%D%/python/examples/best_seller.py \
 	%D%/python/examples/cart.py \
 	%D%/python/examples/cart_fields.py \
+	%D%/python/examples/lock.py \
 	%D%/python/examples/session.py \
+	%D%/python/examples/stock.py \
+	%D%/python/examples/user_name.py \
 	%D%/python/pyproject.toml
 
 test_programs += %D%/examples/best_seller
@@ -100,8 +106,14 @@ test_programs += %D%/examples/cart
 %C%_examples_cart_LDADD = $(client_libraries)
 test_programs += %D%/examples/cart_fields
 %C%_examples_cart_fields_LDADD = $(client_libraries)
+test_programs += %D%/examples/lock
+%C%_examples_lock_LDADD = $(client_libraries)
 test_programs += %D%/examples/session
 %C%_examples_session_LDADD = $(client_libraries)
+test_programs += %D%/examples/stock
+%C%_examples_stock_LDADD = $(client_libraries)
+test_programs += %D%/examples/user_name
+%C%_examples_user_name_LDADD = $(client_libraries)
 
 # Our own programs hold a copy of the library (libclient.a), so that each runs from the build
 # folder. version-info is current:revision:age of libtool, not the version of the program:

@@ -20,8 +20,6 @@ cw_status_t cw_set (cw_client_t *self, const void *key, size_t key_size, const v
 static cw_status_t s_replace (cw_client_t *self, cw_call_t call, cw_call_options_t more,
                               cw_result_t *result)
 {
-    if (more.if_unchanged.data) /* the caller has read the key */
-        return single_run (self, call, more, result);
     replace_t replace = {.hot = {.deadline_ms = call_deadline_ms (self, call.options.timeout_ms),
                                  .repeatable = !call.options.put_id && call.op != CW_DELETE},
                          .shares_time = true};

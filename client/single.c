@@ -20,6 +20,8 @@ cw_status_t single_replace (cw_client_t *self, cw_call_t what, cw_call_options_t
     data_request_t prepared;
     prepared.call.frame = (bytes_t){0}; /* to zero all of it twice would cost time */
     change_list_t changes = {0};
+    if (more.if_unchanged.data) /* the caller has read the key */
+        replace = NULL;
     cw_status_t status = data_check (self, &what);
     if (status == CW_OK)
         status = data_check_options (self, what.op, &more);

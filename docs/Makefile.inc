@@ -7,6 +7,7 @@ EXTRA_DIST += \
 	%D%/benchmarks.md \
 	%D%/c.md \
 	%D%/comparison.md \
+	%D%/conditional-writes.md \
 	%D%/consistency.md \
 	%D%/deployment.md \
 	%D%/disk-format.md \

@@ -23,7 +23,7 @@ static inline cw_client_t *example_open (void)
 
 static inline cw_status_t example_check (const cw_client_t *client, cw_status_t status)
 {
-    if (status != CW_OK && status != CW_NOT_FOUND) {
+    if (status != CW_OK && status != CW_NOT_FOUND && status != CW_CHANGED) {
         fprintf (stderr, "%s: %s\n", cw_status_name (status), cw_error (client));
         exit (1);
     }

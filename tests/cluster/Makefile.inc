@@ -15,6 +15,8 @@ cluster_tests = \
 	%D%/test_decided.py \
 	%D%/test_cluster.py \
 	%D%/test_cold.py \
+	%D%/test_conditional.py \
+	%D%/test_conditional_faults.py \
 	%D%/test_containers.py \
 	%D%/test_contract.py \
 	%D%/test_counts.py \

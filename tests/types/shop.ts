@@ -61,6 +61,10 @@ async function wrong (): Promise<void> {
   await client.write("cart", [{ op: "put", field: "tea" }]);
   // @ts-expect-error: an update merges all siblings
   await client.update("cart", () => "milk", { newest: true });
+  // @ts-expect-error: only a decided get has a tag
+  await client.put("cart", "milk", { ifUnchanged: (await client.get("cart")).tag });
+  // @ts-expect-error: the key may exist
+  (await client.create("lock", "anna")).revision;
   // @ts-expect-error: a field has a name
   await client.get("cart", { field: true });
   // @ts-expect-error: a get makes no version

@@ -5,6 +5,7 @@ cartwheel_SOURCES += \
 	%D%/command.c %D%/command.h \
 	%D%/connect.c %D%/connect.h \
 	%D%/contact.c %D%/contact.h \
+	%D%/decided.c %D%/decided.h \
 	%D%/help.c %D%/help.h \
 	%D%/interrupt.c %D%/interrupt.h \
 	%D%/key.c %D%/key.h \

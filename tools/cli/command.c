@@ -74,6 +74,7 @@ static command_exit_t s_exit (cw_status_t status)
 {
     switch (status) {
     case CW_OK: return COMMAND_DONE;
+    case CW_CHANGED:
     case CW_NOT_FOUND: return COMMAND_ABSENT;
     case CW_TIMEOUT:
     case CW_UNKNOWN: return COMMAND_LATE;
@@ -85,7 +86,6 @@ static command_exit_t s_exit (cw_status_t status)
     case CW_OVERLOADED:
     case CW_READ_ONLY:
     case CW_FORBIDDEN:
-    case CW_CHANGED:
     case CW_INTERNAL:
     case CW_NO_NODE: return COMMAND_REFUSED;
     }

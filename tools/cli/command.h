@@ -11,7 +11,7 @@
 /*  Exit statuses, as documented in docs/man/cartwheel.1. */
 typedef enum {
     COMMAND_DONE = 0,
-    COMMAND_ABSENT = 1,  /* not found */
+    COMMAND_ABSENT = 1,  /* not found, or the condition of a write is not met */
     COMMAND_USAGE = 2,   /* wrong usage */
     COMMAND_REFUSED = 3, /* refused or unavailable; no node was reached */
     COMMAND_LATE = 4     /* timed out, or the outcome of a write is unknown */

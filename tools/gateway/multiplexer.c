@@ -30,7 +30,8 @@ static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared
     if (reads)
         more = (cw_call_options_t){.field = order->fields ? (cw_bytes_t){0} : more.field,
                                    .times = more.times || more.keep_ttl,
-                                   .newest = more.newest};
+                                   .newest = more.newest,
+                                   .decided = more.decided};
     data_request_init (prepared, &order->call);
     if (order->request)
         prepared->call.request = *order->request;

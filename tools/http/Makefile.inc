@@ -4,6 +4,7 @@ cartwheel_SOURCES += \
 	%D%/body_sum.c %D%/body_sum.h \
 	%D%/bulk.c \
 	%D%/cmd_http.c \
+	%D%/conditional.c %D%/conditional.h \
 	%D%/count.c \
 	%D%/exchange.c %D%/exchange.h \
 	%D%/gateway.c %D%/gateway.h \

@@ -57,6 +57,18 @@ void exchange_refuse (exchange_t *self, unsigned code, const char *word, const c
     exchange_answer_json (self, code, json_pack ("{s:s,s:s}", "status", word, "message", sentence));
 }
 
+void exchange_refuse_condition (exchange_t *self, const char *sentence)
+{
+    exchange_refuse (self, MHD_HTTP_PRECONDITION_FAILED, "precondition_failed", sentence);
+}
+
+void exchange_confirm (exchange_t *self)
+{
+    exchange_answer (self,
+                     self->replace.found == CW_NOT_FOUND ? MHD_HTTP_CREATED : MHD_HTTP_NO_CONTENT,
+                     NULL, "", 0);
+}
+
 typedef struct {
     unsigned code;
     const char *advice;
@@ -126,10 +138,16 @@ char *exchange_explain (cw_status_t status, const char *why, const cw_call_t *ca
     if (status == CW_NOT_FOUND && call->op == CW_GET && cw_has_fields (&call->result))
         return memory_string (
             "the key has only fields; read them with `fields` or `field`, as in ?fields=1");
-    /* After `unknown`, a node adds advice that only a client library can follow. */
-    char *said =
-        print_text (bytes_view (why, strcspn (why, status == CW_UNKNOWN ? ";" : "")), false);
-    char *sentence = print_format ("%s%s%s", said, *said ? "; " : "", s_outcome (status).advice);
+    const char *advice = s_outcome (status).advice;
+    bool no_majority = status == CW_UNAVAILABLE && (with->decided || with->if_unchanged.data);
+    if (no_majority)
+        advice = "nothing was stored; try again later";
+    if (status == CW_UNKNOWN && with->again)
+        advice = "send the same request again to settle it";
+    /* In these cases, a node adds advice that only a client library can follow. */
+    char *said = print_text (
+        bytes_view (why, strcspn (why, status == CW_UNKNOWN || no_majority ? ";" : "")), false);
+    char *sentence = print_format ("%s%s%s", said, *said ? "; " : "", advice);
     free (said);
     return sentence;
 }
@@ -232,6 +250,7 @@ void exchange_fill_order (exchange_t *self)
 {
     const options_t *preset = self->gateway->options;
     const input_t *input = &self->input;
+    self->atomic = input->count > 0 && input_number (input, "atomic", 0);
     self->order.with = input_options (input);
     self->order.quorum = s_quorum (self) != preset->quorum ? input_text (input, "quorum") : NULL;
     self->order.call.key = (cw_bytes_t){self->key.data, self->key.size};

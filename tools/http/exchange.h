@@ -14,6 +14,7 @@
 #include "tools/gateway/multiplexer.h"
 #include "messages/bytes.h"
 #include "tag.h"
+#include "tools/cli/decided.h"
 
 typedef struct exchange exchange_t;
 
@@ -37,7 +38,9 @@ struct exchange {
     buffer_t body;
     uint8_t put_id[CW_PUT_ID_BYTES];
     tag_t tag;
-    replace_t replace; /* of a write whose tag has no context */
+    replace_t replace;     /* of a write whose tag has no context */
+    decided_tag_t decided; /* of If-Match, with `atomic` */
+    bool atomic;
     bool http_1_0;
     bool writes;   /* PUT or DELETE */
     bool removes;  /* DELETE */
@@ -65,6 +68,10 @@ void exchange_write_json (exchange_t *self, json_t *json);
 void exchange_answer_json (exchange_t *self, unsigned code, json_t *json);
 /*  Responds with an error: a word for programs, and a sentence with the remedy. */
 void exchange_refuse (exchange_t *self, unsigned code, const char *word, const char *sentence);
+/*  Responds with 412. */
+void exchange_refuse_condition (exchange_t *self, const char *sentence);
+/*  Responds to a PUT or DELETE that is done. */
+void exchange_confirm (exchange_t *self);
 /*  Responds with the error of a failed call. */
 void exchange_fail (exchange_t *self, cw_status_t status, const char *why);
 /*  A task's `done`: responds with the worker thread's `text`, or with the order's error. */

@@ -62,6 +62,7 @@ static const row_t s_rows[] = {
     {"ttl", NUMBER, ON_PUT | ON_JSON_PUT | ON_ADD | ON_CALL_ADD | ON_PATCH | ON_EXPIRE, .least = 1,
      .most = LIMIT_TTL_S},
     {"keep_ttl", FLAG, ON_PUT | ON_CALL_PUT | ON_PATCH, .most = 1},
+    {"atomic", FLAG, ON_GET | ON_PUT | ON_DELETE | ON_PATCH, .most = 1},
     {"persist", FLAG, ON_PATCH, .most = 1},
     {"amount", NUMBER, ON_ANY_ADD, .least = -LIMIT_COUNT_MOST, .most = LIMIT_COUNT_MOST},
     {"r", NUMBER, ON_QUORUM | ON_TTL, .least = 1, .most = LIMIT_REPLICAS},
@@ -356,8 +357,8 @@ static bool s_is_harmless (const input_t *self, bytes_t name, bytes_t text)
         return true;
     if (!text.data) /* some libraries write a null so; any other name alone may be a flag */
         return row && row->kind == NUMBER;
-    if (text.size == 0) /* an unset variable must not mean the whole key, or no end */
-        return !s_is_among (name, "field key ttl") &&
+    if (text.size == 0) /* an unset variable must not mean the whole key, no end or no check */
+        return !s_is_among (name, "atomic field key ttl") &&
                ((row && (row->on & self->on)) || !(self->on & ON_DELETE));
     return row && !memchr (text.data, '%', text.size) &&
            bytes_equal (text, input_bytes (self, row->name));

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "tagged_call.h"
+#include "conditional.h"
 #include "gateway.h"
 #include "messages/memory.h"
 
@@ -69,8 +70,12 @@ static void s_run (task_t *task, cw_client_t *client)
     snprintf (self->order.why, sizeof self->order.why, "%s", item->why ? item->why : "");
     if (item->changed || item->call.status != CW_OK)
         return;
-    self->patch->tag = tagged_call_tag (client, item, NULL);
     exchange_write_json (self, s_describe (self->patch));
+    if (self->atomic) {
+        self->order.call.result = item->call.result;
+        item->call.result = (cw_result_t){0};
+    } else
+        self->patch->tag = tagged_call_tag (client, item, NULL);
 }
 
 static void s_done (task_t *task)
@@ -78,11 +83,13 @@ static void s_done (task_t *task)
     exchange_t *self = (exchange_t *) task;
     patch_t *patch = self->patch;
     if (patch->item.changed)
-        exchange_refuse (self, MHD_HTTP_PRECONDITION_FAILED, "precondition_failed", TAG_CHANGED);
+        exchange_refuse_condition (self, TAG_CHANGED);
     else
         exchange_show_text (task);
     if (patch->tag)
         exchange_add_header (self, MHD_HTTP_HEADER_ETAG, patch->tag);
+    else if (self->atomic && self->code == MHD_HTTP_OK)
+        conditional_add_headers (self);
     tagged_call_clear (&patch->item);
     for (size_t i = 0; i < patch->count; i++)
         input_clear (&patch->inputs[i]);
@@ -95,12 +102,14 @@ static void s_done (task_t *task)
 void patch_begin (exchange_t *self)
 {
     const char *match = input_text (&self->input, "If-Match");
-    if (match && (tag_read (&self->tag, match) || self->tag.kind == TAG_ANY))
+    exchange_fill_order (self);
+    if (self->atomic)
+        conditional_take_tag (self);
+    else if (match && (tag_read (&self->tag, match) || self->tag.kind == TAG_ANY))
         input_refuse (&self->input,
                       "in a PATCH, If-Match must be one ETag from a response for this key");
     if (exchange_is_refused (self) || !exchange_has_json (self))
         return;
-    exchange_fill_order (self);
     self->patch = memory_new (1, sizeof *self->patch);
     self->order.call.op = CW_WRITE;
     exchange_submit (self, self->gateway->workers, (task_t){.run = s_run, .done = s_done});

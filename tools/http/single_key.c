@@ -13,6 +13,7 @@
 #include <time.h>
 #include <xxhash.h>
 
+#include "conditional.h"
 #include "gateway.h"
 #include "seen.h"
 #include "siblings.h"
@@ -27,15 +28,30 @@ static bool s_has_it (const exchange_t *self, const char *tag)
     return known && (!strcmp (known, "*") || strstr (known, tag));
 }
 
+/*  The ETag of a read; pass it to s_add_tag. */
+static char *s_tag (const exchange_t *self, uint64_t digest)
+{
+    const cw_call_t *call = &self->order.call;
+    return self->atomic ? conditional_etag (self)
+                        : seen_tag (call->key, call->result.context, digest);
+}
+
+static void s_add_tag (exchange_t *self, char *tag)
+{
+    if (self->atomic)
+        conditional_add_headers (self);
+    else
+        exchange_add_header (self, MHD_HTTP_HEADER_ETAG, tag);
+    free (tag);
+}
+
 /*  Responds with `text` and its tag. The tag's digest covers the first `digested` bytes. */
 static void s_show_text (exchange_t *self, const char *type, size_t digested, siblings_form_t form)
 {
-    char *tag = seen_tag (self->order.call.key, self->order.call.result.context,
-                          tag_digest (&(cw_bytes_t){self->text, digested}, 1, form));
+    char *tag = s_tag (self, tag_digest (&(cw_bytes_t){self->text, digested}, 1, form));
     exchange_answer (self, s_has_it (self, tag) ? MHD_HTTP_NOT_MODIFIED : MHD_HTTP_OK, type,
                      self->text, strlen (self->text));
-    exchange_add_header (self, MHD_HTTP_HEADER_ETAG, tag);
-    free (tag);
+    s_add_tag (self, tag);
 }
 
 static void s_show (exchange_t *self)
@@ -50,8 +66,7 @@ static void s_show (exchange_t *self)
     bool single = result->count == 1;
     siblings_form_t form =
         single ? SIBLINGS_NONE : siblings_form (exchange_header (self, MHD_HTTP_HEADER_ACCEPT));
-    char *tag = seen_tag (self->order.call.key, result->context,
-                          tag_digest (result->values, result->count, form));
+    char *tag = s_tag (self, tag_digest (result->values, result->count, form));
     unsigned code = s_has_it (self, tag) ? MHD_HTTP_NOT_MODIFIED
                     : single             ? MHD_HTTP_OK
                                          : MHD_HTTP_MULTIPLE_CHOICES;
@@ -60,10 +75,9 @@ static void s_show (exchange_t *self)
                          result->values[0].size);
     else
         siblings_answer (self, code, form);
-    exchange_add_header (self, MHD_HTTP_HEADER_ETAG, tag);
+    s_add_tag (self, tag);
     if (!single)
         exchange_add_header (self, MHD_HTTP_HEADER_VARY, MHD_HTTP_HEADER_ACCEPT);
-    free (tag);
 }
 
 /*  Dates the response by the cluster's time, since a client compares `ends` with it. */
@@ -106,15 +120,15 @@ static void s_got (order_t *order)
         s_show (self);
     else
         exchange_fail (self, order->call.status, order->why);
+    if (self->atomic && self->code == MHD_HTTP_NOT_FOUND)
+        conditional_add_headers (self);
 }
 
 /* ---- writing ---- */
 
 static void s_confirm (exchange_t *self, cw_bytes_t context)
 {
-    exchange_answer (self,
-                     self->replace.found == CW_NOT_FOUND ? MHD_HTTP_CREATED : MHD_HTTP_NO_CONTENT,
-                     NULL, "", 0);
+    exchange_confirm (self);
     char *tag =
         seen_tag (self->order.call.key, context,
                   tag_digest (&self->order.call.value, self->removes ? 0 : 1, SIBLINGS_NONE));
@@ -135,11 +149,6 @@ static void s_shortened (task_t *task)
     s_confirm (self, (cw_bytes_t){self->shortened.data, self->shortened.size});
 }
 
-static void s_refuse_condition (exchange_t *self, const char *sentence)
-{
-    exchange_refuse (self, MHD_HTTP_PRECONDITION_FAILED, "precondition_failed", sentence);
-}
-
 static void s_start_write (exchange_t *self);
 static void s_start_judging (exchange_t *self);
 
@@ -148,12 +157,11 @@ static void s_written (order_t *order)
     exchange_t *self = (exchange_t *) order;
     const cw_call_t *call = &order->call;
     const replace_t *replace = &self->replace;
-    static const char *const unmet[] = {[REPLACE_ABSENT] = "the key already has a value",
-                                        [REPLACE_PRESENT] =
-                                            "the key has no value, and If-Match: * requires one",
+    static const char *const unmet[] = {[REPLACE_ABSENT] = TAG_PRESENT,
+                                        [REPLACE_PRESENT] = TAG_ABSENT,
                                         [REPLACE_SAME] = TAG_CHANGED};
     if (replace->phase == REPLACE_UNMET)
-        s_refuse_condition (self, unmet[replace->condition]);
+        exchange_refuse_condition (self, unmet[replace->condition]);
     else if (replace->phase == REPLACE_HELD && replace->found == CW_OK)
         s_start_judging (self);
     else if (replace->phase == REPLACE_HELD)
@@ -176,7 +184,10 @@ static void s_start_write (exchange_t *self)
     if (!self->removes)
         call->value = (cw_bytes_t){body.size ? (const void *) body.data : "", body.size};
     self->order.done = s_written;
-    multiplexer_start (self->gateway->multiplexer, &self->order);
+    if (self->atomic)
+        conditional_write (self);
+    else
+        multiplexer_start (self->gateway->multiplexer, &self->order);
 }
 
 /* ---- writes with an Idempotency-Key ---- */
@@ -195,7 +206,7 @@ static void s_judged (order_t *order)
     if (!tagged && verdict == SEEN_STORED)
         bytes_clear (&self->replace.context);
     if (tagged && verdict == SEEN_OVERTAKEN)
-        s_refuse_condition (self, TAG_CHANGED);
+        exchange_refuse_condition (self, TAG_CHANGED);
     else
         s_start_write (self);
 }
@@ -253,7 +264,7 @@ static void s_restored (task_t *task)
     if (self->proceeds)
         s_start_blind (self);
     else
-        s_refuse_condition (self, TAG_CHANGED);
+        exchange_refuse_condition (self, TAG_CHANGED);
 }
 
 /* ---- parsing the request ---- */
@@ -270,10 +281,13 @@ static int s_take_condition (exchange_t *self)
     self->named = input_idempotency_key (&self->input).size > 0;
     if (exchange_is_refused (self))
         return -1;
+    if (self->atomic)
+        return conditional_take_tag (self);
     if (!match)
         return 0;
     if (tag_read (&self->tag, match)) {
-        s_refuse_condition (self, "If-Match must be `*`, or one ETag from a response for this key");
+        exchange_refuse_condition (
+            self, "If-Match must be `*`, or one ETag from a response for this key");
         return -1;
     }
     if (self->tag.kind == TAG_ANY || self->tag.kind == TAG_HASH)
@@ -288,6 +302,7 @@ static void s_begin_get (exchange_t *self)
         input_refuse (&self->input, "field and fields cannot be used together");
     if (exchange_is_refused (self))
         return;
+    self->order.with.decided = self->atomic;
     self->order.done = s_got;
     multiplexer_start (self->gateway->multiplexer, &self->order);
 }
@@ -320,6 +335,10 @@ void object_begin (exchange_t *self)
         return;
     self->order.call.op = self->removes ? CW_DELETE : CW_PUT;
     s_name_write (self);
+    if (self->atomic) {
+        s_start_write (self);
+        return;
+    }
     if (self->tag.kind != TAG_CONTEXT) {
         s_begin_replace (self);
         return;

@@ -24,6 +24,8 @@ bool tag_holds (size_t size);
 char *tag_make (cw_bytes_t context, uint64_t digest);
 
 #define TAG_CHANGED "the key has changed since that ETag; get it again, and send the new ETag"
+#define TAG_PRESENT "the key already has a value"
+#define TAG_ABSENT "the key has no value, and If-Match: * requires one"
 
 typedef enum { TAG_NONE, TAG_ANY, TAG_CONTEXT, TAG_HASH } tag_kind_t;
 

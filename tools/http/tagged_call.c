@@ -25,7 +25,8 @@ static bool s_is_over (const tagged_call_t *item)
     bool replaces = item->call.op == CW_PUT || item->call.op == CW_DELETE;
     for (size_t i = 0; i < item->with.changes_count && !replaces; i++)
         replaces = item->with.changes[i].op != CW_ADD;
-    return !item->input.wrong && replaces && item->tag.kind != TAG_CONTEXT;
+    return !item->input.wrong && replaces && item->tag.kind != TAG_CONTEXT &&
+           !item->with.if_unchanged.data;
 }
 
 /*  Runs the writes that read first and are in that phase. After the reads, the other calls run with
@@ -57,7 +58,8 @@ static void s_carry_out (cw_client_t *client, tagged_call_t *items, size_t count
         free (chosen[i]->why);
         chosen[i]->why = reasons[i];
         chosen[i]->call = calls[i];
-        chosen[i]->changed = chosen[i]->replace.phase == REPLACE_UNMET;
+        chosen[i]->changed =
+            chosen[i]->replace.phase == REPLACE_UNMET || calls[i].status == CW_CHANGED;
     }
 }
 

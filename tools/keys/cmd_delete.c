@@ -5,6 +5,7 @@
 #include "tools/cli/command.h"
 #include "bulk_delete.h"
 #include "client/single.h"
+#include "tools/cli/decided.h"
 #include "tools/cli/key.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
@@ -79,7 +80,9 @@ static command_exit_t s_delete (const options_t *options, cw_client_t *client, c
                       .key = {key.data, key.size},
                       .options = {.r = options->r, .w = options->w, .strict = options->strict}};
     key_field_t room;
-    const cw_call_options_t more = {.field = key_field (options, client, key, &room)};
+    decided_tag_t tag;
+    const cw_call_options_t more = {.field = key_field (options, client, key, &room),
+                                    .if_unchanged = decided_option (options, &tag)};
     replace_t replace = {.read.over_damage = true};
     cw_status_t status = single_replace (client, call, more, &replace, NULL);
     if (status == CW_NOT_FOUND)
@@ -96,7 +99,10 @@ static const char *s_check (const options_t *options)
     bool prefix = options_given (options, "--prefix");
     if (prefix && options_given (options, "--field"))
         return "--field cannot be used with --prefix, which deletes whole keys";
-    return prefix == (options->count > 0) ? "delete requires either KEY or --prefix" : NULL;
+    if (options_given (options, "--if-unchanged") && options->count != 1)
+        return "--if-unchanged requires exactly one KEY";
+    return prefix == (options->count > 0) ? "delete requires either KEY or --prefix"
+                                          : decided_check (options);
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
@@ -117,6 +123,7 @@ static const option_t s_options[] = {
     {"--prefix", "PREFIX", .help = "delete all keys that begin with PREFIX; asks first",
      .once = true},
     {"--yes", .help = "do not ask for confirmation"},
+    {DECIDED_OPTION},
     {0},
 };
 

@@ -5,6 +5,7 @@
 
 #include "client/prior_read.h"
 #include "tools/cli/command.h"
+#include "tools/cli/decided.h"
 #include "tools/cli/key.h"
 #include "tools/common/print.h"
 
@@ -128,7 +129,8 @@ static cw_status_t s_read (const options_t *options, cw_client_t *client, const 
                                    .fields =
                                        options_given (options, "--fields") ? &got->fields : NULL,
                                    .times = got->timed,
-                                   .newest = options_given (options, "--newest")};
+                                   .newest = options_given (options, "--newest"),
+                                   .decided = options_given (options, "--decided")};
     cw_status_t status = cw_get_with (client, key.data, key.size, &with, &more, &got->result);
     bytes_clear (&key);
     got->own = (cw_field_t){.values = got->result.values, .count = got->result.count};
@@ -161,6 +163,8 @@ static command_exit_t s_get (const options_t *options, cw_client_t *client, cons
                      options_given (options, "--field") ? "such field" : "value");
     if (options->json && (status == CW_OK || status == CW_NOT_FOUND))
         *json = s_json (&got, all);
+    if (options_given (options, "--decided"))
+        decided_print (&got.result, *json, stderr);
     for (size_t i = 0; i < got.fields.count && !options->json; i++)
         s_print_part (&got, &got.fields.items[i], got.times.fields[i]);
     cw_times_clear (&got.times);
@@ -214,6 +218,7 @@ static const option_t s_options[] = {
     {"--fields", .help = "print all fields, each as its name, a tab and its value"},
     {"--newest", .help = "of siblings, print only the one that was written last"},
     {"--times", .help = "before each value, print when it was written and when it expires"},
+    {"--decided", .help = "read linearizably; print the tag and revision on standard error"},
     {"--raw", .help = "print the value without a newline"},
     {"--ascii", .help = "with --json, escape non-ASCII bytes as \\xNN, as 0.3.0 did"},
     {0},

@@ -6,7 +6,9 @@
 
 #include "argument.h"
 #include "client/single.h"
+#include "tools/cli/decided.h"
 #include "tools/cli/key.h"
+#include "tools/common/print.h"
 #include "messages/bytes.h"
 #include "messages/limits.h"
 
@@ -28,14 +30,17 @@ static int s_read_input (buffer_t *buffer)
 }
 
 /*  Writes over what is there: a put without the context of a get would stand beside it. */
-static cw_status_t s_replace (const options_t *options, cw_client_t *client, bytes_t value)
+static cw_status_t s_replace (const options_t *options, cw_client_t *client, bytes_t value,
+                              cw_result_t *result)
 {
     bytes_t key = key_find (client, options->arguments[0]);
     key_field_t room;
-    const cw_call_options_t more = {.size = sizeof more,
-                                    .ttl = argument_ttl (options_text (options, "--ttl")),
-                                    .field = key_field (options, client, key, &room),
-                                    .keep_ttl = options_given (options, "--keep-ttl")};
+    decided_tag_t tag;
+    const cw_put_options_t more = {.size = sizeof more,
+                                   .ttl = argument_ttl (options_text (options, "--ttl")),
+                                   .field = key_field (options, client, key, &room),
+                                   .keep_ttl = options_given (options, "--keep-ttl"),
+                                   .if_unchanged = decided_option (options, &tag)};
     cw_call_t call = {.op = CW_PUT,
                       .key = {key.data, key.size},
                       .value = {value.data ? (const void *) value.data : "", value.size},
@@ -43,7 +48,11 @@ static cw_status_t s_replace (const options_t *options, cw_client_t *client, byt
     replace_t replace = {.read = {.over_damage = true,
                                   .best_effort = !options->strict && !options->r && !more.keep_ttl},
                          .hot = {.deadline_ms = call_deadline_ms (client, 0), .repeatable = true}};
-    cw_status_t status = single_replace (client, call, more, &replace, NULL);
+    cw_status_t status =
+        options_given (options, "--if-absent")
+            ? cw_create (client, key.data, key.size, value.data, value.size, &call.options, &more,
+                         result)
+            : single_replace (client, call, single_put_options (&more), &replace, result);
     if (replace.unread && (status == CW_OK || status == CW_UNKNOWN))
         command_say ("%s could not be read first, so its old values are not replaced: they "
                      "stay as siblings",
@@ -61,10 +70,12 @@ static const char *s_check (const options_t *options)
         return "--ttl cannot be used with --keep-ttl";
     if (options->count == 1 && !options_given (options, "--field"))
         return "missing VALUE; it is optional only with --field";
-    return argument_check_ttl (options);
+    if (options_given (options, "--if-absent") && options_given (options, "--if-unchanged"))
+        return "--if-absent cannot be used with --if-unchanged";
+    return decided_check (options) ? decided_check (options) : argument_check_ttl (options);
 }
 
-static command_exit_t s_run (const options_t *options, cw_client_t *client)
+static command_exit_t s_put (const options_t *options, cw_client_t *client, cw_result_t *result)
 {
     buffer_t input;
     buffer_init (&input, LIMIT_VALUE_BYTES);
@@ -77,9 +88,22 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         }
         value = buffer_view (&input);
     }
-    cw_status_t status = s_replace (options, client, value);
+    cw_status_t status = s_replace (options, client, value, result);
     buffer_clear (&input);
     return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
+}
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    cw_result_t result = {0};
+    command_exit_t exit = s_put (options, client, &result);
+    json_t *json = options->json ? json_pack ("{s:b}", "done", exit == COMMAND_DONE) : NULL;
+    if (exit == COMMAND_DONE)
+        decided_print (&result, json, stdout);
+    if (json)
+        print_json_line (json, stdout, 2);
+    cw_result_clear (&result);
+    return exit;
 }
 
 static const option_t s_options[] = {
@@ -87,6 +111,8 @@ static const option_t s_options[] = {
      .once = true},
     {"--ttl", "TIME", .help = "expire the value after TIME: seconds, or 30m, 12h, 7d"},
     {"--keep-ttl", .help = "keep the time at which the key or the value expires"},
+    {"--if-absent", .help = "only if the key, or the field, does not exist"},
+    {DECIDED_OPTION},
     {0},
 };
 
@@ -98,7 +124,8 @@ const command_t command_put = {
             "second value, called a sibling. If too few replicas can be read, old values may stay "
             "as siblings too. If VALUE is `-`, it is read from standard input. `set` is an "
             "alias.\n\n"
-            "The exit status is 4 if it is unknown whether the value was stored.",
+            "The exit status is 4 if it is unknown whether the value was stored. With a condition, "
+            "the new tag and revision are printed, and the exit status is 1 if it is not met.",
     .example = "  cartwheel put cart 'milk, bread'\n"
                "  cartwheel put cart 2 --field milk\n"
                "  cartwheel put session7 anna --ttl 30m\n"
@@ -106,6 +133,7 @@ const command_t command_put = {
     .options = s_options,
     .least = 1,
     .most = 2,
+    .json = true,
     .check = s_check,
     .run = s_run,
 };

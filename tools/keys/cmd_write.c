@@ -5,6 +5,7 @@
 
 #include "argument.h"
 #include "messages/memory.h"
+#include "tools/cli/decided.h"
 #include "tools/cli/key.h"
 #include "tools/common/print.h"
 
@@ -61,8 +62,10 @@ static void s_print (const options_t *options, const cw_result_t *result, size_t
             json_array_append_new (list, json_integer (counts[i]));
         else
             printf ("%" PRId64 "\n", counts[i]);
-    if (list)
-        print_json_line (json_pack ("{s:o}", "counts", list), stdout, 2);
+    json_t *json = list ? json_pack ("{s:o}", "counts", list) : NULL;
+    decided_print (result, json, stdout);
+    if (json)
+        print_json_line (json, stdout, 2);
     free (counts);
 }
 
@@ -74,10 +77,12 @@ static command_exit_t s_write (const options_t *options, cw_client_t *client, cw
     for (size_t i = 0; i < count; i++)
         changes[i].field = key_find_field (client, key, changes[i].field.data, &rooms[i]);
     const cw_options_t with = {.r = options->r, .w = options->w, .strict = options->strict};
+    decided_tag_t tag;
     const cw_write_options_t more = {.size = sizeof more,
                                      .ttl = argument_ttl (options_text (options, "--ttl")),
                                      .persist = options_given (options, "--persist"),
-                                     .keep_ttl = options_given (options, "--keep-ttl")};
+                                     .keep_ttl = options_given (options, "--keep-ttl"),
+                                     .if_unchanged = decided_option (options, &tag)};
     cw_result_t result = {0};
     cw_status_t status =
         cw_set_fields (client, key.data, key.size, changes, count, &with, &more, &result);
@@ -97,7 +102,7 @@ static const char *s_check (const options_t *options)
         return "use only one of --ttl, --persist and --keep-ttl";
     if (options->count == 1 && !options_given (options, "--value"))
         return "missing CHANGE; expected " FORMS;
-    return argument_check_ttl (options);
+    return decided_check (options) ? decided_check (options) : argument_check_ttl (options);
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
@@ -115,6 +120,7 @@ static const option_t s_options[] = {
     {"--ttl", "TIME", .help = "expire the whole key after TIME: seconds, or 30m, 12h, 7d"},
     {"--persist", .help = "keep the key from expiring"},
     {"--keep-ttl", .help = "keep the times at which the key and the replaced values expire"},
+    {DECIDED_OPTION},
     {0},
 };
 

@@ -1,0 +1,22 @@
+/*  conditional.h - requests with atomic=1, whose ETag is the store's tag.
+ *
+ *  A write with a tag in If-Match goes straight to the store. Any other PUT or DELETE reads the tag
+ *  first, and begins again after `changed`.
+ */
+#ifndef CARTWHEEL_CONDITIONAL_H
+#define CARTWHEEL_CONDITIONAL_H
+
+#include "exchange.h"
+
+/*  Gives the filled order the tag of If-Match, if there is one. Returns -1 after responding with an
+ *  error. */
+int conditional_take_tag (exchange_t *self);
+/*  Runs the PUT or DELETE of the order, which has its put_id, and responds. */
+void conditional_write (exchange_t *self);
+
+/*  The ETag of the order's result; the caller frees it. */
+char *conditional_etag (const exchange_t *self);
+/*  Adds that ETag and the revision to the response. */
+void conditional_add_headers (exchange_t *self);
+
+#endif
