@@ -60,7 +60,7 @@ void stock_clear (stock_t *self)
 void stock_key (const stock_t *self, uint32_t number, char key[STOCK_KEY_BYTES])
 {
     /* Values of another size are other keys. */
-    snprintf (key, STOCK_KEY_BYTES, "%07u-%08u", self->bytes, number);
+    snprintf (key, STOCK_KEY_BYTES, "%07u%c%08u", self->bytes, self->swaps ? '=' : '-', number);
 }
 
 static void s_ask (driver_t *self, uint32_t number, uint64_t now_ns)
@@ -71,7 +71,7 @@ static void s_ask (driver_t *self, uint32_t number, uint64_t now_ns)
     size_t server = number / load->depth % load->servers->reached;
     char key[STOCK_KEY_BYTES];
     uint64_t turn;
-    flight->put = load->ask == ASK_PUT || (load->ask == ASK_MIX && self->asked % 2 == 1);
+    flight->put = load->ask == ASK_MIX ? self->asked % 2 == 1 : load->ask != ASK_GET;
     do {
         turn = flight->put ? stock->put++ : stock->got++;
         flight->key = (uint32_t) (turn % stock->count * STEP % stock->count);
@@ -80,6 +80,7 @@ static void s_ask (driver_t *self, uint32_t number, uint64_t now_ns)
     stock_key (stock, flight->key, key);
     memcpy (self->value, &turn, sizeof turn);
     question_t question = {.put = flight->put,
+                           .swaps = stock->swaps,
                            .flight = number,
                            .key = bytes_text (key),
                            .value = bytes_view (self->value, stock->bytes),

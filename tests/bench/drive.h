@@ -10,7 +10,7 @@
 
 #define STOCK_KEY_BYTES 24
 
-typedef enum { ASK_GET, ASK_PUT, ASK_MIX /* in turn */ } ask_t;
+typedef enum { ASK_GET, ASK_PUT, ASK_MIX /* in turn */, ASK_SWAP /* compare-and-swap */ } ask_t;
 
 /*  Keys with values of one size, and their contexts. A put carries the context from the key's last
  *  put, so a key keeps one value. No key has concurrent puts while there are more keys than
@@ -18,6 +18,7 @@ typedef enum { ASK_GET, ASK_PUT, ASK_MIX /* in turn */ } ask_t;
 typedef struct {
     uint32_t count;
     uint32_t bytes; /* of a value */
+    bool swaps;     /* its keys are for ASK_SWAP alone */
     bytes_t *contexts;
     uint8_t *homes; /* of each key, a server: only connections to that ask for it; or NULL */
     uint64_t put;   /* counters: a key follows from each */

@@ -41,7 +41,8 @@ static const place_t PLACES[] = {
      .promise = "a put survives two processes on two nodes, and a get asks two. Each node goes on "
                 "alone if asked with r = w = 1; what was written apart is kept as siblings"},
     {"three batch", "three nodes, n = 3, r = w = 2, batch", NODES (3, 3, "batch"),
-     .promise = "likewise, and a put is on two disks"},
+     .promise = "likewise, and a put is on two disks. A swap is a conditional put: those of a key "
+                "have one order, and need a majority"},
     {"three redis", "three nodes, periodic, behind `cartwheel redis`", NODES (3, 3, "periodic"),
      .gateway = "redis",
      .promise = "as of three nodes, but the last put wins. Any node may die, and no other one has "
@@ -137,10 +138,10 @@ static void s_settle (const servers_t *servers)
     }
 }
 
-stock_t *site_stock (site_t *self, uint32_t bytes, uint32_t many, uint64_t most)
+stock_t *site_stock (site_t *self, uint32_t bytes, bool swaps, uint32_t many, uint64_t most)
 {
     for (size_t i = 0; i < self->stocks_count; i++)
-        if (self->stocks[i].bytes == bytes)
+        if (self->stocks[i].bytes == bytes && self->stocks[i].swaps == swaps)
             return &self->stocks[i];
     if (self->stocks_count == PLACES_SIZES) {
         fprintf (stderr, "bench: raise PLACES_SIZES\n");
@@ -151,6 +152,9 @@ stock_t *site_stock (site_t *self, uint32_t bytes, uint32_t many, uint64_t most)
     if (self->place->keys == PLACES_MANY)
         keys = many;
     stock_init (stock, most > 0 && most < keys ? (uint32_t) most : keys, bytes);
+    stock->swaps = swaps;
+    if (swaps) /* a node's first pass only reads the tags */
+        drive_fill (&self->servers, stock);
     drive_t fill = {.stock = stock, .ask = ASK_PUT, .operations = stock->count, .seconds = 86400};
     outcome_t *outcome = memory_new (1, sizeof *outcome);
     if (self->place->kind == PLACE_STORE)

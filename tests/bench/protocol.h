@@ -11,6 +11,8 @@
 
 typedef struct {
     bool put;
+    bool
+        swaps; /* the put is a compare-and-swap, and `context` its condition; etcd and nodes only */
     uint32_t flight; /* comes back with the answer */
     bytes_t key;
     bytes_t value;   /* of a put */

@@ -1,5 +1,5 @@
-/*  protocol_etcd.c - see protocol.h. Implements the two etcd calls that a load needs, as gRPC over
- *  HTTP/2 (RFC 9113), so that this client is as cheap as the others.
+/*  protocol_etcd.c - see protocol.h. Implements the three etcd calls that a load needs, as gRPC
+ *  over HTTP/2 (RFC 9113), so that this client is as cheap as the others.
  *
  *  A call is a stream: headers and one message out; headers, a message and trailers back. gRPC
  *  sends no message with an error, so errors are detected without decoding compressed headers. The
@@ -23,13 +23,21 @@
 enum { DATA = 0, HEADERS = 1, RESET = 3, SETTINGS = 4, PING = 6, GOAWAY = 7, WINDOW_UPDATE = 8 };
 enum { ACK = 1, END_STREAM = 1, END_HEADERS = 4 };
 
+/*  A number as protobuf encodes it. */
+typedef struct {
+    uint8_t data[10];
+    size_t size;
+} varint_t;
+
 typedef struct {
     stream_t stream;
     buffer_t out;
     uint32_t next;                  /* stream; the client's are odd */
     uint32_t flights[FLIGHTS_MOST]; /* by stream */
     bool answered[FLIGHTS_MOST];    /* a message has come */
-    size_t received;                /* since the window was opened */
+    bool swaps;
+    varint_t revisions[FLIGHTS_MOST]; /* of swaps */
+    size_t received;                  /* since the window was opened */
 } line_t;
 
 /* ---- frames out ---- */
@@ -81,6 +89,26 @@ static void s_bytes (buffer_t *message, uint8_t number, bytes_t value)
     buffer_append (message, value.data, value.size);
 }
 
+/*  A TxnRequest: the put, if the key's mod_revision is the context. That of a new key is 0. */
+static void s_swap (buffer_t *message, const question_t *question)
+{
+    buffer_t part, put;
+    bytes_t revision = question->context.size > 0 ? question->context : bytes_view ("", 1);
+    buffer_init (&part, SIZE_MAX);
+    buffer_init (&put, SIZE_MAX);
+    buffer_append (&part, "\x10\x02\x30", 3); /* target = MOD, mod_revision = */
+    buffer_append (&part, revision.data, revision.size);
+    s_bytes (&part, 3, question->key);
+    s_bytes (message, 1, buffer_view (&part));
+    part.size = 0;
+    s_bytes (&put, 1, question->key);
+    s_bytes (&put, 2, question->value);
+    s_bytes (&part, 2, buffer_view (&put));
+    s_bytes (message, 2, buffer_view (&part));
+    buffer_clear (&part);
+    buffer_clear (&put);
+}
+
 static void *s_open (const address_t *address)
 {
     line_t *self = memory_new (1, sizeof *self);
@@ -118,13 +146,20 @@ static void s_ask (void *line, const question_t *question)
     buffer_init (&message, SIZE_MAX);
     s_field (&headers, ":method", "POST");
     s_field (&headers, ":scheme", "http");
-    s_field (&headers, ":path", question->put ? "/etcdserverpb.KV/Put" : "/etcdserverpb.KV/Range");
+    s_field (&headers, ":path",
+             question->swaps ? "/etcdserverpb.KV/Txn"
+             : question->put ? "/etcdserverpb.KV/Put"
+                             : "/etcdserverpb.KV/Range");
     s_field (&headers, ":authority", "bench");
     s_field (&headers, "content-type", "application/grpc");
     s_field (&headers, "te", "trailers");
     buffer_append (&message, "\0\0\0\0\0", 5);
-    s_bytes (&message, 1, question->key);
-    if (question->put)
+    self->swaps = question->swaps;
+    if (self->swaps)
+        s_swap (&message, question);
+    else
+        s_bytes (&message, 1, question->key);
+    if (question->put && !self->swaps)
         s_bytes (&message, 2, question->value);
     bytes_write_number (message.data + 1, message.size - 5, 4);
     size_t place = self->next / 2 % FLIGHTS_MOST;
@@ -139,6 +174,22 @@ static void s_ask (void *line, const question_t *question)
 }
 
 /* ---- frames in ---- */
+
+/*  Returns whether a TxnResponse has `succeeded`, which follows a short header of numbers. */
+static bool s_swapped (bytes_t body, varint_t *revision)
+{
+    size_t at = 7, end = body.size < at ? body.size : at + body.data[at - 1];
+    if (end + 2 > body.size)
+        return false;
+    revision->size = 0;
+    while (at < end) {
+        bool wanted = body.data[at++] == 3 << 3;
+        for (bool more = true; more && at<end; more = body.data[at++]> 127)
+            if (wanted && revision->size < sizeof revision->data)
+                revision->data[revision->size++] = body.data[at];
+    }
+    return memcmp (body.data + end, "\x10\x01", 2) == 0;
+}
 
 /*  Takes a frame; whether a call ended by it. */
 static bool s_take (line_t *self, bytes_t head, bytes_t body, answer_t *answer)
@@ -155,7 +206,7 @@ static bool s_take (line_t *self, bytes_t head, bytes_t body, answer_t *answer)
         exit (1);
     }
     if (type == DATA && body.size > 0) {
-        self->answered[place] = true;
+        self->answered[place] = !self->swaps || s_swapped (body, &self->revisions[place]);
         self->received += body.size;
         if (self->received > WINDOW_BYTES / 2)
             s_open_window (self); /* goes out with the next question */
@@ -164,7 +215,7 @@ static bool s_take (line_t *self, bytes_t head, bytes_t body, answer_t *answer)
         return false;
     answer->flight = self->flights[place];
     answer->good = type != RESET && self->answered[place];
-    answer->context = bytes_view (NULL, 0);
+    answer->context = bytes_view (self->revisions[place].data, self->revisions[place].size);
     if (!answer->good)
         snprintf (answer->why, sizeof answer->why, "etcd refused it");
     return true;

@@ -51,13 +51,18 @@ static void s_ask (void *line, const question_t *question)
     line_t *self = line;
     uint8_t id[2 + 4] = {0xc4, 4}; /* a MessagePack bin */
     request_t request = {0};
+    bool put = question->put && (!question->swaps || question->context.size > 0);
     bytes_write_number (id + 2, question->flight, 4);
-    GIVE (request, &request, op, bytes_text (question->put ? "put" : "get"));
+    GIVE (request, &request, op, bytes_text (put ? "put" : "get"));
     GIVE (request, &request, id, bytes_view (id, sizeof id));
     GIVE (request, &request, key, question->key);
-    if (question->put)
+    if (put)
         GIVE (request, &request, value, question->value);
-    if (question->put && question->context.size > 0)
+    if (question->swaps && put)
+        GIVE (request, &request, if_unchanged, question->context);
+    else if (question->swaps)
+        GIVE (request, &request, decided, true);
+    else if (put && question->context.size > 0)
         GIVE (request, &request, context, question->context);
     self->request.size = 0;
     codec_encode (&request_schema, &request, &self->request);
@@ -86,7 +91,7 @@ static bool s_hear (void *line, bool wait, answer_t *answer)
     answer->good = whole && (bytes_equal (reply.status, bytes_text ("ok")) ||
                              bytes_equal (reply.status, bytes_text ("not_found")));
     answer->flight = whole ? (uint32_t) bytes_read_number (reply.id.data + 2, 4) : 0;
-    answer->context = reply.context;
+    answer->context = reply.tag.size > 0 ? reply.tag : reply.context;
     if (!answer->good)
         snprintf (answer->why, sizeof answer->why, "%.*s: %.*s", (int) reply.status.size,
                   (const char *) reply.status.data, (int) reply.message.size,

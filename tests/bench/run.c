@@ -12,7 +12,8 @@
 
 void run_name (const load_t *load, char name[RUN_NAME_BYTES])
 {
-    static const char *const ASKS[] = {[ASK_GET] = "get", [ASK_PUT] = "put", [ASK_MIX] = "mix"};
+    static const char *const ASKS[] = {
+        [ASK_GET] = "get", [ASK_PUT] = "put", [ASK_MIX] = "mix", [ASK_SWAP] = "swap"};
     char size[24] = "", clients[24];
     if (load->bytes >= 1024)
         snprintf (size, sizeof size, " %u KiB", load->bytes / 1024);
@@ -100,7 +101,8 @@ static void s_run_row (run_t *self, row_t *row, size_t round)
     bool warm = round == SIZE_MAX;
     double seconds = warm && options->seconds > WARM_SECONDS ? WARM_SECONDS : options->seconds;
     outcome_t *outcome = memory_new (1, sizeof *outcome);
-    drive_t way = {.stock = site_stock (site, load->bytes, options->keys, options->operations),
+    drive_t way = {.stock = site_stock (site, load->bytes, load->ask == ASK_SWAP, options->keys,
+                                        options->operations),
                    .ask = load->ask,
                    .clients = load->clients,
                    .depth = load->depth,

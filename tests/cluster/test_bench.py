@@ -80,6 +80,12 @@ class Bench(harness.Case):
         self.assertRegex(said, r"etcd: put, 64 clients +\d")
         self.assert_nothing_left()
 
+    def test_swaps(self):
+        bench = self.start("--only", "batch: swap, 1 client", harness.program(), "peers")
+        said = bench.communicate(timeout=120)[0]
+        self.assertEqual(bench.returncode, 0, said)
+        self.assertRegex(said, r"three batch: swap, 1 client +\d")
+
     def test_budgets(self):
         bench = self.start("--only", "one node, get", harness.program(), "budgets")
         said = bench.communicate(timeout=120)[0]
