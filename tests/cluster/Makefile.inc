@@ -74,10 +74,12 @@ cluster_tests = \
 	%D%/test_python.py \
 	%D%/test_quorum.py \
 	%D%/test_recipes.py \
+	%D%/test_redis_conditions.py \
 	%D%/test_redis_gateway.py \
 	%D%/test_redis_import.py \
 	%D%/test_redis_races.py \
 	%D%/test_redis_replies.py \
+	%D%/test_redis_scripts.py \
 	%D%/test_region_clients.py \
 	%D%/test_region_tools.py \
 	%D%/test_remove.py \
@@ -158,4 +160,5 @@ soak-ways: all tests/client/caller$(EXEEXT)
 # Random commands to the gateway and to Redis, likewise.
 soak-redis: all
 	REPLIES_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/%D%/test_redis_replies.py
+	REPLIES_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/%D%/test_redis_scripts.py
 .PHONY: check-cluster soak-clients soak-load soak-redis soak-ways

@@ -2,13 +2,21 @@
 
 No reply depends on the moment: an end has passed or is hours away, and no relative end is near another end.
 """
+import hashlib
 import time
 
-KEYS = [b"a", b"b", b"ab", b"a*", b"[", b"\xff", b"\xff\x01a", b"c \r\n\0"]
+KEYS = [b"a", b"b", b"ab", b"a*", b"[", b"\xff", b"\xff\x01a", b"c \r\n\0", b"\xff" * 1023, b"a" * 1023]
 NAMES = [b"a", b"b", b"ab", b"1", b"", b"\xff", b"\xffh", b"\xffsa", b"n" * 253]
 NO_INTEGERS = ["", "x", "1.5", " 1", "1 ", "+1", "01", "-0", "-", "1e3", "0x1", 2 ** 63, -2 ** 63 - 1]
 EDGES = [2 ** 63 - 1, 2 ** 63 - 2, -2 ** 63, -2 ** 63 + 1]
 APART_S = 2000
+VALUES = ["nil", "true", "false", "3.99", "-2.5", "2^53", "'a\\0b'", "{}", "{1, {'x', false}, nil, 2}", "{ok = 'a\\nb'}",
+          "{{err = 'MY own'}}", "{ok = 1}", "KEYS", "ARGV", "#ARGV", "tonumber(ARGV[1])", "type", "tostring(1e15)", "missing",
+          "redis.status_reply('FINE')", "redis.error_reply('MY own')", "redis.error_reply('word')", "redis.sha1hex('')",
+          "error('x')", "error({err = 'MY own'})", "1 +", "('%5.1f'):format(math.pi)", "table.concat(ARGV, ',')",
+          "#redis.call('TIME')", "redis.pcall()", "redis.pcall('GET', {})", "redis.pcall('GET')", "redis.replicate_commands()"]
+SOURCES = ["return " + value for value in VALUES] + ["", "leak = 1", "local t = {3, 1, 2} table.sort(t) return {unpack(t, 2)}"]
+UNORDERED = ("HGETALL", "HKEYS", "HVALS", "SMEMBERS", "HSCAN", "SSCAN")
 
 # A word in lower case is a method of Commands. With `+` it comes once or more, with `*` perhaps not at all.
 FORMS = {
@@ -24,6 +32,8 @@ FORMS = {
     "ends": """EXPIRE key seconds condition*; PEXPIRE key ms condition*; EXPIREAT key at_seconds condition*;
         PEXPIREAT key at_ms condition*; PERSIST key; TTL key; PTTL key; EXPIRETIME key; PEXPIRETIME key""",
     "keys": """DEL key+; UNLINK key+; EXISTS key+; TYPE key; RENAME key key; KEYS pattern""",
+    "scripts": """EVAL script; EVAL script; EVAL script; EVAL script; EVAL script; EVAL source key_count key value*;
+        EVAL source 1 key value*; EVALSHA digest 1 key; SCRIPT LOAD source; SCRIPT EXISTS digest+; SCRIPT FLUSH flush_option*""",
     "others": """PING value*; ECHO value; SELECT database; SELECT database; HELLO version; HELLO version SETNAME name;
         CLIENT SETNAME name; CLIENT GETNAME; CLIENT NONE; AUTH name+; CONFIG GET d?tabases; NONE key; EXEC; DISCARD; MULTI;
         FLUSHDB flush_option*; FLUSHALL flush_option*; SCAN X; SCAN 0 COUNT 0; SCAN 0 COUNT""",
@@ -38,6 +48,8 @@ class Commands:
         self.keys = draw.sample(KEYS, draw.choice((1, 2, 3, 8)))
         self.names = draw.sample(NAMES, draw.choice((1, 3, 9)))
         self.forms = [form.split() for group in draw.choices(list(FORMS), k=5) for form in FORMS[group].split(";")]
+        self.sources = draw.sample(SOURCES, 8)
+        self.client = 0  # Each gateway has its own scripts, so only one client asks for them.
         self.spans = draw.sample(range(10 * APART_S, 3 * 10 ** 8, APART_S), 5000)
         self.times_ms = [(int(time.time()) + self.spans.pop()) * 1000 + ms for ms in (0, 499, 500)]
 
@@ -106,6 +118,32 @@ class Commands:
     def flush_option(self):
         return self.one_of("SYNC", "async", "x")
 
+    def source(self):
+        return [self.draw.choice(self.sources) + " " * self.client]
+
+    def digest(self):
+        digest = hashlib.sha1(self.source()[0].encode()).hexdigest()
+        return ["0" * 40] if self.client else self.one_of(digest, odd=[digest.upper()])
+
+    def key_count(self):
+        return self.one_of(0, 1, odd=[-1, 9, "x"])
+
+    def call(self, key):
+        """Returns a Lua expression for a random command on the key."""
+        group = self.draw.choice(("strings", "counts", "hashes", "sets", "ends", "keys"))
+        form = self.draw.choice([form.split() for form in FORMS[group].split(";") if form.split()[0] not in ("RENAME", "KEYS")])
+        keys, self.keys = self.keys, [key]
+        words, self.keys = self.fill(form), keys
+        arguments = ", ".join(str(word) if isinstance(word, int) else
+                              '"%s"' % "".join("\\%d" % byte for byte in (word if isinstance(word, bytes) else word.encode()))
+                              for word in words[1:])
+        shape = "#%s" if form[0] in UNORDERED else "type(%s)" if form[0].endswith(("TTL", "TIME")) else "%s"
+        return shape % ("redis.%s('%s', %s)" % (self.draw.choice(("call", "pcall", "pcall")), form[0], arguments))
+
+    def script(self):
+        [key] = self.key()
+        return ["return {%s}" % ", ".join(self.call(key) for _ in range(self.draw.randint(1, 4))), 1, key]
+
     def fill(self, form):
         words = []
         for word in form:
@@ -116,6 +154,8 @@ class Commands:
 
     def command(self):
         words = self.fill(self.draw.choice(self.forms))
+        if self.client and words[:2] == ["SCRIPT", "FLUSH"]:
+            return ["UNWATCH"]
         chance = self.draw.random()
         if chance < 0.03 and "COUNT" not in words:  # without it, Redis may answer in several pages
             return words[:self.draw.randint(1, len(words))]
@@ -130,3 +170,17 @@ class Commands:
             else:
                 commands.append(self.command())
         return commands + [["EXEC"]]
+
+
+class StrictCommands(Commands):
+    """These need no --relaxed: they have one key, and always scripts."""
+
+    def __init__(self, draw):
+        super().__init__(draw)
+        self.keys = self.keys[:1]
+        self.forms = [form for form in self.forms if form[0] not in ("RENAME", "KEYS", "SCAN", "SELECT", "FLUSHDB", "FLUSHALL")]
+        self.forms += [form.split() for form in FORMS["scripts"].split(";")] * 2
+
+    def command(self):
+        words = super().command()
+        return self.command() if words[-1] == "x" else words  # That word may be a second key.

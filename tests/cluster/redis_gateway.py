@@ -20,7 +20,9 @@ class RedisGateway:
     def stop(self):
         self.process.terminate()
         said = self.process.communicate(timeout=SECONDS)[1].decode()
-        self.case.assertEqual((self.process.returncode, said), (DONE, ""), said)
+        others = [line for line in said.splitlines() if not line.startswith("cartwheel: refused ")]
+        self.case.assertEqual((self.process.returncode, others), (DONE, []), said)
+        return said
 
     def connect(self):
         return Wire(self.case, self.address)

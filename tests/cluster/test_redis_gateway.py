@@ -45,25 +45,28 @@ class Base(harness.Case):
 class Refusals(Base):
     def test_always(self):
         wire = self.serve(*LOOSE)
-        for command, reason in {"WATCH a": "another gateway", "EVAL x 0": "scripts", "FUNCTION LOAD x": "scripts",
+        for command, reason in {"MSETNX a 1": "one key", "EVAL x 2 a b": "scripts", "FUNCTION LOAD x": "scripts",
                                 "SUBSCRIBE a": "pub/sub", "BLPOP a 0": "lists", "ZADD a 1 b": "sorted sets",
                                 "XADD a * b c": "streams", "SETBIT a 1 1": "bits", "INCRBYFLOAT a 1": "floats",
-                                "CONFIG SET save 1": "settings", "CLIENT KILL x": "subcommand", "SHUTDOWN": "man"}.items():
-            self.fails("^ERR .*" + reason, command)
+                                "CONFIG SET save 1": "settings", "SHUTDOWN": "man"}.items():
+            self.fails("^NOPERM .*" + reason, command)
             self.fails("^EXECABORT", "MULTI", "SET a 1", command, "SET a 2", "EXEC")
-        self.fails("^ERR unknown command", ["a\r\n+OK"])
+        for probe in ["a\r\n+OK"], "CLUSTER INFO", "CLIENT MAINT_NOTIFICATIONS on":
+            self.fails("^ERR unknown (sub)?command", probe)
         self.assertEqual(wire("EXISTS", "a"), 0)
 
     def test_unless_allowed(self):
         wire = self.serve("--relaxed", "s:*", "--relaxed", "t?")
         for command in ("SET % 1 PX 900000 nx", "SET % 1 XX", "SET % 1 GET", "GETDEL %", "SETNX % 1", "GETSET % 1",
                         "APPEND % 1", "RENAME % t1", "HSETNX % a 1", "RENAME t1 %"):
-            self.fails("^ERR .*another gateway.*--relaxed", command.replace("%", "lock"))
             wire(*command.replace("%", "s:1").split())
-        for other in (["SET s:2 1"], ["DEL lock s:1"], ["SELECT 1", "GET lock"], ["DBSIZE"]):
+        self.fails("^NOPERM .*another gateway.*--relaxed", "RENAME lock t1")
+        replies = wire.pipeline([["MULTI"], ["SET", "x", 1], ["EXPIRE", "x", 900], ["HSET", "y", 1, 1], ["DEL", "x", "y"], ["EXEC"]])
+        self.assertEqual(plain(replies[-1]), [b"OK", 1, 1, 2])
+        for other in (["SET s:2 1 NX"], ["INCR s:1"], ["SELECT 1", "GET lock"], ["DBSIZE"]):
             self.fails("^EXECABORT .*--relaxed", "MULTI", "SET lock 1", *other, "EXEC")
-        self.fails("^ERR .*--allow-flush", "FLUSHDB")
-        self.fails("^ERR .*--allow-flush", "FLUSHALL ASYNC")
+        self.fails("^NOPERM .*--allow-flush", "FLUSHDB")
+        self.fails("^NOPERM .*--allow-flush", "FLUSHALL ASYNC")
         replies = wire.pipeline([["MULTI"], ["INCR", "s:1"], ["RENAME", "s:1", "t2"], ["MGET", "s:1", "t2"], ["EXEC"]])
         self.assertEqual((plain(replies[-1]), wire("GET", "lock")), ([12, b"OK", [None, b"12"]], None))
 
@@ -75,17 +78,27 @@ class Refusals(Base):
         for limit, *command in (("empty", "MSET", "k", 1, "", 1), ("1024", "SET", "k" * 1025, 1),
                                 ("255", "HSET", "k", "a", 1, "f" * 256, 1), ("255", "SADD", "k", "m" * 254),
                                 ("limits/value", "SET", "k", large), ("limits/value", "MSET", "k", 1, "l", large),
-                                (r"2\^53", "INCRBY", "k", 2 ** 53 + 1), ("ten years", "SETEX", "k", 315360001, 1),
+                                (r"2\^53", "INCRBY", "k", 2 ** 53 + 1),
                                 ("1000", "SADD", "k", *range(1001))):
-            self.fails("^ERR .*" + limit, command)
+            self.fails("^NOPERM .*" + limit, command)
         self.assertEqual(wire("EXISTS", "k"), 0)
         self.assertEqual(wire("SADD", "wide", *range(1000), 5), 1000)
-        self.fails("^ERR .*1000", "SADD wide more")
+        self.fails("^NOPERM .*1000", "SADD wide more")
         commands = [["HSET", "k", i, full] for i in range(6)] + [["HSET", "k", 0, full, 1, full, 2, full], ["HDEL", "k", 0]]
         self.assertEqual("".join(kind for kind, _ in wire.pipeline(commands)), "::::---:")
-        self.fails("^ERR .*64 MiB", ["HMGET", "k", *[1] * 100])
+        self.fails("^NOPERM .*64 MiB", ["HMGET", "k", *[1] * 100])
         self.fails("^EXECABORT", "MULTI", *[["SET", "k", full]] * 33, "EXEC")
         self.assertEqual(wire("HKEYS", "k"), [b"1", b"2", b"3"])
+
+    def test_each_kind_is_logged_once_and_counted(self):
+        listen = "%s:%d" % (harness.address(), free_port())
+        wire = self.serve("--metrics", listen)
+        wire.pipeline([['no"%d' % i] for i in range(100)] + [["LPUSH", "q", 1], ["lpush"], ["HSET", "", 1, 1], ["HSET"]]
+                      + [["HSET", "h", "f" * size, 1] for size in (300, 301)])
+        self.assertEqual([self.gateway.figure("refused_command_" + name) for name in ("lpush", "hset", "other")], [2, 3, 68])
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open("http://%s/metrics" % listen) as page:
+            self.assertIn(b'\ncartwheel_redis_refused_commands_total{command="lpush"} 2\n', page.read())
+        self.assertEqual(re.findall("refused (lpush|hset): NOPERM", self.gateway.stop()), ["lpush", "hset", "hset"])
 
     def test_no_node(self):
         self.wire = RedisGateway(self, [absent_node()], "--timeout", "100").connect()
@@ -144,6 +157,18 @@ class Data(Base):
             self.assertEqual((len(got["fields"]) + ("count" in got), "ends" in got), (1, True))
         self.assertEqual(wire("HGET", "hash", "a"), b"2")
 
+    def test_a_distant_expiry_is_shortened(self):
+        wire = self.serve()
+        for command in ("SETEX", "late", 2 ** 31 - 1, 1), ("EXPIREAT", "late", 2 ** 40):
+            wire(*command)
+            self.assertAlmostEqual(wire("TTL", "late"), 315360000, delta=SECONDS)
+
+    def test_info_counts_keys(self):
+        wire = self.serve()
+        wire.pipeline([["PING"], ["SELECT", 12], *(["SET", i, 1] for i in range(400))])
+        self.assertAlmostEqual(int(re.search(rb"db12:keys=(\d+),expires=", wire("INFO", "ALL"))[1]), 400, delta=150)
+        self.assertNotIn(b"db13", wire("INFO", "keyspace"))
+
     def test_long_patterns(self):
         wire = self.serve()
         members = sorted("a" * size + end for size in (0, 62, 63, 64, 127, 128, 250) for end in ("", "b", "ba"))
@@ -157,7 +182,7 @@ class Data(Base):
         wire = self.serve()
         wire("SADD", "scanned", *[str(number).ljust(200, "a") for number in range(1000)])
         scans = [["SSCAN", "scanned", 0, "MATCH", "*aaab"]] * 4000
-        self.fails("^ERR .*CPU time", "MULTI", "EXPIRE scanned 1000", *scans, "EXEC")
+        self.fails("^NOPERM .*CPU time", "MULTI", "EXPIRE scanned 1000", *scans, "EXEC")
         self.assertEqual(wire("TTL", "scanned"), -1)
 
     def test_a_scan_goes_on_at_any_gateway(self):
@@ -205,7 +230,7 @@ class Connections(Base):
         values = [os.urandom(MIB) for _ in range(40)]
         wire.pipeline([["SET", i, value] for i, value in enumerate(values)])
         lazy.pipeline([["GET", "missing"]] * 300)  # opens its window
-        lazy.socket.sendall(b"".join(b"GET %d\nAPPEND x y\n" % (i % 40) for i in range(120)))
+        lazy.socket.sendall(b"".join(b"GET %d\nRENAME x y\n" % (i % 40) for i in range(120)))
         sent = 0
         while select.select([], [lazy.socket], [], 1)[1]:
             sent += lazy.socket.send(b"GET 0\n" * 1000)
@@ -290,7 +315,7 @@ class Connections(Base):
 
     def test_metrics(self):
         listen = "%s:%d" % (harness.address(), free_port())
-        self.serve("--metrics", listen).pipeline([["SET", "counted", 1], ["EVAL"]])
+        self.serve("--metrics", listen).pipeline([["SET", "counted", 1], ["XADD"]])
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open("http://%s/metrics" % listen) as page:
             figures = dict(re.findall(r"^cartwheel_redis_(\w+) (\S+)$", page.read().decode(), re.M))
         self.assertEqual([figures[name] for name in ("commands_total", "refused_total", "held_bytes")], ["2", "1", "0"])

@@ -11,7 +11,7 @@ import unittest
 import harness
 from cluster import ClusterCase
 from real_redis import REDIS, RealRedis, Wire
-from redis_commands import APART_S, Commands
+from redis_commands import APART_S, Commands, StrictCommands
 from redis_gateway import LOOSE, RedisGateway
 from test_cli import DONE, Ran
 
@@ -45,6 +45,8 @@ def essence(command, reply, queued, exact):
         return reply
     if name == "EXEC":
         return kind, [essence(*one, [], exact) for one in zip(queued, content)], len(content)
+    if name.startswith("EVAL"):
+        return kind, [essence(command, item, [], exact) for item in content]
     if name == "HELLO":
         return kind, [pair for pair in pairs(content) if pair[0][1] not in (b"id", b"version")]
     if name in ("HSCAN", "SSCAN"):
@@ -71,20 +73,23 @@ class Replies(ClusterCase):
         if b"redis_version:7.0." not in self.original("INFO"):
             self.skipTest("needs Redis 7.0, as in Debian 12")
 
-    def serve(self, number):
+    def serve(self, number, options=LOOSE):
         self.nodes = self.new_cluster(number, partitions=4, durability="none", n=number, r=number // 2 + 1, w=number // 2 + 1)
         self.nodes.start()
-        self.gateways = [RedisGateway(self, nodes, *LOOSE) for nodes in (self.nodes.nodes, self.nodes.nodes[::-1])]
+        self.gateways = [RedisGateway(self, nodes, *options) for nodes in (self.nodes.nodes, self.nodes.nodes[::-1])]
         self.copy = self.gateways[0].connect()
 
     def play(self, seed, commands):
         clients = [(Wire(self, self.redis.address), gateway.connect()) for gateway in self.gateways]
         for wire in clients[1]:
             wire("HELLO", 3)
+        for wire in clients[0]:
+            wire("SCRIPT", "FLUSH")
         exact = {end for ms in commands.times_ms for end in (ms, ms // 1000, (ms + 500) // 1000)}
         story, queued = [], []
         for _ in range(PIPELINES):
-            client, pipeline = commands.draw.randrange(2), commands.pipeline()
+            client = commands.client = commands.draw.randrange(2)
+            pipeline = commands.pipeline()
             story.append("client %d:" % client)
             for command, wanted, got in zip(pipeline, *(wire.pipeline(pipeline) for wire in clients[client])):
                 story.append("  %.150r -> %.100r" % (command, wanted))
@@ -112,10 +117,17 @@ class Replies(ClusterCase):
 
     def test_random_commands(self):
         self.serve(3)
+        self.compare(Commands, SEEDS)
+
+    def test_conditional_rounds(self):
+        self.serve(3, ["--allow-flush"])
+        self.compare(StrictCommands, SEEDS // 3)
+
+    def compare(self, kind, seeds):
         first = seed = self.first_seed()
         until, count = time.monotonic() + int(os.environ.get("REPLIES_SECONDS", 0)), 0
-        while seed < first + SEEDS or time.monotonic() < until:
-            commands = Commands(random.Random(seed))
+        while seed < first + seeds or time.monotonic() < until:
+            commands = kind(random.Random(seed))
             count += self.play(seed, commands)
             self.expect_same_data("SEED=%d" % seed)
             for options in ("COUNT", 1), ("MATCH", *commands.pattern()), ("TYPE", *commands.one_of("string", "HASH", "set", "list")):

@@ -3,7 +3,10 @@
 EXTRA_DIST += \
 	%D%/django_shop.py.in \
 	%D%/express.mjs.in \
+	%D%/flask_limits.py.in \
 	%D%/flask_shop.py.in \
+	%D%/limits.mjs.in \
+	%D%/limits.php.in \
 	%D%/rails_shop.rb.in \
 	%D%/shop.php.in \
 	%D%/test_frameworks.py \
@@ -14,9 +17,10 @@ check-frameworks: all
 	@command -v php >/dev/null && command -v ruby >/dev/null && command -v npm >/dev/null && \
 	    command -v go >/dev/null && command -v javac >/dev/null || \
 	    { echo 'make check-frameworks needs: bash tools/install frameworks' >&2; exit 1; }
-	@[ -d frameworks/node_modules/redis ] || \
+	@[ -d frameworks/node_modules/redlock ] || \
 	    npm install --silent --no-audit --no-fund --ignore-scripts --prefix frameworks \
-	        express@5 express-session@1.19 connect-redis@9 redis@6
+	        express@5 express-session@1.19 connect-redis@9 redis@6 ioredis@5 express-rate-limit@8 \
+	        rate-limit-redis@6 rate-limiter-flexible@11 redlock@4
 	NODE_PATH='$(abs_builddir)/frameworks/node_modules' $(watch) $(PYTHON3) -B $(srcdir)/%D%/test_frameworks.py
 	$(watch) $(PYTHON3) -B $(srcdir)/%D%/test_languages.py
 .PHONY: check-frameworks

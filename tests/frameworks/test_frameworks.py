@@ -3,13 +3,18 @@
 
 Each NAME.in is a web application, in which the recipe replaces the line RECIPE. A request adds 1 to the session's visits and
 prints them; /look only prints, /login changes the session's id if the framework can, and /logout ends the session.
+
+The applications named `limits` have no recipe. A path below /limit/ lets 5 requests pass, and one below /lock/ prints the
+next number of a counter that needs mutual exclusion.
 """
+import concurrent.futures
 import os
 import re
 import shlex
 import subprocess
 import sys
 import tempfile
+import urllib.error
 import urllib.request
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -36,6 +41,9 @@ class Frameworks(ClusterCase):
         gateway = RedisGateway(self, nodes, *shlex.split(options))
         self.assertIn("127.0.0.1:6379", recipe)
         recipe = recipe.replace("127.0.0.1:6379", "%s:%d" % gateway.address)
+        return gateway, self.launch(gateway, nodes, name, command, recipe)
+
+    def launch(self, gateway, nodes, name, command, recipe=""):
         folder = tempfile.mkdtemp(dir=nodes[0].folder)
         os.symlink(os.environ["NODE_PATH"], os.path.join(folder, "node_modules"))
         for path, text in (name, read(name + ".in").replace("RECIPE\n", recipe)), ("recipe", recipe):
@@ -43,11 +51,12 @@ class Frameworks(ClusterCase):
                 file.write(text)
         address = host, port = harness.host_port(harness.free_endpoints(1)[0])
         server = subprocess.Popen("exec %s %s" % (command, name), shell=True, cwd=folder, preexec_fn=harness._follow_parent,
-                                  env={**os.environ, "HOST": host, "PORT": str(port), "SECRET": "s" * 64})
+                                  env={**os.environ, "HOST": host, "PORT": str(port), "SECRET": "s" * 64,
+                                       "REDIS_URL": "redis://%s:%d" % gateway.address})
         self.addCleanup(server.wait)
         self.addCleanup(server.kill)
         harness.wait_for(lambda: server.poll() is not None or listens(address), "the application", seconds=SECONDS)
-        return gateway, address
+        return address
 
     def follow(self, title, name, command):
         cluster = self.new_cluster(3, partitions=4)
@@ -71,6 +80,41 @@ class Frameworks(ClusterCase):
         cluster.wait_ready()
         cluster[1].kill()
         visit("/", 1)
+
+    def contend(self, name, command, *paths):
+        """Two copies of the application have a gateway each."""
+        cluster = self.new_cluster(3, partitions=4)
+        cluster.start()
+        gateways = [RedisGateway(self, nodes) for nodes in (cluster.nodes, cluster.nodes[::-1])]
+        addresses = [self.launch(gateway, cluster.nodes, name, command) for gateway in gateways]
+
+        def visit(url):
+            try:
+                with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, timeout=SECONDS) as reply:
+                    return int(reply.read() or reply.status)
+            except urllib.error.HTTPError as error:
+                return error.code
+
+        def check(stage):
+            for path in paths:
+                # Laravel's RateLimiter reads and then increments, so with Redis too it is exact only in sequence.
+                with concurrent.futures.ThreadPoolExecutor(1 if "login" in path else 6) as pool:
+                    replies = sorted(pool.map(visit, ["http://%s:%d%s/%s" % (*one, path, stage) for one in addresses * 10]))
+                self.assertEqual(replies, [200] * 5 + [429] * 15 if "limit" in path else list(range(1, 21)), path)
+        check("whole")
+        cluster[0].kill()
+        check("degraded")
+        self.assertEqual([gateway.figure("refused_commands") for gateway in gateways], [0, 0])
+
+    def test_limits_in_node(self):
+        self.contend("limits.mjs", "node", "/limit/express", "/limit/flexible", "/lock/redlock")
+
+    def test_limits_in_python(self):
+        self.contend("flask_limits.py", sys.executable, "/limit/flask", "/lock/redis-py", "/lock/watch", "/lock/django")
+
+    def test_limits_in_php(self):
+        self.contend("limits.php", 'php -q -S "$HOST:$PORT"', "/limit/throttle", "/limit/login", "/lock/add", "/lock/laravel",
+                     "/lock/session")
 
     def test_express(self):
         self.follow("Express", "express.mjs", "node")

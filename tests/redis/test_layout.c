@@ -66,7 +66,12 @@ Test (layout, the_limits_hold_for_the_stored_name)
     cr_assert_eq (layout_key (room, 0, bytes_view (data, 1024)).size, 1024);
     cr_assert_eq (layout_key (room, 0, bytes_view (data, 1025)).size, 0);
     cr_assert_eq (layout_key (room, 1, bytes_view (data, 1022)).size, 1024);
-    cr_assert_eq (layout_key (room, 1, bytes_view (data, 1023)).size, 0);
+    cr_assert_eq (layout_key (room, 1, bytes_view (data, 1023)).size, 1024);
+    cr_assert_eq (layout_head (layout_key (room, 1, bytes_view (data, 1022))).size, 0);
+    cr_assert_eq (layout_head (layout_key (room, 1, bytes_view (data, 1024))).size +
+                      layout_tail (1, bytes_view (data, 1024)).size,
+                  1026);
+    cr_assert_eq (layout_key (room, 1, bytes_view (data, 1025)).size, 0);
     cr_assert_eq (layout_field (room, LAYOUT_HASH, bytes_view (data, 255)).size, 255);
     cr_assert_eq (layout_field (room, LAYOUT_HASH, bytes_view (data, 256)).size, 0);
     cr_assert_eq (layout_field (room, LAYOUT_SET, bytes_view (data, 253)).size, 255);

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <hiredis/hiredis.h>
+#include <sys/param.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -11,6 +12,8 @@
 #include "tools/common/print.h"
 #include "tools/redis/layout.h"
 
+/*  A later expiry is shortened, as in the gateway. The minute allows for the clocks. */
+#define TTL_MAX_MS ((LIMIT_TTL_S - 60) * 1000ll)
 #define PAGE_KEYS 128
 #define ANY_REPLY 0
 
@@ -205,9 +208,8 @@ static void s_take_content (redis_source_t *self, redis_source_key_t *key)
         return;
     if (reply->integer <= 0)
         s_drop (key, NULL);
-    else if (reply->integer > LIMIT_TTL_S * 1000ll)
-        s_drop (key, memory_string ("it expires in more than ten years"));
-    uint64_t ends_ms = cluster_time_ms (self->options->time) + (uint64_t) reply->integer;
+    uint64_t ends_ms =
+        cluster_time_ms (self->options->time) + (uint64_t) MIN (reply->integer, TTL_MAX_MS);
     for (size_t i = 0; i < key->entries.count; i++)
         key->entries.items[i].key_end.expires_ms = ends_ms;
 }
@@ -250,7 +252,7 @@ static void s_set_field_ends (redis_source_t *self, redis_source_key_t *key,
     long long max_ms = 0;
     for (size_t i = 0; i < reply->elements && !self->error; i++) {
         entry_t *entry = &key->entries.items[i];
-        long long left_ms = reply->element[i]->integer;
+        long long left_ms = MIN (reply->element[i]->integer, TTL_MAX_MS);
         if (reply->element[i]->type != REDIS_REPLY_INTEGER)
             s_fail_reply (self, "HPTTL");
         if (left_ms > 0)
@@ -261,9 +263,7 @@ static void s_set_field_ends (redis_source_t *self, redis_source_key_t *key,
     }
     entries_clear (&key->entries);
     key->entries = live;
-    if (max_ms > LIMIT_TTL_S * 1000ll)
-        s_drop (key, memory_string ("a field expires in more than ten years"));
-    else if (max_ms > 0 && (*time->fast || *time->slow))
+    if (max_ms > 0 && (*time->fast || *time->slow))
         s_drop (key, print_format (CLUSTER_TIME_WRONG, *time->fast ? time->fast : time->slow));
 }
 
@@ -317,6 +317,16 @@ static void s_scan (redis_source_t *self)
     }
 }
 
+static void s_add_tail (const redis_source_t *self, redis_source_key_t *key)
+{
+    bytes_t tail = layout_tail (self->page.database, key->name);
+    if (tail.size == 0)
+        return;
+    s_add (self, key, bytes_text (LAYOUT_TAIL_FIELD), tail);
+    if (key->entries.count > 0)
+        key->entries.items[key->entries.count - 1].key_end = key->entries.items[0].key_end;
+}
+
 /*  hiredis holds commands back until it has to wait for a reply. */
 static void s_read_keys (redis_source_t *self, redis_source_key_t *keys, size_t count)
 {
@@ -338,14 +348,16 @@ static void s_read_keys (redis_source_t *self, redis_source_key_t *keys, size_t 
     for (size_t i = 0; i < count; i++)
         if (keys[i].type)
             s_take_content (self, &keys[i]);
-    if (self->lacks_field_ends)
-        return;
-    for (size_t i = 0; i < count; i++)
+    bool asks = !self->lacks_field_ends;
+    for (size_t i = 0; asks && i < count; i++)
         if (s_is_hash (&keys[i]))
             s_ask_field_ends (self, &keys[i]);
-    for (size_t i = 0; i < count; i++)
+    for (size_t i = 0; asks && i < count; i++)
         if (s_is_hash (&keys[i]))
             s_take_field_ends (self, &keys[i]);
+    for (size_t i = 0; i < count; i++)
+        if (keys[i].type && keys[i].entries.count > 0)
+            s_add_tail (self, &keys[i]);
 }
 
 /*  Reads the number behind the next `label`, and moves on. False if there is none. */

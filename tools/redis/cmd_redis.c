@@ -14,8 +14,8 @@ static const option_t s_options[] = {
      .help = "file with the password that clients must send with AUTH (default: the password in "
              "$CARTWHEEL_REDIS_PASSWORD)"},
     {"--relaxed", "GLOB",
-     "allow SET NX, RENAME, MULTI over several keys and the like on keys that match, although they "
-     "are not atomic across gateways; may be repeated",
+     "on keys that match, allow RENAME and any MULTI, and run SET NX, scripts and the like without "
+     "a majority; they are then not atomic across gateways; may be repeated",
      .filled = true},
     {"--allow-flush", .help = "allow FLUSHDB and FLUSHALL, which delete keys in the whole cluster"},
     {"--metrics", "ADDRESS:PORT", .help = "serve /metrics for Prometheus on this address"},
@@ -27,9 +27,10 @@ static const option_t s_options[] = {
 const command_t command_redis = {
     .name = "redis",
     .summary = "Serve keys over the Redis protocol",
-    .help = "Serves strings, counters, hashes and sets, with expiry. It is no Redis for locks, "
-            "queues, scripts or rate limits, and refuses them. Of two SETs at the same moment, the "
-            "later one wins. The guide redis.md lists the commands and the differences.\n\n"
+    .help = "Serves strings, counters, hashes and sets, with expiry. SET NX, WATCH and scripts are "
+            "atomic on one key, and need a majority of its owners. Lists, sorted sets and pub/sub "
+            "are refused. Of two SETs at the same moment, the later one wins. The guide redis.md "
+            "lists the commands and the differences.\n\n"
             "The gateway keeps no state, so you can run several. On SIGTERM it finishes open "
             "commands and exits. If other machines can reach the address, a password is required.",
     .example = "  cartwheel redis --node tcp://127.0.0.1:7101\n"

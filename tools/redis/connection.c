@@ -218,6 +218,7 @@ static void s_destroy (connection_t *self)
     s_move (self, NULL);
     rounds_forget (&self->caller);
     bytes_clear (&self->caller.name);
+    watched_key_clear (&self->caller.watched);
     evbuffer_free (self->input);
     evbuffer_free (self->replies);
     self->caller.service->figures.connections--;

@@ -1,7 +1,6 @@
 /*  intake.c - see intake.h. */
 #include "intake.h"
 
-#include "layout.h"
 #include "messages/memory.h"
 #include "refusal.h"
 #include "rounds.h"
@@ -26,12 +25,15 @@ typedef struct {
     unsigned database;  /* after the commands so far */
     const bytes_t *key; /* the first one */
     unsigned key_database;
-    bool several;  /* it has more than one key */
-    bool strict;   /* one of them matches no --relaxed */
-    bool spoiled;  /* a command was refused */
-    size_t bytes;  /* that it will take to run */
-    size_t count;  /* of commands */
-    job_t *latest; /* that has started */
+    bool several;        /* it has more than one key */
+    bool strict;         /* one of them matches no --relaxed */
+    bool reads;          /* A command on a key is not `blind`. */
+    bool guarded;        /* It depends on the watched key. */
+    bool spoiled;        /* a command was refused */
+    const char *refusal; /* This text says why the commands cannot be one transaction. */
+    size_t bytes;        /* that it will take to run */
+    size_t count;        /* of commands */
+    job_t *latest;       /* that has started */
 } multi_t;
 
 /*  Starts all commands together, so that each key has one round. A stepwise one runs alone. */
@@ -47,6 +49,10 @@ static bool s_execute (job_t *self)
         } while (next && !next->action.verb->stepwise && !multi->latest->action.verb->stepwise);
         return false;
     }
+    if (self->aborted) {
+        resp_null_array (&self->action.reply);
+        return true;
+    }
     resp_array (&self->action.reply, multi->count);
     for (job_t *child = TAILQ_FIRST (&self->children); child; child = TAILQ_NEXT (child, sibling))
         resp_append (&self->action.reply, &child->action.reply);
@@ -61,7 +67,33 @@ static const verb_t s_transaction[] = {
     {0},
 };
 
-/*  Notes the keys of a command. Returns whether the transaction has room for it. */
+/*  A command without a key runs before the tag is compared, so it must have no effect. */
+static bool s_can_be_guarded (const action_t *action)
+{
+    bytes_t name = action->words[0];
+    return action_key (action, 0)
+               ? !action->verb->stepwise
+               : resp_is (name, "ping") || resp_is (name, "echo") || resp_is (name, "time") ||
+                     resp_is (name, "unwatch") || action->verb->keys == KEYS_COUNTED;
+}
+
+/*  Returns why the commands up to this one cannot be one transaction, or NULL. */
+static const char *s_find_obstacle (const multi_t *multi, const job_t *job)
+{
+    const watched_key_t *watched = &job->caller->watched;
+    if (multi->guarded &&
+        (multi->several || !s_can_be_guarded (&job->action) ||
+         (multi->key && !watched_key_is (watched, multi->key_database, *multi->key))))
+        return "after WATCH, a MULTI can have only commands on the watched key; keep the data in "
+               "the fields of one hash";
+    if (multi->several && multi->strict && multi->reads)
+        return "MULTI over several keys is not atomic, so it may only set, delete and expire; use "
+               "a pipeline without MULTI, or start the gateway with --relaxed GLOB for these keys";
+    return multi->bytes > LIMIT_REDIS_REQUEST_BYTES ? "the commands of a MULTI take at most 32 MiB"
+                                                    : NULL;
+}
+
+/*  Notes the keys of a command. Returns whether the transaction can take it. */
 static bool s_note (multi_t *multi, job_t *job)
 {
     const action_t *action = &job->action;
@@ -75,23 +107,29 @@ static bool s_note (multi_t *multi, job_t *job)
         }
         multi->several |=
             multi->key_database != multi->database || !bytes_equal (*multi->key, *key);
+        multi->guarded |= watched_key_is (&job->caller->watched, multi->database, *key);
         multi->bytes += action->verb->advance ? sizeof *job : 0;
     }
     multi->several |= action->verb->keys == KEYS_ANY;
+    if (action_key (action, 0) || action->verb->keys == KEYS_ANY)
+        multi->reads |= !action->verb->blind || action_is_conditional (action);
     multi->strict |= !refusal_is_relaxed (job->caller->service->options, action);
     if (resp_is (action->words[0], "select") && resp_read_integer (action->words[1], &database) &&
         (uint64_t) database < LAYOUT_DATABASES_COUNT)
         multi->database = (unsigned) database;
     multi->count++;
-    return multi->bytes <= LIMIT_REDIS_REQUEST_BYTES ||
-           resp_error (&job->action.reply, "ERR the commands of a MULTI take at most 32 MiB");
+    const char *obstacle = s_find_obstacle (multi, job);
+    multi->refusal = obstacle ? obstacle : multi->refusal;
+    return !obstacle || resp_error (&job->action.reply, RESP_REFUSED "%s", obstacle);
 }
 
 static job_t *s_refuse (job_t *job)
 {
     job_t *collecting = job->caller->multi;
     if (collecting) {
-        ((multi_t *) collecting->state)->spoiled = true;
+        multi_t *multi = collecting->state;
+        multi->spoiled = true;
+        multi->key = NULL;
         job_drop_children (collecting);
     }
     job->action.verb = &s_answered;
@@ -103,6 +141,7 @@ static job_t *s_queue (caller_t *caller, job_t *job)
     if (!s_note (caller->multi->state, job))
         return s_refuse (job);
     caller->multi->exclusive |= job->exclusive;
+    caller->multi->decided |= job->decided;
     job_adopt (caller->multi, job);
     job = intake_new_reply (caller);
     resp_status (&job->action.reply, "QUEUED");
@@ -118,6 +157,7 @@ static void s_begin_multi (caller_t *caller, resp_t *reply)
     caller->multi = job_new (caller, &s_transaction[EXEC], (words_t){0});
     multi_t *multi = caller->multi->state = memory_new (1, sizeof *multi);
     multi->database = caller->database;
+    multi->guarded = caller->watched.tagged;
     resp_status (reply, "OK");
 }
 
@@ -134,58 +174,68 @@ static job_t *s_end_multi (caller_t *caller, job_t *job, bool executes)
     else if (!executes)
         resp_status (reply, "OK");
     else if (multi->spoiled)
-        resp_error (reply, "EXECABORT Transaction discarded because of previous errors.");
-    else if (multi->several && multi->strict) {
-        caller->service->figures.refused++;
-        resp_error (reply, "EXECABORT MULTI over several keys is not atomic: a client of this or "
-                           "another gateway may see a part of it; use a pipeline without MULTI, or "
-                           "start the gateway with --relaxed GLOB for these keys");
-    } else {
+        resp_error (reply, "EXECABORT Transaction discarded because %s",
+                    multi->refusal ? multi->refusal : "of previous errors.");
+    else if (multi->guarded && !caller->watched.tagged)
+        resp_null_array (reply);
+    else {
         collected->exclusive |= multi->several;
+        if (multi->guarded)
+            watched_key_guard (&caller->watched, collected);
         job_destroy (&job);
-        return collected;
+        job = collected;
+        collected = NULL;
     }
+    if (multi)
+        watched_key_clear (&caller->watched);
     job_destroy (&collected);
     return job;
 }
 
 /* ---- any command ---- */
 
-static bool s_find_verb (caller_t *caller, action_t *action)
+static bool s_find_verb (job_t *job)
 {
-    static const verb_t *const tables[] = {on_strings,    on_fields,     on_expiry,  on_several,
-                                           s_transaction, on_connection, on_keyspace};
-    const verb_t *verb = NULL;
+    static const verb_t *const tables[] = {on_scripts, s_transaction, watched_key_verbs,
+                                           on_connection, on_keyspace};
+    const caller_t *caller = job->caller;
+    action_t *action = &job->action;
+    const verb_t *verb = verb_find_for_data (action->words[0]);
     for (size_t i = 0; !verb && i < sizeof tables / sizeof *tables; i++)
         verb = verb_find (tables[i], action->words[0]);
     if (caller->stranger && !(verb && verb->open))
         return resp_error (&action->reply, "NOAUTH Authentication required.");
     bool subcommand = verb && verb->subcommands && action->count > 1;
     action->verb = subcommand ? verb_find (verb->subcommands, action->words[1]) : verb;
-    if (!action->verb)
-        refusal_explain (action, subcommand);
-    else if (!verb_takes (action->verb, action->count) && verb != &s_transaction[EXEC])
+    if (!action->verb) {
+        if (!refusal_explain (action, subcommand))
+            job_note_refusal (job);
+        return false;
+    }
+    if (!verb_takes (action->verb, action->count) && verb != &s_transaction[EXEC])
         return resp_error (&action->reply, RESP_ARITY, verb->name);
-    else if (refusal_check (caller->service->options, action))
-        return true;
-    caller->service->figures.refused++;
-    return false;
+    return refusal_check (caller->service->options, action);
 }
 
-static bool s_check_keys (action_t *action, unsigned database)
+static bool s_check_keys (action_t *action)
 {
-    uint8_t room[LIMIT_KEY_BYTES];
     const bytes_t *key;
     for (size_t i = 0; (key = action_key (action, i)); i++)
-        if (key->size == 0)
-            return resp_error (&action->reply, "ERR a key has 1 to %u bytes; this one is empty",
-                               LIMIT_KEY_BYTES);
-        else if (layout_key (room, database, *key).size == 0)
+        if (key->size == 0 || key->size > LIMIT_KEY_BYTES)
             return resp_error (&action->reply,
-                               "ERR a key has 1 to %u bytes, and 2 fewer outside database 0; this "
-                               "one has %zu",
-                               LIMIT_KEY_BYTES, key->size);
+                               RESP_REFUSED "a key has 1 to %u bytes; this one is %s",
+                               LIMIT_KEY_BYTES, key->size == 0 ? "empty" : "longer, so hash it");
     return true;
+}
+
+/*  A plain read of a watched key could be older than its tag. */
+static bool s_needs_decision (const caller_t *caller, const action_t *action)
+{
+    const bytes_t *key;
+    for (size_t i = 0; caller->watched.tagged && (key = action_key (action, i)); i++)
+        if (watched_key_is (&caller->watched, caller->database, *key))
+            return true;
+    return action_is_conditional (action) && !refusal_is_relaxed (caller->service->options, action);
 }
 
 job_t *intake_take (caller_t *caller, words_t words)
@@ -193,8 +243,7 @@ job_t *intake_take (caller_t *caller, words_t words)
     job_t *job = job_new (caller, NULL, words);
     action_t *action = &job->action;
     const multi_t *multi = caller->multi ? caller->multi->state : NULL;
-    if (!s_find_verb (caller, action) ||
-        !s_check_keys (action, multi ? multi->database : caller->database))
+    if (!s_find_verb (job) || !s_check_keys (action))
         return s_refuse (job);
     const verb_t *verb = action->verb;
     if (verb == &s_transaction[MULTI]) {
@@ -206,6 +255,12 @@ job_t *intake_take (caller_t *caller, words_t words)
         action->verb = &s_answered;
         return s_end_multi (caller, job, verb == &s_transaction[EXEC]);
     }
-    job->exclusive = !action_key (action, 0) || action_key (action, 1);
+    if (multi && verb->takes_tag) {
+        resp_error (&action->reply, "ERR WATCH inside MULTI is not allowed");
+        action->verb = &s_answered;
+        return job;
+    }
+    job->exclusive = !action_key (action, 0) || action_key (action, 1) || verb->takes_tag;
+    job->decided = s_needs_decision (caller, action);
     return multi && !resp_is (action->words[0], "quit") ? s_queue (caller, job) : job;
 }

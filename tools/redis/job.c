@@ -87,6 +87,7 @@ void job_destroy (job_t **self_p)
     self->caller->request_bytes -= sizeof *self + self->words.bytes;
     self->caller->service->figures.held_bytes -= sizeof *self + self->words.bytes;
     free (self->words.items);
+    bytes_clear (&self->script);
     free (self->state);
     free (self->why);
     free (self);
@@ -115,6 +116,21 @@ void job_advance (job_t *self)
         job_finish (self);
 }
 
+void job_suspend (job_t *self, job_list_t *list)
+{
+    TAILQ_INSERT_TAIL (list, self, waiting);
+    self->running++;
+}
+
+void job_resume_all (job_list_t *list)
+{
+    for (job_t *job; (job = TAILQ_FIRST (list));) {
+        TAILQ_REMOVE (list, job, waiting);
+        job->running--;
+        job_advance (job);
+    }
+}
+
 void job_forget_run (job_t *self)
 {
     buffer_clear (&self->action.reply.buffer);
@@ -128,7 +144,8 @@ void job_run (job_t *self, key_copy_t *key)
     self->action.reply.buffer.maximum =
         LIMIT_REDIS_REPLY_BYTES -
         MIN (self->root->family_bytes, LIMIT_REDIS_REPLY_BYTES - SMALL_BYTES);
-    action_run (&self->action, key);
+    if (!self->root->aborted)
+        action_run (&self->action, key);
     self->changed = key->changes != changes;
     s_account (self);
     size_t fitting = MIN (1 + WINDOW_BYTES / (1 + self->reply_bytes), LIMIT_REDIS_WINDOW_COUNT);
@@ -161,12 +178,24 @@ static void s_explain (job_t *self)
     if (self->fate == FATE_UNKNOWN)
         resp_error (reply, "ERR the outcome is unknown: %s", self->why);
     else if (self->changed)
-        resp_error (reply, "ERR the command has stored some changes, and then failed: %s",
-                    self->why);
+        resp_error (reply, "%sthe command has stored some changes, and then failed: %s",
+                    self->fate == FATE_REFUSED ? RESP_REFUSED : "ERR ", self->why);
     else
-        resp_error (reply, "%s %s", self->fate == FATE_AGAIN ? "TRYAGAIN" : "ERR", self->why);
+        resp_error (reply, "%s%s", self->fate == FATE_AGAIN ? "TRYAGAIN " : RESP_REFUSED,
+                    self->why);
     figures->unknown += self->fate == FATE_UNKNOWN;
     figures->unavailable += self->fate == FATE_AGAIN;
+}
+
+void job_note_refusal (job_t *self)
+{
+    const action_t *action = &self->action;
+    service_t *service = self->caller->service;
+    bytes_t name = action->count > 0 ? action->words[0] : bytes_text ("exec");
+    bytes_t line = bytes_view (action->reply.buffer.data + 1,
+                               MIN (action->reply.buffer.size - 3, LIMIT_SENTENCE_BYTES));
+    service->figures.refused++;
+    refusal_log_note (&service->refusals, name, resp_refusal (&action->reply).size > 0, line);
 }
 
 void job_finish (job_t *self)
@@ -177,6 +206,8 @@ void job_finish (job_t *self)
         job_fail (self, FATE_REFUSED, "a reply has at most 64 MiB; ask for less at a time");
     if (self->fate != FATE_GOOD && !parent)
         s_explain (self);
+    if (resp_refusal (&self->action.reply).size > 0 && (!parent || self->action.words[0].size > 0))
+        job_note_refusal (self);
     s_account (self);
     self->done = true;
     if (!parent) {

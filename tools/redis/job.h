@@ -9,9 +9,12 @@
 
 #include <sys/queue.h>
 
+#include "layout.h"
+#include "refusal_log.h"
 #include "resp_parser.h"
+#include "script_cache.h"
 #include "survey.h"
-#include "verb.h"
+#include "watched_key.h"
 
 typedef struct job job_t;
 typedef TAILQ_HEAD (job_list, job) job_list_t;
@@ -28,10 +31,14 @@ typedef struct {
     workers_t *workers;
     size_t listings; /* that the workers have */
     struct rounds *rounds;
+    struct key_count *key_count;           /* It is owned, or NULL. */
+    uint64_t keys[LAYOUT_DATABASES_COUNT]; /* The last count has found so many. */
+    script_cache_t scripts;
+    refusal_log_t refusals;
     STAILQ_HEAD (, caller) woken; /* connections that have something to do */
     struct redis_figures {
         uint64_t connections, accepted, rejected, evicted, malformed, wrong_passwords;
-        uint64_t commands, command_us, refused, rounds, writes, unavailable, unknown;
+        uint64_t commands, command_us, refused, rounds, writes, conflicts, unavailable, unknown;
         uint64_t held_bytes;
     } figures;
 } service_t;
@@ -42,11 +49,12 @@ typedef struct caller {
     uint64_t id;
     bytes_t name; /* owned */
     unsigned database;
-    bool three;                        /* it speaks RESP3 */
-    bool stranger;                     /* it has yet to give the password */
-    bool quits;                        /* no further command is read */
-    job_list_t jobs;                   /* that have started, in the order of their replies */
-    job_t *multi;                      /* collects the commands between MULTI and EXEC */
+    bool three;      /* it speaks RESP3 */
+    bool stranger;   /* it has yet to give the password */
+    bool quits;      /* no further command is read */
+    job_list_t jobs; /* that have started, in the order of their replies */
+    job_t *multi;    /* collects the commands between MULTI and EXEC */
+    watched_key_t watched;
     size_t request_bytes, reply_bytes; /* that its jobs hold */
     size_t unsent_bytes;
     size_t window;    /* how many jobs, or children of one, should run at once */
@@ -61,11 +69,13 @@ typedef struct caller {
 typedef enum { FATE_GOOD, FATE_AGAIN, FATE_REFUSED, FATE_UNKNOWN } fate_t;
 
 struct job {
-    action_t action;
+    action_t action; /* It must be the first member. */
     caller_t *caller;
     unsigned database;
     uint64_t began_us;
     bool exclusive; /* no other job of its connection runs beside it */
+    bool decided;   /* In a root: its rounds read with `decided`, and write with `if_unchanged`. */
+    bool aborted;   /* In an EXEC: its watched key has changed, so its commands do not run. */
     bool done;
     bool changed; /* it or a child has written */
     fate_t fate;  /* the gravest of it and its children */
@@ -78,7 +88,8 @@ struct job {
 
     size_t step; /* these three are for `advance` */
     int64_t sum;
-    void *state; /* freed with the job */
+    void *state;    /* freed with the job */
+    bytes_t script; /* The job owns this source. */
 
     struct round *round; /* for which it waits */
     TAILQ_ENTRY (job) waiting;
@@ -102,6 +113,9 @@ void job_destroy (job_t **self_p);
 /*  For rounds_start_job: the job takes its connection's present database and protocol. */
 void job_begin (job_t *self);
 void job_advance (job_t *self);
+/*  Inside `advance`: the job waits in this list, until job_resume_all advances it again. */
+void job_suspend (job_t *self, job_list_t *list);
+void job_resume_all (job_list_t *list);
 /*  Runs a job with verb.run on a copy. That can be undone until the job is finished. */
 void job_run (job_t *self, key_copy_t *key);
 void job_forget_run (job_t *self);
@@ -109,6 +123,8 @@ void job_forget_run (job_t *self);
 void job_fail (job_t *self, fate_t fate, const char *why);
 /*  The fate for a status of the store. */
 fate_t job_fate (cw_status_t status, bool write);
+/*  Counts and logs the job's error as a refusal. job_finish does so for RESP_REFUSED. */
+void job_note_refusal (job_t *self);
 /*  Ends a job with verb.run. It may be destroyed from here on. */
 void job_finish (job_t *self);
 

@@ -147,7 +147,42 @@ void key_copy_clear (key_copy_t *self)
 {
     s_drop_items (self);
     free (self->items);
+    while (self->kept_count > 0)
+        free (self->kept[--self->kept_count]);
+    free ((void *) self->kept);
     *self = (key_copy_t){0};
+}
+
+void key_copy_keep (key_copy_t *self, void *memory, size_t size)
+{
+    self->kept = (void **) memory_grow ((void *) self->kept, self->kept_count, sizeof memory);
+    self->kept[self->kept_count++] = memory;
+    self->kept_bytes += size;
+}
+
+key_copy_t key_copy_save (const key_copy_t *self)
+{
+    key_copy_t saved = *self;
+    saved.kept = NULL;
+    saved.kept_count = 0;
+    saved.items = memory_resize (NULL, self->capacity, sizeof (item_t));
+    for (size_t i = 0; i < self->count; i++) {
+        saved.items[i] = self->items[i];
+        if (self->items[i].value.owner)
+            saved.items[i].value = bytes_share (self->items[i].value);
+    }
+    return saved;
+}
+
+void key_copy_restore (key_copy_t *self, key_copy_t *saved)
+{
+    s_drop_items (self);
+    free (self->items);
+    saved->kept = self->kept;
+    saved->kept_count = self->kept_count;
+    saved->kept_bytes = self->kept_bytes;
+    *self = *saved;
+    *saved = (key_copy_t){0};
 }
 
 /*  The first count of a string has to end with the value. */
@@ -252,8 +287,10 @@ void key_copy_delete (key_copy_t *self)
 
 void key_copy_end (key_copy_t *self, int64_t ends_ms, bool relative)
 {
-    self->ends_ms = ends_ms;
-    self->relative = relative;
+    int64_t max_ms = self->now_ms + LIMIT_TTL_S * INT64_C (1000);
+    bool shortened = ends_ms > max_ms && ends_ms != KEY_COPY_NEVER;
+    self->ends_ms = shortened ? max_ms : ends_ms;
+    self->relative = relative || shortened;
     self->renewed = true;
     self->changes++;
     if (ends_ms <= self->now_ms)
@@ -261,6 +298,14 @@ void key_copy_end (key_copy_t *self, int64_t ends_ms, bool relative)
 }
 
 /* ---- the write ---- */
+
+void key_copy_make_conditional (key_copy_t *self)
+{
+    self->conditional = true;
+    for (size_t i = 0; i < self->count; i++)
+        if (self->items[i].added)
+            s_rewrite (&self->items[i], 0);
+}
 
 static change_t *s_change (request_t *request, const char *op, bytes_t field)
 {
@@ -319,25 +364,38 @@ static void s_write_items (key_copy_t *self, int timeout_ms, request_t *request)
         GIVE (request, request, keep_ttl, true); /* it costs the node another read */
 }
 
+static void s_write_tail (const key_copy_t *self, request_t *request)
+{
+    bool kept = !self->wiped && self->read->fields.count > 0;
+    if (self->tail.size > 0 && self->type != KEY_NONE && !kept) {
+        change_t *put = s_change (request, "put", bytes_text (LAYOUT_TAIL_FIELD));
+        GIVE (change, put, value, self->tail);
+    }
+}
+
 bool key_copy_write (key_copy_t *self, int timeout_ms, request_t *request)
 {
     if (self->edited) {
         s_write_deletes (self, request);
         s_write_items (self, timeout_ms, request);
+        s_write_tail (self, request);
     }
     bool edits = request->changes.count > 0, ends = self->ends_ms != KEY_COPY_NEVER;
-    GIVE (request, request, op, bytes_text (edits ? "write" : ends ? "expire" : "persist"));
-    if (edits) {
+    bool writes = edits || self->conditional;
+    GIVE (request, request, op, bytes_text (writes ? "write" : ends ? "expire" : "persist"));
+    if (edits)
         request->has |= CODEC_BIT (request, changes);
+    if (self->conditional)
+        GIVE (request, request, if_unchanged, bytes_lend (self->read->tag));
+    else if (edits)
         GIVE (request, request, context, bytes_lend (self->read->context));
-    }
     if (!self->renewed)
         return edits;
     if (ends && self->relative)
         GIVE (request, request, ttl_ms, (uint64_t) (self->ends_ms - self->now_ms));
     else if (ends)
         GIVE (request, request, ends, (uint64_t) self->ends_ms);
-    else if (edits)
+    else if (writes)
         GIVE (request, request, persist, true);
     return true;
 }

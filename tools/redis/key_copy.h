@@ -37,8 +37,13 @@ typedef struct {
     int64_t ends_ms; /* later than `now_ms` */
     size_t changes;  /* grows with each change */
     bool folds;      /* set by the caller: an add first moves the count into the value */
-    /* Internal: */
+    bytes_t tail;    /* The caller sets it, as layout_tail returns it. */
+    size_t kept_bytes;
     const get_reply_t *read;
+    /* Internal: */
+    void **kept;
+    size_t kept_count;
+    bool conditional;
     key_details_t details;
     size_t capacity;
     bool mixed;    /* the store has several types */
@@ -52,6 +57,13 @@ typedef struct {
 void key_copy_init (key_copy_t *self, const get_reply_t *read, key_details_t details,
                     int64_t now_ms);
 void key_copy_clear (key_copy_t *self);
+/*  Takes heap memory from which the copy borrows, and frees it with the copy. */
+void key_copy_keep (key_copy_t *self, void *memory, size_t size);
+/*  Returns the present state, which the caller clears. key_copy_restore moves it back. */
+key_copy_t key_copy_save (const key_copy_t *self);
+void key_copy_restore (key_copy_t *self, key_copy_t *saved);
+/*  After the last change: the write is to have the read's tag, and sums in place of adds. */
+void key_copy_make_conditional (key_copy_t *self);
 /*  Whether the copy or its write would depend on the details. That is rare. */
 bool key_copy_needs_details (const key_copy_t *self);
 /*  The details, from the `object` of a get with `whole`. */
@@ -72,7 +84,7 @@ void key_copy_add (key_copy_t *self, key_type_t type, bytes_t name, int64_t amou
 /*  Returns whether there was such an item. The key goes with its last one. */
 bool key_copy_remove (key_copy_t *self, bytes_t name);
 void key_copy_delete (key_copy_t *self);
-/*  An end that has passed deletes the key. */
+/*  An end that has passed deletes the key. One beyond LIMIT_TTL_S is shortened to that. */
 void key_copy_end (key_copy_t *self, int64_t ends_ms, bool relative);
 
 /*  Gives an empty request the op, changes, context and end that store the difference. It borrows

@@ -2,11 +2,15 @@
 #include "layout.h"
 
 #include <assert.h>
+#include <sodium.h>
 
 #define ESCAPE 0xffu
 #define HEAD_BYTES 2u /* ESCAPE and a tag */
 #define TAG_HASH 'h'
 #define TAG_SET 's'
+#define TAIL_AT (LIMIT_KEY_BYTES - LAYOUT_TAIL_BYTES)
+#define TAIL_MARK "#blake2#"
+#define TAIL_HASH_BYTES 16u
 
 /*  Whether the name can be stored as it is. */
 static bool s_plain (bytes_t name)
@@ -43,12 +47,37 @@ bytes_t layout_prefix (uint8_t room[LIMIT_KEY_BYTES], unsigned database, bytes_t
 {
     assert (database < LAYOUT_DATABASES_COUNT);
     bool plain = database == 0 && (prefix.size == 0 || s_plain (prefix));
+    if (!plain && prefix.size > TAIL_AT)
+        prefix = bytes_view (prefix.data, TAIL_AT);
     return s_store (room, LIMIT_KEY_BYTES, plain, (uint8_t) database, prefix);
+}
+
+bytes_t layout_tail (unsigned database, bytes_t key)
+{
+    bool fits = key.size <= LIMIT_KEY_BYTES - HEAD_BYTES || (database == 0 && s_plain (key));
+    return fits ? bytes_view (NULL, 0) : bytes_view (key.data + TAIL_AT, key.size - TAIL_AT);
+}
+
+bytes_t layout_head (bytes_t stored)
+{
+    bool hashed = stored.size == LIMIT_KEY_BYTES && !s_plain (stored) &&
+                  !memcmp (stored.data + HEAD_BYTES + TAIL_AT, TAIL_MARK, strlen (TAIL_MARK));
+    return bytes_view (stored.data, hashed ? HEAD_BYTES + TAIL_AT : 0);
 }
 
 bytes_t layout_key (uint8_t room[LIMIT_KEY_BYTES], unsigned database, bytes_t key)
 {
-    return key.size > 0 ? layout_prefix (room, database, key) : bytes_view (NULL, 0);
+    if (key.size == 0 || key.size > LIMIT_KEY_BYTES)
+        return bytes_view (NULL, 0);
+    if (layout_tail (database, key).size == 0)
+        return s_store (room, LIMIT_KEY_BYTES, database == 0 && s_plain (key), (uint8_t) database,
+                        key);
+    uint8_t hash[TAIL_HASH_BYTES];
+    char text[LAYOUT_TAIL_BYTES - HEAD_BYTES + 1] = TAIL_MARK;
+    crypto_generichash (hash, sizeof hash, key.data, key.size, NULL, 0);
+    sodium_bin2hex (text + strlen (TAIL_MARK), sizeof text - strlen (TAIL_MARK), hash, sizeof hash);
+    memcpy (room + layout_prefix (room, database, key).size, text, sizeof text - 1);
+    return bytes_view (room, LIMIT_KEY_BYTES);
 }
 
 bool layout_read_key (bytes_t stored, unsigned *database, bytes_t *key)

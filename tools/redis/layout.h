@@ -5,6 +5,9 @@
  *      a field of a hash        itself; after FF 'h' if it is empty or begins with FF
  *      a member of a set        FF 's' member, a field with an empty value
  *
+ *  A key that is too long for its two bytes in front has a hash in place of its *tail*. The foreign
+ *  field LAYOUT_TAIL_FIELD keeps that tail for listings.
+ *
  *  UTF-8 has no byte FF, so native clients see the usual keys and hashes under their own names.
  *  Each Redis name has one stored name. Other stored names that begin with FF are *foreign*: only
  *  a native client can write them, and no Redis command shows them.
@@ -16,14 +19,20 @@
 #include "messages/limits.h"
 
 #define LAYOUT_DATABASES_COUNT 16u
+#define LAYOUT_TAIL_FIELD "\xfft"
+#define LAYOUT_TAIL_BYTES 42u /* at most */
 
 typedef enum { LAYOUT_FOREIGN, LAYOUT_HASH, LAYOUT_SET } layout_kind_t;
 
-/*  The stored key, as a view of `key` or of `room`. Empty if `key` is empty, or if the stored key
- *  would have more than LIMIT_KEY_BYTES. */
+/*  The stored key, as a view of `key` or of `room`. Empty if `key` is empty, or has more
+ *  than LIMIT_KEY_BYTES. */
 bytes_t layout_key (uint8_t room[LIMIT_KEY_BYTES], unsigned database, bytes_t key);
 /*  The way back; `key` is a view of `stored`. False if the key is foreign. */
 bool layout_read_key (bytes_t stored, unsigned *database, bytes_t *key);
+/*  Returns the end of `key` that its stored key lacks. It is empty for all but the longest keys. */
+bytes_t layout_tail (unsigned database, bytes_t key);
+/*  Returns the part of a stored key that precedes the hash of a tail, or nothing. */
+bytes_t layout_head (bytes_t stored);
 /*  A `prefix` for listing the keys of a database that begin with `prefix`, which may be empty. It
  *  may select further keys, so pass each one to layout_read_key. */
 bytes_t layout_prefix (uint8_t room[LIMIT_KEY_BYTES], unsigned database, bytes_t prefix);

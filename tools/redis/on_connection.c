@@ -1,6 +1,5 @@
 /*  on_connection.c - the commands that concern no key. */
 #include <sodium.h>
-#include <sys/time.h>
 
 #include "layout.h"
 #include "pattern.h"
@@ -37,8 +36,7 @@ static bool s_ping (job_t *self)
 {
     service_t *service = self->caller->service;
     if (service->cluster.reach == REACH_UNKNOWN) {
-        TAILQ_INSERT_TAIL (&service->pings, self, waiting);
-        self->running++;
+        job_suspend (self, &service->pings);
         return false;
     }
     return service->cluster.reach == REACH_NODE ? s_echo (self)
@@ -53,12 +51,7 @@ static bool s_quit (job_t *self)
 
 static bool s_time (job_t *self)
 {
-    uint8_t room[RESP_DIGITS_BYTES];
-    struct timeval now;
-    gettimeofday (&now, NULL);
-    resp_array (&self->action.reply, 2);
-    resp_bulk (&self->action.reply, resp_digits (room, now.tv_sec));
-    resp_bulk (&self->action.reply, resp_digits (room, now.tv_usec));
+    resp_time (&self->action.reply);
     return true;
 }
 
@@ -71,12 +64,6 @@ static bool s_select (job_t *self)
         return s_fail (self, "ERR DB index is out of range");
     self->caller->database = (unsigned) database;
     return s_ok (self);
-}
-
-static bool s_info (job_t *self)
-{
-    redis_report_info (self->caller->service, &self->action);
-    return true;
 }
 
 /* ---- AUTH and HELLO ---- */
@@ -111,7 +98,7 @@ static bool s_auth (job_t *self)
 static bool s_take_name (job_t *self, bytes_t name)
 {
     if (name.size > LIMIT_KEY_BYTES)
-        return resp_error (&self->action.reply, "ERR a client's name has at most %u bytes",
+        return resp_error (&self->action.reply, RESP_REFUSED "a client's name has at most %u bytes",
                            LIMIT_KEY_BYTES);
     for (size_t i = 0; i < name.size; i++)
         if (name.data[i] <= ' ' || name.data[i] > '~')
@@ -210,7 +197,7 @@ static bool s_config_get (job_t *self)
     unsigned wanted = 0;
     bytes_t pattern;
     if (self->action.count > 2 + CONFIG_PATTERNS_COUNT)
-        return s_fail (self, "ERR CONFIG GET takes at most 256 patterns");
+        return s_fail (self, RESP_REFUSED "CONFIG GET takes at most 256 patterns");
     for (size_t word = 2; word < self->action.count; word++) {
         if (!action_read_pattern (&self->action, word, &pattern))
             return true;
@@ -253,7 +240,7 @@ const verb_t on_connection[] = {
     {"hello", -1, KEYLESS (s_hello), .open = true},
     {"time", 1, KEYLESS (s_time)},
     {"select", 2, KEYLESS (s_select)},
-    {"info", -1, KEYLESS (s_info)},
+    {"info", -1, KEYLESS (redis_report_info)},
     {"command", -1, KEYLESS (s_no_commands), .subcommands = s_command},
     {"client", -2, .subcommands = s_client},
     {"config", -2, .subcommands = s_config},

@@ -34,7 +34,7 @@ static void s_expire (action_t *self, key_copy_t *key)
               (ends_ms < key->ends_ms ? LT : 0);
     if (key->type == KEY_NONE || (given & ~met))
         resp_integer (&self->reply, 0);
-    else if (action_check_end (self, key, ends_ms)) {
+    else {
         key_copy_end (key, ends_ms, !(variant & TIME_AT));
         resp_integer (&self->reply, 1);
     }
@@ -63,11 +63,11 @@ static void s_type (action_t *self, key_copy_t *key)
 }
 
 const verb_t on_expiry[] = {
-    {"expire", -3, .run = s_expire},
-    {"pexpire", -3, s_expire, .variant = TIME_MS},
-    {"expireat", -3, s_expire, .variant = TIME_AT},
-    {"pexpireat", -3, s_expire, .variant = TIME_MS | TIME_AT},
-    {"persist", 2, .run = s_persist},
+    {"expire", -3, .run = s_expire, .blind = true},
+    {"pexpire", -3, s_expire, .variant = TIME_MS, .blind = true},
+    {"expireat", -3, s_expire, .variant = TIME_AT, .blind = true},
+    {"pexpireat", -3, s_expire, .variant = TIME_MS | TIME_AT, .blind = true},
+    {"persist", 2, .run = s_persist, .blind = true},
     {"ttl", 2, .run = s_ttl},
     {"pttl", 2, s_ttl, .variant = TIME_MS},
     {"expiretime", 2, s_ttl, .variant = TIME_AT},

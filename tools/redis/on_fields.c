@@ -21,14 +21,16 @@ static bool s_check_names (action_t *self, const key_copy_t *key, key_type_t typ
         bytes_t name = self->words[i];
         if (!key_copy_name_fits (type, name))
             fits = resp_error (&self->reply,
-                               "ERR a field's name has at most %u bytes, and a member 2 fewer; "
+                               RESP_REFUSED
+                               "a field's name has at most %u bytes, and a member 2 fewer; "
                                "this one has %zu",
                                LIMIT_FIELD_BYTES, name.size);
         else if (!key_copy_find (key, name) && *bytes_map_add (&fresh, name, i) == i &&
                  ++count > LIMIT_FIELDS_COUNT)
-            fits = resp_error (&self->reply,
-                               "ERR a key has at most %u fields or members; use several keys",
-                               LIMIT_FIELDS_COUNT);
+            fits =
+                resp_error (&self->reply,
+                            RESP_REFUSED "a key has at most %u fields or members; use several keys",
+                            LIMIT_FIELDS_COUNT);
     }
     bytes_map_clear (&fresh);
     return fits;
@@ -159,11 +161,11 @@ static void s_scan (action_t *self, key_copy_t *key)
 }
 
 const verb_t on_fields[] = {
-    {"hset", -4, .run = s_hset},
-    {"hmset", -4, s_hset, .variant = SAYS_OK},
-    {"hsetnx", 4, s_hsetnx, KEY_HASH, .relaxed = true},
+    {"hset", -4, .run = s_hset, .blind = true},
+    {"hmset", -4, s_hset, .variant = SAYS_OK, .blind = true},
+    {"hsetnx", 4, s_hsetnx, KEY_HASH, .conditional = true},
     {"hincrby", 4, .run = s_hincrby},
-    {"hdel", -3, s_remove, .type = KEY_HASH},
+    {"hdel", -3, s_remove, .type = KEY_HASH, .blind = true},
     {"hget", 3, s_hget, .type = KEY_HASH},
     {"hmget", -3, s_hget, KEY_HASH, .variant = AS_ARRAY},
     {"hexists", 3, s_has, .type = KEY_HASH},
@@ -173,8 +175,8 @@ const verb_t on_fields[] = {
     {"hkeys", 2, s_list, KEY_HASH, .variant = NAMES},
     {"hvals", 2, s_list, KEY_HASH, .variant = VALUES},
     {"hscan", -3, s_scan, .variant = NAMES | VALUES},
-    {"sadd", -3, s_sadd, .type = KEY_SET},
-    {"srem", -3, s_remove, .type = KEY_SET},
+    {"sadd", -3, s_sadd, .type = KEY_SET, .blind = true},
+    {"srem", -3, s_remove, .type = KEY_SET, .blind = true},
     {"sismember", 3, s_has, .type = KEY_SET},
     {"smismember", -3, s_has, KEY_SET, .variant = AS_ARRAY},
     {"scard", 2, s_count, .type = KEY_SET},

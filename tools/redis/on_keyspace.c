@@ -53,10 +53,7 @@ static bool s_read_arguments (action_t *action, scan_options_t *options, uint64_
         return action_read_cursor (action, 1, cursor) && action_read_scan (action, 2, options);
     if (action->verb->variant == KEYS)
         return action_read_pattern (action, 1, &options->pattern);
-    bytes_t last = action->words[action->count - 1];
-    return action->count == 1 ||
-           (action->count == 2 && (resp_is (last, "sync") || resp_is (last, "async"))) ||
-           resp_error (&action->reply, RESP_SYNTAX);
+    return action_check_flush_mode (action, 1);
 }
 
 static bool s_begin (job_t *self)
@@ -111,7 +108,7 @@ static void s_visit (job_t *self, const walk_t *walk, bytes_t stored)
     bool flushes = self->action.verb->variant >= FLUSHDB;
     bytes_t arguments[2] = {[1] = walk->type ? *walk->type : (bytes_t){0}};
     layout_read_key (stored, &self->caller->database, &arguments[0]);
-    if (flushes || walk->type || rounds_know (self->caller->service->rounds, stored))
+    if (flushes || walk->type || rounds_know (self, arguments[0]))
         rounds_start_job (
             job_new_child (self, flushes ? &deleting : &probing, arguments, walk->type ? 2 : 1));
     else

@@ -68,6 +68,26 @@ static bool s_each (job_t *self)
     return true;
 }
 
+/*  In a script, all keys of the command are the same. */
+static void s_each_in_script (action_t *self, key_copy_t *key)
+{
+    int variant = self->verb->variant;
+    size_t count = self->count - 1;
+    if (variant == EXISTS)
+        resp_integer (&self->reply, key->type != KEY_NONE ? (int64_t) count : 0);
+    else if (variant == DELETE)
+        s_delete (self, key);
+    else if (variant == GET) {
+        resp_array (&self->reply, count);
+        while (count-- > 0)
+            s_get (self, key);
+    } else if (s_check_pairs (self)) { /* The last value stays. */
+        action_t last = {&s_parts[SET], self->words + count - 2, 3, self->value_bytes, self->reply};
+        s_set (&last, key);
+        self->reply = last.reply;
+    }
+}
+
 /* ---- RENAME ---- */
 
 /*  A key travels as the reply of one child and an argument of the next: this head, and then each
@@ -150,12 +170,14 @@ static bool s_rename (job_t *self)
     return true;
 }
 
+#define EACH .advance = s_each, .run = s_each_in_script
+
 const verb_t on_several[] = {
-    {"del", -2, .advance = s_each, .keys = KEYS_EACH, .variant = DELETE},
-    {"unlink", -2, .advance = s_each, .keys = KEYS_EACH, .variant = DELETE},
-    {"exists", -2, .advance = s_each, .keys = KEYS_EACH, .variant = EXISTS},
-    {"mget", -2, .advance = s_each, .keys = KEYS_EACH, .variant = GET},
-    {"mset", -3, .advance = s_each, .keys = KEYS_PAIRS, .variant = SET},
+    {"del", -2, EACH, .keys = KEYS_EACH, .variant = DELETE, .blind = true},
+    {"unlink", -2, EACH, .keys = KEYS_EACH, .variant = DELETE, .blind = true},
+    {"exists", -2, EACH, .keys = KEYS_EACH, .variant = EXISTS},
+    {"mget", -2, EACH, .keys = KEYS_EACH, .variant = GET},
+    {"mset", -3, EACH, .keys = KEYS_PAIRS, .variant = SET, .blind = true},
     {"rename", 3, .advance = s_rename, .keys = KEYS_EACH, .relaxed = true, .stepwise = true},
     {0},
 };

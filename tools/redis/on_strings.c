@@ -41,8 +41,7 @@ static bool s_read_end (action_t *self, const key_copy_t *key, set_options_t *op
 {
     options->ends_ms = KEY_COPY_NEVER;
     return options->time == 0 ||
-           (action_read_time (self, key, options->time, options->variant, 1, &options->ends_ms) &&
-            action_check_end (self, key, options->ends_ms));
+           action_read_time (self, key, options->time, options->variant, 1, &options->ends_ms);
 }
 
 static void s_get (action_t *self, key_copy_t *key)
@@ -169,9 +168,9 @@ static void s_incr (action_t *self, key_copy_t *key)
 
 const verb_t on_strings[] = {
     {"get", 2, s_get, .type = KEY_STRING},
-    {"set", -3, .run = s_set},
-    {"setex", 4, .run = s_setex},
-    {"psetex", 4, s_setex, .variant = TIME_MS},
+    {"set", -3, .run = s_set, .blind = true},
+    {"setex", 4, .run = s_setex, .blind = true},
+    {"psetex", 4, s_setex, .variant = TIME_MS, .blind = true},
     {"getex", -2, .run = s_getex},
     {"strlen", 2, s_strlen, .type = KEY_STRING},
     {"getrange", 4, .run = s_getrange},
@@ -179,9 +178,9 @@ const verb_t on_strings[] = {
     {"decr", 2, s_incr, .variant = -1},
     {"incrby", 3, s_incr, .variant = 1},
     {"decrby", 3, s_incr, .variant = -1},
-    {"setnx", 3, s_set, .variant = NX, .relaxed = true},
-    {"getset", 3, s_set, .variant = GET, .relaxed = true},
-    {"getdel", 2, s_getdel, KEY_STRING, .relaxed = true},
-    {"append", 3, s_append, KEY_STRING, .relaxed = true},
+    {"setnx", 3, s_set, .variant = NX, .conditional = true},
+    {"getset", 3, s_set, .variant = GET, .conditional = true},
+    {"getdel", 2, s_getdel, KEY_STRING, .conditional = true},
+    {"append", 3, s_append, KEY_STRING, .conditional = true},
     {0},
 };

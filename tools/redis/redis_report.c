@@ -5,8 +5,9 @@
 #include <unistd.h>
 
 #include "client/clock.h"
+#include "key_count.h"
 
-#define TEXT_BYTES 16384u
+#define TEXT_BYTES 65536u
 #define SCRAPERS_COUNT 16u
 #define SCRAPER_IDLE_S 10u
 #define AT(member) offsetof (struct redis_figures, member)
@@ -36,13 +37,15 @@ static const figure_t s_figures[] = {
     {AT (command_us), "stats", "total_commands_usec", "command_seconds_total",
      "Time from the arrival of those commands to their replies."},
     {AT (refused), "stats", "refused_commands", "refused_total",
-     "Commands that the gateway does not serve, or only with an option."},
+     "Commands that the gateway does not serve, only with an option, or beyond a limit."},
     {AT (unavailable), "stats", "unavailable_commands", "unavailable_total",
      "Commands that failed because too few nodes answered."},
     {AT (unknown), "stats", "unknown_outcomes", "unknown_total",
      "Commands whose write may or may not have been stored."},
     {AT (rounds), "stats", "rounds", "rounds_total", "Reads of a key for its waiting commands."},
     {AT (writes), "stats", "round_writes", "writes_total", "Writes that those rounds sent."},
+    {AT (conflicts), "stats", "round_conflicts", "conflicts_total",
+     "Conditional writes that another writer has defeated."},
     {0},
 };
 
@@ -55,6 +58,7 @@ static const struct {
     {"memory", "# Memory\r\nmaxmemory:0\r\nmaxmemory_policy:noeviction\r\n"},
     {"persistence", "# Persistence\r\nloading:0\r\n"},
     {"stats", "# Stats\r\n"},
+    {"refusals", "# Refusals\r\n"},
     {"replication", "# Replication\r\nrole:master\r\nconnected_slaves:0\r\n"},
     {"cluster", "# Cluster\r\ncluster_enabled:0\r\n"},
     {"keyspace", "# Keyspace\r\n"},
@@ -76,8 +80,27 @@ static bool s_is_wanted (const action_t *action, const char *section)
     return action->count == 1;
 }
 
-void redis_report_info (const service_t *service, action_t *action)
+/*  Tools expect `expires` and `avg_ttl`, which a listing does not tell. */
+static void s_write_lists (const service_t *service, const char *section, buffer_t *text)
 {
+    const refused_command_t *refused = service->refusals.commands;
+    for (size_t i = 0; i < service->refusals.count && !strcmp (section, "refusals"); i++)
+        buffer_print (text, "refused_command_%s:%" PRIu64 "\r\n", refused[i].name,
+                      refused[i].count);
+    for (unsigned i = 0; i < LAYOUT_DATABASES_COUNT && !strcmp (section, "keyspace"); i++)
+        if (service->keys[i] > 0)
+            buffer_print (text, "db%u:keys=%" PRIu64 ",expires=0,avg_ttl=0\r\n", i,
+                          service->keys[i]);
+}
+
+bool redis_report_info (job_t *job)
+{
+    const service_t *service = job->caller->service;
+    action_t *action = &job->action;
+    if (job->step++ == 0 && s_is_wanted (action, "keyspace")) {
+        key_count_start (job, action->count > 1); /* Clients send a bare INFO when they connect. */
+        return false;
+    }
     buffer_t text;
     buffer_init (&text, TEXT_BYTES);
     for (size_t i = 0; i < sizeof s_sections / sizeof *s_sections; i++) {
@@ -91,9 +114,11 @@ void redis_report_info (const service_t *service, action_t *action)
         for (const figure_t *figure = s_figures; figure->name; figure++)
             if (!strcmp (figure->section, s_sections[i].name))
                 buffer_print (&text, "%s:%" PRIu64 "\r\n", figure->name, s_value (service, figure));
+        s_write_lists (service, s_sections[i].name, &text);
     }
     resp_verbatim (&action->reply, buffer_view (&text));
     buffer_clear (&text);
+    return true;
 }
 
 static void s_write_metrics (const service_t *service, buffer_t *text)
@@ -106,6 +131,12 @@ static void s_write_metrics (const service_t *service, buffer_t *text)
         buffer_print (text, "cartwheel_redis_%s %.15g\n", name,
                       (double) s_value (service, figure) / (strstr (name, "_seconds") ? 1e6 : 1));
     }
+    const char *name = "cartwheel_redis_refused_commands_total";
+    const refused_command_t *refused = service->refusals.commands;
+    buffer_print (text, "# HELP %s Refusals by command.\n# TYPE %s counter\n", name, name);
+    for (size_t i = 0; i < service->refusals.count; i++)
+        buffer_print (text, "%s{command=\"%s\"} %" PRIu64 "\n", name, refused[i].name,
+                      refused[i].count);
 }
 
 /*  Returns the status code. */

@@ -7,8 +7,8 @@
 
 #define REDIS_VERSION "7.0.0"
 
-/*  Replies to INFO, whose arguments name sections. */
-void redis_report_info (const service_t *service, action_t *action);
+/*  Replies to INFO, whose arguments name sections. It is the `advance` of that job. */
+bool redis_report_info (job_t *job);
 /*  Serves /metrics at the address of --metrics. Returns like http_server_begin. */
 command_exit_t redis_report_serve (service_t *service, http_server_t *http);
 

@@ -80,12 +80,8 @@ static void s_on_workers (int descriptor, short what, void *argument)
     (void) descriptor, (void) what;
     service_t *service = &((redis_server_t *) argument)->service;
     workers_collect (service->workers);
-    for (job_t *ping;
-         service->cluster.reach != REACH_UNKNOWN && (ping = TAILQ_FIRST (&service->pings));) {
-        TAILQ_REMOVE (&service->pings, ping, waiting);
-        ping->running--;
-        job_advance (ping);
-    }
+    if (service->cluster.reach != REACH_UNKNOWN)
+        job_resume_all (&service->pings);
 }
 
 static void s_on_tick (int descriptor, short what, void *argument)
@@ -161,7 +157,8 @@ static void s_serve (redis_server_t *self, int signals)
             s_watch (self, http_server_descriptor (&self->metrics), EV_READ, s_on_tick, self);
     while (!service->ends || service->figures.connections > 0) {
         s_watch_nodes (self);
-        long wait_ms = multiplexer_wait_ms (self->multiplexer, LOOK_MS);
+        long wait_ms =
+            multiplexer_wait_ms (self->multiplexer, rounds_wait_ms (service->rounds, LOOK_MS));
         if (wait_ms < LOOK_MS)
             event_add (events[ON_DUE], &(struct timeval){.tv_usec = wait_ms * 1000});
         event_base_loop (self->connections.base, EVLOOP_ONCE);
@@ -257,6 +254,8 @@ static void s_end (redis_server_t *self)
     rounds_destroy (&self->service.rounds);
     multiplexer_destroy (&self->multiplexer);
     workers_destroy (&self->service.workers);
+    free (self->service.key_count);
+    script_cache_clear (&self->service.scripts);
     listener_clear (&self->listener);
     free (self->service.password);
 }

@@ -8,54 +8,66 @@
 
 #define NAME_BYTES 32u
 
-/*  The first row counts that has a pattern for the command's name. */
+#define NOT_SERVED \
+    "the gateway serves strings, counters, hashes and sets; `man cartwheel` lists the commands"
+
+/*  The commands of Redis and its modules. The first row counts that has a pattern for the name. */
 static const struct {
     const char *patterns;
     const char *reason;
 } s_reasons[] = {
-    {"watch unwatch msetnx renamenx",
-     "another gateway may write the key at any moment, so no condition can be guaranteed; use "
-     "INCRBY or the fields of a hash, which merge"},
-    {"eval* script fcall* function",
-     "scripts would not be atomic across gateways; send plain commands, and keep locks and rate "
-     "limits in Redis"},
-    {"*subscribe *publish pubsub",
+    {"msetnx renamenx", "a condition holds for one key only; use SET NX, or the fields of a hash"},
+    {"eval_ro evalsha_ro script fcall fcall_ro function",
+     "scripts run only by EVAL and EVALSHA, and end by themselves"},
+    {"*subscribe publish spublish pubsub",
      "pub/sub would not reach the clients of other gateways; keep it in Redis or a message broker"},
     {"[lr]push* [lr]pop* b[lr]pop* *lmove *lmpop llen lrange lindex linsert lrem lset ltrim lpos",
      "lists need one order of all writes; use a hash or a set, and keep queues in Redis"},
-    {"z* bz* geo*",
+    {"zadd zcard z*count zdiff* zin* z*pop* z*score zran* zre[mv]* zscan zunion* bz*pop* geo*",
      "sorted sets are not stored; use HINCRBY on a hash, and sort in the application"},
-    {"x*", "streams need one order of all writes; keep them in Redis or a message broker"},
+    {"xack* xadd x*claim xdel* xgroup xinfo xlen xpending x*range xread* xsetid xtrim",
+     "streams need one order of all writes; keep them in Redis or a message broker"},
     {"[gs]etbit bit* setrange pf*",
      "changes to the bits of a value would overwrite each other; use a set or a hash"},
     {"*incrbyfloat",
      "counts are integers, not floats; use INCRBY with a smaller unit, such as cents"},
     {"config", "the settings are in the files of the nodes; see `man cartwheel.cfg`"},
-    {"*",
-     "the gateway serves strings, counts, hashes and sets; `man cartwheel` lists the commands"},
+    {"copy delex delifeq dump h*expire* hgetdel h[gs]etex hpersist hrandfield h*ttl lcs migrate "
+     "move "
+     "msetex object randomkey restore sdiff* sinter* smove sort sort_ro spop srandmember substr "
+     "sunion* swapdb touch wait waitaof ?*.?* acl bgrewriteaof bgsave debug failover lastsave "
+     "latency memory monitor psync replicaof save shutdown slaveof slowlog sync",
+     NOT_SERVED},
 };
 
+/*  Returns NULL if Redis has no such command, or if clients probe for it when they connect. */
 static const char *s_reason (bytes_t word)
 {
     uint8_t name[NAME_BYTES];
     size_t size = MIN (word.size, sizeof name);
     for (size_t i = 0; i < size; i++)
         name[i] = (uint8_t) tolower (word.data[i]);
-    for (size_t row = 0;; row++)
+    for (size_t row = 0; row < sizeof s_reasons / sizeof *s_reasons; row++)
         for (const char *at = s_reasons[row].patterns; *at; at += *at == ' ') {
             bytes_t pattern = bytes_view (at, strcspn (at, " "));
             if (pattern_matches (pattern, bytes_view (name, size)))
                 return s_reasons[row].reason;
             at += pattern.size;
         }
+    return NULL;
 }
 
-/*  Clients that probe for a command look for the first three words. */
-void refusal_explain (action_t *action, bool subcommand)
+bool refusal_explain (action_t *action, bool subcommand)
 {
-    resp_error (&action->reply, "ERR unknown %s '%.*s', not supported by Cartwheel: %s",
-                subcommand ? "subcommand" : "command", RESP_QUOTE (action->words[subcommand]),
-                s_reason (action->words[0]));
+    const char *reason = s_reason (action->words[0]), *kind = subcommand ? "subcommand" : "command";
+    if (reason)
+        resp_error (&action->reply, RESP_REFUSED "the %s '%.*s' is not supported by Cartwheel: %s",
+                    kind, RESP_QUOTE (action->words[subcommand]), reason);
+    else /* Clients that probe for a command look for the first three words. */
+        resp_error (&action->reply,
+                    "ERR unknown %s '%.*s', not supported by Cartwheel: " NOT_SERVED, kind,
+                    RESP_QUOTE (action->words[subcommand]));
+    return reason != NULL;
 }
 
 /*  `key` NULL: all keys. */
@@ -77,29 +89,23 @@ bool refusal_is_relaxed (const options_t *options, const action_t *action)
     return action->verb->keys != KEYS_ANY || s_is_relaxed (options, NULL);
 }
 
-static bool s_is_conditional_set (const action_t *action)
-{
-    for (size_t i = 3; i < action->count && resp_is (action->words[0], "set"); i++)
-        if (resp_is (action->words[i], "nx") || resp_is (action->words[i], "xx") ||
-            resp_is (action->words[i], "get"))
-            return true;
-    return false;
-}
-
 bool refusal_check (const options_t *options, action_t *action)
 {
     const verb_t *verb = action->verb;
     if (verb->flushes && !options_given (options, "--allow-flush"))
         return resp_error (&action->reply,
-                           "ERR %.*s deletes keys in the whole cluster; to allow it, start the "
-                           "gateway with --allow-flush",
+                           RESP_REFUSED "%.*s deletes keys in the whole cluster; to allow it, "
+                                        "start the gateway with --allow-flush",
                            RESP_QUOTE (action->words[0]));
-    if ((verb->relaxed || s_is_conditional_set (action)) && !refusal_is_relaxed (options, action))
+    if (verb->relaxed && !refusal_is_relaxed (options, action))
         return resp_error (&action->reply,
-                           "ERR %.*s%s is not atomic across gateways: a client of another gateway "
-                           "may win too, so it is no lock; if that does no harm to these keys, "
-                           "start the gateway with --relaxed GLOB",
-                           RESP_QUOTE (action->words[0]),
-                           verb->relaxed ? "" : " with NX, XX or GET");
+                           RESP_REFUSED "%.*s is not atomic: a client of another gateway may see "
+                                        "it half done; if that does no harm to these keys, "
+                                        "start the gateway with --relaxed GLOB",
+                           RESP_QUOTE (action->words[0]));
+    if (verb->keys == KEYS_COUNTED && action_key (action, 1))
+        return resp_error (&action->reply,
+                           RESP_REFUSED "scripts are atomic on one key only; keep the data in the "
+                                        "fields of one hash, or keep this script in Redis");
     return true;
 }

@@ -5,8 +5,9 @@
 #include "tools/cli/options.h"
 #include "verb.h"
 
-/*  Replies to a command that has no verb, with the reason and the way around. */
-void refusal_explain (action_t *action, bool subcommand);
+/*  Replies to a command that has no verb, with the reason and the way around. Returns false if the
+ *  reply is `ERR unknown ...`: to a probe of a handshake, or to a name that Redis lacks too. */
+bool refusal_explain (action_t *action, bool subcommand);
 /*  Whether the options allow the command. If not, it has its error. */
 bool refusal_check (const options_t *options, action_t *action);
 /*  Whether each key of the command matches a --relaxed. For a listing, that has to be `*`. */

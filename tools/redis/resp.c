@@ -3,6 +3,7 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <sys/time.h>
 
 #include "messages/limits.h"
 
@@ -75,6 +76,34 @@ bool resp_error (resp_t *self, const char *format, ...)
     return false;
 }
 
+void resp_line (resp_t *self, const char *head, const char *text)
+{
+    size_t at = self->buffer.size;
+    s_line (self, head, bytes_text (text));
+    for (; at + 2 < self->buffer.size; at++)
+        if (self->buffer.data[at] == '\r' || self->buffer.data[at] == '\n')
+            self->buffer.data[at] = ' ';
+}
+
+bytes_t resp_refusal (const resp_t *self)
+{
+    static const char code[] = "-" RESP_REFUSED;
+    size_t head = sizeof code - 1;
+    if (self->buffer.size < head + 2 || memcmp (self->buffer.data, code, head) != 0)
+        return (bytes_t){0};
+    return bytes_view (self->buffer.data + head, self->buffer.size - head - 2);
+}
+
+void resp_time (resp_t *self)
+{
+    uint8_t room[RESP_DIGITS_BYTES];
+    struct timeval now;
+    gettimeofday (&now, NULL);
+    resp_array (self, 2);
+    resp_bulk (self, resp_digits (room, now.tv_sec));
+    resp_bulk (self, resp_digits (room, now.tv_usec));
+}
+
 void resp_integer (resp_t *self, int64_t number)
 {
     s_number (self, ":", number);
@@ -101,6 +130,11 @@ void resp_verbatim (resp_t *self, bytes_t text)
 void resp_null (resp_t *self)
 {
     s_line (self, self->three ? "_" : "$-1", (bytes_t){0});
+}
+
+void resp_null_array (resp_t *self)
+{
+    s_line (self, self->three ? "_" : "*-1", (bytes_t){0});
 }
 
 void resp_array (resp_t *self, size_t count)

@@ -5,6 +5,9 @@
 #include "messages/bytes.h"
 
 #define RESP_DIGITS_BYTES 20u /* of an int64_t, with its sign */
+/*  Each refusal and limit that Redis lacks has this code. phpredis would turn ERR into a plain
+ *  `false`, which applications take for an answer. */
+#define RESP_REFUSED "NOPERM "
 #define RESP_SYNTAX "ERR syntax error"
 #define RESP_NO_INTEGER "ERR value is not an integer or out of range"
 #define RESP_ARITY "ERR wrong number of arguments for '%s' command"
@@ -19,12 +22,19 @@ typedef struct {
 void resp_status (resp_t *self, const char *text);
 /*  The text begins with its code, such as ERR. Returns false, for checks that end with it. */
 bool resp_error (resp_t *self, const char *format, ...) __attribute__ ((format (printf, 2, 3)));
+/*  A status ("+") or an error ("-") with a script's text, of any length. */
+void resp_line (resp_t *self, const char *head, const char *text);
+/*  Returns the text behind RESP_REFUSED if the reply is such an error, and otherwise nothing. */
+bytes_t resp_refusal (const resp_t *self);
+/*  The reply to TIME, by this machine's clock. */
+void resp_time (resp_t *self);
 void resp_integer (resp_t *self, int64_t number);
 void resp_bulk (resp_t *self, bytes_t bytes);
 void resp_text (resp_t *self, const char *text);
 /*  Lines that redis-cli shows as they are. */
 void resp_verbatim (resp_t *self, bytes_t text);
 void resp_null (resp_t *self);
+void resp_null_array (resp_t *self);
 /*  Heads, which their items follow. A map counts pairs. */
 void resp_array (resp_t *self, size_t count);
 void resp_map (resp_t *self, size_t count);

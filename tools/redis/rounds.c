@@ -3,37 +3,21 @@
 
 #include <czmq.h>
 #include <sys/param.h>
-#include <xxhash.h>
 
 #include "client/prior_read.h"
 #include "client/value_limit.h"
 #include "layout.h"
 #include "messages/memory.h"
+#include "round_table.h"
+#include "sandbox.h"
 
-#define BUCKETS_COUNT 65536u
-#define UNITS_COUNT 4096u /* of one round */
-#define RUN_MS 10u        /* of one round; then it takes no further unit */
-#define UNIT_CPU_MS 250u  /* a round that computes longer is refused, as it holds up all clients */
-#define CHECK_COUNT 16u   /* jobs between two checks of that */
-#define FLYING_BYTES (16u << 20) /* that all rounds are expected to move; more would time out */
-#define REPEATS_COUNT 8u         /* of a round whose write another writer has overtaken */
-
-/*  A key that has waiting jobs, a holder or a floor. */
-typedef struct round {
-    rounds_t *rounds;
-    LIST_ENTRY (round) bucket;
-    TAILQ_ENTRY (round) due;
-    job_list_t waiting;
-    bool busy;           /* it is due, or under way */
-    const job_t *holder; /* only the children of this job run */
-    size_t units;        /* the most for the next round; fewer after a refusal */
-    unsigned repeats;
-    bool folds;           /* one node's share of a count may be at its limit */
-    bytes_t floor;        /* the context of the last write; owned */
-    const char *wait_for; /* as in a get, if r owners may lack that write; else NULL */
-    size_t users;         /* places in the `floors` of callers */
-    bytes_t key;          /* as stored; it follows the struct */
-} round_t;
+#define RUN_MS 10u       /* of one round; then it takes no further unit */
+#define UNIT_CPU_MS 250u /* a round that computes longer is refused, as it holds up all clients */
+#define CHECK_COUNT 16u  /* jobs between two checks of that */
+#define REPEATS_COUNT 8u /* of a round whose write another writer has overtaken */
+#define OLD_NODE                                                                             \
+    "conditional commands need 0.6.0 on all nodes; upgrade them, or start the gateway with " \
+    "--relaxed GLOB for keys that are no locks"
 
 /*  A round that is under way. */
 typedef struct {
@@ -41,7 +25,8 @@ typedef struct {
     round_t *round;
     request_t request;
     size_t early; /* how many jobs were waiting before the read */
-    uint64_t deadline_ms;
+    bool decided; /* One of those jobs needs a decided read. */
+    uint64_t began_ms, read_ms, deadline_ms;
     bytes_t frame;
     get_reply_t read;
     key_details_t details;
@@ -52,97 +37,7 @@ typedef struct {
     uint8_t put_id[CW_PUT_ID_BYTES];
 } flight_t;
 
-struct rounds {
-    service_t *service;
-    multiplexer_t *multiplexer;
-    TAILQ_HEAD (, round) due;
-    size_t flights;
-    size_t mean_bytes; /* of the recent reads and writes */
-    size_t floor_bytes;
-    uint64_t seed;                   /* of the table, since strangers may choose keys */
-    uint8_t put_id[CW_PUT_ID_BYTES]; /* random; its second half counts */
-    LIST_HEAD (, round) buckets[BUCKETS_COUNT];
-};
-
-/* ---- the table ---- */
-
-static size_t s_bucket (const rounds_t *self, bytes_t key)
-{
-    return XXH3_64bits_withSeed (key.data, key.size, self->seed) % BUCKETS_COUNT;
-}
-
-static round_t *s_find (const rounds_t *self, bytes_t key)
-{
-    round_t *round = LIST_FIRST (&self->buckets[s_bucket (self, key)]);
-    while (round && !bytes_equal (round->key, key))
-        round = LIST_NEXT (round, bucket);
-    return round;
-}
-
-static round_t *s_open (const job_t *job, bytes_t name)
-{
-    uint8_t room[LIMIT_KEY_BYTES];
-    rounds_t *self = job->caller->service->rounds;
-    bytes_t key = layout_key (room, job->database, name);
-    round_t *round = s_find (self, key);
-    if (round)
-        return round;
-    round = memory_resize (NULL, 1, sizeof *round + key.size);
-    *round = (round_t){.rounds = self, .units = UNITS_COUNT};
-    round->key = bytes_view (memcpy (round + 1, key.data, key.size), key.size);
-    TAILQ_INIT (&round->waiting);
-    LIST_INSERT_HEAD (&self->buckets[s_bucket (self, key)], round, bucket);
-    return round;
-}
-
-/*  Consumes the context. */
-static void s_set_floor (round_t *round, bytes_t context)
-{
-    round->rounds->floor_bytes += context.size - round->floor.size;
-    bytes_clear (&round->floor);
-    round->floor = context;
-}
-
-/*  Makes the key due if it has jobs, or frees it if nothing needs it. */
-static void s_tend (round_t *round)
-{
-    if (round->busy)
-        return;
-    round->busy = !TAILQ_EMPTY (&round->waiting);
-    if (round->busy)
-        TAILQ_INSERT_TAIL (&round->rounds->due, round, due);
-    else if (round->users == 0 && !round->holder) {
-        s_set_floor (round, (bytes_t){0});
-        LIST_REMOVE (round, bucket);
-        free (round);
-    }
-}
-
-bool rounds_know (const rounds_t *self, bytes_t stored)
-{
-    return s_find (self, stored) != NULL;
-}
-
 /* ---- reading one's own writes ---- */
-
-/*  Points a place in a caller's floors to another key, or to none. */
-static void s_use (round_t **place, round_t *round)
-{
-    round_t *former = *place;
-    *place = round;
-    if (round && round->users++ == 0)
-        round->rounds->floor_bytes += sizeof *round + round->key.size;
-    if (former && --former->users == 0) {
-        former->rounds->floor_bytes -= sizeof *former + former->key.size;
-        s_tend (former);
-    }
-}
-
-void rounds_forget (caller_t *caller)
-{
-    for (size_t i = 0; i < LIMIT_REDIS_FLOORS_COUNT; i++)
-        s_use (&caller->floors[i], NULL);
-}
 
 /*  A context shows no delete or renewal, so only all owners together are sure to have one. */
 static const char *s_wait_for (const request_t *write)
@@ -161,11 +56,11 @@ static void s_remember (flight_t *self, const write_reply_t *written)
     bool fits = round->rounds->floor_bytes < LIMIT_REDIS_FLOORS_BYTES;
     round->wait_for = r + written->acks <= service->cluster.n ? s_wait_for (&self->request) : NULL;
     if (written->context.size > 0)
-        s_set_floor (round, bytes_copy (written->context.data, written->context.size));
+        round_set_floor (round, bytes_copy (written->context.data, written->context.size));
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
         if (job->changed)
-            s_use (&job->caller->floors[job->caller->floors_count++ % LIMIT_REDIS_FLOORS_COUNT],
-                   fits ? round : NULL);
+            round_use (&job->caller->floors[job->caller->floors_count++ % LIMIT_REDIS_FLOORS_COUNT],
+                       fits ? round : NULL);
 }
 
 /* ---- the jobs of a round ---- */
@@ -185,9 +80,7 @@ static bool s_may_run (const job_t *job)
 /*  Whether the round has used UNIT_CPU_MS since its first check, which sets `began_ms`. */
 static bool s_is_overlong (uint64_t *began_ms)
 {
-    struct timespec used;
-    clock_gettime (CLOCK_THREAD_CPUTIME_ID, &used);
-    uint64_t now_ms = 1 + (uint64_t) used.tv_sec * 1000 + (uint64_t) used.tv_nsec / 1000000;
+    uint64_t now_ms = 1 + sandbox_cpu_ms ();
     *began_ms = *began_ms > 0 ? *began_ms : now_ms;
     return now_ms - *began_ms > UNIT_CPU_MS;
 }
@@ -209,7 +102,8 @@ static bool s_take (flight_t *self, key_copy_t *copy)
         next = TAILQ_NEXT (job, waiting);
         if (job->root != root) {
             if (units == round->units || caller_is_over (job->caller, reply_bytes) ||
-                (units > 0 && (job->holds || clock_now_ms () > until_ms)))
+                (units > 0 && (job->holds || clock_now_ms () > until_ms)) ||
+                (copy && copy->changes > 0 && job->action.verb->takes_tag))
                 break;
             root = job->root;
             runs = s_may_run (job);
@@ -221,7 +115,8 @@ static bool s_take (flight_t *self, key_copy_t *copy)
         TAILQ_INSERT_TAIL (&self->taken, job, waiting);
         if (job->holds)
             round->holder = job->parent;
-        if (copy && job != root && (i + 1) % CHECK_COUNT == 0 && s_is_overlong (&began_ms))
+        if (copy && job != root && ((i + 1) % CHECK_COUNT == 0 || job->script.size > 0) &&
+            s_is_overlong (&began_ms))
             copy = NULL;
         if (copy)
             job_run (job, copy);
@@ -238,6 +133,7 @@ static size_t s_put_back (flight_t *self)
     for (job_t *job; (job = TAILQ_LAST (&self->taken, job_list)); root = job->root) {
         units += job->root != root;
         job_forget_run (job);
+        job->root->aborted = false;
         TAILQ_REMOVE (&self->taken, job, waiting);
         TAILQ_INSERT_HEAD (&self->round->waiting, job, waiting);
     }
@@ -255,6 +151,7 @@ static void s_finish (flight_t *self, const job_t *root)
     for (job_t *job; (job = TAILQ_FIRST (&self->taken)) && job->root != root;) {
         TAILQ_REMOVE (&self->taken, job, waiting);
         job->round = NULL;
+        self->early--;
         job_finish (job);
     }
 }
@@ -269,6 +166,7 @@ static void s_land (flight_t *self)
     bytes_clear (&self->frame);
     if (!TAILQ_EMPTY (&self->taken)) {
         round->repeats = 0;
+        round->defeated_ms = 0;
         round->folds = false;
         round->units = MIN (2 * round->units, UNITS_COUNT);
     }
@@ -276,7 +174,7 @@ static void s_land (flight_t *self)
     free (self);
     round->rounds->flights--;
     round->busy = false;
-    s_tend (round);
+    round_tend (round);
 }
 
 static void s_fail (flight_t *self, fate_t fate, const char *why)
@@ -290,6 +188,25 @@ static void s_fail (flight_t *self, fate_t fate, const char *why)
             job_fail (job, fate, why);
         job_forget_run (job);
     }
+    s_land (self);
+}
+
+/*  Fails the jobs that need a decision, after nothing was stored. The others run again, plainly. */
+static void s_fail_decided (flight_t *self, fate_t fate, const char *why)
+{
+    round_t *round = self->round;
+    s_put_back (self);
+    job_t *next = TAILQ_FIRST (&round->waiting);
+    for (size_t i = 0; i < self->early; i++) {
+        job_t *job = next;
+        next = TAILQ_NEXT (job, waiting);
+        if (!job->root->decided)
+            continue;
+        TAILQ_REMOVE (&round->waiting, job, waiting);
+        TAILQ_INSERT_TAIL (&self->taken, job, waiting);
+        job_fail (job, fate, why);
+    }
+    round->plainly = true;
     s_land (self);
 }
 
@@ -323,6 +240,30 @@ static bool s_insist (flight_t *self)
     return true;
 }
 
+static void s_note_win (const flight_t *self)
+{
+    contest_t *contest = round_contest (self->round);
+    uint64_t now_ms = clock_now_ms (), cluster_ms = self->read.now + (now_ms - self->read_ms);
+    contest->resume_ms =
+        now_ms + fairness_note_win (&contest->fairness, cluster_ms, now_ms - self->began_ms);
+}
+
+/*  Another writer came between the read and the write. The jobs run again until the time-out. */
+static void s_on_defeat (flight_t *self)
+{
+    round_t *round = self->round;
+    service_t *service = round->rounds->service;
+    service->figures.conflicts++;
+    fairness_note_defeat (&round_contest (round)->fairness);
+    round->defeated_ms = round->defeated_ms > 0 ? round->defeated_ms : self->began_ms;
+    if (clock_now_ms () >= round->defeated_ms + (uint64_t) service->options->timeout_ms) {
+        s_fail_decided (self, FATE_AGAIN, "other writers kept changing the key until the time-out");
+        return;
+    }
+    s_put_back (self);
+    s_land (self);
+}
+
 static void s_written (order_t *order)
 {
     flight_t *self = (flight_t *) order;
@@ -334,6 +275,16 @@ static void s_written (order_t *order)
     if (s_insist (self))
         return;
     fate_t fate = job_fate (status, true);
+    bool conditional = HAS (request, &self->request, if_unchanged);
+    if (conditional && status == CW_OK)
+        s_note_win (self);
+    else if (conditional && fate == FATE_AGAIN) {
+        if (status == CW_CHANGED || status == CW_NOT_FOUND)
+            s_on_defeat (self);
+        else
+            s_fail_decided (self, fate, order->why);
+        return;
+    }
     bool overtaken = status == CW_NOT_FOUND || status == CW_TOO_MANY_SIBLINGS;
     if (fate == FATE_REFUSED && s_has_several_units (self)) /* only the one over a limit may fail */
         round->units = s_put_back (self) / 2;
@@ -361,15 +312,19 @@ static void s_write (flight_t *self)
     while (writer && !writer->changed)
         writer = TAILQ_NEXT (writer, waiting);
     self->request = (request_t){0};
+    if (writer)
+        self->copy.tail = layout_tail (writer->database, *action_key (&writer->action, 0));
     if (!writer || !key_copy_write (&self->copy, options->timeout_ms, &self->request)) {
         s_land (self);
         return;
     }
-    if (self->frame.size >= BYTES_SHARED_LEAST) { /* the write needs only the context of it */
-        bytes_t context = bytes_copy (self->request.context.data, self->request.context.size);
+    bool conditional = HAS (request, &self->request, if_unchanged);
+    if (self->frame.size >= BYTES_SHARED_LEAST) { /* The write needs only its context or tag. */
+        bytes_t *base = conditional ? &self->request.if_unchanged : &self->request.context;
+        bytes_t copy = bytes_copy (base->data, base->size);
         bytes_clear (&self->frame);
-        self->frame = context;
-        self->request.context = bytes_lend (context);
+        self->frame = copy;
+        *base = bytes_lend (copy);
     }
     s_finish (self, writer->root); /* earlier replies do not depend on the write */
     bytes_write_number (rounds->put_id + 8, bytes_read_number (rounds->put_id + 8, 8) + 1, 8);
@@ -379,8 +334,8 @@ static void s_write (flight_t *self)
         GIVE (request, &self->request, w, options->w);
     s_note_size (self, value_limit_bytes (&self->request));
     rounds->service->figures.writes++;
-    s_send (self, self->request.changes.count > 0 ? CW_WRITE : CW_EXPIRE, options->timeout_ms,
-            s_written);
+    s_send (self, self->request.changes.count > 0 || conditional ? CW_WRITE : CW_EXPIRE,
+            options->timeout_ms, s_written);
 }
 
 static void s_read (flight_t *self);
@@ -400,6 +355,15 @@ static bool s_is_refused (const flight_t *self)
                                                                         : PRIOR_FOR_REWRITE};
     bool no_owner = prior_read_lacks_owner (&self->read, self->round->floor.size > 0);
     return prior_read_judge (read, CW_OK, no_owner) == PRIOR_REFUSE;
+}
+
+/*  Plain jobs write plainly also after a decided read, so that no rival can defeat them. */
+static bool s_needs_condition (const flight_t *self)
+{
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
+        if (job->changed && job->root->decided)
+            return true;
+    return false;
 }
 
 static void s_run (flight_t *self)
@@ -423,6 +387,8 @@ static void s_run (flight_t *self)
                 "the commands for one key need over 250 ms of CPU time; send fewer in one MULTI");
         return;
     }
+    if (self->decided && s_needs_condition (self))
+        key_copy_make_conditional (&self->copy);
     if (self->detailed || !key_copy_needs_details (&self->copy)) {
         s_write (self);
         return;
@@ -458,10 +424,18 @@ static void s_got (order_t *order)
     } else if (got) {
         self->read = got->reply.got;
         self->frame = got->call.frame;
+        self->read_ms = self->decided ? clock_now_ms () : 0;
     }
     if (got)
         s_run (self);
-    else if (!s_insist (self) && !s_read_older (self))
+    else if (s_insist (self) || s_read_older (self))
+        return;
+    else if (self->decided)
+        s_fail_decided (self, job_fate (order->call.status, false),
+                        order->call.status == CW_BAD_REQUEST && strstr (order->why, "decided")
+                            ? OLD_NODE
+                            : order->why);
+    else
         s_fail (self, job_fate (order->call.status, false), order->why);
 }
 
@@ -478,9 +452,11 @@ static void s_read (flight_t *self)
         GIVE (request, request, times, true);
         GIVE (request, request, newest, true);
     }
-    if (round->floor.size > 0)
+    if (self->decided && !self->detailed)
+        GIVE (request, request, decided, true);
+    else if (round->floor.size > 0)
         GIVE (request, request, floor, bytes_lend (round->floor));
-    if (round->wait_for && !self->old_r)
+    if (round->wait_for && !self->old_r && !request->decided)
         GIVE (request, request, wait_for, bytes_text (round->wait_for));
     if (self->old_r || options->r)
         GIVE (request, request, r, self->old_r ? self->old_r : options->r);
@@ -491,82 +467,31 @@ void rounds_send (rounds_t *self)
 {
     round_t *round;
     size_t most = MIN (1 + FLYING_BYTES / (1 + self->mean_bytes), LIMIT_REDIS_ROUNDS_COUNT);
+    round_table_wake (self);
     while (self->flights < most && (round = TAILQ_FIRST (&self->due))) {
         size_t early = 0;
+        bool decided = false;
         TAILQ_REMOVE (&self->due, round, due);
         round->busy = false;
         for (job_t *job = TAILQ_FIRST (&round->waiting); job; job = TAILQ_NEXT (job, waiting)) {
+            if (job->root->decided && round->plainly && round->busy && !decided)
+                break;
+            decided |= job->root->decided;
             round->busy = round->busy || s_may_run (job);
             early++;
         }
-        if (!round->busy)
+        round->plainly = false;
+        if (!round->busy || (decided && round_rests (round)))
             continue;
         flight_t *flight = memory_new (1, sizeof *flight);
         flight->round = round;
         flight->early = early;
-        flight->deadline_ms = clock_now_ms () + (uint64_t) self->service->options->timeout_ms;
+        flight->decided = decided;
+        flight->began_ms = clock_now_ms ();
+        flight->deadline_ms = flight->began_ms + (uint64_t) self->service->options->timeout_ms;
         TAILQ_INIT (&flight->taken);
         self->flights++;
         self->service->figures.rounds++;
         s_read (flight);
     }
-}
-
-/* ---- jobs ---- */
-
-void rounds_start_job (job_t *job)
-{
-    job_begin (job);
-    if (job->action.verb->advance) {
-        job_advance (job);
-        return;
-    }
-    job->round = s_open (job, job->action.words[1]);
-    TAILQ_INSERT_TAIL (&job->round->waiting, job, waiting);
-    s_tend (job->round);
-}
-
-void rounds_release (job_t *job, bytes_t key)
-{
-    round_t *round = s_open (job, key);
-    if (round->holder == job)
-        round->holder = NULL;
-    s_tend (round);
-}
-
-/*  Returns whether that were all of them. */
-static bool s_resume (job_list_t *jobs, size_t most)
-{
-    job_t *job = TAILQ_FIRST (jobs);
-    for (; job && most-- > 0; job = TAILQ_NEXT (job, sibling))
-        if (job->round)
-            s_tend (job->round);
-        else
-            s_resume (&job->children, SIZE_MAX);
-    return !job;
-}
-
-void rounds_resume (caller_t *caller)
-{
-    if (caller->passed_over && !caller_is_over (caller, caller->unsent_bytes))
-        caller->passed_over = !s_resume (&caller->jobs, caller->window);
-}
-
-rounds_t *rounds_new (service_t *service, multiplexer_t *multiplexer)
-{
-    rounds_t *self = memory_new (1, sizeof *self);
-    self->service = service;
-    self->multiplexer = multiplexer;
-    self->mean_bytes = FLYING_BYTES / 32;
-    TAILQ_INIT (&self->due);
-    cw_put_id (self->put_id);
-    self->seed = bytes_read_number (self->put_id, 8);
-    cw_put_id (self->put_id);
-    return self;
-}
-
-void rounds_destroy (rounds_t **self_p)
-{
-    free (*self_p);
-    *self_p = NULL;
 }

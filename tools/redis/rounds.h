@@ -21,13 +21,15 @@ void rounds_destroy (rounds_t **self_p);
 void rounds_start_job (job_t *job);
 /*  Sends the reads for the jobs that have started. */
 void rounds_send (rounds_t *self);
+/*  Returns the time until rounds_send is due, and `max_ms` at most. */
+long rounds_wait_ms (const rounds_t *self, long max_ms);
 
 /*  Frees a key that a child of this job holds, if one does. */
 void rounds_release (job_t *job, bytes_t key);
 /*  Goes on with jobs that had to wait until the client reads. */
 void rounds_resume (caller_t *caller);
-/*  Whether a stored key is in use, or among the last writes of a connection. */
-bool rounds_know (const rounds_t *self, bytes_t stored);
+/*  Whether a key of the job's database is in use, or among the last writes of a connection. */
+bool rounds_know (const job_t *job, bytes_t key);
 /*  Drops the floors of a connection that ends. */
 void rounds_forget (caller_t *caller);
 

@@ -9,6 +9,8 @@
 #include "client/cartwheel.h"
 #include "messages/bytes.h"
 
+#define SCAN_PAGE_CURSORS_COUNT (UINT64_C (1) << 52)
+
 typedef struct {
     /* Set by the caller: */
     unsigned database;
@@ -18,7 +20,7 @@ typedef struct {
     uint32_t partitions; /* 0: not known */
     uint64_t cursor;     /* in and out; 0 is the beginning and the end */
     /* Results: */
-    bytes_t *keys; /* as they are stored */
+    bytes_t *keys; /* They are as stored, but have their tails (layout.h), unless `everywhere`. */
     size_t count;
     cw_status_t status;
     char why[512];

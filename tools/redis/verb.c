@@ -15,6 +15,15 @@ const verb_t *verb_find (const verb_t *table, bytes_t name)
     return NULL;
 }
 
+const verb_t *verb_find_for_data (bytes_t name)
+{
+    static const verb_t *const tables[] = {on_strings, on_fields, on_expiry, on_several};
+    const verb_t *verb = NULL;
+    for (size_t i = 0; !verb && i < sizeof tables / sizeof *tables; i++)
+        verb = verb_find (tables[i], name);
+    return verb;
+}
+
 bool verb_takes (const verb_t *self, size_t words)
 {
     return self->arity < 0 ? words >= (size_t) -self->arity : words == (size_t) self->arity;
@@ -29,9 +38,24 @@ void action_run (action_t *self, key_copy_t *key)
 const bytes_t *action_key (const action_t *self, size_t i)
 {
     verb_keys_t keys = self->verb->keys;
+    if (keys == KEYS_COUNTED) {
+        int64_t count;
+        bool valid =
+            resp_read_integer (self->words[2], &count) && (size_t) count <= self->count - 3;
+        return valid && i < (size_t) count ? &self->words[3 + i] : NULL;
+    }
     size_t word = 1 + (keys == KEYS_PAIRS ? 2 * i : i);
     bool has = keys == KEYS_FIRST ? i == 0 : keys == KEYS_EACH || keys == KEYS_PAIRS;
     return has && word < self->count ? &self->words[word] : NULL;
+}
+
+bool action_is_conditional (const action_t *self)
+{
+    for (size_t i = 3; i < self->count && resp_is (self->words[0], "set"); i++)
+        if (resp_is (self->words[i], "nx") || resp_is (self->words[i], "xx") ||
+            resp_is (self->words[i], "get"))
+            return true;
+    return self->verb->conditional;
 }
 
 void action_show (action_t *self, const item_t *item)
@@ -54,7 +78,7 @@ void action_add (action_t *self, key_copy_t *key, key_type_t type, bytes_t name,
     else if (__builtin_add_overflow (sum, amount, &sum))
         resp_error (&self->reply, "ERR increment or decrement would overflow");
     else if (amount > LIMIT_COUNT_MOST || amount < -LIMIT_COUNT_MOST)
-        resp_error (&self->reply, "ERR an increment is at most 2^53 (%lld), either way",
+        resp_error (&self->reply, RESP_REFUSED "an increment is at most 2^53 (%lld), either way",
                     LIMIT_COUNT_MOST);
     else {
         key_copy_add (key, type, name, amount);
@@ -72,19 +96,18 @@ bool action_check_type (action_t *self, const key_copy_t *key, key_type_t type)
 bool action_check_size (action_t *self, size_t value_bytes)
 {
     return value_bytes <= self->value_bytes ||
-           resp_error (
-               &self->reply,
-               "ERR the value has %zu bytes, but the setting limits/value allows only %" PRIu64,
-               value_bytes, self->value_bytes);
+           resp_error (&self->reply,
+                       RESP_REFUSED
+                       "the value has %zu bytes, but the setting limits/value allows only %" PRIu64,
+                       value_bytes, self->value_bytes);
 }
 
-bool action_check_end (action_t *self, const key_copy_t *key, int64_t ends_ms)
+bool action_check_flush_mode (action_t *self, size_t word)
 {
-    return ends_ms <= key->now_ms + LIMIT_TTL_S * INT64_C (1000) ||
-           resp_error (&self->reply,
-                       "ERR invalid expire time in '%s' command: the limit is ten years (%u "
-                       "seconds) from now",
-                       self->verb->name, LIMIT_TTL_S);
+    bytes_t last = self->words[self->count - 1];
+    return self->count == word ||
+           (self->count == word + 1 && (resp_is (last, "sync") || resp_is (last, "async"))) ||
+           resp_error (&self->reply, RESP_SYNTAX);
 }
 
 bool action_read_integer (action_t *self, size_t word, int64_t *number)
@@ -120,7 +143,7 @@ bool action_read_pattern (action_t *self, size_t word, bytes_t *pattern)
 {
     *pattern = self->words[word];
     return pattern->size <= LIMIT_REDIS_PATTERN_BYTES ||
-           resp_error (&self->reply, "ERR a pattern has at most %u bytes",
+           resp_error (&self->reply, RESP_REFUSED "a pattern has at most %u bytes",
                        LIMIT_REDIS_PATTERN_BYTES);
 }
 

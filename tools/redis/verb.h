@@ -1,7 +1,8 @@
 /*  verb.h - a command of Redis as a row of a table, and the checks that commands share; pure.
  *
  *  A command on one key is a function from a copy of the key to a new copy and a reply. It may run
- *  several times, on fresh copies. If it replies with an error, it has changed nothing.
+ *  several times, on fresh copies. If it replies with an error, it has changed nothing, unless it
+ *  is a script.
  */
 #ifndef CARTWHEEL_VERB_H
 #define CARTWHEEL_VERB_H
@@ -19,8 +20,9 @@ typedef struct {
     resp_t reply;
 } action_t;
 
-/*  Which arguments are keys. KEYS_ANY: none is, but the command concerns all keys. */
-typedef enum { KEYS_FIRST, KEYS_EACH, KEYS_PAIRS, KEYS_NONE, KEYS_ANY } verb_keys_t;
+/*  Which arguments are keys. KEYS_ANY: none is, but the command concerns all keys. KEYS_COUNTED:
+ *  the second argument is their number, and they follow it. */
+typedef enum { KEYS_FIRST, KEYS_EACH, KEYS_PAIRS, KEYS_COUNTED, KEYS_NONE, KEYS_ANY } verb_keys_t;
 
 /*  The variants of a command with a time. Without them it is in seconds from now. */
 enum { TIME_MS = 1, TIME_AT = 2 };
@@ -29,12 +31,16 @@ typedef struct verb {
     const char *name; /* in lower case; NULL ends a table */
     int arity;        /* its words, with the name; if negative, the least number */
     void (*run) (action_t *self, key_copy_t *key);
-    key_type_t type; /* another type is refused before `run`; KEY_NONE: `run` checks */
-    int variant;     /* tells apart the commands of one function */
-    bool relaxed;    /* it needs --relaxed */
-    bool flushes;    /* it needs --allow-flush */
-    bool open;       /* it needs no password */
+    key_type_t type;  /* another type is refused before `run`; KEY_NONE: `run` checks */
+    int variant;      /* tells apart the commands of one function */
+    bool conditional; /* It needs a decided round, unless its key matches a --relaxed. */
+    bool blind;       /* It only sets, deletes or expires. */
+    bool takes_tag;   /* It runs before all changes of its round. */
+    bool relaxed;     /* it needs --relaxed */
+    bool flushes;     /* it needs --allow-flush */
+    bool open;        /* it needs no password */
     verb_keys_t keys;
+    bool (*prepare) (struct job *job); /* It precedes the round. If false, the reply is complete. */
     bool (*advance) (struct job *job); /* in place of `run`: see job.h */
     bool stepwise;                     /* it needs several rounds, one after another */
     const struct verb *subcommands;    /* a table for the second word */
@@ -42,15 +48,19 @@ typedef struct verb {
 
 /*  Each table is in the file of its name. */
 extern const verb_t on_strings[], on_fields[], on_expiry[], on_several[], on_keyspace[],
-    on_connection[];
+    on_connection[], on_scripts[];
 
 /*  The row with this name, or NULL. */
 const verb_t *verb_find (const verb_t *table, bytes_t name);
+/*  The same among the commands on the data of named keys. */
+const verb_t *verb_find_for_data (bytes_t name);
 bool verb_takes (const verb_t *self, size_t words);
 
 void action_run (action_t *self, key_copy_t *key);
 /*  The i-th key among the words, or NULL. */
 const bytes_t *action_key (const action_t *self, size_t i);
+/*  Returns whether its verb is `conditional`, or it is a SET with NX, XX or GET. */
+bool action_is_conditional (const action_t *self);
 /*  Replies with what the item shows, or with null. */
 void action_show (action_t *self, const item_t *item);
 /*  Adds to an item, and replies with the sum or an error. */
@@ -60,7 +70,8 @@ void action_add (action_t *self, key_copy_t *key, key_type_t type, bytes_t name,
 
 bool action_check_type (action_t *self, const key_copy_t *key, key_type_t type);
 bool action_check_size (action_t *self, size_t value_bytes);
-bool action_check_end (action_t *self, const key_copy_t *key, int64_t ends_ms);
+/*  From this word on, there is at most a SYNC or ASYNC. */
+bool action_check_flush_mode (action_t *self, size_t word);
 bool action_read_integer (action_t *self, size_t word, int64_t *number);
 /*  Reads a time of at least `least` in this variant, as ms since 1970. */
 bool action_read_time (action_t *self, const key_copy_t *key, size_t word, int variant,

@@ -1,0 +1,131 @@
+#!/usr/bin/python3
+"""test_redis_conditions.py - SET NX, WATCH and scripts are atomic through several gateways."""
+import concurrent.futures
+import contextlib
+import select
+import socket
+import threading
+import time
+import types
+
+import harness
+from cluster import ClusterCase, ask
+from real_redis import SECONDS, plain
+from redis_gateway import RedisGateway
+from test_redis_races import race
+
+INCREMENT = "return redis.call('INCR', KEYS[1])"
+DISTANCE_S = 0.005
+
+
+def run(wire, lines):
+    """Returns the reply to the last command."""
+    return wire.pipeline([line.split() for line in lines.split(";")])[-1]
+
+
+def delay(case, node):
+    """Returns an address of the node at which each message takes DISTANCE_S longer."""
+    [endpoint] = harness.free_endpoints(1)
+    listener = case.enterContext(socket.create_server(harness.host_port(endpoint)))
+
+    def carry(near):
+        with contextlib.suppress(OSError), near, socket.create_connection(harness.host_port(node.client_endpoint)) as far:
+            while data := (source := select.select([near, far], [], [])[0][0]).recv(65536):
+                time.sleep(DISTANCE_S)
+                (far if source is near else near).sendall(data)
+
+    def accept():
+        with contextlib.suppress(OSError):
+            while True:
+                threading.Thread(target=carry, args=listener.accept()[:1], daemon=True).start()
+
+    threading.Thread(target=accept, daemon=True).start()
+    return types.SimpleNamespace(client_endpoint=endpoint)
+
+
+class Conditions(ClusterCase):
+    shape = {"engine": "memory", "partitions": 4}
+
+    def setUp(self):
+        super().setUp()
+        self.gateways = [RedisGateway(self, [node]) for node in self.cluster.nodes]
+        self.wires = [gateway.connect() for gateway in self.gateways * 2]
+
+    def race(self, *command):
+        return [plain(reply) for reply in race(self.wires, [command] * 6)]
+
+    def test_one_winner(self):
+        for _ in range(10):
+            key = self.new_key()
+            self.assertCountEqual(self.race("SET", key, 0, "NX", "EX", 900), [b"OK"] + [None] * 5)
+            self.assertCountEqual(self.race("EVAL", INCREMENT, 1, key), range(1, 7))
+            self.assertCountEqual(self.race("APPEND", key, "x"), range(2, 8))
+            self.assertGreater(self.wires[0]("TTL", key), 0)
+            self.assertCountEqual(self.race("GETSET", key, "t"), [b"6xxxxxx"] + [b"t"] * 5)
+            self.assertCountEqual(self.race("GETDEL", key), [b"t"] + [None] * 5)
+            self.assertEqual(sum(self.race("HSETNX", key, "f", 1)), 1)
+            self.race("WATCH", key), self.race("MULTI"), self.race("HINCRBY", key, "f", 1)
+            self.assertCountEqual(self.race("EXEC"), [[2]] + [None] * 5)
+
+    def test_plain_increments_beside_scripts(self):
+        for _ in range(40):
+            commands = self.rng.choices([["INCR", "mixed"], ["EVAL", INCREMENT, 1, "mixed"]], k=6)
+            self.assertEqual({kind for kind, _ in race(self.wires, commands)}, {":"})
+        self.assertEqual(self.wires[0]("GET", "mixed"), b"240")
+
+    def test_a_script_keeps_the_expiry_of_a_native_value(self):
+        ask(self.cluster[0], op="put", key=b"native", value=b"1", ttl=900)
+        self.assertEqual(self.wires[0]("EVAL", INCREMENT, 1, "native"), 2)
+        self.assertGreater(self.wires[0]("TTL", "native"), 0)
+
+    def test_watch(self):
+        wire, aborted, done = self.wires[0], ("*", None), ("*", [("+", b"OK")])
+        for other in wire, self.wires[1]:
+            for change in "SET w 1", "INCR w", "EXPIRE w 900", "DEL w", "GETSET w 1":
+                run(wire, "SET w 1; WATCH w")
+                run(other, change)
+                self.assertEqual(run(wire, "WATCH w; MULTI; SET w lost; EXEC"), aborted, change)
+                self.assertNotEqual(wire("GET", "w"), b"lost")
+        for before, reply in (("WATCH w; SET w 2", aborted), ("SET w 1; WATCH w; GET w; SET v 1", done),
+                              ("WATCH w; SET w 2; UNWATCH", done), ("WATCH w; SET w 2; MULTI; DISCARD", done)):
+            self.assertEqual(run(wire, before + "; MULTI; SET w 3; EXEC"), reply, before)
+        self.assertEqual(run(wire, "WATCH w; DEL w; MULTI; EXEC"), aborted)
+        self.assertEqual(run(wire, "WATCH w; SELECT 1; MULTI; WATCH w; EXEC"), ("*", []))
+        for commands in "WATCH w v", "WATCH w; WATCH v", "WATCH w; MULTI; SET v 1", "WATCH w; MULTI; SELECT 2":
+            self.assertRegex(run(wire, "DISCARD; UNWATCH;" + commands)[1], b"^NOPERM .*WATCH")
+
+    def test_a_distant_gateway_does_not_starve(self):
+        distant, stop = RedisGateway(self, [delay(self, self.cluster[2])]).connect(), threading.Event()
+
+        def press(wire):
+            places = []
+            while not stop.is_set():
+                places.append(wire("EVAL", INCREMENT, 1, "hot"))
+            return places
+
+        with concurrent.futures.ThreadPoolExecutor(6) as pool:
+            near = pool.map(press, self.wires)
+            try:
+                places = [distant("EVAL", INCREMENT, 1, "hot") for _ in range(5)]
+            finally:
+                stop.set()
+        places = sum(near, places)
+        self.assertEqual(sorted(places), list(range(1, len(places) + 1)))
+
+
+class Minority(ClusterCase):
+    def test_only_conditions_need_a_majority(self):
+        cluster = self.new_cluster(3, engine="memory", partitions=4)
+        cluster.start()
+        wire = RedisGateway(self, [cluster[2]], "--r", "1", "--w", "1", "--relaxed", "r", "--timeout", "5000").connect()
+        wire("SETNX", "first", 1)
+        cluster.kill(cluster.nodes[:2])
+        for node in cluster.nodes[:2]:
+            cluster.wait_down(node, seconds=SECONDS)
+        replies = wire.pipeline([["INCR", "k"], ["EVAL", INCREMENT, 1, "k"], ["INCR", "k"], ["SETNX", "r", 1], ["WATCH", "r"]])
+        self.assertEqual([text[:8] if kind == "-" else text for kind, text in replies], [1, b"TRYAGAIN", 2, 1, b"TRYAGAIN"])
+        self.assertEqual(run(wire, "MULTI; SET r 2; EXEC"), ("*", None))
+
+
+if __name__ == "__main__":
+    harness.main()

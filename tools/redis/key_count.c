@@ -1,0 +1,83 @@
+/*  key_count.c - see key_count.h. */
+#include "key_count.h"
+
+#include <sys/param.h>
+
+#include "client/clock.h"
+#include "messages/memory.h"
+#include "scan_page.h"
+
+#define SAMPLE_COUNT 10000u
+#define SAMPLE_MS 500u
+#define REST_FACTOR 50u /* Unless a client waits, counts take one part in so many of the time. */
+
+typedef struct key_count {
+    task_t task;
+    service_t *service;
+    job_list_t served, later; /* These jobs wait for the present count, and for the next. */
+    uint64_t due_ms;          /* It is UINT64_MAX while the count runs. */
+    uint64_t began_ms;
+    scan_page_t page;
+    uint64_t keys[LAYOUT_DATABASES_COUNT];
+} key_count_t;
+
+static void s_run (task_t *task, cw_client_t *client)
+{
+    key_count_t *self = (key_count_t *) task;
+    scan_page_t *page = &self->page;
+    size_t listed = 0;
+    do {
+        unsigned database;
+        page->wanted = SAMPLE_COUNT - listed;
+        scan_page_fill (page, client);
+        for (size_t i = 0; i < page->count; i++)
+            if (layout_read_key (page->keys[i], &database, &(bytes_t){0}))
+                self->keys[database]++;
+        listed += page->count;
+        scan_page_clear (page);
+    } while (page->status == CW_OK && page->cursor != 0 && listed < SAMPLE_COUNT &&
+             clock_now_ms () < self->began_ms + SAMPLE_MS);
+}
+
+static void s_begin (key_count_t *self)
+{
+    self->due_ms = UINT64_MAX;
+    self->began_ms = clock_now_ms ();
+    self->page = (scan_page_t){.everywhere = true,
+                               .pattern = bytes_text ("*"),
+                               .partitions = self->service->cluster.partitions};
+    memset (self->keys, 0, sizeof self->keys);
+    TAILQ_CONCAT (&self->served, &self->later, waiting);
+    workers_submit (self->service->workers, &self->task);
+}
+
+static void s_done (task_t *task)
+{
+    key_count_t *self = (key_count_t *) task;
+    uint64_t now_ms = clock_now_ms (), cursor = self->page.cursor;
+    double scale = cursor == 0 ? 1 : (double) SCAN_PAGE_CURSORS_COUNT / (double) cursor;
+    for (size_t i = 0; i < LAYOUT_DATABASES_COUNT && self->page.status == CW_OK; i++)
+        self->service->keys[i] = (uint64_t) ((double) self->keys[i] * scale);
+    job_resume_all (&self->served);
+    self->due_ms = now_ms + REST_FACTOR * (1 + MIN (now_ms - self->began_ms, SAMPLE_MS));
+    if (!TAILQ_EMPTY (&self->later))
+        s_begin (self);
+}
+
+void key_count_start (job_t *job, bool waits)
+{
+    service_t *service = job->caller->service;
+    key_count_t *self = service->key_count;
+    if (service->cluster.reach != REACH_NODE)
+        return;
+    if (!self) {
+        self = service->key_count = memory_new (1, sizeof *self);
+        *self = (key_count_t){.task = {.run = s_run, .done = s_done}, .service = service};
+        TAILQ_INIT (&self->served);
+        TAILQ_INIT (&self->later);
+    }
+    if (waits)
+        job_suspend (job, &self->later);
+    if (waits ? self->due_ms != UINT64_MAX : self->due_ms <= clock_now_ms ())
+        s_begin (self);
+}

@@ -1,0 +1,15 @@
+/*  key_count.h - counts the keys of each database for INFO, in a worker thread.
+ *
+ *  Keys lie in the order of their hashes, so the first ones are a random sample. The count lists
+ *  10,000 keys or for half a second, and scales the result if there are more.
+ */
+#ifndef CARTWHEEL_KEY_COUNT_H
+#define CARTWHEEL_KEY_COUNT_H
+
+#include "job.h"
+
+/*  Renews the service's `keys`, if a node answers. With `waits`, the job is suspended until then.
+ *  Without it, a count starts only if the last one is old. */
+void key_count_start (job_t *job, bool waits);
+
+#endif

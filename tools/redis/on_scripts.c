@@ -1,0 +1,111 @@
+/*  on_scripts.c - EVAL, EVALSHA and SCRIPT. */
+#include "messages/memory.h"
+#include "rounds.h"
+#include "script.h"
+
+enum { BY_DIGEST = 1 }; /* a variant */
+
+/*  Returns the script from the cache, or NULL after an error. */
+static const cached_script_t *s_load (job_t *self, bytes_t source)
+{
+    script_cache_t *cache = &self->caller->service->scripts;
+    if (source.size > SCRIPT_CACHE_SOURCE_BYTES) {
+        resp_error (&self->action.reply,
+                    RESP_REFUSED "a script has at most 1 MiB; pass its data as arguments");
+        return NULL;
+    }
+    script_digest_t digest = script_cache_digest (source);
+    const cached_script_t *script = script_cache_find (cache, bytes_text (digest.text));
+    if (!script && script_check (&self->action, source))
+        script = script_cache_add (cache, source);
+    return script;
+}
+
+/*  A refusal stays in the job's state, so that a repeated round spends no time on that script. */
+static void s_run (action_t *action, key_copy_t *key)
+{
+    job_t *self = (job_t *) action;
+    if (self->state)
+        buffer_append (&action->reply.buffer, self->state, strlen (self->state));
+    else if (!script_run (action, self->script, key))
+        self->state = memory_text (action->reply.buffer.data, action->reply.buffer.size);
+}
+
+static bool s_check_key_count (action_t *action)
+{
+    int64_t count;
+    if (!action_read_integer (action, 2, &count))
+        return false;
+    if (count < 0)
+        return resp_error (&action->reply, "ERR Number of keys can't be negative");
+    return (size_t) count <= action->count - 3 ||
+           resp_error (&action->reply, "ERR Number of keys can't be greater than number of args");
+}
+
+/*  It takes the source now, because the cache may drop it before the round. */
+static bool s_prepare (job_t *self)
+{
+    action_t *action = &self->action;
+    const cached_script_t *script;
+    if (!s_check_key_count (action))
+        return false;
+    if (action->verb->variant == BY_DIGEST) {
+        script = script_cache_find (&self->caller->service->scripts, action->words[1]);
+        if (!script)
+            resp_error (&action->reply, "NOSCRIPT No matching script. Please use EVAL.");
+    } else
+        script = s_load (self, action->words[1]);
+    if (script && action_key (action, 0)) {
+        self->script = bytes_share (script->source);
+        return true;
+    }
+    if (script)
+        script_run (action, script->source, NULL);
+    return false;
+}
+
+static bool s_script_load (job_t *self)
+{
+    const cached_script_t *script = s_load (self, self->action.words[2]);
+    if (script)
+        resp_text (&self->action.reply, script->digest.text);
+    return true;
+}
+
+static bool s_script_exists (job_t *self)
+{
+    action_t *action = &self->action;
+    script_cache_t *cache = &self->caller->service->scripts;
+    if (action->count - 2 > SCRIPT_CACHE_COUNT)
+        return !resp_error (&action->reply, RESP_REFUSED "SCRIPT EXISTS takes at most %u digests",
+                            SCRIPT_CACHE_COUNT);
+    resp_array (&action->reply, action->count - 2);
+    for (size_t i = 2; i < action->count; i++)
+        resp_integer (&action->reply, script_cache_find (cache, action->words[i]) != NULL);
+    return true;
+}
+
+static bool s_script_flush (job_t *self)
+{
+    if (action_check_flush_mode (&self->action, 2)) {
+        script_cache_clear (&self->caller->service->scripts);
+        resp_status (&self->action.reply, "OK");
+    }
+    return true;
+}
+
+static const verb_t s_script[] = {
+    {"load", 3, .advance = s_script_load, .keys = KEYS_NONE},
+    {"exists", -3, .advance = s_script_exists, .keys = KEYS_NONE},
+    {"flush", -2, .advance = s_script_flush, .keys = KEYS_NONE},
+    {0},
+};
+
+#define EVAL .run = s_run, .prepare = s_prepare, .keys = KEYS_COUNTED, .conditional = true
+
+const verb_t on_scripts[] = {
+    {"eval", -3, EVAL},
+    {"evalsha", -3, EVAL, .variant = BY_DIGEST},
+    {"script", -2, .subcommands = s_script},
+    {0},
+};

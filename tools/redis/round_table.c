@@ -1,0 +1,188 @@
+/*  round_table.c - see round_table.h. */
+#include "round_table.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+#include <xxhash.h>
+
+#include "messages/memory.h"
+
+/* ---- the table ---- */
+
+static size_t s_bucket (const rounds_t *self, bytes_t key)
+{
+    return XXH3_64bits_withSeed (key.data, key.size, self->seed) % BUCKETS_COUNT;
+}
+
+static round_t *s_find (const rounds_t *self, bytes_t key)
+{
+    round_t *round = LIST_FIRST (&self->buckets[s_bucket (self, key)]);
+    while (round && !bytes_equal (round->key, key))
+        round = LIST_NEXT (round, bucket);
+    return round;
+}
+
+static round_t *s_open (const job_t *job, bytes_t name)
+{
+    uint8_t room[LIMIT_KEY_BYTES];
+    rounds_t *self = job->caller->service->rounds;
+    bytes_t key = layout_key (room, job->database, name);
+    round_t *round = s_find (self, key);
+    if (round)
+        return round;
+    round = memory_resize (NULL, 1, sizeof *round + key.size);
+    *round = (round_t){.rounds = self, .units = UNITS_COUNT};
+    round->key = bytes_view (memcpy (round + 1, key.data, key.size), key.size);
+    TAILQ_INIT (&round->waiting);
+    LIST_INSERT_HEAD (&self->buckets[s_bucket (self, key)], round, bucket);
+    return round;
+}
+
+void round_set_floor (round_t *round, bytes_t context)
+{
+    round->rounds->floor_bytes += context.size - round->floor.size;
+    bytes_clear (&round->floor);
+    round->floor = context;
+}
+
+void round_tend (round_t *round)
+{
+    if (round->busy)
+        return;
+    round->busy = !TAILQ_EMPTY (&round->waiting);
+    if (round->busy)
+        TAILQ_INSERT_TAIL (&round->rounds->due, round, due);
+    else if (round->users == 0 && !round->holder) {
+        round_set_floor (round, (bytes_t){0});
+        LIST_REMOVE (round, bucket);
+        free (round);
+    }
+}
+
+bool rounds_know (const job_t *job, bytes_t key)
+{
+    uint8_t room[LIMIT_KEY_BYTES];
+    return s_find (job->caller->service->rounds, layout_key (room, job->database, key)) != NULL;
+}
+
+void round_use (round_t **place, round_t *round)
+{
+    round_t *former = *place;
+    *place = round;
+    if (round && round->users++ == 0)
+        round->rounds->floor_bytes += sizeof *round + round->key.size;
+    if (former && --former->users == 0) {
+        former->rounds->floor_bytes -= sizeof *former + former->key.size;
+        round_tend (former);
+    }
+}
+
+void rounds_forget (caller_t *caller)
+{
+    for (size_t i = 0; i < LIMIT_REDIS_FLOORS_COUNT; i++)
+        round_use (&caller->floors[i], NULL);
+}
+
+/* ---- pauses (fairness.h) ---- */
+
+contest_t *round_contest (const round_t *round)
+{
+    uint64_t hash = XXH3_64bits_withSeed (round->key.data, round->key.size, round->rounds->seed);
+    contest_t *contest = &round->rounds->contests[hash % CONTESTS_COUNT];
+    if (contest->hash != hash)
+        *contest = (contest_t){.hash = hash};
+    return contest;
+}
+
+bool round_rests (round_t *round)
+{
+    round->resume_ms = round_contest (round)->resume_ms;
+    if (round->resume_ms <= clock_now_ms ())
+        return false;
+    TAILQ_INSERT_TAIL (&round->rounds->resting, round, due);
+    return true;
+}
+
+void round_table_wake (rounds_t *self)
+{
+    for (round_t *round = TAILQ_FIRST (&self->resting), *next; round; round = next) {
+        next = TAILQ_NEXT (round, due);
+        if (round->resume_ms > clock_now_ms ())
+            continue;
+        TAILQ_REMOVE (&self->resting, round, due);
+        TAILQ_INSERT_TAIL (&self->due, round, due);
+    }
+}
+
+long rounds_wait_ms (const rounds_t *self, long max_ms)
+{
+    for (round_t *round = TAILQ_FIRST (&self->resting); round; round = TAILQ_NEXT (round, due)) {
+        long left_ms = (long) (round->resume_ms - clock_now_ms ());
+        max_ms = MIN (max_ms, MAX (left_ms, 0));
+    }
+    return max_ms;
+}
+
+/* ---- jobs ---- */
+
+void rounds_start_job (job_t *job)
+{
+    job_begin (job);
+    if (job->action.verb->advance) {
+        job_advance (job);
+        return;
+    }
+    if (job->action.verb->prepare && !job->action.verb->prepare (job)) {
+        job_finish (job);
+        return;
+    }
+    job->round = s_open (job, *action_key (&job->action, 0));
+    TAILQ_INSERT_TAIL (&job->round->waiting, job, waiting);
+    round_tend (job->round);
+}
+
+void rounds_release (job_t *job, bytes_t key)
+{
+    round_t *round = s_open (job, key);
+    if (round->holder == job)
+        round->holder = NULL;
+    round_tend (round);
+}
+
+/*  Returns whether that were all of them. */
+static bool s_resume (job_list_t *jobs, size_t most)
+{
+    job_t *job = TAILQ_FIRST (jobs);
+    for (; job && most-- > 0; job = TAILQ_NEXT (job, sibling))
+        if (job->round)
+            round_tend (job->round);
+        else
+            s_resume (&job->children, SIZE_MAX);
+    return !job;
+}
+
+void rounds_resume (caller_t *caller)
+{
+    if (caller->passed_over && !caller_is_over (caller, caller->unsent_bytes))
+        caller->passed_over = !s_resume (&caller->jobs, caller->window);
+}
+
+rounds_t *rounds_new (service_t *service, multiplexer_t *multiplexer)
+{
+    rounds_t *self = memory_new (1, sizeof *self);
+    self->service = service;
+    self->multiplexer = multiplexer;
+    self->mean_bytes = FLYING_BYTES / 32;
+    TAILQ_INIT (&self->due);
+    TAILQ_INIT (&self->resting);
+    cw_put_id (self->put_id);
+    self->seed = bytes_read_number (self->put_id, 8);
+    cw_put_id (self->put_id);
+    return self;
+}
+
+void rounds_destroy (rounds_t **self_p)
+{
+    free (*self_p);
+    *self_p = NULL;
+}

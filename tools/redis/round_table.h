@@ -1,0 +1,66 @@
+/*  round_table.h - the keys that have waiting jobs, a holder or a floor. It is the part of rounds.h
+ *  that sends no requests, and only rounds.c includes it. */
+#ifndef CARTWHEEL_ROUND_TABLE_H
+#define CARTWHEEL_ROUND_TABLE_H
+
+#include "fairness.h"
+#include "rounds.h"
+
+#define BUCKETS_COUNT 65536u
+#define UNITS_COUNT 4096u        /* of one round */
+#define FLYING_BYTES (16u << 20) /* that all rounds are expected to move; more would time out */
+#define CONTESTS_COUNT 4096u
+
+typedef struct round {
+    rounds_t *rounds;
+    LIST_ENTRY (round) bucket;
+    TAILQ_ENTRY (round) due;
+    job_list_t waiting;
+    bool busy;           /* it is due, or under way */
+    const job_t *holder; /* only the children of this job run */
+    size_t units;        /* the most for the next round; fewer after a refusal */
+    unsigned repeats;
+    bool folds;           /* one node's share of a count may be at its limit */
+    bool plainly;         /* A decided round has failed, so the plain jobs in front run alone. */
+    uint64_t defeated_ms; /* Each write since then was answered `changed`; 0: none. */
+    uint64_t resume_ms;   /* It rests until then. */
+    bytes_t floor;        /* the context of the last write; owned */
+    const char *wait_for; /* as in a get, if r owners may lack that write; else NULL */
+    size_t users;         /* places in the `floors` of callers */
+    bytes_t key;          /* as stored; it follows the struct */
+} round_t;
+
+/*  The wins and defeats on one key. They outlast its round, as connections may be short. */
+typedef struct {
+    uint64_t hash;
+    fairness_t fairness;
+    uint64_t resume_ms; /* No decided round of the key begins before. */
+} contest_t;
+
+struct rounds {
+    service_t *service;
+    multiplexer_t *multiplexer;
+    TAILQ_HEAD (, round) due, resting;
+    size_t flights;
+    size_t mean_bytes; /* of the recent reads and writes */
+    size_t floor_bytes;
+    uint64_t seed;                   /* of the table, since strangers may choose keys */
+    uint8_t put_id[CW_PUT_ID_BYTES]; /* random; its second half counts */
+    contest_t contests[CONTESTS_COUNT];
+    LIST_HEAD (, round) buckets[BUCKETS_COUNT];
+};
+
+/*  Consumes the context. */
+void round_set_floor (round_t *round, bytes_t context);
+/*  Makes the key due if it has jobs, or frees it if nothing needs it. */
+void round_tend (round_t *round);
+/*  Points a place in a caller's floors to another key, or to none. */
+void round_use (round_t **place, round_t *round);
+/*  Returns the key's entry. It may displace that of another key. */
+contest_t *round_contest (const round_t *round);
+/*  Returns whether the key must pause before a decided round. If so, it will be due again. */
+bool round_rests (round_t *round);
+/*  Makes the keys due whose pause is over. */
+void round_table_wake (rounds_t *self);
+
+#endif

@@ -1,0 +1,323 @@
+/*  script.c - see script.h. An error of Lua is a longjmp, so only script_t owns memory. */
+#include "script.h"
+
+#include <stdlib.h>
+
+#include "messages/memory.h"
+#include "sandbox.h"
+#include "script_cache.h"
+
+#define DEPTH_MAX 100u         /* A reply has at most so many levels. */
+#define KEPT_BYTES (64u << 20) /* The scripts of one round write at most so much. */
+
+typedef struct {
+    sandbox_t sandbox; /* It must be the first member. */
+    action_t *action;
+    bytes_t source;
+    key_copy_t *key;
+    action_t call; /* The script has called this command last. */
+} script_t;
+
+static script_t *s_script (lua_State *lua)
+{
+    return (script_t *) sandbox_of (lua);
+}
+
+static bytes_t s_bytes (lua_State *lua, int index)
+{
+    size_t size;
+    const char *text = luaL_checklstring (lua, index, &size);
+    return bytes_view (text, size);
+}
+
+static void s_push (lua_State *lua, bytes_t bytes)
+{
+    lua_pushlstring (lua, bytes.size > 0 ? (const char *) bytes.data : "", bytes.size);
+}
+
+static int s_push_table (lua_State *lua, const char *member, bytes_t text)
+{
+    lua_newtable (lua);
+    s_push (lua, text);
+    lua_setfield (lua, -2, member);
+    return 1;
+}
+
+/* ---- redis.call ---- */
+
+/*  Pushes a whole reply that resp.h has written in RESP2. Returns its end. */
+static const char *s_push_reply (lua_State *lua, const char *reply, const char *end)
+{
+    const char *next = (const char *) memchr (reply, '\n', (size_t) (end - reply)) + 1;
+    bytes_t line = bytes_view (reply + 1, (size_t) (next - reply - 3));
+    int64_t number;
+    resp_read_integer (line, &number);
+    if (*reply == '+' || *reply == '-')
+        s_push_table (lua, *reply == '+' ? "ok" : "err", line);
+    else if (*reply == ':')
+        lua_pushnumber (lua, (lua_Number) number);
+    else if (number < 0)
+        lua_pushboolean (lua, false);
+    else if (*reply == '$') {
+        lua_pushlstring (lua, next, (size_t) number);
+        next += number + 2;
+    } else {
+        lua_createtable (lua, (int) number, 0);
+        for (int i = 1; i <= number; i++) {
+            next = s_push_reply (lua, next, end);
+            lua_rawseti (lua, -2, i);
+        }
+    }
+    return next;
+}
+
+/*  Makes the arguments the words of the call. Returns whether they are strings and numbers. */
+static bool s_read_words (lua_State *lua, action_t *call)
+{
+    int count = lua_gettop (lua);
+    bytes_t *words = lua_newuserdata (lua, (size_t) count * sizeof *words);
+    for (int i = 1; i <= count; i++) {
+        if (lua_type (lua, i) == LUA_TNUMBER) { /* Lua itself would keep only 14 digits. */
+            char digits[32];
+            snprintf (digits, sizeof digits, "%.17g", lua_tonumber (lua, i));
+            lua_pushstring (lua, digits);
+            lua_replace (lua, i);
+        }
+        if (!lua_isstring (lua, i))
+            return resp_error (&call->reply,
+                               "ERR Lua redis lib command arguments must be strings or integers");
+        words[i - 1] = s_bytes (lua, i);
+    }
+    call->words = words;
+    call->count = (size_t) count;
+    return count > 0 ||
+           resp_error (&call->reply,
+                       "ERR Please specify at least one argument for this redis lib call");
+}
+
+/*  The key borrows from the words of a command that changes it, so it gets a copy of them. */
+static void s_run_on_key (lua_State *lua, action_t *call, key_copy_t *key)
+{
+    size_t size = call->count * sizeof (bytes_t), changes = key->changes;
+    for (size_t i = 0; i < call->count; i++)
+        size += call->words[i].size;
+    sandbox_charge (lua, size);
+    if (key->kept_bytes > KEPT_BYTES)
+        sandbox_refuse (lua, "the scripts of a MULTI write at most 64 MiB; send fewer at once");
+    bytes_t *words = memory_resize (NULL, 1, size);
+    uint8_t *at = (uint8_t *) (words + call->count);
+    for (size_t i = 0; i < call->count; at += words[i++].size)
+        words[i] =
+            bytes_view (memcpy (at, call->words[i].data, call->words[i].size), call->words[i].size);
+    call->words = words;
+    action_run (call, key);
+    call->words = NULL;
+    if (key->changes != changes)
+        key_copy_keep (key, words, size);
+    else
+        free (words);
+}
+
+static void s_dispatch (lua_State *lua, script_t *self, action_t *call)
+{
+    const bytes_t *name;
+    bool is_time = resp_is (call->words[0], "time");
+    call->verb = verb_find_for_data (call->words[0]);
+    if (!is_time && !(call->verb && call->verb->run))
+        sandbox_refuse (lua,
+                        "a script cannot call '%.*s', but only TIME and the commands for a string, "
+                        "hash or set; keep this script in Redis",
+                        RESP_QUOTE (call->words[0]));
+    if (is_time ? call->count > 1 : !verb_takes (call->verb, call->count))
+        resp_error (&call->reply, "ERR Wrong number of args calling Redis command from script");
+    else if (is_time)
+        resp_time (&call->reply);
+    else {
+        bool declared = self->key != NULL;
+        for (size_t i = 0; declared && (name = action_key (call, i)); i++)
+            declared = bytes_equal (*name, self->action->words[3]);
+        if (!declared)
+            sandbox_refuse (lua, "a script can use only its one declared key, KEYS[1]; keep the "
+                                 "data in the fields of one hash");
+        s_run_on_key (lua, call, self->key);
+    }
+}
+
+static int s_pcall (lua_State *lua)
+{
+    script_t *self = s_script (lua);
+    buffer_t *reply = &self->call.reply.buffer;
+    buffer_trim (reply);
+    if (s_read_words (lua, &self->call))
+        s_dispatch (lua, self, &self->call);
+    bytes_t refusal = resp_refusal (&self->call.reply);
+    if (refusal.size > 0)
+        sandbox_refuse (lua, "%.*s", (int) refusal.size, (const char *) refusal.data);
+    sandbox_charge (lua, reply->overflowed ? SIZE_MAX : 0);
+    s_push_reply (lua, (const char *) reply->data, (const char *) reply->data + reply->size);
+    return 1;
+}
+
+static int s_call (lua_State *lua)
+{
+    s_pcall (lua);
+    return s_script (lua)->call.reply.buffer.data[0] == '-' ? lua_error (lua) : 1;
+}
+
+/* ---- the rest of `redis` ---- */
+
+static int s_status_reply (lua_State *lua)
+{
+    return s_push_table (lua, "ok", s_bytes (lua, 1));
+}
+
+/*  A single word is no code. */
+static int s_error_reply (lua_State *lua)
+{
+    const char *text = luaL_checkstring (lua, 1);
+    lua_pushfstring (lua, "%s%s", strchr (text, ' ') ? "" : "ERR ", text + (*text == '-'));
+    return s_push_table (lua, "err", s_bytes (lua, -1));
+}
+
+static int s_sha1hex (lua_State *lua)
+{
+    lua_pushstring (lua, script_cache_digest (s_bytes (lua, 1)).text);
+    return 1;
+}
+
+static int s_replicate_commands (lua_State *lua)
+{
+    lua_pushboolean (lua, true);
+    return 1;
+}
+
+/* ---- the result ---- */
+
+/*  Returns whether the table on top has this member. If so, its value takes the table's place. */
+static bool s_take_member (lua_State *lua, const char *name, int type)
+{
+    lua_pushstring (lua, name);
+    lua_rawget (lua, -2);
+    bool has = lua_type (lua, -1) == type;
+    lua_remove (lua, has ? -2 : -1);
+    return has;
+}
+
+static void s_pop_result (lua_State *lua, resp_t *reply, unsigned depth);
+
+static void s_write_table (lua_State *lua, resp_t *reply, unsigned depth)
+{
+    bool fails = s_take_member (lua, "err", LUA_TSTRING);
+    if (fails || s_take_member (lua, "ok", LUA_TSTRING)) {
+        resp_line (reply, fails ? "-" : "+", lua_tostring (lua, -1));
+        return;
+    }
+    if (s_take_member (lua, "double", LUA_TNUMBER) || s_take_member (lua, "map", LUA_TTABLE) ||
+        s_take_member (lua, "set", LUA_TTABLE) || s_take_member (lua, "big_number", LUA_TSTRING) ||
+        s_take_member (lua, "verbatim_string", LUA_TTABLE))
+        sandbox_refuse (lua, "a script cannot return a type of RESP3; return a string or a list");
+    int count = 0;
+    for (bool more = true; more; count += more) {
+        lua_rawgeti (lua, -1, count + 1);
+        more = !lua_isnil (lua, -1);
+        lua_pop (lua, 1);
+    }
+    resp_array (reply, (size_t) count);
+    for (int i = 1; i <= count; i++) {
+        lua_rawgeti (lua, -1, i);
+        s_pop_result (lua, reply, depth + 1);
+    }
+}
+
+static void s_pop_result (lua_State *lua, resp_t *reply, unsigned depth)
+{
+    int type = lua_type (lua, -1);
+    if (depth > DEPTH_MAX || !lua_checkstack (lua, LUA_MINSTACK))
+        sandbox_refuse (lua, "the result of a script has at most %u levels", DEPTH_MAX);
+    if (type == LUA_TTABLE)
+        s_write_table (lua, reply, depth);
+    else if (type == LUA_TSTRING)
+        resp_bulk (reply, s_bytes (lua, -1));
+    else if (type == LUA_TNUMBER) {
+        lua_Number number = lua_tonumber (lua, -1);
+        resp_integer (reply, number > -0x1p63 && number < 0x1p63 ? (int64_t) number : INT64_MIN);
+    } else if (type == LUA_TBOOLEAN && lua_toboolean (lua, -1))
+        resp_integer (reply, 1);
+    else
+        resp_null (reply);
+    bool large = reply->buffer.overflowed || reply->buffer.size > SANDBOX_BYTES;
+    sandbox_charge (lua, large ? SIZE_MAX : 0);
+    lua_pop (lua, 1);
+}
+
+/* ---- a run ---- */
+
+static void s_set_list (lua_State *lua, const char *name, const bytes_t *words, size_t count)
+{
+    lua_createtable (lua, (int) count, 0);
+    for (size_t i = 0; i < count; i++) {
+        s_push (lua, words[i]);
+        lua_rawseti (lua, -2, (int) i + 1);
+    }
+    lua_setglobal (lua, name);
+}
+
+static int s_compile (lua_State *lua)
+{
+    if (bytes_begin (s_script (lua)->source, bytes_text ("#!")))
+        sandbox_refuse (lua, "a script cannot have flags; remove its line with #!");
+    sandbox_load (lua, s_script (lua)->source);
+    return 0;
+}
+
+static int s_evaluate (lua_State *lua)
+{
+    static const luaL_Reg redis[] = {{"call", s_call},
+                                     {"pcall", s_pcall},
+                                     {"status_reply", s_status_reply},
+                                     {"error_reply", s_error_reply},
+                                     {"sha1hex", s_sha1hex},
+                                     {"replicate_commands", s_replicate_commands},
+                                     {0}};
+    action_t *action = s_script (lua)->action;
+    size_t keys = s_script (lua)->key != NULL;
+    s_set_list (lua, "KEYS", action->words + 3, keys);
+    s_set_list (lua, "ARGV", action->words + 3 + keys, action->count - 3 - keys);
+    luaL_register (lua, "redis", redis);
+    sandbox_seal (lua);
+    s_compile (lua);
+    lua_call (lua, 0, 1);
+    s_pop_result (lua, &action->reply, 0);
+    return 0;
+}
+
+static sandbox_outcome_t s_run (script_t *self, lua_CFunction body)
+{
+    resp_t *reply = &self->action->reply;
+    self->call.value_bytes = self->action->value_bytes;
+    buffer_init (&self->call.reply.buffer, SANDBOX_BYTES);
+    sandbox_outcome_t outcome = sandbox_run (&self->sandbox, body);
+    buffer_clear (&self->call.reply.buffer);
+    if (outcome != SANDBOX_DONE) {
+        buffer_clear (&reply->buffer);
+        resp_error (reply, "%s%s", outcome == SANDBOX_REFUSED ? RESP_REFUSED : "",
+                    self->sandbox.error);
+    }
+    return outcome;
+}
+
+bool script_check (action_t *action, bytes_t source)
+{
+    return s_run (&(script_t){.action = action, .source = source}, s_compile) == SANDBOX_DONE;
+}
+
+bool script_run (action_t *action, bytes_t source, key_copy_t *key)
+{
+    key_copy_t before = key ? key_copy_save (key) : (key_copy_t){0};
+    script_t self = {.action = action, .source = source, .key = key};
+    bool refused = s_run (&self, s_evaluate) == SANDBOX_REFUSED;
+    if (refused && key)
+        key_copy_restore (key, &before);
+    key_copy_clear (&before);
+    return !refused;
+}

@@ -1,0 +1,38 @@
+/*  script_cache.h - the sources of scripts by their SHA-1, for EVALSHA.
+ *
+ *  A full cache drops the script that was unused for longest. Its clients then get NOSCRIPT, and
+ *  load it again, as they do after a restart of Redis.
+ */
+#ifndef CARTWHEEL_SCRIPT_CACHE_H
+#define CARTWHEEL_SCRIPT_CACHE_H
+
+#include "messages/bytes.h"
+
+#define SCRIPT_CACHE_COUNT 1024u
+#define SCRIPT_CACHE_BYTES (16u << 20)
+#define SCRIPT_CACHE_SOURCE_BYTES (1u << 20)
+
+typedef struct {
+    char text[41]; /* The digits are hexadecimal, in lower case. */
+} script_digest_t;
+
+typedef struct {
+    script_digest_t digest;
+    bytes_t source;
+} cached_script_t;
+
+/*  A zeroed cache is empty. The script that was used last comes first. */
+typedef struct {
+    cached_script_t scripts[SCRIPT_CACHE_COUNT];
+    size_t count, bytes;
+} script_cache_t;
+
+script_digest_t script_cache_digest (bytes_t source);
+/*  Returns NULL if there is no such script. The result is valid until the next call, and
+ *  bytes_share keeps its source for longer. */
+const cached_script_t *script_cache_find (script_cache_t *self, bytes_t digest);
+/*  Copies a source of SCRIPT_CACHE_SOURCE_BYTES at most, which the cache does not have. */
+const cached_script_t *script_cache_add (script_cache_t *self, bytes_t source);
+void script_cache_clear (script_cache_t *self);
+
+#endif

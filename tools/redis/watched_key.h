@@ -1,0 +1,23 @@
+/*  watched_key.h - WATCH and UNWATCH. A connection keeps the tag of one key, and the first child
+ *  of its EXEC compares that. The round's conditional write then keeps other gateways out.
+ */
+#ifndef CARTWHEEL_WATCHED_KEY_H
+#define CARTWHEEL_WATCHED_KEY_H
+
+#include "verb.h"
+
+typedef struct {
+    bytes_t name; /* It is owned, and empty if no key is watched. */
+    unsigned database;
+    bool tagged; /* If not, the WATCH has failed, and so will an EXEC on its key. */
+    uint8_t tag[LIMIT_TAG_BYTES];
+} watched_key_t;
+
+extern const verb_t watched_key_verbs[];
+
+bool watched_key_is (const watched_key_t *self, unsigned database, bytes_t name);
+void watched_key_clear (watched_key_t *self);
+/*  Gives an EXEC a first child that sets its `aborted`. The child has no reply. */
+void watched_key_guard (const watched_key_t *self, struct job *exec);
+
+#endif
