@@ -10,7 +10,7 @@ libclient_a_SOURCES = \
 	%D%/channel.c %D%/channel.h \
 	%D%/client.c %D%/client.h \
 	%D%/clock.c %D%/clock.h \
-	%D%/cluster.c \
+	%D%/cluster.c %D%/cluster.h \
 	%D%/counter.c %D%/counter.h \
 	%D%/curve.c %D%/curve.h \
 	%D%/data.c %D%/data.h \
@@ -67,6 +67,7 @@ EXTRA_DIST += \
 	%D%/node/package.json \
 	%D%/node/prepare.js \
 	%D%/node/reply.js \
+	%D%/node/token.js \
 	%D%/node/turns.js \
 	%D%/node/zmtp.js \
 	%D%/packages \
@@ -91,6 +92,7 @@ EXTRA_DIST += \
 	%D%/python/cartwheel/py.typed \
 	%D%/python/cartwheel/ring.py \
 	%D%/python/cartwheel/short.py \
+	%D%/python/cartwheel/tokens.py \
 	%D%/python/examples/best_seller.py \
 	%D%/python/examples/cart.py \
 	%D%/python/examples/cart_fields.py \

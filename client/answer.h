@@ -21,6 +21,7 @@ typedef struct {
         scrub_reply_t scrub;
         stats_reply_t stats;
         status_reply_t status;
+        user_reply_t user;
     };
 } answer_t;
 

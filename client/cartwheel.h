@@ -98,6 +98,11 @@ cw_client_t *cw_new_curve (void *zmq_context, const char *endpoints, int timeout
                            const cw_certificate_t *own, const cw_certificate_t *nodes,
                            size_t nodes_count);
 
+/*  Like cw_new, with a token from `cartwheel user add`. If `endpoints` is NULL, the token names the
+ *  nodes. Also returns NULL with EINVAL if the text is no token. If the nodes do not know the
+ *  token, or it lacks a right, calls return CW_FORBIDDEN. */
+cw_client_t *cw_new_token (const char *token, const char *endpoints, int timeout_ms);
+
 /*  A cluster's arguments for cw_new or cw_new_curve. Free them with cw_cluster_clear. */
 typedef struct {
     char *endpoints;
@@ -115,6 +120,9 @@ typedef struct {
  *          key = node1.cert        # with CURVE: the node's public certificate
  *      node = tcp://10.0.0.2:7101
  *          key = node2.cert
+ *
+ *  A token, from $CARTWHEEL_TOKEN or else a line `token = cwu1_...`, replaces all certificates. It
+ *  names the nodes too. Only `node` lines beside a `token` line come before those.
  *
  *  If endpoints are given and the file lists them all, their keys come from the file. Returns 0, or
  *  -1 with an empty cluster and the cause in `why`, a buffer of `size` bytes. */

@@ -9,14 +9,15 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "cartwheel.h"
-#include "messages/limits.h"
+#include "cluster.h"
+#include "messages/endpoint.h"
 #include "messages/memory.h"
 #include "messages/text_file.h"
 
 #define LOOPBACK "tcp://127.0.0.1:7101"
 #define FILE_BYTES (1u << 16) /* enough for 256 nodes */
 #define PATH_BYTES 4096u
+#define NO_TOKEN "not a token; copy the whole line that `cartwheel user add` has printed"
 #define SPACES " \t\v\f\r"
 
 /*  A file that is being read. */
@@ -24,6 +25,7 @@ typedef struct {
     const char *path;
     unsigned line;
     cw_cluster_t *cluster;
+    credentials_t *token;
     size_t keys; /* nodes that have a key */
     char *why;
     size_t size;
@@ -108,6 +110,10 @@ static int s_take (reading_t *self, const char *name, const char *value)
         s_add_node (cluster, value);
         return 0;
     }
+    if (!strcmp (name, "token") && !self->token->own.secret)
+        return credentials_parse_token (bytes_text (value), self->token)
+                   ? s_wrong (self, "token: " NO_TOKEN)
+                   : 0;
     if (!strcmp (name, "key")) {
         if (self->keys + 1 != cluster->nodes_count)
             return s_wrong (self,
@@ -167,6 +173,8 @@ static int s_take_all (reading_t *self, char *text)
             return -1;
         text = next;
     }
+    if (self->token->own.secret)
+        return 0;
     if (self->cluster->nodes_count == 0)
         return s_wrong (self, "there is no `node = ENDPOINT`");
     if (self->keys != (self->cluster->own ? self->cluster->nodes_count : 0))
@@ -177,9 +185,11 @@ static int s_take_all (reading_t *self, char *text)
     return 0;
 }
 
-static int s_read (cw_cluster_t *cluster, const char *path, char *why, size_t size)
+static int s_read (cw_cluster_t *cluster, const char *path, credentials_t *token, char *why,
+                   size_t size)
 {
-    reading_t reading = {.path = path, .cluster = cluster, .why = why, .size = size};
+    reading_t reading = {
+        .token = token, .path = path, .cluster = cluster, .why = why, .size = size};
     FILE *file = fopen (path, "re");
     uint8_t *data = memory_new (FILE_BYTES + 1, 1);
     size_t count = file ? fread (data, 1, FILE_BYTES + 1, file) : 0;
@@ -242,23 +252,88 @@ static void s_choose (cw_cluster_t *cluster, const char *endpoints)
     *cluster = chosen;
 }
 
-int cw_find_cluster (cw_cluster_t *cluster, const char *endpoints, char *why, size_t size)
+int cluster_find (cw_cluster_t *cluster, const char *endpoints, credentials_t *token, char *why,
+                  size_t size)
 {
     *cluster = (cw_cluster_t){0};
+    *token = (credentials_t){.spare = 0};
     char path[PATH_BYTES];
-    const char *node = getenv ("CARTWHEEL_NODE");
+    const char *node = getenv ("CARTWHEEL_NODE"), *text = getenv ("CARTWHEEL_TOKEN");
     if (!endpoints && node && *node)
         endpoints = node;
-    if (!s_find (path)) {
-        cluster->endpoints = memory_string (endpoints ? endpoints : LOOPBACK);
-        return 0;
+    if (text && *text && credentials_parse_token (bytes_text (text), token) != 0) {
+        snprintf (why, size, "CARTWHEEL_TOKEN: " NO_TOKEN);
+        return -1;
     }
-    int rc = s_read (cluster, path, why, size);
-    if (rc)
+    if (!token->own.secret && s_find (path) && s_read (cluster, path, token, why, size) != 0) {
         cw_cluster_clear (cluster);
-    if (endpoints) /* given endpoints work even if the file is bad */
+        if (!endpoints) /* given endpoints work even if the file is bad */
+            return -1;
+    }
+    if (endpoints)
         s_choose (cluster, endpoints);
-    return endpoints ? 0 : rc;
+    else if (!cluster->endpoints)
+        cluster->endpoints = memory_string (*token->nodes ? token->nodes : LOOPBACK);
+    return 0;
+}
+
+/* ---- tokens ---- */
+
+void cluster_secure (cw_cluster_t *cluster, const credentials_t *token)
+{
+    cw_cluster_t secure = {.own = memory_new (1, sizeof *secure.own)};
+    memcpy (secure.own->public_key, token->own.public_key, CW_KEY_BYTES);
+    memcpy (secure.own->secret_key, token->own.secret_key, CW_KEY_BYTES);
+    for (int spares = 0; spares <= (token->spare > 0); spares++) {
+        char *list = memory_string (cluster->endpoints), *state = NULL, spare[ENDPOINT_TEXT_BYTES];
+        for (char *word = strtok_r (list, " \t\n", &state); word;
+             word = strtok_r (NULL, " \t\n", &state))
+            if (!spares || endpoint_shift (bytes_text (word), token->spare, spare))
+                s_add_node (&secure, spares ? spare : word);
+        free (list);
+    }
+    for (size_t i = 0; i < secure.nodes_count; i++)
+        memcpy (secure.nodes[i].public_key, token->server, CW_KEY_BYTES);
+    if (secure.nodes_count == 0) { /* cw_new refuses the empty list */
+        cw_cluster_clear (&secure);
+        return;
+    }
+    cw_cluster_clear (cluster);
+    *cluster = secure;
+}
+
+int cw_find_cluster (cw_cluster_t *cluster, const char *endpoints, char *why, size_t size)
+{
+    credentials_t token;
+    int rc = cluster_find (cluster, endpoints, &token, why, size);
+    if (rc == 0 && token.own.secret)
+        cluster_secure (cluster, &token);
+    return rc;
+}
+
+static cw_client_t *s_connect (const cw_cluster_t *cluster, int timeout_ms)
+{
+    return cluster->own ? cw_new_curve (NULL, cluster->endpoints, timeout_ms, cluster->own,
+                                        cluster->nodes, cluster->nodes_count)
+                        : cw_new (cluster->endpoints, timeout_ms);
+}
+
+cw_client_t *cluster_connect (const char *endpoints, const credentials_t *token, int timeout_ms)
+{
+    cw_cluster_t cluster = {.endpoints = memory_string (endpoints)};
+    cluster_secure (&cluster, token);
+    cw_client_t *self = s_connect (&cluster, timeout_ms);
+    cw_cluster_clear (&cluster);
+    return self;
+}
+
+cw_client_t *cw_new_token (const char *token, const char *endpoints, int timeout_ms)
+{
+    credentials_t parsed;
+    if (token && credentials_parse_token (bytes_text (token), &parsed) == 0)
+        return cluster_connect (endpoints ? endpoints : parsed.nodes, &parsed, timeout_ms);
+    errno = EINVAL;
+    return NULL;
 }
 
 cw_client_t *cw_open (int timeout_ms, char *why, size_t size)
@@ -266,9 +341,7 @@ cw_client_t *cw_open (int timeout_ms, char *why, size_t size)
     cw_cluster_t cluster;
     if (cw_find_cluster (&cluster, NULL, why, size))
         return NULL;
-    cw_client_t *self = cluster.own ? cw_new_curve (NULL, cluster.endpoints, timeout_ms,
-                                                    cluster.own, cluster.nodes, cluster.nodes_count)
-                                    : cw_new (cluster.endpoints, timeout_ms);
+    cw_client_t *self = s_connect (&cluster, timeout_ms);
     if (!self)
         snprintf (why, size,
                   "%s: client endpoints of nodes are needed, such as " LOOPBACK

@@ -10,6 +10,7 @@
 #include "greeting.h"
 #include "homes.h"
 #include "messages/memory.h"
+#include "messages/credentials.h"
 #include "node_order.h"
 #include "ticket_cache.h"
 #include "value_limit.h"
@@ -177,8 +178,8 @@ dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, ui
     bool excused = !job->pinned &&
                    detour_excuses (client, &client->links[job->link], job->status, job->message);
     job->refusals += !excused && !slow && (!in_doubt || job->repeats); /* a repeat counts once */
-    /* Only `internal` from every node ends a job that persists: its key is damaged. */
-    if (job->persists && job->status != CW_INTERNAL)
+    /* A job that persists ends only if each node finds its key damaged, or its token void. */
+    if (job->persists && job->status != CW_INTERNAL && job->status != CW_FORBIDDEN)
         job->refusals = 0;
     return s_plan (job, client, in_doubt, slow, job->message, now_ms);
 }
@@ -190,6 +191,10 @@ dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool 
     ticket_cache_drop (client, link);
     if (!sent && !job->doubtful)
         bytes_clear (&job->counter.ticket);
+    if (!sent && zmtp_is_denied (link->zmtp)) { /* another node may know a new token already */
+        dispatch_refuse (job, CW_FORBIDDEN, CREDENTIALS_UNKNOWN);
+        return dispatch_after_refusal (job, client, now_ms);
+    }
     if (silent)
         link->silent = link_number (link);
     bool stranger = link->detour.away && !link->detour.proven;

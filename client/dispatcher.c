@@ -377,7 +377,7 @@ static void s_end_pass (dispatcher_t *self)
     for (size_t i = 0; i < self->count; i++) {
         lane_t *lane = &self->lanes[i];
         s_tend (self, lane, &self->links[i]);
-        s_expire (self, lane, &lane->held, false);
+        s_expire (self, lane, &lane->held, zmtp_is_denied (self->links[i].zmtp));
         if (due)
             s_expire (self, lane, &lane->flying, false);
     }

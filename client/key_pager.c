@@ -42,11 +42,11 @@ bool key_pager_adapts (key_pager_t *self, cw_status_t status)
 int key_pager_take (key_pager_t *self, bytes_t reply, cw_page_t *page)
 {
     keys_reply_t listed;
-    key_name_t next = {0};
+    value_t next = {0};
     if (codec_decode (&keys_reply_schema, reply, &listed, NULL) ||
         !HAS (keys_reply, &listed, keys) || !HAS (keys_reply, &listed, next) ||
         (listed.next.size > 0 && listed.next.data[0] != 0xc0 && /* MessagePack: nil */
-         codec_decode (&key_name_schema, listed.next, &next, NULL))) {
+         codec_decode (&value_schema, listed.next, &next, NULL))) {
         codec_clear (&keys_reply_schema, &listed);
         return -1;
     }

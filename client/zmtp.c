@@ -5,6 +5,7 @@
  */
 #include "zmtp.h"
 
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,6 +18,7 @@
 #define GREETING_BYTES 64u
 #define MECHANISM_BYTES 20u
 #define HEAD_BYTES_MOST 9u
+#define ROUTING_ID_BYTES 17u
 #define PING_CONTEXT_BYTES 16u
 
 enum { MORE = 1, LONG = 2, COMMAND = 4 };
@@ -44,9 +46,10 @@ struct zmtp {
     bool delimited;                  /* the first frame of a message has arrived */
     bool odd;                        /* the current message has an unexpected shape */
     bool told;                       /* the cause of this connection's failure is recorded */
+    bool denied;                     /* the node has ended the last handshake with 400 */
     uint8_t topic[ZMTP_TOPIC_BYTES]; /* of the last message */
     size_t topic_size;
-    char failure[192];
+    char failure[256];
 };
 
 zmtp_t *zmtp_new (const char *endpoint, const cw_certificate_t *own, const uint8_t *node)
@@ -91,11 +94,18 @@ void zmtp_redirect (zmtp_t *self, const char *endpoint, const uint8_t *node)
     channel_redirect (&self->channel, endpoint);
     memcpy (self->node, node, CW_KEY_BYTES);
     self->failure[0] = '\0';
+    self->denied = false;
 }
 
 bool zmtp_is_refused (const zmtp_t *self)
 {
     return channel_is_refused (self->channel);
+}
+
+bool zmtp_is_denied (const zmtp_t *self)
+{
+    return self->denied && channel_pollfd (self->channel).fd < 0 &&
+           !channel_failure (self->channel)[0];
 }
 
 const char *zmtp_failure (const zmtp_t *self)
@@ -169,7 +179,7 @@ static void s_begin (zmtp_t *self)
     size_t size = 6 + self->metadata.size;
     self->number = channel_number (self->channel);
     self->phase = GREETING;
-    self->delimited = self->odd = self->told = false;
+    self->delimited = self->odd = self->told = self->denied = false;
     memcpy (greeting + 12, self->own ? "CURVE" : "NULL", self->own ? 5 : 4);
     if (!self->own)
         memcpy (hello + 6, self->metadata.data, self->metadata.size);
@@ -200,9 +210,11 @@ static bool s_greeted (zmtp_t *self)
         self->phase = self->own ? WELCOME : READY;
         return true;
     } else {
-        snprintf (self->failure, sizeof self->failure, "%s",
-                  self->own ? "it takes no certificates (security/curve = no)"
-                            : "it wants a certificate (security/curve = yes)");
+        snprintf (
+            self->failure, sizeof self->failure, "%s",
+            self->own
+                ? "it takes no certificates (security/curve = no), and no tokens"
+                : "it wants a certificate (security/curve = yes), or a token in CARTWHEEL_TOKEN");
         self->phase = INCOMPATIBLE;
         channel_take (self->channel, GREETING_BYTES);
     }
@@ -225,7 +237,21 @@ static void s_refused (zmtp_t *self, bytes_t command)
     bool said = reason.size > 0 && bytes_printable (reason);
     snprintf (why, sizeof why, "it refuses the connection%s%.*s", said ? ": " : "",
               said ? (int) reason.size : 0, (const char *) reason.data);
-    s_hang_up (self, why);
+    self->denied = bytes_equal (reason, bytes_text ("400"));
+    s_hang_up (self, self->denied ? "it refuses this token" : why);
+}
+
+/*  A client that names another one's routing id gets its replies. So with CURVE, each connection of
+ *  a DEALER has a random one. */
+static bytes_t s_name (const zmtp_t *self, uint8_t metadata[sizeof s_dealer + ROUTING_ID_BYTES])
+{
+    if (self->subscribes)
+        return self->metadata;
+    memcpy (metadata, s_dealer, sizeof s_dealer);
+    metadata[sizeof s_dealer - 1] = ROUTING_ID_BYTES;
+    metadata[sizeof s_dealer] = 'c'; /* ids that begin with 0 are ZeroMQ's own */
+    randombytes_buf (metadata + sizeof s_dealer + 1, ROUTING_ID_BYTES - 1);
+    return bytes_view (metadata, sizeof s_dealer + ROUTING_ID_BYTES);
 }
 
 /*  Handles a command of the handshake. */
@@ -234,9 +260,9 @@ static void s_handshake_command (zmtp_t *self, bytes_t command)
     if (s_is (command, "ERROR"))
         s_refused (self, command);
     else if (self->phase == WELCOME && s_is (command, "WELCOME")) {
-        uint8_t initiate[CURVE_INITIATE_BYTES];
-        size_t size =
-            curve_initiate (&self->curve, self->own, self->node, command, self->metadata, initiate);
+        uint8_t initiate[CURVE_INITIATE_BYTES], metadata[sizeof s_dealer + ROUTING_ID_BYTES];
+        size_t size = curve_initiate (&self->curve, self->own, self->node, command,
+                                      s_name (self, metadata), initiate);
         self->phase = READY;
         if (size == 0)
             channel_close (self->channel,
@@ -270,6 +296,19 @@ static void s_advance_handshake (zmtp_t *self)
             s_hang_up (self, "the server there is not a Cartwheel node");
 }
 
+/*  Why the node may have closed the connection during the handshake. */
+static const char *s_guess_cause (const zmtp_t *self)
+{
+    if (!self->own)
+        return "it closed the connection at once; does it want a certificate (security/curve = "
+               "yes), or a token?";
+    if (self->phase == WELCOME)
+        return "it refuses this client: is the node's certificate the right one, "
+               "or " ZMTP_OTHER_KEY;
+    return "it refuses this client: is its certificate in the node's security/clients or "
+           "security/operators? A node that starts refuses tokens for up to 10 s";
+}
+
 bool zmtp_ready (zmtp_t *self)
 {
     if (zmtp_number (self) != 0)
@@ -280,11 +319,7 @@ bool zmtp_ready (zmtp_t *self)
     if (channel_number (self->channel) == 0 && (self->told || self->phase == INCOMPATIBLE))
         channel_close (self->channel, ""); /* this layer has the more precise cause */
     else if (channel_number (self->channel) == 0)
-        s_hang_up (self, self->own ? "it refuses this client: is its certificate in the node's "
-                                     "security/clients or security/operators, and is the node's "
-                                     "certificate the right one?"
-                                   : "it closed the connection at once; does it want a certificate "
-                                     "(security/curve = yes)?");
+        s_hang_up (self, s_guess_cause (self));
     return zmtp_number (self) != 0;
 }
 

@@ -18,6 +18,8 @@
 
 /*  The longest topic of a message that a SUB takes. */
 #define ZMTP_TOPIC_BYTES 32u
+/*  The end of zmtp_failure if the node has another key than the client expects. */
+#define ZMTP_OTHER_KEY "is the token or secret of another cluster?"
 
 typedef struct zmtp zmtp_t;
 
@@ -31,6 +33,8 @@ void zmtp_destroy (zmtp_t **self_p);
 /*  As in channel.h. `node` is the key of the node there. */
 void zmtp_redirect (zmtp_t *self, const char *endpoint, const uint8_t *node);
 bool zmtp_is_refused (const zmtp_t *self);
+/*  Whether the node has just refused the token, and no new attempt has begun. */
+bool zmtp_is_denied (const zmtp_t *self);
 
 /*  Advances connecting. Returns whether messages can be sent. */
 bool zmtp_ready (zmtp_t *self);

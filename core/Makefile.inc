@@ -40,8 +40,10 @@ libcore_a_SOURCES += \
 	%D%/row.c %D%/row.h \
 	%D%/rtt.c %D%/rtt.h \
 	%D%/settings.h \
+	%D%/sealed_key.c %D%/sealed_key.h \
 	%D%/share.c %D%/share.h \
 	%D%/ticket.c %D%/ticket.h \
+	%D%/user_table.c %D%/user_table.h \
 	%D%/wall_clocks.c %D%/wall_clocks.h \
 	%D%/witness.c %D%/witness.h \
 	%D%/witness_add.c

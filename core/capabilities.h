@@ -20,12 +20,13 @@
 #define CAPABILITY_LIFETIMES 64u /* an end for each version; witnesses, which need it only known */
 #define CAPABILITY_OUTBOX 128u   /* a relay serves outboxes, and keeps hints; never `used` */
 #define CAPABILITY_PAXOS 256u    /* conditional writes: the tail of object */
+#define CAPABILITY_USERS 512u    /* it compares tables of users; never `used` */
 
 /*  The capabilities of this program. */
 #define CAPABILITIES_KNOWN                                                                 \
     (CAPABILITY_TYPES | CAPABILITY_BUNDLES | CAPABILITY_HEARTBEATS | CAPABILITY_CHANGES |  \
      CAPABILITY_REPLICAS | CAPABILITY_REGIONS | CAPABILITY_LIFETIMES | CAPABILITY_OUTBOX | \
-     CAPABILITY_PAXOS)
+     CAPABILITY_PAXOS | CAPABILITY_USERS)
 
 #define CAPABILITIES_SAY(known, used) ((uint64_t) (used) << 32 | (known))
 #define CAPABILITIES_USED(said) ((uint32_t) ((said) >> 32))

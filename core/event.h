@@ -29,6 +29,7 @@ typedef struct {
     bytes_t key;        /* REQUEST: the client's public key, in Z85; empty: without CURVE */
     bytes_t frame;      /* REQUEST; shared where it is large */
     bool crowded;       /* REQUEST: the client has too many unread replies; refuse it */
+    bool guessable;     /* REQUEST: another client could name this connection's routing id */
     uint32_t asked;     /* REQUEST: the client's unanswered requests */
     const char *text;   /* GARBAGE */
 } event_t;

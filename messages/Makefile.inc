@@ -8,6 +8,7 @@ libmessages_a_SOURCES = \
 	%D%/catalogue_helpers.h \
 	%D%/catalogue_probe.h \
 	%D%/catalogue_slots.h \
+	%D%/catalogue_users.h \
 	%D%/catalogue_versions.h \
 	%D%/certificate.c %D%/certificate.h \
 	%D%/codec.c %D%/codec.h \
@@ -29,4 +30,5 @@ libmessages_a_SOURCES = \
 EXTRA_DIST += \
 	%D%/README.md
 # Beside the others of its folder, which are pure: these have files, threads and a clock.
-libresolver_a_SOURCES = %D%/certificate_load.c %D%/resolver.c %D%/resolver.h
+libresolver_a_SOURCES = %D%/certificate_load.c %D%/credentials.c %D%/credentials.h \
+	%D%/resolver.c %D%/resolver.h

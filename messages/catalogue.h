@@ -27,6 +27,7 @@
 #include "catalogue_helpers.h"
 #include "catalogue_probe.h"
 #include "catalogue_slots.h"
+#include "catalogue_users.h"
 #include "catalogue_versions.h"
 #include "limits.h"
 
@@ -265,7 +266,8 @@
     L (slot, slots, LIMIT_SLOTS_COUNT)       \
     F (U64, mark, 0, UINT64_MAX) /* store_mark, as it was when the store was opened */ \
     F (BOOL, orphaned, 0, 1)     /* the store has records or hints, and no cluster */ \
-    F (BOOL, outdated, 0, 1)     /* of a folder that was moved aside: it was an older copy */
+    F (BOOL, outdated, 0, 1)     /* of a folder that was moved aside: it was an older copy */ \
+    L (user_row, users, LIMIT_STORED_USER_ROWS_COUNT)
 
 #define FIELDS_persist_rows(F, L, R) /* gossip -> replica here: persist these rows, then answer */ \
     F (U64, request, 0, UINT64_MAX)                                                                \
@@ -273,7 +275,8 @@
     R (identity, identity)                                                                         \
     L (member, members, LIMIT_MEMBERS_COUNT)                                                       \
     L (slot, slots, LIMIT_SLOTS_COUNT)                                                             \
-    L (slot, empty_moves, LIMIT_SLOTS_COUNT) /* own slots to give away if they are empty */
+    L (slot, empty_moves, LIMIT_SLOTS_COUNT) /* own slots to give away if they are empty */ \
+    L (user_row, users, LIMIT_STORED_USER_ROWS_COUNT)
 
 #define FIELDS_persist_rows_reply(F, L, R) \
     F (U64, request, 0, UINT64_MAX)        \
@@ -332,12 +335,14 @@
     F (BOOL, replicated, 0, 1) /* remove: only if the member holds no sole copy */ \
     F (U8, n, 0, LIMIT_REPLICAS) /* replicas: of each region that has some, ... */ \
     L (region_replicas, regions, LIMIT_REGIONS) /* ... or of these */                 \
-    F (BOOL, cancel, 0, 1) /* leave: the node is to stay after all */
+    F (BOOL, cancel, 0, 1) /* leave: the node is to stay after all */ \
+    F (BIN, frame, 0, SIZE_MAX) /* user, secret: the client's request */
 
 #define FIELDS_admin_reply(F, L, R)     \
     F (U64, request, 0, UINT64_MAX)     \
     F (U8, status, 0, STATUS_COUNT - 1) \
-    F (TEXT, message, 0, LIMIT_SENTENCE_BYTES)
+    F (TEXT, message, 0, LIMIT_SENTENCE_BYTES) \
+    F (BIN, users, 0, SIZE_MAX) /* an encoded user_reply, or empty */
 
 #define FIELDS_public_key(F, L, R) F (TEXT, key, 40, 40) /* a public key, in Z85 */
 
@@ -399,6 +404,8 @@
     RECORD (row_id, ARRAY)            \
     RECORD (hash, BARE)               \
     RECORD (public_key, BARE)         \
+    RECORD (user_row, ARRAY) \
+    RECORD (keyring, ARRAY) \
     MESSAGES (RECORD)                 \
     RECORD (candidate, MAP)           \
     RECORD (label, BARE)              \
@@ -433,6 +440,10 @@
     RECORD (backup_reply, MAP)        \
     RECORD (compact_reply, MAP)       \
     RECORD (scrub_reply, MAP)         \
+    RECORD (user_status, MAP) \
+    RECORD (user_reply, MAP) \
+    RECORD (token_node, BARE) \
+    RECORD (user_token, MAP) \
     RECORD (event_time, MAP)          \
     RECORD (errors, MAP)              \
     RECORD (stats, MAP)               \
@@ -484,6 +495,7 @@
     MESSAGE (confirm_down_reply, ARRAY)    \
     MESSAGE (purge, ARRAY)                 \
     MESSAGE (purge_reply, ARRAY)           \
+    MESSAGE (user_rows, ARRAY) \
     MESSAGE (list_tombstones, ARRAY)       \
     MESSAGE (list_tombstones_reply, ARRAY) \
     MESSAGE (store_stats, ARRAY)           \
@@ -514,6 +526,7 @@
     MESSAGE (discard_reply, TAILED)        \
     MESSAGE (publish, ARRAY)               \
     MESSAGE (allowed_keys, ARRAY)          \
+    MESSAGE (access, ARRAY) \
     MESSAGE (delegated, ARRAY)             \
     MESSAGE (delegated_reply, ARRAY)       \
     MESSAGE (use_capabilities, ARRAY)      \
@@ -522,6 +535,6 @@
     MESSAGE (no_cluster, ARRAY)
 
 /*  The last of those that travel between nodes. */
-#define MESSAGE_TRAVELS_LAST MESSAGE_purge_reply
+#define MESSAGE_TRAVELS_LAST MESSAGE_user_rows
 
 #endif

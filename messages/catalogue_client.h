@@ -40,7 +40,7 @@
     F (BOOL, strict, 0, 1)                                        \
     F (BOOL, explain, 0, 1)                                       \
     F (U32, partition, 0, UINT32_MAX)                             \
-    F (BIN, after, 0, LIMIT_KEY_BYTES)                            \
+    F (BIN, after, 0, LIMIT_AFTER_BYTES)                            \
     F (U32, limit, 1, LIMIT_KEYS_COUNT)                           \
     F (TEXT, seed, 1, LIMIT_ENDPOINT_BYTES)                       \
     F (TEXT, node, 1, LIMIT_NAME_BYTES)                           \
@@ -81,7 +81,12 @@
     F (BOOL, again, 0, 1)                      \
     F (BOOL, decided, 0, 1)                    \
     F (BIN, if_unchanged, LIMIT_TAG_BYTES, LIMIT_TAG_BYTES) \
-    F (BOOL, cancel, 0, 1)
+    F (BOOL, cancel, 0, 1) \
+    F (TEXT, action, 1, LIMIT_NAME_BYTES) \
+    F (TEXT, name, 1, LIMIT_USER_NAME_BYTES) \
+    F (TEXT, role, 1, LIMIT_NAME_BYTES) \
+    F (TEXT, public_key, 40, 40) /* in Z85 */ \
+    L (key_name, prefixes, LIMIT_PREFIXES_COUNT)
 
 /* ---- client replies ---- */
 
@@ -104,7 +109,8 @@
     F (TEXT, version, 0, LIMIT_NAME_BYTES)          \
     F (U32, protocol, 0, UINT32_MAX)                \
     F (U64, value_limit, 0, UINT64_MAX) /* bytes */ \
-    F (U64, clock, 0, UINT64_MAX) /* as in failure */
+    F (U64, clock, 0, UINT64_MAX) /* as in failure */ \
+    F (U64, time, 0, UINT64_MAX) /* as in `stats`; only with a secret */
 
 #define FIELDS_attempt(F, L, R) /* one replica that was asked */ \
     F (TEXT, node, 0, LIMIT_NAME_BYTES)                          \
@@ -174,7 +180,7 @@
     FIELDS_HEAD (F)                      \
     L (key_name, keys, LIMIT_KEYS_COUNT) \
     L (hash, digests, LIMIT_KEYS_COUNT)  \
-    F (RAW, next, 0, LIMIT_KEY_BYTES + 8) /* bin, or nil at the end */
+    F (RAW, next, 0, LIMIT_AFTER_BYTES + 8) /* bin, or nil at the end */
 
 #define FIELDS_changes_reply(F, L, R) FIELDS_HEAD (F) FIELDS_CHANGED (F, L)
 
@@ -300,7 +306,9 @@
     F (U64, grace, 0, UINT64_MAX) /* s */                                                         \
     F (U64, bytes, 0, UINT64_MAX) /* of the records here, about */                                \
     F (U64, room, 0, UINT64_MAX)  /* bytes that copies of slots may take here, if known */           \
-    F (U64, scrubbed, 0, UINT64_MAX) /* the end of the last scrub, in s since 1970; 0: none */
+    F (U64, scrubbed, 0, UINT64_MAX) /* the end of the last scrub, in s since 1970; 0: none */ \
+    F (TEXT, secret, 0, LIMIT_NAME_BYTES) /* the stage of its change, while it has two lines */ \
+    F (U16, spare, 0, UINT16_MAX) /* security/spare, while that port is open */
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
 

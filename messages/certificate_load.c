@@ -6,14 +6,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-int certificate_load (const char *path, certificate_t *self, bool *shared)
+long certificate_read_file (const char *path, char text[CERTIFICATE_BYTES], bool *shared)
 {
-    char text[CERTIFICATE_BYTES];
     struct stat status;
     int fd = open (path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (fd < 0)
         return -1;
-    ssize_t size = fstat (fd, &status) == 0 ? read (fd, text, sizeof text) : -1;
+    ssize_t size = fstat (fd, &status) == 0 ? read (fd, text, CERTIFICATE_BYTES) : -1;
     int error = errno;
     close (fd);
     errno = size < 0 ? error : EINVAL;
@@ -23,5 +22,12 @@ int certificate_load (const char *path, certificate_t *self, bool *shared)
      * change the file, it has no need for that. */
     bool lent = status.st_uid == 0 && (geteuid () != 0 || !(status.st_mode & S_IWUSR));
     *shared = (status.st_mode & (lent ? 037 : 077)) != 0;
-    return certificate_parse (bytes_view (text, (size_t) size), self);
+    return size;
+}
+
+int certificate_load (const char *path, certificate_t *self, bool *shared)
+{
+    char text[CERTIFICATE_BYTES];
+    long size = certificate_read_file (path, text, shared);
+    return size < 0 ? -1 : certificate_parse (bytes_view (text, (size_t) size), self);
 }

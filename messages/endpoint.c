@@ -190,3 +190,13 @@ bool endpoint_clash (const endpoint_t *a, const endpoint_t *b)
     return endpoint_same (a, b) ||
            (a->port == b->port && (endpoint_wildcard (a) || endpoint_wildcard (b)));
 }
+
+bool endpoint_shift (bytes_t endpoint, uint16_t ports, char text[ENDPOINT_TEXT_BYTES])
+{
+    bytes_t host;
+    uint16_t port;
+    if (endpoint_split (endpoint, &host, &port) != NULL || port > UINT16_MAX - ports)
+        return false;
+    endpoint_write (text, host, (uint16_t) (port + ports));
+    return strlen (text) <= LIMIT_ENDPOINT_BYTES;
+}

@@ -217,4 +217,14 @@
 #define LIMIT_SEEDS_COUNT 64u
 #define LIMIT_MISTAKES_COUNT 1000u /* that one check of a configuration lists */
 
+/* ---- users ---- */
+
+#define LIMIT_USER_NAME_BYTES 64u
+#define LIMIT_PREFIXES_COUNT 32u     /* of one user, ... */
+#define LIMIT_PREFIXES_BYTES 512u    /* ... and their sizes together */
+#define LIMIT_TOKENS_COUNT 1024u     /* a node issues no more, but a merge may give more */
+#define LIMIT_USER_ROWS_COUNT 16384u /* tokens and removals */
+#define LIMIT_STORED_USER_ROWS_COUNT (1u << 20)   /* with those of earlier secrets */
+#define LIMIT_AFTER_BYTES (LIMIT_KEY_BYTES + 52u) /* a key, or a sealed one (core/sealed_key.h) */
+
 #endif

@@ -62,6 +62,8 @@ static const op_row_t s_ops[] = {
     [OP_RESTORE] = {"restore", BIT (key) | BIT (object), WRITES & ~RESENDS},
     [OP_ADD] = {"add", BIT (key),
                 BIT (field) | BIT (amount) | BIT (ticket) | ENDS | (WRITES & ~RESENDS)},
+    [OP_USER] = {"user", BIT (action), BIT (name) | BIT (role) | BIT (public_key) | BIT (prefixes)},
+    [OP_SECRET] = {"secret", BIT (action), 0},
     [OP_COMPACT] = {"compact", 0, BIT (watch)},
     [OP_WRITE] = {"write", BIT (key) | BIT (changes),
                   BASES | BIT (ticket) | ENDS | BIT (persist) | BIT (keep_ttl) | WRITES},
@@ -105,7 +107,8 @@ const char *op_name (op_t op)
 
 bool op_reconfigures (op_t op)
 {
-    return op == OP_JOIN || op == OP_LEAVE || op == OP_REMOVE || op == OP_REPLICAS;
+    return op == OP_JOIN || op == OP_LEAVE || op == OP_REMOVE || op == OP_REPLICAS ||
+           op == OP_USER || op == OP_SECRET;
 }
 
 bool op_guarded (op_t op)
@@ -325,14 +328,14 @@ static bool s_read_candidate (reading_t *self, msgpack_object value, candidate_t
            (!weighs || (candidate->weight >= LEAST_WEIGHT && candidate->weight <= MOST_WEIGHT));
 }
 
-/*  A list of `plan`: candidates or names. The request owns the list, even after an error. */
+/*  A list of candidates, names or prefixes. The request owns the list, even after an error. */
 static int s_read_list (reading_t *self, const field_t *field, msgpack_object value)
 {
-    bool candidates = field->of == &candidate_schema;
+    bool candidates = field->of == &candidate_schema, prefixes = field->of == &key_name_schema;
     bool valid = value.type == MSGPACK_OBJECT_ARRAY;
     if (valid && value.via.array.size > field->most)
-        return s_wrong (self, "%s: at most %llu nodes are allowed", field->name,
-                        (unsigned long long) field->most);
+        return s_wrong (self, "%s: at most %llu %s are allowed", field->name,
+                        (unsigned long long) field->most, prefixes ? "prefixes" : "nodes");
     list_t list = {.count = valid ? value.via.array.size : 0};
     if (list.count > 0) {
         list.items = memory_new (list.count, field->of->size);
@@ -349,6 +352,7 @@ static int s_read_list (reading_t *self, const field_t *field, msgpack_object va
     return s_wrong (self,
                     candidates ? "%s: an array of maps of name (str), zone (str) and weight (a "
                                  "number from 0.01 to 100) is needed, each with a name"
+                    : prefixes ? "%s: an array of bin or str is needed"
                                : "%s: an array of names (str of 1 to 255 bytes) is needed",
                     field->name);
 }

@@ -36,14 +36,16 @@
     OP (TTL, ttl) \
     OP (REPLICAS, replicas) \
     OP (SCRUB, scrub) \
-    OP (CHANGES, changes)
+    OP (CHANGES, changes) \
+    OP (USER, user) \
+    OP (SECRET, secret)
 
 #define OP(upper, lower) OP_##upper,
 typedef enum { OPS (OP) OP_COUNT } op_t;
 #undef OP
 
 const char *op_name (op_t op);
-/*  Whether the op changes the members, or the number of replicas. */
+/*  Whether the op changes the members, the number of replicas, or who has access. */
 bool op_reconfigures (op_t op);
 /*  Whether the op needs an operator's certificate, if clients have certificates. */
 bool op_guarded (op_t op);

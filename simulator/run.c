@@ -26,6 +26,7 @@
 #include "stub_roles.h"
 #include "simulator/checkers/ownership.h"
 #include "region_operator.h"
+#include "user_operator.h"
 #include "wrong_folders.h"
 
 #define START_US 1000000000u /* machines have been running for a while */
@@ -155,6 +156,8 @@ sim_t *sim_new_planned (const scenario_t *plan, bool verbose)
     if (self->plan.shop)
         shop_clients_init (self);
     self->history.latest = self->plan.settings.policy == POLICY_LAST_WRITE_WINS;
+    if (self->plan.tokens)
+        user_operator_init (self);
     s_make_nodes (self);
     ownership_start (self);
     lost_disks_start (self);
@@ -189,6 +192,7 @@ void sim_destroy (sim_t **self_p)
     effects_clear (&self->effects);
     bytes_clear (&self->answer);
     bytes_clear (&self->damaged_record.key);
+    free (self->tokens);
     free (self->clients);
     free (self);
     *self_p = NULL;
@@ -242,6 +246,8 @@ void sim_run (sim_t *self)
         lock_clients_start (self);
     operator_start (self);
     faults_start (self);
+    if (self->tokens)
+        user_operator_play (self);
     while (self->clients_left > 0 && !self->failed) {
         sim_pass (self, self->now_us + 100000, false);
         lost_disks_settle (self);
@@ -252,6 +258,8 @@ void sim_run (sim_t *self)
         wrong_folders_play (self);
     if (!self->failed)
         at_rest_check (self);
+    if (!self->failed && self->tokens)
+        user_operator_conclude (self);
     if (!self->failed)
         data_path_check (self);
     s_stop (self);

@@ -19,6 +19,7 @@
 #include "messages/control.h"
 #include "messages/memory.h"
 #include "network.h"
+#include "simulator/checkers/tokens.h"
 #include "node_settings.h"
 #include "simulator/checkers/shop_mints.h"
 #include "simulator/checkers/ttl.h"
@@ -141,6 +142,8 @@ static void s_send (sim_t *sim, node_t *self, role_id_t from, effect_t *effect)
     trace_send (&sim->trace, sim->now_us, self->index, from, to->index, effect->to.role, message);
     if (!sim->plan.prepared && !self->foreign)
         s_check_sent (sim, self, from, to, effect);
+    if (sim->tokens)
+        tokens_sent (sim, self, effect);
     self->sent[from] += !here;
     if (here && message->type == MESSAGE_snapshot)
         network_learn (sim, actor, &message->snapshot);
@@ -347,6 +350,10 @@ void sim_node_start (sim_t *sim, node_t *self)
         if (self->actors[s_roles[i]->id].core &&
             s_step (sim, self, s_roles[i]->id, (event_t){.kind = EVENT_START}))
             s_step (sim, self, s_roles[i]->id, (event_t){.kind = EVENT_DRAINED});
+    message_t *access = sim->tokens && self->up ? tokens_start (sim, self) : NULL;
+    if (access)
+        s_step (sim, self, ROLE_GOSSIP, (event_t){.kind = EVENT_MESSAGE, .message = access});
+    message_destroy (&access);
     if (self->up)
         sim->observers->beat (sim, self);
     /* Some processes die young, so that frames for one process reach the next but one at the same

@@ -406,6 +406,7 @@ struct sim {
     struct shop_key *shop;                   /* their history, by key; NULL: none */
     struct lock_clients *lock_clients;       /* beside any of those, if plan.locks */
     struct lock_history *locks;              /* their history; NULL: none */
+    struct token_history *tokens;            /* if plan.tokens; else NULL */
     uint32_t ops_left;
     uint32_t clients_left;
     bool healed;             /* faults are over */

@@ -27,6 +27,8 @@ typedef enum {
     STORE_DATABASES
 } store_database_t;
 
+/*  In STORE_MEMBERS, the key of a user_row_t is this and its tag. */
+#define STORE_USER_PREFIX "user"
 /*  The last rows of STORE_MEMBERS begin so (actors/replica/summary.h). It is the range of cells, so
  *  that a salvage takes a lost page among them for no loss. */
 #define STORE_SUMMARY_PREFIX "\xff\xff\x80"

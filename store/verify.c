@@ -49,6 +49,10 @@ static const char *s_row (verify_t *self, bytes_t key, bytes_t value)
         s_keep (self->node, identity.node_name);
         s_keep (self->cluster, identity.cluster_name);
         codec_clear (&identity_schema, &identity);
+    } else if (bytes_begin (key, bytes_text (STORE_USER_PREFIX))) {
+        user_row_t row;
+        codec_decode (&user_row_schema, value, &row, &why);
+        codec_clear (&user_row_schema, &row);
     } else if (!bytes_begin (key, bytes_text (STORE_SUMMARY_PREFIX))) {
         member_t member;
         codec_decode (&member_schema, value, &member, &why);

@@ -68,6 +68,7 @@ static void coordinator_destroy (void **core_p)
     peer_health_clear (&self->peer_health);
     codec_clear (&repair_progress_schema, &self->progress);
     codec_clear (&allowed_keys_schema, &self->allowed_keys);
+    codec_clear (&access_schema, &self->access);
     free (self);
     *core_p = NULL;
 }
@@ -203,33 +204,6 @@ static bool s_contexts_open (coordinator_t *self, const request_t *request, oper
     return false;
 }
 
-/*  The fields of `keys`, which names its partition itself. */
-static bool s_page_fits (coordinator_t *self, const request_t *request, operation_t *operation,
-                         effects_t *effects)
-{
-    uint32_t partitions = self->settings.partitions;
-    if (request->partition >= partitions) {
-        reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
-                       "partition: an integer from 0 to %u is needed", partitions - 1);
-        return false;
-    }
-    operation->partition = request->partition;
-    operation->keys.limit = HAS (request, request, limit) ? request->limit : 1000;
-    operation->keys.start = request->start;
-    operation->keys.digests = request->digests;
-    operation->keys.prefix = bytes_copy (request->prefix.data, request->prefix.size);
-    if (!HAS (request, request, after) || request->after.size == 0)
-        return true;
-    if (ring_partition (partitions, hash_bytes (request->after)) != request->partition) {
-        reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
-                       "after: this position belongs to another partition; send the `next` of the "
-                       "previous reply");
-        return false;
-    }
-    operation->keys.after = bytes_copy (request->after.data, request->after.size);
-    return true;
-}
-
 static void s_take_get (operation_t *operation, const request_t *request)
 {
     get_part_t *get = &operation->get;
@@ -261,6 +235,7 @@ static operation_t *s_operation (coordinator_t *self, op_t asked, const request_
     op_t op = asked == OP_TTL ? OP_GET : edits_op (asked, request);
     operation_t *operation = operation_new (&self->spares, op);
     operation->asked = asked;
+    permission_attach (self, operation, event->key);
     uint32_t timeout_ms =
         HAS (request, request, timeout) ? request->timeout : self->settings.timeout_ms;
     operation->client = operation_keep (operation, event->client);
@@ -307,12 +282,13 @@ static bool s_begin (coordinator_t *self, const request_t *request, operation_t 
     case OP_PING: report_ping (self, operation, effects); return true;
     case OP_BACKGROUND: background_set (self, operation, request, effects); return true;
     case OP_STATUS: case OP_JOIN: case OP_LEAVE: case OP_REMOVE: case OP_REPLICAS:
+    case OP_USER: case OP_SECRET:
         return waiting_begin (self, operation, now_us, effects);
     case OP_BACKUP: case OP_EVENTS: case OP_COMPACT: case OP_SCRUB: case OP_CHANGES:
         return delegate_send (operation, request, effects);
     default: break;
     }
-    if (operation->op == OP_KEYS && !s_page_fits (self, request, operation, effects))
+    if (operation->op == OP_KEYS && !keys_open (self, request, operation, effects))
         return true;
     if (!s_contexts_open (self, request, operation, effects))
         return true;
@@ -466,6 +442,7 @@ static void s_message (coordinator_t *self, const event_t *event, effects_t *eff
     case MESSAGE_no_cluster:         self->outside = true; self->enters = message->no_cluster.enters; break;
     case MESSAGE_host_stats:            self->host = message->host_stats; break;
     case MESSAGE_allowed_keys:          permission_learn (self, &message->allowed_keys); break;
+    case MESSAGE_access:          permission_learn_access (self, &message->access); break;
     case MESSAGE_repair_progress:        background_progress (self, message); break;
     default: break; /* a misdirected message is harmless */
     }
@@ -486,6 +463,7 @@ static bool s_tick_one (coordinator_t *self, operation_t *operation, uint64_t no
     case OP_KEYS: return keys_tick (self, operation, now_us, effects);
     case OP_INSPECT: return inspect_tick (self, operation, now_us, effects);
     case OP_JOIN: case OP_LEAVE: case OP_REMOVE: case OP_REPLICAS:
+    case OP_USER: case OP_SECRET:
         return delegate_change_tick (self, operation, now_us, effects);
     case OP_BACKUP: case OP_EVENTS: case OP_COMPACT: case OP_SCRUB: case OP_CHANGES:
         return delegate_tick (self, operation, now_us, effects);

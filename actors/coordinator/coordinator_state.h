@@ -103,6 +103,8 @@ typedef struct {
     bool enters;                 /* ... and that the node may be in one soon */
     bool guarded;                /* clients have certificates */
     allowed_keys_t allowed_keys; /* the accepted ones */
+    access_t access;             /* the secret and the tokens */
+    uint64_t former_us; /* the last request of a client that the new secret will shut out */
     peer_health_t peer_health;
     admission_t admission;
     hedge_t hedge;

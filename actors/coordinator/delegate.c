@@ -1,6 +1,7 @@
 /*  delegate.c - see delegate.h. */
 #include "delegate.h"
 
+#include "permission.h"
 #include "reply.h"
 
 #define EVENTS_COUNT 1000u /* if the request has no limit */
@@ -21,6 +22,8 @@ bool delegate_change (operation_t *operation, const request_t *request, uint64_t
     if (HAS (request, request, seed))
         admin->seed = bytes_copy (request->seed.data, request->seed.size);
     admin->merge = HAS (request, request, merge) && request->merge;
+    if (HAS (request, request, action))
+        admin->frame = bytes_share (operation->request);
     admin->cancel = request->cancel;
     admin->replicated = HAS (request, request, replicated) && request->replicated;
     if (HAS (request, request, node))
@@ -34,8 +37,11 @@ bool delegate_change_reply (coordinator_t *self, operation_t *operation, const m
 {
     const admin_reply_t *reply = &message->admin_reply;
     if (reply->status == STATUS_OK) {
-        error_reply_t done = {0}; /* only the head, which each reply has */
-        REPLY (self, operation, error_reply, &done, STATUS_OK, effects);
+        user_reply_t done = {0}; /* for other ops, only the head */
+        if (reply->users.size > 0)
+            codec_decode (&user_reply_schema, reply->users, &done, NULL);
+        REPLY (self, operation, user_reply, &done, STATUS_OK, effects);
+        codec_clear (&user_reply_schema, &done);
     } else
         reply_failure (self, operation, effects, (status_t) reply->status, "%.*s",
                        (int) reply->message.size, (const char *) reply->message.data);
@@ -68,12 +74,34 @@ bool delegate_send (operation_t *operation, const request_t *request, effects_t 
         delegated->folder = bytes_copy (request->folder.data, request->folder.size);
     delegated->watch = HAS (request, request, watch) && request->watch;
     delegated->cursor = bytes_copy (request->cursor.data, request->cursor.size);
-    delegated->prefix = bytes_copy (request->prefix.data, request->prefix.size);
+    bytes_t prefix = request->prefix;
+    if (operation->op == OP_CHANGES) {
+        operation->field = operation_keep (operation, prefix); /* for s_drop_foreign */
+        prefix.size = permission_narrow (operation, &prefix) ? prefix.size : 0;
+    }
+    delegated->prefix = bytes_copy (prefix.data, prefix.size);
     role_id_t role = operation->op == OP_BACKUP   ? ROLE_CHECKPOINTER
                      : operation->op == OP_EVENTS ? ROLE_MONITOR
                                                   : ROLE_REPLICA;
     effects_send_here (effects, role, &message);
     return false;
+}
+
+/*  Leaves those changed keys that the client has asked for, and may see. */
+static void s_drop_foreign (const operation_t *operation, delegated_reply_t *reply)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < reply->keys.count; i++) {
+        key_name_t key = reply->keys.items[i];
+        if (!permission_shows (operation, key.bytes) ||
+            !bytes_begin (key.bytes, operation->field)) {
+            bytes_clear (&key.bytes);
+            continue;
+        }
+        reply->digests.items[kept] = reply->digests.items[i];
+        reply->keys.items[kept++] = key;
+    }
+    reply->keys.count = reply->digests.count = kept;
 }
 
 bool delegate_take_reply (coordinator_t *self, operation_t *operation, message_t *message,
@@ -109,6 +137,8 @@ bool delegate_take_reply (coordinator_t *self, operation_t *operation, message_t
     }
     if (operation->op == OP_CHANGES) {
         changes_reply_t page = {0};
+        if (operation->user != NULL)
+            s_drop_foreign (operation, reply);
         GIVE (changes_reply, &page, keys, reply->keys);
         GIVE (changes_reply, &page, digests, reply->digests);
         GIVE (changes_reply, &page, cursor, bytes_lend (reply->cursor));

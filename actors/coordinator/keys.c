@@ -12,6 +12,8 @@
 #include "fence.h"
 #include "warmup.h"
 #include "core/hash.h"
+#include "core/sealed_key.h"
+#include "permission.h"
 
 static int s_compare (bytes_t a, bytes_t b)
 {
@@ -72,7 +74,8 @@ bool keys_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, e
 /*  Replicas of 0.3.0 ignore `prefix`, and those of 0.4.0 still ignore `start`. */
 static bool s_wanted (const operation_t *operation, bytes_t key)
 {
-    return bytes_begin (key, operation->keys.prefix) && hash_bytes (key) >= operation->keys.start;
+    return bytes_begin (key, operation->keys.prefix) && hash_bytes (key) >= operation->keys.start &&
+           permission_shows (operation, key);
 }
 
 /*  The smallest wanted key from the positions `at` of the pages on; NULL at the end of all. */
@@ -138,11 +141,15 @@ static void s_answer (coordinator_t *self, operation_t *operation, effects_t *ef
         head = s_head (operation, at);
     }
     buffer_t buffer;
-    buffer_init (&buffer, LIMIT_KEY_BYTES + 8);
+    buffer_init (&buffer, LIMIT_AFTER_BYTES + 8);
+    if (next.size > 0 && operation->user != NULL &&
+        (!permission_shows (operation, next) || sealed_key_is (next)))
+        next = sealed_key_new (next, self->access.keyring.cursor_key);
     if (next.size > 0)
         pack_bin (&buffer, next);
     else
         pack_nil (&buffer);
+    bytes_clear (&next);
     keys_reply_t listed = {0};
     GIVE (keys_reply, &listed, keys, keys);
     if (operation->keys.digests)
@@ -152,6 +159,46 @@ static void s_answer (coordinator_t *self, operation_t *operation, effects_t *ef
     GIVE (keys_reply, &listed, next, buffer_take (&buffer));
     REPLY (self, operation, keys_reply, &listed, STATUS_OK, effects);
     codec_clear (&keys_reply_schema, &listed);
+}
+
+bool keys_open (coordinator_t *self, const request_t *request, operation_t *operation,
+                effects_t *effects)
+{
+    uint32_t partitions = self->settings.partitions;
+    if (request->partition >= partitions) {
+        reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
+                       "partition: an integer from 0 to %u is needed", partitions - 1);
+        return false;
+    }
+    operation->partition = request->partition;
+    operation->keys.limit = HAS (request, request, limit) ? request->limit : 1000;
+    operation->keys.start = request->start;
+    operation->keys.digests = request->digests;
+    bytes_t prefix = request->prefix;
+    if (!permission_narrow (operation, &prefix)) {
+        s_answer (self, operation, effects);
+        return false;
+    }
+    operation->keys.prefix = bytes_copy (prefix.data, prefix.size);
+    if (!HAS (request, request, after) || request->after.size == 0)
+        return true;
+    bytes_t after = operation->user != NULL && sealed_key_is (request->after)
+                        ? sealed_key_open (request->after, self->access.keyring.cursor_key)
+                        : bytes_copy (request->after.data, request->after.size);
+    operation->keys.after = after;
+    if (after.size == 0 || after.size > LIMIT_KEY_BYTES) {
+        reply_failure (
+            self, operation, effects, STATUS_BAD_REQUEST,
+            "after: it is damaged, or older than the cluster's secret; begin the listing again");
+        return false;
+    }
+    if (ring_partition (partitions, hash_bytes (after)) != request->partition) {
+        reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
+                       "after: this position belongs to another partition; send the `next` of the "
+                       "previous reply");
+        return false;
+    }
+    return true;
 }
 
 /*  No owner is left to ask. Returns whether the operation is over. */

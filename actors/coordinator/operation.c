@@ -44,6 +44,10 @@ void operation_destroy (operation_spares_t *spares, operation_t **self_p)
     bytes_clear (&self->key);
     bytes_clear (&self->field);
     bytes_clear (&self->seen.shares);
+    if (self->user != NULL) {
+        codec_clear (&user_row_schema, self->user);
+        free (self->user);
+    }
     for (size_t i = 0; i < self->quorum.count; i++)
         bytes_clear (&self->states[i]);
     if (self->paxos != NULL) {

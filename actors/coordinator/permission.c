@@ -1,8 +1,39 @@
 /*  permission.c - see permission.h. */
 #include "permission.h"
 
+#include "messages/credentials.h"
 #include "messages/key_list.h"
+#include "messages/memory.h"
 #include "reply.h"
+
+#define FORMER_US 60000000u /* `secret finish` waits so long after a client of the former kind */
+
+static const permission_rule_t s_rules[OP_COUNT] = {
+    [OP_PING] = RULE_ANYONE,      [OP_RING] = RULE_ANYONE,        [OP_STATUS] = RULE_ANYONE,
+    [OP_GET] = RULE_READ,         [OP_TTL] = RULE_READ,           [OP_INSPECT] = RULE_READ,
+    [OP_PUT] = RULE_WRITE,        [OP_DELETE] = RULE_WRITE,       [OP_ADD] = RULE_WRITE,
+    [OP_WRITE] = RULE_WRITE,      [OP_EXPIRE] = RULE_WRITE,       [OP_PERSIST] = RULE_WRITE,
+    [OP_RESTORE] = RULE_WRITE,    [OP_KEYS] = RULE_LIST,          [OP_CHANGES] = RULE_LIST,
+    [OP_STATS] = RULE_MONITOR,    [OP_EVENTS] = RULE_MONITOR,     [OP_PLAN] = RULE_MONITOR,
+    [OP_JOIN] = RULE_OPERATE,     [OP_LEAVE] = RULE_OPERATE,      [OP_REMOVE] = RULE_OPERATE,
+    [OP_REPLICAS] = RULE_OPERATE, [OP_BACKGROUND] = RULE_OPERATE, [OP_BACKUP] = RULE_OPERATE,
+    [OP_COMPACT] = RULE_OPERATE,  [OP_SCRUB] = RULE_OPERATE,      [OP_USER] = RULE_OPERATE,
+    [OP_SECRET] = RULE_OPERATE,
+};
+
+permission_rule_t permission_rule (op_t op)
+{
+    return s_rules[op];
+}
+
+void permission_learn_access (coordinator_t *self, access_t *access)
+{
+    codec_clear (&access_schema, &self->access);
+    self->access = *access;
+    *access = (access_t){.confirmed = false};
+    if (self->access.keyring.stage != KEYS_OFFERED)
+        self->former_us = 0;
+}
 
 void permission_learn (coordinator_t *self, allowed_keys_t *allowed_keys)
 {
@@ -12,8 +43,8 @@ void permission_learn (coordinator_t *self, allowed_keys_t *allowed_keys)
     *allowed_keys = (allowed_keys_t){.nodes = {0}};
 }
 
-bool permission_given (coordinator_t *self, op_t op, const request_t *request, const event_t *event,
-                       effects_t *effects)
+static bool s_certificate_allows (coordinator_t *self, op_t op, const request_t *request,
+                                  const event_t *event, effects_t *effects)
 {
     if (!self->guarded || key_list_has (&self->allowed_keys.operators, event->key))
         return true;
@@ -28,4 +59,126 @@ bool permission_given (coordinator_t *self, op_t op, const request_t *request, c
     else
         return true;
     return false;
+}
+
+/*  Why the token does not allow the request, after the user's name; NULL: it does. */
+static const char *s_lack (const user_row_t *user, permission_rule_t rule, bytes_t key)
+{
+    if (user->role == USER_OPERATOR || rule == RULE_ANYONE)
+        return NULL;
+    if (rule == RULE_MISSING || rule == RULE_OPERATE)
+        return "is no operator; use the cluster's secret, or a token made with --operator";
+    if (rule == RULE_MONITOR)
+        return user->role == USER_MONITOR
+                   ? NULL
+                   : "may not monitor the cluster; use a token made with --monitor";
+    if (user->role != USER_READ && user->role != USER_WRITE)
+        return "has no access to keys; use another token";
+    if (rule == RULE_WRITE && user->role != USER_WRITE)
+        return "is read-only; use another token";
+    if (rule != RULE_LIST && !user_prefixes_cover (&user->prefixes, key))
+        return "has no access to this key; `cartwheel user list` shows its prefixes";
+    return NULL;
+}
+
+/*  Why the request does not suit a change of the secret; NULL: it does. */
+static const char *s_hinders_change (coordinator_t *self, op_t op, const request_t *request,
+                                     bool former, uint64_t now_us)
+{
+    if (former)
+        self->former_us = now_us;
+    if (former && (op == OP_USER || op == OP_SECRET))
+        return "the secret is being changed, so this needs the new one";
+    if (op == OP_SECRET && bytes_equal (request->action, bytes_text ("check")) &&
+        self->former_us > 0 && now_us - self->former_us < FORMER_US)
+        return "a client without a new token has asked within the last minute; give it one, or "
+               "shut it out with --force";
+    return NULL;
+}
+
+bool permission_given (coordinator_t *self, op_t op, const request_t *request, const event_t *event,
+                       effects_t *effects)
+{
+    const keyring_t *keyring = &self->access.keyring;
+    if (keyring->stage == KEYS_NONE)
+        return s_certificate_allows (self, op, request, event, effects);
+    const user_row_t *user = user_table_find (&self->access.tokens, event->key);
+    bool known = user != NULL || bytes_equal (event->key, keyring->operator_key);
+    bool offered = keyring->stage == KEYS_OFFERED;
+    bool certified =
+        offered && (self->guarded ? key_list_has (&self->allowed_keys.clients, event->key) ||
+                                        key_list_has (&self->allowed_keys.operators, event->key)
+                                  : event->key.size == 0);
+    const char *why = NULL, *lack = user != NULL ? s_lack (user, s_rules[op], request->key) : NULL;
+    if (!known && !certified)
+        why = CREDENTIALS_UNKNOWN;
+    else if (known && event->guessable)
+        why = "with a token, set ZMQ_ROUTING_ID to 16 or more random bytes; otherwise another "
+              "client could take this one's replies";
+    else if (offered && lack == NULL)
+        why = s_hinders_change (
+            self, op, request, user != NULL ? !user_row_is_signed (user, keyring->row_key) : !known,
+            event->now_us);
+    if (why != NULL)
+        reply_refusal (self, event->client, request->id, effects, STATUS_FORBIDDEN, "%s", why);
+    else if (lack != NULL)
+        reply_refusal (self, event->client, request->id, effects, STATUS_FORBIDDEN,
+                       "%s: the user %.*s %s", op_name (op), (int) user->name.size, user->name.data,
+                       lack);
+    else
+        return known || s_certificate_allows (self, op, request, event, effects);
+    return false;
+}
+
+void permission_report (const coordinator_t *self, status_reply_t *status)
+{
+    const keyring_t *keyring = &self->access.keyring;
+    if (!keyring->two_lines)
+        return;
+    const char *stage = keyring->stage == KEYS_OFFERED    ? "offered"
+                        : keyring->stage == KEYS_SWITCHED ? "switched"
+                                                          : "finished";
+    GIVE (status_reply, status, secret, bytes_text (stage));
+    if (keyring->stage != KEYS_FINISHED)
+        GIVE (status_reply, status, spare, keyring->spare);
+}
+
+/* ---- replies that name keys ---- */
+
+void permission_attach (const coordinator_t *self, operation_t *operation, bytes_t public_key)
+{
+    permission_rule_t rule = s_rules[operation->asked];
+    if (rule != RULE_LIST && rule != RULE_MONITOR)
+        return;
+    const user_row_t *user = user_table_find (&self->access.tokens, public_key);
+    if (user == NULL || (user->role != USER_MONITOR && user->prefixes.count == 0))
+        return;
+    operation->user = memory_new (1, sizeof *user);
+    codec_copy (&user_row_schema, user, operation->user);
+}
+
+bool permission_shows (const operation_t *operation, bytes_t key)
+{
+    return operation->user == NULL || s_lack (operation->user, RULE_READ, key) == NULL;
+}
+
+bool permission_narrow (const operation_t *operation, bytes_t *prefix)
+{
+    bytes_t wanted = *prefix;
+    bool found = false;
+    if (permission_shows (operation, wanted))
+        return true;
+    for (size_t i = 0; i < operation->user->prefixes.count; i++) {
+        bytes_t own = bytes_lend (operation->user->prefixes.items[i].bytes);
+        if (own.size == 0) /* the keys of database 0 that the test above has left */
+            own = bytes_view ("\xff\0", 2);
+        if (!bytes_begin (own, wanted))
+            continue;
+        if (!found)
+            *prefix = own;
+        while (!bytes_begin (own, *prefix))
+            prefix->size--;
+        found = true;
+    }
+    return found;
 }

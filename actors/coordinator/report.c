@@ -8,6 +8,7 @@
 #include "messages/certificate.h"
 #include "messages/memory.h"
 #include "messages/pack.h"
+#include "permission.h"
 #include "reply.h"
 #include "lag.h"
 #include "paths.h"
@@ -31,6 +32,8 @@ void report_ping (coordinator_t *self, operation_t *operation, effects_t *effect
     GIVE (ping_reply, &pong, protocol, PROTOCOL);
     GIVE (ping_reply, &pong, value_limit, self->settings.value_bytes);
     GIVE (ping_reply, &pong, clock, self->stepped_us / 1000);
+    if (self->access.keyring.stage != KEYS_NONE) /* an export needs it, and may not ask `stats` */
+        GIVE (ping_reply, &pong, time, self->wall_ms);
     REPLY (self, operation, ping_reply, &pong, STATUS_OK, effects);
 }
 
@@ -457,6 +460,7 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
     GIVE (status_reply, &status, scrubbed, self->store_stats.scrubbed);
     GIVE (status_reply, &status, expiry_waits,
           reply_node_name (self, self->store_stats.expiry_waits));
+    permission_report (self, &status);
     if (self->settings.monitor[0])
         GIVE (status_reply, &status, monitor, bytes_text (self->settings.monitor));
     if (self->ring != NULL && ring_has_regions (self->ring))
@@ -539,7 +543,8 @@ static void s_stats (coordinator_t *self, operation_t *operation, effects_t *eff
     latency_histogram_list_t spreads;
     counters_durations (&self->counters, &spreads);
     GIVE (keyed_stats, &stats_reply, spreads, spreads);
-    GIVE (keyed_stats, &stats_reply, top_keys, top_keys_list (&self->top_keys));
+    if (operation->user == NULL)
+        GIVE (keyed_stats, &stats_reply, top_keys, top_keys_list (&self->top_keys));
     REPLY (self, operation, keyed_stats, &stats_reply, STATUS_OK, effects);
     codec_clear (&keyed_stats_schema, &stats_reply);
 }

@@ -37,4 +37,6 @@ libcore_a_SOURCES += \
 	%D%/strangers.c %D%/strangers.h \
 	%D%/timers.c %D%/timers.h \
 	%D%/transfers.c %D%/transfers.h \
-	%D%/upgrade.c %D%/upgrade.h
+	%D%/upgrade.c %D%/upgrade.h \
+	%D%/user_admin.c %D%/user_admin.h \
+	%D%/user_sync.c %D%/user_sync.h

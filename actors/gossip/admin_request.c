@@ -239,6 +239,8 @@ void admin_request_take (gossip_t *self, const message_t *message, effects_t *ef
         removal_vote_ask (self, admin, effects);
     else if (admin->op == OP_REPLICAS)
         replicas_ask (self, admin, effects);
+    else if (admin->op == OP_USER || admin->op == OP_SECRET)
+        user_admin_take (self, admin, effects);
     else
         admin_reply (admin->request, STATUS_BAD_REQUEST, "unknown membership operation", effects);
 }

@@ -63,6 +63,7 @@ static void gossip_destroy (void **core_p)
     bootstrap_forget (self);
     join_merge_clear (self);
     bootstrap_clear (self);
+    user_sync_clear (self);
     bytes_clear (&self->public_key);
     free (self);
     *core_p = NULL;
@@ -80,7 +81,8 @@ static void s_ask_for_rows (effects_t *effects)
 static bool s_laden (const gossip_t *self)
 {
     return self->phase == GOSSIP_SERVING && self->persist.flight == NULL &&
-           (cluster_state_waits (&self->table) || self->persist.empty_moves.count > 0);
+           (cluster_state_waits (&self->table) || self->persist.empty_moves.count > 0 ||
+            self->users.unsaved.count > 0);
 }
 
 /*  Sends what waits to the replica, which writes the rows and makes the empty moves. */
@@ -92,6 +94,8 @@ static void s_flush (gossip_t *self, effects_t *effects)
     cluster_state_flush (&self->table, &message->persist_rows);
     message->persist_rows.empty_moves = self->persist.empty_moves;
     self->persist.empty_moves = (slot_list_t){0};
+    for (size_t i = 0; i < self->users.unsaved.count; i++)
+        user_rows_append (&message->persist_rows.users, &self->users.unsaved.items[i]);
     gossip_persist (self, &message, effects);
 }
 
@@ -178,6 +182,7 @@ static void s_persisted (gossip_t *self, const persist_rows_reply_t *reply, effe
         bootstrap_dissolved (self, reply->dissolved, effects);
     else
         bootstrap_persisted (self, effects);
+    user_sync_persisted (self, &flight->persist_rows.users);
     message_destroy (&flight);
 }
 
@@ -224,6 +229,8 @@ static void s_from_peer (gossip_t *self, const message_t *message, effects_t *ef
         transfers_answered (self, message, effects);
     else if (known && message->type == MESSAGE_transfer_done)
         transfers_done (self, message, effects);
+    else if (known && message->type == MESSAGE_user_rows)
+        user_sync_take (self, message, effects);
 }
 
 static void s_message (gossip_t *self, const message_t *message, effects_t *effects)
@@ -279,6 +286,8 @@ static void s_message (gossip_t *self, const message_t *message, effects_t *effe
         else
             s_from_peer (self, message, effects);
         break;
+    case MESSAGE_access: user_sync_configure (self, &message->access.keyring); break;
+    case MESSAGE_user_rows:
     case MESSAGE_offer:
     case MESSAGE_offer_reply:
     case MESSAGE_transfer_done:
@@ -353,6 +362,8 @@ static void s_work (gossip_t *self, effects_t *effects)
     s_flush (self, effects);
     if (gossip_cluster (self) != 0 && announce_is_late (self))
         announce_ring (self, effects);
+    user_sync_tick (self, self->user_admin.count > 0, effects);
+    user_admin_tick (self, effects);
     stop_notice_tick (self, effects);
     probe_tick (self, effects);
     transfers_tick (self, effects);
@@ -369,6 +380,8 @@ static uint64_t s_wake (const gossip_t *self)
                                incarnation_wake (self),
                                removal_vote_wake (self),
                                transfers_wake (self),
+                               user_sync_wake (self),
+                               user_admin_wake (self),
                                stop_notice_wake (self),
                                self->persist.flight == NULL ? self->placement.due_us : UINT64_MAX,
                                s_laden (self) ? self->persist.next_us : UINT64_MAX,

@@ -5,9 +5,9 @@
  *           here); snapshot_ack (each actor here that got a snapshot); suspect, admin, allowance,
  *           rows (the coordinator here); slot_rebuilt (anti-entropy here); greet, greeting,
  *           refusal, ask_join, welcome, probe, probe_reply, digest, rows, confirm_down,
- *           confirm_down_reply, offer, offer_reply, transfer_done (other nodes).
+ *           confirm_down_reply, offer, offer_reply, transfer_done, user_rows (other nodes).
  *  Emits    load_rows, persist_rows, store_stats; snapshot and peers to each actor here;
- *           admin_reply, no_cluster; and messages of the last group above to other nodes.
+ *           admin_reply, no_cluster, access; and messages of the last group above to other nodes.
  *
  *  Messages of other nodes are checked field by field before they are used. Rows are on disk before
  *  they take effect. actors/README.md lists the files.
@@ -33,6 +33,8 @@
 #include "slot_phase.h"
 #include "stop_notice.h"
 #include "transfers.h"
+#include "user_admin.h"
+#include "user_sync.h"
 
 #define GOSSIP_PROTOCOL 2u
 #define GOSSIP_COMPLAINTS 32
@@ -109,6 +111,8 @@ struct gossip {
     transfers_t transfers;
     backpressure_t backpressure;
     stop_notice_t stop;
+    user_sync_t users;
+    user_admin_t user_admin;
 };
 
 /*  The cluster that this node is in; 0 before its rows are in effect. */

@@ -70,6 +70,18 @@ void incarnation_renew (gossip_t *self)
     codec_clear (&member_schema, &own);
 }
 
+void incarnation_rekey (gossip_t *self, bytes_t public_key)
+{
+    const entry_t *stored = cluster_state_find (&self->table, self->node);
+    if (!s_renew (&self->public_key, public_key) || stored == NULL)
+        return;
+    member_t own;
+    codec_copy (&member_schema, &stored->newest, &own);
+    own.version += s_renew (&own.public_key, public_key);
+    cluster_state_offer_member (&self->table, &own);
+    codec_clear (&member_schema, &own);
+}
+
 /*  If another process of this node was later or further than this folder, the folder lacks what
  *  that process stored. All slots are rebuilt then. */
 static void s_amend (gossip_t *self, effects_t *effects)

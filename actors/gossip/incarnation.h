@@ -45,6 +45,8 @@ void incarnation_clear (gossip_t *self);
 
 /*  Adapts this node's own row to the configuration and to this process. */
 void incarnation_renew (gossip_t *self);
+/*  This node's ports have another public key now. Its own row follows. */
+void incarnation_rekey (gossip_t *self, bytes_t public_key);
 /*  The table is filled from the folder: asks the other members what they know of this node. Then it
  *  serves, or has the folder put aside. `found` is store_mark, as it was when the store was
  *  opened.

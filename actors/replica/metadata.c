@@ -184,8 +184,8 @@ void metadata_persist (replica_t *self, const message_t *message, effects_t *eff
             s_append (&self->persisted, &reply->persist_rows_reply.empty_moves);
         }
     }
-    if (rc == STORE_OK &&
-        (persist->dissolve || persist->identity.node != 0 || persist->members.count > 0))
+    if (rc == STORE_OK && (persist->dissolve || persist->identity.node != 0 ||
+                           persist->members.count > 0 || persist->users.count > 0))
         rc = summary_follow_members (&self->summary);
     self->rows_open = true;
     dual_writes_follow (self);

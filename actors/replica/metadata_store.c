@@ -88,6 +88,14 @@ int metadata_store_cluster (store_t *store, uint64_t *cluster)
     return rc;
 }
 
+int metadata_store_users (store_t *store, user_row_list_t *users)
+{
+    loaded_rows_t rows = {.schema = &user_row_schema, .most = LIMIT_STORED_USER_ROWS_COUNT};
+    int rc = s_rows (store, STORE_MEMBERS, STORE_USER_PREFIX, &rows);
+    *users = (user_row_list_t){.items = (user_row_t *) (void *) rows.items, .count = rows.count};
+    return rc;
+}
+
 int metadata_store_load (store_t *store, load_rows_reply_t *reply)
 {
     int rc = s_identity (store, &reply->identity);
@@ -103,7 +111,7 @@ int metadata_store_load (store_t *store, load_rows_reply_t *reply)
     rc = s_rows (store, STORE_SLOTS, "", &slots);
     reply->slots.items = (slot_t *) (void *) slots.items;
     reply->slots.count = slots.count;
-    return rc;
+    return rc == STORE_OK ? metadata_store_users (store, &reply->users) : rc;
 }
 
 static int s_put (store_t *store, store_database_t database, bytes_t key, const schema_t *schema,
@@ -144,6 +152,15 @@ int metadata_store_persist (store_t *store, const persist_rows_t *rows)
         bytes_write_number (key, slot->partition, 2);
         rc = s_put (store, STORE_SLOTS, bytes_view (key, sizeof key), &slot_schema, slot, &buffer);
     }
+    for (size_t i = 0; i < rows->users.count && rc == STORE_OK; i++) {
+        const user_row_t *row = &rows->users.items[i];
+        buffer_t key;
+        buffer_init (&key, SIZE_MAX);
+        buffer_print (&key, STORE_USER_PREFIX);
+        buffer_append (&key, row->tag.data, row->tag.size);
+        rc = s_put (store, STORE_MEMBERS, buffer_view (&key), &user_row_schema, row, &buffer);
+        buffer_clear (&key);
+    }
     buffer_clear (&buffer);
     return rc;
 }
@@ -180,6 +197,8 @@ static bool s_key (void *argument, bytes_t key, bytes_t value)
 {
     found_keys_t *keys = argument;
     (void) value;
+    if (bytes_begin (key, bytes_text (STORE_USER_PREFIX)))
+        return true;
     keys->items = memory_grow (keys->items, keys->count, sizeof *keys->items);
     keys->items[keys->count++] = bytes_copy (key.data, key.size);
     return true;

@@ -16,6 +16,9 @@
 enum { METADATA_STORE_DAMAGED = 2, METADATA_STORE_FORMER = 3 };
 int metadata_store_load (store_t *store, load_rows_reply_t *reply);
 
+/*  Only the rows of users, which the caller owns in any case. */
+int metadata_store_users (store_t *store, user_row_list_t *users);
+
 /*  Writes the rows in the open batch. */
 int metadata_store_persist (store_t *store, const persist_rows_t *rows);
 
@@ -29,7 +32,7 @@ int metadata_store_cluster (store_t *store, uint64_t *cluster);
  *  batch. Returns as metadata_store_load. */
 int metadata_store_salvaged (store_t *store);
 
-/*  Deletes all rows and the identity, in the open batch. */
+/*  Deletes the identity and all rows but those of users, in the open batch. */
 int metadata_store_dissolve (store_t *store);
 
 #endif

@@ -17,6 +17,7 @@ libactors_a_SOURCES = \
 	%D%/failed_handshakes.c %D%/failed_handshakes.h \
 	%D%/former_members.c %D%/former_members.h \
 	%D%/fragments.c %D%/fragments.h \
+	%D%/frame_sizes.h \
 	%D%/helpers.h \
 	%D%/host.c %D%/host.h \
 	%D%/input_hooks.h \

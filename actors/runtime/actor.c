@@ -11,11 +11,13 @@
 #include "host.h"
 #include "poll.h"
 #include "transport.h"
+#include "zap.h"
 
 /*  The items of a poll that transport.h leaves to us. */
 #define ITEM_PIPE 0
 #define ITEM_CLIENTS 1
 #define ITEM_READS 2
+#define ITEM_SPARE 3
 
 /*  While the node stops, it tells clients to use another node. After QUIET_US without a request,
  *  and after QUIET_MOST_US in any case, it reads no more requests. */
@@ -53,7 +55,10 @@ typedef struct {
     transport_t *transport;
     resolver_t *resolver;     /* or NULL */
     client_socket_t *clients; /* NULL but for the coordinator */
-    int read_signal;          /* of the store; -1 but for the replica */
+    client_socket_t *spare;   /* likewise, and only during a change of the secret */
+    listen_t listen;          /* of `clients` */
+    uint64_t value_bytes;
+    int read_signal; /* of the store; -1 but for the replica */
     scheduling_t scheduling;
     effects_t effects;
     drop_counters_t drops;
@@ -87,10 +92,37 @@ static void s_log (shell_t *self, level_t level, const char *text)
 static void s_reply (shell_t *self, effect_t *effect)
 {
     self->replied = true;
-    if (self->clients)
-        client_socket_reply (self->clients, effect->client, &effect->frame, &effect->instead);
+    client_socket_t *socket =
+        self->clients && client_socket_is_spare (effect->client) ? self->spare : self->clients;
+    if (socket)
+        client_socket_reply (socket, effect->client, &effect->frame, &effect->instead);
     else
         drop_counters_add (&self->drops, DROP_REPLIES, 1, "no client socket");
+}
+
+/*  Gives the sockets the keys of this stage. A port has one key, so it is bound anew. */
+static void s_rekey (shell_t *self, const keyring_t *keyring)
+{
+    char why[LIMIT_SENTENCE_BYTES];
+    bool bound = transport_rekey (self->transport, keyring, why) == 0;
+    if (self->clients && self->listen.curve != socket_port_keys (keyring)) {
+        client_socket_destroy (&self->clients);
+        self->listen.curve = socket_port_keys (keyring);
+        self->listen.again = true;
+        self->clients = client_socket_new (self->listen, self->value_bytes, &self->drops, why);
+        bound = self->clients != NULL;
+    }
+    if (!bound && !self->halted)
+        self->halted = memory_string (why);
+    self->replied = true;
+    if (keyring->stage == KEYS_FINISHED)
+        client_socket_destroy (&self->spare);
+    else if (self->clients && !self->spare) {
+        self->spare =
+            client_socket_new_spare (self->listen, keyring, self->value_bytes, &self->drops, why);
+        if (!self->spare)
+            s_log (self, LEVEL_ERROR, why);
+    }
 }
 
 static void s_tell_transport (shell_t *self, const message_t *message)
@@ -99,6 +131,8 @@ static void s_tell_transport (shell_t *self, const message_t *message)
         transport_learn (self->transport, &message->snapshot);
     if (message->type == MESSAGE_peers)
         transport_note_peers (self->transport, &message->peers);
+    if (message->type == MESSAGE_access)
+        s_rekey (self, &message->access.keyring);
 }
 
 /*  Sends a greeting of a seed to each address of its name, if that has several. They may be several
@@ -125,12 +159,17 @@ static bool s_greet_each (shell_t *self, const effect_t *effect)
 
 static void s_send (shell_t *self, effect_t *effect)
 {
+    bool access = effect->message->type == MESSAGE_access && effect->to.role == ROLE_COORDINATOR;
+    if (access)
+        zap_tell (&effect->message->access);
     /* Gossip makes these messages and receives none, but its transport needs them too. */
     s_tell_transport (self, effect->message);
     if (effect->endpoint.size == 0)
         transport_send (self->transport, effect->to, &effect->message);
     else if (!s_greet_each (self, effect))
         transport_send_endpoint (self->transport, effect->endpoint, &effect->message);
+    if (access) /* before another node hears that this one knows a token */
+        transport_flush (self->transport);
 }
 
 static void s_carry_out (shell_t *self)
@@ -226,15 +265,17 @@ static bool s_drain_transport (shell_t *self, bool has_read)
 
 /*  Reads for CLIENTS_US, or up to LIMIT_DRAIN_MESSAGES if that takes longer. Returns the number of
  *  requests. */
-static size_t s_drain_clients (shell_t *self, zmq_pollitem_t *item)
+static size_t s_drain_clients (shell_t *self, client_socket_t *socket, zmq_pollitem_t *item)
 {
     size_t requests = 0;
-    self->replied = false;
+    if (!socket || !(item->revents & ZMQ_POLLIN))
+        return 0;
+    self->replied &= self->spare != NULL;
     uint64_t now_us = host_now_us ();
     uint64_t until_us = now_us + CLIENTS_US, flush_us = now_us + FLUSH_US;
     for (size_t taken = 0; taken < LIMIT_DRAIN_MESSAGES || now_us < until_us; taken++) {
         event_t event = {.kind = EVENT_REQUEST};
-        client_socket_outcome_t outcome = client_socket_next (self->clients, &event);
+        client_socket_outcome_t outcome = client_socket_next (socket, &event);
         if (outcome == CLIENT_SOCKET_EMPTY) {
             poll_drained (item);
             break;
@@ -353,14 +394,16 @@ static void s_turn (shell_t *self)
     s_set_item (&items[ITEM_PIPE], zsock_resolve (self->pipe), false);
     s_set_item (&items[ITEM_CLIENTS], self->clients ? client_socket_handle (self->clients) : NULL,
                 self->replied);
+    s_set_item (&items[ITEM_SPARE], self->spare ? client_socket_handle (self->spare) : NULL,
+                self->replied);
     items[ITEM_READS] = (zmq_pollitem_t){.fd = self->read_signal, .events = ZMQ_POLLIN};
     self->replied = false;
     if (poll_sockets (items, count, s_rest (self, s_timeout (self))) < 0)
         return; /* a signal */
     bool commanded = (items[ITEM_PIPE].revents & ZMQ_POLLIN) != 0;
-    bool asked = (items[ITEM_CLIENTS].revents & ZMQ_POLLIN) != 0;
     bool stepped = s_drain_transport (self, items[ITEM_READS].revents != 0);
-    size_t requests = asked ? s_drain_clients (self, &items[ITEM_CLIENTS]) : 0;
+    size_t requests = s_drain_clients (self, self->clients, &items[ITEM_CLIENTS]);
+    requests += s_drain_clients (self, self->spare, &items[ITEM_SPARE]);
     stepped = stepped || requests > 0;
     transport_flush_peers (self->transport); /* answers wait for no commit */
     stepped = s_tick (self) || stepped;
@@ -431,8 +474,9 @@ static int s_shell_init (shell_t *self, const actor_options_t *options, zsock_t 
     if (!self->transport)
         return -1;
     if (options->clients.endpoint && *options->clients.endpoint) {
-        uint64_t value_bytes = options->setup->settings->value_bytes;
-        self->clients = client_socket_new (options->clients, value_bytes, &self->drops, why);
+        self->listen = options->clients;
+        self->value_bytes = options->setup->settings->value_bytes;
+        self->clients = client_socket_new (self->listen, self->value_bytes, &self->drops, why);
         if (!self->clients)
             return -1;
         scheduling_init (&self->scheduling, options->scheduling);
@@ -441,6 +485,8 @@ static int s_shell_init (shell_t *self, const actor_options_t *options, zsock_t 
     s_step_kind (self, EVENT_START);
     if (options->allowed_keys)
         s_step_message (self, message_copy (options->allowed_keys));
+    if (options->access)
+        s_step_message (self, message_copy (options->access));
     s_step_kind (self, EVENT_DRAINED);
     transport_flush (self->transport);
     if (!self->halted)
@@ -456,6 +502,7 @@ static void s_shell_clear (shell_t *self)
     scheduling_clear (&self->scheduling);
     effects_clear (&self->effects);
     client_socket_destroy (&self->clients);
+    client_socket_destroy (&self->spare);
     transport_destroy (&self->transport);
     socket_close (&self->main);
     free (self->halted);

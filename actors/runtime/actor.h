@@ -38,6 +38,7 @@ typedef struct {
     resolver_t *resolver; /* of host names; must outlive the actor */
     const message_t
         *allowed_keys;        /* the accepted certificates, or NULL; lent until actor_new returns */
+    const message_t *access;  /* the keys of the secret, or NULL; likewise */
     bool eager;               /* see transport.h */
     uint32_t stop_timeout_ms; /* counted from EVENT_STOP */
     scheduling_mode_t scheduling; /* of the process; only the actor with clients applies it */

@@ -112,3 +112,9 @@ message_t *certificates_allowed_keys (const config_t *config, const message_t *k
         message_destroy (&message);
     return message;
 }
+
+bool certificates_are_used (const config_t *config, const secrets_t *secrets)
+{
+    return secrets->current.kind == SECRET_NONE ? config->curve
+                                                : secrets->former.kind == SECRET_FOLDERS;
+}

@@ -4,8 +4,11 @@
 #ifndef CARTWHEEL_CERTIFICATES_H
 #define CARTWHEEL_CERTIFICATES_H
 
-#include "messages/certificate.h"
+#include "messages/credentials.h"
 #include "config.h"
+
+/*  Whether the node needs these files. A secret replaces them. */
+bool certificates_are_used (const config_t *config, const secrets_t *secrets);
 
 /*  Reads this node's certificate with its secret key, from FILE_secret or else from FILE. Only the
  *  owner may have access to that file. 0, or -1 with a sentence in `why` (LIMIT_SENTENCE_BYTES). */

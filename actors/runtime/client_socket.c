@@ -3,15 +3,18 @@
 
 #include <string.h>
 
+#include "messages/endpoint.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "clients.h"
+#include "zap.h"
 
 /*  The time that closing waits for queued replies, so that clients get their acknowledgements. */
 #define LINGER_MS 1000
 
 #define NUMBER_BYTES 4u /* the request number of ZMQ_REQ_CORRELATE */
 #define IDENTITY_BYTES 255u
+#define SPARE_MARK 0x80u /* in the first byte of an address on the spare port */
 
 struct client_socket {
     void *socket;
@@ -23,6 +26,7 @@ struct client_socket {
     bool guarded;                                       /* with CURVE */
     zmq_msg_t identity;                                 /* of the current message */
     uint8_t address[1 + NUMBER_BYTES + IDENTITY_BYTES]; /* likewise: where its reply goes */
+    uint8_t mark;                                       /* SPARE_MARK, or 0 */
     zmq_msg_t body;
 };
 
@@ -33,6 +37,7 @@ client_socket_t *client_socket_new (listen_t listen, uint64_t value_bytes, drop_
     self->socket = socket_open (listen.curve, ZMQ_ROUTER);
     self->handle = zsock_resolve (self->socket);
     self->drops = drops;
+    self->mark = streq (listen.setting, ZAP_SPARE) ? SPARE_MARK : 0;
     self->input = listen.limits ? listen.limits->input : (input_hooks_t){0};
     self->guarded = listen.curve != NULL;
     self->clients = clients_new (socket_share (listen, LIMIT_REPLIES_BYTES));
@@ -51,6 +56,33 @@ client_socket_t *client_socket_new (listen_t listen, uint64_t value_bytes, drop_
     if (socket_bind (self->socket, listen, why) != 0)
         client_socket_destroy (&self);
     return self;
+}
+
+/*  Writes the endpoint so many ports higher. Returns it, or NULL if there is none. */
+static const char *s_shift (const char *endpoint, uint16_t ports, char text[ENDPOINT_TEXT_BYTES])
+{
+    return endpoint && endpoint_shift (bytes_text (endpoint), ports, text) ? text : NULL;
+}
+
+client_socket_t *client_socket_new_spare (listen_t listen, const keyring_t *keyring,
+                                          uint64_t value_bytes, drop_counters_t *drops, char *why)
+{
+    char endpoint[ENDPOINT_TEXT_BYTES], local[ENDPOINT_TEXT_BYTES];
+    const listen_t spare = {.setting = ZAP_SPARE,
+                            .endpoint = s_shift (listen.endpoint, keyring->spare, endpoint),
+                            .local = s_shift (listen.local, keyring->spare, local),
+                            .curve = socket_new_keys (keyring),
+                            .limits = listen.limits};
+    if (spare.endpoint)
+        return client_socket_new (spare, value_bytes, drops, why);
+    snprintf (why, LIMIT_SENTENCE_BYTES,
+              ZAP_SPARE ": the port would be above 65535; choose a smaller number");
+    return NULL;
+}
+
+bool client_socket_is_spare (bytes_t client)
+{
+    return (client.data[0] & SPARE_MARK) != 0;
 }
 
 void client_socket_destroy (client_socket_t **self_p)
@@ -106,7 +138,9 @@ static bytes_t s_delimited (client_socket_t *self)
     if (zmq_msg_size (&self->body) != 0 || identity.size > IDENTITY_BYTES)
         return bytes_view (NULL, 0);
     memcpy (number + 1 + *number, identity.data, identity.size);
-    return bytes_view (self->address, 1 + *number + identity.size);
+    size_t size = 1 + *number + identity.size;
+    *number |= self->mark;
+    return bytes_view (self->address, size);
 }
 
 /*  Whether the client has so many unread replies that not even a refusal has room. If not, the
@@ -159,13 +193,14 @@ client_socket_outcome_t client_socket_next (client_socket_t *self, event_t *even
         self->input.taken (zmq_msg_size (&self->body));
     event->kind = EVENT_REQUEST;
     event->key = s_key (self, &self->body); /* goes with the frame */
+    event->guessable = zmq_msg_size (&self->identity) < SOCKET_ID_BYTES;
     event->frame = socket_bytes (&self->body);
     return CLIENT_SOCKET_EVENT;
 }
 
 void client_socket_reply (client_socket_t *self, bytes_t client, bytes_t *frame, bytes_t *instead)
 {
-    uint8_t number = client.data[0];
+    uint8_t number = client.data[0] & (SPARE_MARK - 1);
     bytes_t identity = bytes_view (client.data + 1 + number, client.size - 1 - number);
     client_t *known = clients_get (self->clients, identity);
     send_window_t *window = known->window;

@@ -26,6 +26,11 @@ typedef struct client_socket client_socket_t;
  *  socket cannot be bound, the result is NULL, with the sentence in `why`. */
 client_socket_t *client_socket_new (listen_t listen, uint64_t value_bytes, drop_counters_t *drops,
                                     char *why);
+/*  Likewise on the spare port beside `listen`, with the keys of the new secret. */
+client_socket_t *client_socket_new_spare (listen_t listen, const keyring_t *keyring,
+                                          uint64_t value_bytes, drop_counters_t *drops, char *why);
+/*  Whether a client's address is of such a socket. */
+bool client_socket_is_spare (bytes_t client);
 /*  Closes the socket. Replies that were sent have a second to leave. */
 void client_socket_destroy (client_socket_t **self_p);
 /*  The ZeroMQ socket, for a poll. */

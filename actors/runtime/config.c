@@ -9,6 +9,7 @@
 #include "config_value.h"
 #include "config_errors.h"
 #include "zpl.h"
+#include "messages/credentials.h"
 #include "messages/endpoint.h"
 #include "messages/memory.h"
 #include "messages/text_file.h"
@@ -436,7 +437,8 @@ static void s_check_listen (loader_t *self)
 {
     const config_t *config = self->config;
     bool sheltered_only = self->given[s_row ("security", "trusted")].good && !config->trusted &&
-                          self->given[s_row ("security", "curve")].good && !config->curve;
+                          self->given[s_row ("security", "curve")].good && !config->curve &&
+                          !config->secured;
     for (size_t i = 0; i < sizeof s_sockets / sizeof *s_sockets; i++) {
         endpoint_t mine, other;
         char subject[SUBJECT_BYTES];
@@ -520,6 +522,17 @@ static void s_settle_seeds (loader_t *self)
 
 /* ---- loading ---- */
 
+/*  A secret that cannot be read counts too: it ends the start, with a better message. */
+static bool s_is_secured (const config_t *config, const config_source_t *source)
+{
+    char why[LIMIT_SENTENCE_BYTES];
+    secrets_t secrets;
+    if (credentials_find_secrets (config->secret, &secrets, why) != 0)
+        return true;
+    return secrets.current.kind == SECRET_NONE ? source->secure
+                                               : secrets.former.kind != SECRET_OPEN;
+}
+
 config_t *config_load (const char *file, char *const *overrides, size_t count, buffer_t *mistakes)
 {
     const config_source_t source = {.file = file, .overrides = overrides, .count = count};
@@ -548,6 +561,7 @@ config_t *config_read (const config_source_t *source, buffer_t *mistakes)
     if (read)
         s_check_missing (self);
     s_check_quorum (self);
+    self->config->secured = s_is_secured (self->config, source);
     s_check_listen (self);
     s_check_advertise (self);
     s_settle_seeds (self);

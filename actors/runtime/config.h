@@ -45,6 +45,9 @@ typedef struct {
     char nodes[LIMIT_PATH_BYTES + 1];
     char clients[LIMIT_PATH_BYTES + 1];
     char operators[LIMIT_PATH_BYTES + 1];
+    char secret[LIMIT_PATH_BYTES + 1];
+    uint32_t spare;
+    bool secured;        /* no setting: there is a secret, and no line `open` before it */
     input_hooks_t input; /* set by the program, not by a file */
 } config_t;
 
@@ -60,13 +63,14 @@ typedef struct {
  *  LIMIT_MISTAKES_COUNT errors that are listed at most. */
 config_t *config_load (const char *file, char *const *overrides, size_t count, buffer_t *mistakes);
 
-/*  The arguments of config_load, and two more. All are borrowed. */
+/*  The arguments of config_load, and some more. All are borrowed. */
 typedef struct {
     const char *file;
     bytes_t text; /* unless empty, it is read in place of the file */
     char *const *overrides;
     char *const *origins; /* of each override, for its errors; NULL, also for one of them: --set */
     size_t count;
+    bool secure; /* the node is about to get a secret */
 } config_source_t;
 
 config_t *config_read (const config_source_t *source, buffer_t *mistakes);

@@ -84,6 +84,8 @@ static const config_table_row_t s_rows[] = {
     ROW ("security", "nodes", PATH, nodes, .initial = "nodes/"),
     ROW ("security", "clients", PATH, clients, .initial = "clients/"),
     ROW ("security", "operators", PATH, operators, .initial = "operators/"),
+    ROW ("security", "secret", PATH, secret, .initial = "cluster.secret"),
+    ROW ("security", "spare", NUMBER, spare, .initial = "50", .least = 1, .most = 60000),
 };
 /* clang-format on */
 

@@ -96,6 +96,19 @@ static void s_open (monitor_t *self, effects_t *effects)
         effects_halt (effects, "%s", why);
 }
 
+/*  A PUB socket cannot close one connection. After a removal it is bound anew, so that each
+ *  subscriber has to pass the ZAP handler again. */
+static void s_follow_access (monitor_t *self, const access_t *access, effects_t *effects)
+{
+    if (!access->revoked && self->listen.curve == socket_port_keys (&access->keyring))
+        return;
+    connection_limit_destroy (&self->limit);
+    socket_close (&self->socket);
+    self->listen.curve = socket_port_keys (&access->keyring);
+    self->listen.again = true;
+    s_open (self, effects);
+}
+
 /*  The C library keeps freed memory after heavy work. When the node is idle again, the memory is
  *  returned to the kernel. This is repeated, because frames that wait for a connection are freed
  *  only when it is closed. It never ends, because a node that shares its processor with many others
@@ -177,6 +190,8 @@ static void s_message (monitor_t *self, const event_t *event, effects_t *effects
         }
     } else if (message->type == MESSAGE_delegated)
         s_send_events (self, &message->delegated, effects);
+    else if (message->type == MESSAGE_access)
+        s_follow_access (self, &message->access, effects);
 }
 
 /* ---- the machine ---- */

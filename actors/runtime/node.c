@@ -29,7 +29,7 @@ struct node {
     bool unclean;    /* the machine stopped under the last process, which did not sync each write */
     prefix_t prefix; /* node_renew replaces the fields from here on */
     uint64_t nonce;
-    security_t *security; /* NULL: without CURVE */
+    security_t *security;
     resolver_t *resolver; /* for all roles */
     outbox_t *monitor;    /* for lines of the log */
     void *failures;       /* PULL: the sentences of roles that halted */
@@ -50,18 +50,18 @@ struct node {
 static listen_t s_listen (node_t *self, listen_id_t id)
 {
     const config_t *config = self->config;
-    const curve_t *curve = security_curve (self->security);
-    connection_limits_t *limits = &self->limits;
-    switch (id) {
-    case LISTEN_CLIENT:
-        return (listen_t){"listen/client", config->client, curve, limits, config->local};
-    case LISTEN_PEER: return (listen_t){"listen/peer", config->peer, curve, limits, NULL};
-    case LISTEN_GOSSIP: return (listen_t){"listen/gossip", config->gossip, curve, limits, NULL};
-    case LISTEN_MONITOR:
-        return (listen_t){"listen/monitor", config->settings.monitor, curve, limits, NULL};
-    case LISTEN_NOWHERE: break;
-    }
-    return (listen_t){.setting = NULL};
+    listen_t listen = {.curve = security_curve (self->security), .limits = &self->limits};
+    const char *const names[][2] = {
+        [LISTEN_CLIENT] = {"listen/client", config->client},
+        [LISTEN_PEER] = {"listen/peer", config->peer},
+        [LISTEN_GOSSIP] = {"listen/gossip", config->gossip},
+        [LISTEN_MONITOR] = {"listen/monitor", config->settings.monitor},
+        [LISTEN_NOWHERE] = {NULL, NULL},
+    };
+    listen.setting = names[id][0];
+    listen.endpoint = names[id][1];
+    listen.local = id == LISTEN_CLIENT ? config->local : NULL;
+    return listen;
 }
 
 /* ---- the data folder ---- */
@@ -170,6 +170,7 @@ static actor_t *s_start (node_t *self, const roles_row_t *row, char *why)
         .resolver = self->resolver,
         .allowed_keys =
             s_needs_allowed_keys (row->role->id) ? security_allowed_keys (self->security) : NULL,
+        .access = security_access (self->security),
         .eager = row->eager,
         .stop_timeout_ms = row->stop_timeout_ms,
         .scheduling = self->config->scheduling,
@@ -203,7 +204,7 @@ static int s_begin (node_t *self, char *why)
     former_members_read (self->config->data, &self->former);
     self->data_aside = folder_aside_bytes (self->config->data) > 0;
     if (security_begin (self->security, &self->prefix, why) == 0 && s_open_store (self, why) == 0 &&
-        s_start_all (self, why) == 0)
+        security_resume (self->security, self->store, why) == 0 && s_start_all (self, why) == 0)
         return 0;
     self->failed = true;
     return -1;
@@ -237,7 +238,7 @@ node_t *node_new (const config_t *config, const char *version, char *why)
     self->resolver = resolver_new ();
     log_init (&self->log, config->settings.name, config->level);
     bool good = s_take_folder (self, why) == 0;
-    if (good && config->curve) {
+    if (good) {
         self->security = security_new (config, &self->log, why);
         good = self->security != NULL;
     }
@@ -300,14 +301,39 @@ void node_log (const node_t *self, level_t level, const char *format, ...)
     outbox_log (self->monitor, &self->log, "main", level, text);
 }
 
+/*  Sends a copy, unless the message is NULL. */
+static void s_tell (node_t *self, role_id_t role, const message_t *message)
+{
+    if (!message)
+        return;
+    outbox_t *outbox = outbox_new (&self->prefix, role);
+    message_t *copy = message_copy (message);
+    outbox_add (outbox, &copy);
+    outbox_flush (outbox);
+    outbox_destroy (&outbox);
+}
+
+static void s_tell_allowed_keys (node_t *self)
+{
+    for (role_id_t role = 0; role < ROLE_COUNT; role++)
+        if (s_needs_allowed_keys (role))
+            s_tell (self, role, security_allowed_keys (self->security));
+}
+
 void node_reload (node_t *self)
 {
     char why[LIMIT_SENTENCE_BYTES];
-    if (!self->security) {
-        node_log (self, LEVEL_NOTICE,
-                  "SIGHUP: CURVE is off, so there are no certificates to reload");
-        return;
+    int changed = security_reload_secret (self->security, why);
+    bool folders = security_has_folders (self->security);
+    if (changed > 0) {
+        s_tell_allowed_keys (self);
+        s_tell (self, ROLE_GOSSIP, security_access (self->security));
     }
+    if (*why || !folders)
+        node_log (self, changed < 0 ? LEVEL_ERROR : LEVEL_NOTICE, "SIGHUP: %s",
+                  *why ? why : "CURVE is off, so there are no certificates to reload");
+    if (!folders)
+        return;
     if (security_reload (self->security, why) != 0) {
         node_log (self, LEVEL_ERROR, "%s; the previous certificates stay in use", why);
         return;
@@ -315,15 +341,7 @@ void node_reload (node_t *self)
     if (*why)
         node_log (self, LEVEL_WARNING, "%s", why);
     const message_t *allowed_keys = security_allowed_keys (self->security);
-    for (role_id_t role = 0; role < ROLE_COUNT; role++) {
-        if (!s_needs_allowed_keys (role))
-            continue;
-        outbox_t *outbox = outbox_new (&self->prefix, role);
-        message_t *copy = message_copy (allowed_keys);
-        outbox_add (outbox, &copy);
-        outbox_flush (outbox);
-        outbox_destroy (&outbox);
-    }
+    s_tell_allowed_keys (self);
     node_log (self, LEVEL_NOTICE,
               "certificates reloaded: %zu of nodes, %zu of clients, %zu of operators",
               allowed_keys->allowed_keys.nodes.count, allowed_keys->allowed_keys.clients.count,

@@ -37,7 +37,7 @@ int node_renew (node_t *self, char *why);
  *  0, or -1 with a sentence in `why`. */
 int node_salvage (const config_t *config, char *why);
 
-/*  With CURVE: reads the folders of certificates again, and logs that. Connections stay. */
+/*  Reads the secret and the folders of certificates again, and logs that. Connections stay. */
 void node_reload (node_t *self);
 
 /*  A line in the node's log, and so on its monitor stream. */

@@ -17,10 +17,9 @@
 #define LOOK_US 5000u         /* until a name without an address is looked up again */
 #define LOOK_US_MOST 1000000u /* that pause doubles each time, up to this */
 #define FOLLOW_US 10000000u   /* between two checks whether a name's address has changed */
-#define ROUTING_ID_BYTES 16
-#define REST_US 1000000u  /* the pause after all keys have failed */
-#define RENEW_US 5000000u /* a socket without a connection is replaced after this time */
-#define TURN_US 1000000u  /* the same in the first round, if the name has several addresses */
+#define REST_US 1000000u      /* the pause after all keys have failed */
+#define RENEW_US 5000000u     /* a socket without a connection is replaced after this time */
+#define TURN_US 1000000u      /* the same in the first round, if the name has several addresses */
 #define TRIED_EVENTS                                                        \
     (ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | \
      ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL | ZMQ_EVENT_HANDSHAKE_FAILED_AUTH)
@@ -40,6 +39,7 @@ struct peer_socket {
     uint64_t news;         /* resolver_news at the last look-up of the name */
     uint64_t follow_us;    /* the time of the next look-up */
     bytes_t key;           /* with CURVE, of the node there, as far as it is known */
+    const curve_t *curve;  /* this node's keys for it */
     void *socket;          /* NULL: all keys have failed, or no address is known */
     void *watch;           /* tells how the handshake went, while keys are tried; else NULL */
     size_t tried;          /* keys that were wrong, `key` among them if there is one */
@@ -66,6 +66,7 @@ struct peer_sockets {
     size_t waiting_bytes; /* for all connections */
     bool changed;
     public_key_list_t keys; /* of all nodes */
+    const curve_t *next;    /* during a change of the secret, its keys; else NULL */
     uint64_t look_us;       /* the next look-up of names without an address */
     uint64_t pause_us;      /* between two such look-ups */
 };
@@ -184,25 +185,22 @@ static void s_connect (peer_socket_t *self, bytes_t key)
         s_look_later (self->dealers);
         return;
     }
-    void *socket = socket_try (options->curve, ZMQ_DEALER);
+    void *socket = socket_try (self->curve, ZMQ_DEALER);
     self->socket = socket;
     self->dealers->changed = true;
     if (!socket)
         return;
-    socket_limit (socket, options->curve, options->message_bytes, options->frames);
+    socket_limit (socket, self->curve, options->message_bytes, options->frames);
     zsock_set_immediate (socket, 1); /* no queue for a peer that is not there */
     zsock_set_connect_timeout (socket, CONNECT_MS);
     zsock_set_reconnect_ivl (socket, RECONNECT_MS);
     zsock_set_reconnect_ivl_max (socket, RECONNECT_MS_MOST);
     zsock_set_ipv6 (socket, strchr (target, '[') != NULL);
-    uint8_t id[ROUTING_ID_BYTES];
-    host_random (id, sizeof id);
-    id[0] |= 1; /* ids that begin with 0 are ZeroMQ's own */
-    zmq_setsockopt (zsock_resolve (socket), ZMQ_ROUTING_ID, id, sizeof id);
-    if (options->curve)
-        socket_expect (socket, options->curve, key.data, key.size);
-    if (options->seeks)
-        self->watch = socket_watch (socket, options->curve, TRIED_EVENTS);
+    socket_draw_id (socket);
+    if (self->curve)
+        socket_expect (socket, self->curve, key.data, key.size);
+    if (options->seeks || self->dealers->next)
+        self->watch = socket_watch (socket, self->curve, TRIED_EVENTS);
     if (zmq_connect (zsock_resolve (socket), target) != 0)
         s_disconnect (self);
 }
@@ -214,16 +212,23 @@ static bytes_t s_candidate (const peer_socket_t *self)
 {
     const public_key_list_t *keys = &self->dealers->keys;
     size_t known = self->key.size > 0;
-    if (self->tried < known)
+    size_t turn = self->dealers->next ? self->tried / 2 : self->tried;
+    if (self->curve && self->curve->shared)
+        return bytes_view (self->curve->public_key,
+                           turn <= keys->count ? LIMIT_PUBLIC_KEY_BYTES : 0);
+    if (turn < known)
         return bytes_lend (self->key);
-    size_t i = self->tried - known;
-    return i < keys->count ? bytes_lend (keys->items[i].key) : bytes_view (NULL, 0);
+    return turn - known < keys->count ? bytes_lend (keys->items[turn - known].key)
+                                      : bytes_view (NULL, 0);
 }
 
+/*  During a change of the secret, the new keys and the former ones take turns. */
 static void s_try (peer_socket_t *self)
 {
+    const curve_t *next = self->dealers->next;
+    self->curve = !next ? self->dealers->options.curve : self->tried % 2 ? next->former : next;
     bytes_t key = s_candidate (self);
-    if (!self->dealers->options.curve || key.size > 0)
+    if (!self->curve || key.size > 0)
         s_connect (self, key);
     if (!self->socket)
         self->renew_us = host_now_us () + REST_US;
@@ -303,11 +308,12 @@ void peer_sockets_notice (peer_sockets_t *self, size_t i)
         bytes_clear (&dealer->key);
         dealer->key = found;
         dealer->tried = 0;
-        socket_unwatch (dealer->socket, &dealer->watch);
+        if (!self->next)
+            socket_unwatch (dealer->socket, &dealer->watch);
         self->changed = true;
     } else if (event != 0) {
         s_disconnect (dealer);
-        dealer->tried++;
+        dealer->tried += !self->next || dealer->tried > 0 || dealer->curve == self->next;
         s_try (dealer);
     }
 }
@@ -321,11 +327,29 @@ void peer_sockets_trust (peer_sockets_t *self, const public_key_list_t *keys)
     self->keys.count = keys->count;
 }
 
+void peer_sockets_rekey (peer_sockets_t *self, const curve_t *curve, bool both)
+{
+    if (self->options.curve == curve && both == (self->next != NULL))
+        return;
+    self->options.curve = curve;
+    self->next = both ? curve : NULL;
+    self->changed = true;
+    for (size_t i = 0; i < self->count; i++) {
+        peer_socket_t *dealer = self->items[i];
+        if (both && dealer->socket && !dealer->watch)
+            dealer->watch = socket_watch (dealer->socket, dealer->curve, TRIED_EVENTS);
+        else if (!both && dealer->curve == curve)
+            socket_unwatch (dealer->socket, &dealer->watch);
+        else if (!both && !dealer->suspended)
+            s_reopen (dealer);
+    }
+}
+
 /* ---- the set of sockets ---- */
 
 static peer_socket_t *s_find (const peer_sockets_t *self, bytes_t endpoint, bytes_t key)
 {
-    bool exact = self->options.curve && !self->options.seeks;
+    bool exact = self->options.curve && !self->options.curve->shared && !self->options.seeks;
     for (size_t i = 0; i < self->count; i++)
         if (bytes_equal (self->items[i]->endpoint, endpoint) &&
             (!exact || bytes_equal (self->items[i]->key, key)))
@@ -373,7 +397,7 @@ static peer_socket_t *s_open (peer_sockets_t *self, bytes_t endpoint, bytes_t ke
     self->items[self->count++] = dealer;
     self->pause_us = LOOK_US;
     s_try (dealer);
-    bool waits = place.kind == HOST_NAME && (!self->options.curve || key.size > 0);
+    bool waits = place.kind == HOST_NAME && (!dealer->curve || s_candidate (dealer).size > 0);
     if (dealer->socket || self->options.seeks || waits)
         return dealer;
     s_close (self, self->count - 1);

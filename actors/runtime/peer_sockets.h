@@ -39,6 +39,10 @@ void peer_sockets_destroy (peer_sockets_t **self_p);
 /*  With CURVE: replaces the keys to try. */
 void peer_sockets_trust (peer_sockets_t *self, const public_key_list_t *keys);
 
+/*  Takes the keys of a new secret. With `both`, connections with the former keys stay, and a failed
+ *  handshake is repeated with the other keys. */
+void peer_sockets_rekey (peer_sockets_t *self, const curve_t *curve, bool both);
+
 /*  So many frames may wait for a first connection; 1 at the start. One more replaces the oldest.
  *  A queue of 1 takes no frame above 1 MB. All queues together hold LIMIT_PEER_BYTES at most. */
 void peer_sockets_queue (peer_sockets_t *self, size_t frames);

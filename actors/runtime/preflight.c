@@ -30,7 +30,7 @@
 int preflight_descriptors (const config_t *config, char *why)
 {
     struct rlimit limit;
-    rlim_t least = DESCRIPTORS_LEAST + (config->curve ? DESCRIPTORS_CURVE : 0);
+    rlim_t least = DESCRIPTORS_LEAST + (config->curve || config->secured ? DESCRIPTORS_CURVE : 0);
     if (getrlimit (RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= least)
         return 0;
     snprintf (
@@ -179,7 +179,12 @@ static bool s_check_certificates (const config_t *config, const char *file, buff
     size_t before = faults->size;
     char why[LIMIT_SENTENCE_BYTES] = "";
     certificate_t own;
-    if (!config->curve)
+    secrets_t secrets;
+    if (credentials_find_secrets (config->secret, &secrets, why) != 0) {
+        buffer_print (faults, "%s: %s\n", file, why);
+        return false;
+    }
+    if (!certificates_are_used (config, &secrets))
         return true;
     if (certificates_own (config, &own, why) != 0)
         buffer_print (faults, "%s: %s\n", file, why);

@@ -1,36 +1,120 @@
 /*  security.c - see security.h. */
 #include "security.h"
 
+#include <sodium.h>
+
+#include "actors/replica/metadata_store.h"
 #include "messages/memory.h"
+
+/*  The actors use two at most, so the third is free for the next secret. */
+#define CURVES_COUNT 3u
 
 struct security {
     const config_t *config;
     const log_t *log;
-    curve_t curve;
+    const prefix_t *prefix;
+    secrets_t secrets;
+    curve_t curves[CURVES_COUNT];
+    curve_t *curve; /* the newest of them; NULL: none */
     message_t *allowed_keys;
+    message_t *access;
+    void *context;
     zap_t *zap; /* NULL: not begun */
 };
+
+/* ---- keys ---- */
+
+static void s_add_curve (security_t *self, const certificate_t *pair, bool shared)
+{
+    curve_t *curve =
+        &self->curves[self->curve ? (size_t) (self->curve - self->curves + 1) % CURVES_COUNT : 0];
+    *curve = (curve_t){
+        .context = self->context, .zap = self->zap, .shared = shared, .former = self->curve};
+    memcpy (curve->public_key, pair->public_key, sizeof curve->public_key);
+    memcpy (curve->secret_key, pair->secret_key, sizeof curve->secret_key);
+    self->curve = curve;
+}
+
+static bytes_t s_public_text (const certificate_t *pair)
+{
+    char text[CERTIFICATE_KEY_CHARS + 1];
+    certificate_encode (pair->public_key, text);
+    return bytes_copy (text, CERTIFICATE_KEY_CHARS);
+}
+
+static public_key_list_t s_list_of (const certificate_t *pair)
+{
+    public_key_list_t list = {.items = memory_new (1, sizeof (public_key_t)), .count = 1};
+    list.items[0].key = s_public_text (pair);
+    return list;
+}
+
+/*  Makes the keyring of self->secrets. The newest curve must be that of their last line. */
+static void s_make_keyring (security_t *self)
+{
+    const secret_line_t *former = &self->secrets.former, *current = &self->secrets.current;
+    const void *curve = self->curve;
+    message_destroy (&self->access);
+    self->access = message_new (MESSAGE_access);
+    self->access->access.keyring = (keyring_t){
+        .stage = former->kind == SECRET_NONE ? KEYS_FINISHED : KEYS_OFFERED,
+        .node_key = s_public_text (&current->node),
+        .operator_key = s_public_text (&current->admin),
+        .row_key = bytes_copy (current->row_key, sizeof current->row_key),
+        .former_row_key =
+            bytes_copy (former->row_key, former->kind == SECRET_KEYS ? sizeof former->row_key : 0),
+        .cursor_key = bytes_copy (current->cursor_key, sizeof current->cursor_key),
+        .two_lines = former->kind != SECRET_NONE,
+        .spare = (uint16_t) self->config->spare,
+        .curve = bytes_copy (&curve, sizeof curve),
+    };
+    if (former->kind != SECRET_KEYS)
+        return;
+    message_destroy (&self->allowed_keys);
+    self->allowed_keys = message_new (MESSAGE_allowed_keys);
+    self->allowed_keys->allowed_keys.nodes = s_list_of (&former->node);
+    self->allowed_keys->allowed_keys.operators = s_list_of (&former->admin);
+}
+
+static int s_read (security_t *self, char *why)
+{
+    const secrets_t *secrets = &self->secrets;
+    certificate_t own;
+    if (credentials_find_secrets (self->config->secret, &self->secrets, why) != 0)
+        return -1;
+    if (secrets->former.kind == SECRET_OPEN && self->config->curve) {
+        snprintf (
+            why, LIMIT_SENTENCE_BYTES,
+            "security/secret: its first line is `open`, but security/curve = yes; write `folders`");
+        return -1;
+    }
+    if (security_has_folders (self)) {
+        if (certificates_own (self->config, &own, why) == 0)
+            self->allowed_keys = certificates_allowed_keys (self->config, NULL, why);
+        if (!self->allowed_keys)
+            return -1;
+        if (*why)
+            log_write (self->log, "main", LEVEL_WARNING, why);
+        s_add_curve (self, &own, false);
+    }
+    if (secrets->former.kind == SECRET_KEYS)
+        s_add_curve (self, &secrets->former.node, true);
+    if (secrets->current.kind == SECRET_KEYS) {
+        s_add_curve (self, &secrets->current.node, true);
+        s_make_keyring (self);
+    }
+    return 0;
+}
+
+/* ---- life ---- */
 
 security_t *security_new (const config_t *config, const log_t *log, char *why)
 {
     security_t *self = memory_new (1, sizeof *self);
-    certificate_t own;
     self->config = config;
     self->log = log;
-    if (!zmq_has ("curve")) /* the sockets would accept all connections */
-        snprintf (
-            why, LIMIT_SENTENCE_BYTES,
-            "security/curve: ZeroMQ was built without CURVE here; install one with libsodium");
-    else if (certificates_own (config, &own, why) == 0)
-        self->allowed_keys = certificates_allowed_keys (config, NULL, why);
-    if (!self->allowed_keys) {
+    if (s_read (self, why) != 0)
         security_destroy (&self);
-        return NULL;
-    }
-    if (*why)
-        log_write (log, "main", LEVEL_WARNING, why);
-    memcpy (self->curve.public_key, own.public_key, sizeof own.public_key);
-    memcpy (self->curve.secret_key, own.secret_key, sizeof own.secret_key);
     return self;
 }
 
@@ -41,17 +125,31 @@ void security_destroy (security_t **self_p)
         return;
     assert (!self->zap);
     message_destroy (&self->allowed_keys);
+    message_destroy (&self->access);
+    sodium_memzero (self, sizeof *self);
     free (self);
     *self_p = NULL;
 }
 
-int security_begin (security_t *self, const prefix_t *prefix, char *why)
+static int s_start_handler (security_t *self, char *why)
 {
-    if (!self)
-        return 0;
-    self->curve.context = zmq_ctx_new ();
-    zmq_ctx_set (self->curve.context, ZMQ_MAX_SOCKETS, LIMIT_SOCKETS_COUNT);
-    self->zap = zap_new (&self->curve, prefix, self->log, self->allowed_keys);
+    if (!zmq_has ("curve")) { /* the sockets would accept all connections */
+        snprintf (
+            why, LIMIT_SENTENCE_BYTES,
+            "security/curve: ZeroMQ was built without CURVE here; install one with libsodium");
+        return -1;
+    }
+    if (!self->context)
+        self->context = zmq_ctx_new ();
+    zmq_ctx_set (self->context, ZMQ_MAX_SOCKETS, LIMIT_SOCKETS_COUNT);
+    message_t *none = message_new (MESSAGE_allowed_keys);
+    self->zap = zap_new (&(curve_t){.context = self->context}, self->prefix, self->log,
+                         self->allowed_keys ? self->allowed_keys : none);
+    message_destroy (&none);
+    for (size_t i = 0; i < CURVES_COUNT; i++) {
+        self->curves[i].context = self->context;
+        self->curves[i].zap = self->zap;
+    }
     if (self->zap)
         return 0;
     snprintf (why, LIMIT_SENTENCE_BYTES,
@@ -59,24 +157,69 @@ int security_begin (security_t *self, const prefix_t *prefix, char *why)
     return -1;
 }
 
+int security_begin (security_t *self, const prefix_t *prefix, char *why)
+{
+    self->prefix = prefix;
+    if (self->curve && s_start_handler (self, why) != 0)
+        return -1;
+    if (self->access)
+        zap_tell (&self->access->access);
+    return 0;
+}
+
+int security_resume (security_t *self, store_t *store, char *why)
+{
+    user_row_list_t rows;
+    metadata_store_users (store, &rows); /* the replica meets the same error, and halts */
+    if (self->access) {
+        keyring_t *keyring = &self->access->access.keyring;
+        key_stage_t stage = user_rows_stage (&rows, keyring->row_key);
+        keyring->stage = stage > keyring->stage ? (uint8_t) stage : keyring->stage;
+        zap_tell (&self->access->access);
+    }
+    bool was_secure = user_rows_stage (&rows, bytes_view (NULL, 0)) > KEYS_OFFERED;
+    user_rows_shift (&rows, rows.count);
+    if (!was_secure || security_curve (self))
+        return 0;
+    snprintf (why, LIMIT_SENTENCE_BYTES,
+              "the data folder belongs to a secure cluster, and is never served openly; put the "
+              "secret into %.512s or " SECRET_VARIABLE,
+              self->config->secret);
+    return -1;
+}
+
 void security_end (security_t *self)
 {
-    if (!self || !self->curve.context)
+    if (!self->context)
         return;
+    if (self->access && self->zap) /* the next store may be empty */
+        self->access->access.keyring.stage = (uint8_t) zap_stage (self->zap);
     zap_destroy (&self->zap);
-    while (zmq_ctx_term (self->curve.context) != 0 && zmq_errno () == EINTR)
+    while (zmq_ctx_term (self->context) != 0 && zmq_errno () == EINTR)
         ;
-    self->curve.context = NULL;
+    self->context = NULL;
 }
 
 const curve_t *security_curve (const security_t *self)
 {
-    return self ? &self->curve : NULL;
+    return self->access ? socket_port_keys (&self->access->access.keyring) : self->curve;
+}
+
+const message_t *security_access (const security_t *self)
+{
+    return self->access;
 }
 
 const message_t *security_allowed_keys (const security_t *self)
 {
-    return self ? self->allowed_keys : NULL;
+    return self->allowed_keys;
+}
+
+/* ---- SIGHUP ---- */
+
+bool security_has_folders (const security_t *self)
+{
+    return certificates_are_used (self->config, &self->secrets);
 }
 
 int security_reload (security_t *self, char *why)
@@ -88,4 +231,51 @@ int security_reload (security_t *self, char *why)
     self->allowed_keys = allowed_keys;
     zap_learn (self->zap, allowed_keys);
     return 0;
+}
+
+/*  Why a running node cannot go on to these secrets; NULL: it can. */
+static const char *s_obstacle (const security_t *self, const secrets_t *next)
+{
+    const char *present = self->access  ? self->secrets.current.text
+                          : self->curve ? "folders"
+                                        : "open";
+    if (self->access && zap_stage (self->zap) != KEYS_FINISHED)
+        return "a change is under way; restore both lines, and run `cartwheel secret finish` first";
+    if (strcmp (present,
+                (next->former.kind != SECRET_NONE ? &next->former : &next->current)->text) == 0)
+        return NULL;
+    return self->access  ? "a change needs two lines: the present secret, then the new one"
+           : self->curve ? "a change needs two lines: `folders`, then the new secret"
+                         : "a change needs two lines: `open`, then the new secret";
+}
+
+int security_reload_secret (security_t *self, char *why)
+{
+    secrets_t next;
+    if (credentials_load_secrets (self->config->secret, &next, why) != 0)
+        return -1;
+    snprintf (why, LIMIT_SENTENCE_BYTES, "%s", self->access ? "the secret is unchanged" : "");
+    if (next.current.kind == SECRET_NONE ||
+        (streq (next.current.text, self->secrets.current.text) &&
+         streq (next.former.text, self->secrets.former.text)))
+        return 0;
+    const char *obstacle = s_obstacle (self, &next);
+    if (obstacle)
+        snprintf (why, LIMIT_SENTENCE_BYTES, "%.512s is not used: %s", self->config->secret,
+                  obstacle);
+    if (obstacle || (!self->zap && s_start_handler (self, why) != 0))
+        return -1;
+    self->secrets = next;
+    bool begins = next.former.kind != SECRET_NONE;
+    if (begins)
+        s_add_curve (self, &next.current.node, true);
+    s_make_keyring (self);
+    if (next.former.kind == SECRET_KEYS)
+        zap_learn (self->zap, self->allowed_keys);
+    zap_tell (&self->access->access); /* tokens wait until gossip has answered */
+    snprintf (why, LIMIT_SENTENCE_BYTES, "%s",
+              begins ? "the spare port takes the new secret; give each application a new token, "
+                       "then run `cartwheel secret finish`"
+                     : "the change of the secret is complete");
+    return 1;
 }

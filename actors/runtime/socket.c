@@ -13,6 +13,21 @@
 #define DEAD_PEER_MS 20000 /* the longest request: a busy client keeps its replies */
 #define IDLE_PROBE_S 60
 #define FRAMES_LEAST 2u /* one is worked on while the next one comes */
+#define REBIND_MS 5000
+
+const curve_t *socket_new_keys (const keyring_t *keyring)
+{
+    const void *curve;
+    assert (keyring->curve.size == sizeof curve);
+    memcpy (&curve, keyring->curve.data, sizeof curve);
+    return curve;
+}
+
+const curve_t *socket_port_keys (const keyring_t *keyring)
+{
+    const curve_t *curve = socket_new_keys (keyring);
+    return keyring->stage == KEYS_OFFERED ? curve->former : curve;
+}
 
 static void s_give_up (void)
 {
@@ -77,10 +92,15 @@ static void s_require_curve (void *self, listen_t listen)
     zmq_setsockopt (handle, ZMQ_ZAP_DOMAIN, listen.setting, strlen (listen.setting));
 }
 
-static int s_bind (void *self, const char *setting, const char *endpoint, char *why)
+static int s_bind (void *self, const char *setting, const char *endpoint, bool again, char *why)
 {
     zsock_set_ipv6 (self, strchr (endpoint, '[') != NULL);
-    if (zmq_bind (zsock_resolve (self), endpoint) == 0)
+    int rc = zmq_bind (zsock_resolve (self), endpoint);
+    for (int ms = 0; rc != 0 && again && zmq_errno () == EADDRINUSE && ms < REBIND_MS; ms++) {
+        zclock_sleep (1);
+        rc = zmq_bind (zsock_resolve (self), endpoint);
+    }
+    if (rc == 0)
         return 0;
     int error = zmq_errno ();
     snprintf (why, LIMIT_SENTENCE_BYTES, "%s: cannot bind %s: %s; %s", setting, endpoint,
@@ -101,9 +121,11 @@ int socket_bind (void *self, listen_t listen, char *why)
         zsock_set_rcvhwm (self, (int) (fitting > FRAMES_LEAST ? fitting : FRAMES_LEAST));
     if (listen.curve)
         s_require_curve (self, listen);
-    if (s_bind (self, listen.setting, listen.endpoint, why) != 0)
+    if (s_bind (self, listen.setting, listen.endpoint, listen.again, why) != 0)
         return -1;
-    return listen.local && *listen.local ? s_bind (self, "listen/local", listen.local, why) : 0;
+    return listen.local && *listen.local
+               ? s_bind (self, "listen/local", listen.local, listen.again, why)
+               : 0;
 }
 
 void socket_expect (void *self, const curve_t *curve, const void *key, size_t size)
@@ -112,6 +134,14 @@ void socket_expect (void *self, const curve_t *curve, const void *key, size_t si
     zmq_setsockopt (handle, ZMQ_CURVE_SERVERKEY, key, size);
     zmq_setsockopt (handle, ZMQ_CURVE_PUBLICKEY, curve->public_key, sizeof curve->public_key);
     zmq_setsockopt (handle, ZMQ_CURVE_SECRETKEY, curve->secret_key, sizeof curve->secret_key);
+}
+
+void socket_draw_id (void *self)
+{
+    uint8_t id[SOCKET_ID_BYTES];
+    host_random (id, sizeof id);
+    id[0] |= 1; /* ids that begin with 0 are ZeroMQ's own */
+    zmq_setsockopt (zsock_resolve (self), ZMQ_ROUTING_ID, id, sizeof id);
 }
 
 void *socket_watch (void *self, const curve_t *curve, int events)

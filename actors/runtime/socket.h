@@ -4,16 +4,22 @@
 
 #include <czmq.h>
 
-#include "messages/bytes.h"
-#include "messages/limits.h"
+#include "core/user_table.h"
 
 /*  A node's CURVE keys and ZeroMQ context. Each node has its own context, because a context has one
  *  ZAP handler (zap.h). It never changes, so all threads may read it. NULL: no encryption. */
-typedef struct {
+typedef struct curve {
     void *context;
     uint8_t public_key[LIMIT_PUBLIC_KEY_BYTES];
     uint8_t secret_key[LIMIT_PUBLIC_KEY_BYTES];
+    struct zap *zap;
+    bool shared; /* the keys come from the cluster's secret, so all nodes have them */
+    const struct curve *former; /* that these replace; NULL: none, or no encryption */
 } curve_t;
+
+/*  The keys of the secret; and those that the node's usual ports have at the keyring's stage. */
+const curve_t *socket_new_keys (const keyring_t *keyring);
+const curve_t *socket_port_keys (const keyring_t *keyring);
 
 /*  An endpoint to bind, with the name of its setting for error messages. */
 typedef struct {
@@ -22,6 +28,7 @@ typedef struct {
     const curve_t *curve;
     struct connection_limits *limits; /* of the node's sockets; NULL: this is its only one */
     const char *local;                /* a second endpoint, listen/local; NULL or empty: none */
+    bool again; /* this process has just closed the port, which libzmq frees in the background */
 } listen_t;
 
 /*  A socket between threads; closing discards its queue. It waits for a file descriptor
@@ -45,6 +52,10 @@ int socket_bind (void *self, listen_t listen, char *why);
 /*  With CURVE, before connecting: sets the key that the other side must have, as
  *  LIMIT_PUBLIC_KEY_BYTES bytes or as text. */
 void socket_expect (void *self, const curve_t *curve, const void *key, size_t size);
+
+/*  Before connecting: sets a routing id that nobody can guess. */
+#define SOCKET_ID_BYTES 16u
+void socket_draw_id (void *self);
 
 /*  A socket that gets libzmq's notices of these events at `self`; before it binds or connects. */
 void *socket_watch (void *self, const curve_t *curve, int events);

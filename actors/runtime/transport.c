@@ -6,7 +6,7 @@
 #include "messages/memory.h"
 #include "contacts.h"
 #include "host.h"
-#include "fragments.h"
+#include "frame_sizes.h"
 #include "poll.h"
 
 #define SPARE_DEALERS (2 * LIMIT_SEEDS_COUNT) /* to seeds and to joining nodes */
@@ -30,6 +30,7 @@ struct transport {
     zmq_pollitem_t *items; /* spare, inbox, ROUTER, DEALERs */
     uint64_t wake_us;      /* when the next wait has to end */
     bool routed;           /* something was sent by the ROUTER since they were last waited for */
+    bool rebound;          /* the ROUTER in them is closed */
     size_t item_count;
     size_t first_dealer; /* the item of the first of `dealers` */
     size_t first_watch;  /* likewise, of the first watch */
@@ -46,41 +47,12 @@ struct transport {
 
 /* ---- life ---- */
 
-/*  Sent messages leave room for CURVE's overhead within the limits, because nodes of 0.3.0 accept
- *  no larger ones. */
-#define GOSSIP_BYTES (LIMIT_GOSSIP_FRAME_BYTES - LIMIT_SEAL_BYTES)
-#define FRAGMENT_BYTES (LIMIT_FRAGMENT_BYTES - LIMIT_SEAL_BYTES)
-
-/*  Gossip accepts frames from non-members, so its frames are small. */
-static uint64_t s_frame_bytes (role_id_t role)
-{
-    return role == ROLE_GOSSIP ? GOSSIP_BYTES : LIMIT_PEER_FRAME_BYTES;
-}
-
-/*  Larger frames travel in fragments. Gossip's never do, so non-members cannot occupy memory. */
-static size_t s_fragment_bytes (role_id_t role)
-{
-    return role == ROLE_GOSSIP ? GOSSIP_BYTES : FRAGMENT_BYTES;
-}
-
-/*  The largest ZeroMQ message that may come from a node, without the seal. */
-static uint64_t s_message_bytes (role_id_t role)
-{
-    return role == ROLE_GOSSIP ? LIMIT_GOSSIP_FRAME_BYTES
-                               : LIMIT_FRAGMENT_BYTES + FRAGMENTS_HEAD_BYTES;
-}
-
-static uint32_t s_frames (role_id_t role)
-{
-    return role == ROLE_GOSSIP ? LIMIT_GOSSIP_FRAMES : LIMIT_PEER_FRAMES;
-}
-
 /*  -1 with the sentence in `why` when it cannot be bound. */
 static int s_open_router (transport_t *self, const transport_options_t *options, char *why)
 {
     void *router = socket_open (options->peers.curve, ZMQ_ROUTER);
-    socket_limit (router, options->peers.curve, s_message_bytes (options->role),
-                  s_frames (options->role));
+    socket_limit (router, options->peers.curve, frame_sizes_message (options->role),
+                  frame_sizes_queue (options->role));
     zsock_set_router_mandatory (router, 1); /* else a message without a route counts as sent */
     zsock_set_router_handover (router, 1);  /* a peer that reconnects unnoticed keeps its id */
     self->router = router;
@@ -93,15 +65,15 @@ transport_t *transport_new (const transport_options_t *options, char *why)
     assert (options->nonce != 0);
     transport_t *self = memory_new (1, sizeof *self);
     self->options = *options;
-    buffer_init (&self->buffer, s_frame_bytes (options->role));
+    buffer_init (&self->buffer, frame_sizes_whole (options->role));
     self->inbox = inbox_new (options->prefix, options->role);
     self->whole = send_window_new (NULL, memory_share (options->memory_bytes, LIMIT_PEERS_BYTES));
     if (options->role != ROLE_GOSSIP)
         self->fragments = fragments_new (LIMIT_REASSEMBLY_BYTES);
     self->dealers = peer_sockets_new ((peer_sockets_options_t){
-        .message_bytes = s_message_bytes (options->role),
-        .fragment_bytes = s_fragment_bytes (options->role),
-        .frames = s_frames (options->role),
+        .message_bytes = frame_sizes_message (options->role),
+        .fragment_bytes = frame_sizes_fragment (options->role),
+        .frames = frame_sizes_queue (options->role),
         .spare = options->role == ROLE_GOSSIP ? SPARE_DEALERS : 0,
         .whole = self->whole,
         .curve = options->curve,
@@ -196,6 +168,18 @@ void transport_trust (transport_t *self, const allowed_keys_t *allowed_keys)
     peer_sockets_trust (self->dealers, &allowed_keys->nodes);
 }
 
+int transport_rekey (transport_t *self, const keyring_t *keyring, char *why)
+{
+    peer_sockets_rekey (self->dealers, socket_new_keys (keyring), keyring->stage < KEYS_FINISHED);
+    if (!self->router || self->options.peers.curve == socket_port_keys (keyring))
+        return 0;
+    connection_limit_destroy (&self->limit);
+    socket_close (&self->router);
+    self->options.peers.curve = socket_port_keys (keyring);
+    self->options.peers.again = self->rebound = true;
+    return s_open_router (self, &self->options, why);
+}
+
 /* ---- out ---- */
 
 static void s_send_here (transport_t *self, role_id_t role, message_t **message_p)
@@ -245,7 +229,7 @@ static drop_t s_send_frame (transport_t *self, contact_t *peer, role_id_t role, 
         return DROP_PEER;
     self->routed = true;
     int sent = fragments_send (peer->windows[role], zsock_resolve (self->router), route, frame,
-                               s_fragment_bytes (self->options.role), ++self->number);
+                               frame_sizes_fragment (self->options.role), ++self->number);
     return sent == 0 ? DROP_COUNT : DROP_PEER;
 }
 
@@ -493,7 +477,7 @@ static bool s_receive (transport_t *self, void *handle, bool routed, message_t *
 /*  Whether the set of sockets changed, so that `items` must not be used any more. */
 static bool s_stale (const transport_t *self)
 {
-    return !self->items || peer_sockets_changed (self->dealers);
+    return !self->items || self->rebound || peer_sockets_changed (self->dealers);
 }
 
 uint64_t transport_wake_us (const transport_t *self)
@@ -506,6 +490,7 @@ zmq_pollitem_t *transport_items (transport_t *self, size_t *count)
     self->wake_us = peer_sockets_look (self->dealers);
     if (s_stale (self)) {
         free (self->items);
+        self->rebound = false;
         size_t most = ITEM_INBOX + 2 + 2 * peer_sockets_count (self->dealers);
         self->items = memory_new (most, sizeof *self->items);
         size_t next = ITEM_INBOX;

@@ -52,6 +52,9 @@ void transport_note_peers (transport_t *self, const peers_t *peers);
 /*  Takes the keys of all nodes that have certificates. An unknown endpoint has one of these. */
 void transport_trust (transport_t *self, const allowed_keys_t *allowed_keys);
 
+/*  Follows a change of the secret. 0, or -1 with a sentence if the ROUTER cannot be bound again. */
+int transport_rekey (transport_t *self, const keyring_t *keyring, char *why);
+
 /*  Takes the message, and makes this actor its sender. It leaves with the next transport_flush at
  *  the latest. Messages to one address keep their order. */
 void transport_send (transport_t *self, address_t to, message_t **message_p);
@@ -63,7 +66,7 @@ void transport_flush_peers (transport_t *self);
 
 /*  The items to poll (poll.h) before the next transport_next. The first TRANSPORT_SPARE are the
  *  caller's. Valid until the next call. */
-#define TRANSPORT_SPARE 3
+#define TRANSPORT_SPARE 4
 zmq_pollitem_t *transport_items (transport_t *self, size_t *count);
 /*  When that poll must end, in the time of host_now_us; UINT64_MAX: at any time. */
 uint64_t transport_wake_us (const transport_t *self);

@@ -14,6 +14,7 @@
  *  succeeds once its certificate is added. After 400 it would never try again, and after 300 the
  *  connection hangs for half a minute. */
 #define REFUSED "refused"
+#define DENIED "400"       /* for a token: it will never be accepted */
 #define QUIET_US 10000000u /* between two lines of a kind */
 #define HOLD_US                                                                                   \
     /* If a connection closed before its address was read, the line waits so long for a retry. */ \
@@ -28,17 +29,21 @@ typedef struct {
     bool held;                           /* the line waits for an address */
 } refusals_t;
 
-/*  The kinds of refusal: an unknown key of a node, an unknown key of a client, and no key. */
+/*  The kinds of refusal: an unknown key of a node, or of a client; no key; an unknown token. */
 #define KEYLESS 2
-#define KINDS 3
+#define TOKEN 3
+#define KINDS 4
 
 struct zap {
     zactor_t *thread;
     const log_t *log;
     outbox_t *monitor;
     message_t *allowed_keys;
-    void *zap;     /* REP */
-    void *refused; /* PULL, of zap_refused_t */
+    void *zap;             /* REP */
+    void *refused;         /* PULL, of zap_refused_t */
+    pthread_mutex_t mutex; /* for `access` */
+    access_t access;
+    atomic_int stage; /* of `access`, for the main thread */
     refusals_t counters[KINDS];
 };
 
@@ -60,7 +65,15 @@ static void s_log (zap_t *self, int kind)
                          (unsigned long long) counter->count, counter->count == 1 ? "" : "s",
                          counter->last.setting, address);
     size_t left = sizeof text - (size_t) used;
-    if (kind == KEYLESS)
+    if (kind == TOKEN)
+        snprintf (text + used, left,
+                  "its token is unknown, was removed, or is not for this port; see `cartwheel user "
+                  "list`");
+    else if (kind == KEYLESS && self->stage != KEYS_NONE)
+        snprintf (text + used, left,
+                  "it has no token or secret, or one for another key than this port's; `cartwheel "
+                  "user add` makes a token");
+    else if (kind == KEYLESS)
         snprintf (text + used, left,
                   "it does not use CURVE, or has the wrong public key for this node; a client "
                   "needs its own certificate and this node's public one");
@@ -121,8 +134,17 @@ static void s_keyless (zap_t *self)
 
 /* ---- ZAP ---- */
 
-static bool s_may_enter (const zap_t *self, zap_kind_t kind, bytes_t key)
+static bool s_may_enter (const zap_t *self, const char *setting, bytes_t key)
 {
+    const keyring_t *keyring = &self->access.keyring;
+    const user_row_t *user = user_table_find (&self->access.tokens, key);
+    zap_kind_t kind = zap_kind (setting);
+    if (bytes_equal (key, kind == ZAP_NODES ? keyring->node_key : keyring->operator_key))
+        return true;
+    if (user && kind == ZAP_CLIENTS)
+        return !streq (setting, "listen/monitor") || user_row_subscribes (user);
+    if (keyring->stage > KEYS_OFFERED || streq (setting, ZAP_SPARE))
+        return false;
     const allowed_keys_t *allowed_keys = &self->allowed_keys->allowed_keys;
     if (kind == ZAP_NODES)
         return key_list_has (&allowed_keys->nodes, key);
@@ -150,10 +172,15 @@ static const char *s_judge (zap_t *self, zmsg_t *request, char key[CERTIFICATE_K
         return REFUSED; /* no socket of ours asks that */
     certificate_encode (zframe_data (frames[6]), key);
     zap_kind_t kind = zap_kind (asker.setting);
-    if (s_may_enter (self, kind, bytes_text (key)))
+    if (s_may_enter (self, asker.setting, bytes_text (key)))
         return "200";
-    s_count (self, kind, &asker, key);
-    return REFUSED;
+    const keyring_t *keyring = &self->access.keyring;
+    bool tokens = keyring->stage > KEYS_OFFERED || keyring->former_row_key.size > 0 ||
+                  streq (asker.setting, ZAP_SPARE);
+    if (tokens && !self->access.confirmed)
+        return REFUSED;
+    s_count (self, tokens ? TOKEN : (int) kind, &asker, key);
+    return tokens ? DENIED : REFUSED;
 }
 
 static void s_answer (zap_t *self)
@@ -162,7 +189,9 @@ static void s_answer (zap_t *self)
     if (!request)
         return;
     char key[CERTIFICATE_KEY_CHARS + 1] = "";
+    pthread_mutex_lock (&self->mutex);
     const char *status = s_judge (self, request, key);
+    pthread_mutex_unlock (&self->mutex);
     bool enters = streq (status, "200");
     zmsg_t *reply = zmsg_new ();
     zmsg_addstr (reply, "1.0");
@@ -231,6 +260,7 @@ zap_t *zap_new (const curve_t *curve, const prefix_t *prefix, const log_t *log,
 {
     zap_t *self = memory_new (1, sizeof *self);
     self->log = log;
+    pthread_mutex_init (&self->mutex, NULL);
     self->monitor = outbox_new (prefix, ROLE_MONITOR);
     self->allowed_keys = message_copy (allowed_keys);
     self->zap = socket_open (curve, ZMQ_REP);
@@ -252,6 +282,21 @@ void zap_learn (zap_t *self, const message_t *allowed_keys)
     zmq_send (zsock_resolve (self->thread), &copy, sizeof copy, 0);
 }
 
+void zap_tell (const access_t *access)
+{
+    zap_t *self = socket_new_keys (&access->keyring)->zap;
+    pthread_mutex_lock (&self->mutex);
+    codec_clear (&access_schema, &self->access);
+    codec_copy (&access_schema, access, &self->access);
+    self->stage = access->keyring.stage;
+    pthread_mutex_unlock (&self->mutex);
+}
+
+key_stage_t zap_stage (const zap_t *self)
+{
+    return (key_stage_t) self->stage;
+}
+
 void zap_destroy (zap_t **self_p)
 {
     zap_t *self = *self_p;
@@ -263,6 +308,8 @@ void zap_destroy (zap_t **self_p)
     socket_close (&self->refused);
     outbox_destroy (&self->monitor);
     message_destroy (&self->allowed_keys);
+    codec_clear (&access_schema, &self->access);
+    pthread_mutex_destroy (&self->mutex);
     free (self);
     *self_p = NULL;
 }

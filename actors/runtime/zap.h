@@ -4,7 +4,8 @@
  *  it has the secret key. CZMQ's handler, zauth, has one list for all sockets. This one has a list
  *  for each kind of socket, and tells them apart by the ZAP domain, the socket's name in the
  *  configuration. `nodes` may connect to listen/peer and listen/gossip, `clients` and `operators`
- *  to listen/client and listen/monitor.
+ *  to listen/client and listen/monitor. A token may connect to listen/client, and with the right
+ *  role to listen/monitor. Once the ports have the keys of a secret, the lists count no longer.
  *
  *  It has a thread of its own. A context has one handler, and while it is busy, libzmq accepts no
  *  connection. Refused connections are logged with their address, one line in 10 s for each kind.
@@ -27,6 +28,14 @@ void zap_destroy (zap_t **self_p);
 
 /*  Replaces the certificates. Existing connections stay. */
 void zap_learn (zap_t *self, const message_t *allowed_keys);
+
+/*  Replaces the keyring and the tokens of the handler in the keyring's context, before it judges
+ *  another connection. Any thread may call it. */
+void zap_tell (const access_t *access);
+/*  The stage in the last keyring that the handler has taken. */
+key_stage_t zap_stage (const zap_t *self);
+
+#define ZAP_SPARE "security/spare" /* the domain of the spare port */
 
 /*  Whose certificates a socket takes, by its name in the configuration. */
 typedef enum { ZAP_NODES, ZAP_CLIENTS } zap_kind_t;

@@ -2,6 +2,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
+import { readPublic, readSecret } from "./certificate.js";
+import { parseToken, withSpares } from "./token.js";
 
 const LOOPBACK = "tcp://127.0.0.1:7101";
 const LINE = /^\s*([\w-]+)\s*=\s*(?:"([^"]*)"|'([^']*)'|([^#]*?))\s*(?:#.*)?$/;
@@ -26,6 +28,7 @@ function read (path) {
   const endpoints = [];
   const serverKeys = [];
   let certificate = null;
+  let token = null;
   const fileOf = (value) => resolve(dirname(path), value);
   for (const [index, line] of textOf(readFileSync(path)).split(/\r*\n|\r/).entries()) {
     if (/^\s*(#|$)/.test(line)) continue;
@@ -34,21 +37,56 @@ function read (path) {
     if (found[1] === "node" && /^\S+$/.test(value)) endpoints.push(value);
     else if (found[1] === "key" && value && serverKeys.length + 1 === endpoints.length) serverKeys.push(fileOf(value));
     else if (found[1] === "certificate" && value && certificate === null) certificate = fileOf(value);
+    else if (found[1] === "token" && value && token === null) token = value;
     else {
       throw new Error(`${path}:${index + 1}: \`node = ENDPOINT\` is needed, with CURVE also \`key = FILE\` below each, and one ` +
         "`certificate = FILE`");
     }
   }
+  if (token) return { endpoints, token };
   if (endpoints.length === 0 || serverKeys.length !== (certificate ? endpoints.length : 0)) {
     throw new Error(`${path}: it is to name nodes, and with CURVE a certificate and the key of each node`);
   }
   return { endpoints, certificate, serverKeys };
 }
 
-/*  Returns { endpoints, certificate, serverKeys } from $CARTWHEEL_NODE, else from the cluster file,
- *  else for the node on loopback. */
-export function findCluster (env = process.env) {
-  const endpoints = (env.CARTWHEEL_NODE ?? "").split(/\s+/).filter(Boolean);
-  const path = endpoints.length > 0 ? undefined : pathOf(env);
-  return path ? read(path) : { endpoints: endpoints.length > 0 ? endpoints : [LOOPBACK], certificate: null, serverKeys: [] };
+/*  The token of the cluster file. Given endpoints work even if that file is bad. */
+function savedToken (env) {
+  try {
+    return read(pathOf(env)).token;
+  } catch {
+    return null;
+  }
+}
+
+/*  Returns the given endpoints, else those of $CARTWHEEL_NODE, the token or the cluster file. They
+ *  may be empty. With them come a token, or the file's certificate and serverKeys. */
+function findCluster (given, token, env) {
+  const endpoints = given === undefined ? (env.CARTWHEEL_NODE ?? "").split(/\s+/).filter(Boolean) : [given].flat();
+  const path = given === undefined && endpoints.length === 0 && token === null && pathOf(env);
+  return path ? read(path) : { endpoints, token: token ?? savedToken(env) };
+}
+
+/*  Returns { given, own, keys } for the constructor's arguments. */
+export function nodesOf (endpoints, options, env = process.env) {
+  const certified = options.certificate || options.serverKeys?.length > 0;
+  if (certified && options.token) throw new TypeError("token: it cannot be combined with certificate or serverKeys");
+  const found = findCluster(endpoints, certified ? null : options.token ?? (env.CARTWHEEL_TOKEN || null), env);
+  const { certificate = null, serverKeys = [], token = null } = certified ? options : found;
+  const user = token === null ? null : parseToken(token);
+  const named = found.endpoints.length > 0 || endpoints !== undefined;
+  const given = named ? found.endpoints : user?.nodes.length ? user.nodes : [LOOPBACK];
+  if (given.length === 0 || !given.every((one) => typeof one === "string" && one.includes("://"))) {
+    const shown = `${given}`.includes("cwu1_") ? "a token; pass it as the option `token`" : given;
+    throw new TypeError(`a client needs the client endpoints of nodes, such as tcp://127.0.0.1:7101; got ${shown}`);
+  }
+  if (user) {
+    const all = withSpares(given, user.spare);
+    return { given: all, own: { secretKey: user.secret }, keys: all.map(() => user.server) };
+  }
+  if (serverKeys.length !== (certificate ? given.length : 0)) {
+    throw new TypeError("with CURVE a client needs its own certificate, and in serverKeys one of each node, in order");
+  }
+  const own = certificate && { publicKey: readPublic(certificate), secretKey: readSecret(certificate) };
+  return { given, own, keys: serverKeys.map(readPublic) };
 }

@@ -1,12 +1,13 @@
 /*  curve.js - the client's side of CurveZMQ (ZeroMQ RFC 26), like client/curve.c.
  *
- *  The ciphers are libsodium's, compiled to WebAssembly. Only a client with a certificate loads it.
+ *  The ciphers are libsodium's, compiled to WebAssembly. Only a client with keys loads it.
  */
 // @ts-check
 import { randomBytes } from "node:crypto";
 import { createRequire } from "node:module";
 
-/** @typedef {{ publicKey: string, secretKey: string }} Own - the client's keys, in Z85 */
+/** @typedef {string | Uint8Array} Key - in Z85, or as bytes */
+/** @typedef {{ publicKey?: Key, secretKey: Key }} Own - the client's keys */
 
 const Z85 = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.-:+=^!/*?&<>()[]{}@%$#";
 const KEY_BYTES = 32;
@@ -31,8 +32,9 @@ export const hasCiphers = () => sodium !== null;
 const join = (...parts) =>
   Buffer.concat(parts.map((part) => (typeof part === "string" ? Buffer.from(part) : part)));
 
-/** @param {string} text */
+/** @param {Key} text */
 function keyOf (text) {
+  if (typeof text !== "string") return text;
   const key = Buffer.alloc(KEY_BYTES);
   for (let word = 0; word < KEY_BYTES / 4; word++) {
     const digits = [...text.slice(5 * word, 5 * word + 5)].map((sign) => Z85.indexOf(sign));
@@ -51,7 +53,7 @@ export class Curve {
   #sent = 0n;
   #received = 0n;
 
-  /** @param {Own} own @param {string} node - its public key */
+  /** @param {Own} own @param {Key} node - its public key */
   constructor (own, node) {
     this.#own = own;
     this.#node = keyOf(node);
@@ -76,7 +78,8 @@ export class Curve {
     const random = randomBytes(LONG_NONCE_BYTES);
     const vouch = sodium.crypto_box_easy(join(publicKey, this.#node), join("VOUCH---", random),
       theirs, keyOf(this.#own.secretKey));
-    const plain = join(keyOf(this.#own.publicKey), random, vouch, metadata);
+    const own = this.#own.publicKey ?? sodium.crypto_scalarmult_base(this.#own.secretKey);
+    const plain = join(keyOf(own), random, vouch, metadata);
     return join("\x08INITIATE", cookie, ...this.#box("CurveZMQINITIATE", plain));
   }
 

@@ -74,7 +74,7 @@ export class Discovery {
       if (answer?.reply && sendsAway(answer.reply) && !refusal && this.#members.length > 0 && this.#given.every(fails)) {
         refusal = answer;
         limit = until - LEFT_MS;
-      } else if (answer?.sent || answer?.reply || answer?.silent) return { ...answer, heldUp };
+      } else if (answer?.sent || answer?.reply || answer?.silent || answer?.denied) return { ...answer, heldUp };
       if (now() >= limit + heldUp || this.#closed) return { sent: false, ...refusal, heldUp };
     }
   }

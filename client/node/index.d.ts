@@ -229,13 +229,15 @@ export class Client {
    *    Leave it off behind a load balancer or a firewall.
    *  - `discovery`: learns the other members, and uses them for keys while all `endpoints` fail.
    *    It is on, unless $CARTWHEEL_DISCOVERY is `off`.
+   *  - `token`: from `cartwheel user add`; it also names nodes. The default is $CARTWHEEL_TOKEN,
+   *    else the token in the cluster file.
    *  - `certificate`: for nodes with `security/curve`, the client's certificate file, with its
    *    secret key beside it. A node does not reply to an unknown client.
    *  - `serverKeys`: the nodes' public certificate files, one for each endpoint.
    *  - `logger`: an object such as `console`, which gets a warning for each failover. */
   constructor (endpoints?: string | string[], options?: {
     timeout?: Numeric; direct?: boolean; discovery?: boolean; certificate?: string; serverKeys?: string[];
-    logger?: { warn (sentence: string): void } | null;
+    token?: string; logger?: { warn (sentence: string): void } | null;
   });
 
   /** The current counters. */

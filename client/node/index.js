@@ -11,8 +11,7 @@ import {
   ttlRequest, writeRequest,
 } from "./arguments.js";
 import { change } from "./atomic.js";
-import { findCluster } from "./cluster.js";
-import { readPublic, readSecret } from "./certificate.js";
+import { nodesOf } from "./cluster.js";
 import { CartwheelError, UNSUPPORTED } from "./error.js";
 import { deletesOf, drain, idsOf, mapOf, putsOfMap, putsOfSet } from "./fields.js";
 import { now, pause, WRITES } from "./link.js";
@@ -119,7 +118,7 @@ class Call {
       asked.add(link);
       this.#nodes.traffic.resends += this.#sent;
       const request = this.#nextRequest();
-      const { reply, sent, silent, heldUp } = await this.#nodes.discovery.exchange(link, request, Math.min(until, time + patience), until);
+      const { reply, sent, silent, denied, heldUp } = await this.#nodes.discovery.exchange(link, request, Math.min(until, time + patience), until);
       if (typeof reply?.region === "string") link.region = reply.region;
       if (reply) this.#nodes.askRing(link);
       this.#sent ||= sent || silent;
@@ -132,6 +131,11 @@ class Call {
       // A node that starts holds a request for most of the try. The call then goes on.
       const held = 2 * now() > time + until && now() < deadline - LEFT_MS;
       if (reply && this.#take(reply, link, brief, held)) return reply;
+      if (denied) { // another node may know a new token already
+        this.#status = "forbidden";
+        this.#message = denied;
+        this.#inconclusive++;
+      }
       if (this.#again(reply, sent)) continue;
       this.#unanswered = 0;
       if (reach > 1) {
@@ -241,19 +245,9 @@ export class Client {
     checkClientOptions(options, surplus);
     const { timeout = TIMEOUT_MS, direct = false, logger } = options;
     const discovery = switchOf("discovery", options.discovery ?? process.env.CARTWHEEL_DISCOVERY !== "off");
-    let { certificate = null, serverKeys = [] } = options;
-    const found = endpoints === undefined ? findCluster() : null;
-    const given = found?.endpoints ?? [endpoints].flat();
-    if (found && !certificate && serverKeys.length === 0) ({ certificate, serverKeys } = found);
-    if (given.length === 0 || !given.every((one) => typeof one === "string" && one.includes("://"))) {
-      throw new TypeError(`a client needs the client endpoints of nodes, such as tcp://127.0.0.1:7101; got ${given}`);
-    }
-    if (serverKeys.length !== (certificate ? given.length : 0)) {
-      throw new TypeError("with CURVE a client needs its own certificate, and in serverKeys one of each node, in order");
-    }
-    const own = certificate && { publicKey: readPublic(certificate), secretKey: readSecret(certificate) };
+    const { given, own, keys } = nodesOf(endpoints, options);
     this.#timeout = timeoutOf(timeout);
-    this.#nodes = new Nodes(given, own, serverKeys.map(readPublic), switchOf("direct", direct), discovery, logger || null);
+    this.#nodes = new Nodes(given, own, keys, switchOf("direct", direct), discovery, logger || null);
   }
 
   get traffic () {

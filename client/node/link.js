@@ -11,7 +11,7 @@ import { decode, encode } from "@msgpack/msgpack";
 import { addressesOf } from "./address.js";
 import { hasCiphers, loadCiphers } from "./curve.js";
 import { OVERSIZED } from "./error.js";
-import { Connection } from "./zmtp.js";
+import { Connection, DENIED } from "./zmtp.js";
 
 const MARGIN_MS = 10; // the node's time-out is this much shorter, so that its "timeout" arrives
 const TIMEOUT_MS = 20000; // the longest time-out that a node accepts
@@ -193,6 +193,7 @@ export class Link {
    *  `until`. Returns { reply, sent, silent, heldUp }, with no reply after a time-out or a broken
    *  connection.
    *  - `silent`: the node did not even report its limit on values.
+   *  - `denied`: a message, if the node has refused the token.
    *  - `heldUp`: the time for which the event loop was blocked. Both deadlines are extended by
    *    it. */
   async exchange (request, connectUntil, until) {
@@ -203,7 +204,9 @@ export class Link {
       if (hasCiphers()) heldUp = now() - began;
     }
     if (!this.busy && this.#isQuiet && now() > this.#quiet.since + PING_MS + PONG_MS) this.#drop();
+    const before = this.failure;
     for (;;) {
+      if (this.failure !== before && this.failure?.message === DENIED) return { sent: false, denied: DENIED, heldUp };
       if (!this.connected) this.open();
       const answer = this.connected && this.#sent.size < this.#window ? await this.#try(request, until + heldUp) : null;
       if (answer !== null) return { ...answer, heldUp };

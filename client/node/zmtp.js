@@ -4,6 +4,7 @@
  *  connection is never reopened, and does not keep the process alive.
  */
 // @ts-check
+import { randomBytes } from "node:crypto";
 import { connect } from "node:net";
 import { Curve } from "./curve.js";
 
@@ -19,6 +20,9 @@ const HANDSHAKE_MS = 5000;
 const IDLE_MS = 10000; // before TCP keepalive, as in client/channel.c
 const NOTHING = Buffer.alloc(0);
 const METADATA = Buffer.from("\x0bSocket-Type\0\0\0\x06DEALER");
+// 16 random bytes follow, because a client that guesses another one's routing id gets its replies.
+const IDENTITY = Buffer.from("\x08Identity\0\0\0\x11n");
+export const DENIED = "this token is unknown, or was removed; ask an operator for a new one";
 const NO_NODE = "the program that listens there is no node";
 
 /** @typedef {object} Listener
@@ -57,7 +61,7 @@ export class Connection {
   arrivals = 0;
 
   /** @param {import("./address.js").Address} address
-   *  @param {{ own: import("./curve.js").Own, key: string } | null} keys - for CURVE
+   *  @param {{ own: import("./curve.js").Own, key: import("./curve.js").Key } | null} keys - for CURVE
    *  @param {Listener} listener */
   constructor (address, keys, listener) {
     this.#curve = keys && new Curve(keys.own, keys.key);
@@ -153,7 +157,7 @@ export class Connection {
       // The node closes the connection. If the client did, the node could not log its address.
       this.#socket.removeAllListeners("data").removeAllListeners("end");
       this.#socket.on("end", () => this.#fail(new Error(this.#curve
-        ? "the node takes no certificates" : "the node wants a certificate")));
+        ? "the node takes no certificates" : "the node wants a certificate or a token")));
       return NOTHING;
     }
     this.#phase = this.#curve ? "WELCOME" : "READY";
@@ -182,11 +186,12 @@ export class Connection {
 
   /** @param {Buffer} command */
   #shakeHands (command) {
-    if (after(command, "ERROR")) throw new Error("the node refuses this client");
+    const refusal = after(command, "ERROR");
+    if (refusal) throw new Error(refusal.toString("latin1", 1) === "400" ? DENIED : "the node refuses this client");
     const rest = after(command, this.#phase);
     if (!rest) throw new Error(NO_NODE);
     if (this.#curve && this.#phase === "WELCOME") {
-      this.#command(this.#curve.initiate(rest, METADATA));
+      this.#command(this.#curve.initiate(rest, Buffer.concat([METADATA, IDENTITY, randomBytes(16)])));
       this.#phase = "READY";
       return;
     }

@@ -13,6 +13,7 @@ x-node: &node
     start_period: 1m
 
 x-cluster: &cluster
+  CARTWHEEL_SECRET: ${CARTWHEEL_SECRET:-} # from `cartwheel secret new`; empty: the cluster is open
   CARTWHEELD_CLUSTER_NAME: cartwheel
   CARTWHEELD_CLUSTER_N: "3"
   CARTWHEELD_CLUSTER_SEEDS: tcp://node1:7103 tcp://node2:7103 tcp://node3:7103

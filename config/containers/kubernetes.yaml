@@ -43,6 +43,8 @@ spec:
         - name: node
           image: cartwheel:local
           command: [cartwheeld, --listen, 0.0.0.0]
+          envFrom: # CARTWHEEL_SECRET; without it, the cluster is open
+            - secretRef: {name: cartwheel, optional: true}
           env:
             - name: CARTWHEELD_NODE_NAME
               valueFrom:
@@ -111,3 +113,4 @@ spec:
       ports:
         - port: 7101
         - port: 7104
+        - port: 7151 # while the secret changes

@@ -38,6 +38,7 @@ libsimulator_a_SOURCES += \
 	%D%/stamps.c %D%/stamps.h \
 	%D%/stores.c %D%/stores.h \
 	%D%/summaries.c %D%/summaries.h \
+	%D%/tokens.c %D%/tokens.h \
 	%D%/ttl.c %D%/ttl.h \
 	%D%/ttl_space.c %D%/ttl_space.h \
 	%D%/twins.c %D%/twins.h \

@@ -103,6 +103,7 @@ cluster_tests = \
 	%D%/test_texts.py \
 	%D%/test_timeline.py \
 	%D%/test_tour.py \
+	%D%/test_users.py \
 	%D%/test_vanished.py \
 	%D%/test_versions.py \
 	%D%/test_ways.py \
@@ -129,6 +130,7 @@ EXTRA_DIST += $(cluster_tests) %D%/recipes %D%/words \
 	%D%/reference.py \
 	%D%/releases.py \
 	%D%/samples.py \
+	%D%/secure.py \
 	%D%/ways.py \
 	%D%/writers.py
 

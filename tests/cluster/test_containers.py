@@ -19,6 +19,7 @@ import test_names
 from harness import wait_for
 from test_guides import SOURCE
 
+SECRET = {"CARTWHEEL_SECRET": "cws1_" + "A" * 43}
 CLONE_NEWUTS = 0x04000000
 FOLDER = pathlib.Path(SOURCE, "config/containers")
 IMAGE = dict(re.findall(r"^(ENV|VOLUME|CMD) (.*)", (FOLDER / "Containerfile").read_text(), re.MULTILINE))
@@ -69,6 +70,7 @@ class Containers(test_join.Machines):
         shutil.rmtree(one.volume)
         self.up([one], containers, probe)
         self.assertEqual(one.command("get", "cart"), "milk\n")
+        self.assertRegex(one.command("user", "add", "shop"), "^cwu1_")
         self.assertIn("# CARTWHEELD_NODE_NAME\n", one.run("cartwheeld", "--check").stdout)
 
     def test_compose(self):
@@ -76,7 +78,8 @@ class Containers(test_join.Machines):
         containers = []
         for machine, (name, service) in zip(self.machines(3), services.items(), strict=True):
             self.assertEqual((service["hostname"], service["volumes"]), (name, [name + ":" + IMAGE["VOLUME"]]))
-            containers.append(Container(self, machine.host, name, json.loads(IMAGE["CMD"]), service["environment"]))
+            self.assertEqual(service["environment"]["CARTWHEEL_SECRET"], "${CARTWHEEL_SECRET:-}")
+            containers.append(Container(self, machine.host, name, json.loads(IMAGE["CMD"]), service["environment"] | SECRET))
         self.live(containers, service["healthcheck"]["test"][1:])
 
     def test_kubernetes(self):
@@ -86,7 +89,7 @@ class Containers(test_join.Machines):
         self.assertEqual((pods["spec"]["serviceName"], node["volumeMounts"][0]["mountPath"]), (service, IMAGE["VOLUME"]))
         containers = []
         for number, machine in enumerate(self.machines(pods["spec"]["replicas"])):
-            name, environment = "%s-%d" % (pods["metadata"]["name"], number), {}
+            name, environment = "%s-%d" % (pods["metadata"]["name"], number), dict({"cartwheel": SECRET}[node["envFrom"][0]["secretRef"]["name"]])
             for variable in node["env"]:
                 value = variable.get("value") or {"metadata.name": name}[variable["valueFrom"]["fieldRef"]["fieldPath"]]
                 environment[variable["name"]] = re.sub(r"\$\((\w+)\)", lambda found: environment[found[1]], value)

@@ -157,9 +157,12 @@ class Systemd(harness.Case):
             self.addCleanup(one.host.unfilter, one.host.filter('iifname "eth0" tcp flags == syn tcp dport != { %s }' % ports))
         patient = 'cartwheel () { case $1 in put | --*) set -- --timeout 20000 "$@";; esac; command cartwheel "$@"; }\n'
         self.sh("rm /etc/cartwheel/*")
+        secret = ""
         for name, command, printed in re.findall(r"^(db\d)# (.*)\n((?!db\d#|```).*)?", page, re.M):
             self.machine = MACHINES[name]
-            self.assertRegex(self.sh(patient + command), "(?m)^" + pattern(printed))
+            said = self.sh(patient + command.replace("cws1_...", secret))
+            self.assertRegex(said, "(?m)^" + pattern(printed))
+            secret = said.strip() if printed == "cws1_..." else secret
 
         self.machine = MACHINES["db1"]
         self.sh("systemctl stop cartwheel; rm -r /var/lib/cartwheel/node; systemctl start cartwheel")

@@ -24,6 +24,7 @@ unit_tests += %D%/unit
 	%D%/test_rtt.c \
 	%D%/test_share.c \
 	%D%/test_ticket.c \
+	%D%/test_user_table.c \
 	%D%/test_wall_clocks.c \
 	%D%/test_witness.c
 EXTRA_DIST += \

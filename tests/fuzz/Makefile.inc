@@ -14,6 +14,7 @@ EXTRA_libfuzz_a_SOURCES = \
 	%D%/fuzz_codec.c \
 	%D%/fuzz_config.c \
 	%D%/fuzz_coordinator.c \
+	%D%/fuzz_credentials.c \
 	%D%/fuzz_csv.c \
 	%D%/fuzz_disk.c \
 	%D%/fuzz_gossip.c \

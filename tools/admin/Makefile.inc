@@ -10,6 +10,8 @@ cartwheel_SOURCES += \
 	%D%/cmd_plan.c \
 	%D%/cmd_remove.c \
 	%D%/cmd_replicas.c \
+	%D%/cmd_secret.c \
+	%D%/cmd_user.c \
 	%D%/plan_region.c %D%/plan_region.h \
 	%D%/replicas_request.c %D%/replicas_request.h \
 	%D%/room_check.c %D%/room_check.h \

@@ -10,6 +10,7 @@ cartwheel_SOURCES += \
 	%D%/interrupt.c %D%/interrupt.h \
 	%D%/key.c %D%/key.h \
 	%D%/line_editor.c %D%/line_editor.h \
+	%D%/local_secret.c %D%/local_secret.h \
 	%D%/main.c \
 	%D%/options.c %D%/options.h \
 	%D%/pipeline.c %D%/pipeline.h \

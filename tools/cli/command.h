@@ -46,8 +46,8 @@ extern const command_t command_get, command_put, command_add, command_write, com
     command_status, command_top, command_hotkeys, command_ping, command_ring, command_monitor,
     command_timeline, command_web, command_plan, command_join, command_leave, command_remove,
     command_replicas, command_pause, command_resume, command_rate, command_compact, command_scrub,
-    command_keygen, command_backup, command_export, command_import, command_http, command_redis,
-    command_tour, command_bench, command_simulate;
+    command_keygen, command_user, command_secret, command_backup, command_export, command_import,
+    command_http, command_redis, command_tour, command_bench, command_simulate;
 
 /*  The commands by task. NULL ends the commands of a group, and a NULL title the groups. */
 typedef struct {

@@ -1,12 +1,14 @@
-/*  connect.h - creates clients that use --certificate and --server-key, if those were given. */
+/*  connect.h - creates clients with the token or the certificates of the command. */
 #ifndef CARTWHEEL_TOOLS_CONNECT_H
 #define CARTWHEEL_TOOLS_CONNECT_H
 
-#include "messages/bytes.h"
+#include "client/cluster.h"
 #include "options.h"
 
 /*  A client of all nodes of the command line. Returns NULL if an endpoint is invalid. */
 cw_client_t *connect_cluster (const options_t *options);
+/*  The same with the keys of this token. The token's own endpoints are not used. */
+cw_client_t *connect_user (const options_t *options, const credentials_t *token);
 
 /*  A client of one node. `own` is NULL without CURVE. Returns NULL if the endpoint is invalid. */
 cw_client_t *connect_member (const cw_certificate_t *own, const char *endpoint,

@@ -5,8 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/cluster.h"
 #include "client/directory.h"
 #include "command.h"
+#include "local_secret.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "tools/common/host_address.h"
@@ -297,12 +299,37 @@ static int s_check_curve (const options_t *self)
     return -1;
 }
 
+/*  The environment comes before the cluster file, and that before the file of a node here. */
+static int s_apply_token (options_t *self, cw_cluster_t *cluster, credentials_t *token)
+{
+    secrets_t secrets = {.current.kind = SECRET_NONE};
+    const char *given = getenv ("CARTWHEEL_TOKEN");
+    if (!(given && *given) &&
+        local_secret_find (&secrets, !cluster->own && !token->own.secret) != 0)
+        return -1;
+    if (secrets.current.kind != SECRET_NONE)
+        credentials_of_secrets (&secrets, token);
+    self->spare = token->spare;
+    token->spare = 0;
+    if (token->own.secret)
+        cluster_secure (cluster, token);
+    return 0;
+}
+
 static int s_find_cluster (options_t *self)
 {
     cw_cluster_t cluster;
     char why[LIMIT_SENTENCE_BYTES];
-    if (cw_find_cluster (&cluster, self->endpoints, why, sizeof why) != 0) {
+    credentials_t token;
+    if (cluster_find (&cluster, self->endpoints, &token, why, sizeof why) != 0) {
         command_say ("%s", why);
+        return -1;
+    }
+    /* `secret new >FILE` runs while that file is empty. */
+    bool makes =
+        self->command == &command_secret && self->count > 0 && !strcmp (self->arguments[0], "new");
+    if (!self->certificate && !makes && s_apply_token (self, &cluster, &token) != 0) {
+        cw_cluster_clear (&cluster);
         return -1;
     }
     free (self->endpoints);

@@ -55,6 +55,7 @@ typedef struct {
     cw_certificate_t *certificate; /* --certificate; owned; NULL: without CURVE */
     cw_certificate_t *server_keys; /* each --server-key, one for each node; owned */
     size_t server_keys_count;
+    uint16_t spare; /* of a token: connect_cluster also tries each node so many ports higher */
     struct directory *directory; /* that the clients of a gateway share; owned; else NULL */
     int timeout_ms;
     unsigned r; /* 0: the cluster's */

@@ -9,6 +9,7 @@ cartwheeld_SOURCES = \
 	%D%/join_option.c %D%/join_option.h \
 	%D%/listen_option.c %D%/listen_option.h \
 	%D%/member_query.c %D%/member_query.h \
+	%D%/secure_option.c %D%/secure_option.h \
 	tools/common/archive.c tools/common/archive.h \
 	tools/common/atomic_file.c tools/common/atomic_file.h \
 	tools/common/descriptors.c tools/common/descriptors.h \

@@ -21,6 +21,7 @@
 #include "input_budget.h"
 #include "join_option.h"
 #include "listen_option.h"
+#include "secure_option.h"
 #include "store/verify.h"
 
 #ifndef PACKAGE_VERSION
@@ -48,17 +49,19 @@ typedef struct {
 
 static void s_help (void)
 {
-    fputs ("Usage: cartwheeld [--listen ADDRESS] [--join HOST] [--check] [--set ...]\n"
-           "       cartwheeld --config FILE [--check] [--set ...]\n"
+    fputs ("Usage: cartwheeld [--listen ADDRESS] [--join HOST] [--secure] [--set ...]\n"
+           "       cartwheeld --config FILE [--secure] [--check] [--set ...]\n"
            "       cartwheeld --export ARCHIVE [--config FILE]\n"
            "       cartwheeld --salvage [--config FILE]\n"
            "       cartwheeld --verify FOLDER\n\n"
            "Run one Cartwheel node in the foreground, until SIGTERM or SIGINT. SIGHUP\n"
-           "reloads the certificates. Without --config, the node keeps a file of its own,\n"
+           "reloads the credentials. Without --config, the node keeps a file of its own,\n"
            "which remembers --listen and --join. At first it serves this machine alone.\n\n"
            "      --listen ADDRESS[:PORT]\n"
            "                          listen there, on PORT (7101) and the next three\n"
            "      --join HOST[:PORT]  join the cluster of the node at HOST\n"
+           "      --secure            encrypt, and serve only clients with a token; the first\n"
+           "                          node makes a secret, and the others ask for it\n"
            "  -c, --config FILE       read the configuration from FILE\n"
            "  -s, --set SECTION/NAME=VALUE\n"
            "                          override a setting; may be repeated\n"
@@ -128,13 +131,21 @@ static const char *s_conflict (const arguments_t *arguments)
 static int s_arguments (int argc, char **argv, arguments_t *arguments)
 {
     static const struct option options[] = {
-        {"config", required_argument, NULL, 'c'}, {"set", required_argument, NULL, 's'},
-        {"check", no_argument, NULL, 'C'},        {"help", no_argument, NULL, 'h'},
-        {"version", no_argument, NULL, 'V'},      {"verify", required_argument, NULL, 'v'},
-        {"export", required_argument, NULL, 'e'}, {"salvage", no_argument, NULL, 'S'},
-        {"listen", required_argument, NULL, 'l'}, {"join", required_argument, NULL, 'j'},
-        {"verbose", no_argument, NULL, 'b'},      {"service", no_argument, NULL, 'u'},
-        {"lose-data", no_argument, NULL, 'L'},    {NULL, 0, NULL, 0},
+        {"config", required_argument, NULL, 'c'},
+        {"set", required_argument, NULL, 's'},
+        {"check", no_argument, NULL, 'C'},
+        {"help", no_argument, NULL, 'h'},
+        {"version", no_argument, NULL, 'V'},
+        {"verify", required_argument, NULL, 'v'},
+        {"export", required_argument, NULL, 'e'},
+        {"salvage", no_argument, NULL, 'S'},
+        {"listen", required_argument, NULL, 'l'},
+        {"join", required_argument, NULL, 'j'},
+        {"verbose", no_argument, NULL, 'b'},
+        {"service", no_argument, NULL, 'u'},
+        {"lose-data", no_argument, NULL, 'L'},
+        {"secure", no_argument, NULL, 'x'},
+        {NULL, 0, NULL, 0},
     };
     int option;
     while ((option = getopt_long (argc, argv, "c:s:hV", options, NULL)) != -1) {
@@ -147,6 +158,7 @@ static int s_arguments (int argc, char **argv, arguments_t *arguments)
                               option == 'l' ? &arguments->listen : &arguments->join))
                 return EXIT_USAGE;
             break;
+        case 'x': arguments->draft.secure = true; break;
         case 'u': arguments->service = true; break;
         case 'b': arguments->verbose = true; break;
         case 'C': arguments->check = true; break;
@@ -204,10 +216,15 @@ static int s_configure (arguments_t *arguments, int signals, config_t **config, 
     if (arguments->listen && listen_option_apply (draft, arguments->listen, why) != 0)
         return EXIT_FAILED;
     *config = s_load (arguments);
-    if (!*config || arguments->file)
-        return *config ? -1 : EXIT_SETTINGS;
-    if (starts && default_config_in_use (*config, why))
+    if (!*config)
+        return EXIT_SETTINGS;
+    if (starts && !arguments->file && default_config_in_use (*config, why))
         return EXIT_FAILED;
+    bool secures = starts && draft->secure;
+    if (secures && secure_option_obtain (*config, arguments->join != NULL, why) != 0)
+        return EXIT_SETTINGS;
+    if (arguments->file)
+        return secures && secure_option_save (*config, why) != 0 ? EXIT_SETTINGS : -1;
     default_config_remember (draft, *config, hosts);
     if (arguments->join) {
         const join_option_t join = {.host = arguments->join,
@@ -219,8 +236,9 @@ static int s_configure (arguments_t *arguments, int signals, config_t **config, 
     }
     config_destroy (config);
     *config = s_load (arguments);
-    return !*config || (starts && default_config_save (draft, *config, why) != 0) ? EXIT_SETTINGS
-                                                                                  : -1;
+    if (!*config || (starts && default_config_save (draft, *config, why) != 0))
+        return EXIT_SETTINGS;
+    return secures && secure_option_save (*config, why) != 0 ? EXIT_SETTINGS : -1;
 }
 
 /*  Prints what would end a start, now that the file itself is right. */
@@ -276,7 +294,9 @@ static void s_announce (const node_t *node, const config_t *config)
         node_log (node, LEVEL_WARNING, "%s", cache);
     else if (cache[0])
         node_log (node, LEVEL_NOTICE, "%s", cache);
-    if (config->curve)
+    if (config->secured)
+        node_log (node, LEVEL_NOTICE, "all connections use CURVE, and need a token or the secret");
+    else if (config->curve)
         node_log (node, LEVEL_NOTICE, "all connections use CURVE, and need a certificate");
     else if (config->trusted)
         node_log (node, LEVEL_WARNING,

@@ -228,7 +228,8 @@ config_t *config_draft_load (const config_draft_t *self, buffer_t *mistakes)
                                     .text = self->text,
                                     .overrides = self->overrides,
                                     .origins = self->origins,
-                                    .count = self->count};
+                                    .count = self->count,
+                                    .secure = self->secure};
     return config_read (&source, mistakes);
 }
 

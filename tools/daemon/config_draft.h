@@ -17,6 +17,7 @@ typedef struct {
     bool fresh;    /* the file does not exist yet */
     bool changed;  /* the text was edited */
     bool borrowed; /* edits hold for this start only */
+    bool secure;   /* --secure */
     /* As in config_source_t. The first `edits` repeat edits, so that errors name their option. */
     char **overrides, **origins;
     size_t count, edits;

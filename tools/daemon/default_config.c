@@ -141,6 +141,7 @@ void default_config_remember (config_draft_t *draft, const config_t *config, boo
         draft->borrowed = true; /* the file's r and w belong to its own n */
     if (config->curve && (hosts || !listen_option_is_local (config)))
         s_keep (draft, curve);
+    s_keep (draft, (const char *const[]){"security/secret", NULL});
 }
 
 int default_config_save (const config_draft_t *draft, const config_t *config, char *why)
@@ -151,7 +152,7 @@ int default_config_save (const config_draft_t *draft, const config_t *config, ch
     if (draft->borrowed || !(draft->fresh || draft->changed))
         return 0;
     if (default_config_in_use (config, why) ||
-        (config->curve && certificates_own (config, &own, why) != 0))
+        (config->curve && !config->secured && certificates_own (config, &own, why) != 0))
         return -1;
     snprintf (path, sizeof path, "%s", draft->file);
     /* The data folder comes first if the file is in it: as a parent, others could read it. */
@@ -187,16 +188,20 @@ void default_config_announce (const char *file, const config_t *config)
                settings->seeds_count > 0 ? "joins its cluster, and listens for" : "serves",
                settings->client, *config->local ? " and " : "", config->local, config->data, file,
                settings->name, settings->region, settings->cluster,
-               config->curve ? "only clients with a certificate"
-               : local       ? "every user of this machine"
-                             : "anyone who reaches that address can read and write all keys");
+               config->secured ? "only clients with a token, from `cartwheel user add NAME`"
+               : config->curve ? "only clients with a certificate"
+               : local         ? "every user of this machine"
+                               : "anyone who reaches that address can read and write all keys");
     if (alone)
         log_print ("In another terminal, or from a program with `Client()`:\n"
                    "  cartwheel put cart 'milk, bread' && cartwheel get cart\n"
                    "  cartwheel tour   shows what a cluster of three does when a node dies\n"
                    "For other machines, start it with --listen ADDRESS.\n");
     else if (!local)
-        log_print ("To add a node, run this on another machine:\n  cartwheeld --join %s\n",
-                   settings->client + strlen ("tcp://"));
+        log_print ("To add a node, run this on another machine:\n  cartwheeld --join %s%s\n",
+                   settings->client + strlen ("tcp://"), config->secured ? " --secure" : "");
+    if (config->secured)
+        log_print (
+            "A new node asks for the cluster's secret; `cartwheel secret show` prints it here.\n");
     log_print ("Ctrl-C ends it; the data stays.\n\n");
 }

@@ -22,6 +22,24 @@ typedef struct {
     size_t items_count;
 } query_t;
 
+/*  Asks as the operator of the secret. */
+static int s_read_secret (query_t *self, const config_t *config, char *why)
+{
+    secrets_t secrets;
+    char key[CERTIFICATE_KEY_CHARS + 1];
+    if (credentials_find_secrets (config->secret, &secrets, why) != 0)
+        return -1;
+    const certificate_t *own = &secrets.current.admin;
+    memcpy (self->curve.public_key, own->public_key, sizeof own->public_key);
+    memcpy (self->curve.secret_key, own->secret_key, sizeof own->secret_key);
+    certificate_encode (secrets.current.node.public_key, key);
+    self->keys = message_new (MESSAGE_allowed_keys);
+    codec_copy (&allowed_keys_schema,
+                &(allowed_keys_t){.nodes = {&(public_key_t){bytes_text (key)}, 1}},
+                &self->keys->allowed_keys);
+    return 0;
+}
+
 static int s_read_keys (query_t *self, const config_t *config, char *why)
 {
     certificate_t own;
@@ -51,6 +69,7 @@ static void s_send (query_t *self, size_t pair)
     zsock_set_ipv6 (socket, address->kind == HOST_IPV6);
     if (self->keys) {
         bytes_t key = self->keys->allowed_keys.nodes.items[pair / self->addresses_count].key;
+        socket_draw_id (socket);
         socket_expect (socket, &self->curve, key.data, key.size);
         zsock_set_reconnect_ivl (socket, -1); /* most keys are wrong, and each try is refused */
     }
@@ -105,16 +124,19 @@ member_query_t member_query (const config_t *config, const endpoint_t *host, int
 {
     query_t self = {.items = {{.fd = signals, .events = ZMQ_POLLIN}}, .items_count = 1};
     if (preflight_descriptors (config, why) != 0 ||
-        (config->curve && s_read_keys (&self, config, why) != 0))
+        (config->secured ? s_read_secret (&self, config, why) != 0
+                         : config->curve && s_read_keys (&self, config, why) != 0))
         return MEMBER_QUERY_FAILED;
     self.addresses_count = host_address_resolve (host, self.addresses);
     snprintf (why, LIMIT_SENTENCE_BYTES, "%s",
               self.addresses_count == 0 ? "the name has no address"
-              : config->curve ? "no answer; check that a node with CURVE serves clients there, "
-                                "that both nodes have each other's certificate in security/nodes, "
-                                "and that it has this node's in security/clients too"
+              : config->secured ? "no answer; check that a node was started there with --listen "
+                                  "and --secure, and that this is its secret"
+              : config->curve   ? "no answer; check that a node with CURVE serves clients there, "
+                                  "that both nodes have each other's certificate in security/nodes, "
+                                  "and that it has this node's in security/clients too"
                               : "no answer; check that a node was started there with --listen, and "
-                                "whether it needs a certificate");
+                                "whether it needs --secure or a certificate");
     size_t pair = 0,
            pairs = self.addresses_count * (self.keys ? self.keys->allowed_keys.nodes.count : 1);
     member_query_t result;

@@ -120,10 +120,15 @@ command_exit_t cluster_time_ask (cluster_time_t *self, cw_client_t *client)
     answer_t answer;
     *self = (cluster_time_t){0};
     uint64_t sent_ms = clock_now_us () / 1000;
-    command_exit_t result = command_ask (&answer, client, "stats", NULL);
+    cw_status_t status = answer_ask (&answer, client, "stats", NULL);
+    bool pings = status == CW_FORBIDDEN; /* a node that has users tells its time there too */
+    if (pings)
+        status = answer_ask (&answer, client, "ping", NULL);
+    command_exit_t result = status == CW_OK ? COMMAND_DONE : command_fail (client, status);
     if (result == COMMAND_DONE) {
         uint64_t got_ms = clock_now_us () / 1000;
-        reading_t reading = {answer.stats.node, answer.stats.time - got_ms,
+        reading_t reading = {pings ? answer.ping.node : answer.stats.node,
+                             (pings ? answer.ping.time : answer.stats.time) - got_ms,
                              (int64_t) (got_ms - sent_ms)};
         result = s_compare (self, client, &reading);
     }

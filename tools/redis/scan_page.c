@@ -7,6 +7,7 @@
 
 #include "client/key_pager.h"
 #include "core/hash.h"
+#include "core/sealed_key.h"
 #include "layout.h"
 #include "messages/memory.h"
 #include "pattern.h"
@@ -104,7 +105,7 @@ static void s_walk (scan_page_t *self, cw_client_t *client)
         self->status = key_pager_next (&pager, client, &listed);
         if (self->status != CW_OK || s_take (self, client, &pattern, &listed, until_ms))
             break;
-        self->cursor = listed.next.size ? MAX (first, s_cursor (listed.next.data, listed.next.size))
+        self->cursor = listed.next.size ? MAX (first, sealed_key_hash (pager.after) >> DROPPED_BITS)
                                         : pager.partition * width;
     }
     pattern_clear (&pattern);

@@ -341,6 +341,11 @@ static void s_note (FILE *out, const view_t *view)
         fputs (i == 0 ? "; paused here until `cartwheel resume`: " : ", ", out);
         print_escaped (out, status->paused.items[i].name, false);
     }
+    if (status->secret.size > 0)
+        fputs (status->spare > 0
+                   ? "; the old way in stays open until `cartwheel secret finish`"
+                   : "; the secret is changed: delete its first line, and send SIGHUP",
+               out);
     health_note_replicas (out, status);
 }
 

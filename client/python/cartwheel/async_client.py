@@ -25,13 +25,14 @@ class AsyncClient(Base):
 
     def __init__(self, *endpoints: str, timeout: float = TIMEOUT, direct: bool = False,
                  certificate: Optional[str] = None, server_keys: Sequence[str] = (),
-                 context: Optional["zmq.Context[Any]"] = None, discovery: Optional[bool] = None) -> None:
+                 context: Optional["zmq.Context[Any]"] = None, discovery: Optional[bool] = None,
+                 token: Optional[str] = None) -> None:
         self._loop: Optional[asyncio.AbstractEventLoop] = None
         with contextlib.suppress(RuntimeError):  # a server may import a module before its loop runs
             self._loop = asyncio.get_running_loop()
         self._timer: Optional[asyncio.Handle] = None
         self._timer_due = 0.0  # not every handle of uvloop has `when`
-        super().__init__(endpoints, timeout, direct, discovery, certificate, server_keys, context,
+        super().__init__(endpoints, timeout, direct, discovery, certificate, server_keys, context, token,
                          lambda fd: self._own_loop().add_reader(fd, self._step),
                          lambda fd: self._own_loop().remove_reader(fd))
         self._nodes.insist = True

@@ -8,7 +8,7 @@ from typing import Any, Callable, List, Optional, Sequence, Tuple
 
 import zmq
 
-from . import cluster, short
+from . import cluster, short, tokens
 from .arguments import Add, Bytes, Delete, Get, Put, Quorum, Request, checked, flag, seconds
 from .atomic import change
 from .calls import Merge, Reply, Steps, T, about_key, ask, update
@@ -33,27 +33,44 @@ def _requests(get: Get, put: Put) -> Tuple[Map, Map]:
     return {**read, "times": write["keep_ttl"]}, write
 
 
+def _links(endpoints: Sequence[str], certificate: Optional[str], server_keys: Sequence[str],
+           token: Optional[str]) -> Tuple[List[Link], Optional[Own]]:
+    """The given nodes and the client's keys. What the arguments leave open comes from `cluster`."""
+    certified = bool(certificate or server_keys)
+    if certified and token is not None:
+        raise ValueError("token: it cannot be combined with certificate or server_keys")
+    if not certified and token is None:
+        token = os.environ.get("CARTWHEEL_TOKEN") or (cluster.saved_token() if endpoints else None)
+    if not endpoints:
+        found = cluster.find(token)
+        endpoints = found.endpoints
+        if not certified:
+            _, certificate, server_keys, token = found
+    user = None if token is None else tokens.parse(token)
+    endpoints = endpoints or (user and user.nodes) or (cluster.LOOPBACK,)
+    if not all(isinstance(one, str) and "://" in one for one in endpoints):
+        shown = "a token; pass it as token=" if "cwu1_" in repr(endpoints) else repr(endpoints)
+        raise ValueError("a client needs the client endpoints of nodes, such as tcp://127.0.0.1:7101; got " + shown)
+    if user:
+        return [Link(one, user.server) for one in dict.fromkeys(user.with_spares(endpoints))], user.own
+    if len(server_keys) != (len(endpoints) if certificate else 0):
+        raise ValueError("with CURVE a client needs its own certificate, and in server_keys one of each node, in order")
+    own = Own(read_public(certificate), read_secret(certificate)) if certificate else None
+    keys: Sequence[Optional[bytes]] = [read_public(path) for path in server_keys] or [None] * len(endpoints)
+    return [Link(endpoint, key) for endpoint, key in dict(zip(endpoints, keys)).items()], own
+
+
 class Base:
     """The part that both clients share: the nodes, and the start of each call."""
 
     def __init__(self, endpoints: Sequence[str], timeout: float, direct: bool, discovery: Optional[bool],
                  certificate: Optional[str], server_keys: Sequence[str], context: Optional["zmq.Context[Any]"],
-                 watch: Callable[[int], object], unwatch: Callable[[int], object]) -> None:
+                 token: Optional[str], watch: Callable[[int], object], unwatch: Callable[[int], object]) -> None:
         if context is not None and not isinstance(context, zmq.Context):
             raise TypeError("context: a zmq.Context is wanted, not %s" % type(context).__name__)
         if server_keys and isinstance(server_keys, (str, bytes)):
             raise TypeError("server_keys: a list of files is wanted, not one file")
-        if not endpoints:
-            endpoints, found, keys_found = cluster.find()
-            if not certificate and not server_keys:
-                certificate, server_keys = found, keys_found
-        if not all(isinstance(one, str) and "://" in one for one in endpoints):
-            raise ValueError("a client needs the client endpoints of nodes, such as tcp://127.0.0.1:7101; got %r" % (endpoints,))
-        if len(server_keys) != (len(endpoints) if certificate else 0):
-            raise ValueError("with CURVE a client needs its own certificate, and in server_keys one of each node, in order")
-        own = Own(read_public(certificate), read_secret(certificate)) if certificate else None
-        keys: Sequence[Optional[bytes]] = [read_public(path) for path in server_keys] or [None] * len(endpoints)
-        given = [Link(endpoint, key) for endpoint, key in dict(zip(endpoints, keys)).items()]
+        given, own = _links(endpoints, certificate, server_keys, token)
         self._timeout = seconds(timeout)
         if discovery is None:
             discovery = os.environ.get("CARTWHEEL_DISCOVERY") != "off"

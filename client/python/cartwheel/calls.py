@@ -21,6 +21,7 @@ from .arguments import Bytes, given, to_bytes
 from .discovery import suits
 from .link import WRITES, Answer, Link, Map, Try, lacks_descriptors
 from .nodes import Nodes
+from .tokens import UNKNOWN
 
 LEFT = 0.5           # the least time for which a call goes on waiting for a node's start
 SHARES = 3           # a call's time-out is divided evenly among this many nodes at most
@@ -229,6 +230,9 @@ class Call:
             if answer.reply is not None and self.take(answer.reply, link, brief, held):
                 return answer.reply
             now = time.monotonic()
+            if not answer.sent and link.is_denied():  # another node may know a new token already
+                self.status, self.message = "forbidden", UNKNOWN
+                self.inconclusive += 1
             if self.again(answer):
                 continue
             self.unanswered = 0

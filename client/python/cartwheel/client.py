@@ -55,6 +55,8 @@ class Client(Base):
       package `xxhash`.
     - `discovery`: learns the other members, and uses them for keys while all `endpoints` fail.
       It is on, unless $CARTWHEEL_DISCOVERY is `off`.
+    - `token`: from `cartwheel user add`; it also names nodes. The default is $CARTWHEEL_TOKEN, else
+      the token in the cluster file.
     - `certificate`: for nodes with `security/curve`, the client's certificate file, with its
       secret key beside it. A node does not reply to an unknown client.
     - `server_keys`: the nodes' public certificate files, one for each endpoint.
@@ -66,11 +68,12 @@ class Client(Base):
 
     def __init__(self, *endpoints: str, timeout: float = TIMEOUT, direct: bool = False,
                  certificate: Optional[str] = None, server_keys: Sequence[str] = (),
-                 context: Optional["zmq.Context[Any]"] = None, discovery: Optional[bool] = None) -> None:
+                 context: Optional["zmq.Context[Any]"] = None, discovery: Optional[bool] = None,
+                 token: Optional[str] = None) -> None:
         self._watched: Set[int] = set()
         self._pid = os.getpid()
         self._locks: Dict[Tuple[int, object], threading.RLock] = {}
-        super().__init__(endpoints, timeout, direct, discovery, certificate, server_keys, context,
+        super().__init__(endpoints, timeout, direct, discovery, certificate, server_keys, context, token,
                          self._watched.add, self._watched.discard)
         _remember(self)
 

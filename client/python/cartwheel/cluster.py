@@ -14,15 +14,29 @@ class Cluster(NamedTuple):
     endpoints: Tuple[str, ...]
     certificate: Optional[str] = None
     server_keys: Tuple[str, ...] = ()
+    token: Optional[str] = None
 
 
-def find() -> Cluster:
-    """Uses $CARTWHEEL_NODE, else the cluster file, else the node on loopback."""
+def find(token: Optional[str] = None) -> Cluster:
+    """Uses $CARTWHEEL_NODE, else the cluster file, else the node on loopback.
+
+    With a token, the endpoints may be empty: the token then names them."""
     named = os.environ.get("CARTWHEEL_NODE", "").split()
+    if token is not None:
+        return Cluster(tuple(named), token=token)
     path = None if named else _path()
     if path is not None:
         return _read(path)
-    return Cluster(tuple(named) or (LOOPBACK,))
+    return Cluster(tuple(named) or (LOOPBACK,), token=saved_token())
+
+
+def saved_token() -> Optional[str]:
+    """The token of the cluster file. Given endpoints work even if that file is bad."""
+    path = _path()
+    try:
+        return _read(path).token if path else None
+    except (OSError, ValueError):
+        return None
 
 
 def _path() -> Optional[str]:
@@ -48,7 +62,7 @@ def _text(saved: bytes) -> str:
 def _read(path: str) -> Cluster:
     endpoints: List[str] = []
     keys: List[str] = []
-    certificate = None
+    certificate = token = None
     with open(path, "rb") as file:
         lines = re.split(r"\r*\n|\r", _text(file.read()))
     for number, line in enumerate(lines, 1):
@@ -60,11 +74,15 @@ def _read(path: str) -> Cluster:
             endpoints.append(value)
         elif name == "key" and value and len(keys) + 1 == len(endpoints):
             keys.append(os.path.join(os.path.dirname(path), value))
+        elif name == "token" and value and token is None:
+            token = value
         elif name == "certificate" and value and certificate is None:
             certificate = os.path.join(os.path.dirname(path), value)
         else:
             raise ValueError("%s:%d: `node = ENDPOINT` is needed, with CURVE also `key = FILE` below each, and one "
                              "`certificate = FILE`" % (path, number))
+    if token:
+        return Cluster(tuple(endpoints), token=token)
     if not endpoints or len(keys) != (len(endpoints) if certificate else 0):
         raise ValueError("%s: it is to name nodes, and with CURVE a certificate and the key of each node" % path)
     return Cluster(tuple(endpoints), certificate, tuple(keys))

@@ -110,7 +110,7 @@ class Engine:
         self.renewals += 1
         for link in self.nodes.links():
             if forked:
-                _inherited.append((link.socket, self._context))
+                _inherited.append((link.socket, link.watch, self._context))
             else:
                 link.close()
             link.abandon()

@@ -6,11 +6,13 @@ connected.
 """
 from __future__ import annotations
 
+import contextlib
 import errno
 import itertools
 import math
 import os
 import re
+import sys
 import time
 from dataclasses import dataclass, field
 from typing import Any, Dict, List, Optional, Tuple
@@ -26,6 +28,7 @@ MARGIN_MS = 10         # the node's time-out is this much shorter, so that its "
 TIMEOUT_MS = 20000     # the longest time-out that a node accepts
 PATIENCE = 5.0         # seconds after which a socket that does not connect is replaced
 NAME_PATIENCE = 1.0    # the same if its host name has another address
+DENIED = 0.5           # the same after a failed handshake
 CONNECT_MS = 2000      # the kernel would keep trying a vanished machine for two minutes
 # Detection of a vanished machine, as in client/channel.c: DEAD_MS with unacknowledged data, TCP
 # keepalive without.
@@ -87,7 +90,8 @@ class Answer:
 class Own:
     """With CURVE, the client's own keys."""
     public: bytes
-    secret: bytes
+    secret: bytes = field(repr=False)
+    token: bool = False
 
 
 @dataclass(eq=False)
@@ -97,6 +101,8 @@ class Link:
     once: bool = False  # it makes no second connection, which might reach another cluster
     socket: Optional["zmq.Socket[bytes]"] = None
     descriptor: int = -1
+    watch: Optional["zmq.Socket[bytes]"] = None  # with a token: gets the event of a failed handshake
+    ended: int = 0  # that event, once it is read
     connected: bool = False
     opened: float = 0.0
     heard: float = 0.0
@@ -147,21 +153,30 @@ class Link:
             socket.maxmsgsize = FRAME_BYTES
             if own is not None and self.key is not None:
                 socket.curve_serverkey, socket.curve_publickey, socket.curve_secretkey = self.key, own.public, own.secret
+                # A client that guesses another one's id gets its replies.
+                socket.routing_id = b"p" + os.urandom(16)
+            self.watch, self.ended = _watch(context, socket) if own and own.token else None, 0
             socket.connect(self.address)
         except zmq.ZMQError:
-            socket.close()
+            self.socket = socket
+            self.close()
             raise
         self.socket, self.descriptor, self.silent = socket, int(socket.get(zmq.FD)), False
 
     def close(self) -> None:
+        if self.socket is not None and self.watch is not None:
+            with contextlib.suppress(zmq.ZMQError):  # the context has ended
+                self.socket.monitor(None, 0)
+            self.watch.close(0)
         if self.socket is not None:
             self.socket.close()
+        self.watch = None
         self.socket, self.connected, self.ahead_ms = None, False, None
         self.tickets.clear()
 
     def abandon(self) -> None:
         """Drops the socket, without closing it, and all tries."""
-        self.socket, self.connected = None, False
+        self.socket, self.watch, self.connected = None, None, False
         self.waiting, self.sent = [], {}
         self.tickets.clear()  # after a fork, two adds with the same ticket would count as one
         if self.name:
@@ -187,12 +202,24 @@ class Link:
         """The socket's current events. Reading them also makes it process connection changes."""
         return int(self.socket.get(zmq.EVENTS)) if self.socket is not None else 0
 
+    def handshake_failure(self) -> int:
+        """The event after which ZeroMQ has given this socket up, or 0."""
+        if self.watch is not None and not self.connected and int(self.watch.get(zmq.EVENTS)) & zmq.POLLIN:
+            self.ended = int.from_bytes(self.watch.recv_multipart()[0][:2], sys.byteorder)
+        return self.ended
+
+    def is_denied(self) -> bool:
+        """Whether the node has refused the token."""
+        return self.handshake_failure() == zmq.EVENT_HANDSHAKE_FAILED_AUTH
+
     def stranded(self) -> bool:
         """Whether to replace the socket. After a protocol violation, ZeroMQ never reconnects."""
         if self.name:
             self.name.refresh(not self.connected)
         if self.sent or (self.once and self.reached):
             return False
+        if self.handshake_failure() and time.monotonic() > self.opened + DENIED:
+            return True
         if self.name and self.address not in self.name.endpoints:
             return True
         return not (self.connected or self.events()) and time.monotonic() > self.opened + self.patience()
@@ -233,6 +260,15 @@ class Link:
         if isinstance(clock, int):  # an upper bound: the node read it after the sending
             self.ahead_ms = clock - one.sent_ms
         return one, reply
+
+
+def _watch(context: "zmq.Context[Any]", socket: "zmq.Socket[bytes]") -> "zmq.Socket[bytes]":
+    watch: "zmq.Socket[bytes]" = zmq.Socket(context, zmq.PAIR)
+    address = "inproc://cartwheel-%d" % next(_numbers)
+    socket.monitor(address, zmq.EVENT_HANDSHAKE_FAILED_AUTH | zmq.EVENT_HANDSHAKE_FAILED_PROTOCOL)
+    watch.rcvhwm = 0  # ZeroMQ's thread would wait for room
+    watch.connect(address)
+    return watch
 
 
 def _dealer(context: "zmq.Context[Any]") -> "zmq.Socket[bytes]":

@@ -1,6 +1,7 @@
 /*  test_permission.c - the operations that a client's certificate allows, tested through the
  *  coordinator.
  */
+#include "actors/coordinator/permission.h"
 #include "coordinator_rig.h"
 
 #define SHOP "shop....................................."
@@ -56,6 +57,14 @@ static request_t s_wish (const char *op)
 
 static const char *const s_wishes[] = {"join", "leave", "remove", "background"};
 #define WISHES (sizeof s_wishes / sizeof *s_wishes)
+
+Test (permission, each_op_has_a_rule)
+{
+    for (op_t op = 0; op < OP_COUNT; op++) {
+        cr_expect_neq (permission_rule (op), RULE_MISSING, "%s has no rule", op_name (op));
+        cr_expect_eq (permission_rule (op) == RULE_OPERATE, op_guarded (op), "%s", op_name (op));
+    }
+}
 
 Test (permission, without_certificates_everybody_may_do_everything)
 {

@@ -1,0 +1,264 @@
+/*  user_sync.c - see user_sync.h. */
+#include "user_sync.h"
+
+#include <stdlib.h>
+
+#include "core/capabilities.h"
+#include "gossip_state.h"
+#include "messages/certificate.h"
+#include "messages/memory.h"
+#include "neighbours.h"
+
+#define ANSWERED_US 2000000u
+#define PAUSE_MIN_US 20000u /* it grows, up to a second */
+
+enum { STEP_ASK, STEP_ANSWER, STEP_PUSH };
+
+static void s_forget_agreed (user_sync_t *users)
+{
+    free (users->agreed.items);
+    users->agreed = (node_id_list_t){0};
+}
+
+void user_sync_clear (gossip_t *self)
+{
+    user_sync_t *users = &self->users;
+    codec_clear (&keyring_schema, &users->keyring);
+    user_table_clear (&users->table);
+    user_rows_shift (&users->unsaved, users->unsaved.count);
+    s_forget_agreed (users);
+}
+
+/* ---- rows ---- */
+
+static void s_merge (user_sync_t *users, const user_row_t *row, bool stored)
+{
+    if (!user_table_merge (&users->table, row))
+        return;
+    users->late = true;
+    if (!stored)
+        user_rows_append (&users->unsaved, row);
+}
+
+void user_sync_write (gossip_t *self, user_row_t row)
+{
+    user_row_t own; /* `row` may point into the table */
+    codec_copy (&user_row_schema, &row, &own);
+    bytes_clear (&own.tag);
+    user_row_sign (&own, self->users.keyring.row_key);
+    if (own.kind == USER_STAGE)
+        user_rows_append (&self->users.unsaved, &own);
+    else
+        s_merge (&self->users, &own, false);
+    codec_clear (&user_row_schema, &own);
+}
+
+/*  A user keeps its id through a change of the secret. If a removal under the former secret ends a
+ *  token of the new one, it is signed again, and so outlives the change. */
+static void s_carry_over (gossip_t *self, const user_row_t *removal)
+{
+    const user_table_t *table = &self->users.table;
+    for (size_t i = 0; i < table->tokens; i++)
+        if (table->rows.items[i].user == removal->user &&
+            user_row_is_signed (&table->rows.items[i], self->users.keyring.row_key))
+            user_sync_write (self, *removal);
+}
+
+/*  Takes the rows that have a valid tag. */
+static void s_merge_all (gossip_t *self, const user_row_list_t *rows, bool stored)
+{
+    const keyring_t *keyring = &self->users.keyring;
+    for (size_t i = 0; i < rows->count; i++) {
+        const user_row_t *row = &rows->items[i];
+        bool former = user_row_is_signed (row, keyring->former_row_key);
+        if (former && row->kind == USER_REMOVAL && row->key.size == 0)
+            s_carry_over (self, row);
+        if (former ? keyring->stage == KEYS_OFFERED : user_row_is_signed (row, keyring->row_key))
+            s_merge (&self->users, row, stored);
+    }
+}
+
+/*  Judges all rows again, after the keys or the stage have changed. */
+static void s_review (gossip_t *self)
+{
+    user_table_t before = self->users.table;
+    self->users.table = (user_table_t){.revoked = before.revoked};
+    self->users.late = true;
+    s_merge_all (self, &before.rows, true);
+    user_table_clear (&before);
+}
+
+void user_sync_configure (gossip_t *self, const keyring_t *keyring)
+{
+    codec_clear (&keyring_schema, &self->users.keyring);
+    codec_copy (&keyring_schema, keyring, &self->users.keyring);
+    s_review (self);
+}
+
+void user_sync_loaded (gossip_t *self, const user_row_list_t *stored)
+{
+    const keyring_t *keyring = &self->users.keyring;
+    s_merge_all (self, stored, true);
+    if (keyring->stage > user_rows_stage (stored, keyring->row_key))
+        user_sync_write (self, (user_row_t){.kind = USER_STAGE, .serial = keyring->stage});
+}
+
+void user_sync_persisted (gossip_t *self, const user_row_list_t *saved)
+{
+    keyring_t *keyring = &self->users.keyring;
+    uint8_t key[LIMIT_PUBLIC_KEY_BYTES];
+    user_rows_shift (&self->users.unsaved, saved->count);
+    key_stage_t stage = user_rows_stage (saved, keyring->row_key);
+    if (stage <= keyring->stage)
+        return;
+    keyring->stage = (uint8_t) stage;
+    s_review (self);
+    if (certificate_decode (keyring->node_key, key) == 0)
+        incarnation_rekey (self, bytes_view (key, sizeof key));
+}
+
+/* ---- other members ---- */
+
+static bool s_is_on (const gossip_t *self)
+{
+    return self->users.keyring.stage != KEYS_NONE && gossip_cluster (self) != 0;
+}
+
+static bool s_listens (const watched_peer_t *peer)
+{
+    return peer->reachable && (peer->capabilities & CAPABILITY_USERS);
+}
+
+static void s_send (gossip_t *self, uint64_t node, user_rows_t said, effects_t *effects)
+{
+    message_t *message = message_new (MESSAGE_user_rows);
+    said.digest = self->users.table.digest;
+    said.saved = self->users.unsaved.count == 0;
+    said.confirmed = self->users.confirmed;
+    codec_copy (&user_rows_schema, &said, &message->user_rows);
+    effects_send (effects, (address_t){.node = node, .role = ROLE_GOSSIP}, &message);
+}
+
+static void s_push (gossip_t *self, uint64_t node, effects_t *effects)
+{
+    s_send (self, node, (user_rows_t){.step = STEP_PUSH, .rows = self->users.table.rows}, effects);
+}
+
+bool user_sync_agrees (const gossip_t *self, uint64_t node)
+{
+    for (size_t i = 0; i < self->users.agreed.count; i++)
+        if (self->users.agreed.items[i].node == node)
+            return true;
+    return false;
+}
+
+void user_sync_take (gossip_t *self, const message_t *message, effects_t *effects)
+{
+    user_sync_t *users = &self->users;
+    const user_rows_t *said = &message->user_rows;
+    uint64_t node = message->from.node;
+    if (!s_is_on (self))
+        return;
+    s_merge_all (self, &said->rows, false);
+    bool same = said->digest == users->table.digest;
+    if (said->step == STEP_ASK) {
+        user_rows_t answer = {.step = STEP_ANSWER, .asker = message->origin.nonce};
+        if (!same)
+            answer.rows = users->table.rows;
+        s_send (self, node, answer, effects);
+    }
+    if (said->step != STEP_ANSWER || said->asker != self->nonce)
+        return;
+    if (!same)
+        s_push (self, node, effects);
+    uint64_t confirm_us = self->now_us + (said->confirmed ? 0 : ANSWERED_US);
+    if (confirm_us < users->confirm_us)
+        users->confirm_us = confirm_us;
+    if ((!users->confirmed || (same && said->saved)) && !user_sync_agrees (self, node)) {
+        users->agreed.items =
+            memory_grow (users->agreed.items, users->agreed.count, sizeof (node_id_t));
+        users->agreed.items[users->agreed.count++].node = node;
+    }
+}
+
+void user_sync_spread (gossip_t *self, effects_t *effects)
+{
+    s_forget_agreed (&self->users);
+    self->users.pause_us = PAUSE_MIN_US;
+    self->users.ask_us = self->now_us + PAUSE_MIN_US;
+    for (size_t i = 0; i < self->detector.count; i++)
+        if (s_listens (&self->detector.items[i]))
+            s_push (self, self->detector.items[i].node, effects);
+}
+
+static void s_ask (gossip_t *self, bool urgent, effects_t *effects)
+{
+    uint64_t *nodes = memory_new (self->detector.count, sizeof *nodes);
+    size_t count = 0;
+    for (size_t i = 0; i < self->detector.count; i++) {
+        const watched_peer_t *peer = &self->detector.items[i];
+        if (s_listens (peer) && !(urgent && user_sync_agrees (self, peer->node)))
+            nodes[count++] = peer->node;
+    }
+    if (!urgent)
+        count = neighbours_select (self->node, self->detector.count, nodes, count);
+    if (!urgent && count > 0) {
+        nodes[0] = nodes[rng_below (&self->rng, count)];
+        count = 1;
+    }
+    for (size_t i = 0; i < count; i++)
+        s_send (self, nodes[i], (user_rows_t){.step = STEP_ASK}, effects);
+    free (nodes);
+    uint64_t pause_us = PAUSE_MIN_US + (count > 0 ? self->users.pause_us * 3 / 2 : 0);
+    self->users.pause_us = urgent && pause_us < GOSSIP_SECOND_US ? pause_us : GOSSIP_SECOND_US;
+    self->users.ask_us = self->now_us + self->users.pause_us;
+}
+
+/* ---- this node ---- */
+
+/*  Each actor with a socket needs the stage. Only the coordinator gets the tokens. */
+static void s_announce (user_sync_t *users, effects_t *effects)
+{
+    static const role_id_t roles[] = {ROLE_COORDINATOR, ROLE_MONITOR, ROLE_REPLICA, ROLE_HANDOFF,
+                                      ROLE_ANTIENTROPY};
+    for (size_t i = 0; i < sizeof roles / sizeof *roles; i++) {
+        access_t access = {.keyring = users->keyring,
+                           .confirmed = users->confirmed,
+                           .revoked = users->table.revoked};
+        if (users->confirmed && roles[i] == ROLE_COORDINATOR)
+            access.tokens = user_table_tokens (&users->table);
+        message_t *message = message_new (MESSAGE_access);
+        codec_copy (&access_schema, &access, &message->access);
+        effects_send_here (effects, roles[i], &message);
+    }
+    users->late = users->table.revoked = false;
+}
+
+static void s_confirm (gossip_t *self, effects_t *effects)
+{
+    user_sync_t *users = &self->users;
+    if (users->confirm_us == 0)
+        users->confirm_us = self->now_us + USER_SYNC_ALONE_US;
+    if (self->now_us < users->confirm_us && users->agreed.count < self->detector.count)
+        return;
+    users->confirmed = users->late = true;
+    if (users->agreed.count == 0 && self->detector.count > 0 && users->table.tokens > 0)
+        effects_log (effects, LEVEL_WARNING,
+                     "no member has confirmed the list of users; a user that was removed meanwhile "
+                     "has access here until one answers");
+}
+
+void user_sync_tick (gossip_t *self, bool urgent, effects_t *effects)
+{
+    if (s_is_on (self) && !self->users.confirmed)
+        s_confirm (self, effects);
+    if (s_is_on (self) && self->now_us >= self->users.ask_us)
+        s_ask (self, urgent || !self->users.confirmed, effects);
+    if (self->users.late)
+        s_announce (&self->users, effects);
+}
+
+uint64_t user_sync_wake (const gossip_t *self)
+{
+    return s_is_on (self) ? self->users.ask_us : UINT64_MAX;
+}

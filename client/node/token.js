@@ -1,0 +1,28 @@
+/*  token.js - reads a user's token, like messages/credentials.h. */
+import { decode } from "@msgpack/msgpack";
+import { isTcp } from "./link.js";
+
+const isKey = (key) => key instanceof Uint8Array && key.length === 32;
+
+function fieldsOf (text) {
+  try {
+    return decode(Buffer.from(/^cwu1_([\w-]{2,4096})\s*$/.exec(text)[1], "base64url"), { maxArrayLength: 64 }) ?? {};
+  } catch {
+    return {};
+  }
+}
+
+/*  Returns { server, secret, nodes, spare }. Its error never quotes the text. */
+export function parseToken (text) {
+  const { server, secret, nodes = [], spare = 0 } = fieldsOf(text);
+  if (isKey(server) && isKey(secret) && Array.isArray(nodes) && nodes.every(isTcp) && spare === (spare & 0xffff)) {
+    return { server, secret, nodes, spare };
+  }
+  throw new TypeError("token: not a token; copy the whole line that `cartwheel user add` has printed");
+}
+
+/*  The endpoints, and then their spare ports if the token has any. */
+export function withSpares (endpoints, spare) {
+  const spares = spare > 0 ? endpoints.filter(isTcp) : [];
+  return [...endpoints, ...spares.map((one) => one.replace(/\d+$/, (port) => Number(port) + spare))];
+}

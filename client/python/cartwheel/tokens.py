@@ -1,0 +1,42 @@
+"""tokens.py - reads a user's token, like messages/credentials.h."""
+from __future__ import annotations
+
+import base64
+import re
+from typing import List, NamedTuple, Sequence, Tuple
+
+import zmq
+from zmq.utils import z85
+
+from .link import Own, is_tcp, read
+
+UNKNOWN = "this token is unknown, or was removed; ask an operator for a new one"
+_TOKEN = re.compile(r"cwu1_([A-Za-z0-9_-]{2,4096})\s*\Z")
+
+
+class Token(NamedTuple):
+    own: Own
+    server: bytes  # in Z85
+    nodes: Tuple[str, ...]
+    spare: int
+
+    def with_spares(self, endpoints: Sequence[str]) -> List[str]:
+        """The endpoints, and then their spare ports if the token has any."""
+        parts = [one.rpartition(":") for one in endpoints if self.spare and is_tcp(one)]
+        return [*endpoints, *("%s:%d" % (host, int(port) + self.spare) for host, _, port in parts
+                              if port.isdigit() and int(port) + self.spare < 65536)]
+
+
+def parse(text: str) -> Token:
+    """Its errors never quote the text."""
+    if not isinstance(text, str):
+        raise TypeError("token: a str is wanted, not %s" % type(text).__name__)
+    found = _TOKEN.match(text)
+    fields = (found and len(found[1]) % 4 != 1 and read(base64.urlsafe_b64decode(found[1] + "=="))) or {}
+    keys = [z85.encode(key) for key in (fields.get("server"), fields.get("secret"))  # type: ignore[no-untyped-call]
+            if isinstance(key, bytes) and len(key) == 32]
+    nodes, spare = fields.get("nodes", []), fields.get("spare", 0)
+    if len(keys) < 2 or not isinstance(nodes, list) or not all(map(is_tcp, nodes)) or \
+            not isinstance(spare, int) or not 0 <= spare < 65536:
+        raise ValueError("token: not a token; copy the whole line that `cartwheel user add` has printed")
+    return Token(Own(zmq.curve_public(keys[1]), keys[1], True), keys[0], tuple(nodes), spare)

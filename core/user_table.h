@@ -1,0 +1,64 @@
+/*  user_table.h - the tokens of users, and their removals: a two-phase set (Shapiro 2011).
+ *
+ *  Rows never change. A merge is their union, without the tokens that a removal names. So the order
+ *  of merges does not matter, and none undoes a removal. A removal names one token, or a user's id.
+ *  The latter also ends a token that a node issues before it hears of the removal.
+ *
+ *  Each row has a tag under a key of the cluster's secret. So nobody can plant a row while gossip
+ *  is still open, and rows are void under another secret.
+ */
+#ifndef CARTWHEEL_USER_TABLE_H
+#define CARTWHEEL_USER_TABLE_H
+
+#include "messages/codec.h"
+
+/*  The numbers of these three enums are stored. */
+typedef enum {
+    USER_TOKEN,
+    USER_REMOVAL, /* of the token `key`; if that is empty, of all tokens of `user` */
+    USER_STAGE    /* of this node, in `serial`; only on its disk, and in no table */
+} user_kind_t;
+typedef enum { USER_READ, USER_WRITE, USER_MONITOR, USER_OPERATOR, USER_ROLES } user_role_t;
+/*  How far a node has come with a secret. */
+typedef enum {
+    KEYS_NONE,     /* it has none */
+    KEYS_OFFERED,  /* only the spare port has the new key */
+    KEYS_SWITCHED, /* all ports have it; the node still connects to others with both keys */
+    KEYS_FINISHED
+} key_stage_t;
+
+/*  Zeroed: empty. */
+typedef struct {
+    user_row_list_t rows; /* sorted by kind and key, so the tokens come first */
+    size_t tokens;
+    uint64_t digest;
+    bool revoked; /* a token that could subscribe was dropped; the owner resets it */
+} user_table_t;
+
+void user_table_clear (user_table_t *self);
+/*  Copies the row in, unless it is known, removed, or no part of a table. Returns whether it did.
+ *  The caller has checked the tag. */
+bool user_table_merge (user_table_t *self, const user_row_t *row);
+/*  A view, until the next merge. */
+user_row_list_t user_table_tokens (const user_table_t *self);
+/*  The token with this key among such tokens, or NULL. */
+const user_row_t *user_table_find (const user_row_list_t *tokens, bytes_t key);
+
+/*  Sets the tag, which the caller clears. */
+void user_row_sign (user_row_t *row, bytes_t row_key);
+/*  False for an empty key. */
+bool user_row_is_signed (const user_row_t *row, bytes_t row_key);
+/*  Whether the token may read the monitor stream. */
+bool user_row_subscribes (const user_row_t *row);
+/*  Appends a copy; frees the first `count` rows. */
+void user_rows_append (user_row_list_t *list, const user_row_t *row);
+void user_rows_shift (user_row_list_t *list, size_t count);
+/*  The highest stage in a node's stored rows, under that key; with an empty key, under any. */
+key_stage_t user_rows_stage (const user_row_list_t *stored, bytes_t row_key);
+
+const char *user_role_name (user_role_t role);
+/*  Whether a user with these prefixes has the key. Without any, the user has all keys. An empty
+ *  prefix stands for Redis database 0 (tools/redis/layout.h). */
+bool user_prefixes_cover (const key_name_list_t *prefixes, bytes_t key);
+
+#endif

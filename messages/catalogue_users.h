@@ -1,0 +1,63 @@
+/*  catalogue_users.h - the records of users, their tokens and the cluster's secret. Only
+ *  catalogue.h includes it, and explains the notation.
+ */
+/* clang-format off */
+#ifndef CARTWHEEL_CATALOGUE_USERS_H
+#define CARTWHEEL_CATALOGUE_USERS_H
+
+#define FIELDS_user_row(F, L, R) /* core/user_table.h */                         \
+    F (U8, kind, 0, UINT8_MAX) /* user_kind_t */                                 \
+    F (TEXT, key, 0, 40) /* a token's public key, in Z85 */                      \
+    F (U64, user, 0, UINT64_MAX) /* random, drawn when the name is added */      \
+    F (TEXT, name, 0, LIMIT_USER_NAME_BYTES)                                     \
+    F (U8, role, 0, UINT8_MAX) /* user_role_t */                                 \
+    L (key_name, prefixes, LIMIT_PREFIXES_COUNT)                                 \
+    F (U64, serial, 0, UINT64_MAX) /* orders a user's tokens; or a key_stage_t */ \
+    F (BIN, tag, 0, 32) /* authenticates all fields above */
+
+#define FIELDS_user_rows(F, L, R) /* gossip -> gossip: actors/gossip/user_sync.h */ \
+    F (U8, step, 0, UINT8_MAX)                                                      \
+    F (U64, asker, 0, UINT64_MAX) /* the nonce of the process that began */         \
+    F (U64, digest, 0, UINT64_MAX) /* of the sender's table, ... */                 \
+    F (BOOL, saved, 0, 1) /* ... all of which is on its disk */                     \
+    F (BOOL, confirmed, 0, 1) /* the sender serves tokens */                        \
+    L (user_row, rows, LIMIT_USER_ROWS_COUNT)
+
+#define FIELDS_keyring(F, L, R) /* what the actors know of the secret */              \
+    F (U8, stage, 0, UINT8_MAX) /* key_stage_t */                                     \
+    F (TEXT, node_key, 0, 40) /* public, in Z85 */                                    \
+    F (TEXT, operator_key, 0, 40) /* likewise */                                      \
+    F (BIN, row_key, 0, 32)                                                           \
+    F (BIN, former_row_key, 0, 32) /* of the secret that this one replaces, if any */ \
+    F (BIN, cursor_key, 0, 64)                                                        \
+    F (BOOL, two_lines, 0, 1) /* its file names what it replaces */                   \
+    F (U16, spare, 0, UINT16_MAX) /* security/spare */                                \
+    F (BIN, curve, 0, 16) /* for the runtime alone: the address of a curve_t */
+
+/*  Main -> the actors at the start, and gossip after SIGHUP; gossip -> the actors here. */
+#define FIELDS_access(F, L, R)                                             \
+    R (keyring, keyring)                                                   \
+    F (BOOL, confirmed, 0, 1) /* until then, `tokens` is empty */          \
+    F (BOOL, revoked, 0, 1) /* a token that could subscribe was removed */ \
+    L (user_row, tokens, LIMIT_USER_ROWS_COUNT) /* sorted by key */
+
+#define FIELDS_user_status(F, L, R)              \
+    F (TEXT, name, 0, LIMIT_USER_NAME_BYTES)     \
+    F (TEXT, role, 0, LIMIT_NAME_BYTES)          \
+    L (key_name, prefixes, LIMIT_PREFIXES_COUNT) \
+    F (U32, tokens, 0, UINT32_MAX)
+
+#define FIELDS_user_reply(F, L, R) /* the reply to `user` */ \
+    FIELDS_HEAD (F)                                          \
+    L (user_status, users, LIMIT_USER_ROWS_COUNT)            \
+    L (label, pending, LIMIT_MEMBERS_COUNT) /* members that may lack the change */
+
+#define FIELDS_token_node(F, L, R) F (TEXT, endpoint, 1, LIMIT_ENDPOINT_BYTES)
+
+#define FIELDS_user_token(F, L, R) /* messages/credentials.h */     \
+    F (BIN, server, LIMIT_PUBLIC_KEY_BYTES, LIMIT_PUBLIC_KEY_BYTES) \
+    F (BIN, secret, LIMIT_PUBLIC_KEY_BYTES, LIMIT_PUBLIC_KEY_BYTES) \
+    L (token_node, nodes, 64)                                       \
+    F (U16, spare, 0, UINT16_MAX)
+
+#endif

@@ -1,0 +1,90 @@
+/*  tokens.c - see tokens.h. */
+#include "tokens.h"
+
+#include "actors/gossip/user_sync.h"
+#include "messages/certificate.h"
+
+message_t *tokens_start (sim_t *sim, const node_t *node)
+{
+    sim->tokens->nodes[node->index].started_us = sim->now_us;
+    sim->tokens->nodes[node->index].confirmed = false;
+    message_t *message = message_new (MESSAGE_access);
+    message->access.keyring =
+        (keyring_t){.stage = KEYS_OFFERED,
+                    .operator_key = bytes_text ("nobody"),
+                    .row_key = bytes_text ("thirty-two bytes that sign rows.")};
+    return message;
+}
+
+/*  Whether the node must know of the change by now. */
+static bool s_binds (const sim_t *sim, const token_change_t *change, size_t node, bool at_rest)
+{
+    uint64_t started_us = sim->tokens->nodes[node].started_us;
+    bool all_others = (change->nodes | 1u << node) == (1u << sim->plan.nodes_count) - 1;
+    if (change->nodes == 0)
+        return false;
+    return at_rest || (change->nodes >> node & 1) ||
+           (all_others && change->acked_us < started_us &&
+            sim->now_us < started_us + USER_SYNC_ALONE_US);
+}
+
+static void s_check (sim_t *sim, size_t node, bool at_rest)
+{
+    const token_history_t *self = sim->tokens;
+    for (size_t i = 0; i < self->count && (at_rest || self->nodes[node].confirmed); i++) {
+        const token_change_t *token = &self->changes[i];
+        bool served = self->nodes[node].served >> i & 1, doubtful = false;
+        for (const token_change_t *other = self->changes; other < self->changes + self->count;
+             other++) {
+            if (!other->removes || other->user != token->user)
+                continue;
+            doubtful = true;
+            if (served && s_binds (sim, other, node, at_rest))
+                sim_fail (sim, "users", "node%zu serves token %zu of the removed user %u", node + 1,
+                          i, token->user);
+        }
+        if (!served && !doubtful && s_binds (sim, token, node, at_rest))
+            sim_fail (sim, "users", "node%zu lacks the acknowledged token %zu", node + 1, i);
+    }
+}
+
+static void s_acknowledged (sim_t *sim, const admin_reply_t *reply)
+{
+    token_change_t *change = &sim->tokens->changes[reply->request];
+    user_reply_t said;
+    codec_decode (&user_reply_schema, reply->users, &said, NULL);
+    change->acked_us = sim->now_us;
+    change->nodes = (1u << sim->plan.nodes_count) - 1;
+    for (size_t node = 0; node < sim->plan.nodes_count; node++)
+        for (size_t i = 0; i < said.pending.count; i++)
+            if (bytes_equal (said.pending.items[i].name,
+                             bytes_text (sim->nodes[node].settings.name)))
+                change->nodes &= ~(1u << node);
+    codec_clear (&user_reply_schema, &said);
+    for (size_t node = 0; node < sim->plan.nodes_count; node++)
+        if (sim->nodes[node].up)
+            s_check (sim, node, false);
+}
+
+void tokens_sent (sim_t *sim, const node_t *node, const effect_t *effect)
+{
+    const message_t *message = effect->message;
+    if (message->type == MESSAGE_admin_reply && message->admin_reply.users.size > 0)
+        s_acknowledged (sim, &message->admin_reply);
+    if (message->type != MESSAGE_access || effect->to.role != ROLE_COORDINATOR)
+        return;
+    uint64_t served = 0;
+    uint8_t key[LIMIT_PUBLIC_KEY_BYTES];
+    for (size_t i = 0; i < message->access.tokens.count; i++)
+        if (certificate_decode (message->access.tokens.items[i].key, key) == 0)
+            served |= UINT64_C (1) << key[0];
+    sim->tokens->nodes[node->index].served = served;
+    sim->tokens->nodes[node->index].confirmed = message->access.confirmed;
+    s_check (sim, node->index, false);
+}
+
+void tokens_check_at_rest (sim_t *sim)
+{
+    for (size_t node = 0; node < sim->plan.nodes_count; node++)
+        s_check (sim, node, true);
+}

@@ -1,0 +1,40 @@
+/*  tokens.h - the checker `users`: which tokens each node serves, against the operator's replies.
+ *
+ *  A node that a reply does not name as pending has that change for good. A node that has missed a
+ *  removal does not serve the user after its start, unless no member answers. At rest, all nodes
+ *  have all acknowledged changes. No name is used twice, and no disk is lost.
+ */
+#ifndef CARTWHEEL_TOKENS_H
+#define CARTWHEEL_TOKENS_H
+
+#include "simulator/sim_state.h"
+
+#define TOKENS_CHANGES_COUNT 64u
+
+/*  A request of the operator. Its number is also its id, and the first byte of its token's key. */
+typedef struct {
+    unsigned user;
+    bool removes;
+    unsigned nodes; /* that have it by its reply, as bits */
+    uint64_t acked_us;
+} token_change_t;
+
+typedef struct token_history {
+    rng_t rng;
+    token_change_t changes[TOKENS_CHANGES_COUNT];
+    size_t count;
+    struct {
+        bool confirmed;
+        uint64_t served; /* the changes whose tokens it serves, as bits */
+        uint64_t started_us;
+    } nodes[SIM_NODES];
+} token_history_t;
+
+/*  The node starts. Returns the `access` for its gossip. The secret is only offered, so the other
+ *  clients need no tokens. */
+message_t *tokens_start (sim_t *sim, const node_t *node);
+/*  An actor of the node sends this message. */
+void tokens_sent (sim_t *sim, const node_t *node, const effect_t *effect);
+void tokens_check_at_rest (sim_t *sim);
+
+#endif

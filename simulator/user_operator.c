@@ -1,0 +1,77 @@
+/*  user_operator.c - see user_operator.h. */
+#include "user_operator.h"
+
+#include <stdio.h>
+
+#include "actors/gossip/user_sync.h"
+#include "messages/certificate.h"
+#include "messages/memory.h"
+#include "messages/request.h"
+#include "sim_node.h"
+#include "simulator/checkers/tokens.h"
+
+#define PAUSE_US 500000u /* the mean time between two changes */
+#define RECENT_COUNT 4u  /* most changes are about the last few users, so that they meet */
+
+bool user_operator_direct (scenario_t *plan)
+{
+    if (plan->first_count < 2 || plan->first_count != plan->nodes_count || plan->lasting ||
+        plan->on[FAULT_CLONE] || scenario_loses (plan) || scenario_reconfigures (plan))
+        return false;
+    scenario_set_fault (plan, FAULT_POWER, 4000000, 3000000);
+    scenario_set_fault (plan, FAULT_PARTITION, 8000000, 5000000);
+    plan->tokens = true;
+    return true;
+}
+
+void user_operator_init (sim_t *sim)
+{
+    sim->tokens = memory_new (1, sizeof *sim->tokens);
+    rng_seed (&sim->tokens->rng, sim->plan.seed ^ 0x746f6b656e73);
+}
+
+static void s_ask (sim_t *sim, node_t *node, const char *action, unsigned user)
+{
+    token_history_t *self = sim->tokens;
+    const uint8_t key[LIMIT_PUBLIC_KEY_BYTES] = {(uint8_t) self->count};
+    char name[16], text[CERTIFICATE_KEY_CHARS + 1];
+    request_t request = {0};
+    buffer_t buffer;
+    snprintf (name, sizeof name, "user%u", user);
+    certificate_encode (key, text);
+    GIVE (request, &request, op, bytes_text ("user"));
+    GIVE (request, &request, action, bytes_text (action));
+    GIVE (request, &request, name, bytes_text (name));
+    GIVE (request, &request, public_key, bytes_text (text));
+    if (strcmp (action, "add") == 0)
+        GIVE (request, &request, role, bytes_text ("write"));
+    buffer_init (&buffer, SIZE_MAX);
+    codec_encode (&request_schema, &request, &buffer);
+    message_t *message = message_new (MESSAGE_admin);
+    message->admin = (admin_t){
+        .request = self->count, .op = OP_USER, .patience_ms = 1000, .frame = buffer_take (&buffer)};
+    self->changes[self->count++] =
+        (token_change_t){.user = user, .removes = strcmp (action, "remove") == 0};
+    sim_node_post (sim, node, ROLE_COORDINATOR, ROLE_GOSSIP, &message);
+}
+
+void user_operator_play (sim_t *sim)
+{
+    rng_t *rng = &sim->tokens->rng;
+    unsigned newest = RECENT_COUNT;
+    for (size_t i = 0; i < TOKENS_CHANGES_COUNT && !sim->failed; i++) {
+        node_t *node = &sim->nodes[rng_below (rng, sim->plan.nodes_count)];
+        unsigned recent = newest - (unsigned) rng_below (rng, RECENT_COUNT);
+        if (node->up && rng_below (rng, 3) == 0)
+            s_ask (sim, node, "add", ++newest);
+        else if (node->up)
+            s_ask (sim, node, rng_below (rng, 2) ? "rotate" : "remove", recent);
+        sim_pass (sim, sim->now_us + scenario_wait (rng, PAUSE_US), false);
+    }
+}
+
+void user_operator_conclude (sim_t *sim)
+{
+    sim_pass (sim, sim->now_us + USER_SYNC_ALONE_US, false);
+    tokens_check_at_rest (sim);
+}

@@ -1,0 +1,279 @@
+#!/usr/bin/python3
+"""test_users.py - the secret, users and their rights on real nodes (docs/security.md).
+
+`Rights` sends every op with every kind of token, and compares the answers with the table RULES.
+SEED draws the keys.
+"""
+import json
+import os
+import random
+import re
+import shutil
+import subprocess
+import sys
+import threading
+from pathlib import Path
+
+import zmq
+
+import callers
+import harness
+import test_curve
+from harness import wait_for
+from secure import SECONDS, Secure, TokenClient, altered, new_secret
+from test_cli import DONE, REFUSED, Ran, environment
+from test_script import SOURCE
+
+sys.path.insert(0, os.path.join(SOURCE, "client", "python"))
+import cartwheel
+
+SEED = int(os.environ.get("SEED", 1))
+# By name: the options of `user add`, the role, and a pattern of its keys.
+USERS = {
+    "all": ("", "write", rb""),
+    "shop": ("--prefix shop: --prefix sale:", "write", rb"shop:|sale:"),
+    "reader": ("--prefix shop: --read-only", "read", rb"shop:"),
+    "zero": ("--database 0", "write", rb"[^\xff]|\xff\0"),
+    "three": ("--database 3 --prefix s", "write", rb"\xff\x03s"),
+    "monitor": ("--monitor", "monitor", rb"(?!)"),
+    "operator": ("--operator", "operator", rb""),
+}
+STEMS = [b"shop:", b"shop", b"sale:", b"salary:", b"\xff\x03shop:", b"\xff\x03t", b"\xff\x00\xff"]
+READERS, WRITERS = ("read", "write"), ("write",)
+ANYONE = (*READERS, "monitor")
+# By op: the roles besides the operator, and the fields. Those of operators' ops change nothing.
+RULES = {
+    **dict.fromkeys(("ping", "ring", "status"), (ANYONE, {})),
+    **dict.fromkeys(("stats", "events", "plan"), (("monitor",), {})),
+    **dict.fromkeys(("get", "ttl", "inspect"), (READERS, {"key": b""})),
+    **dict.fromkeys(("add", "persist"), (WRITERS, {"key": b""})),
+    **dict.fromkeys(("compact", "scrub"), ((), {"watch": True})),
+    "keys": (READERS, {"partition": 0}),
+    "changes": (READERS, {}),
+    "put": (WRITERS, {"key": b"", "value": b"1"}),
+    "delete": (WRITERS, {"key": b"", "context": b"-"}),
+    "restore": (WRITERS, {"key": b"", "object": b"-"}),
+    "expire": (WRITERS, {"key": b"", "ttl": 9000}),
+    "write": (WRITERS, {"key": b"", "changes": [{"op": "put", "value": b"1"}]}),
+    "join": ((), {}),
+    "leave": ((), {"cancel": True}),
+    "remove": ((), {"node": "nobody"}),
+    "replicas": ((), {"n": 2}),
+    "background": ((), {"work": "all", "state": "run"}),
+    "backup": ((), {"folder": "/dev/null/backup"}),
+    "user": ((), {"action": "list"}),
+    "secret": ((), {"action": "check"}),
+}
+NODE_PROGRAM = """
+import { readFileSync } from "node:fs";
+import { Client } from "./index.js";
+const clients = {};
+for (const [token, { op, ...fields }] of JSON.parse(readFileSync(0), (_, one) => (one?.hex ? Buffer.from(one.hex, "hex") : one))) {
+  clients[token] ??= new Client(undefined, { token, timeout: 20000 });
+  console.log(await clients[token].ask(op, fields).then(() => "ok", (error) => error.status));
+}
+"""
+
+
+def has(name, key):
+    return bool(re.match(USERS[name][2], key))
+
+
+def may(name, op, key=None):
+    return USERS[name][1] in (*RULES[op][0], "operator") and (key is None or has(name, key))
+
+
+def status_of(client, op, **fields):
+    try:
+        return client.ask(op, **fields)["status"]
+    except cartwheel.CartwheelError as error:
+        return error.status
+
+
+class Rights(harness.Case):
+    options = None
+
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = cls.enterClassContext(Secure(2, interval=200))
+        cls.cluster.give(new_secret())
+        cls.cluster.up()
+        cls.tokens = {name: cls.cluster.must("user", "add", name, *row[0].split()) for name, row in USERS.items()}
+        cls.unknown = altered(cls.tokens["all"], secret=b"u" * 32)
+
+    def connect(self, token, endpoint=None, **how):
+        client = TokenClient(endpoint or self.cluster[1].client_endpoint, token, **how)
+        self.addCleanup(client.close)
+        return client
+
+    def keys(self):
+        draw = random.Random("%d %s" % (SEED, self.id()))
+        return [stem + b"%x" % draw.getrandbits(32) for stem in STEMS]
+
+    def requests(self):
+        return [(name, {"op": op, **fields, **({"key": key} if key else {})}) for name in USERS
+                for op, (_, fields) in RULES.items() for key in (self.keys() if "key" in fields else [None])]
+
+    def compare(self, statuses):
+        for (name, request), status in zip(self.requests(), statuses, strict=True):
+            self.assertEqual(status != "forbidden", may(name, request["op"], request.get("key")), (name, request, status))
+
+    def test_the_table_has_each_op(self):
+        self.assertEqual(set(re.findall(r"OP \([A-Z_]+, (\w+)\)", Path(SOURCE, "messages/request.h").read_text())), set(RULES))
+
+    def test_the_protocol(self):
+        clients = {name: self.connect(token) for name, token in self.tokens.items()}
+        self.compare([clients[name].request(request)["status"] for name, request in self.requests()])
+        self.assertIn("ZMQ_ROUTING_ID", self.connect(self.tokens["all"], named=False).op("ping")["message"])
+
+    def test_python(self):
+        clients = {name: self.enterContext(cartwheel.Client(token=token, timeout=20)) for name, token in self.tokens.items()}
+        self.compare([status_of(clients[name], **request) for name, request in self.requests()])
+        with cartwheel.Client(token=self.unknown, timeout=20) as stranger:
+            self.assertEqual(status_of(stranger, "ping"), "forbidden")
+        for wrong in "", "cwu1_", self.unknown[:-9], altered(self.unknown, nodes=["ipc://x"]):
+            self.assertRaisesRegex(ValueError, "not a token", cartwheel.Client, token=wrong)
+
+    def test_node(self):
+        if not callers.has_node():
+            return
+        asked = [(self.tokens[name], request) for name, request in self.requests()] + [(self.unknown, {"op": "get", "key": "k"})]
+        said = subprocess.check_output(["node", "--input-type=module", "-e", NODE_PROGRAM], cwd=callers.NODE_CLIENT, env=environment(),
+                                       input=json.dumps(asked, default=lambda run: {"hex": run.hex()}), text=True).split()
+        self.assertEqual(said.pop(), "forbidden")
+        self.compare(said)
+
+    def test_the_command(self):
+        draw = random.Random(SEED)
+        for name, token in self.tokens.items():
+            for op, *rest in ("put", "1"), ("get",), ("add",), ("ttl",), ("inspect",), ("expire", "900"), ("persist",):
+                key = draw.choice(self.keys()[:-1])
+                self.assertEqual("forbidden" not in self.cluster.run(op, key, *rest, token=token).err, may(name, op, key), (name, op, key))
+        self.assertIn("forbidden: this token is unknown", self.cluster.run("get", "k", token=self.unknown).err)
+        file = Path(self.cluster[0].folder, "cluster")
+        file.write_text("token = %s\n" % self.tokens["shop"])
+        self.assertEqual(Ran("--timeout", "20000", "put", "shop:file", "1", env=environment(CARTWHEEL_CLUSTER=str(file))).status, DONE)
+
+    def test_no_reply_names_a_foreign_key(self):
+        chief = self.connect(self.tokens["operator"])
+        cursor = chief.op("changes")["cursor"]
+        for key in self.keys():
+            self.assertEqual(chief.op("put", key=key, value=b"1")["status"], "ok")
+        everything = chief.op("keys", partition=0)["keys"]
+        for name in "shop", "reader", "zero", "three":
+            client = self.connect(self.tokens[name])
+            for prefix in b"", b"s", b"salary", b"\xff":
+                listed, after = [], b""
+                while after is not None:
+                    page = client.op("keys", partition=0, prefix=prefix, limit=1, after=after)
+                    listed, after = listed + page["keys"], page["next"]
+                    self.assertTrue(not after or has(name, after) or not any(key in after for key in everything), after)
+                self.assertEqual(listed, [key for key in everything if has(name, key) and key.startswith(prefix)])
+                changed = client.op("changes", cursor=cursor, prefix=prefix)["keys"]
+                self.assertTrue(set(listed) & set(self.keys()) <= set(changed) <= set(listed), changed)
+        self.assertIsNone(client.op("keys", partition=0, prefix=b"sa", limit=1)["next"])
+        self.assertEqual(client.op("keys", partition=0, after=b"\xff\xfesealed" + bytes(60))["status"], "bad_request")
+        self.assertIn("top_keys", chief.op("stats"))
+        self.assertNotIn("top_keys", self.connect(self.tokens["monitor"]).op("stats"))
+        exported = self.cluster.must("export", "--json-lines", token=self.tokens["reader"])
+        self.assertEqual({json.loads(line)["key"].encode() for line in exported.splitlines()}, {key for key in everything if has("reader", key)})
+
+    def test_a_removal_ends_connections_and_subscriptions(self):
+        token, stream = self.cluster.must("user", "add", "gone", "--monitor"), self.cluster[1].monitor
+        client, subscriber = self.connect(token), self.connect(token, stream, socket_type=zmq.SUB)
+        client.ping()
+        self.assertTrue(subscriber.socket.poll(1000 * SECONDS))
+        self.assertEqual(json.loads(self.cluster.must("user", "remove", "gone", "--json")), {"name": "gone", "pending": []})
+        self.assertEqual(client.op("ping")["status"], "forbidden")
+        self.assertTrue(subscriber.denials.poll(1000 * SECONDS))
+        self.assertTrue(self.connect(self.tokens["all"], stream, socket_type=zmq.SUB).denials.poll(1000 * SECONDS))
+
+
+class Life(harness.Case):
+    options = None
+
+    def test_a_restored_node_brings_no_user_back(self):
+        cluster = self.enterContext(Secure(2))
+        cluster.give(new_secret())
+        cluster.up()
+        kept, gone = cluster.must("user", "add", "kept"), cluster.must("user", "add", "gone")
+        node, backup = cluster[1], os.path.join(cluster[1].folder, "backup")
+        cluster.must("backup", backup, node=1)
+        cluster.must("user", "remove", "gone")
+        self.assertEqual(harness.run("--verify", backup)[0], 0)
+        saved = b"".join(path.read_bytes() for path in Path(backup).rglob("*") if path.is_file())
+        self.assertNotRegex(saved + cluster[0].errors().encode(), rb"cw[su]1_")
+        node.stop()
+        shutil.rmtree(node.data)
+        shutil.copytree(backup, node.data)
+        os.unlink(os.path.join(node.folder, "cluster.secret"))
+        node.launch()
+        self.assertEqual(node.wait_end(), 1)
+        self.assertIn("is never served openly", node.errors())
+        cluster.give(cluster.secret)
+        node.launch()
+        self.assertIn("forbidden", cluster.run("ring", token=gone, node=1).err)
+        cluster.up()
+        cluster.must("ring", token=kept, node=1)
+
+    def finish_under_writes(self, cluster, token):
+        statuses, over = [], threading.Event()
+        with cartwheel.Client(token=token, timeout=30) as client:
+            def write():
+                while not over.wait(0.02):
+                    statuses.append(status_of(client, "put", key=b"%d" % len(statuses), value=b"1"))
+            writer = threading.Thread(target=write)
+            writer.start()
+            try:
+                self.assertIn("within the last minute", cluster.run("secret", "finish").err)
+                cluster.must("secret", "finish", "--force")
+                before = len(statuses)
+                wait_for(lambda: len(statuses) > before + 2, "further writes", SECONDS)
+            finally:
+                over.set()
+                writer.join()
+        self.assertEqual(set(statuses), {"ok"})
+
+    def test_an_open_cluster_is_secured_and_changes_its_secret(self):
+        cluster = self.enterContext(Secure(3))
+        cluster.up()
+        former, older = "open", ""
+        for action in "add", "rotate":
+            secret = new_secret()
+            old = environment(CARTWHEEL_NODE=cluster[0].client_endpoint, CARTWHEEL_SECRET=former)
+            cluster.give(former, secret)
+            cluster[2].stop()
+            cluster.up()
+            token = cluster.must("user", action, "app")
+            self.assertEqual(Ran("--timeout", "20000", "put", "old", "1", env=old | {"CARTWHEEL_TOKEN": older}).status, DONE)
+            self.assertEqual(Ran("--timeout", "20000", "user", "add", "thief", env=old).status, REFUSED)
+            self.finish_under_writes(cluster, token)
+            cluster[0].kill()  # it must not go back to its first line
+            cluster.up()
+            self.assertEqual(Ran("--timeout", "500", "get", "old", env=old).status, REFUSED)
+            self.assertIn("delete its first line", " ".join(cluster.must("status").split()))
+            self.assertEqual(json.loads(cluster.must("user", "list", "--json"))["users"],
+                             [{"name": "app", "role": "write", "prefixes": [], "tokens": 1}])
+            cluster.give(secret)
+            former, older = secret, token
+
+    def test_a_secret_replaces_certificates(self):
+        cluster = self.enterContext(Secure(3))
+        folder = Path(cluster[0].folder)
+        test_curve.set_up(folder)
+        for node in cluster.nodes:
+            node.settings |= {"security/curve": "yes", "security/certificate": "%s/%s.cert" % (folder, node.name),
+                              **{"security/" + name: str(folder / name) for name in test_curve.FOLDERS}}
+            node.launch()
+        old = "--certificate", folder / "shop.cert", "--server-key", folder / "node1.cert"
+        wait_for(lambda: cluster.run(*old, "put", "old", "1", "--w", "3").status == DONE, "the cluster", SECONDS, pause=0.3)
+        cluster.give("folders", new_secret())
+        cluster[1].stop()
+        cluster.up()
+        cluster.must(*old, "get", "old")
+        self.finish_under_writes(cluster, cluster.must("user", "add", "app"))
+        self.assertEqual(cluster.run(*old, "get", "old", timeout=500).status, REFUSED)
+
+
+if __name__ == "__main__":
+    harness.main()

@@ -1,0 +1,167 @@
+/*  cmd_secret.c - `cartwheel secret`: shows or makes a secret, and finishes its change.
+ *
+ *  `finish` leads the members through three rounds, so they need no protocol among themselves:
+ *  `check`, `switch` and `close` (core/user_table.h has the stages). No member closes its former
+ *  keys before all have switched. Each keeps its stage on disk, so the command may be run again.
+ */
+#include <poll.h>
+#include <stdlib.h>
+
+#include "client/clock.h"
+#include "messages/endpoint.h"
+#include "tools/cli/command.h"
+#include "tools/cli/connect.h"
+#include "tools/cli/local_secret.h"
+#include "tools/common/print.h"
+
+#define RECONNECT_MS 1000 /* for the other members, after one has bound its ports again */
+#define HEAL_MS 30000u
+
+/*  Sends the action to one member, or `status` if it is NULL. `spare`: see credentials_t. */
+static command_exit_t s_ask (const options_t *options, const member_status_t *member,
+                             uint16_t spare, const char *action, answer_t *answer)
+{
+    request_t request = {0};
+    options_t one = *options;
+    one.endpoints = print_text (member->client, false);
+    one.server_keys_count = 1;
+    one.spare = spare;
+    if (action)
+        GIVE (request, &request, action, bytes_text (action));
+    cw_client_t *client = connect_cluster (&one);
+    command_exit_t result =
+        client ? command_ask (answer, client, action ? "secret" : "status", &request)
+               : command_fail_reply ("a member has no endpoint");
+    if (result != COMMAND_DONE)
+        command_say ("the change has stopped at %.*s. Each member must run, and have had SIGHUP "
+                     "with both lines; then run this again",
+                     (int) member->name.size, member->name.data);
+    cw_destroy (&client);
+    free (one.endpoints);
+    return result;
+}
+
+static bool s_has_gone (const member_status_t *member)
+{
+    return bytes_equal (member->state, bytes_text ("left")) ||
+           bytes_equal (member->state, bytes_text ("removed"));
+}
+
+/*  Waits until the member reaches all others, for `wait_ms` at most. */
+static command_exit_t s_await (const options_t *options, const member_status_t *member,
+                               uint16_t spare, uint64_t wait_ms)
+{
+    for (uint64_t until_ms = clock_now_ms () + wait_ms;;) {
+        answer_t answer;
+        poll (NULL, 0, wait_ms > 0 ? RECONNECT_MS : 0);
+        command_exit_t result = s_ask (options, member, spare, NULL, &answer);
+        if (result != COMMAND_DONE)
+            return result;
+        const member_status_t *away = NULL;
+        for (size_t i = 0; i < answer.status.members.count; i++) {
+            const member_status_t *other = &answer.status.members.items[i];
+            if (!other->reachable && !s_has_gone (other))
+                away = other;
+        }
+        bool whole = away == NULL, late = clock_now_ms () >= until_ms;
+        if (!whole && late)
+            command_say (
+                "%.*s does not reach %.*s; start or remove that member, then run this again",
+                (int) member->name.size, member->name.data, (int) away->name.size, away->name.data);
+        answer_clear (&answer);
+        if (whole || late)
+            return whole ? COMMAND_DONE : COMMAND_REFUSED;
+    }
+}
+
+typedef enum { ROUND_CHECK, ROUND_SWITCH, ROUND_CLOSE, ROUNDS } round_t;
+
+static command_exit_t s_step (const options_t *options, const member_status_t *member,
+                              uint16_t spare, round_t round)
+{
+    if (round == ROUND_CLOSE) /* on the usual port, which stays open for the reply */
+        return s_ask (options, member, 0, "close", NULL);
+    command_exit_t result = COMMAND_DONE;
+    if (round == ROUND_SWITCH || !options_given (options, "--force"))
+        result = s_ask (options, member, spare, round == ROUND_SWITCH ? "switch" : "check", NULL);
+    return result != COMMAND_DONE
+               ? result
+               : s_await (options, member, spare, round == ROUND_SWITCH ? HEAL_MS : 0);
+}
+
+static command_exit_t s_finish (const options_t *options, cw_client_t *client)
+{
+    answer_t answer;
+    command_exit_t result = command_ask (&answer, client, "status", NULL);
+    const status_reply_t *status = &answer.status;
+    if (result == COMMAND_DONE && (status->secret.size == 0 || status->members.count == 0)) {
+        command_say ("this node has begun no change, or is starting; give each node a secret of "
+                     "two lines, and SIGHUP (see security.md)");
+        result = COMMAND_REFUSED;
+    }
+    for (round_t round = 0; round < ROUNDS; round++)
+        for (size_t i = 0; result == COMMAND_DONE && i < status->members.count; i++)
+            if (!s_has_gone (&status->members.items[i]))
+                result = s_step (options, &status->members.items[i], status->spare, round);
+    answer_clear (&answer);
+    if (options->json)
+        print_json_line (json_pack ("{s:b}", "done", result == COMMAND_DONE), stdout, 2);
+    else if (result == COMMAND_DONE)
+        puts ("All members use the new secret. Delete the first line on each, and send SIGHUP.");
+    return result;
+}
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    secrets_t secrets;
+    const char *action = options->arguments[0];
+    if (strcmp (action, "finish") == 0 && options->certificate)
+        return s_finish (options, client);
+    if (strcmp (action, "new") == 0)
+        credentials_new_secret (secrets.current.text);
+    else if (local_secret_find (&secrets, true) != 0 || secrets.current.kind == SECRET_NONE) {
+        command_say ("this user has no secret here; run this as a node's user on its machine, or "
+                     "set " SECRET_VARIABLE);
+        return COMMAND_REFUSED;
+    }
+    if (options->json)
+        print_json_line (json_pack ("{s:s}", "secret", secrets.current.text), stdout, 2);
+    else
+        puts (secrets.current.text);
+    return COMMAND_DONE;
+}
+
+static const char *s_check (const options_t *options)
+{
+    const char *action = options->arguments[0];
+    if (strcmp (action, "finish") == 0)
+        return NULL;
+    if (strcmp (action, "show") != 0 && strcmp (action, "new") != 0)
+        return "the action must be show, new or finish";
+    return options_given (options, "--force") ? "--force belongs to `secret finish`" : NULL;
+}
+
+static const option_t s_options[] = {
+    {"--force", .help = "with finish: shut out clients that have no new token yet"},
+    {0},
+};
+
+const command_t command_secret = {
+    .name = "secret",
+    .synopsis = "ACTION",
+    .summary = "Show, make or change the cluster's secret",
+    .help = "`show` prints the secret of this machine's node. `new` prints a fresh one, and "
+            "changes nothing.\n\n"
+            "`finish` ends a change of the secret, or the securing of an open cluster: the members "
+            "switch to the new keys in turn, and close the old ones. It needs all members. It "
+            "refuses if a client without a new token has asked within a minute. The guide "
+            "security.md has the steps before it.",
+    .example = "  cartwheel secret show\n",
+    .options = s_options,
+    .words = "show new finish",
+    .least = 1,
+    .most = 1,
+    .json = true,
+    .check = s_check,
+    .run = s_run,
+};

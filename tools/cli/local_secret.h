@@ -1,0 +1,13 @@
+/*  local_secret.h - finds the secret for the command, so that it works on a node's machine.
+ */
+#ifndef CARTWHEEL_LOCAL_SECRET_H
+#define CARTWHEEL_LOCAL_SECRET_H
+
+#include "messages/credentials.h"
+
+/*  Reads $CARTWHEEL_SECRET; the word `open` there means no secret. Without it, and with `files`,
+ *  reads the first file of a node that this user may read (cartwheel(1)). Returns 0, perhaps
+ *  with SECRET_NONE, or prints the error and returns -1. */
+int local_secret_find (secrets_t *secrets, bool files);
+
+#endif

@@ -1,0 +1,17 @@
+/*  secure_option.h - `cartwheeld --secure`: makes the secret, or asks for it, and saves it.
+ *
+ *  Both functions return 0, or -1 with a sentence in `why` (LIMIT_SENTENCE_BYTES).
+ */
+#ifndef CARTWHEEL_SECURE_OPTION_H
+#define CARTWHEEL_SECURE_OPTION_H
+
+#include "actors/runtime/config.h"
+
+/*  If the node has no secret, puts one into this process's environment. Only a node that founds a
+ *  cluster, or is alone in one that is open, makes a new one. Any other asks on the terminal. */
+int secure_option_obtain (const config_t *config, bool joins, char *why);
+/*  Writes the environment's secret to security/secret. To be called after a member has accepted it,
+ *  so that a wrong one is not kept. */
+int secure_option_save (const config_t *config, char *why);
+
+#endif
