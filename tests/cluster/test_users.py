@@ -4,6 +4,7 @@
 `Rights` sends every op with every kind of token, and compares the answers with the table RULES.
 SEED draws the keys.
 """
+import http.client
 import json
 import os
 import random
@@ -12,6 +13,7 @@ import shutil
 import subprocess
 import sys
 import threading
+import urllib.parse
 from pathlib import Path
 
 import zmq
@@ -20,8 +22,9 @@ import callers
 import harness
 import test_curve
 from harness import wait_for
+from redis_gateway import RedisGateway
 from secure import SECONDS, Secure, TokenClient, altered, new_secret
-from test_cli import DONE, REFUSED, Ran, environment
+from test_cli import DONE, REFUSED, Ran, environment, start
 from test_script import SOURCE
 
 sys.path.insert(0, os.path.join(SOURCE, "client", "python"))
@@ -153,6 +156,68 @@ class Rights(harness.Case):
         file = Path(self.cluster[0].folder, "cluster")
         file.write_text("token = %s\n" % self.tokens["shop"])
         self.assertEqual(Ran("--timeout", "20000", "put", "shop:file", "1", env=environment(CARTWHEEL_CLUSTER=str(file))).status, DONE)
+
+    def http(self):
+        """Starts a gateway. Returns a function that gives the code and the body of a request."""
+        address = harness.host_port(harness.free_endpoints(1)[0])
+        gateway = start("http", "--users", "--listen", "%s:%d" % address, "--timeout", "20000", "--node", self.cluster[0].client_endpoint)
+        self.addCleanup(lambda: self.assertEqual((gateway.terminate(), gateway.communicate()[1], gateway.wait()), (None, b"", DONE)))
+        self.assertIn(b"serves", gateway.stderr.readline())
+        connection = http.client.HTTPConnection(*address, timeout=SECONDS)
+        self.addCleanup(connection.close)
+
+        def ask(token, method, path, body=None):
+            connection.request(method, path, body, {"Authorization": "Bearer " + token, "Content-Type": "application/json"})
+            response = connection.getresponse()
+            return response.status, response.read()
+        return ask
+
+    def test_http(self):
+        ask = self.http()
+        for name, token in self.tokens.items():
+            for key in self.keys():
+                quoted = urllib.parse.quote(key)
+                ask(self.tokens["all"], "PUT", "/keys/" + quoted, b"1")
+                for op, method, path, body in (("put", "PUT", "/keys/%s", b"1"), ("get", "GET", "/keys/%s", None),
+                                               ("add", "POST", "/keys/%s", None), ("ttl", "GET", "/ttl/%s", None),
+                                               ("write", "PATCH", "/keys/%s", b'[{"op": "add"}]'),
+                                               ("persist", "DELETE", "/ttl/%s", None), ("delete", "DELETE", "/keys/%s", None)):
+                    code, said = ask(token, method, path % quoted, body)
+                    self.assertTrue(code < 400 if may(name, op, key) else code == 403, (name, op, key, code, said))
+        ask(self.tokens["all"], "PUT", "/keys/salary:http", b"classified")
+        self.assertNotIn(b"salary", ask(self.tokens["shop"], "GET", "/keys")[1])
+        self.assertIn(b"forbidden", ask(self.tokens["shop"], "POST", "/keys", b'[{"op": "get", "key": "salary:http"}]')[1])
+        token = self.cluster.must("user", "add", "web")
+        for number in range(100):  # more texts than the gateway has slots
+            self.assertEqual(ask(altered(token, number=number), "GET", "/keys/salary:http"), (200, b"classified"))
+        self.cluster.must("user", "remove", "web")
+        for wrong in altered(token, number=99), token, "", "cwu1_x":
+            self.assertEqual(ask(wrong, "PUT", "/keys/k", b"1")[0], 401)
+
+    def test_redis(self):
+        """The gateway has the secret and a password. Neither may add to a user's rights."""
+        gateway = RedisGateway(self, self.cluster.nodes, "--users", "--allow-flush",
+                               env=environment(CARTWHEEL_SECRET=self.cluster.secret, CARTWHEEL_REDIS_PASSWORD="p" * 16))
+        wire, chief = gateway.connect(), gateway.connect()
+        self.assertEqual([said.split()[0] for _, said in wire.pipeline([("AUTH", self.unknown), ("AUTH", "x"), ("GET", "k")])],
+                         [b"WRONGPASS", b"WRONGPASS", b"NOAUTH"])
+        self.assertEqual(chief("AUTH", "p" * 16), b"OK")
+        for name, token in self.tokens.items():
+            for stored in self.keys():
+                database, key = (stored[1], stored[2:]) if stored[0] == 0xff else (0, stored)
+                chief.pipeline([("SELECT", database), ("SET", key, 5)])
+                commands = [("get", "GET", key), ("put", "SET", key, 1), ("add", "INCR", key), ("expire", "EXPIRE", key, 900),
+                            ("get", "EVAL", "return redis.call('get', KEYS[1])", 1, key),
+                            ("put", "EVAL", "return redis.call('set', KEYS[1], 7)", 1, key), ("delete", "DEL", key)]
+                _, _, (_, listed), *replies = wire.pipeline([("HELLO", 2, "AUTH", name, token), ("SELECT", database), ("KEYS", key),
+                                                             *(command[1:] for command in commands)])
+                self.assertEqual(listed == [("$", key)], may(name, "get", stored), (name, stored, listed))
+                for (op, *command), (kind, said) in zip(commands, replies):
+                    self.assertTrue(kind != "-" if may(name, op, stored) else kind == "-" and said.startswith(b"NOPERM"), (name, command, said))
+        chief.pipeline([("SELECT", 0), ("MSET", "shop:flushed", 1, "salary:kept", 1)])
+        bare = RedisGateway(self, self.cluster.nodes, "--users", "--allow-flush").connect()
+        self.assertEqual([bare("AUTH", self.tokens["shop"]), bare("PING"), bare("FLUSHALL")], [b"OK", b"PONG", b"OK"])
+        self.assertEqual(chief("MGET", "shop:flushed", "salary:kept"), [None, b"1"])
 
     def test_no_reply_names_a_foreign_key(self):
         chief = self.connect(self.tokens["operator"])

@@ -3,5 +3,7 @@
 cartwheel_SOURCES += \
 	%D%/auth.c %D%/auth.h \
 	%D%/listener.c %D%/listener.h \
+	%D%/login.c %D%/login.h \
+	%D%/logins.c %D%/logins.h \
 	%D%/multiplexer.c %D%/multiplexer.h \
 	%D%/workers.c %D%/workers.h

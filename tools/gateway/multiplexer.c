@@ -11,9 +11,24 @@
 
 enum { SMALL, LARGE, SIZES };
 
+#define PATHS_COUNT ((size_t) SIZES * (1 + LOGINS_COUNT))
+
+/*  The way of one size of request, with one login's rights. */
+typedef struct {
+    cw_client_t *client;
+    dispatcher_t *dispatcher; /* NULL: it was not needed yet */
+    uint64_t serial;          /* of the login */
+    uint64_t number;          /* differs for each client */
+    size_t first, count;      /* of its items in the last poll */
+} path_t;
+
 struct multiplexer {
-    cw_client_t *clients[SIZES];
-    dispatcher_t *dispatchers[SIZES];
+    const options_t *options;
+    path_t paths[PATHS_COUNT]; /* the gateway's own, then those of each login's slot */
+    size_t count;              /* no later path is in use */
+    uint64_t opened;
+    size_t items; /* of the last poll; the number never falls */
+    uint64_t connections[MULTIPLEXER_POLL_COUNT];
 };
 
 static order_t *s_order (dispatch_t *job)
@@ -47,25 +62,43 @@ static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared
     data_request_add_options (prepared, &more);
 }
 
-multiplexer_t *multiplexer_new (const options_t *options)
+static void s_close (path_t *path)
+{
+    dispatcher_destroy (&path->dispatcher);
+    cw_destroy (&path->client);
+}
+
+static dispatcher_t *s_open (multiplexer_t *self, const login_t *login, size_t size)
+{
+    size_t index = (login ? SIZES * (1 + login->slot) : 0) + size;
+    path_t *path = &self->paths[index];
+    if (path->dispatcher && (!login || login->serial == path->serial))
+        return path->dispatcher;
+    s_close (path);
+    *path = (path_t){.client = login ? connect_user (login->options, &login->token)
+                                     : connect_cluster (self->options),
+                     .serial = login ? login->serial : 0,
+                     .number = ++self->opened};
+    assert (path->client); /* the worker pool has already created one */
+    path->dispatcher = dispatcher_new (path->client, &(dispatcher_options_t){.prepare = s_prepare});
+    self->count = index < self->count ? self->count : index + 1;
+    return path->dispatcher;
+}
+
+multiplexer_t *multiplexer_new (const options_t *options, bool lazy)
 {
     multiplexer_t *self = memory_new (1, sizeof *self);
-    for (int i = 0; i < SIZES; i++) {
-        self->clients[i] = connect_cluster (options);
-        assert (self->clients[i]); /* the worker pool has already created one */
-        self->dispatchers[i] =
-            dispatcher_new (self->clients[i], &(dispatcher_options_t){.prepare = s_prepare});
-    }
+    self->options = options;
+    for (size_t size = 0; size < SIZES && !lazy; size++)
+        s_open (self, NULL, size);
     return self;
 }
 
 void multiplexer_destroy (multiplexer_t **self_p)
 {
     multiplexer_t *self = *self_p;
-    for (int i = 0; self && i < SIZES; i++) {
-        dispatcher_destroy (&self->dispatchers[i]);
-        cw_destroy (&self->clients[i]);
-    }
+    for (size_t i = 0; self && i < self->count; i++)
+        s_close (&self->paths[i]);
     free (self);
     *self_p = NULL;
 }
@@ -75,32 +108,47 @@ void multiplexer_start (multiplexer_t *self, order_t *order)
     order->job = (dispatch_t){.timeout_ms = (uint32_t) order->call.options.timeout_ms,
                               .replace = order->call.op == CW_GET ? NULL : order->replace};
     uint64_t bytes = order->request ? value_limit_bytes (order->request) : order->call.value.size;
-    int size = bytes < VALUE_LIMIT_LEAST_BYTES ? SMALL : LARGE;
-    dispatcher_start (self->dispatchers[size], &order->job);
+    size_t size = bytes < VALUE_LIMIT_LEAST_BYTES ? SMALL : LARGE;
+    dispatcher_start (s_open (self, order->login, size), &order->job);
 }
 
-size_t multiplexer_poll (const multiplexer_t *self, struct pollfd *items)
+size_t multiplexer_poll (multiplexer_t *self, struct pollfd *items)
 {
-    size_t count = dispatcher_poll (self->dispatchers[SMALL], items);
-    return count + dispatcher_poll (self->dispatchers[LARGE], items + count);
+    size_t count = 0;
+    for (path_t *path = self->paths; path < self->paths + self->count; path++) {
+        path->first = count;
+        path->count = path->dispatcher ? dispatcher_poll (path->dispatcher, items + count) : 0;
+        for (size_t link = 0; link < path->count; link++) {
+            uint64_t connection = call_connection (path->client, link);
+            self->connections[count++] =
+                connection ? path->number << 40 ^ connection << 8 ^ link : 0;
+        }
+    }
+    for (; count < self->items; count++) {
+        items[count] = (struct pollfd){.fd = -1};
+        self->connections[count] = 0;
+    }
+    return self->items = count;
 }
 
 uint64_t multiplexer_connection (const multiplexer_t *self, size_t item)
 {
-    size_t nodes = call_count_links (self->clients[SMALL]);
-    return call_connection (self->clients[item / nodes], item % nodes);
+    return self->connections[item];
 }
 
 void multiplexer_cork (multiplexer_t *self, bool corked)
 {
-    dispatcher_cork (self->dispatchers[SMALL], corked);
+    for (size_t i = SMALL; i < self->count; i += SIZES)
+        if (self->paths[i].dispatcher)
+            dispatcher_cork (self->paths[i].dispatcher, corked);
 }
 
 long multiplexer_wait_ms (const multiplexer_t *self, long most_ms)
 {
     uint64_t now_ms = clock_now_ms ();
-    for (int i = 0; self && i < SIZES; i++) {
-        uint64_t due_ms = dispatcher_due_ms (self->dispatchers[i]);
+    for (size_t i = 0; self && i < self->count; i++) {
+        const dispatcher_t *dispatcher = self->paths[i].dispatcher;
+        uint64_t due_ms = dispatcher ? dispatcher_due_ms (dispatcher) : UINT64_MAX;
         if (due_ms < now_ms + (uint64_t) most_ms)
             most_ms = due_ms > now_ms ? (long) (due_ms - now_ms) : 0;
     }
@@ -110,9 +158,11 @@ long multiplexer_wait_ms (const multiplexer_t *self, long most_ms)
 void multiplexer_work (multiplexer_t *self, const struct pollfd *items)
 {
     dispatch_outcome_t outcome;
-    for (int i = 0; i < SIZES; items += call_count_links (self->clients[i++])) {
-        dispatcher_wake (self->dispatchers[i], items);
-        for (dispatch_t *job; (job = dispatcher_next (self->dispatchers[i], &outcome));) {
+    for (const path_t *path = self->paths; path < self->paths + self->count; path++) {
+        if (path->count == 0)
+            continue;
+        dispatcher_wake (path->dispatcher, items + path->first);
+        for (dispatch_t *job; (job = dispatcher_next (path->dispatcher, &outcome));) {
             order_t *order = s_order (job);
             order->call.status = outcome.status;
             order->why[0] = 0;

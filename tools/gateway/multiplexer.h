@@ -1,7 +1,7 @@
 /*  multiplexer.h - the calls of a gateway's many clients, on client/dispatcher.h.
  *
  *  Puts of large values have a dispatcher and connections of their own, so that they delay no other
- *  request.
+ *  request. Each login has two more.
  */
 #ifndef CARTWHEEL_MULTIPLEXER_H
 #define CARTWHEEL_MULTIPLEXER_H
@@ -21,6 +21,7 @@ typedef struct order {
     const char *quorum;     /* as in a request; NULL: that of --quorum */
                             /* Sent as it is. Of `call`, only the op and the time-out count then. */
     const request_t *request;
+    login_t *login;     /* that the caller holds; NULL: the gateway's own rights */
     replace_t *replace; /* as in dispatch_t; a get ignores it */
     void (*done) (struct order *self);
     /* Set before `done` is called: */
@@ -30,16 +31,17 @@ typedef struct order {
     dispatch_t job; /* set by multiplexer_start */
 } order_t;
 
-multiplexer_t *multiplexer_new (const options_t *options);
+/*  With `lazy`, it uses the gateway's own credentials only once an order needs them. */
+multiplexer_t *multiplexer_new (const options_t *options, bool lazy);
 void multiplexer_destroy (multiplexer_t **self_p);
 
 /*  Starts a call. Its bytes must stay valid until `done`, which is never called from here. */
 void multiplexer_start (multiplexer_t *self, order_t *order);
 
 /*  As in dispatcher.h. There are MULTIPLEXER_POLL_COUNT items at most. */
-#define MULTIPLEXER_POLL_COUNT (2 * 256u)
-size_t multiplexer_poll (const multiplexer_t *self, struct pollfd *items);
-/*  The call_connection of an item. While it stays the same and is not 0, so does the socket. */
+#define MULTIPLEXER_POLL_COUNT (2 * (256u + LOGINS_COUNT * 2 * LOGIN_NODES_COUNT))
+size_t multiplexer_poll (multiplexer_t *self, struct pollfd *items);
+/*  A number for an item's connection. While it stays the same and is not 0, so does the socket. */
 uint64_t multiplexer_connection (const multiplexer_t *self, size_t item);
 void multiplexer_cork (multiplexer_t *self, bool corked);
 /*  The time until multiplexer_work is due, `most_ms` at most. `self` may be NULL. */

@@ -59,8 +59,9 @@ static void *s_work (void *argument)
     worker_t *self = argument;
     task_t *task;
     while ((task = s_read (self->pool->given[0])) != NULL) {
-        cw_set_quorum (self->client, task->quorum);
-        task->run (task, self->client);
+        cw_client_t *client = task->login ? task->borrowed : self->client;
+        cw_set_quorum (client, task->quorum);
+        task->run (task, client);
         s_write (self->pool->done[1], task);
     }
     return NULL;
@@ -103,6 +104,8 @@ void workers_destroy (workers_t **self_p)
         pthread_join (self->workers[i].thread, NULL);
         cw_destroy (&self->workers[i].client);
     }
+    for (task_t *task; self->count > 0 && (task = s_read (self->done[0]));)
+        cw_destroy (&task->borrowed);
     close (self->given[0]);
     close (self->done[0]);
     close (self->done[1]);
@@ -112,6 +115,10 @@ void workers_destroy (workers_t **self_p)
 
 void workers_submit (workers_t *self, task_t *task)
 {
+    if (task->login) {
+        task->login->holders++;
+        task->borrowed = login_take_client (task->login);
+    }
     s_write (self->given[1], task);
 }
 
@@ -123,6 +130,11 @@ int workers_descriptor (const workers_t *self)
 void workers_collect (workers_t *self)
 {
     task_t *task;
-    while ((task = s_read (self->done[0])) != NULL)
+    while ((task = s_read (self->done[0])) != NULL) {
+        login_t *login = task->login;
+        if (login)
+            login_return_client (login, &task->borrowed);
         task->done (task);
+        login_hold (&login, NULL);
+    }
 }

@@ -6,7 +6,7 @@
 #ifndef CARTWHEEL_WORKERS_H
 #define CARTWHEEL_WORKERS_H
 
-#include "tools/cli/options.h"
+#include "login.h"
 
 typedef struct workers workers_t;
 
@@ -15,6 +15,8 @@ typedef struct task {
     void (*run) (struct task *self, cw_client_t *client); /* in a worker thread */
     void (*done) (struct task *self);                     /* later, in workers_collect */
     cw_quorum_t quorum;                                   /* of the client in `run` */
+    login_t *login;        /* whose client `run` gets; NULL: the gateway's own */
+    cw_client_t *borrowed; /* internal */
 } task_t;
 
 /*  `threads` is at most LIMIT_HTTP_THREADS_COUNT. On failure, prints the error and returns NULL. */

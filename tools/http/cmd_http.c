@@ -16,7 +16,9 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     if (result == COMMAND_DONE) {
         command_say ("%s://%s/keys/KEY serves the keys of %s until Ctrl-C%s",
                      http_server_scheme (&gateway.http), listen, options->endpoints,
-                     gateway.token ? "; requests need the token" : "");
+                     gateway.users   ? "; requests need a token"
+                     : gateway.token ? "; requests need the token"
+                                     : "");
         gateway_serve (&gateway, signals);
     }
     gateway_end (&gateway);
@@ -29,6 +31,7 @@ static const option_t s_options[] = {
     {"--token", "FILE",
      .help = "file with the token that clients must send as `Authorization: Bearer TOKEN` "
              "(default: the token in $CARTWHEEL_HTTP_TOKEN)"},
+    LOGINS_OPTION,
     LISTENER_TLS_OPTIONS ("HTTPS"),
     OPTIONS_NO_DISCOVERY,
     {0},

@@ -30,6 +30,11 @@ void exchange_answer (exchange_t *self, unsigned code, const char *type, const v
     exchange_add_header (self, MHD_HTTP_HEADER_CACHE_CONTROL, "no-cache");
     self->held += size;
     self->gateway->held += size;
+    exchange_resume (self);
+}
+
+void exchange_resume (exchange_t *self)
+{
     if (!self->asleep)
         return;
     self->asleep = false;
@@ -110,7 +115,7 @@ static outcome_t s_outcome (cw_status_t status)
         return (outcome_t){MHD_HTTP_PRECONDITION_FAILED, "nothing was stored; get the key again"};
     case CW_FORBIDDEN:
         return (outcome_t){MHD_HTTP_FORBIDDEN,
-                           "start the gateway with a --certificate that the nodes allow"};
+                           "the nodes have refused the token or certificate for this request"};
     case CW_INTERNAL:
         return (outcome_t){MHD_HTTP_INTERNAL_SERVER_ERROR,
                            "see the node's log; if the value is damaged, put or delete the key"};
@@ -157,8 +162,19 @@ unsigned exchange_code (cw_status_t status)
     return s_outcome (status).code;
 }
 
+void exchange_refuse_token (exchange_t *self, const char *sentence)
+{
+    exchange_refuse (self, MHD_HTTP_UNAUTHORIZED, "unauthorized", sentence);
+    exchange_add_header (self, MHD_HTTP_HEADER_WWW_AUTHENTICATE, "Bearer");
+}
+
 void exchange_fail (exchange_t *self, cw_status_t status, const char *why)
 {
+    if (status == CW_FORBIDDEN && self->order.login && strstr (why, CREDENTIALS_UNKNOWN)) {
+        self->order.login->proven = false;
+        exchange_refuse_token (self, CREDENTIALS_UNKNOWN);
+        return;
+    }
     outcome_t outcome = s_outcome (status);
     char *sentence = exchange_explain (status, why, &self->order.call, &self->order.with);
     exchange_refuse (self, outcome.code, cw_status_name (status), sentence);
@@ -243,6 +259,7 @@ void exchange_submit (exchange_t *self, workers_t *workers, task_t task)
 {
     self->order.task = task;
     self->order.task.quorum = s_quorum (self);
+    self->order.task.login = self->order.login;
     workers_submit (workers, &self->order.task);
 }
 

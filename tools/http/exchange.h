@@ -11,6 +11,7 @@
 
 #include "client/key_pager.h"
 #include "input.h"
+#include "tools/gateway/logins.h"
 #include "tools/gateway/multiplexer.h"
 #include "messages/bytes.h"
 #include "tag.h"
@@ -30,6 +31,8 @@ struct exchange {
     struct gateway *gateway;
     struct MHD_Connection *connection;
     void (*begin) (exchange_t *self); /* called when the request is complete */
+    login_attempt_t attempt;
+    bool logs_in; /* it has no route yet, because its token is being checked */
     bool whole;
     bool asleep;
     /* The request. */
@@ -74,6 +77,8 @@ void exchange_refuse_condition (exchange_t *self, const char *sentence);
 void exchange_confirm (exchange_t *self);
 /*  Responds with the error of a failed call. */
 void exchange_fail (exchange_t *self, cw_status_t status, const char *why);
+/*  Responds with 401. */
+void exchange_refuse_token (exchange_t *self, const char *sentence);
 /*  A task's `done`: responds with the worker thread's `text`, or with the order's error. */
 void exchange_show_text (task_t *self);
 /*  Adds a header to the response, which must exist. */
@@ -89,6 +94,8 @@ unsigned exchange_code (cw_status_t status);
 
 /* ---- the request ---- */
 
+/*  Resumes the connection, if it is suspended. */
+void exchange_resume (exchange_t *self);
 /*  A header, or NULL. Those that change the request's meaning are in `input`. */
 const char *exchange_header (const exchange_t *self, const char *name);
 /*  Checks all parameters and headers into `input`. */

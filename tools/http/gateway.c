@@ -144,23 +144,41 @@ static void s_route (exchange_t *self, const char *path, const char *method)
 
 /* ---- access check ---- */
 
-static bool s_knows (const char *authorization, const char *token)
+static const char *s_bearer (const exchange_t *self)
 {
-    size_t size = strlen (token);
+    const char *authorization = exchange_header (self, MHD_HTTP_HEADER_AUTHORIZATION);
     if (!authorization || strncasecmp (authorization, "Bearer ", 7))
-        return false;
-    authorization += 7;
-    authorization += strspn (authorization, " ");
-    return strlen (authorization) == size && !sodium_memcmp (authorization, token, size);
+        return "";
+    return authorization + 7 + strspn (authorization + 7, " ");
 }
 
-/*  Whether the request may be served. If not, it has received an error response. */
+static bool s_knows (const char *given, const char *token)
+{
+    return strlen (given) == strlen (token) && !sodium_memcmp (given, token, strlen (token));
+}
+
+static void s_logged_in (void *argument)
+{
+    exchange_t *self = argument;
+    if (self->attempt.verdict == LOGIN_LATER)
+        exchange_fail (self, CW_UNAVAILABLE, LOGINS_LATER);
+    else if (self->attempt.verdict == LOGIN_WRONG)
+        exchange_refuse_token (
+            self,
+            "the token is missing or wrong; send it in the header Authorization: Bearer TOKEN");
+    else if (self->attempt.verdict == LOGIN_GOOD) {
+        login_hold (&self->order.login, self->attempt.login);
+        exchange_resume (self);
+    }
+}
+
+/*  Whether the request may be served. If not, it has an error response, or `logs_in`. */
 static bool s_admits (exchange_t *self)
 {
     const gateway_t *gateway = self->gateway;
     const char *host = exchange_header (self, MHD_HTTP_HEADER_HOST);
     const char *origin = exchange_header (self, MHD_HTTP_HEADER_ORIGIN);
-    if (!gateway->token && !http_server_is_own_host (&gateway->http, host)) {
+    if (!gateway->token && !gateway->users && !http_server_is_own_host (&gateway->http, host)) {
         exchange_refuse (self, MHD_HTTP_MISDIRECTED_REQUEST, "misdirected",
                          "the Host header must be this server's address, localhost, or the name in "
                          "--listen; with a token, any name is accepted");
@@ -173,14 +191,15 @@ static bool s_admits (exchange_t *self)
                          "from your server");
         return false;
     }
-    if (!gateway->token ||
-        s_knows (exchange_header (self, MHD_HTTP_HEADER_AUTHORIZATION), gateway->token))
+    if (gateway->token ? s_knows (s_bearer (self), gateway->token) : !gateway->users)
         return true;
-    exchange_refuse (
-        self, MHD_HTTP_UNAUTHORIZED, "unauthorized",
-        "the token is missing or wrong; send it in the header Authorization: Bearer TOKEN");
-    exchange_add_header (self, MHD_HTTP_HEADER_WWW_AUTHENTICATE, "Bearer");
-    return false;
+    self->attempt =
+        (login_attempt_t){.done = s_logged_in, .argument = self, .verdict = LOGIN_WRONG};
+    if (gateway->logins)
+        logins_try (gateway->logins, bytes_text (s_bearer (self)), false, &self->attempt);
+    s_logged_in (self);
+    self->logs_in = self->attempt.verdict == LOGIN_WAITS;
+    return self->attempt.verdict == LOGIN_GOOD;
 }
 
 /* ---- requests ---- */
@@ -205,23 +224,24 @@ static void s_refuse_body (exchange_t *self)
                          "?field=milk or ?amount=5");
 }
 
-static exchange_t *s_meet (gateway_t *self, struct MHD_Connection *connection, const char *path,
-                           const char *method)
+static void s_admit (exchange_t *exchange, const char *path, const char *method)
 {
-    exchange_t *exchange = memory_new (1, sizeof *exchange);
-    exchange->gateway = self;
-    exchange->connection = connection;
-    self->exchanges++;
-    if (!s_admits (exchange))
-        return exchange;
-    http_server_admit (&self->http, connection);
+    gateway_t *self = exchange->gateway;
+    http_server_admit (&self->http, exchange->connection);
     if (self->held > LIMIT_HTTP_HELD_BYTES)
         exchange_fail (exchange, CW_OVERLOADED, GATEWAY_BUSY);
     else
         s_route (exchange, path, method);
     if (!exchange_is_refused (exchange) && s_announced (exchange) > exchange->body.maximum)
         s_refuse_body (exchange);
-    return exchange;
+}
+
+static enum MHD_Result s_suspend (exchange_t *self)
+{
+    self->asleep = true;
+    self->gateway->asleep++;
+    MHD_suspend_connection (self->connection);
+    return MHD_YES;
 }
 
 /*  Receives a piece of the body. Returns MHD_NO if a refused body is too long to discard. */
@@ -277,9 +297,20 @@ enum MHD_Result gateway_handle (void *argument, struct MHD_Connection *connectio
                                 size_t *upload_size, void **state)
 {
     exchange_t *self = *state;
-    if (!self) {
-        *state = self = s_meet (argument, connection, s_path (path), method);
+    bool first = self == NULL;
+    if (first) {
+        *state = self = memory_new (1, sizeof *self);
+        self->gateway = argument;
+        self->gateway->exchanges++;
+        self->connection = connection;
         self->http_1_0 = !strcmp (version, MHD_HTTP_VERSION_1_0);
+    }
+    if (first || self->logs_in) { /* the library repeats the first call after a suspension */
+        self->logs_in = false;
+        if (first ? s_admits (self) : !self->code)
+            s_admit (self, s_path (path), method);
+        if (self->logs_in)
+            return s_suspend (self);
         /* A response before the request is complete closes the connection. */
         return self->code && s_announced (self) > GATEWAY_IGNORED_BYTES ? s_send (self) : MHD_YES;
     }
@@ -292,10 +323,7 @@ enum MHD_Result gateway_handle (void *argument, struct MHD_Connection *connectio
         s_begin (self);
     if (self->code)
         return s_send (self);
-    self->asleep = true;
-    self->gateway->asleep++;
-    MHD_suspend_connection (connection);
-    return MHD_YES;
+    return s_suspend (self);
 }
 
 void gateway_completed (void *argument, struct MHD_Connection *connection, void **state,
@@ -309,6 +337,7 @@ void gateway_completed (void *argument, struct MHD_Connection *connection, void 
         return;
     if (self->response)
         MHD_destroy_response (self->response);
+    login_hold (&self->order.login, NULL);
     gateway->exchanges--;
     gateway->held -= self->held;
     cw_result_clear (&self->order.call.result);
@@ -332,7 +361,8 @@ int gateway_connect (gateway_t *self, size_t threads)
     self->slow_workers = self->workers ? workers_new (self->options, LIMIT_HTTP_LONG_COUNT) : NULL;
     if (!self->slow_workers)
         return -1;
-    self->multiplexer = multiplexer_new (self->options);
+    self->multiplexer = multiplexer_new (self->options, self->users && !self->token);
+    self->logins = self->users ? logins_new (self->options, self->workers) : NULL;
     return 0;
 }
 
@@ -341,6 +371,7 @@ void gateway_disconnect (gateway_t *self)
     multiplexer_destroy (&self->multiplexer);
     workers_destroy (&self->workers);
     workers_destroy (&self->slow_workers);
+    logins_destroy (&self->logins);
 }
 
 enum { POLL_CREW, POLL_LONG_CREW, POLL_NODES };
@@ -371,11 +402,13 @@ void gateway_work (gateway_t *self, const struct pollfd *items)
 command_exit_t gateway_begin (gateway_t *self, const char *listen, const char *token_file,
                               const options_t *options)
 {
-    *self = (gateway_t){.options = options, .routes = s_routes};
+    *self = (gateway_t){
+        .options = options, .routes = s_routes, .users = options_given (options, "--users")};
     command_exit_t result = http_server_resolve (&self->http, listen, "127.0.0.1:7190", options);
     if (result != COMMAND_DONE)
         return result;
-    if (auth_read_secret (&auth_token, token_file, &self->http.listener, &self->token))
+    if (auth_read_secret (&auth_token, token_file, self->users ? NULL : &self->http.listener,
+                          &self->token))
         return COMMAND_USAGE;
     size_t room = listener_make_room (LIMIT_HTTP_CONNECTIONS_COUNT);
     if (gateway_connect (self, LIMIT_HTTP_THREADS_COUNT))

@@ -24,7 +24,9 @@ typedef struct gateway {
     http_server_t http;
     const gateway_route_t *routes;
     const options_t *options;
-    char *token; /* owned; NULL: no token is required */
+    char *token;      /* owned; NULL: no token is required */
+    logins_t *logins; /* with --users; else NULL */
+    bool users;
     workers_t *workers;
     workers_t *slow_workers; /* for tasks that may take seconds, so that they block no others */
     multiplexer_t *multiplexer;

@@ -1,6 +1,7 @@
 /*  cmd_redis.c - `cartwheel redis`: serves keys over the Redis protocol until it is interrupted. */
 #include "redis_server.h"
 #include "tools/gateway/listener.h"
+#include "tools/gateway/logins.h"
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
@@ -13,6 +14,7 @@ static const option_t s_options[] = {
     {"--password", "FILE",
      .help = "file with the password that clients must send with AUTH (default: the password in "
              "$CARTWHEEL_REDIS_PASSWORD)"},
+    LOGINS_OPTION,
     {"--relaxed", "GLOB",
      "on keys that match, allow RENAME and any MULTI, and run SET NX, scripts and the like without "
      "a majority; they are then not atomic across gateways; may be repeated",

@@ -217,6 +217,7 @@ static void s_destroy (connection_t *self)
     s_close_socket (self);
     s_move (self, NULL);
     rounds_forget (&self->caller);
+    login_hold (&self->caller.login, NULL);
     bytes_clear (&self->caller.name);
     watched_key_clear (&self->caller.watched);
     evbuffer_free (self->input);
@@ -313,7 +314,7 @@ void connections_accept (connections_t *self, int socket)
     connection_t *connection = memory_new (1, sizeof *connection);
     *connection = (connection_t){.caller = {.service = service,
                                             .id = ++service->figures.accepted,
-                                            .stranger = service->password != NULL,
+                                            .stranger = service->guarded,
                                             .window = FIRST_WINDOW_COUNT},
                                  .connections = self,
                                  .sum = &self->stranger_bytes,
@@ -326,7 +327,7 @@ void connections_accept (connections_t *self, int socket)
     LIST_INSERT_HEAD (&self->all, connection, link);
     service->figures.connections++;
     const struct timeval patience = {.tv_sec = STRANGER_S};
-    if (service->password) {
+    if (service->guarded) {
         bufferevent_set_timeouts (wrapped, &patience, &patience);
         s_move (connection, &self->strangers);
     }

@@ -14,6 +14,7 @@
 #include "resp_parser.h"
 #include "script_cache.h"
 #include "survey.h"
+#include "tools/gateway/logins.h"
 #include "watched_key.h"
 
 typedef struct job job_t;
@@ -22,7 +23,9 @@ typedef TAILQ_HEAD (job_list, job) job_list_t;
 /*  The state that all connections share. */
 typedef struct {
     const options_t *options;
-    char *password; /* owned; NULL: none is required */
+    char *password;   /* owned; NULL: none is required */
+    logins_t *logins; /* with --users; else NULL */
+    bool guarded;     /* by one of these two */
     unsigned port;
     uint64_t began_ms;
     bool ends; /* the gateway takes no more commands */
@@ -47,7 +50,8 @@ typedef struct {
 typedef struct caller {
     service_t *service;
     uint64_t id;
-    bytes_t name; /* owned */
+    login_t *login; /* that it holds; NULL: it has the gateway's own rights */
+    bytes_t name;   /* owned */
     unsigned database;
     bool three;      /* it speaks RESP3 */
     bool stranger;   /* it has yet to give the password */

@@ -68,7 +68,7 @@ void key_count_start (job_t *job, bool waits)
 {
     service_t *service = job->caller->service;
     key_count_t *self = service->key_count;
-    if (service->cluster.reach != REACH_NODE)
+    if (service->cluster.reach != REACH_NODE || job->caller->login)
         return;
     if (!self) {
         self = service->key_count = memory_new (1, sizeof *self);

@@ -2,6 +2,7 @@
 #include <sodium.h>
 
 #include "layout.h"
+#include "messages/memory.h"
 #include "pattern.h"
 #include "redis_report.h"
 
@@ -68,16 +69,54 @@ static bool s_select (job_t *self)
 
 /* ---- AUTH and HELLO ---- */
 
+static void s_checked (void *argument)
+{
+    job_t *self = argument;
+    self->running--;
+    job_advance (self);
+}
+
+/*  Whether the job waits for the check of a token. It then runs again, and finds the verdict. */
+static bool s_waits (const job_t *self)
+{
+    return self->state && ((const login_attempt_t *) self->state)->verdict == LOGIN_WAITS;
+}
+
+static const login_attempt_t *s_try_token (job_t *self, bytes_t token)
+{
+    if (self->state)
+        return self->state;
+    login_attempt_t *attempt = self->state = memory_new (1, sizeof *attempt);
+    *attempt = (login_attempt_t){.done = s_checked, .argument = self};
+    logins_try (self->caller->service->logins, token, true, attempt);
+    self->running += s_waits (self);
+    return attempt;
+}
+
+static bool s_admit (caller_t *caller, login_t *login)
+{
+    login_hold (&caller->login, login);
+    caller->stranger = false;
+    return true;
+}
+
+/*  A token says who its user is, so any name goes with it. */
 static bool s_log_in (job_t *self, bytes_t user, bytes_t given)
 {
     service_t *service = self->caller->service;
     const char *password = service->password;
+    if (service->logins && self->parent)
+        return resp_error (&self->action.reply, "ERR with --users, log in before MULTI");
     if (bytes_equal (user, bytes_text ("default")) &&
-        (!password ||
-         (given.size == strlen (password) && !sodium_memcmp (given.data, password, given.size)))) {
-        self->caller->stranger = false;
-        return true;
-    }
+        (password
+             ? given.size == strlen (password) && !sodium_memcmp (given.data, password, given.size)
+             : !service->guarded))
+        return s_admit (self->caller, NULL);
+    const login_attempt_t *attempt = service->logins ? s_try_token (self, given) : NULL;
+    if (attempt && attempt->verdict == LOGIN_LATER)
+        return resp_error (&self->action.reply, "TRYAGAIN " LOGINS_LATER);
+    if (attempt && attempt->verdict != LOGIN_WRONG)
+        return attempt->verdict == LOGIN_GOOD && s_admit (self->caller, attempt->login);
     service->figures.wrong_passwords++;
     return resp_error (&self->action.reply,
                        "WRONGPASS invalid username-password pair or user is disabled.");
@@ -88,11 +127,11 @@ static bool s_auth (job_t *self)
     const action_t *action = &self->action;
     if (action->count > 3)
         return s_fail (self, RESP_SYNTAX);
-    if (action->count == 2 && !self->caller->service->password) /* clients know these words */
+    if (action->count == 2 && !self->caller->service->guarded) /* clients know these words */
         return s_fail (self, "ERR AUTH <password> called without any password configured for the "
                              "default user. Are you sure your configuration is correct?");
     bytes_t user = action->count == 3 ? action->words[1] : bytes_text ("default");
-    return !s_log_in (self, user, action->words[action->count - 1]) || s_ok (self);
+    return s_log_in (self, user, action->words[action->count - 1]) ? s_ok (self) : !s_waits (self);
 }
 
 static bool s_take_name (job_t *self, bytes_t name)
@@ -141,7 +180,7 @@ static bool s_hello (job_t *self)
     if (version != 2 && version != 3)
         return s_fail (self, "NOPROTO unsupported protocol version");
     if (self->action.count > 2 && !s_take_hello_options (self))
-        return true;
+        return !s_waits (self);
     if (self->caller->stranger)
         return s_fail (self, "NOAUTH send AUTH first, or HELLO 3 AUTH default PASSWORD");
     reply->three = self->caller->three = version == 3;

@@ -42,6 +42,7 @@ static bool s_next_page (job_t *self, walk_t *walk)
 {
     self->step = 0;
     self->running++;
+    walk->task.login = self->caller->login;
     workers_submit (self->caller->service->workers, &walk->task);
     return false;
 }

@@ -75,11 +75,26 @@ static void s_on_signal (int signals, short what, void *argument)
     self->until_ms = clock_now_ms () + FINISH_MS;
 }
 
+static bool s_only_users (const service_t *service)
+{
+    return service->logins && !service->password;
+}
+
+/*  A gateway without credentials of its own borrows those of a user. */
+static void s_survey (redis_server_t *self)
+{
+    service_t *service = &self->service;
+    login_t *login = s_only_users (service) ? logins_newest (service->logins) : NULL;
+    if (!service->ends && (login || !s_only_users (service)))
+        survey_tend (&self->survey, service->workers, login);
+}
+
 static void s_on_workers (int descriptor, short what, void *argument)
 {
     (void) descriptor, (void) what;
     service_t *service = &((redis_server_t *) argument)->service;
     workers_collect (service->workers);
+    s_survey (argument);
     if (service->cluster.reach != REACH_UNKNOWN)
         job_resume_all (&service->pings);
 }
@@ -92,7 +107,7 @@ static void s_on_tick (int descriptor, short what, void *argument)
         http_server_run (&self->metrics);
     if (!self->service.ends) {
         evconnlistener_enable (self->acceptor);
-        survey_tend (&self->survey, self->service.workers);
+        s_survey (self);
     } else if (clock_now_ms () >= self->until_ms)
         connections_close (&self->connections, true);
 }
@@ -146,8 +161,8 @@ static void s_serve (redis_server_t *self, int signals)
     service_t *service = &self->service;
     struct event **events = self->events;
     struct pollfd workers = {.fd = workers_descriptor (service->workers), .events = POLLIN};
-    survey_tend (&self->survey, service->workers);
-    poll (&workers, 1, SURVEY_MS);
+    s_survey (self);
+    poll (&workers, 1, s_only_users (service) ? 0 : SURVEY_MS);
     events[ON_SIGNAL] = s_watch (self, signals, EV_READ, s_on_signal, self);
     events[ON_WORKERS] = s_watch (self, workers.fd, EV_READ, s_on_workers, self);
     events[ON_TICK] = s_watch (self, -1, 0, s_on_tick, self);
@@ -200,7 +215,8 @@ static command_exit_t s_listen (redis_server_t *self, const options_t *options)
         result = s_begin_tls (self, options);
     if (result != COMMAND_DONE)
         return result;
-    if (auth_read_secret (&password, options_text (options, "--password"), listener,
+    if (auth_read_secret (&password, options_text (options, "--password"),
+                          options_given (options, "--users") ? NULL : listener,
                           &self->service.password))
         return COMMAND_USAGE;
     self->service.port = listener->endpoint.port;
@@ -232,11 +248,16 @@ static command_exit_t s_begin (redis_server_t *self, const options_t *options)
     service->workers = workers_new (options, LIMIT_REDIS_THREADS_COUNT);
     if (!service->workers)
         return COMMAND_REFUSED;
-    self->multiplexer = multiplexer_new (options);
+    service->logins = logins_new (options, service->workers);
+    service->guarded = service->password || options_given (options, "--users");
+    self->multiplexer = multiplexer_new (options, s_only_users (service));
     service->rounds = rounds_new (service, self->multiplexer);
     command_say ("%s://%s serves the keys of %s until Ctrl-C%s",
                  self->connections.tls ? "rediss" : "redis", self->listener.text,
-                 options->endpoints, service->password ? "; clients need the password" : "");
+                 options->endpoints,
+                 service->logins     ? "; clients need a token"
+                 : service->password ? "; clients need the password"
+                                     : "");
     return COMMAND_DONE;
 }
 
@@ -254,6 +275,7 @@ static void s_end (redis_server_t *self)
     rounds_destroy (&self->service.rounds);
     multiplexer_destroy (&self->multiplexer);
     workers_destroy (&self->service.workers);
+    logins_destroy (&self->service.logins);
     free (self->service.key_count);
     script_cache_clear (&self->service.scripts);
     listener_clear (&self->listener);

@@ -14,10 +14,11 @@ static size_t s_bucket (const rounds_t *self, bytes_t key)
     return XXH3_64bits_withSeed (key.data, key.size, self->seed) % BUCKETS_COUNT;
 }
 
-static round_t *s_find (const rounds_t *self, bytes_t key)
+static round_t *s_find (const caller_t *caller, bytes_t key)
 {
+    const rounds_t *self = caller->service->rounds;
     round_t *round = LIST_FIRST (&self->buckets[s_bucket (self, key)]);
-    while (round && !bytes_equal (round->key, key))
+    while (round && (round->login != caller->login || !bytes_equal (round->key, key)))
         round = LIST_NEXT (round, bucket);
     return round;
 }
@@ -27,12 +28,13 @@ static round_t *s_open (const job_t *job, bytes_t name)
     uint8_t room[LIMIT_KEY_BYTES];
     rounds_t *self = job->caller->service->rounds;
     bytes_t key = layout_key (room, job->database, name);
-    round_t *round = s_find (self, key);
+    round_t *round = s_find (job->caller, key);
     if (round)
         return round;
     round = memory_resize (NULL, 1, sizeof *round + key.size);
     *round = (round_t){.rounds = self, .units = UNITS_COUNT};
     round->key = bytes_view (memcpy (round + 1, key.data, key.size), key.size);
+    login_hold (&round->login, job->caller->login);
     TAILQ_INIT (&round->waiting);
     LIST_INSERT_HEAD (&self->buckets[s_bucket (self, key)], round, bucket);
     return round;
@@ -55,6 +57,7 @@ void round_tend (round_t *round)
     else if (round->users == 0 && !round->holder) {
         round_set_floor (round, (bytes_t){0});
         LIST_REMOVE (round, bucket);
+        login_hold (&round->login, NULL);
         free (round);
     }
 }
@@ -62,7 +65,7 @@ void round_tend (round_t *round)
 bool rounds_know (const job_t *job, bytes_t key)
 {
     uint8_t room[LIMIT_KEY_BYTES];
-    return s_find (job->caller->service->rounds, layout_key (room, job->database, key)) != NULL;
+    return s_find (job->caller, layout_key (room, job->database, key)) != NULL;
 }
 
 void round_use (round_t **place, round_t *round)

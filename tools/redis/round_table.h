@@ -13,6 +13,7 @@
 
 typedef struct round {
     rounds_t *rounds;
+    login_t *login; /* Each has its own rounds, so no job sees a read of another user. */
     LIST_ENTRY (round) bucket;
     TAILQ_ENTRY (round) due;
     job_list_t waiting;

@@ -222,6 +222,7 @@ static void s_send (flight_t *self, cw_op_t op, int timeout_ms, void (*done) (or
         (cw_call_t){.op = op, .options = {.timeout_ms = timeout_ms, .put_id = self->put_id}};
     self->order.request = &self->request;
     self->order.done = done;
+    self->order.login = self->round->login;
     multiplexer_start (rounds->multiplexer, &self->order);
 }
 

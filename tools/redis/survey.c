@@ -14,7 +14,10 @@ static void s_run (task_t *task, cw_client_t *client)
     answer_t answer;
     cluster_facts_t *found = &self->found;
     cw_status_t status = answer_ask (&answer, client, "ping", NULL);
-    found->reach = status == CW_OK || status == CW_OVERLOADED ? REACH_NODE : REACH_NONE;
+    found->reach =
+        status == CW_OK || status == CW_OVERLOADED || (task->login && status == CW_FORBIDDEN)
+            ? REACH_NODE
+            : REACH_NONE;
     if (status == CW_OK)
         found->value_bytes = answer.ping.value_limit ? answer.ping.value_limit : LIMIT_VALUE_BYTES;
     answer_clear (&answer);
@@ -35,12 +38,12 @@ static void s_done (task_t *task)
     self->due_ms = clock_now_ms () + (good ? PING_MS : RETRY_MS);
 }
 
-void survey_tend (survey_t *self, workers_t *workers)
+void survey_tend (survey_t *self, workers_t *workers, login_t *login)
 {
     if (clock_now_ms () < self->due_ms)
         return;
     self->due_ms = UINT64_MAX;
     self->found = *self->facts;
-    self->task = (task_t){.run = s_run, .done = s_done};
+    self->task = (task_t){.run = s_run, .done = s_done, .login = login};
     workers_submit (workers, &self->task);
 }

@@ -21,7 +21,7 @@ typedef struct {
     uint64_t due_ms, ring_due_ms;
 } survey_t;
 
-/*  Starts the next survey if it is due. */
-void survey_tend (survey_t *self, workers_t *workers);
+/*  Starts the next survey if it is due. `login` is as in task_t. */
+void survey_tend (survey_t *self, workers_t *workers, login_t *login);
 
 #endif

@@ -1,0 +1,27 @@
+/*  login.c - see login.h. */
+#include "login.h"
+
+void login_hold (login_t **place, login_t *login)
+{
+    if (*place)
+        (*place)->holders--;
+    if (login)
+        login->holders++;
+    *place = login;
+}
+
+cw_client_t *login_take_client (login_t *self)
+{
+    return self->idle_count > 0 ? self->idle[--self->idle_count]
+                                : connect_user (self->options, &self->token);
+}
+
+void login_return_client (login_t *self, cw_client_t **client_p)
+{
+    if (self->idle_count == LOGIN_IDLE_COUNT) {
+        cw_destroy (client_p);
+        return;
+    }
+    self->idle[self->idle_count++] = *client_p;
+    *client_p = NULL;
+}

@@ -1,0 +1,45 @@
+/*  logins.h - --users: a gateway's clients log in with their own tokens.
+ *
+ *  The gateway connects to its own nodes with a token's keys, so it needs no credential, and the
+ *  nodes enforce all rights. A token's addresses and ports are ignored, because anyone can make one
+ *  up. A ping proves a token. Unproven ones take 16 slots and one worker at most, so strangers can
+ *  delay new logins, but disturb no others.
+ */
+#ifndef CARTWHEEL_LOGINS_H
+#define CARTWHEEL_LOGINS_H
+
+#include <sys/queue.h>
+
+#include "workers.h"
+
+#define LOGINS_OPTION                                                                            \
+    {                                                                                            \
+        "--users", .help = "let clients log in with a token from `cartwheel user add`, and act " \
+                           "with its rights"                                                     \
+    }
+#define LOGINS_LATER \
+    "the token cannot be checked now, because no node answers or too many others are in use"
+
+typedef struct logins logins_t;
+typedef enum { LOGIN_WAITS, LOGIN_GOOD, LOGIN_WRONG, LOGIN_LATER } login_verdict_t;
+
+typedef struct login_attempt {
+    void (*done) (void *argument); /* both are set by the caller */
+    void *argument;
+    login_verdict_t verdict;
+    login_t *login; /* with LOGIN_GOOD; the caller must hold it at once */
+    SLIST_ENTRY (login_attempt) next;
+} login_attempt_t;
+
+/*  NULL without --users. */
+logins_t *logins_new (const options_t *options, workers_t *workers);
+/*  After the workers. */
+void logins_destroy (logins_t **self_p);
+
+/*  Sets the verdict. After LOGIN_WAITS, workers_collect sets another one, and calls `done`. With
+ *  `again`, a proven token is checked too. */
+void logins_try (logins_t *self, bytes_t token, bool again, login_attempt_t *attempt);
+/*  The proven login that was tried last, or NULL. */
+login_t *logins_newest (logins_t *self);
+
+#endif
