@@ -150,7 +150,7 @@ static const bad_t s_bad_values[] = {
     {"{'op' 'keys' 'partition' 0 'after' 'k'}", "after: a bin of", NULL},
     {"{'op' 'keys' 'partition' 0 'after' nil}", "after: a bin of", NULL},
     {"{'op' 'keys' 'partition' 0 'prefix' b'k'*1025}", "prefix: a bin or str of 0 to 1024", NULL},
-    {"{'op' 'keys' 'partition' 0 'after' b'k'*1025}", "after: a bin of 0 to 1024 bytes", NULL},
+    {"{'op' 'keys' 'partition' 0 'after' b'k'*1077}", "after: a bin of 0 to 1076 bytes", NULL},
     {"{'op' 'join' 'seed' ''}", "seed: a str of 1 to 255 bytes", NULL},
     {"{'op' 'join' 'seed' 'x'*256}", "seed: a str of 1 to 255 bytes", NULL},
     {"{'op' 'remove' 'node' 5}", "node: a str of 1 to 255 bytes", NULL},
