@@ -24,7 +24,7 @@ import test_curve
 from harness import wait_for
 from redis_gateway import RedisGateway
 from secure import SECONDS, Secure, TokenClient, altered, new_secret
-from test_cli import DONE, REFUSED, Ran, environment, start
+from test_cli import DONE, REFUSED, USAGE, Ran, environment, start
 from test_script import SOURCE
 
 sys.path.insert(0, os.path.join(SOURCE, "client", "python"))
@@ -153,6 +153,8 @@ class Rights(harness.Case):
                 key = draw.choice(self.keys()[:-1])
                 self.assertEqual("forbidden" not in self.cluster.run(op, key, *rest, token=token).err, may(name, op, key), (name, op, key))
         self.assertIn("forbidden: this token is unknown", self.cluster.run("get", "k", token=self.unknown).err)
+        for name, status in ("shop", REFUSED), ("operator", USAGE):
+            self.assertEqual(Ran("--timeout", "20000", "pause", "all", env=environment(CARTWHEEL_TOKEN=self.tokens[name])).status, status)
         file = Path(self.cluster[0].folder, "cluster")
         file.write_text("token = %s\n" % self.tokens["shop"])
         self.assertEqual(Ran("--timeout", "20000", "put", "shop:file", "1", env=environment(CARTWHEEL_CLUSTER=str(file))).status, DONE)

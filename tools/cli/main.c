@@ -4,6 +4,7 @@
  */
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -71,9 +72,33 @@ static bool s_fits (const command_t *command, const options_t *options)
     return false;
 }
 
+/*  A token names several nodes, and commands on one node are for operators. Another user is told
+ *  that first, because a --node would not help. */
+static bool s_lacks_right (const command_t *command, const options_t *options)
+{
+    const char *token = getenv ("CARTWHEEL_TOKEN");
+    if (!command->single || !token || !*token || options_given (options, "--node") ||
+        !strchr (options->endpoints, ' '))
+        return false;
+    request_t request = {0};
+    GIVE (request, &request, action, bytes_text ("list"));
+    cw_client_t *client = connect_cluster (options);
+    bool lacks = client && answer_ask (NULL, client, "user", &request) == CW_FORBIDDEN;
+    cw_destroy (&client);
+    if (lacks)
+        command_say ("forbidden: %s is for operators; use the cluster's secret, or a token made "
+                     "with --operator",
+                     command->name);
+    return lacks;
+}
+
 static command_exit_t s_run (const command_t *command, options_t *options)
 {
-    if (options_resolve (options) != 0 || !s_fits (command, options))
+    if (options_resolve (options) != 0)
+        return COMMAND_USAGE;
+    if (s_lacks_right (command, options))
+        return COMMAND_REFUSED;
+    if (!s_fits (command, options))
         return COMMAND_USAGE;
     cw_client_t *client = NULL;
     if (!command->offline) {
