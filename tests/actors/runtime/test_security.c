@@ -65,13 +65,14 @@ static void s_prepare (rig_t *rig)
 
 static void s_begin (rig_t *rig)
 {
+    rig->config.curve = true;
     rig->security = security_new (&rig->config, &rig->log, rig->why);
     cr_assert_not_null (rig->security, "%s", rig->why);
     cr_assert_eq (security_begin (rig->security, &rig->prefix, rig->why), 0, "%s", rig->why);
     const curve_t *curve = security_curve (rig->security);
     rig->endpoint = loopback_endpoint ();
     rig->router = socket_open (curve, ZMQ_ROUTER);
-    const listen_t listen = {"listen/client", rig->endpoint.text, curve, NULL, NULL};
+    const listen_t listen = {"listen/client", rig->endpoint.text, curve, NULL, NULL, false};
     cr_assert_eq (socket_bind (rig->router, listen, rig->why), 0, "%s", rig->why);
 }
 

@@ -69,7 +69,7 @@ static void s_open_replica (rig_t *rig)
         .prefix = &rig->prefixes[1],
         .role = ROLE_REPLICA,
         .nonce = 200,
-        .peers = {"listen/peer", rig->endpoints[1].text, &rig->curve, NULL, NULL},
+        .peers = {"listen/peer", rig->endpoints[1].text, &rig->curve, NULL, NULL, false},
         .curve = &rig->curve,
         .drops = &rig->drops[1],
     };
@@ -139,7 +139,7 @@ static void *s_former_replica (const rig_t *rig)
     void *router = socket_open (&rig->curve, ZMQ_ROUTER);
     const int64_t most = 2 * 1024 * 1024 + FRAGMENTS_HEAD_BYTES;
     zmq_setsockopt (router, ZMQ_MAXMSGSIZE, &most, sizeof most);
-    const listen_t listen = {"listen/peer", rig->endpoints[1].text, &rig->curve, NULL, NULL};
+    const listen_t listen = {"listen/peer", rig->endpoints[1].text, &rig->curve, NULL, NULL, false};
     cr_assert_eq (socket_bind (router, listen, why), 0, "%s", why);
     return router;
 }
