@@ -3,6 +3,7 @@
 - No acknowledged write is lost, and no write overwrites one that it has not seen.
 - What was deleted does not return.
 - Each add counts once. Nothing is there that nobody wrote, or whose write was refused.
+- A lock has one holder, a limit holds, and revisions rise. A decided read is never stale.
 
 A read may be stale, so only the last rule holds for every read. The others hold for a read that is
 *complete since* some time: the store has said that all writes before it have arrived. An unknown
@@ -10,15 +11,18 @@ outcome, and an operation that overlaps the read, leave both results possible.
 """
 import collections
 import dataclasses
+import itertools
+import math
 
-from history import BREAK, DONE, FAST_CLOCK, FIRST_PAGE, OLD_RELEASE, READ, REFUSED, REMOVE, WRITE
+from history import BREAK, DONE, FAST_CLOCK, FIRST_PAGE, LIMIT, OLD_RELEASE, READ, REFUSED, REMOVE, WRITE
 
 # No client and no node waits less for an answer before it sends a write again.
 RESEND_SECONDS = 0.02
 AFTER_RESEND = "-after-resend"
 LOST = {"session": "lost-session", "cart": "lost-cart-item", "count": "lost-add",
-        "list": "lost-list-item", "note": "lost-note"}
-UNDONE = {"session": "undone-logout", "cart": "undone-cart-removal", "note": "undone-delete"}
+        "list": "lost-list-item", "note": "lost-note", "lock": "lost-lock", "limit": "lost-admission"}
+UNDONE = {"session": "undone-logout", "cart": "undone-cart-removal", "note": "undone-delete",
+          "lock": "undone-unlock"}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -99,12 +103,31 @@ def judge_complete(read, since, operations, marks):
                               read.key, write.item, written, sure[0].way, sure[0].ended), read.key)
 
 
+def judge_conditional(operations):
+    """The findings among the acknowledged conditional writes of one key."""
+    def released(write):
+        return min((one.began for one in operations if one.verb == REMOVE and one.item == write.item
+                    and one.outcome != REFUSED), default=math.inf)
+    done = [one for one in operations if one.decided and one.verb != READ and one.outcome == DONE]
+    if len(done) > LIMIT and done[0].kind == "limit":
+        yield Finding("over-limit", "%s has admitted %d" % (done[0].key, len(done)), done[0].key)
+    for first, second in itertools.permutations(done, 2):
+        both = "%s: %s through %s, and %s through %s" % (first.key, first.item, first.way, second.item, second.way)
+        if first.kind == "lock" and first.verb == second.verb == WRITE and first.ended <= second.ended < released(first) \
+                and first.ended < released(second):
+            yield Finding("two-holders", both, first.key)
+        if 0 < second.revision <= first.revision and (first.ended < second.began or first.revision == second.revision):
+            yield Finding("revision-falls", both, first.key)
+
+
 def judge(operations, since, marks):
     """The findings in all operations of one key. Reads that began after `since` are complete."""
-    found = []
+    found = list(judge_conditional(operations))
     for read in operations:
         if read.verb == READ and read.outcome == DONE:
             found += judge_any(read, operations)
-            if read.began >= since:
+            if read.decided:
+                found += judge_complete(read, read.began, operations, ())
+            elif read.began >= since:
                 found += judge_complete(read, since, operations, marks)
     return list({one.name: one for one in found}.values())

@@ -5,6 +5,7 @@ only the product does.
 """
 import contextlib
 import http.client
+import json
 import socket
 import subprocess
 
@@ -18,11 +19,12 @@ CALL_MS = 4000
 # On an overloaded machine, Node.js alone may need over a minute to start.
 HANG_SECONDS = callers.ANSWER_SECONDS = 240
 # After these the manual says that nothing was stored.
-REFUSALS = {"unavailable", "overloaded", "read_only", "no_node", "too_many_siblings", "refused"}
+REFUSALS = {"unavailable", "overloaded", "read_only", "no_node", "too_many_siblings", "refused", "changed"}
 DOUBTS = {"unknown", "timeout", "not_found", "broken"}
 
 PLAIN = ("session", "cart", "count")
-WITH_CONTEXTS = (*PLAIN, "list")
+WITH_TAGS = (*PLAIN, "lock", "limit")
+WITH_CONTEXTS = (*WITH_TAGS, "list")
 ALL = (*WITH_CONTEXTS, "note")
 
 
@@ -34,6 +36,10 @@ def is_expected(status):
     return status == "ok" or status in REFUSALS or status in DOUBTS
 
 
+def is_decided(given):
+    return "decided" in given or "if_unchanged" in given
+
+
 def answer_to(error):
     """Of a connection to a gateway."""
     return {"status": "no_node" if isinstance(error, ConnectionRefusedError) else "broken"}
@@ -42,7 +48,7 @@ def answer_to(error):
 def items_of(kind, answer):
     """The items in the answer to a read of all that a key has."""
     values = [value.decode(errors="replace") for value in answer.get("values", ())]
-    if kind == "list":  # siblings have items in common
+    if kind in ("list", "limit"):  # siblings have items in common
         values = sorted({item for value in values for item in value.split()})
     fields = [name.decode(errors="replace") for name in answer.get("fields", ())]
     return (*values, *fields, *adds_in(answer.get("count") or 0))
@@ -53,6 +59,11 @@ class Redis(real_redis.Wire):
 
     def __init__(self, address):
         self.address, self.socket = address, None
+
+    def connect(self):
+        if self.socket is None:
+            self.socket = socket.create_connection(self.address, HANG_SECONDS)
+            self.file = self.socket.makefile("rb")
 
     def close(self):
         if self.socket is not None:
@@ -72,9 +83,7 @@ class Redis(real_redis.Wire):
         """A pipeline. Yields each answer when it comes."""
         left = len(givens)
         try:
-            if self.socket is None:
-                self.socket = socket.create_connection(self.address, HANG_SECONDS)
-                self.file = self.socket.makefile("rb")
+            self.connect()
             self.socket.sendall(b"".join(real_redis.encode(self.command(operation, **one)) for one in givens))
             for given in givens:
                 yield self.answer(operation, given, *self.receive())
@@ -83,8 +92,24 @@ class Redis(real_redis.Wire):
             self.close()
             yield from [answer_to(error)] * left
 
+    def watched(self, operation, given):
+        """The connection keeps the tag."""
+        key = given["key"]
+        write = ("SET", key, given["value"]) if operation == "put" else ("DEL", key)
+        try:
+            self.connect()
+            replies = self.pipeline([("UNWATCH",), ("WATCH", key), ("GET", key)] if operation == "get" else
+                                    [("MULTI",), write, ("EXEC",)])
+        except (ConnectionError, AssertionError) as error:
+            self.close()
+            return answer_to(error)
+        kind, content = next((one for one in replies if one[0] == "-"), replies[-1])
+        if kind == "*":
+            return self.answer(operation, given, *content[0]) if content else {"status": "changed"}
+        return {**self.answer("get_all", given, kind, content), "tag": None}
+
     def call(self, operation, given):
-        return next(self.calls(operation, [given]))
+        return self.watched(operation, given) if is_decided(given) else next(self.calls(operation, [given]))
 
     @staticmethod
     def answer(operation, given, kind, content):
@@ -116,12 +141,23 @@ class Http:
         answer = self.line.getresponse()
         return answer.status, answer.headers, answer.read()
 
+    def atomic(self, operation, given):
+        condition = {} if operation == "get" else {"If-Match": given["if_unchanged"]}
+        code, headers, body = self.ask(operation.upper(), "/keys/%s?atomic=1" % given["key"].decode(), given.get("value"), **condition)
+        answer = {"status": "changed"} if code == 412 else {"status": "ok", "values": [body]} if code < 300 else json.loads(body)
+        return {"status": code, **answer, "tag": headers["ETag"], "revision": int(headers.get("Cartwheel-Revision", 0))}
+
     def call(self, operation, given):
         try:
-            return self.way.call(operation, given)
+            return (self.atomic if is_decided(given) else self.way.call)(operation, given)
         except (ConnectionError, http.client.HTTPException) as error:
             self.close()
             return answer_to(error)
+
+
+class LibraryOfC(ways.LibraryOfC):
+    def call(self, operation, given):
+        return self.caller.call(operation, **given) if is_decided(given) else super().call(operation, given)
 
 
 class Command(ways.CommandLine):
@@ -150,7 +186,7 @@ def open_all(stack, rig):
     def closing(way):
         return stack.enter_context(contextlib.closing(way))
     *redis, web = rig.gateways
-    found = [("%s/%d" % (gateway.name, number), closing(Redis(gateway.address)), PLAIN)
+    found = [("%s/%d" % (gateway.name, number), closing(Redis(gateway.address)), WITH_TAGS)
              for gateway in redis for number in (1, 2)]
     found += [("http/%d" % number, closing(Http(web.address, ways.Http)), WITH_CONTEXTS) for number in (1, 2)]
     found.append(("command", Command(rig.cartwheel, rig.endpoints(1)), PLAIN))
@@ -158,7 +194,7 @@ def open_all(stack, rig):
         caller = callers.Caller(command)
         stack.enter_context(caller.process)
         stack.callback(caller.process.kill)
-        way = (ways.LibraryOfC if name == "C" else ways.Library)(caller, rig.endpoints(turn), False)
+        way = (LibraryOfC if name == "C" else ways.Library)(caller, rig.endpoints(turn), False)
         caller.connect(rig.endpoints(turn), direct=turn % 2 == 0, timeout=CALL_MS)
         found.append((name, way, ALL))
     return found

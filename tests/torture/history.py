@@ -21,6 +21,7 @@ FAST_CLOCK = "a clock is ahead by more than the keys live"
 FIRST_PAGE = "the first page of a file is damaged"
 OLD_RELEASE = "a node or gateway runs 0.5.0"
 
+LIMIT = 12  # items that the users admit to a key of the kind `limit`
 BASE = 4
 MAX_ADDS = 24  # to one key; an amount is at most 2^53
 
@@ -37,6 +38,8 @@ class Operation:
     outcome: str = UNKNOWN
     answer: str = ""  # for people
     seen: tuple = ()  # the items of a read
+    decided: bool = False  # a linearizable read, or a conditional write
+    revision: int = 0  # if its way tells one
 
     @property
     def kind(self):

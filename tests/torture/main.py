@@ -132,7 +132,7 @@ class Run:
         tried, struck = self.counts["tried"], self.counts["struck"]
         print("faults that struck:", ", ".join("%s %d/%d" % (name, struck[name], tried[name]) for name in sorted(tried)))
         for title, what in (("claims taken at their word", "claims"), ("writes and deletes", "outcomes"),
-                            ("acknowledged through", "ways"), ("findings", "findings")):
+                            ("conditional ones", "conditions"), ("acknowledged through", "ways"), ("findings", "findings")):
             print("%s: %s" % (title, listed(self.counts[what])))
         for name in tried:
             if tried[name] >= TRIES_TO_STRIKE and not struck[name]:

@@ -26,7 +26,7 @@ class Result:
     seed: int
     seconds: float = 0.0
     findings: list = dataclasses.field(default_factory=list)
-    # Counters, by what they count: tried, struck, claims, ways, outcomes.
+    # Counters, by what they count: tried, struck, claims, ways, outcomes, conditions.
     counts: dict = dataclasses.field(default_factory=lambda: collections.defaultdict(collections.Counter))
     evidence: str = ""  # a folder
     skipped: str = ""  # why
@@ -156,6 +156,8 @@ class Round:
         for one in self.history.all():
             if one.verb != READ:
                 counts["outcomes"][one.outcome] += 1
+                if one.decided:
+                    counts["conditions"]["changed" if one.answer.startswith("changed") else one.outcome] += 1
                 counts["ways"][one.way.split("/")[0]] += one.outcome == DONE
 
     def keep(self, result):

@@ -9,7 +9,7 @@ import checker  # noqa: E402
 import faults  # noqa: E402
 import plan  # noqa: E402
 import wrong_folders  # noqa: E402
-from history import (BASE, BREAK, DONE, FAST_CLOCK, FIRST_PAGE, OLD_RELEASE, MAX_ADDS, READ, REFUSED, REMOVE,  # noqa: E402
+from history import (BASE, BREAK, DONE, FAST_CLOCK, FIRST_PAGE, LIMIT, OLD_RELEASE, MAX_ADDS, READ, REFUSED, REMOVE,  # noqa: E402
                      UNKNOWN, WRITE, Mark, Operation, adds_in)
 
 SINCE = 100
@@ -23,14 +23,36 @@ def remove(item, at, outcome=DONE, took=0.001):
     return Operation(REMOVE, "", item, began=at, ended=at + took, outcome=outcome)
 
 
-def read(*seen, at=SINCE + 1, outcome=DONE):
-    return Operation(READ, "", began=at, ended=at + 1, outcome=outcome, seen=seen)
+def read(*seen, at=SINCE + 1, outcome=DONE, **more):
+    return Operation(READ, "", began=at, ended=at + 1, outcome=outcome, seen=seen, **more)
 
 
 def names(kind, *operations, marks=()):
     for one in operations:
         one.key = kind + "/1"
     return sorted(one.name for one in checker.judge(operations, SINCE, marks))
+
+
+class Conditions(unittest.TestCase):
+    def test_a_lock_has_one_holder(self):
+        for release, found in ((remove("a", 2), []), (remove("a", 2, UNKNOWN), []),
+                               (remove("a", 2, REFUSED), ["two-holders"]), (remove("a", 4), ["two-holders"])):
+            self.assertEqual(names("lock", write("a", 1, decided=True), release, write("b", 3, decided=True)), found)
+
+    def test_a_limit_holds(self):
+        writes = [write(str(at), at, decided=True) for at in range(LIMIT + 1)]
+        self.assertEqual(names("limit", *writes[1:]), [])
+        self.assertEqual(names("limit", *writes), ["over-limit"])
+
+    def test_revisions_rise(self):
+        for at, revision, falls in ((2, 6, False), (2, 4, True), (1, 4, False), (1, 5, True)):
+            self.assertEqual(names("limit", write("a", 1, decided=True, revision=5), write("b", at, decided=True, revision=revision)),
+                             ["revision-falls"] * falls)
+
+    def test_a_decided_read_is_never_stale(self):
+        self.assertEqual(names("limit", write("a", 1), read(at=2, decided=True)), ["lost-admission"])
+        self.assertEqual(names("lock", write("a", 1), remove("a", 2), read("a", at=3, decided=True)), ["undone-unlock"])
+        self.assertEqual(names("limit", write("a", 1, took=2), read(at=2, decided=True)), [])
 
 
 class Writes(unittest.TestCase):

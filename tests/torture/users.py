@@ -7,6 +7,8 @@ They share the keys, so one logs in through Redis, and another logs that session
     count    adds; every other count has an expiry
     list     one value that is read, extended, and put back with the context of the read
     note     siblings: puts without a read, some deleted with the context of that put
+    lock     taken and released by conditional writes
+    limit    a list to which conditional writes admit only so many items
 """
 import collections
 import contextlib
@@ -16,7 +18,7 @@ import threading
 
 import clients
 from checker import Finding
-from history import BASE, DONE, MAX_ADDS, READ, REMOVE, RENEW, WRITE
+from history import BASE, DONE, LIMIT, MAX_ADDS, OLD_RELEASE, READ, REMOVE, RENEW, WRITE
 
 TTL_SECONDS = 3600  # longer than a round
 PAUSE_SECONDS = 0.2  # between two visits of a user, on average
@@ -25,7 +27,8 @@ OPEN_KEYS = 4  # of a kind, that users write at one time
 NOTE_VERSIONS = 4
 MAX_RUSH_WAVES, RUSH_LOGINS = 12, 16
 RUSH_LEAD_SECONDS = 0.004
-WEIGHTS = {"session": 5, "cart": 3, "count": 3, "list": 1, "note": 1}
+WEIGHTS = {"session": 5, "cart": 3, "count": 3, "list": 1, "note": 1, "lock": 2, "limit": 1}
+THINK_SECONDS = 0.1  # at most, between a decided read and its write, so that users race
 
 
 class Shop:
@@ -38,13 +41,14 @@ class Shop:
         self.places = collections.Counter()
         self.held = {"session": [], "cart": []}  # acknowledged writes that nobody has removed
         self.findings = []
+        self.stopping = threading.Event()
 
     def new_item(self):
         return "i%d" % next(self.numbers)
 
-    def place(self, kind, rng):
+    def place(self, kind, rng, lanes=OPEN_KEYS):
         """A key that others write too, its number, and how many writes it was given before."""
-        lane = rng.randrange(OPEN_KEYS)
+        lane = rng.randrange(lanes)
         with self.lock:
             generation, writes = divmod(self.places[kind, lane], MAX_ADDS)
             self.places[kind, lane] += 1
@@ -72,7 +76,8 @@ class User:
         self.served = False
 
     def do(self, verb, key, item, call, **given):
-        operation = self.shop.history.begin(verb, key, item=item, way=self.name, expires="ttl" in given)
+        operation = self.shop.history.begin(verb, key, item=item, way=self.name, expires="ttl" in given,
+                                            decided=clients.is_decided(given))
         return self.note_answer(operation, self.way.call(call, {"key": key.encode(), **given}))
 
     def note_answer(self, operation, answer):
@@ -82,6 +87,7 @@ class User:
         operation.answer = str(self.answer["status"])
         if status not in ("ok", "not_found"):
             operation.answer += ": " + str(self.answer.get("message", "")).strip()
+        operation.revision = answer.get("revision", 0)
         operation.ended = self.shop.history.now()
         operation.outcome = clients.outcome_of(status)
         self.served |= operation.verb != READ and operation.outcome == DONE
@@ -144,6 +150,29 @@ class User:
                 return
             context = self.answer["context"]
 
+    def decide(self, key):
+        """The items of a decided read, or None. The answer has the tag."""
+        history = self.shop.history
+        if any(mark.what == OLD_RELEASE and mark.ended > history.now() for mark in history.marks):
+            return None
+        read = self.do(READ, key, "", "get", decided=True)
+        self.shop.stopping.wait(self.rng.uniform(0, THINK_SECONDS))
+        return read.seen if read.outcome == DONE else None
+
+    def lock(self):
+        """It has no expiry. If a fault leaves it taken, the users soon go on to the next key."""
+        key, item = self.shop.place("lock", self.rng, 1)[0], self.shop.new_item()
+        if self.decide(key) == ():
+            self.do(WRITE, key, item, "put", value=item.encode(), if_unchanged=self.answer["tag"])
+            if self.decide(key) == (item,):
+                self.do(REMOVE, key, item, "delete", if_unchanged=self.answer["tag"])
+
+    def limit(self):
+        key, item = self.shop.place("limit", self.rng, 1)[0], self.shop.new_item()
+        seen = self.decide(key)
+        if seen is not None and len(seen) < LIMIT:
+            self.do(WRITE, key, item, "put", value=" ".join((*seen, item)).encode(), if_unchanged=self.answer["tag"])
+
     def visits(self, stop):
         pause = COMMAND_PAUSE_SECONDS if isinstance(self.way, clients.Command) else PAUSE_SECONDS
         while not stop.wait(self.rng.uniform(0, 2 * pause)):
@@ -197,7 +226,7 @@ class Crowd:
         self.rushers = [Rusher(self.shop, one.name + "/rush", stack.enter_context(
             contextlib.closing(clients.Redis(one.address))), (), seed) for one in rig.gateways[:-1]]
         self.users += self.rushers
-        self.stopping = threading.Event()
+        self.stopping = self.shop.stopping
         self.threads = [threading.Thread(target=user.run, args=(self.stopping,)) for user in self.users]
         stack.callback(self.stop)
         for thread in self.threads:
