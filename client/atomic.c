@@ -1,7 +1,8 @@
 /*  atomic.c - cw_create and cw_update_atomic: a decided get, then a put on its tag.
  *
  *  `changed` says that the put has stored nothing and never will, so both begin again. They never
- *  do after `unknown`, which could apply the change twice.
+ *  do after `unknown`, which could apply the change twice. A round that the time limit would cut
+ *  short is not begun, because it could end as `unknown`.
  */
 #include <assert.h>
 #include <poll.h>
@@ -62,11 +63,13 @@ static cw_status_t s_repeat (atomic_t *self)
     self->hot.deadline_ms = call_deadline_ms (self->client, self->put.options.timeout_ms);
     for (;;) {
         bool lost;
+        uint64_t began_ms = clock_now_ms ();
         cw_status_t status = s_round (self, &lost);
         if (!lost)
             return status;
+        uint64_t now_ms = clock_now_ms (), needed_ms = 2 * (now_ms - began_ms);
         int pause_ms = hot_key_back_off_ms (&self->hot);
-        if (pause_ms < 0)
+        if (pause_ms < 0 || now_ms + (uint64_t) pause_ms + needed_ms >= self->hot.deadline_ms)
             return call_fail (self->client, CW_TIMEOUT, HOT_KEY_LOST);
         poll (NULL, 0, pause_ms);
     }

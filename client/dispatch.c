@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/param.h>
 
 #include "detour.h"
@@ -217,7 +218,12 @@ static void s_explain (const dispatch_t *job, const link_t *link, bool doubt,
         snprintf (within, sizeof within, " within %u ms", job->timeout_ms);
     if (doubt && job->counter.needed)
         snprintf (message, CALL_MESSAGE_CHARS, COUNTER_DOUBT);
-    else if (doubt)
+    else if (doubt && job->resend.conditional) { /* a node's advice is only about its own try */
+        const char *why = job->message ? job->message : "no answer came in time";
+        snprintf (message, CALL_MESSAGE_CHARS,
+                  "the write takes effect once or never, perhaps later: %.*s%s",
+                  (int) strcspn (why, ";"), why, advises ? "; see the key by a decided get" : "");
+    } else if (doubt)
         snprintf (message, CALL_MESSAGE_CHARS, "the write may or may not have been stored: %s%s%s",
                   advises && job->message ? "the last answer was: " : "",
                   job->message ? job->message : "no answer came in time",

@@ -17,6 +17,7 @@ export async function change (key, choose, options, run, left) {
   if (options.putId) throw new CartwheelError("bad_request", "putId: an atomic update cannot be repeated");
   const deadline = now() + left();
   for (let most = PAUSE_MS; ; most = Math.min(2 * most, PAUSE_MAX_MS)) {
+    const began = now();
     const seen = await run(getRequest(key, { ...options, decided: true }), left());
     const chosen = await choose(seen) ?? null;
     if (chosen === null) return Object.assign(seen, { acks: 0 });
@@ -28,7 +29,7 @@ export async function change (key, choose, options, run, left) {
       if (error.status !== "changed") throw error;
     }
     const ms = most * Math.random();
-    if (now() + ms + LEFT_MS >= deadline) {
+    if (now() + ms + Math.max(LEFT_MS, 2 * (now() - began)) >= deadline) {
       throw new CartwheelError("timeout", "other writes of the key came first until the time limit; nothing was stored");
     }
     await pause(ms);

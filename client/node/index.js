@@ -216,6 +216,10 @@ class Call {
     if (this.#doubtful && !final) {
       const silence = link.mayRefuse(this.#request)
         ? `no answer came, and a value of ${this.#request.value.length} bytes may be over the node's limits/value` : "no answer came in time";
+      if (this.#request.if_unchanged) { // a node's advice is only about its own try
+        return new CartwheelError("unknown", "the write takes effect once or never, perhaps later: " +
+          `${this.#message.split(";")[0] || silence}; see the key by a decided get`);
+      }
       return new CartwheelError("unknown", "the write may or may not have been stored: " +
         `${this.#message || silence}; read the key, or send it again with the same putId`);
     }

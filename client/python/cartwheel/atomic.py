@@ -27,6 +27,7 @@ def change(nodes: Nodes, get: Map, put: Map, choose: Callable[[Reply], Optional[
     left, pause = countdown(nodes, timeout, began), PAUSE
     deadline = time.monotonic() + left()
     while True:
+        began = time.monotonic()
         seen = yield from about_key(nodes, {**get, "decided": True}, left())
         chosen = choose(seen)
         if chosen is None:
@@ -39,7 +40,7 @@ def change(nodes: Nodes, get: Map, put: Map, choose: Callable[[Reply], Optional[
             if error.status != "changed":
                 raise
         until = time.monotonic() + pause * random.random()
-        if until + LEFT >= deadline:
+        if until + max(LEFT, 2 * (time.monotonic() - began)) >= deadline:
             raise CartwheelError("timeout", "other writes of the key came first until the time "
                                  "limit; nothing was stored")
         yield rest(nodes, until)

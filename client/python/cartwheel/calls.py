@@ -325,6 +325,9 @@ class Call:
                                 ("bad_request", "bad_context", "too_large", "internal"))
         if self.doubtful and not final:
             silence = "no answer came in time"
+            if self.conditional:  # a node's advice is only about its own try
+                return CartwheelError("unknown", "the write takes effect once or never, perhaps later: %s; "
+                                      "see the key by a decided get" % (self.message.partition(";")[0] or silence))
             if self.unmeasured:
                 silence = "no answer came, and a value of %d bytes may be over the node's limits/value" % self.size
             return CartwheelError("unknown", "the write may or may not have been stored: %s; read the key, or send it again "
