@@ -78,6 +78,15 @@ class Conditions(ClusterCase):
         self.assertEqual(self.wires[0]("EVAL", INCREMENT, 1, "native"), 2)
         self.assertGreater(self.wires[0]("TTL", "native"), 0)
 
+    def test_each_window_of_a_limit_expires(self):
+        script = """local n = redis.call('INCR', KEYS[1]) if n == 1 then redis.call('PEXPIRE', KEYS[1], 30) end
+                    return {n, redis.call('PTTL', KEYS[1])}"""
+        windows = 0
+        while windows < 20:
+            for place, left_ms in self.race("EVAL", script, 1, "window"):
+                self.assertGreater(left_ms, 0)
+                windows += place == 1
+
     def test_watch(self):
         wire, aborted, done = self.wires[0], ("*", None), ("*", [("+", b"OK")])
         for other in wire, self.wires[1]:

@@ -7,6 +7,8 @@
 #define PERIOD_MS 500u
 #define GAP_MS (PERIOD_MS / 10)
 #define OFTEN_COUNT 8u
+#define EARLY_COUNT 6u /* rounds */
+#define SLOW_COUNT 3u  /* In so many rounds, a slower rival ends one and makes another. */
 #define YIELDS_COUNT 8u
 
 void fairness_note_defeat (fairness_t *self)
@@ -20,9 +22,12 @@ uint64_t fairness_note_win (fairness_t *self, uint64_t now_ms, uint64_t took_ms)
     self->period = now_ms / PERIOD_MS;
     /* Rounds between regions are too long for the gap, so some of them pause without a rival. */
     bool slow = ++self->wins % OFTEN_COUNT == 0 && took_ms > GAP_MS / 2;
-    uint64_t pause_ms = self->yields > 0 || slow ? MIN (took_ms + 1, PERIOD_MS) : 0;
+    uint64_t rounds = slow ? SLOW_COUNT : self->yields > 0;
+    uint64_t pause_ms = MIN (rounds * (took_ms + 1), PERIOD_MS);
     uint64_t left_ms = PERIOD_MS - now_ms % PERIOD_MS;
+    /* Rivals share the wins, and their last rounds reach into the gap, so they stop earlier. */
+    bool rests = self->period_wins >= (self->yields > 0 ? 2 : OFTEN_COUNT) &&
+                 left_ms <= GAP_MS + MIN (EARLY_COUNT * pause_ms, PERIOD_MS / 4);
     self->yields -= self->yields > 0;
-    bool rests = self->period_wins >= OFTEN_COUNT && left_ms <= GAP_MS + pause_ms;
     return rests ? MAX (left_ms, pause_ms) : pause_ms;
 }
