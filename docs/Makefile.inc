@@ -9,6 +9,7 @@ EXTRA_DIST += \
 	%D%/comparison.md \
 	%D%/conditional-writes.md \
 	%D%/consistency.md \
+	%D%/continuous-backup.md \
 	%D%/deployment.md \
 	%D%/disk-format.md \
 	%D%/disk-space.md \
@@ -38,7 +39,7 @@ dist_man_MANS = \
 	%D%/man/libcartwheel.3
 
 # What a user without the sources reads, and starts from.
-guides = ../NEWS backups c consistency deployment disk-space getting-started go-java http import-export \
+guides = ../NEWS backups c consistency continuous-backup deployment disk-space getting-started go-java http import-export \
 	log-messages members metrics node operations protocol python recovery redis regions security
 EXTRA_DIST += %D%/installed.sed
 install-guides:

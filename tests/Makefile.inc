@@ -80,6 +80,7 @@ include %D%/client/Makefile.inc
 include %D%/cluster/Makefile.inc
 include %D%/core/Makefile.inc
 include %D%/durability/Makefile.inc
+include %D%/follow/Makefile.inc
 include %D%/formats/Makefile.inc
 include %D%/frameworks/Makefile.inc
 include %D%/fuzz/Makefile.inc

@@ -20,6 +20,7 @@ include %D%/cli/Makefile.inc
 include %D%/common/Makefile.inc
 include %D%/daemon/Makefile.inc
 include %D%/export/Makefile.inc
+include %D%/follow/Makefile.inc
 include %D%/gateway/Makefile.inc
 include %D%/http/Makefile.inc
 include %D%/keys/Makefile.inc

@@ -118,6 +118,13 @@ groups:
         annotations:
           summary: "{{ $labels.node }} is about to be read-only: it takes no writes with less than 64 MB free, or less than its next checkpoint needs"
 
+      - alert: CartwheelBackupLags
+        expr: time() - cartwheel_backup_complete_seconds > 300
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The continuous backup at {{ $labels.instance }} is over five minutes behind"
+
       - alert: CartwheelErrors
         expr: |
           sum by (job, instance, node) (rate(cartwheel_errors_total{status=~"unavailable|timeout|unknown|overloaded|read_only|internal"}[5m]))

@@ -52,6 +52,7 @@ EXTRA_DIST += \
 	%D%/copies.c \
 	%D%/disturbance.py \
 	%D%/fields.py \
+	%D%/follow.py \
 	%D%/large.py \
 	%D%/large_rig.py \
 	%D%/large_table.py \
@@ -155,6 +156,10 @@ bench-large: all %D%/pump$(EXEEXT) %D%/slow_disk$(EXEEXT) %D%/clock_shift.so
 bench-fields: all
 	$(environment) $(PYTHON3) $(srcdir)/%D%/fields.py
 
+# The cost of a continuous backup.
+bench-follow: all
+	$(environment) $(PYTHON3) $(srcdir)/%D%/follow.py
+
 # The cost of membership with up to 1,000 nodes, on virtual time. Takes minutes. BENCH_SIZE='100
 # 1024' measures one size.
 bench-gossip: %D%/gossip$(EXEEXT)
@@ -175,4 +180,4 @@ bench-link: all
 # SECONDS. The time of a join and a leave: moves.py explains RINGS and LOADS.
 bench-scale bench-moves: all
 	$(environment) PYTHONPATH='$(abs_srcdir)/client/python' $(PYTHON3) -B $(srcdir)/%D%/$(@:bench-%=%).py
-.PHONY: bench bench-antientropy bench-budgets bench-calls bench-coordination bench-disturbance bench-fields bench-gossip bench-moves bench-overload bench-peers bench-scale
+.PHONY: bench bench-antientropy bench-budgets bench-calls bench-coordination bench-disturbance bench-fields bench-follow bench-gossip bench-moves bench-overload bench-peers bench-scale

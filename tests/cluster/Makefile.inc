@@ -1,6 +1,7 @@
 ##  Makefile.inc - tests with real nodes
 
 cluster_tests = \
+	%D%/following.py \
 	%D%/test_applications.py \
 	%D%/test_backup.py \
 	%D%/test_bench.py \
@@ -38,6 +39,7 @@ cluster_tests = \
 	%D%/test_first_hour.py \
 	%D%/test_fold.py \
 	%D%/test_folder.py \
+	%D%/test_follow.py \
 	%D%/test_formats.py \
 	%D%/test_founding.py \
 	%D%/test_guides.py \
@@ -85,6 +87,7 @@ cluster_tests = \
 	%D%/test_remove.py \
 	%D%/test_replicas.py \
 	%D%/test_resends.py \
+	%D%/test_restore_model.py \
 	%D%/test_round_trip.py \
 	%D%/test_salvage.py \
 	%D%/test_script.py \

@@ -79,6 +79,11 @@ class Guides(Reader):
         shutil.copytree(os.path.join(SOURCE, "config"), os.path.join(self.clone, "config"))
         os.symlink(os.path.dirname(harness.program()), os.path.join(self.clone, "build"))
 
+    def test_continuous_backup(self):
+        self.follow("docs/continuous-backup.md", "kill $(jobs -p) 2>/dev/null || true; cartwheel-cluster stop ~/shop")
+        with open(os.path.join(self.folder, "backup.prom")) as served, open(os.path.join(self.clone, "config/prometheus/rules.yml")) as rules:
+            self.assertIn(served.read().split()[-2], rules.read())
+
     def test_disk_format(self):
         self.follow("docs/disk-format.md")
 

@@ -33,9 +33,10 @@ SECONDS = 30
 TOKEN = "0123456789abcdef-a.b"
 JSON = {"Content-Type": "application/json"}
 METHODS = {"/keys/{key}": ("get", "head", "put", "delete", "post", "patch"), "/ttl/{key}": ("get", "put", "delete"),
-           "/keys": ("get", "post"), "/ping": ("get", "head", "options"), "/openapi.json": ("get",)}
+           "/keys": ("get", "post"), "/watch": ("get",), "/ping": ("get", "head", "options"), "/openapi.json": ("get",)}
 # An answer that takes a server with hundreds of MB of values under way.
 RARE = {("/keys", "post", 503)}
+RARE |= {("/watch", "get", code) for code in (200, 503)}  # test_follow.py gets these.
 seen = collections.defaultdict(set)  # (path, method) of the document: codes
 
 
@@ -284,7 +285,7 @@ class Http(ClusterCase):
             self.expect(403, method, path, Origin="http://evil.example")
             self.expect(403, method, path, Origin="null")
             self.expect(403, method, path, Sec_Fetch_Site="cross-site")
-            self.expect(400 if path.startswith(("/keys", "/ttl")) else 200, method, path + "?unknown=1")
+            self.expect(400 if path.startswith(("/keys", "/ttl", "/watch")) else 200, method, path + "?unknown=1")
             self.expect(400, method, path, Content_MD5="AAAA")
         self.expect(404, "GET", "/keys/own", Origin=self.http.url, Sec_Fetch_Site="same-origin", Host=self.http.url[7:])
         for method in METHODS["/keys/{key}"]:

@@ -224,7 +224,7 @@ def read_file(path):
     return states
 
 
-class Model(harness.Case):
+class Histories(harness.Case):
     options = None
 
     def new_node(self):
@@ -294,6 +294,8 @@ class Model(harness.Case):
         end = time.time() + 1.01 * brief
         wait_for(lambda: time.time() >= end, "values to end")
 
+
+class Model(Histories):
     def save(self, node, copied):
         path = os.path.join(node.folder, "file%d" % len(self.files))
         ran = Ran("--node", node.client_endpoint, "--timeout", "20000", *(["backup", path + ".copy"] if copied else ["export", path]))

@@ -171,8 +171,21 @@ class Rights(harness.Case):
         def ask(token, method, path, body=None):
             connection.request(method, path, body, {"Authorization": "Bearer " + token, "Content-Type": "application/json"})
             response = connection.getresponse()
-            return response.status, response.read()
+            return response.status, response if path.startswith("/watch") else response.read()
         return ask
+
+    def test_a_watch_has_the_rights_of_its_token_and_a_backup_needs_all_keys(self):
+        ask, token = self.http(), self.cluster.must("user", "add", "watcher", "--prefix", "seen:", "--read-only")
+        code, refusal = ask(self.tokens["monitor"], "GET", "/watch")
+        self.assertEqual(code, 403, refusal.read())
+        events = (json.loads(line[5:])["key"] for line in ask(token, "GET", "/watch?all=1")[1] if line.startswith(b'data: {"key'))
+        for key in "unseen", "seen:1":
+            self.cluster.must("put", key, "1")
+        self.assertEqual(next(events), "seen:1")
+        ran = Ran("export", "--follow", self.cluster[0].folder + "/backup", env={**environment(), "CARTWHEEL_TOKEN": token})
+        self.assertEqual((ran.status, "without prefixes" in ran.err), (REFUSED, True), ran)
+        self.cluster.must("user", "remove", "watcher")
+        self.assertEqual(list(events), [])
 
     def test_http(self):
         ask = self.http()

@@ -210,7 +210,7 @@ class Cluster3(ClusterCase):
                      os.path.join(SOURCE, "docs/metrics.md")):
             with open(path) as file:
                 text = file.read()
-            named = set(re.findall(r"cartwheel_(?!region_)[a-z_]+", text))  # the others: test_region_tools.py
+            named = set(re.findall(r"cartwheel_(?!region_|backup_)[a-z_]+", text))  # the others: test_region_tools.py, test_guides.py
             self.assertTrue(named and named <= served, "%s: %s" % (path, named - served))
             if path.endswith(".json"):
                 json.loads(text)

@@ -10,9 +10,11 @@ endif
 EXTRA_DIST += %D%/broken \
 	%D%/broken.sh
 
-# The model of imports must catch each deliberate mistake in broken/; BROKEN: those alone.
-broken-import: cartwheel$(EXEEXT) cartwheeld$(EXEEXT)
+# The tests of imports and backups must catch each deliberate mistake in broken/; BROKEN: those alone.
+broken-import: cartwheel$(EXEEXT) cartwheeld$(EXEEXT) tests/follow/unit$(EXEEXT) tests/actors/replica/unit$(EXEEXT)
 	$(environment) COMPILE='$(CC) $(INSTRUMENT) -std=c11 -D_GNU_SOURCE $(MSGPACK_CFLAGS)' \
-	    REST='$(filter-out %/import_plan.$(OBJEXT),$(cartwheel_OBJECTS)) $(cartwheel_LDADD) $(LIBS)' \
+	    COMMAND='$(cartwheel_OBJECTS) $(cartwheel_LDADD) $(LIBS)' \
+	    FOLLOW='$(tests_follow_unit_OBJECTS) $(LDADD) $(LIBS)' \
+	    REPLICA='$(tests_actors_replica_unit_OBJECTS) $(LDADD) $(LIBS)' \
 	    $(SHELL_FOR_TESTS) $(srcdir)/%D%/broken.sh $(BROKEN)
 .PHONY: broken-import

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-#  broken.sh - proves that tests/cluster/test_import_model.py works. Each patch in broken/ is one
-#  deliberate mistake in tools/export/import_plan.c, which the test must find.
+#  broken.sh - proves that the tests of imports and backups work. Each patch in broken/ is one
+#  deliberate mistake in one file. Its line `Test:` names the test that must find it.
 #
 #      make broken-import [BROKEN='NAME ...']
 #
-#  COMPILE is the compiler with its flags. REST names the other objects and the libraries of
-#  `cartwheel`.
+#  COMPILE is the compiler with its flags. COMMAND names the objects and libraries of `cartwheel`,
+#  and FOLLOW and REPLICA those of two programs of unit tests.
 set -euo pipefail
 
 here=$(cd "$(dirname "$0")" && pwd)
@@ -14,18 +14,31 @@ work=$(mktemp -d "${TMPDIR:-/tmp}/cartwheel-broken.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 [ $# -gt 0 ] || set -- "$here"/broken/*.patch
 
+s_link () { # WORDS: links the patched $source in place of its object
+    local word rest=()
+    for word in $1; do [ "$word" = "${source%.c}.o" ] || rest+=("$word"); done
+    $COMPILE -I "$root" -I "$root/${source%/*}" -o "$work/cartwheel" "$work/broken.c" "${rest[@]}"
+}
+
 status=0
 for name in "$@"; do
     name=$(basename "$name" .patch)
-    patch --silent --output="$work/import_plan.c" "$root/tools/export/import_plan.c" "$here/broken/$name.patch"
-    # shellcheck disable=SC2086 # both are words
-    $COMPILE -I "$root" -I "$root/tools/export" -o "$work/cartwheel" "$work/import_plan.c" $REST
-    CARTWHEEL_BUILD=$work SEED=1 "$PYTHON3" "$root/tests/cluster/test_import_model.py" --failfast \
-        >"$work/log" 2>&1 || true
-    if grep -q '^AssertionError: .*against the model' "$work/log"; then
-        echo "caught $name by the model of imports"
+    file=$here/broken/$name.patch
+    source=$(sed -n 's|^+++ b/||p' "$file")
+    read -r test method < <(sed -n 's/^Test: //p' "$file")
+    patch --silent --output="$work/broken.c" "$root/$source" "$file"
+    if [[ $test == cluster/* ]]; then
+        s_link "$COMMAND"
+        CARTWHEEL_BUILD=$work SEED=1 "$PYTHON3" "$root/tests/cluster/test_${test#*/}.py" \
+            --failfast -k "${method:-test}" >"$work/log" 2>&1 || true
     else
-        echo "FAILED $name: the model of imports did not catch it"
+        if [[ $test == follow/* ]]; then s_link "$FOLLOW"; else s_link "$REPLICA"; fi
+        TMPDIR=$work "$work/cartwheel" --filter "${test##*/}/*" >"$work/log" 2>&1 || true
+    fi
+    if grep -qE '^AssertionError: .*against the model|: Assertion [Ff]ailed' "$work/log"; then
+        echo "caught $name by $test"
+    else
+        echo "FAILED $name: $test did not catch it"
         tail -n 5 "$work/log" | sed 's/^/    /'
         status=1
     fi

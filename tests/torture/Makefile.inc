@@ -2,6 +2,7 @@
 
 EXTRA_DIST += \
 	%D%/README.md \
+	%D%/backup.py \
 	%D%/checker.py \
 	%D%/claims.py \
 	%D%/clients.py \

@@ -10,6 +10,7 @@ import checker
 import disk
 import network
 import plan
+from backup import Backup
 from claims import Claims, read_all
 from history import DONE, History, READ
 from rig import Rig, Stuck
@@ -37,7 +38,7 @@ class Round:
         self.history, self.begun = History(), []
         self.rig = Rig(stack, plan.story_of(seed), self.history, options.programs, options.old, random.Random(seed))
         self.stack, self.seed, self.options = stack, seed, options
-        self.crowd = self.claims = None
+        self.crowd = self.claims = self.backup = None
 
     def begin(self, fault):
         with self.crowd.rushing(fault.rng):
@@ -114,6 +115,7 @@ class Round:
         self.crowd = Crowd(self.stack, self.rig, self.seed)
         self.rig.resting = self.crowd.resting
         self.claims = Claims(self.rig, self.options.known)
+        self.backup = Backup(self.stack, self.rig)
         self.rig.need(lambda: not self.crowd.idle(), "idle-client", lambda: "no write of %s succeeds" % self.crowd.idle())
         late = self.history.now() + LATE * self.options.round_seconds
         for number, episode in enumerate(plan.draw(self.seed, self.options.round_seconds)):
@@ -123,6 +125,7 @@ class Round:
             rng = random.Random(episode.seed)
             getattr(self, episode.kind)([kind(self.rig, random.Random(rng.random())) for kind in episode.faults], rng)
         self.history.tell("-- the users stop")
+        self.backup.stop_writes()
         self.crowd.stop()
         self.rig.wait_healthy()
         self.rig.wait_equal()
@@ -130,6 +133,7 @@ class Round:
         since = self.history.now()
         self.history.tell("all members are healthy, and all replicas equal")
         self.read_back()
+        self.backup.judge(random.Random(self.seed))
         self.rig.stop()
         return since
 
@@ -153,6 +157,7 @@ class Round:
             counts["tried"][fault.name] += 1
             counts["struck"][fault.name] += fault.struck()
         counts["claims"].update(self.claims.taken if self.claims else {})
+        counts["claims"]["restorable"] += self.backup.restored if self.backup else 0
         for one in self.history.all():
             if one.verb != READ:
                 counts["outcomes"][one.outcome] += 1

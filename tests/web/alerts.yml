@@ -119,3 +119,18 @@ tests:
           - exp_labels: {severity: warning, job: cartwheel, instance: web, region: eu}
             exp_annotations:
               summary: "The cluster cannot lose region eu: no other region has all its replicas ready"
+
+  # The follower stops after ten minutes.
+  - interval: 1m
+    input_series:
+      - series: 'cartwheel_backup_complete_seconds{instance="vault"}'
+        values: 0+60x10 600x20
+    alert_rule_test:
+      - eval_time: 14m
+        alertname: CartwheelBackupLags
+      - eval_time: 20m
+        alertname: CartwheelBackupLags
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: vault}
+            exp_annotations:
+              summary: "The continuous backup at vault is over five minutes behind"

@@ -38,6 +38,8 @@ typedef struct command {
     bool local;   /* contacts no node at all */
     /* Returns a usage error, or NULL. Optional; runs if there are `least` arguments. */
     const char *(*check) (const options_t *options);
+    /* Returns true if it has a form for --json with these options. Optional. */
+    bool (*has_json) (const options_t *options);
     command_exit_t (*run) (const options_t *options, cw_client_t *client);
 } command_t;
 
@@ -47,7 +49,7 @@ extern const command_t command_get, command_put, command_add, command_write, com
     command_timeline, command_web, command_plan, command_join, command_leave, command_remove,
     command_replicas, command_pause, command_resume, command_rate, command_compact, command_scrub,
     command_keygen, command_user, command_secret, command_backup, command_export, command_import,
-    command_http, command_redis, command_tour, command_bench, command_simulate;
+    command_http, command_redis, command_tour, command_bench, command_simulate, command_watch;
 
 /*  The commands by task. NULL ends the commands of a group, and a NULL title the groups. */
 typedef struct {

@@ -113,7 +113,8 @@ static command_exit_t s_run (const command_t *command, options_t *options)
     }
     command_exit_t result = command->run (options, client);
     cw_destroy (&client);
-    if (options->json && !command->json) /* its output is always JSON */
+    bool has_json = command->json || (command->has_json && command->has_json (options));
+    if (options->json && !has_json) /* its output is always JSON */
         print_json_line (json_pack ("{s:b}", "done", result == COMMAND_DONE), stdout, 2);
     if ((fflush (stdout) || ferror (stdout)) && result == COMMAND_DONE) {
         command_say ("standard output cannot be written: %s", strerror (errno));

@@ -159,6 +159,14 @@ void pipeline_send (pipeline_t *self, size_t place, const char *op, bytes_t key,
     pipeline_start (self, place, request);
 }
 
+void pipeline_get_whole (pipeline_t *self, size_t place, bytes_t key)
+{
+    request_t request = {0};
+    GIVE (request, &request, whole, true);
+    GIVE (request, &request, strict, true);
+    pipeline_send (self, place, "get", key, &request);
+}
+
 void pipeline_set_replace (pipeline_t *self, size_t place, replace_t *replace)
 {
     self->places[place].job.replace = replace;

@@ -45,6 +45,8 @@ void pipeline_start (pipeline_t *self, size_t place, const request_t *request);
 /*  The same for an op on a key. It adds a write's `put_id`, and --r, --w and --strict. */
 void pipeline_send (pipeline_t *self, size_t place, const char *op, bytes_t key,
                     request_t *request);
+/*  Reads the whole state of a key from its owners. */
+void pipeline_get_whole (pipeline_t *self, size_t place, bytes_t key);
 /*  From now on, the writes of that place read their context first. */
 void pipeline_set_replace (pipeline_t *self, size_t place, replace_t *replace);
 /*  Waits until `until_us` for a request to complete. Returns whether one did. */

@@ -9,8 +9,10 @@
 #include "messages/memory.h"
 
 #define VERSION 1u
-#define HEAD_BYTES 5u  /* header of a MessagePack bin with a 32-bit length */
-#define CHECK_BYTES 9u /* the 64-bit checksum after the bin */
+#define ROUNDS_VERSION 2u
+#define TAIL_BYTES 1024 /* The last record of such a file is shorter. */
+#define HEAD_BYTES 5u   /* header of a MessagePack bin with a 32-bit length */
+#define CHECK_BYTES 9u  /* the 64-bit checksum after the bin */
 #define HEAD_CODE 0xc6
 #define CHECK_CODE 0xcf
 #define CHUNK_BYTES 65536u /* memory grows with the bytes read, not with the claimed length */
@@ -28,6 +30,12 @@ static void s_forget_erased (archive_t *self)
     free (self->erased.items);
     self->erased = (exported_tombstone_list_t){0};
     self->handed = 0;
+}
+
+static void s_init (archive_t *self, FILE *file)
+{
+    *self = (archive_t){.file = file};
+    buffer_init (&self->buffer, LIMIT_STATE_BYTES);
 }
 
 void archive_clear (archive_t *self)
@@ -63,10 +71,17 @@ static int s_write (archive_t *self, const export_record_t *record)
     return ferror (self->file) ? -1 : 0;
 }
 
+int archive_create_rounds (archive_t *self, FILE *file)
+{
+    s_init (self, file);
+    export_record_t record = {0};
+    GIVE (export_record, &record, version, ROUNDS_VERSION);
+    return s_write (self, &record);
+}
+
 int archive_create (archive_t *self, FILE *file, bytes_t cluster, bytes_t node, uint64_t wall_ms)
 {
-    *self = (archive_t){.file = file};
-    buffer_init (&self->buffer, LIMIT_STATE_BYTES);
+    s_init (self, file);
     export_record_t record = {0};
     GIVE (export_record, &record, version, VERSION);
     GIVE (export_record, &record, cluster, cluster);
@@ -184,7 +199,14 @@ int archive_add_values (archive_t *self, bytes_t key, value_list_t values)
 
 int archive_finish (archive_t *self)
 {
+    return archive_finish_rounds (self, NULL);
+}
+
+int archive_finish_rounds (archive_t *self, const backup_rounds_t *rounds)
+{
     export_record_t record = {0};
+    if (rounds)
+        GIVE (export_record, &record, rounds, *rounds);
     GIVE (export_record, &record, keys, self->records);
     if (self->erased.count > 0)
         GIVE (export_record, &record, erased, self->erased);
@@ -197,6 +219,7 @@ int archive_finish (archive_t *self)
 
 static const char s_short[] = "is cut short: its end is missing";
 static const char s_damaged[] = "is damaged";
+static const char s_newer[] = "was written by a newer version of cartwheel; use that one";
 
 /*  Reads the bytes of a record into the buffer. */
 static int s_read_body (archive_t *self, size_t size)
@@ -235,17 +258,52 @@ static const char *s_read (archive_t *self, archived_t *archived)
     return s_damaged;
 }
 
+/*  The checksum of the record before it is the seed of its own, so it is checked like any other. */
+const char *archive_read_last (FILE *file, archived_t *last)
+{
+    uint8_t tail[TAIL_BYTES];
+    *last = (archived_t){0};
+    if (fseeko (file, -TAIL_BYTES, SEEK_END) != 0)
+        rewind (file);
+    size_t size = fread (tail, 1, sizeof tail, file);
+    const char *why = "is cut short or damaged";
+    for (size_t at = CHECK_BYTES; why && at + HEAD_BYTES + CHECK_BYTES < size; at++) {
+        if (tail[at] != HEAD_CODE ||
+            bytes_read_number (tail + at + 1, 4) != size - at - HEAD_BYTES - CHECK_BYTES ||
+            fseeko (file, -(off_t) (size - at), SEEK_END) != 0)
+            continue;
+        archive_t self;
+        s_init (&self, file);
+        self.checksum = bytes_read_number (tail + at - 8, 8);
+        why = s_read (&self, last);
+        archive_clear (&self);
+    }
+    return why;
+}
+
+int archive_open_rounds (archive_t *self, FILE *file, const char **why)
+{
+    s_init (self, file);
+    archived_t first;
+    *why = s_read (self, &first);
+    if (!*why && first.record.version != ROUNDS_VERSION)
+        *why = s_newer;
+    archived_clear (&first);
+    return *why ? -1 : 0;
+}
+
 int archive_open (archive_t *self, FILE *file, const char **why)
 {
-    *self = (archive_t){.file = file};
-    buffer_init (&self->buffer, LIMIT_STATE_BYTES);
+    s_init (self, file);
     archived_t first;
     *why = s_read (self, &first);
     if (*why || !HAS (export_record, &first.record, version))
         *why = "is not a file from `cartwheel export`, or its beginning is damaged; a text file "
                "needs --json-lines or --csv";
+    else if (first.record.version == ROUNDS_VERSION && !HAS (export_record, &first.record, time))
+        *why = "is one file of a continuous backup; import its folder, with --at";
     else if (first.record.version != VERSION)
-        *why = "was written by a newer version of cartwheel; use that one";
+        *why = s_newer;
     self->partial = HAS (export_record, &first.record, node);
     archived_clear (&first);
     return *why ? -1 : 0;

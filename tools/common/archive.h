@@ -54,6 +54,15 @@ int archive_open (archive_t *self, FILE *file, const char **why);
 archive_found_t archive_next (archive_t *self, archived_t *archived, const char **why);
 void archived_clear (archived_t *archived);
 
+/*  These are for a file of a continuous backup (tools/follow/backup_folder.h). It has version 2, so
+ *  that no program takes it for a whole export. */
+int archive_create_rounds (archive_t *self, FILE *file);
+int archive_finish_rounds (archive_t *self, const backup_rounds_t *rounds);
+int archive_open_rounds (archive_t *self, FILE *file, const char **why);
+/*  Reads only the last record of such a file, which the caller clears. Returns NULL, or a reason as
+ *  archive_open does. */
+const char *archive_read_last (FILE *file, archived_t *last);
+
 void archive_clear (archive_t *self);
 
 #endif

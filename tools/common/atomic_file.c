@@ -168,8 +168,7 @@ static int s_place (atomic_file_t *self, const char *path, bool fresh)
     return 0;
 }
 
-/*  Syncs the folder, so that the name is durable, if the file system supports that. */
-static void s_sync_folder (const char *path)
+void atomic_file_sync_name (const char *path)
 {
     char folder[PATH_MAX];
     snprintf (folder, sizeof folder, "%s", path);
@@ -190,7 +189,7 @@ int atomic_file_commit (atomic_file_t *self, const char *suffix, bool fresh, cha
     if (!whole)
         s_fail (path, "written", why);
     else if (self->path)
-        s_sync_folder (path);
+        atomic_file_sync_name (path);
     int error = errno;
     atomic_file_discard (self);
     errno = error;

@@ -22,6 +22,7 @@
 #include "core/key_end.h"
 #include "cluster_time.h"
 #include "text_export.h"
+#include "tools/follow/follow_export.h"
 #include "tools/keys/key_scan.h"
 
 #define CONNECTIONS 4u
@@ -332,6 +333,8 @@ static void s_warn_of_regions (cw_client_t *client)
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
+    if (options_given (options, "--follow"))
+        return follow_export_run (options, client);
     const char *path = options->count ? options->arguments[0] : "-";
     char why[LIMIT_SENTENCE_BYTES];
     atomic_file_t output;
@@ -364,6 +367,9 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 
 static const char *s_check_usage (const options_t *options)
 {
+    const char *wrong = follow_export_check (options);
+    if (wrong || options_given (options, "--follow"))
+        return wrong;
     if (options_given (options, "--json-lines") && options_given (options, "--csv"))
         return "--json-lines and --csv cannot be used together";
     if (options_given (options, "--raw-cells") && !options_given (options, "--csv"))
@@ -379,20 +385,29 @@ static const option_t s_options[] = {
     {"--csv", .help = "write a header, then one row per value"},
     {"--raw-cells",
      .help = "with --csv, do not put ' before cells that a spreadsheet would run as formulas"},
+    {"--follow", "FOLDER", "keep a continuous backup in FOLDER, until Ctrl-C", .filled = true,
+     .once = true},
+    {"--every", "SECONDS", "with --follow, the time between two moments", "5", 1, .most = 3600},
+    {"--keep", "DURATION", "with --follow, how far back moments are kept", .preset = "14d"},
+    {"--metrics", "FILE", "with --follow, write the backup's time to FILE for Prometheus",
+     .filled = true},
     {0},
 };
 
 const command_t command_export = {
     .name = "export",
-    .synopsis = "FILE",
+    .synopsis = "FILE | --follow FOLDER",
     .summary = "Write all keys and values to a file",
     .help = "FILE may be `-` for standard output, which is the default for --json-lines and "
             "--csv. Those two formats are for other programs, and omit the versions of values.\n\n"
             "The cluster keeps serving, so an export is not a snapshot: keys written meanwhile "
             "may be missing. FILE appears only when it is complete. Failed requests are retried "
             "for ten times --timeout. If keys are damaged on all replicas, they are reported, the "
-            "rest goes to FILE.part, and the exit status is 3.",
-    .example = "  cartwheel export - | gzip > monday.export.gz\n",
+            "rest goes to FILE.part, and the exit status is 3.\n\n"
+            "--follow copies all keys once, and then those that change. It resumes in the same "
+            "FOLDER after a stop. `cartwheel import` restores any moment of it.",
+    .example = "  cartwheel export - | gzip > monday.export.gz\n"
+               "  cartwheel export --follow /backups/shop\n",
     .options = s_options,
     .words = COMMAND_FILES,
     .most = 1,

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "tools/common/archive.h"
@@ -22,6 +23,7 @@
 #include "import_plan.h"
 #include "redis_import.h"
 #include "text_import.h"
+#include "tools/follow/moment_import.h"
 
 #define CONNECTIONS 4u
 #define DEPTH 16u
@@ -384,6 +386,8 @@ static command_exit_t s_import_from (const options_t *options, cw_client_t *clie
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
+    if (moment_import_is_asked (options))
+        return moment_import_run (options, client);
     const char *path = options->count ? options->arguments[0] : "-";
     command_exit_t result = command_ask (NULL, client, "ping", NULL);
     if (result != COMMAND_DONE)
@@ -395,6 +399,12 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         return redis_import (options, client, redis, options_text (options, "--password"));
     if (!strcmp (path, "-"))
         return s_import_from (options, client, "standard input", stdin);
+    struct stat status;
+    if (!s_is_text (options) && stat (path, &status) == 0 && S_ISDIR (status.st_mode)) {
+        command_say ("%s is a folder; to restore a continuous backup, add --at TIME or --at end",
+                     path);
+        return COMMAND_REFUSED;
+    }
     FILE *file = fopen (path, "r");
     if (!file) {
         command_say ("%s cannot be read: %s", path, strerror (errno));
@@ -423,6 +433,9 @@ static const char *s_check_redis (const options_t *options)
 
 static const char *s_check_usage (const options_t *options)
 {
+    const char *wrong = moment_import_check (options);
+    if (wrong)
+        return wrong;
     if (options_given (options, "--json-lines") && options_given (options, "--csv"))
         return "--json-lines and --csv cannot be used together";
     if (s_is_text (options) &&
@@ -468,6 +481,11 @@ static const option_t s_options[] = {
     {"--redis", "HOST:PORT", "copy the keys of this Redis, instead of a FILE", .once = true},
     {"--password", "FILE", "read the password of that Redis from FILE", .filled = true},
     {"--user", "NAME", "log in to that Redis as this user", .filled = true},
+    {"--at", "TIME", "restore a continuous backup as of TIME (RFC 3339), or `end`", .once = true},
+    {"--undo", "FOLDER", "with --at, save what is replaced in this new folder", .filled = true,
+     .once = true},
+    {"--dry-run", .help = "with --at, only count the keys that would change"},
+    {"--verify", .help = "check a continuous backup without a cluster, and list its times"},
     {0},
 };
 
@@ -475,33 +493,39 @@ const command_t command_import = {
     .name = "import",
     .synopsis = "FILE [KEY ...]",
     .summary = "Load an export, JSON Lines, CSV or the keys of a Redis",
-    .help = "FILE may be `-` for standard input, which is the default for --json-lines and --csv. "
-            "If KEY or --prefix is given, only those keys are loaded. An import is safe to "
-            "repeat. Failed requests are retried for ten times --timeout. Keys that cannot be "
-            "restored are reported, and the exit status is 3.\n\n"
-            "Importing an export never overwrites newer values. Values that were deleted or "
-            "replaced after the export are restored, as siblings of any newer ones; --merge skips "
-            "them. With last-write-wins they are restored only if the key has no value. If "
-            "`cartwheeld --export` wrote the file, they are restored only with --revive. A damaged "
-            "file is rejected before anything is written, unless it comes "
-            "from a pipe.\n\n"
-            "JSON Lines and CSV overwrite values. A line looks like "
-            "{\"key\":\"cart\",\"value\":\"milk\"}. Other JSON members or CSV columns are ttl, "
-            "expires, key_ttl, key_expires, "
-            "field, count, siblings, fields, base64, key_base64 and field_base64. If the columns "
-            "have other names, choose the key with --key, and the data with --value, --fields or "
-            "--json-value.\n\n"
-            "--redis copies the strings, hashes and sets of all databases, with their expiry. Each "
-            "replaces the whole key in the cluster. Other keys are named and skipped.",
+    .help =
+        "FILE may be `-` for standard input, which is the default for --json-lines and --csv. "
+        "If KEY or --prefix is given, only those keys are loaded. An import is safe to "
+        "repeat. Failed requests are retried for ten times --timeout. Keys that cannot be "
+        "restored are reported, and the exit status is 3.\n\n"
+        "Importing an export never overwrites newer values. Values that were deleted or "
+        "replaced after the export are restored, as siblings of any newer ones; --merge skips "
+        "them. With last-write-wins they are restored only if the key has no value. If "
+        "`cartwheeld --export` wrote the file, they are restored only with --revive. A damaged "
+        "file is rejected before anything is written, unless it comes "
+        "from a pipe.\n\n"
+        "JSON Lines and CSV overwrite values. A line looks like "
+        "{\"key\":\"cart\",\"value\":\"milk\"}. Other JSON members or CSV columns are ttl, "
+        "expires, key_ttl, key_expires, "
+        "field, count, siblings, fields, base64, key_base64 and field_base64. If the columns "
+        "have other names, choose the key with --key, and the data with --value, --fields or "
+        "--json-value.\n\n"
+        "--redis copies the strings, hashes and sets of all databases, with their expiry. Each "
+        "replaces the whole key in the cluster. Other keys are named and skipped.\n\n"
+        "With --at, FILE is the folder of a continuous backup or of --undo. The selected keys get "
+        "back what they had then, and later keys are deleted. --undo is required if the "
+        "cluster has a selected key. A time in a gap or a damaged backup changes nothing.",
     .example = "  cartwheel import monday.export\n"
                "  cartwheel import monday.export cart\n"
                "  cartwheel import --csv prices.csv\n"
                "  cartwheel import --csv products.csv --key sku --fields\n"
                "  cartwheel import --redis 10.0.0.9:6379\n"
+               "  cartwheel import /backups/shop --at 2030-01-31T09:50:00Z --undo /backups/undo\n"
                "  gunzip < monday.export.gz | cartwheel import -\n",
     .options = s_options,
     .words = COMMAND_FILES,
     .most = SIZE_MAX,
     .check = s_check_usage,
+    .has_json = moment_import_is_asked,
     .run = s_run,
 };

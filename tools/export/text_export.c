@@ -176,6 +176,15 @@ static size_t s_count_values (const field_values_t *field)
     return field->values.count + (HAS (field_values, field, count) ? 1 : 0);
 }
 
+static json_t *s_begin_line (const text_export_t *self, bytes_t key)
+{
+    json_t *json = json_object ();
+    /* An import skips a row that has only white space. */
+    s_set_bytes (self, json, "key", "key_base64", key,
+                 line_reader_trim (key).size > 0 && s_may_show (self, key));
+    return json;
+}
+
 static int s_write (text_export_t *self, bytes_t key, const field_values_t *own,
                     field_values_list_t fields, const draft_t *state)
 {
@@ -186,10 +195,7 @@ static int s_write (text_export_t *self, bytes_t key, const field_values_t *own,
         return 0;
     self->keys++;
     self->values += values;
-    json_t *json = json_object ();
-    /* An import skips a row that has only white space. */
-    s_set_bytes (self, json, "key", "key_base64", key,
-                 line_reader_trim (key).size > 0 && s_may_show (self, key));
+    json_t *json = s_begin_line (self, key);
     if (state)
         s_set_end (json, "key_expires", key_end_time (state->base));
     if (self->csv) {
@@ -254,6 +260,15 @@ int text_export_add (text_export_t *self, bytes_t key, const object_t *object, u
     codec_clear (&field_values_schema, &own);
     codec_clear (&get_reply_schema, &got);
     return rc;
+}
+
+int text_export_add_deleted (text_export_t *self, bytes_t key)
+{
+    json_t *json = s_begin_line (self, key);
+    json_object_set_new (json, "deleted", json_true ());
+    s_write_line (self, json, &(field_values_t){0}, (field_values_list_t){0}, NULL);
+    json_decref (json);
+    return ferror (self->file) ? -1 : 0;
 }
 
 int text_export_add_values (text_export_t *self, bytes_t key, value_list_t values)

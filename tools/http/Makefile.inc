@@ -18,7 +18,8 @@ cartwheel_SOURCES += \
 	%D%/siblings.c %D%/siblings.h \
 	%D%/single_key.c \
 	%D%/tag.c %D%/tag.h \
-	%D%/tagged_call.c %D%/tagged_call.h
+	%D%/tagged_call.c %D%/tagged_call.h \
+	%D%/watches.c %D%/watches.h
 EXTRA_DIST += %D%/README.md %D%/openapi.json
 
 # openapi.json as an array, so that the program is all there is.

@@ -17,20 +17,35 @@ void exchange_add_header (exchange_t *self, const char *name, const char *value)
         MHD_add_response_header (self->response, name, value);
 }
 
-void exchange_answer (exchange_t *self, unsigned code, const char *type, const void *data,
-                      size_t size)
+void exchange_suspend (exchange_t *self)
+{
+    self->asleep = true;
+    self->gateway->asleep++;
+    MHD_suspend_connection (self->connection);
+}
+
+void exchange_respond (exchange_t *self, unsigned code, const char *type,
+                       struct MHD_Response *response)
 {
     self->code = code;
-    self->response = MHD_create_response_from_buffer (size, (void *) data, MHD_RESPMEM_PERSISTENT);
+    self->response = response;
     if (type)
         exchange_add_header (self, MHD_HTTP_HEADER_CONTENT_TYPE, type);
     /* Browsers must not sniff a value's type, nor give it to another site's page. */
     exchange_add_header (self, "X-Content-Type-Options", "nosniff");
     exchange_add_header (self, "Cross-Origin-Resource-Policy", "same-origin");
     exchange_add_header (self, MHD_HTTP_HEADER_CACHE_CONTROL, "no-cache");
+    exchange_resume (self);
+}
+
+void exchange_answer (exchange_t *self, unsigned code, const char *type, const void *data,
+                      size_t size)
+{
     self->held += size;
     self->gateway->held += size;
-    exchange_resume (self);
+    exchange_respond (
+        self, code, type,
+        MHD_create_response_from_buffer (size, (void *) data, MHD_RESPMEM_PERSISTENT));
 }
 
 void exchange_resume (exchange_t *self)

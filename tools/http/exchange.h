@@ -60,8 +60,14 @@ struct exchange {
     size_t ignored;    /* bytes of the body discarded after a refusal */
 };
 
+/*  The server leaves the connection alone until exchange_resume. */
+void exchange_suspend (exchange_t *self);
+
 /* ---- responses; each completes the request, and resumes its connection ---- */
 
+/*  Takes a response of any kind. */
+void exchange_respond (exchange_t *self, unsigned code, const char *type,
+                       struct MHD_Response *response);
 /*  Responds with bytes that must stay valid until the request ends. */
 void exchange_answer (exchange_t *self, unsigned code, const char *type, const void *data,
                       size_t size);

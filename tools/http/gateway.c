@@ -65,6 +65,7 @@ static const gateway_route_t s_routes[] = {
     {"/ttl/", "DELETE", ttl_begin, ON_PERSIST},
     {"/keys", "GET", listing_begin, ON_LIST},
     {"/keys", "POST", bulk_begin, ON_BULK},
+    {"/watch", "GET", watches_begin, ON_WATCH},
     {"/ping", "GET", s_ping, ON_INFO | ON_PROBE},
     {"/ping", "HEAD", s_ping, ON_INFO | ON_PROBE},
     {"/ping", "OPTIONS", s_ping, ON_INFO | ON_PROBE}, /* the default of HAProxy's checks */
@@ -131,9 +132,9 @@ static void s_route (exchange_t *self, const char *path, const char *method)
         return;
     }
     if (!allowed[0]) {
-        exchange_refuse (
-            self, MHD_HTTP_NOT_FOUND, "no_such_path",
-            "unknown path; the paths are /keys/KEY, /keys, /ttl/KEY, /ping and /openapi.json");
+        exchange_refuse (self, MHD_HTTP_NOT_FOUND, "no_such_path",
+                         "unknown path; the paths are /keys/KEY, /keys, /ttl/KEY, /watch, /ping "
+                         "and /openapi.json");
         return;
     }
     char *sentence = print_format ("this path does not take that method; use %s", allowed);
@@ -238,9 +239,7 @@ static void s_admit (exchange_t *exchange, const char *path, const char *method)
 
 static enum MHD_Result s_suspend (exchange_t *self)
 {
-    self->asleep = true;
-    self->gateway->asleep++;
-    MHD_suspend_connection (self->connection);
+    exchange_suspend (self);
     return MHD_YES;
 }
 
@@ -434,7 +433,7 @@ static void s_close (gateway_t *self)
 void gateway_serve (gateway_t *self, int signals)
 {
     enum { SIGNALS, CLIENTS, STORE };
-    struct pollfd items[STORE + GATEWAY_POLL_COUNT];
+    struct pollfd items[STORE + GATEWAY_POLL_COUNT + WATCHES_COUNT];
     items[SIGNALS] = (struct pollfd){.fd = signals, .events = POLLIN};
     items[CLIENTS] = (struct pollfd){.fd = http_server_descriptor (&self->http), .events = POLLIN};
     uint64_t until_ms = UINT64_MAX;
@@ -442,8 +441,10 @@ void gateway_serve (gateway_t *self, int signals)
         size_t count = STORE + gateway_poll (self, items + STORE);
         items[SIGNALS].revents = 0;
         long most_ms = multiplexer_wait_ms (self->multiplexer, GATEWAY_LOOK_MS);
-        poll (items, count, (int) http_server_timeout_ms (&self->http, most_ms));
+        poll (items, count + watches_poll (&self->watches, items + count),
+              (int) http_server_timeout_ms (&self->http, most_ms));
         gateway_work (self, items + STORE);
+        watches_work (&self->watches, items + count, self->ends);
         http_server_run (&self->http);
         if (!items[SIGNALS].revents || !interrupt_take (signals))
             continue;
@@ -456,6 +457,7 @@ void gateway_serve (gateway_t *self, int signals)
 void gateway_end (gateway_t *self)
 {
     http_server_end (&self->http);
+    watches_clear (&self->watches);
     gateway_disconnect (self);
     if (self->token)
         memset (self->token, 0, strlen (self->token));

@@ -8,6 +8,7 @@
 
 #include "http_server.h"
 #include "exchange.h"
+#include "watches.h"
 
 /*  The `why` of CW_OVERLOADED, while `held` is over its limit. */
 #define GATEWAY_BUSY "the gateway is busy with too many large values"
@@ -30,6 +31,7 @@ typedef struct gateway {
     workers_t *workers;
     workers_t *slow_workers; /* for tasks that may take seconds, so that they block no others */
     multiplexer_t *multiplexer;
+    watches_t watches;
     size_t exchanges; /* requests in progress */
     size_t asleep;    /* how many of them wait for the store */
     size_t held;      /* bytes of values that they hold */

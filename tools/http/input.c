@@ -35,7 +35,7 @@ typedef struct {
 #define ON_KEY (ON_GET | ON_PUT | ON_DELETE | ON_ADD)
 #define ON_END (ON_EXPIRE | ON_PERSIST)
 #define ON_QUORUM (ON_KEY | ON_BULK | ON_PATCH | ON_EXPIRY)
-#define ON_READ (ON_GET | ON_LIST | ON_INFO | ON_TTL | ON_EXPIRY)
+#define ON_READ (ON_GET | ON_LIST | ON_WATCH | ON_INFO | ON_TTL | ON_EXPIRY)
 #define ON_CALL (ON_CALL_GET | ON_CALL_PUT | ON_CALL_DELETE | ON_CALL_ADD)
 #define ON_CHANGE (ON_CHANGE_PUT | ON_CHANGE_DELETE | ON_CHANGE_ADD)
 #define ON_JSON (ON_CALL | ON_CHANGE)
@@ -71,7 +71,8 @@ static const row_t s_rows[] = {
     {"quorum", BYTES, ON_QUORUM | ON_TTL | ON_END | ON_LIST, .most = INT64_MAX},
     {"timeout", NUMBER, ON_KEY | ON_TTL | ON_END, .least = 1, .most = 60000,
      .idle = ON_LIST | ON_BULK},
-    {"prefix", BYTES, ON_LIST, .most = LIMIT_KEY_BYTES},
+    {"prefix", BYTES, ON_LIST | ON_WATCH, .most = LIMIT_KEY_BYTES},
+    {"all", FLAG, ON_WATCH, .most = 1},
     {"after", BYTES, ON_LIST, .most = INT64_MAX},
     {"limit", NUMBER, ON_LIST, .least = 1, .most = LIMIT_HTTP_KEYS_COUNT},
     {"_", BYTES, .idle = ON_ALL},

@@ -30,6 +30,7 @@ enum {
     ON_EXPIRE = 1 << 8,
     ON_PERSIST = 1 << 9,
     ON_INFO = 1 << 10, /* a read without parameters, such as /ping */
+    ON_WATCH = 1 << 22,
     /* A call in the body of ON_BULK. */
     ON_CALL_GET = 1 << 11,
     ON_CALL_PUT = 1 << 12,

@@ -9,6 +9,7 @@
 #include "tools/cli/key.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
+#include "tools/follow/rollback.h"
 #include "key_scan.h"
 
 /* ---- by prefix ---- */
@@ -57,7 +58,9 @@ static command_exit_t s_delete_prefix (const options_t *options, cw_client_t *cl
         result = COMMAND_REFUSED;
     else if (result == COMMAND_DONE) {
         size_t deleted = 0;
-        result = bulk_delete_keys (options, found.keys, found.count, &deleted);
+        result = options_given (options, "--undo")
+                     ? rollback_delete (options, client, found.keys, found.count, &deleted)
+                     : bulk_delete_keys (options, found.keys, found.count, &deleted);
         char *keys = print_count (deleted, "key");
         if (result == COMMAND_DONE)
             fprintf (stderr, "deleted %s\n", keys);
@@ -99,6 +102,8 @@ static const char *s_check (const options_t *options)
     bool prefix = options_given (options, "--prefix");
     if (prefix && options_given (options, "--field"))
         return "--field cannot be used with --prefix, which deletes whole keys";
+    if (!prefix && options_given (options, "--undo"))
+        return "--undo requires --prefix";
     if (options_given (options, "--if-unchanged") && options->count != 1)
         return "--if-unchanged requires exactly one KEY";
     return prefix == (options->count > 0) ? "delete requires either KEY or --prefix"
@@ -121,6 +126,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 static const option_t s_options[] = {
     {"--field", "NAME", "delete only this field of the key", .filled = true, .once = true},
     {"--prefix", "PREFIX", .help = "delete all keys that begin with PREFIX; asks first",
+     .once = true},
+    {"--undo", "FOLDER", "with --prefix, save the keys in this new folder first", .filled = true,
      .once = true},
     {"--yes", .help = "do not ask for confirmation"},
     {DECIDED_OPTION},

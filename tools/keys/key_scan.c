@@ -14,6 +14,7 @@
 typedef struct part {
     key_pager_t pager;
     uint64_t due_us; /* 0 until it has failed */
+    bool digests;    /* A node before 0.6.0 refuses them. */
     STAILQ_ENTRY (part) queue;
 } part_t;
 
@@ -25,6 +26,7 @@ void key_scan_begin (key_scan_t *self)
     STAILQ_INIT (&self->waiting);
     for (uint32_t i = 0; i < self->partitions; i++) {
         self->parts[i].pager = (key_pager_t){bytes_lend (self->filter), .partition = i};
+        self->parts[i].digests = self->digests;
         STAILQ_INSERT_TAIL (&self->waiting, &self->parts[i], queue);
     }
 }
@@ -46,7 +48,11 @@ void key_scan_send (key_scan_t *self)
             part->due_us > clock_now_us ())
             continue;
         STAILQ_REMOVE_HEAD (&self->waiting, queue);
-        const request_t request = key_pager_request (&part->pager);
+        request_t request = key_pager_request (&part->pager);
+        if (part->digests)
+            GIVE (request, &request, digests, true);
+        if (part->digests && self->r > 0)
+            GIVE (request, &request, r, self->r);
         pipeline_start (self->pipeline, i * stride, &request);
         self->flying[i] = part;
     }
@@ -57,8 +63,12 @@ static command_exit_t s_take_page (key_scan_t *self, part_t *part, bytes_t reply
     cw_page_t page = {0};
     if (key_pager_take (&part->pager, reply, &page))
         return command_fail_reply ("`keys` is not a list of keys");
+    keys_reply_t listed = {0};
+    if (part->digests)
+        codec_decode (&keys_reply_schema, reply, &listed, NULL);
     for (size_t i = 0; i < page.count && !self->stopped; i++) {
         bytes_t key = bytes_view (page.keys[i].data, page.keys[i].size);
+        self->digest = listed.digests.count == page.count ? listed.digests.items[i].hash : 0;
         if (!self->prefix || key_begins (key, self->prefix))
             self->stopped = !self->visit (self->argument, key);
     }
@@ -68,6 +78,7 @@ static command_exit_t s_take_page (key_scan_t *self, part_t *part, bytes_t reply
     else
         self->done++;
     cw_page_clear (&page);
+    codec_clear (&keys_reply_schema, &listed);
     return COMMAND_DONE;
 }
 
@@ -91,9 +102,11 @@ bool key_scan_take (key_scan_t *self, const completion_t *completion, command_ex
     self->flying[completion->place / stride] = NULL;
     if (completion->status == STATUS_OK)
         *result = s_take_page (self, part, completion->reply);
-    else if (key_pager_adapts (&part->pager, (cw_status_t) completion->status))
+    else if ((part->digests && completion->status == STATUS_BAD_REQUEST) ||
+             key_pager_adapts (&part->pager, (cw_status_t) completion->status)) {
+        part->digests = false;
         STAILQ_INSERT_HEAD (&self->waiting, part, queue);
-    else if (s_may_retry (self, completion->status)) {
+    } else if (s_may_retry (self, completion->status)) {
         part->due_us = clock_now_us () + AGAIN_US;
         STAILQ_INSERT_TAIL (&self->waiting, part, queue);
     } else

@@ -30,11 +30,14 @@ typedef struct {
     uint32_t partitions;
     uint64_t patience_us; /* a failed partition is retried until no page has come for so long */
     const char *prefix;
+    bool digests; /* `visit` wants them */
+    unsigned r;   /* with `digests`; 0: the cluster's */
     key_scan_visit_fn *visit;
     void *argument;
     /* Results: */
-    uint32_t done; /* partitions */
-    bool stopped;  /* by `visit` */
+    uint64_t digest; /* of the key that `visit` has; 0: the owners differ, or did not say */
+    uint32_t done;   /* partitions */
+    bool stopped;    /* by `visit` */
     /* Internal: */
     bytes_t filter; /* the part of the prefix that the nodes apply; owned */
     struct part *parts, *flying[KEY_SCAN_WIDTH_MAX];

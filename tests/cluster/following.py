@@ -1,0 +1,62 @@
+"""following.py - runs `cartwheel export --follow`, for tests and benchmarks."""
+import contextlib
+import datetime
+import os
+import pathlib
+import tempfile
+import time
+
+import harness
+from test_cli import PROGRAM
+
+
+def stamp(seconds):
+    return datetime.datetime.fromtimestamp(seconds, datetime.timezone.utc).isoformat()
+
+
+class Follower:
+    """Its backup is in `path`. As a context manager, it ends the process and removes all files."""
+
+    def __init__(self, nodes, *options, program=PROGRAM):
+        self.temporary = tempfile.TemporaryDirectory(prefix="cartwheel-")
+        self.path, self.metrics, self.log = (pathlib.Path(self.temporary.name, name) for name in ("backup", "metrics", "log"))
+        self.words = ["export", "--follow", str(self.path), "--every", "1", "--metrics", str(self.metrics), *options,
+                      *(word for node in nodes for word in ("--node", node.client_endpoint))]
+        self.program = program
+        self.launch()
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self.kill()
+        self.temporary.cleanup()
+
+    def launch(self):
+        with open(self.log, "ab") as log:
+            self.process = harness.launch(self.words, log, other=self.program)
+
+    def kill(self):
+        self.process.kill()
+        self.process.wait()
+
+    def new_folder(self):
+        return os.path.join(tempfile.mkdtemp(dir=self.temporary.name), "it's new")
+
+    def complete(self):
+        """The backup has all writes before this time."""
+        with contextlib.suppress(FileNotFoundError):
+            return float(self.metrics.read_text().split()[-1])
+        return 0
+
+    def catch_up(self, seconds=90):
+        now = time.time()
+        harness.wait_for(lambda: self.complete() >= now or self.process.poll() is not None, "a whole round", seconds, pause=0.05)
+        assert self.complete() >= now, self.log.read_text()
+
+    def moment(self):
+        """Returns a time at which the backup has all writes so far."""
+        self.catch_up()
+        now = stamp(time.time() + 0.001)
+        self.catch_up()
+        return now

@@ -1,0 +1,87 @@
+"""backup.py - a continuous backup runs through all faults, and random moments of it are judged by the history.
+
+No moment may have a later write. The users' writes may go to fallbacks, so only the last moment must have all of them. A writer of its
+own makes strict writes, and each moment must have those that were acknowledged before its round began. The same holds for
+conditional writes.
+"""
+import contextlib
+import datetime
+import itertools
+import json
+import threading
+import time
+
+import checker
+import clients
+import harness
+from checker import Finding
+from cluster import ask
+from following import Follower, stamp
+from history import DONE, READ, WRITE, Operation
+from rig import Stuck
+
+MOMENTS = 5
+PAUSE_SECONDS = 0.2
+STRICT = "note/strict-"
+
+
+def seconds(text):
+    return datetime.datetime.fromisoformat(text).timestamp()
+
+
+class Backup:
+    def __init__(self, stack, rig):
+        self.rig, self.history, self.stack = rig, rig.history, stack
+        self.zero = time.time() - self.history.now()
+        self.nodes = rig.of_region(rig.story.regions[0])
+        self.follower = stack.enter_context(Follower(self.nodes, program=rig.cartwheel))
+        self.restored = 0
+        self.stopping, self.writer = threading.Event(), threading.Thread(target=self.write)
+        self.writer.start()
+        stack.callback(self.stop_writes)
+
+    def write(self):
+        for number, node in enumerate(itertools.cycle(self.nodes)):
+            if self.stopping.wait(PAUSE_SECONDS):
+                return
+            write = self.history.begin(WRITE, STRICT + str(number), item="x", way="strict")
+            reply = ask(node, 1, op="put", key=write.key.encode(), value=b"x", strict=True, timeout=1000)
+            write.ended = self.history.now()
+            if reply and reply["status"] == "ok":
+                write.outcome = DONE
+
+    def stop_writes(self):
+        self.stopping.set()
+        self.writer.join()
+
+    def run(self, node, *words):
+        process = self.rig.begin(node, "--json", "--timeout", "20000", "import", self.follower.path, *words)
+        said = process.communicate()[0]
+        if process.returncode != 0:
+            raise Stuck("restore-fails", said)
+        return json.JSONDecoder().raw_decode(said, said.index("{"))[0]
+
+    def judge_moment(self, target, moment):
+        report = self.run(target, "--at", moment, "--undo", self.follower.new_folder())
+        began, ended = (seconds(report[name]) - self.zero for name in ("complete", "moment"))
+        self.restored += 1
+        requests = ({"op": "get", "key": key.encode(), "fields": True, "timeout": 20000} for key in self.history.keys())
+        for asked, reply in self.rig.cluster.bulk(target, requests):
+            read = Operation(READ, asked["key"].decode(), way="the backup of %.2f s" % ended, began=began, ended=ended)
+            read.seen = clients.items_of(read.kind, {**reply, "fields": [one["name"] for one in reply["fields"]]})
+            yield from checker.judge_any(read, self.history.of(read.key))
+            if moment == "end" or read.key.startswith((STRICT, "lock/", "limit/")):
+                yield from checker.judge_complete(read, began, self.history.of(read.key), self.history.marks)
+
+    def judge(self, rng):
+        """Call it when all replicas are equal."""
+        if all(node.program != self.rig.cartwheeld for node in self.rig.members):
+            return  # No member has been upgraded.
+        now = time.time()
+        self.rig.need(lambda: self.follower.complete() >= now, "backup-lags", self.follower.log.read_text)
+        self.follower.kill()
+        target = self.stack.enter_context(contextlib.closing(harness.Node(durability="none", partitions=2)))
+        ranges = rng.choices(self.run(target, "--verify")["ranges"], k=MOMENTS)
+        for moment in [stamp(rng.uniform(seconds(one["from"]), seconds(one["to"]))) for one in ranges] + ["end"]:
+            for one in self.judge_moment(target, moment):
+                self.rig.findings.append(Finding("backup-" + one.name, "at %s: %s" % (moment, one.text), one.key))

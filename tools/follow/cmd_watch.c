@@ -1,0 +1,41 @@
+/*  cmd_watch.c - `cartwheel watch PREFIX`: prints keys as they change. */
+#include <unistd.h>
+
+#include "tools/cli/interrupt.h"
+#include "watcher.h"
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    watcher_t watcher;
+    (void) client;
+    if (watcher_open (&watcher, options, options->count ? options->arguments[0] : NULL,
+                      options_given (options, "--all"))) {
+        int signals = interrupt_open (0);
+        watcher_run (&watcher, stdout, false, signals);
+        interrupt_take (signals);
+        close (signals);
+    }
+    command_exit_t result = follower_report (&watcher.follower);
+    follower_close (&watcher.follower);
+    return result;
+}
+
+static const option_t s_options[] = {
+    {"--all", .help = "print the present keys first, and after a gap those that were missed"},
+    {0},
+};
+
+const command_t command_watch = {
+    .name = "watch",
+    .synopsis = "[PREFIX]",
+    .summary = "Print keys as they change",
+    .help =
+        "Each line is a key as in an export to JSON Lines, or {\"key\":KEY,\"deleted\":true}. It "
+        "has the key's latest state, so several quick writes may give one line. The line "
+        "{\"gap\":true} says that changes may have been missed. Ctrl-C ends the command.",
+    .example = "  cartwheel watch cart:\n",
+    .options = s_options,
+    .most = 1,
+    .json = true,
+    .run = s_run,
+};

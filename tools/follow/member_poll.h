@@ -1,0 +1,37 @@
+/*  member_poll.h - asks each member of one region for its `changes`, and gives them to a tracker.
+ *
+ *  The region is that of the first node that answers. The members come from `status`, so the poll
+ *  goes on when every --node has left. Each member must show its name and the cluster's id: a node
+ *  that has lost its disk and founded a new cluster would report all keys as deleted.
+ */
+#ifndef CARTWHEEL_MEMBER_POLL_H
+#define CARTWHEEL_MEMBER_POLL_H
+
+#include "tools/cli/pipeline.h"
+#include "tools/status/roll_call.h"
+#include "tracker.h"
+
+#define MEMBER_POLL_CONNECTIONS 4u
+#define MEMBER_POLL_DEPTH 16u
+
+typedef struct {
+    const options_t *options;
+    cw_client_t *client; /* of the --node */
+    char cluster_id[LIMIT_NAME_BYTES + 1];
+    answer_t view; /* This is the status of the member that reaches the most others. */
+    uint64_t viewed_ms;
+    unsigned w, last_w; /* These are the lowest write quorums of this view and the one before. */
+    roll_call_t calls;
+    options_t readers;    /* It names the members for the pipeline, and the read quorum. */
+    pipeline_t *pipeline; /* It leads to members that have answered; NULL: there are none. */
+    char why[LIMIT_SENTENCE_BYTES]; /* It explains a failure, or else the last missed member. */
+} member_poll_t;
+
+/*  Close the poll in any case. */
+cw_status_t member_poll_open (member_poll_t *self, const options_t *options);
+void member_poll_close (member_poll_t *self);
+
+/*  Makes one poll, while the pipeline is idle. It fails only if another try is of no use. */
+cw_status_t member_poll_run (member_poll_t *self, tracker_t *tracker, bytes_t prefix);
+
+#endif

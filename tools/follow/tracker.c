@@ -1,0 +1,207 @@
+/*  tracker.c - see tracker.h. */
+#include "tracker.h"
+
+#include <stdlib.h>
+
+#include "messages/memory.h"
+
+#define UNKNOWN 1u            /* This digest and these contents differ from those of each read. */
+#define DELETIONS_COUNT 1024u /* Fewer are not worth a walk through the table. */
+
+static void s_clear_member (tracked_member_t *member)
+{
+    free (member->name);
+    key_table_clear (&member->named);
+}
+
+void tracker_clear (tracker_t *self)
+{
+    for (size_t i = 0; i < self->members_count; i++)
+        s_clear_member (&self->members[i]);
+    free (self->members);
+    key_table_clear (&self->table);
+    key_table_clear (&self->suspects);
+    *self = (tracker_t){0};
+}
+
+bool tracker_is_whole (const tracker_t *self)
+{
+    return self->pass > 0 && !self->gap && self->unread == 0;
+}
+
+/* ---- polls ---- */
+
+tracked_member_t *tracker_member (tracker_t *self, const char *name)
+{
+    size_t i = 0;
+    while (i < self->members_count && strcmp (self->members[i].name, name) != 0)
+        i++;
+    if (i == self->members_count) {
+        self->members = memory_resize (self->members, ++self->members_count, sizeof *self->members);
+        self->members[i] = (tracked_member_t){.name = memory_string (name)};
+    }
+    self->members[i].present = true;
+    return &self->members[i];
+}
+
+/*  A quiet pass may have read the change already, so the key's next read has to count as one. */
+static void s_announce (tracker_t *self, bytes_t key)
+{
+    key_row_t *row = key_table_add (&self->table, key);
+    if (!row->marked)
+        row->digest = row->contents = UNKNOWN;
+    row->marked = true;
+}
+
+bool tracker_take_page (tracker_t *self, const char *name, const changes_reply_t *page,
+                        uint64_t now_ms)
+{
+    tracked_member_t *member = tracker_member (self, name);
+    if (page->cursor.size != sizeof member->cursor || page->digests.count != page->keys.count)
+        return false;
+    memcpy (member->cursor, page->cursor.data, sizeof member->cursor);
+    for (size_t i = 0; i < page->keys.count; i++) {
+        key_row_t *row = key_table_add (&member->named, page->keys.items[i].bytes);
+        row->digest = page->digests.items[i].hash;
+        row->time_ms = now_ms;
+        if (self->quiet)
+            s_announce (self, page->keys.items[i].bytes);
+    }
+    member->lost |= page->missed;
+    member->complete = !page->more;
+    return page->more;
+}
+
+/*  A member that is missed now may have stored a write at any time since the poll before. */
+static bool s_was_missed (const tracker_t *self, const tracked_member_t *member)
+{
+    return member->missed_ms > 0 && member->missed_ms + TRACKER_WINDOW_MS >= self->polled_ms;
+}
+
+void tracker_end_poll (tracker_t *self, unsigned w, uint64_t began_ms, uint64_t now_ms)
+{
+    size_t missed_now = 0, missed_lately = 0, kept = 0;
+    bool first = self->pass == 0;
+    for (size_t i = 0; i < self->members_count; i++) {
+        tracked_member_t member = self->members[i];
+        bool lost = member.lost && !(first && self->from_now);
+        if (member.present ? lost || !member.complete : member.was_present) {
+            member.missed_ms = now_ms;
+            missed_now++;
+        }
+        missed_lately += s_was_missed (self, &member);
+        member.was_present = member.present;
+        member.present = member.complete = member.lost = false;
+        if (member.was_present || member.named.count > 0 || s_was_missed (self, &member))
+            self->members[kept++] = member;
+        else
+            s_clear_member (&member);
+    }
+    self->members_count = kept;
+    self->polled_ms = began_ms;
+    self->quiet = self->quiet && !tracker_is_whole (self);
+    self->escaped = missed_now > 0 && missed_lately >= w;
+    self->gap = self->gap || self->escaped || first;
+    bool daily = !self->passing && now_ms - self->pass_ms >= TRACKER_PASS_MS;
+    if (first || self->escaped || daily) {
+        self->passing = !self->no_passes;
+        self->pass++;
+        self->pass_ms = now_ms;
+    }
+}
+
+/* ---- rounds ---- */
+
+static void s_suspect (tracker_t *self, bytes_t key)
+{
+    size_t before = self->suspects.count;
+    key_table_add (&self->suspects, key);
+    self->unread += self->suspects.count - before;
+}
+
+/*  Compares a named key with the table. Returns true if later rounds have to do so again. */
+static bool s_compare (const key_row_t *named, void *argument)
+{
+    tracker_t *self = argument;
+    const key_row_t *row = key_table_find (&self->table, key_table_key (named));
+    if (named->digest != (row ? row->digest : 0))
+        s_suspect (self, key_table_key (named));
+    return named->time_ms + TRACKER_WINDOW_MS > self->polled_ms;
+}
+
+static bool s_is_unread (const key_row_t *suspect, void *argument)
+{
+    (void) argument;
+    return !suspect->marked;
+}
+
+/*  While the tracker is quiet, a deleted key's row keeps the delete from counting twice. */
+static bool s_is_needed (const key_row_t *row, void *argument)
+{
+    const tracker_t *self = argument;
+    for (size_t i = 0; self->quiet && row->digest == 0 && i < self->members_count; i++)
+        if (key_table_find (&self->members[i].named, key_table_key (row)))
+            return true;
+    return row->digest != 0;
+}
+
+void tracker_begin_round (tracker_t *self)
+{
+    key_table_retain (&self->suspects, s_is_unread, NULL);
+    self->position = 0;
+    for (size_t i = 0; i < self->members_count; i++)
+        key_table_retain (&self->members[i].named, s_compare, self);
+    if (self->deletions > DELETIONS_COUNT + self->table.count / 4) {
+        key_table_retain (&self->table, s_is_needed, self);
+        self->deletions = 0;
+    }
+}
+
+void tracker_take_listed (tracker_t *self, bytes_t key, uint64_t digest)
+{
+    key_row_t *row = key_table_find (&self->table, key);
+    if (row && digest != 0 && row->digest == digest)
+        row->pass = self->pass;
+    else
+        s_suspect (self, key);
+}
+
+void tracker_end_pass (tracker_t *self)
+{
+    size_t position = 0;
+    for (const key_row_t *row; (row = key_table_next (&self->table, &position));)
+        if (row->digest != 0 && row->pass != self->pass)
+            s_suspect (self, key_table_key (row));
+    self->passing = self->gap = false;
+}
+
+bool tracker_next (tracker_t *self, bytes_t *key)
+{
+    for (const key_row_t *row; (row = key_table_next (&self->suspects, &self->position));)
+        if (!row->marked) {
+            *key = key_table_key (row);
+            return true;
+        }
+    return false;
+}
+
+void tracker_skip (tracker_t *self, bytes_t key)
+{
+    key_table_find (&self->suspects, key)->marked = true;
+    self->unread--;
+}
+
+bool tracker_take_read (tracker_t *self, bytes_t key, uint64_t digest, uint64_t contents)
+{
+    tracker_skip (self, key);
+    key_row_t *row =
+        digest != 0 ? key_table_add (&self->table, key) : key_table_find (&self->table, key);
+    if (!row)
+        return false;
+    bool changed = row->contents != contents;
+    self->deletions += digest == 0 && row->digest != 0;
+    row->digest = digest;
+    row->contents = contents;
+    row->pass = self->pass;
+    return changed && (!self->quiet || row->marked);
+}

@@ -1,0 +1,79 @@
+/*  tracker.h - decides which keys a follower reads, and whether it has all writes. It does no I/O.
+ *
+ *  A *poll* takes the keys that each member has named (actors/replica/change_log.h). A *round* then
+ *  reads those whose digest differs from the table. A write may reach its quorum long after its
+ *  first owner has named it, so a name counts for the longest life of a write.
+ *
+ *  A member is *missed* if it is silent, new or gone, or has lost names. A write can escape only if
+ *  w members are missed within its life. That begins a *gap*, which ends when a *pass* has compared
+ *  a listing of all keys with the table. A pass also runs daily, for writes with a lower quorum.
+ *
+ *  Times are ms of a steady clock. The digest of a key without live versions is 0.
+ */
+#ifndef CARTWHEEL_TRACKER_H
+#define CARTWHEEL_TRACKER_H
+
+#include "key_table.h"
+#include "messages/codec.h"
+
+#define TRACKER_WINDOW_MS LIMIT_MESSAGE_AGE_MS
+#define TRACKER_PASS_MS 86400000u
+
+typedef struct {
+    char *name;
+    uint8_t cursor[LIMIT_CURSOR_BYTES]; /* The next request for `changes` carries it. */
+    key_table_t named;                  /* It has each key's last digest, and when that came. */
+    bool present, was_present;          /* It is a member in this poll, and was in the last one. */
+    bool complete, lost;                /* In this poll, its last page came, or `missed`. */
+    uint64_t missed_ms;                 /* 0: never */
+} tracked_member_t;
+
+/*  The caller sets the first three fields, and zeroes the others. */
+typedef struct {
+    bool from_now;  /* Writes that began before the first poll do not matter. */
+    bool quiet;     /* Until the table is complete, only named keys count as changed. */
+    bool no_passes; /* The table is never complete, and gaps are not mended. */
+
+    key_table_t table;    /* It has the digest and contents of each key at its last read. */
+    size_t deletions;     /* They are counted since deleted keys last left the table. */
+    key_table_t suspects; /* These keys are to be read. A read marks them until the next round. */
+    size_t position;      /* of the next suspect */
+    size_t unread;        /* suspects */
+    tracked_member_t *members;
+    size_t members_count;
+    uint64_t polled_ms; /* The last poll began then. */
+    bool escaped;       /* A write may have escaped that poll. */
+    bool gap;
+    bool passing;
+    uint32_t pass; /* If this number changes, the listing has to begin anew. */
+    uint64_t pass_ms;
+} tracker_t;
+
+void tracker_clear (tracker_t *self);
+
+/*  Enters a member into this poll. The pointer is valid until the next call. */
+tracked_member_t *tracker_member (tracker_t *self, const char *name);
+/*  Takes a member's reply. Returns true if it is to be asked again. */
+bool tracker_take_page (tracker_t *self, const char *name, const changes_reply_t *page,
+                        uint64_t now_ms);
+void tracker_end_poll (tracker_t *self, unsigned w, uint64_t began_ms, uint64_t now_ms);
+
+/*  Begins a round, after one or more polls. */
+void tracker_begin_round (tracker_t *self);
+/*  Takes a key of the pass. `digest` is 0 if the owners differ. */
+void tracker_take_listed (tracker_t *self, bytes_t key, uint64_t digest);
+void tracker_end_pass (tracker_t *self);
+
+/*  Gives the next key to read, as a view until the next call on the tracker. Returns false if there
+ *  is none. Keys whose read has failed come again after `position` is set to 0. */
+bool tracker_next (tracker_t *self, bytes_t *key);
+/*  Takes the result of a read from a quorum of owners. Returns true if the key's contents
+ *  (contents_hash) have changed. */
+bool tracker_take_read (tracker_t *self, bytes_t key, uint64_t digest, uint64_t contents);
+/*  Gives up a key that no node can read. Its row stays as it is. */
+void tracker_skip (tracker_t *self, bytes_t key);
+
+/*  Returns true if the table has each write that w owners had acknowledged before the last poll. */
+bool tracker_is_whole (const tracker_t *self);
+
+#endif
