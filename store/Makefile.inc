@@ -15,7 +15,7 @@ libstore_a_SOURCES = \
 	%D%/environment.c %D%/environment.h \
 	%D%/failure.c %D%/failure.h \
 	%D%/file_limit.c %D%/file_limit.h \
-	%D%/folder.c %D%/folder.h \
+	%D%/folder.c %D%/folder.h %D%/folder_lock.c \
 	%D%/hot_records.c %D%/hot_records.h \
 	%D%/identity_row.c %D%/identity_row.h \
 	%D%/io_error.c %D%/io_error.h \

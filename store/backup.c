@@ -73,17 +73,12 @@ static int s_refuse_damaged (struct backup *self, size_t database)
     return ECANCELED;
 }
 
-static void s_path (const char *folder, const char *name, char path[PATH_MAX])
-{
-    snprintf (path, PATH_MAX, "%s/%s", folder, name);
-}
-
 /* ---- a file of the copy ---- */
 
 static int s_open (struct backup *self, const char *name)
 {
     char path[PATH_MAX];
-    s_path (self->folder, name, path);
+    folder_path (self->folder, name, path);
     self->file = open (path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, FILE_MODE);
     if (self->file < 0)
         return s_fail (self, name, errno);
@@ -226,9 +221,7 @@ static void s_check_log (struct backup *self, const char *name, int file, contro
 
 static void s_copy_file (struct backup *self, const char *name, control_file_t flushed)
 {
-    char path[PATH_MAX];
-    s_path (self->source->folder, name, path);
-    int from = open (path, O_RDONLY | O_CLOEXEC);
+    int from = folder_open (self->source->folder, name, O_RDONLY);
     if (from < 0) {
         s_refuse (self, STATUS_INTERNAL, "%.64s cannot be read: %s", name, strerror (errno));
         return;
@@ -291,21 +284,13 @@ static void s_copy_log (struct backup *self)
 
 uint64_t backup_mark (const char *folder, bool forget)
 {
-    char path[PATH_MAX];
-    uint64_t mark = 0;
-    s_path (folder, COPIED_FILE, path);
-    FILE *file = fopen (path, "re");
-    if (!file)
+    char path[PATH_MAX], text[32];
+    if (folder_load (folder, COPIED_FILE, text, sizeof text) < 0)
         return 0;
-    char text[32] = "";
-    if (fgets (text, sizeof text, file))
-        mark = strtoull (text, NULL, 10);
-    if (mark == 0)
-        mark = 1; /* an unreadable mark counts as the oldest */
-    fclose (file);
-    if (forget && unlink (path) == 0)
+    if (forget && folder_path (folder, COPIED_FILE, path) == 0 && unlink (path) == 0)
         (void) folder_sync (folder);
-    return mark;
+    uint64_t mark = strtoull (text, NULL, 10);
+    return mark > 0 ? mark : 1; /* an unreadable mark counts as the oldest */
 }
 
 /* ---- the folder ---- */
@@ -319,7 +304,7 @@ static void s_check_room (struct backup *self)
     for (size_t i = 0; i < source->count; i++) {
         char path[PATH_MAX];
         struct stat status;
-        s_path (source->folder, source->databases[i], path);
+        folder_path (source->folder, source->databases[i], path);
         need += stat (path, &status) == 0 ? (uint64_t) status.st_size : 0;
     }
     if (free_bytes >= need)
@@ -369,10 +354,10 @@ static void s_undo (struct backup *self, bool made)
 {
     char path[PATH_MAX];
     for (size_t i = 0; i < self->count; i++) {
-        s_path (self->folder, self->names[i], path);
+        folder_path (self->folder, self->names[i], path);
         (void) unlink (path);
     }
-    s_path (self->folder, CONTROL_FILE_NAME, path);
+    folder_path (self->folder, CONTROL_FILE_NAME, path);
     if (self->count > 0)
         (void) unlink (path);
     if (made)

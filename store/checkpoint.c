@@ -13,6 +13,7 @@
 #include "steady_clock.h"
 #include "io_error.h"
 #include "log_files.h"
+#include "folder.h"
 
 #define FILES_MOST 8u
 
@@ -197,9 +198,7 @@ static void s_begin (const checkpoint_t *self)
 {
     assert (self->count <= FILES_MOST);
     for (size_t i = 0; i < self->count; i++) {
-        char path[PATH_MAX];
-        snprintf (path, sizeof path, "%s/%s", self->folder, self->files[i]);
-        s_running.files[i] = open (path, O_RDONLY | O_CLOEXEC);
+        s_running.files[i] = folder_open (self->folder, self->files[i], O_RDONLY);
     }
     s_running.checkpoint = self;
 }

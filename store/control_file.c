@@ -3,15 +3,11 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
-#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 #include <xxhash.h>
 
 #include "folder.h"
-
-#define FILE_MODE 0640
 
 /*  The file's content. It is smaller than a sector, so it cannot be torn. */
 typedef struct {
@@ -22,31 +18,20 @@ typedef struct {
 
 static const char s_magic[8] = "CWflush1";
 
-static int s_open (const char *folder, int flags)
-{
-    char path[PATH_MAX];
-    if (snprintf (path, sizeof path, "%s/" CONTROL_FILE_NAME, folder) >= (int) sizeof path) {
-        errno = ENAMETOOLONG;
-        return -1;
-    }
-    return open (path, flags | O_RDWR | O_CLOEXEC, FILE_MODE);
-}
-
 bool control_file_exists (const char *folder)
 {
     char path[PATH_MAX];
-    return snprintf (path, sizeof path, "%s/" CONTROL_FILE_NAME, folder) < (int) sizeof path &&
-           access (path, F_OK) == 0;
+    return folder_path (folder, CONTROL_FILE_NAME, path) == 0 && access (path, F_OK) == 0;
 }
 
 int control_file_open (const char *folder)
 {
-    return s_open (folder, 0);
+    return folder_open (folder, CONTROL_FILE_NAME, O_RDWR);
 }
 
 int control_file_create (const char *folder)
 {
-    int file = s_open (folder, O_CREAT);
+    int file = folder_open (folder, CONTROL_FILE_NAME, O_RDWR | O_CREAT);
     if (file < 0)
         return -1;
     int error = control_file_write (file, (control_file_t){{0, 0}, {0, 0}});

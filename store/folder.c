@@ -4,53 +4,65 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fts.h>
 #include <libgen.h>
-#include <limits.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "control_file.h"
-#include "diagnosis.h"
 #include "file_limit.h"
 
 #define FILE_MODE 0640
 #define FOLDER_MODE 0750
+#define USAGE_MAX_DEPTH 4
 #define NAMES_MOST 1000 /* of folders made in the same second */
 
-int folder_lock (const char *folder, char *why)
+int folder_path (const char *folder, const char *name, char path[PATH_MAX])
 {
-    struct stat status;
-    int file = -1;
-    if (stat (folder, &status) == 0 && !S_ISDIR (status.st_mode))
-        errno = ENOTDIR;
-    else {
-        char path[PATH_MAX];
-        snprintf (path, sizeof path, "%s/" FOLDER_LOCK, folder);
-        file = open (path, O_RDWR | O_CREAT | O_CLOEXEC, FILE_MODE);
-        if (file >= 0 && flock (file, LOCK_EX | LOCK_NB) == 0)
-            return file;
-    }
-    diagnosis_explain (why, folder, "locking", errno, "");
-    if (file >= 0)
-        close (file);
+    if (snprintf (path, PATH_MAX, "%s/%s", folder, name) < PATH_MAX)
+        return 0;
+    errno = ENAMETOOLONG;
     return -1;
 }
 
-bool folder_locked (const char *folder)
+int folder_open (const char *folder, const char *name, int flags)
 {
     char path[PATH_MAX];
-    snprintf (path, sizeof path, "%s/" FOLDER_LOCK, folder);
-    int file = open (path, O_RDONLY | O_CLOEXEC);
-    bool locked = file >= 0 && flock (file, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK;
-    if (file >= 0)
-        close (file);
-    return locked;
+    return folder_path (folder, name, path) ? -1 : open (path, flags | O_CLOEXEC, FILE_MODE);
+}
+
+ssize_t folder_load (const char *folder, const char *name, char *text, size_t size)
+{
+    text[0] = '\0';
+    int file = folder_open (folder, name, O_RDONLY);
+    if (file < 0)
+        return -1;
+    ssize_t got = read (file, text, size - 1);
+    close (file);
+    got = got > 0 ? got : 0;
+    text[got] = '\0';
+    return got;
+}
+
+int folder_replace (const char *folder, const char *name, const void *data, size_t size)
+{
+    char path[PATH_MAX], fresh[PATH_MAX + sizeof ".new"];
+    if (folder_path (folder, name, path))
+        return -1;
+    snprintf (fresh, sizeof fresh, "%s.new", path);
+    int file = open (fresh, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, FILE_MODE);
+    if (file < 0)
+        return -1;
+    errno = ENOSPC; /* a short write sets none */
+    bool done = write (file, data, size) == (ssize_t) size && fsync (file) == 0;
+    int error = errno;
+    close (file);
+    errno = error;
+    return done && rename (fresh, path) == 0 ? folder_sync (folder) : -1;
 }
 
 bool folder_empty (const char *folder)
@@ -126,11 +138,8 @@ static int s_move (const char *folder, const char *target, const char *file)
 {
     char from[PATH_MAX], to[PATH_MAX];
     struct stat status;
-    if (snprintf (from, sizeof from, "%s/%s", folder, file) >= (int) sizeof from ||
-        snprintf (to, sizeof to, "%s/%s", target, file) >= (int) sizeof to) {
-        errno = ENAMETOOLONG;
+    if (folder_path (folder, file, from) || folder_path (target, file, to))
         return -1;
-    }
     if (lstat (from, &status) != 0)
         return errno == ENOENT ? 0 : -1;
     return S_ISREG (status.st_mode) ? rename (from, to) : 0;
@@ -154,19 +163,11 @@ static int s_move_all (const char *folder, const char *target, const char *last)
     return result || folder_sync (target) ? -1 : folder_sync (folder);
 }
 
-static int s_below (const char *folder, const char *name, char path[PATH_MAX])
-{
-    if (snprintf (path, PATH_MAX, "%s/%s", folder, name) < PATH_MAX)
-        return 0;
-    errno = ENAMETOOLONG;
-    return -1;
-}
-
 int folder_aside (const char *folder, char *name, size_t size)
 {
     const char *last = CONTROL_FILE_NAME;
     char path[PATH_MAX];
-    if (s_make (folder, name, size) || s_below (folder, name, path) ||
+    if (s_make (folder, name, size) || folder_path (folder, name, path) ||
         s_move_all (folder, path, last) || s_move (folder, path, last) || folder_sync (path))
         return -1;
     return folder_sync (folder);
@@ -175,7 +176,7 @@ int folder_aside (const char *folder, char *name, size_t size)
 int folder_move_up (const char *folder, const char *name)
 {
     char path[PATH_MAX];
-    if (s_below (folder, name, path) || s_move_all (path, folder, "") || rmdir (path))
+    if (folder_path (folder, name, path) || s_move_all (path, folder, "") || rmdir (path))
         return -1;
     return folder_sync (folder);
 }
@@ -191,52 +192,27 @@ void folder_delete (const char *folder)
     (void) rmdir (folder);
 }
 
-/*  The bytes of a folder's regular files. */
-static uint64_t s_size (int parent, const char *name)
+static bool s_is_aside (const FTSENT *entry)
 {
-    int file = openat (parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-    DIR *entries = file < 0 ? NULL : fdopendir (file);
-    if (!entries) {
-        if (file >= 0)
-            close (file);
-        return 0;
-    }
-    uint64_t bytes = 0;
-    struct dirent *entry;
-    while ((entry = readdir (entries))) {
-        struct stat status;
-        if (fstatat (file, entry->d_name, &status, AT_SYMLINK_NOFOLLOW) != 0 ||
-            !S_ISREG (status.st_mode))
-            continue;
-        bytes += (uint64_t) status.st_blocks * 512;
-    }
-    closedir (entries);
-    return bytes;
+    return entry->fts_level == 1 && !strncmp (entry->fts_name, FOLDER_ASIDE, strlen (FOLDER_ASIDE));
 }
 
-uint64_t folder_aside_bytes (const char *folder)
+folder_usage_t folder_usage (const char *folder)
 {
-    DIR *entries = opendir (folder);
-    if (!entries)
-        return 0;
-    uint64_t bytes = 0;
-    struct dirent *entry;
-    while ((entry = readdir (entries)))
-        if (strncmp (entry->d_name, FOLDER_ASIDE, strlen (FOLDER_ASIDE)) == 0)
-            bytes += s_size (dirfd (entries), entry->d_name);
-    closedir (entries);
-    return bytes;
-}
-
-size_t folder_asides (const char *folder)
-{
-    DIR *entries = opendir (folder);
-    if (!entries)
-        return 0;
-    size_t count = 0;
-    struct dirent *entry;
-    while ((entry = readdir (entries)))
-        count += strncmp (entry->d_name, FOLDER_ASIDE, strlen (FOLDER_ASIDE)) == 0;
-    closedir (entries);
-    return count;
+    folder_usage_t usage = {0};
+    FTS *walk = fts_open ((char *[]){(char *) folder, NULL},
+                          FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR, NULL);
+    if (!walk)
+        return usage;
+    for (FTSENT *entry; (entry = fts_read (walk));) {
+        uint64_t bytes =
+            entry->fts_info == FTS_F ? (uint64_t) entry->fts_statp->st_blocks * 512 : 0;
+        usage.bytes += bytes;
+        usage.aside_bytes += s_is_aside (entry->fts_parent) ? bytes : 0;
+        usage.asides += entry->fts_info == FTS_D && s_is_aside (entry);
+        if (entry->fts_level == USAGE_MAX_DEPTH)
+            fts_set (walk, entry, FTS_SKIP);
+    }
+    fts_close (walk);
+    return usage;
 }

@@ -1,4 +1,4 @@
-/*  folder.h - the data folder: its lock, the sync of its names, and stores that were moved aside.
+/*  folder.h - the data folder: its small files, its lock, and stores that were moved aside.
  *
  *  The lock belongs to the folder and not to the engine. A node can therefore hold it while it
  *  replaces one store by another.
@@ -6,15 +6,24 @@
 #ifndef CARTWHEEL_FOLDER_H
 #define CARTWHEEL_FOLDER_H
 
+#include <limits.h>
 #include <stdbool.h>
-#include <stddef.h>
 #include <stdint.h>
+#include <sys/types.h>
 
 /*  The prefix of a subfolder with a store that was moved aside. */
 #define FOLDER_ASIDE "aside-"
 /*  These files are not moved aside; actors/runtime/former_members.h describes the second. */
 #define FOLDER_LOCK "lock"
 #define FOLDER_FORMER_MEMBERS "legacy"
+
+/*  These four work on the file `name` in the folder, and return -1 with errno on failure. */
+int folder_path (const char *folder, const char *name, char path[PATH_MAX]);
+int folder_open (const char *folder, const char *name, int flags);
+/*  Reads up to `size` - 1 bytes, and returns their number. `text` always ends with a NUL. */
+ssize_t folder_load (const char *folder, const char *name, char *text, size_t size);
+/*  Replaces the file atomically and durably. */
+int folder_replace (const char *folder, const char *name, const void *data, size_t size);
 
 /*  Locks the folder against other processes while the returned descriptor is open. On failure,
  *  returns -1 with cause and remedy in `why` (LIMIT_SENTENCE_BYTES). */
@@ -48,10 +57,12 @@ int folder_move_up (const char *folder, const char *name);
 /*  Deletes a folder of files, if it exists. */
 void folder_delete (const char *folder);
 
-/*  The number of subfolders that were moved aside. */
-size_t folder_asides (const char *folder);
+typedef struct {
+    uint64_t bytes;       /* on disk, of the readable files in the folder and its subfolders */
+    uint64_t aside_bytes; /* the part of that in stores that were moved aside */
+    size_t asides;        /* the number of such stores */
+} folder_usage_t;
 
-/*  The bytes of the files in them. */
-uint64_t folder_aside_bytes (const char *folder);
+folder_usage_t folder_usage (const char *folder);
 
 #endif

@@ -2,13 +2,13 @@
 #include "machine.h"
 
 #include <ctype.h>
-#include <fcntl.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <unistd.h>
+
+#include "folder.h"
 
 #define TEXT_BYTES 8192u
 
@@ -32,14 +32,8 @@ static const version_t s_versions[] = {
 /*  Reads a file into `text` (TEXT_BYTES), behind a newline, so that one precedes each line. */
 static const char *s_read (char *text, const char *folder, const char *name)
 {
-    char path[2 * PATH_MAX];
-    snprintf (path, sizeof path, "%s/%s", folder ? folder : "", name);
-    int file = open (path, O_RDONLY | O_CLOEXEC);
-    ssize_t size = file < 0 ? 0 : read (file, text + 1, TEXT_BYTES - 2);
-    if (file >= 0)
-        close (file);
     text[0] = '\n';
-    text[size > 0 ? size + 1 : 1] = '\0';
+    folder_load (folder ? folder : "", name, text + 1, TEXT_BYTES - 1);
     return text;
 }
 

@@ -107,9 +107,7 @@ static int s_mirror_all (const overlay_t *self)
 /*  Locks the original against a node, without writing to it. On failure, fills `why`. */
 static bool s_lock (overlay_t *self, char *why)
 {
-    char path[PATH_MAX];
-    snprintf (path, sizeof path, "%s/" FOLDER_LOCK, self->folder);
-    self->lock = open (path, O_RDONLY | O_CLOEXEC);
+    self->lock = folder_open (self->folder, FOLDER_LOCK, O_RDONLY);
     if ((self->lock < 0 && errno == ENOENT) ||
         (self->lock >= 0 && flock (self->lock, LOCK_EX | LOCK_NB) == 0))
         return true;

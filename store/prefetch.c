@@ -9,6 +9,7 @@
 
 #include "log_record.h"
 #include "page.h"
+#include "folder.h"
 
 #define CHUNK_BYTES (128u << 10) /* the kernel cuts a longer request */
 #define MEMBERS_BYTES_MOST (256u << 20)
@@ -41,13 +42,6 @@ typedef struct {
 } work_t;
 
 typedef void (record_fn) (work_t *self, const uint8_t *head);
-
-static int s_open (const char *folder, const char *name)
-{
-    char path[PATH_MAX];
-    snprintf (path, sizeof path, "%s/%s", folder, name);
-    return open (path, O_RDONLY | O_CLOEXEC);
-}
 
 static FILE *s_open_log (const char *folder, lsn_t at)
 {
@@ -142,7 +136,8 @@ static void s_fetch_changes (store_options_t *options, lsn_t checkpoint)
     options->recovery_bytes = self.bytes;
     options->recovering (options, 0);
     for (int i = 0; i < STORE_DATABASES; i++) {
-        self.files[i] = s_open (options->folder, bdb_file_name ((store_database_t) i));
+        self.files[i] =
+            folder_open (options->folder, bdb_file_name ((store_database_t) i), O_RDONLY);
         self.page_bytes[i] = page_size_of (self.files[i]);
         if (self.page_bytes[i] < PAGE_BYTES_LEAST || self.page_bytes[i] > PAGE_BYTES_MOST)
             self.numbers[i] = UINT32_MAX;
@@ -155,7 +150,7 @@ static void s_fetch_changes (store_options_t *options, lsn_t checkpoint)
 
 static void s_fetch_members (const char *folder)
 {
-    int file = s_open (folder, bdb_file_name (STORE_MEMBERS));
+    int file = folder_open (folder, bdb_file_name (STORE_MEMBERS), O_RDONLY);
     if (file < 0)
         return;
     off_t size = lseek (file, 0, SEEK_END);

@@ -15,6 +15,7 @@
 #include "messages/limits.h"
 #include "diagnosis.h"
 #include "page.h"
+#include "folder.h"
 
 #define FILE_MODE 0640
 
@@ -42,10 +43,8 @@ static int s_find (const char *folder, const char *name, off_t least, char *said
 
 int recovery_check_meta (const char *folder, const char *name, char *said)
 {
-    char path[PATH_MAX];
     uint8_t meta[PAGE_BYTES_LEAST];
-    snprintf (path, sizeof path, "%s/%s", folder, name);
-    int file = open (path, O_RDONLY | O_CLOEXEC);
+    int file = folder_open (folder, name, O_RDONLY);
     if (file < 0)
         return errno == ENOENT ? 0 : errno;
     ssize_t got = pread (file, meta, sizeof meta, 0);

@@ -360,15 +360,10 @@ static int s_in_place_slice (repack_t *self, store_compaction_t *job)
 
 /* ---- the steps ---- */
 
-static void s_path (const char *folder, char path[PATH_MAX])
-{
-    snprintf (path, PATH_MAX, "%s/" REPACK_FILE, folder);
-}
-
 void repack_tidy (const char *folder)
 {
     char path[PATH_MAX];
-    s_path (folder, path);
+    folder_path (folder, REPACK_FILE, path);
     (void) unlink (path);
 }
 
@@ -378,7 +373,7 @@ static repack_t *s_new (const repack_source_t *source, const store_compaction_t 
     self->source = *source;
     self->database = job->database;
     self->file = -1;
-    s_path (source->pages->folder, self->path);
+    folder_path (source->pages->folder, REPACK_FILE, self->path);
     /* A node that has room for writes keeps it. One that has none leaves room for its log. */
     uint64_t left = s_left (self);
     bool roomy = left >= LIMIT_DISK_RESERVE_BYTES + LOG_FILES_BYTES;

@@ -19,6 +19,7 @@
 #include "record.h"
 #include "replay.h"
 #include "stub.h"
+#include "folder.h"
 
 #define VALUE_BYTES_MOST (RECORD_HEADER_BYTES + (size_t) LIMIT_STATE_BYTES)
 
@@ -148,11 +149,9 @@ store_t *salvage_open (const char *shadow, uint32_t partitions, uint64_t cache_b
     *report = (salvage_report_t){.log_lost = replay.consistent != UINT64_MAX,
                                  .checkpoint_s = replay.checkpoint_s};
     for (int i = 0; i < STORE_DATABASES && !error; i++) {
-        char path[PATH_MAX];
         const leaves_options_t options = {(store_database_t) i, replay.page_bytes, partitions,
                                           replay.consistent};
-        snprintf (path, sizeof path, "%s/%s", shadow, bdb_file_name (options.database));
-        int file = open (path, O_RDONLY | O_CLOEXEC);
+        int file = folder_open (shadow, bdb_file_name (options.database), O_RDONLY);
         if (file < 0) {
             error = errno;
             break;

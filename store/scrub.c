@@ -15,6 +15,7 @@
 #include "page.h"
 #include "space.h"
 #include "steady_clock.h"
+#include "folder.h"
 
 #define END_FILE "scrubbed"
 #define SLICE_BYTES (256u << 10)
@@ -163,32 +164,21 @@ static int s_finish (scrub_t *self, store_scrub_t *job)
 
 /* ---- the time of the last end: if it is lost, only a figure is ---- */
 
-static FILE *s_open_end (const char *folder, const char *mode)
-{
-    char path[PATH_MAX];
-    snprintf (path, sizeof path, "%s/" END_FILE, folder);
-    return fopen (path, mode);
-}
-
 uint64_t scrub_last_end (const char *folder)
 {
     char text[16];
-    FILE *file = s_open_end (folder, "re");
-    if (!file)
-        return 0;
-    bool known = fgets (text, sizeof text, file) != NULL;
-    fclose (file);
-    return known ? (uint32_t) strtoull (text, NULL, 10) : 0;
+    folder_load (folder, END_FILE, text, sizeof text);
+    return (uint32_t) strtoull (text, NULL, 10);
 }
 
 static void s_note_end (const scrub_source_t *source, uint64_t wall_s)
 {
     source->store->scrubbed_s = wall_s;
-    FILE *file = s_open_end (source->pages->folder, "we");
-    if (!file)
+    int file = folder_open (source->pages->folder, END_FILE, O_WRONLY | O_CREAT | O_TRUNC);
+    if (file < 0)
         return;
-    fprintf (file, "%" PRIu64 "\n", wall_s);
-    fclose (file);
+    dprintf (file, "%" PRIu64 "\n", wall_s);
+    close (file);
 }
 
 /* ---- the steps ---- */

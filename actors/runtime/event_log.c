@@ -15,6 +15,7 @@
 #include "messages/memory.h"
 #include "messages/pack.h"
 #include "messages/skim.h"
+#include "store/folder.h"
 
 #define FOLDER_MODE 0750
 #define FILE_MODE 0640
@@ -62,18 +63,13 @@ void event_log_destroy (event_log_t **self_p)
     *self_p = NULL;
 }
 
-static void s_path (const event_log_t *self, const char *name, char path[PATH_MAX])
-{
-    snprintf (path, PATH_MAX, "%s/%s", self->folder, name);
-}
-
 static int s_open (event_log_t *self)
 {
     char path[PATH_MAX];
     struct stat status;
     if (mkdir (self->folder, FOLDER_MODE) != 0 && errno != EEXIST)
         return -1;
-    s_path (self, "new", path);
+    folder_path (self->folder, "new", path);
     self->file = open (path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, FILE_MODE);
     if (self->file < 0 || fstat (self->file, &status) != 0)
         return -1;
@@ -89,8 +85,8 @@ static int s_make_room (event_log_t *self, size_t size)
     if (self->size + size <= FILE_BYTES)
         return 0;
     char newer[PATH_MAX], older[PATH_MAX];
-    s_path (self, "new", newer);
-    s_path (self, "old", older);
+    folder_path (self->folder, "new", newer);
+    folder_path (self->folder, "old", older);
     s_close (self);
     return rename (newer, older) == 0 ? s_open (self) : -1;
 }
@@ -159,14 +155,8 @@ typedef struct {
 /*  The content of a file, up to its bound; empty if there is no file. */
 static bytes_t s_load (const event_log_t *self, const char *name)
 {
-    char path[PATH_MAX];
-    s_path (self, name, path);
-    int file = open (path, O_RDONLY | O_CLOEXEC);
-    if (file < 0)
-        return bytes_view (NULL, 0);
-    uint8_t *data = memory_new (FILE_BYTES, 1);
-    ssize_t size = read (file, data, FILE_BYTES);
-    close (file);
+    char *data = memory_resize (NULL, FILE_BYTES + 1, 1);
+    ssize_t size = folder_load (self->folder, name, data, FILE_BYTES + 1);
     return bytes_own (data, size > 0 ? (size_t) size : 0);
 }
 

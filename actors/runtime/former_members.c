@@ -2,18 +2,13 @@
 #include "former_members.h"
 
 #include <errno.h>
-#include <fcntl.h>
-#include <limits.h>
-#include <stdio.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 #include "messages/memory.h"
 #include "store/folder.h"
 #include "store/members_file.h"
 #include "store/identity_row.h"
 
-#define FILE_MODE 0640
 #define FILE_BYTES_MOST (16u << 20) /* of LIMIT_MEMBERS_COUNT rows, and more */
 
 /* ---- from the store ---- */
@@ -56,28 +51,6 @@ static load_rows_reply_t s_find (const char *folder, store_t *recovered)
 
 /* ---- the file ---- */
 
-static int s_write (const char *folder, bytes_t bytes)
-{
-    char path[PATH_MAX], fresh[PATH_MAX];
-    if (snprintf (path, sizeof path, "%s/" FOLDER_FORMER_MEMBERS, folder) >= (int) sizeof path ||
-        snprintf (fresh, sizeof fresh, "%s/" FOLDER_FORMER_MEMBERS ".new", folder) >=
-            (int) sizeof fresh) {
-        errno = ENAMETOOLONG;
-        return -1;
-    }
-    int file = open (fresh, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, FILE_MODE);
-    if (file < 0)
-        return -1;
-    ssize_t written = write (file, bytes.data, bytes.size);
-    if (written >= 0 && (size_t) written != bytes.size)
-        errno = ENOSPC;
-    bool done = written >= 0 && (size_t) written == bytes.size && fsync (file) == 0;
-    int error = errno;
-    close (file);
-    errno = error;
-    return done && rename (fresh, path) == 0 ? folder_sync (folder) : -1;
-}
-
 int former_members_write (const char *folder, store_t *recovered, const settings_t *settings,
                           bool outdated)
 {
@@ -93,7 +66,7 @@ int former_members_write (const char *folder, store_t *recovered, const settings
     buffer_init (&buffer, FILE_BYTES_MOST);
     int result = -1;
     if (codec_encode (&load_rows_reply_schema, &former, &buffer) == 0)
-        result = s_write (folder, buffer_view (&buffer));
+        result = folder_replace (folder, FOLDER_FORMER_MEMBERS, buffer.data, buffer.size);
     else
         errno = EFBIG;
     int error = errno;
@@ -105,17 +78,12 @@ int former_members_write (const char *folder, store_t *recovered, const settings
 
 void former_members_read (const char *folder, load_rows_reply_t *former)
 {
-    char path[PATH_MAX];
     *former = (load_rows_reply_t){.identity = {.cluster = 0}};
-    snprintf (path, sizeof path, "%s/" FOLDER_FORMER_MEMBERS, folder);
-    FILE *file = fopen (path, "re");
-    if (!file)
-        return;
-    uint8_t *data = memory_new (FILE_BYTES_MOST, 1);
-    size_t size = fread (data, 1, FILE_BYTES_MOST, file);
-    fclose (file);
+    char *data = memory_resize (NULL, FILE_BYTES_MOST, 1);
+    ssize_t size = folder_load (folder, FOLDER_FORMER_MEMBERS, data, FILE_BYTES_MOST);
     load_rows_reply_t read;
-    if (codec_decode (&load_rows_reply_schema, bytes_view (data, size), &read, NULL) == 0) {
+    if (size > 0 && codec_decode (&load_rows_reply_schema, bytes_view (data, (size_t) size), &read,
+                                  NULL) == 0) {
         codec_copy (&load_rows_reply_schema, &read, former);
         codec_clear (&load_rows_reply_schema, &read);
     }

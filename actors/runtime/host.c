@@ -1,9 +1,7 @@
 /*  host.c - see host.h. */
 #include "host.h"
 
-#include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
 #ifdef __GLIBC__
 #include <malloc.h>
 #endif
@@ -16,9 +14,7 @@
 #include <unistd.h>
 
 #include "messages/memory.h"
-
-/*  Folders below the data folder that are counted; an engine has none or one. */
-#define FOLDER_DEPTH 4
+#include "store/folder.h"
 
 static uint64_t s_clock_us (clockid_t clock)
 {
@@ -70,13 +66,9 @@ rng_t host_rng (void)
 
 uint64_t host_rss (void)
 {
-    FILE *file = fopen ("/proc/self/statm", "re");
-    if (!file)
-        return 0;
     char line[128];
-    char *read = fgets (line, sizeof line, file);
-    fclose (file);
-    char *pages = read ? strchr (line, ' ') : NULL; /* the second number */
+    folder_load ("/proc/self", "statm", line, sizeof line);
+    char *pages = strchr (line, ' '); /* the second number */
     return pages ? strtoull (pages, NULL, 10) * (uint64_t) sysconf (_SC_PAGESIZE) : 0;
 }
 
@@ -90,40 +82,6 @@ void host_trim (void)
 #ifdef __GLIBC__
     malloc_trim (0);
 #endif
-}
-
-/*  Takes `fd`, of a folder. */
-static uint64_t s_folder_bytes (int fd, int depth)
-{
-    DIR *folder = fdopendir (fd);
-    if (!folder) {
-        close (fd);
-        return 0;
-    }
-    uint64_t bytes = 0;
-    struct dirent *entry;
-    while ((entry = readdir (folder))) {
-        if (strcmp (entry->d_name, ".") == 0 || strcmp (entry->d_name, "..") == 0)
-            continue;
-        struct stat status;
-        if (fstatat (dirfd (folder), entry->d_name, &status, AT_SYMLINK_NOFOLLOW) != 0)
-            continue; /* a log that was removed meanwhile */
-        if (S_ISREG (status.st_mode))
-            bytes += (uint64_t) status.st_blocks * 512;
-        if (S_ISDIR (status.st_mode) && depth > 1) {
-            int below = openat (dirfd (folder), entry->d_name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-            if (below >= 0)
-                bytes += s_folder_bytes (below, depth - 1);
-        }
-    }
-    closedir (folder);
-    return bytes;
-}
-
-uint64_t host_disk (const char *folder)
-{
-    int fd = open (folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    return fd < 0 ? 0 : s_folder_bytes (fd, FOLDER_DEPTH);
 }
 
 int host_make_folder (const char *folder)

@@ -29,8 +29,6 @@ uint64_t host_rss (void);
 uint64_t host_cpu_us (void);
 /*  Returns free memory to the kernel, if the C library can. Takes some milliseconds. */
 void host_trim (void);
-/*  Bytes on disk of the files in `folder` and its subfolders. Unreadable files count as 0. */
-uint64_t host_disk (const char *folder);
 
 /*  Creates `folder`, for its owner alone, and its missing parents. 0, or -1 with errno. */
 int host_make_folder (const char *folder);

@@ -206,11 +206,12 @@ static void s_tell (role_id_t role, const host_stats_t *host, effects_t *effects
 /*  Sends the machine's measurements to coordinator and replica. */
 static void s_measure (monitor_t *self, effects_t *effects)
 {
+    folder_usage_t usage = folder_usage (self->folder);
     const host_stats_t host = {
         .rss = host_rss (),
-        .disk = host_disk (self->folder),
+        .disk = usage.bytes,
         .disk_free = folder_free_bytes (self->folder),
-        .aside = folder_aside_bytes (self->folder),
+        .aside = usage.aside_bytes,
     };
     s_tell (ROLE_COORDINATOR, &host, effects);
     s_tell (ROLE_REPLICA, &host, effects);

@@ -202,7 +202,7 @@ static int s_begin (node_t *self, char *why)
     self->failed = self->unfit = self->aside = self->damaged = false;
     codec_clear (&load_rows_reply_schema, &self->former);
     former_members_read (self->config->data, &self->former);
-    self->data_aside = folder_aside_bytes (self->config->data) > 0;
+    self->data_aside = folder_usage (self->config->data).aside_bytes > 0;
     if (security_begin (self->security, &self->prefix, why) == 0 && s_open_store (self, why) == 0 &&
         security_resume (self->security, self->store, why) == 0 && s_start_all (self, why) == 0)
         return 0;

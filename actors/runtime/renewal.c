@@ -56,7 +56,7 @@ __attribute__ ((format (printf, 2, 3))) static int s_refuse (char *why, const ch
 
 static int s_check_asides (const config_t *config, char *why)
 {
-    if (folder_asides (config->data) < ASIDES_MOST)
+    if (folder_usage (config->data).asides < ASIDES_MOST)
         return 0;
     return s_refuse (why,
                      "the store was already replaced %d times, and failed again: %.600s; check the "
@@ -266,7 +266,7 @@ int renewal_salvage (const config_t *config, const log_t *log, bool accept_loss,
 static void s_check_aside_space (const config_t *config, const log_t *log)
 {
     uint64_t free_bytes = folder_free_bytes (config->data);
-    uint64_t bytes = folder_aside_bytes (config->data);
+    uint64_t bytes = folder_usage (config->data).aside_bytes;
     char text[LIMIT_SENTENCE_BYTES];
     if (free_bytes >= bytes + LIMIT_DISK_RESERVE_BYTES)
         return;

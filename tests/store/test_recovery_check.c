@@ -132,10 +132,10 @@ Test (recovery_check, what_is_set_aside_is_out_of_the_way)
 {
     char folder[FOLDER_PATH_BYTES], aside[FOLDER_PATH_BYTES + 64], name[64];
     bdb_rig_make (folder);
-    cr_assert_eq (folder_asides (folder), 0);
+    cr_assert_eq (folder_usage (folder).asides, 0);
     for (size_t i = 1; i <= 2; i++) { /* twice in one second as well */
         cr_assert_eq (folder_aside (folder, name, sizeof name), 0);
-        cr_assert_eq (folder_asides (folder), i);
+        cr_assert_eq (folder_usage (folder).asides, i);
         snprintf (aside, sizeof aside, "%s/%s", folder, name);
         if (i == 1) {
             store_t *old = bdb_rig_open (aside);
@@ -154,12 +154,12 @@ Test (recovery_check, what_is_set_aside_is_measured_and_counted)
 {
     char folder[FOLDER_PATH_BYTES], name[64];
     bdb_rig_make (folder);
-    cr_assert_eq (folder_aside_bytes (folder), 0);
+    cr_assert_eq (folder_usage (folder).aside_bytes, 0);
     cr_assert_eq (folder_aside (folder, name, sizeof name), 0);
     store_t *store = bdb_rig_open (folder);
     store_destroy (&store);
-    cr_assert_gt (folder_aside_bytes (folder), 50000);
-    cr_assert_eq (folder_asides (folder), 1, "a disk that breaks again is to be looked at");
+    cr_assert_gt (folder_usage (folder).aside_bytes, 50000);
+    cr_assert_eq (folder_usage (folder).asides, 1, "a disk that breaks again is to be looked at");
     store = bdb_rig_open (folder);
     store_destroy (&store);
     folder_remove (folder);

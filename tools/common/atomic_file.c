@@ -12,6 +12,7 @@
 
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "store/folder.h"
 
 #define LINKS_MOST 40 /* limit of symbolic links to follow, as in the kernel */
 #define TRIES_MOST 1000u
@@ -168,17 +169,6 @@ static int s_place (atomic_file_t *self, const char *path, bool fresh)
     return 0;
 }
 
-void atomic_file_sync_name (const char *path)
-{
-    char folder[PATH_MAX];
-    snprintf (folder, sizeof folder, "%s", path);
-    int file = open (dirname (folder), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (file >= 0) {
-        (void) fsync (file);
-        close (file);
-    }
-}
-
 int atomic_file_commit (atomic_file_t *self, const char *suffix, bool fresh, char *why)
 {
     char path[PATH_MAX + 16];
@@ -189,7 +179,7 @@ int atomic_file_commit (atomic_file_t *self, const char *suffix, bool fresh, cha
     if (!whole)
         s_fail (path, "written", why);
     else if (self->path)
-        atomic_file_sync_name (path);
+        (void) folder_sync_of (path); /* not each file system supports it */
     int error = errno;
     atomic_file_discard (self);
     errno = error;

@@ -33,7 +33,4 @@ int atomic_file_commit (atomic_file_t *self, const char *suffix, bool fresh, cha
 /*  Discards and closes the file. Does nothing after atomic_file_commit. */
 void atomic_file_discard (atomic_file_t *self);
 
-/*  Syncs the folder that has `path`, so that the name is durable, if the file system can. */
-void atomic_file_sync_name (const char *path);
-
 #endif

@@ -10,6 +10,7 @@
 
 #include "backup_folder.h"
 #include "tools/common/print.h"
+#include "store/folder.h"
 
 static int s_fail (backup_writer_t *self)
 {
@@ -22,7 +23,7 @@ int backup_writer_lock (backup_writer_t *self)
 {
     if (mkdir (self->path, S_IRWXU) != 0 && errno != EEXIST)
         return s_fail (self);
-    atomic_file_sync_name (self->path);
+    (void) folder_sync_of (self->path);
     char *path = print_format ("%s/.lock", self->path);
     self->lock = fopen (path, "ae");
     int rc = self->lock && flock (fileno (self->lock), LOCK_EX | LOCK_NB) == 0 ? 0 : s_fail (self);

@@ -2,7 +2,7 @@
 #include "data_folder.h"
 
 #include <errno.h>
-#include <fts.h>
+#include <ftw.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -38,36 +38,15 @@ int data_folder_make (data_folder_t *self, const tour_t *tour)
     return -1;
 }
 
-/*  Sums the disk usage of a folder's files, and removes them if `removing`. Fails with -1 and
- *  errno. */
-static int s_walk (char *folder, bool removing, uint64_t *bytes)
+static int s_remove (const char *path, const struct stat *status, int kind, struct FTW *walk)
 {
-    FTS *walk = fts_open ((char *[]){folder, NULL}, FTS_PHYSICAL | FTS_NOCHDIR, NULL);
-    if (!walk)
-        return -1;
-    int rc = 0;
-    *bytes = 0;
-    for (FTSENT *entry; (entry = fts_read (walk));) {
-        if (entry->fts_info == FTS_F)
-            *bytes += (uint64_t) entry->fts_statp->st_blocks * 512;
-        if (removing && entry->fts_info != FTS_D && remove (entry->fts_accpath))
-            rc = -1;
-    }
-    fts_close (walk);
-    return rc;
-}
-
-uint64_t data_folder_disk (const data_folder_t *self)
-{
-    uint64_t bytes = 0;
-    s_walk (self->path, false, &bytes);
-    return bytes;
+    (void) status, (void) kind, (void) walk;
+    return remove (path);
 }
 
 void data_folder_clear (data_folder_t *self)
 {
-    uint64_t bytes;
-    if (self->temporary && s_walk (self->path, true, &bytes))
+    if (self->temporary && nftw (self->path, s_remove, FOPEN_MAX, FTW_DEPTH | FTW_PHYS))
         tour_complain ("%s cannot be removed: %s", self->path, strerror (errno));
     free (self->path);
     *self = (data_folder_t){0};

@@ -1,4 +1,4 @@
-/*  data_folder.h - creates, measures and removes the folder for the nodes' data. */
+/*  data_folder.h - creates and removes the folder for the nodes' data. */
 #ifndef CARTWHEEL_DATA_FOLDER_H
 #define CARTWHEEL_DATA_FOLDER_H
 
@@ -12,8 +12,6 @@ typedef struct {
 /*  Creates tour->data, which must be empty if it exists, or a temporary folder. On failure, prints
  *  the error and returns -1. Always call data_folder_clear afterwards. */
 int data_folder_make (data_folder_t *self, const tour_t *tour);
-/*  Bytes that its files take on the disk. */
-uint64_t data_folder_disk (const data_folder_t *self);
 /*  Removes it if it is temporary. */
 void data_folder_clear (data_folder_t *self);
 

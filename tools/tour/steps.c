@@ -7,6 +7,7 @@
 #include "load.h"
 #include "tools/common/progress_bar.h"
 #include "tasks.h"
+#include "store/folder.h"
 
 #define STEPS_TICK_MS 20u
 /*  Polling interval until the node is killed: half of a short load passes quickly. */
@@ -169,7 +170,7 @@ static int s_stop (const steps_t *self)
     if (local_cluster_stop (self->cluster, self->tour))
         return -1;
     tour_tell ("  each ended with status 0; their folder takes %.0f MB",
-               (double) data_folder_disk (&self->cluster->folder) / 1e6);
+               (double) folder_usage (self->cluster->folder.path).bytes / 1e6);
     return 0;
 }
 

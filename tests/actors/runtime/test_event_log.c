@@ -5,6 +5,7 @@
 #include "messages/codec.h"
 #include "messages/skim.h"
 #include "tests/store/folder.h"
+#include "store/folder.h"
 
 /*  An event of the topic `log`; its message is `size` bytes long. */
 static void s_add (event_log_t *event_log, uint64_t time_ms, size_t size)
@@ -87,7 +88,7 @@ Test (event_log, it_is_bounded)
     event_log_t *event_log = event_log_new (folder);
     for (uint64_t i = 1; i <= 10000; i++)
         s_add (event_log, i, 1000);
-    cr_assert_leq (host_disk (folder), LIMIT_TIMELINE_BYTES + 65536);
+    cr_assert_leq (folder_usage (folder).bytes, LIMIT_TIMELINE_BYTES + 65536);
     size_t count = s_times (event_log, 0, 10000, times);
     cr_assert_gt (count, LIMIT_TIMELINE_BYTES / 2 / 1100, "half of it at least is full");
     cr_assert_eq (times[0], 10001 - count, "the newest ones, without a gap");

@@ -40,7 +40,7 @@ Test (host, a_folder_is_measured_with_what_is_in_it)
 {
     char folder[FOLDER_PATH_BYTES];
     folder_make (folder);
-    uint64_t before = host_disk (folder);
+    uint64_t before = folder_usage (folder).bytes;
     char below[2 * FOLDER_PATH_BYTES];
     snprintf (below, sizeof below, "%s/a/b", folder);
     cr_assert_eq (host_make_folder (below), 0);
@@ -49,11 +49,11 @@ Test (host, a_folder_is_measured_with_what_is_in_it)
     memset (data, 7, sizeof data);
     folder_write (folder, "one", data, sizeof data);
     folder_write (below, "two", data, sizeof data);
-    cr_assert_geq (host_disk (folder), before + 2 * sizeof data);
+    cr_assert_geq (folder_usage (folder).bytes, before + 2 * sizeof data);
     cr_assert_gt (folder_free_bytes (folder), 0);
     cr_assert_neq (folder_free_bytes (folder), INT64_MAX);
     folder_remove (folder);
-    cr_assert_eq (host_disk (folder), 0);
+    cr_assert_eq (folder_usage (folder).bytes, 0);
     cr_assert_eq (folder_free_bytes (folder), INT64_MAX);
 }
 

@@ -247,7 +247,7 @@ Test (node, a_store_without_its_members_ends_a_node_that_nobody_can_fill)
     cr_assert_null (node_new (&rig.config, "test", rig.why));
     cr_assert_not_null (strstr (rig.why, "is damaged"), "%s", rig.why);
     cr_assert_not_null (strstr (rig.why, "backup"), "%s", rig.why);
-    cr_assert_eq (folder_asides (rig.config.data), 0);
+    cr_assert_eq (folder_usage (rig.config.data).asides, 0);
     folder_remove (rig.folder);
 }
 
@@ -265,7 +265,7 @@ Test (node, a_damaged_store_is_set_aside_where_others_have_what_it_held)
         zsock_t *client = s_client (&rig);
         cr_assert_str_eq (s_try (client, "ping", NULL, ""), "ok");
         zsock_destroy (&client);
-        cr_assert_eq (folder_asides (rig.config.data), round);
+        cr_assert_eq (folder_usage (rig.config.data).asides, round);
         cr_assert_eq (node_destroy (&rig.node, rig.why), 0);
         s_damage (&rig);
     }
