@@ -40,24 +40,14 @@ static bool s_is_heard (const sim_t *sim)
     return !sim->plan.reckless;
 }
 
-static bool s_any (void *argument, bytes_t key, bytes_t value)
-{
-    (void) key;
-    (void) value;
-    *(bool *) argument = true;
-    return false;
-}
-
 /*  Whether the node may found a cluster when it reaches no other node. That cluster yields later,
  *  because all other nodes hold a record. */
 static bool s_may_found (const sim_t *sim, const node_t *self)
 {
-    for (size_t i = 0; sim->plan.lone && i < sim->plan.nodes_count; i++) {
-        bool any = &sim->nodes[i] == self;
-        store_scan (sim->nodes[i].store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_any, &any);
-        if (!any)
+    for (size_t i = 0; sim->plan.lone && i < sim->plan.nodes_count; i++)
+        if (&sim->nodes[i] != self &&
+            inventory_count (&sim->nodes[i], STORE_DATA, (bytes_t){0}, (bytes_t){0}) == 0)
             return false;
-    }
     return sim->plan.lone;
 }
 
@@ -108,46 +98,49 @@ bool disk_faults_may_lose (const sim_t *sim, const node_t *node)
     return sim->plan.reckless ? lost_disks_intact (sim) > 2 : lost_disks_whole (sim);
 }
 
-/*  The state of a scan that copies the recent versions of one database. */
+/*  Says what a node keeps when it copies its store into a new one. */
 typedef struct {
+    uint64_t cutoff_ms; /* if it is not 0, only later versions are kept */
+    uint64_t lost_in;   /* if it is not 0, one record in so many is lost */
+    rng_t *rng;
     store_t *to;
     store_database_t database;
-    uint64_t cutoff_ms;
-} pruned_t;
+} rewrite_t;
 
-static bool s_prune_one (void *argument, bytes_t key, bytes_t value)
+static bool s_rewrite_one (void *argument, bytes_t key, bytes_t value)
 {
-    const pruned_t *pruned = argument;
+    const rewrite_t *how = argument;
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
-    store_put (
-        pruned->to, pruned->database, key,
-        older_copy_prune (value, pruned->database == STORE_HINTS, pruned->cutoff_ms, &buffer));
+    if (how->cutoff_ms > 0)
+        value = older_copy_prune (value, how->database == STORE_HINTS, how->cutoff_ms, &buffer);
+    if (how->lost_in == 0 || how->database >= STORE_SLOTS || rng_below (how->rng, how->lost_in) > 0)
+        store_put (how->to, how->database, key, value);
     buffer_clear (&buffer);
     return true;
 }
 
-static void s_prune (store_t *store, uint64_t cutoff_ms)
+/*  Keeps only the databases before `end`. The caller commits. */
+static void s_rewrite (rewrite_t how, store_database_t end)
 {
-    memory_store_clear_faults (store);
-    store_flush (store);
-    store_t *old = memory_store_backup (store);
-    memory_store_wipe (store);
-    for (store_database_t i = 0; i < STORE_SLOTS; i++)
-        store_scan (old, i, (bytes_t){0}, (bytes_t){0}, 0, s_prune_one,
-                    &(pruned_t){store, i, cutoff_ms});
+    memory_store_clear_faults (how.to);
+    store_flush (how.to);
+    store_t *old = memory_store_backup (how.to);
+    memory_store_wipe (how.to);
+    for (how.database = 0; how.database < end; how.database++)
+        store_scan (old, how.database, (bytes_t){0}, (bytes_t){0}, 0, s_rewrite_one, &how);
     store_destroy (&old);
-    store_commit (store);
-    store_flush (store);
 }
 
 /*  `cutoff_ms` is that of effects_aside. */
 static void s_empty (sim_t *sim, node_t *self, unsigned how, uint64_t cutoff_ms)
 {
     inventory_t *before = inventory_new (sim, self);
-    if (cutoff_ms > 0)
-        s_prune (self->store, cutoff_ms);
-    else
+    if (cutoff_ms > 0) {
+        s_rewrite ((rewrite_t){.to = self->store, .cutoff_ms = cutoff_ms}, STORE_SLOTS);
+        store_commit (self->store);
+        store_flush (self->store);
+    } else
         memory_store_wipe (self->store);
     lost_disks_count (sim, self, &before, how);
     ownership_forget (sim, self);
@@ -213,22 +206,6 @@ static void s_come_home (sim_t *sim, node_t *self)
         s_move (sim, self);
 }
 
-/*  The state of a scan that copies one database of the damaged store. */
-typedef struct {
-    rng_t *rng;
-    store_t *to;
-    store_database_t database;
-    uint64_t lost_in; /* one record in so many is lost; 0: none */
-} salvaged_t;
-
-static bool s_salvage_one (void *argument, bytes_t key, bytes_t value)
-{
-    const salvaged_t *salvaged = argument;
-    if (salvaged->lost_in == 0 || rng_below (salvaged->rng, salvaged->lost_in) > 0)
-        store_put (salvaged->to, salvaged->database, key, value);
-    return true;
-}
-
 /*  The salvage writes rows that no gossip has persisted, so the checkers are told here. */
 static void s_keep_rows (sim_t *sim, node_t *self)
 {
@@ -264,15 +241,8 @@ static void s_salvage (sim_t *sim, node_t *self)
     store_flush (self->store);
     codec_clear (&load_rows_reply_schema, &self->former);
     metadata_store_load (self->store, &self->former);
-    store_t *damaged = memory_store_backup (self->store);
-    memory_store_wipe (self->store);
-    for (int i = 0; i < (rows ? STORE_DATABASES : STORE_SLOTS); i++) {
-        salvaged_t salvaged = {&sim->rng_faults, self->store, (store_database_t) i,
-                               i < STORE_SLOTS ? lost_in : 0};
-        store_scan (damaged, salvaged.database, (bytes_t){0}, (bytes_t){0}, 0, s_salvage_one,
-                    &salvaged);
-    }
-    store_destroy (&damaged);
+    s_rewrite ((rewrite_t){.to = self->store, .lost_in = lost_in, .rng = &sim->rng_faults},
+               rows ? STORE_DATABASES : STORE_SLOTS);
     lost_disks_count (sim, self, &before, 0);
     if (rows)
         s_keep_rows (sim, self);

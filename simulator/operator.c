@@ -15,6 +15,7 @@
 #include "simulator/checkers/ownership.h"
 #include "simulator/checkers/slot_table.h"
 #include "region_operator.h"
+#include "simulator/checkers/inventory.h"
 
 #define AGAIN_US 2000000u   /* until a command is repeated */
 #define PARTED_US 10000000u /* the longest partition during a command */
@@ -338,20 +339,10 @@ bool operator_is_done (const sim_t *sim)
 
 /*  ---- outcomes ---- */
 
-static bool s_any (void *argument, bytes_t key, bytes_t value)
-{
-    (void) key;
-    (void) value;
-    *(bool *) argument = true;
-    return false;
-}
-
 static void s_check_left (sim_t *sim, const node_t *node)
 {
-    bool any = false;
-    store_scan (node->store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_any, &any);
-    store_scan (node->store, STORE_HINTS, (bytes_t){0}, (bytes_t){0}, 0, s_any, &any);
-    if (any)
+    if (inventory_count (node, STORE_DATA, (bytes_t){0}, (bytes_t){0}) > 0 ||
+        inventory_count (node, STORE_HINTS, (bytes_t){0}, (bytes_t){0}) > 0)
         sim_fail (sim, "left", "node%zu says that it has left, and holds records", node->index + 1);
     for (size_t place = 0; place < slot_table_places (sim); place++)
         if (sim->observed.now[place].owner == sim->observed.nodes[node->index])

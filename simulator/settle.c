@@ -6,6 +6,7 @@
 #include "simulator/checkers/replies.h"
 #include "operator.h"
 #include "simulator/checkers/ownership.h"
+#include "simulator/checkers/inventory.h"
 
 #define TRIES 10
 #define TRY_US 500000u
@@ -120,33 +121,13 @@ void settle_resume (sim_t *sim)
     }
 }
 
-static bool s_count (void *argument, bytes_t key, bytes_t value)
-{
-    (void) key;
-    (void) value;
-    ++*(uint64_t *) argument;
-    return true;
-}
-
 /*  Hints in the stores of all nodes. */
 static uint64_t s_hints (sim_t *sim)
 {
     uint64_t count = 0;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        store_scan (sim->nodes[i].store, STORE_HINTS, (bytes_t){0}, (bytes_t){0}, 0, s_count,
-                    &count);
+        count += inventory_count (&sim->nodes[i], STORE_HINTS, (bytes_t){0}, (bytes_t){0});
     return count;
-}
-
-/*  A slot that is not ready, as some node sees it; NULL: none. */
-static const slot_t *s_unready (const sim_t *sim)
-{
-    size_t count = (size_t) sim->plan.settings.partitions * sim->plan.settings.n;
-    for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        for (size_t k = 0; membership_has (&sim->nodes[i]) && k < count; k++)
-            if (sim->nodes[i].view.slots[k].phase != SLOT_READY && !membership_vacant (sim, k))
-                return &sim->nodes[i].view.slots[k];
-    return NULL;
 }
 
 /*  The longest time from the end of the faults to rest. Moving slots need more. */
@@ -165,7 +146,7 @@ static bool s_is_placed (const sim_t *sim)
 static void s_no_peace (sim_t *sim)
 {
     uint64_t hints = s_hints (sim);
-    const slot_t *slot = s_unready (sim);
+    const slot_t *slot = membership_unready (sim);
     if (!membership_united (sim))
         sim_fail (sim, "ready", "%u s after the last fault some node does not reach another",
                   (unsigned) (s_peace_us (sim) / 1000000));

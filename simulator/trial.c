@@ -181,23 +181,14 @@ static const char *s_name (const trial_t *self, size_t node)
     return self->sim->nodes[node].settings.name;
 }
 
-static bool s_count (void *argument, bytes_t key, bytes_t value)
-{
-    (void) key;
-    (void) value;
-    ++*(uint64_t *) argument;
-    return true;
-}
-
 /*  The nodes with hints: "node1 12, node4 9"; empty: none. */
 static const char *s_keepers (const trial_t *self, char text[TEXT_BYTES])
 {
     size_t size = 0;
     text[0] = 0;
     for (size_t i = 0; i < self->sim->plan.nodes_count && size < TEXT_BYTES / 2; i++) {
-        uint64_t hints = 0;
-        store_scan (self->sim->nodes[i].store, STORE_HINTS, (bytes_t){0}, (bytes_t){0}, 0, s_count,
-                    &hints);
+        uint64_t hints =
+            inventory_count (&self->sim->nodes[i], STORE_HINTS, (bytes_t){0}, (bytes_t){0});
         if (hints > 0)
             size += (size_t) snprintf (text + size, TEXT_BYTES - size, "%s%s %d", size ? ", " : "",
                                        s_name (self, i), (int) hints);

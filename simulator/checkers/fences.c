@@ -6,8 +6,8 @@
 #include "core/ring.h"
 #include "slot_rows.h"
 #include "read_quorum.h"
-#include "store/record.h"
 #include "slot_table.h"
+#include "inventory.h"
 
 /*  Whether the message has older versions of the slots than the node. */
 static bool s_is_behind (const sim_t *sim, const node_t *self, const message_t *message)
@@ -66,16 +66,10 @@ static bool s_is_anothers (const sim_t *sim, const node_t *self, const message_t
 /*  Whether the message reads a record that is damaged on this disk. */
 static bool s_is_damaged (const sim_t *sim, const node_t *self, const message_t *message)
 {
-    uint8_t data[RECORD_KEY_BYTES];
-    bytes_t value;
-    stored_t record;
-    if (message->type != MESSAGE_read || message->read.hint)
-        return false;
-    uint64_t hash = hash_bytes (message->read.key);
-    bytes_t key = record_key (data, ring_partition (sim->plan.settings.partitions, hash), hash,
-                              message->read.key);
-    return store_get (self->store, STORE_DATA, key, &value) == STORE_OK &&
-           record_decode (value, &record, NULL) != 0;
+    bytes_t state;
+    return message->type == MESSAGE_read && !message->read.hint &&
+           inventory_read (sim, self->store, message->read.key, INVENTORY_OWN, &state) ==
+               RECORDS_DAMAGED;
 }
 
 /*  Whether the replica has carried this mint out before. A refusal would have it made twice, so a

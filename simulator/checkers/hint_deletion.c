@@ -3,46 +3,36 @@
 
 #include <stdlib.h>
 
-#include "core/hash.h"
 #include "core/object.h"
 #include "core/ring.h"
 #include "messages/memory.h"
-#include "store/record.h"
 #include "simulator/network.h"
 #include "slot_table.h"
+#include "inventory.h"
 
 #define LOST_US 10000000u /* longer than an acknowledgement from a lost disk can be in flight */
 
 /*  A copy of the state that a node has as a hint; empty when it has none. */
-static bytes_t s_hint (const node_t *node, const hint_id_t *id)
+static bytes_t s_hint (const sim_t *sim, const node_t *node, const hint_id_t *id)
 {
-    uint8_t data[RECORD_HINT_KEY_BYTES];
-    bytes_t value;
-    stored_t record;
-    bytes_t key = record_hint_key (data, id->partition, id->slot, hash_bytes (id->key), id->key);
-    if (store_get (node->store, STORE_HINTS, key, &value) != STORE_OK ||
-        record_decode (value, &record, NULL) != 0)
-        return (bytes_t){0};
-    return bytes_copy (record.object.data, record.object.size);
+    bytes_t state;
+    inventory_read (sim, node->store, id->key, id->slot, &state);
+    return bytes_copy (state.data, state.size);
 }
 
 void hint_deletion_before (sim_t *sim, const node_t *self, const hint_drop_t *drop)
 {
     sim->dropping = memory_new (drop->hints.count, sizeof *sim->dropping);
     for (size_t i = 0; i < drop->hints.count; i++)
-        sim->dropping[i] = s_hint (self, &drop->hints.items[i]);
+        sim->dropping[i] = s_hint (sim, self, &drop->hints.items[i]);
 }
 
 /*  Whether merging the state into the record would change nothing. In runs with purges it may add
  *  entries to the context, because compaction drops idle ones. */
-static bool s_covers (const sim_t *sim, store_t *disk, store_database_t database, bytes_t key,
-                      bytes_t state)
+static bool s_covers (const sim_t *sim, store_t *disk, bytes_t key, int slot, bytes_t state)
 {
-    bytes_t value;
-    stored_t record;
     object_t theirs, hint, both;
-    if (store_get (disk, database, key, &value) != STORE_OK ||
-        record_decode (value, &record, NULL) != 0 || object_decode (record.object, &theirs) != 0)
+    if (!inventory_load (sim, disk, key, slot, &theirs))
         return false;
     bool has = false;
     if (object_decode (state, &hint) == 0) {
@@ -61,12 +51,11 @@ static bool s_covers (const sim_t *sim, store_t *disk, store_database_t database
 
 /*  The same for the data that must survive a crash. With `batch` that is the flushed data. Other
  *  durabilities promise the committed data, which the process sees. */
-static bool s_keeps (const sim_t *sim, const node_t *node, store_database_t database, bytes_t key,
-                     bytes_t state)
+static bool s_keeps (const sim_t *sim, const node_t *node, bytes_t key, int slot, bytes_t state)
 {
     bool flushed = sim->plan.settings.durability == DURABILITY_BATCH;
     store_t *disk = flushed ? memory_store_backup (node->store) : NULL;
-    bool has = s_covers (sim, disk ? disk : node->store, database, key, state);
+    bool has = s_covers (sim, disk ? disk : node->store, key, slot, state);
     store_destroy (&disk);
     return has;
 }
@@ -74,9 +63,7 @@ static bool s_keeps (const sim_t *sim, const node_t *node, store_database_t data
 /*  Whether the key's state at that node has all of this one. */
 static bool s_has (const sim_t *sim, const node_t *node, const hint_id_t *id, bytes_t state)
 {
-    uint8_t data[RECORD_KEY_BYTES];
-    bytes_t key = record_key (data, id->partition, hash_bytes (id->key), id->key);
-    return s_keeps (sim, node, STORE_DATA, key, state);
+    return s_keeps (sim, node, id->key, INVENTORY_OWN, state);
 }
 
 /*  Whether the slot is being rebuilt from another owner that has the state. That owner got the hint
@@ -106,14 +93,12 @@ static bool s_is_lost (const sim_t *sim, const node_t *node)
 static bool s_passed_on (const sim_t *sim, const node_t *self, const node_t *owner,
                          const hint_id_t *id, bytes_t state)
 {
-    uint8_t data[RECORD_HINT_KEY_BYTES];
-    bytes_t key = record_hint_key (data, id->partition, id->slot, hash_bytes (id->key), id->key);
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         bool relays = network_is_far (self, owner) && !network_is_far (&sim->nodes[i], owner);
         if (relays && s_is_lost (sim, &sim->nodes[i]))
             return true;
         if ((relays || self->standing >= STANDING_LEAVING) && &sim->nodes[i] != self &&
-            s_keeps (sim, &sim->nodes[i], STORE_HINTS, key, state))
+            s_keeps (sim, &sim->nodes[i], id->key, id->slot, state))
             return true;
     }
     return false;
@@ -123,7 +108,7 @@ void hint_deletion_after (sim_t *sim, const node_t *self, const hint_drop_t *dro
 {
     for (size_t i = 0; i < drop->hints.count; i++) {
         const hint_id_t *id = &drop->hints.items[i];
-        bytes_t left = s_hint (self, id);
+        bytes_t left = s_hint (sim, self, id);
         const node_t *owner = slot_table_owner (sim, id->partition, id->slot);
         bool lost = owner && s_is_lost (sim, owner);
         bytes_t state = sim->dropping[i];

@@ -109,18 +109,49 @@ void inventory_destroy (inventory_t **self_p)
     *self_p = NULL;
 }
 
-bytes_t inventory_state (const sim_t *sim, const node_t *node, const mint_t *mint)
+static bool s_count (void *argument, bytes_t key, bytes_t value)
+{
+    (void) key, (void) value;
+    ++*(uint64_t *) argument;
+    return true;
+}
+
+uint64_t inventory_count (const node_t *node, store_database_t database, bytes_t from, bytes_t to)
+{
+    uint64_t count = 0;
+    store_scan (node->store, database, from, to, 0, s_count, &count);
+    return count;
+}
+
+int inventory_read (const sim_t *sim, store_t *store, bytes_t key, int slot, bytes_t *state)
 {
     uint8_t data[RECORD_HINT_KEY_BYTES];
-    uint64_t hash = hash_bytes (mint->key);
+    uint64_t hash = hash_bytes (key);
     uint32_t partition = ring_partition (sim->plan.settings.partitions, hash);
-    bytes_t value, key = mint->hint ? record_hint_key (data, partition, mint->slot, hash, mint->key)
-                                    : record_key (data, partition, hash, mint->key);
+    bool hint = slot != INVENTORY_OWN;
+    bytes_t value, name = hint ? record_hint_key (data, partition, (uint8_t) slot, hash, key)
+                               : record_key (data, partition, hash, key);
     stored_t record;
-    bool found =
-        store_get (node->store, mint->hint ? STORE_HINTS : STORE_DATA, key, &value) == STORE_OK &&
-        record_decode (value, &record, NULL) == 0;
-    return found ? record.object : bytes_view (NULL, 0);
+    int rc = store_get (store, hint ? STORE_HINTS : STORE_DATA, name, &value);
+    if (rc == STORE_OK && record_decode (value, &record, NULL) != 0)
+        rc = RECORDS_DAMAGED;
+    *state = rc == STORE_OK ? record.object : bytes_view (NULL, 0);
+    return rc;
+}
+
+bool inventory_load (const sim_t *sim, store_t *store, bytes_t key, int slot, object_t *object)
+{
+    bytes_t state;
+    *object = (object_t){0};
+    return inventory_read (sim, store, key, slot, &state) == STORE_OK &&
+           object_decode (state, object) == 0;
+}
+
+bytes_t inventory_state (const sim_t *sim, const node_t *node, const mint_t *mint)
+{
+    bytes_t state;
+    inventory_read (sim, node->store, mint->key, mint->hint ? mint->slot : INVENTORY_OWN, &state);
+    return state;
 }
 
 bytes_t inventory_merge (const sim_t *sim, uint32_t key, uint32_t nodes)

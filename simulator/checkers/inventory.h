@@ -2,6 +2,7 @@
 #ifndef CARTWHEEL_SIM_INVENTORY_H
 #define CARTWHEEL_SIM_INVENTORY_H
 
+#include "actors/replica/records.h"
 #include "simulator/sim_state.h"
 
 /*  The content of a node's store. */
@@ -18,6 +19,14 @@ inventory_t *inventory_new (sim_t *sim, const node_t *node);
 inventory_t *inventory_merged (const sim_t *sim, uint32_t nodes);
 void inventory_destroy (inventory_t **self_p);
 
+/*  The number of records between two keys, which are as in store_scan. */
+uint64_t inventory_count (const node_t *node, store_database_t database, bytes_t from, bytes_t to);
+
+/*  Reads the key's hint for a slot, or its own record. Returns as records_load does. */
+#define INVENTORY_OWN (-1)
+int inventory_read (const sim_t *sim, store_t *store, bytes_t key, int slot, bytes_t *state);
+/*  Also decodes the state, and returns whether there is one. The caller clears the object. */
+bool inventory_load (const sim_t *sim, store_t *store, bytes_t key, int slot, object_t *object);
 /*  The state in the record that the mint is for, valid until the store's next call. Empty if it is
  *  missing or unreadable. */
 bytes_t inventory_state (const sim_t *sim, const node_t *node, const mint_t *mint);

@@ -119,16 +119,19 @@ bool membership_renewed (const sim_t *sim)
     return true;
 }
 
-bool membership_whole (const sim_t *sim)
+const slot_t *membership_unready (const sim_t *sim)
 {
-    if (!sim->observed.founded || membership_first (sim)->view.cluster != sim->observed.cluster ||
-        !membership_complete (sim) || !membership_renewed (sim))
-        return false;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         for (size_t k = 0; membership_has (&sim->nodes[i]) && k < slot_table_places (sim); k++)
             if (sim->nodes[i].view.slots[k].phase != SLOT_READY && !membership_vacant (sim, k))
-                return false;
-    return true;
+                return &sim->nodes[i].view.slots[k];
+    return NULL;
+}
+
+bool membership_whole (const sim_t *sim)
+{
+    return sim->observed.founded && membership_first (sim)->view.cluster == sim->observed.cluster &&
+           membership_complete (sim) && membership_renewed (sim) && !membership_unready (sim);
 }
 
 bool membership_united (const sim_t *sim)

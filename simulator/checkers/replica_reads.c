@@ -2,11 +2,10 @@
 #include "replica_reads.h"
 
 #include "actors/coordinator/coordinator_state.h"
-#include "core/hash.h"
 #include "core/object.h"
 #include "core/ring.h"
-#include "store/record.h"
 #include "slot_table.h"
+#include "inventory.h"
 
 /*  Whether the read is for a client's get, and not for `inspect`, which reads single slots. A
  *  request that has ended may have been either. */
@@ -34,14 +33,11 @@ static const read_reply_t *s_answer (const message_t *message, const effects_t *
 
 /*  Whether a record has more than the answer. That does not count if the record is damaged, or if
  *  the merge exceeds the limits of a record. */
-static bool s_says_more (store_t *store, store_database_t database, bytes_t key,
+static bool s_says_more (const sim_t *sim, store_t *store, bytes_t key, int slot,
                          const object_t *answer)
 {
-    bytes_t value;
-    stored_t record;
     object_t held, both;
-    if (store_get (store, database, key, &value) != STORE_OK ||
-        record_decode (value, &record, NULL) != 0 || object_decode (record.object, &held) != 0)
+    if (!inventory_load (sim, store, key, slot, &held))
         return false;
     object_merge (answer, &held, &both);
     bool more = object_fits (&both) && !codec_equal (&object_schema, &both, answer);
@@ -59,15 +55,10 @@ void replica_reads_check (sim_t *sim, const node_t *self, const message_t *messa
     if (!reply || reply->result == RESULT_REFUSED || !s_is_get (sim, self, message) ||
         object_decode (reply->state, &answer) != 0)
         return;
-    uint8_t data[RECORD_HINT_KEY_BYTES];
     bytes_t key = message->read.key;
-    uint64_t hash = hash_bytes (key);
-    uint32_t partition = ring_partition (settings->partitions, hash);
-    bool more =
-        s_says_more (self->store, STORE_DATA, record_key (data, partition, hash, key), &answer);
-    for (uint8_t slot = 0; slot < settings->n && !more; slot++)
-        more = s_says_more (self->store, STORE_HINTS,
-                            record_hint_key (data, partition, slot, hash, key), &answer);
+    bool more = false;
+    for (int slot = INVENTORY_OWN; slot < (int) settings->n && !more; slot++)
+        more = s_says_more (sim, self->store, key, slot, &answer);
     object_clear (&answer);
     if (more)
         sim_fail (sim, "whole-answer",

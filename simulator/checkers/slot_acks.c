@@ -7,9 +7,9 @@
 #include "core/object.h"
 #include "core/ring.h"
 #include "messages/memory.h"
-#include "store/record.h"
 #include "simulator/names.h"
 #include "slot_table.h"
+#include "inventory.h"
 
 void slot_acks_start (sim_t *sim)
 {
@@ -65,20 +65,6 @@ static void s_add (context_t *sum, const context_t *context)
     *sum = both;
 }
 
-/*  Reads a key's state from a store. Returns false, with an empty state, if none is readable. */
-static bool s_load (store_t *store, const sim_t *sim, bytes_t key, object_t *object)
-{
-    uint8_t data[RECORD_KEY_BYTES];
-    bytes_t value;
-    stored_t record;
-    uint64_t hash = hash_bytes (key);
-    bytes_t name =
-        record_key (data, ring_partition (sim->plan.settings.partitions, hash), hash, key);
-    *object = (object_t){0};
-    return store_get (store, STORE_DATA, name, &value) == STORE_OK &&
-           record_decode (value, &record, NULL) == 0 && object_decode (record.object, object) == 0;
-}
-
 /*  ---- writes that are stored, and not acknowledged yet ---- */
 
 /*  The dots that a minted write covers: its client's context, for its field or all, and its own
@@ -94,7 +80,7 @@ static bool s_minted (sim_t *sim, const node_t *self, const mint_t *mint, contex
         context_restrict (&mint->context, mint->field, covered);
     else
         context_join (&mint->context, &none, covered);
-    if (!mint->remove && s_load (self->store, sim, mint->key, &object)) {
+    if (!mint->remove && inventory_load (sim, self->store, mint->key, INVENTORY_OWN, &object)) {
         for (size_t i = 0; i < object.siblings.count && !found; i++)
             if (bytes_equal (object.siblings.items[i].value, mint->value)) {
                 context_add (covered, object.siblings.items[i].dot);
@@ -178,9 +164,9 @@ static bool s_covers (sim_t *sim, const node_t *node, uint32_t key, const contex
     object_t object;
     bool flushed = sim->plan.settings.durability == DURABILITY_BATCH;
     store_t *disk = flushed ? memory_store_backup (node->store) : NULL;
-    bool has =
-        s_load (disk ? disk : node->store, sim, names_key (key, text, sizeof text), &object) &&
-        context_includes (&object.context, covered);
+    bool has = inventory_load (sim, disk ? disk : node->store, names_key (key, text, sizeof text),
+                               INVENTORY_OWN, &object) &&
+               context_includes (&object.context, covered);
     object_clear (&object);
     store_destroy (&disk);
     return has;
@@ -233,8 +219,9 @@ void slot_acks_purged (sim_t *sim, const node_t *self, const node_t *to, const p
             continue;
         }
         /* The sender's copy may have been damaged since the purge began. */
-        if (!s_load (self->store, sim, entry->key, &object) && to && to->store)
-            s_load (to->store, sim, entry->key, &object);
+        if (!inventory_load (sim, self->store, entry->key, INVENTORY_OWN, &object) && to &&
+            to->store)
+            inventory_load (sim, to->store, entry->key, INVENTORY_OWN, &object);
         s_add (&sim->promises.purged[key], &object.context);
         object_clear (&object);
     }
@@ -271,7 +258,8 @@ static void s_check_slot (sim_t *sim, const slot_t *row)
         object_t object;
         if (given->vv.count == 0 || slot_table_partition (sim, key) != row->partition)
             continue;
-        s_load (owner->store, sim, names_key (key, text, sizeof text), &object);
+        inventory_load (sim, owner->store, names_key (key, text, sizeof text), INVENTORY_OWN,
+                        &object);
         s_add (&object.context, &sim->promises.purged[key]);
         if (!context_includes (&object.context, given))
             sim_fail (sim, "slot-forgets",

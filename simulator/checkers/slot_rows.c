@@ -11,9 +11,9 @@
 #include "slot_acks.h"
 #include "read_quorum.h"
 #include "simulator/transfer_faults.h"
-#include "store/record.h"
 #include "slot_table.h"
 #include "stages.h"
+#include "inventory.h"
 
 /*  The versions that a node skips after it has lost its rows (actors/gossip/slot_phase.c). */
 #define LEAP 1000u
@@ -112,23 +112,13 @@ static row_version_t *s_add (sim_t *sim, uint64_t cluster, const slot_t *row, si
 
 /* ---- permitted writers ---- */
 
-static bool s_any (void *argument, bytes_t key, bytes_t value)
-{
-    (void) key;
-    (void) value;
-    *(bool *) argument = true;
-    return false;
-}
-
 /*  Whether the node holds no record of the partition. */
 static bool s_is_empty (const node_t *node, uint32_t partition)
 {
-    bool any = false;
     uint8_t from[2] = {(uint8_t) (partition >> 8), (uint8_t) partition};
     uint8_t to[2] = {(uint8_t) ((partition + 1) >> 8), (uint8_t) (partition + 1)};
-    store_scan (node->store, STORE_DATA, bytes_view (from, 2),
-                partition == UINT16_MAX ? (bytes_t){0} : bytes_view (to, 2), 0, s_any, &any);
-    return !any;
+    return inventory_count (node, STORE_DATA, bytes_view (from, 2),
+                            partition == UINT16_MAX ? (bytes_t){0} : bytes_view (to, 2)) == 0;
 }
 
 static bool s_owns_any (const sim_t *sim, const node_t *node, uint32_t partition)

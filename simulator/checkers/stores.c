@@ -33,7 +33,6 @@ typedef struct {
     size_t node;
     record_copy_t *items;
     size_t count;
-    size_t capacity;
     const char *checker;
     bool unread; /* no client has read since the faults */
     bool quiet;  /* differences only set `differ` */
@@ -90,10 +89,7 @@ static bool s_visit (void *argument, bytes_t key, bytes_t value)
         bytes_view (key.data + RECORD_KEY_PREFIX_BYTES, key.size - RECORD_KEY_PREFIX_BYTES);
     if (!damaged && !copies->sim->plan.shop && !names_is_lock (name)) /* else not in that history */
         s_check_twins (copies->sim, copies->node, record.object);
-    if (copies->count == copies->capacity) {
-        copies->capacity = copies->capacity ? copies->capacity * 2 : 64;
-        copies->items = memory_resize (copies->items, copies->capacity, sizeof *copies->items);
-    }
+    copies->items = memory_grow (copies->items, copies->count, sizeof *copies->items);
     copies->items[copies->count++] =
         (record_copy_t){.key = bytes_copy (key.data, key.size),
                         .hash = damaged ? 0 : hash_bytes (record.object),
@@ -260,30 +256,16 @@ void stores_await_purged (sim_t *sim)
 
 /* ---- at an acknowledgement ---- */
 
-typedef struct {
-    const past_write_t *change;
-    size_t prefix;  /* bytes before the key itself */
-    unsigned found; /* a bit for each slot that the value was found under */
-} search_t;
-
-static bool s_search (void *argument, bytes_t key, bytes_t value)
+static bool s_holds (const sim_t *sim, store_t *disk, int slot, const past_write_t *change)
 {
-    search_t *search = argument;
-    stored_t record;
-    object_t object;
     char text[32];
-    bytes_t wanted = names_key (search->change->key, text, sizeof text);
-    if (key.size != wanted.size + search->prefix ||
-        memcmp (key.data + search->prefix, wanted.data, wanted.size) != 0 ||
-        record_decode (value, &record, NULL) != 0 ||
-        codec_decode (&object_schema, record.object, &object, NULL) != 0)
-        return true;
-    unsigned slot = search->prefix == RECORD_KEY_PREFIX_BYTES ? 0 : key.data[2];
+    object_t object;
+    bool found = false;
+    inventory_load (sim, disk, names_key (change->key, text, sizeof text), slot, &object);
     for (size_t i = 0; i < object.siblings.count; i++)
-        if (bytes_equal (object.siblings.items[i].value, search->change->value))
-            search->found |= 1u << slot;
-    codec_clear (&object_schema, &object);
-    return true;
+        found |= bytes_equal (object.siblings.items[i].value, change->value);
+    object_clear (&object);
+    return found;
 }
 
 /*  By node: the slots for which its disk holds the put at this moment, as owner and as hints. */
@@ -315,14 +297,11 @@ static void s_find_holders (sim_t *sim, const past_write_t *change, holders_t *h
     memset (holders, 0, sizeof *holders);
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         store_t *disk = memory_store_backup (sim->nodes[i].store);
-        search_t data = {.change = change, .prefix = RECORD_KEY_PREFIX_BYTES};
-        search_t hints = {.change = change, .prefix = RECORD_HINT_PREFIX_BYTES};
-        store_scan (disk, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_search, &data);
-        store_scan (disk, STORE_HINTS, (bytes_t){0}, (bytes_t){0}, 0, s_search, &hints);
-        store_destroy (&disk);
-        if (data.found)
+        if (s_holds (sim, disk, INVENTORY_OWN, change))
             holders->own[i] = s_stands_for (sim, partition, &sim->nodes[i]);
-        holders->hints[i] = hints.found;
+        for (int slot = 0; slot < (int) sim->plan.settings.n; slot++)
+            holders->hints[i] |= (unsigned) s_holds (sim, disk, slot, change) << slot;
+        store_destroy (&disk);
     }
 }
 
