@@ -28,16 +28,11 @@ void transfer_progress_begin (transfer_progress_t *self, const char *what)
                                   .moved_s = now_s};
 }
 
-static void s_end_line (transfer_progress_t *self)
+void transfer_progress_end (transfer_progress_t *self)
 {
     if (self->shown)
         fputc ('\n', stderr);
     self->shown = false;
-}
-
-void transfer_progress_end (transfer_progress_t *self)
-{
-    s_end_line (self);
 }
 
 double transfer_progress_seconds (const transfer_progress_t *self)
@@ -47,7 +42,7 @@ double transfer_progress_seconds (const transfer_progress_t *self)
 
 void transfer_progress_say (transfer_progress_t *self, const char *line)
 {
-    s_end_line (self);
+    transfer_progress_end (self);
     command_say ("%s", line);
 }
 

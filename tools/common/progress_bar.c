@@ -3,24 +3,17 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "client/clock.h"
 #include "print.h"
 
 #define PROGRESS_BAR_TERMINAL_US 100000u
 #define PROGRESS_BAR_LINE_US 5000000u
 
-static uint64_t s_now_us (void)
-{
-    struct timespec now;
-    clock_gettime (CLOCK_MONOTONIC, &now);
-    return (uint64_t) now.tv_sec * 1000000 + (uint64_t) now.tv_nsec / 1000;
-}
-
 void progress_bar_begin (progress_bar_t *self, const char *title, size_t total)
 {
-    uint64_t now_us = s_now_us ();
+    uint64_t now_us = clock_now_us ();
     *self = (progress_bar_t){.title = title,
                              .total = total,
                              .terminal = isatty (STDERR_FILENO) == 1,
@@ -37,7 +30,7 @@ static void s_show_bar (const progress_bar_t *self, size_t done, double rate)
 
 void progress_bar_show (progress_bar_t *self, size_t done)
 {
-    uint64_t now_us = s_now_us ();
+    uint64_t now_us = clock_now_us ();
     bool whole = done == self->total;
     if (now_us - self->shown_us <
             (self->terminal ? PROGRESS_BAR_TERMINAL_US : PROGRESS_BAR_LINE_US) &&

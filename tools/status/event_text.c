@@ -9,6 +9,7 @@
 #include <time.h>
 
 #include "tools/cli/command.h"
+#include "tools/export/timestamp.h"
 
 static bool s_is_topic (const char *word)
 {
@@ -56,19 +57,6 @@ static void s_print_fields (json_t *event)
     }
 }
 
-/*  Prints `2024-05-01T12:00:00.123Z`, or the plain number if it is out of range. */
-static void s_print_time (json_int_t time_ms)
-{
-    time_t seconds = (time_t) (time_ms / 1000);
-    struct tm parts;
-    char text[32];
-    if (time_ms < 0 || !gmtime_r (&seconds, &parts) ||
-        !strftime (text, sizeof text, "%Y-%m-%dT%H:%M:%S", &parts))
-        printf ("%" JSON_INTEGER_FORMAT, time_ms);
-    else
-        printf ("%s.%03dZ", text, (int) (time_ms % 1000));
-}
-
 static const char *s_text (json_t *event, const char *name)
 {
     const char *text = json_string_value (json_object_get (event, name));
@@ -77,8 +65,9 @@ static const char *s_text (json_t *event, const char *name)
 
 void event_print (json_t *event)
 {
-    s_print_time (json_integer_value (json_object_get (event, "time")));
-    printf (" %s %s", s_text (event, "node"), s_text (event, "topic"));
+    char *time = timestamp_print ((uint64_t) json_integer_value (json_object_get (event, "time")));
+    printf ("%s %s %s", time, s_text (event, "node"), s_text (event, "topic"));
+    free (time);
     s_print_fields (event);
     putchar ('\n');
 }

@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <zmq.h>
 
 #include "messages/memory.h"
 
@@ -27,7 +26,7 @@ void load_note_error (worker_t *self, const record_t *record, const char *format
 /*  Records the latency since `began_us`. */
 static void s_count (worker_t *self, uint64_t began_us)
 {
-    uint64_t now_us = tour_now_us ();
+    uint64_t now_us = clock_now_us ();
     uint64_t crash_us = atomic_load (&self->load->crash_us);
     histogram_add (&self->latency, now_us - began_us);
     if (crash_us && now_us > crash_us && began_us < crash_us + LOAD_AFTER_S * 1000000ull)
@@ -38,12 +37,12 @@ static void *s_work (void *argument)
 {
     worker_t *self = argument;
     load_t *load = self->load;
-    self->client = cw_new_in (load->context, self->endpoints, LOAD_CALL_MS);
+    self->client = cw_new (self->endpoints, LOAD_CALL_MS);
     while (self->client && !atomic_load (&load->stopped)) {
         size_t at = atomic_fetch_add (&load->next, 1);
         if (at >= load->records->count)
             break;
-        uint64_t began_us = tour_now_us ();
+        uint64_t began_us = clock_now_us ();
         if (load->task (self, &load->records->items[at])) {
             s_count (self, began_us);
             atomic_fetch_add (&load->done, 1);
@@ -63,11 +62,10 @@ int load_begin (load_t *self, const tour_t *tour, const local_cluster_t *cluster
     *self = (load_t){.tour = tour,
                      .records = records,
                      .task = task,
-                     .context = zmq_ctx_new (),
                      .workers = memory_new (clients, sizeof *self->workers),
                      .count = clients,
-                     .began_us = tour_now_us ()};
-    for (size_t i = 0; self->context && i < clients; i++) {
+                     .began_us = clock_now_us ()};
+    for (size_t i = 0; i < clients; i++) {
         worker_t *worker = &self->workers[i];
         worker->load = self;
         worker->endpoints = cluster->endpoints[i % CLUSTER_NODES];
@@ -77,7 +75,7 @@ int load_begin (load_t *self, const tour_t *tour, const local_cluster_t *cluster
         if (!worker->started)
             break;
     }
-    if (self->context && self->workers[clients - 1].started)
+    if (self->workers[clients - 1].started)
         return 0;
     tour_complain ("%zu threads cannot be started; try fewer with --clients", clients);
     return -1;
@@ -110,13 +108,10 @@ uint64_t load_end (load_t *self, bool stop, summary_t *summary)
         told |= worker->sentence[0] != 0;
         wrong += worker->wrong;
     }
-    summary->took_us = tour_now_us () - self->began_us;
+    summary->took_us = clock_now_us () - self->began_us;
     summary->done = atomic_load (&self->done);
     free (self->workers);
-    if (self->context)
-        zmq_ctx_term (self->context);
     self->workers = NULL;
-    self->context = NULL;
     self->count = 0;
     return wrong;
 }

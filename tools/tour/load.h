@@ -41,7 +41,6 @@ struct load {
     const tour_t *tour;
     const package_index_t *records;
     load_task_t *task;
-    void *context; /* ZeroMQ's */
     worker_t *workers;
     size_t count;
     atomic_size_t next;             /* the next record to be taken */

@@ -147,9 +147,9 @@ int local_cluster_start (local_cluster_t *self, const tour_t *tour)
     for (size_t i = 0; i < CLUSTER_NODES; i++)
         if (!self->nodes[i].pid && node_process_start (&self->nodes[i], self->program))
             return -1;
-    uint64_t limit_us = tour_now_us () + (uint64_t) CLUSTER_READY_MS * 1000;
+    uint64_t limit_us = clock_now_us () + (uint64_t) CLUSTER_READY_MS * 1000;
     const node_process_t *node = s_unready (self);
-    while (node && tour_now_us () < limit_us) {
+    while (node && clock_now_us () < limit_us) {
         if (!local_cluster_runs (self) || tour_wait (tour, CLUSTER_LOOK_MS))
             return -1;
         node = s_unready (self);

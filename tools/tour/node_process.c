@@ -99,10 +99,10 @@ int node_process_stop (node_process_t *self, const tour_t *tour)
     if (!self->pid)
         return 0;
     kill (self->pid, SIGTERM);
-    uint64_t limit_us = tour_now_us () + (uint64_t) NODE_STOP_MS * 1000;
+    uint64_t limit_us = clock_now_us () + (uint64_t) NODE_STOP_MS * 1000;
     int status;
     while (!s_ended (self, &status)) {
-        if (tour_now_us () > limit_us) {
+        if (clock_now_us () > limit_us) {
             tour_complain ("%s did not end within %u s of SIGTERM", self->name,
                            NODE_STOP_MS / 1000);
             node_process_show_log (self);

@@ -33,7 +33,7 @@ static int s_follow (const steps_t *self, load_t *load, const char *title, bool 
             node_process_t *victim = &self->cluster->nodes[STEPS_VICTIM];
             crash = false;
             node_process_kill (victim);
-            atomic_store (&load->crash_us, tour_now_us ());
+            atomic_store (&load->crash_us, clock_now_us ());
             progress_bar_break (&progress);
             tour_tell ("  SIGKILL of %s with %zu records acknowledged and more writes in flight",
                        victim->name, done);
@@ -108,13 +108,13 @@ static int s_wait_hints (const steps_t *self, uint64_t hints)
 {
     progress_bar_t progress;
     uint64_t total = hints;
-    uint64_t limit_us = tour_now_us () + (uint64_t) self->tour->wait_s * 1000000;
+    uint64_t limit_us = clock_now_us () + (uint64_t) self->tour->wait_s * 1000000;
     progress_bar_begin (&progress, "delivering", total);
     while (!local_cluster_hints (self->cluster, &hints) || hints) {
         total = hints > total ? hints : total;
         progress.total = total;
         progress_bar_show (&progress, total - hints);
-        if (tour_now_us () > limit_us) {
+        if (clock_now_us () > limit_us) {
             progress_bar_break (&progress);
             tour_complain ("%" PRIu64 " hints were not delivered within %zu s", hints,
                            self->tour->wait_s);
@@ -140,14 +140,14 @@ static int s_return (const steps_t *self)
         return -1;
     }
     tour_tell ("Starting %s again; %" PRIu64 " hints wait for it.", name, hints);
-    uint64_t began_us = tour_now_us ();
+    uint64_t began_us = clock_now_us ();
     if (local_cluster_start (self->cluster, self->tour))
         return -1;
-    tour_tell ("  ready after %.2f s", (double) (tour_now_us () - began_us) / 1e6);
+    tour_tell ("  ready after %.2f s", (double) (clock_now_us () - began_us) / 1e6);
     if (s_wait_hints (self, hints))
         return -1;
     tour_tell ("  all hints were delivered %.2f s after its start",
-               (double) (tour_now_us () - began_us) / 1e6);
+               (double) (clock_now_us () - began_us) / 1e6);
     return 0;
 }
 

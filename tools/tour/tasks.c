@@ -81,7 +81,7 @@ static cw_status_t s_inspect (worker_t *self, const record_t *record, bool *agre
 
 bool tasks_compare (worker_t *self, const record_t *record)
 {
-    uint64_t limit_us = tour_now_us () + (uint64_t) self->load->tour->wait_s * 1000000;
+    uint64_t limit_us = clock_now_us () + (uint64_t) self->load->tour->wait_s * 1000000;
     cw_options_t all = {.r = CLUSTER_NODES};
     cw_result_t result = {0};
     bool agree;
@@ -90,7 +90,7 @@ bool tasks_compare (worker_t *self, const record_t *record)
         cw_status_t status = s_inspect (self, record, &agree);
         if (agree || atomic_load (&self->load->stopped))
             break;
-        if (tour_now_us () > limit_us) {
+        if (clock_now_us () > limit_us) {
             load_note_error (self, record, "has replicas that do not agree: %s",
                              status == CW_OK ? "their digests differ, or a hint is left"
                                              : cw_error (self->client));

@@ -26,13 +26,6 @@ void tour_complain (const char *format, ...)
     fputc ('\n', stderr);
 }
 
-uint64_t tour_now_us (void)
-{
-    struct timespec now;
-    clock_gettime (CLOCK_BOOTTIME, &now);
-    return (uint64_t) now.tv_sec * 1000000 + (uint64_t) now.tv_nsec / 1000;
-}
-
 bool tour_wait (const tour_t *tour, unsigned wait_ms)
 {
     struct timespec wait = {.tv_sec = wait_ms / 1000, .tv_nsec = (long) (wait_ms % 1000) * 1000000};

@@ -13,6 +13,7 @@
 #include <stdint.h>
 
 #include "core/histogram.h"
+#include "client/clock.h"
 
 typedef struct {
     const char *program; /* cartwheeld; NULL: the one beside this program */
@@ -29,9 +30,6 @@ typedef enum { TOUR_FINE, TOUR_FAILED, TOUR_USAGE, TOUR_INTERRUPTED } tour_exit_
 /*  These print a line on standard output, and `tour: ...` on standard error. */
 void tour_tell (const char *format, ...) __attribute__ ((format (printf, 1, 2)));
 void tour_complain (const char *format, ...) __attribute__ ((format (printf, 1, 2)));
-
-/*  Microseconds since the machine started. */
-uint64_t tour_now_us (void);
 
 /*  Waits `wait_ms`. Returns true at once if a signal ends the tour. Only for the main thread. */
 bool tour_wait (const tour_t *tour, unsigned wait_ms);
