@@ -95,12 +95,6 @@ void announce_seen (gossip_t *self, role_id_t role, uint64_t sequence)
         self->announce.seen[role] = true;
 }
 
-/*  A peer's wall clock at this moment, by the time in its last probe; 0: not known. */
-static uint64_t s_wall_ms (const gossip_t *self, const watched_peer_t *peer)
-{
-    return peer->wall_ms > 0 ? peer->wall_ms + (self->now_us - peer->wall_us) / 1000 : 0;
-}
-
 void announce_peers (gossip_t *self, effects_t *effects)
 {
     const failure_detector_t *detector = &self->detector;
@@ -114,17 +108,18 @@ void announce_peers (gossip_t *self, effects_t *effects)
         for (size_t k = 0; k < detector->count; k++) {
             const watched_peer_t *peer = &detector->items[k];
             uint8_t stops = failure_detector_stops (peer) ? REFUSES_ADDS : 0;
-            list->items[list->count++] = (peer_status_t){.node = peer->node,
-                                                         .reachable = peer->reachable,
-                                                         .stamp = peer->stamp,
-                                                         .stamp_us = peer->stamp_us,
-                                                         .refuses = peer->refuses | stops,
-                                                         .missed = peer->missed,
-                                                         .missed_count = peer->missed_count,
-                                                         .capabilities = peer->capabilities,
-                                                         .release = peer->release,
-                                                         .rtt_us = peer->distance_us,
-                                                         .wall_ms = s_wall_ms (self, peer)};
+            list->items[list->count++] =
+                (peer_status_t){.node = peer->node,
+                                .reachable = peer->reachable,
+                                .stamp = peer->stamp,
+                                .stamp_us = peer->stamp_us,
+                                .refuses = peer->refuses | stops,
+                                .missed = peer->missed,
+                                .missed_count = peer->missed_count,
+                                .capabilities = peer->capabilities,
+                                .release = peer->release,
+                                .rtt_us = peer->distance_us,
+                                .wall_ms = failure_detector_wall_ms (peer, self->now_us)};
         }
         message->peers.at_us = self->now_us;
         effects_send_here (effects, s_listeners[i], &message);

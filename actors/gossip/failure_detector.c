@@ -188,7 +188,7 @@ bool failure_detector_stops (const watched_peer_t *peer)
  *  have waited for long, so the peer's steady clock says when it was made at the latest. */
 static bool s_note_clock (watched_peer_t *peer, const heartbeat_t *beat, uint64_t now_us)
 {
-    uint64_t known_ms = peer->wall_ms > 0 ? peer->wall_ms + (now_us - peer->wall_us) / 1000 : 0;
+    uint64_t known_ms = failure_detector_wall_ms (peer, now_us);
     if (peer->stamp.nonce != 0 && beat->nonce != peer->stamp.nonce && beat->wall_ms < known_ms)
         return false; /* the report may be late: its process has ended, or has not answered yet */
     uint64_t steady_ms = beat->clock_ms - peer->said.clock_ms; /* wraps if it was overtaken */
