@@ -39,28 +39,10 @@ void report_ping (coordinator_t *self, operation_t *operation, effects_t *effect
 
 /* ---- ring ---- */
 
-/*  A node and its place in a list, for a binary search by node. */
-typedef struct {
-    uint64_t node;
-    size_t index;
-} seat_t;
-
-static int s_by_node (const void *a, const void *b)
-{
-    const seat_t *one = a, *other = b;
-    return (one->node > other->node) - (one->node < other->node);
-}
-
-/*  The seat of a node among `count` that are sorted, or NULL. */
-static const seat_t *s_seat (const seat_t *seats, size_t count, uint64_t node)
-{
-    const seat_t wanted = {.node = node};
-    return bsearch (&wanted, seats, count, sizeof *seats, s_by_node);
-}
-
 /*  One entry a partition: the owners of its local open slots, as indexes into `nodes`. Raises `n`
- *  to the most of them, because clients refuse a longer entry. */
-static bytes_t s_owners (const ring_t *ring, const seat_t *seats, size_t count, uint8_t *n)
+ *  to the most of them, because clients refuse a longer entry. `places` has those indexes. */
+static bytes_t s_owners (const ring_t *ring, const member_t *members, const size_t *places,
+                         uint8_t *n)
 {
     const identity_t *identity = ring_identity (ring);
     buffer_t buffer;
@@ -71,10 +53,10 @@ static bytes_t s_owners (const ring_t *ring, const seat_t *seats, size_t count, 
         size_t filled = 0;
         for (uint8_t slot = 0; slot < identity->n; slot++) {
             const slot_t *row = ring_slot (ring, partition, slot);
-            const seat_t *seat = s_seat (seats, count, row->owner);
-            if (seat != NULL && row_stage (row) == STAGE_OPEN &&
+            const member_t *owner = ring_member (ring, row->owner);
+            if (owner != NULL && owner->state <= MEMBER_LEAVING && row_stage (row) == STAGE_OPEN &&
                 row->region == ring_local_region (ring, partition))
-                indexes[filled++] = seat->index;
+                indexes[filled++] = places[owner - members];
         }
         *n = filled > *n ? (uint8_t) filled : *n;
         pack_array (&buffer, filled);
@@ -106,7 +88,7 @@ void report_ring (coordinator_t *self, operation_t *operation, effects_t *effect
     size_t count;
     const member_t *members = ring_members (self->ring, &count);
     ring_node_list_t peers = {.items = memory_new (count, sizeof (ring_node_t))};
-    seat_t *seats = memory_new (count, sizeof *seats);
+    size_t *places = memory_new (count, sizeof *places);
     for (size_t i = 0; i < count; i++) {
         if (members[i].state > MEMBER_LEAVING)
             continue;
@@ -123,16 +105,14 @@ void report_ring (coordinator_t *self, operation_t *operation, effects_t *effect
         bytes_t version = s_version (self, members[i].node);
         if (version.size > 0)
             GIVE (ring_node, peer, version, version);
-        seats[peers.count] = (seat_t){.node = members[i].node, .index = peers.count};
-        peers.count++;
+        places[i] = peers.count++;
     }
-    qsort (seats, peers.count, sizeof *seats, s_by_node);
     ring_reply_t ring = {0};
     GIVE (ring_reply, &ring, cluster, bytes_text (self->settings.cluster));
     GIVE (ring_reply, &ring, version, ring_version (self->ring));
     GIVE (ring_reply, &ring, partitions, self->settings.partitions);
     uint8_t n = self->rule.n;
-    GIVE (ring_reply, &ring, owners, s_owners (self->ring, seats, peers.count, &n));
+    GIVE (ring_reply, &ring, owners, s_owners (self->ring, members, places, &n));
     GIVE (ring_reply, &ring, n, n);
     GIVE (ring_reply, &ring, r, quorum_rule_at (&self->settings, n).r);
     GIVE (ring_reply, &ring, w, quorum_rule_at (&self->settings, n).w);
@@ -142,7 +122,7 @@ void report_ring (coordinator_t *self, operation_t *operation, effects_t *effect
         GIVE (ring_reply, &ring, region, region_shown (ring_identity (self->ring)->region));
     REPLY (self, operation, ring_reply, &ring, STATUS_OK, effects);
     codec_clear (&ring_reply_schema, &ring);
-    free (seats);
+    free (places);
 }
 
 /* ---- plan ---- */
@@ -232,22 +212,17 @@ typedef struct {
 /*  The load of each member, in the members' order. The caller frees the result. */
 static load_t *s_loads (const ring_t *ring, const member_t *members, size_t count)
 {
-    seat_t *seats = memory_new (count, sizeof *seats);
-    for (size_t i = 0; i < count; i++)
-        seats[i] = (seat_t){.node = members[i].node, .index = i};
-    qsort (seats, count, sizeof *seats, s_by_node);
     load_t *loads = memory_new (count, sizeof *loads);
     const identity_t *identity = ring_identity (ring);
     for (uint32_t partition = 0; partition < identity->partitions; partition++)
         for (uint8_t slot = 0; slot < identity->n; slot++) {
             const slot_t *row = ring_slot (ring, partition, slot);
-            const seat_t *seat = s_seat (seats, count, row->owner);
-            if (seat == NULL)
+            const member_t *owner = ring_member (ring, row->owner);
+            if (owner == NULL)
                 continue;
-            loads[seat->index].slots++;
-            loads[seat->index].rebuilding += row->phase != SLOT_READY && !row_changes (row);
+            loads[owner - members].slots++;
+            loads[owner - members].rebuilding += row->phase != SLOT_READY && !row_changes (row);
         }
-    free (seats);
     return loads;
 }
 
