@@ -69,18 +69,25 @@ static int s_encode_field (const field_t *field, const void *member, buffer_t *b
     return s_within (field, number) ? pack_uint (buffer, number) : -1;
 }
 
-/*  The first `count` fields, those of them that are there. */
 static int s_encode_fields (const schema_t *schema, const void *item, size_t count,
                             buffer_t *buffer)
 {
-    for (size_t i = 0; i < count; i++) {
-        const field_t *field = &schema->fields[i];
-        if (!codec_has (schema, item, i))
-            continue;
-        if (schema->shape == SHAPE_MAP &&
-            pack_text (buffer, bytes_view (field->name, field->name_size)) != 0)
-            return -1;
+    for (const field_t *field = schema->fields; field < schema->fields + count; field++)
         if (s_encode_field (field, codec_member (field, item), buffer) != 0)
+            return -1;
+    return 0;
+}
+
+/*  It visits only the bits of `has`, because a request uses few of its many fields. */
+static int s_encode_map (const schema_t *schema, const void *item, buffer_t *buffer)
+{
+    uint64_t has = *(const uint64_t *) item & UINT64_MAX >> (64 - schema->count);
+    if (pack_map (buffer, (size_t) __builtin_popcountll (has)) != 0)
+        return -1;
+    for (; has != 0; has &= has - 1) {
+        const field_t *field = &schema->fields[__builtin_ctzll (has)];
+        if (pack_text (buffer, bytes_view (field->name, field->name_size)) != 0 ||
+            s_encode_field (field, codec_member (field, item), buffer) != 0)
             return -1;
     }
     return 0;
@@ -119,21 +126,12 @@ static size_t s_length (const schema_t *schema, const void *item)
 
 static int s_encode_record (const schema_t *schema, const void *item, buffer_t *buffer)
 {
-    size_t count = schema->count, there = 0;
-    int rc = 0;
-    switch (schema->shape) {
-    case SHAPE_ARRAY:
-        count = s_length (schema, item);
-        rc = pack_array (buffer, count);
-        break;
-    case SHAPE_MAP:
-        for (size_t i = 0; i < count; i++)
-            there += codec_has (schema, item, i);
-        rc = pack_map (buffer, there);
-        break;
-    case SHAPE_BARE: break;
-    }
-    return rc != 0 ? rc : s_encode_fields (schema, item, count, buffer);
+    if (schema->shape == SHAPE_MAP)
+        return s_encode_map (schema, item, buffer);
+    if (schema->shape == SHAPE_BARE)
+        return s_encode_fields (schema, item, schema->count, buffer);
+    size_t count = s_length (schema, item);
+    return pack_array (buffer, count) != 0 ? -1 : s_encode_fields (schema, item, count, buffer);
 }
 
 int codec_encode (const schema_t *schema, const void *item, buffer_t *buffer)
