@@ -26,7 +26,8 @@ libmessages_a_SOURCES = \
 	%D%/skim.c %D%/skim.h \
 	%D%/status.c %D%/status.h \
 	%D%/text_file.c %D%/text_file.h \
-	%D%/token.c %D%/token.h
+	%D%/token.c %D%/token.h \
+	%D%/utf8.c %D%/utf8.h
 EXTRA_DIST += \
 	%D%/README.md
 # Beside the others of its folder, which are pure: these have files, threads and a clock.

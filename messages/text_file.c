@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "memory.h"
+#include "utf8.h"
 
 #define REPLACEMENT 0xfffdu /* half a pair stands for nothing */
 
@@ -31,30 +31,11 @@ static uint32_t s_unit (bytes_t file, size_t at, encoding_t encoding)
     return high << 8 | low;
 }
 
-static uint8_t *s_encode (uint8_t *to, uint32_t number)
-{
-    if (number < 0x80)
-        *to++ = (uint8_t) number;
-    else if (number < 0x800)
-        *to++ = (uint8_t) (0xc0 | number >> 6);
-    else {
-        if (number < 0x10000)
-            *to++ = (uint8_t) (0xe0 | number >> 12);
-        else {
-            *to++ = (uint8_t) (0xf0 | number >> 18);
-            *to++ = (uint8_t) (0x80 | (number >> 12 & 0x3f));
-        }
-        *to++ = (uint8_t) (0x80 | (number >> 6 & 0x3f));
-    }
-    if (number >= 0x80)
-        *to++ = (uint8_t) (0x80 | (number & 0x3f));
-    return to;
-}
-
-/*  UTF-16 as UTF-8, which takes three bytes for two at most. */
+/*  UTF-16 as UTF-8. */
 static bytes_t s_convert (bytes_t file, encoding_t encoding)
 {
-    uint8_t *data = memory_new (file.size / 2 + 1, 3), *to = data;
+    buffer_t text;
+    buffer_init (&text, SIZE_MAX);
     for (size_t i = 0; i < file.size; i += 2) {
         uint32_t number = s_unit (file, i, encoding);
         if (number >= 0xd800 && number < 0xe000) {
@@ -63,9 +44,9 @@ static bytes_t s_convert (bytes_t file, encoding_t encoding)
             number = pair ? 0x10000 + ((number & 0x3ff) << 10 | (low & 0x3ff)) : REPLACEMENT;
             i += pair ? 2 : 0;
         }
-        to = s_encode (to, number);
+        utf8_append (&text, number);
     }
-    return bytes_own (data, (size_t) (to - data));
+    return buffer_take (&text);
 }
 
 /*  A carriage return that no newline follows ends a line too. */

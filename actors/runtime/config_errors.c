@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "messages/utf8.h"
+
 void config_errors_init (config_errors_t *self)
 {
     *self = (config_errors_t){.items = memory_new (LIMIT_MISTAKES_COUNT, sizeof (config_error_t))};
@@ -68,21 +70,7 @@ void config_errors_print (config_errors_t *self, const char *file, buffer_t *buf
 
 size_t config_errors_character (const char *text)
 {
-    const unsigned char *at = (const unsigned char *) text;
-    if (at[0] < 0x80)
-        return at[0] ? 1 : 0;
-    size_t size = at[0] >= 0xf0 ? 4 : at[0] >= 0xe0 ? 3 : 2;
-    uint32_t code = at[0] & (0xffu >> (size + 1));
-    if (at[0] < 0xc2 || at[0] > 0xf4)
-        return 0;
-    for (size_t i = 1; i < size; i++) {
-        if ((at[i] & 0xc0) != 0x80)
-            return 0;
-        code = code << 6 | (at[i] & 0x3fu);
-    }
-    static const uint32_t least[] = {0, 0, 0x80, 0x800, 0x10000};
-    bool valid = code >= least[size] && code <= 0x10ffff && (code < 0xd800 || code > 0xdfff);
-    return valid ? size : 0;
+    return *text ? utf8_character ((const uint8_t *) text, strnlen (text, 4), &(uint32_t){0}) : 0;
 }
 
 char *config_errors_quote (const char *text, char *out)

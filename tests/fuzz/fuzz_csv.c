@@ -7,7 +7,7 @@
 
 #include "tools/cli/command.h"
 #include "tools/common/json_text.h"
-#include "tools/common/utf8.h"
+#include "messages/utf8.h"
 #include "tools/export/csv_reader.h"
 
 #define SHORT_BYTES 300u   /* a limit of a row that some rows exceed */

@@ -19,7 +19,7 @@
 #include "messages/memory.h"
 #include "shell_line.h"
 #include "tools/common/print.h"
-#include "tools/common/utf8.h"
+#include "messages/utf8.h"
 
 #define BLANKS " \t\r\n"
 #define LINE_BYTES (2u * 1024 * 1024) /* Linux passes no more to a program by default */

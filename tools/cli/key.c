@@ -9,7 +9,7 @@
 #include "messages/codec.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
-#include "tools/common/utf8.h"
+#include "messages/utf8.h"
 
 #define ESCAPE_BYTES 4u /* \xNN */
 

@@ -8,5 +8,4 @@ cartwheel_SOURCES += \
 	%D%/host_address.c %D%/host_address.h \
 	%D%/json_text.c %D%/json_text.h \
 	%D%/print.c %D%/print.h \
-	%D%/progress_bar.c %D%/progress_bar.h \
-	%D%/utf8.c %D%/utf8.h
+	%D%/progress_bar.c %D%/progress_bar.h

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "utf8.h"
+#include "messages/utf8.h"
 
 #define SPACE " \t\r\n"
 #define DIGITS "0123456789"
@@ -194,15 +194,6 @@ bool json_text_next (json_text_items_t *self)
     return true;
 }
 
-static void s_append_character (buffer_t *to, uint32_t code)
-{
-    static const uint8_t leads[] = {0, 0xc0, 0xe0, 0xf0};
-    unsigned more = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-    buffer_append (to, &(uint8_t){(uint8_t) (leads[more] | code >> 6 * more)}, 1);
-    while (more-- > 0)
-        buffer_append (to, &(uint8_t){(uint8_t) (0x80 | (code >> 6 * more & 0x3f))}, 1);
-}
-
 static bool s_unescape (buffer_t *to, bytes_t rest)
 {
     while (rest.size > 0) {
@@ -214,9 +205,9 @@ static bool s_unescape (buffer_t *to, bytes_t rest)
             buffer_append (to, s_escaped + (strchr (s_letters, rest.data[1]) - s_letters), 1);
             s_advance (&rest, 2);
         } else if (code < 0xd800 || code > 0xdfff)
-            s_append_character (to, code);
+            utf8_append (to, code);
         else if (code < 0xdc00 && s_take_unit (&rest, &low) && low >= 0xdc00 && low <= 0xdfff)
-            s_append_character (to, 0x10000 + ((code - 0xd800) << 10) + (low - 0xdc00));
+            utf8_append (to, 0x10000 + ((code - 0xd800) << 10) + (low - 0xdc00));
         else
             return false;
     }

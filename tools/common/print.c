@@ -14,7 +14,7 @@
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "messages/skim.h"
-#include "utf8.h"
+#include "messages/utf8.h"
 
 #define BAR_MOST_COLUMNS 30
 #define BAR_LEAST_COLUMNS 5

@@ -11,7 +11,7 @@
 #include "messages/memory.h"
 #include "tools/cli/command.h"
 #include "tools/common/json_text.h"
-#include "tools/common/utf8.h"
+#include "messages/utf8.h"
 
 #define HEADER_LINES 20u            /* the header must be within this many lines */
 #define HEADER_BYTES (1024u * 1024) /* and within so many bytes */

@@ -5,7 +5,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "tools/common/utf8.h"
+#include "messages/utf8.h"
 
 static void s_read (line_reader_t *self)
 {

@@ -14,7 +14,7 @@
 #include "messages/memory.h"
 #include "timestamp.h"
 #include "tools/common/print.h"
-#include "tools/common/utf8.h"
+#include "messages/utf8.h"
 
 /*  Text has no control characters except tabs and line ends. Spreadsheets drop the others, and
  *  terminals interpret them. */

@@ -13,7 +13,7 @@
 #include "tools/cli/key.h"
 #include "tools/common/json_text.h"
 #include "tools/common/print.h"
-#include "tools/common/utf8.h"
+#include "messages/utf8.h"
 
 #define BAD_LINES_SHOWN 20u /* if nothing is imported; each line that is skipped is named */
 #define IGNORED_SHOWN 100u  /* members that --value leaves out */

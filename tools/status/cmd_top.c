@@ -19,7 +19,7 @@
 #include "legacy_availability.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
-#include "tools/common/utf8.h"
+#include "messages/utf8.h"
 #include "screen.h"
 
 #define KEYS_COUNT 5u

@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "tools/cli/interrupt.h"
-#include "tools/common/utf8.h"
+#include "messages/utf8.h"
 
 #define BEGIN "\x1b[?1049h\x1b[?25l" /* alternate screen, hidden cursor */
 #define END "\x1b[?25h\x1b[?1049l"

@@ -16,8 +16,7 @@ tour_SOURCES = \
 	%D%/tour.c %D%/tour.h \
 	tools/common/descriptors.c tools/common/descriptors.h \
 	tools/common/print.c tools/common/print.h \
-	tools/common/progress_bar.c tools/common/progress_bar.h \
-	tools/common/utf8.c tools/common/utf8.h
+	tools/common/progress_bar.c tools/common/progress_bar.h
 # The tour's latencies go into the node's own histogram.
 tour_LDADD = libcore.a libstore.a $(client_libraries) $(DB_LIBS)
 EXTRA_DIST += %D%/README.md

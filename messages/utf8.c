@@ -24,6 +24,15 @@ size_t utf8_character (const uint8_t *data, size_t size, uint32_t *number)
     return *number < least[bytes] || *number > MOST || surrogate ? 0 : bytes;
 }
 
+void utf8_append (buffer_t *to, uint32_t code)
+{
+    static const uint8_t leads[] = {0, 0xc0, 0xe0, 0xf0};
+    unsigned more = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
+    buffer_append (to, &(uint8_t){(uint8_t) (leads[more] | code >> 6 * more)}, 1);
+    while (more-- > 0)
+        buffer_append (to, &(uint8_t){(uint8_t) (0x80 | (code >> 6 * more & 0x3f))}, 1);
+}
+
 bool utf8_is_text (bytes_t run)
 {
     uint32_t number;

@@ -2,12 +2,13 @@
 #ifndef CARTWHEEL_UTF8_H
 #define CARTWHEEL_UTF8_H
 
-#include "messages/bytes.h"
+#include "bytes.h"
 
 #define UTF8_BOM "\xef\xbb\xbf" /* the byte order mark */
 
 /*  Decodes one character into `number`. Returns its size in bytes, or 0 for invalid UTF-8. */
 size_t utf8_character (const uint8_t *data, size_t size, uint32_t *number);
+void utf8_append (buffer_t *to, uint32_t code);
 /*  Whether all bytes are valid UTF-8. Control characters are valid. */
 bool utf8_is_text (bytes_t run);
 /*  Returns the size of the first character if it is printable, else 0. Characters that move the
