@@ -16,12 +16,10 @@
 
 #include <assert.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #define UNKNOWN_BYTES 64u
@@ -248,41 +246,14 @@ static void s_read_lines (loader_t *self, bytes_t text)
     self->last_line = zpl.number > 0 ? zpl.number : 1;
 }
 
-/*  Reads the file into `text`, which holds LIMIT_CONFIG_BYTES + 1. The size, or -1 with errno. */
-static ssize_t s_read_all (int descriptor, uint8_t *text)
-{
-    struct stat status;
-    if (descriptor < 0 || fstat (descriptor, &status) < 0)
-        return -1;
-    if (S_ISDIR (status.st_mode)) {
-        errno = EISDIR;
-        return -1;
-    }
-    size_t size = 0;
-    while (size <= LIMIT_CONFIG_BYTES) {
-        ssize_t got = read (descriptor, text + size, LIMIT_CONFIG_BYTES + 1 - size);
-        if (got == 0)
-            break;
-        if (got < 0 && errno != EINTR)
-            return -1;
-        size += got > 0 ? (size_t) got : 0;
-    }
-    return (ssize_t) size;
-}
-
 int config_file_text (const char *file, bytes_t *text)
 {
-    uint8_t *data = memory_new (LIMIT_CONFIG_BYTES + 1, 1);
-    int descriptor = open (file, O_RDONLY | O_CLOEXEC);
-    ssize_t size = s_read_all (descriptor, data);
-    int error = size < 0 ? errno : EFBIG;
-    if (descriptor >= 0)
-        close (descriptor);
-    bool whole = size >= 0 && size <= LIMIT_CONFIG_BYTES;
-    *text = text_file_normalize (bytes_view (data, whole ? (size_t) size : 0));
-    free (data);
+    bytes_t raw;
+    int error = text_file_read (file, LIMIT_CONFIG_BYTES, &raw);
+    *text = text_file_normalize (raw);
+    bytes_clear (&raw);
     errno = error;
-    return whole ? 0 : -1;
+    return error ? -1 : 0;
 }
 
 /*  Likewise, but false after an error, which it reports. */

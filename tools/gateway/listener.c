@@ -9,6 +9,7 @@
 
 #include "messages/memory.h"
 #include "tools/common/print.h"
+#include "messages/text_file.h"
 
 #define PEM_BYTES (64u * 1024)
 #define SPARE_FILES 300u /* descriptors for everything but the connections of clients */
@@ -19,18 +20,13 @@
 static char *s_read_pem (const options_t *options, const char *option)
 {
     const char *path = options_text (options, option);
-    char *text = memory_new (PEM_BYTES + 1, 1);
-    errno = 0;
-    FILE *file = fopen (path, "re");
-    size_t size = file ? fread (text, 1, PEM_BYTES, file) : 0;
-    if (!size || size == PEM_BYTES) {
-        const char *why = size ? "it is too large" : errno ? strerror (errno) : "it is empty";
+    bytes_t pem;
+    int error = text_file_read (path, PEM_BYTES, &pem);
+    char *text = pem.size > 0 ? memory_text (pem.data, pem.size) : NULL;
+    const char *why = error == EFBIG ? "it is too large" : error ? strerror (error) : "it is empty";
+    if (!text)
         command_say ("%s %s cannot be read: %s", option, path, why);
-        free (text);
-        text = NULL;
-    }
-    if (file)
-        fclose (file);
+    bytes_clear (&pem);
     return text;
 }
 

@@ -11,22 +11,18 @@
 #include "tools/common/print.h"
 #include "messages/bytes.h"
 #include "messages/limits.h"
+#include "messages/text_file.h"
 
 /*  Standard input to its end. -1 after a sentence. */
 static int s_read_input (buffer_t *buffer)
 {
-    char chunk[65536];
-    size_t size;
-    while ((size = fread (chunk, 1, sizeof chunk, stdin)) > 0)
-        if (buffer_append (buffer, chunk, size)) {
-            command_say ("too_large: standard input is over %u bytes, the limit for a value",
-                         LIMIT_VALUE_BYTES);
-            return -1;
-        }
-    if (!ferror (stdin))
-        return 0;
-    command_say ("standard input cannot be read: %s", strerror (errno));
-    return -1;
+    int error = text_file_drain (fileno (stdin), buffer);
+    if (error == EFBIG)
+        command_say ("too_large: standard input is over %u bytes, the limit for a value",
+                     LIMIT_VALUE_BYTES);
+    else if (error)
+        command_say ("standard input cannot be read: %s", strerror (error));
+    return error ? -1 : 0;
 }
 
 /*  Writes over what is there: a put without the context of a get would stand beside it. */

@@ -11,6 +11,7 @@
 
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "messages/text_file.h"
 
 #define RECORDS_BYTES ((size_t) 2 * 1024 * 1024 * 1024)
 /*  A node's default limit on values. */
@@ -37,43 +38,15 @@ static int s_run_apt (pid_t *child)
     return -1;
 }
 
-/*  Reads all input. Returns -1 with errno on a read error, or if it is too large. */
-static int s_read_all (int input, uint8_t **text, size_t *size)
+static int s_read_file (const char *name, bytes_t *text)
 {
-    size_t capacity = 0;
-    *text = NULL;
-    *size = 0;
-    for (;;) {
-        if (*size == capacity) {
-            if (capacity == RECORDS_BYTES) {
-                errno = EFBIG;
-                return -1;
-            }
-            capacity = capacity ? 2 * capacity : (size_t) 1024 * 1024;
-            *text = memory_resize (*text, capacity, 1);
-        }
-        ssize_t got = read (input, *text + *size, capacity - *size);
-        if (got == 0)
-            return 0;
-        if (got > 0)
-            *size += (size_t) got;
-        else if (errno != EINTR)
-            return -1;
-    }
+    int error = text_file_read (name, RECORDS_BYTES, text);
+    if (error)
+        tour_complain ("%s cannot be read: %s", name, strerror (error));
+    return error;
 }
 
-static int s_read_file (const char *name, uint8_t **text, size_t *size)
-{
-    int input = open (name, O_RDONLY | O_CLOEXEC);
-    int rc = input == -1 ? -1 : s_read_all (input, text, size);
-    if (rc)
-        tour_complain ("%s cannot be read: %s", name, strerror (errno));
-    if (input != -1)
-        close (input);
-    return rc;
-}
-
-static int s_read_apt (uint8_t **text, size_t *size)
+static int s_read_apt (bytes_t *text)
 {
     pid_t child;
     int input = s_run_apt (&child);
@@ -81,12 +54,15 @@ static int s_read_apt (uint8_t **text, size_t *size)
         tour_complain ("apt-cache cannot be started: %s", strerror (errno));
         return -1;
     }
-    int rc = s_read_all (input, text, size);
+    buffer_t output;
+    buffer_init (&output, RECORDS_BYTES);
+    int rc = text_file_drain (input, &output);
+    *text = buffer_take (&output);
     int status = 0;
     close (input);
     while (waitpid (child, &status, 0) == -1 && errno == EINTR)
         ;
-    if (rc == 0 && status == 0 && *size > 0)
+    if (rc == 0 && status == 0 && text->size > 0)
         return 0;
     tour_complain (
         "`apt-cache dumpavail` gave no records; run `apt-get update` as root, or give a file "
@@ -181,12 +157,11 @@ static void s_make_unique (package_index_t *self)
 int package_index_read (package_index_t *self, const tour_t *tour)
 {
     *self = (package_index_t){0};
-    size_t size = 0;
-    if (tour->file ? s_read_file (tour->file, &self->text, &size) : s_read_apt (&self->text, &size))
+    if (tour->file ? s_read_file (tour->file, &self->text) : s_read_apt (&self->text))
         return -1;
-    size_t next = 0;
+    size_t next = 0, size = self->text.size;
     for (size_t at = 0; at < size && (!tour->limit || self->count < tour->limit); at += next) {
-        const uint8_t *text = self->text + at;
+        const uint8_t *text = self->text.data + at;
         size_t length = s_cut (text, size - at, &next);
         if (*text == '\n')
             continue; /* blank lines at the very beginning */
@@ -215,6 +190,6 @@ void package_index_clear (package_index_t *self)
     for (size_t i = 0; i < self->count; i++)
         free (self->items[i].key);
     free (self->items);
-    free (self->text);
+    bytes_clear (&self->text);
     *self = (package_index_t){0};
 }

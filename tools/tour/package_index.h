@@ -8,6 +8,8 @@
 
 #include "tour.h"
 
+#include "messages/bytes.h"
+
 typedef struct {
     char *key; /* owned */
     const uint8_t *value;
@@ -17,7 +19,7 @@ typedef struct {
 typedef struct {
     record_t *items;
     size_t count;
-    uint8_t *text;  /* the whole input, which the values point into; owned */
+    bytes_t text;   /* the whole input, which the values point into; owned */
     uint64_t bytes; /* of all values */
 } package_index_t;
 
