@@ -58,24 +58,28 @@ bytes_t mark_carry (const object_t *object, const bytes_t *field)
     return buffer_take (&buffer);
 }
 
-/*  Enters the mark in place of an earlier one of its share. Returns whether the list has
- *  changed. */
-static bool s_enter (read_share_list_t *list, read_share_t mark)
+/*  By field and actor, and then the latest first. Of equal marks the newest stays, and the
+ *  client's is the newest. By any other order, homes could drop each mark in favour of another. */
+static int s_latest_first (const void *a, const void *b)
 {
-    size_t at = list->count;
-    for (size_t i = 0; i < list->count; i++) {
-        const read_share_t *known = &list->items[i];
-        if (known->dot.actor != mark.dot.actor || !bytes_equal (known->field, mark.field))
-            continue;
-        if (known->dot.counter >= mark.dot.counter)
-            return false;
-        at = i;
-    }
-    list->count += at == list->count;
-    list->items[at] = mark;
-    return true;
+    const item_t *one = a, *other = b;
+    int order = bytes_compare (one->read.field, other->read.field);
+    if (order == 0)
+        order = context_compare_dots (other->read.dot, one->read.dot);
+    if (order != 0)
+        return order;
+    if (one->sibling == NULL || other->sibling == NULL)
+        return (other->sibling == NULL) - (one->sibling == NULL);
+    return s_newest_first (a, b);
 }
 
+static bool s_is_same_share (const item_t *one, const item_t *other)
+{
+    return one->read.dot.actor == other->read.dot.actor &&
+           bytes_equal (one->read.field, other->read.field);
+}
+
+/*  If a mark of the result is the latest item of its share, it replaces the carried ones. */
 bytes_t mark_carry_on (bytes_t carried, const object_t *result, const context_t *reply)
 {
     if (!object_has (result, SIBLING_MARK))
@@ -83,21 +87,29 @@ bytes_t mark_carry_on (bytes_t carried, const object_t *result, const context_t 
     read_shares_t all = {0};
     if (carried.size > 0)
         codec_decode (&read_shares_schema, carried, &all, NULL);
-    all.list.items = memory_resize (all.list.items, all.list.count + result->siblings.count,
-                                    sizeof *all.list.items);
+    item_t *items = memory_new (all.list.count + result->siblings.count, sizeof *items);
+    size_t count = 0, collected = s_collect (result, NULL, items);
+    for (const item_t *item = items; item < items + collected; item++)
+        if ((item->sibling->flags & SIBLING_MARK) && item->read.dot.counter > 0 &&
+            context_covers_in (reply, item->read.field, item->read.dot))
+            items[count++] = *item;
+    while (all.list.count > 0)
+        items[count++] = (item_t){.read = all.list.items[--all.list.count]};
+    qsort (items, count, sizeof *items, s_latest_first);
+    all.list.items = memory_resize (all.list.items, count + 1, sizeof *all.list.items);
     bool changed = false;
-    for (size_t i = 0; i < result->siblings.count; i++) {
-        if (!(result->siblings.items[i].flags & SIBLING_MARK))
-            continue;
-        read_share_t mark = share_read (&result->siblings.items[i]);
-        if (mark.dot.counter > 0 && context_covers_in (reply, mark.field, mark.dot))
-            changed |= s_enter (&all.list, mark);
+    for (const item_t *item = items, *latest = items; item < items + count; item++) {
+        latest = s_is_same_share (latest, item) ? latest : item;
+        changed |= latest->sibling != NULL;
+        if (item == latest || (latest->sibling == NULL && item->sibling == NULL))
+            all.list.items[all.list.count++] = item->read;
     }
     buffer_t buffer;
     buffer_init (&buffer, LIMIT_READ_SHARES_BYTES);
     if (changed && codec_encode (&read_shares_schema, &all, &buffer) != 0)
         buffer_clear (&buffer);
     free (all.list.items);
+    free (items);
     return buffer_take (&buffer);
 }
 
@@ -114,21 +126,6 @@ sibling_t mark_make (const read_share_t *read, dot_t dot, uint64_t hlc)
                        .field = bytes_lend (read->field)};
 }
 
-/*  By field and actor, and then the latest first. Of equal marks the newest stays, and the
- *  client's is the newest. By any other order, homes could drop each mark in favour of another. */
-static int s_latest_first (const void *a, const void *b)
-{
-    const item_t *one = a, *other = b;
-    int order = bytes_compare (one->read.field, other->read.field);
-    if (order == 0)
-        order = context_compare_dots (other->read.dot, one->read.dot);
-    if (order != 0)
-        return order;
-    if (one->sibling == NULL || other->sibling == NULL)
-        return (other->sibling == NULL) - (one->sibling == NULL);
-    return s_newest_first (a, b);
-}
-
 /*  Leaves at most one mark for each field and actor. New ones are appended, and dropped ones are
  *  cleared. Returns whether there are any. */
 static bool s_choose (object_t *object, const item_t *items, size_t count, const marking_t *marking)
@@ -137,8 +134,7 @@ static bool s_choose (object_t *object, const item_t *items, size_t count, const
     bool outdated = false, changed = false;
     for (size_t i = 0; i < count; i++) {
         const item_t *item = &items[i];
-        if (i > 0 && (item[-1].read.dot.actor != item->read.dot.actor ||
-                      !bytes_equal (item[-1].read.field, item->read.field))) {
+        if (i > 0 && !s_is_same_share (item - 1, item)) {
             share = NULL;
             outdated = false;
         }

@@ -198,6 +198,7 @@ Test (share, the_reply_to_a_write_carries_the_marks_of_its_home)
     for (size_t i = 0; i < written.siblings.count; i++)
         context_except (&seen, written.siblings.items[i].dot);
     bytes_t shares = mark_carry_on ((bytes_t){0}, &written, &seen);
+    cr_assert_eq (mark_carry_on (shares, &written, &seen).size, 0, "these suffice");
     object_delete (&local, &seen, &result, &reply);
     cr_assert_eq (s_count (&result, ""), 11);
     uint64_t counter = 0;
