@@ -42,6 +42,7 @@ libcore_a_SOURCES += \
 	%D%/settings.h \
 	%D%/sealed_key.c %D%/sealed_key.h \
 	%D%/share.c %D%/share.h \
+	%D%/short_context.c %D%/short_context.h \
 	%D%/ticket.c %D%/ticket.h \
 	%D%/user_table.c %D%/user_table.h \
 	%D%/wall_clocks.c %D%/wall_clocks.h \

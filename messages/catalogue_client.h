@@ -75,6 +75,7 @@
     F (TEXT, quorum, 1, LIMIT_NAME_BYTES) \
     L (change, changes, LIMIT_CHANGES_COUNT) \
     F (U64, start, 0, UINT64_MAX) /* a hash */ \
+    F (U32, shorten, 1, UINT32_MAX) /* bytes */ \
     F (TEXT, wait_for, 1, LIMIT_NAME_BYTES)    \
     F (BIN, cursor, 0, LIMIT_CURSOR_BYTES)     \
     F (BOOL, digests, 0, 1)                    \

@@ -40,8 +40,8 @@ typedef struct {
 static const op_row_t s_ops[] = {
     [OP_PING] = {"ping", 0, 0},
     [OP_GET] = {"get", BIT (key),
-                READS | BIT (whole) | BIT (field) | BIT (fields) | BIT (times) | BIT (newest) |
-                    BIT (decided)},
+                READS | BIT (shorten) | BIT (whole) | BIT (field) | BIT (fields) | BIT (times) |
+                    BIT (newest) | BIT (decided)},
     [OP_PUT] = {"put", BIT (key) | BIT (value),
                 BASES | BIT (ttl) | BIT (keep_ttl) | BIT (field) | WRITES},
     [OP_DELETE] = {"delete", BIT (key) | BIT (context), BASES | BIT (field) | WRITES},

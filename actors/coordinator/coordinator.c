@@ -210,6 +210,9 @@ static void s_take_get (operation_t *operation, const request_t *request)
     bool ttl = operation->asked == OP_TTL;
     get->has_floor = HAS (request, request, floor);
     get->awaits_owners = bytes_equal (request->wait_for, bytes_text ("owners"));
+    get->shorten = request->shorten;
+    if (get->shorten > 0)
+        get->sealed_floor = bytes_copy (request->floor.data, request->floor.size);
     get->whole = HAS (request, request, whole) && request->whole;
     get->fields = get->whole || request->fields || (ttl && request->field.size == 0);
     get->times = request->times || ttl;

@@ -16,6 +16,7 @@
 #include "core/lifetime.h"
 #include "core/ended_part.h"
 #include "core/mark.h"
+#include "core/short_context.h"
 
 #define LATE_US 200000u /* from the start: how long read repair waits for late answers */
 #define ASK_ALL_ONE_IN 10u
@@ -138,7 +139,7 @@ static bytes_t s_context (const coordinator_t *self, const operation_t *operatio
     seen_times_t seen = get_seen (self, operation, object, view->wall_ms);
     seen.hidden = view->hidden;
     seen.ends = ends_ms;
-    bool whole = !seen.fields || operation->get.fields || seen.over;
+    bool whole = !seen.fields || operation->get.fields || seen.over || operation->get.shorten > 0;
     context_t shown = object->context;
     if (!whole)
         context_restrict (&object->context, operation->field, &shown);
@@ -148,6 +149,17 @@ static bytes_t s_context (const coordinator_t *self, const operation_t *operatio
     if (!whole)
         context_clear (&shown);
     return blob;
+}
+
+/*  Replaces the context of the whole key by a short form of the client's floor. */
+static void s_shorten (const operation_t *operation, const object_t *object, bytes_t *context)
+{
+    short_context_t floor = {.key_hash = operation->hash, .max_bytes = operation->get.shorten};
+    context_open (operation->get.sealed_floor, floor.key_hash, &floor.context, &floor.times);
+    bytes_t read = *context;
+    *context = short_context_make (&floor, object, read, operation->field);
+    bytes_clear (&read);
+    context_clear (&floor.context);
 }
 
 /*  Puts the requested values, their times and their context into the reply. Returns whether there
@@ -184,6 +196,8 @@ static bool s_show (const coordinator_t *self, const operation_t *operation, con
         got->has |= CODEC_BIT (get_reply, values) |
                     (operation->get.fields ? CODEC_BIT (get_reply, fields) : 0);
     GIVE (get_reply, got, context, s_context (self, operation, object, &view, got->ends));
+    if (operation->get.shorten > 0)
+        s_shorten (operation, object, &got->context);
     bool found = got->values.count + got->fields.count > 0 || HAS (get_reply, got, count);
     if (!found && operation->field.size == 0 && object_has_fields (object) &&
         !values_none (object, NULL, view.wall_ms))

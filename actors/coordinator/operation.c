@@ -71,6 +71,7 @@ void operation_destroy (operation_spares_t *spares, operation_t **self_p)
             codec_clear (&scan_reply_schema, &self->pages[i]);
     } else if (operation_reads (self)) {
         context_clear (&self->get.floor);
+        bytes_clear (&self->get.sealed_floor);
         for (size_t i = 0; i < self->get.holders_count; i++)
             bytes_clear (&self->get.holders[i].state);
         free (self->get.holders);

@@ -64,7 +64,9 @@ typedef struct {
     bool has_floor;
     bool awaits_owners; /* the reply waits for each owner that is up */
     context_t floor;
-    holder_t *holders; /* Only `inspect` has them. */
+    uint32_t shorten;     /* as in the request; 0: the reply has the usual context */
+    bytes_t sealed_floor; /* kept for that */
+    holder_t *holders;    /* Only `inspect` has them. */
     size_t holders_count;
 } get_part_t;
 

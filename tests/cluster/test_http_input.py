@@ -340,6 +340,17 @@ class Chains(GatewayCase):
             self.expect(204, "DELETE", "/keys/" + key, If_Match=tag)
             self.expect(404, "GET", "/keys/%s?fields=1" % key)
 
+    def test_a_node_shortens_a_context(self):
+        node, context = self.client, b""
+        node.op("put", key=b"short", field=b"theirs", value=b"v")
+        for name in self.NAMES:
+            context = node.op("put", key=b"short", field=name, value=b"v", context=context)["context"]
+        self.assertEqual(node.op("get", key=b"short", floor=context, shorten=1)["context"], b"")
+        short = node.op("get", key=b"short", floor=context, shorten=200)["context"]
+        self.assertTrue(0 < len(short) <= 200 < len(context), (len(short), len(context)))
+        node.op("delete", key=b"short", context=short)
+        self.assertEqual(self.fields("short"), {"theirs": ["v"]})
+
     def test_values_of_others_stay(self):
         tag = self.fill("shared", self.put, self.expect(201, "PUT", "/keys/shared", "own")[0], "0")
         for name in ("theirs", self.NAMES[-1]):

@@ -4,14 +4,13 @@
 #include "client/dispatcher.h"
 #include "core/ended_part.h"
 #include "core/hash.h"
-#include "core/mark.h"
+#include "core/share.h"
+#include "core/short_context.h"
 #include "tag.h"
 
 /*  A key's state, and a client's context. */
 typedef struct {
-    uint64_t key_hash;
-    context_t context;
-    seen_times_t times;
+    short_context_t given;
     cw_call_t get; /* of s_read_state */
     get_reply_t got;
     object_t state; /* borrows from `got` */
@@ -24,8 +23,10 @@ static bytes_t s_view (cw_bytes_t run)
 
 static int s_open (seen_t *self, cw_bytes_t key, cw_bytes_t context)
 {
-    *self = (seen_t){.key_hash = hash_bytes (s_view (key))};
-    return context_open (s_view (context), self->key_hash, &self->context, &self->times);
+    *self = (seen_t){
+        .given = {.key_hash = hash_bytes (s_view (key)), .max_bytes = LIMIT_HTTP_TAG_BYTES}};
+    return context_open (s_view (context), self->given.key_hash, &self->given.context,
+                         &self->given.times);
 }
 
 /*  Decodes the state from a get with `whole`. Returns -1 if the get has failed. */
@@ -43,13 +44,8 @@ static void s_clear (seen_t *self)
 {
     object_clear (&self->state);
     codec_clear (&get_reply_schema, &self->got);
-    context_clear (&self->context);
+    context_clear (&self->given.context);
     cw_result_clear (&self->get.result);
-}
-
-static bool s_covers (const seen_t *self, const sibling_t *sibling)
-{
-    return object_covers (&self->context, sibling);
 }
 
 /*  Reads the state of the write's key. Returns -1 on failure. */
@@ -69,31 +65,13 @@ static int s_read_state (seen_t *self, cw_client_t *client, const cw_call_t *wri
 
 /* ---- contexts without shares ---- */
 
-/*  Stands for the shares. For a node it is malformed, and carries none. */
-static const char s_left_out[] = "?";
-
-static bytes_t s_seal_short (const seen_t *self, const context_t *context)
-{
-    seen_times_t times = self->times;
-    bytes_t sealed = context_seal (context, self->key_hash, times);
-    while (!tag_holds (sealed.size) && (times.shares.size > 1 || times.ends)) {
-        if (times.shares.size > 1)
-            times.shares = bytes_text (s_left_out);
-        else
-            times.ends = 0;
-        bytes_clear (&sealed);
-        sealed = context_seal (context, self->key_hash, times);
-    }
-    return sealed;
-}
-
 /*  The caller clears the result. */
 static bytes_t s_fit (cw_bytes_t key, cw_bytes_t context)
 {
     seen_t self;
     if (tag_holds (context.size) || s_open (&self, key, context))
         return s_view (context);
-    bytes_t sealed = s_seal_short (&self, &self.context);
+    bytes_t sealed = short_context_trim (&self.given);
     s_clear (&self);
     return sealed;
 }
@@ -118,18 +96,18 @@ bool seen_lacks_shares (const cw_call_t *write)
 {
     seen_t self;
     bool lacks = !s_open (&self, write->key, write->options.context) &&
-                 bytes_equal (self.times.shares, bytes_text (s_left_out));
-    context_clear (&self.context);
+                 bytes_equal (self.given.times.shares, bytes_text (SHORT_CONTEXT_NO_SHARES));
+    context_clear (&self.given.context);
     return lacks;
 }
 
 /*  Whether the sibling is a later sum of a share that the client may have read. */
 static bool s_has_grown (const seen_t *self, const sibling_t *sibling)
 {
-    if (!(sibling->flags & SIBLING_SHARE) || s_covers (self, sibling))
+    if (!(sibling->flags & SIBLING_SHARE) || object_covers (&self->given.context, sibling))
         return false;
     dot_t origin = share_origin (sibling);
-    return !origin.counter || context_covers_in (&self->context, sibling->field, origin);
+    return !origin.counter || context_covers_in (&self->given.context, sibling->field, origin);
 }
 
 static bool s_removes (const cw_change_t *change, bytes_t field)
@@ -156,11 +134,9 @@ bool seen_restore_shares (cw_client_t *client, cw_call_t *write, const cw_call_o
             grown = s_removes (&changes[k], sibling->field);
     }
     if (known) {
-        self.times.shares = mark_carry (&self.state, NULL); /* a node marks only covered ones */
         bytes_clear (owned);
-        *owned = context_seal (&self.context, self.key_hash, self.times);
+        *owned = short_context_restore (&self.given, &self.state);
         write->options.context = (cw_bytes_t){owned->data, owned->size};
-        bytes_clear (&self.times.shares);
     }
     s_clear (&self);
     return !grown;
@@ -168,63 +144,28 @@ bool seen_restore_shares (cw_client_t *client, cw_call_t *write, const cw_call_o
 
 /* ---- shorter contexts ---- */
 
-/*  Encodes a context, joined with `more` unless that is NULL. Empty if it is too long for a tag. */
-static bytes_t s_seal (const seen_t *self, const context_t *context, const context_t *more)
-{
-    context_t both;
-    context_join (context, more ? more : &(context_t){.vv = {0}}, &both);
-    bytes_t sealed = s_seal_short (self, &both);
-    context_clear (&both);
-    if (!tag_holds (sealed.size))
-        bytes_clear (&sealed);
-    return sealed;
-}
-
-/*  The state's context without the live versions that the client has not seen. */
-static bytes_t s_condense (seen_t *self)
-{
-    context_t shown;
-    bool current = context_includes (&self->state.context, &self->context), all = true;
-    codec_copy (&context_schema, &self->state.context, &shown);
-    for (size_t i = 0; i < self->state.siblings.count; i++) {
-        const sibling_t *sibling = &self->state.siblings.items[i];
-        if (s_covers (self, sibling))
-            continue;
-        context_except_in (&shown, sibling->field, sibling->dot);
-        all = false;
-    }
-    /* The read's own context may be of any size: another read can verify its hash (tag.h). */
-    bytes_t sealed = current && all ? bytes_copy (self->got.context.data, self->got.context.size)
-                                    : s_seal (self, &shown, current ? NULL : &self->context);
-    context_clear (&shown);
-    return sealed;
-}
-
-/*  The client's context without its entries for other fields, or else for this field alone. */
-static bytes_t s_narrow (seen_t *self, bytes_t field)
-{
-    context_t own, common = {.vv = self->context.vv, .ex = self->context.ex};
-    context_restrict (&self->context, field, &own);
-    bytes_t sealed = s_seal (self, &own, &common);
-    if (!sealed.size)
-        sealed = s_seal (self, &own, NULL);
-    context_clear (&own);
-    return sealed;
-}
-
 bytes_t seen_shorten (cw_client_t *client, const cw_call_t *write, cw_bytes_t field)
 {
+    data_request_t get;
     seen_t self;
-    bytes_t sealed = {0};
-    if (!s_open (&self, write->key, write->result.context)) {
-        if (!s_read_state (&self, client, write))
-            sealed = s_condense (&self);
-        if (!sealed.size)
-            sealed = s_narrow (&self, s_view (field));
+    bytes_t sealed = {0}, written = s_view (write->result.context);
+    data_request_init (&get,
+                       &(cw_call_t){.op = CW_GET, .key = write->key, .options = write->options});
+    data_request_add_options (&get, &(cw_call_options_t){.field = field});
+    GIVE (request, &get.call.request, floor, written);
+    GIVE (request, &get.call.request, shorten, LIMIT_HTTP_TAG_BYTES);
+    cw_status_t status = dispatcher_call (client, &get.call);
+    if (status == CW_OK || status == CW_NOT_FOUND) {
+        sealed = bytes_copy (get.reply.got.context.data, get.reply.got.context.size);
+        data_deliver (&get, NULL);
+    } else if (!s_open (&self, write->key, write->result.context)) {
+        bool read =
+            status == CW_BAD_REQUEST && !s_read_state (&self, client, write); /* before 0.6.0 */
+        sealed = short_context_make (&self.given, read ? &self.state : NULL, self.got.context,
+                                     s_view (field));
+        s_clear (&self);
     }
-    s_clear (&self);
-    return sealed.size ? sealed
-                       : bytes_copy (write->result.context.data, write->result.context.size);
+    return sealed.size ? sealed : bytes_copy (written.data, written.size);
 }
 
 /* ---- resends ---- */
@@ -240,7 +181,7 @@ seen_verdict_t seen_judge (const cw_call_t *call, cw_bytes_t field)
             continue;
         if (bytes_equal (sibling->put_id, bytes_view (call->options.put_id, CW_PUT_ID_BYTES)))
             verdict = SEEN_STORED;
-        else if ((sibling->flags & SIBLING_LATEST) && !s_covers (&self, sibling))
+        else if ((sibling->flags & SIBLING_LATEST) && !object_covers (&self.given.context, sibling))
             verdict = SEEN_OVERTAKEN;
     }
     s_clear (&self);

@@ -22,12 +22,8 @@ bool seen_lacks_shares (const cw_call_t *write);
 bool seen_restore_shares (cw_client_t *client, cw_call_t *write, const cw_call_options_t *with,
                           bytes_t *owned);
 
-/*  Reads the key, and returns a context to use in place of the one in a write's result. The caller
- *  owns it. It blocks, so call it in a worker thread.
- *
- *  A context grows with each field that is written with it (core/context.h). The new one covers the
- *  same live versions without naming their fields. If that is too long for a header, it covers
- *  fewer: a later write may then leave a sibling, but never replaces an unseen value. */
+/*  Asks a node to shorten the context in a write's result. If the node is too old or does not
+ *  answer, the same rule is applied here. The caller owns the result. It blocks. */
 bytes_t seen_shorten (cw_client_t *client, const cw_call_t *write, cw_bytes_t field);
 
 typedef enum {
