@@ -6,4 +6,5 @@ cartwheel_SOURCES += \
 	%D%/login.c %D%/login.h \
 	%D%/logins.c %D%/logins.h \
 	%D%/multiplexer.c %D%/multiplexer.h \
+	%D%/seat.h \
 	%D%/workers.c %D%/workers.h

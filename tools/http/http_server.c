@@ -72,30 +72,19 @@ command_exit_t http_server_resolve (http_server_t *self, const char *listen, con
 
 /* ---- room for new connections ---- */
 
-typedef struct http_seat {
-    http_seats_t *list;
-    TAILQ_ENTRY (http_seat) link;
+typedef struct {
+    seat_t seat;
     uint64_t since_ms;
     int socket;
-} seat_t;
+} guest_t;
 
-/*  `list` NULL: into none. */
-static void s_move (seat_t *seat, http_seats_t *list)
+static void s_move (guest_t *guest, seats_t *list)
 {
-    if (seat->list) {
-        TAILQ_REMOVE (&seat->list->all, seat, link);
-        seat->list->count--;
-    }
-    seat->list = list;
-    if (!list)
-        return;
-    if (list->count++ == 0)
-        TAILQ_INIT (&list->all);
-    TAILQ_INSERT_TAIL (&list->all, seat, link);
-    seat->since_ms = clock_now_ms ();
+    seat_move (&guest->seat, list);
+    guest->since_ms = clock_now_ms ();
 }
 
-static seat_t *s_seat (struct MHD_Connection *connection)
+static guest_t *s_guest (struct MHD_Connection *connection)
 {
     return MHD_get_connection_info (connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
 }
@@ -110,10 +99,11 @@ static void s_on_connection (void *argument, struct MHD_Connection *connection, 
 {
     http_server_t *self = argument;
     if (what == MHD_CONNECTION_NOTIFY_STARTED) {
-        seat_t *seat = *context = memory_new (1, sizeof *seat);
-        seat->socket =
+        guest_t *guest = *context = memory_new (1, sizeof *guest);
+        guest->seat.connection = guest;
+        guest->socket =
             MHD_get_connection_info (connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
-        s_move (seat, &self->strangers);
+        s_move (guest, &self->strangers);
         return;
     }
     self->freed |= s_count_admitted (self) + self->strangers.count + self->closing.count >
@@ -127,24 +117,24 @@ static void s_on_completed (void *argument, struct MHD_Connection *connection, v
                             enum MHD_RequestTerminationCode how)
 {
     http_server_t *self = argument;
-    seat_t *seat = s_seat (connection);
-    if (seat && seat->list == &self->busy)
-        s_move (seat, &self->idle);
+    guest_t *guest = s_guest (connection);
+    if (guest && guest->seat.queue == &self->busy)
+        s_move (guest, &self->idle);
     if (self->options.completed)
         self->options.completed (self->options.argument, connection, state, how);
 }
 
 void http_server_admit (http_server_t *self, struct MHD_Connection *connection)
 {
-    s_move (s_seat (connection), &self->busy);
+    s_move (s_guest (connection), &self->busy);
 }
 
 /*  Closes the oldest of the list, while it and `others` are too many. The library has no call for
  *  that, but notices the socket's end. */
-static void s_make_room (http_server_t *self, http_seats_t *list, size_t others)
+static void s_make_room (http_server_t *self, seats_t *list, size_t others)
 {
     while (list->count > 0 && list->count + others > self->options.connections) {
-        seat_t *oldest = TAILQ_FIRST (&list->all);
+        guest_t *oldest = TAILQ_FIRST (&list->all)->connection;
         if (clock_now_ms () < oldest->since_ms + HTTP_SERVER_GRACE_MS)
             return;
         shutdown (oldest->socket, SHUT_RDWR);

@@ -12,9 +12,9 @@
 #define CARTWHEEL_HTTP_SERVER_H
 
 #include <microhttpd.h>
-#include <sys/queue.h>
 
 #include "tools/gateway/listener.h"
+#include "tools/gateway/seat.h"
 
 /*  The request handlers, and the server's limits. */
 typedef struct {
@@ -26,20 +26,14 @@ typedef struct {
     unsigned idle_s;
 } http_server_options_t;
 
-/*  Connections, by the time at which they came into the list. */
-typedef struct {
-    TAILQ_HEAD (, http_seat) all;
-    size_t count;
-} http_seats_t;
-
 typedef struct {
     struct MHD_Daemon *daemon; /* NULL: it does not run */
     listener_t listener;
     unsigned hurried; /* polls in a row without a wait */
     http_server_options_t options;
-    http_seats_t strangers;  /* never admitted */
-    http_seats_t busy, idle; /* with an admitted request, and after it */
-    http_seats_t closing;
+    seats_t strangers;  /* never admitted */
+    seats_t busy, idle; /* with an admitted request, and after it */
+    seats_t closing;
     bool freed; /* a connection has left the full server */
 } http_server_t;
 

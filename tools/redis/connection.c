@@ -30,8 +30,7 @@ typedef struct connection {
     caller_t caller; /* must be the first member */
     connections_t *connections;
     LIST_ENTRY (connection) link;
-    connection_queue_t *queue; /* or NULL */
-    TAILQ_ENTRY (connection) queued;
+    seat_t seat;
     uint64_t turn_ms;           /* when its turn ends; 0: it has had a reply */
     struct bufferevent *socket; /* NULL: it is closed, and replies are dropped */
     struct evbuffer *input, *replies;
@@ -45,27 +44,10 @@ typedef struct connection {
     uint64_t until_ms; /* if not 0, all is sent, and input is discarded until then */
 } connection_t;
 
-/*  `queue` NULL: into none. */
-static void s_move (connection_t *self, connection_queue_t *queue)
-{
-    if (self->queue == queue)
-        return;
-    if (self->queue) {
-        TAILQ_REMOVE (&self->queue->all, self, queued);
-        self->queue->count--;
-    }
-    self->queue = queue;
-    if (!queue)
-        return;
-    if (queue->count++ == 0)
-        TAILQ_INIT (&queue->all);
-    TAILQ_INSERT_TAIL (&queue->all, self, queued);
-}
-
 static void s_close_socket (connection_t *self)
 {
     if (self->caller.stranger)
-        s_move (self, NULL);
+        seat_move (&self->seat, NULL);
     if (self->socket)
         bufferevent_free (self->socket);
     self->socket = NULL;
@@ -190,9 +172,10 @@ static void s_throttle (connection_t *self)
     const caller_t *caller = &self->caller;
     bool reads = !self->silent && evbuffer_get_length (self->input) < INPUT_BYTES;
     bool large = self->held_bytes - caller->unsent_bytes + caller->request_bytes > FREE_BYTES;
-    if (!caller->stranger && !(large && self->queue == &all->served))
-        s_move (self, reads && large && service_is_tight (all->service) ? &all->waiting : NULL);
-    reads = reads && self->queue != &all->waiting;
+    if (!caller->stranger && !(large && self->seat.queue == &all->served))
+        seat_move (&self->seat,
+                   reads && large && service_is_tight (all->service) ? &all->waiting : NULL);
+    reads = reads && self->seat.queue != &all->waiting;
     if (self->socket && reads != ((bufferevent_get_enabled (self->socket) & EV_READ) != 0))
         (reads ? bufferevent_enable : bufferevent_disable) (self->socket, EV_READ);
 }
@@ -215,7 +198,7 @@ static bool s_linger (connection_t *self)
 static void s_destroy (connection_t *self)
 {
     s_close_socket (self);
-    s_move (self, NULL);
+    seat_move (&self->seat, NULL);
     rounds_forget (&self->caller);
     login_hold (&self->caller.login, NULL);
     bytes_clear (&self->caller.name);
@@ -301,7 +284,7 @@ void connections_accept (connections_t *self, int socket)
     bool room = service->figures.connections < self->most;
     if (!room && self->strangers.count > 0) {
         service->figures.rejected++;
-        s_end (TAILQ_FIRST (&self->strangers.all), true);
+        s_end (TAILQ_FIRST (&self->strangers.all)->connection, true);
         room = true;
     }
     struct bufferevent *wrapped = room ? s_wrap (self, socket) : NULL;
@@ -322,6 +305,7 @@ void connections_accept (connections_t *self, int socket)
                                  .input = evbuffer_new (),
                                  .replies = evbuffer_new ()};
     assert (connection->input && connection->replies);
+    connection->seat.connection = connection;
     TAILQ_INIT (&connection->caller.jobs);
     resp_parser_init (&connection->parser);
     LIST_INSERT_HEAD (&self->all, connection, link);
@@ -329,7 +313,7 @@ void connections_accept (connections_t *self, int socket)
     const struct timeval patience = {.tv_sec = STRANGER_S};
     if (service->guarded) {
         bufferevent_set_timeouts (wrapped, &patience, &patience);
-        s_move (connection, &self->strangers);
+        seat_move (&connection->seat, &self->strangers);
     }
     bufferevent_set_max_single_write (wrapped, LIMIT_REDIS_UNREAD_BYTES);
     bufferevent_setcb (wrapped, s_on_read, s_on_written, s_on_event, connection);
@@ -366,16 +350,17 @@ static bool s_evict (connections_t *self)
 static void s_pass_turns (connections_t *self)
 {
     uint64_t now_ms = clock_now_ms ();
-    for (connection_t *one = TAILQ_FIRST (&self->served.all), *next; one; one = next) {
-        next = TAILQ_NEXT (one, queued);
+    for (seat_t *seat = TAILQ_FIRST (&self->served.all), *next; seat; seat = next) {
+        connection_t *one = seat->connection;
+        next = TAILQ_NEXT (seat, link);
         bool stores = one->count > 0 && one->caller.unsent_bytes == 0;
         if (one->turn_ms == 0 || (now_ms >= one->turn_ms && !stores))
-            s_move (one, NULL); /* it waits again when it sends more */
+            seat_move (&one->seat, NULL); /* it waits again when it sends more */
     }
     while (self->waiting.count > 0 && self->served.count < TURNS_COUNT) {
-        connection_t *one = TAILQ_FIRST (&self->waiting.all);
+        connection_t *one = TAILQ_FIRST (&self->waiting.all)->connection;
         one->turn_ms = now_ms + TURN_MS;
-        s_move (one, &self->served);
+        seat_move (&one->seat, &self->served);
         s_throttle (one);
     }
 }

@@ -14,12 +14,7 @@
 #include <openssl/ssl.h>
 
 #include "job.h"
-
-/*  The oldest first. A connection is in one at most. */
-typedef struct {
-    TAILQ_HEAD (, connection) all;
-    size_t count;
-} connection_queue_t;
+#include "tools/gateway/seat.h"
 
 typedef struct {
     service_t *service;
@@ -27,9 +22,9 @@ typedef struct {
     SSL_CTX *tls; /* NULL: none */
     size_t most;  /* connections */
     LIST_HEAD (, connection) all;
-    connection_queue_t strangers;       /* open, and not logged in */
-    connection_queue_t waiting, served; /* for a turn, and in it */
-    uint64_t stranger_bytes;            /* that their buffers hold */
+    seats_t strangers;       /* open, and not logged in */
+    seats_t waiting, served; /* for a turn, and in it */
+    uint64_t stranger_bytes; /* that their buffers hold */
 } connections_t;
 
 /*  Consumes the socket. */
