@@ -251,14 +251,14 @@ class Join(Machines):
         one, = self.machines(1)
         status = {"status": "ok", "node": "old", "cluster": "shop", "partitions": 8, "n": 3, "r": 2, "w": 2}
         status["members"] = [{"name": "old", "reachable": True, "client": "tcp://10.77.0.254:7201"}]
-        old = zmq.Context.instance().socket(zmq.REP)
+        old = zmq.Context.instance().socket(zmq.ROUTER)
         self.addCleanup(old.close, 0)
         old.bind("tcp://10.77.0.254:7201")
 
         def answered(reply, words):
             if old.poll(50):
-                old.recv()
-                old.send(harness.pack(reply))
+                *envelope, body = old.recv_multipart()
+                old.send_multipart([*envelope, harness.pack({**reply, "id": harness.unpack(body)["id"]})])
             return words in one.log()
         for more, words in ({}, "add --set cluster/seeds"), ({"monitor": "tcp://10.77.0.254:7204"}, "Ctrl-C"):
             one.kill()

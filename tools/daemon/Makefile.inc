@@ -10,6 +10,9 @@ cartwheeld_SOURCES = \
 	%D%/listen_option.c %D%/listen_option.h \
 	%D%/member_query.c %D%/member_query.h \
 	%D%/secure_option.c %D%/secure_option.h \
+	tools/cli/connect.c tools/cli/connect.h \
+	tools/cli/contact.c tools/cli/contact.h \
+	tools/cli/interrupt.c tools/cli/interrupt.h \
 	tools/common/archive.c tools/common/archive.h \
 	tools/common/atomic_file.c tools/common/atomic_file.h \
 	tools/common/descriptors.c tools/common/descriptors.h \
@@ -17,7 +20,7 @@ cartwheeld_SOURCES = \
 if SYSCALL_SHIM
 cartwheeld_SOURCES += %D%/syscall_shim.c
 endif
-cartwheeld_LDADD = $(node_libraries)
+cartwheeld_LDADD = libclient.a $(node_libraries) $(SODIUM_LIBS)
 cartwheeld_CFLAGS = $(AM_CFLAGS)
 cartwheeld_LINK = $(CCLD) $(cartwheeld_CFLAGS) $(CFLAGS) $(AM_LDFLAGS) $(LDFLAGS) -o $@
 if LTO

@@ -7,7 +7,6 @@
 #include <czmq.h>
 #include <getopt.h>
 #include <sys/resource.h>
-#include <sys/signalfd.h>
 
 #include "actors/replica/summary.h"
 #include "actors/runtime/config.h"
@@ -23,6 +22,7 @@
 #include "listen_option.h"
 #include "secure_option.h"
 #include "store/verify.h"
+#include "tools/cli/interrupt.h"
 
 #ifndef PACKAGE_VERSION
 #define PACKAGE_VERSION "unknown"
@@ -261,13 +261,7 @@ static int s_check (const arguments_t *arguments, const config_t *config)
 static int s_block_signals (void)
 {
     signal (SIGPIPE, SIG_IGN);
-    sigset_t set;
-    sigemptyset (&set);
-    sigaddset (&set, SIGTERM);
-    sigaddset (&set, SIGINT);
-    sigaddset (&set, SIGHUP);
-    sigprocmask (SIG_BLOCK, &set, NULL); /* threads that start later inherit it */
-    return signalfd (-1, &set, SFD_CLOEXEC | SFD_NONBLOCK);
+    return interrupt_open (SIGHUP);
 }
 
 /*  As many file descriptors as the user may have: each client and each peer takes one. */
@@ -340,11 +334,9 @@ static int s_salvage (const config_t *config)
 /*  Does what a signal asks for. The one that asks the process to end, or 0. */
 static uint32_t s_heed (node_t *node, int signals)
 {
-    struct signalfd_siginfo signal;
-    if (read (signals, &signal, sizeof signal) != sizeof signal)
-        return 0;
-    if (signal.ssi_signo != SIGHUP)
-        return signal.ssi_signo;
+    int number = interrupt_take (signals);
+    if (number != SIGHUP)
+        return (uint32_t) number;
     node_reload (node);
     return 0;
 }
