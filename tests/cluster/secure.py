@@ -92,7 +92,7 @@ class Secure(Cluster):
         return ran.out.decode().strip()
 
     def is_whole(self, node):
-        ran = self.run("status", "--json", node=node)
+        ran = self.run("status", "--ready", "--json", node=node)
         status = json.loads(ran.out) if ran.status == DONE else {}
         return (status.get("ready") and not status["transfers"] and
                 [(one["state"], one["reachable"]) for one in status["members"]] == [("up", True)] * len(self.nodes) and

@@ -155,6 +155,7 @@ class Rights(harness.Case):
         self.assertIn("forbidden: this token is unknown", self.cluster.run("get", "k", token=self.unknown).err)
         for name, status in ("shop", REFUSED), ("operator", USAGE):
             self.assertEqual(Ran("--timeout", "20000", "pause", "all", env=environment(CARTWHEEL_TOKEN=self.tokens[name])).status, status)
+        self.assertIn("forbidden", self.cluster.run("hotkeys", token=self.tokens["all"]).err)
         file = Path(self.cluster[0].folder, "cluster")
         file.write_text("token = %s\n" % self.tokens["shop"])
         self.assertEqual(Ran("--timeout", "20000", "put", "shop:file", "1", env=environment(CARTWHEEL_CLUSTER=str(file))).status, DONE)

@@ -52,7 +52,7 @@ static command_exit_t s_await (const options_t *options, const member_status_t *
                                uint16_t spare, uint64_t wait_ms)
 {
     for (uint64_t until_ms = clock_now_ms () + wait_ms;;) {
-        answer_t answer;
+        answer_t answer = {.status = {0}};
         poll (NULL, 0, wait_ms > 0 ? RECONNECT_MS : 0);
         command_exit_t result = s_ask (options, member, spare, NULL, &answer);
         if (result != COMMAND_DONE)

@@ -78,7 +78,7 @@ static command_exit_t s_list (const options_t *options, cw_client_t *client,
         return result;
     json_t *users = json_array ();
     table_begin (&table,
-                 (const char *const[]){"name", "role", "tokens", "database", "prefixes", NULL});
+                 (const char *const[]){"NAME", "ROLE", "TOKENS", "DATABASE", "PREFIXES", NULL});
     for (size_t i = 0; i < answer.user.users.count; i++) {
         const user_status_t *user = &answer.user.users.items[i];
         json_t *shown = s_describe (user), *prefixes = json_object_get (shown, "prefixes");

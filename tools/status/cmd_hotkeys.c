@@ -33,6 +33,8 @@ static void s_show (const options_t *options, const status_reply_t *view)
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     answer_t answer;
+    if (options->certificate && answer_ask (NULL, client, "stats", NULL) == CW_FORBIDDEN)
+        return command_fail (client, CW_FORBIDDEN);
     command_exit_t result = command_ask (&answer, client, "status", NULL);
     if (result == COMMAND_DONE)
         s_show (options, &answer.status);
