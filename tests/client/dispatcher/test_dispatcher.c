@@ -280,6 +280,11 @@ void zmtp_redirect (zmtp_t *self, const char *endpoint, const uint8_t *node)
     abort (); /* these nodes name no members */
 }
 
+bool zmtp_is_denied (const zmtp_t *self)
+{
+    return zmtp_is_refused (self);
+}
+
 bool zmtp_is_refused (const zmtp_t *self)
 {
     (void) self;
