@@ -511,7 +511,7 @@ class Usage(harness.Case):
         for path in paths:
             files, shared = [Path(path)], common
             if files[0].name == "cmd_redis.c":  # the whole folder is this command
-                files, shared = files[0].parent.glob("*.c"), {*common, "--tls-certificate", "--tls-key"}
+                files, shared = files[0].parent.glob("*.c"), {*common, "--tls-certificate", "--tls-key", "--users"}
             source = "".join(one.read_text(encoding="utf-8") for one in files)
             source = source.replace("key_field (", '(options, "--field"')
             read = set(re.findall(r'options,\s+"(--[a-z-]+)"', source))
