@@ -8,9 +8,10 @@
 #include "messages/memory.h"
 #include "tools/cli/connect.h"
 
-#define WAIT_MS 2000u     /* for a member's reply */
-#define VIEW_MS 900u      /* A younger view is used again. */
-#define SILENT_MS 200u    /* A member that is down delays a poll by this time, ... */
+#define WAIT_MS 2000u  /* for a member's reply */
+#define BRIEF_MS 500u  /* The first try waits only so long, since a poll can do without a member. */
+#define VIEW_MS 900u   /* A younger view is used again. */
+#define SILENT_MS 200u /* A member that is down delays a poll by this time, ... */
 #define SILENT_TRIPS 8u   /* ... and by so many round trips, which a new connection needs. */
 #define PAGES_COUNT 1000u /* A member with more pages in one poll is missed. */
 
@@ -122,13 +123,13 @@ static uint32_t s_ask_status (member_poll_t *self, bool silent, uint32_t wait_ms
     return took_us > 0 ? (uint32_t) (took_us / 1000) : wait_ms;
 }
 
-static cw_status_t s_update_view (member_poll_t *self)
+static cw_status_t s_update_view (member_poll_t *self, uint32_t wait_ms)
 {
     answer_t *best = NULL;
     self->viewed_ms = clock_now_ms ();
-    uint32_t took_ms = s_ask_status (self, false, WAIT_MS);
-    s_ask_status (self, true, MIN (WAIT_MS, SILENT_MS + SILENT_TRIPS * took_ms));
-    self->last_w = self->w;
+    uint32_t took_ms = s_ask_status (self, false, wait_ms);
+    s_ask_status (self, true,
+                  wait_ms == WAIT_MS ? WAIT_MS : MIN (wait_ms, SILENT_MS + SILENT_TRIPS * took_ms));
     for (size_t i = 0; i < self->calls.count; i++) {
         callee_t *member = self->calls.members[i];
         const status_reply_t *its = &member->contact.answer.status;
@@ -144,7 +145,7 @@ static cw_status_t s_update_view (member_poll_t *self)
         }
     }
     if (!best)
-        return s_ask_given_nodes (self);
+        return wait_ms == WAIT_MS ? s_ask_given_nodes (self) : CW_OK;
     s_take_view (self, best);
     return CW_OK;
 }
@@ -165,7 +166,8 @@ static bool s_is_checked (const callee_t *member)
 
 /* ---- changes ---- */
 
-static cw_status_t s_ask_changes (member_poll_t *self, tracker_t *tracker, bytes_t prefix)
+static cw_status_t s_ask_changes (member_poll_t *self, tracker_t *tracker, bytes_t prefix,
+                                  uint32_t wait_ms)
 {
     callee_t **members = self->calls.members;
     for (size_t i = 0; i < self->calls.count; i++) {
@@ -179,7 +181,7 @@ static cw_status_t s_ask_changes (member_poll_t *self, tracker_t *tracker, bytes
     }
     bool more = true;
     for (unsigned pages = 0; more && pages < PAGES_COUNT; pages++) {
-        roll_call_run (&self->calls, "changes", WAIT_MS);
+        roll_call_run (&self->calls, "changes", wait_ms);
         more = false;
         for (size_t i = 0; i < self->calls.count; i++) {
             callee_t *member = members[i];
@@ -222,20 +224,30 @@ static void s_connect (member_poll_t *self)
     buffer_clear (&list);
 }
 
-cw_status_t member_poll_run (member_poll_t *self, tracker_t *tracker, bytes_t prefix)
+static cw_status_t s_try (member_poll_t *self, tracker_t *tracker, bytes_t prefix, uint32_t wait_ms)
 {
-    uint64_t began_ms = clock_now_ms ();
-    cw_status_t status = began_ms >= self->viewed_ms + VIEW_MS ? s_update_view (self) : CW_OK;
+    bool stale = wait_ms == WAIT_MS || clock_now_ms () >= self->viewed_ms + VIEW_MS;
+    cw_status_t status = stale ? s_update_view (self, wait_ms) : CW_OK;
     if (status == CW_OK && !s_region_has_replicas (&self->view.status))
         return s_fail (self, CW_UNAVAILABLE,
                        "this region has no replicas; choose a --node in a region that has");
-    if (status == CW_OK)
-        status = s_ask_changes (self, tracker, prefix);
+    return status == CW_OK ? s_ask_changes (self, tracker, prefix, wait_ms) : status;
+}
+
+cw_status_t member_poll_run (member_poll_t *self, tracker_t *tracker, bytes_t prefix)
+{
+    uint64_t began_ms = clock_now_ms ();
+    unsigned last_w = self->w, silent = 0;
+    cw_status_t status = s_try (self, tracker, prefix, tracker->pass > 0 ? BRIEF_MS : WAIT_MS);
+    for (size_t i = 0; i < self->calls.count; i++)
+        silent += !s_is_checked (self->calls.members[i]);
+    if (status == CW_OK && silent >= MIN (self->w, self->calls.count))
+        status = s_try (self, tracker, prefix, WAIT_MS);
     if (status != CW_OK)
         return status;
     s_connect (self);
     /* If no member has answered, the view may be out of date, and so may its quorum. */
-    unsigned w = self->pipeline ? MIN (self->w, self->last_w) : 1;
+    unsigned w = self->pipeline ? MIN (self->w, last_w) : 1;
     tracker_end_poll (tracker, w, began_ms, clock_now_ms ());
     return CW_OK;
 }

@@ -20,7 +20,7 @@ typedef struct {
     char cluster_id[LIMIT_NAME_BYTES + 1];
     answer_t view; /* This is the status of the member that reaches the most others. */
     uint64_t viewed_ms;
-    unsigned w, last_w; /* These are the lowest write quorums of this view and the one before. */
+    unsigned w; /* This is the lowest write quorum that a member has reported. */
     roll_call_t calls;
     options_t readers;    /* It names the members for the pipeline, and the read quorum. */
     pipeline_t *pipeline; /* It leads to members that have answered; NULL: there are none. */

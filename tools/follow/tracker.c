@@ -85,11 +85,12 @@ void tracker_end_poll (tracker_t *self, unsigned w, uint64_t began_ms, uint64_t 
     for (size_t i = 0; i < self->members_count; i++) {
         tracked_member_t member = self->members[i];
         bool lost = member.lost && !(first && self->from_now);
-        if (member.present ? lost || !member.complete : member.was_present) {
+        bool gone = member.was_present && !member.present;
+        bool silent = member.present && !member.complete; /* Its names may still come. */
+        if (lost || gone)
             member.missed_ms = now_ms;
-            missed_now++;
-        }
-        missed_lately += s_was_missed (self, &member);
+        missed_now += lost || gone || silent;
+        missed_lately += silent || s_was_missed (self, &member);
         member.was_present = member.present;
         member.present = member.complete = member.lost = false;
         if (member.was_present || member.named.count > 0 || s_was_missed (self, &member))

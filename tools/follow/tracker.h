@@ -25,7 +25,7 @@ typedef struct {
     key_table_t named;                  /* It has each key's last digest, and when that came. */
     bool present, was_present;          /* It is a member in this poll, and was in the last one. */
     bool complete, lost;                /* In this poll, its last page came, or `missed`. */
-    uint64_t missed_ms;                 /* 0: never */
+    uint64_t missed_ms;                 /* Names were last lost for good then; 0: never. */
 } tracked_member_t;
 
 /*  The caller sets the first three fields, and zeroes the others. */
