@@ -26,6 +26,14 @@ void votes_begin (coordinator_t *self, operation_t *operation, bytes_t *state)
     quorum_init (&operation->quorum, self->ring, operation->partition, 0);
 }
 
+static int s_count (unsigned slots)
+{
+    int count = 0;
+    for (; slots != 0; slots &= slots - 1)
+        count++;
+    return count;
+}
+
 /*  Returns true if the attempts with these results are a quorum. */
 static bool s_is_quorum (const coordinator_t *self, const operation_t *operation, unsigned results)
 {
@@ -44,8 +52,8 @@ static bool s_is_quorum (const coordinator_t *self, const operation_t *operation
         quorum_rule_t rule =
             quorum_rule_in (self->ring, &self->settings, operation->partition, rows[slot].region);
         int majority = fence_majority (operation, rule);
-        if (__builtin_popcount (ready & rule.slots) < majority ||
-            __builtin_popcount (all & rule.slots) < majority + rule.opening)
+        if (s_count (ready & rule.slots) < majority ||
+            s_count (all & rule.slots) < majority + rule.opening)
             return false;
         counted |= rule.slots;
         open += rule.n;

@@ -29,7 +29,7 @@ void decided_print (const cw_result_t *result, json_t *json, FILE *file);
 /* ---- the option --if-unchanged ---- */
 
 #define DECIDED_OPTION \
-    "--if-unchanged", "TAG", "only if the key still has this tag of `get --decided`", .once = true
+    "--if-unchanged", "TAG", "only if the key still has this tag of a decided get", .once = true
 /*  Its tag, as from decided_parse. */
 cw_bytes_t decided_option (const options_t *options, decided_tag_t *room);
 /*  Its usage error, or NULL. */
