@@ -508,10 +508,13 @@ class Usage(harness.Case):
         common = set(re.findall(r"^  (--\S+)", Ran("--help").out.decode(), re.M))
         paths = glob.glob(os.path.join(os.environ["CARTWHEEL_SOURCE"], "tools/*/cmd_*.c"))
         self.assertGreater(len(paths), 20)
+        parts = {"cmd_import.c": "follow/moment_import.c", "cmd_export.c": "follow/follow_export.c"}
         for path in paths:
             files, shared = [Path(path)], common
             if files[0].name == "cmd_redis.c":  # the whole folder is this command
                 files, shared = files[0].parent.glob("*.c"), {*common, "--tls-certificate", "--tls-key", "--users"}
+            elif files[0].name in parts:
+                files.append(files[0].parents[1] / parts[files[0].name])
             source = "".join(one.read_text(encoding="utf-8") for one in files)
             source = source.replace("key_field (", '(options, "--field"')
             read = set(re.findall(r'options,\s+"(--[a-z-]+)"', source))

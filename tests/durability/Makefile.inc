@@ -3,7 +3,7 @@
 test_programs += %D%/fail_points %D%/kill_store %D%/wound
 # The node itself, which dies at a message.
 %C%_fail_points_SOURCES = %D%/fail_points.c $(cartwheeld_SOURCES)
-%C%_fail_points_LDADD = $(node_libraries)
+%C%_fail_points_LDADD = $(cartwheeld_LDADD)
 %C%_fail_points_LDFLAGS = -Wl,--wrap=transport_send -Wl,--wrap=transport_next
 %C%_kill_store_LDADD = $(node_libraries)
 %C%_wound_LDADD = $(node_libraries)
