@@ -517,6 +517,7 @@ class Usage(harness.Case):
                 files.append(files[0].parents[1] / parts[files[0].name])
             source = "".join(one.read_text(encoding="utf-8") for one in files)
             source = source.replace("key_field (", '(options, "--field"')
+            source = source.replace("decided_option (", '(options, "--if-unchanged"').replace("DECIDED_OPTION", '"--if-unchanged"')
             read = set(re.findall(r'options,\s+"(--[a-z-]+)"', source))
             self.assertEqual(read - shared, set(re.findall(r'^    \{"(--[a-z-]+)"', source, re.M)), path)
 
