@@ -35,7 +35,7 @@ for name in "$@"; do
         if [[ $test == follow/* ]]; then s_link "$FOLLOW"; else s_link "$REPLICA"; fi
         TMPDIR=$work "$work/cartwheel" --filter "${test##*/}/*" >"$work/log" 2>&1 || true
     fi
-    if grep -qE '^AssertionError: .*against the model|: Assertion [Ff]ailed' "$work/log"; then
+    if grep -qE '^AssertionError: .*against the model|: Assertion [Ff]ailed|\.[ch]:[0-9]+: failed: ' "$work/log"; then
         echo "caught $name by $test"
     else
         echo "FAILED $name: $test did not catch it"
