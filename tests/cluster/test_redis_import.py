@@ -149,13 +149,14 @@ class FromRedis(harness.Case):
 
     def test_other_keys_are_named_and_left_out(self):
         redis = self.source("--databases", "17")
-        redis("SET", "good", "v", "EX", 2 ** 31 - 1)
+        redis("SET", "good", "v")
         cases = [("type list", "RPUSH", "list", "a"), ("type zset", "ZADD", "zset", 1, "a"),
                  ("type stream", "XADD", "stream", "*", "a", "b"), ("0 bytes", "SET", "", "v"),
                  ("1025 bytes", "SET", "n" * 1025, "v"), ("limits/value", "SET", "big", b"v" * (MIB + 1)),
                  ("limits/value", "HSET", "bigfield", "a", "b", "f", b"v" * (MIB + 1)),
                  ("4 times", "HSET", "bighash", *(word for i in range(5) for word in (i, b"v" * MIB))),
-                 ("1001 members", "SADD", "crowd", *range(1001)), ("254 bytes", "SADD", "long", "a", "m" * 254)]
+                 ("1001 members", "SADD", "crowd", *range(1001)), ("254 bytes", "SADD", "long", "a", "m" * 254),
+                 ("ten years", "SET", "late", "v", "EX", 400000000)]
         for _, *command in cases:
             redis(*command)
         redis("SELECT", 16)
@@ -165,7 +166,7 @@ class FromRedis(harness.Case):
             self.assertRegex(said, 'database 0, key "%s": .*%s' % (key[:1024], why))
             self.assertEqual(self.read(key.encode())[0], {})
         self.assertIn('database 16, key "\\x1b": the last database is 15', said)
-        self.assertIn("imported 1 key, skipped 11 keys", said)
+        self.assertIn("imported 1 key, skipped 12 keys", said)
         self.assertIn("imported 1 key, skipped 0 keys", self.copy("--prefix", "go"))
         self.copy("--prefix", "none", status=ABSENT)
 

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <hiredis/hiredis.h>
-#include <sys/param.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -12,8 +11,6 @@
 #include "tools/common/print.h"
 #include "tools/redis/layout.h"
 
-/*  A later expiry is shortened, as in the gateway. The minute allows for the clocks. */
-#define TTL_MAX_MS ((LIMIT_TTL_S - 60) * 1000ll)
 #define PAGE_KEYS 128
 #define ANY_REPLY 0
 
@@ -208,8 +205,9 @@ static void s_take_content (redis_source_t *self, redis_source_key_t *key)
         return;
     if (reply->integer <= 0)
         s_drop (key, NULL);
-    uint64_t ends_ms =
-        cluster_time_ms (self->options->time) + (uint64_t) MIN (reply->integer, TTL_MAX_MS);
+    else if (reply->integer > LIMIT_TTL_S * 1000ll)
+        s_drop (key, memory_string ("it expires in more than ten years"));
+    uint64_t ends_ms = cluster_time_ms (self->options->time) + (uint64_t) reply->integer;
     for (size_t i = 0; i < key->entries.count; i++)
         key->entries.items[i].key_end.expires_ms = ends_ms;
 }
@@ -252,7 +250,7 @@ static void s_set_field_ends (redis_source_t *self, redis_source_key_t *key,
     long long max_ms = 0;
     for (size_t i = 0; i < reply->elements && !self->error; i++) {
         entry_t *entry = &key->entries.items[i];
-        long long left_ms = MIN (reply->element[i]->integer, TTL_MAX_MS);
+        long long left_ms = reply->element[i]->integer;
         if (reply->element[i]->type != REDIS_REPLY_INTEGER)
             s_fail_reply (self, "HPTTL");
         if (left_ms > 0)
@@ -263,7 +261,9 @@ static void s_set_field_ends (redis_source_t *self, redis_source_key_t *key,
     }
     entries_clear (&key->entries);
     key->entries = live;
-    if (max_ms > 0 && (*time->fast || *time->slow))
+    if (max_ms > LIMIT_TTL_S * 1000ll)
+        s_drop (key, memory_string ("a field expires in more than ten years"));
+    else if (max_ms > 0 && (*time->fast || *time->slow))
         s_drop (key, print_format (CLUSTER_TIME_WRONG, *time->fast ? time->fast : time->slow));
 }
 
