@@ -149,6 +149,8 @@ bytes_t seen_shorten (cw_client_t *client, const cw_call_t *write, cw_bytes_t fi
     data_request_t get;
     seen_t self;
     bytes_t sealed = {0}, written = s_view (write->result.context);
+    if (s_open (&self, write->key, write->result.context))
+        return bytes_copy (written.data, written.size);
     data_request_init (&get,
                        &(cw_call_t){.op = CW_GET, .key = write->key, .options = write->options});
     data_request_add_options (&get, &(cw_call_options_t){.field = field});
@@ -158,13 +160,13 @@ bytes_t seen_shorten (cw_client_t *client, const cw_call_t *write, cw_bytes_t fi
     if (status == CW_OK || status == CW_NOT_FOUND) {
         sealed = bytes_copy (get.reply.got.context.data, get.reply.got.context.size);
         data_deliver (&get, NULL);
-    } else if (!s_open (&self, write->key, write->result.context)) {
+    } else {
         bool read =
             status == CW_BAD_REQUEST && !s_read_state (&self, client, write); /* before 0.6.0 */
         sealed = short_context_make (&self.given, read ? &self.state : NULL, self.got.context,
                                      s_view (field));
-        s_clear (&self);
     }
+    s_clear (&self);
     return sealed.size ? sealed : bytes_copy (written.data, written.size);
 }
 
