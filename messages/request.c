@@ -493,6 +493,8 @@ static int s_read_fields (reading_t *self)
     uint64_t shown = request->times ? BIT (times) : request->newest ? BIT (newest) : 0;
     if (HAS (request, request, regions))
         missing &= ~BIT (n);
+    if (self->row == &s_ops[OP_KEYS] && HAS (request, request, r) && !request->digests)
+        return s_wrong (self, "r: `keys` has no such field without `digests`");
     bool conditional = HAS (request, request, if_unchanged);
     bool renews = conditional && ends != 0 && !request->keep_ttl;
     missing &= ~((conditional ? BIT (context) : 0) | (renews ? BIT (changes) : 0));
