@@ -82,7 +82,10 @@ static int s_encode_fields (const schema_t *schema, const void *item, size_t cou
 static int s_encode_map (const schema_t *schema, const void *item, buffer_t *buffer)
 {
     uint64_t has = *(const uint64_t *) item & UINT64_MAX >> (64 - schema->count);
-    if (pack_map (buffer, (size_t) __builtin_popcountll (has)) != 0)
+    size_t count = 0;
+    for (uint64_t left = has; left != 0; left &= left - 1)
+        count++;
+    if (pack_map (buffer, count) != 0)
         return -1;
     for (; has != 0; has &= has - 1) {
         const field_t *field = &schema->fields[__builtin_ctzll (has)];
