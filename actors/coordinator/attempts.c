@@ -190,6 +190,19 @@ stamp_t attempts_stamp (const coordinator_t *self, const operation_t *operation,
     return stamp;
 }
 
+message_t *attempts_replicate (const coordinator_t *self, const operation_t *operation,
+                               uint64_t node, uint8_t slot, bytes_t state, uint64_t now_us)
+{
+    message_t *message = message_new (MESSAGE_replicate);
+    replicate_t *replicate = &message->replicate;
+    replicate->request = operation->id;
+    replicate->slot = slot;
+    replicate->stamp = attempts_stamp (self, operation, node, now_us, NULL);
+    replicate->key = bytes_copy (operation->key.data, operation->key.size);
+    replicate->state = bytes_share (state);
+    return message;
+}
+
 bool attempts_counts_on (const coordinator_t *self, const attempt_state_t *attempt)
 {
     return attempt->result == RESULT_PENDING && attempt->tries < TRIES_MOST &&

@@ -42,6 +42,10 @@ bool attempts_counts_on (const coordinator_t *self, const attempt_state_t *attem
 stamp_t attempts_stamp (const coordinator_t *self, const operation_t *operation, uint64_t node,
                         uint64_t now_us, uint32_t *patience_ms);
 
+/*  Returns a new `replicate` of the key for `node`, with a stamp and without a fence. */
+message_t *attempts_replicate (const coordinator_t *self, const operation_t *operation,
+                               uint64_t node, uint8_t slot, bytes_t state, uint64_t now_us);
+
 /*  The attempt to which a reply about `slot` belongs, or NULL. */
 attempt_state_t *attempts_find (const coordinator_t *self, operation_t *operation,
                                 const message_t *message, uint8_t slot, uint64_t now_us);

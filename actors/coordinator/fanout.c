@@ -12,14 +12,10 @@
 static message_t *s_message (const coordinator_t *self, const operation_t *operation, uint8_t slot,
                              uint64_t node, bool hint, uint64_t now_us)
 {
-    message_t *message = message_new (MESSAGE_replicate);
+    message_t *message =
+        attempts_replicate (self, operation, node, slot, operation->write.state, now_us);
     replicate_t *replicate = &message->replicate;
-    replicate->request = operation->id;
-    replicate->slot = slot;
     replicate->hint = hint;
-    replicate->stamp = attempts_stamp (self, operation, node, now_us, NULL);
-    replicate->key = bytes_copy (operation->key.data, operation->key.size);
-    replicate->state = bytes_share (operation->write.state);
     if (!hint)
         fence_fill (self, operation, &replicate->versions);
     return message;

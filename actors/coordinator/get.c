@@ -287,12 +287,8 @@ void get_repair (coordinator_t *self, operation_t *operation, uint64_t now_us, e
             !background_may_repair (self, attempt->node, now_us))
             continue;
         differ = true;
-        message_t *message = message_new (MESSAGE_replicate);
-        message->replicate.request = operation->id;
-        message->replicate.slot = attempt->slot;
-        message->replicate.stamp = attempts_stamp (self, operation, attempt->node, now_us, NULL);
-        message->replicate.key = bytes_copy (operation->key.data, operation->key.size);
-        message->replicate.state = bytes_copy (merged.data, merged.size);
+        message_t *message =
+            attempts_replicate (self, operation, attempt->node, attempt->slot, merged, now_us);
         attempts_send (self, attempt->node, &message, effects);
     }
     self->counters.read_repairs += differ;

@@ -61,19 +61,6 @@ static bool s_is_quorum (const coordinator_t *self, const operation_t *operation
     return open > 0;
 }
 
-static message_t *s_message (const coordinator_t *self, const operation_t *operation,
-                             const attempt_state_t *owner, bytes_t state, uint64_t now_us)
-{
-    message_t *message = message_new (MESSAGE_replicate);
-    replicate_t *replicate = &message->replicate;
-    replicate->request = operation->id;
-    replicate->slot = owner->slot;
-    replicate->stamp = attempts_stamp (self, operation, owner->node, now_us, NULL);
-    replicate->key = bytes_copy (operation->key.data, operation->key.size);
-    replicate->state = bytes_share (state);
-    return message;
-}
-
 votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
                                effects_t *effects)
 {
@@ -86,7 +73,8 @@ votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation, uint
         attempt_state_t *owner = &operation->quorum.items[i];
         if (owner->result != RESULT_PENDING || owner->due_us != UINT64_MAX)
             continue;
-        message_t *message = s_message (self, operation, owner, state, now_us);
+        message_t *message =
+            attempts_replicate (self, operation, owner->node, owner->slot, state, now_us);
         message->replicate.vote = true;
         fence_fill (self, operation, &message->replicate.versions);
         attempts_ask (self, operation, owner, &message, now_us, effects);
@@ -141,7 +129,8 @@ void votes_tell (const coordinator_t *self, const operation_t *operation, bytes_
         const attempt_state_t *owner = &operation->quorum.items[i];
         if (owner->result == RESULT_DOWN)
             continue;
-        message_t *message = s_message (self, operation, owner, state, now_us);
+        message_t *message =
+            attempts_replicate (self, operation, owner->node, owner->slot, state, now_us);
         attempts_send (self, owner->node, &message, effects);
     }
 }
