@@ -2,7 +2,7 @@
  *
  *  Rows never change. A merge is their union, without the tokens that a removal names. So the order
  *  of merges does not matter, and none undoes a removal. A removal names one token, or a user's id.
- *  The latter also ends a token that a node issues before it hears of the removal.
+ *  The removal of an id also ends a token that a node issues before it hears of that removal.
  *
  *  Each row has a tag under a key of the cluster's secret. So nobody can plant a row while gossip
  *  is still open, and rows are void under another secret.

@@ -163,7 +163,7 @@ void failure_detector_punctual (failure_detector_t *self);
 /*  Sends the probes that are due, and finds peers down. */
 void failure_detector_tick (failure_detector_t *self, uint64_t now_us, const probe_t *said,
                             effects_t *effects);
-/*  What the peer's wall clock shows now, by its last report; 0 if it has made none. */
+/*  Returns the peer's current wall clock by its last report, or 0 without a report. */
 static inline uint64_t failure_detector_wall_ms (const watched_peer_t *peer, uint64_t now_us)
 {
     return peer->wall_ms > 0 ? peer->wall_ms + (now_us - peer->wall_us) / 1000 : 0;
