@@ -318,6 +318,12 @@ void peer_sockets_notice (peer_sockets_t *self, size_t i)
     }
 }
 
+void peer_sockets_reject (peer_sockets_t *self, size_t i)
+{
+    s_disconnect (self->items[i]);
+    self->items[i]->renew_us = host_now_us () + REST_US;
+}
+
 void peer_sockets_trust (peer_sockets_t *self, const public_key_list_t *keys)
 {
     s_clear_keys (self);

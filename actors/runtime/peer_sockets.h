@@ -83,6 +83,9 @@ bool peer_sockets_items (peer_sockets_t *self, zmq_pollitem_t *items, zmq_pollit
 void peer_sockets_note_used (peer_sockets_t *self, zmq_pollitem_t *items);
 /*  To be called if the i-th watch is readable: the key was right, or the next one is tried. */
 void peer_sockets_notice (peer_sockets_t *self, size_t i);
+/*  Closes the socket of the i-th item for a while, because a message of several parts has begun. No
+ *  node sends one. If the connection broke while the rest was read, libzmq would abort. */
+void peer_sockets_reject (peer_sockets_t *self, size_t i);
 /*  To be called if the socket of the i-th item has room: sends the frames that wait for it. 0, or
  *  -1 if one is lost. */
 int peer_sockets_connected (peer_sockets_t *self, size_t i);

@@ -447,8 +447,8 @@ static message_t *s_arrived (transport_t *self, void *handle, bytes_t *body, byt
     return NULL;
 }
 
-/*  Reads one message from a socket for peers. False: the socket is empty. `message` is NULL if it
- *  was refused or is incomplete. */
+/*  Reads one message from a socket for peers. False: the socket is empty or closed. `message` is
+ *  NULL if it was refused or is incomplete. */
 static bool s_receive (transport_t *self, void *handle, bool routed, message_t **message)
 {
     zmq_msg_t route;
@@ -461,8 +461,12 @@ static bool s_receive (transport_t *self, void *handle, bool routed, message_t *
         got = socket_receive (handle, &body) >= 0;
     *message = NULL;
     if (got && (!whole || zmq_msg_more (&body))) {
-        socket_skip (handle);
+        if (routed)
+            socket_skip (handle);
+        else
+            peer_sockets_reject (self->dealers, self->cursor - self->first_dealer);
         s_count_drop (self, DROP_FRAMES, "wrong number of parts");
+        got = routed;
     } else if (got) {
         bytes_t frame = socket_bytes (&body);
         bytes_t from = bytes_view (zmq_msg_data (&route), zmq_msg_size (&route));

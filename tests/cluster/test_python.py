@@ -22,11 +22,12 @@ import zmq.asyncio
 
 import callers
 import harness
-from fakes import FakeNode
+from fakes import FakeNode, pack, proper
 
 sys.path.insert(0, os.path.join(callers.SOURCE, "client", "python"))
 import cartwheel  # noqa: E402
 from cartwheel import AsyncClient, CartwheelError, Client, Get, Put  # noqa: E402
+from cartwheel.link import Link, Try  # noqa: E402
 
 CHILD_SECONDS = 30
 THREADS = 4
@@ -395,6 +396,37 @@ class Python(harness.Case):
             node.launch()
             with Client(node.client_endpoint, timeout=harness.READY_SECONDS) as client:
                 self.assertEqual(client.ask("ping")["status"], "ok")
+
+
+class BrokenConnection(unittest.TestCase):
+    """libzmq learns of a broken connection in each 100th call of recv, and aborts if that is inside a message."""
+
+    def break_after(self, count):
+        with zmq.Context() as context, context.socket(zmq.ROUTER) as node:
+            link = Link("tcp://127.0.0.1:%d" % node.bind_to_random_port("tcp://127.0.0.1"))
+            link.open(context, None)
+            try:
+                self.assertTrue(link.socket.poll(1000 * CHILD_SECONDS, zmq.POLLOUT))
+                for _ in range(count + 1):
+                    self.assertTrue(link.send(Try(link, {"op": "put"}, 1.0, 1.0), 0.0))
+                    *route, body = node.recv_multipart()
+                    node.send_multipart([*route, pack(proper(harness.unpack(body)))])
+                while link.socket.poll(1000 * CHILD_SECONDS) and len(link.sent) > 1:
+                    self.assertIsNotNone(link.receive())
+                with link.socket.get_monitor_socket(zmq.EVENT_CONNECT_RETRIED) as watch:
+                    node.close()
+                    self.assertTrue(watch.poll(1000 * CHILD_SECONDS))
+                    lost = link.receive() is None
+                    link.socket.disable_monitor()
+                self.assertFalse(link.socket.get(zmq.RCVMORE), "half a reply was read")
+                link.sent.clear()
+                self.assertTrue(link.stranded() or not lost)
+            finally:
+                link.close()
+
+    def test_before_an_unread_reply(self):
+        for count in (48, 49, 50, 99):
+            self.break_after(count)
 
 
 if __name__ == "__main__":

@@ -107,6 +107,7 @@ class Link:
     opened: float = 0.0
     heard: float = 0.0
     silent: bool = False   # the last request timed out
+    aligned: bool = True   # the socket is still as `_align` left it
     reached: bool = False  # this socket has connected at least once
     ahead_ms: Optional[int] = None  # upper bound of the node's clock minus ours; None: unknown
     address: str = ""      # the endpoint that the socket connects to
@@ -140,6 +141,7 @@ class Link:
         self.address, self.reached = known[turn % len(known)], False
         socket = _dealer(context)
         try:
+            _align(socket)
             socket.ipv6 = "[" in self.address
             if self.once:
                 socket.reconnect_ivl = -1
@@ -162,6 +164,7 @@ class Link:
             self.close()
             raise
         self.socket, self.descriptor, self.silent = socket, int(socket.get(zmq.FD)), False
+        self.aligned = True
 
     def close(self) -> None:
         if self.socket is not None and self.watch is not None:
@@ -218,6 +221,8 @@ class Link:
             self.name.refresh(not self.connected)
         if self.sent or (self.once and self.reached):
             return False
+        if not self.aligned:
+            return True
         if self.handshake_failure() and time.monotonic() > self.opened + DENIED:
             return True
         if self.name and self.address not in self.name.endpoints:
@@ -249,8 +254,9 @@ class Link:
         assert self.socket is not None
         try:
             frames = self.socket.recv_multipart(zmq.DONTWAIT)
-        except zmq.Again:
-            return None
+        except zmq.Again:  # the connection has just broken
+            frames = []
+        self.aligned &= len(frames) == 2
         reply = read(frames[1]) if len(frames) == 2 and not frames[0] else None
         identity = reply.get("id") if reply is not None else None
         one = self.sent.pop(identity, None) if isinstance(identity, bytes) else None
@@ -260,6 +266,23 @@ class Link:
         if isinstance(clock, int):  # an upper bound: the node read it after the sending
             self.ahead_ms = clock - one.sent_ms
         return one, reply
+
+
+def _align(socket: "zmq.Socket[bytes]") -> None:
+    """Has a new socket receive one frame from itself, so that libzmq does not abort later.
+
+    In each 100th call of recv, libzmq looks for a broken connection, and with ZMQ_IMMEDIATE drops
+    its unread frames. Inside a message, that fails the assertion `!_more` in fq.cpp. A reply has
+    two frames, so after this single one, each 100th call begins a message. A call that finds
+    nothing restarts the count, and the socket is then replaced."""
+    address = "inproc://cartwheel-%d" % next(_numbers)
+    socket.bind(address)
+    socket.connect(address)
+    socket.send(b"", zmq.DONTWAIT)
+    socket.get(zmq.EVENTS)  # attaches the receiving end
+    socket.recv(zmq.DONTWAIT)
+    socket.unbind(address)
+    socket.disconnect(address)
 
 
 def _watch(context: "zmq.Context[Any]", socket: "zmq.Socket[bytes]") -> "zmq.Socket[bytes]":

@@ -230,3 +230,35 @@ Test (transport_gossip, strangers_get_a_bounded_number_of_connections)
     message_destroy (&message);
     s_clear_gossips (&rig);
 }
+
+/*  libzmq aborts if a DEALER's connection breaks while it reads the later parts of a message. */
+Test (transport_gossip, a_reply_of_many_parts_closes_its_socket_for_a_while)
+{
+    gossips_t rig;
+    s_init_gossips (&rig);
+    const endpoint_text_t endpoint = loopback_endpoint ();
+    zsock_t *other = zsock_new (ZMQ_ROUTER);
+    cr_assert_eq (zmq_bind (zsock_resolve (other), endpoint.text), 0);
+    zframe_t *first = NULL;
+    bool renewed = false;
+    AWAIT (({
+        message_t *probe = s_probe (1);
+        transport_send_endpoint (rig.wires[0], bytes_text (endpoint.text), &probe);
+        cr_assert_null (transport_rig_poll (rig.wires[0], 10));
+        while (!renewed && toys_readable (zsock_resolve (other), 0)) {
+            zmsg_t *message = zmsg_recv (other);
+            if (!first) {
+                first = zframe_dup (zmsg_first (message));
+                for (int i = 0; i < 300; i++)
+                    zmsg_addstr (message, "part");
+                zmsg_send (&message, other);
+            } else
+                renewed = !zframe_eq (first, zmsg_first (message));
+            zmsg_destroy (&message);
+        }
+        renewed;
+    }));
+    zframe_destroy (&first);
+    zsock_destroy (&other);
+    s_clear_gossips (&rig);
+}
