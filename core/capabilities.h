@@ -21,12 +21,13 @@
 #define CAPABILITY_OUTBOX 128u   /* a relay serves outboxes, and keeps hints; never `used` */
 #define CAPABILITY_PAXOS 256u    /* conditional writes: the tail of object */
 #define CAPABILITY_USERS 512u    /* it compares tables of users; never `used` */
+#define CAPABILITY_DELTAS 4096u  /* messages carry less than whole states; never `used` */
 
 /*  The capabilities of this program. */
 #define CAPABILITIES_KNOWN                                                                 \
     (CAPABILITY_TYPES | CAPABILITY_BUNDLES | CAPABILITY_HEARTBEATS | CAPABILITY_CHANGES |  \
      CAPABILITY_REPLICAS | CAPABILITY_REGIONS | CAPABILITY_LIFETIMES | CAPABILITY_OUTBOX | \
-     CAPABILITY_PAXOS | CAPABILITY_USERS)
+     CAPABILITY_PAXOS | CAPABILITY_USERS | CAPABILITY_DELTAS)
 
 #define CAPABILITIES_SAY(known, used) ((uint64_t) (used) << 32 | (known))
 #define CAPABILITIES_USED(said) ((uint32_t) ((said) >> 32))

@@ -48,7 +48,9 @@
     F (U64, version, 0, UINT64_MAX) \
     L (slot, rows, LIMIT_N)
 
-#define TAIL_read(F, L, R) F (BOOL, bulk, 0, 1) /* of an export or import: it yields to others */
+#define TAIL_read(F, L, R)                                                   \
+    F (BOOL, bulk, 0, 1)   /* of an export or import: it yields to others */ \
+    F (BOOL, digest, 0, 1) /* The hash may stand for a large state. */
 #define FIELDS_read(F, L, R) /* coordinator -> replica: the state of a key */  \
     F (U64, request, 0, UINT64_MAX)                                            \
     F (U8, slot, 0, LIMIT_N - 1)                                               \
@@ -59,7 +61,8 @@
     TAIL_read (F, L, R)
 
 #define TAIL_read_reply(F, L, R) \
-    F (BOOL, beyond, 0, 1) /* the state has more than the slot's record */
+    F (BOOL, beyond, 0, 1) /* the state has more than the slot's record */ \
+    F (U64, digest, 0, UINT64_MAX) /* the hash of the state, if that is left out; else 0 */
 #define FIELDS_read_reply(F, L, R)                                                       \
     F (U64, request, 0, UINT64_MAX)                                                      \
     F (U8, slot, 0, LIMIT_N - 1)                                                         \
@@ -106,7 +109,8 @@
     L (count, counts, LIMIT_CHANGES_COUNT) /* as `sum`, for each add of several changes */ \
     F (BOOL, over, 0, 1) /* refused, because the key is over here: read it, and ask again */ \
     FIELDS_LIFETIME (F) /* for the client's context */ \
-    F (BIN, shares, 0, LIMIT_READ_SHARES_BYTES) /* likewise; empty: those of the mint */
+    F (BIN, shares, 0, LIMIT_READ_SHARES_BYTES) /* likewise; empty: those of the mint */ \
+    F (BIN, patch, 0, LIMIT_STATE_BYTES) /* It makes `state` from the state before; or empty. */
 #define FIELDS_mint_reply(F, L, R)                                                            \
     F (U64, request, 0, UINT64_MAX)                                                           \
     F (U8, slot, 0, LIMIT_N - 1)                                                              \
@@ -127,7 +131,8 @@
     L (relay, relays, LIMIT_REGION_REPLICAS - 1)   \
     F (U64, coordinator, 0, UINT64_MAX) /* if a relay sends it: for that node */ \
     F (BOOL, outbox, 0, 1) /* and for its handoff */                             \
-    F (BOOL, vote, 0, 1)   /* a step of Paxos: the reply has the result */
+    F (BOOL, vote, 0, 1)   /* a step of Paxos: the reply has the result */      \
+    F (U64, patched, 0, UINT64_MAX) /* Unless 0, `state` is a patch whose result has this hash. */
 #define FIELDS_replicate(F, L, R) /* -> replica: merge this state into slot `slot` of the key */ \
     F (U64, request, 0, UINT64_MAX)                                                              \
     F (U8, slot, 0, LIMIT_N - 1)                                                                 \
