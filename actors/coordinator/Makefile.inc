@@ -40,7 +40,6 @@ libcore_a_SOURCES += \
 	%D%/ring_updates.c %D%/ring_updates.h \
 	%D%/throttle.c %D%/throttle.h \
 	%D%/top_keys.c %D%/top_keys.h \
-	%D%/transit.c %D%/transit.h \
 	%D%/values.c %D%/values.h \
 	%D%/votes.c %D%/votes.h \
 	%D%/waiting.c %D%/waiting.h \

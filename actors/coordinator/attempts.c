@@ -97,40 +97,23 @@ static uint64_t s_bytes_back (const operation_t *operation, const message_t *mes
     return message->type == MESSAGE_read ? operation->large_bytes : 0;
 }
 
-/*  The attempt's last message and its answer take so many bytes across the link. */
-static void s_cross (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt,
-                     uint64_t bytes, uint64_t usual_us)
-{
-    if (attempt->node == ring_self (self->ring))
-        return;
-    peer_entry_t *peer = peer_health_entry (&self->peer_health, attempt->node);
-    if (peer != NULL)
-        attempt->crossed_us =
-            transit_send (&peer->transit, operation->id, bytes, attempt->sent_us, usual_us);
-}
-
 void attempts_expect (coordinator_t *self, operation_t *operation, uint64_t bytes)
 {
-    if (bytes < TRANSIT_LARGE_BYTES || operation->large_bytes > 0)
+    if (bytes < CROSSING_LARGE_BYTES || operation->large_bytes > 0)
         return;
     operation->large_bytes = bytes;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *attempt = &operation->quorum.items[i];
         if (attempt->asked && attempt->result == RESULT_PENDING && !attempt->behind)
-            s_cross (self, operation, attempt, bytes,
-                     peer_health_timeout (&self->peer_health, attempt->node, PEER_HEALTH_QUICK,
-                                          FIRST_READ_US));
+            crossing_note (self, operation, attempt, bytes);
     }
 }
 
-bool attempts_begin_try (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
+static void s_begin_try (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
                          const message_t *message, uint64_t now_us)
 {
-    uint64_t usual_us = s_timeout (self, attempt->node, message), bytes = s_bytes (message);
-    uint64_t timeout_us = usual_us + bytes / BYTES_A_US + self->bytes / QUEUED_A_US;
-    bytes += s_bytes_back (operation, message);
-    bool copy = bytes >= TRANSIT_LARGE_BYTES && now_us < attempt->crossed_us &&
-                attempt->carrier == message->type && attempt->edition == operation->edition;
+    uint64_t timeout_us = s_timeout (self, attempt->node, message) +
+                          s_bytes (message) / BYTES_A_US + self->bytes / QUEUED_A_US;
     if (attempt->tries > BACKOFF_FROM) {
         unsigned more = attempt->tries - BACKOFF_FROM;
         timeout_us <<= more < BACKOFF_MOST ? more : BACKOFF_MOST;
@@ -145,20 +128,28 @@ bool attempts_begin_try (coordinator_t *self, operation_t *operation, attempt_st
     attempt->sent_us = now_us;
     attempt->due_us = now_us + timeout_us;
     operation_wake (operation, attempt->due_us);
-    if (!copy) {
-        attempt->carrier = (uint8_t) message->type;
-        s_cross (self, operation, attempt, bytes, usual_us);
-    }
-    return !copy;
+}
+
+void attempts_ask_through (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
+                           const message_t *message, uint64_t relay)
+{
+    s_begin_try (self, operation, attempt, message, self->stepped_us);
+    attempt->carrier = (uint8_t) message->type;
+    attempt->relay = relay;
+    crossing_note (self, operation, attempt, s_bytes (message) + s_bytes_back (operation, message));
 }
 
 void attempts_ask (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
                    message_t **message_p, uint64_t now_us, effects_t *effects)
 {
-    if (!attempts_begin_try (self, operation, attempt, *message_p, now_us))
+    bool same = attempt->carrier == (*message_p)->type && attempt->edition == operation->edition;
+    if (same && crossing_withholds (self, attempt, effects)) {
+        s_begin_try (self, operation, attempt, *message_p, now_us);
         message_destroy (message_p);
-    else
-        attempts_send (self, attempt->node, message_p, effects);
+        return;
+    }
+    attempts_ask_through (self, operation, attempt, *message_p, 0);
+    attempts_send (self, attempt->node, message_p, effects);
 }
 
 void attempts_wait (const coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
@@ -218,25 +209,23 @@ attempt_state_t *attempts_find (const coordinator_t *self, operation_t *operatio
     return operation_attempt (operation, node, slot, now_us);
 }
 
-void attempts_hear (coordinator_t *self, uint64_t node, uint64_t request, uint64_t now_us)
+void attempts_hear (coordinator_t *self, uint64_t node, uint64_t request)
 {
     peer_entry_t *peer = peer_health_heard (&self->peer_health, node);
     if (peer != NULL)
         crossing_hear (&peer->link, request);
-    if (peer != NULL && peer->transit.count > 0)
-        transit_answer (&peer->transit, request, ring_distance_us (self->ring, node), now_us);
 }
 
-/*  Until when the link to a far node explains that the attempt has no answer. 0 for a near node. */
-static uint64_t s_excused_us (coordinator_t *self, const attempt_state_t *attempt, uint64_t now_us)
+/*  Until when the link to a distant node explains that the attempt has no answer. 0 for a near node. */
+static uint64_t s_excused_us (const coordinator_t *self, const operation_t *operation,
+                              const attempt_state_t *attempt)
 {
     uint64_t distance_us = ring_distance_us (self->ring, attempt->node);
-    const peer_entry_t *peer = peer_health_entry (&self->peer_health, attempt->node);
-    if (!rtt_is_farther (distance_us, 0) || peer == NULL)
+    if (!rtt_is_farther (distance_us, 0))
         return 0;
-    uint64_t back_us = attempt->sent_us + distance_us + PEER_HEALTH_MARGIN_US;
-    bool crosses = attempt->crossed_us > back_us && !transit_is_stuck (&peer->transit, now_us);
-    return crosses ? attempt->crossed_us : back_us;
+    if (attempt->queued && !peer_health_suspects (&self->peer_health, attempt->node))
+        return operation->deadline_us;
+    return attempt->sent_us + distance_us + PEER_HEALTH_MARGIN_US;
 }
 
 bool attempts_overdue (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt,
@@ -253,7 +242,7 @@ bool attempts_overdue (coordinator_t *self, const operation_t *operation, attemp
         attempt->due_us = now_us + LAG_GRACE_US;
         return false;
     }
-    uint64_t excused_us = s_excused_us (self, attempt, now_us);
+    uint64_t excused_us = s_excused_us (self, operation, attempt);
     uint64_t half_us = (operation->began_us + operation->deadline_us) / 2;
     if (!operation->answered && excused_us > half_us)
         excused_us = half_us; /* another node needs time to stand in */

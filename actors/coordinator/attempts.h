@@ -3,9 +3,9 @@
  *  An attempt is one slot of the operation's quorum and the node that is asked for it (quorum.h).
  *  Times are those of the current event.
  *
- *  Two rules serve slow links (transit.h). A large state that may be on its way is not sent again;
- *  the try counts all the same, so a silent node is passed over no later. And a node that gossip
- *  finds far away is not late while its link explains the wait, for up to half of a client's time.
+ *  A try counts even if its message is not sent again (crossing.h), so a silent node is passed over
+ *  no later. A node that gossip finds far away is not late while a large state is on its link, for
+ *  up to half of a client's time.
  */
 #ifndef CARTWHEEL_ATTEMPTS_H
 #define CARTWHEEL_ATTEMPTS_H
@@ -23,9 +23,9 @@ void attempts_send (const coordinator_t *self, uint64_t node, message_t **messag
 /*  Sends a message to the node of an attempt, and starts the attempt's time-out. Takes it. */
 void attempts_ask (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
                    message_t **message_p, uint64_t now_us, effects_t *effects);
-/*  Likewise, but the caller has the message sent. False: an earlier copy is still on its way. */
-bool attempts_begin_try (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
-                         const message_t *message, uint64_t now_us);
+/*  Likewise, but the caller has the message sent by `relay`. */
+void attempts_ask_through (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
+                           const message_t *message, uint64_t relay);
 /*  A read has found a state of this size. The other replicas probably send the same. */
 void attempts_expect (coordinator_t *self, operation_t *operation, uint64_t bytes);
 /*  Restarts the time-out of an attempt whose node is alive. */
@@ -51,7 +51,7 @@ attempt_state_t *attempts_find (const coordinator_t *self, operation_t *operatio
                                 const message_t *message, uint8_t slot, uint64_t now_us);
 
 /*  A node has answered a request, whose operation may be over. */
-void attempts_hear (coordinator_t *self, uint64_t node, uint64_t request, uint64_t now_us);
+void attempts_hear (coordinator_t *self, uint64_t node, uint64_t request);
 
 /*  Whether the attempt's time-out has just ended. The attempt is then late, and the miss counts
  *  against its node (peer_health.h). */

@@ -21,6 +21,7 @@
 #include "core/hash.h"
 #include "inspect.h"
 #include "keys.h"
+#include "crossing.h"
 #include "lag.h"
 #include "paths.h"
 #include "permission.h"
@@ -389,7 +390,7 @@ static void s_answered (coordinator_t *self, uint64_t id, const event_t *event, 
     if (message->from.node == 0 && self->ring != NULL)
         message->from.node = ring_self (self->ring);
     if (self->ring != NULL)
-        attempts_hear (self, message->from.node, id, event->now_us);
+        attempts_hear (self, message->from.node, id);
     if (operation == NULL)
         return; /* late, or from before a restart */
     bool over = false;
@@ -439,9 +440,9 @@ static void s_message (coordinator_t *self, const event_t *event, effects_t *eff
     case MESSAGE_delegated_reply:    s_answered (self, message->delegated_reply.request, event, effects); break;
     case MESSAGE_snapshot:
     case MESSAGE_peers:           ring_updates_take (self, event, effects); paths_take (self, message, effects); break;
+    case MESSAGE_roots_reply:     crossing_take_ping (self, message); paths_take (self, message, effects); break;
     case MESSAGE_path_report:
-    case MESSAGE_roots:
-    case MESSAGE_roots_reply:     paths_take (self, message, effects); break;
+    case MESSAGE_roots:           paths_take (self, message, effects); break;
     case MESSAGE_no_cluster:         self->outside = true; self->enters = message->no_cluster.enters; break;
     case MESSAGE_host_stats:            self->host = message->host_stats; break;
     case MESSAGE_allowed_keys:          permission_learn (self, &message->allowed_keys); break;

@@ -2,6 +2,7 @@
 #include "crossing.h"
 
 #include "memory_budget.h"
+#include "paths.h"
 
 #define QUEUED_US 1000000u       /* a link with an older unanswered state is not clear, ... */
 #define QUEUED_BYTES (16u << 20) /* ... nor one with so many bytes */
@@ -26,24 +27,61 @@ static bool s_is_clear (const coordinator_t *self, uint64_t node, uint64_t now_u
            peer->link.last.end - peer->link.crossed < QUEUED_BYTES;
 }
 
-void crossing_note (coordinator_t *self, uint64_t node, const replicate_t *state, uint64_t now_us)
+static void s_add (unanswered_t *link, uint64_t request, uint64_t bytes, uint64_t now_us)
 {
-    peer_entry_t *peer =
-        ring_is_distant (self->ring, node) ? peer_health_entry (&self->peer_health, node) : NULL;
-    if (peer == NULL)
-        return;
-    unanswered_t *link = &peer->link;
     bool empty = s_is_empty (link, now_us);
     if (empty)
         link->crossed = link->last.end;
-    link->last = (link_mark_t){state->request, link->last.end + state->state.size, now_us};
+    link->last = (link_mark_t){request, link->last.end + bytes, now_us};
     if (empty)
         link->watched = link->last;
+}
+
+void crossing_note (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt,
+                    uint64_t bytes)
+{
+    bool own = attempt->node == ring_self (self->ring), large = bytes >= CROSSING_LARGE_BYTES;
+    peer_entry_t *peer = own ? NULL : peer_health_entry (&self->peer_health, attempt->node);
+    if (peer == NULL)
+        return;
+    bool crosses =
+        attempt->carrier == MESSAGE_replicate && ring_is_distant (self->ring, attempt->node);
+    if (large)
+        peer->link.large = operation->id;
+    attempt->queued = peer->link.large != 0;
+    attempt->carried_us = large || crosses ? attempt->sent_us : 0;
+    if (crosses && attempt->relay != attempt->node)
+        s_add (&peer->link, operation->id, bytes, attempt->sent_us);
+}
+
+bool crossing_withholds (const coordinator_t *self, attempt_state_t *attempt, effects_t *effects)
+{
+    uint64_t node = attempt->relay != 0 ? attempt->relay : attempt->node;
+    const peer_entry_t *peer = peer_health_find (&self->peer_health, node);
+    if (attempt->carried_us == 0 || peer == NULL ||
+        (node != attempt->node && peer_health_suspects (&self->peer_health, node)))
+        return false;
+    if (peer->link.drained_us <= attempt->carried_us) {
+        paths_ping (self, node, effects);
+        return true;
+    }
+    attempt->carried_us = 0;
+    return attempt->queued; /* It may have arrived just now, and wait for a flush. */
+}
+
+void crossing_take_ping (coordinator_t *self, const message_t *message)
+{
+    peer_entry_t *peer = peer_health_find (&self->peer_health, message->from.node);
+    uint64_t sent_us = message->roots_reply.request;
+    if (peer != NULL && sent_us > peer->link.drained_us && sent_us <= self->stepped_us)
+        peer->link.drained_us = sent_us;
 }
 
 /*  Requests rise, and a connection keeps its order. So a later answer stands for a lost one. */
 void crossing_hear (unanswered_t *link, uint64_t request)
 {
+    if ((int64_t) (request - link->large) >= 0)
+        link->large = 0;
     if ((int64_t) (request - link->watched.request) < 0)
         return;
     link->crossed = request == link->last.request ? link->last.end : link->watched.end;

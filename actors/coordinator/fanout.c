@@ -54,9 +54,7 @@ static void s_relay (coordinator_t *self, operation_t *operation, const attempt_
         relays->items = memory_grow (relays->items, relays->count, sizeof *relays->items);
         relays->items[relays->count++] =
             (relay_t){.slot = slot, .node = other->node, .stamp = stamp};
-        attempts_begin_try (self, operation, other, message, now_us);
-        if (!other->hint)
-            crossing_note (self, other->node, &message->replicate, now_us);
+        attempts_ask_through (self, operation, other, message, attempt->node);
     }
 }
 
@@ -65,7 +63,6 @@ static void s_send (coordinator_t *self, operation_t *operation, attempt_state_t
 {
     message_t *message =
         s_message (self, operation, attempt->slot, attempt->node, attempt->hint, now_us);
-    crossing_note (self, attempt->node, &message->replicate, now_us);
     if (!attempt->asked && !attempt->hint && operation->quorum.far != 0)
         s_relay (self, operation, attempt, message, now_us);
     attempts_ask (self, operation, attempt, &message, now_us, effects);

@@ -104,7 +104,8 @@ attempt_state_t *operation_attempt (operation_t *self, uint64_t node, uint8_t sl
         (attempt->result != RESULT_PENDING && attempt->result != RESULT_DOWN))
         return NULL;
     attempt->took_us = now_us - attempt->asked_us;
-    attempt->crossed_us = 0;
+    attempt->carried_us = 0;
+    attempt->queued = false;
     return attempt;
 }
 

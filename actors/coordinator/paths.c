@@ -65,7 +65,7 @@ static bool s_all_report (const coordinator_t *self)
 
 /* ---- this node's checks ---- */
 
-static void s_ping (const coordinator_t *self, uint64_t node, effects_t *effects)
+void paths_ping (const coordinator_t *self, uint64_t node, effects_t *effects)
 {
     message_t *ping = message_new (MESSAGE_roots);
     ping->roots.request = self->stepped_us;
@@ -85,7 +85,7 @@ static void s_count_silence (const coordinator_t *self, const member_t *member, 
         path->pinged_us = self->stepped_us;
     if (path->silent_ticks >= PING_TICKS || path->pinged_us > 0 || path->awaited ||
         !self->paths.checked || (refuses & REFUSES_UNCHECKED))
-        s_ping (self, member->node, effects);
+        paths_ping (self, member->node, effects);
     if (path->silent_ticks == CLOSED_TICKS)
         effects_log (effects, LEVEL_WARNING,
                      "%.*s answers gossip, but not at its peer port %.*s; open that port, or "
@@ -109,7 +109,7 @@ static void s_check_peers (coordinator_t *self, bool tick, effects_t *effects)
         if (nonce != path->nonce) {
             *path = (path_t){.nonce = nonce, .awaited = watched, .lost_ticks = path->lost_ticks};
             if (watched)
-                s_ping (self, member->node, effects);
+                paths_ping (self, member->node, effects);
         } else if (tick && nonce != 0 &&
                    (watched || path->awaited || path->silent_ticks > 0 || path->pinged_us > 0 ||
                     peer_health_suspects (&self->peer_health, member->node)))

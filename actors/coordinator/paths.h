@@ -24,6 +24,9 @@ void paths_tick (coordinator_t *self, effects_t *effects);
  *  that the replica here has passed on. */
 void paths_take (coordinator_t *self, const message_t *message, effects_t *effects);
 
+/*  Sends a ping. The `request` of its roots_reply is the time of this step. */
+void paths_ping (const coordinator_t *self, uint64_t node, effects_t *effects);
+
 /*  Whether gossip reaches the member, and neither its peer port nor its disk is silent. This
  *  function and the next need a ring. */
 bool paths_serves (const coordinator_t *self, uint64_t node);

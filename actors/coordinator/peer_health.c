@@ -111,7 +111,6 @@ void peer_health_reset (peer_health_t *self, uint64_t node)
         return;
     peer->misses = 0;
     peer->suspected_us = 0;
-    transit_forget (&peer->transit);
     peer->link = (unanswered_t){0};
 }
 

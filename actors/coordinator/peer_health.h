@@ -13,7 +13,7 @@
 
 #include "core/rtt.h"
 #include "quorum.h"
-#include "transit.h"
+#include "core/rtt.h"
 
 #define PEER_HEALTH_MARGIN_US 20000u /* the least that a time-out has on top of the mean */
 
@@ -37,11 +37,13 @@ typedef struct {
     uint64_t sent_us;
 } link_mark_t;
 
-/*  The states on their way to a distant peer (crossing.h). Zeroed: none. */
+/*  The messages on their way to a peer (crossing.h). Zeroed: none. */
 typedef struct {
     uint64_t crossed; /* bytes that have arrived or are lost */
     link_mark_t last;
     link_mark_t watched; /* when it is answered, `last` takes its place */
+    uint64_t large;      /* the last request with a large state, until it is answered; else 0 */
+    uint64_t drained_us; /* all that was sent before has arrived or is lost */
 } unanswered_t;
 
 typedef struct {
@@ -53,7 +55,6 @@ typedef struct {
     uint64_t suspected_us; /* when gossip was last asked to check */
     uint64_t back_us;      /* when gossip last reached it again; 0: it was never away */
     uint64_t repaired;     /* keys repaired there since the last `repair` event */
-    transit_t transit;
     unanswered_t link;
 } peer_entry_t;
 

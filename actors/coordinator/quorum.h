@@ -23,7 +23,8 @@ typedef struct {
     bool beyond;     /* its answer includes hints that its own record lacks */
     bool behind;     /* it knows a newer ring, and is asked again when that arrives here */
     bool late;       /* it has timed out or is suspected, so a fallback may be asked */
-    uint8_t carrier; /* the message_type_t that `crossed_us` is about */
+    bool queued;     /* its last message is large, or behind a large one */
+    uint8_t carrier; /* the message_type_t of that message */
     result_t result; /* PENDING until it answered; DOWN when it is not reachable */
     status_t status; /* why it refused */
     unsigned tries;
@@ -34,7 +35,8 @@ typedef struct {
     uint64_t sent_us;  /* the last time */
     uint64_t due_us;   /* the end of its time-out; UINT64_MAX: timed out, and not repeated */
     uint64_t took_us;
-    uint64_t crossed_us; /* until then it may be on its way (transit.h); 0: it is not */
+    uint64_t carried_us; /* since then that message may be on its way (crossing.h); 0: it is not */
+    uint64_t relay;      /* the node that passes it on; 0: none */
 } attempt_state_t;
 
 /*  A region's part of a quorum that needs several. */

@@ -9,6 +9,7 @@ unit_tests += %D%/unit
 	%D%/test_admission.c \
 	%D%/test_background.c \
 	%D%/test_coordinator.c \
+	%D%/test_crossing.c \
 	%D%/test_degraded.c \
 	%D%/test_delegate.c \
 	%D%/test_expiry.c \
@@ -34,7 +35,6 @@ unit_tests += %D%/unit
 	%D%/test_restore.c \
 	%D%/test_throttle.c \
 	%D%/test_top_keys.c \
-	%D%/test_transit.c \
 	%D%/test_unready.c \
 	%D%/test_values.c \
 	%D%/test_waiting.c

@@ -1,4 +1,4 @@
-/*  test_transit.c - large states on slow links: what is sent again, and when a fallback is asked. */
+/*  test_crossing.c - large states on slow links: what is sent again, and when a fallback is asked. */
 #include "put_rig.h"
 
 #define LARGE 1000000u
@@ -52,7 +52,7 @@ static unsigned s_pass (rig_t *rig, unsigned ms, message_type_t type)
     return nodes;
 }
 
-Test (transit, states_to_a_far_owner_cross_once_even_after_the_deadline)
+Test (crossing, states_to_a_far_owner_cross_once_even_after_the_deadline)
 {
     rig_t rig;
     s_open (&rig, FAR_US);
@@ -70,7 +70,7 @@ Test (transit, states_to_a_far_owner_cross_once_even_after_the_deadline)
     rig_close (&rig);
 }
 
-Test (transit, a_silent_far_owner_gets_a_hint_in_the_end)
+Test (crossing, a_silent_far_owner_gets_a_hint_in_the_end)
 {
     rig_t rig;
     s_open (&rig, FAR_US);
@@ -87,7 +87,7 @@ Test (transit, a_silent_far_owner_gets_a_hint_in_the_end)
     rig_close (&rig);
 }
 
-Test (transit, a_waiting_client_keeps_half_its_time_for_a_fallback)
+Test (crossing, a_waiting_client_keeps_half_its_time_for_a_fallback)
 {
     rig_t rig;
     s_open (&rig, FAR_US);
@@ -98,7 +98,7 @@ Test (transit, a_waiting_client_keeps_half_its_time_for_a_fallback)
     rig_close (&rig);
 }
 
-Test (transit, a_near_owner_is_passed_over_soon_and_gets_no_early_copy)
+Test (crossing, a_near_owner_is_passed_over_soon_and_gets_no_early_copy)
 {
     rig_t rig;
     s_open (&rig, NEAR_US);
@@ -110,19 +110,29 @@ Test (transit, a_near_owner_is_passed_over_soon_and_gets_no_early_copy)
     rig_close (&rig);
 }
 
-Test (transit, on_a_link_that_was_fast_a_lost_state_is_sent_again_soon)
+/*  The state for node 3 is lost, and the client needs that owner. */
+static void s_lose (uint64_t distance_us, size_t size)
 {
     rig_t rig;
-    s_open (&rig, NEAR_US);
-    s_put (&rig, 2, LARGE);
-    s_pass (&rig, 5, MESSAGE_replicate);
-    rig_stored (&rig, 3, STATUS_OK);
-    s_put (&rig, 2, LARGE);
-    cr_assert (s_pass (&rig, 100, MESSAGE_replicate) & NODE (3));
+    s_open (&rig, distance_us);
+    s_put (&rig, 3, size);
+    cr_assert_eq (s_pass (&rig, 300, MESSAGE_replicate) & NODE (3), 0);
+    put_until (&rig, MESSAGE_roots);
+    const effect_t *ping = drive_sent (&rig.drive, MESSAGE_roots, 0);
+    message_t *reply = message_new (MESSAGE_roots_reply);
+    reply->roots_reply.request = ping->message->roots.request;
+    rig_from (&rig, 3, reply);
+    cr_assert (s_pass (&rig, 1400, MESSAGE_replicate) & NODE (3));
     rig_close (&rig);
 }
 
-Test (transit, a_refused_state_is_not_on_its_way)
+Test (crossing, a_state_is_repeated_only_after_a_later_ping_is_answered)
+{
+    s_lose (NEAR_US, LARGE / 10);
+    s_lose (FAR_US, 1);
+}
+
+Test (crossing, a_refused_state_is_not_on_its_way)
 {
     rig_t rig;
     s_open (&rig, FAR_US);
@@ -133,7 +143,7 @@ Test (transit, a_refused_state_is_not_on_its_way)
 }
 
 /*  Otherwise a near fallback ends each put before its owner's new time is measured. */
-Test (transit, no_time_out_is_shorter_than_the_distance)
+Test (crossing, no_time_out_is_shorter_than_the_distance)
 {
     rig_t rig;
     s_open (&rig, FAR_US);
@@ -142,7 +152,7 @@ Test (transit, no_time_out_is_shorter_than_the_distance)
     rig_close (&rig);
 }
 
-Test (transit, a_large_state_is_not_read_again)
+Test (crossing, a_large_state_is_not_read_again)
 {
     rig_t rig;
     s_open (&rig, FAR_US);
@@ -155,15 +165,4 @@ Test (transit, a_large_state_is_not_read_again)
     rig_found (&rig, 3, s_state (LARGE));
     cr_assert (rig_answered (&rig));
     rig_close (&rig);
-}
-
-Test (transit, the_pace_is_learned_from_all_bytes_before_an_answer)
-{
-    transit_t transit = {0};
-    for (uint64_t request = 1; request <= 2 * TRANSIT_STATES; request++)
-        transit_send (&transit, request, 1u << 20, 0, 0);
-    transit_answer (&transit, 2 * TRANSIT_STATES, FAR_US, FAR_US + 2 * TRANSIT_STATES * 2000 * MS);
-    cr_assert_eq (transit.pace.mean_us, 2000 * MS);
-    cr_assert_eq (transit_send (&transit, 99, 1, 0, 0), 0, "nothing is on its way");
-    cr_assert_geq (transit_send (&transit, 99, 1u << 20, 0, 0), 4000 * MS);
 }
