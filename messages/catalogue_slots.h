@@ -90,7 +90,7 @@
     F (U64, total, 0, UINT64_MAX) /* as far as known */                          \
     F (U64, waits, 0, UINT64_MAX) /* an unreachable member that it needs; 0: none */
 
-#define FIELDS_region_lag(F, L, R) /* a comparison is owed to that region */ \
+#define FIELDS_region_lag(F, L, R) /* no comparison covers it since then  */ \
     F (U32, region, 0, UINT32_MAX)                                           \
     F (U64, since_us, 0, UINT64_MAX)
 
@@ -99,8 +99,8 @@
     F (U64, exchanges, 0, UINT64_MAX)                   \
     F (U64, repairs, 0, UINT64_MAX) /* keys repaired */ \
     L (rebuilding, slots, LIMIT_SLOTS_COUNT) \
-    L (region_lag, owed, LIMIT_MEMBERS_COUNT) \
-    F (U64, version, 0, UINT64_MAX) /* of the ring that `owed` follows */
+    L (region_lag, doubts, LIMIT_MEMBERS_COUNT) \
+    F (U64, version, 0, UINT64_MAX) /* of the ring that `doubts` follows */
 
 /* ---- purges (actors/antientropy/purge.h): the first filled slot's owner -> replicas ---- */
 

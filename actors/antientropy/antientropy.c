@@ -496,7 +496,7 @@ static void s_progress (antientropy_t *self, const event_t *event, effects_t *ef
     message_t *message = message_new (MESSAGE_repair_progress);
     message->repair_progress.exchanges = self->exchanges;
     message->repair_progress.repairs = self->repairs;
-    schedule_owed (&self->schedule, &message->repair_progress);
+    schedule_report (&self->schedule, &message->repair_progress);
     rebuild_report (&self->rebuild, &message->repair_progress.slots);
     effects_send_here (effects, ROLE_COORDINATOR, &message);
     self->progress_us = event->now_us + PROGRESS_US;
@@ -574,7 +574,7 @@ static void s_advance (antientropy_t *self, const event_t *event, effects_t *eff
     s_limit (self);
     if (!self->exchanges_paused)
         purge_pump (&self->purges, &means);
-    if (self->progress_us <= event->now_us || self->schedule.owes_anew)
+    if (self->progress_us <= event->now_us || self->schedule.news)
         s_progress (self, event, effects);
     s_wake (self, event->now_us, effects);
 }

@@ -3,12 +3,14 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "messages/memory.h"
 
 #define TENTH_US 100000u
 #define OUT UINT32_MAX         /* turn_t.due of a pair that is being compared */
 #define NEVER (UINT32_MAX - 1) /* ... of a pair that the other owner begins */
+#define SURE UINT32_MAX        /* turn_t.doubt of a pair that has none */
 #define SOON_US 1000000u
 #define AFTER_YOU_US 3000000u /* for the other owner to begin, if it saw the same change */
 #define WAIT_US 4000000u      /* until the news of a backlog has spread */
@@ -107,17 +109,6 @@ static fellow_owner_t *s_list_peers (const schedule_t *self, const ring_t *ring,
 
 /* ---- other regions ---- */
 
-static void s_owe (schedule_t *self, turn_t *turn, fellow_owner_t *peer, uint64_t now_us)
-{
-    turn->owed = 2;
-    turn->failures = 0;
-    if (turn->due != OUT && turn->ready)
-        turn->due = s_after (self, now_us, 0);
-    self->owes_anew |= peer->owed_us == 0;
-    if (peer->owed_us == 0)
-        peer->owed_us = now_us;
-}
-
 static void s_hear_near (schedule_t *self, const ring_t *ring, uint64_t now_us)
 {
     size_t count;
@@ -128,36 +119,42 @@ static void s_hear_near (schedule_t *self, const ring_t *ring, uint64_t now_us)
             near += (members[i].node | 1) * (2 * members[i].version + members[i].reachable);
         else if (members[i].state > MEMBER_LEAVING)
             near += members[i].node | 1;
-    for (size_t i = 0; i < self->count && near != self->near; i++) {
-        fellow_owner_t *peer = &self->peers[self->turns[i].peer];
-        if (peer->region != ring_region (ring))
-            s_owe (self, &self->turns[i], peer, now_us);
-    }
+    if (near == self->near)
+        return;
     self->near = near;
+    self->lost = s_tenths (self, now_us);
+    self->news = true;
+    for (size_t i = 0; i < self->count; i++) {
+        turn_t *turn = &self->turns[i];
+        if (self->peers[turn->peer].region == ring_region (ring))
+            continue;
+        turn->doubt = MIN (turn->doubt, self->lost);
+        turn->failures = 0;
+        if (turn->due != OUT && turn->ready)
+            turn->due = s_after (self, now_us, 1);
+    }
 }
 
-void schedule_owed (schedule_t *self, repair_progress_t *progress)
+void schedule_report (schedule_t *self, repair_progress_t *progress)
 {
-    region_lag_list_t *owed = &progress->owed;
+    region_lag_list_t *doubts = &progress->doubts;
     progress->version = self->version;
-    bool any = self->owes_anew = false;
-    for (size_t i = 0; i < self->peers_count; i++)
-        any |= self->peers[i].owed_us != 0;
-    if (!any)
-        return;
-    bool *open = memory_new (self->peers_count, sizeof *open);
-    for (size_t i = 0; i < self->count; i++)
-        open[self->turns[i].peer] |= self->turns[i].owed > 0;
-    owed->items = memory_new (self->peers_count, sizeof *owed->items);
-    for (size_t i = 0; i < self->peers_count; i++) {
-        fellow_owner_t *peer = &self->peers[i];
-        if (open[i])
-            owed->items[owed->count++] =
-                (region_lag_t){.region = peer->region, .since_us = peer->owed_us};
-        else
-            peer->owed_us = 0;
+    self->news = false;
+    for (size_t i = 0; self->near != 0 && i < self->count; i++) {
+        const turn_t *turn = &self->turns[i];
+        if (turn->doubt == SURE)
+            continue;
+        const region_lag_t doubt = {.region = self->peers[turn->peer].region,
+                                    .since_us = s_time_us (self, turn->doubt)};
+        size_t at = 0;
+        while (at < doubts->count && doubts->items[at].region != doubt.region)
+            at++;
+        if (at == doubts->count)
+            doubts->items = memory_grow (doubts->items, doubts->count++, sizeof doubt);
+        else if (doubts->items[at].since_us < doubt.since_us)
+            continue;
+        doubts->items[at] = doubt;
     }
-    free (open);
 }
 
 /* ---- reach ---- */
@@ -237,7 +234,7 @@ typedef struct {
     turn_t *turns;
     size_t count;
     size_t before; /* position in the old list */
-    uint32_t soon;
+    uint32_t now, soon;
 } making_t;
 
 /*  Adds a pair, which keeps its turn when it was in the old list. */
@@ -257,8 +254,10 @@ static void s_add (const schedule_t *self, making_t *making, const turn_t *fresh
         self->peers[old->peer].node == making->peers[fresh->peer].node) {
         turn->due = old->due;
         turn->failures = old->failures;
-        turn->owed = old->owed;
-    }
+        turn->begun = old->begun;
+        turn->doubt = old->doubt;
+    } else if (fresh->doubt != SURE && old->partition == fresh->partition)
+        turn->doubt = MIN (turn->doubt, old->doubt);
 }
 
 static void s_add_partition (const schedule_t *self, making_t *making, uint32_t partition)
@@ -279,7 +278,7 @@ static void s_add_partition (const schedule_t *self, making_t *making, uint32_t 
             continue;
         const turn_t fresh = {.partition = partition,
                               .ready = ready,
-                              .owed = far ? 2 : 0,
+                              .doubt = far ? making->now : SURE,
                               .due = ready && (peer->ours || far) ? making->soon : NEVER,
                               .peer = (uint16_t) (peer - making->peers),
                               .here = (uint8_t) here,
@@ -290,7 +289,7 @@ static void s_add_partition (const schedule_t *self, making_t *making, uint32_t 
 
 void schedule_follow (schedule_t *self, const ring_t *ring, uint64_t now_us)
 {
-    making_t making = {.ring = ring, .soon = s_soon (self, now_us)};
+    making_t making = {.ring = ring, .now = s_tenths (self, now_us), .soon = s_soon (self, now_us)};
     making.peers = s_list_peers (self, ring, &making.peers_count);
     for (uint32_t p = 0; making.peers_count > 0 && p < ring_identity (ring)->partitions; p++)
         s_add_partition (self, &making, p);
@@ -300,9 +299,7 @@ void schedule_follow (schedule_t *self, const ring_t *ring, uint64_t now_us)
     self->count = making.count;
     self->peers = making.peers;
     self->peers_count = making.peers_count;
-    for (size_t i = 0; i < self->count; i++)
-        if (self->turns[i].owed > 0 && self->peers[self->turns[i].peer].owed_us == 0)
-            s_owe (self, &self->turns[i], &self->peers[self->turns[i].peer], now_us);
+    self->news = ring_has_regions (ring);
     self->cursor = self->passed = 0;
     self->earliest = OUT;
     if (self->next_us > now_us)
@@ -356,7 +353,7 @@ size_t schedule_pick (schedule_t *self, uint64_t now_us, pair_t *pairs, size_t m
             peer = turn->peer;
             pairs[count++] = s_pair (self, turn);
             turn->due = OUT;
-            turn->owed = turn->owed > 0;
+            turn->begun = now;
         } else if (turn->due < self->earliest)
             self->earliest = turn->due;
     }
@@ -385,11 +382,12 @@ void schedule_done (schedule_t *self, const pair_t *pair, uint64_t now_us)
     if (turn == NULL)
         return;
     turn->failures = 0;
-    if (turn->owed == 2) {
-        s_put_back (self, pair, now_us, 0);
+    if (turn->doubt != SURE && turn->begun <= self->lost) {
+        turn->doubt = MAX (turn->doubt, turn->begun);
+        s_put_back (self, pair, now_us, 1);
         return;
     }
-    turn->owed = 0;
+    turn->doubt = SURE;
     if (!self->peers[turn->peer].ours) {
         turn->due = NEVER;
         return;

@@ -6,10 +6,9 @@
  *  If the peer was unreachable, the node with the higher id begins too, a little later. A peer that
  *  was paused, or whose frames were lost, does not know that it was away.
  *
- *  A coordinator may end before it has sent a write to the other regions. So all pairs with those
- *  are *owed* a comparison whenever a member of this region goes down, returns, or has a new row.
- *  So is each new pair with another region. A member that leaves or is removed may have reached
- *  only some regions, so then all regions owe comparisons.
+ *  A *loss* is an event after which a write may be in no outbox: a member of this region goes down,
+ *  returns or has a new row, or any member leaves or is removed. A pair with another region is in
+ *  *doubt* from its creation and from each loss, until a comparison that began later is complete.
  */
 #ifndef CARTWHEEL_SCHEDULE_H
 #define CARTWHEEL_SCHEDULE_H
@@ -17,17 +16,18 @@
 #include "key_repair.h"
 #include "core/rng.h"
 
-/*  When a pair's turn comes. A pair takes 16 bytes. Pairs are sorted by partition and slot, and are
+/*  When a pair's turn comes. A pair takes 24 bytes. Pairs are sorted by partition and slot, and are
  *  searched only when one is due, so 65,536 partitions cost nothing in between. */
 typedef struct {
     uint32_t partition;
-    uint32_t due;  /* tenths of a second after `begun_us`; UINT32_MAX: being compared */
-    uint16_t peer; /* index */
+    uint32_t due;   /* tenths of a second after `begun_us`; UINT32_MAX: being compared */
+    uint32_t begun; /* likewise, the start of its last comparison */
+    uint32_t doubt; /* likewise, since when the peer may lack writes; UINT32_MAX: no doubt */
+    uint16_t peer;  /* index */
     uint8_t here;
     uint8_t there;
     uint8_t failures; /* since it was last compared to the end */
-    uint8_t owed;     /* 2: a comparison has to begin; 1: it has to end */
-    bool ready;       /* both slots are; else it is listed only because it is owed */
+    bool ready;       /* both slots are; else it is listed only for its doubt */
 } turn_t;
 
 /*  An owner of slots that we share partitions with. */
@@ -39,7 +39,6 @@ typedef struct {
     bool reachable;
     bool due; /* it has just come into reach */
     uint32_t region;
-    uint64_t owed_us; /* since when a pair with it is owed; 0: none is */
 } fellow_owner_t;
 
 typedef struct {
@@ -57,7 +56,8 @@ typedef struct {
     uint64_t near;    /* changes with the members of this region */
     uint64_t version; /* of the ring that the pairs are from */
     uint64_t wait_us; /* distant replicas wait until then */
-    bool owes_anew;   /* since the last schedule_owed */
+    uint32_t lost;    /* the time of the last loss, as in turn_t */
+    bool news;        /* there may be new doubts since the last schedule_report */
 } schedule_t;
 
 void schedule_init (schedule_t *self, rng_t rng, uint32_t interval_s, uint64_t now_us);
@@ -87,7 +87,7 @@ void schedule_allow (schedule_t *self, const allowance_t *allowance, uint64_t no
 bool schedule_admits (const schedule_t *self, const ring_t *ring, const pair_t *pair,
                       uint64_t now_us);
 
-/*  Lists the region of each peer that is owed a comparison. The list owns its items. */
-void schedule_owed (schedule_t *self, repair_progress_t *progress);
+/*  Lists the oldest doubt about each region. The list owns its items. */
+void schedule_report (schedule_t *self, repair_progress_t *progress);
 
 #endif

@@ -11,7 +11,7 @@
 #define UNSENT_US 10000000u /* until the region knows of an unsent write, ... */
 #define START_US 3000000u   /* ... and of this node's start */
 
-/*  The far slots with an owner that have neither acknowledged a write, nor a hint of it. */
+/*  The remote slots with an owner that have neither acknowledged a write, nor a hint of it. */
 static unsigned s_lacking (const coordinator_t *self, const operation_t *operation)
 {
     const quorum_t *quorum = &operation->quorum;
@@ -118,7 +118,7 @@ static void s_measure (const coordinator_t *self, uint32_t region, unsigned bloc
         return;
     if (self->sole != self->store_stats.hints_sole)
         s_raise (status, s_hinted_ms (self, ~s_far_blocks (self->ring)));
-    if (self->progress.version != ring_version (self->ring)) /* more may be owed by now */
+    if (self->progress.version != ring_version (self->ring)) /* there may be new doubts */
         s_raise (status, 1);
     if (self->stats_came_us != now_us) /* the replica has not answered */
         s_since (status, self->stats_came_us > 0 ? self->stats_came_us : self->started_us, now_us);
@@ -126,9 +126,9 @@ static void s_measure (const coordinator_t *self, uint32_t region, unsigned bloc
         s_since (status, self->joined_us, now_us);
     if (self->allowance.unsent > 0 && now_us < self->unsent_us + UNSENT_US)
         s_since (status, self->unsent_first_us, now_us);
-    for (size_t i = 0; i < self->progress.owed.count; i++)
-        if (self->progress.owed.items[i].region == region)
-            s_since (status, self->progress.owed.items[i].since_us, now_us);
+    for (size_t i = 0; i < self->progress.doubts.count; i++)
+        if (self->progress.doubts.items[i].region == region)
+            s_since (status, self->progress.doubts.items[i].since_us, now_us);
     for (size_t i = 0; i < self->capacity; i++) {
         const operation_t *operation = self->table[i];
         unsigned slots = operation != NULL ? s_lacking (self, operation) : 0;

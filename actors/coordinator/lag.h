@@ -1,7 +1,7 @@
 /*  lag.h - how far the other regions are behind this node, for `status`.
  *
  *  A region's lag is the age of the oldest of: a write that it has not acknowledged, a hint for it,
- *  and a comparison that it is owed (antientropy/schedule.h). A write that ends with neither an
+ *  and a doubt of anti-entropy (antientropy/schedule.h). A write that ends with neither an
  *  acknowledgement nor a hint is *unsent*. Gossip then has the region compare its replicas
  *  (gossip/replicas.h), and the write counts until that is known. So does a version that a
  *  fallback has minted: no comparison finds it until that hint is delivered.
