@@ -183,6 +183,13 @@
     FIELDS_FENCED (F, L) \
     TAIL_scan_reply (F, L, R)
 
+/* Coordinator -> another node's replica -> its coordinator: actors/coordinator/forward.h. */
+#define FIELDS_forwarded(F, L, R)                                                  \
+    F (U64, request, 0, UINT64_MAX)                                                \
+    F (U64, node, 0, UINT64_MAX)          /* the sender; the replica sets it */    \
+    F (BOOL, stats, 0, 1)                 /* it asks for `stats`, not `status` */  \
+    F (BIN, reply, 0, LIMIT_CLIENT_BYTES) /* as for a client; empty: a question */
+
 /* ---- between roles of one node ---- */
 
 /*  Coordinator -> handoff, antientropy, gossip here, each second: limits of background work. */
@@ -501,6 +508,7 @@
     MESSAGE (purge, ARRAY)                 \
     MESSAGE (purge_reply, ARRAY)           \
     MESSAGE (user_rows, ARRAY) \
+    MESSAGE (forwarded, ARRAY)             \
     MESSAGE (list_tombstones, ARRAY)       \
     MESSAGE (list_tombstones_reply, ARRAY) \
     MESSAGE (store_stats, ARRAY)           \
@@ -540,6 +548,6 @@
     MESSAGE (no_cluster, ARRAY)
 
 /*  The last of those that travel between nodes. */
-#define MESSAGE_TRAVELS_LAST MESSAGE_user_rows
+#define MESSAGE_TRAVELS_LAST MESSAGE_forwarded
 
 #endif

@@ -22,6 +22,7 @@
 #include "inspect.h"
 #include "keys.h"
 #include "crossing.h"
+#include "forward.h"
 #include "lag.h"
 #include "paths.h"
 #include "permission.h"
@@ -280,6 +281,8 @@ static operation_t *s_operation (coordinator_t *self, op_t asked, const request_
 static bool s_begin (coordinator_t *self, const request_t *request, operation_t *operation,
                      uint64_t now_us, effects_t *effects)
 {
+    if (forward_is_needed (self, operation, request))
+        return forward_begin (self, operation, request->node, effects);
     /* clang-format off */
     switch ((int) operation->op) {
     case OP_STATS: return report_begin (operation, effects);
@@ -422,6 +425,33 @@ static void s_answered (coordinator_t *self, uint64_t id, const event_t *event, 
         s_note_due (self, operation->due_us);
 }
 
+/*  Starts a report without a client: for another member, or else for the `stats` event. */
+static void s_report (coordinator_t *self, const forwarded_t *ask, uint64_t ms, effects_t *effects)
+{
+    operation_t *operation = operation_new (&self->spares, ask->stats ? OP_STATS : OP_STATUS);
+    operation->forward = (forward_part_t){.from = ask->node, .request = ask->request};
+    operation->began_us = self->stepped_us;
+    operation->due_us = operation->deadline_us = self->stepped_us + ms * 1000;
+    if (!s_enter (self, operation)) {
+        operation_destroy (&self->spares, &operation);
+        return;
+    }
+    report_begin (operation, effects);
+    s_note_due (self, operation->due_us);
+}
+
+static void s_forwarded (coordinator_t *self, const message_t *message, effects_t *effects)
+{
+    const forwarded_t *body = &message->forwarded;
+    operation_t *operation = s_find (self, body->request);
+    if (message->from.node != 0 || body->node == 0)
+        return;
+    if (body->reply.size == 0)
+        s_report (self, body, self->settings.timeout_ms, effects);
+    else if (operation != NULL && forward_take (self, operation, body, effects))
+        s_leave (self, operation);
+}
+
 static void s_message (coordinator_t *self, const event_t *event, effects_t *effects)
 {
     message_t *message = event->message;
@@ -438,6 +468,7 @@ static void s_message (coordinator_t *self, const event_t *event, effects_t *eff
         break;
     case MESSAGE_admin_reply:     s_answered (self, message->admin_reply.request, event, effects); break;
     case MESSAGE_delegated_reply:    s_answered (self, message->delegated_reply.request, event, effects); break;
+    case MESSAGE_forwarded:       s_forwarded (self, message, effects); break;
     case MESSAGE_snapshot:
     case MESSAGE_peers:           ring_updates_take (self, event, effects); paths_take (self, message, effects); break;
     case MESSAGE_roots_reply:     crossing_take_ping (self, message); paths_take (self, message, effects); break;
@@ -471,7 +502,8 @@ static bool s_tick_one (coordinator_t *self, operation_t *operation, uint64_t no
         return delegate_change_tick (self, operation, now_us, effects);
     case OP_BACKUP: case OP_EVENTS: case OP_COMPACT: case OP_SCRUB: case OP_CHANGES:
         return delegate_tick (self, operation, now_us, effects);
-    default: return report_tick (self, operation, now_us, effects);
+    default: return operation->forward.to != 0 ? forward_tick (self, operation, effects)
+                                               : report_tick (self, operation, now_us, effects);
     }
     /* clang-format on */
 }
@@ -520,16 +552,7 @@ static void s_publish (coordinator_t *self, uint64_t now_us, effects_t *effects)
     if (self->publish_us <= now_us) /* the machine slept */
         self->publish_us = now_us + interval_us;
     background_publish_repairs (self, effects);
-    operation_t *operation = operation_new (&self->spares, OP_STATS);
-    operation->began_us = now_us;
-    operation->deadline_us = now_us + interval_us;
-    operation->due_us = operation->deadline_us;
-    if (!s_enter (self, operation)) {
-        operation_destroy (&self->spares, &operation);
-        return;
-    }
-    report_begin (operation, effects);
-    s_note_due (self, operation->due_us);
+    s_report (self, &(forwarded_t){.stats = true}, self->settings.monitor_ms, effects);
 }
 
 static void coordinator_step (void *core, const event_t *event, effects_t *effects)

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "forward.h"
 #include "memory_budget.h"
 
 /*  The refusal for a client whose queue has no space for a large reply, as it reads too slowly. */
@@ -66,6 +67,8 @@ void reply_send (coordinator_t *self, operation_t *operation, status_t status,
     if (operation->client.size > 0)
         s_send (self, operation->client, writes ? NULL : &operation->reply_id, status, schema,
                 reply, effects);
+    else if (operation->forward.from != 0)
+        forward_reply (operation, schema, reply, effects);
     s_done (self, operation);
 }
 

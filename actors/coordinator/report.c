@@ -527,7 +527,8 @@ static void s_stats (coordinator_t *self, operation_t *operation, effects_t *eff
 bool report_begin (operation_t *operation, effects_t *effects)
 {
     message_t *message = message_new (MESSAGE_store_stats);
-    bool asked = operation->client.size > 0; /* the event has its interval: an idle node sleeps */
+    /* The event has its interval, so that an idle node sleeps. */
+    bool asked = operation->client.size > 0 || operation->forward.from != 0;
     message->store_stats.request = operation->id;
     message->store_stats.turn = !asked;
     effects_send_here (effects, ROLE_REPLICA, &message);
@@ -541,7 +542,7 @@ bool report_begin (operation_t *operation, effects_t *effects)
 
 bool report_reply (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
-    if (operation->client.size == 0) {
+    if (operation->client.size == 0 && operation->forward.from == 0) {
         operation->answered = true;
         uint64_t interval_us = self->settings.monitor_ms * (uint64_t) 1000;
         if (now_us < self->turned_us + interval_us / 2) /* the last event was late, and is enough */

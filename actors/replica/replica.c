@@ -411,6 +411,12 @@ static void s_take (replica_t *self, const event_t *event, effects_t *effects)
     message_t *message = event->message;
     if (message->from.node != 0 && self->ring != NULL && ring_unconfirmed (self->ring))
         return; /* an older copy could give purged versions to the other node */
+    if (message->type == MESSAGE_forwarded) {
+        message_t *copy = message_copy (message);
+        copy->forwarded.node = message->from.node;
+        effects_send_here (effects, ROLE_COORDINATOR, &copy);
+        return;
+    }
     if (message->type == MESSAGE_roots && message->from.role == ROLE_COORDINATOR) {
         repair_source_ping (self, message, effects);
         return;

@@ -6,18 +6,22 @@
 #include "connect.h"
 #include "messages/memory.h"
 
+static bool s_attach (contact_t *self, cw_client_t *client)
+{
+    self->client = client;
+    if (client)
+        self->dispatcher =
+            dispatcher_new (client, &(dispatcher_options_t){.argument = &self->call});
+    return client != NULL;
+}
+
 bool contact_open (contact_t *self, const cw_certificate_t *own, const char *endpoint,
                    const uint8_t *key)
 {
     *self = (contact_t){.endpoint = memory_string (endpoint)};
     if (own)
         memcpy (self->key.public_key, key, CW_KEY_BYTES);
-    self->client = connect_member (own, endpoint, &self->key, LIMIT_TIMEOUT_MS);
-    if (!self->client)
-        return false;
-    self->dispatcher =
-        dispatcher_new (self->client, &(dispatcher_options_t){.argument = &self->call});
-    return true;
+    return s_attach (self, connect_member (own, endpoint, &self->key, LIMIT_TIMEOUT_MS));
 }
 
 void contact_close (contact_t *self)
@@ -40,6 +44,17 @@ void contact_ask (contact_t *self, const char *op, const request_t *request, uin
     self->asked_us = clock_now_us ();
     self->busy = true;
     dispatcher_start (self->dispatcher, &self->job);
+}
+
+void contact_ask_through (contact_t *self, const options_t *options, const char *member,
+                          const char *op, uint32_t timeout_ms)
+{
+    request_t request = {0};
+    free (self->endpoint);
+    self->endpoint = memory_string (member);
+    GIVE (request, &request, node, bytes_text (self->endpoint));
+    if (self->client || s_attach (self, connect_cluster (options)))
+        contact_ask (self, op, &request, timeout_ms);
 }
 
 struct pollfd contact_poll (const contact_t *self)

@@ -4,10 +4,11 @@
 
 #include "client/answer.h"
 #include "client/dispatcher.h"
+#include "options.h"
 
 /*  It points into itself, so it must not be moved. */
 typedef struct {
-    char *endpoint;
+    char *endpoint;       /* after contact_ask_through, the member's name */
     cw_certificate_t key; /* the node's, with CURVE */
     cw_client_t *client;  /* NULL if the endpoint is invalid */
     dispatcher_t *dispatcher;
@@ -26,6 +27,10 @@ void contact_close (contact_t *self);
 
 /*  Starts a request as answer_ask does. Its bytes must stay valid while the contact is busy. */
 void contact_ask (contact_t *self, const char *op, const request_t *request, uint32_t timeout_ms);
+/*  Asks the nodes of the command line for a member's `status` or `stats`. The contact needs no
+ *  contact_open: zero it before the first request. */
+void contact_ask_through (contact_t *self, const options_t *options, const char *member,
+                          const char *op, uint32_t timeout_ms);
 struct pollfd contact_poll (const contact_t *self);
 /*  Call this after each poll, and several times a second. Returns true when the request ends. */
 bool contact_work (contact_t *self);

@@ -2,10 +2,12 @@
 #include "roll_call.h"
 
 #include <stdlib.h>
+#include <string.h>
 #include <sys/param.h>
 
 #include "messages/certificate.h"
 #include "messages/memory.h"
+#include "regions.h"
 #include "tools/common/print.h"
 
 #define POLL_MS 20
@@ -42,14 +44,45 @@ static callee_t *s_recall (roll_call_t *self, const member_status_t *member)
 
 void roll_call_update (roll_call_t *self, const status_reply_t *view, bool skips_down)
 {
+    bytes_t region = regions_own (view);
     callee_t **members = memory_new (view->members.count, sizeof (callee_t *));
     for (size_t i = 0; i < view->members.count; i++) {
         members[i] = s_recall (self, &view->members.items[i]);
         members[i]->reachable = view->members.items[i].reachable;
+        members[i]->remote = !bytes_equal (view->members.items[i].region, region);
         members[i]->skipped = skips_down && !members[i]->reachable;
     }
     roll_call_clear (self);
     *self = (roll_call_t){self->options, members, view->members.count};
+}
+
+static void s_ask (callee_t *member, const char *op, uint32_t wait_ms)
+{
+    if (member->contact.client)
+        contact_ask (&member->contact, op, &member->request,
+                     member->reachable ? wait_ms : MIN (wait_ms, ROLL_CALL_DOWN_MS));
+}
+
+static bool s_ask_by_detour (const roll_call_t *self, callee_t *member, const char *op,
+                             uint32_t wait_ms)
+{
+    if (member->remote && member->reachable && (!strcmp (op, "status") || !strcmp (op, "stats")))
+        contact_ask_through (&member->detour, self->options, member->name, op, wait_ms);
+    return member->detour.busy;
+}
+
+/*  Returns the contact that the member's request waits on, if that is busy. */
+static const contact_t *s_work (callee_t *member, const char *op, uint32_t wait_ms)
+{
+    if (contact_work (&member->detour)) {
+        member->answered = member->detour.status == CW_OK;
+        answer_move (&member->contact.answer, &member->detour.answer);
+        if (!member->answered)
+            s_ask (member, op, wait_ms);
+    }
+    if (contact_work (&member->contact))
+        member->answered = member->contact.status == CW_OK;
+    return member->detour.busy ? &member->detour : &member->contact;
 }
 
 void roll_call_run (roll_call_t *self, const char *op, uint32_t wait_ms)
@@ -58,18 +91,15 @@ void roll_call_run (roll_call_t *self, const char *op, uint32_t wait_ms)
         callee_t *member = self->members[i];
         answer_move (&member->before, &member->contact.answer);
         member->answered = false;
-        if (!member->skipped && member->contact.client)
-            contact_ask (&member->contact, op, &member->request,
-                         member->reachable ? wait_ms : MIN (wait_ms, ROLL_CALL_DOWN_MS));
+        if (!member->skipped && !s_ask_by_detour (self, member, op, wait_ms))
+            s_ask (member, op, wait_ms);
     }
     struct pollfd *items = memory_new (self->count, sizeof *items);
     for (;;) {
         nfds_t waiting = 0;
         for (size_t i = 0; i < self->count; i++) {
-            contact_t *contact = &self->members[i]->contact;
-            if (contact_work (contact))
-                self->members[i]->answered = contact->status == CW_OK;
-            else if (contact->busy)
+            const contact_t *contact = s_work (self->members[i], op, wait_ms);
+            if (contact->busy)
                 items[waiting++] = contact_poll (contact);
         }
         if (waiting == 0)
@@ -84,6 +114,7 @@ void roll_call_clear (roll_call_t *self)
     while (self->count > 0) {
         callee_t *member = self->members[--self->count];
         contact_close (&member->contact);
+        contact_close (&member->detour);
         answer_clear (&member->before);
         free (member->name);
         free (member);

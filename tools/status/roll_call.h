@@ -1,4 +1,8 @@
-/*  roll_call.h - sends one request to every member, side by side. */
+/*  roll_call.h - sends one request to every member, side by side.
+ *
+ *  The client ports of other regions may be closed. So `status` and `stats` go to their
+ *  members by a detour through the connected node, and directly only if that fails.
+ */
 #ifndef CARTWHEEL_ROLL_CALL_H
 #define CARTWHEEL_ROLL_CALL_H
 
@@ -15,12 +19,14 @@
 typedef struct {
     char *name;
     bool reachable;
+    bool remote;        /* it is in another region than the node of the view */
     bool skipped;       /* the caller sets it to leave the member out */
     request_t request;  /* the caller may set fields for the op */
     bool answered;      /* contact.answer has its reply */
     answer_t before;    /* its reply in the previous run; may be empty */
     uint64_t silent_ms; /* the caller may note here since when it is silent */
     contact_t contact;
+    contact_t detour;
 } callee_t;
 
 /*  Set `options`, and zero the rest. */

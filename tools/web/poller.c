@@ -64,6 +64,7 @@ static void s_rename (target_t *target, const char *name)
 static void s_destroy (target_t *target)
 {
     contact_close (&target->contact);
+    contact_close (&target->detour);
     json_decref (target->status);
     json_decref (target->stats);
     json_decref (target->pong);
@@ -76,7 +77,7 @@ static void s_destroy (target_t *target)
 
 int poller_begin (poller_t *self, const options_t *options)
 {
-    *self = (poller_t){.own = options->certificate};
+    *self = (poller_t){.options = options, .own = options->certificate};
     char *list = memory_string (options->endpoints);
     char *state = NULL;
     size_t number = 0;
@@ -105,6 +106,19 @@ void poller_end (poller_t *self)
 }
 
 /* ---- members ---- */
+
+json_t *poller_member (const json_t *view, const char *name)
+{
+    size_t i;
+    json_t *member;
+    json_array_foreach (json_object_get (view, "members"), i, member)
+    {
+        const char *other = json_string_value (json_object_get (member, "name"));
+        if (name && other && !strcmp (other, name))
+            return member;
+    }
+    return NULL;
+}
 
 bool poller_answers (const target_t *target)
 {
@@ -140,7 +154,7 @@ const target_t *poller_view_source (const poller_t *self)
     const target_t *source = NULL;
     for (size_t i = 0; i < self->count; i++) {
         const target_t *target = self->targets[i];
-        if (!poller_answers (target))
+        if (!poller_answers (target) || target->indirect)
             continue;
         if (json_is_true (json_object_get (target->status, "ready")))
             return target;
@@ -244,11 +258,12 @@ static void s_meet_members (poller_t *self, const json_t *status)
     }
 }
 
-static void s_take_status (poller_t *self, target_t *target)
+static void s_take_status (poller_t *self, target_t *target, contact_t *contact)
 {
-    status_reply_t *condition = &target->contact.answer.status;
+    status_reply_t *condition = &contact->answer.status;
+    target->indirect = contact == &target->detour;
     uint64_t now_ms = clock_now_ms ();
-    json_t *status = print_json (target->contact.answer.frame);
+    json_t *status = print_json (contact->answer.frame);
     regions_mark (status, condition);
     s_rate_transfers (target->status, status, now_ms - target->answered_ms);
     json_decref (target->status);
@@ -325,7 +340,7 @@ static void s_take (poller_t *self, target_t *target)
 {
     answer_t *answer = &target->contact.answer;
     if (target->ask == ASK_STATUS)
-        s_take_status (self, target);
+        s_take_status (self, target, &target->contact);
     else if (target->ask == ASK_STATS)
         s_take_stats (target, print_json (answer->frame));
     else if (target->ask == ASK_PLAN)
@@ -440,6 +455,38 @@ static void s_work (poller_t *self, target_t *target)
     }
 }
 
+/*  Whether the node of the view reaches the target, and is in another region. */
+static bool s_is_remote (const poller_t *self, const target_t *target)
+{
+    const target_t *source = poller_view_source (self);
+    const json_t *its = source ? poller_member (source->status, target->name) : NULL;
+    const json_t *region = json_object_get (its, "region");
+    return region && json_is_true (json_object_get (its, "reachable")) &&
+           !json_equal (region,
+                        json_object_get (poller_member (source->status, source->name), "region"));
+}
+
+/*  The client ports of another region may be closed. No socket is polled for a detour. */
+static void s_work_detour (poller_t *self, target_t *target)
+{
+    contact_t *detour = &target->detour;
+    uint64_t now_ms = clock_now_ms ();
+    bool answered = contact_work (detour) && detour->status == CW_OK;
+    if (detour->busy || (poller_answers (target) && !target->indirect))
+        return;
+    if (answered && target->detour_stats)
+        s_take_stats (target, print_json (detour->answer.frame));
+    else if (answered)
+        s_take_status (self, target, detour);
+    target->detour_stats = answered && !target->detour_stats;
+    if ((now_ms < target->detour_ms && !target->detour_stats) || !s_is_remote (self, target))
+        return;
+    contact_ask_through (detour, self->options, target->name,
+                         target->detour_stats ? "stats" : "status", POLLER_ANSWER_MS);
+    contact_work (detour);
+    target->detour_ms = now_ms + POLLER_ROUND_MS;
+}
+
 /*  Drops the nodes that no member lists, provided that some member responds. */
 static void s_forget (poller_t *self)
 {
@@ -469,8 +516,10 @@ static void s_forget (poller_t *self)
 void poller_work (poller_t *self)
 {
     /* New nodes are appended, and are polled in the same pass. */
-    for (size_t i = 0; i < self->count; i++)
+    for (size_t i = 0; i < self->count; i++) {
         s_work (self, self->targets[i]);
+        s_work_detour (self, self->targets[i]);
+    }
     uint64_t now_ms = clock_now_ms ();
     const target_t *source = poller_view_source (self);
     if (now_ms > self->swept_ms + POLLER_ROUND_MS && source) {

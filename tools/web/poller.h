@@ -20,11 +20,15 @@ typedef enum { ASK_STATUS, ASK_STATS, ASK_PING, ASK_RING, ASK_PLAN, ASK_NOTHING 
 /*  A node, or an endpoint at which there should be one. */
 typedef struct {
     contact_t contact;
-    char *name;   /* NULL: unknown */
-    char *stream; /* where its monitor stream should be; NULL: it has not answered yet */
-    bool given;   /* named on the command line, so it is polled even if it is no member */
-    bool listed;  /* a responding node lists it as a member */
-    ask_t ask;    /* the pending or the next request */
+    contact_t detour;   /* to a member of another region, while `contact` is silent */
+    uint64_t detour_ms; /* when that asks next */
+    bool detour_stats;  /* it has asked for `stats`, not `status` */
+    bool indirect;      /* the last status came that way */
+    char *name;         /* NULL: unknown */
+    char *stream;       /* where its monitor stream should be; NULL: it has not answered yet */
+    bool given;         /* named on the command line, so it is polled even if it is no member */
+    bool listed;        /* a responding node lists it as a member */
+    ask_t ask;          /* the pending or the next request */
     uint64_t due_ms;
     uint64_t answered_ms; /* 0: never */
     uint64_t heard_ms;    /* time of its last monitor event; 0: never */
@@ -45,6 +49,7 @@ typedef struct {
 
 typedef struct {
     const cw_certificate_t *own; /* NULL: without CURVE */
+    const options_t *options;
     target_t **targets;
     size_t count;
     json_t *ring;         /* the reply to `ring` of one of them; NULL: none yet */
@@ -60,6 +65,9 @@ typedef struct {
  *  if there are too many. */
 int poller_begin (poller_t *self, const options_t *options);
 void poller_end (poller_t *self);
+
+/*  The entry of the named member in a reply to `status`, or NULL. */
+json_t *poller_member (const json_t *view, const char *name);
 
 /*  Writes a poll item for each node, and returns their number: LIMIT_WEB_NODES_COUNT at most. */
 size_t poller_poll (const poller_t *self, struct pollfd *items);

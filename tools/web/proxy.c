@@ -23,7 +23,7 @@ static char *s_list_members (const poller_t *poller, cw_certificate_t *keys, siz
     *count = 0;
     for (size_t i = 0; i < poller->count; i++) {
         const target_t *target = poller->targets[i];
-        if (!poller_answers (target) || target->health == HEALTH_LEFT ||
+        if (!poller_answers (target) || target->indirect || target->health == HEALTH_LEFT ||
             !json_integer_value (json_object_get (target->status, "version")))
             continue;
         char *longer = print_format ("%s%s%s", list, *list ? " " : "", target->contact.endpoint);

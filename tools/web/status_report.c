@@ -25,20 +25,6 @@ static const char *s_health_name (health_t health)
     return "not_ready";
 }
 
-/*  The member of that name in `view`, a reply to `status`; or NULL. */
-static json_t *s_member (const json_t *view, const char *name)
-{
-    size_t i;
-    json_t *member;
-    json_array_foreach (json_object_get (view, "members"), i, member)
-    {
-        const char *other = json_string_value (json_object_get (member, "name"));
-        if (name && other && !strcmp (other, name))
-            return member;
-    }
-    return NULL;
-}
-
 /*  The names of the responding nodes that cannot reach the named one. */
 static json_t *s_missed_by (const poller_t *poller, const char *name)
 {
@@ -47,7 +33,7 @@ static json_t *s_missed_by (const poller_t *poller, const char *name)
         const target_t *other = poller->targets[i];
         if (!poller_answers (other) || !poller_shows (poller, other))
             continue;
-        if (json_is_false (json_object_get (s_member (other->status, name), "reachable")))
+        if (json_is_false (json_object_get (poller_member (other->status, name), "reachable")))
             json_array_append_new (names, json_string (other->name));
     }
     return names;
@@ -60,7 +46,7 @@ json_t *report_clock_offset (const poller_t *poller, const char *name)
         const target_t *other = poller->targets[i];
         if (!poller_answers (other) || !poller_shows (poller, other))
             continue;
-        json_t *offset = json_object_get (s_member (other->status, name), "clock_offset");
+        json_t *offset = json_object_get (poller_member (other->status, name), "clock_offset");
         if (json_is_integer (offset) &&
             (!most || llabs (json_integer_value (offset)) > llabs (json_integer_value (most))))
             most = offset;
@@ -72,7 +58,7 @@ const char *report_fault (const poller_t *poller, const char *name)
 {
     for (size_t i = 0; i < poller->count; i++) {
         const target_t *other = poller->targets[i];
-        const json_t *fault = json_object_get (s_member (other->status, name), "fault");
+        const json_t *fault = json_object_get (poller_member (other->status, name), "fault");
         if (fault && poller_answers (other) && poller_shows (poller, other))
             return json_string_value (fault);
     }
@@ -82,7 +68,7 @@ const char *report_fault (const poller_t *poller, const char *name)
 const char *report_region (const poller_t *poller, const char *name)
 {
     for (size_t i = 0; i < poller->count; i++) {
-        const json_t *member = s_member (poller->targets[i]->status, name);
+        const json_t *member = poller_member (poller->targets[i]->status, name);
         if (member)
             return json_string_value (json_object_get (member, "region"));
     }
@@ -135,7 +121,7 @@ static json_t *s_node (const poller_t *poller, const target_t *target, const jso
                              ? json_integer ((json_int_t) (now_ms - target->answered_ms) / 1000)
                              : json_null ());
     json_object_set_new (node, "missed_by", s_missed_by (poller, target->name));
-    s_copy (node, s_member (view, target->name), of_member);
+    s_copy (node, poller_member (view, target->name), of_member);
     const char *fault = report_fault (poller, target->name);
     if (fault)
         json_object_set_new (node, "fault", json_string (fault));
