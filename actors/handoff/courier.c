@@ -52,6 +52,9 @@ struct courier {
     uint64_t moved_us;  /* its last delivery that counts for courier_has_backlog; 0: none */
 
     walk_phase_t phase;
+    uint32_t first;     /* the partition at which the walk began */
+    bool wrapped;       /* it has passed the last one, and goes on from 0 to `first` */
+    uint32_t resume;    /* where the next walk begins; 0: no hint of this one has failed */
     uint32_t partition; /* where the walk is */
     uint8_t slot;
     bytes_t after;  /* the last key of that slot that was sent; owned */
@@ -123,6 +126,24 @@ static hint_route_t s_route (courier_t *self)
     return routes_find (self->ring, &self->receivers, id);
 }
 
+static void s_search_from (courier_t *self, uint32_t partition, effects_t *effects)
+{
+    self->partition = partition;
+    self->slot = 0;
+    bytes_clear (&self->after);
+    s_ask_page (self, WALK_SEARCH, effects);
+}
+
+/*  No hint is left in this direction. */
+static void s_wrap (courier_t *self, effects_t *effects)
+{
+    if (self->first == 0 || self->wrapped)
+        self->phase = WALK_DRAIN;
+    else
+        s_search_from (self, 0, effects);
+    self->wrapped = true;
+}
+
 /*  Skips the rest of the slot. */
 static void s_next_slot (courier_t *self, effects_t *effects)
 {
@@ -132,7 +153,7 @@ static void s_next_slot (courier_t *self, effects_t *effects)
         self->partition++;
     }
     if (self->partition == LIMIT_PARTITIONS_COUNT)
-        self->phase = WALK_DRAIN;
+        s_wrap (self, effects);
     else
         s_ask_page (self, WALK_SEARCH, effects);
 }
@@ -165,10 +186,10 @@ static void s_begin (courier_t *self, uint64_t now_us, effects_t *effects)
     self->window = self->window / 2 + WINDOW_LEAST_BYTES; /* the link may have changed */
     routes_begin_walk (&self->receivers);
     self->searches = 0;
-    self->partition = 0;
-    self->slot = 0;
-    bytes_clear (&self->after);
-    s_ask_page (self, WALK_SEARCH, effects);
+    self->first = self->resume % LIMIT_PARTITIONS_COUNT;
+    self->resume = 0;
+    self->wrapped = false;
+    s_search_from (self, self->first, effects);
 }
 
 static void s_publish (const courier_t *self, const receiver_t *receiver, uint64_t wall_ms,
@@ -354,6 +375,8 @@ static void s_settle (courier_t *self, const in_flight_entry_t *ended, uint64_t 
         self->moved_us = now_us;
     if (delivered)
         s_drop (self, sent);
+    else if (self->resume == 0)
+        self->resume = sent->id.partition + 1;
     bytes_clear (&sent->id.key);
     sent->route.count = 0;
 }
@@ -372,8 +395,9 @@ static void s_page_reply (courier_t *self, const event_t *event, effects_t *effe
     hint_page_reply_t *reply = &event->message->hint_page_reply;
     if ((self->phase != WALK_SEARCH && self->phase != WALK_FETCH) || reply->request != self->asked)
         return;
-    if (reply->hints.count == 0) {
-        self->phase = WALK_DRAIN;
+    if (reply->hints.count == 0 ||
+        (self->wrapped && reply->hints.items[0].id.partition >= self->first)) {
+        s_wrap (self, effects);
         return;
     }
     const hint_id_t *first = &reply->hints.items[0].id;

@@ -5,6 +5,7 @@
  *  pages of the others. The receivers' stamps are taken before a page is requested, so no state is
  *  older than its stamp. The replica deletes a hint only if each acknowledgement and the stored
  *  hint have the sent hash. A walk sends no hint twice, and the next begins after its last answer.
+ *  It begins behind the partition of the first failure, so refused hints hold no others back.
  *
  *  States for distant nodes go under a window of unacknowledged bytes. It shrinks when answers
  *  take longer than the distance explains. So the link's queue stays short, and new writes pass.

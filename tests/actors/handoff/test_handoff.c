@@ -50,6 +50,23 @@ Test (handoff, no_more_than_the_limit_are_on_their_way)
     rig_close (&rig);
 }
 
+Test (handoff, refused_hints_hold_back_none_of_a_later_partition)
+{
+    rig_t rig;
+    rig_open (&rig);
+    rig_keep (&rig, 0, 2, 300, 10);
+    rig_keep (&rig, 1, 1, 5, 10); /* Node 3 owns both slots. */
+    rig_start (&rig);
+    for (unsigned second = 0; second < 4; second++) {
+        while (rig.sent_count > 0)
+            rig_answer (&rig, rig.sent[0]->replicate.slot == 1, 0);
+        rig_drained (&rig);
+        rig_tick (&rig, 1000 * MS);
+    }
+    cr_assert_eq (rig_held (&rig), 300);
+    rig_close (&rig);
+}
+
 Test (handoff, large_states_wait_for_each_other)
 {
     rig_t rig;
