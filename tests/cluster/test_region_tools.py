@@ -8,26 +8,30 @@ import pathlib
 import re
 import unittest
 
+import disk
 import harness
 import network
-from cluster import ClusterCase
+from cluster import ClusterCase, ask
 from harness import wait_for
 from test_cli import Ran
-from test_web import SOURCE, Web, parse_metrics
+from test_remove import answer
+from test_web import SOURCE, TOKEN, Web, parse_metrics, token_file
 
 SECONDS = 120
 
-no_network = "it was not tried"
+no_network = no_disk = "it was not tried"
 
 
 class Regions(ClusterCase):
     shape = None
 
-    def begin(self, names, **options):
+    def begin(self, names, prepare=None, **options):
         """A node for each name; its region is the name without the digit."""
         cluster = self.new_cluster(0, n=2, r=1, w=2, **options)
         for name in names.split():
             cluster.add(name=name, settings={"node/region": name[:-1], "node/zone": name[-1]})
+            if prepare and name.startswith("us"):
+                prepare(cluster[-1])
         cluster.set_seeds()
         cluster.start()
         self.first = cluster[0]
@@ -79,12 +83,67 @@ class Regions(ClusterCase):
             self.says("region us is down.*the lag of eu is unknown", node)
         self.assertIsNone(self.regions()["eu"]["lag"])
         self.assertRegex(self.command("export --json-lines"), "region us has been silent .* may lack")
-        for node in cluster[2:]:  # the first leaves slots that only a dead member could fill
+        status, said = answer(self.first, "n", "remove", "us1")
+        self.assertEqual(status, 3, said)
+        self.assertRegex(said, r"(?s)silent for \d.*remove it anyway.*nothing was changed")
+        with Web(self.first, more=("--operate", "--token", token_file(self))) as web:
+            web.wait_state("degraded")
+            order = "POST", {"Authorization": "Bearer " + TOKEN}, json.dumps({"change": "remove", "node": "us1"})
+            plan = json.loads(web.ask("/api/plan", *order)[2])
+            self.assertIs(plan["region_silent"], True)
+            self.assertRegex(plan["cautions"][0], r"silent for \d")
+            self.assertEqual(web.ask("/api/members", *order)[0], 409)
+        self.assertEqual(answer(self.first, "y", "remove", "us1")[0], 0)
+        for node in cluster[3:]:  # the first leaves slots that only a dead member could fill
             said = self.command("remove " + node.name)
             self.assertNotRegex(said, "refused|0 lost")
             self.assertRegex(said, r"region us has been silent for \d")
         self.command("replicas us=0")
         self.says("^healthy: [^;]*\n")
+
+    def test_closed_client_ports(self):
+        def hide(node):
+            node.settings["advertise/client"] = harness.free_endpoints(1)[0]
+        cluster = self.begin("eu1 eu2 us1 us2", hide)
+        self.assertNotIn("not checked", self.command("replicas us=2"))
+        self.says("can lose region eu or us; no region lags")
+        client = self.client_of(self.first)
+        self.assertEqual([client.op("stats", node=name)["node"] for name in ("eu1", "us2")], ["eu1", "us2"])
+        self.assertEqual(client.op("status", node="us9")["status"], "bad_request")
+        for node in cluster[2:]:
+            self.command("pause hints", node)
+        cluster.stop(cluster[:2])
+        self.command("put cart milk", cluster[3])
+        wait_for(lambda: ask(cluster[3], op="status")["hints"], "an entry in the outbox", SECONDS)
+        for node in cluster[:2]:
+            node.start()
+        self.says("eu lags")  # Only us2 knows that.
+        with Web(self.first) as web:
+            wait_for(lambda: web.status().get("regions", [{}])[0].get("lag"), "the lag of eu", SECONDS)
+            self.command("resume hints", cluster[3])
+            wait_for(lambda: [one["lag"] for one in web.status()["regions"]] == [0, 0], "no lag", SECONDS)
+
+    def test_full_disks(self):
+        if no_disk is not None:
+            raise unittest.SkipTest(no_disk)
+        disks = []
+        cluster = self.begin("eu1 eu2 us1 us2", lambda node: disks.append(disk.Disk(node, 256 << 20)))
+        for one in disks:
+            self.addCleanup(one.close)
+        self.command("replicas us=2")
+        self.says("can lose region eu or us")
+        for one in disks:
+            one.leave(32 << 20)
+        for node in cluster[2:]:
+            wait_for(lambda: ask(node, op="stats")["disk_full"], "a full disk", SECONDS)
+        self.command("put cart milk")
+        for node in cluster[1:3]:
+            self.says("cannot lose region eu.*us lags", node)
+        for one in disks:
+            one.resize(256 << 20)
+        self.says("can lose region eu or us; no region lags")
+        cluster.kill(cluster[:2])
+        self.assertIn("milk", self.command("get cart", cluster[2]))
 
     def test_a_cut(self):
         if no_network is not None:
@@ -115,4 +174,5 @@ class Regions(ClusterCase):
 
 if __name__ == "__main__":
     no_network = network.enter()  # before ZeroMQ makes a thread
+    no_disk = disk.enter()
     harness.main()

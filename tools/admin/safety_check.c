@@ -335,6 +335,7 @@ cw_status_t safety_check_assess (const options_t *options, cw_client_t *client, 
         risk->refusal = room_check_assess (options, client, NULL, &(size_t){0});
     if (status == CW_OK && risk->refusal == NULL) {
         risk->harm = s_judge (&self);
+        risk->blind = self.silence != NULL;
         risk->forecast = (cw_reply_t){self.forecast.frame.data, self.forecast.frame.size};
         self.forecast.frame = (bytes_t){0};
     }

@@ -24,6 +24,7 @@ typedef enum { HARM_NONE, HARM_ENDS, HARM_LOSES } harm_t; /* reads or writes sto
 /*  The result of the check, for a caller that asks the user itself. */
 typedef struct {
     harm_t harm;
+    bool blind; /* the member's region is silent, so the forecast cannot count what is lost */
     cw_reply_t forecast; /* the worst reply to `plan`; may be empty */
     char *danger;        /* the harm as a sentence, or NULL */
     char *advice;        /* how to avoid it, or NULL */

@@ -167,6 +167,8 @@ static void s_show_plan (const member_change_t *self)
     const risk_t *risk = &self->risk;
     json_t *json = print_json (bytes_view (risk->forecast.data, risk->forecast.size));
     json_object_del (json, "id");
+    if (risk->blind)
+        json_object_set_new (json, "region_silent", json_true ());
     json_object_set_new (json, "harm", json_string (s_harms[risk->harm]));
     json_object_set_new (json, "cautions", json_pack ("[s*,s*]", risk->danger, risk->advice));
     exchange_answer_json (self->exchange, self->acts ? MHD_HTTP_ACCEPTED : MHD_HTTP_OK, json);

@@ -127,6 +127,7 @@ interface Plan {
     below_w: number;
     lost: number;
     warnings: string[];
+    region_silent?: true;
     harm: 'none' | 'outage' | 'data_loss';
     cautions: string[];
 }

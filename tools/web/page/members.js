@@ -91,7 +91,8 @@ async function showPlan ()
         figure('Data, about', size(plan.bytes)),
         figure('Partitions below read quorum', whole(plan.below_r), 'warn'),
         figure('Partitions below write quorum', whole(plan.below_w), 'warn'),
-        figure('Partitions lost', whole(plan.lost), 'bad'));
+        plan.region_silent && !plan.lost ? figure('Writes lost', 'unknown', 'bad') :
+            figure('Partitions lost', whole(plan.lost), 'bad'));
     $('plan-rows').replaceChildren(...loadRows(plan));
     $('plan-warnings').replaceChildren(...plan.warnings.map(text => make('li', {}, text)));
     $('plan-cautions').replaceChildren(...plan.cautions.map(text => make('li', {}, text)));
@@ -99,7 +100,8 @@ async function showPlan ()
     enable('order-consent', plan.harm !== 'none');
     input('consent').value = '';
     $('consent-words').textContent = `Type ${change.node} to accept ` +
-        (plan.harm === 'data_loss' ? 'that this data is lost permanently' : 'this outage');
+        (plan.harm === 'data_loss' ? 'that this data is lost permanently' :
+            plan.region_silent ? 'that its last writes may be lost' : 'this outage');
     $('order-send').textContent = words(change, 'order');
     $('order-send').classList.toggle('danger', plan.harm !== 'none' || change.change === 'remove');
     say('order-note', '');
