@@ -83,7 +83,7 @@ void network_keep (sim_t *sim, const node_t *to, letter_t **letter_p)
 
 bool network_is_far (const node_t *one, const node_t *other)
 {
-    return strcmp (one->settings.region, other->settings.region) != 0;
+    return one->site != other->site || strcmp (one->settings.region, other->settings.region) != 0;
 }
 
 static bool s_strikes (sim_t *sim, fault_t fault)
@@ -151,9 +151,9 @@ static void s_carry (sim_t *sim, node_t *from, node_t *to, role_id_t role, bytes
 
 wire_t *network_wire (sim_t *sim, const node_t *from, const node_t *to)
 {
-    return &sim->wires[from->region == to->region
+    return &sim->wires[from->site == to->site
                            ? from->index
-                           : SIM_NODES + (size_t) from->region * LIMIT_REGIONS + to->region];
+                           : SIM_NODES + (size_t) from->site * LIMIT_REGIONS + to->site];
 }
 
 static void s_begin_segment (sim_t *sim, const wire_t *wire)

@@ -81,6 +81,7 @@ static void s_invent (sim_t *sim, node_t *self)
         self->region = (uint8_t) (index % sim->plan.regions_count);
         snprintf (self->settings.region, sizeof self->settings.region, "%s", regions[self->region]);
     }
+    self->site = sim->plan.distant_zone ? index + 1 == sim->plan.nodes_count : self->region;
     snprintf (self->settings.name, sizeof self->settings.name, "node%zu", index + 1);
     snprintf (self->settings.zone, sizeof self->settings.zone, "zone%zu",
               index % sim->plan.zones_count);

@@ -443,8 +443,12 @@ static void s_begin (sim_t *sim, uint32_t client)
     if (sim->plan.plot == PLOT_BACKLOG) {
         request_spec_t put = {.op = OP_PUT, .client = client, .key = sim->ops_left};
         put.change = s_new_change (sim, client, put.key, false, NULL);
+        if (sim->plan.distant_zone) /* No client waits for the link. */
+            sim->history.changes[put.change].w = 2;
         put.strict = sim->history.changes[put.change].strict;
-        random_clients_ask (sim, client, &put, &sim->nodes[put.key % 2 * sim->plan.regions_count]);
+        random_clients_ask (
+            sim, client, &put,
+            &sim->nodes[put.key % 2 * (sim->plan.regions_count + sim->plan.distant_zone)]);
         return;
     }
     request_spec_t spec = s_draw_request (sim, client);

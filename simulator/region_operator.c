@@ -161,9 +161,14 @@ static void s_ask_lags (sim_t *sim)
 {
     if (!lags_are_open (sim) || (sim->plan.purges && sim->now_us / STEP_US % 16 != 0))
         return;
+    bool forwards =
+        sim->plan.plot == PLOT_CUTS && scenario_calm (&sim->plan) && !sim->plan.upgrades;
     for (const node_t *node = sim->nodes; node < sim->nodes + sim->plan.nodes_count; node++)
         if (membership_has (node) || node->standing == STANDING_LEAVING)
-            s_send (sim, (request_spec_t){.op = OP_STATUS}, node);
+            s_send (
+                sim,
+                (request_spec_t){.op = OP_STATUS, .member = forwards ? node->settings.name : NULL},
+                forwards ? sim->nodes : node);
 }
 
 /*  Half of the runs cut the region off. */
@@ -189,6 +194,13 @@ static void s_make_backlog (sim_t *sim)
         faults_cut_region (sim, &sim->nodes[0], until_us);
     for (size_t i = 0; sim->plan.seed % 4 == 0 && i < sim->plan.nodes_count; i++)
         sim->links[i][1].dead_until_us = sim->links[1][i].dead_until_us = until_us;
+}
+
+void region_operator_cut_zone (sim_t *sim)
+{
+    sim->regions.begun_us = sim->now_us;
+    sim_pass (sim, sim->now_us + BACKLOG_STEP * STEP_US, false);
+    faults_cut_region (sim, &sim->nodes[0], sim->now_us + BACKLOGS_AWAY_US);
 }
 
 uint64_t region_operator_act (sim_t *sim, operator_command_t *command)

@@ -14,4 +14,7 @@ void region_operator_spread (sim_t *sim);
  *  run must not come to rest. Returns the time until the next step; 0: there is none. */
 uint64_t region_operator_act (sim_t *sim, operator_command_t *command);
 
+/*  Lets the load begin, and then cuts the distant zone off (checkers/backlogs.h). */
+void region_operator_cut_zone (sim_t *sim);
+
 #endif

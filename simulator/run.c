@@ -248,6 +248,8 @@ void sim_run (sim_t *self)
     faults_start (self);
     if (self->tokens)
         user_operator_play (self);
+    if (self->plan.distant_zone)
+        region_operator_cut_zone (self);
     while (self->clients_left > 0 && !self->failed) {
         sim_pass (self, self->now_us + 100000, false);
         lost_disks_settle (self);

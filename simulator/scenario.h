@@ -168,6 +168,8 @@ typedef struct {
     /* Operators call leaves off, FULL_DISK stops only copies, and the last member gets n = 1. */
     bool retreats;
     uint8_t regions_count; /* that a seed has drawn, or 0; node i is in region i modulo this */
+    bool distant_zone;     /* without regions: the last node is behind a link */
+    bool upgrades;         /* checkers/old_peers.h */
     plot_t plot;
     uint32_t plot_us; /* from the start of the load to the loss of the region or disk */
     reconfig_t reconfigs[PLAN_RECONFIGS + 1]; /* the last place is for REPLICAS */

@@ -27,6 +27,7 @@
 #include "simulator/checkers/ownership.h"
 #include "simulator/checkers/summaries.h"
 #include "simulator/checkers/far_links.h"
+#include "simulator/checkers/old_peers.h"
 #include "simulator/checkers/stages.h"
 
 static const role_t *const s_roles[] = {&coordinator_role, &replica_role, &gossip_role,
@@ -109,6 +110,7 @@ static void s_check_sent (sim_t *sim, node_t *self, role_id_t from, const node_t
     ownership_said (sim, self, from, to, message);
     stages_sent (sim, self, message);
     far_links_sent (sim, self, to, message);
+    old_peers_sent (sim, self, to, effect->message);
     if (from == ROLE_REPLICA)
         slot_acks_said (sim, self, effect->to, message);
     if (message->type == MESSAGE_purge && message->purge.step == PURGE_REMOVE) {

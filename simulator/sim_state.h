@@ -125,6 +125,7 @@ typedef struct {
 
 struct node {
     size_t index;
+    uint8_t site;   /* its side of the links: its region, or 1 in a distant zone */
     uint8_t region; /* its number, if the seed has drawn regions */
     standing_t standing;
     settings_t settings;

@@ -139,7 +139,7 @@ static bool s_congestion (scenario_t *plan)
     return true;
 }
 
-/*  Puts of new keys, which need 10 to 70 % of the links between regions. */
+/*  Puts of new keys, which need 10 to 70 % of the links between regions or zones. */
 static bool s_region_backlog (scenario_t *plan)
 {
     if (plan->settings.value_bytes < 65536 || !s_draw_clients (plan, 16))
@@ -147,6 +147,13 @@ static bool s_region_backlog (scenario_t *plan)
     plan->ops_count = plan->ops_given ? plan->ops_count : 900;
     resize_scenarios_regions (plan, PLOT_BACKLOG);
     scenario_drop_faults (plan);
+    if (plan->seed % 5 == 3) {
+        plan->distant_zone = true;
+        plan->regions_count = plan->first_n = plan->least_n = 0;
+        plan->reconfigs_count = 0;
+        plan->nodes_count = plan->first_count = plan->zones_count = plan->settings.n = 3;
+        plan->settings.r = plan->settings.w = 2;
+    }
     plan->settings.in_flight_count = 4096;
     plan->settings.hints_bytes = 1u << 30;
     plan->settings.repair_s = 30;

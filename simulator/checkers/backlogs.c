@@ -14,7 +14,8 @@ void backlogs_sent (sim_t *sim, const message_t *message)
 
 void backlogs_check (sim_t *sim)
 {
-    uint64_t needed = (uint64_t) sim->regions.writes * (sim->plan.regions_count - 1u), hints = 0;
+    uint64_t links = sim->plan.distant_zone ? 1 : sim->plan.regions_count - 1u;
+    uint64_t needed = sim->regions.writes * links, hints = 0;
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         const replica_t *replica = sim->nodes[i].actors[ROLE_REPLICA].core;
         hints += replica != NULL ? replica->hints.count : 0;

@@ -1,5 +1,5 @@
-/*  backlogs.h - steady puts in the first region use a part of a narrow link. Early in the run the
- *  link is cut, or a far node is away, for BACKLOGS_AWAY_US. Checkers, when the puts end:
+/*  backlogs.h - steady puts in one region or zone use a part of a narrow link. Early in the run the
+ *  link is cut, or a remote node is away, for BACKLOGS_AWAY_US. Checkers, when the puts end:
  *
  *  - `catches-up`: no node has hints of more than the last few seconds.
  *  - `crosses-once`: the missed writes have crossed at most 1.5 times, and the others once.

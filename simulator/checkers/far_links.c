@@ -22,7 +22,7 @@ void far_links_sent (sim_t *sim, const node_t *self, const node_t *to, const mes
 {
     if (sim->plan.regions_count > 0 && message->type == MESSAGE_purge)
         s_check_purge (sim, self, to, &message->purge);
-    if (self->region == to->region || sim->regions.begun_us == 0)
+    if (self->site == to->site || sim->regions.begun_us == 0)
         return;
     backlogs_sent (sim, message);
     /* Repairs and hints have no versions. */
@@ -47,6 +47,8 @@ void far_links_answered (sim_t *sim, uint32_t index, status_t status)
     if ((sim->plan.plot != PLOT_CUTS && sim->plan.plot != PLOT_BACKLOG) || attempt->scope.each ||
         attempt->floor || attempt->ticket ||
         !(writes || attempt->op == OP_GET || attempt->op == OP_KEYS))
+        return;
+    if (sim->plan.distant_zone && !writes) /* The last reads ask all owners, so none is local. */
         return;
     if (took_us >= 2ull * sim->plan.far_delay_us ||
         (status != STATUS_OK && status != STATUS_NOT_FOUND && status != STATUS_TOO_MANY_SIBLINGS))

@@ -5,6 +5,8 @@
 #include "simulator/counter_clients.h"
 #include "ttl.h"
 
+#define SILENCE_SLACK_US 500000u /* for the news to pass through the actors of a node */
+
 /*  What the replies of one command say about one region. */
 typedef struct {
     uint8_t far;       /* the region that does not lag */
@@ -108,18 +110,37 @@ static bool s_all_follow (const sim_t *sim, unsigned regions, uint8_t far)
     return (s_living (sim, regions) & ~sim->regions.followers[far]) == 0;
 }
 
+static void s_check_silence (sim_t *sim, size_t node, uint64_t asked_us,
+                             const region_status_t *region)
+{
+    uint64_t heard_us = 0;
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        if (bytes_equal (region->name, bytes_text (sim->nodes[i].settings.region)) &&
+            sim->links[i][node].last_us > heard_us)
+            heard_us = sim->links[i][node].last_us;
+    if (region->reachable == 0 && heard_us + region->silent * 1000 + SILENCE_SLACK_US < asked_us)
+        sim_fail (sim, "silence", "node%zu reports a silence of %.1f s, which has lasted %.1f s",
+                  node + 1, (double) region->silent / 1e3, (double) (asked_us - heard_us) / 1e6);
+}
+
 void lags_status (sim_t *sim, const call_t *attempt, const status_reply_t *status)
 {
-    uint8_t region = attempt->scope.region;
+    size_t node = attempt->node; /* It may have asked another one. */
+    for (size_t i = 0; sim->plan.plot == PLOT_CUTS && i < sim->plan.nodes_count; i++)
+        if (bytes_equal (status->node, bytes_text (sim->nodes[i].settings.name)))
+            node = i;
+    uint8_t region = sim->nodes[node].region;
     if (sim->regions.begun_us == 0 || status->regions.count == 0)
         return;
+    for (size_t i = 0; sim->plan.plot == PLOT_CUTS && i < status->regions.count; i++)
+        s_check_silence (sim, node, attempt->sent_us, &status->regions.items[i]);
     for (size_t i = 0; i < status->regions.count; i++)
         if (status->regions.items[i].lag > 0 && s_can_lag (&status->regions.items[i]))
             return;
-    sim->regions.level_us[attempt->node] = attempt->sent_us;
+    sim->regions.level_us[node] = attempt->sent_us;
     for (uint8_t far = 0; far < sim->plan.regions_count; far++) {
-        sim->regions.followers[far] &= ~(1u << attempt->node);
-        sim->regions.followers[far] |= (uint32_t) s_follows (sim, status, far) << attempt->node;
+        sim->regions.followers[far] &= ~(1u << node);
+        sim->regions.followers[far] |= (uint32_t) s_follows (sim, status, far) << node;
     }
     if (!s_are_level (sim, 1u << region, attempt->sent_us))
         return;

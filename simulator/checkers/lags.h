@@ -4,6 +4,9 @@
  *  and add that it had acknowledged before. If all members do, `status` says "no region lags". Then
  *  each region has each acknowledged write that is left anywhere.
  *
+ *  Checker `silence`: if only links fail, the reply says since when a region is out of reach. That
+ *  time is no later than its last frame, since `remove` calls the writes from then on unknown.
+ *
  *  As in tools/status/regions.h, a member that knows no replicas of a region makes its lag unknown.
  */
 #ifndef CARTWHEEL_SIM_LAGS_H

@@ -127,9 +127,13 @@ class Regions(ClusterCase):
         if no_disk is not None:
             raise unittest.SkipTest(no_disk)
         disks = []
-        cluster = self.begin("eu1 eu2 us1 us2", lambda node: disks.append(disk.Disk(node, 256 << 20)))
-        for one in disks:
-            self.addCleanup(one.close)
+
+        def mount(node):
+            node.settings.update(disk.SMALL_CACHE)
+            disks.append(disk.Disk(node, 256 << 20))
+            self.addCleanup(disks[-1].close)
+            self.addCleanup(lambda: node.alive() and node.kill())
+        cluster = self.begin("eu1 eu2 us1 us2", mount)
         self.command("replicas us=2")
         self.says("can lose region eu or us")
         for one in disks:
