@@ -37,6 +37,7 @@ libcore_a_SOURCES += \
 	%D%/repeats.c %D%/repeats.h \
 	%D%/reply.c %D%/reply.h \
 	%D%/report.c %D%/report.h \
+	%D%/request_limits.c %D%/request_limits.h \
 	%D%/restore.c %D%/restore.h \
 	%D%/ring_updates.c %D%/ring_updates.h \
 	%D%/throttle.c %D%/throttle.h \

@@ -29,6 +29,7 @@
 #include "proposer.h"
 #include "put.h"
 #include "report.h"
+#include "request_limits.h"
 #include "restore.h"
 #include "ring_updates.h"
 #include "waiting.h"
@@ -128,56 +129,6 @@ static void s_leave (coordinator_t *self, operation_t *operation)
 }
 
 /* ---- a request's checks ---- */
-
-/*  Whether a write arrives before its `until`. A later one is refused: the client may have repeated
- *  it at another node, and deleted the value since. */
-static bool s_in_time (coordinator_t *self, const request_t *request, const event_t *event,
-                       effects_t *effects)
-{
-    uint64_t now_ms = event->now_us / 1000;
-    if (!HAS (request, request, until) || now_ms <= request->until)
-        return true;
-    reply_refusal (
-        self, event->client, request->id, effects, STATUS_OVERLOADED,
-        "the write arrived %llu ms after its deadline, and nothing was stored; send it again",
-        (unsigned long long) (now_ms - request->until));
-    return false;
-}
-
-/*  Checks the sizes of a field's name and of a value. False: the client has its refusal. */
-static bool s_pair_fits (coordinator_t *self, const request_t *request, bytes_t field,
-                         bytes_t value, bytes_t client, effects_t *effects)
-{
-    if (field.size > LIMIT_FIELD_BYTES)
-        reply_refusal (self, client, request->id, effects, STATUS_TOO_LARGE,
-                       "the field's name has %zu bytes, but the limit is %u", field.size,
-                       LIMIT_FIELD_BYTES);
-    else if (value.size > self->settings.value_bytes)
-        reply_refusal (self, client, request->id, effects, STATUS_TOO_LARGE,
-                       "the value has %zu bytes, but the setting limits/value allows only %llu",
-                       value.size, (unsigned long long) self->settings.value_bytes);
-    else
-        return true;
-    return false;
-}
-
-/*  Likewise of the key, and of all fields and values. */
-static bool s_sizes_fit (coordinator_t *self, const request_t *request, bytes_t client,
-                         effects_t *effects)
-{
-    if (HAS (request, request, key) && request->key.size > LIMIT_KEY_BYTES) {
-        reply_refusal (self, client, request->id, effects, STATUS_TOO_LARGE,
-                       "the key has %zu bytes, but the limit is %u", request->key.size,
-                       LIMIT_KEY_BYTES);
-        return false;
-    }
-    for (size_t i = 0; i < request->changes.count; i++) {
-        const change_t *change = &request->changes.items[i];
-        if (!s_pair_fits (self, request, change->field, change->value, client, effects))
-            return false;
-    }
-    return s_pair_fits (self, request, request->field, request->value, client, effects);
-}
 
 /*  Opens the request's contexts into the operation. */
 static bool s_contexts_open (coordinator_t *self, const request_t *request, operation_t *operation,
@@ -360,9 +311,9 @@ static void s_request (coordinator_t *self, const event_t *event, effects_t *eff
     op_t op = request_decode (event->frame, &request, why, sizeof why);
     if (op == OP_COUNT)
         reply_refusal (self, event->client, request.id, effects, STATUS_BAD_REQUEST, "%s", why);
-    else if (s_sizes_fit (self, &request, event->client, effects) &&
+    else if (request_limits_fit (self, &request, event->client, effects) &&
              permission_given (self, op, &request, event, effects) &&
-             s_in_time (self, &request, event, effects))
+             request_limits_in_time (self, &request, event, effects))
         s_start (self, op, &request, event, effects);
     request_clear (&request);
 }
