@@ -3,7 +3,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "messages/memory.h"
 
@@ -128,7 +127,8 @@ static void s_hear_near (schedule_t *self, const ring_t *ring, uint64_t now_us)
         turn_t *turn = &self->turns[i];
         if (self->peers[turn->peer].region == ring_region (ring))
             continue;
-        turn->doubt = MIN (turn->doubt, self->lost);
+        if (turn->doubt == SURE)
+            turn->doubt = self->lost;
         turn->failures = 0;
         if (turn->due != OUT && turn->ready)
             turn->due = s_after (self, now_us, 1);
@@ -256,8 +256,8 @@ static void s_add (const schedule_t *self, making_t *making, const turn_t *fresh
         turn->failures = old->failures;
         turn->begun = old->begun;
         turn->doubt = old->doubt;
-    } else if (fresh->doubt != SURE && old->partition == fresh->partition)
-        turn->doubt = MIN (turn->doubt, old->doubt);
+    } else if (fresh->doubt != SURE && old->partition == fresh->partition && old->doubt != SURE)
+        turn->doubt = old->doubt;
 }
 
 static void s_add_partition (const schedule_t *self, making_t *making, uint32_t partition)
@@ -383,7 +383,8 @@ void schedule_done (schedule_t *self, const pair_t *pair, uint64_t now_us)
         return;
     turn->failures = 0;
     if (turn->doubt != SURE && turn->begun <= self->lost) {
-        turn->doubt = MAX (turn->doubt, turn->begun);
+        if (turn->begun > turn->doubt)
+            turn->doubt = turn->begun;
         s_put_back (self, pair, now_us, 1);
         return;
     }

@@ -216,7 +216,7 @@ void attempts_hear (coordinator_t *self, uint64_t node, uint64_t request)
         crossing_hear (&peer->link, request);
 }
 
-/*  Until when the link to a distant node explains that the attempt has no answer. 0 for a near node. */
+/*  Until when the link to a node explains that the attempt has no answer. 0 for a near node. */
 static uint64_t s_excused_us (const coordinator_t *self, const operation_t *operation,
                               const attempt_state_t *attempt)
 {

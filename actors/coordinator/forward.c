@@ -1,14 +1,8 @@
 /*  forward.c - see forward.h. */
 #include "forward.h"
 
+#include "attempts.h"
 #include "reply.h"
-
-static void s_send (uint64_t node, forwarded_t body, effects_t *effects)
-{
-    message_t *message = message_new (MESSAGE_forwarded);
-    message->forwarded = body;
-    effects_send (effects, (address_t){.node = node, .role = ROLE_REPLICA}, &message);
-}
 
 bool forward_is_needed (const coordinator_t *self, const operation_t *operation,
                         const request_t *request)
@@ -36,8 +30,10 @@ bool forward_begin (coordinator_t *self, operation_t *operation, bytes_t name, e
             "that member is unreachable, or runs a release before 0.6.0; ask it directly");
     else {
         operation->forward.to = node;
-        s_send (node, (forwarded_t){.request = operation->id, .stats = operation->op == OP_STATS},
-                effects);
+        message_t *message = message_new (MESSAGE_forwarded);
+        message->forwarded.request = operation->id;
+        message->forwarded.stats = operation->op == OP_STATS;
+        attempts_send (self, node, &message, effects);
     }
     return operation->answered;
 }
@@ -67,17 +63,4 @@ bool forward_tick (coordinator_t *self, operation_t *operation, effects_t *effec
         reply_failure (self, operation, effects, STATUS_TIMEOUT,
                        "that member did not answer in time; try again");
     return operation->answered;
-}
-
-void forward_reply (const operation_t *operation, const schema_t *schema, const void *reply,
-                    effects_t *effects)
-{
-    buffer_t buffer;
-    buffer_init (&buffer, LIMIT_CLIENT_BYTES);
-    bool fits = codec_encode (schema, reply, &buffer) == 0;
-    forwarded_t answer = {.request = operation->forward.request, .reply = buffer_take (&buffer)};
-    if (fits)
-        s_send (operation->forward.from, answer, effects);
-    else
-        bytes_clear (&answer.reply);
 }

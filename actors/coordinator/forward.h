@@ -20,8 +20,4 @@ bool forward_take (coordinator_t *self, operation_t *operation, const forwarded_
                    effects_t *effects);
 bool forward_tick (coordinator_t *self, operation_t *operation, effects_t *effects);
 
-/*  Sends the reply of an operation to the member that has asked for it. */
-void forward_reply (const operation_t *operation, const schema_t *schema, const void *reply,
-                    effects_t *effects);
-
 #endif

@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "messages/memory.h"
-#include "forward.h"
 #include "memory_budget.h"
 
 /*  The refusal for a client whose queue has no space for a large reply, as it reads too slowly. */
@@ -51,6 +50,23 @@ static void s_send (coordinator_t *self, bytes_t client, const bytes_t *read_id,
     effects_reply (effects, client, &frame, &instead);
 }
 
+/*  Another member has asked on behalf of its client (forward.h). */
+static void s_send_to_member (const operation_t *operation, const schema_t *schema,
+                              const void *reply, effects_t *effects)
+{
+    buffer_t buffer;
+    buffer_init (&buffer, LIMIT_CLIENT_BYTES);
+    if (codec_encode (schema, reply, &buffer) != 0) {
+        buffer_clear (&buffer);
+        return;
+    }
+    message_t *message = message_new (MESSAGE_forwarded);
+    message->forwarded.request = operation->forward.request;
+    message->forwarded.reply = buffer_take (&buffer);
+    effects_send (effects, (address_t){.node = operation->forward.from, .role = ROLE_REPLICA},
+                  &message);
+}
+
 static void s_done (coordinator_t *self, operation_t *operation)
 {
     assert (!operation->answered);
@@ -68,7 +84,7 @@ void reply_send (coordinator_t *self, operation_t *operation, status_t status,
         s_send (self, operation->client, writes ? NULL : &operation->reply_id, status, schema,
                 reply, effects);
     else if (operation->forward.from != 0)
-        forward_reply (operation, schema, reply, effects);
+        s_send_to_member (operation, schema, reply, effects);
     s_done (self, operation);
 }
 
