@@ -256,6 +256,10 @@ class Rights(harness.Case):
         self.assertEqual(client.op("keys", partition=0, after=b"\xff\xfesealed" + bytes(60))["status"], "bad_request")
         self.assertIn("top_keys", chief.op("stats"))
         self.assertNotIn("top_keys", self.connect(self.tokens["monitor"]).op("stats"))
+        other = self.cluster[0].name
+        self.assertIn("top_keys", chief.op("stats", node=other))
+        forwarded = self.connect(self.tokens["monitor"]).op("stats", node=other)
+        self.assertEqual((forwarded["node"], forwarded.get("top_keys")), (other, None))
         exported = self.cluster.must("export", "--json-lines", token=self.tokens["reader"])
         self.assertEqual({json.loads(line)["key"].encode() for line in exported.splitlines()}, {key for key in everything if has("reader", key)})
 
