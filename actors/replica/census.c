@@ -240,6 +240,13 @@ void census_vacate (records_t *self, uint32_t partition)
     for (unsigned i = 0; i < DELTA_COUNTS; i++)
         delta.counts[i] = 0 - self->census[partition].counts[i];
     census_enter (self, delta);
+    const merkle_t *merkle = &self->merkle;
+    uint32_t leaves = 1u << merkle_leaf_bits (merkle);
+    for (uint32_t leaf = 0; leaf < leaves && merkle_hash (merkle, partition, 0, 0) != 0; leaf++) {
+        uint64_t hash = merkle_hash (merkle, partition, merkle->depth, leaf);
+        if (hash != 0)
+            census_enter (self, (delta_t){.partition = partition, .leaf = leaf, .hash = hash});
+    }
 }
 
 /* ---- the walk ---- */

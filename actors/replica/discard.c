@@ -44,6 +44,8 @@ int discard_partition (replica_t *self, const message_t *message, effects_t *eff
                                   &result.deleted, &result.done);
         if (rc != STORE_OK)
             return rc;
+        if (result.done)
+            census_vacate (&self->records, partition);
         minter_forget (&self->minter, partition, &self->rng);
         replica_hint_moved (self, partition); /* a get may have been answered with them */
     }

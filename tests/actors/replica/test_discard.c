@@ -4,6 +4,7 @@
  */
 #include <stdio.h>
 
+#include "actors/replica/replica_state.h"
 #include "damage.h"
 #include "replica_rig.h"
 
@@ -183,6 +184,25 @@ Test (discard, a_damaged_header_leaves_no_count_behind)
     cr_assert_eq (s_list (&rig, 0), 0);
     cr_assert_eq (s_store_stats (&rig).keys, 27);
     cr_assert_eq (s_store_stats (&rig).tombstones, 3);
+    rig_close (&rig);
+}
+
+Test (discard, a_damaged_hash_leaves_nothing_in_the_tree)
+{
+    rig_t rig;
+    char text[32];
+    uint8_t data[RECORD_KEY_BYTES];
+    s_open (&rig, 10);
+    place_t place = place_of (PARTITIONS, s_key (LEFT, 1, text));
+    bytes_t key = record_key (data, place.partition, place.hash, place.key), value;
+    cr_assert_eq (store_get (rig.store, STORE_DATA, key, &value), STORE_OK);
+    value = bytes_copy (value.data, value.size);
+    ((uint8_t *) value.data)[8] ^= 1; /* The header still decodes. */
+    cr_assert_eq (store_put (rig.store, STORE_DATA, key, value), STORE_OK);
+    bytes_clear (&value);
+    cr_assert (s_discard (&rig, LEFT));
+    const replica_t *replica = rig.drive.core;
+    cr_assert_eq (merkle_hash (&replica->records.merkle, LEFT, 0, 0), 0);
     rig_close (&rig);
 }
 
