@@ -3,7 +3,9 @@
 
 Three nodes take puts of 10 KB, and three more are behind one link of 1 MB/s. A fault lasts 15 s.
 Environment: LOADS (percent of the link: 10 40 70), FAULT (cut; or restart or wipe of a remote
-node), LABEL (region; or zone, with two near nodes and one behind the link).
+node), LABEL (region; or zone, with two near nodes and one behind the link). A load over 100 has
+no fault: it lasts until the condition of CartwheelRegionLags has held, and then falls to 10.
+SIZE is the bytes of a value.
 """
 import itertools
 import json
@@ -16,12 +18,14 @@ import harness
 import network
 from cluster import Cluster, ask
 from test_cli import Ran
+from test_web import Web, parse_metrics
 
 LOADS = [int(word) for word in os.environ.get("LOADS", "10 40 70").split()]
 FAULT = os.environ.get("FAULT", "cut")
 LABEL = os.environ.get("LABEL", "region")
-LINK_BYTES, SIZE = 1000000, 10000
+LINK_BYTES, SIZE = 1000000, int(os.environ.get("SIZE", "10000"))
 FAULT_SECONDS, MOST_SECONDS = 15, 180
+ALERT_LAG, ALERT_SECONDS, OVERLOAD_SECONDS = 60, 120, 900
 NEAR, FAR = (3, 3) if LABEL == "region" else (2, 1)
 
 
@@ -88,6 +92,24 @@ def measure(cluster: Cluster, net: network.Network, load: int) -> None:
           f"puts: p99 {took[len(took) * 99 // 100] * 1000:.0f} ms", flush=True)
 
 
+def overload(cluster: Cluster, load: int) -> None:
+    with Web(cluster[0]) as web:
+        for percent in load, 10:
+            writer, before = Writer(cluster[:NEAR], percent), crossed()
+            below, lag = writer.began, float(ALERT_LAG)
+            while time.monotonic() < below + ALERT_SECONDS if percent == load else lag > 2:
+                assert time.monotonic() < writer.began + OVERLOAD_SECONDS, f"the lag is {lag} s"
+                for _ in range(5):
+                    writer.second()
+                lag = parse_metrics(web.ask("/metrics")[2].decode())[0]["cartwheel_region_lag_seconds"]['region="us"']
+                below = below if lag > ALERT_LAG else time.monotonic()
+            took = sorted(writer.took)
+            memory = max(harness.memory(node.process.pid, "VmHWM") for node in cluster.nodes)
+            print(f"{percent} % for {time.monotonic() - writer.began:.0f} s: lag {lag:.1f} s; "
+                  f"{(crossed() - before) / 1e6:.1f} MB crossed for {len(took) * SIZE / 1e6:.1f} MB; "
+                  f"peak memory {memory / 1e6:.0f} MB; puts: p99 {took[len(took) * 99 // 100] * 1000:.0f} ms", flush=True)
+
+
 def main() -> None:
     no_network = network.enter()
     if no_network is not None:
@@ -96,13 +118,16 @@ def main() -> None:
     narrow(net.hosts[NEAR:])
     with Cluster(0, network=net, start=False, n=3, r=2, w=2, durability="periodic") as cluster:
         for index in range(NEAR + FAR):
-            cluster.add(settings={"node/" + LABEL: "eu" if index < NEAR else "us"})
+            cluster.add(settings={"node/" + LABEL: "eu" if index < NEAR else "us", "store/cache": "16MB"})
         cluster.set_seeds()
         cluster.start()
         if LABEL == "region":
             assert Ran("--node", cluster[0].client_endpoint, "replicas", "us=3").status == 0
         for load in LOADS:
-            measure(cluster, net, load)
+            if load > 100:
+                overload(cluster, load)
+            else:
+                measure(cluster, net, load)
     net.close()
 
 
