@@ -71,7 +71,9 @@ static void s_ask (driver_t *self, uint32_t number, uint64_t now_ns)
     size_t server = number / load->depth % load->servers->reached;
     char key[STOCK_KEY_BYTES];
     uint64_t turn;
-    flight->put = load->ask == ASK_MIX ? self->asked % 2 == 1 : load->ask != ASK_GET;
+    bool odd = self->asked % 2 == 1, session = load->ask == ASK_SESSION;
+    flight->put = load->ask == ASK_PUT || load->ask == ASK_SWAP || (load->ask == ASK_MIX && odd) ||
+                  (session && self->asked % 10 == 9);
     do {
         turn = flight->put ? stock->put++ : stock->got++;
         flight->key = (uint32_t) (turn % stock->count * STEP % stock->count);
@@ -81,6 +83,7 @@ static void s_ask (driver_t *self, uint32_t number, uint64_t now_ns)
     memcpy (self->value, &turn, sizeof turn);
     question_t question = {.put = flight->put,
                            .swaps = stock->swaps,
+                           .expires = load->ask == ASK_EXPIRE || (session && odd),
                            .flight = number,
                            .key = bytes_text (key),
                            .value = bytes_view (self->value, stock->bytes),

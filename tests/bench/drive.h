@@ -10,7 +10,14 @@
 
 #define STOCK_KEY_BYTES 24
 
-typedef enum { ASK_GET, ASK_PUT, ASK_MIX /* in turn */, ASK_SWAP /* compare-and-swap */ } ask_t;
+typedef enum {
+    ASK_GET,
+    ASK_PUT,
+    ASK_MIX,     /* in turn */
+    ASK_SWAP,    /* compare-and-swap */
+    ASK_EXPIRE,  /* This and the next are for Redis's protocol alone. */
+    ASK_SESSION, /* Of ten commands, five are GET, four are EXPIRE, and one is SET with EX. */
+} ask_t;
 
 /*  Keys with values of one size, and their contexts. A put carries the context from the key's last
  *  put, so a key keeps one value. No key has concurrent puts while there are more keys than

@@ -82,8 +82,11 @@ static bool s_hear (line_t *self, bool wait, answer_t *answer,
 static void s_ask_redis_with (line_t *self, const question_t *question, bool waits)
 {
     buffer_t *request = &self->request;
-    buffer_print (request, "*%d\r\n$3\r\n%s\r\n$%zu\r\n", question->put ? 3 : 2,
-                  question->put ? "SET" : "GET", question->key.size);
+    const char *verb = question->put ? "SET" : question->expires ? "EXPIRE" : "GET";
+    int words = question->put ? 3 + 2 * question->expires : 2 + question->expires;
+    waits = waits && (question->put || question->expires);
+    buffer_print (request, "*%d\r\n$%zu\r\n%s\r\n$%zu\r\n", words, strlen (verb), verb,
+                  question->key.size);
     buffer_append (request, question->key.data, question->key.size);
     buffer_append (request, "\r\n", 2);
     if (question->put) {
@@ -91,9 +94,11 @@ static void s_ask_redis_with (line_t *self, const question_t *question, bool wai
         buffer_append (request, question->value.data, question->value.size);
         buffer_append (request, "\r\n", 2);
     }
-    if (question->put && waits)
+    if (question->expires)
+        buffer_print (request, "%s$5\r\n86400\r\n", question->put ? "$2\r\nEX\r\n" : "");
+    if (waits)
         buffer_print (request, "*3\r\n$4\r\nWAIT\r\n$1\r\n1\r\n$4\r\n%d\r\n", 9999);
-    s_send (self, question->flight, question->put && waits);
+    s_send (self, question->flight, waits);
 }
 
 static void s_ask_redis (void *line, const question_t *question)

@@ -13,7 +13,8 @@
 void run_name (const load_t *load, char name[RUN_NAME_BYTES])
 {
     static const char *const ASKS[] = {
-        [ASK_GET] = "get", [ASK_PUT] = "put", [ASK_MIX] = "mix", [ASK_SWAP] = "swap"};
+        [ASK_GET] = "get",   [ASK_PUT] = "put",       [ASK_MIX] = "mix",
+        [ASK_SWAP] = "swap", [ASK_EXPIRE] = "expire", [ASK_SESSION] = "sessions"};
     char size[24] = "", clients[24];
     if (load->bytes >= 1024)
         snprintf (size, sizeof size, " %u KiB", load->bytes / 1024);
