@@ -107,7 +107,7 @@ cw_status_t call_read (call_t *call, const write_reply_t *head, bytes_t reply,
     }
     if (!call->schema)
         return status;
-    const char *why = "a field is missing";
+    const char *why = NULL;
     call->frame = bytes_copy (reply.data, reply.size);
     if (codec_decode (call->schema, call->frame, call->reply, &why) == 0 &&
         (!call->check || call->check (call->reply)))
@@ -116,7 +116,7 @@ cw_status_t call_read (call_t *call, const write_reply_t *head, bytes_t reply,
     bytes_clear (&call->frame);
     snprintf (message, CALL_MESSAGE_CHARS,
               "the reply is malformed: %s; check that the node's version matches this program's",
-              why);
+              why ? why : "a field is missing");
     return CW_INTERNAL;
 }
 

@@ -42,7 +42,8 @@ cw_status_t data_check (cw_client_t *client, const cw_call_t *what)
 static bool s_got_whole (const void *reply)
 {
     const get_reply_t *got = reply;
-    bool any = got->values.count + got->fields.count > 0 || HAS (get_reply, got, count);
+    bool any = got->values.count + got->fields.count > 0 || HAS (get_reply, got, count) ||
+               got->has_value || (got->omitted.count > 0 && got->omitted.items[0].count > 0);
     status_t found = any ? STATUS_OK : STATUS_NOT_FOUND;
     return HAS (get_reply, got, values) && HAS (get_reply, got, context) &&
            bytes_equal (got->status, bytes_text (status_name (found)));

@@ -86,7 +86,9 @@
     F (BIN, found, 0, LIMIT_STATE_BYTES) /* ... and found this state (coordinator/lookup.h) */ \
     F (BOOL, confirmed, 0, 1) /* r owners have answered that read */ \
     FIELDS_LIFETIME (F) /* of the client's context */ \
-    F (U64, begun_ms, 0, UINT64_MAX) /* no try of this put is older; 0: not said */
+    F (U64, begun_ms, 0, UINT64_MAX) /* no try of this put is older; 0: not said */ \
+    F (U64, lease_ms, 0, UINT64_MAX) /* until then, by its clock, the home uses its own context */ \
+    F (BOOL, insists, 0, 1) /* if it may not, it uses `context` and does not refuse */
 #define FIELDS_mint(F, L, R) /* coordinator -> a home's replica: make a version, or delete */      \
     F (U64, request, 0, UINT64_MAX)                                                                \
     F (U8, slot, 0, LIMIT_N - 1)                                                                   \
@@ -110,7 +112,8 @@
     F (BOOL, over, 0, 1) /* refused, because the key is over here: read it, and ask again */ \
     FIELDS_LIFETIME (F) /* for the client's context */ \
     F (BIN, shares, 0, LIMIT_READ_SHARES_BYTES) /* likewise; empty: those of the mint */ \
-    F (BIN, patch, 0, LIMIT_STATE_BYTES) /* It makes `state` from the state before; or empty. */
+    F (BIN, patch, 0, LIMIT_STATE_BYTES) /* It makes `state` from the state before; or empty. */ \
+    F (BOOL, replaced, 0, 1) /* the home has used its own context (replica/own_context.h) */
 #define FIELDS_mint_reply(F, L, R)                                                            \
     F (U64, request, 0, UINT64_MAX)                                                           \
     F (U8, slot, 0, LIMIT_N - 1)                                                              \
@@ -132,7 +135,8 @@
     F (U64, coordinator, 0, UINT64_MAX) /* if a relay sends it: for that node */ \
     F (BOOL, outbox, 0, 1) /* and for its handoff */                             \
     F (BOOL, vote, 0, 1)   /* a step of Paxos: the reply has the result */      \
-    F (U64, patched, 0, UINT64_MAX) /* Unless 0, `state` is a patch whose result has this hash. */
+    F (U64, patched, 0, UINT64_MAX) /* Unless 0, `state` is a patch whose result has this hash. */ \
+    F (BOOL, checks, 0, 1) /* the reply is to say `covered` */
 #define FIELDS_replicate(F, L, R) /* -> replica: merge this state into slot `slot` of the key */ \
     F (U64, request, 0, UINT64_MAX)                                                              \
     F (U8, slot, 0, LIMIT_N - 1)                                                                 \
@@ -147,7 +151,8 @@
     F (U64, coordinator, 0, UINT64_MAX) /* to a relay: as in the request */ \
     F (U64, node, 0, UINT64_MAX)        /* from a relay: the node that has answered */ \
     F (BOOL, outbox, 0, 1) /* as in the request */                                     \
-    F (BIN, state, 0, LIMIT_STATE_BYTES) /* of a vote (replica/acceptor.h) */
+    F (BIN, state, 0, LIMIT_STATE_BYTES) /* of a vote (replica/acceptor.h) */ \
+    F (BOOL, covered, 0, 1) /* the state covers all that a read would have found here */
 #define FIELDS_replicate_reply(F, L, R) /* it is as durable as the cluster promises, or refused */ \
     F (U64, request, 0, UINT64_MAX)                                                                \
     F (U8, slot, 0, LIMIT_N - 1)                                                                   \

@@ -83,6 +83,8 @@
     F (BOOL, decided, 0, 1)                    \
     F (BIN, if_unchanged, LIMIT_TAG_BYTES, LIMIT_TAG_BYTES) \
     F (BOOL, cancel, 0, 1) \
+    F (BOOL, replace, 0, 1) \
+    L (key_name, only, LIMIT_CHANGES_COUNT) \
     F (TEXT, action, 1, LIMIT_NAME_BYTES) \
     F (TEXT, name, 1, LIMIT_USER_NAME_BYTES) \
     F (TEXT, role, 1, LIMIT_NAME_BYTES) \
@@ -152,6 +154,8 @@
     F (U64, ends, 0, UINT64_MAX) /* of all that was asked for, in ms since 1970 */ \
     F (U64, ttl_ms, 0, UINT64_MAX) \
     F (BOOL, has_fields, 0, 1) \
+    F (BOOL, has_value, 0, 1) /* `only` has left out the key's own value or count */ \
+    L (count, omitted, 1 + LIMIT_PREFIXES_COUNT) /* and so many fields: all, then by prefix */ \
     F (TEXT, region, 0, LIMIT_NAME_BYTES) /* of this node, if there are regions */ \
     F (BOOL, no_owner, 0, 1) /* only fallbacks have answered */                    \
     F (U64, digest, 0, UINT64_MAX) /* with `whole`: of the state with its ballots, if any */ \
@@ -166,6 +170,7 @@
     F (U64, clock, 0, UINT64_MAX) \
     L (count, counts, LIMIT_CHANGES_COUNT) /* of a `write` with adds */ \
     F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* likewise */               \
+    F (BOOL, replaced, 0, 1) /* with `replace`: a read would have found no more */ \
     FIELDS_DECIDED (F)                                                  \
     F (TEXT, region, 0, LIMIT_NAME_BYTES)
 

@@ -41,7 +41,7 @@ static const op_row_t s_ops[] = {
     [OP_PING] = {"ping", 0, 0},
     [OP_GET] = {"get", BIT (key),
                 READS | BIT (shorten) | BIT (whole) | BIT (field) | BIT (fields) | BIT (times) |
-                    BIT (newest) | BIT (decided)},
+                    BIT (newest) | BIT (decided) | BIT (only) | BIT (prefixes)},
     [OP_PUT] = {"put", BIT (key) | BIT (value),
                 BASES | BIT (ttl) | BIT (keep_ttl) | BIT (field) | WRITES},
     [OP_DELETE] = {"delete", BIT (key) | BIT (context), BASES | BIT (field) | WRITES},
@@ -66,7 +66,8 @@ static const op_row_t s_ops[] = {
     [OP_SECRET] = {"secret", BIT (action), 0},
     [OP_COMPACT] = {"compact", 0, BIT (watch)},
     [OP_WRITE] = {"write", BIT (key) | BIT (changes),
-                  BASES | BIT (ticket) | ENDS | BIT (persist) | BIT (keep_ttl) | WRITES},
+                  BASES | BIT (ticket) | ENDS | BIT (persist) | BIT (keep_ttl) | BIT (replace) |
+                      WRITES},
     [OP_EXPIRE] = {"expire", BIT (key), ENDS | WRITES},
     [OP_PERSIST] = {"persist", BIT (key), WRITES},
     [OP_TTL] = {"ttl", BIT (key), READS | BIT (field)},
@@ -335,7 +336,10 @@ static int s_read_list (reading_t *self, const field_t *field, msgpack_object va
     bool valid = value.type == MSGPACK_OBJECT_ARRAY;
     if (valid && value.via.array.size > field->most)
         return s_wrong (self, "%s: at most %llu %s are allowed", field->name,
-                        (unsigned long long) field->most, prefixes ? "prefixes" : "nodes");
+                        (unsigned long long) field->most,
+                        !prefixes                           ? "nodes"
+                        : strcmp (field->name, "only") == 0 ? "names"
+                                                            : "prefixes");
     list_t list = {.count = valid ? value.via.array.size : 0};
     if (list.count > 0) {
         list.items = memory_new (list.count, field->of->size);
@@ -474,6 +478,19 @@ static int s_at_most_one (reading_t *self, uint64_t given)
                     request_schema.fields[__builtin_ctzll (given)].name);
 }
 
+/*  Refuses the fields that contradict `only` or `replace`. */
+static int s_check_shortcuts (reading_t *self)
+{
+    const request_t *request = self->request;
+    if (HAS (request, request, only))
+        return s_at_most_one (self, request->has &
+                                        (BIT (only) | BIT (field) | BIT (fields) | BIT (whole)));
+    if (self->row == &s_ops[OP_GET] && HAS (request, request, prefixes))
+        return s_wrong (self, "prefixes: `get` has no such field without `only`");
+    uint64_t exclusive = BIT (replace) | BIT (keep_ttl) | BIT (if_unchanged);
+    return request->replace ? s_at_most_one (self, request->has & exclusive) : 0;
+}
+
 static int s_read_fields (reading_t *self)
 {
     for (size_t i = 0; i < self->map.size; i++)
@@ -502,7 +519,8 @@ static int s_read_fields (reading_t *self)
         return s_wrong (self, "put_id: it is missing; a conditional write with `again` needs it");
     if (HAS (request, request, changes) && request->changes.count == 0 && !renews)
         return s_needed_changes (self);
-    if (s_at_most_one (self, ends) != 0 || s_at_most_one (self, request->has & BASES) != 0 ||
+    if (s_check_shortcuts (self) != 0 || s_at_most_one (self, ends) != 0 ||
+        s_at_most_one (self, request->has & BASES) != 0 ||
         s_at_most_one (self, request->has & (BIT (n) | BIT (regions))) != 0 ||
         (request->whole && s_at_most_one (self, BIT (whole) | shown) != 0))
         return -1;

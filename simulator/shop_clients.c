@@ -6,6 +6,7 @@
 #include "counter_clients.h"
 #include "messages/memory.h"
 #include "shop_history.h"
+#include "simulator/checkers/blind_writes.h"
 
 #define TRIES_MOST 5u
 #define COMMON_COUNT 2u
@@ -110,6 +111,17 @@ static shop_write_t s_draw_write (const sim_t *sim, rng_t *rng, uint32_t key)
     return write;
 }
 
+/*  Draws the write of a Redis SET. */
+static shop_write_t s_draw_blind (const sim_t *sim, rng_t *rng, uint32_t key)
+{
+    return (shop_write_t){.op = OP_WRITE,
+                          .replace = true,
+                          .puts = SHOP_OWN,
+                          .deletes = SHOP_ALL,
+                          .key_end.ttl_ms =
+                              s_one_in (rng, 2) ? SHOP_NEVER : s_draw_ttl (sim, rng, key)};
+}
+
 /* ---- requests ---- */
 
 /*  Appends a change for each of the fields. */
@@ -160,6 +172,8 @@ static void s_describe (const shop_write_t *write, change_t *room, request_t *re
         GIVE (request, request, persist, true);
     if (write->keep_ttl)
         GIVE (request, request, keep_ttl, true);
+    if (write->replace)
+        GIVE (request, request, replace, true);
 }
 
 /*  Sends to any node, so that homes often know less than their clients. */
@@ -235,10 +249,12 @@ static void s_write (sim_t *sim, uint32_t client, const shop_basis_t *basis)
     write->id[0] = (uint8_t) self->key;
     write->id[1] = (uint8_t) key->count++;
     write->strict = s_draw_strict (sim, self, rng);
-    write->w = !write->strict && safe && !s_one_in (rng, 3) ? 1 : sim->plan.settings.w;
+    write->w =
+        !write->strict && safe && !write->replace && !s_one_in (rng, 3) ? 1 : sim->plan.settings.w;
     write->sent_us = sim->now_us;
     if (basis != NULL)
         write->basis = shop_history_copy (basis);
+    blind_writes_sent (key, write);
     const uint32_t *shown = write->basis.shown.of;
     trace_say (
         &sim->trace, sim->now_us,
@@ -246,8 +262,11 @@ static void s_write (sim_t *sim, uint32_t client, const shop_basis_t *basis)
         "%s %x %x %x %x",
         write->id[1], self->key, op_name (write->op), write->puts, write->adds, write->deletes,
         (long long) write->key_end.ttl_ms, (long long) write->value_end.ttl_ms,
-        write->keep_ttl ? ", keep_ttl" : "", write->strict ? ", strict" : "",
-        basis != NULL ? "saw" : "blind", shown[0], shown[1], shown[2], shown[3]);
+        write->keep_ttl  ? ", keep_ttl"
+        : write->replace ? ", replace"
+                         : "",
+        write->strict ? ", strict" : "", basis != NULL ? "saw" : "blind", shown[0], shown[1],
+        shown[2], shown[3]);
     if (write->adds != 0 && !s_one_in (rng, 4))
         s_ask (sim, client, STAGE_TICKET, (request_spec_t){.op = OP_ADD});
     else
@@ -276,10 +295,13 @@ static void s_begin (sim_t *sim, uint32_t client)
     shopper_t *self = &sim->shop_clients->items[client];
     rng_t *rng = &sim->clients[client].rng;
     bytes_clear (&self->ticket);
-    self->draft = s_draw_write (sim, rng, self->key);
+    bool blind = sim->plan.blind && s_one_in (rng, 4);
+    self->draft = (blind ? s_draw_blind : s_draw_write) (sim, rng, self->key);
     const shop_basis_t *old = &sim->shop[self->key].bases[rng_below (rng, SHOP_BASES_COUNT)];
     unsigned replaces = self->draft.puts | self->draft.deletes;
-    if (s_one_in (rng, 4))
+    if (blind)
+        s_write (sim, client, old->context.size > 0 && s_one_in (rng, 4) ? old : NULL);
+    else if (s_one_in (rng, 4))
         s_read (sim, client, STAGE_READ, replaces);
     else if (replaces == 0 || (self->draft.deletes == 0 && s_one_in (rng, 3)))
         s_write (sim, client, NULL);
@@ -315,6 +337,8 @@ static void s_receive (sim_t *sim, uint32_t attempt, status_t status, bytes_t fr
 {
     uint32_t client = sim->history.attempts[attempt].client;
     shopper_t *self = &sim->shop_clients->items[client];
+    if (status == STATUS_OK && self->stage == STAGE_WRITE)
+        self->write->done_us = sim->now_us;
     if (status != STATUS_OK && status != STATUS_NOT_FOUND)
         s_again (sim, client);
     else if (self->stage == STAGE_BASIS)

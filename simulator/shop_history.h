@@ -59,6 +59,7 @@ typedef struct {
     unsigned puts, adds, deletes;   /* sets of fields; SHOP_ALL deletes the key */
     shop_end_t key_end, value_end;
     bool keep_ttl;
+    bool replace;       /* Its basis grows by checkers/blind_writes.h. */
     bool under_end;     /* at each mint, its context had the key's last end, which had not passed */
     bool takes_old_end; /* it has no context, and its home had missed a write */
     bool strict;
@@ -71,6 +72,7 @@ typedef struct {
     uint64_t sent_us;       /* of the first try */
     uint64_t tried_us;      /* of the last one */
     uint64_t acked_us;      /* 0: never */
+    uint64_t done_us;       /* Its client has got an `ok` then, and sends no further try. */
     bool forfeit;           /* w disks of its key were lost since (checkers/lost_disks.h) */
 } shop_write_t;
 

@@ -197,6 +197,15 @@ static bool s_mix (scenario_t *plan)
     return true;
 }
 
+/*  A shop, alone or in the mix, whose clients replace keys without reading them. */
+static bool s_blind (scenario_t *plan)
+{
+    plan->blind = true;
+    if (plan->seed % 2 != 0)
+        return s_mix (plan) && plan->shop;
+    return directed_shop (plan);
+}
+
 /*  Conditional writes run beside any other story. Left out are plans in which two sides both take
  *  themselves for the cluster, and those that measure a link or read repair. */
 static bool s_conditional (scenario_t *plan)
@@ -250,7 +259,8 @@ static const story_t s_stories[] = {
     {"expiry", 1, directed_expiry},
     {"counts", 2, directed_counts},
     {"blackout", 1, directed_blackout},
-    {"shop", 4, directed_shop},
+    {"shop", 3, directed_shop},
+    {"blind", 1, s_blind},
     {"folds", 1, directed_folds},
     {"replicas", 3, s_replicas},
     {"regions", 3, s_regions},

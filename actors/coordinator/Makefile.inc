@@ -6,6 +6,7 @@ libcore_a_SOURCES += \
 	%D%/adoption.c %D%/adoption.h \
 	%D%/attempts.c %D%/attempts.h \
 	%D%/background.c %D%/background.h \
+	%D%/blind_write.c %D%/blind_write.h \
 	%D%/coordinator.c \
 	%D%/coordinator_state.h \
 	%D%/counters.c %D%/counters.h \
@@ -40,6 +41,7 @@ libcore_a_SOURCES += \
 	%D%/request_limits.c %D%/request_limits.h \
 	%D%/restore.c %D%/restore.h \
 	%D%/ring_updates.c %D%/ring_updates.h \
+	%D%/selection.c %D%/selection.h \
 	%D%/throttle.c %D%/throttle.h \
 	%D%/top_keys.c %D%/top_keys.h \
 	%D%/values.c %D%/values.h \

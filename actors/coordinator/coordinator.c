@@ -167,7 +167,8 @@ static void s_take_get (operation_t *operation, const request_t *request)
     if (get->shorten > 0)
         get->sealed_floor = bytes_copy (request->floor.data, request->floor.size);
     get->whole = HAS (request, request, whole) && request->whole;
-    get->fields = get->whole || request->fields || (ttl && request->field.size == 0);
+    get->only = HAS (request, request, only);
+    get->fields = get->whole || get->only || request->fields || (ttl && request->field.size == 0);
     get->times = request->times || ttl;
     get->newest = request->newest;
 }
@@ -178,6 +179,7 @@ static void s_take_write (const coordinator_t *self, operation_t *operation,
     write_part_t *write = &operation->write;
     bool latest = self->settings.policy == POLICY_LAST_WRITE_WINS;
     write->several = edits_are_needed (operation->asked, request);
+    write->blind.wanted = request->replace;
     write->repeats.again = request->again;
     if (HAS (request, request, value) && !write->several)
         write->value = bytes_share_part (frame, request->value);
@@ -206,7 +208,7 @@ static operation_t *s_operation (coordinator_t *self, op_t asked, const request_
     operation->deadline_us = event->now_us + timeout_ms * (uint64_t) 1000;
     operation->due_us = operation->deadline_us;
     operation->until_ms = HAS (request, request, until) ? request->until : 0;
-    if (op == OP_PLAN || op_reconfigures (op))
+    if (op == OP_PLAN || op_reconfigures (op) || HAS (request, request, only))
         operation->request = bytes_share (event->frame);
     if (HAS (request, request, key)) {
         operation->key = operation_keep (operation, request->key);
@@ -354,7 +356,7 @@ static void s_answered (coordinator_t *self, uint64_t id, const event_t *event, 
     if (operation_proposes (operation))
         over = proposer_reply (self, operation, message, now_us, effects);
     else if (message->type == MESSAGE_read_reply && get)
-        over = get_reply (self, operation, message, now_us, effects);
+        over = get_on_reply (self, operation, message, now_us, effects);
     else if (message->type == MESSAGE_read_reply && operation->op == OP_INSPECT)
         over = inspect_reply (self, operation, message, now_us, effects);
     else if (message->type == MESSAGE_scan_reply && operation->op == OP_KEYS)

@@ -82,7 +82,10 @@ static const char *s_mistake (const changes_t *changes, const request_t *request
     bool conditional = HAS (request, request, if_unchanged);
     if (conditional && changes_has (changes, EDIT_ADD))
         return "if_unchanged: it cannot be combined with an `add`; put the sum";
-    if (changes_has (changes, EDIT_DELETE) && !HAS (request, request, context) && !conditional)
+    if (request->replace && (changes_has (changes, EDIT_ADD) || !changes_has (changes, EDIT_PUT)))
+        return "replace: it needs a `put` among the changes, and no `add`";
+    if (changes_has (changes, EDIT_DELETE) && !HAS (request, request, context) && !conditional &&
+        !request->replace)
         return "context: it is missing; a delete needs it";
     if (HAS (request, request, ticket) && !changes_has (changes, EDIT_ADD))
         return "ticket: only a write with an add takes one";

@@ -9,6 +9,7 @@
 #include "reply.h"
 #include "memory_budget.h"
 #include "fence.h"
+#include "selection.h"
 #include "values.h"
 #include "warmup.h"
 #include "core/hash.h"
@@ -188,7 +189,8 @@ static bool s_show (const coordinator_t *self, const operation_t *operation, con
         GIVE (get_reply, got, times, own.times);
     if (HAS (field_values, &own, count))
         GIVE (get_reply, got, count, own.count);
-    if (operation->get.fields)
+    bool omits = operation->get.only && selection_show (operation->request, object, &view, got);
+    if (operation->get.fields && !operation->get.only)
         values_view_fields (object, &view, &got->fields);
     if (operation->get.whole)
         ended_part_split (object, view.wall_ms, got);
@@ -198,7 +200,7 @@ static bool s_show (const coordinator_t *self, const operation_t *operation, con
     GIVE (get_reply, got, context, s_context (self, operation, object, &view, got->ends));
     if (operation->get.shorten > 0)
         s_shorten (operation, object, &got->context);
-    bool found = got->values.count + got->fields.count > 0 || HAS (get_reply, got, count);
+    bool found = omits || got->values.count + got->fields.count > 0 || HAS (get_reply, got, count);
     if (!found && operation->field.size == 0 && object_has_fields (object) &&
         !values_none (object, NULL, view.wall_ms))
         GIVE (get_reply, got, has_fields, true);
@@ -502,8 +504,8 @@ bool get_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, ef
     return false;
 }
 
-bool get_reply (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
-                effects_t *effects)
+bool get_on_reply (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
+                   effects_t *effects)
 {
     self->reads = (read_group_t){0};
     if (!get_take (self, operation, message, now_us, effects))

@@ -17,8 +17,8 @@
 #include "coordinator_state.h"
 
 bool get_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
-bool get_reply (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
-                effects_t *effects);
+bool get_on_reply (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
+                   effects_t *effects);
 bool get_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
 
 /*  Asks a replica to read the key, or its hint of it. */

@@ -37,6 +37,14 @@ typedef struct {
     bool added;        /* the state has witnesses that its home has not minted */
 } repeats_t;
 
+/*  A write with `replace` (blind_write.h). */
+typedef struct {
+    bool wanted;      /* The request has the field. */
+    bool leased;      /* Homes may use their own context. */
+    bool doubted;     /* A home has not done so, or an owner had more. */
+    uint16_t covered; /* a bit for each local slot whose owner had no more */
+} blind_t;
+
 /*  An operation waits in one of these phases. put.h and proposer.h show their order. */
 typedef enum {
     PHASE_RUNNING,   /* It was just admitted, or it is no write and has no finer phases. */
@@ -59,6 +67,7 @@ typedef struct {
     uint64_t hedge_us; /* when to hedge; UINT64_MAX: done, or no owner is left */
     bool whole;        /* The reply is the encoded state instead of its values. */
     bool fields;       /* The client asks for all fields. */
+    bool only;         /* It wants to see only some of them (selection.h). */
     bool times;
     bool newest;
     bool has_floor;
@@ -100,6 +109,7 @@ typedef struct {
     bytes_t state;     /* The home has minted it, and the other slots merge it. */
     lookup_t lookup;
     repeats_t repeats;
+    blind_t blind;
 } write_part_t;
 
 /*  The part of a write that increments counters. It is zero in other writes. */

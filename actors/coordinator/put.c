@@ -4,6 +4,7 @@
 
 #include "add.h"
 #include "attempts.h"
+#include "blind_write.h"
 #include "crossing.h"
 #include "fanout.h"
 #include "fence.h"
@@ -44,6 +45,8 @@ static void s_answer (coordinator_t *self, operation_t *operation, size_t acks, 
     }
     if (operation->paxos != NULL)
         REPLY_TAG (write_reply, &written, operation->paxos->tag);
+    if (blind_write_has_replaced (self, operation))
+        GIVE (write_reply, &written, replaced, true);
     GIVE (write_reply, &written, acks, (uint32_t) acks);
     if (operation->explain)
         GIVE (write_reply, &written, explain, reply_explain (self, operation, now_us));
@@ -111,6 +114,10 @@ bool put_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, ef
         return true;
     if (operation->asked == OP_RESTORE)
         return put_replicate (self, operation, now_us, effects);
+    if (!blind_write_open (self, operation)) {
+        reply_unminted (self, operation, STATUS_CHANGED, effects);
+        return true;
+    }
     /* A write that makes a version needs a put_id, so that a repeated mint makes no second one.
      * Under last-write-wins, a delete is a version too. */
     bool makes = operation->op == OP_PUT || operation->write.several ||
@@ -202,13 +209,15 @@ static bool s_on_old_ring (coordinator_t *self, operation_t *operation, uint64_t
 }
 
 /*  Returns true if only this home was asked, and it found the key absent or expired. If an earlier
- *  try was stored, it has gone with the key. */
+ *  try was stored, it has gone with the key. Likewise if it has refused a `replace`, which it does
+ *  for all copies of a mint or for none. */
 static bool s_found_nothing (const operation_t *operation, const attempt_state_t *home)
 {
     for (size_t i = 0; i < operation->quorum.count; i++)
         if (&operation->quorum.items[i] != home && operation->quorum.items[i].mints > 0)
             return false;
-    return home->status == STATUS_NOT_FOUND;
+    return home->status == STATUS_NOT_FOUND ||
+           (home->status == STATUS_CHANGED && !operation->write.repeats.again);
 }
 
 /*  Asks another home if that can help. Otherwise the write fails, once no mint is awaited. */
@@ -254,6 +263,8 @@ static void s_keep_minted (coordinator_t *self, operation_t *operation, const at
     if (operation->op == OP_ADD)
         add_note (operation, home, reply);
     home_keep_context (operation, reply);
+    write->blind.doubted |= !reply->replaced;
+    blind_write_note (operation, home, reply->replaced);
     if (!memory_budget_has_room (self, operation, reply->state.size))
         bytes_clear (&reply->state); /* Anti-entropy will bring it to the other slots. */
     bytes_t state = message_keep (message, &reply->state);
@@ -329,7 +340,8 @@ static bool s_count_acks (coordinator_t *self, operation_t *operation, uint64_t 
         return s_settle (self, operation, now_us, effects);
     const quorum_t *quorum = &operation->quorum;
     size_t acks = s_acks (self, operation);
-    if (acks >= operation->need && !s_awaits_extra (self, operation, acks))
+    if (acks >= operation->need && !s_awaits_extra (self, operation, acks) &&
+        !blind_write_waits (self, operation, now_us))
         s_answer (self, operation, acks, now_us, effects);
     else if (acks < operation->need &&
              quorum_count (quorum, QUORUM_STORED | QUORUM_PENDING, operation->strict) <= acks)
@@ -415,7 +427,8 @@ static void s_note_refusal (const coordinator_t *self, operation_t *operation,
     home->due_us = UINT64_MAX;
     operation->write.doubtful |= status == STATUS_UNKNOWN;
     /* A home that cannot mint may still take the state, unless the slot has another owner. */
-    if (status != STATUS_UNAVAILABLE || fence_is_elsewhere (self, operation, home))
+    if ((status != STATUS_UNAVAILABLE && status != STATUS_CHANGED) ||
+        fence_is_elsewhere (self, operation, home))
         home->result = RESULT_REFUSED;
 }
 
@@ -475,8 +488,15 @@ static bool s_on_deadline (coordinator_t *self, operation_t *operation, uint64_t
     if (operation->phase == PHASE_SETTLE)
         return true;
     size_t acks = s_acks (self, operation);
-    if (acks >= operation->need) { /* It has only waited for an opening slot. */
-        s_answer (self, operation, acks, now_us, effects);
+    if (acks >=
+        operation->need) { /* It has only waited for an opening slot, or as a blind write. */
+        if (blind_write_is_early (operation, now_us))
+            reply_failure (self, operation, effects, STATUS_UNKNOWN,
+                           "an earlier try of this write may still replace the key; send it again "
+                           "with a time-out of over %u ms",
+                           BLIND_WAIT_MS);
+        else
+            s_answer (self, operation, acks, now_us, effects);
         return true;
     }
     throttle_note (&self->throttle, FOREGROUND_WRITE, now_us - operation->began_us);

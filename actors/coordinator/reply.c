@@ -194,6 +194,9 @@ void reply_unminted (coordinator_t *self, operation_t *operation, status_t statu
                      "or use another key"
                    : "the key's values and contexts together exceed the size limit of a record: "
                      "get it, merge its values, and put the result with the context of that get";
+    else if (status == STATUS_CHANGED)
+        text = "replace: the owners cannot do without a read now, and nothing was stored; get the "
+               "key, and write with the context of that reply";
     else if (status == STATUS_BAD_CONTEXT)
         text = "context: it is damaged; get the key and use the context of that reply";
     else if (status == STATUS_INTERNAL)

@@ -28,6 +28,7 @@ libcore_a_SOURCES += \
 	%D%/minter.c %D%/minter.h \
 	%D%/minting.c %D%/minting.h \
 	%D%/older_copy.c %D%/older_copy.h \
+	%D%/own_context.c %D%/own_context.h \
 	%D%/parking.c %D%/parking.h \
 	%D%/reads.c %D%/reads.h \
 	%D%/recent_replies.c %D%/recent_replies.h \

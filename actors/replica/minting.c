@@ -229,6 +229,8 @@ void minting_end (minting_t *minting, mint_reply_t *reply)
     const key_writer_t *writer = minting->writer;
     object_t *result = &minting->result;
     reply->shares = mark_carry_on (minting->mint->shares, result, &reply->context);
+    if (reply->replaced && reply->shares.size == 0) /* The coordinator lacks the mint's shares. */
+        reply->shares = bytes_copy (minting->mint->shares.data, minting->mint->shares.size);
     if (writer == NULL)
         return;
     lifetime_hand_down (writer, minting->changes.ends > 0, result);

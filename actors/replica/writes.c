@@ -15,6 +15,7 @@
 #include "core/hlc.h"
 #include "core/share.h"
 #include "core/witness.h"
+#include "own_context.h"
 #include "reads.h"
 #include "relay.h"
 
@@ -373,6 +374,10 @@ static status_t s_try_mint (replica_t *self, const event_t *event, place_t place
         status = s_gather (self, &minting, effects);
     if (status == STATUS_OK && mint->found.size > 0)
         s_check_memory (self, place.partition, &minting.local.context, effects);
+    mint_t own;
+    if (status == STATUS_OK)
+        status = own_context_take (self, &minting, &own, &reply->mint_reply);
+    bool replaces = minting.mint == &own;
     if (status == STATUS_OK)
         status = minting_begin (self, &minting, &writer, &reply->mint_reply, effects);
     mint_t copy;
@@ -382,6 +387,8 @@ static status_t s_try_mint (replica_t *self, const event_t *event, place_t place
     if (status == STATUS_OK)
         status = (mint->add ? s_add : s_carry_out) (self, event->message, &minting, reply, effects);
     minting_clear (&minting);
+    if (replaces)
+        own_context_clear (&own);
     return status;
 }
 
@@ -509,11 +516,14 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
         return STATUS_BAD_REQUEST;
     s_check_memory (self, place.partition, &theirs.context, effects);
     s_in_time (self, object_hlc (&theirs), s_time_ms (self, event), effects);
+    bool confirms = own_context_may_confirm (self, place, replicate, &theirs.context);
     stored_t record;
     object_t local;
     status_t status =
         s_load (self, place, replicate->slot, replicate->hint, &record, &local, effects);
     if (status == STATUS_OK) {
+        (*reply_p)->replicate_reply.covered =
+            confirms && context_includes (&theirs.context, &local.context);
         object_t merged;
         object_merge (&local, &theirs, &merged);
         compaction_trim (&self->compaction, place, true, self->now_us, &merged, NULL);

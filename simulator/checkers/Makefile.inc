@@ -3,6 +3,7 @@
 libsimulator_a_SOURCES += \
 	%D%/at_rest.c %D%/at_rest.h \
 	%D%/backlogs.c %D%/backlogs.h \
+	%D%/blind_writes.c %D%/blind_writes.h \
 	%D%/counts.c %D%/counts.h \
 	%D%/data_path.c %D%/data_path.h \
 	%D%/deliveries.c %D%/deliveries.h \

@@ -116,7 +116,8 @@ static void s_write_field (const sim_t *sim, shop_key_t *key, const shop_write_t
     shop_server_t *self = &key->server;
     bool puts = write->puts >> field & 1;
     uint64_t ends_ms = puts ? s_value_end (key, write, field, wall_ms) : SHOP_NEVER;
-    if (write->basis.context.size > 0 && (puts || (write->deletes >> field & 1)))
+    if ((write->basis.context.size > 0 || write->replace) &&
+        (puts || (write->deletes >> field & 1)))
         self->items.of[field] = 0;
     for (unsigned i = 0; field == 0 && i < key->count; i++)
         if (sim->history.latest && puts && (key->writes[i].puts & SHOP_OWN))

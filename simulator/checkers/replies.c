@@ -5,6 +5,7 @@
 #include "ttl.h"
 #include "session_time.h"
 #include "shop_replies.h"
+#include "simulator/shop_history.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -64,6 +65,8 @@ static unsigned s_permitted (const sim_t *sim, const call_t *attempt)
     bool write = history_is_write (op);
     if (write)
         permitted |= BIT (UNKNOWN) | BIT (UNAVAILABLE);
+    if (attempt->shop_write > 0 && sim->shop[attempt->key].writes[attempt->shop_write - 1].replace)
+        permitted |= BIT (CHANGED);
     if (op == OP_PUT)
         permitted |= BIT (TOO_MANY_SIBLINGS);
     if (write && op != OP_DELETE && excuses_full_disk (sim, attempt->sent_us))

@@ -4,6 +4,7 @@
 #include "core/changes.h"
 #include "core/hash.h"
 #include "core/share.h"
+#include "blind_writes.h"
 #include "excuses.h"
 #include "inventory.h"
 #include "one_server.h"
@@ -35,10 +36,33 @@ static size_t s_versions (bytes_t state, uint8_t field)
     return count;
 }
 
+/*  Counts the versions that only the home's own context lets a mint remove: those of other writes
+ *  that last until `from_ms`, if the request has no context. */
+static size_t s_unseen (const sim_t *sim, const node_t *node, const mint_t *mint, uint64_t from_ms)
+{
+    object_t object;
+    key_ends_t ends;
+    size_t count = 0;
+    if (mint->lease_ms == 0 || mint->context.vv.count + mint->context.scopes.count > 0)
+        return 0;
+    bytes_t all = inventory_merge (sim, names_key_number (sim, mint->key), 1u << node->index);
+    object_decode (all, &object);
+    key_end_collect (&object, &ends);
+    for (size_t i = 0; i < object.siblings.count; i++) {
+        const sibling_t *one = &object.siblings.items[i];
+        count += !(one->flags & (SIBLING_DELETED | SIBLING_DAMAGED | SIBLING_LATEST)) &&
+                 !bytes_equal (one->put_id, mint->put_id) && key_end_expiry (&ends, one) >= from_ms;
+    }
+    object_clear (&object);
+    bytes_clear (&all);
+    return count;
+}
+
 shop_home_t shop_mints_before (const sim_t *sim, const node_t *node, const mint_t *mint)
 {
     bytes_t state = inventory_state (sim, node, mint);
     shop_home_t home = {.hash = hash_bytes (state), .complete = !mint->hint};
+    home.unseen = s_unseen (sim, node, mint, clocks_reached_ms (sim) + 1);
     for (size_t i = 0; i < sim->plan.nodes_count && home.complete; i++) {
         if (i == node->index)
             continue;
@@ -235,6 +259,9 @@ void shop_mints_after (sim_t *sim, const node_t *node, const mint_t *mint, shop_
         sim_fail (sim, "invented", "node%zu mints a write that no client sent", node->index + 1);
         return;
     }
+    blind_writes_minted (sim, write, s_unseen (sim, node, mint, 0) < before.unseen);
+    key->server.left |=
+        write->replace && (mint->insists || mint->lease_ms == 0 || !before.complete);
     bool looked = mint->looked_ms > 0;
     bool reads = write->keep_ttl || write->op == OP_EXPIRE || write->op == OP_PERSIST;
     bool sure = shop_history_is_sure (key, write->strict, write->sent_us);

@@ -13,6 +13,7 @@
 /*  A home's record before a mint. */
 typedef struct {
     uint64_t hash;
+    size_t unseen;              /* for blind_writes_minted */
     bool complete;              /* no owner has more */
     size_t ended[NAMES_FIELDS]; /* if the key has ended there and everywhere: its versions */
 } shop_home_t;

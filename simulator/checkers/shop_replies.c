@@ -3,6 +3,7 @@
 
 #include "core/context.h"
 #include "core/hash.h"
+#include "blind_writes.h"
 #include "excuses.h"
 #include "one_server.h"
 #include "twins.h"
@@ -188,6 +189,7 @@ static void s_require_item (sim_t *sim, const shop_read_t *read, unsigned number
 static const char *s_back (const sim_t *sim, const shop_write_t *old, const shop_write_t *write,
                            unsigned field, const char *checker)
 {
+    checker = write->replace ? "replaced" : checker;
     if (old->adds >> field & 1)
         return s_may_miss_fold (sim, write) ? NULL : checker != NULL ? checker : "reset";
     comeback_t comeback = {.doubled = old->mints > 1,
@@ -375,6 +377,8 @@ void shop_replies_write (sim_t *sim, uint32_t index, status_t status, bytes_t fr
         (written.context.size == 0) != (renews || write->op == OP_ADD))
         sim_fail (sim, "contract", "the reply to attempt %u, a %s, has not the fields of that op",
                   index + 1, op_name (write->op));
+    if (written.replaced)
+        blind_writes_replaced (key, write);
     twins_answered (sim, attempt, written.context, write->id, &write->ok);
     if (written.context.size > 0)
         s_learn (key, write, written.context);

@@ -1,0 +1,120 @@
+/*  blind_write.c - see blind_write.h. */
+#include "blind_write.h"
+
+#include "attempts.h"
+#include "core/capabilities.h"
+
+/*  Returns how many local owners must confirm the write: a read quorum, and a majority. */
+static size_t s_need (const coordinator_t *self, const operation_t *operation)
+{
+    quorum_rule_t rule = quorum_rule (self->ring, &self->settings, operation->partition);
+    return rule.r > rule.n / 2u ? rule.r : rule.n / 2u + 1;
+}
+
+/*  Counts the distinct owners that have confirmed it. With `awaited`, also those that still may. */
+static size_t s_count (const coordinator_t *self, const operation_t *operation, bool awaited)
+{
+    const quorum_t *quorum = &operation->quorum;
+    uint64_t nodes[LIMIT_ATTEMPTS_COUNT];
+    size_t count = 0;
+    for (size_t i = 0; i < quorum->count; i++) {
+        const attempt_state_t *owner = &quorum->items[i];
+        bool counts = !owner->hint && !owner->unready && !quorum_is_far (quorum, owner->slot) &&
+                      ((operation->write.blind.covered >> owner->slot & 1) ||
+                       (awaited && attempts_counts_on (self, owner)));
+        for (size_t k = 0; k < count && counts; k++)
+            counts = nodes[k] != owner->node;
+        if (counts)
+            nodes[count++] = owner->node;
+    }
+    return count;
+}
+
+/*  Returns true if a read of the key would ask only local owners, by a rule that is at rest. */
+static bool s_reads_locally (const coordinator_t *self, const operation_t *operation)
+{
+    for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++) {
+        slot_stage_t stage = row_stage (ring_slot (self->ring, operation->partition, slot));
+        if (stage == STAGE_OPENING || stage == STAGE_CLOSING)
+            return false;
+    }
+    return !(operation->each && ring_has_regions (self->ring));
+}
+
+bool blind_write_open (const coordinator_t *self, operation_t *operation)
+{
+    blind_t *blind = &operation->write.blind;
+    if (!blind->wanted)
+        return true;
+    size_t need = s_need (self, operation);
+    blind->leased = ring_supports (self->ring, CAPABILITY_DELTAS);
+    return operation->write.repeats.again ||
+           (blind->leased && s_reads_locally (self, operation) && operation->need >= need &&
+            s_count (self, operation, true) >= need);
+}
+
+/*  Returns the end of the lease on this node's clock. */
+static int64_t s_lease_ms (const operation_t *operation)
+{
+    int64_t timeout_ms = (int64_t) (operation->deadline_us - operation->began_us) / 1000;
+    uint64_t until_ms = operation->deadline_us / 1000;
+    if (operation->until_ms > 0 && operation->until_ms < until_ms)
+        until_ms = operation->until_ms;
+    return (int64_t) until_ms - (timeout_ms > BLIND_LEASE_MS ? timeout_ms - BLIND_LEASE_MS : 0);
+}
+
+void blind_write_describe (const coordinator_t *self, const operation_t *operation, uint64_t node,
+                           uint64_t now_us, mint_t *mint)
+{
+    if (!operation->write.blind.leased)
+        return;
+    int64_t left_ms = s_lease_ms (operation) - (int64_t) (now_us / 1000);
+    uint32_t age_ms = 0;
+    /* The home's clock shows at least its stamp plus the stamp's age. */
+    uint64_t clock_ms = node == ring_self (self->ring)
+                            ? now_us / 1000
+                            : ring_stamp (self->ring, node, now_us, &age_ms).clock_ms;
+    mint->lease_ms = left_ms > 0 ? clock_ms + age_ms + (uint64_t) left_ms : 1;
+    mint->insists = operation->write.repeats.again;
+}
+
+void blind_write_note (operation_t *operation, const attempt_state_t *attempt, bool covered)
+{
+    blind_t *blind = &operation->write.blind;
+    if (!blind->leased || attempt->hint || attempt->unready ||
+        quorum_is_far (&operation->quorum, attempt->slot))
+        return;
+    blind->covered |= (uint16_t) (covered << attempt->slot);
+    /* The home's own acknowledgement follows its `replaced`, and does not repeat it. */
+    blind->doubted |= !(blind->covered >> attempt->slot & 1);
+}
+
+static bool s_may_confirm (const operation_t *operation)
+{
+    const write_part_t *write = &operation->write;
+    return write->blind.leased && !write->blind.doubted && !write->repeats.again &&
+           operation->edition == 0;
+}
+
+bool blind_write_is_early (operation_t *operation, uint64_t now_us)
+{
+    uint64_t safe_us = operation->began_us + BLIND_WAIT_MS * (uint64_t) 1000;
+    if (!operation->write.blind.wanted || !operation->write.repeats.again || now_us >= safe_us)
+        return false;
+    operation_wake (operation, safe_us);
+    return true;
+}
+
+bool blind_write_waits (const coordinator_t *self, operation_t *operation, uint64_t now_us)
+{
+    if (!s_may_confirm (operation))
+        return blind_write_is_early (operation, now_us);
+    size_t need = s_need (self, operation);
+    return s_count (self, operation, false) < need && s_count (self, operation, true) >= need;
+}
+
+bool blind_write_has_replaced (const coordinator_t *self, const operation_t *operation)
+{
+    return s_may_confirm (operation) &&
+           s_count (self, operation, false) >= s_need (self, operation);
+}

@@ -1,0 +1,36 @@
+/*  blind_write.h - a write with `replace`: it replaces what its home has, so that its client need
+ *  not read first. replica/own_context.h has the replicas' part.
+ *
+ *  The home may have missed writes. So each owner says in its acknowledgement whether the new state
+ *  covers all that it has. If r owners say so, a read would have found no more, and the reply has
+ *  `replaced`. Otherwise the client reads the key, and writes again.
+ *
+ *  A late mint would replace writes that were made after the client's reply. So a home uses its own
+ *  context only during a lease, which begins when the client sends the request. If a write may have
+ *  a second mint, its reply waits until all leases have ended. No wall clock takes part.
+ */
+#ifndef CARTWHEEL_BLIND_WRITE_H
+#define CARTWHEEL_BLIND_WRITE_H
+
+#include "coordinator_state.h"
+
+#define BLIND_LEASE_MS 150u
+/*  The wait is longer than a lease, because `until` is late by the time of an earlier request. */
+#define BLIND_WAIT_MS 200u
+
+/*  Call it with the quorum open. Returns false if the write is to be refused, because no
+ *  acknowledgements could stand in for a read. A resend never is: it has to leave its witness. */
+bool blind_write_open (const coordinator_t *self, operation_t *operation);
+/*  Gives a mint for this node its lease. Call it after repeats_describe. */
+void blind_write_describe (const coordinator_t *self, const operation_t *operation, uint64_t node,
+                           uint64_t now_us, mint_t *mint);
+/*  Notes the `replaced` of a home, or the `covered` of a node that has stored the state. */
+void blind_write_note (operation_t *operation, const attempt_state_t *attempt, bool covered);
+
+/*  Returns true while another try may still use its lease. The write must not succeed then. */
+bool blind_write_is_early (operation_t *operation, uint64_t now_us);
+/*  Returns true if a write with w acknowledgements should wait: for that, or for more owners. */
+bool blind_write_waits (const coordinator_t *self, operation_t *operation, uint64_t now_us);
+bool blind_write_has_replaced (const coordinator_t *self, const operation_t *operation);
+
+#endif

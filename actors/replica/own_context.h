@@ -1,0 +1,23 @@
+/*  own_context.h - the replicas' part of a write with `replace` (coordinator/blind_write.h).
+ *
+ *  The home mints as if the client had just read the key from it. The other owners say whether
+ *  that read would have missed something of theirs.
+ */
+#ifndef CARTWHEEL_OWN_CONTEXT_H
+#define CARTWHEEL_OWN_CONTEXT_H
+
+#include "minting.h"
+
+/*  If the mint has a lease and may use it, replaces it by `copy`, which has the home's context.
+ *  The reply then has `replaced`. Returns STATUS_OK, or STATUS_CHANGED as a refusal. */
+status_t own_context_take (const replica_t *self, minting_t *minting, mint_t *copy,
+                           mint_reply_t *reply);
+/*  Frees the copy, after a `replaced`. */
+void own_context_clear (mint_t *copy);
+
+/*  Returns true if the slot answers reads, and `theirs` covers this node's hints of the key. It
+ *  reads the store, so call it before the record is loaded. */
+bool own_context_may_confirm (replica_t *self, place_t place, const replicate_t *replicate,
+                              const context_t *theirs);
+
+#endif
