@@ -82,6 +82,7 @@ cluster_tests = \
 	%D%/test_redis_races.py \
 	%D%/test_redis_replies.py \
 	%D%/test_redis_scripts.py \
+	%D%/test_redis_shortcuts.py \
 	%D%/test_region_clients.py \
 	%D%/test_region_tools.py \
 	%D%/test_remove.py \

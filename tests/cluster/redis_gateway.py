@@ -1,6 +1,10 @@
 """redis_gateway.py - `cartwheel redis` for a test."""
+import types
+
+import zmq
+
 import harness
-from real_redis import SECONDS, Wire
+from real_redis import SECONDS, Wire, encode, plain
 from test_cli import DONE, start
 
 LOOSE = ("--relaxed", "*", "--allow-flush")
@@ -32,3 +36,32 @@ class RedisGateway:
         lines = wire("INFO").decode().split()
         wire.close()
         return int(dict(line.split(":") for line in lines if ":" in line)[name])
+
+
+class TappedGateway:
+    """A gateway whose requests to one node pass through the test. A call runs one command, and keeps its `requests`
+    about keys and the bytes of their `replies`. The node seems not to know the fields in `unknown`."""
+
+    def __init__(self, case, node, *options):
+        [endpoint], self.node, self.unknown = harness.free_endpoints(1), case.client_of(node), ()
+        self.relay = zmq.Context.instance().socket(zmq.ROUTER)
+        case.addCleanup(self.relay.close, 0)
+        self.relay.bind(endpoint)
+        self.wire = RedisGateway(case, [types.SimpleNamespace(client_endpoint=endpoint)], *options).connect()
+        self("PING")
+
+    def __call__(self, command):
+        self.requests, self.replies = [], b""
+        self.wire.socket.sendall(encode(command.split()))
+        while self.relay in zmq.select([self.relay, self.wire.socket], [], [], SECONDS)[0]:
+            *envelope, body = self.relay.recv_multipart()
+            request = harness.unpack(body)
+            for field in request.keys() & self.unknown:
+                body = body.replace(field.encode(), field.upper().encode())
+            self.node.send_frames(b"", body)
+            reply = self.node.receive_body(SECONDS)
+            if "key" in request:
+                self.requests.append(request)
+                self.replies += reply
+            self.relay.send_multipart([*envelope, reply])
+        return plain(self.wire.receive())

@@ -4,15 +4,12 @@ import collections
 import concurrent.futures
 import itertools
 import threading
-import types
-
-import zmq
 
 import harness
 from cluster import ClusterCase
 from harness import wait_for
 from real_redis import SECONDS, encode, plain
-from redis_gateway import LOOSE, RedisGateway
+from redis_gateway import LOOSE, RedisGateway, TappedGateway
 
 
 def race(wires, commands):
@@ -124,26 +121,11 @@ class Failures(ClusterCase):
         self.assertEqual(wire("INCR", "count"), 2)
 
     def test_the_floor_tells_a_copy_that_has_missed_the_write(self):
-        """The gateway's requests pass through here. A node of its own has the key as it was before."""
+        """A node of its own has the key as it was before."""
         cluster = self.new_cluster(2, engine="memory")
         cluster.start()
         node, behind = self.client_of(cluster[0]), self.client_of(self.enterContext(harness.Node(engine="memory")))
-        [endpoint], requests, older = harness.free_endpoints(1), [], False
-        relay = zmq.Context.instance().socket(zmq.ROUTER)
-        self.addCleanup(relay.close, 0)
-        relay.bind(endpoint)
-        wire = RedisGateway(self, [types.SimpleNamespace(client_endpoint=endpoint)], "--r", "1", "--w", "1").connect()
-
-        def ask(command):
-            wire.socket.sendall(encode(command.split()))
-            while relay in zmq.select([relay, wire.socket], [], [], SECONDS)[0]:
-                *envelope, body = relay.recv_multipart()
-                requests.append(harness.unpack(body))
-                if older and "wait_for" in requests[-1]:
-                    body = body.replace(b"wait_for", b"wait_xyz")
-                node.send_frames(b"", body)
-                relay.send_multipart([*envelope, node.receive_body(SECONDS)])
-            return plain(wire.receive())
+        ask = TappedGateway(self, cluster[0], "--r", "1", "--w", "1")
 
         def read_after(command):
             """The next get, if it has `wait_for`. It has none if both nodes have confirmed the write."""
@@ -151,8 +133,7 @@ class Failures(ClusterCase):
             behind.op("restore", key=b"k", object=node.op("get", key=b"k", whole=True)["object"])
             ask(command)
             self.assertEqual(ask("EXISTS k"), command != "DEL k")
-            gets = [request for request in requests if request["op"] == "get"]
-            return "wait_for" in gets[-2 if older else -1] and gets[-1]
+            return "wait_for" in ask.requests[0] and ask.requests[-1]
 
         for command in ("SET k 2", "INCR k", "DEL k", "EXPIRE k 900"):
             get = wait_for(lambda: read_after(command), "a floor for " + command, 30)
@@ -161,7 +142,7 @@ class Failures(ClusterCase):
                 self.assertTrue(behind.op("get", **asked).get("stale"), command)
             else:
                 self.assertEqual(get["wait_for"], "owners")
-        older = True
+        ask.unknown = ("wait_for",)
         self.assertEqual(wait_for(lambda: read_after("DEL k"), "a read of all owners", 30)["r"], 2)
 
     def test_one_owner_is_enough(self):

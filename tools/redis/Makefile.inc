@@ -29,6 +29,7 @@ cartwheel_SOURCES += \
 	%D%/scan_page.c %D%/scan_page.h \
 	%D%/script.c %D%/script.h \
 	%D%/script_cache.c %D%/script_cache.h \
+	%D%/shortcut.c %D%/shortcut.h \
 	%D%/survey.c %D%/survey.h \
 	%D%/verb.c %D%/verb.h \
 	%D%/watched_key.c %D%/watched_key.h

@@ -157,7 +157,7 @@ void job_fail (job_t *self, fate_t fate, const char *why)
     if (fate <= self->fate)
         return;
     free (self->why);
-    self->fate = fate;
+    self->fate = self->stored ? FATE_UNKNOWN : fate;
     self->why = memory_string (why);
 }
 

@@ -97,7 +97,9 @@ struct job {
 
     struct round *round; /* for which it waits */
     TAILQ_ENTRY (job) waiting;
-    bool holds; /* it reserves its key for its parent, until rounds_release */
+    bool missed; /* A round without a read has not settled it (shortcut.h), ... */
+    bool stored; /* ... but may have stored its write. */
+    bool holds;  /* it reserves its key for its parent, until rounds_release */
 
     /* Internal: */
     words_t words;

@@ -90,13 +90,14 @@ static void s_drop_items (key_copy_t *self)
 {
     while (self->count > 0)
         bytes_clear (&self->items[--self->count].value);
+    self->omitted = 0;
 }
 
 /* ---- reading ---- */
 
 static bool s_has_string (const get_reply_t *read)
 {
-    return read->values.count > 0 || HAS (get_reply, read, count);
+    return read->values.count > 0 || read->has_value || HAS (get_reply, read, count);
 }
 
 static void s_load (key_copy_t *self, bytes_t stored, const value_list_t *values, int64_t count)
@@ -119,6 +120,19 @@ static void s_load (key_copy_t *self, bytes_t stored, const value_list_t *values
     item->kept = true;
 }
 
+/*  Takes the fields that the read has only counted. Unless they are all items of the key's type,
+ *  the key counts as mixed. */
+static void s_load_omitted (key_copy_t *self, const count_list_t *omitted)
+{
+    if (omitted->count == 0 || omitted->items[0].count <= 0)
+        return;
+    layout_kind_t kind = layout_read_counts (omitted);
+    key_type_t type = kind == LAYOUT_SET ? KEY_SET : KEY_HASH;
+    self->mixed |= kind == LAYOUT_FOREIGN || (self->type != KEY_NONE && self->type != type);
+    self->type = type;
+    self->omitted = (size_t) omitted->items[0].count;
+}
+
 void key_copy_init (key_copy_t *self, const get_reply_t *read, key_details_t details,
                     int64_t now_ms)
 {
@@ -134,6 +148,7 @@ void key_copy_init (key_copy_t *self, const get_reply_t *read, key_details_t det
         const field_values_t *field = &read->fields.items[i];
         s_load (self, field->name, &field->values, field->count);
     }
+    s_load_omitted (self, &read->omitted);
     /* A key that shows nothing is not deleted: it may have a renewal that this read has missed. */
     self->wiped = self->type == KEY_NONE && read->fields.count > 0;
     if (self->type != KEY_NONE && read->ttl_ms > 0 && read->ttl_ms < read->ends &&
@@ -271,7 +286,7 @@ bool key_copy_remove (key_copy_t *self, bytes_t name)
     s_note_edit (self, self->type);
     bytes_clear (&self->items[at].value);
     memmove (self->items + at, self->items + at + 1, (--self->count - at) * sizeof (item_t));
-    if (self->count == 0)
+    if (self->count + self->omitted == 0)
         key_copy_delete (self);
     return true;
 }

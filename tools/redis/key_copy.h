@@ -33,6 +33,7 @@ typedef struct {
     key_type_t type;
     item_t *items;
     size_t count;
+    size_t omitted;  /* further items, which the read has left out */
     int64_t now_ms;  /* since 1970 */
     int64_t ends_ms; /* later than `now_ms` */
     size_t changes;  /* grows with each change */
@@ -53,7 +54,8 @@ typedef struct {
     bool relative; /* it was given as a time from now, so the node's clock decides */
 } key_copy_t;
 
-/*  `read` answers a get with `fields`, `times` and `newest`. `details` may be all 0. */
+/*  `read` answers a get with `times` and `newest`, and with `fields` or as in shortcut_narrow. A
+ *  string whose value it has left out shows 0. `details` may be all 0. */
 void key_copy_init (key_copy_t *self, const get_reply_t *read, key_details_t details,
                     int64_t now_ms);
 void key_copy_clear (key_copy_t *self);

@@ -4,6 +4,8 @@
 #include <assert.h>
 #include <sodium.h>
 
+#include "messages/memory.h"
+
 #define ESCAPE 0xffu
 #define HEAD_BYTES 2u /* ESCAPE and a tag */
 #define TAG_HASH 'h'
@@ -100,4 +102,26 @@ layout_kind_t layout_read_field (bytes_t stored, bytes_t *name)
     if (tag == TAG_HASH)
         return LAYOUT_HASH;
     return tag == TAG_SET ? LAYOUT_SET : LAYOUT_FOREIGN;
+}
+
+enum { COUNT_ALL, COUNT_ESCAPED, COUNT_ESCAPED_HASH, COUNT_SET, COUNTS };
+
+key_name_list_t layout_prefixes (void)
+{
+    static const uint8_t hash[] = {ESCAPE, TAG_HASH, ESCAPE}, set[] = {ESCAPE, TAG_SET};
+    key_name_t *items = memory_new (COUNTS - 1, sizeof *items);
+    items[COUNT_ESCAPED - 1].bytes = bytes_view (hash, 1);
+    items[COUNT_ESCAPED_HASH - 1].bytes = bytes_view (hash, sizeof hash);
+    items[COUNT_SET - 1].bytes = bytes_view (set, sizeof set);
+    return (key_name_list_t){items, COUNTS - 1};
+}
+
+layout_kind_t layout_read_counts (const count_list_t *omitted)
+{
+    const count_t *of = omitted->items;
+    if (omitted->count != COUNTS)
+        return LAYOUT_FOREIGN;
+    if (of[COUNT_SET].count == of[COUNT_ALL].count)
+        return LAYOUT_SET;
+    return of[COUNT_ESCAPED].count == of[COUNT_ESCAPED_HASH].count ? LAYOUT_HASH : LAYOUT_FOREIGN;
 }

@@ -15,8 +15,7 @@
 #ifndef CARTWHEEL_LAYOUT_H
 #define CARTWHEEL_LAYOUT_H
 
-#include "messages/bytes.h"
-#include "messages/limits.h"
+#include "messages/codec.h"
 
 #define LAYOUT_DATABASES_COUNT 16u
 #define LAYOUT_TAIL_FIELD "\xfft"
@@ -42,5 +41,10 @@ bytes_t layout_prefix (uint8_t room[LIMIT_KEY_BYTES], unsigned database, bytes_t
 bytes_t layout_field (uint8_t room[LIMIT_FIELD_BYTES], layout_kind_t kind, bytes_t name);
 /*  The way back; `name` is a view of `stored`. */
 layout_kind_t layout_read_field (bytes_t stored, bytes_t *name);
+
+/*  Returns the `prefixes` by which a get counts the omitted fields. The caller owns them. */
+key_name_list_t layout_prefixes (void);
+/*  Returns the kind that all `omitted` fields of its reply have; LAYOUT_FOREIGN if unsure. */
+layout_kind_t layout_read_counts (const count_list_t *omitted);
 
 #endif

@@ -63,15 +63,17 @@ static void s_type (action_t *self, key_copy_t *key)
 }
 
 const verb_t on_expiry[] = {
-    {"expire", -3, .run = s_expire, .blind = true},
-    {"pexpire", -3, s_expire, .variant = TIME_MS, .blind = true},
-    {"expireat", -3, s_expire, .variant = TIME_AT, .blind = true},
-    {"pexpireat", -3, s_expire, .variant = TIME_MS | TIME_AT, .blind = true},
-    {"persist", 2, .run = s_persist, .blind = true},
-    {"ttl", 2, .run = s_ttl},
-    {"pttl", 2, s_ttl, .variant = TIME_MS},
-    {"expiretime", 2, s_ttl, .variant = TIME_AT},
-    {"pexpiretime", 2, s_ttl, .variant = TIME_MS | TIME_AT},
-    {"type", 2, .run = s_type},
+    {"expire", -3, .run = s_expire, .blind = true, .needs = NEEDS_HEAD,
+     .shortcut = SHORTCUT_EXPIRE},
+    {"pexpire", -3, s_expire, .variant = TIME_MS, .blind = true, .needs = NEEDS_HEAD,
+     .shortcut = SHORTCUT_EXPIRE},
+    {"expireat", -3, s_expire, .variant = TIME_AT, .blind = true, .needs = NEEDS_HEAD},
+    {"pexpireat", -3, s_expire, .variant = TIME_MS | TIME_AT, .blind = true, .needs = NEEDS_HEAD},
+    {"persist", 2, .run = s_persist, .blind = true, .needs = NEEDS_HEAD},
+    {"ttl", 2, .run = s_ttl, .needs = NEEDS_HEAD},
+    {"pttl", 2, s_ttl, .variant = TIME_MS, .needs = NEEDS_HEAD},
+    {"expiretime", 2, s_ttl, .variant = TIME_AT, .needs = NEEDS_HEAD},
+    {"pexpiretime", 2, s_ttl, .variant = TIME_MS | TIME_AT, .needs = NEEDS_HEAD},
+    {"type", 2, .run = s_type, .needs = NEEDS_HEAD},
     {0},
 };

@@ -13,7 +13,7 @@ enum { SAYS_OK = 1, AS_ARRAY = 1, NAMES = 1, VALUES = 2 }; /* variants */
 /*  Whether the key has room for the names from the third word on. */
 static bool s_check_names (action_t *self, const key_copy_t *key, key_type_t type)
 {
-    size_t count = key->count;
+    size_t count = key->count + key->omitted;
     bool fits = true;
     bytes_map_t fresh;
     bytes_map_init (&fresh, MIN (self->count, LIMIT_FIELDS_COUNT + 1));
@@ -115,7 +115,7 @@ static void s_hstrlen (action_t *self, key_copy_t *key)
 
 static void s_count (action_t *self, key_copy_t *key)
 {
-    resp_integer (&self->reply, (int64_t) key->count);
+    resp_integer (&self->reply, (int64_t) (key->count + key->omitted));
 }
 
 static void s_show (action_t *self, const item_t *item)
@@ -161,25 +161,25 @@ static void s_scan (action_t *self, key_copy_t *key)
 }
 
 const verb_t on_fields[] = {
-    {"hset", -4, .run = s_hset, .blind = true},
-    {"hmset", -4, s_hset, .variant = SAYS_OK, .blind = true},
-    {"hsetnx", 4, s_hsetnx, KEY_HASH, .conditional = true},
-    {"hincrby", 4, .run = s_hincrby},
-    {"hdel", -3, s_remove, .type = KEY_HASH, .blind = true},
-    {"hget", 3, s_hget, .type = KEY_HASH},
-    {"hmget", -3, s_hget, KEY_HASH, .variant = AS_ARRAY},
-    {"hexists", 3, s_has, .type = KEY_HASH},
-    {"hstrlen", 3, s_hstrlen, .type = KEY_HASH},
-    {"hlen", 2, s_count, .type = KEY_HASH},
+    {"hset", -4, .run = s_hset, .blind = true, .needs = NEEDS_PAIRS},
+    {"hmset", -4, s_hset, .variant = SAYS_OK, .blind = true, .needs = NEEDS_PAIRS},
+    {"hsetnx", 4, s_hsetnx, KEY_HASH, .conditional = true, .needs = NEEDS_PAIRS},
+    {"hincrby", 4, .run = s_hincrby, .needs = NEEDS_PAIRS},
+    {"hdel", -3, s_remove, .type = KEY_HASH, .blind = true, .needs = NEEDS_NAMES},
+    {"hget", 3, s_hget, .type = KEY_HASH, .needs = NEEDS_NAMES},
+    {"hmget", -3, s_hget, KEY_HASH, .variant = AS_ARRAY, .needs = NEEDS_NAMES},
+    {"hexists", 3, s_has, .type = KEY_HASH, .needs = NEEDS_NAMES},
+    {"hstrlen", 3, s_hstrlen, .type = KEY_HASH, .needs = NEEDS_NAMES},
+    {"hlen", 2, s_count, .type = KEY_HASH, .needs = NEEDS_HEAD},
     {"hgetall", 2, s_list, KEY_HASH, .variant = NAMES | VALUES},
     {"hkeys", 2, s_list, KEY_HASH, .variant = NAMES},
     {"hvals", 2, s_list, KEY_HASH, .variant = VALUES},
     {"hscan", -3, s_scan, .variant = NAMES | VALUES},
-    {"sadd", -3, s_sadd, .type = KEY_SET, .blind = true},
-    {"srem", -3, s_remove, .type = KEY_SET, .blind = true},
-    {"sismember", 3, s_has, .type = KEY_SET},
-    {"smismember", -3, s_has, KEY_SET, .variant = AS_ARRAY},
-    {"scard", 2, s_count, .type = KEY_SET},
+    {"sadd", -3, s_sadd, .type = KEY_SET, .blind = true, .needs = NEEDS_NAMES},
+    {"srem", -3, s_remove, .type = KEY_SET, .blind = true, .needs = NEEDS_NAMES},
+    {"sismember", 3, s_has, .type = KEY_SET, .needs = NEEDS_NAMES},
+    {"smismember", -3, s_has, KEY_SET, .variant = AS_ARRAY, .needs = NEEDS_NAMES},
+    {"scard", 2, s_count, .type = KEY_SET, .needs = NEEDS_HEAD},
     {"smembers", 2, s_list, KEY_SET, .variant = NAMES},
     {"sscan", -3, s_scan, .variant = NAMES},
     {0},

@@ -27,7 +27,11 @@ static void s_set (action_t *self, key_copy_t *key)
 
 enum { EXISTS, DELETE, GET, SET }; /* variants */
 static const verb_t s_parts[] = {
-    {.run = s_exists}, {.run = s_delete}, {.run = s_get}, {.run = s_set}};
+    {.run = s_exists, .needs = NEEDS_HEAD},
+    {.run = s_delete, .needs = NEEDS_HEAD},
+    {.run = s_get},
+    {.run = s_set, .needs = NEEDS_HEAD, .shortcut = SHORTCUT_REPLACE},
+};
 
 static bool s_check_pairs (action_t *action)
 {

@@ -168,9 +168,10 @@ static void s_incr (action_t *self, key_copy_t *key)
 
 const verb_t on_strings[] = {
     {"get", 2, s_get, .type = KEY_STRING},
-    {"set", -3, .run = s_set, .blind = true},
-    {"setex", 4, .run = s_setex, .blind = true},
-    {"psetex", 4, s_setex, .variant = TIME_MS, .blind = true},
+    {"set", -3, .run = s_set, .blind = true, .needs = NEEDS_HEAD, .shortcut = SHORTCUT_REPLACE},
+    {"setex", 4, .run = s_setex, .blind = true, .needs = NEEDS_HEAD, .shortcut = SHORTCUT_REPLACE},
+    {"psetex", 4, s_setex, .variant = TIME_MS, .blind = true, .needs = NEEDS_HEAD,
+     .shortcut = SHORTCUT_REPLACE},
     {"getex", -2, .run = s_getex},
     {"strlen", 2, s_strlen, .type = KEY_STRING},
     {"getrange", 4, .run = s_getrange},
@@ -178,7 +179,7 @@ const verb_t on_strings[] = {
     {"decr", 2, s_incr, .variant = -1},
     {"incrby", 3, s_incr, .variant = 1},
     {"decrby", 3, s_incr, .variant = -1},
-    {"setnx", 3, s_set, .variant = NX, .conditional = true},
+    {"setnx", 3, s_set, .variant = NX, .conditional = true, .needs = NEEDS_HEAD},
     {"getset", 3, s_set, .variant = GET, .conditional = true},
     {"getdel", 2, s_getdel, KEY_STRING, .conditional = true},
     {"append", 3, s_append, KEY_STRING, .conditional = true},

@@ -179,8 +179,10 @@ static void s_serve (redis_server_t *self, int signals)
         event_base_loop (self->connections.base, EVLOOP_ONCE);
         multiplexer_cork (self->multiplexer, true);
         multiplexer_work (self->multiplexer, self->items);
-        connections_work (&self->connections);
-        rounds_send (service->rounds);
+        do { /* A round without a read may end at once. */
+            connections_work (&self->connections);
+            rounds_send (service->rounds);
+        } while (!STAILQ_EMPTY (&service->woken));
         multiplexer_cork (self->multiplexer, false);
     }
 }

@@ -1,5 +1,5 @@
 /*  round_table.h - the keys that have waiting jobs, a holder or a floor. It is the part of rounds.h
- *  that sends no requests, and only rounds.c includes it. */
+ *  that sends no requests, and only rounds.c and shortcut.c include it. */
 #ifndef CARTWHEEL_ROUND_TABLE_H
 #define CARTWHEEL_ROUND_TABLE_H
 
@@ -45,7 +45,9 @@ struct rounds {
     size_t flights;
     size_t mean_bytes; /* of the recent reads and writes */
     size_t floor_bytes;
-    uint64_t seed;                   /* of the table, since strangers may choose keys */
+    uint64_t old_node_ms; /* when a node last refused a shortcut that it does not know; 0: never */
+    unsigned pause;       /* So many further rounds of SETs read first. */
+    uint64_t seed;        /* of the table, since strangers may choose keys */
     uint8_t put_id[CW_PUT_ID_BYTES]; /* random; its second half counts */
     contest_t contests[CONTESTS_COUNT];
     LIST_HEAD (, round) buckets[BUCKETS_COUNT];

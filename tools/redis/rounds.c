@@ -10,6 +10,7 @@
 #include "messages/memory.h"
 #include "round_table.h"
 #include "sandbox.h"
+#include "shortcut.h"
 
 #define RUN_MS 10u       /* of one round; then it takes no further unit */
 #define UNIT_CPU_MS 250u /* a round that computes longer is refused, as it holds up all clients */
@@ -31,6 +32,8 @@ typedef struct {
     get_reply_t read;
     key_details_t details;
     bool detailed;
+    shortcut_t shortcut;
+    bool wide;      /* A read with `only` was refused, or too little. */
     uint32_t old_r; /* the r that stands in for `wait_for` at an older node; else 0 */
     key_copy_t copy;
     job_list_t taken; /* the jobs that have run */
@@ -156,14 +159,25 @@ static void s_finish (flight_t *self, const job_t *root)
     }
 }
 
-static void s_land (flight_t *self)
+static void s_clear_request (flight_t *self)
 {
-    round_t *round = self->round;
-    if (self->request.changes.count > 0)
+    if (self->request.changes.count > 0 || HAS (request, &self->request, only))
         codec_clear (&request_schema, &self->request);
+    self->request = (request_t){0};
+}
+
+static void s_clear_read (flight_t *self)
+{
     key_copy_clear (&self->copy);
     codec_clear (&get_reply_schema, &self->read);
     bytes_clear (&self->frame);
+}
+
+static void s_land (flight_t *self)
+{
+    round_t *round = self->round;
+    s_clear_request (self);
+    s_clear_read (self);
     if (!TAILQ_EMPTY (&self->taken)) {
         round->repeats = 0;
         round->defeated_ms = 0;
@@ -265,6 +279,18 @@ static void s_on_defeat (flight_t *self)
     s_land (self);
 }
 
+/*  A write without a read was not enough, so its jobs get an ordinary round. */
+static void s_on_miss (flight_t *self)
+{
+    bool stored = self->order.call.status == CW_OK || self->order.job.doubtful;
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting)) {
+        job->missed = true;
+        job->stored = stored && job->changed;
+    }
+    s_put_back (self);
+    s_land (self);
+}
+
 static void s_written (order_t *order)
 {
     flight_t *self = (flight_t *) order;
@@ -272,8 +298,11 @@ static void s_written (order_t *order)
     cw_status_t status = order->call.status;
     if (status == CW_OK)
         s_remember (self, &order->decoded->reply.written);
+    bool missed = shortcut_has_missed (round, self->shortcut, order);
     data_conclude (order->decoded, NULL, NULL);
-    if (s_insist (self))
+    if (missed)
+        s_on_miss (self);
+    if (missed || s_insist (self))
         return;
     fate_t fate = job_fate (status, true);
     bool conditional = HAS (request, &self->request, if_unchanged);
@@ -312,7 +341,7 @@ static void s_write (flight_t *self)
     const job_t *writer = TAILQ_FIRST (&self->taken);
     while (writer && !writer->changed)
         writer = TAILQ_NEXT (writer, waiting);
-    self->request = (request_t){0};
+    s_clear_request (self);
     if (writer)
         self->copy.tail = layout_tail (writer->database, *action_key (&writer->action, 0));
     if (!writer || !key_copy_write (&self->copy, options->timeout_ms, &self->request)) {
@@ -331,6 +360,8 @@ static void s_write (flight_t *self)
     bytes_write_number (rounds->put_id + 8, bytes_read_number (rounds->put_id + 8, 8) + 1, 8);
     memcpy (self->put_id, rounds->put_id, sizeof self->put_id);
     GIVE (request, &self->request, put_id, bytes_view (self->put_id, sizeof self->put_id));
+    if (self->shortcut == SHORTCUT_REPLACE)
+        GIVE (request, &self->request, replace, true);
     if (options->w)
         GIVE (request, &self->request, w, options->w);
     s_note_size (self, value_limit_bytes (&self->request));
@@ -370,6 +401,12 @@ static bool s_needs_condition (const flight_t *self)
 static void s_run (flight_t *self)
 {
     key_copy_init (&self->copy, &self->read, self->details, s_now_ms (self));
+    if (HAS (request, &self->request, only) && key_copy_needs_details (&self->copy)) {
+        s_clear_read (self);
+        self->wide = true;
+        s_read (self);
+        return;
+    }
     if (s_is_refused (self)) {
         s_fail (self, FATE_AGAIN, PRIOR_READ_NO_OWNER);
         return;
@@ -400,11 +437,16 @@ static void s_run (flight_t *self)
     s_read (self);
 }
 
-/*  Nodes before 0.6.0 refuse `wait_for`. They are asked for all owners, and then for fewer. */
+/*  Nodes before 0.6.0 refuse `only`, and `wait_for`. For that they are asked for all owners, and
+ *  then for fewer. */
 static bool s_read_older (flight_t *self)
 {
     const service_t *service = self->round->rounds->service;
-    if (self->order.call.status == CW_BAD_REQUEST && HAS (request, &self->request, wait_for))
+    bool refused = self->order.call.status == CW_BAD_REQUEST;
+    if (refused && HAS (request, &self->request, only)) {
+        shortcut_note_old_node (self->round->rounds);
+        self->wide = true;
+    } else if (refused && HAS (request, &self->request, wait_for))
         self->old_r = service->cluster.n;
     else if (self->old_r > (service->options->r ? service->options->r : service->cluster.r))
         self->old_r--;
@@ -445,9 +487,10 @@ static void s_read (flight_t *self)
     const round_t *round = self->round;
     const options_t *options = round->rounds->service->options;
     request_t *request = &self->request;
-    *request = (request_t){0};
+    s_clear_request (self);
     GIVE (request, request, op, bytes_text ("get"));
-    GIVE (request, request, fields, true);
+    if (self->detailed || self->wide || !shortcut_narrow (round, self->early, request))
+        GIVE (request, request, fields, true);
     self->order.whole = self->detailed;
     if (!self->detailed) {
         GIVE (request, request, times, true);
@@ -462,6 +505,18 @@ static void s_read (flight_t *self)
     if (self->old_r || options->r)
         GIVE (request, request, r, self->old_r ? self->old_r : options->r);
     s_send (self, CW_GET, options->timeout_ms, s_got);
+}
+
+static void s_begin (flight_t *self)
+{
+    self->shortcut = shortcut_choose (self->round, self->early);
+    if (self->shortcut == SHORTCUT_NONE) {
+        s_read (self);
+        return;
+    }
+    self->read.has_value = true;
+    self->read.context = bytes_lend (self->round->floor);
+    s_run (self);
 }
 
 void rounds_send (rounds_t *self)
@@ -493,6 +548,6 @@ void rounds_send (rounds_t *self)
         TAILQ_INIT (&flight->taken);
         self->flights++;
         self->service->figures.rounds++;
-        s_read (flight);
+        s_begin (flight);
     }
 }

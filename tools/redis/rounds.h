@@ -1,8 +1,9 @@
 /*  rounds.h - runs the commands of each key in turn, many at a time.
  *
- *  A key with waiting jobs has one *round* under way. It reads the whole key, runs on a copy the
+ *  A key with waiting jobs has one *round* under way. It reads the key, runs on a copy the
  *  jobs that came before that read, writes the difference in one request, and then finishes them.
- *  So a hot key costs two requests however many clients want it. README.md has the further rules.
+ *  So a hot key costs two requests however many clients want it, and one by shortcut.h. README.md
+ *  has the further rules.
  */
 #ifndef CARTWHEEL_ROUNDS_H
 #define CARTWHEEL_ROUNDS_H

@@ -24,7 +24,7 @@ static void s_run (task_t *task, cw_client_t *client)
     if (status == CW_OK && clock_now_ms () >= self->ring_due_ms &&
         answer_ask (&answer, client, "ring", NULL) == CW_OK && answer.ring.partitions > 0) {
         *found = (cluster_facts_t){found->value_bytes, answer.ring.partitions, answer.ring.n,
-                                   answer.ring.r, REACH_NODE};
+                                   answer.ring.r,      answer.ring.w,          REACH_NODE};
         self->ring_due_ms = clock_now_ms () + RING_MS;
     }
     answer_clear (&answer);

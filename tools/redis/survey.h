@@ -9,9 +9,9 @@
 typedef enum { REACH_UNKNOWN, REACH_NONE, REACH_NODE } reach_t;
 
 typedef struct {
-    uint64_t value_bytes;      /* limits/value; LIMIT_VALUE_BYTES until a node has answered */
-    uint32_t partitions, n, r; /* 0 until then */
-    reach_t reach;             /* by the last ping */
+    uint64_t value_bytes;         /* limits/value; LIMIT_VALUE_BYTES until a node has answered */
+    uint32_t partitions, n, r, w; /* 0 until then */
+    reach_t reach;                /* by the last ping */
 } cluster_facts_t;
 
 typedef struct {

@@ -27,6 +27,13 @@ typedef enum { KEYS_FIRST, KEYS_EACH, KEYS_PAIRS, KEYS_COUNTED, KEYS_NONE, KEYS_
 /*  The variants of a command with a time. Without them it is in seconds from now. */
 enum { TIME_MS = 1, TIME_AT = 2 };
 
+/*  What a command needs of its key. NEEDS_HEAD is the type, the expiry time and the number of
+ *  items. The next two add the items that each further word names, or each second one. */
+typedef enum { NEEDS_ALL, NEEDS_HEAD, NEEDS_NAMES, NEEDS_PAIRS } verb_needs_t;
+
+/*  The write that may stand for a command's whole round (shortcut.h). */
+typedef enum { SHORTCUT_NONE, SHORTCUT_REPLACE, SHORTCUT_EXPIRE } shortcut_t;
+
 typedef struct verb {
     const char *name; /* in lower case; NULL ends a table */
     int arity;        /* its words, with the name; if negative, the least number */
@@ -40,6 +47,8 @@ typedef struct verb {
     bool flushes;     /* it needs --allow-flush */
     bool open;        /* it needs no password */
     verb_keys_t keys;
+    verb_needs_t needs;
+    shortcut_t shortcut;
     bool (*prepare) (struct job *job); /* It precedes the round. If false, the reply is complete. */
     bool (*advance) (struct job *job); /* in place of `run`: see job.h */
     bool stepwise;                     /* it needs several rounds, one after another */

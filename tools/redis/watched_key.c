@@ -29,7 +29,8 @@ static bool s_enter_database (job_t *job)
 
 void watched_key_guard (const watched_key_t *self, job_t *exec)
 {
-    static const verb_t comparing = {.run = s_compare, .prepare = s_enter_database};
+    static const verb_t comparing = {
+        .run = s_compare, .prepare = s_enter_database, .needs = NEEDS_HEAD};
     size_t size = self->name.size;
     uint8_t *copy = memory_new (1, size + sizeof self->tag);
     const bytes_t arguments[] = {
@@ -81,7 +82,8 @@ static bool s_unwatch (job_t *job)
 }
 
 const verb_t watched_key_verbs[] = {
-    {"watch", -2, s_watch, .prepare = s_prepare, .keys = KEYS_EACH, .takes_tag = true},
+    {"watch", -2, s_watch, .prepare = s_prepare, .keys = KEYS_EACH, .takes_tag = true,
+     .needs = NEEDS_HEAD},
     {"unwatch", 1, .advance = s_unwatch, .keys = KEYS_NONE},
     {0},
 };

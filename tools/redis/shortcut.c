@@ -1,0 +1,134 @@
+/*  shortcut.c - see shortcut.h. */
+#include "shortcut.h"
+
+#include "messages/memory.h"
+
+#define OLD_NODE_MS 10000u
+/*  A missed `replace` costs a third request, so this many rounds read first after it. */
+#define PAUSE_COUNT 8u
+/*  A resend with `replace` takes 200 ms, and a try has a quarter of the time-out. */
+#define TIMEOUT_MIN_MS 1000
+#define NAMES_COUNT 1024u /* of one get */
+
+/*  The longest keys have a field for their tail (layout.h), which a round has to see. */
+static bool s_may_have_tail (const round_t *round)
+{
+    return round->key.size == LIMIT_KEY_BYTES;
+}
+
+static bool s_has_old_node (const rounds_t *rounds)
+{
+    return rounds->old_node_ms > 0 && clock_now_ms () < rounds->old_node_ms + OLD_NODE_MS;
+}
+
+void shortcut_note_old_node (rounds_t *rounds)
+{
+    rounds->old_node_ms = clock_now_ms ();
+}
+
+/* ---- no read ---- */
+
+/*  An absolute time needs the cluster's clock, which only a read brings. */
+static shortcut_t s_of (const job_t *job)
+{
+    const action_t *action = &job->action;
+    int64_t time;
+    bool plain = action->count == 3;
+    if (action->verb->shortcut == SHORTCUT_EXPIRE)
+        plain = plain && resp_read_integer (action->words[2], &time) && time > 0;
+    else if (action->count == 5)
+        plain = resp_is (action->words[3], "ex") || resp_is (action->words[3], "px");
+    else
+        plain = plain || action->verb->arity > 0;
+    return plain && !job->missed && !job->holds && !job->root->decided ? action->verb->shortcut
+                                                                       : SHORTCUT_NONE;
+}
+
+static bool s_may_replace (rounds_t *rounds)
+{
+    const options_t *options = rounds->service->options;
+    const cluster_facts_t *cluster = &rounds->service->cluster;
+    uint32_t w = options->w ? options->w : cluster->w;
+    if (rounds->pause > 0) {
+        rounds->pause--;
+        return false;
+    }
+    return 2 * w > cluster->n && w >= cluster->r && options->timeout_ms >= TIMEOUT_MIN_MS &&
+           !s_has_old_node (rounds);
+}
+
+shortcut_t shortcut_choose (round_t *round, size_t count)
+{
+    const service_t *service = round->rounds->service;
+    const options_t *options = service->options;
+    const job_t *job = TAILQ_FIRST (&round->waiting);
+    shortcut_t shortcut = s_of (job);
+    while (shortcut != SHORTCUT_NONE && --count > 0)
+        if (s_of (job = TAILQ_NEXT (job, waiting)) != shortcut)
+            return SHORTCUT_NONE;
+    /* The nodes consult cluster/r local owners, which must be what the read would have done. */
+    if (round->holder || round->wait_for || s_may_have_tail (round) || service->cluster.n == 0 ||
+        (options->r && options->r != service->cluster.r) || options->quorum == CW_QUORUM_EACH)
+        return SHORTCUT_NONE;
+    return shortcut != SHORTCUT_REPLACE || s_may_replace (round->rounds) ? shortcut : SHORTCUT_NONE;
+}
+
+bool shortcut_has_missed (round_t *round, shortcut_t shortcut, const order_t *order)
+{
+    cw_status_t status = order->call.status;
+    if (shortcut == SHORTCUT_NONE || (status == CW_OK && (shortcut == SHORTCUT_EXPIRE ||
+                                                          order->decoded->reply.written.replaced)))
+        return false;
+    if (shortcut == SHORTCUT_REPLACE && status == CW_BAD_REQUEST)
+        shortcut_note_old_node (round->rounds);
+    else if (shortcut == SHORTCUT_REPLACE)
+        round->rounds->pause = PAUSE_COUNT;
+    /* After a read, the jobs may need no write, or one that is within the limits. */
+    return status == CW_OK || status == CW_CHANGED || status == CW_NOT_FOUND ||
+           job_fate (status, true) == FATE_REFUSED;
+}
+
+/* ---- a narrow read ---- */
+
+static verb_needs_t s_needs (const action_t *action)
+{
+    for (size_t i = 3; action->verb->shortcut == SHORTCUT_REPLACE && i < action->count; i++)
+        if (resp_is (action->words[i], "get"))
+            return NEEDS_ALL;
+    return action->verb->needs;
+}
+
+static void s_add_names (const action_t *action, key_name_list_t *names)
+{
+    verb_needs_t needs = action->verb->needs;
+    layout_kind_t kind = action->verb->type == KEY_SET ? LAYOUT_SET : LAYOUT_HASH;
+    for (size_t i = 2; needs != NEEDS_HEAD && i < action->count;
+         i += needs == NEEDS_PAIRS ? 2 : 1) {
+        uint8_t room[LIMIT_FIELD_BYTES];
+        bytes_t name = layout_field (room, kind, action->words[i]);
+        if (name.size == 0) /* It is too long to be stored. */
+            continue;
+        names->items = memory_grow (names->items, names->count, sizeof *names->items);
+        names->items[names->count++].bytes = bytes_copy (name.data, name.size);
+    }
+}
+
+bool shortcut_narrow (const round_t *round, size_t count, request_t *get)
+{
+    const job_t *first = TAILQ_FIRST (&round->waiting), *job = first;
+    size_t words = 0;
+    for (size_t i = 0; i < count; i++, job = TAILQ_NEXT (job, waiting)) {
+        verb_needs_t needs = s_needs (&job->action);
+        words += needs == NEEDS_HEAD ? 0 : job->action.count - 2;
+        if (needs == NEEDS_ALL || words > NAMES_COUNT)
+            return false;
+    }
+    if (s_may_have_tail (round) || s_has_old_node (round->rounds))
+        return false;
+    key_name_list_t names = {0};
+    for (job = first; count-- > 0; job = TAILQ_NEXT (job, waiting))
+        s_add_names (&job->action, &names);
+    GIVE (request, get, only, names);
+    GIVE (request, get, prefixes, layout_prefixes ());
+    return true;
+}

@@ -1,0 +1,25 @@
+/*  shortcut.h - lets a round read less than the whole key, or nothing.
+ *
+ *  A round of plain SETs is one write with `replace`, and a round of plain EXPIREs one `expire`.
+ *  Their jobs run on a copy that presumes a string. If the reply does not bear that out, they run
+ *  again in a round that reads. Other rounds read only the items that their commands name.
+ *
+ *  Each function takes the first `count` waiting jobs of the round.
+ */
+#ifndef CARTWHEEL_SHORTCUT_H
+#define CARTWHEEL_SHORTCUT_H
+
+#include "round_table.h"
+
+/*  Returns the write that stands for the round. */
+shortcut_t shortcut_choose (round_t *round, size_t count);
+/*  Takes the outcome of that write. Returns true if its jobs have to run again. */
+bool shortcut_has_missed (round_t *round, shortcut_t shortcut, const order_t *order);
+
+/*  Gives a get `only` and `prefixes`, which codec_clear frees. Returns false, and gives it nothing,
+ *  if the jobs need the whole key. */
+bool shortcut_narrow (const round_t *round, size_t count, request_t *get);
+/*  A node before 0.6.0 has refused such a request. The gateway sends none for a while. */
+void shortcut_note_old_node (rounds_t *rounds);
+
+#endif
