@@ -108,8 +108,10 @@ static bool s_is_needed (const coordinator_t *self, operation_t *operation,
                          const attempt_state_t *attempt)
 {
     quorum_t *quorum = &operation->quorum;
-    return !quorum_has (quorum, attempt->slot, QUORUM_STORED) ||
-           (!operation->answered && !attempt->hint && !quorum_is_far (quorum, attempt->slot) &&
+    if (attempt->hint)
+        return !quorum_has (quorum, attempt->slot, QUORUM_STORED);
+    return !fence_is_stored (operation, attempt->slot) ||
+           (!operation->answered && !quorum_is_far (quorum, attempt->slot) &&
             quorum_find (quorum, attempt->slot, ring_self (self->ring)) != NULL);
 }
 

@@ -287,13 +287,21 @@ bool fence_is_elsewhere (const coordinator_t *self, const operation_t *operation
     return attempt->hint ? owner == attempt->node : owner != attempt->node;
 }
 
+bool fence_is_stored (const operation_t *operation, uint8_t slot)
+{
+    const quorum_t *quorum = &operation->quorum;
+    bool needs_owner = !operation->answered &&
+                       (operation->strict || quorum_is_far (quorum, slot)) &&
+                       quorum_counts (quorum, slot);
+    return quorum_has (quorum, slot, needs_owner ? QUORUM_RESULT (RESULT_STORED) : QUORUM_STORED);
+}
+
 void fence_add_owners (const coordinator_t *self, operation_t *operation)
 {
     quorum_t *quorum = &operation->quorum;
     uint8_t n = ring_identity (self->ring)->n;
     for (uint8_t slot = 0; slot < n; slot++) {
-        uint64_t owner =
-            quorum_has (quorum, slot, QUORUM_STORED) ? 0 : s_owner (self, operation, slot);
+        uint64_t owner = fence_is_stored (operation, slot) ? 0 : s_owner (self, operation, slot);
         if (owner == 0)
             continue;
         attempt_state_t *attempt = quorum_find (quorum, slot, owner);

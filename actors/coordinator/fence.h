@@ -62,7 +62,9 @@ void fence_follow (coordinator_t *self, operation_t *operation, uint64_t now_us)
 /*  Whether the attempt's slot has another owner than the node that was asked. */
 bool fence_is_elsewhere (const coordinator_t *self, const operation_t *operation,
                          const attempt_state_t *attempt);
-/*  Adds an attempt for each slot with a new owner, unless it is acknowledged or kept as a hint. */
+/*  Whether the slot has the write. While the client waits, a hint must count toward w. */
+bool fence_is_stored (const operation_t *operation, uint8_t slot);
+/*  Adds an attempt for each slot with a new owner, unless it has the write. */
 void fence_add_owners (const coordinator_t *self, operation_t *operation);
 
 #endif

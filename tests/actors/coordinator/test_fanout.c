@@ -56,6 +56,29 @@ Test (fanout, strict_writes_count_owners_alone)
     rig_close (&rig);
 }
 
+Test (fanout, a_strict_write_asks_an_owner_again_although_a_fallback_has_a_hint)
+{
+    rig_t rig;
+    uint64_t fallbacks[2];
+    rig_open_five (&rig, 0, fallbacks);
+    put_strict (&rig, 3);
+    put_minted (&rig, 1, true);
+    rig_stored (&rig, 1, STATUS_OK);
+    rig_stored (&rig, 2, STATUS_OK);
+    while (rig_hinted (&rig, STATES, 2) != fallbacks[0]) {
+        cr_assert_not (rig_answered (&rig));
+        rig_tick (&rig);
+    }
+    rig_stored_for (&rig, fallbacks[0], 2, STATUS_OK);
+    while (put_spread (&rig) != NODE (3)) {
+        cr_assert_not (rig_answered (&rig));
+        rig_tick (&rig);
+    }
+    rig_stored (&rig, 3, STATUS_OK);
+    put_written (&rig, 3);
+    rig_close (&rig);
+}
+
 Test (fanout, a_hint_here_does_not_replace_an_owner_that_the_client_needs)
 {
     rig_t rig;
