@@ -224,6 +224,15 @@ status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *write
     return status;
 }
 
+/*  The end that the write has set. A repeat finds that of its first try, which is earlier. */
+static uint64_t s_noted_ms (const minting_t *minting)
+{
+    const sibling_t *end = minting->changes.ends > 0 ? key_end_find (&minting->result) : NULL;
+    bool own = end != NULL && changes_made (end, minting->mint->put_id);
+    return own && key_end_read (end) < minting->writer->note ? key_end_read (end)
+                                                             : minting->writer->note;
+}
+
 void minting_end (minting_t *minting, mint_reply_t *reply)
 {
     const key_writer_t *writer = minting->writer;
@@ -236,7 +245,7 @@ void minting_end (minting_t *minting, mint_reply_t *reply)
     lifetime_hand_down (writer, minting->changes.ends > 0, result);
     if (writer->note == 0 || key_end_last (result, NULL) <= writer->time_ms)
         return;
-    reply->key_ends = writer->note;
+    reply->key_ends = s_noted_ms (minting);
     reply->key_since = writer->seen.since < reply->hlc ? writer->seen.since : reply->hlc;
 }
 

@@ -17,6 +17,18 @@ static void s_open (rig_t *rig)
     drive_message (&rig->drive, 0, ROLE_GOSSIP, ring);
 }
 
+static void s_change (mint_t *mint, edit_t edit, uint64_t ends_ms, uint64_t id)
+{
+    changes_t changes = {.edits = {&edit, 1}, .ends = ends_ms};
+    bytes_clear (&mint->value);
+    buffer_t buffer;
+    buffer_init (&buffer, LIMIT_VALUE_BYTES);
+    cr_assert_eq (codec_encode (&changes_schema, &changes, &buffer), 0);
+    mint->value = buffer_take (&buffer);
+    mint->several = true;
+    mint->put_id = context_dot_as_id ((dot_t){1, id});
+}
+
 /*  Adds, and returns the count of the reply. `ends_ms` is the key's new end, or 0. `read` is the
  *  lifetime that the client has found in the present state. */
 static int64_t s_add (rig_t *rig, int64_t amount, uint64_t ends_ms, lifetime_t read)
@@ -36,14 +48,7 @@ static int64_t s_add (rig_t *rig, int64_t amount, uint64_t ends_ms, lifetime_t r
     mint->key_since = read.since;
     if (ends_ms > 0) {
         edit_t edit = {.kind = EDIT_ADD, .amount = amount};
-        changes_t changes = {.edits = {&edit, 1}, .ends = ends_ms};
-        bytes_clear (&mint->value);
-        buffer_t buffer;
-        buffer_init (&buffer, LIMIT_VALUE_BYTES);
-        cr_assert_eq (codec_encode (&changes_schema, &changes, &buffer), 0);
-        mint->value = buffer_take (&buffer);
-        mint->several = true;
-        mint->put_id = context_dot_as_id ((dot_t){1, mint->request});
+        s_change (mint, edit, ends_ms, mint->request);
         mint->hlc = hlc_at (rig->drive.wall_ms, 0);
     }
     context_t context = rig_minted (rig, add);
@@ -73,6 +78,23 @@ Test (lifetimes, the_reply_has_an_add_that_repeats_an_end_which_has_just_passed)
     cr_assert_eq (s_add (&rig, 5, ends_ms, UNREAD), 5);
     rig.drive.wall_ms = ends_ms + 1;
     cr_assert_eq (s_add (&rig, 1, ends_ms, (lifetime_t){ends_ms, 1}), 6);
+    rig_close (&rig);
+}
+
+Test (lifetimes, the_reply_to_a_repeat_has_the_end_of_the_first_try)
+{
+    rig_t rig;
+    s_open (&rig);
+    uint64_t ends_ms = rig.drive.wall_ms + WINDOW_MS;
+    for (unsigned i = 0; i < 2; i++, rig.drive.wall_ms += WINDOW_MS / 2) {
+        message_t *put = rig_mint (&rig, "", &NOTHING);
+        s_change (&put->mint, (edit_t){.kind = EDIT_PUT}, rig.drive.wall_ms + WINDOW_MS, 1);
+        put->mint.hlc = hlc_at (rig.drive.wall_ms, 0);
+        context_t context = rig_minted (&rig, put);
+        context_clear (&context);
+        cr_assert_eq (drive_sent (&rig.drive, MESSAGE_mint_reply, 0)->message->mint_reply.key_ends,
+                      ends_ms);
+    }
     rig_close (&rig);
 }
 
