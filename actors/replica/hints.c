@@ -353,7 +353,37 @@ int hints_discard (hints_t *self, bytes_t key)
         return rc == STORE_ABSENT ? STORE_OK : rc;
     stored_t record;
     record_decode_header (value, &record, NULL);
+    self->sole++;
     return s_delete (self, key, &record);
+}
+
+int hints_remake (hints_t *self, records_t *records, place_t place, uint8_t slot)
+{
+    uint8_t data[RECORD_HINT_KEY_BYTES];
+    uint64_t seen_ms = self->oldest_ms; /* if it is unknown, the time of the last write stands in */
+    int rc =
+        hints_discard (self, record_hint_key (data, place.partition, slot, place.hash, place.key));
+    if (rc != STORE_OK)
+        return rc;
+    s_forget_actor (self, place.hash, slot);
+    bytes_t all = {0};
+    for (uint8_t other = 0; other < LIMIT_N && rc != STORE_FAILED; other++) {
+        stored_t copy;
+        rc = other == slot ? records_load (records, place, &copy)
+                           : hints_load (self, place, other, &copy);
+        bytes_t more = rc == STORE_OK ? object_merge_states (all, copy.object) : (bytes_t){0};
+        if (more.size > 0) {
+            bytes_clear (&all);
+            all = more;
+        }
+    }
+    object_t object = {0};
+    if (rc != STORE_FAILED && all.size > 0 && object_decode (all, &object) == 0)
+        rc = hints_save (self, place, slot, &object, &(stored_t){0},
+                         seen_ms < UINT64_MAX ? seen_ms : object_hlc (&object) >> 16, NULL);
+    object_clear (&object);
+    bytes_clear (&all);
+    return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
 }
 
 int hints_set_damaged (hints_t *self, place_t place, uint8_t slot, rng_t *rng)

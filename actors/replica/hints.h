@@ -49,7 +49,7 @@ typedef struct {
     uint64_t refusals;                /* writes that were not kept, since the process started */
     uint64_t stored;                  /* hints that were made since then */
     uint64_t delivered;               /* hints delivered since then */
-    uint64_t sole;                    /* rises if a hint may have a version that no owner has */
+    uint64_t sole;                    /* rises if a hint is lost, or may have a version alone */
     bytes_t cursor;                   /* the last record that the census has passed */
     bool counted;                     /* it has passed all */
     bool walking;         /* a walk that looks for the oldest is under way, from `cursor` */
@@ -92,6 +92,10 @@ int hints_page (hints_t *self, uint32_t partitions, const hint_page_t *page,
 bool hints_place (bytes_t key, uint32_t partitions, place_t *place, uint8_t *slot);
 /*  Deletes the hint with this key in the store, even if damaged. STORE_OK or STORE_FAILED. */
 int hints_discard (hints_t *self, bytes_t key);
+/*  Replaces a hint that cannot be read by the merge of this node's other copies of the key: its
+ *  record, and its hints for other slots. Without any, or without room, the hint is only deleted.
+ *  STORE_OK or STORE_FAILED. */
+int hints_remake (hints_t *self, records_t *records, place_t place, uint8_t slot);
 /*  Writes object_make_damaged in the place of a hint that cannot be read. STORE_OK or
  *  STORE_FAILED. */
 int hints_set_damaged (hints_t *self, place_t place, uint8_t slot, rng_t *rng);

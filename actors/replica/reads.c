@@ -69,16 +69,14 @@ static int s_replace (replica_t *self, place_t place, stored_t *record)
     return rc == STORE_OK ? records_load (&self->records, place, record) : rc;
 }
 
-/*  Drops a damaged hint, because the key's other owners have its content. If there is no other
+/*  Gives up a damaged hint, because the key's other owners have its content. If there is no other
  *  owner, a mark of the loss replaces it. While that is unknown, it stays. */
 static int s_lose_hint (replica_t *self, place_t place, uint8_t slot)
 {
-    uint8_t data[RECORD_HINT_KEY_BYTES];
     replica_hint_moved (self, place.partition);
     for (uint8_t other = 0; other < ring_identity (self->ring)->n; other++)
         if (other != slot && ring_slot (self->ring, place.partition, other)->owner != 0)
-            return hints_discard (
-                &self->hints, record_hint_key (data, place.partition, slot, place.hash, place.key));
+            return hints_remake (&self->hints, &self->records, place, slot);
     if (s_may_have_unheard (self, place.partition))
         return STORE_OK;
     return hints_set_damaged (&self->hints, place, slot, &self->rng);

@@ -375,6 +375,30 @@ Test (hint_writes, damaged_ones_go_where_others_have_the_key)
     }
 }
 
+Test (hint_writes, a_damaged_one_is_made_again_from_the_other_copies_here)
+{
+    rig_t rig;
+    rig_open (&rig, DURABILITY_BATCH);
+    s_hinted (&rig, 1, 5);
+    s_damage (&rig, false);
+    s_hinted (&rig, 2, 6);
+    rig_ask (&rig, rig_replicate (&(uint64_t){7}, 1, "v"));
+    drive_kind (&rig.drive, EVENT_DRAINED);
+    uint64_t sole = s_store_stats (&rig).hints_sole;
+    message_t *page = s_page (&rig);
+    message_destroy (&page);
+    cr_assert_gt (s_store_stats (&rig).hints_sole, sole, "the lag learns of the loss");
+    page = s_page (&rig);
+    const hint_t *hint = &page->hint_page_reply.hints.items[0];
+    object_t object;
+    cr_assert_eq (hint->id.slot, 1);
+    cr_assert_eq (object_decode (hint->state, &object), 0);
+    cr_assert_eq (object.siblings.count, 2);
+    object_clear (&object);
+    message_destroy (&page);
+    rig_close (&rig);
+}
+
 Test (hint_writes, a_damaged_one_gives_way_to_the_next)
 {
     rig_t rig;
