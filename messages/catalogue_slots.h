@@ -100,7 +100,9 @@
     F (U64, repairs, 0, UINT64_MAX) /* keys repaired */ \
     L (rebuilding, slots, LIMIT_SLOTS_COUNT) \
     L (region_lag, doubts, LIMIT_MEMBERS_COUNT) \
-    F (U64, version, 0, UINT64_MAX) /* of the ring that `doubts` follows */
+    F (U64, version, 0, UINT64_MAX) /* of the ring that `doubts` follows */ \
+    F (U64, orphans_us, 0, UINT64_MAX) /* since when owners may lack records (cleanup.h), or 0 */ \
+    F (U64, unsent, 0, UINT64_MAX) /* cleanup_t.unsent */
 
 /* ---- purges (actors/antientropy/purge.h): the first filled slot's owner -> replicas ---- */
 

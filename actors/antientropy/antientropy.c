@@ -11,7 +11,6 @@
  *  (in_flight.h), which the coordinator sizes. The actor stores nothing: a restart begins anew.
  */
 #include <stdlib.h>
-#include <string.h>
 
 #include "messages/memory.h"
 #include "comparison.h"
@@ -91,6 +90,7 @@ static void antientropy_destroy (void **core_p)
     roots_clear (&self->root_query);
     schedule_clear (&self->schedule);
     rebuild_clear (&self->rebuild);
+    cleanup_clear (&self->cleanup);
     purge_clear (&self->purges);
     free (self->waiting);
     ring_destroy (&self->ring);
@@ -296,6 +296,7 @@ static void s_begin_some (antientropy_t *self, const event_t *event, means_t *me
     s_begin_rebuilds (self, event, means);
     while (s_may_transfer (self) && cleanup_next (&self->cleanup, means, &pair))
         s_begin (self, &pair, MEND_THERE, means);
+    cleanup_scan (&self->cleanup, means);
     if (!self->exchanges_paused)
         s_begin_exchanges (self, means);
     if (s_may_ask_roots (self))
@@ -377,11 +378,9 @@ static void s_peers (antientropy_t *self, const event_t *event, effects_t *effec
 /*  Applies the allowance. Its floor holds only while a slot is copied or discarded. */
 static void s_limit (antientropy_t *self)
 {
-    bool moves = false;
+    bool moves = cleanup_discards (&self->cleanup);
     for (size_t i = 0; i < self->count && !moves; i++)
         moves = self->comparisons[i]->mend != MEND_BOTH;
-    for (size_t i = 0; i < CLEANUP_LANES_COUNT && !moves; i++)
-        moves = self->cleanup.lanes[i].phase == LANE_DISCARDS;
     if (self->allowance.slices > 0)
         rate_limit_set (
             &self->in_flight.rate_limit,
@@ -497,6 +496,7 @@ static void s_progress (antientropy_t *self, const event_t *event, effects_t *ef
     message->repair_progress.exchanges = self->exchanges;
     message->repair_progress.repairs = self->repairs;
     schedule_report (&self->schedule, &message->repair_progress);
+    cleanup_report (&self->cleanup, &message->repair_progress);
     rebuild_report (&self->rebuild, &message->repair_progress.slots);
     effects_send_here (effects, ROLE_COORDINATOR, &message);
     self->progress_us = event->now_us + PROGRESS_US;

@@ -1,6 +1,8 @@
 /*  cleanup.c - see cleanup.h. */
 #include "cleanup.h"
 
+#include <stdlib.h>
+
 #include "messages/memory.h"
 
 /*  The scan is periodic, so the one timer that it needs anyway also repeats a lost request. */
@@ -9,6 +11,14 @@
 #define SOON_US 100000u       /* until the next one, after the ring of a leaving node has changed */
 #define ANSWER_US 5000000u    /* a request without an answer is sent again */
 #define PATIENCE_US 20000000u /* for an owner out of reach, if a slot was vacated */
+#define SNAPSHOT_US 1000000u  /* until the replica knows too that a slot has gone */
+#define OURS UINT64_MAX       /* `left_us` of a partition with a slot here; 0: nothing is left */
+
+void cleanup_clear (cleanup_t *self)
+{
+    free (self->left_us);
+    *self = (cleanup_t){0};
+}
 
 static bool s_leaves (const ring_t *ring)
 {
@@ -16,10 +26,70 @@ static bool s_leaves (const ring_t *ring)
     return own != NULL && own->state == MEMBER_LEAVING;
 }
 
-static bool s_is_ours (const slot_t *row, uint64_t node)
+/*  Whether this node owns a slot of the partition, or is taking one. */
+static bool s_is_ours (const ring_t *ring, uint32_t partition)
 {
-    return row->owner == node || row->pending == node;
+    for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++) {
+        const slot_t *row = ring_slot (ring, partition, slot);
+        if (row->owner == ring_self (ring) || row->pending == ring_self (ring))
+            return true;
+    }
+    return false;
 }
+
+/* ---- the lag ---- */
+
+/*  At the start, any partition may have been ours. */
+static void s_note_left (cleanup_t *self, const ring_t *ring, uint64_t now_us)
+{
+    bool first = self->left_count != ring_identity (ring)->partitions;
+    if (first) {
+        free (self->left_us);
+        self->left_count = ring_identity (ring)->partitions;
+        self->left_us = memory_new (self->left_count, sizeof *self->left_us);
+    }
+    for (uint32_t p = 0; p < self->left_count; p++)
+        if (ring_slot_of (ring, p, ring_self (ring)) >= 0)
+            self->left_us[p] = OURS;
+        else if (self->left_us[p] == OURS || (first && !s_is_ours (ring, p)))
+            self->left_us[p] = now_us;
+}
+
+/*  A scan has passed the partitions from `self->next` on. It lists those with records, in order. */
+static void s_note_scan (cleanup_t *self, const list_orphans_reply_t *reply, const means_t *means)
+{
+    const number_list_t *found = &reply->partitions;
+    size_t at = 0;
+    for (uint32_t p = self->next; p < self->left_count && (reply->next == 0 || p < reply->next);
+         p++) {
+        uint64_t *left_us = &self->left_us[p];
+        if (at < found->count && found->items[at].number == p) {
+            at++;
+            *left_us = *left_us != 0 ? *left_us : means->now_us;
+        } else if (!s_is_ours (means->ring, p) && *left_us + SNAPSHOT_US <= means->now_us)
+            *left_us = 0;
+    }
+}
+
+static void s_note_compared (cleanup_t *self, const lane_t *lane, const ring_t *ring)
+{
+    if (lane->partition >= self->left_count)
+        return;
+    self->left_us[lane->partition] = 0;
+    self->unsent += lane->compared < ring_owners (ring, lane->partition);
+}
+
+void cleanup_report (const cleanup_t *self, repair_progress_t *progress)
+{
+    uint64_t oldest_us = OURS;
+    for (uint32_t p = 0; p < self->left_count; p++)
+        if (self->left_us[p] != 0 && self->left_us[p] < oldest_us)
+            oldest_us = self->left_us[p];
+    progress->orphans_us = oldest_us != OURS ? oldest_us : 0;
+    progress->unsent = self->unsent;
+}
+
+/* ---- the work ---- */
 
 /*  Whether a slot does not move: it is vacant, or READY, or its rebuild waits for this node's
  *  records (rebuild.h). */
@@ -34,13 +104,11 @@ static bool s_is_still (const ring_t *ring, const slot_t *row)
 
 static bool s_may_compare (const ring_t *ring, uint32_t partition)
 {
-    if (partition >= ring_identity (ring)->partitions)
+    if (partition >= ring_identity (ring)->partitions || s_is_ours (ring, partition))
         return false;
-    for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++) {
-        const slot_t *row = ring_slot (ring, partition, slot);
-        if (s_is_ours (row, ring_self (ring)) || !s_is_still (ring, row))
+    for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++)
+        if (!s_is_still (ring, ring_slot (ring, partition, slot)))
             return false;
-    }
     return true;
 }
 
@@ -113,6 +181,7 @@ static void s_next_owner (cleanup_t *self, lane_t *lane, means_t *means, pair_t 
     else if (lane->compared > 0 && s_may_compare (means->ring, lane->partition) &&
              !s_waits (self, lane, means)) {
         lane->phase = LANE_DISCARDS;
+        s_note_compared (self, lane, means->ring);
         s_discard (lane, means);
     } else
         lane->phase = LANE_FREE;
@@ -143,14 +212,26 @@ static bool s_is_busy (const cleanup_t *self)
     return self->count > 0;
 }
 
+bool cleanup_discards (const cleanup_t *self)
+{
+    for (size_t i = 0; i < CLEANUP_LANES_COUNT; i++)
+        if (self->lanes[i].phase == LANE_DISCARDS)
+            return true;
+    return false;
+}
+
+void cleanup_scan (cleanup_t *self, means_t *means)
+{
+    if (!s_is_busy (self) && self->due_us <= means->now_us)
+        s_ask (self, means);
+}
+
 bool cleanup_next (cleanup_t *self, means_t *means, pair_t *pair)
 {
     size_t open = rate_limit_lanes (&means->in_flight->rate_limit, CLEANUP_LANES_COUNT);
     for (size_t i = 0; i < CLEANUP_LANES_COUNT; i++)
         if (s_advance (self, &self->lanes[i], i < open, means, pair))
             return true;
-    if (!s_is_busy (self) && self->due_us <= means->now_us)
-        s_ask (self, means);
     return false;
 }
 
@@ -204,6 +285,7 @@ void cleanup_answer (cleanup_t *self, const message_t *message, means_t *means)
     for (; self->count < reply->partitions.count && self->count < LIMIT_LEFTOVERS_COUNT;
          self->count++)
         self->partitions[self->count] = reply->partitions.items[self->count].number;
+    s_note_scan (self, reply, means);
     self->next = reply->next;
     self->due_us = means->now_us;
     if (self->count > 0 && self->pause_us > LOOK_US)
@@ -214,6 +296,8 @@ void cleanup_answer (cleanup_t *self, const message_t *message, means_t *means)
 
 void cleanup_follow (cleanup_t *self, const ring_t *ring, uint64_t now_us)
 {
+    if (ring_has_regions (ring) || self->left_us != NULL)
+        s_note_left (self, ring, now_us);
     self->pause_us = s_leaves (ring) ? SOON_US : LOOK_US;
     if (self->asked == 0 && self->due_us > now_us + self->pause_us)
         self->due_us = now_us + self->pause_us;

@@ -8,6 +8,9 @@
  *
  *  A scan costs a search in the store for each partition of other nodes. Only a change of the
  *  ring leaves records behind, so scans become rare while the ring stays and they find nothing.
+ *
+ *  If a new owner has lost its disk, such a record may be a write's last copy. So other regions lag
+ *  until it is compared (coordinator/lag.h).
  */
 #ifndef CARTWHEEL_CLEANUP_H
 #define CARTWHEEL_CLEANUP_H
@@ -38,11 +41,21 @@ typedef struct {
     uint64_t due_us;      /* of the next scan, which also waits for all lanes */
     uint64_t pause_us;    /* after the scan that is under way, or the next one */
     uint64_t patience_us; /* until when owners out of reach are awaited; 0: none was */
+    uint64_t *left_us;    /* with regions, by partition: since when records may be left; owned */
+    uint32_t left_count;
+    uint64_t unsent; /* partitions that were deleted without a comparison with each owner */
 } cleanup_t;
 
-/*  The next partition to compare, with MEND_THERE. Returns false if there is none; the replica is
- *  asked for more. */
+void cleanup_clear (cleanup_t *self);
+
+/*  The next partition to compare, with MEND_THERE. Returns false if there is none. */
 bool cleanup_next (cleanup_t *self, means_t *means, pair_t *pair);
+/*  Asks the replica for more, if that is due. The lag needs that while transfers are paused too. */
+void cleanup_scan (cleanup_t *self, means_t *means);
+/*  Whether records are being deleted. */
+bool cleanup_discards (const cleanup_t *self);
+/*  Fills in `orphans_us` and `unsent`. */
+void cleanup_report (const cleanup_t *self, repair_progress_t *progress);
 /*  The comparison has ended. `done`: the peer has all records. */
 void cleanup_ended (cleanup_t *self, const pair_t *pair, bool done);
 /*  Takes a list_orphans_reply or discard_reply. */

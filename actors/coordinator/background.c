@@ -119,6 +119,7 @@ void background_tick (coordinator_t *self, uint64_t now_us, effects_t *effects)
 
 void background_progress (coordinator_t *self, message_t *message)
 {
+    lag_follow_cleanup (self, &message->repair_progress);
     codec_clear (&repair_progress_schema, &self->progress);
     self->progress = message->repair_progress;
     memset (&message->repair_progress, 0, sizeof message->repair_progress);

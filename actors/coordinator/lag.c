@@ -69,6 +69,12 @@ void lag_follow_hints (coordinator_t *self)
         s_note_unsent (self, self->stepped_us);
 }
 
+void lag_follow_cleanup (coordinator_t *self, const repair_progress_t *progress)
+{
+    if (progress->unsent != self->progress.unsent)
+        s_note_unsent (self, self->stepped_us);
+}
+
 static void s_raise (region_status_t *status, uint64_t lag_ms)
 {
     status->lag = lag_ms > status->lag ? lag_ms : status->lag;
@@ -126,6 +132,8 @@ static void s_measure (const coordinator_t *self, uint32_t region, unsigned bloc
         s_since (status, self->joined_us, now_us);
     if (self->allowance.unsent > 0 && now_us < self->unsent_us + UNSENT_US)
         s_since (status, self->unsent_first_us, now_us);
+    if (self->progress.orphans_us != 0)
+        s_since (status, self->progress.orphans_us, now_us);
     for (size_t i = 0; i < self->progress.doubts.count; i++)
         if (self->progress.doubts.items[i].region == region)
             s_since (status, self->progress.doubts.items[i].since_us, now_us);

@@ -6,6 +6,9 @@
  *  (gossip/replicas.h), and the write counts until that is known. So does a version that a
  *  fallback has minted: no comparison finds it until that hint is delivered.
  *
+ *  Records of a former slot count until they are compared (antientropy/cleanup.h). They are unsent
+ *  if an owner was passed over. So is the content of a damaged hint.
+ *
  *  This node's own region lags by the hints for it, among them those that a relay keeps.
  */
 #ifndef CARTWHEEL_COORDINATOR_LAG_H
@@ -18,6 +21,8 @@ void lag_close (coordinator_t *self, const operation_t *operation);
 
 /*  Call when new store_stats have come. */
 void lag_follow_hints (coordinator_t *self);
+/*  Call before `progress` replaces the last one. */
+void lag_follow_cleanup (coordinator_t *self, const repair_progress_t *progress);
 
 /*  Each region that has members or is to have replicas, by name. The list owns its items, and
  *  borrows the names from the ring. */

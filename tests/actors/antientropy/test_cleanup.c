@@ -2,6 +2,8 @@
  */
 #include "antientropy_rig.h"
 
+#include "core/capabilities.h"
+
 #define COUNT 100u
 #define SLICE 16u /* records that are deleted at once */
 
@@ -160,6 +162,38 @@ Test (cleanup, what_an_owner_has_is_deleted)
     cr_assert_eq (s_ours (&rig), ours);
     cr_assert_eq (rig.nodes[1].replicates, 0, "nothing comes back");
     cr_assert_gt (rig.nodes[1].asked[MESSAGE_discard], 2, "in slices");
+    rig_close (&rig);
+}
+
+Test (cleanup, with_regions_the_records_count_as_a_lag_until_they_are_compared)
+{
+    for (unsigned away = 0; away < 2; away++) {
+        rig_t rig;
+        s_open (&rig);
+        rig.ring->snapshot.identity.used |= CAPABILITY_REGIONS;
+        rig.reachable &= ~(away << 3);
+        rig_allow (&rig, LIMIT_SLICES_COUNT, false, true);
+        uint64_t start_us = rig.drive.now_us;
+        rig_start (&rig);
+        s_run (&rig, 5);
+        cr_assert_eq (rig.progress->repair_progress.orphans_us, start_us);
+        rig_allow (&rig, LIMIT_SLICES_COUNT, false, false);
+        s_run (&rig, 5);
+        cr_assert_eq (rig.progress->repair_progress.orphans_us, 0);
+        cr_assert_eq (rig.progress->repair_progress.unsent, away);
+        rig_close (&rig);
+    }
+}
+
+Test (cleanup, a_start_without_records_is_no_lag_while_transfers_are_paused)
+{
+    rig_t rig;
+    s_prepare (&rig);
+    rig.ring->snapshot.identity.used |= CAPABILITY_REGIONS;
+    rig_allow (&rig, LIMIT_SLICES_COUNT, false, true);
+    rig_start (&rig);
+    s_run (&rig, 5);
+    cr_assert_eq (rig.progress->repair_progress.orphans_us, 0);
     rig_close (&rig);
 }
 
