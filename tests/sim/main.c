@@ -235,15 +235,20 @@ static const story_t *s_story (const char *name)
     return NULL;
 }
 
-/*  A line of seeds.txt is a seed, with or without a story before it. */
+/*  A line of seeds.txt is a seed, with or without a story before it. After both, the number of
+ *  operations may follow. */
 static int s_run_kept (char *line, const options_t *options, totals_t *totals)
 {
     char *rest, *end, *first = strtok_r (line, " ", &rest), *second = strtok_r (NULL, " ", &rest);
     uint64_t seed = strtoull (second ? second : first, &end, 10);
     const story_t *story = second ? s_story (first) : stories_of_seed (seed);
-    if (!story || *end || strtok_r (NULL, " ", &rest))
+    const char *third = strtok_r (NULL, " ", &rest);
+    uint64_t ops = third && !*end ? strtoull (third, &end, 10) : options->ops;
+    if (!story || *end || ops > OPS_MOST || strtok_r (NULL, " ", &rest))
         return -1;
-    s_run ((run_t){story, seed}, options, totals);
+    options_t own = *options;
+    own.ops = (uint32_t) ops;
+    s_run ((run_t){story, seed}, &own, totals);
     return 0;
 }
 
