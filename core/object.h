@@ -1,7 +1,7 @@
 /*  object.h - the whole state of a key: a context, and the siblings that no write has replaced
  *  (Dynamo 4.4). docs/algorithms.md has the rules and their reasons.
  *
- *  Nodes send whole states, never a bare sibling. The encoding is canonical, so equal states have
+ *  Nodes merge whole states, never one sibling. The encoding is canonical, so equal states have
  *  equal bytes and equal hashes. A state without live siblings is a tombstone. A missing state (no
  *  bytes) merges as the empty state.
  *

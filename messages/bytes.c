@@ -93,7 +93,8 @@ void bytes_clear (bytes_t *self)
 
 bool bytes_equal (bytes_t a, bytes_t b)
 {
-    return a.size == b.size && (a.size == 0 || memcmp (a.data, b.data, a.size) == 0);
+    return a.size == b.size &&
+           (a.size == 0 || a.data == b.data || memcmp (a.data, b.data, a.size) == 0);
 }
 
 int bytes_compare (bytes_t a, bytes_t b)

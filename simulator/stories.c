@@ -217,6 +217,17 @@ static bool s_conditional (scenario_t *plan)
     return !plan->split_brain && plan->plot != PLOT_BACKLOG && scenario_compares (plan);
 }
 
+/*  Any other story runs with hashes and patches for nearly all states. */
+static bool s_deltas (scenario_t *plan)
+{
+    const story_t *story = stories_of_seed (plan->seed);
+    if (story->direct == s_deltas)
+        story = stories_find ("mix");
+    stories_draw (story, plan->seed, plan->ops_given ? plan->ops_count : 0, plan);
+    plan->settings.large_bytes = 48;
+    return true;
+}
+
 /*  Owners miss many conditional writes, and one after another loses its disk or gets an old one. */
 static bool s_lost_ballots (scenario_t *plan)
 {
@@ -238,7 +249,8 @@ static bool s_lost_ballots (scenario_t *plan)
 
 /*  The turns add up to a prime, so each story meets each trait of scenario.c. */
 static const story_t s_stories[] = {
-    {"plain", 9, s_plain},
+    {"plain", 8, s_plain},
+    {"deltas", 1, s_deltas},
     {"users", 1, user_operator_direct},
     {"conditional", 3, s_conditional},
     {"lost-ballots", 1, s_lost_ballots},

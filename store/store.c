@@ -86,6 +86,40 @@ int store_probe_hot (store_t *self, bytes_t key)
     return rc;
 }
 
+static bool s_take_header (void *header, bytes_t key, bytes_t value)
+{
+    (void) key;
+    if (record_decode_header (value, header, NULL) != 0)
+        *(stored_t *) header = (stored_t){0};
+    return false;
+}
+
+int store_try_header (store_t *self, bytes_t key, stored_t *header)
+{
+    assert (key.size <= RECORD_KEY_BYTES);
+    bytes_t value;
+    int rc = STORE_OK;
+    *header = (stored_t){0};
+    if (self->hot && hot_records_find (self->hot, key) > 0 &&
+        hot_records_get (self->hot, key, &value)) {
+        self->hot_hits++;
+        s_take_header (header, key, value);
+    } else {
+        uint8_t end[RECORD_KEY_BYTES + 1];
+        memcpy (end, key.data, key.size);
+        end[key.size] = 0;
+        rc = store_try_scan (self, STORE_DATA, key, bytes_view (end, key.size + 1),
+                             RECORD_HEADER_BYTES, s_take_header, header);
+        if (header->bytes > 0 && header->bytes < HOT_RECORDS_RECORD_BYTES && self->hot &&
+            hot_records_admits (self->hot)) {
+            rc = store_probe (self, STORE_DATA, key);
+            if (rc == STORE_OK && self->vtable->get (self, STORE_DATA, key, &value) == STORE_OK)
+                hot_records_offer (self->hot, key, value);
+        }
+    }
+    return rc == STORE_OK && header->bytes == 0 ? STORE_ABSENT : rc;
+}
+
 int store_try_scan (store_t *self, store_database_t database, bytes_t first, bytes_t end,
                     size_t prefix, store_visit_fn *visit, void *argument)
 {

@@ -18,6 +18,7 @@
 #include "messages/bytes.h"
 #include "messages/limits.h"
 #include "messages/status.h"
+#include "record.h"
 
 typedef enum {
     STORE_DATA,    /* partition, hash, key -> record (store/record.h) */
@@ -194,6 +195,8 @@ int store_probe_put (store_t *self, store_database_t database, bytes_t key, size
 /*  Likewise for a client's get in STORE_DATA. A record that is probed so again and again stays in
  *  memory, whatever else is read (hot_records.h). */
 int store_probe_hot (store_t *self, bytes_t key);
+/*  Reads a record's header for such a get. STORE_ABSENT: it is missing or malformed. */
+int store_try_header (store_t *self, bytes_t key, stored_t *header);
 /*  As store_scan. It visits the records before the missing page. */
 int store_try_scan (store_t *self, store_database_t database, bytes_t first, bytes_t end,
                     size_t prefix, store_visit_fn *visit, void *argument);

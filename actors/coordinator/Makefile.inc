@@ -13,6 +13,7 @@ libcore_a_SOURCES += \
 	%D%/crossing.c %D%/crossing.h \
 	%D%/dating.c %D%/dating.h \
 	%D%/delegate.c %D%/delegate.h \
+	%D%/digests.c %D%/digests.h \
 	%D%/edits.c %D%/edits.h \
 	%D%/fanout.c %D%/fanout.h \
 	%D%/fence.c %D%/fence.h \

@@ -56,8 +56,23 @@ static void s_relay (coordinator_t *self, operation_t *operation, const attempt_
         relays->items = memory_grow (relays->items, relays->count, sizeof *relays->items);
         relays->items[relays->count++] =
             (relay_t){.slot = slot, .node = other->node, .stamp = stamp};
+        other->partial = attempt->partial;
         attempts_ask_through (self, operation, other, message, attempt->node);
     }
+}
+
+/*  Only another node's record can be the base of a patch. A home has changed its record. */
+static void s_use_patch (const coordinator_t *self, const operation_t *operation,
+                         attempt_state_t *attempt, replicate_t *replicate)
+{
+    if (attempt->hint || attempt->mints > 0 || attempt->node == ring_self (self->ring))
+        return;
+    replicate->patched = hash_bytes (operation->write.state);
+    if (replicate->patched == 0)
+        return;
+    attempt->partial = true;
+    bytes_clear (&replicate->state);
+    replicate->state = bytes_share (operation->write.patch);
 }
 
 static void s_send (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
@@ -65,6 +80,8 @@ static void s_send (coordinator_t *self, operation_t *operation, attempt_state_t
 {
     message_t *message =
         s_message (self, operation, attempt->slot, attempt->node, attempt->hint, now_us);
+    if (operation->write.patch.size > 0)
+        s_use_patch (self, operation, attempt, &message->replicate);
     if (!attempt->asked && !attempt->hint && operation->quorum.far != 0)
         s_relay (self, operation, attempt, message, now_us);
     attempts_ask (self, operation, attempt, &message, now_us, effects);
@@ -198,6 +215,21 @@ void fanout_twin (coordinator_t *self, operation_t *operation, bytes_t state, ui
     }
 }
 
+/*  An owner lacks the base of the patch, so all further messages carry the state. A relay has then
+ *  passed nothing on. Returns false for a late or repeated refusal. */
+static bool s_drop_patch (coordinator_t *self, operation_t *operation, attempt_state_t *attempt)
+{
+    if (!attempt->partial || attempt->result != RESULT_PENDING)
+        return false;
+    memory_budget_drop (self, operation, &operation->write.patch);
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        attempt_state_t *other = &operation->quorum.items[i];
+        if (other == attempt || (other->relay == attempt->node && other->result == RESULT_PENDING))
+            fence_renew (other);
+    }
+    return true;
+}
+
 bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *message,
                   uint64_t now_us, effects_t *effects)
 {
@@ -206,6 +238,8 @@ bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *
     if (attempt == NULL)
         return false;
     bool stored = reply->result == RESULT_STORED;
+    if (!stored && reply->status == STATUS_NOT_FOUND)
+        return s_drop_patch (self, operation, attempt);
     /* A replica that was asked to mint may acknowledge a twin, or a state without the witnesses. */
     bool minter = attempt->minting || operation->write.repeats.added;
     if (stored && minter && reply->hash != hash_bytes (operation->write.state))

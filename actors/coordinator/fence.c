@@ -115,6 +115,7 @@ void fence_need (const coordinator_t *self, operation_t *operation)
     if (writes && operation->phase == PHASE_LOOKUP && rule.r < operation->write.lookup.need) {
         /* The remaining owners may be too few for the old quorum, so the lookup begins again. */
         operation->write.lookup.answers = 0;
+        memset (operation->write.lookup.digests, 0, sizeof operation->write.lookup.digests);
         operation->write.lookup.again_us = 0;
     }
     if (writes && (operation->write.lookup.need < rule.r || operation->write.lookup.again_us == 0))

@@ -6,6 +6,7 @@
 
 #include "messages/memory.h"
 #include "background.h"
+#include "digests.h"
 #include "reply.h"
 #include "memory_budget.h"
 #include "fence.h"
@@ -37,6 +38,7 @@ void get_ask (coordinator_t *self, operation_t *operation, attempt_state_t *atte
     message->read.key = bytes_copy (operation->key.data, operation->key.size);
     message->read.whole = operation->op == OP_GET; /* `inspect` tells slots apart */
     message->read.bulk = operation->get.whole;
+    message->read.digest = digests_ask (operation, attempt);
     if (!attempt->hint)
         fence_fill (self, operation, &message->read.versions);
     attempts_ask (self, operation, attempt, &message, now_us, effects);
@@ -47,7 +49,7 @@ bool get_take (coordinator_t *self, operation_t *operation, message_t *message, 
 {
     read_reply_t *reply = &message->read_reply;
     attempt_state_t *attempt = attempts_find (self, operation, message, reply->slot, now_us);
-    if (attempt == NULL)
+    if (attempt == NULL || (reply->digest != 0 && !attempt->partial))
         return false;
     peer_health_answer (&self->peer_health, attempt->node, PEER_HEALTH_QUICK, attempt->took_us);
     if (reply->result == RESULT_REFUSED &&
@@ -62,8 +64,11 @@ bool get_take (coordinator_t *self, operation_t *operation, message_t *message, 
     attempt->result = answer ? (result_t) reply->result : RESULT_REFUSED;
     attempt->status = (status_t) reply->status;
     attempt->beyond = reply->beyond;
-    if (attempt->result == RESULT_FOUND &&
-        !memory_budget_has_room (self, operation, reply->state.size))
+    attempt->digest = 0;
+    if (attempt->result == RESULT_FOUND && reply->digest != 0)
+        digests_hold (operation, attempt, reply->digest);
+    else if (attempt->result == RESULT_FOUND &&
+             !memory_budget_has_room (self, operation, reply->state.size))
         attempt->result = RESULT_REFUSED;
     else if (attempt->result == RESULT_FOUND) {
         size_t place = (size_t) (attempt - operation->quorum.items);
@@ -327,11 +332,13 @@ static void s_hedge (coordinator_t *self, operation_t *operation, uint64_t now_u
     operation->get.hedge_us = UINT64_MAX;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         const attempt_state_t *attempt = &operation->quorum.items[i];
-        if (attempt->asked && attempt->result == RESULT_PENDING)
+        if (attempt->asked && attempt->result == RESULT_PENDING && attempt->digest == 0)
             peer_health_late (&self->peer_health, attempt->node, now_us - attempt->sent_us);
     }
-    if (hedge_take (&self->hedge))
+    if (hedge_take (&self->hedge)) {
+        digests_hedge (operation);
         s_ask_owner (self, operation, now_us, effects);
+    }
 }
 
 /*  Asks a fallback for a slot whose owner is unlikely to answer, or the next one if the last is
@@ -450,6 +457,9 @@ static void s_try_answer (coordinator_t *self, operation_t *operation, uint64_t 
 static bool s_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
                        effects_t *effects)
 {
+    attempt_state_t *differing;
+    while (operation->get.has_digests && (differing = digests_resolve (self, operation)) != NULL)
+        get_ask (self, operation, differing, now_us, effects);
     if (!operation->answered)
         s_try_answer (self, operation, now_us, effects);
     if (!operation->answered) {

@@ -2,6 +2,7 @@
 #include "lookup.h"
 
 #include "core/changes.h"
+#include "core/hash.h"
 #include "core/key_end.h"
 #include "attempts.h"
 #include "fence.h"
@@ -9,21 +10,35 @@
 
 #define AGAIN_US 100000u /* a read or its answer may be lost */
 
+static void s_merge (coordinator_t *self, operation_t *operation, bytes_t state)
+{
+    lookup_t *lookup = &operation->write.lookup;
+    bytes_t merged = object_merge_states (lookup->found, state);
+    if (merged.size == 0)
+        return;
+    memory_budget_drop (self, operation, &lookup->found);
+    memory_budget_keep (self, operation, &lookup->found, &merged);
+    lookup->hash = hash_bytes (lookup->found);
+}
+
 void lookup_take (coordinator_t *self, operation_t *operation, const message_t *message)
 {
     lookup_t *lookup = &operation->write.lookup;
     const read_reply_t *reply = &message->read_reply;
+    if (reply->digest == 0)
+        lookup->sources &= (uint16_t) ~(1u << reply->slot);
     if ((reply->result != RESULT_FOUND && reply->result != RESULT_ABSENT) ||
         reply->slot >= ring_identity (self->ring)->n ||
         reply->version != operation->versions[reply->slot] ||
         !memory_budget_has_room (self, operation, reply->state.size))
         return;
-    lookup->answers |= (uint16_t) (1u << reply->slot);
-    bytes_t merged = object_merge_states (lookup->found, reply->state);
-    if (merged.size == 0)
-        return;
-    memory_budget_drop (self, operation, &lookup->found);
-    memory_budget_keep (self, operation, &lookup->found, &merged);
+    lookup->digests[reply->slot] = reply->digest;
+    if (reply->digest == 0)
+        lookup->answers |= (uint16_t) (1u << reply->slot);
+    s_merge (self, operation, reply->state);
+    for (uint8_t slot = 0; slot < LIMIT_N && lookup->hash != 0; slot++)
+        if (lookup->digests[slot] == lookup->hash)
+            lookup->answers |= (uint16_t) (1u << slot);
 }
 
 bool lookup_is_quorum (const operation_t *operation)
@@ -46,16 +61,30 @@ bool lookup_is_vain (const operation_t *operation)
     return vain;
 }
 
-static void s_ask (const coordinator_t *self, const operation_t *operation, const slot_t *row,
-                   effects_t *effects)
+static void s_ask (const coordinator_t *self, operation_t *operation, const slot_t *row,
+                   bool digest, effects_t *effects)
 {
+    operation->write.lookup.digests[row->slot] = 0;
+    operation->write.lookup.sources |= (uint16_t) (!digest << row->slot);
     message_t *message = message_new (MESSAGE_read);
     message->read.request = operation->id;
     message->read.slot = row->slot;
     message->read.key = bytes_copy (operation->key.data, operation->key.size);
     message->read.whole = true;
+    message->read.digest = digest;
     fence_fill (self, operation, &message->read.versions);
     attempts_send (self, row->owner, &message, effects);
+}
+
+/*  The slot that is asked for its state at first. It is the likely home. */
+static uint8_t s_source (const operation_t *operation)
+{
+    const quorum_t *quorum = &operation->quorum;
+    for (size_t i = 0; i < quorum->count; i++)
+        if (quorum->items[i].result == RESULT_PENDING &&
+            !quorum_is_far (quorum, quorum->items[i].slot))
+            return quorum->items[i].slot;
+    return 0;
 }
 
 bool lookup_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
@@ -71,8 +100,9 @@ bool lookup_advance (coordinator_t *self, operation_t *operation, uint64_t now_u
             !ring_reachable (self->ring, row->owner))
             continue;
         awaited = true;
-        if (now_us >= lookup->again_us)
-            s_ask (self, operation, row, effects);
+        if (now_us >= lookup->again_us || (lookup->digests[slot] != 0 && lookup->sources == 0))
+            s_ask (self, operation, row, lookup->again_us == 0 && slot != s_source (operation),
+                   effects);
     }
     if (enough || (!operation->strict && (!awaited || late))) {
         lookup->done_ms =

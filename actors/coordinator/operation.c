@@ -59,6 +59,7 @@ void operation_destroy (operation_spares_t *spares, operation_t **self_p)
         bytes_clear (&self->write.value);
         bytes_clear (&self->write.put_id);
         bytes_clear (&self->write.state);
+        bytes_clear (&self->write.patch);
         bytes_clear (&self->write.lookup.found);
         context_clear (&self->write.context);
         bytes_clear (&self->add.ticket);

@@ -20,12 +20,15 @@ typedef struct {
 
 /*  The read before a write (lookup.h). */
 typedef struct {
-    bool required;     /* the write begins with it */
-    uint8_t need;      /* the largest r since the write began, because answers stay */
-    uint16_t answers;  /* a bit for each slot */
-    uint64_t again_us; /* when the other owners are asked again */
-    uint64_t done_ms;  /* the wall clock at its end; 0: it has not ended */
-    bytes_t found;     /* the merged answers */
+    bool required;             /* the write begins with it */
+    uint8_t need;              /* the largest r since the write began, because answers stay */
+    uint16_t answers;          /* a bit for each slot */
+    uint64_t again_us;         /* when the other owners are asked again */
+    uint64_t done_ms;          /* the wall clock at its end; 0: it has not ended */
+    bytes_t found;             /* the merged answers */
+    uint64_t hash;             /* of `found`; 0: it is empty */
+    uint16_t sources;          /* These slots were asked for their states, and have not answered. */
+    uint64_t digests[LIMIT_N]; /* These answers wait for a state with that hash; 0: none. */
 } lookup_t;
 
 /*  The tries of a put (repeats.h). */
@@ -71,6 +74,7 @@ typedef struct {
     bool times;
     bool newest;
     bool has_floor;
+    bool has_digests;
     bool awaits_owners; /* the reply waits for each owner that is up */
     context_t floor;
     uint32_t shorten;     /* as in the request; 0: the reply has the usual context */
@@ -107,6 +111,7 @@ typedef struct {
     bytes_t put_id;
     context_t context; /* It is the request's until the mint, and then the reply's. */
     bytes_t state;     /* The home has minted it, and the other slots merge it. */
+    bytes_t patch;     /* Owners can make that state from it (replica/patches.h); or empty. */
     lookup_t lookup;
     repeats_t repeats;
     blind_t blind;

@@ -269,6 +269,8 @@ static void s_keep_minted (coordinator_t *self, operation_t *operation, const at
         bytes_clear (&reply->state); /* Anti-entropy will bring it to the other slots. */
     bytes_t state = message_keep (message, &reply->state);
     memory_budget_keep (self, operation, &write->state, &state);
+    if (reply->patch.size > 0)
+        memory_budget_keep (self, operation, &write->patch, &reply->patch);
     memory_budget_drop (self, operation, &write->value);
 }
 

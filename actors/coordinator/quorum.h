@@ -22,6 +22,8 @@ typedef struct {
     bool unready;    /* an owner that takes writes and answers no reads (slot_phase_t) */
     bool beyond;     /* its answer includes hints that its own record lacks */
     bool behind;     /* it knows a newer ring, and is asked again when that arrives here */
+    bool partial;    /* It got a patch, or may answer with a digest. */
+    bool source;     /* Digests wait for its state (digests.h). */
     bool late;       /* it has timed out or is suspected, so a fallback may be asked */
     bool queued;     /* its last message is large, or behind a large one */
     uint8_t carrier; /* the message_type_t of that message */
@@ -35,6 +37,7 @@ typedef struct {
     uint64_t sent_us;  /* the last time */
     uint64_t due_us;   /* the end of its time-out; UINT64_MAX: timed out, and not repeated */
     uint64_t took_us;
+    uint64_t digest;     /* the hash of its state; 0: not known */
     uint64_t carried_us; /* since then that message may be on its way (crossing.h); 0: it is not */
     uint64_t relay;      /* the node that passes it on; 0: none */
 } attempt_state_t;

@@ -30,6 +30,8 @@ libcore_a_SOURCES += \
 	%D%/older_copy.c %D%/older_copy.h \
 	%D%/own_context.c %D%/own_context.h \
 	%D%/parking.c %D%/parking.h \
+	%D%/patches.c %D%/patches.h \
+	%D%/read_answer.c %D%/read_answer.h \
 	%D%/reads.c %D%/reads.h \
 	%D%/recent_replies.c %D%/recent_replies.h \
 	%D%/reclaim.c %D%/reclaim.h \

@@ -5,7 +5,7 @@
 
 #include "gathering.h"
 #include "messages/memory.h"
-#include "replica_state.h"
+#include "read_answer.h"
 
 #define BUCKETS_COUNT 1024u
 #define SWEEP_US 1000000u
@@ -37,6 +37,7 @@ typedef struct {
     bool gathers;     /* it reads all states of the key (gathering.h) */
     size_t put_bytes; /* 0: it writes nothing */
     bool hot;         /* a client reads the record */
+    bool digest;      /* its hash may suffice */
 } need_t;
 
 /*  Returns false for a message that is not about one key. */
@@ -46,19 +47,23 @@ static bool s_need (const message_t *message, need_t *need)
     const mint_t *mint = &message->mint;
     const replicate_t *replicate = &message->replicate;
     if (message->type == MESSAGE_read)
-        *need =
-            (need_t){read->key, read->slot, read->hint, read->whole, 0, !read->hint && !read->bulk};
+        *need = (need_t){.key = read->key,
+                         .slot = read->slot,
+                         .hint = read->hint,
+                         .gathers = read->whole,
+                         .hot = !read->hint && !read->bulk,
+                         .digest = read->digest};
     else if (message->type == MESSAGE_mint)
-        *need = (need_t){
-            mint->key, mint->slot, mint->hint, true, mint->value.size + RECORD_VERSIONS_BYTES,
-            false};
+        *need = (need_t){.key = mint->key,
+                         .slot = mint->slot,
+                         .hint = mint->hint,
+                         .gathers = true,
+                         .put_bytes = mint->value.size + RECORD_VERSIONS_BYTES};
     else if (message->type == MESSAGE_replicate)
-        *need = (need_t){replicate->key,
-                         replicate->slot,
-                         replicate->hint,
-                         false,
-                         replicate->state.size + RECORD_HEADER_BYTES,
-                         false};
+        *need = (need_t){.key = replicate->key,
+                         .slot = replicate->slot,
+                         .hint = replicate->hint,
+                         .put_bytes = replicate->state.size + RECORD_HEADER_BYTES};
     else
         return false;
     return true;
@@ -70,6 +75,12 @@ static bool s_is_cold (replica_t *self, const need_t *need, place_t place)
 {
     uint8_t data[RECORD_HINT_KEY_BYTES];
     bool cold = false, gathers = need->gathers && gathering_is_due (self, need->hint);
+    self->probed_digest = 0;
+    if (self->headers_first && need->digest && need->hot && !gathers) {
+        int rc = read_answer_probe (self, place);
+        if (rc == STORE_OK || rc == STORE_COLD)
+            return rc == STORE_COLD;
+    }
     for (uint8_t slot = 0; gathers && slot < ring_identity (self->ring)->n; slot++) {
         bytes_t key = record_hint_key (data, place.partition, slot, place.hash, place.key);
         if (!need->hint || slot != need->slot)
@@ -294,9 +305,10 @@ message_t *parking_next (replica_t *replica)
     lane_t *lane = self->open;
     if (lane == NULL)
         return NULL;
-    if (++lane->tries == PARKING_TRIES)
+    if (++lane->tries == PARKING_TRIES) {
         self->forced++;
-    else if (s_lane_is_cold (replica, lane)) {
+        replica->probed_digest = 0;
+    } else if (s_lane_is_cold (replica, lane)) {
         if (s_leads_queue (self, lane))
             s_look_ahead (replica);
         self->open = NULL;

@@ -1,7 +1,7 @@
 /*  relay.c - see relay.h. */
 #include "relay.h"
 
-void relay_forward (const message_t *message, uint64_t own, effects_t *effects)
+void relay_forward (const message_t *message, bytes_t sent, uint64_t own, effects_t *effects)
 {
     const relay_list_t *relays = &message->replicate.relays;
     for (size_t i = 0; i < relays->count && message->from.node != 0; i++) {
@@ -12,8 +12,11 @@ void relay_forward (const message_t *message, uint64_t own, effects_t *effects)
         view.coordinator = message->from.node;
         view.outbox = message->from.role == ROLE_HANDOFF;
         view.hint = relays->items[i].node == own;
-        if (view.hint)
+        if (view.hint) {
             view.versions = (slot_version_list_t){0};
+            view.patched = 0;
+        } else
+            view.state = sent;
         message_t *copy = message_new (MESSAGE_replicate);
         codec_copy (&replicate_schema, &view, &copy->replicate);
         effects_send (

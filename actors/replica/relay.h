@@ -10,8 +10,9 @@
 
 #include "core/effects.h"
 
-/*  Sends a MESSAGE_replicate on to each of its `relays`. `own` is this node. */
-void relay_forward (const message_t *message, uint64_t own, effects_t *effects);
+/*  Sends a MESSAGE_replicate on to each of its `relays`. `own` is this node. Owners get the
+ *  state as it was `sent`, perhaps as a patch. A hint gets the whole state of the message. */
+void relay_forward (const message_t *message, bytes_t sent, uint64_t own, effects_t *effects);
 
 /*  Sends a MESSAGE_replicate_reply on to its `coordinator`. Returns false if it names none. */
 bool relay_answer (const message_t *message, effects_t *effects);

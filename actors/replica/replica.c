@@ -9,7 +9,6 @@
 #include "messages/request.h"
 #include "acceptor.h"
 #include "census.h"
-#include "gathering.h"
 #include "dual_writes.h"
 #include "discard.h"
 #include "core/fold.h"
@@ -17,6 +16,7 @@
 #include "jobs.h"
 #include "listing.h"
 #include "metadata.h"
+#include "read_answer.h"
 #include "reads.h"
 #include "reclaim.h"
 #include "disk_space.h"
@@ -83,55 +83,7 @@ static bool replica_busy (const void *core)
                              self->flushes.count > 0 || self->parking.count > 0);
 }
 
-/* ---- reads ---- */
-
-/*  Fills the answer to a read. False when the store failed. */
-static bool s_answer (replica_t *self, const read_t *read, read_reply_t *reply, effects_t *effects)
-{
-    place_t place = place_of (self->settings.partitions, read->key);
-    reply->version = replica_version (self, place.partition, read->slot, read->hint);
-    if (replica_fenced (self, place.partition, &read->versions, &reply->rows) ||
-        !replica_serves (self, place.partition, read->slot, read->hint) ||
-        (!read->hint && !replica_ready (self, place.partition, read->slot)))
-        return true;
-    stored_t record;
-    int rc = reads_load (self, place, read->slot, read->hint, &record, effects);
-    if (rc == STORE_OK) {
-        reply->result = RESULT_FOUND;
-        reply->state = bytes_copy (record.object.data, record.object.size);
-    } else if (rc == STORE_ABSENT)
-        reply->result = RESULT_ABSENT;
-    else
-        reply->status = STATUS_INTERNAL;
-    if (read->whole && reply->result != RESULT_REFUSED)
-        rc = gathering_answer (self, place, read, reply);
-    return rc != STORE_FAILED;
-}
-
-static void s_read (replica_t *self, const message_t *message, effects_t *effects)
-{
-    const read_t *read = &message->read;
-    const uint64_t *version =
-        recent_replies_answered (&self->recent_replies, message->from, read, self->now_us);
-    if (version != NULL) {
-        place_t place = place_of (self->settings.partitions, read->key);
-        if (*version == replica_version (self, place.partition, read->slot, read->hint))
-            return;
-    }
-    message_t *reply = message_new (MESSAGE_read_reply);
-    reply->read_reply.request = read->request;
-    reply->read_reply.slot = read->slot;
-    reply->read_reply.result = RESULT_REFUSED;
-    reply->read_reply.status = STATUS_UNAVAILABLE;
-    if (s_answer (self, read, &reply->read_reply, effects)) {
-        recent_replies_note (&self->recent_replies, message->from, &reply->read_reply, read->hint,
-                             self->now_us);
-        replica_answer (self, message->from, &reply, &reply->read_reply.rows, effects);
-        return;
-    }
-    message_destroy (&reply);
-    replica_halt (self, effects);
-}
+/* ---- statistics ---- */
 
 static void s_store_stats (replica_t *self, const event_t *event, effects_t *effects)
 {
@@ -290,7 +242,7 @@ static void s_message (replica_t *self, const event_t *event, effects_t *effects
     const message_t *message = event->message;
     /* clang-format off */
     switch ((int) message->type) {
-    case MESSAGE_read:      s_read (self, message, effects); break;
+    case MESSAGE_read:      read_answer_send (self, message, effects); break;
     case MESSAGE_mint:      writes_mint (self, event, effects); break;
     case MESSAGE_dry_mint: acceptor_dry_mint (self, event, effects); break;
     case MESSAGE_replicate: writes_replicate (self, event, effects); break;

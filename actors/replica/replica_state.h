@@ -145,6 +145,8 @@ typedef struct replica {
     reclaim_t reclaim;
     compaction_t compaction;
     recent_replies_t recent_replies;
+    bool headers_first;     /* The last read that accepted a digest got one (read_answer.h). */
+    uint64_t probed_digest; /* It answers the message that was probed last. 0: there is none. */
     parking_t parking;
     budget_t budget;
     bool jobs_wait;      /* The jobs of jobs.h wait for a read. */
@@ -226,5 +228,12 @@ void replica_hint_moved (replica_t *self, uint32_t partition);
 
 /*  Asks gossip to bring these capabilities into use, unless they are. */
 void replica_use (const replica_t *self, uint32_t capabilities, effects_t *effects);
+
+/*  Returns true if a hash or a patch may stand for a state of this size. */
+static inline bool replica_is_large (const replica_t *self, size_t bytes)
+{
+    uint32_t min = self->settings.large_bytes;
+    return bytes >= (min > 0 ? min : LIMIT_LARGE_STATE_BYTES);
+}
 
 #endif

@@ -16,6 +16,8 @@
 #include "core/share.h"
 #include "core/witness.h"
 #include "own_context.h"
+#include "messages/patch.h"
+#include "patches.h"
 #include "reads.h"
 #include "relay.h"
 
@@ -209,6 +211,7 @@ static status_t s_finish (replica_t *self, const message_t *message, minting_t *
         return status != STATUS_OK ? status : STATUS_TOO_LARGE;
     if (mint->add)
         additions_answer (self, minting, &minting->result, &reply->mint_reply);
+    bytes_t base = patches_base (self, minting);
     if (minting->changed || minting->beyond)
         status = s_save (self, minting->place, mint->slot, mint->hint, &minting->result,
                          &minting->record, minting->wall_ms, wanted ? &state : NULL, effects);
@@ -216,6 +219,9 @@ static status_t s_finish (replica_t *self, const message_t *message, minting_t *
         s_name_unchanged (self, minting->place, mint->hint, &minting->record);
         state = wanted ? object_encode (&minting->result) : state;
     }
+    if (base.size > 0 && replica_is_large (self, state.size))
+        reply->mint_reply.patch = patch_make (base, state, state.size / 2);
+    bytes_clear (&base);
     if (status == STATUS_OK)
         s_answer_mint (self, minting->place, message, reply, &state);
     bytes_clear (&state);
@@ -552,10 +558,17 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
 
 void writes_replicate (replica_t *self, const event_t *event, effects_t *effects)
 {
-    const message_t *message = event->message;
-    const replicate_t *replicate = &message->replicate;
+    message_t *message = event->message;
+    replicate_t *replicate = &message->replicate;
     place_t place = place_of (self->settings.partitions, replicate->key);
-    relay_forward (message, self->ring != NULL ? ring_self (self->ring) : 0, effects);
+    bytes_t sent = replicate->state;
+    if (replicate->patched != 0)
+        replicate->state = patches_expand (self, place, replicate);
+    bool whole = replicate->patched == 0 || replicate->state.size > 0;
+    if (whole)
+        relay_forward (message, sent, self->ring != NULL ? ring_self (self->ring) : 0, effects);
+    if (replicate->patched != 0)
+        bytes_clear (&sent);
     message_t *reply = message_new (MESSAGE_replicate_reply);
     reply->replicate_reply.version =
         replica_version (self, place.partition, replicate->slot, replicate->hint);
@@ -564,8 +577,10 @@ void writes_replicate (replica_t *self, const event_t *event, effects_t *effects
     reply->replicate_reply.outbox = replicate->outbox;
     reply->replicate_reply.slot = replicate->slot;
     reply->replicate_reply.result = RESULT_STORED;
-    reply->replicate_reply.hash = hash_bytes (replicate->state);
-    status_t status = s_try_replicate (self, event, place, &reply, effects);
+    reply->replicate_reply.hash =
+        replicate->patched != 0 ? replicate->patched : hash_bytes (replicate->state);
+    status_t status =
+        whole ? s_try_replicate (self, event, place, &reply, effects) : STATUS_NOT_FOUND;
     if (status == STATUS_OK)
         return;
     reply->replicate_reply.result = RESULT_REFUSED;

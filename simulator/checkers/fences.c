@@ -63,11 +63,13 @@ static bool s_is_anothers (const sim_t *sim, const node_t *self, const message_t
     return known->owner != view->node && !(stores && slot_rows_await (sim, &row, view->node));
 }
 
-/*  Whether the message reads a record that is damaged on this disk. */
+/*  Whether the message reads a record that is damaged on this disk. A digest reads only the
+ *  header, and counts only beside a whole state with that hash. */
 static bool s_is_damaged (const sim_t *sim, const node_t *self, const message_t *message)
 {
+    const replica_t *replica = self->actors[ROLE_REPLICA].core;
     bytes_t state;
-    return message->type == MESSAGE_read && !message->read.hint &&
+    return message->type == MESSAGE_read && !message->read.hint && replica->probed_digest == 0 &&
            inventory_read (sim, self->store, message->read.key, INVENTORY_OWN, &state) ==
                RECORDS_DAMAGED;
 }

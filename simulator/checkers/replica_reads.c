@@ -2,6 +2,8 @@
 #include "replica_reads.h"
 
 #include "actors/coordinator/coordinator_state.h"
+#include "actors/replica/records.h"
+#include "core/hash.h"
 #include "core/object.h"
 #include "core/ring.h"
 #include "slot_table.h"
@@ -46,20 +48,40 @@ static bool s_says_more (const sim_t *sim, store_t *store, bytes_t key, int slot
     return more;
 }
 
+/*  Returns a copy of the record that a digest stands for. It is empty if that is damaged. */
+static bytes_t s_digested (sim_t *sim, const node_t *self, bytes_t key, uint64_t digest)
+{
+    bytes_t state;
+    int rc = inventory_read (sim, self->store, key, INVENTORY_OWN, &state);
+    if (rc == STORE_OK && hash_bytes (state) == digest)
+        return bytes_copy (state.data, state.size);
+    if (rc != RECORDS_DAMAGED)
+        sim_fail (sim, "whole-answer", "node%zu answers for %.*s with the hash of another state",
+                  self->index + 1, (int) key.size, (const char *) key.data);
+    return bytes_view (NULL, 0);
+}
+
 void replica_reads_check (sim_t *sim, const node_t *self, const message_t *message,
                           const effects_t *effects)
 {
     const read_reply_t *reply = s_answer (message, effects);
     const settings_t *settings = &sim->plan.settings;
     object_t answer;
-    if (!reply || reply->result == RESULT_REFUSED || !s_is_get (sim, self, message) ||
-        object_decode (reply->state, &answer) != 0)
+    if (!reply || reply->result == RESULT_REFUSED)
         return;
     bytes_t key = message->read.key;
+    bytes_t state =
+        reply->digest != 0 ? s_digested (sim, self, key, reply->digest) : bytes_lend (reply->state);
+    if ((reply->digest != 0 && state.size == 0) || !s_is_get (sim, self, message) ||
+        object_decode (state, &answer) != 0) {
+        bytes_clear (&state);
+        return;
+    }
     bool more = false;
     for (int slot = INVENTORY_OWN; slot < (int) settings->n && !more; slot++)
         more = s_says_more (sim, self->store, key, slot, &answer);
     object_clear (&answer);
+    bytes_clear (&state);
     if (more)
         sim_fail (sim, "whole-answer",
                   "node%zu was asked for %.*s by a get, and holds more of it than it answers",

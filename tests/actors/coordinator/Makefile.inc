@@ -12,6 +12,7 @@ unit_tests += %D%/unit
 	%D%/test_crossing.c \
 	%D%/test_degraded.c \
 	%D%/test_delegate.c \
+	%D%/test_deltas.c \
 	%D%/test_expiry.c \
 	%D%/test_fanout.c \
 	%D%/test_fence.c \

@@ -1,0 +1,75 @@
+/*  digests.c - see digests.h. */
+#include "digests.h"
+
+#include "core/hash.h"
+#include "memory_budget.h"
+
+static bool s_awaits_source (const quorum_t *quorum)
+{
+    for (const attempt_state_t *other = quorum->items; other < quorum->items + quorum->count;
+         other++)
+        if (other->source && other->result == RESULT_PENDING && !other->late && !other->behind)
+            return true;
+    return false;
+}
+
+bool digests_ask (const operation_t *operation, attempt_state_t *attempt)
+{
+    attempt->digest = 0;
+    attempt->partial = operation->op == OP_GET && !attempt->hint &&
+                       (attempt->asked ? attempt->partial
+                                       : s_awaits_source (&operation->quorum) ||
+                                             quorum_count (&operation->quorum,
+                                                           QUORUM_RESULT (RESULT_FOUND), true) > 0);
+    attempt->source = !attempt->partial && !attempt->hint;
+    return attempt->partial;
+}
+
+void digests_hold (operation_t *operation, attempt_state_t *attempt, uint64_t digest)
+{
+    operation->get.has_digests = true;
+    attempt->digest = digest;
+    attempt->result = RESULT_PENDING;
+    attempt->late = false;
+    attempt->tries = 0;
+    attempt->due_us = UINT64_MAX - 1; /* UINT64_MAX would mean that it has timed out. */
+}
+
+void digests_hedge (operation_t *operation)
+{
+    for (size_t i = 0; i < operation->quorum.count; i++)
+        operation->quorum.items[i].source = false;
+}
+
+/*  Returns the received state with that hash, or no bytes. */
+static bytes_t s_find (operation_t *operation, uint64_t digest)
+{
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        attempt_state_t *other = &operation->quorum.items[i];
+        if (operation->states[i].size == 0)
+            continue;
+        if (other->digest == 0)
+            other->digest = hash_bytes (operation->states[i]);
+        if (other->digest == digest)
+            return operation->states[i];
+    }
+    return bytes_view (NULL, 0);
+}
+
+attempt_state_t *digests_resolve (coordinator_t *self, operation_t *operation)
+{
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        attempt_state_t *attempt = &operation->quorum.items[i];
+        if (attempt->digest == 0 || attempt->result != RESULT_PENDING)
+            continue;
+        bytes_t state = bytes_share (s_find (operation, attempt->digest));
+        if (state.size > 0) {
+            attempt->result = RESULT_FOUND;
+            memory_budget_keep (self, operation, &operation->states[i], &state);
+        } else if (!s_awaits_source (&operation->quorum)) {
+            attempt->partial = false;
+            return attempt;
+        }
+    }
+    return NULL;
+}

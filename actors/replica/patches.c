@@ -1,0 +1,31 @@
+/*  patches.c - see patches.h. */
+#include "patches.h"
+
+#include "core/capabilities.h"
+#include "core/hash.h"
+#include "messages/patch.h"
+
+bytes_t patches_base (const replica_t *self, const minting_t *minting)
+{
+    const mint_t *mint = minting->mint;
+    bytes_t base = minting->whole.size > 0 ? minting->whole : minting->record.object;
+    bool pays = replica_is_large (self, base.size) && mint->state_wanted && !mint->hint &&
+                2 * mint->value.size < base.size && ring_supports (self->ring, CAPABILITY_DELTAS);
+    return pays ? bytes_share (base) : bytes_view (NULL, 0);
+}
+
+bytes_t patches_expand (replica_t *self, place_t place, const replicate_t *replicate)
+{
+    stored_t record;
+    if (records_load (&self->records, place, &record) != STORE_OK)
+        return bytes_view (NULL, 0); /* The whole state will meet any damage. */
+    if (record.hash == replicate->patched)
+        return bytes_share (record.object);
+    buffer_t state;
+    buffer_init (&state, LIMIT_STATE_BYTES);
+    if (patch_apply (record.object, replicate->state, &state) == 0 &&
+        hash_bytes (buffer_view (&state)) == replicate->patched)
+        return buffer_take (&state);
+    buffer_clear (&state);
+    return bytes_view (NULL, 0);
+}
