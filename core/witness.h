@@ -50,6 +50,14 @@ bytes_t witness_add (bytes_t state, bytes_t put_id, const bytes_t *field, contex
  *  put_id into the next one to use, and returns true. */
 bool witness_next_id (const context_t *context, uint8_t put_id[LIMIT_PUT_ID_BYTES]);
 
+/*  Makes the object's context with the witnesses that its values may have elsewhere. A write with
+ *  that context removes their twins too. The context grows to LIMIT_IDLE_COUNT entries at most, so
+ *  that it stays small during a long outage. The caller clears `context`. */
+void witness_presume (const object_t *object, context_t *context);
+
+/*  Like context_includes, but it ignores the floor's witnesses, which may be only presumed. */
+bool witness_meets_floor (const context_t *context, const context_t *floor);
+
 /*  Drops the versions whose witness was removed. */
 void witness_filter (object_t *object);
 

@@ -1,4 +1,4 @@
-/*  witness_add.c - gives an encoded state its witnesses; see witness.h. */
+/*  witness_add.c - gives a state or a context its witnesses; see witness.h. */
 #include "witness.h"
 
 #include "messages/memory.h"
@@ -38,4 +38,41 @@ bytes_t witness_add (bytes_t state, bytes_t put_id, const bytes_t *field, contex
     context_clear (&own);
     object_clear (&object);
     return result;
+}
+
+void witness_presume (const object_t *object, context_t *context)
+{
+    context_t presumed = {0};
+    for (size_t i = 0; i < object->siblings.count &&
+                       object->context.vv.count + presumed.vv.count < LIMIT_IDLE_COUNT;
+         i++) {
+        const sibling_t *value = &object->siblings.items[i];
+        if (witness_applies (value))
+            context_add (&presumed, witness_dot (value->put_id, value->field));
+    }
+    context_join (&object->context, &presumed, context);
+    context_clear (&presumed);
+}
+
+static void s_strip (dot_list_t *dots)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < dots->count; i++)
+        if (!witness_is (dots->items[i]))
+            dots->items[kept++] = dots->items[i];
+    dots->count = kept;
+}
+
+bool witness_meets_floor (const context_t *context, const context_t *floor)
+{
+    if (context_includes (context, floor))
+        return true;
+    context_t plain;
+    codec_copy (&context_schema, floor, &plain);
+    s_strip (&plain.vv);
+    for (size_t i = 0; i < plain.scopes.count; i++)
+        s_strip (&plain.scopes.items[i].vv);
+    bool meets = context_includes (context, &plain);
+    context_clear (&plain);
+    return meets;
 }

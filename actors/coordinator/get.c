@@ -7,6 +7,7 @@
 #include "messages/memory.h"
 #include "background.h"
 #include "digests.h"
+#include "repeats.h"
 #include "reply.h"
 #include "memory_budget.h"
 #include "fence.h"
@@ -19,6 +20,7 @@
 #include "core/ended_part.h"
 #include "core/mark.h"
 #include "core/short_context.h"
+#include "core/witness.h"
 
 #define LATE_US 200000u /* from the start: how long read repair waits for late answers */
 #define ASK_ALL_ONE_IN 10u
@@ -223,7 +225,12 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
     }
     get_reply_t got = {0};
     object_t data = ballot_strip (object);
+    bool presumes = repeats_may_be_hidden (self, operation, object);
+    if (presumes)
+        witness_presume (object, &data.context);
     bool found = s_show (self, operation, &data, &got);
+    if (presumes)
+        context_clear (&data.context);
     if (operation->paxos != NULL)
         REPLY_TAG (get_reply, &got,
                    paxos_tag (object, operation->hash, s_time_ms (self, operation)));
@@ -253,7 +260,8 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
 
 static bool s_misses_floor (const operation_t *operation, const object_t *object)
 {
-    return operation->get.has_floor && !context_includes (&object->context, &operation->get.floor);
+    return operation->get.has_floor &&
+           !witness_meets_floor (&object->context, &operation->get.floor);
 }
 
 void get_answer (coordinator_t *self, operation_t *operation, const object_t *object,

@@ -44,3 +44,14 @@ bool repeats_witness (coordinator_t *self, operation_t *operation)
     operation->write.repeats.added = true;
     return true;
 }
+
+bool repeats_may_be_hidden (const coordinator_t *self, const operation_t *operation,
+                            const object_t *object)
+{
+    const get_part_t *get = &operation->get;
+    if (operation->paxos != NULL || get->whole || get->shorten > 0)
+        return false;
+    bool sloppy = quorum_count (&operation->quorum, QUORUM_READ, true) < operation->need;
+    return (sloppy || (get->has_floor && !context_includes (&object->context, &get->floor))) &&
+           ring_supports (self->ring, CAPABILITY_LIFETIMES);
+}

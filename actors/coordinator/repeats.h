@@ -21,4 +21,9 @@ void repeats_describe (const coordinator_t *self, operation_t *operation,
  *  changed: its home then counts only when it has stored that. */
 bool repeats_witness (coordinator_t *self, operation_t *operation);
 
+/*  Returns true if a get may show a twin without its witness: fallbacks have made up its quorum, or
+ *  the object lacks a part of its floor. */
+bool repeats_may_be_hidden (const coordinator_t *self, const operation_t *operation,
+                            const object_t *object);
+
 #endif

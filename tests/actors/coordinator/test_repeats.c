@@ -5,19 +5,24 @@
 
 #define PUT_ID bytes_text ("0123456789abcdef")
 
+static void s_peers (rig_t *rig, size_t members, unsigned down, uint32_t capabilities)
+{
+    message_t *message = message_new (MESSAGE_peers);
+    peer_status_list_t *peers = &message->peers.peers;
+    peers->items = memory_new (members, sizeof (peer_status_t));
+    for (uint64_t node = 2; node <= members; node++)
+        peers->items[peers->count++] = (peer_status_t){.node = node,
+                                                       .reachable = !(down & NODE (node)),
+                                                       .stamp = {.nonce = node, .clock_ms = 7},
+                                                       .capabilities = capabilities};
+    drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
+}
+
 /*  Begins a put with w = 1 on three nodes that have these capabilities. */
 static void s_put (rig_t *rig, uint32_t capabilities, bool again)
 {
     rig_open (rig, 3, 2, 1);
-    message_t *message = message_new (MESSAGE_peers);
-    peer_status_list_t *peers = &message->peers.peers;
-    peers->items = memory_new (2, sizeof (peer_status_t));
-    for (uint64_t node = 2; node <= 3; node++)
-        peers->items[peers->count++] = (peer_status_t){.node = node,
-                                                       .reachable = true,
-                                                       .stamp = {.nonce = node, .clock_ms = 7},
-                                                       .capabilities = capabilities};
-    drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
+    s_peers (rig, 3, 0, capabilities);
     request_t request = rig_put ("milk");
     GIVE (request, &request, put_id, PUT_ID);
     GIVE (request, &request, again, again);
@@ -76,4 +81,38 @@ Test (repeats, a_first_try_gets_one_only_if_a_second_home_was_asked)
     while (rig_asked (&rig, MESSAGE_mint) == NODE (1))
         put_until (&rig, MESSAGE_mint);
     cr_assert (s_finish (&rig));
+}
+
+Test (repeats, a_delete_after_a_sloppy_read_of_the_first_try_removes_the_twin)
+{
+    rig_t rig;
+    uint64_t fallbacks[2];
+    rig_open_five (&rig, NODE (2) | NODE (3), fallbacks);
+    s_peers (&rig, 5, NODE (2) | NODE (3), CAPABILITIES_KNOWN);
+    sibling_t value = {.dot = {10, 1}, .put_id = PUT_ID};
+    object_t one = {.context.vv = {&value.dot, 1}, .siblings = {&value, 1}}, twin, deleted, merged;
+    rig_get (&rig);
+    rig_found (&rig, 1, object_encode (&one));
+    rig_found_hint (&rig, fallbacks[0], 1, bytes_view (NULL, 0));
+    get_reply_t got;
+    rig_reply (&rig, &get_reply_schema, &got, "ok");
+    context_t seen = rig_context (got.context), reply;
+    cr_assert (witness_meets_floor (&one.context, &seen), "the next get would be stale");
+    object_delete (&one, &seen, &deleted, &reply);
+
+    value.dot.actor = 11;
+    cr_assert_not (witness_meets_floor (&one.context, &seen));
+    bytes_t minted = object_encode (&one), second = witness_add (minted, PUT_ID, NULL, &reply);
+    cr_assert_eq (object_decode (second, &twin), 0);
+    object_merge (&deleted, &twin, &merged);
+    cr_assert_eq (merged.siblings.count, 0);
+    object_clear (&merged);
+    object_clear (&twin);
+    object_clear (&deleted);
+    bytes_clear (&second);
+    bytes_clear (&minted);
+    context_clear (&reply);
+    context_clear (&seen);
+    codec_clear (&get_reply_schema, &got);
+    rig_close (&rig);
 }
