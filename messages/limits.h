@@ -78,12 +78,12 @@
 #define LIMIT_CLOCK_MS 300000u      /* the tolerated difference between two wall clocks */
 /* After this time, no earlier message is accepted; with a margin. */
 #define LIMIT_PURGE_WAIT_MS (LIMIT_MESSAGE_AGE_MS + 10000u)
-#define LIMIT_IDLE_COUNT 32u   /* entries of a context that no sibling needs; more are compacted */
+#define LIMIT_IDLE_COUNT 32u /* entries of a context that no sibling needs; more are compacted */
 /* A state of this size leaves its leaf. Nodes send its hash or a patch where that suffices. */
 #define LIMIT_LARGE_STATE_BYTES 960u
-#define LIMIT_IDLE_DOTS 4096u  /* of those, dropped from one key at once */
-#define LIMIT_IDLE_ROUND 8192u /* found by one search in all keys, roughly */
-#define LIMIT_PURGE_COUNT 128u /* tombstones in one message of a purge */
+#define LIMIT_IDLE_DOTS 4096u         /* of those, dropped from one key at once */
+#define LIMIT_IDLE_ROUND 8192u        /* found by one search in all keys, roughly */
+#define LIMIT_PURGE_COUNT 128u        /* tombstones in one message of a purge */
 #define LIMIT_PURGE_BATCHES 1024u     /* such messages that a node handles at once */
 #define LIMIT_PURGE_BYTES (16u << 20) /* of their keys */
 #define LIMIT_HINTS_COUNT 256u        /* in one batch of a delivery */

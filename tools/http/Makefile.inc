@@ -13,7 +13,7 @@ cartwheel_SOURCES += \
 	%D%/key_ttl.c \
 	%D%/list_keys.c \
 	%D%/openapi.h \
-	%D%/patch.c \
+	%D%/patch_key.c \
 	%D%/seen.c %D%/seen.h \
 	%D%/siblings.c %D%/siblings.h \
 	%D%/single_key.c \

@@ -1,4 +1,4 @@
-/*  patch.c - PATCH /keys/KEY: several puts, deletes and adds of one key, in one write. */
+/*  patch_key.c - PATCH /keys/KEY: several puts, deletes and adds of one key, in one write. */
 #include <stdlib.h>
 
 #include "tagged_call.h"
