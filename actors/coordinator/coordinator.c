@@ -193,7 +193,6 @@ static operation_t *s_operation (coordinator_t *self, op_t asked, const request_
     op_t op = asked == OP_TTL ? OP_GET : edits_op (asked, request);
     operation_t *operation = operation_new (&self->spares, op);
     operation->asked = asked;
-    permission_attach (self, operation, event->key);
     uint32_t timeout_ms =
         HAS (request, request, timeout) ? request->timeout : self->settings.timeout_ms;
     operation->client = operation_keep (operation, event->client);
@@ -270,7 +269,7 @@ static void s_note_due (coordinator_t *self, uint64_t due_us)
 }
 
 static void s_start (coordinator_t *self, op_t op, const request_t *request, const event_t *event,
-                     effects_t *effects)
+                     const user_row_t *user, effects_t *effects)
 {
     if (self->stopping && (HAS (request, request, key) || op == OP_KEYS)) {
         reply_refusal (self, event->client, request->id, effects, STATUS_UNAVAILABLE,
@@ -278,6 +277,7 @@ static void s_start (coordinator_t *self, op_t op, const request_t *request, con
         return;
     }
     operation_t *operation = s_operation (self, op, request, event);
+    permission_attach (operation, user);
     if (HAS (request, request, key) && op != OP_INSPECT)
         throttle_arrived (&self->throttle);
     bool allowed =
@@ -309,14 +309,15 @@ static void s_request (coordinator_t *self, const event_t *event, effects_t *eff
 {
     char why[LIMIT_SENTENCE_BYTES];
     request_t request;
+    const user_row_t *user;
     self->counters.bytes_in += event->frame.size;
     op_t op = request_decode (event->frame, &request, why, sizeof why);
     if (op == OP_COUNT)
         reply_refusal (self, event->client, request.id, effects, STATUS_BAD_REQUEST, "%s", why);
     else if (request_limits_fit (self, &request, event->client, effects) &&
-             permission_given (self, op, &request, event, effects) &&
+             permission_given (self, op, &request, event, &user, effects) &&
              request_limits_in_time (self, &request, event, effects))
-        s_start (self, op, &request, event, effects);
+        s_start (self, op, &request, event, user, effects);
     request_clear (&request);
 }
 

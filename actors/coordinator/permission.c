@@ -97,12 +97,13 @@ static const char *s_hinders_change (coordinator_t *self, op_t op, const request
 }
 
 bool permission_given (coordinator_t *self, op_t op, const request_t *request, const event_t *event,
-                       effects_t *effects)
+                       const user_row_t **user_p, effects_t *effects)
 {
     const keyring_t *keyring = &self->access.keyring;
+    *user_p = NULL;
     if (keyring->stage == KEYS_NONE)
         return s_certificate_allows (self, op, request, event, effects);
-    const user_row_t *user = user_table_find (&self->access.tokens, event->key);
+    const user_row_t *user = *user_p = user_table_find (&self->access.tokens, event->key);
     bool known = user != NULL || bytes_equal (event->key, keyring->operator_key);
     bool offered = keyring->stage == KEYS_OFFERED;
     bool certified =
@@ -145,12 +146,11 @@ void permission_report (const coordinator_t *self, status_reply_t *status)
 
 /* ---- replies that name keys ---- */
 
-void permission_attach (const coordinator_t *self, operation_t *operation, bytes_t public_key)
+void permission_attach (operation_t *operation, const user_row_t *user)
 {
     permission_rule_t rule = s_rules[operation->asked];
     if (rule != RULE_LIST && rule != RULE_MONITOR)
         return;
-    const user_row_t *user = user_table_find (&self->access.tokens, public_key);
     if (user == NULL || (user->role != USER_MONITOR && user->prefixes.count == 0))
         return;
     operation->user = memory_new (1, sizeof *user);

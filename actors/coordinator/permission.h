@@ -29,15 +29,16 @@ permission_rule_t permission_rule (op_t op);
 void permission_learn (coordinator_t *self, allowed_keys_t *allowed_keys);
 void permission_learn_access (coordinator_t *self, access_t *access);
 
-/*  Whether the operation is allowed. If not, the client has its refusal. */
+/*  Whether the operation is allowed. If not, the client has its refusal. `user_p` gets the
+ *  client's token, or NULL; it is valid during this step. */
 bool permission_given (coordinator_t *self, op_t op, const request_t *request, const event_t *event,
-                       effects_t *effects);
+                       const user_row_t **user_p, effects_t *effects);
 
 /*  Adds how far a change of the secret has come. */
 void permission_report (const coordinator_t *self, status_reply_t *status);
 
-/*  Sets operation->user for the connection with that public key. */
-void permission_attach (const coordinator_t *self, operation_t *operation, bytes_t public_key);
+/*  Sets operation->user to a copy of that token, if the reply must hide keys from it. */
+void permission_attach (operation_t *operation, const user_row_t *user);
 /*  Whether the operation's reply may name this key. */
 bool permission_shows (const operation_t *operation, bytes_t key);
 /*  Turns the prefix of a listing into the one for the replicas, as a view: the longest that has all
