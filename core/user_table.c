@@ -150,8 +150,7 @@ bool user_table_merge (user_table_t *self, const user_row_t *row)
 {
     user_row_list_t *rows = &self->rows;
     size_t at = s_place (rows, row);
-    /* Tokens leave room for their removals. */
-    size_t max = row->kind == USER_TOKEN ? LIMIT_USER_ROWS_COUNT / 2 : LIMIT_USER_ROWS_COUNT;
+    size_t max = row->kind == USER_TOKEN ? USER_TABLE_FULL_COUNT : LIMIT_USER_ROWS_COUNT;
     if (row->kind > USER_REMOVAL || rows->count >= max ||
         (at < rows->count && s_order (&rows->items[at], row) == 0))
         return false;

@@ -5,7 +5,8 @@
  *  The removal of an id also ends a token that a node issues before it hears of that removal.
  *
  *  Each row has a tag under a key of the cluster's secret. So nobody can plant a row while gossip
- *  is still open, and rows are void under another secret.
+ *  is still open, and rows are void under another secret. A removal with a `serial` was carried
+ *  over from the secret before.
  */
 #ifndef CARTWHEEL_USER_TABLE_H
 #define CARTWHEEL_USER_TABLE_H
@@ -26,6 +27,9 @@ typedef enum {
     KEYS_SWITCHED, /* all ports have it; the node still connects to others with both keys */
     KEYS_FINISHED
 } key_stage_t;
+
+/*  A table with so many rows takes no token, so that there is room for removals. */
+#define USER_TABLE_FULL_COUNT (LIMIT_USER_ROWS_COUNT - 2 * LIMIT_TOKENS_COUNT)
 
 /*  Zeroed: empty. */
 typedef struct {

@@ -95,6 +95,25 @@ static const char *s_add (gossip_t *self, const request_t *request)
     return NULL;
 }
 
+/*  Only the rows of the present secret count, because a change needs a new token for each user. */
+static const char *s_limit (const user_sync_t *users)
+{
+    const user_row_list_t *rows = &users->table.rows;
+    size_t tokens = 0, removals = 0;
+    for (size_t i = 0; i < rows->count && rows->count >= LIMIT_TOKENS_COUNT; i++) {
+        const user_row_t *row = &rows->items[i];
+        if (user_row_is_signed (row, users->keyring.former_row_key))
+            continue;
+        tokens += row->kind == USER_TOKEN;
+        removals += row->kind == USER_REMOVAL && row->serial == 0;
+    }
+    if (tokens >= LIMIT_TOKENS_COUNT)
+        return "the cluster has 1024 tokens; remove some with `cartwheel user remove`";
+    if (tokens + removals >= LIMIT_USER_ROWS_COUNT / 4 || rows->count >= USER_TABLE_FULL_COUNT)
+        return "the cluster has issued 4096 tokens under this secret; change the secret";
+    return NULL;
+}
+
 static const char *s_issue (gossip_t *self, const request_t *request)
 {
     const user_table_t *table = &self->users.table;
@@ -106,10 +125,9 @@ static const char *s_issue (gossip_t *self, const request_t *request)
         return "public_key: a key in Z85 is needed";
     if (known != NULL)
         return bytes_equal (known->name, request->name) ? NULL : "public_key: another user has it";
-    if (tokens.count >= LIMIT_TOKENS_COUNT)
-        return "the cluster has 1024 tokens; remove some with `cartwheel user remove`";
-    if (table->rows.count >= LIMIT_USER_ROWS_COUNT / 4)
-        return "the cluster has issued 4096 tokens under this secret; change the secret";
+    const char *limit = s_limit (&self->users);
+    if (limit != NULL)
+        return limit;
     for (size_t i = 0; i < tokens.count; i++) {
         if (!bytes_equal (tokens.items[i].name, request->name))
             continue;

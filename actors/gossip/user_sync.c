@@ -40,12 +40,12 @@ static void s_merge (user_sync_t *users, const user_row_t *row, bool stored)
         user_rows_append (&users->unsaved, row);
 }
 
-void user_sync_write (gossip_t *self, user_row_t row)
+static void s_write (gossip_t *self, user_row_t row, bytes_t row_key)
 {
     user_row_t own; /* `row` may point into the table */
     codec_copy (&user_row_schema, &row, &own);
     bytes_clear (&own.tag);
-    user_row_sign (&own, self->users.keyring.row_key);
+    user_row_sign (&own, row_key);
     if (own.kind == USER_STAGE)
         user_rows_append (&self->users.unsaved, &own);
     else
@@ -53,15 +53,25 @@ void user_sync_write (gossip_t *self, user_row_t row)
     codec_clear (&user_row_schema, &own);
 }
 
-/*  A user keeps its id through a change of the secret. If a removal under the former secret ends a
- *  token of the new one, it is signed again, and so outlives the change. */
-static void s_carry_over (gossip_t *self, const user_row_t *removal)
+/*  A user keeps its id through a change of the secret. So its removal is signed again, because some
+ *  node may have given it a new token. The change after that drops the row. */
+static void s_carry_over (gossip_t *self, const user_row_t *former)
 {
-    const user_table_t *table = &self->users.table;
-    for (size_t i = 0; i < table->tokens; i++)
-        if (table->rows.items[i].user == removal->user &&
-            user_row_is_signed (&table->rows.items[i], self->users.keyring.row_key))
-            user_sync_write (self, *removal);
+    if (former->kind == USER_REMOVAL && former->key.size == 0 && former->serial == 0)
+        s_write (self, (user_row_t){.kind = USER_REMOVAL, .user = former->user, .serial = 1},
+                 self->users.keyring.row_key);
+}
+
+void user_sync_write (gossip_t *self, user_row_t row)
+{
+    const keyring_t *keyring = &self->users.keyring;
+    s_write (self, row, keyring->row_key);
+    if (row.kind != USER_REMOVAL || keyring->stage != KEYS_OFFERED ||
+        keyring->former_row_key.size == 0)
+        return;
+    /* For members that lack the new secret, and in case the change is given up. */
+    s_write (self, row, keyring->former_row_key);
+    s_carry_over (self, &row);
 }
 
 /*  Takes the rows that have a valid tag. */
@@ -71,7 +81,7 @@ static void s_merge_all (gossip_t *self, const user_row_list_t *rows, bool store
     for (size_t i = 0; i < rows->count; i++) {
         const user_row_t *row = &rows->items[i];
         bool former = user_row_is_signed (row, keyring->former_row_key);
-        if (former && row->kind == USER_REMOVAL && row->key.size == 0)
+        if (former)
             s_carry_over (self, row);
         if (former ? keyring->stage == KEYS_OFFERED : user_row_is_signed (row, keyring->row_key))
             s_merge (&self->users, row, stored);
