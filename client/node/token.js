@@ -23,6 +23,6 @@ export function parseToken (text) {
 
 /*  The endpoints, and then their spare ports if the token has any. */
 export function withSpares (endpoints, spare) {
-  const spares = spare > 0 ? endpoints.filter(isTcp) : [];
+  const spares = spare > 0 ? endpoints.filter((one) => isTcp(one) && Number(/\d+$/.exec(one)) + spare <= 0xffff) : [];
   return [...endpoints, ...spares.map((one) => one.replace(/\d+$/, (port) => Number(port) + spare))];
 }

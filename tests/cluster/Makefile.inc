@@ -93,6 +93,7 @@ cluster_tests = \
 	%D%/test_salvage.py \
 	%D%/test_script.py \
 	%D%/test_scrub.py \
+	%D%/test_secret.py \
 	%D%/test_servers.py \
 	%D%/test_service.py \
 	%D%/test_setup.py \

@@ -63,7 +63,7 @@ class Secure(Cluster):
     made = 0
 
     def __init__(self, number, **options):
-        self.secret = ""
+        self.secret, self.variables = "", {}
         super().__init__(number, start=False, partitions=1, **options)
 
     def add(self, endpoints=None, name=None, **options):
@@ -84,7 +84,7 @@ class Secure(Cluster):
     def run(self, *words, node=0, token="", timeout=20000):
         """The command, with the secret unless there is a token."""
         return Ran("--node", self[node].client_endpoint, "--timeout", str(timeout), *words,
-                   env=environment(CARTWHEEL_SECRET=self.secret, CARTWHEEL_TOKEN=token))
+                   env=environment(CARTWHEEL_SECRET=self.secret, CARTWHEEL_TOKEN=token, **self.variables))
 
     def must(self, *words, **how):
         ran = self.run(*words, **how)

@@ -4,8 +4,10 @@
 Each machine is a host of network.py, so the nodes have their default ports. Skipped with a notice where that cannot be had.
 """
 import json
+import os
 import pathlib
 import re
+import select
 import shutil
 import subprocess
 import tempfile
@@ -45,10 +47,10 @@ class Machine:
         return subprocess.run(words, env=self.environment, cwd=self.home, stdin=subprocess.DEVNULL, capture_output=True, text=True,
                               timeout=SECONDS, preexec_fn=self.enter, check=False)
 
-    def launch(self, *words):
+    def launch(self, *words, stdin=subprocess.DEVNULL):
         with open(self.home / "log", "w") as log:
-            self.process = subprocess.Popen(words, env=self.environment, cwd=self.home, stdin=subprocess.DEVNULL, stderr=log,
-                                            preexec_fn=self.enter)
+            self.process = subprocess.Popen(words, env=self.environment, cwd=self.home, stdin=stdin, stderr=log,
+                                            preexec_fn=self.enter, start_new_session=stdin != subprocess.DEVNULL)
 
     def log(self):
         return (self.home / "log").read_text()
@@ -107,6 +109,24 @@ class Machines(harness.Case):
 
 
 class Join(Machines):
+    def test_the_prompt_for_the_secret(self):
+        one, two = self.machines(2)
+        one.start("--listen", one.address, "--secure", *SMALL)
+        secret = one.command("secret", "show")
+        keyboard, terminal = (self.enterContext(open(end, "r+b", 0)) for end in os.openpty())
+        for typed, words in ("milk\n", "not a secret"), (one.command("secret", "new"), "that this is its secret"), (secret, "Ctrl-C ends it"):
+            two.kill()
+            self.assertFalse(two.file.with_name("cluster.secret").exists())
+            two.launch(harness.program(), "--join", one.address, "--secure", stdin=terminal)
+            two.says("The cluster's secret")
+            keyboard.write(typed.encode())
+            two.says(words)
+        self.assertEqual(select.select([keyboard], [], [], 0)[0], [], "the terminal has echoed it")
+        self.assertNotIn("cws1_", two.log())
+        two.stop()
+        two.start()
+        two.healthy(2)
+
     def test_regions(self):
         """A node takes the host's region unless it names one. It keeps it, also after a lost disk."""
         one, two, three = self.machines(3)

@@ -17,31 +17,45 @@ cw_client_t *connect_user (const options_t *options, const credentials_t *token)
     return s_configure (options, cluster_connect (options->endpoints, token, options->timeout_ms));
 }
 
-cw_client_t *connect_cluster (const options_t *options)
+static cw_client_t *s_new (const options_t *options, const char *endpoints,
+                           const cw_certificate_t *keys, size_t count, int timeout_ms)
 {
     if (!options->certificate)
-        return s_configure (options, cw_new (options->endpoints, options->timeout_ms));
+        return cw_new (endpoints, timeout_ms);
     if (options->spare == 0)
-        return s_configure (options, cw_new_curve (NULL, options->endpoints, options->timeout_ms,
-                                                   options->certificate, options->server_keys,
-                                                   options->server_keys_count));
+        return cw_new_curve (NULL, endpoints, timeout_ms, options->certificate, keys, count);
     credentials_t token = {.spare = options->spare};
     memcpy (token.own.public_key, options->certificate->public_key, CW_KEY_BYTES);
     memcpy (token.own.secret_key, options->certificate->secret_key, CW_KEY_BYTES);
     memcpy (token.server, options->server_keys->public_key, CW_KEY_BYTES);
-    return connect_user (options, &token);
+    return cluster_connect (endpoints, &token, timeout_ms);
 }
 
-cw_client_t *connect_member (const cw_certificate_t *own, const char *endpoint,
+cw_client_t *connect_cluster (const options_t *options)
+{
+    return s_configure (options, s_new (options, options->endpoints, options->server_keys,
+                                        options->server_keys_count, options->timeout_ms));
+}
+
+cw_client_t *connect_member (const options_t *options, const char *endpoint,
                              const cw_certificate_t *node, int timeout_ms)
 {
-    cw_client_t *client = own ? cw_new_curve (NULL, endpoint, timeout_ms, own, node, 1)
-                              : cw_new (endpoint, timeout_ms);
-    if (client && call_count_links (client) > 1)
+    cw_client_t *client = s_new (options, endpoint, node, 1, timeout_ms);
+    if (client && call_count_links (client) > 1u + (options->spare > 0))
         cw_destroy (&client);
     if (client)
         cw_set_discovery (client, false);
     return client;
+}
+
+bool connect_member_key (const options_t *options, bytes_t text, uint8_t key[CW_KEY_BYTES])
+{
+    memset (key, 0, CW_KEY_BYTES);
+    if (!options->certificate || certificate_decode (text, key) == 0)
+        return true;
+    if (options->spare > 0) /* the member is still open */
+        memcpy (key, options->server_keys->public_key, CW_KEY_BYTES);
+    return options->spare > 0;
 }
 
 const uint8_t *connect_server_key (const options_t *options, size_t i)

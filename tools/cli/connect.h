@@ -10,9 +10,12 @@ cw_client_t *connect_cluster (const options_t *options);
 /*  The same with the keys of this token. The token's own endpoints are not used. */
 cw_client_t *connect_user (const options_t *options, const credentials_t *token);
 
-/*  A client of one node. `own` is NULL without CURVE. Returns NULL if the endpoint is invalid. */
-cw_client_t *connect_member (const cw_certificate_t *own, const char *endpoint,
+/*  A client of one node with that key. Credentials from a change of the secret give their key
+ *  instead, and a second link to the spare port. Returns NULL if the endpoint is invalid. */
+cw_client_t *connect_member (const options_t *options, const char *endpoint,
                              const cw_certificate_t *node, int timeout_ms);
+/*  Reads a member's `key` in `status`. Returns whether the command can connect to that member. */
+bool connect_member_key (const options_t *options, bytes_t text, uint8_t key[CW_KEY_BYTES]);
 
 /*  The public key of the i-th node of the command line; NULL: it has no --server-key. */
 const uint8_t *connect_server_key (const options_t *options, size_t i);

@@ -3,25 +3,25 @@
 
 #include <stdlib.h>
 
-#include "connect.h"
 #include "messages/memory.h"
 
 static bool s_attach (contact_t *self, cw_client_t *client)
 {
     self->client = client;
-    if (client)
-        self->dispatcher =
-            dispatcher_new (client, &(dispatcher_options_t){.argument = &self->call});
-    return client != NULL;
+    if (!client)
+        return false;
+    self->dispatcher = dispatcher_new (client, &(dispatcher_options_t){.argument = &self->call});
+    self->items = memory_new (call_count_links (client), sizeof *self->items);
+    return true;
 }
 
-bool contact_open (contact_t *self, const cw_certificate_t *own, const char *endpoint,
+bool contact_open (contact_t *self, const options_t *options, const char *endpoint,
                    const uint8_t *key)
 {
     *self = (contact_t){.endpoint = memory_string (endpoint)};
-    if (own)
+    if (options->certificate)
         memcpy (self->key.public_key, key, CW_KEY_BYTES);
-    return s_attach (self, connect_member (own, endpoint, &self->key, LIMIT_TIMEOUT_MS));
+    return s_attach (self, connect_member (options, endpoint, &self->key, LIMIT_TIMEOUT_MS));
 }
 
 void contact_close (contact_t *self)
@@ -32,6 +32,7 @@ void contact_close (contact_t *self)
     }
     dispatcher_destroy (&self->dispatcher);
     cw_destroy (&self->client);
+    free (self->items);
     answer_clear (&self->answer);
     free (self->endpoint);
 }
@@ -59,10 +60,10 @@ void contact_ask_through (contact_t *self, const options_t *options, const char 
 
 struct pollfd contact_poll (const contact_t *self)
 {
-    struct pollfd item = {.fd = -1};
-    if (self->busy)
-        dispatcher_poll (self->dispatcher, &item);
-    return item;
+    if (!self->busy)
+        return (struct pollfd){.fd = -1};
+    dispatcher_poll (self->dispatcher, self->items);
+    return self->items[self->job.link];
 }
 
 bool contact_work (contact_t *self)
@@ -70,7 +71,9 @@ bool contact_work (contact_t *self)
     if (!self->busy)
         return false;
     dispatch_outcome_t outcome;
-    dispatcher_wake (self->dispatcher, &(struct pollfd){.revents = contact_poll (self).events});
+    for (size_t i = dispatcher_poll (self->dispatcher, self->items); i-- > 0;)
+        self->items[i].revents = self->items[i].events;
+    dispatcher_wake (self->dispatcher, self->items);
     if (!dispatcher_next (self->dispatcher, &outcome))
         return false;
     self->busy = false;

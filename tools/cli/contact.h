@@ -4,7 +4,7 @@
 
 #include "client/answer.h"
 #include "client/dispatcher.h"
-#include "options.h"
+#include "connect.h"
 
 /*  It points into itself, so it must not be moved. */
 typedef struct {
@@ -12,6 +12,7 @@ typedef struct {
     cw_certificate_t key; /* the node's, with CURVE */
     cw_client_t *client;  /* NULL if the endpoint is invalid */
     dispatcher_t *dispatcher;
+    struct pollfd *items; /* one for each link of the client */
     dispatch_t job;
     call_t call;
     bool busy;
@@ -20,8 +21,8 @@ typedef struct {
     answer_t answer;
 } contact_t;
 
-/*  `own` is NULL without CURVE. Returns whether the endpoint is valid. Close it in any case. */
-bool contact_open (contact_t *self, const cw_certificate_t *own, const char *endpoint,
+/*  Connects as connect_member. Returns whether the endpoint is valid. Close it in any case. */
+bool contact_open (contact_t *self, const options_t *options, const char *endpoint,
                    const uint8_t *key);
 void contact_close (contact_t *self);
 

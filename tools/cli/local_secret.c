@@ -38,3 +38,16 @@ int local_secret_find (secrets_t *secrets, bool files)
         command_say ("%s", why);
     return rc;
 }
+
+uint16_t local_secret_spare (void)
+{
+    char *end = NULL;
+    const char *given = getenv ("CARTWHEELD_SECURITY_SPARE");
+    if (!given || !*given)
+        return SECRET_SPARE;
+    unsigned long ports = strtoul (given, &end, 10);
+    if (!*end && ports > 0 && ports <= UINT16_MAX)
+        return (uint16_t) ports;
+    command_say ("CARTWHEELD_SECURITY_SPARE: a number of ports is needed, such as 50");
+    return 0;
+}

@@ -10,4 +10,8 @@
  *  with SECRET_NONE, or prints the error and returns -1. */
 int local_secret_find (secrets_t *secrets, bool files);
 
+/*  The nodes' security/spare: $CARTWHEELD_SECURITY_SPARE, or the default. If that variable is
+ *  invalid, prints the error and returns 0. */
+uint16_t local_secret_spare (void);
+
 #endif

@@ -304,12 +304,15 @@ static int s_apply_token (options_t *self, cw_cluster_t *cluster, credentials_t 
 {
     secrets_t secrets = {.current.kind = SECRET_NONE};
     const char *given = getenv ("CARTWHEEL_TOKEN");
+    uint16_t spare = local_secret_spare ();
+    if (spare == 0)
+        return -1;
     if (!(given && *given) &&
         local_secret_find (&secrets, !cluster->own && !token->own.secret) != 0)
         return -1;
     if (secrets.current.kind != SECRET_NONE)
         credentials_of_secrets (&secrets, token);
-    self->spare = token->spare;
+    self->spare = secrets.former.kind != SECRET_NONE ? spare : token->spare;
     token->spare = 0;
     if (token->own.secret)
         cluster_secure (cluster, token);

@@ -70,7 +70,8 @@ static void s_send (query_t *self, size_t pair)
         certificate_decode (self->keys->allowed_keys.nodes.items[pair / self->addresses_count].key,
                             key);
     endpoint_write (text, bytes_text (address->host), address->port);
-    if (contact_open (contact, self->keys ? &self->own : NULL, text, key))
+    if (contact_open (contact, &(options_t){.certificate = self->keys ? &self->own : NULL}, text,
+                      key))
         contact_ask (contact, "status", NULL, WAIT_MS);
 }
 

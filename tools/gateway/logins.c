@@ -9,6 +9,7 @@
 #include "client/call.h"
 #include "client/zmtp.h"
 #include "messages/memory.h"
+#include "tools/cli/local_secret.h"
 
 #define UNPROVEN_COUNT 16u
 #define PENALTY_MS 50 /* after a wrong token, because each costs the nodes a handshake */
@@ -143,7 +144,7 @@ static entry_t *s_find (logins_t *self, bytes_t text, login_verdict_t *verdict)
     *verdict = credentials_parse_token (text, &token) != 0 ? LOGIN_WRONG : LOGIN_LATER;
     if (*verdict == LOGIN_WRONG || !vacant || self->unproven_count == UNPROVEN_COUNT)
         return NULL;
-    token.spare = token.spare > 0 ? SECRET_SPARE : 0;
+    token.spare = token.spare > 0 ? local_secret_spare () : 0;
     s_clear (vacant);
     vacant->all = self;
     vacant->task = (task_t){.run = s_check, .done = s_checked, .login = &vacant->login};

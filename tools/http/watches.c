@@ -56,12 +56,14 @@ static void s_log_in (watch_t *self, const login_t *login)
 {
     options_t *options = &self->options;
     self->user.endpoints = memory_string (login->options->endpoints);
-    cluster_secure (&self->user, &login->token);
+    credentials_t keys = login->token;
+    keys.spare = 0; /* each client adds the spare ports */
+    cluster_secure (&self->user, &keys);
     options->endpoints = self->user.endpoints;
     options->certificate = self->user.own;
     options->server_keys = self->user.nodes;
     options->server_keys_count = self->user.nodes_count;
-    options->spare = 0;
+    options->spare = login->token.spare;
 }
 
 /*  Returns NULL if the process has no descriptors or threads left. */

@@ -135,9 +135,13 @@ static void s_widen (top_t *self)
         all = longer;
         keys[count++] = self->nodes[i].contact->key;
     }
-    self->client = options->certificate
-                       ? cw_new_curve (NULL, all, LOOK_MS, options->certificate, keys, count)
-                       : cw_new (all, LOOK_MS);
+    self->client = connect_cluster (&(options_t){.endpoints = all,
+                                                 .timeout_ms = LOOK_MS,
+                                                 .certificate = options->certificate,
+                                                 .server_keys = keys,
+                                                 .server_keys_count = count,
+                                                 .spare = options->spare,
+                                                 .directory = options->directory});
     free (keys);
     free (all);
 }

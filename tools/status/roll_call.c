@@ -5,7 +5,6 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "messages/certificate.h"
 #include "messages/memory.h"
 #include "regions.h"
 #include "tools/common/print.h"
@@ -16,26 +15,27 @@ void roll_call_add (roll_call_t *self, bytes_t name, const char *endpoint, const
 {
     callee_t *callee = memory_new (1, sizeof *callee);
     callee->name = memory_text (name.data, name.size);
-    contact_open (&callee->contact, self->options->certificate, endpoint, key);
+    contact_open (&callee->contact, self->options, endpoint, key);
     self->members = memory_resize (self->members, self->count + 1, sizeof (callee_t *));
     self->members[self->count++] = callee;
 }
 
 /*  Takes the member out of the list, or makes it. Members behind forwarded ports may share an
- *  endpoint, so the name counts too. */
+ *  endpoint, so the name counts too. So does the key, which a new certificate changes. */
 static callee_t *s_recall (roll_call_t *self, const member_status_t *member)
 {
+    uint8_t key[CW_KEY_BYTES];
+    bool valid = connect_member_key (self->options, member->key, key);
     for (size_t i = 0; i < self->count; i++) {
         callee_t *known = self->members[i];
         if (bytes_equal (member->name, bytes_text (known->name)) &&
-            bytes_equal (member->client, bytes_text (known->contact.endpoint))) {
+            bytes_equal (member->client, bytes_text (known->contact.endpoint)) &&
+            (self->options->spare > 0 ||
+             !memcmp (key, known->contact.key.public_key, sizeof key))) {
             self->members[i] = self->members[--self->count];
             return known;
         }
     }
-    const cw_certificate_t *own = self->options->certificate;
-    uint8_t key[CW_KEY_BYTES] = {0};
-    bool valid = !own || certificate_decode (member->key, key) == 0;
     char *endpoint = print_text (member->client, false);
     roll_call_add (self, member->name, valid ? endpoint : "", key);
     free (endpoint);

@@ -81,7 +81,7 @@ static void s_follow (events_t *self, const poller_t *poller)
         const target_t *target = poller->targets[i];
         const char *endpoint = target->stream;
         if (endpoint && !s_followed (self, endpoint))
-            s_add (self, endpoint, poller->own, target->contact.key.public_key);
+            s_add (self, endpoint, poller->options->certificate, target->contact.key.public_key);
     }
 }
 

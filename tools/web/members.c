@@ -7,7 +7,6 @@
 #include "client/admin.h"
 #include "client/answer.h"
 #include "client/call.h"
-#include "messages/certificate.h"
 #include "messages/memory.h"
 #include "tools/admin/safety_check.h"
 #include "tools/cli/connect.h"
@@ -65,12 +64,11 @@ static bool s_is_meant (member_change_t *self, cw_client_t *node)
 /*  A client of the node that joins or leaves. NULL after a failure. */
 static cw_client_t *s_reach (member_change_t *self, const char *endpoint, bytes_t key)
 {
-    const cw_certificate_t *own = self->options->certificate;
     cw_certificate_t its = {{0}, {0}};
     bool valid =
-        !strpbrk (endpoint, " \t\n,") && (!own || !certificate_decode (key, its.public_key));
+        !strpbrk (endpoint, " \t\n,") && connect_member_key (self->options, key, its.public_key);
     cw_client_t *node =
-        valid ? connect_member (own, endpoint, &its, self->options->timeout_ms) : NULL;
+        valid ? connect_member (self->options, endpoint, &its, self->options->timeout_ms) : NULL;
     if (!node) {
         self->status = CW_BAD_REQUEST;
         self->why = print_format (

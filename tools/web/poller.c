@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "messages/certificate.h"
 #include "messages/memory.h"
 #include "tools/status/legacy_availability.h"
 #include "tools/common/print.h"
@@ -33,16 +32,16 @@ static target_t *s_find (const poller_t *self, const char *endpoint)
 static target_t *s_meet (poller_t *self, const char *endpoint, const uint8_t *key)
 {
     target_t *target = s_find (self, endpoint);
-    if (target && self->own && key &&
+    if (target && self->options->certificate && key &&
         memcmp (target->contact.key.public_key, key, CW_KEY_BYTES) != 0) {
         contact_close (&target->contact); /* the node has another certificate now */
-        contact_open (&target->contact, self->own, endpoint, key);
+        contact_open (&target->contact, self->options, endpoint, key);
         target->pinged = 0;
     }
     if (target || self->count == LIMIT_WEB_NODES_COUNT)
         return target;
     target = memory_new (1, sizeof *target);
-    if (!contact_open (&target->contact, self->own, endpoint, key)) {
+    if (!contact_open (&target->contact, self->options, endpoint, key)) {
         contact_close (&target->contact);
         free (target);
         return NULL;
@@ -77,14 +76,15 @@ static void s_destroy (target_t *target)
 
 int poller_begin (poller_t *self, const options_t *options)
 {
-    *self = (poller_t){.options = options, .own = options->certificate};
+    *self = (poller_t){.options = options};
     char *list = memory_string (options->endpoints);
     char *state = NULL;
     size_t number = 0;
     int rc = 0;
     for (char *word = strtok_r (list, " ", &state); word && !rc;
          word = strtok_r (NULL, " ", &state)) {
-        const uint8_t *key = self->own ? options->server_keys[number++].public_key : NULL;
+        const uint8_t *key =
+            options->certificate ? options->server_keys[number++].public_key : NULL;
         target_t *target = s_meet (self, word, key);
         if (target)
             target->given = true;
@@ -251,7 +251,7 @@ static void s_meet_members (poller_t *self, const json_t *status)
         const char *client = s_client (member);
         const char *text = json_string_value (json_object_get (member, "key"));
         uint8_t key[CW_KEY_BYTES] = {0};
-        bool known = !self->own || (text && certificate_decode (bytes_text (text), key) == 0);
+        bool known = connect_member_key (self->options, bytes_text (text ? text : ""), key);
         target_t *target = name && client && known ? s_meet (self, client, key) : NULL;
         if (target)
             s_rename (target, name);
@@ -348,7 +348,7 @@ static void s_take (poller_t *self, target_t *target)
     else if (target->ask == ASK_PING) {
         json_decref (target->pong);
         target->pong = print_json (answer->frame);
-        target->pinged = call_connection (target->contact.client, 0);
+        target->pinged = call_connection (target->contact.client, target->contact.job.link);
     } else {
         json_decref (self->ring);
         self->ring = print_json (answer->frame);
@@ -420,7 +420,8 @@ static bool s_plan_old (const poller_t *self, const target_t *target)
 static bool s_is_known (const poller_t *self, target_t *target)
 {
     if (target->ask == ASK_PING)
-        return target->pong && target->pinged == call_connection (target->contact.client, 0);
+        return target->pong &&
+               target->pinged == call_connection (target->contact.client, target->contact.job.link);
     if (target->ask == ASK_RING)
         return !s_ring_old (self, target);
     return target->ask == ASK_PLAN && !s_plan_old (self, target);

@@ -48,7 +48,6 @@ typedef struct {
 } target_t;
 
 typedef struct {
-    const cw_certificate_t *own; /* NULL: without CURVE */
     const options_t *options;
     target_t **targets;
     size_t count;

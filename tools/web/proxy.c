@@ -29,7 +29,8 @@ static char *s_list_members (const poller_t *poller, cw_certificate_t *keys, siz
         char *longer = print_format ("%s%s%s", list, *list ? " " : "", target->contact.endpoint);
         free (list);
         list = longer;
-        memcpy (keys[(*count)++].public_key, target->contact.key.public_key, CW_KEY_BYTES);
+        keys[(*count)++] =
+            poller->options->spare > 0 ? *poller->options->server_keys : target->contact.key;
     }
     return list;
 }

@@ -1,0 +1,121 @@
+#!/usr/bin/python3
+"""test_secret.py - programs that run through a change of the secret, and changes that stop half-way (docs/security.md)."""
+import json
+import threading
+import unittest
+
+import harness
+import releases
+from harness import wait_for
+from redis_gateway import RedisGateway
+from secure import SECONDS, Secure, TokenClient, new_secret
+from test_cli import DONE, REFUSED, USAGE, Ran, environment
+from test_web import TOKEN, Web, token_file
+
+BEARER = {"Authorization": "Bearer " + TOKEN}
+
+
+class Secret(harness.Case):
+    options = None
+
+    def page(self, cluster, token):
+        return self.enterContext(Web(cluster[0], more=("--timeout", "20000", "--operate", "--token", token_file(self)),
+                                     env=environment(CARTWHEEL_TOKEN=token)))
+
+    def shows_all(self, page, count):
+        wait_for(lambda: [node["answers"] for node in page.status()["nodes"]] == [True] * count, "all nodes on the page", SECONDS, pause=0.2)
+
+    def test_the_page_has_the_rights_of_its_token(self):
+        cluster = self.enterContext(Secure(1))
+        cluster.give(new_secret())
+        cluster.up()
+        for key in "shop:cart", "salary":
+            cluster.must("put", key, "1")
+        for rights, reads, writes in ("--operator", 2, 2), ("--monitor", 0, 0), ("--prefix=shop:", 1, 1), ("--read-only", 2, 0):
+            page = self.page(cluster, cluster.must("user", "add", rights[2:6], rights))
+            self.shows_all(page, 1)
+            if rights == "--operator":
+                wait_for(lambda: b"salary" in page.ask("/api/hotkeys", headers=BEARER)[2], "the largest keys", SECONDS, pause=0.2)
+            for number, key in enumerate(("shop:cart", "salary")):
+                self.assertEqual(page.ask("/api/key?key=" + key, headers=BEARER)[0], 200 if number < reads else 403, rights)
+                self.assertEqual(page.ask("/api/key?key=" + key, "PUT", BEARER, b"2")[0], 204 if number < writes else 403, rights)
+                self.assertEqual(key.encode() in page.ask("/api/keys", headers=BEARER)[2], number < reads, rights)
+            self.assertEqual(b"salary" in page.ask("/api/hotkeys", headers=BEARER)[2], rights == "--operator")
+
+    def test_programs_run_through_a_change_with_another_spare_port(self):
+        cluster = self.enterContext(Secure(2, settings={"security/spare": 60}))
+        cluster.variables = {"CARTWHEELD_SECURITY_SPARE": "60"}
+        self.assertEqual(Ran("status", env=environment(CARTWHEELD_SECURITY_SPARE="6o")).status, USAGE)
+        cluster.up()
+        former = "open"
+        for action in "add chief --operator", "rotate chief":
+            secret = new_secret()
+            cluster.give(former, secret)
+            cluster.up()
+            token = cluster.must("user", *action.split())
+            page = self.page(cluster, token)
+            self.shows_all(page, 2)
+            cluster.must("hotkeys", token=token)
+            wire = RedisGateway(self, cluster.nodes, "--users", env=environment(**cluster.variables)).connect()
+            self.assertEqual(wire("AUTH", token), b"OK")
+            finish = threading.Thread(target=cluster.must, args=("secret", "finish", "--force"))
+            finish.start()
+            count = 0
+            while finish.is_alive():
+                count += 1
+                self.assertEqual([wire("INCR", action), wire("SET", action + str(count), 1, "NX")], [count, b"OK"])
+                finish.join(0.02)
+            self.assertEqual(json.loads(cluster.must("status", "--json"))["secret"], "finished")
+            self.assertEqual(page.ask("/api/key?key=" + action[:3], "PUT", BEARER, b"2")[0], 201)
+            self.shows_all(page, 2)
+            cluster.give(secret)
+            former = secret
+
+    def test_a_removal_outlives_a_change_that_is_given_up(self):
+        cluster, secret = self.enterContext(Secure(1)), new_secret()
+        cluster.give(secret)
+        cluster.up()
+        kept, gone = cluster.must("user", "add", "kept"), cluster.must("user", "add", "gone")
+        cluster.give(secret, new_secret())
+        cluster.must("user", "remove", "gone")
+        cluster[0].stop()
+        cluster.give(secret)
+        cluster.up()
+        self.assertEqual([cluster.run("ring", token=token).status for token in (kept, gone)], [DONE, REFUSED])
+
+    def test_a_cluster_with_all_its_tokens_can_change_the_secret(self):
+        cluster, secret = self.enterContext(Secure(1, engine="memory")), new_secret()
+        cluster.give(secret)
+        cluster.up()
+        chief = TokenClient(cluster[0].client_endpoint, cluster.must("user", "add", "chief", "--operator"))
+        self.addCleanup(chief.close)
+        for first in range(0, 1023, 31):
+            for number in range(first, first + 31):
+                chief.send({"op": "user", "action": "rotate", "name": "chief", "public_key": "%040d" % number, "timeout": 20000})
+            self.assertEqual({chief.receive()["status"] for _ in range(31)}, {"ok"})
+        self.assertIn("has 1024 tokens", cluster.run("user", "rotate", "chief").err)
+        cluster.give(secret, new_secret())
+        cluster.must("ring", token=cluster.must("user", "rotate", "chief"))
+
+    @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
+    def test_a_member_of_the_last_release_holds_the_change_up(self):
+        cluster = self.enterContext(Secure(2))
+        cluster[1].program = releases.LAST
+        cluster.up()
+        cluster.give("open", new_secret())
+        cluster[0].stop()
+        cluster[0].launch()
+        wait_for(lambda: cluster.is_whole(0), "the restart", SECONDS, pause=0.3)
+        added = json.loads(cluster.must("user", "add", "app", "--json"))
+        self.assertEqual(added["pending"], ["node2"])
+        self.assertIn("stopped at node2", cluster.run("secret", "finish", "--force", timeout=5000).err)
+        cluster.must("put", "cart", "milk", "--w", "2", token=added["token"])
+        cluster[1].stop()
+        cluster[1].program = harness.program()
+        cluster.up()
+        cluster.must("secret", "finish", "--force")
+        self.assertEqual(cluster.must("get", "cart", node=1, token=added["token"]), "milk")
+
+
+if __name__ == "__main__":
+    harness.main()
