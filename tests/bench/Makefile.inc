@@ -53,6 +53,7 @@ EXTRA_DIST += \
 	%D%/disturbance.py \
 	%D%/fields.py \
 	%D%/follow.py \
+	%D%/instructions.py \
 	%D%/large.py \
 	%D%/large_rig.py \
 	%D%/large_table.py \
@@ -159,6 +160,11 @@ bench-fields: all
 # The cost of a continuous backup.
 bench-follow: all
 	$(environment) $(PYTHON3) $(srcdir)/%D%/follow.py
+
+# The cost of tokens and of hot keys. Needs valgrind and --disable-lto.
+bench-instructions: all
+	$(environment) $(PYTHON3) -B $(srcdir)/%D%/instructions.py
+.PHONY: bench-instructions
 
 # The cost of membership with up to 1,000 nodes, on virtual time. Takes minutes. BENCH_SIZE='100
 # 1024' measures one size.
