@@ -19,6 +19,7 @@ libcore_a_SOURCES += \
 	%D%/histogram.c %D%/histogram.h \
 	%D%/hlc.c %D%/hlc.h \
 	%D%/in_flight.c %D%/in_flight.h \
+	%D%/key_change.c %D%/key_change.h \
 	%D%/key_end.c %D%/key_end.h \
 	%D%/lifetime.c %D%/lifetime.h \
 	%D%/mark.c %D%/mark.h \

@@ -25,9 +25,11 @@ libsimulator_a_SOURCES += \
 	%D%/resize_scenarios.c %D%/resize_scenarios.h \
 	%D%/run.c %D%/run.h \
 	%D%/scenario.c %D%/scenario.h %D%/scenario_changes.c %D%/scenario_print.c \
+	%D%/secret_operator.c %D%/secret_operator.h \
 	%D%/settle.c %D%/settle.h \
 	%D%/shop_clients.c %D%/shop_clients.h \
 	%D%/shop_history.c %D%/shop_history.h \
+	%D%/sim_keys.c %D%/sim_keys.h \
 	%D%/sim_node.c %D%/sim_node.h \
 	%D%/sim_state.h \
 	%D%/split_brain.c %D%/split_brain.h \

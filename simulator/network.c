@@ -6,6 +6,7 @@
 
 #include "core/rate_limit.h"
 #include "core/ring.h"
+#include "sim_keys.h"
 
 #define SLOWER 32u /* a wire has this part of its bandwidth while SLOW_LINK strikes */
 #define DELAYED_US 1000000u
@@ -134,7 +135,8 @@ static bool s_is_cut (sim_t *sim, const node_t *from, const node_t *to)
 /*  The frame has left its sender. */
 static void s_carry (sim_t *sim, node_t *from, node_t *to, role_id_t role, bytes_t frame)
 {
-    if ((to->port_closed && role == ROLE_REPLICA) || to->deaf_to == from)
+    if ((to->port_closed && role == ROLE_REPLICA) || to->deaf_to == from ||
+        (sim->tokens && !sim_keys_connect (sim, from, to, role)))
         return;
     if (s_is_cut (sim, from, to) || s_strikes (sim, FAULT_LOSS))
         return;

@@ -26,6 +26,8 @@
 #include "stub_roles.h"
 #include "simulator/checkers/ownership.h"
 #include "region_operator.h"
+#include "secret_operator.h"
+#include "simulator/checkers/tokens.h"
 #include "user_operator.h"
 #include "wrong_folders.h"
 
@@ -94,7 +96,7 @@ static void s_halted (sim_t *self, node_t *node)
 
 static void s_taken (sim_t *self, const node_t *node, bytes_t connection)
 {
-    if (!lock_clients_have (connection))
+    if (!lock_clients_have (connection) && !secret_operator_has (connection))
         random_clients_taken (self, node, connection);
 }
 
@@ -102,6 +104,8 @@ static void s_answered (sim_t *self, const node_t *node, bytes_t connection, byt
 {
     if (lock_clients_have (connection))
         lock_clients_answer (self, connection, frame);
+    else if (secret_operator_has (connection))
+        secret_operator_answer (self, connection, frame);
     else
         random_clients_answer (self, node, connection, frame);
 }
@@ -246,8 +250,10 @@ void sim_run (sim_t *self)
         lock_clients_start (self);
     operator_start (self);
     faults_start (self);
-    if (self->tokens)
-        user_operator_play (self);
+    if (self->plan.secrets)
+        secret_operator_play (self);
+    else if (self->tokens)
+        user_operator_play (self, TOKENS_CHANGES_COUNT);
     if (self->plan.distant_zone)
         region_operator_cut_zone (self);
     while (self->clients_left > 0 && !self->failed) {

@@ -136,6 +136,7 @@ typedef struct {
     bool folds;         /* they keep a few counts, for long enough that shares are folded */
     bool tokens;        /* user_operator.h */
     bool blind;         /* the clients of the shop also write with `replace` */
+    bool secrets;       /* with `tokens`: secret_operator.h */
     bool locks;         /* further clients make conditional writes (lock_clients.h) */
     uint32_t deletes;   /* of 100 operations on keys, at most */
     uint32_t stall_us;  /* the longest pause of a single thread; 0: only whole processes pause */

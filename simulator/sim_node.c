@@ -19,7 +19,7 @@
 #include "messages/control.h"
 #include "messages/memory.h"
 #include "network.h"
-#include "simulator/checkers/tokens.h"
+#include "sim_keys.h"
 #include "node_settings.h"
 #include "simulator/checkers/shop_mints.h"
 #include "simulator/checkers/ttl.h"
@@ -145,7 +145,7 @@ static void s_send (sim_t *sim, node_t *self, role_id_t from, effect_t *effect)
     if (!sim->plan.prepared && !self->foreign)
         s_check_sent (sim, self, from, to, effect);
     if (sim->tokens)
-        tokens_sent (sim, self, effect);
+        sim_keys_sent (sim, self, effect);
     self->sent[from] += !here;
     if (here && message->type == MESSAGE_snapshot)
         network_learn (sim, actor, &message->snapshot);
@@ -352,9 +352,10 @@ void sim_node_start (sim_t *sim, node_t *self)
         if (self->actors[s_roles[i]->id].core &&
             s_step (sim, self, s_roles[i]->id, (event_t){.kind = EVENT_START}))
             s_step (sim, self, s_roles[i]->id, (event_t){.kind = EVENT_DRAINED});
-    message_t *access = sim->tokens && self->up ? tokens_start (sim, self) : NULL;
-    if (access)
-        s_step (sim, self, ROLE_GOSSIP, (event_t){.kind = EVENT_MESSAGE, .message = access});
+    message_t *access = sim->tokens && self->up ? sim_keys_start (sim, self) : NULL;
+    const event_t keys = {.kind = EVENT_MESSAGE, .message = access};
+    if (access && s_step (sim, self, ROLE_GOSSIP, keys))
+        s_step (sim, self, ROLE_COORDINATOR, keys);
     message_destroy (&access);
     if (self->up)
         sim->observers->beat (sim, self);
@@ -467,7 +468,10 @@ static event_t s_open (sim_t *sim, node_t *self, letter_t *letter)
 {
     if (letter->client.size > 0) {
         sim->observers->taken (sim, self, letter->client);
-        return (event_t){.kind = EVENT_REQUEST, .client = letter->client, .frame = letter->frame};
+        return (event_t){.kind = EVENT_REQUEST,
+                         .client = letter->client,
+                         .key = sim_keys_of_client (letter->client),
+                         .frame = letter->frame};
     }
     const char *why = "";
     if (!letter->message) {

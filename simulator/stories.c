@@ -6,6 +6,7 @@
 #include "simulator/checkers/backlogs.h"
 #include "directed_scenarios.h"
 #include "resize_scenarios.h"
+#include "secret_operator.h"
 #include "user_operator.h"
 
 #define STRIDE 23u /* consecutive seeds are so far apart in the table */
@@ -249,7 +250,8 @@ static bool s_lost_ballots (scenario_t *plan)
 
 /*  The turns add up to a prime, so each story meets each trait of scenario.c. */
 static const story_t s_stories[] = {
-    {"plain", 8, s_plain},
+    {"plain", 7, s_plain},
+    {"secret", 1, secret_operator_direct},
     {"deltas", 1, s_deltas},
     {"users", 1, user_operator_direct},
     {"conditional", 3, s_conditional},

@@ -28,6 +28,10 @@ void user_operator_init (sim_t *sim)
 {
     sim->tokens = memory_new (1, sizeof *sim->tokens);
     rng_seed (&sim->tokens->rng, sim->plan.seed ^ 0x746f6b656e73);
+    sim->tokens->newest = RECENT_COUNT;
+    sim->tokens->was_open = !sim->plan.secrets || rng_below (&sim->tokens->rng, 3) == 0;
+    for (size_t i = 0; i < SIM_NODES; i++)
+        sim->tokens->nodes[i].file = sim->plan.secrets ? FILE_FORMER : FILE_BOTH;
 }
 
 static void s_ask (sim_t *sim, node_t *node, const char *action, unsigned user)
@@ -51,20 +55,22 @@ static void s_ask (sim_t *sim, node_t *node, const char *action, unsigned user)
     message->admin = (admin_t){
         .request = self->count, .op = OP_USER, .patience_ms = 1000, .frame = buffer_take (&buffer)};
     self->changes[self->count++] =
-        (token_change_t){.user = user, .removes = strcmp (action, "remove") == 0};
+        (token_change_t){.user = user,
+                         .removes = strcmp (action, "remove") == 0,
+                         .former = self->nodes[node->index].file == FILE_FORMER};
     sim_node_post (sim, node, ROLE_COORDINATOR, ROLE_GOSSIP, &message);
 }
 
-void user_operator_play (sim_t *sim)
+void user_operator_play (sim_t *sim, size_t count)
 {
     rng_t *rng = &sim->tokens->rng;
-    unsigned newest = RECENT_COUNT;
-    for (size_t i = 0; i < TOKENS_CHANGES_COUNT && !sim->failed; i++) {
+    for (size_t i = 0; i < count && !sim->failed; i++) {
         node_t *node = &sim->nodes[rng_below (rng, sim->plan.nodes_count)];
-        unsigned recent = newest - (unsigned) rng_below (rng, RECENT_COUNT);
-        if (node->up && rng_below (rng, 3) == 0)
-            s_ask (sim, node, "add", ++newest);
-        else if (node->up)
+        unsigned recent = sim->tokens->newest - (unsigned) rng_below (rng, RECENT_COUNT);
+        bool asks = node->up && sim->tokens->count < TOKENS_CHANGES_COUNT;
+        if (asks && rng_below (rng, 3) == 0)
+            s_ask (sim, node, "add", ++sim->tokens->newest);
+        else if (asks)
             s_ask (sim, node, rng_below (rng, 2) ? "rotate" : "remove", recent);
         sim_pass (sim, sim->now_us + scenario_wait (rng, PAUSE_US), false);
     }

@@ -4,6 +4,7 @@
 #include <sodium.h>
 
 #include "actors/replica/metadata_store.h"
+#include "core/key_change.h"
 #include "messages/memory.h"
 
 /*  The actors use two at most, so the third is free for the next secret. */
@@ -172,9 +173,7 @@ int security_resume (security_t *self, store_t *store, char *why)
     user_row_list_t rows;
     metadata_store_users (store, &rows); /* the replica meets the same error, and halts */
     if (self->access) {
-        keyring_t *keyring = &self->access->access.keyring;
-        key_stage_t stage = user_rows_stage (&rows, keyring->row_key);
-        keyring->stage = stage > keyring->stage ? (uint8_t) stage : keyring->stage;
+        key_change_resume (&self->access->access.keyring, &rows);
         zap_tell (&self->access->access);
     }
     bool was_secure = user_rows_stage (&rows, bytes_view (NULL, 0)) > KEYS_OFFERED;

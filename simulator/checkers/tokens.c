@@ -4,16 +4,12 @@
 #include "actors/gossip/user_sync.h"
 #include "messages/certificate.h"
 
-message_t *tokens_start (sim_t *sim, const node_t *node)
+void tokens_start (sim_t *sim, const node_t *node)
 {
     sim->tokens->nodes[node->index].started_us = sim->now_us;
     sim->tokens->nodes[node->index].confirmed = false;
-    message_t *message = message_new (MESSAGE_access);
-    message->access.keyring =
-        (keyring_t){.stage = KEYS_OFFERED,
-                    .operator_key = bytes_text ("nobody"),
-                    .row_key = bytes_text ("thirty-two bytes that sign rows.")};
-    return message;
+    sim->tokens->nodes[node->index].started_new =
+        sim->tokens->nodes[node->index].stage != KEYS_NONE;
 }
 
 /*  Whether the node must know of the change by now. */
@@ -26,6 +22,16 @@ static bool s_binds (const sim_t *sim, const token_change_t *change, size_t node
     return at_rest || (change->nodes >> node & 1) ||
            (all_others && change->acked_us < started_us &&
             sim->now_us < started_us + USER_SYNC_ALONE_US);
+}
+
+/*  Whether the node must serve the token, if its user was not removed. */
+static bool s_owes (const sim_t *sim, const token_change_t *token, size_t node, bool at_rest)
+{
+    bool confirmed = token->nodes >> node & 1;
+    if (token->former)
+        return confirmed && sim->tokens->nodes[node].stage <= KEYS_OFFERED;
+    return (confirmed || at_rest || sim->tokens->nodes[node].started_new) &&
+           s_binds (sim, token, node, at_rest);
 }
 
 static void s_check (sim_t *sim, size_t node, bool at_rest)
@@ -43,7 +49,10 @@ static void s_check (sim_t *sim, size_t node, bool at_rest)
                 sim_fail (sim, "users", "node%zu serves token %zu of the removed user %u", node + 1,
                           i, token->user);
         }
-        if (!served && !doubtful && s_binds (sim, token, node, at_rest))
+        if (served && token->former && self->nodes[node].stage > KEYS_OFFERED)
+            sim_fail (sim, "secret", "node%zu serves the former token %zu after its switch",
+                      node + 1, i);
+        if (!served && !doubtful && s_owes (sim, token, node, at_rest))
             sim_fail (sim, "users", "node%zu lacks the acknowledged token %zu", node + 1, i);
     }
 }
@@ -69,7 +78,8 @@ static void s_acknowledged (sim_t *sim, const admin_reply_t *reply)
 void tokens_sent (sim_t *sim, const node_t *node, const effect_t *effect)
 {
     const message_t *message = effect->message;
-    if (message->type == MESSAGE_admin_reply && message->admin_reply.users.size > 0)
+    if (message->type == MESSAGE_admin_reply && message->admin_reply.users.size > 0 &&
+        message->admin_reply.request < sim->tokens->count) /* not an id of the coordinator */
         s_acknowledged (sim, &message->admin_reply);
     if (message->type != MESSAGE_access || effect->to.role != ROLE_COORDINATOR)
         return;

@@ -2,11 +2,13 @@
  *
  *  A node that a reply does not name as pending has that change for good. A node that has missed a
  *  removal does not serve the user after its start, unless no member answers. At rest, all nodes
- *  have all acknowledged changes. No name is used twice, and no disk is lost.
+ *  have all acknowledged changes. No name is used twice, and no disk is lost. The tokens of a
+ *  former secret end with a node's switch, but its removals last.
  */
 #ifndef CARTWHEEL_TOKENS_H
 #define CARTWHEEL_TOKENS_H
 
+#include "core/user_table.h"
 #include "simulator/sim_state.h"
 
 #define TOKENS_CHANGES_COUNT 64u
@@ -15,24 +17,32 @@
 typedef struct {
     unsigned user;
     bool removes;
+    bool former;    /* its node did not have the new secret yet */
     unsigned nodes; /* that have it by its reply, as bits */
     uint64_t acked_us;
 } token_change_t;
+
+/*  The lines in a node's file of secrets. */
+typedef enum { FILE_FORMER, FILE_BOTH, FILE_NEW } secret_file_t;
 
 typedef struct token_history {
     rng_t rng;
     token_change_t changes[TOKENS_CHANGES_COUNT];
     size_t count;
+    unsigned newest; /* user */
+    bool was_open;   /* there is no former secret */
+    uint8_t asked;   /* numbers the requests of secret_operator.h */
     struct {
+        secret_file_t file;
+        key_stage_t stage; /* of its sockets, with the new secret */
+        bool started_new;  /* it had that secret at its start */
         bool confirmed;
         uint64_t served; /* the changes whose tokens it serves, as bits */
         uint64_t started_us;
     } nodes[SIM_NODES];
 } token_history_t;
 
-/*  The node starts. Returns the `access` for its gossip. The secret is only offered, so the other
- *  clients need no tokens. */
-message_t *tokens_start (sim_t *sim, const node_t *node);
+void tokens_start (sim_t *sim, const node_t *node);
 /*  An actor of the node sends this message. */
 void tokens_sent (sim_t *sim, const node_t *node, const effect_t *effect);
 void tokens_check_at_rest (sim_t *sim);

@@ -1,21 +1,16 @@
 /*  cmd_secret.c - `cartwheel secret`: shows or makes a secret, and finishes its change.
- *
- *  `finish` leads the members through three rounds, so they need no protocol among themselves:
- *  `check`, `switch` and `close` (core/user_table.h has the stages). No member closes its former
- *  keys before all have switched. Each keeps its stage on disk, so the command may be run again.
+ *  core/key_change.h has the steps of `finish`.
  */
 #include <poll.h>
 #include <stdlib.h>
 
 #include "client/clock.h"
+#include "core/key_change.h"
 #include "messages/endpoint.h"
 #include "tools/cli/command.h"
 #include "tools/cli/connect.h"
 #include "tools/cli/local_secret.h"
 #include "tools/common/print.h"
-
-#define RECONNECT_MS 1000 /* for the other members, after one has bound its ports again */
-#define HEAL_MS 30000u
 
 /*  Sends the action to one member, or `status` if it is NULL. `spare`: see credentials_t. */
 static command_exit_t s_ask (const options_t *options, const member_status_t *member,
@@ -24,27 +19,21 @@ static command_exit_t s_ask (const options_t *options, const member_status_t *me
     request_t request = {0};
     options_t one = *options;
     one.endpoints = print_text (member->client, false);
-    one.server_keys_count = 1;
     one.spare = spare;
     if (action)
         GIVE (request, &request, action, bytes_text (action));
-    cw_client_t *client = connect_cluster (&one);
+    cw_client_t *client = connect_member (&one, one.endpoints, one.server_keys, one.timeout_ms);
     command_exit_t result =
         client ? command_ask (answer, client, action ? "secret" : "status", &request)
                : command_fail_reply ("a member has no endpoint");
     if (result != COMMAND_DONE)
-        command_say ("the change has stopped at %.*s. Each member must run, and have had SIGHUP "
-                     "with both lines; then run this again",
-                     (int) member->name.size, member->name.data);
+        command_say (
+            "the change has stopped at %.*s. Each member must run 0.6.0 or later, have had "
+            "SIGHUP with both lines, and have the same security/spare; then run this again",
+            (int) member->name.size, member->name.data);
     cw_destroy (&client);
     free (one.endpoints);
     return result;
-}
-
-static bool s_has_gone (const member_status_t *member)
-{
-    return bytes_equal (member->state, bytes_text ("left")) ||
-           bytes_equal (member->state, bytes_text ("removed"));
 }
 
 /*  Waits until the member reaches all others, for `wait_ms` at most. */
@@ -53,16 +42,11 @@ static command_exit_t s_await (const options_t *options, const member_status_t *
 {
     for (uint64_t until_ms = clock_now_ms () + wait_ms;;) {
         answer_t answer = {.status = {0}};
-        poll (NULL, 0, wait_ms > 0 ? RECONNECT_MS : 0);
+        poll (NULL, 0, wait_ms > 0 ? KEY_CHANGE_RECONNECT_MS : 0);
         command_exit_t result = s_ask (options, member, spare, NULL, &answer);
         if (result != COMMAND_DONE)
             return result;
-        const member_status_t *away = NULL;
-        for (size_t i = 0; i < answer.status.members.count; i++) {
-            const member_status_t *other = &answer.status.members.items[i];
-            if (!other->reachable && !s_has_gone (other))
-                away = other;
-        }
+        const member_status_t *away = key_change_find_absent (&answer.status);
         bool whole = away == NULL, late = clock_now_ms () >= until_ms;
         if (!whole && late)
             command_say (
@@ -74,19 +58,15 @@ static command_exit_t s_await (const options_t *options, const member_status_t *
     }
 }
 
-typedef enum { ROUND_CHECK, ROUND_SWITCH, ROUND_CLOSE, ROUNDS } round_t;
-
-static command_exit_t s_step (const options_t *options, const member_status_t *member,
-                              uint16_t spare, round_t round)
+static command_exit_t s_step (const options_t *options, const status_reply_t *status,
+                              const key_step_t *step)
 {
-    if (round == ROUND_CLOSE) /* on the usual port, which stays open for the reply */
-        return s_ask (options, member, 0, "close", NULL);
-    command_exit_t result = COMMAND_DONE;
-    if (round == ROUND_SWITCH || !options_given (options, "--force"))
-        result = s_ask (options, member, spare, round == ROUND_SWITCH ? "switch" : "check", NULL);
-    return result != COMMAND_DONE
-               ? result
-               : s_await (options, member, spare, round == ROUND_SWITCH ? HEAL_MS : 0);
+    const member_status_t *member = &status->members.items[step->member];
+    uint16_t spare = step->spare ? status->spare : 0;
+    command_exit_t result =
+        step->action ? s_ask (options, member, spare, step->action, NULL) : COMMAND_DONE;
+    return result == COMMAND_DONE && step->awaits ? s_await (options, member, spare, step->wait_ms)
+                                                  : result;
 }
 
 static command_exit_t s_finish (const options_t *options, cw_client_t *client)
@@ -99,10 +79,11 @@ static command_exit_t s_finish (const options_t *options, cw_client_t *client)
                      "two lines, and SIGHUP (see security.md)");
         result = COMMAND_REFUSED;
     }
-    for (round_t round = 0; round < ROUNDS; round++)
-        for (size_t i = 0; result == COMMAND_DONE && i < status->members.count; i++)
-            if (!s_has_gone (&status->members.items[i]))
-                result = s_step (options, &status->members.items[i], status->spare, round);
+    key_step_t step;
+    bool force = options_given (options, "--force");
+    for (size_t i = 0;
+         result == COMMAND_DONE && key_change_step (i, status->members.count, force, &step); i++)
+        result = s_step (options, status, &step);
     answer_clear (&answer);
     if (options->json)
         print_json_line (json_pack ("{s:b}", "done", result == COMMAND_DONE), stdout, 2);

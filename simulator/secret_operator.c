@@ -1,0 +1,160 @@
+/*  secret_operator.c - see secret_operator.h. */
+#include "secret_operator.h"
+
+#include "core/key_change.h"
+#include "faults.h"
+#include "messages/request.h"
+#include "sim_keys.h"
+#include "sim_node.h"
+#include "simulator/checkers/replies.h"
+#include "user_operator.h"
+
+#define OWN_BYTES 1u /* of its connection */
+#define ANSWER_US 2000000u
+#define FAULTS_US 60000000u  /* it tries for so long under faults, ... */
+#define FINISH_US 240000000u /* ... and for so long in all */
+
+bool secret_operator_direct (scenario_t *plan)
+{
+    if (plan->nodes_count > 5 || !user_operator_direct (plan))
+        return false;
+    if (plan->seed % 3 > 0) /* otherwise the command seldom finds all members */
+        scenario_drop_faults (plan);
+    scenario_set_fault (plan, FAULT_POWER, 15000000, 2000000);
+    scenario_set_fault (plan, FAULT_PARTITION, 10000000, 8000000);
+    plan->secrets = true;
+    return true;
+}
+
+static bool s_one_in (sim_t *sim, unsigned count)
+{
+    return rng_below (&sim->tokens->rng, count) == 0;
+}
+
+/* ---- requests ---- */
+
+bool secret_operator_has (bytes_t connection)
+{
+    return connection.size == OWN_BYTES || connection.size == SIM_KEYS_FORMER_BYTES;
+}
+
+void secret_operator_answer (sim_t *sim, bytes_t connection, bytes_t frame)
+{
+    if (connection.data[0] != sim->tokens->asked)
+        return;
+    bytes_clear (&sim->answer);
+    sim->answer = bytes_copy (frame.data, frame.size);
+    sim->answered = true;
+}
+
+/*  Sends the action, or `status` if it is NULL, on a connection of that size. Returns whether
+ *  sim->answer is `ok`. */
+static bool s_ask (sim_t *sim, size_t node, size_t size, const char *action)
+{
+    const uint8_t connection[SIM_KEYS_FORMER_BYTES] = {++sim->tokens->asked};
+    request_t request = {0};
+    buffer_t buffer;
+    if (!sim->nodes[node].up || sim->tokens->nodes[node].stage == KEYS_NONE)
+        return false; /* no port has the new key */
+    GIVE (request, &request, op, bytes_text (action ? "secret" : "status"));
+    if (action)
+        GIVE (request, &request, action, bytes_text (action));
+    buffer_init (&buffer, SIZE_MAX);
+    codec_encode (&request_schema, &request, &buffer);
+    letter_t *letter = letter_new (ROLE_COORDINATOR);
+    letter->client = bytes_copy (connection, size);
+    letter->frame = buffer_take (&buffer);
+    sim->answered = false;
+    sim_node_arrive (sim, &sim->nodes[node], &letter);
+    sim_pass (sim, sim->now_us + ANSWER_US, true);
+    sim->tokens->asked++; /* a late reply is ignored */
+    return sim->answered && !sim->failed && replies_status (sim->answer) == STATUS_OK;
+}
+
+/* ---- secret finish ---- */
+
+static bool s_await (sim_t *sim, const key_step_t *step)
+{
+    for (uint64_t until_us = sim->now_us + step->wait_ms * 1000ull;;) {
+        status_reply_t status;
+        if (step->wait_ms > 0)
+            sim_pass (sim, sim->now_us + KEY_CHANGE_RECONNECT_MS * 1000ull, false);
+        if (!s_ask (sim, step->member, OWN_BYTES, NULL) ||
+            codec_decode (&status_reply_schema, sim->answer, &status, NULL) != 0)
+            return false;
+        bool whole = key_change_find_absent (&status) == NULL;
+        codec_clear (&status_reply_schema, &status);
+        if (whole || sim->now_us >= until_us)
+            return whole;
+    }
+}
+
+/*  One run of the command. `switched` gets a bit for each member that acknowledges that step. */
+static bool s_finish (sim_t *sim, unsigned *switched)
+{
+    key_step_t step;
+    bool force = s_one_in (sim, 2);
+    for (size_t i = 0; key_change_step (i, sim->plan.nodes_count, force, &step); i++) {
+        node_t *node = &sim->nodes[step.member];
+        if (!step.spare && !key_change_binds_new (sim->tokens->nodes[step.member].stage))
+            return false;
+        if (step.action && !s_ask (sim, step.member, OWN_BYTES, step.action))
+            return false;
+        if (step.action && strcmp (step.action, "switch") == 0)
+            *switched |= 1u << step.member;
+        if (!sim->healed && node->up && s_one_in (sim, 16))
+            sim_node_kill (sim, node, FAULT_POWER);
+        if ((!sim->healed && s_one_in (sim, 32)) || (step.awaits && !s_await (sim, &step)))
+            return false;
+    }
+    return true;
+}
+
+static void s_check (sim_t *sim, unsigned switched, bool finished)
+{
+    for (size_t i = 0; i < sim->plan.nodes_count; i++) {
+        if ((switched >> i & 1) && s_ask (sim, i, SIM_KEYS_FORMER_BYTES, NULL))
+            sim_fail (sim, "secret", "node%zu serves a former client after its switch", i + 1);
+        if (finished && sim->tokens->nodes[i].stage != KEYS_FINISHED)
+            sim_fail (sim, "secret", "the command has finished, but node%zu has not", i + 1);
+    }
+}
+
+/* ---- the procedure ---- */
+
+/*  Writes the node's file, and sends it SIGHUP. */
+static void s_give (sim_t *sim, node_t *node, secret_file_t file)
+{
+    sim->tokens->nodes[node->index].file = file;
+    if (!node->up)
+        return;
+    message_t *access = sim_keys_read (sim, node);
+    sim_node_post (sim, node, ROLE_COORDINATOR, ROLE_GOSSIP, &access);
+}
+
+void secret_operator_play (sim_t *sim)
+{
+    unsigned switched = 0;
+    user_operator_play (sim, sim->tokens->was_open ? 1 : TOKENS_CHANGES_COUNT / 4);
+    for (size_t i = 0; i < sim->plan.nodes_count; i++) {
+        s_give (sim, &sim->nodes[i], FILE_BOTH);
+        user_operator_play (sim, 4);
+        if (s_one_in (sim, 4))
+            s_finish (sim, &switched);
+    }
+    for (uint64_t began_us = sim->now_us; !sim->failed && !s_finish (sim, &switched);) {
+        user_operator_play (sim, 2);
+        s_check (sim, switched, false);
+        if (!sim->healed && sim->now_us > began_us + FAULTS_US)
+            faults_heal (sim);
+        if (sim->now_us > began_us + FINISH_US) {
+            sim_fail (sim, "secret", "`secret finish` still fails long after the last fault");
+            return;
+        }
+    }
+    for (size_t i = 0; i < sim->plan.nodes_count; i++) {
+        user_operator_play (sim, 4);
+        s_check (sim, switched, true);
+        s_give (sim, &sim->nodes[i], FILE_NEW);
+    }
+}

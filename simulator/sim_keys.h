@@ -1,0 +1,29 @@
+/*  sim_keys.h - the nodes' files of secrets, and the keys of their connections.
+ *
+ *  Nothing is encrypted. A frame passes if the node that connects has the key of the other one's
+ *  port, by the rules of core/key_change.h. A node that binds its ports again loses frames for a
+ *  moment. The checker `secret` fails if two running members have no key in common.
+ *
+ *  A run needs sim->tokens for this. Without plan.secrets, the secret is offered throughout.
+ */
+#ifndef CARTWHEEL_SIM_KEYS_H
+#define CARTWHEEL_SIM_KEYS_H
+
+#include "simulator/checkers/tokens.h"
+
+/*  The size of the connection of a client from before the change. All others are operators. */
+#define SIM_KEYS_FORMER_BYTES 2u
+
+/*  The `access` that the node's main thread makes of its file; NULL: it has no secret. */
+message_t *sim_keys_read (const sim_t *sim, const node_t *node);
+/*  Likewise for a node that starts, with the stage on its disk. */
+message_t *sim_keys_start (sim_t *sim, const node_t *node);
+/*  An actor of the node sends this message. Tells checkers/tokens.h too. */
+void sim_keys_sent (sim_t *sim, const node_t *node, const effect_t *effect);
+
+/*  Whether a frame for that role has a connection. */
+bool sim_keys_connect (const sim_t *sim, const node_t *from, const node_t *to, role_id_t role);
+/*  The public key of a client's connection. */
+bytes_t sim_keys_of_client (bytes_t connection);
+
+#endif
