@@ -231,6 +231,12 @@ static void s_try (sim_t *sim, uint32_t client)
                             .strict = self->write->strict,
                             .shop_write = self->write->id[1] + 1u,
                             .rest = &request});
+    client_t *own = &sim->clients[client];
+    /* After a broken connection, a gateway sends the write again at once. */
+    if (self->write->replace && self->write->sent == 1 && sim->plan.on[FAULT_IMPATIENT] &&
+        s_one_in (&own->rng, 2))
+        sim_after (sim, scenario_magnitude (&own->rng, 100, 5000),
+                   (action_t){.kind = ACTION_CLIENT, .who = client, .life = own->turn});
 }
 
 /*  Enters the draft into the history, and sends it. NULL: it has no context. */

@@ -202,9 +202,21 @@ static bool s_mix (scenario_t *plan)
 static bool s_blind (scenario_t *plan)
 {
     plan->blind = true;
-    if (plan->seed % 2 != 0)
+    if (plan->seed % 4 == 1)
         return s_mix (plan) && plan->shop;
-    return directed_shop (plan);
+    directed_shop (plan);
+    if (plan->seed % 2 == 0)
+        return true;
+    /* Many mints are late, and go to another node than their coordinator. */
+    scenario_drop_faults (plan);
+    plan->on[FAULT_REORDER] = plan->on[FAULT_IMPATIENT] = true;
+    plan->rate[FAULT_REORDER] = 400000;
+    plan->mean_think_us = 100000;
+    plan->reconfigs_count = 0;
+    plan->nodes_count = plan->first_count = 6;
+    if (plan->seed % 8 == 7)
+        scenario_set_fault (plan, FAULT_PAUSE, 500000, 700000);
+    return plan->settings.n == 3;
 }
 
 /*  Conditional writes run beside any other story. Left out are plans in which two sides both take
