@@ -22,10 +22,13 @@ libclient_a_SOURCES = \
 	%D%/greeting.c %D%/greeting.h \
 	%D%/homes.c %D%/homes.h \
 	%D%/hot_key.c %D%/hot_key.h \
+	%D%/inquiry.c %D%/inquiry.h \
 	%D%/key_pager.c %D%/key_pager.h \
+	%D%/lane.c %D%/lane.h \
 	%D%/link.c %D%/link.h \
 	%D%/many.c %D%/many.h \
 	%D%/node_order.c %D%/node_order.h \
+	%D%/owners.c %D%/owners.h \
 	%D%/prior_read.c %D%/prior_read.h \
 	%D%/process.c %D%/process.h \
 	%D%/replace.c %D%/replace.h \

@@ -151,7 +151,8 @@ void cw_set_direct (cw_client_t *self, bool direct);
 /*  Turns discovery on or off. It is on, unless $CARTWHEEL_DISCOVERY is `off`. With it, the client
  *  learns the cluster's members after its first request about a key. While all nodes of cw_new
  *  fail, such requests go to a member that has shown the same cluster id. Calls about a node, such
- *  as cw_status, cw_leave and cw_backup, never do. Direct routing replaces discovery. */
+ *  as cw_status, cw_leave and cw_backup, never do. Direct routing replaces discovery. With either,
+ *  cw_many sends its requests to the owners of their keys, where it can reach them. */
 void cw_set_discovery (cw_client_t *self, bool discovery);
 
 /*  In a cluster with regions, the regions in which a request needs its r or w replicas. */

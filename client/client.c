@@ -84,6 +84,7 @@ static cw_client_t *s_new (const char *endpoints, int timeout_ms, const cw_certi
     s_random (&self->id, sizeof self->id);
     const char *discovery = getenv ("CARTWHEEL_DISCOVERY");
     self->discovers = !discovery || strcmp (discovery, "off") != 0;
+    self->seeks_owners = self->discovers;
     self->directory = directory_new ();
     if (own) {
         self->own = memory_new (1, sizeof *own);
@@ -151,24 +152,31 @@ static void s_end_detours (cw_client_t *self)
         }
 }
 
+static void s_forget_ring (cw_client_t *self)
+{
+    homes_destroy (&self->homes);
+    while (self->count > self->given)
+        link_clear (&self->links[--self->count]);
+}
+
 void cw_set_discovery (cw_client_t *self, bool discovery)
 {
     assert (self);
-    self->discovers = discovery;
+    self->discovers = self->seeks_owners = discovery;
     s_end_detours (self);
+    if (!discovery && !self->direct)
+        s_forget_ring (self);
 }
 
 void cw_set_direct (cw_client_t *self, bool direct)
 {
     assert (self);
     s_end_detours (self);
-    if (direct && !self->homes)
-        self->homes = homes_new ();
-    if (direct)
+    if (direct == self->direct)
         return;
-    homes_destroy (&self->homes);
-    while (self->count > self->given)
-        link_clear (&self->links[--self->count]);
+    s_forget_ring (self);
+    self->direct = direct;
+    self->homes = direct ? homes_new () : NULL;
 }
 
 void cw_set_quorum (cw_client_t *self, cw_quorum_t quorum)

@@ -16,7 +16,10 @@ struct cw_client {
     struct tickets *tickets; /* for adds, from earlier replies (ticket_cache.h); NULL: none */
     uint64_t *doubts;        /* of writes that ended in doubt (resend.h); NULL: none */
     size_t current;          /* the node of cw_new that replied last */
-    struct homes *homes;     /* state of direct routing; NULL: it is off */
+    struct homes *homes;     /* the ring, for direct routing and owners.h; may be NULL */
+    bool direct;             /* blocking calls use it too */
+    bool seeks_owners;       /* bulk requests may go to nodes that were not given */
+    uint64_t bulk_served;    /* replies to them */
     bool greets;             /* also the first write on a connection has `until` (greeting.h) */
     cw_quorum_t quorum;
     bool discovers; /* see detour.h */

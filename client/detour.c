@@ -6,7 +6,7 @@
 #include <sys/param.h>
 
 #include "directory.h"
-#include "envelope.h"
+#include "inquiry.h"
 #include "ticket_cache.h"
 
 #define CONNECT_MS 250u /* for one address; it doubles with each round of the members */
@@ -19,7 +19,7 @@
 
 static bool s_is_on (const cw_client_t *client)
 {
-    return client->discovers && !client->homes;
+    return client->discovers && !client->direct;
 }
 
 bool detour_suits (const cw_client_t *client, const request_t *request)
@@ -35,7 +35,7 @@ static void s_ask (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
     link->detour.asked = link_number (link);
     client->learn_ms = now_ms + AGE_MS;
-    envelope_ask (client, link, "status");
+    inquiry_send (client, link, &link->status, "status");
 }
 
 static void s_begin_stay (cw_client_t *client, link_t *link, uint64_t now_ms)
@@ -57,10 +57,11 @@ static void s_begin_stay (cw_client_t *client, link_t *link, uint64_t now_ms)
 
 static void s_take_answer (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
-    if (!link->answer.data)
+    if (!link->status.answer.data)
         return;
-    size_t members = directory_take (client->directory, client, link->answer, !link->detour.away);
-    bytes_clear (&link->answer);
+    size_t members =
+        directory_take (client->directory, client, link->status.answer, !link->detour.away);
+    bytes_clear (&link->status.answer);
     client->learn_ms += MAX (members * AGE_MEMBER_MS, AGE_MS) - AGE_MS;
     if (link->detour.away && members > 0)
         s_begin_stay (client, link, now_ms);
@@ -72,8 +73,9 @@ void detour_catch_up (cw_client_t *client)
 {
     for (size_t i = 0; s_is_on (client) && i < client->given; i++) {
         link_t *link = &client->links[i];
-        link_look (link, &client->traffic.late, &client->traffic.refused);
-        if (link->answer.data)
+        if (link->status.pending)
+            inquiry_read (client, link);
+        if (link->status.answer.data)
             s_take_answer (client, link, clock_now_ms ());
     }
 }
@@ -87,8 +89,8 @@ static void s_lead (cw_client_t *client, link_t *link, const directory_entry_t *
     zmtp_redirect (link->zmtp, entry ? entry->endpoint : link->endpoint,
                    entry ? entry->key : link->key);
     ticket_cache_drop (client, link);
-    link->asked = false;
-    bytes_clear (&link->answer);
+    link->status.pending = false;
+    bytes_clear (&link->status.answer);
     link->detour.away = entry != NULL;
     link->detour.proven = 0;
     link->detour.since_ms = link->detour.looked_ms = now_ms;

@@ -13,6 +13,7 @@
 #include "messages/memory.h"
 #include "messages/credentials.h"
 #include "node_order.h"
+#include "owners.h"
 #include "ticket_cache.h"
 #include "value_limit.h"
 
@@ -54,6 +55,7 @@ void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool pe
     *job = (dispatch_t){.timeout_ms = job->timeout_ms,
                         .try_ms = job->try_ms ? job->try_ms : dispatch_try_ms (nodes, timeout_ms),
                         .link = (uint32_t) (job->link % client->given),
+                        .given = (uint32_t) (job->link % client->given),
                         .replace = job->replace,
                         .deadline_ms = now_ms + job->timeout_ms,
                         .links = (uint32_t) client->given,
@@ -83,17 +85,32 @@ static uint32_t s_choose (const dispatch_t *job, const cw_client_t *client, size
     return (uint32_t) node_order_choose (client, choice, now_ms);
 }
 
-void dispatch_choose (dispatch_t *job, const cw_client_t *client, bool spread, uint64_t now_ms)
+uint32_t dispatch_time_ms (const dispatch_t *job)
 {
-    job->link =
-        s_choose (job, client, job->asked || spread ? job->link : client->current, false, now_ms);
+    return job->owner_ms ? job->owner_ms : job->try_ms;
+}
+
+void dispatch_choose (dispatch_t *job, cw_client_t *client, const request_t *request, bool spread,
+                      size_t watched, uint64_t now_ms)
+{
+    if (job->owner_ms && job->repeats && homes_open (client, job->link, now_ms) == 0)
+        return;
+    job->given =
+        s_choose (job, client, job->asked || spread ? job->given : client->current, false, now_ms);
+    job->link = job->rerouted
+                    ? job->given
+                    : (uint32_t) owners_choose (client, request, job->given, watched, now_ms);
+    /* Two tries at an owner leave half of the time to the given nodes. */
+    uint32_t timeout_ms = job->timeout_ms ? job->timeout_ms : (uint32_t) client->timeout_ms;
+    job->owner_ms =
+        job->link == job->given ? 0 : MIN (job->try_ms, dispatch_try_ms (SHARES_COUNT, timeout_ms));
 }
 
 void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, uint64_t now_ms)
 {
     if (job->share_ms == 0) {
         job->link = s_choose (job, client, client->current, true, now_ms);
-        if (call->keyed) {
+        if (call->keyed && client->direct) {
             job->link =
                 (uint32_t) homes_first (client, call->request.key, job->write, job->link, now_ms);
             job->links = job->nodes = (uint32_t) client->count;
@@ -148,13 +165,18 @@ static dispatch_step_t s_plan (dispatch_t *job, cw_client_t *client, bool in_dou
     uint64_t all = job->nodes < 64 ? node_order_bit (job->nodes) - 1 : UINT64_MAX;
     job->doubtful |= in_doubt;
     job->repeats = in_doubt && !job->repeats;
-    job->asked |= node_order_bit (job->link % job->nodes);
+    job->rerouted = true;
     /* Many tries that fail together count as one failure of their node. */
-    if (job->links > 1 &&
+    if ((job->links > 1 || job->owner_ms) &&
         (job->share_ms ? !job->repeats : !node_order_is_avoided (client, job->link, now_ms))) {
         node_order_failed (client, job->link, reason, now_ms);
         homes_doubt (client);
     }
+    if (job->owner_ms) { /* the given nodes still have all their tries */
+        job->refusals = 0;
+        return DISPATCH_RETRY;
+    }
+    job->asked |= node_order_bit (job->link % job->nodes);
     uint32_t max_ms = job->persists ? (uint32_t) client->timeout_ms : LIMIT_TIMEOUT_MS;
     if (slow && job->asked == all && job->try_ms < max_ms)
         job->try_ms *= 2;
@@ -176,7 +198,7 @@ dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, ui
     bool late = job->status == CW_TIMEOUT || job->status == CW_UNKNOWN;
     bool slow = 2 * now_ms > job->began_ms + job->until_ms || (late && job->try_ms < job->share_ms);
     bool in_doubt = job->write && job->status == CW_UNKNOWN;
-    bool excused = !job->pinned &&
+    bool excused = !job->pinned && !job->owner_ms &&
                    detour_excuses (client, &client->links[job->link], job->status, job->message);
     job->refusals += !excused && !slow && (!in_doubt || job->repeats); /* a repeat counts once */
     /* A job that persists ends only if each node finds its key damaged, or its token void. */
@@ -192,13 +214,16 @@ dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool 
     ticket_cache_drop (client, link);
     if (!sent && !job->doubtful)
         bytes_clear (&job->counter.ticket);
-    if (!sent && zmtp_is_denied (link->zmtp)) { /* another node may know a new token already */
+    /* Another node may know a new token already. */
+    if (!sent && link_is_denied (link)) {
         dispatch_refuse (job, CW_FORBIDDEN, CREDENTIALS_UNKNOWN);
         return dispatch_after_refusal (job, client, now_ms);
     }
     if (silent)
         link->silent = link_number (link);
-    bool stranger = link->detour.away && !link->detour.proven;
+    if (silent && job->owner_ms)
+        link->measured = link->greeted = 0; /* it must answer a new greeting */
+    bool stranger = job->link >= client->given || (link->detour.away && !link->detour.proven);
     if (job->status == CW_NO_NODE && (sent || (silent && !stranger)))
         job->status = CW_TIMEOUT;
     return s_plan (job, client, sent && job->write, silent,
@@ -253,11 +278,11 @@ cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,
     if (!served)
         s_explain (job, link, doubt, message);
     /* Nothing runs between two blocking calls, so the client asks for news of the cluster now. */
-    if (job->share_ms > 0) {
+    if (job->share_ms > 0 && served && !job->pinned)
+        detour_tend (client, link, true, job->began_ms);
+    if (job->share_ms > 0 && client->direct) {
         if (served)
             homes_served (client, job->link, job->write, link->answered_us - job->sent_us);
-        if (served && !job->pinned)
-            detour_tend (client, link, true, job->began_ms);
         homes_ask (client, job->link, served ? link->answered_us / 1000 : clock_now_ms ());
     }
     bytes_clear (&job->counter.ticket);

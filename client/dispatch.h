@@ -26,6 +26,8 @@ typedef struct dispatch {
     uint64_t deadline_ms;
     uint32_t links, nodes; /* that it may use; link i leads to node i % nodes */
     uint32_t share_ms;     /* a blocking call's full time for one try; else 0 */
+    uint32_t owner_ms;     /* the time for this try, if owners.h has chosen its link; else 0 */
+    uint32_t given;        /* the link that such a try would have taken otherwise */
     uint32_t tries;
     uint64_t sent_us;
     uint64_t id;       /* of the current try */
@@ -40,6 +42,7 @@ typedef struct dispatch {
     cw_status_t status; /* of the last reply; CW_NO_NODE: no node was reached */
     bool persists;      /* as in dispatcher_options_t */
     bool pinned;        /* only a given node can answer it, so it takes no detour */
+    bool rerouted;      /* a try has failed, so the others go to the given nodes */
     bool write;
     bool sent;
     bool doubtful; /* a try of this write has an unknown outcome */
@@ -61,8 +64,13 @@ void dispatch_refuse (dispatch_t *job, cw_status_t status, const char *message);
 /*  The default of `try_ms`. */
 uint32_t dispatch_try_ms (size_t nodes, uint32_t timeout_ms);
 
-/*  Sets the link of the next try. With `spread`, a job begins at the link that its caller chose. */
-void dispatch_choose (dispatch_t *job, const cw_client_t *client, bool spread, uint64_t now_ms);
+/*  The time for the current try. */
+uint32_t dispatch_time_ms (const dispatch_t *job);
+
+/*  Sets the link of the next try. With `spread`, a job begins at the link that its caller chose.
+ *  It may go to an owner among the first `watched` links instead. */
+void dispatch_choose (dispatch_t *job, cw_client_t *client, const request_t *request, bool spread,
+                      size_t watched, uint64_t now_ms);
 /*  The same for a blocking call, which may also go to its key's homes. It sets `try_ms` too. */
 void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, uint64_t now_ms);
 

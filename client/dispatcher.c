@@ -15,9 +15,13 @@
 #include <sys/param.h>
 
 #include "detour.h"
-#include "greeting.h"
+#include "homes.h"
+#include "inquiry.h"
+#include "lane.h"
 #include "messages/memory.h"
 #include "node_order.h"
+#include "owners.h"
+#include "process.h"
 #include "ticket_cache.h"
 #include "value_limit.h"
 
@@ -26,25 +30,9 @@
 #define ANSWER_BYTES (1u << 20) /* assumed size of a read's reply, at first */
 #define PAUSE_MS 20u            /* after all nodes have failed; doubles until a job succeeds */
 #define PAUSE_MS_MOST 320u
-#define CONNECT_MS 100u       /* a try waits so long for its connection, if there are other links */
-#define CONNECT_AGAIN_MS 250u /* the same for a write that this node may have received */
-#define CONNECT_LOOK_MS 10u   /* no event tells when a link may connect again */
-#define LEFT_MS 100u          /* a retry with less time would only turn a refusal into `unknown` */
-#define READ_COUNT 64u /* messages that a pass reads beyond a link's tries, despite a flood */
-
-typedef TAILQ_HEAD (queue, dispatch) queue_t;
-
-/*  The dispatcher's state of a link. */
-typedef struct {
-    queue_t held;   /* tries that wait for the connection, its greeting, or room in its socket */
-    queue_t flying; /* tries that were sent, in the order of their ids */
-    size_t flying_count;
-    uint64_t number;        /* of their connection; 0: none */
-    uint64_t heard_ms;      /* when the last reply came */
-    uint64_t heard_sent_ms; /* when its try was sent */
-    size_t reads;           /* messages that this pass may still read */
-    bool readable;
-} lane_t;
+#define CONNECT_LOOK_MS 10u /* no event tells when a link may connect again */
+#define LEFT_MS 100u        /* a retry with less time would only turn a refusal into `unknown` */
+#define READ_COUNT 64u      /* messages that a pass reads beyond a link's tries, despite a flood */
 
 struct dispatcher {
     cw_client_t *client;
@@ -52,7 +40,7 @@ struct dispatcher {
     size_t nodes;  /* link i leads to node i % nodes */
     link_t *links; /* those that it watches; a blocking call watches only that of its try */
     lane_t *lanes; /* of each of them */
-    size_t count;
+    size_t count, max_count;
     bool blocks;
     bool pinned; /* as in the job of a blocking call */
     struct pollfd *items;
@@ -79,16 +67,15 @@ static lane_t *s_lane (const dispatcher_t *self, const dispatch_t *job)
     return &self->lanes[self->blocks ? 0 : job->link];
 }
 
-static void s_open_lane (lane_t *lane, link_t *link, uint64_t now_us)
+static bool s_is_given (const dispatcher_t *self, const link_t *link)
 {
-    link_resume (link, now_us);
-    *lane = (lane_t){.number = link_number (link)};
-    TAILQ_INIT (&lane->held);
-    TAILQ_INIT (&lane->flying);
+    return link < self->client->links + self->client->given;
 }
 
 static bool s_may_carry (dispatcher_t *self, link_t *link, bool busy, uint64_t now_ms)
 {
+    if (!s_is_given (self, link))
+        return homes_admits (self->client, link);
     return self->pinned ? link_number (link) != 0 : detour_tend (self->client, link, busy, now_ms);
 }
 
@@ -101,6 +88,13 @@ static void s_move (queue_t *from, queue_t *to, dispatch_t *job)
 static uint64_t s_deadline (const dispatcher_t *self, const dispatch_t *job)
 {
     return self->stopped ? 0 : MAX (job->deadline_ms, self->batch_ms);
+}
+
+static uint64_t s_expiry (const dispatcher_t *self, const dispatch_t *job, bool flying)
+{
+    if (self->stopped)
+        return flying && job->write ? job->until_ms : 0;
+    return MIN (lane_expiry_ms (s_lane (self, job), job, flying), s_deadline (self, job));
 }
 
 static void s_note_progress (dispatcher_t *self, uint64_t now_ms)
@@ -151,14 +145,14 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
     if (lane->number == 0 || lane->number != link_number (link) ||
         (link_pollfd (link).events & POLLOUT) || !s_may_carry (self, link, true, now_ms))
         return false;
-    uint64_t until_ms = MIN (now_ms + job->try_ms, s_deadline (self, job));
+    uint64_t until_ms = MIN (now_ms + dispatch_time_ms (job), s_deadline (self, job));
     if (!dispatch_encode (job, self->client, request, now_ms, until_ms, &self->buffer))
         return false;
     if (self->buffer.size == 0) {
         s_end_try (self, &lane->held, &self->ended, job);
         return true;
     }
-    if (link_send (link, buffer_view (&self->buffer)))
+    if (link_submit (link, buffer_view (&self->buffer)))
         return false;
     self->client->traffic.resends += job->sent;
     job->sent = true;
@@ -166,7 +160,7 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
     job->id = self->client->id;
     job->began_ms = now_ms;
     job->until_ms = until_ms;
-    self->expiry_ms = MIN (self->expiry_ms, until_ms);
+    self->expiry_ms = MIN (self->expiry_ms, s_expiry (self, job, true));
     lane->flying_count++;
     s_move (&lane->held, &lane->flying, job);
     return true;
@@ -190,13 +184,14 @@ static void s_dispatch (dispatcher_t *self)
             dispatch_route (job, self->client, &self->prepared->call, now_ms);
             self->links = &self->client->links[job->link];
             self->pinned = job->pinned;
-            s_open_lane (self->lanes, self->links, now_us);
+            lane_open (self->lanes, self->links, now_us);
         } else
-            dispatch_choose (job, self->client, self->options.connections > 0, now_ms);
+            dispatch_choose (job, self->client, request, self->options.connections > 0, self->count,
+                             now_ms);
         job->bytes = (uint32_t) (value_limit_bytes (request) + request->context.size +
                                  (job->write || job->counter.needed ? 0 : self->answer_bytes));
         job->began_ms = now_ms;
-        job->until_ms = now_ms + job->try_ms;
+        job->until_ms = now_ms + dispatch_time_ms (job);
         self->tries++;
         self->bytes += job->bytes;
         queue_t *held = &s_lane (self, job)->held;
@@ -217,18 +212,6 @@ void dispatcher_start (dispatcher_t *self, dispatch_t *job)
 }
 
 /* ---- replies ---- */
-
-/*  The try with this id; NULL if it was given up. */
-static dispatch_t *s_find (const lane_t *lane, bytes_t id)
-{
-    if (id.size != LINK_ID_BYTES || id.data[0] != 0xc4) /* MessagePack: bin */
-        return NULL;
-    uint64_t number = bytes_read_number (id.data + 2, 8);
-    dispatch_t *job = TAILQ_FIRST (&lane->flying);
-    while (job && (int64_t) (job->id - number) < 0)
-        job = TAILQ_NEXT (job, queue);
-    return job && job->id == number ? job : NULL;
-}
 
 /*  Ends a try that has changed the job's request. The job goes first, while a ticket is fresh. */
 static void s_go_on (dispatcher_t *self, dispatch_t *job)
@@ -266,7 +249,12 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
     }
     job->status = status;
     if (job->status == CW_OK || job->status == CW_NOT_FOUND) {
+        size_t current = self->client->current;
         node_order_served (self->client, job->link, head->region);
+        if (job->owner_ms) /* otherwise a key would change its coordinator with each request */
+            self->client->current = current;
+        if (self->options.bulk && head->clock > 0)
+            owners_learn (self->client, job->link, now_ms);
         if (!job->write)
             self->answer_bytes = (3 * self->answer_bytes + reply.size) / 4;
         self->window += self->window < BATCH_COUNT;
@@ -290,38 +278,23 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
 static void s_receive (dispatcher_t *self, size_t index, dispatch_outcome_t *outcome)
 {
     link_t *link = &self->links[index];
-    cw_traffic_t *traffic = &self->client->traffic;
     bytes_t reply;
     write_reply_t head; /* has all fields that replies share */
-    int got = zmtp_receive (link->zmtp, &reply);
+    int got = link_receive (link, &reply);
     self->lanes[index].readable = got != 0;
     if (got <= 0 || codec_decode (&write_reply_schema, reply, &head, NULL)) {
-        traffic->refused += got != 0;
+        self->client->traffic.refused += got != 0;
         return;
     }
-    dispatch_t *job = s_find (&self->lanes[index], head.id);
+    dispatch_t *job = lane_find (&self->lanes[index], head.id);
     if (job && s_answered (self, job, &head, reply))
         *outcome = (dispatch_outcome_t){.reply = reply, .context = head.context};
-    else if (!job && !greeting_take (link, reply))
-        link_take_other (link, reply, &traffic->late, &traffic->refused);
+    else if (!job)
+        inquiry_take (self->client, link, reply);
     codec_clear (&write_reply_schema, &head);
 }
 
 /* ---- time-outs and connections ---- */
-
-/*  When a try times out. While replies to earlier tries arrive, it only waits in line. */
-static uint64_t s_expiry (const dispatcher_t *self, const dispatch_t *job, bool flying)
-{
-    const lane_t *lane = s_lane (self, job);
-    if (self->stopped)
-        return flying && job->write ? job->until_ms : 0;
-    uint64_t until_ms = job->until_ms;
-    if (lane->number == 0 && job->links > 1)
-        until_ms = MIN (until_ms, job->began_ms + (job->repeats ? CONNECT_AGAIN_MS : CONNECT_MS));
-    else if (lane->heard_sent_ms < until_ms)
-        until_ms = MAX (until_ms, lane->heard_ms + job->try_ms);
-    return MIN (until_ms, s_deadline (self, job));
-}
 
 /*  Gives up the tries in one of a link's queues that have timed out; with `lost`, all of them. */
 static void s_expire (dispatcher_t *self, lane_t *lane, queue_t *queue, bool lost)
@@ -351,12 +324,16 @@ static void s_tend (dispatcher_t *self, lane_t *lane, link_t *link)
         ticket_cache_drop (self->client, link);
         s_expire (self, lane, &lane->flying, true);
     }
-    bool wanted = self->blocks || self->options.connections || !TAILQ_EMPTY (&lane->held) ||
-                  link_pollfd (link).fd >= 0 ||
-                  (self->client->gateway && self->client->learn_ms == 0);
+    bool given = s_is_given (self, link);
+    if (!given && !self->blocks && TAILQ_EMPTY (&lane->held) && lane->flying_count == 0)
+        owners_tend (self->client, link, self->pass_ms);
+    bool wanted = self->blocks || (given && self->options.connections) ||
+                  !TAILQ_EMPTY (&lane->held) || link_pollfd (link).fd >= 0 ||
+                  (given && self->client->gateway && self->client->learn_ms == 0);
     lane->number = wanted && link_connected (link) ? link_number (link) : 0;
-    if (wanted && !s_may_carry (self, link, lane->flying_count > 0, self->pass_ms) &&
-        self->pending > 0)
+    bool waits = wanted && !s_may_carry (self, link, lane->flying_count > 0, self->pass_ms);
+    lane->unproven = waits && !given;
+    if (waits && self->pending > 0)
         self->look_ms = MIN (self->look_ms, self->pass_ms + CONNECT_LOOK_MS);
     for (dispatch_t *job; (job = TAILQ_FIRST (&lane->held));) {
         uint64_t now_us = clock_now_us ();
@@ -368,16 +345,30 @@ static void s_tend (dispatcher_t *self, lane_t *lane, link_t *link)
         self->look_ms = 0;
 }
 
+/*  Adopts a new ring, and watches the links that the client has gained. */
+static void s_follow_ring (dispatcher_t *self)
+{
+    homes_take (self->client, MAX (self->count, self->client->given));
+    self->links = self->client->links;
+    for (; self->count < MIN (self->client->count, self->max_count); self->count++) {
+        lane_open (&self->lanes[self->count], &self->links[self->count], clock_now_us ());
+        self->lanes[self->count].readable = true; /* an inquiry's answer may be buffered */
+    }
+}
+
 static void s_end_pass (dispatcher_t *self)
 {
     bool due = self->pass_ms >= self->expiry_ms;
     self->look_ms = UINT64_MAX;
+    self->visited = SIZE_MAX;
+    if (!self->blocks)
+        s_follow_ring (self);
     if (due)
         self->expiry_ms = UINT64_MAX;
     for (size_t i = 0; i < self->count; i++) {
         lane_t *lane = &self->lanes[i];
         s_tend (self, lane, &self->links[i]);
-        s_expire (self, lane, &lane->held, zmtp_is_denied (self->links[i].zmtp));
+        s_expire (self, lane, &lane->held, link_is_denied (&self->links[i]));
         if (due)
             s_expire (self, lane, &lane->flying, false);
     }
@@ -471,7 +462,7 @@ void dispatcher_wake (dispatcher_t *self, const struct pollfd *items)
         /* Before a time-out all links are read: this process may have stalled since its poll. */
         lane->readable |= items[i].revents != 0 || self->pass_ms >= self->expiry_ms;
         lane->reads = lane->flying_count + READ_COUNT;
-        if (items[i].revents & POLLOUT)
+        if ((items[i].revents & POLLOUT) && self->links[i].zmtp)
             zmtp_process (self->links[i].zmtp);
     }
 }
@@ -490,7 +481,7 @@ void dispatcher_wait (dispatcher_t *self, uint64_t until_us)
 void dispatcher_cork (dispatcher_t *self, bool corked)
 {
     for (size_t i = 0; i < self->count; i++) {
-        zmtp_cork (self->links[i].zmtp, corked);
+        link_cork (&self->links[i], corked);
         if (self->lanes[i].number != link_number (&self->links[i]))
             self->look_ms = 0;
     }
@@ -532,14 +523,12 @@ dispatcher_t *dispatcher_new (cw_client_t *client, const dispatcher_options_t *o
     dispatcher_t *self = memory_new (1, sizeof *self);
     s_init (self, client, options);
     call_add_links (client, options->connections);
-    self->links = client->links;
-    self->count = client->given;
+    self->max_count = client->given + MIN (options->owners, process_max_descriptors () / 4);
     self->prepared = memory_new (1, sizeof *self->prepared);
     self->message = memory_new (CALL_MESSAGE_CHARS, 1);
-    self->items = memory_new (self->count, sizeof *self->items);
-    self->lanes = memory_new (self->count, sizeof *self->lanes);
-    for (size_t i = 0; i < self->count; i++)
-        s_open_lane (&self->lanes[i], &self->links[i], clock_now_us ());
+    self->items = memory_new (self->max_count, sizeof *self->items);
+    self->lanes = memory_new (self->max_count, sizeof *self->lanes);
+    s_follow_ring (self);
     return self;
 }
 

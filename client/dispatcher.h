@@ -20,6 +20,8 @@
 
 #include "dispatch.h"
 
+#define DISPATCHER_OWNERS_COUNT 128u /* the largest value of the option `owners` */
+
 typedef struct dispatcher dispatcher_t;
 
 /*  Builds a job's request, without `id`, `timeout` and `until`. It is called several times, and
@@ -39,6 +41,9 @@ typedef struct {
     /* 0: jobs go to the node that replied last. Otherwise the client gets at least so many links,
      * dealt out to its nodes, and all are kept connected. */
     size_t connections;
+    /* Requests go to owners (owners.h), and share bundles while the dispatcher is corked. */
+    bool bulk;
+    size_t owners; /* the links that it may use for that, beside the given ones */
 } dispatcher_options_t;
 
 /*  How a job ended. All of it is valid until the next dispatcher_next or dispatcher_wake. */
@@ -54,7 +59,7 @@ typedef struct {
 /*  Runs the call as one job, and waits for it. Any status but CW_OK sets the client's error. */
 cw_status_t dispatcher_call (cw_client_t *client, call_t *call);
 
-/*  Borrows the client, which makes no other calls meanwhile. Only the links of cw_new are used. */
+/*  Borrows the client, which makes no other calls meanwhile. */
 dispatcher_t *dispatcher_new (cw_client_t *client, const dispatcher_options_t *options);
 /*  No job may be pending. */
 void dispatcher_destroy (dispatcher_t **self_p);
@@ -68,7 +73,7 @@ size_t dispatcher_pending (const dispatcher_t *self);
 /*  Sends nothing more. Only writes in flight are still awaited, since a node may carry them out. */
 void dispatcher_stop (dispatcher_t *self);
 
-/*  Writes a poll item for each link of the client, and returns their number. */
+/*  Writes a poll item for each link, the given ones first, and returns their number. */
 size_t dispatcher_poll (const dispatcher_t *self, struct pollfd *items);
 /*  When to call dispatcher_wake even without an event; UINT64_MAX: never. */
 uint64_t dispatcher_due_ms (const dispatcher_t *self);

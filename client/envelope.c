@@ -33,17 +33,3 @@ void envelope_limit (request_t *request, bool write, const link_t *link, uint64_
     if (until > 0)
         GIVE (request, request, until, until);
 }
-
-int envelope_ask (cw_client_t *client, link_t *link, const char *op)
-{
-    uint8_t id[LINK_ID_BYTES];
-    request_t request = {0};
-    buffer_t buffer;
-    GIVE (request, &request, op, bytes_text (op));
-    envelope_id (client, &request, id);
-    buffer_init (&buffer, LIMIT_KEY_BYTES);
-    int rc = codec_encode (&request_schema, &request, &buffer) ||
-             link_ask (link, buffer_view (&buffer), id);
-    buffer_clear (&buffer);
-    return rc ? -1 : 0;
-}

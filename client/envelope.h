@@ -16,7 +16,4 @@ void envelope_quorum (const cw_client_t *client, request_t *request);
 void envelope_limit (request_t *request, bool write, const link_t *link, uint64_t now_ms,
                      uint64_t until_ms);
 
-/*  Sends an op without fields, by link_ask. */
-int envelope_ask (cw_client_t *client, link_t *link, const char *op);
-
 #endif

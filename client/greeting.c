@@ -1,10 +1,16 @@
 /*  greeting.c - see greeting.h. */
 #include "greeting.h"
 
+#include <string.h>
+
+#include "route.h"
+
 #define AGAIN_MS 1000u /* then a greeting without an answer is repeated */
 
-/*  The id of greeting_send. A client's ids begin at random, so none of its tries has this one. */
-static const uint8_t s_id[LINK_ID_BYTES] = {0xc4, 8, 0, 0, 0, 0, 0xff, 0xff, 0xff, 0xff};
+/*  The id of a greeting: this prefix, and the low 32 bits of its time of sending, since the answer
+ *  to an earlier one may be read late. A client's other ids begin at random. */
+static const uint8_t s_prefix[] = {0xc4, 8, 0xff, 0xff, 0xff, 0xff};
+#define TIME_BYTES (LINK_ID_BYTES - sizeof s_prefix)
 
 bool greeting_is_answered (const link_t *link)
 {
@@ -21,13 +27,20 @@ bool greeting_take (link_t *link, bytes_t frame)
     ping_reply_t pong;
     if (codec_decode (&ping_reply_schema, frame, &pong, NULL) != 0)
         return false;
-    bool answers = bytes_equal (pong.id, bytes_view (s_id, sizeof s_id));
+    bool answers =
+        pong.id.size == LINK_ID_BYTES && memcmp (pong.id.data, s_prefix, sizeof s_prefix) == 0;
     if (answers) {
         link->measured = link_number (link);
         link->value_bytes = HAS (ping_reply, &pong, value_limit) ? pong.value_limit : UINT64_MAX;
         link->times_restores = HAS (ping_reply, &pong, clock) && HAS (ping_reply, &pong, version);
+        link->bundle_count = pong.bundles;
+        link->name = route_digest (pong.node);
+        link->cluster = route_digest (pong.cluster_id);
+        uint32_t earlier_ms =
+            (uint32_t) (link->greeted_ms -
+                        bytes_read_number (pong.id.data + sizeof s_prefix, TIME_BYTES));
         if (pong.clock > 0)
-            link_set_clock (link, pong.clock, link->greeted_ms);
+            link_set_clock (link, pong.clock, link->greeted_ms - earlier_ms);
     }
     codec_clear (&ping_reply_schema, &pong);
     return answers;
@@ -37,11 +50,14 @@ void greeting_send (link_t *link)
 {
     if (link->greeted == link_number (link) && clock_now_ms () < link->greeted_ms + AGAIN_MS)
         return;
-    request_t request = {0};
-    GIVE (request, &request, id, bytes_view (s_id, sizeof s_id));
-    GIVE (request, &request, op, bytes_text ("ping"));
     link->greeted = link_number (link);
     link->greeted_ms = clock_now_ms ();
+    uint8_t id[LINK_ID_BYTES];
+    memcpy (id, s_prefix, sizeof s_prefix);
+    bytes_write_number (id + sizeof s_prefix, (uint32_t) link->greeted_ms, TIME_BYTES);
+    request_t request = {0};
+    GIVE (request, &request, id, bytes_view (id, sizeof id));
+    GIVE (request, &request, op, bytes_text ("ping"));
     buffer_t buffer;
     buffer_init (&buffer, LIMIT_KEY_BYTES);
     if (codec_encode (&request_schema, &request, &buffer) == 0)

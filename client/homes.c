@@ -4,7 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "envelope.h"
+#include "greeting.h"
+#include "inquiry.h"
 #include "messages/memory.h"
 #include "node_order.h"
 
@@ -82,6 +83,17 @@ int homes_open (cw_client_t *client, size_t node, uint64_t now_ms)
     return 0;
 }
 
+bool homes_admits (const cw_client_t *client, link_t *link)
+{
+    uint64_t cluster = client->homes->route.cluster_id;
+    if (link_number (link) == 0)
+        return false;
+    if (cluster == 0 || (greeting_is_answered (link) && link->cluster == cluster))
+        return true;
+    greeting_send (link);
+    return false;
+}
+
 /* ---- adopting a ring ---- */
 
 typedef struct {
@@ -104,52 +116,91 @@ static place_t *s_places (const cw_client_t *client)
     return places;
 }
 
-/*  Rebuilds the client's links: those of cw_new keep their places, and each other node of the route
- *  gets one. Remaining nodes keep their connections; departed nodes lose them. `self->links` maps
- *  the route's nodes to the new links. */
-static void s_relink (cw_client_t *client, const route_t *route)
+/*  Marks the nodes that get a link. Bulk requests need only homes. The caller frees the list. */
+static bool *s_needed (const cw_client_t *client, const route_t *route)
 {
-    homes_t *self = client->homes;
-    place_t *places = s_places (client);
-    link_t *links = memory_new (client->given + route->nodes_count, sizeof *links);
-    size_t *moved = memory_new (client->count, sizeof *moved); /* new index of each old link */
-    size_t count = client->given;
-    memcpy (links, client->links, client->given * sizeof *links);
-    for (size_t i = 0; i < client->count; i++)
-        moved[i] = i < client->given ? i : HOMES_CLOSED;
-    for (size_t i = 0; i < route->nodes_count; i++) {
-        if (!route->endpoints[i])
-            continue; /* the node is no key's home */
-        place_t wanted = {.endpoint = route->endpoints[i]};
-        const place_t *place =
-            bsearch (&wanted, places, client->count, sizeof *places, s_by_endpoint);
-        if (place && moved[place->link] == HOMES_CLOSED) {
-            links[count] = client->links[place->link];
-            if (memcmp (links[count].key, route->keys[i], CW_KEY_BYTES) != 0 && client->own) {
-                link_close (&links[count]); /* the endpoint belongs to another node */
-                memcpy (links[count].key, route->keys[i], CW_KEY_BYTES);
-            }
-            moved[place->link] = count++;
-        } else if (!place)
-            link_init (&links[count++], route->endpoints[i], client->own, route->keys[i]);
-        self->links[i] = place ? moved[place->link] : count - 1;
-    }
-    for (size_t i = client->given; i < client->count; i++)
-        if (moved[i] == HOMES_CLOSED)
-            link_clear (&client->links[i]);
-    free (places);
-    free (moved);
-    free (client->links);
-    client->links = links;
-    client->count = count;
+    bool *needed = memory_new (route->nodes_count, sizeof *needed);
+    for (size_t i = 0; i < route->nodes_count; i++)
+        needed[i] = client->direct && route->endpoints[i];
+    for (size_t i = 0; i < (size_t) route->partitions * route->n; i++)
+        if (route->homes[i] != ROUTE_NOBODY)
+            needed[route->homes[i]] = true;
+    return needed;
 }
 
-static void s_adopt (cw_client_t *client, route_t *route)
+/*  Maps the needed nodes to the links that they have already, or to HOMES_CLOSED. Marks those links
+ *  in `kept`. */
+static void s_match (cw_client_t *client, const route_t *route, const bool *needed, bool *kept)
+{
+    place_t *places = s_places (client);
+    for (size_t i = 0; i < route->nodes_count; i++) {
+        place_t wanted = {.endpoint = route->endpoints[i]};
+        const place_t *place =
+            needed[i] ? bsearch (&wanted, places, client->count, sizeof *places, s_by_endpoint)
+                      : NULL;
+        client->homes->links[i] = place ? place->link : HOMES_CLOSED;
+        if (!place)
+            continue;
+        link_t *link = &client->links[place->link];
+        kept[place->link] = true;
+        if (place->link >= client->given && client->own &&
+            memcmp (link->key, route->keys[i], CW_KEY_BYTES) != 0) {
+            link_close (link); /* the endpoint belongs to another node */
+            memcpy (link->key, route->keys[i], CW_KEY_BYTES);
+        }
+    }
+    free (places);
+}
+
+/*  Removes the links from `fixed` on that are not kept. */
+static void s_prune (cw_client_t *client, const route_t *route, size_t fixed, const bool *kept)
+{
+    size_t *moved = memory_new (client->count, sizeof *moved); /* the new index of each link */
+    size_t count = 0;
+    for (size_t i = 0; i < client->count; i++)
+        if (i < fixed || kept[i]) {
+            moved[i] = count;
+            client->links[count++] = client->links[i];
+        } else
+            link_clear (&client->links[i]);
+    client->count = count;
+    for (size_t i = 0; i < route->nodes_count; i++)
+        if (client->homes->links[i] != HOMES_CLOSED)
+            client->homes->links[i] = moved[client->homes->links[i]];
+    free (moved);
+}
+
+/*  Gives each needed node a link. Remaining nodes keep their connections. A dispatcher uses only
+ *  the first links, so each client begins at another node. */
+static void s_relink (cw_client_t *client, const route_t *route, size_t fixed)
+{
+    bool *needed = s_needed (client, route), *kept = memory_new (client->count, sizeof *kept);
+    s_match (client, route, needed, kept);
+    s_prune (client, route, fixed, kept);
+    client->links =
+        memory_resize (client->links, client->count + route->nodes_count, sizeof *client->links);
+    size_t vacant = client->given, first = client->direct ? 0 : (uint16_t) client->id;
+    for (size_t turn = 0; turn < route->nodes_count; turn++) {
+        size_t i = (first + turn) % route->nodes_count;
+        if (!needed[i] || client->homes->links[i] != HOMES_CLOSED)
+            continue;
+        while (vacant < fixed && (kept[vacant] || client->links[vacant].zmtp))
+            vacant++;
+        if (vacant < fixed)
+            link_clear (&client->links[vacant]);
+        size_t link = client->homes->links[i] = vacant < fixed ? vacant++ : client->count++;
+        link_init (&client->links[link], route->endpoints[i], client->own, route->keys[i]);
+    }
+    free (needed);
+    free (kept);
+}
+
+static void s_adopt (cw_client_t *client, route_t *route, size_t fixed)
 {
     homes_t *self = client->homes;
     free (self->links);
     self->links = memory_new (route->nodes_count, sizeof *self->links);
-    s_relink (client, route);
+    s_relink (client, route, fixed);
     self->opened = 0;
     for (size_t i = client->given; i < client->count; i++)
         self->opened += client->links[i].zmtp != NULL;
@@ -158,12 +209,14 @@ static void s_adopt (cw_client_t *client, route_t *route)
     *route = (route_t){0};
 }
 
-/*  Adopts the ring if it is newer than ours. */
-static void s_consider (cw_client_t *client, route_t *route)
+/*  Adopts the ring if it is newer than ours. Another id can come only from a given node, and
+ *  that says which cluster is meant. */
+static void s_consider (cw_client_t *client, route_t *route, size_t fixed)
 {
     homes_t *self = client->homes;
     const route_t *ours = &self->route;
-    bool ring = ours->partitions > 0;
+    bool ring =
+        ours->partitions > 0 && (route->cluster_id == 0 || route->cluster_id == ours->cluster_id);
     bool same = ring && !strcmp (route->cluster, ours->cluster);
     if (same && route->version == ours->version) {
         self->confirmed_ms = self->asked_ms;
@@ -172,27 +225,26 @@ static void s_consider (cw_client_t *client, route_t *route)
     bool older = ring && (!same || route->version < ours->version);
     if (older && self->asked_ms < self->confirmed_ms + HOMES_TRUST_MS)
         return;
-    s_adopt (client, route);
+    s_adopt (client, route, fixed);
     self->confirmed_ms = self->asked_ms;
     self->pause_ms = HOMES_EARLY_REFRESH_MS;
     client->traffic.rings++;
 }
 
-/*  Reads the reply to the ring request, if it has arrived. */
-static void s_take (cw_client_t *client)
+void homes_take (cw_client_t *client, size_t fixed)
 {
     homes_t *self = client->homes;
-    bytes_t frame = {0};
-    if (!self->asked || !link_answer (&client->links[self->asked_link], &frame,
-                                      &client->traffic.late, &client->traffic.refused))
+    if (!self || !self->asked || !client->links[self->asked_link].ring.answer.data)
         return;
+    bytes_t frame = client->links[self->asked_link].ring.answer;
+    client->links[self->asked_link].ring.answer = (bytes_t){0};
     self->asked = false;
     route_t route;
     const char *why;
     if (route_read (&route, frame, &why))
         client->traffic.refused++;
     else
-        s_consider (client, &route);
+        s_consider (client, &route, fixed);
     route_clear (&route);
     bytes_clear (&frame);
 }
@@ -216,7 +268,9 @@ void homes_ask (cw_client_t *client, size_t node, uint64_t now_ms)
     }
     if (self->asked || (now_ms < self->due_ms && !(self->doubted && now_ms >= self->early_due_ms)))
         return;
-    if (envelope_ask (client, &client->links[node], "ring"))
+    link_t *link = &client->links[node];
+    if ((node >= client->given && !homes_admits (client, link)) ||
+        inquiry_send (client, link, &link->ring, "ring"))
         return;
     self->asked = true;
     self->asked_link = node;
@@ -234,8 +288,6 @@ void homes_ask (cw_client_t *client, size_t node, uint64_t now_ms)
 
 void homes_served (cw_client_t *client, size_t node, bool write, uint64_t took_us)
 {
-    if (!client->homes)
-        return;
     link_t *link = &client->links[node];
     uint64_t mean_us = link->took_us[write];
     /* One late reply, such as the first on a connection, must not mark a node as slow. Samples are
@@ -277,12 +329,24 @@ static void s_reconnect_if_silent (cw_client_t *client, size_t node, uint64_t no
     link->opened_ms = now_ms;
 }
 
+/*  Advances a home's connection between two calls. Returns whether it may carry a request. */
+static bool s_is_ready (cw_client_t *client, size_t node)
+{
+    link_t *link = &client->links[node];
+    if (!link_connected (link))
+        return false;
+    if (node < client->given || homes_admits (client, link))
+        return true;
+    inquiry_read (client, link);
+    return homes_admits (client, link);
+}
+
 size_t homes_first (cw_client_t *client, bytes_t key, bool write, size_t otherwise, uint64_t now_ms)
 {
     homes_t *self = client->homes;
-    if (!self)
-        return otherwise;
-    s_take (client);
+    if (self->asked)
+        inquiry_read (client, &client->links[self->asked_link]);
+    homes_take (client, client->given);
     uint16_t nodes[LIMIT_N];
     size_t count = route_homes (&self->route, key, nodes);
     size_t best = HOMES_CLOSED;
@@ -293,7 +357,7 @@ size_t homes_first (cw_client_t *client, bytes_t key, bool write, size_t otherwi
         if (homes_open (client, node, now_ms) || node_order_is_avoided (client, node, now_ms))
             continue;
         s_reconnect_if_silent (client, node, now_ms);
-        if (!link_connected (link)) {
+        if (!s_is_ready (client, node)) {
             /* The connection is pending, or the node has left or moved. */
             self->doubted |= now_ms >= link->opened_ms + HOMES_EARLY_REFRESH_MS;
             if (best == HOMES_CLOSED && now_ms < link->opened_ms + HOMES_CONNECT_MS)

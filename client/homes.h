@@ -7,7 +7,9 @@
  *
  *  Replies do not announce ring changes. The table is refreshed by age, as in Dynamo, and sooner
  *  after a failure. Each early refresh that finds no change doubles the next delay, up to the age.
- *  If client->homes is NULL, these functions do nothing.
+ *
+ *  An address of the ring may lead to another cluster by now. So a node that was not given must
+ *  name the ring's cluster id in a greeting, on each connection. Rings before 0.6.0 have no id.
  */
 #ifndef CARTWHEEL_HOMES_H
 #define CARTWHEEL_HOMES_H
@@ -38,6 +40,11 @@ void homes_destroy (homes_t **self_p);
  *  move. */
 size_t homes_first (cw_client_t *client, bytes_t key, bool write, size_t otherwise,
                     uint64_t now_ms);
+/*  Adopts the ring that has been read, if any. The first `fixed` links keep their indexes, at least
+ *  the given ones; of the others among them, a closed one may pass to a new node. */
+void homes_take (cw_client_t *client, size_t fixed);
+/*  Whether a link is connected to a node of the ring's cluster. It greets the node if need be. */
+bool homes_admits (const cw_client_t *client, link_t *link);
 /*  Opens the node's link if it is closed. Returns -1 if there are too many connections. */
 int homes_open (cw_client_t *client, size_t node, uint64_t now_ms);
 /*  Records the latency of a reply. */

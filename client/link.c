@@ -6,8 +6,8 @@
 
 #include "messages/memory.h"
 
-/*  link_answer reads at most this many messages, so that a flood cannot delay the caller. */
-#define LINK_LOOK_MESSAGES 16
+/*  While a node is short of memory, it pauses messages of over 8 KiB. A bundle stays below that. */
+#define BUNDLE_BYTES 8000u
 /*  So soon after a reply, the link does not check whether the node has closed the connection. The
  *  news of a close takes about as long to arrive. */
 #define FRESH_US 50u
@@ -24,8 +24,12 @@ void link_close (link_t *self)
     zmtp_destroy (&self->zmtp);
     self->silent = self->greeted = self->measured = self->timed = 0; /* connections count anew */
     self->detour = (link_detour_t){0};
-    self->asked = false;
-    bytes_clear (&self->answer);
+    self->status.pending = self->ring.pending = false;
+    bytes_clear (&self->status.answer);
+    bytes_clear (&self->ring.answer);
+    self->bundling = 0;
+    bundle_clear (&self->requests);
+    bytes_clear (&self->replies);
 }
 
 void link_clear (link_t *self)
@@ -46,6 +50,11 @@ const char *link_failure (const link_t *self)
     return self->zmtp && !self->detour.away ? zmtp_failure (self->zmtp) : "";
 }
 
+bool link_is_denied (const link_t *self)
+{
+    return self->zmtp && zmtp_is_denied (self->zmtp);
+}
+
 struct pollfd link_pollfd (const link_t *self)
 {
     return self->zmtp ? zmtp_pollfd (self->zmtp) : (struct pollfd){.fd = -1};
@@ -63,7 +72,7 @@ bool link_connected (link_t *self)
 
 void link_resume (link_t *self, uint64_t now_us)
 {
-    if (now_us - self->answered_us > FRESH_US)
+    if (self->zmtp && now_us - self->answered_us > FRESH_US)
         zmtp_resume (self->zmtp);
 }
 
@@ -72,17 +81,49 @@ int link_send (link_t *self, bytes_t request)
     return zmtp_send (self->zmtp, request);
 }
 
-void link_take_other (link_t *self, bytes_t body, uint64_t *late, uint64_t *refused)
+/*  Requests for a connection that has ended are dropped: their tries count as lost with it. */
+static void s_send_bundle (link_t *self)
 {
-    error_reply_t head;
-    if (codec_decode (&error_reply_schema, body, &head, NULL))
-        ++*refused;
-    else if (self->asked && bytes_equal (head.id, bytes_view (self->asked_id, LINK_ID_BYTES))) {
-        self->asked = false;
-        self->answer = bytes_copy (body.data, body.size);
-    } else
-        ++*late;
-    codec_clear (&error_reply_schema, &head);
+    if (self->requests.count == 0)
+        return;
+    if (self->requests_number == link_number (self))
+        link_send (self, bundle_message (&self->requests));
+    bundle_reset (&self->requests);
+}
+
+int link_submit (link_t *self, bytes_t request)
+{
+    uint64_t number = link_number (self);
+    bool joins = self->corked && number != 0 && self->bundling == number &&
+                 self->bundle_count > 1 && request.size <= LIMIT_BUNDLED_BYTES;
+    if (!joins || self->requests_number != number || self->requests.count >= self->bundle_count ||
+        self->requests.buffer.size + request.size > BUNDLE_BYTES)
+        s_send_bundle (self);
+    self->requests_number = number;
+    return joins && bundle_add (&self->requests, request) ? 0 : link_send (self, request);
+}
+
+void link_cork (link_t *self, bool corked)
+{
+    s_send_bundle (self);
+    self->corked = corked;
+    if (self->zmtp)
+        zmtp_cork (self->zmtp, corked);
+}
+
+int link_receive (link_t *self, bytes_t *reply)
+{
+    if (self->replies_offset >= self->replies.size || self->replies_number != link_number (self)) {
+        bytes_clear (&self->replies);
+        int got = self->zmtp ? zmtp_receive (self->zmtp, reply) : 0;
+        if (got <= 0 || !bundle_is_bundle (*reply))
+            return got;
+        self->replies = bytes_copy (reply->data, reply->size);
+        self->replies_offset = 0;
+        self->replies_number = link_number (self);
+    }
+    *reply = bundle_next (self->replies, &self->replies_offset);
+    return reply->size > 0 ? 1 : -1;
 }
 
 /*  The node read its clock after the request was sent. The offset is therefore never too small, and
@@ -96,39 +137,4 @@ void link_set_clock (link_t *self, uint64_t clock_ms, uint64_t sent_ms)
 uint64_t link_clock (const link_t *self, uint64_t time_ms)
 {
     return self->timed != 0 && self->timed == link_number (self) ? time_ms + self->ahead_ms : 0;
-}
-
-int link_ask (link_t *self, bytes_t request, const uint8_t id[LINK_ID_BYTES])
-{
-    bytes_clear (&self->answer);
-    self->asked = false;
-    if (!link_connected (self) || zmtp_send (self->zmtp, request))
-        return -1;
-    memcpy (self->asked_id, id, LINK_ID_BYTES);
-    self->asked = true;
-    return 0;
-}
-
-void link_look (link_t *self, uint64_t *late, uint64_t *refused)
-{
-    for (int i = 0; self->asked && i < LINK_LOOK_MESSAGES; i++) {
-        bytes_t body;
-        int got = zmtp_receive (self->zmtp, &body);
-        if (got == 0)
-            break;
-        if (got < 0)
-            ++*refused;
-        else
-            link_take_other (self, body, late, refused);
-    }
-}
-
-bool link_answer (link_t *self, bytes_t *frame, uint64_t *late, uint64_t *refused)
-{
-    link_look (self, late, refused);
-    if (!self->answer.data)
-        return false;
-    *frame = bytes_take (&self->answer);
-    bytes_clear (&self->answer);
-    return true;
 }

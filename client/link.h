@@ -8,11 +8,19 @@
 
 #include "cartwheel.h"
 #include "clock.h"
+#include "messages/bundle.h"
 #include "messages/codec.h"
 #include "zmtp.h"
 
 /*  Size of an encoded request id: a MessagePack bin of 8 bytes, which nodes repeat unchanged. */
 #define LINK_ID_BYTES 10
+
+/*  A request of inquiry.h, whose reply may arrive at any time. */
+typedef struct {
+    bool pending;
+    uint8_t id[LINK_ID_BYTES];
+    bytes_t answer; /* its reply, until that is taken; owned */
+} link_inquiry_t;
 
 /*  A link's state in detour.c. */
 typedef struct {
@@ -35,10 +43,15 @@ typedef struct {
     zmtp_t *zmtp;                /* NULL: it is closed */
     uint64_t silent;      /* number of the connection if its last request timed out; else 0 */
     uint64_t answered_us; /* when the last expected reply arrived */
-    /* The background request of link_ask, whose reply may arrive at any time: */
-    bool asked;
-    uint8_t asked_id[LINK_ID_BYTES];
-    bytes_t answer; /* its reply, if that arrived during a wait for another */
+    link_inquiry_t status, ring; /* of detour.c and homes.c */
+    /* Bundles, each with the number of its connection: */
+    bool corked;
+    uint64_t bundling; /* the connection on which owners.h has started them */
+    bundle_t requests; /* that are not sent yet */
+    uint64_t requests_number;
+    bytes_t replies; /* a copy, which is read up to the offset */
+    size_t replies_offset;
+    uint64_t replies_number;
     /* The node's clock, from the replies on one connection: */
     uint64_t timed;    /* number of that connection; 0: no reply had a clock */
     uint64_t ahead_ms; /* upper bound of its lead over this machine's clock */
@@ -47,15 +60,17 @@ typedef struct {
     unsigned failures;                 /* consecutive failures, capped at the longest backoff */
     char region[LIMIT_NAME_BYTES + 1]; /* from its replies; empty: none, or not known */
     /* For greeting.c: */
-    uint64_t greeted;     /* number of the connection that carried the last greeting */
-    uint64_t greeted_ms;  /* when it was sent */
-    uint64_t measured;    /* number of the connection on which the node answered one */
-    uint64_t value_bytes; /* its limit on values */
-    bool times_restores;  /* it takes `until` in a `restore`, as nodes do since 0.5.0 */
+    uint64_t greeted;       /* number of the connection that carried the last greeting */
+    uint64_t greeted_ms;    /* when it was sent */
+    uint64_t measured;      /* number of the connection on which the node answered one */
+    uint64_t value_bytes;   /* its limit on values */
+    bool times_restores;    /* it takes `until` in a `restore`, as nodes do since 0.5.0 */
+    uint32_t bundle_count;  /* the requests that it takes in one bundle; 0: it takes none */
+    uint64_t name, cluster; /* route_digest of its name, and of its cluster's id */
     /* For homes.c: */
     uint64_t home;       /* number of the last call whose key has this node as a home */
     uint64_t wanted_ms;  /* time of that call */
-    uint64_t opened_ms;  /* when the link was opened */
+    uint64_t opened_ms;  /* when the link was opened, or last fit for a bulk request */
     uint64_t took_us[2]; /* moving mean of read and write latency; 0: unknown */
     uint64_t took_ms[2]; /* when each was updated */
     link_detour_t detour;
@@ -70,6 +85,8 @@ void link_init (link_t *self, const char *endpoint, const cw_certificate_t *own,
 int link_open (link_t *self);
 /*  The cause of the last connection failure, as the end of a sentence; may be empty. */
 const char *link_failure (const link_t *self);
+/*  As zmtp_is_denied. */
+bool link_is_denied (const link_t *self);
 /*  Ends the connection; link_open may follow. */
 void link_close (link_t *self);
 void link_clear (link_t *self);
@@ -85,19 +102,16 @@ void link_resume (link_t *self, uint64_t now_us);
 
 /*  Sends a request without waiting. Returns -1 if there is no connection. */
 int link_send (link_t *self, bytes_t request);
-/*  Takes a reply that the caller has read and does not expect. It may answer link_ask. */
-void link_take_other (link_t *self, bytes_t body, uint64_t *late, uint64_t *refused);
+/*  The same, but while the link is corked, small requests share a bundle if the node takes one. */
+int link_submit (link_t *self, bytes_t request);
+/*  As channel_cork. */
+void link_cork (link_t *self, bool corked);
+/*  As zmtp_receive, with the replies of a bundle one by one. A poll does not report its rest. */
+int link_receive (link_t *self, bytes_t *reply);
 
 /*  Records the node's clock from the reply to a request that was sent at `sent_ms`. */
 void link_set_clock (link_t *self, uint64_t clock_ms, uint64_t sent_ms);
 /*  Converts local time to the node's clock, possibly a little late. Returns 0 if it is unknown. */
 uint64_t link_clock (const link_t *self, uint64_t time_ms);
-
-/*  Sends a background request, which replaces any earlier one. Returns -1 without a connection. */
-int link_ask (link_t *self, bytes_t request, const uint8_t id[LINK_ID_BYTES]);
-/*  Reads its reply into `answer`, if that has arrived. No other request may be in flight. */
-void link_look (link_t *self, uint64_t *late, uint64_t *refused);
-/*  Returns whether its reply has arrived, without waiting. If so, the caller owns `frame`. */
-bool link_answer (link_t *self, bytes_t *frame, uint64_t *late, uint64_t *refused);
 
 #endif

@@ -100,9 +100,14 @@ static void s_check (many_t *self, size_t index)
 static void s_run (many_t *self, size_t count)
 {
     cw_client_t *client = self->client;
-    const dispatcher_options_t options = {
-        .prepare = s_prepare, .argument = self, .persists = true, .batch = true};
+    const dispatcher_options_t options = {.prepare = s_prepare,
+                                          .argument = self,
+                                          .persists = true,
+                                          .batch = true,
+                                          .bulk = true,
+                                          .owners = DISPATCHER_OWNERS_COUNT};
     dispatcher_t *dispatcher = dispatcher_new (client, &options);
+    dispatcher_cork (dispatcher, true);
     for (size_t i = 0; i < count; i++)
         if (self->calls[i].status == CW_OK)
             dispatcher_start (dispatcher, &self->states[i].job);
@@ -111,9 +116,13 @@ static void s_run (many_t *self, size_t count)
         dispatch_t *job = dispatcher_next (dispatcher, &outcome);
         if (job)
             s_conclude (self, (size_t) ((state_t *) job - self->states), &outcome);
-        else
+        else {
+            dispatcher_cork (dispatcher, false);
             dispatcher_wait (dispatcher, UINT64_MAX);
+            dispatcher_cork (dispatcher, true);
+        }
     }
+    dispatcher_cork (dispatcher, false);
     dispatcher_destroy (&dispatcher);
 }
 

@@ -41,7 +41,7 @@ size_t node_order_choose (const cw_client_t *client, node_choice_t choice, uint6
         unsigned merit = 32u * !(choice.asked & node_order_bit (index % choice.nodes)) +
                          16u * !node_order_is_avoided (client, index, now_ms) +
                          8u * !s_is_remote (client, index) +
-                         4u * (!client->homes || link->home == client->traffic.requests) +
+                         4u * (!client->direct || link->home == client->traffic.requests) +
                          2u * (index < client->given) +
                          (choice.connects || link_number (link) != 0);
         if (merit > best) {
@@ -52,12 +52,17 @@ size_t node_order_choose (const cw_client_t *client, node_choice_t choice, uint6
     return chosen;
 }
 
-void node_order_failed (cw_client_t *client, size_t node, const char *reason, uint64_t now_ms)
+void node_order_avoid (link_t *link, uint64_t now_ms)
 {
-    link_t *link = &client->links[node];
     link->avoided_until_ms = now_ms + ((uint64_t) NODE_ORDER_AVOID_MS << link->failures);
     if (link->failures < NODE_ORDER_DOUBLINGS)
         link->failures++;
+}
+
+void node_order_failed (cw_client_t *client, size_t node, const char *reason, uint64_t now_ms)
+{
+    link_t *link = &client->links[node];
+    node_order_avoid (link, now_ms);
     client->traffic.failovers++;
     if (!client->log)
         return;

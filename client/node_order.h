@@ -31,6 +31,8 @@ bool node_order_is_avoided (const cw_client_t *client, size_t node, uint64_t now
  *  cw_new, or neither has named one. */
 bool node_order_is_local (const cw_client_t *client, size_t node);
 
+/*  Records a failure that has cost no request. */
+void node_order_avoid (link_t *link, uint64_t now_ms);
 /*  Records and logs a failure: no connection, no reply, or one that sends the client elsewhere. */
 void node_order_failed (cw_client_t *client, size_t node, const char *reason, uint64_t now_ms);
 /*  Records a reply, with the region that it names, if any. */

@@ -25,3 +25,8 @@ pid_t process_id (void)
     pid_t id = s_id;
     return id != 0 ? id : getpid ();
 }
+
+size_t process_max_descriptors (void)
+{
+    return (size_t) sysconf (_SC_OPEN_MAX);
+}

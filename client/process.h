@@ -1,4 +1,4 @@
-/*  process.h - the id of this process, without a system call for each request. */
+/*  process.h - the id of this process, without a system call for each request, and its limits. */
 #ifndef CARTWHEEL_PROCESS_H
 #define CARTWHEEL_PROCESS_H
 
@@ -6,5 +6,7 @@
 
 /*  As getpid, also in the child of a fork. Any thread may call it. */
 pid_t process_id (void);
+/*  The number of file descriptors that the process may open. */
+size_t process_max_descriptors (void);
 
 #endif

@@ -95,6 +95,11 @@ static bool s_keep_homes (void *argument, size_t partition, const uint64_t *owne
 
 /* ---- the reply ---- */
 
+uint64_t route_digest (bytes_t text)
+{
+    return text.size > 0 ? XXH3_64bits (text.data, text.size) : 0;
+}
+
 /*  Copies a node's endpoint, or returns NULL if it is invalid. */
 static char *s_endpoint (bytes_t text)
 {
@@ -128,16 +133,19 @@ int route_read (route_t *self, bytes_t reply, const char **why)
     *why = s_validate (&ring);
     if (!*why) {
         self->cluster = memory_text (ring.cluster.data, ring.cluster.size);
+        self->cluster_id = route_digest (ring.cluster_id);
         self->version = ring.version;
         self->partitions = ring.partitions;
         self->n = ring.n;
         self->endpoints = memory_new (ring.nodes.count, sizeof *self->endpoints);
         self->keys = memory_new (ring.nodes.count, sizeof *self->keys);
+        self->names = memory_new (ring.nodes.count, sizeof *self->names);
         self->nodes_count = ring.nodes.count;
         for (size_t i = 0; i < ring.nodes.count; i++) {
             const ring_node_t *node = &ring.nodes.items[i];
             bool sound =
                 !HAS (ring_node, node, key) || !certificate_decode (node->key, self->keys[i]);
+            self->names[i] = route_digest (node->name);
             self->endpoints[i] = sound ? s_endpoint (node->client) : NULL;
         }
         self->homes = memory_new ((size_t) self->partitions * self->n, sizeof *self->homes);
@@ -156,6 +164,7 @@ void route_clear (route_t *self)
         free (self->endpoints[i]);
     free (self->endpoints);
     free (self->keys);
+    free (self->names);
     free (self->homes);
     free (self->cluster);
     *self = (route_t){0};

@@ -11,16 +11,21 @@
 
 typedef struct {
     char *cluster;
+    uint64_t cluster_id; /* its route_digest; 0 before 0.6.0 */
     uint64_t version;
     uint32_t partitions; /* a power of two; 0: there is no table */
     uint32_t n;
     uint8_t (*keys)[LIMIT_PUBLIC_KEY_BYTES]; /* of each node, with CURVE; else zeros */
     char **endpoints; /* of each node; NULL: it announced no usable endpoint */
+    uint64_t *names;  /* the route_digest of each node's name */
     size_t nodes_count;
     uint16_t *homes; /* n for each partition, nodes in preference order, then ROUTE_NOBODY */
 } route_t;
 
 #define ROUTE_NOBODY UINT16_MAX
+
+/*  A hash by which names and ids are compared. It is 0 for an empty one. */
+uint64_t route_digest (bytes_t text);
 
 /*  Visits the owners of each partition, which are indexes into the ring's nodes. Returns -1 if the
  *  list is malformed, or if `visit` returns false. */

@@ -113,7 +113,9 @@
     F (U32, protocol, 0, UINT32_MAX)                \
     F (U64, value_limit, 0, UINT64_MAX) /* bytes */ \
     F (U64, clock, 0, UINT64_MAX) /* as in failure */ \
-    F (U64, time, 0, UINT64_MAX) /* as in `stats`; only with a secret */
+    F (U64, time, 0, UINT64_MAX) /* as in `stats`; only with a secret */ \
+    F (U32, bundles, 0, UINT32_MAX) /* the requests that one may hold */ \
+    F (TEXT, cluster_id, 0, LIMIT_NAME_BYTES) /* as in `status` */
 
 #define FIELDS_attempt(F, L, R) /* one replica that was asked */ \
     F (TEXT, node, 0, LIMIT_NAME_BYTES)                          \
@@ -230,7 +232,8 @@
     F (TEXT, hash, 0, LIMIT_NAME_BYTES)            \
     L (ring_node, nodes, LIMIT_MEMBERS_COUNT)      \
     F (RAW, owners, 0, SIZE_MAX) /* an array a partition, of indexes into nodes */ \
-    F (TEXT, region, 0, LIMIT_NAME_BYTES) /* of this node; only in a cluster with regions */
+    F (TEXT, region, 0, LIMIT_NAME_BYTES) /* of this node; only in a cluster with regions */ \
+    F (TEXT, cluster_id, 0, LIMIT_NAME_BYTES) /* as in `status` */
 
 #define FIELDS_member_status(F, L, R) /* a member in `status` */                          \
     F (TEXT, name, 0, LIMIT_NAME_BYTES)                                                   \

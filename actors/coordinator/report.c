@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "messages/bundle.h"
 #include "messages/certificate.h"
 #include "messages/memory.h"
 #include "messages/pack.h"
@@ -24,6 +25,14 @@
 #define STATS_WAIT_US 500000u  /* the wait for store_stats; then the previous ones are used */
 #define STATS_AGE_US 30000000u /* the age limit of that one: the disk then counts as dead */
 
+/*  The caller owns the text. */
+static bytes_t s_cluster_id (const ring_t *ring)
+{
+    char id[sizeof "0123456789abcdef"];
+    snprintf (id, sizeof id, "%016llx", (unsigned long long) ring_identity (ring)->cluster);
+    return bytes_copy (id, strlen (id));
+}
+
 void report_ping (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     ping_reply_t pong = {0};
@@ -34,7 +43,11 @@ void report_ping (coordinator_t *self, operation_t *operation, effects_t *effect
     GIVE (ping_reply, &pong, clock, self->stepped_us / 1000);
     if (self->access.keyring.stage != KEYS_NONE) /* an export needs it, and may not ask `stats` */
         GIVE (ping_reply, &pong, time, self->wall_ms);
+    GIVE (ping_reply, &pong, bundles, BUNDLE_REQUESTS_COUNT);
+    if (self->ring)
+        GIVE (ping_reply, &pong, cluster_id, s_cluster_id (self->ring));
     REPLY (self, operation, ping_reply, &pong, STATUS_OK, effects);
+    bytes_clear (&pong.cluster_id);
 }
 
 /* ---- ring ---- */
@@ -109,6 +122,7 @@ void report_ring (coordinator_t *self, operation_t *operation, effects_t *effect
     }
     ring_reply_t ring = {0};
     GIVE (ring_reply, &ring, cluster, bytes_text (self->settings.cluster));
+    GIVE (ring_reply, &ring, cluster_id, s_cluster_id (self->ring));
     GIVE (ring_reply, &ring, version, ring_version (self->ring));
     GIVE (ring_reply, &ring, partitions, self->settings.partitions);
     uint8_t n = self->rule.n;
@@ -403,11 +417,8 @@ static void s_shared_settings (const coordinator_t *self, status_reply_t *status
     GIVE (status_reply, status, value_limit, self->settings.value_bytes);
     GIVE (status_reply, status, siblings_limit, self->settings.siblings_count);
     GIVE (status_reply, status, grace, self->settings.grace_s);
-    if (!self->ring)
-        return;
-    char id[sizeof "0123456789abcdef"];
-    snprintf (id, sizeof id, "%016llx", (unsigned long long) ring_identity (self->ring)->cluster);
-    GIVE (status_reply, status, cluster_id, bytes_copy (id, strlen (id)));
+    if (self->ring)
+        GIVE (status_reply, status, cluster_id, s_cluster_id (self->ring));
 }
 
 static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_us,

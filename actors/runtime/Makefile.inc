@@ -2,7 +2,6 @@
 
 libactors_a_SOURCES = \
 	%D%/actor.c %D%/actor.h \
-	%D%/bundle.c %D%/bundle.h \
 	%D%/certificates.c %D%/certificates.h \
 	%D%/client_socket.c %D%/client_socket.h \
 	%D%/clients.c %D%/clients.h \

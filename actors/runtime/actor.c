@@ -100,6 +100,12 @@ static void s_reply (shell_t *self, effect_t *effect)
         drop_counters_add (&self->drops, DROP_REPLIES, 1, "no client socket");
 }
 
+static void s_flush_clients (shell_t *self)
+{
+    self->replied |= client_socket_flush (self->clients);
+    self->replied |= client_socket_flush (self->spare);
+}
+
 /*  Gives the sockets the keys of this stage. A port has one key, so it is bound anew. */
 static void s_rekey (shell_t *self, const keyring_t *keyring)
 {
@@ -254,12 +260,15 @@ static bool s_drain_transport (shell_t *self, bool has_read)
     uint64_t flush_us = 0, now_us = self->role->park ? host_now_us () : 0;
     while ((message = s_next (self, now_us, &has_read, &taken))) {
         now_us = s_step_message (self, message);
-        if (stepped && now_us >= flush_us)
+        if (stepped && now_us >= flush_us) {
             transport_flush_peers (self->transport);
+            s_flush_clients (self);
+        }
         if (now_us >= flush_us)
             flush_us = now_us + BUNDLE_US;
         stepped = true;
     }
+    s_flush_clients (self);
     return taken;
 }
 
@@ -273,7 +282,9 @@ static size_t s_drain_clients (shell_t *self, client_socket_t *socket, zmq_polli
     self->replied &= self->spare != NULL;
     uint64_t now_us = host_now_us ();
     uint64_t until_us = now_us + CLIENTS_US, flush_us = now_us + FLUSH_US;
-    for (size_t taken = 0; taken < LIMIT_DRAIN_MESSAGES || now_us < until_us; taken++) {
+    for (size_t taken = 0;
+         taken < LIMIT_DRAIN_MESSAGES || now_us < until_us || client_socket_has_rest (socket);
+         taken++) {
         event_t event = {.kind = EVENT_REQUEST};
         client_socket_outcome_t outcome = client_socket_next (socket, &event);
         if (outcome == CLIENT_SOCKET_EMPTY) {
@@ -419,6 +430,7 @@ static void s_turn (shell_t *self)
     char line[LIMIT_SENTENCE_BYTES];
     while (drop_counters_line (&self->drops, now_us, line, sizeof line))
         s_log (self, LEVEL_WARNING, line);
+    s_flush_clients (self);
     transport_flush (self->transport);
 }
 

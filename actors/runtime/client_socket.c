@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "messages/bundle.h"
 #include "messages/endpoint.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
@@ -14,7 +15,16 @@
 
 #define NUMBER_BYTES 4u /* the request number of ZMQ_REQ_CORRELATE */
 #define IDENTITY_BYTES 255u
-#define SPARE_MARK 0x80u /* in the first byte of an address on the spare port */
+#define SPARE_MARK 0x80u  /* in the first byte of an address on the spare port */
+#define BUNDLE_MARK 0x40u /* likewise, if the request came in a bundle */
+#define BUNDLES_COUNT 32u /* clients whose replies are collected at a time */
+
+/*  The replies to one client that wait for client_socket_flush. */
+typedef struct {
+    uint8_t identity[IDENTITY_BYTES];
+    size_t identity_size;
+    bundle_t bundle;
+} replies_t;
 
 struct client_socket {
     void *socket;
@@ -28,6 +38,11 @@ struct client_socket {
     uint8_t address[1 + NUMBER_BYTES + IDENTITY_BYTES]; /* likewise: where its reply goes */
     uint8_t mark;                                       /* SPARE_MARK, or 0 */
     zmq_msg_t body;
+    event_t bundled; /* if the body is a bundle: what its requests have in common, ... */
+    size_t offset;   /* ... where the next one begins, ... */
+    size_t left;     /* ... and how many are left */
+    replies_t replies[BUNDLES_COUNT];
+    size_t replies_count;
 };
 
 client_socket_t *client_socket_new (listen_t listen, uint64_t value_bytes, drop_counters_t *drops,
@@ -90,6 +105,9 @@ void client_socket_destroy (client_socket_t **self_p)
     client_socket_t *self = *self_p;
     if (!self)
         return;
+    client_socket_flush (self);
+    for (size_t i = 0; i < BUNDLES_COUNT; i++)
+        bundle_clear (&self->replies[i].bundle);
     zmq_msg_close (&self->identity);
     zmq_msg_close (&self->body);
     connection_limit_destroy (&self->limit);
@@ -158,8 +176,36 @@ static bool s_is_backed_up (client_socket_t *self, event_t *event)
     return false;
 }
 
+/*  Turns the event into the first request of its bundle, or refuses the whole bundle. */
+static void s_open_bundle (client_socket_t *self, event_t *event)
+{
+    _Static_assert(BUNDLE_REQUESTS_COUNT == 64, "the sentence names the limit");
+    size_t count = bundle_count (s_view (&self->body));
+    if (count == 0 || count > BUNDLE_REQUESTS_COUNT) {
+        event->kind = EVENT_GARBAGE;
+        event->text = "a request must be a map, or a bundle of 1 to 64 maps, each after its size";
+        return;
+    }
+    self->address[0] |= BUNDLE_MARK;
+    self->bundled = *event;
+    self->offset = 0;
+    self->left = count - 1;
+    event->frame = bundle_next (s_view (&self->body), &self->offset);
+}
+
+bool client_socket_has_rest (const client_socket_t *self)
+{
+    return self->left > 0;
+}
+
 client_socket_outcome_t client_socket_next (client_socket_t *self, event_t *event)
 {
+    if (self->left > 0) {
+        self->left--;
+        *event = self->bundled;
+        event->frame = bundle_next (s_view (&self->body), &self->offset);
+        return s_is_backed_up (self, event) ? CLIENT_SOCKET_DROPPED : CLIENT_SOCKET_EVENT;
+    }
     if (socket_receive (self->handle, &self->identity) < 0) {
         if (self->input.taken)
             self->input.taken (SIZE_MAX);
@@ -194,25 +240,82 @@ client_socket_outcome_t client_socket_next (client_socket_t *self, event_t *even
     event->kind = EVENT_REQUEST;
     event->key = s_key (self, &self->body); /* goes with the frame */
     event->guessable = zmq_msg_size (&self->identity) < SOCKET_ID_BYTES;
-    event->frame = socket_bytes (&self->body);
+    bool numbered = (self->address[0] & NUMBER_BYTES) != 0;
+    if (!numbered && bundle_is_bundle (s_view (&self->body)))
+        s_open_bundle (self, event);
+    else
+        event->frame = socket_bytes (&self->body);
     return CLIENT_SOCKET_EVENT;
+}
+
+/*  Sends the parts before a reply. The first finds the client and its room; the others then cannot
+ *  fail. */
+static bool s_send_envelope (client_socket_t *self, bytes_t identity, bytes_t number)
+{
+    return socket_send (self->handle, identity.data, identity.size, true) == 0 &&
+           (number.size == 0 || socket_send (self->handle, number.data, number.size, true) == 0) &&
+           socket_send (self->handle, NULL, 0, true) == 0;
+}
+
+static bytes_t s_identity (const replies_t *replies)
+{
+    return bytes_view (replies->identity, replies->identity_size);
+}
+
+static void s_send_bundle (client_socket_t *self, replies_t *replies)
+{
+    send_window_t *window = clients_get (self->clients, s_identity (replies))->window;
+    if (!s_send_envelope (self, s_identity (replies), bytes_view (NULL, 0)) ||
+        send_window_send (window, self->handle, bundle_message (&replies->bundle)) != 0)
+        drop_counters_add (self->drops, DROP_REPLIES, replies->bundle.count, NULL);
+    bundle_reset (&replies->bundle);
+}
+
+bool client_socket_flush (client_socket_t *self)
+{
+    if (!self || self->replies_count == 0)
+        return false;
+    for (size_t i = 0; i < self->replies_count; i++)
+        s_send_bundle (self, &self->replies[i]);
+    self->replies_count = 0;
+    return true;
+}
+
+/*  Copies a small reply into its client's bundle. */
+static void s_collect (client_socket_t *self, bytes_t identity, bytes_t frame)
+{
+    size_t i = 0;
+    while (i < self->replies_count && !bytes_equal (s_identity (&self->replies[i]), identity))
+        i++;
+    if (i == BUNDLES_COUNT) {
+        client_socket_flush (self);
+        i = 0;
+    }
+    replies_t *replies = &self->replies[i];
+    if (i == self->replies_count) {
+        self->replies_count++;
+        memcpy (replies->identity, identity.data, identity.size);
+        replies->identity_size = identity.size;
+    }
+    while (!bundle_add (&replies->bundle, frame))
+        s_send_bundle (self, replies);
 }
 
 void client_socket_reply (client_socket_t *self, bytes_t client, bytes_t *frame, bytes_t *instead)
 {
-    uint8_t number = client.data[0] & (SPARE_MARK - 1);
+    uint8_t number = client.data[0] & NUMBER_BYTES;
     bytes_t identity = bytes_view (client.data + 1 + number, client.size - 1 - number);
     client_t *known = clients_get (self->clients, identity);
     send_window_t *window = known->window;
     known->asked -= known->asked > 0;
     bytes_t *fitting =
         send_window_has_room (window, frame->size) || instead->size == 0 ? frame : instead;
-    /* The first part finds the client and its room; the others then cannot fail. */
-    bool sent = send_window_has_room (window, fitting->size) &&
-                socket_send (self->handle, identity.data, identity.size, true) == 0 &&
-                (number == 0 || socket_send (self->handle, client.data + 1, number, true) == 0) &&
-                socket_send (self->handle, NULL, 0, true) == 0 &&
-                send_window_send_own (window, self->handle, fitting) == 0;
+    bool sent = send_window_has_room (window, fitting->size);
+    if (sent && (client.data[0] & BUNDLE_MARK) && fitting->size <= LIMIT_BUNDLED_BYTES)
+        s_collect (self, identity, *fitting);
+    else if (sent)
+        sent = s_send_envelope (self, identity, bytes_view (client.data + 1, number)) &&
+               send_window_send_own (window, self->handle, fitting) == 0;
     bytes_clear (frame);
     bytes_clear (instead);
     if (!sent)

@@ -3,6 +3,8 @@
  *  A request of a REQ socket arrives as [identity][empty][body]. With ZMQ_REQ_CORRELATE it is
  *  [identity][number][empty][body], and the reply repeats the number. Without the empty frame, a
  *  message is dropped. If it has no body, or more than one, the coordinator answers it.
+ *  A body may be a bundle of requests (messages/bundle.h). Each is checked and counted as if it had
+ *  come alone. Their small replies leave in bundles, at the next client_socket_flush.
  *
  *  Nothing here waits. If a client is gone or does not read, its reply is dropped and counted.
  *
@@ -42,11 +44,15 @@ typedef enum {
     CLIENT_SOCKET_DROPPED,
     CLIENT_SOCKET_EVENT
 } client_socket_outcome_t;
-/*  Reads one message. After CLIENT_SOCKET_EVENT, `event` is a REQUEST or GARBAGE. The caller clears
+/*  Reads one request. After CLIENT_SOCKET_EVENT, `event` is a REQUEST or GARBAGE. The caller clears
  *  its frame. Its other views end with the next call. */
 client_socket_outcome_t client_socket_next (client_socket_t *self, event_t *event);
+/*  Whether a bundle is partly read. A poll would not report its rest. */
+bool client_socket_has_rest (const client_socket_t *self);
 
 /*  Sends `frame` to a client, or `instead` if there is no room for `frame`. Takes both. */
 void client_socket_reply (client_socket_t *self, bytes_t client, bytes_t *frame, bytes_t *instead);
+/*  Sends the replies that wait in bundles. Returns whether there were any. `self` may be NULL. */
+bool client_socket_flush (client_socket_t *self);
 
 #endif

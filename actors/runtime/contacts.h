@@ -3,7 +3,7 @@
 #define CARTWHEEL_CONTACTS_H
 
 #include "messages/message.h"
-#include "bundle.h"
+#include "messages/bundle.h"
 #include "peer_sockets.h"
 
 /*  Another member. Only two roles bind a ROUTER, so there are at most two DEALERs to it. */

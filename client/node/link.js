@@ -84,6 +84,8 @@ export class Link {
   #watching = null;
   #closed = false;
   #heard = false;
+  #named = null; // the cluster's id, as the node has named it on this connection
+  #greetAt = 0; // earliest time to ask for it
   // Limit of requests in flight. A broken connection sets it to half of the requests lost, and each
   // reply adds one.
   #window = Infinity;
@@ -97,6 +99,7 @@ export class Link {
    *  the first connection that brings a reply is the last: the next might reach another cluster. */
   constructor (endpoint, own = null, key = null, once = false) {
     this.once = once;
+    this.cluster = null; // the id that its node must name before it gets a request, if any
     this.missedAt = Infinity; // since when calls have found it without a connection
     this.refusesUntil = 0; // its node has sent a call away
     this.endpoint = endpoint;
@@ -151,7 +154,8 @@ export class Link {
   #drop () {
     this.#connection?.close();
     // The next connection may reach a node with another limit or clock.
-    this.#connection = this.#quiet = this.#limit = this.#aheadMs = null;
+    this.#connection = this.#quiet = this.#limit = this.#aheadMs = this.#named = null;
+    this.#greetAt = 0;
     this.#tickets.clear();
     this.silent = false;
     if (this.busy) this.#window = Math.ceil(this.#sent.size / 2);
@@ -166,7 +170,17 @@ export class Link {
   prove () {
     if (this.silent && !this.busy) this.#drop();
     if (this.isOpen) this.open();
-    return this.connected && !this.silent;
+    return this.connected && !this.silent && this.#isTrusted();
+  }
+
+  /*  Whether the connected node is of the expected cluster. It is asked if need be. */
+  #isTrusted () {
+    if (this.cluster === null || this.#named === this.cluster) return true;
+    if (now() >= this.#greetAt) {
+      this.#greetAt = now() + PING_MS;
+      this.#send({ op: "ping" }, this.#greetAt);
+    }
+    return false;
   }
 
   keepTicket (key, ticket) {
@@ -208,7 +222,7 @@ export class Link {
     for (;;) {
       if (this.failure !== before && this.failure?.message === DENIED) return { sent: false, denied: DENIED, heldUp };
       if (!this.connected) this.open();
-      const answer = this.connected && this.#sent.size < this.#window ? await this.#try(request, until + heldUp) : null;
+      const answer = this.connected && this.#isTrusted() && this.#sent.size < this.#window ? await this.#try(request, until + heldUp) : null;
       if (answer !== null) return { ...answer, heldUp };
       const time = now();
       const left = connectUntil + heldUp - time;
@@ -272,6 +286,7 @@ export class Link {
     this.failure = null;
     this.missedAt = Infinity;
     this.#heard = true;
+    this.#named = reply.cluster_id ?? this.#named;
     this.#failedDials = 0;
     this.#window++;
     request.resolve({ reply, sent: true });

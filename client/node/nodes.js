@@ -42,7 +42,7 @@ export function readRing (reply) {
   // Maps each endpoint to the node's public key, if the cluster uses CURVE.
   const keys = nodes.map(keyOf);
   const known = endpoints.map((endpoint, index) => [endpoint, keys[index]]).filter(([endpoint]) => endpoint !== null);
-  return { cluster, version, homes, endpoints: new Map(known) };
+  return { cluster, id: reply.cluster_id ?? null, version, homes, endpoints: new Map(known) };
 }
 
 /*  Returns the endpoints of the homes of a key with this hash (16 hexadecimal digits). The hash
@@ -186,7 +186,8 @@ export class Nodes {
   }
 
   #consider (ring) {
-    const ours = this.#ring;
+    // Another id can come only from a given node, and that says which cluster is meant.
+    const ours = ring.id === null || ring.id === this.#ring?.id ? this.#ring : null;
     const time = now();
     const same = ours?.cluster === ring.cluster;
     if (same && ours.version === ring.version) {
@@ -209,5 +210,6 @@ export class Nodes {
       if (given.has(endpoint) || this.others.has(endpoint) || (this.own && !key)) continue;
       this.others.set(endpoint, new Link(endpoint, this.own, key));
     }
+    for (const link of this.others.values()) link.cluster = ring.id;
   }
 }

@@ -60,6 +60,7 @@ EXTRA_DIST += \
 	%D%/link.py \
 	%D%/moves.py \
 	%D%/overload.py \
+	%D%/owners.py \
 	%D%/pump.py \
 	%D%/scale.py \
 	%D%/slow.c
@@ -139,6 +140,12 @@ bench-client: all %D%/client_load$(EXEEXT)
 	$(environment) PYTHONPATH='$(abs_srcdir)/client/python' $(PYTHON3) -B $(srcdir)/%D%/client.py \
 		%D%/client_load$(EXEEXT) $$(test -z '$(BENCH_LIBRARY)' || echo %D%/client_before$(EXEEXT))
 .PHONY: bench-client
+
+# Requests through a gateway, on three nodes and on twelve. BENCH_BEFORE is another cartwheeld, with
+# its cartwheel beside it.
+bench-owners: all
+	$(environment) $(PYTHON3) -B $(srcdir)/%D%/owners.py . $$(test -z '$(BENCH_BEFORE)' || dirname '$(BENCH_BEFORE)')
+.PHONY: bench-owners
 
 # The cost of finding a few differences, and the effect of background work and overload on reads.
 # The scripts explain KEYS and SECONDS.

@@ -69,6 +69,7 @@ cluster_tests = \
 	%D%/test_node_client.py \
 	%D%/test_outcomes.py \
 	%D%/test_overload.py \
+	%D%/test_owners.py \
 	%D%/test_package.py \
 	%D%/test_plan.py \
 	%D%/test_powercut.py \
@@ -118,6 +119,7 @@ cluster_tests = \
 	%D%/test_words.py
 EXTRA_DIST += $(cluster_tests) %D%/recipes %D%/words \
 	%D%/breaker.py \
+	%D%/bundles.py \
 	%D%/callers.py \
 	%D%/cluster.py \
 	%D%/disk.py \

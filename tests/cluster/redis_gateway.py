@@ -60,6 +60,8 @@ class TappedGateway:
                 body = body.replace(field.encode(), field.upper().encode())
             self.node.send_frames(b"", body)
             reply = self.node.receive_body(SECONDS)
+            if request["op"] == "ping":
+                reply = harness.pack({**harness.unpack(reply), "bundles": 0})
             if "key" in request:
                 self.requests.append(request)
                 self.replies += reply

@@ -375,7 +375,7 @@ class Relayed(Case):
                     *envelope, body = socket.recv_multipart()
                     request = harness.unpack(body)
                     self.client.send(request)
-                    socket.send_multipart([*envelope, harness.pack({**self.client.receive(), **change(request)})])
+                    socket.send_multipart([*envelope, harness.pack({**self.client.receive(), "bundles": 0, **change(request)})])
         said = process.communicate()[1].decode()
         self.assertEqual(process.returncode, status, said)
         return said

@@ -52,6 +52,7 @@ class Relay(threading.Thread):
         self.socket.close(0)
 
     def adapt(self, request, reply):
+        reply.pop("bundles", None)
         if self.release == "0.3.0" or (self.release and request["op"] == "ping"):
             reply.pop("clock", None)
         for member in reply.get("members", []):

@@ -43,7 +43,9 @@ class Tap(threading.Thread):
             ready = dict(poller.poll(50))
             for client, back in backs.items():
                 if back in ready:
-                    self.front.send_multipart([client, *back.recv_multipart()])
+                    reply = harness.unpack(back.recv_multipart()[1])
+                    reply.pop("bundles", None)
+                    self.front.send_multipart([client, b"", harness.pack(reply)])
             if self.front not in ready:
                 continue
             client, *frames = self.front.recv_multipart()

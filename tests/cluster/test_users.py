@@ -21,6 +21,7 @@ import zmq
 import callers
 import harness
 import test_curve
+from bundles import exchange
 from harness import wait_for
 from redis_gateway import RedisGateway
 from secure import SECONDS, Secure, TokenClient, altered, new_secret
@@ -120,6 +121,11 @@ class Rights(harness.Case):
     def compare(self, statuses):
         for (name, request), status in zip(self.requests(), statuses, strict=True):
             self.assertEqual(status != "forbidden", may(name, request["op"], request.get("key")), (name, request, status))
+
+    def test_each_request_of_a_bundle_is_checked(self):
+        for name in USERS:
+            replies = exchange(self.connect(self.tokens[name]), [{"op": "get", "key": key} for key in self.keys()])
+            self.assertEqual([one["status"] != "forbidden" for one in replies], [may(name, "get", key) for key in self.keys()])
 
     def test_the_table_has_each_op(self):
         self.assertEqual(set(re.findall(r"OP \([A-Z_]+, (\w+)\)", Path(SOURCE, "messages/request.h").read_text())), set(RULES))

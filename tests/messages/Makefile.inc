@@ -4,6 +4,7 @@ unit_tests += %D%/unit
 %C%_unit_SOURCES = \
 	%D%/items.h \
 	%D%/notation.h \
+	%D%/test_bundle.c \
 	%D%/test_bytes.c \
 	%D%/test_catalogue.c \
 	%D%/test_certificate.c \

@@ -7,6 +7,8 @@ static cw_client_t *s_configure (const options_t *options, cw_client_t *client)
 {
     if (client) {
         cw_set_quorum (client, options->quorum);
+        if (options->no_discovery)
+            cw_set_discovery (client, false);
         directory_lend (options->directory, client);
     }
     return client;

@@ -365,7 +365,9 @@ int options_resolve (options_t *self)
     self->w = options_number (self, "--w");
     self->strict = options_given (self, "--strict");
     self->json = options_given (self, "--json");
-    if (s_find (self->command, "--no-discovery") && !options_given (self, "--no-discovery"))
+    bool gateway = s_find (self->command, "--no-discovery");
+    self->no_discovery = gateway && options_given (self, "--no-discovery");
+    if (gateway && !self->no_discovery)
         self->directory = directory_new ();
     const char *value;
     for (size_t i = 0; (value = options_nth (self, "--node", i)); i++)

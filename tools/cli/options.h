@@ -57,6 +57,7 @@ typedef struct {
     size_t server_keys_count;
     uint16_t spare; /* of a token: connect_cluster also tries each node so many ports higher */
     struct directory *directory; /* that the clients of a gateway share; owned; else NULL */
+    bool no_discovery;
     int timeout_ms;
     unsigned r; /* 0: the cluster's */
     unsigned w;

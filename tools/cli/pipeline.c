@@ -29,6 +29,8 @@ struct pipeline {
     uint32_t patience_ms;
     place_t *places;
     size_t places_count;
+    size_t *gathered; /* places whose requests have yet to start; NULL: they start at once */
+    size_t gathered_count;
 };
 
 size_t pipeline_places (const pipeline_t *self)
@@ -79,8 +81,12 @@ pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t d
                      options->endpoints);
         return NULL;
     }
-    const dispatcher_options_t dispatching = {
-        .prepare = s_prepare, .persists = patience_ms > 0, .connections = connections};
+    bool bulk = patience_ms > 0 && depth > 1;
+    const dispatcher_options_t dispatching = {.prepare = s_prepare,
+                                              .persists = patience_ms > 0,
+                                              .connections = connections,
+                                              .bulk = bulk,
+                                              .owners = DISPATCHER_OWNERS_COUNT};
     pipeline_t *self = memory_new (1, sizeof *self);
     self->options = options;
     self->client = client;
@@ -92,6 +98,7 @@ pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t d
     self->patience_ms = patience_ms ? patience_ms : self->try_ms;
     self->places_count = connections * depth;
     self->places = memory_new (self->places_count, sizeof *self->places);
+    self->gathered = bulk ? memory_new (self->places_count, sizeof *self->gathered) : NULL;
     if (!s_connect (self, options->timeout_ms)) {
         const char *why = call_connection_failure (client, 0);
         command_say ("no_node: none of %s could be reached within %d ms%s%s", options->endpoints,
@@ -101,11 +108,24 @@ pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t d
     return self;
 }
 
+/*  A caller may block between two completions, so the dispatcher is corked only in here. */
+static void s_start_gathered (pipeline_t *self)
+{
+    if (self->gathered_count == 0)
+        return;
+    dispatcher_cork (self->dispatcher, true);
+    for (size_t i = 0; i < self->gathered_count; i++)
+        dispatcher_start (self->dispatcher, &self->places[self->gathered[i]].job);
+    self->gathered_count = 0;
+    dispatcher_cork (self->dispatcher, false);
+}
+
 void pipeline_destroy (pipeline_t **self_p)
 {
     pipeline_t *self = *self_p;
     if (!self)
         return;
+    s_start_gathered (self);
     dispatcher_stop (self->dispatcher);
     while (dispatcher_pending (self->dispatcher) > 0)
         pipeline_next (self, &(completion_t){0}, UINT64_MAX);
@@ -114,6 +134,7 @@ void pipeline_destroy (pipeline_t **self_p)
     for (size_t i = 0; i < self->places_count; i++)
         codec_clear (&request_schema, &self->places[i].request);
     free (self->places);
+    free (self->gathered);
     free (self);
     *self_p = NULL;
 }
@@ -136,7 +157,10 @@ void pipeline_start (pipeline_t *self, size_t number, const request_t *request)
     place->job.timeout_ms = self->patience_ms;
     place->job.try_ms = self->try_ms;
     place->job.link = (uint32_t) (self->rotates ? s_next_in_turn (self) : number / self->depth);
-    dispatcher_start (self->dispatcher, &place->job);
+    if (self->gathered)
+        self->gathered[self->gathered_count++] = number;
+    else
+        dispatcher_start (self->dispatcher, &place->job);
 }
 
 void pipeline_send (pipeline_t *self, size_t place, const char *op, bytes_t key, request_t *request)
@@ -183,6 +207,7 @@ bool pipeline_next (pipeline_t *self, completion_t *completion, uint64_t until_u
     place_t *place;
     for (bool waited = false; !(place = (place_t *) dispatcher_next (self->dispatcher, &outcome));
          waited = true) {
+        s_start_gathered (self);
         if (waited && clock_now_us () >= until_us)
             return false;
         dispatcher_wait (self->dispatcher, until_us);
@@ -201,7 +226,7 @@ bool pipeline_next (pipeline_t *self, completion_t *completion, uint64_t until_u
 
 bool pipeline_wait (pipeline_t *self, completion_t *completion)
 {
-    return dispatcher_pending (self->dispatcher) > 0 &&
+    return dispatcher_pending (self->dispatcher) + self->gathered_count > 0 &&
            pipeline_next (self, completion, UINT64_MAX);
 }
 

@@ -2,6 +2,9 @@
  *
  *  There is a fixed number of places, each with one request at a time. The places are spread evenly
  *  over connections to the given nodes. client/dispatcher.h sends and retries the requests.
+ *
+ *  With a `patience_ms` and a depth over 1, requests go to their keys' owners, in bundles. They
+ *  leave when pipeline_next has no more completions at hand.
  */
 #ifndef CARTWHEEL_PIPELINE_H
 #define CARTWHEEL_PIPELINE_H

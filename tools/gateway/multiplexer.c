@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "client/process.h"
 #include "client/value_limit.h"
 #include "messages/memory.h"
 #include "tools/cli/connect.h"
@@ -80,7 +81,12 @@ static dispatcher_t *s_open (multiplexer_t *self, const login_t *login, size_t s
                      .serial = login ? login->serial : 0,
                      .number = ++self->opened};
     assert (path->client); /* the worker pool has already created one */
-    path->dispatcher = dispatcher_new (path->client, &(dispatcher_options_t){.prepare = s_prepare});
+    /* A poll takes no more items than the process may have descriptors. */
+    size_t owners = login ? MULTIPLEXER_LOGIN_OWNERS_COUNT : DISPATCHER_OWNERS_COUNT;
+    bool fits = !login || index * owners < process_max_descriptors () / 4;
+    const dispatcher_options_t dispatching = {
+        .prepare = s_prepare, .bulk = true, .owners = fits ? owners : 0};
+    path->dispatcher = dispatcher_new (path->client, &dispatching);
     self->count = index < self->count ? self->count : index + 1;
     return path->dispatcher;
 }
@@ -121,7 +127,7 @@ size_t multiplexer_poll (multiplexer_t *self, struct pollfd *items)
         for (size_t link = 0; link < path->count; link++) {
             uint64_t connection = call_connection (path->client, link);
             self->connections[count++] =
-                connection ? path->number << 40 ^ connection << 8 ^ link : 0;
+                connection ? path->number << 40 ^ connection << 10 ^ link : 0;
         }
     }
     for (; count < self->items; count++) {

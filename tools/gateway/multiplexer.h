@@ -38,8 +38,12 @@ void multiplexer_destroy (multiplexer_t **self_p);
 /*  Starts a call. Its bytes must stay valid until `done`, which is never called from here. */
 void multiplexer_start (multiplexer_t *self, order_t *order);
 
+#define MULTIPLEXER_LOGIN_OWNERS_COUNT 16u /* that a login connects to, beside the given nodes */
+
 /*  As in dispatcher.h. There are MULTIPLEXER_POLL_COUNT items at most. */
-#define MULTIPLEXER_POLL_COUNT (2 * (256u + LOGINS_COUNT * 2 * LOGIN_NODES_COUNT))
+#define MULTIPLEXER_POLL_COUNT             \
+    (2 * (256u + DISPATCHER_OWNERS_COUNT + \
+          LOGINS_COUNT * (2 * LOGIN_NODES_COUNT + MULTIPLEXER_LOGIN_OWNERS_COUNT)))
 size_t multiplexer_poll (multiplexer_t *self, struct pollfd *items);
 /*  A number for an item's connection. While it stays the same and is not 0, so does the socket. */
 uint64_t multiplexer_connection (const multiplexer_t *self, size_t item);

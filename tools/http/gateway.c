@@ -443,9 +443,11 @@ void gateway_serve (gateway_t *self, int signals)
         long most_ms = multiplexer_wait_ms (self->multiplexer, GATEWAY_LOOK_MS);
         poll (items, count + watches_poll (&self->watches, items + count),
               (int) http_server_timeout_ms (&self->http, most_ms));
+        multiplexer_cork (self->multiplexer, true);
         gateway_work (self, items + STORE);
         watches_work (&self->watches, items + count, self->ends);
         http_server_run (&self->http);
+        multiplexer_cork (self->multiplexer, false);
         if (!items[SIGNALS].revents || !interrupt_take (signals))
             continue;
         until_ms = self->ends ? 0 : clock_now_ms () + GATEWAY_FINISH_MS;

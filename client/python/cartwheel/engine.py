@@ -239,7 +239,7 @@ class Engine:
             for attempt in lost:
                 self._answer(attempt, Answer())
             return True
-        return False
+        return link.greet()
 
     def _expire(self) -> bool:
         """Ends one try that has timed out."""

@@ -27,7 +27,8 @@ FRAME_BYTES = 1 << 30  # a larger reply closes the connection
 MARGIN_MS = 10         # the node's time-out is this much shorter, so that its "timeout" arrives
 TIMEOUT_MS = 20000     # the longest time-out that a node accepts
 PATIENCE = 5.0         # seconds after which a socket that does not connect is replaced
-NAME_PATIENCE = 1.0    # the same if its host name has another address
+NAME_PATIENCE = 1.0    # the same if its host name has another address, or it connects only once
+GREET = 1.0            # between two pings that ask for a node's cluster
 DENIED = 0.5           # the same after a failed handshake
 CONNECT_MS = 2000      # the kernel would keep trying a vanished machine for two minutes
 # Detection of a vanished machine, as in client/channel.c: DEAD_MS with unacknowledged data, TCP
@@ -99,6 +100,11 @@ class Link:
     endpoint: str
     key: Optional[bytes] = None  # with CURVE, the node's public key
     once: bool = False  # it makes no second connection, which might reach another cluster
+    # The id that its node must name before it gets a request, if any. Each connection then has a
+    # socket of its own, because ZeroMQ reconnects unnoticed.
+    cluster: object = None
+    named: object = None  # the id that the node has named
+    greet_at: float = 0.0
     socket: Optional["zmq.Socket[bytes]"] = None
     descriptor: int = -1
     watch: Optional["zmq.Socket[bytes]"] = None  # with a token: gets the event of a failed handshake
@@ -143,7 +149,7 @@ class Link:
         try:
             _align(socket)
             socket.ipv6 = "[" in self.address
-            if self.once:
+            if self.once or self.cluster:
                 socket.reconnect_ivl = -1
             socket.connect_timeout = CONNECT_MS
             socket.tcp_maxrt = DEAD_MS
@@ -164,7 +170,7 @@ class Link:
             self.close()
             raise
         self.socket, self.descriptor, self.silent = socket, int(socket.get(zmq.FD)), False
-        self.aligned = True
+        self.aligned, self.named, self.greet_at = True, None, 0.0
 
     def close(self) -> None:
         if self.socket is not None and self.watch is not None:
@@ -194,12 +200,24 @@ class Link:
         ticket = self.tickets.pop(key, None)
         return ticket if ticket and self.events() & zmq.POLLOUT else None
 
+    def is_trusted(self) -> bool:
+        return not self.cluster or self.named == self.cluster
+
+    def greet(self) -> bool:
+        """Asks the node for its cluster's id, if that is due. Returns whether it did."""
+        if self.is_trusted() or self.socket is None or not self.connected or time.monotonic() < self.greet_at:
+            return False
+        self.greet_at = time.monotonic() + GREET
+        with contextlib.suppress(zmq.Again):
+            self.socket.send_multipart((b"", msgpack.packb({"op": "ping"})), zmq.DONTWAIT)
+        return True
+
     def has_room(self) -> bool:
-        return self.connected and len(self.sent) < self.window
+        return self.connected and len(self.sent) < self.window and self.is_trusted()
 
     def patience(self) -> float:
         """The seconds that a socket gets to connect."""
-        return NAME_PATIENCE if self.name and len(self.name.endpoints) > 1 else PATIENCE
+        return NAME_PATIENCE if self.cluster or (self.name and len(self.name.endpoints) > 1) else PATIENCE
 
     def events(self) -> int:
         """The socket's current events. Reading them also makes it process connection changes."""
@@ -221,7 +239,7 @@ class Link:
             self.name.refresh(not self.connected)
         if self.sent or (self.once and self.reached):
             return False
-        if not self.aligned:
+        if not self.aligned or (self.cluster and self.reached and not self.connected):
             return True
         if self.handshake_failure() and time.monotonic() > self.opened + DENIED:
             return True
@@ -258,6 +276,8 @@ class Link:
             frames = []
         self.aligned &= len(frames) == 2
         reply = read(frames[1]) if len(frames) == 2 and not frames[0] else None
+        if self.cluster and reply is not None:
+            self.named = reply.get("cluster_id", self.named)
         identity = reply.get("id") if reply is not None else None
         one = self.sent.pop(identity, None) if isinstance(identity, bytes) else None
         if one is None or reply is None:

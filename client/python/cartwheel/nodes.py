@@ -107,10 +107,10 @@ class Nodes:
 
         Reconnects after a time-out, without waiting. The old connection to a vanished machine
         looks alive for seconds, but a new one succeeds only to a live node."""
-        if not link.waiting and not link.sent and (link.silent or link.name and link.socket and link.stranded()):
+        if not link.waiting and not link.sent and (link.silent or (link.name or link.cluster) and link.socket and link.stranded()):
             self._close(link)
             self._open(link)
-        return link.connected and not link.silent
+        return link.connected and not link.silent and link.is_trusted()
 
     def next(self, link: Link, asked: Collection[Link], homes: List[Link], now: float) -> Link:
         """The node to try after `link`. Prefers untried nodes, then nodes that have not failed."""
@@ -165,7 +165,8 @@ class Nodes:
             self._doubted = True
             return
         ours = self._ring
-        if ours is not None:
+        # Another id can come only from a given node, and that says which cluster is meant.
+        if ours is not None and ring.cluster_id in (None, ours.cluster_id):
             same = ring.cluster == ours.cluster
             if same and ring.version == ours.version:
                 self._confirmed = now
@@ -177,8 +178,9 @@ class Nodes:
         secure = self.given[0].key is not None
         wanted = {endpoint: key for endpoint, key in ring.endpoints.items() if endpoint not in given and (key or not secure)}
         for link in list(self.others.values()):
-            gone = link.endpoint not in wanted or wanted[link.endpoint] != link.key
+            gone = link.endpoint not in wanted or wanted[link.endpoint] != link.key or link.cluster != ring.cluster_id
+            link.cluster = ring.cluster_id
             if gone and not link.waiting and not link.sent:
                 self._close(self.others.pop(link.endpoint))
         for endpoint in wanted.keys() - self.others.keys():
-            self.others[endpoint] = Link(endpoint, wanted[endpoint])
+            self.others[endpoint] = Link(endpoint, wanted[endpoint], cluster=ring.cluster_id)

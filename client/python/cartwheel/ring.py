@@ -36,6 +36,7 @@ class Ring:
         # Maps each endpoint to the node's public key, if the cluster uses CURVE.
         self.endpoints = {endpoint: key_of(node) for node, endpoint in zip(nodes, endpoints) if endpoint is not None}
         self.cluster: object = reply.get("cluster")
+        self.cluster_id: object = reply.get("cluster_id")  # None before 0.6.0
         version = reply.get("version")
         if not isinstance(version, int):
             raise ValueError("a ring has a version")

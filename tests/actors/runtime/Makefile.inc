@@ -3,7 +3,6 @@
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
 	%D%/test_actor.c \
-	%D%/test_bundle.c \
 	%D%/test_client_socket.c \
 	%D%/test_config.c \
 	%D%/test_config_paths.c \

@@ -81,6 +81,32 @@ Test (client_socket, a_request_is_one_frame_behind_an_empty_one)
     s_clear (&rig);
 }
 
+Test (client_socket, each_request_of_a_bundle_counts_and_the_replies_share_one)
+{
+    static const uint8_t bundle[] = {0xc2, 0, 1, 'a', 0, 1, 'b', 0, 1, 'c'};
+    rig_t rig;
+    s_init (&rig);
+    zstr_sendm (rig.client, "");
+    zmq_send (zsock_resolve (rig.client), bundle, sizeof bundle, 0);
+    event_t event;
+    cr_assert_eq (s_next (&rig, &event), CLIENT_SOCKET_EVENT);
+    bytes_t replies[3];
+    for (size_t i = 0; i < 3; i++) {
+        cr_assert (i == 0 || client_socket_next (rig.clients, &event) == CLIENT_SOCKET_EVENT);
+        cr_assert_eq (event.asked, i);
+        cr_assert_eq (client_socket_has_rest (rig.clients), i < 2);
+        replies[i] = bytes_copy (event.frame.data, event.frame.size);
+    }
+    for (size_t i = 0; i < 3; i++)
+        s_reply (&rig, event.client, &replies[i]);
+    cr_assert (client_socket_flush (rig.clients));
+    uint8_t got[sizeof bundle];
+    cr_assert_eq (zmq_recv (zsock_resolve (rig.client), got, sizeof got, 0), 0);
+    cr_assert_eq (zmq_recv (zsock_resolve (rig.client), got, sizeof got, 0), (int) sizeof bundle);
+    cr_assert_arr_eq (got, bundle, sizeof bundle);
+    s_clear (&rig);
+}
+
 Test (client_socket, a_req_socket_may_number_its_requests)
 {
     rig_t rig;

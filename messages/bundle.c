@@ -1,7 +1,7 @@
 /*  bundle.c - see bundle.h. */
 #include "bundle.h"
 
-#include "messages/limits.h"
+#include "limits.h"
 
 #define MARK 0xc2u
 #define SIZE_BYTES 2u
@@ -57,4 +57,13 @@ bytes_t bundle_next (bytes_t message, size_t *offset)
         return bytes_view (NULL, 0);
     *offset = start + size;
     return bytes_view (message.data + start, size);
+}
+
+size_t bundle_count (bytes_t message)
+{
+    size_t count = 0;
+    for (size_t offset = 0; offset < message.size; count++)
+        if (bundle_next (message, &offset).size == 0)
+            return 0;
+    return count;
 }

@@ -3,12 +3,16 @@
  *  Each ZeroMQ message costs memory, a queue's entry and often a wake on both sides. A bundle is
  *  [0xc2], and then for each frame [its size, 2, big-endian][its bytes]. No frame begins with 0xc2,
  *  which is MessagePack's `false`. A single frame travels as it is. Only members with
- *  CAPABILITY_BUNDLES get bundles: 0.3.0 drops them.
+ *  CAPABILITY_BUNDLES get bundles: 0.3.0 drops them. A client sends them only to a node whose
+ *  `ping` has `bundles`.
  */
 #ifndef CARTWHEEL_BUNDLE_H
 #define CARTWHEEL_BUNDLE_H
 
-#include "messages/bytes.h"
+#include "bytes.h"
+
+/*  The requests in one bundle of a client. A node reads them all before another client's. */
+#define BUNDLE_REQUESTS_COUNT 64u
 
 /*  Zeroed: empty. */
 typedef struct {
@@ -32,5 +36,7 @@ bool bundle_is_bundle (bytes_t message);
 /*  A view of the frame at `*offset`, which is 0 at first and the message's size after the last
  *  frame. If the rest is malformed, the frame is empty, and the last one. */
 bytes_t bundle_next (bytes_t message, size_t *offset);
+/*  The number of frames in a bundle; 0 if any part of it is malformed. */
+size_t bundle_count (bytes_t message);
 
 #endif

@@ -1,7 +1,7 @@
 /*  test_bundle.c - the bytes of a bundle, its limits, and malformed ones. */
 #include <criterion/criterion.h>
 
-#include "actors/runtime/bundle.h"
+#include "messages/bundle.h"
 #include "messages/limits.h"
 
 static const uint8_t s_two[] = {0xc2, 0, 2, 'a', 'b', 0, 1, 'c'};

@@ -1,0 +1,56 @@
+/*  inquiry.c - see inquiry.h. */
+#include "inquiry.h"
+
+#include "envelope.h"
+#include "greeting.h"
+
+/*  inquiry_read takes at most this many messages, so that a flood cannot delay the caller. */
+#define READ_COUNT 16
+
+int inquiry_send (cw_client_t *client, link_t *link, link_inquiry_t *inquiry, const char *op)
+{
+    request_t request = {0};
+    buffer_t buffer;
+    GIVE (request, &request, op, bytes_text (op));
+    envelope_id (client, &request, inquiry->id);
+    buffer_init (&buffer, LIMIT_KEY_BYTES);
+    bytes_clear (&inquiry->answer);
+    inquiry->pending = codec_encode (&request_schema, &request, &buffer) == 0 &&
+                       link_connected (link) && link_send (link, buffer_view (&buffer)) == 0;
+    buffer_clear (&buffer);
+    return inquiry->pending ? 0 : -1;
+}
+
+static bool s_take_answer (link_inquiry_t *inquiry, bytes_t id, bytes_t reply)
+{
+    if (!inquiry->pending || !bytes_equal (id, bytes_view (inquiry->id, LINK_ID_BYTES)))
+        return false;
+    inquiry->pending = false;
+    inquiry->answer = bytes_copy (reply.data, reply.size);
+    return true;
+}
+
+void inquiry_take (cw_client_t *client, link_t *link, bytes_t reply)
+{
+    error_reply_t head;
+    if (codec_decode (&error_reply_schema, reply, &head, NULL))
+        client->traffic.refused++;
+    else if (!s_take_answer (&link->status, head.id, reply) &&
+             !s_take_answer (&link->ring, head.id, reply) && !greeting_take (link, reply))
+        client->traffic.late++;
+    codec_clear (&error_reply_schema, &head);
+}
+
+void inquiry_read (cw_client_t *client, link_t *link)
+{
+    for (int i = 0; i < READ_COUNT; i++) {
+        bytes_t reply;
+        int got = link_receive (link, &reply);
+        if (got == 0)
+            break;
+        if (got < 0)
+            client->traffic.refused++;
+        else
+            inquiry_take (client, link, reply);
+    }
+}

@@ -1,0 +1,40 @@
+/*  lane.c - see lane.h. */
+#include "lane.h"
+
+#include <sys/param.h>
+
+#define CONNECT_MS 100u       /* a try waits so long for its connection, if there are other links */
+#define CONNECT_AGAIN_MS 250u /* the same for a write that this node may have received */
+#define OWNER_SILENT_MS 250u  /* then a read leaves an owner for the given nodes */
+
+void lane_open (lane_t *lane, link_t *link, uint64_t now_us)
+{
+    link_resume (link, now_us);
+    *lane = (lane_t){.number = link_number (link)};
+    TAILQ_INIT (&lane->held);
+    TAILQ_INIT (&lane->flying);
+}
+
+dispatch_t *lane_find (const lane_t *lane, bytes_t id)
+{
+    if (id.size != LINK_ID_BYTES || id.data[0] != 0xc4) /* MessagePack: bin */
+        return NULL;
+    uint64_t number = bytes_read_number (id.data + 2, 8);
+    dispatch_t *job = TAILQ_FIRST (&lane->flying);
+    while (job && (int64_t) (job->id - number) < 0)
+        job = TAILQ_NEXT (job, queue);
+    return job && job->id == number ? job : NULL;
+}
+
+uint64_t lane_expiry_ms (const lane_t *lane, const dispatch_t *job, bool flying)
+{
+    uint64_t until_ms = job->until_ms;
+    bool connects = lane->number == 0 || (lane->unproven && !flying);
+    if (connects && (job->links > 1 || job->owner_ms))
+        return MIN (until_ms, job->began_ms + (job->repeats ? CONNECT_AGAIN_MS : CONNECT_MS));
+    if (lane->heard_sent_ms < until_ms)
+        until_ms = MAX (until_ms, lane->heard_ms + dispatch_time_ms (job));
+    if (job->owner_ms && !job->write)
+        until_ms = MIN (until_ms, MAX (job->began_ms, lane->heard_ms) + OWNER_SILENT_MS);
+    return until_ms;
+}

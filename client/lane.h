@@ -1,0 +1,30 @@
+/*  lane.h - the dispatcher's tries on one link, and when each of them times out. */
+#ifndef CARTWHEEL_CLIENT_LANE_H
+#define CARTWHEEL_CLIENT_LANE_H
+
+#include "dispatch.h"
+#include "link.h"
+
+typedef TAILQ_HEAD (queue, dispatch) queue_t;
+
+typedef struct {
+    queue_t held;   /* tries that wait for the connection, its greeting, or room in its socket */
+    queue_t flying; /* tries that were sent, in the order of their ids */
+    size_t flying_count;
+    uint64_t number;        /* of their connection; 0: none */
+    uint64_t heard_ms;      /* when the last reply came */
+    uint64_t heard_sent_ms; /* when its try was sent */
+    size_t reads;           /* messages that this pass may still read */
+    bool readable;
+    bool unproven; /* its node was not given, and has yet to name the cluster */
+} lane_t;
+
+/*  Makes an empty lane, for a link that may have been idle. */
+void lane_open (lane_t *lane, link_t *link, uint64_t now_us);
+/*  The try with this id; NULL if it was given up. */
+dispatch_t *lane_find (const lane_t *lane, bytes_t id);
+/*  When a held or flying try times out, apart from its job's deadline. While replies to earlier
+ *  tries arrive, it only waits in line. */
+uint64_t lane_expiry_ms (const lane_t *lane, const dispatch_t *job, bool flying);
+
+#endif

@@ -1,0 +1,86 @@
+/*  owners.c - see owners.h. */
+#include "owners.h"
+
+#include "greeting.h"
+#include "homes.h"
+#include "node_order.h"
+#include "process.h"
+
+#define LEARN_AFTER_COUNT 16u /* replies; a smaller batch would not repay the questions */
+#define CONNECT_MS 1000u      /* so long failed attempts to connect are repeated */
+
+void owners_learn (cw_client_t *client, size_t link, uint64_t now_ms)
+{
+    link_t *used = &client->links[link];
+    if (++client->bulk_served < LEARN_AFTER_COUNT)
+        return;
+    used->bundling = used->measured;
+    if (!greeting_is_answered (used) || (used->bundle_count > 0 && used->cluster == 0))
+        greeting_send (used); /* a node that was starting has named no cluster */
+    else if (used->cluster != 0 && !used->detour.away && (client->seeks_owners || client->direct)) {
+        if (!client->homes)
+            client->homes = homes_new ();
+        homes_ask (client, link, now_ms);
+    }
+}
+
+static void s_give_up (cw_client_t *client, link_t *link, uint64_t now_ms)
+{
+    link_close (link);
+    client->homes->opened--;
+    node_order_avoid (link, now_ms);
+    homes_doubt (client);
+}
+
+/*  Whether the link can carry a request now. If not, it is prepared for later ones. */
+static bool s_is_ready (cw_client_t *client, size_t index, uint64_t now_ms)
+{
+    link_t *link = &client->links[index];
+    if (node_order_is_avoided (client, index, now_ms) || homes_open (client, index, now_ms))
+        return false;
+    if (link_pollfd (link).fd < 0) {
+        link_connected (link);
+        /* The upper half of the descriptors is left to the program. */
+        int descriptor = link_pollfd (link).fd;
+        if (index >= client->given && descriptor >= 0 &&
+            (size_t) descriptor > process_max_descriptors () / 2)
+            s_give_up (client, link, now_ms);
+    }
+    return homes_admits (client, link) && link->detour.refused != link_number (link);
+}
+
+size_t owners_choose (cw_client_t *client, const request_t *request, size_t given, size_t watched,
+                      uint64_t now_ms)
+{
+    const homes_t *homes = client->homes;
+    const link_t *usual = &client->links[given];
+    if (!homes || !HAS (request, request, key) || !greeting_is_answered (usual) ||
+        usual->cluster == 0 || usual->cluster != homes->route.cluster_id)
+        return given;
+    uint16_t nodes[LIMIT_N];
+    size_t count = route_homes (&homes->route, request->key, nodes);
+    for (size_t i = 0; i < count; i++)
+        if (homes->route.names[nodes[i]] == usual->name)
+            return given;
+    for (size_t i = 0; i < count; i++) {
+        size_t link = homes->links[nodes[i]];
+        if (link < watched && !client->links[link].detour.away &&
+            s_is_ready (client, link, now_ms)) {
+            client->links[link].opened_ms = now_ms;
+            client->traffic.direct++;
+            return link;
+        }
+    }
+    return given;
+}
+
+void owners_tend (cw_client_t *client, link_t *link, uint64_t now_ms)
+{
+    if (!link->zmtp)
+        return;
+    bool foreign = greeting_is_answered (link) && link->cluster != client->homes->route.cluster_id;
+    bool failed = link_pollfd (link).fd < 0 &&
+                  (now_ms > link->opened_ms + CONNECT_MS || zmtp_is_refused (link->zmtp));
+    if (foreign || failed)
+        s_give_up (client, link, now_ms);
+}

@@ -1,0 +1,28 @@
+/*  owners.h - sends a request of a gateway or a bulk call to an owner of its key.
+ *
+ *  That saves a hop, and gives each node fewer peers and fuller bundles. The ring and the links are
+ *  those of homes.h. A request stays with its given node if that is an owner, so a cluster of n
+ *  nodes gets no further connections.
+ *
+ *  No request waits for the ring or for a connection. An owner gets requests only after it has
+ *  answered a greeting, and after a time-out it must answer another one.
+ */
+#ifndef CARTWHEEL_CLIENT_OWNERS_H
+#define CARTWHEEL_CLIENT_OWNERS_H
+
+#include "client.h"
+
+/*  Records that a link has served a request. After the first few, the client greets the node, which
+ *  also starts bundles, and keeps its ring fresh. */
+void owners_learn (cw_client_t *client, size_t link, uint64_t now_ms);
+
+/*  Returns the link for a request that would otherwise take the link `given`. Only the first
+ *  `watched` links are used. It starts to connect to an owner that has no connection. */
+size_t owners_choose (cw_client_t *client, const request_t *request, size_t given, size_t watched,
+                      uint64_t now_ms);
+
+/*  Closes a link that was not given and has no tries, if it leads nowhere or to another cluster.
+ *  The node is then avoided for a while. */
+void owners_tend (cw_client_t *client, link_t *link, uint64_t now_ms);
+
+#endif
