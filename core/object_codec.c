@@ -25,6 +25,9 @@ enum {
 /*  The members of an encoded sibling: without its tail, and up to each member of the tail. */
 enum { MEMBERS_PLAIN = 5, MEMBERS_ENDS, MEMBERS_FIELD, MEMBERS_NOTE };
 
+/*  Likewise of a state: without ballots, with revisions, and with a proposal too. */
+enum { MEMBERS_DATA = 2, MEMBERS_REVISIONS = 7, MEMBERS_PROPOSAL };
+
 #define FIXARRAY_MOST 15u
 #define MOST_DOT_BYTES 19u
 #define LEAST_ITEM_BYTES 3u    /* of a dot; scopes and siblings have more */
@@ -143,8 +146,8 @@ static void s_read_context (reader_t *reader, context_t *context)
     }
 }
 
-/*  Whether the rest of the input is these siblings. Without calls the reader stays in registers. */
-__attribute__ ((flatten)) static bool s_read_siblings (reader_t reader, sibling_list_t siblings)
+/*  Returns the reader behind these siblings. Without calls it stays in registers. */
+__attribute__ ((flatten)) static reader_t s_read_siblings (reader_t reader, sibling_list_t siblings)
 {
     for (size_t i = 0; i < siblings.count; i++) {
         sibling_t *sibling = &siblings.items[i];
@@ -162,7 +165,20 @@ __attribute__ ((flatten)) static bool s_read_siblings (reader_t reader, sibling_
         if (members == MEMBERS_NOTE)
             sibling->note = s_read_number (&reader);
     }
-    return !reader.failed && reader.at == reader.end;
+    return reader;
+}
+
+static void s_read_ballots (reader_t *reader, size_t members, object_t *object)
+{
+    uint64_t *numbers[] = {&object->promise_us, &object->promise_id, &object->accepted_us,
+                           &object->accepted_id};
+    for (size_t i = 0; i < sizeof numbers / sizeof *numbers && MEMBERS_DATA + i < members; i++)
+        *numbers[i] = s_read_number (reader);
+    s_require (reader, (object->promise_us | object->accepted_us) <= INT64_MAX);
+    if (members >= MEMBERS_REVISIONS)
+        s_read_run (reader, LIMIT_REVISIONS_BYTES, &object->revisions);
+    if (members == MEMBERS_PROPOSAL)
+        s_read_run (reader, LIMIT_STATE_BYTES, &object->proposal);
 }
 
 int object_codec_decode (bytes_t state, object_t *object)
@@ -172,10 +188,13 @@ int object_codec_decode (bytes_t state, object_t *object)
         reader_t reader = {.at = state.data, .end = state.data + state.size};
         sibling_list_t *list = &object->siblings;
         memset (object, 0, sizeof *object);
-        s_read_members (&reader, 2, 2);
+        size_t members = s_read_members (&reader, MEMBERS_DATA, MEMBERS_PROPOSAL);
         s_read_context (&reader, &object->context);
         list->items = s_read_list (&reader, LIMIT_SIBLINGS_COUNT, sizeof (sibling_t), &list->count);
-        if (s_read_siblings (reader, *list))
+        reader = s_read_siblings (reader, *list);
+        if (members > MEMBERS_DATA)
+            s_read_ballots (&reader, members, object);
+        if (!reader.failed && reader.at == reader.end)
             return 0;
         object_codec_clear (object);
     }
@@ -276,17 +295,43 @@ static int s_append_sibling (const sibling_t *sibling, buffer_t *buffer)
     return 0;
 }
 
+static int s_append_run (bytes_t run, size_t max_bytes, buffer_t *buffer)
+{
+    return run.size <= max_bytes ? pack_bin (buffer, run) : -1;
+}
+
+/*  Appends the tail of the state that begins at `start`, and counts its members in the head. */
+static int s_append_ballots (const object_t *object, size_t start, buffer_t *buffer)
+{
+    const uint64_t tail[] = {object->promise_us,  object->promise_id,     object->accepted_us,
+                             object->accepted_id, object->revisions.size, object->proposal.size};
+    size_t members = MEMBERS_PROPOSAL;
+    while (members > MEMBERS_DATA && tail[members - MEMBERS_DATA - 1] == 0)
+        members--;
+    buffer->data[start] = (uint8_t) (FIXARRAY + members);
+    uint8_t numbers[MOST_NUMBERS_BYTES], *at = numbers;
+    for (size_t i = MEMBERS_DATA; i < members && i + 1 < MEMBERS_REVISIONS; i++)
+        at = s_write_number (at, tail[i - MEMBERS_DATA]);
+    if ((object->promise_us | object->accepted_us) > INT64_MAX ||
+        buffer_append (buffer, numbers, (size_t) (at - numbers)) != 0 ||
+        (members >= MEMBERS_REVISIONS &&
+         s_append_run (object->revisions, LIMIT_REVISIONS_BYTES, buffer) != 0))
+        return -1;
+    return members == MEMBERS_PROPOSAL ? s_append_run (object->proposal, LIMIT_STATE_BYTES, buffer)
+                                       : 0;
+}
+
 int object_codec_encode (const object_t *object, buffer_t *buffer)
 {
     const sibling_list_t *siblings = &object->siblings;
-    if (ballot_any (object))
-        return codec_encode (&object_schema, object, buffer);
     size_t before = buffer->size;
-    bool failed = siblings->count > LIMIT_SIBLINGS_COUNT || pack_array (buffer, 2) != 0 ||
+    bool failed = siblings->count > LIMIT_SIBLINGS_COUNT ||
+                  pack_array (buffer, MEMBERS_DATA) != 0 ||
                   s_append_context (&object->context, buffer) != 0 ||
                   pack_array (buffer, siblings->count) != 0;
     for (size_t i = 0; i < siblings->count && !failed; i++)
         failed = s_append_sibling (&siblings->items[i], buffer) != 0;
+    failed = failed || (ballot_any (object) && s_append_ballots (object, before, buffer) != 0);
     if (failed)
         buffer->size = before;
     return failed ? -1 : 0;

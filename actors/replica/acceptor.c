@@ -21,7 +21,7 @@ void acceptor_describe (const replica_t *self, const message_t *message, const o
         return;
     if (!replicate->vote || theirs->proposal.size > 0)
         reply->state = paxos_promise (ballot_promised (merged));
-    else if (!codec_equal (&object_schema, merged, &(object_t){0}))
+    else
         reply->state = object_encode (merged);
     if (replicate->vote && self->read_only)
         reply->status = STATUS_READ_ONLY;

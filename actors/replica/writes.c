@@ -527,7 +527,10 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
     object_t local;
     status_t status =
         s_load (self, place, replicate->slot, replicate->hint, &record, &local, effects);
-    if (status == STATUS_OK) {
+    if (status == STATUS_OK && replicate->vote && replicate->state.size == 0) { /* a look */
+        (*reply_p)->replicate_reply.state = bytes_copy (record.object.data, record.object.size);
+        effects_send (effects, event->message->from, reply_p);
+    } else if (status == STATUS_OK) {
         (*reply_p)->replicate_reply.covered =
             confirms && context_includes (&theirs.context, &local.context);
         object_t merged;
@@ -543,11 +546,7 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
         else {
             acceptor_describe (self, event->message, &theirs, &merged,
                                &(*reply_p)->replicate_reply);
-            if (replicate->vote && replicate->state.size == 0) /* A look stores nothing. */
-                effects_send (effects, event->message->from, reply_p);
-            else
-                status =
-                    s_keep (self, event, place, &merged, same ? NULL : &record, reply_p, effects);
+            status = s_keep (self, event, place, &merged, same ? NULL : &record, reply_p, effects);
         }
         object_clear (&merged);
     }

@@ -49,6 +49,15 @@ static object_t s_object (rng_t *rng, size_t siblings, size_t value_bytes)
                         .ends = rng_below (rng, 2) ? s_number (rng) : 0,
                         .field = s_run (rng, LIMIT_FIELD_BYTES),
                         .note = rng_below (rng, 2) ? s_number (rng) : 0};
+    switch (rng_below (rng, 9)) {                       /* The tail may end at each member. */
+    case 0: object.proposal = s_run (rng, value_bytes); /* fall through */
+    case 1: object.revisions = s_run (rng, LIMIT_REVISIONS_BYTES);     /* fall through */
+    case 2: object.accepted_id = s_number (rng);                       /* fall through */
+    case 3: object.accepted_us = s_number (rng) >> rng_below (rng, 4); /* fall through */
+    case 4: object.promise_id = s_number (rng);                        /* fall through */
+    case 5: object.promise_us = s_number (rng) >> rng_below (rng, 4); break;
+    default: break;
+    }
     return object;
 }
 
