@@ -108,6 +108,8 @@ typedef struct {
     peer_health_t peer_health;
     admission_t admission;
     hedge_t hedge;
+    hedge_t vote_hedge;  /* of the rounds of votes.h */
+    uint64_t late_voter; /* the node that last held one of them up */
     read_group_t reads;
     uint64_t repairs;    /* that the budget of read repair has left */
     uint64_t repairs_us; /* when that was */

@@ -142,6 +142,8 @@ typedef struct {
     ballot_t rival;      /* The request waits for the commit of this ballot, ... */
     uint64_t rival_us;   /* ... since then. */
     uint64_t entered_us; /* the start of the round */
+    unsigned spared;     /* The round does not ask these slots, as bits, ... */
+    uint64_t hedge_us;   /* ... before this time. */
     uint64_t resume_us;  /* the end of PHASE_BACKOFF or PHASE_DRY_MINT */
     bytes_t sent;        /* the state of the round */
     bytes_t value;       /* the last proposal */

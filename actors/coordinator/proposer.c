@@ -96,6 +96,7 @@ static void s_round (coordinator_t *self, operation_t *operation, operation_phas
 {
     votes_begin (self, operation, &state);
     operation->phase = phase;
+    votes_spare (self, operation);
     operation->paxos->entered_us = self->stepped_us;
 }
 
@@ -231,6 +232,8 @@ static bool s_settles (coordinator_t *self, operation_t *operation, const object
         case PAXOS_APPLY:
         case PAXOS_OVERRULE: return false;
         }
+    if (operation->phase == PHASE_PROMISE) /* No commit will make the spared owners equal. */
+        votes_tell (self, operation, paxos->sent, self->stepped_us, effects);
     /* A plain write on a minority would otherwise give each quorum another tag. */
     if (seen->proposal.size == 0)
         get_repair (self, operation, self->stepped_us, effects);
@@ -346,6 +349,7 @@ static bool s_count_votes (coordinator_t *self, operation_t *operation, uint64_t
     if (outcome == VOTES_ENOUGH) {
         object_t seen;
         bytes_t merged;
+        hedge_note (&self->vote_hedge, now_us - operation->paxos->entered_us);
         get_merge (self, operation, &seen, &merged); /* It turns a malformed vote into a refusal. */
         if (votes_advance (self, operation, now_us, effects) == VOTES_ENOUGH)
             s_on_votes (self, operation, &seen, effects);

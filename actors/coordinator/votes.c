@@ -7,6 +7,7 @@
 
 /*  Time-outs are learned from plain writes, which may wait for no flush. */
 #define FLUSH_US 100000u
+#define HEDGE_SHARE 16u /* A round spares owners for at most this part of the request's time-out. */
 
 void votes_end (coordinator_t *self, operation_t *operation)
 {
@@ -14,6 +15,7 @@ void votes_end (coordinator_t *self, operation_t *operation)
     for (size_t i = 0; i < operation->quorum.count; i++)
         memory_budget_drop (self, operation, &operation->states[i]);
     operation->quorum.count = 0;
+    operation->paxos->spared = 0;
     operation_renumber (operation, ++self->generation);
 }
 
@@ -34,7 +36,7 @@ static int s_count (unsigned slots)
     return count;
 }
 
-/*  Returns true if the attempts with these results are a quorum. */
+/*  Returns true if the attempts with these results are a quorum, without the spared ones. */
 static bool s_is_quorum (const coordinator_t *self, const operation_t *operation, unsigned results)
 {
     const slot_t *rows = ring_slot (self->ring, operation->partition, 0);
@@ -42,6 +44,7 @@ static bool s_is_quorum (const coordinator_t *self, const operation_t *operation
     for (size_t i = 0; i < operation->quorum.count; i++) {
         const attempt_state_t *attempt = &operation->quorum.items[i];
         unsigned bit = QUORUM_RESULT (attempt->result) & results ? 1u << attempt->slot : 0;
+        bit &= ~operation->paxos->spared;
         all |= bit;
         if (!attempt->unready && row_stage (&rows[attempt->slot]) == STAGE_OPEN)
             ready |= bit;
@@ -61,17 +64,62 @@ static bool s_is_quorum (const coordinator_t *self, const operation_t *operation
     return open > 0;
 }
 
+/*  Spares the owner if the others can still be a quorum. */
+static void s_try_sparing (const coordinator_t *self, operation_t *operation,
+                           const attempt_state_t *owner)
+{
+    unsigned before = operation->paxos->spared;
+    operation->paxos->spared |= 1u << owner->slot;
+    if (!s_is_quorum (self, operation, QUORUM_PENDING))
+        operation->paxos->spared = before;
+}
+
+void votes_spare (coordinator_t *self, operation_t *operation)
+{
+    quorum_t *quorum = &operation->quorum;
+    if (ring_has_regions (self->ring)) /* A second try would cross the link again. */
+        return;
+    peer_health_order (&self->peer_health, ring_self (self->ring), 0, quorum, self->stepped_us);
+    for (size_t i = 0; i < quorum->count; i++)
+        if (quorum->items[i].node == self->late_voter)
+            s_try_sparing (self, operation, &quorum->items[i]);
+    for (size_t i = quorum->count; i-- > 0;)
+        s_try_sparing (self, operation, &quorum->items[i]);
+    uint64_t delay_us = hedge_begin (&self->vote_hedge);
+    uint64_t max_us = (operation->deadline_us - operation->began_us) / HEDGE_SHARE;
+    operation->paxos->hedge_us = self->stepped_us + (delay_us < max_us ? delay_us : max_us);
+}
+
+/*  Spares no owner any longer, if one that was asked is late or has refused. */
+static void s_hedge (coordinator_t *self, operation_t *operation, uint64_t now_us)
+{
+    paxos_part_t *paxos = operation->paxos;
+    if (now_us < paxos->hedge_us && s_is_quorum (self, operation, QUORUM_READ | QUORUM_PENDING)) {
+        operation_wake (operation, paxos->hedge_us);
+        return;
+    }
+    paxos->spared = 0;
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        const attempt_state_t *owner = &operation->quorum.items[i];
+        if (owner->asked && !(QUORUM_RESULT (owner->result) & QUORUM_READ))
+            self->late_voter = owner->node;
+    }
+}
+
 votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
                                effects_t *effects)
 {
     if (s_is_quorum (self, operation, QUORUM_READ))
         return VOTES_ENOUGH;
+    if (operation->paxos->spared != 0)
+        s_hedge (self, operation, now_us);
     if (!s_is_quorum (self, operation, QUORUM_READ | QUORUM_PENDING))
         return VOTES_TOO_FEW;
     bytes_t state = operation->paxos->sent;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *owner = &operation->quorum.items[i];
-        if (owner->result != RESULT_PENDING || owner->due_us != UINT64_MAX)
+        if (owner->result != RESULT_PENDING || owner->due_us != UINT64_MAX ||
+            (operation->paxos->spared >> owner->slot & 1))
             continue;
         message_t *message =
             attempts_replicate (self, operation, owner->node, owner->slot, state, now_us);

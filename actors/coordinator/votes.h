@@ -1,4 +1,4 @@
-/*  votes.h - one round of Paxos: sends a state to all owners of a key, and counts their answers.
+/*  votes.h - one round of Paxos: sends a state to the owners of a key, and counts their answers.
  *
  *  A round needs a majority of the open slots in each region, whatever the settings say. Only ready
  *  slots count toward it, because a slot in rebuild has forgotten its promises. Like a strict
@@ -17,6 +17,10 @@ typedef enum {
 
 /*  Begins a round, and takes the state. With an empty state the owners only show their own. */
 void votes_begin (coordinator_t *self, operation_t *operation, bytes_t *state);
+
+/*  Lets the new round ask only as many owners as it needs. It asks the *spared* ones too after a
+ *  refusal, or after the delay of hedge.h. The owner that was late last is spared first. */
+void votes_spare (coordinator_t *self, operation_t *operation);
 
 /*  Counts the answers. While more are awaited, it asks each owner that is due. */
 votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,

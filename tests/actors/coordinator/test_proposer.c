@@ -49,6 +49,7 @@ Test (proposer, a_majority_of_ready_slots_is_needed_whatever_w_is)
     rig_change (&rig, 1, 2, SLOT_REBUILD);
     s_learn (&rig);
     bytes_t promise = s_create (&rig);
+    rig_tick (&rig);
     cr_assert_not (s_vote (&rig, 0, promise, STATUS_OK));
     cr_assert_not (s_vote (&rig, 1, promise, STATUS_OK));
     cr_assert (s_vote (&rig, 2, promise, STATUS_OK));
@@ -62,12 +63,13 @@ Test (proposer, a_vote_from_before_a_rebuild_does_not_count)
     rig_open (&rig, 3, 2, 2);
     s_learn (&rig);
     bytes_t promise = s_create (&rig);
+    rig_tick (&rig);
     cr_assert_not (s_vote (&rig, 1, promise, STATUS_OK));
     rig_change (&rig, 1, 2, SLOT_READY);
     s_learn (&rig);
     cr_assert_not (s_vote (&rig, 2, promise, STATUS_OK));
     rig_tick (&rig);
-    cr_assert_eq (rig_asked (&rig, MESSAGE_replicate), NODE (1) | NODE (2) | NODE (3));
+    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_replicate), 2);
     bytes_clear (&promise);
     rig_close (&rig);
 }
@@ -83,7 +85,7 @@ Test (proposer, full_disks_refuse_a_put_and_the_next_write_gets_its_turn)
     s_vote (&rig, 1, promise, STATUS_READ_ONLY);
     rig_failure (&rig, "read_only");
     rig_tick (&rig);
-    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_replicate), 3);
+    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_replicate), 2);
     bytes_clear (&promise);
     rig_close (&rig);
 }
@@ -97,6 +99,27 @@ Test (proposer, a_malformed_vote_does_not_count)
     cr_assert_not (s_vote (&rig, 0, promise, STATUS_OK));
     cr_assert_not (s_vote (&rig, 1, bytes_text ("garbage"), STATUS_OK));
     cr_assert (s_vote (&rig, 2, promise, STATUS_OK));
+    bytes_clear (&promise);
+    rig_close (&rig);
+}
+
+Test (proposer, a_round_asks_a_majority_and_avoids_a_late_owner)
+{
+    rig_t rig;
+    rig_open (&rig, 3, 2, 2);
+    s_learn (&rig);
+    bytes_t promise = s_create (&rig);
+    cr_assert_eq (rig_asked (&rig, MESSAGE_replicate), NODE (1) | NODE (2));
+    s_vote (&rig, 0, promise, STATUS_OK);
+    rig_tick (&rig);
+    cr_assert_eq (rig_asked (&rig, MESSAGE_replicate), NODE (3));
+    cr_assert (s_vote (&rig, 2, promise, STATUS_OK));
+    request_t request = {0};
+    GIVE (request, &request, op, bytes_text ("get"));
+    GIVE (request, &request, key, rig_put ("").key);
+    GIVE (request, &request, decided, true);
+    rig_ask (&rig, &request);
+    cr_assert_eq (rig_asked (&rig, MESSAGE_replicate), NODE (1) | NODE (3));
     bytes_clear (&promise);
     rig_close (&rig);
 }
