@@ -94,7 +94,7 @@ paxos_verdict_t paxos_judge (const paxos_write_t *write, bytes_t revisions, revi
 {
     if (revisions_find (revisions, write->id).revision > 0)
         return PAXOS_DONE;
-    if (tag.revision == write->tag.revision && tag.digest == write->tag.digest)
+    if (tag.revision == write->tag.revision && (write->merges || tag.digest == write->tag.digest))
         return PAXOS_APPLY;
     /* Each try would have made the revision that follows its tag. */
     if (!write->doubtful || revisions_follow (revisions, write->tag.revision))

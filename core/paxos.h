@@ -35,6 +35,7 @@ typedef struct {
     revision_tag_t tag; /* The client has read this one. */
     uint64_t id;        /* It is the same in each try of the write, and never 0. */
     bool doubtful;      /* An earlier proposal of this write may exist. */
+    bool merges;        /* Only the revision must match, so plain writes cannot defeat it. */
 } paxos_write_t;
 
 typedef enum {

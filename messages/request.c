@@ -66,8 +66,8 @@ static const op_row_t s_ops[] = {
     [OP_SECRET] = {"secret", BIT (action), 0},
     [OP_COMPACT] = {"compact", 0, BIT (watch)},
     [OP_WRITE] = {"write", BIT (key) | BIT (changes),
-                  BASES | BIT (ticket) | ENDS | BIT (persist) | BIT (keep_ttl) | BIT (replace) |
-                      WRITES},
+                  BASES | BIT (merge) | BIT (ticket) | ENDS | BIT (persist) | BIT (keep_ttl) |
+                      BIT (replace) | WRITES},
     [OP_EXPIRE] = {"expire", BIT (key), ENDS | WRITES},
     [OP_PERSIST] = {"persist", BIT (key), WRITES},
     [OP_TTL] = {"ttl", BIT (key), READS | BIT (field)},
@@ -517,10 +517,14 @@ static int s_read_fields (reading_t *self)
     missing &= ~((conditional ? BIT (context) : 0) | (renews ? BIT (changes) : 0));
     if (conditional && request->again && !HAS (request, request, put_id))
         return s_wrong (self, "put_id: it is missing; a conditional write with `again` needs it");
+    if (request->decided && bytes_equal (request->wait_for, bytes_text ("owners")))
+        return s_wrong (self, "wait_for: `owners` cannot be combined with `decided`");
+    if (self->row == &s_ops[OP_WRITE] && request->merge && (request->has & BASES) != BASES)
+        return s_wrong (self, "merge: it needs both `if_unchanged` and `context`");
     if (HAS (request, request, changes) && request->changes.count == 0 && !renews)
         return s_needed_changes (self);
     if (s_check_shortcuts (self) != 0 || s_at_most_one (self, ends) != 0 ||
-        s_at_most_one (self, request->has & BASES) != 0 ||
+        (!request->merge && s_at_most_one (self, request->has & BASES) != 0) ||
         s_at_most_one (self, request->has & (BIT (n) | BIT (regions))) != 0 ||
         (request->whole && s_at_most_one (self, BIT (whole) | shown) != 0))
         return -1;

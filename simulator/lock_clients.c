@@ -30,7 +30,7 @@ typedef struct {
     uint64_t turn; /* An action of an earlier turn is ignored. */
     bool busy;     /* `call` is its present request. */
     size_t call;
-    bytes_t context; /* of the reply to that request; owned */
+    bytes_t context; /* of the last reply that has succeeded; owned */
 } lock_client_t;
 
 typedef struct lock_clients {
@@ -143,7 +143,9 @@ static void s_try (sim_t *sim, unsigned client, unsigned key, unsigned number)
         GIVE (request, &request, put_id, bytes_view (id, sizeof id));
     if (write->expires_us > 0)
         GIVE (request, &request, ttl_ms, TTL_MS);
-    if (write->kind == LOCK_PLAIN_DELETE)
+    if (write->merges)
+        GIVE (request, &request, merge, true);
+    if (write->kind == LOCK_PLAIN_DELETE || write->merges)
         GIVE (request, &request, context, bytes_lend (sim->lock_clients->items[client].context));
     if (write->kind < LOCK_PLAIN_PUT)
         GIVE (request, &request, if_unchanged, bytes_view (write->basis.tag, LIMIT_TAG_BYTES));
@@ -168,6 +170,8 @@ static void s_write (sim_t *sim, lock_call_t call, lock_kind_t kind)
             write.removes |= call.view.shown & (uint64_t) 1 << i;
     if (s_use (sim, call.key) == USE_LEASE && kind != LOCK_DELETE)
         write.expires_us = sim->now_us + (TTL_MS - 1) * (uint64_t) 1000;
+    write.merges = kind == LOCK_REPLACE && call.kind == CALL_DECIDED && key->count % 3 > 0 &&
+                   s_use (sim, call.key) == USE_MIXED;
     trace_say (&sim->trace, sim->now_us, "lock-%u: write %u of kind %d saw %llx at revision %llu",
                call.key, key->count, kind, (unsigned long long) call.view.shown,
                (unsigned long long) call.view.revision);
@@ -230,7 +234,8 @@ void lock_clients_act (sim_t *sim, uint32_t client, uint64_t turn)
     lock_call_t call = self->calls[self->items[client].call];
     const lock_write_t *write = &sim->locks->keys[call.key].writes[call.number];
     bool conditional = call.kind == CALL_WRITE && write->kind < LOCK_PLAIN_PUT;
-    bool goes_on = call.kind == CALL_DECIDED || (conditional && s_one_in (sim, 4));
+    bool goes_on =
+        call.kind == CALL_DECIDED || (conditional && !write->merges && s_one_in (sim, 4));
     if (s_succeeded (&call) && goes_on && !s_is_full (sim, call.key))
         s_write (sim, call, s_draw_kind (sim, &call));
     else if (conditional && call.status != STATUS_OK && write->refused_us == 0 &&
@@ -300,8 +305,10 @@ void lock_clients_answer (sim_t *sim, bytes_t connection, bytes_t frame)
              call->tries == sim->locks->keys[call->key].writes[call->number].tries)
         linearizable_refused (sim, call->key, call->number);
     if (client->busy && client->call == index) {
-        bytes_clear (&client->context);
-        client->context = bytes_copy (got.context.data, got.context.size);
+        if (s_succeeded (call)) {
+            bytes_clear (&client->context);
+            client->context = bytes_copy (got.context.data, got.context.size);
+        }
         s_wake (sim, call->client,
                 scenario_magnitude (&self->rng, 10, s_one_in (sim, 4) ? 200000 : 500));
     }

@@ -53,6 +53,7 @@ void operation_destroy (operation_spares_t *spares, operation_t **self_p)
     if (self->paxos != NULL) {
         bytes_clear (&self->paxos->sent);
         bytes_clear (&self->paxos->value);
+        bytes_clear (&self->paxos->context);
         free (self->paxos);
     }
     if (operation_writes (self)) {

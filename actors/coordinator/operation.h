@@ -132,6 +132,7 @@ typedef struct {
 /*  The part of a decided get or a conditional write (proposer.h). */
 typedef struct {
     paxos_write_t write;
+    bytes_t context;        /* the client's, sealed, if the write `merges` */
     struct operation *next; /* in the bucket of key_queue.h */
     bool stale;             /* The key has changed while the write was queued. */
     bool proposed;          /* This operation has proposed its write, ... */

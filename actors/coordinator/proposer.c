@@ -43,7 +43,10 @@ void proposer_take (coordinator_t *self, operation_t *operation, const request_t
         bytes_write_number (name + LIMIT_TAG_BYTES, rng_next (&self->rng), 8);
     paxos->write = (paxos_write_t){.tag = paxos_decode_tag (request->if_unchanged),
                                    .id = hash_bytes (bytes_view (name, sizeof name)) | 1,
-                                   .doubtful = request->again};
+                                   .doubtful = request->again,
+                                   .merges = request->merge};
+    if (request->merge)
+        paxos->context = operation_keep (operation, request->context);
     bytes_clear (&operation->write.put_id);
     operation->write.put_id = context_dot_as_id ((dot_t){paxos->write.id, paxos->write.tag.digest});
 }
@@ -157,20 +160,31 @@ static void s_revise (const coordinator_t *self, const operation_t *operation, o
     value->revisions = revisions_add (value->revisions, tag, write_id);
 }
 
-/*  Has the write applied as if its client had just read all of `base`. */
+/*  Gives the write the context of a read of all of `base`. One that merges has its client's. */
+static void s_choose_context (const coordinator_t *self, operation_t *operation,
+                              const object_t *base)
+{
+    seen_times_t seen = {0};
+    context_clear (&operation->write.context);
+    if (operation->paxos->write.merges) /* The context was checked at the request's arrival. */
+        context_open (operation->paxos->context, operation->hash, &operation->write.context, &seen);
+    else {
+        seen = get_seen (self, operation, base, self->time_ms);
+        seen.shares = mark_carry (base, NULL);
+        codec_copy (&context_schema, &base->context, &operation->write.context);
+    }
+    seen.fields |= operation->seen.fields;
+    bytes_clear (&operation->seen.shares);
+    operation->seen = seen;
+    if (operation->write.hlc < seen.hlc)
+        operation->write.hlc = seen.hlc;
+}
+
+/*  Has the replica here apply the write to `base`. */
 static void s_dry_mint (coordinator_t *self, operation_t *operation, const object_t *base,
                         effects_t *effects)
 {
-    bool fields = operation->seen.fields;
-    bytes_clear (&operation->seen.shares);
-    operation->seen = get_seen (self, operation, base, self->time_ms);
-    operation->seen.fields |= fields;
-    operation->seen.shares = mark_carry (base, NULL);
-    if (operation->write.hlc < operation->seen.hlc)
-        operation->write.hlc = operation->seen.hlc;
-    context_clear (&operation->write.context);
-    codec_copy (&context_schema, &base->context, &operation->write.context);
-
+    s_choose_context (self, operation, base);
     message_t *message = message_new (MESSAGE_dry_mint);
     mint_t *mint = &message->dry_mint.mint;
     mint->found = object_encode (base);

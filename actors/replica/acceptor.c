@@ -34,7 +34,7 @@ static status_t s_mint (replica_t *self, minting_t *minting, key_writer_t *write
     if (self->ring == NULL || object_decode (mint->found, &minting->local) != 0 ||
         (mint->several && codec_decode (&changes_schema, mint->value, &minting->changes, NULL)))
         return STATUS_UNAVAILABLE;
-    minting->actor = minter_proposer (&self->minter, &mint->context, &self->rng);
+    minting->actor = minter_proposer (&self->minter, &minting->local.context, &self->rng);
     status_t status = minting_begin (self, minting, writer, reply, effects);
     if (status == STATUS_OK && mint->several)
         status = minting_change (self, minting, false, reply);

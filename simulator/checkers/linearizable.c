@@ -106,7 +106,8 @@ void linearizable_acked (sim_t *sim, unsigned key, unsigned number, uint64_t rev
     if (s_is_conditional (write) && revision <= write->floor)
         s_fail (sim, "linearizable", key, number, "has no higher revision than an earlier reply");
     if (s_is_conditional (write))
-        s_check_values (sim, "condition", key, write->basis.shown, write->sent_us, write);
+        s_check_values (sim, "condition", key, write->basis.shown,
+                        write->merges ? write->basis.sent_us : write->sent_us, write);
     write->acked_us = write->acked_us > 0 ? write->acked_us : sim->now_us;
     write->revision = revision;
     s_check_effect (sim, key, number);
@@ -118,10 +119,14 @@ void linearizable_refused (sim_t *sim, unsigned key, unsigned number)
     lock_key_t *self = &sim->locks->keys[key];
     lock_write_t *write = &self->writes[number];
     bool alone = self->purged == 0;
-    for (const lock_write_t *other = self->writes; other < self->writes + self->count; other++)
-        alone = alone && other->expires_us == 0 && s_is_conditional (other) &&
-                (other == write || s_precedes (self, other, write->basis.sent_us) ||
-                 other->refused_us > 0);
+    for (const lock_write_t *other = self->writes; other < self->writes + self->count; other++) {
+        /* After a plain write, a refusal may come with an empty revision. */
+        bool refused =
+            other->refused_us > 0 && (!write->merges || other->refused_us < write->basis.sent_us);
+        bool apart = other == write || refused || s_precedes (self, other, write->basis.sent_us);
+        alone =
+            alone && other->expires_us == 0 && (s_is_conditional (other) ? apart : write->merges);
+    }
     if (alone)
         s_fail (sim, "condition", key, number, "was answered `changed`, and nothing has changed");
     write->refused_us = sim->now_us;

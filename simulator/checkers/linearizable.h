@@ -48,6 +48,7 @@ typedef struct {
     uint64_t refused_us; /* Its last try was answered `changed`. */
     uint64_t revision;   /* of its `ok` */
     unsigned tries;
+    bool merges;    /* It has `merge`, so plain writes since its read do not count. */
     bool effective; /* It was acknowledged, or a read has shown it. */
 } lock_write_t;
 

@@ -48,6 +48,23 @@ class Decided(harness.Case):
         got = self.get(key, fields=True)
         self.assertEqual((got["values"], got.get("count"), len(got["fields"])), ([b"2"], None, 1))
 
+    def test_a_write_that_merges_yields_only_to_conditional_ones(self):
+        key = self.new_key()
+        self.put(key, b"seen")
+        self.ok("add", key=key, amount=5)
+        read = self.get(key, decided=True)
+        write = dict(op="write", key=key, changes=[{"op": "put", "value": b"mine"}], if_unchanged=read["tag"], merge=True)
+        self.refused("bad_request", write)
+        self.put(key, b"unseen")
+        self.ok("add", key=key, amount=2)
+        self.ok(**write, context=read["context"])
+        self.refused("changed", dict(write, context=read["context"]))
+        got = self.get(key)
+        self.assertEqual((sorted(got["values"]), got["count"]), ([b"mine", b"unseen"], 2))
+
+    def test_a_decided_get_does_not_wait_for_all_owners(self):
+        self.refused("bad_request", dict(op="get", key=b"k", decided=True, wait_for="owners"))
+
     def test_a_lease_is_renewed_and_expires(self):
         key = self.new_key()
         tag = self.put(key, b"holder", ttl=600, if_unchanged=self.tag(key))["tag"]

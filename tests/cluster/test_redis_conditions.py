@@ -121,6 +121,20 @@ class Conditions(ClusterCase):
         places = sum(near, places)
         self.assertEqual(sorted(places), list(range(1, len(places) + 1)))
 
+    def test_plain_writes_do_not_starve_a_condition(self):
+        distant, stop = RedisGateway(self, [delay(self, self.cluster[2])]).connect(), threading.Event()
+
+        def press(wire):
+            return len([wire("INCR", "visits") for _ in iter(stop.is_set, True)])
+
+        with concurrent.futures.ThreadPoolExecutor(3) as pool:
+            added = pool.map(press, self.wires[:3])
+            try:
+                taken = sum(int(distant("GETSET", "visits", 0) or 0) for _ in range(10))
+            finally:
+                stop.set()
+        self.assertEqual(taken + int(distant("GETDEL", "visits")), sum(added))
+
 
 class Minority(ClusterCase):
     def test_only_conditions_need_a_majority(self):

@@ -79,6 +79,7 @@ struct job {
     uint64_t began_us;
     bool exclusive; /* no other job of its connection runs beside it */
     bool decided;   /* In a root: its rounds read with `decided`, and write with `if_unchanged`. */
+    bool watches;   /* It is an EXEC after a WATCH. */
     bool aborted;   /* In an EXEC: its watched key has changed, so its commands do not run. */
     bool done;
     bool changed; /* it or a child has written */

@@ -21,14 +21,16 @@ typedef struct round {
     const job_t *holder; /* only the children of this job run */
     size_t units;        /* the most for the next round; fewer after a refusal */
     unsigned repeats;
-    bool folds;           /* one node's share of a count may be at its limit */
-    bool plainly;         /* A decided round has failed, so the plain jobs in front run alone. */
-    uint64_t defeated_ms; /* Each write since then was answered `changed`; 0: none. */
-    uint64_t resume_ms;   /* It rests until then. */
-    bytes_t floor;        /* the context of the last write; owned */
-    const char *wait_for; /* as in a get, if r owners may lack that write; else NULL */
-    size_t users;         /* places in the `floors` of callers */
-    bytes_t key;          /* as stored; it follows the struct */
+    bool folds;             /* one node's share of a count may be at its limit */
+    bool plainly;           /* A decided round has failed, so the plain jobs in front run alone. */
+    uint64_t revision;      /* in the read before the last defeat */
+    unsigned plain_defeats; /* So many defeats came without a new revision. */
+    uint64_t defeated_ms;   /* Each write since then was answered `changed`; 0: none. */
+    uint64_t resume_ms;     /* It rests until then. */
+    bytes_t floor;          /* the context of the last write; owned */
+    const char *wait_for;   /* as in a get, if r owners may lack that write; else NULL */
+    size_t users;           /* places in the `floors` of callers */
+    bytes_t key;            /* as stored; it follows the struct */
 } round_t;
 
 /*  The wins and defeats on one key. They outlast its round, as connections may be short. */

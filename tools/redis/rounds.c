@@ -16,6 +16,7 @@
 #define UNIT_CPU_MS 250u /* a round that computes longer is refused, as it holds up all clients */
 #define CHECK_COUNT 16u  /* jobs between two checks of that */
 #define REPEATS_COUNT 8u /* of a round whose write another writer has overtaken */
+#define PLAIN_DEFEATS_COUNT 2u /* Then a conditional write merges with plain ones. */
 #define OLD_NODE                                                                             \
     "conditional commands need 0.6.0 on all nodes; upgrade them, or start the gateway with " \
     "--relaxed GLOB for keys that are no locks"
@@ -181,6 +182,7 @@ static void s_land (flight_t *self)
     if (!TAILQ_EMPTY (&self->taken)) {
         round->repeats = 0;
         round->defeated_ms = 0;
+        round->plain_defeats = 0;
         round->folds = false;
         round->units = MIN (2 * round->units, UNITS_COUNT);
     }
@@ -270,6 +272,8 @@ static void s_on_defeat (flight_t *self)
     service_t *service = round->rounds->service;
     service->figures.conflicts++;
     fairness_note_defeat (&round_contest (round)->fairness);
+    round->plain_defeats += round->defeated_ms > 0 && round->revision == self->read.revision;
+    round->revision = self->read.revision;
     round->defeated_ms = round->defeated_ms > 0 ? round->defeated_ms : self->began_ms;
     if (clock_now_ms () >= round->defeated_ms + (uint64_t) service->options->timeout_ms) {
         s_fail_decided (self, FATE_AGAIN, "other writers kept changing the key until the time-out");
@@ -334,6 +338,16 @@ static void s_written (order_t *order)
         s_fail (self, fate, overtaken ? "the owners of this key do not agree yet" : order->why);
 }
 
+/*  Returns true if plain writes keep defeating the round, and no WATCH must notice them. They are
+ *  concurrent with its commands, which all came before the read. */
+static bool s_merges (const flight_t *self)
+{
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
+        if (job->root->watches)
+            return false;
+    return self->round->plain_defeats >= PLAIN_DEFEATS_COUNT;
+}
+
 static void s_write (flight_t *self)
 {
     rounds_t *rounds = self->round->rounds;
@@ -349,7 +363,10 @@ static void s_write (flight_t *self)
         return;
     }
     bool conditional = HAS (request, &self->request, if_unchanged);
-    if (self->frame.size >= BYTES_SHARED_LEAST) { /* The write needs only its context or tag. */
+    if (conditional && s_merges (self)) {
+        GIVE (request, &self->request, merge, true);
+        GIVE (request, &self->request, context, bytes_lend (self->read.context));
+    } else if (self->frame.size >= BYTES_SHARED_LEAST) { /* It needs only its context or tag. */
         bytes_t *base = conditional ? &self->request.if_unchanged : &self->request.context;
         bytes_t copy = bytes_copy (base->data, base->size);
         bytes_clear (&self->frame);

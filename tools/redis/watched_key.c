@@ -41,7 +41,7 @@ void watched_key_guard (const watched_key_t *self, job_t *exec)
     guard->step = self->database;
     TAILQ_REMOVE (&exec->children, guard, sibling);
     TAILQ_INSERT_HEAD (&exec->children, guard, sibling);
-    exec->decided = true;
+    exec->decided = exec->watches = true;
 }
 
 static bool s_prepare (job_t *job)
