@@ -212,6 +212,9 @@
  * mint_reply has the result, which the coordinator proposes. */
 #define FIELDS_dry_mint(F, L, R) R (mint, mint)
 
+/* Replica -> coordinator here: an open proposal keeps this key from its purge. It has no reply. */
+#define FIELDS_decide(F, L, R) F (BIN, key, 1, LIMIT_KEY_BYTES)
+
 #define FIELDS_hint_id(F, L, R) /* a hint, and which state of it */ \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)               \
     F (U8, slot, 0, LIMIT_N - 1)                                    \
@@ -549,6 +552,7 @@
     MESSAGE (delegated_reply, ARRAY)       \
     MESSAGE (use_capabilities, ARRAY)      \
     MESSAGE (dry_mint, ARRAY)              \
+    MESSAGE (decide, ARRAY)                \
     MESSAGE (path_report, ARRAY) \
     MESSAGE (no_cluster, ARRAY)
 

@@ -406,6 +406,16 @@ static void s_forwarded (coordinator_t *self, const message_t *message, effects_
         s_leave (self, operation);
 }
 
+static void s_decide (coordinator_t *self, bytes_t key)
+{
+    operation_t *operation = proposer_new_recovery (self, key);
+    if (operation != NULL && s_enter (self, operation)) {
+        memory_budget_open (self, operation);
+        s_note_due (self, operation->due_us);
+    } else
+        operation_destroy (&self->spares, &operation);
+}
+
 static void s_message (coordinator_t *self, const event_t *event, effects_t *effects)
 {
     message_t *message = event->message;
@@ -432,6 +442,7 @@ static void s_message (coordinator_t *self, const event_t *event, effects_t *eff
     case MESSAGE_host_stats:            self->host = message->host_stats; break;
     case MESSAGE_allowed_keys:          permission_learn (self, &message->allowed_keys); break;
     case MESSAGE_access:          permission_learn_access (self, &message->access); break;
+    case MESSAGE_decide:          s_decide (self, message->decide.key); break;
     case MESSAGE_repair_progress:        background_progress (self, message); break;
     default: break; /* a misdirected message is harmless */
     }

@@ -24,6 +24,7 @@
 #define PATIENCE_US 50000u /* An open proposal gets this time and some rounds for its commit. */
 #define PATIENCE_ROUNDS 4u
 #define DRY_MINT_US 500000u /* After this time, the request or its reply counts as lost. */
+#define RECOVERY_US 5000000u
 #define PROPOSAL_MAX_BYTES (LIMIT_STATE_BYTES / LIMIT_REPLICAS)
 
 void proposer_take (coordinator_t *self, operation_t *operation, const request_t *request)
@@ -49,6 +50,23 @@ void proposer_take (coordinator_t *self, operation_t *operation, const request_t
         paxos->context = operation_keep (operation, request->context);
     bytes_clear (&operation->write.put_id);
     operation->write.put_id = context_dot_as_id ((dot_t){paxos->write.id, paxos->write.tag.digest});
+}
+
+operation_t *proposer_new_recovery (coordinator_t *self, bytes_t key)
+{
+    if (self->stopping || self->used > self->settings.in_flight_count / 2)
+        return NULL;
+    operation_t *operation = operation_new (&self->spares, OP_GET);
+    operation->asked = OP_GET;
+    operation->key = operation_keep (operation, key);
+    operation->hash = hash_bytes (key);
+    operation->partition = ring_partition (self->settings.partitions, operation->hash);
+    operation->phase = PHASE_WAITING;
+    operation->began_us = operation->due_us = self->stepped_us;
+    operation->deadline_us = self->stepped_us + RECOVERY_US;
+    proposer_take (self, operation, &(request_t){.decided = true});
+    operation->paxos->floor = UINT64_MAX; /* It also commits a proposal without a new revision. */
+    return operation;
 }
 
 /* ---- replies to the client ---- */

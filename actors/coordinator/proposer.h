@@ -20,6 +20,10 @@
 /*  Gives a new operation its `paxos`, if the request has `decided` or `if_unchanged`. */
 void proposer_take (coordinator_t *self, operation_t *operation, const request_t *request);
 
+/*  Returns a decided get without a client, which commits the open proposal of a key. It begins at
+ *  the next tick. Returns NULL if the node is busy. */
+operation_t *proposer_new_recovery (coordinator_t *self, bytes_t key);
+
 bool proposer_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
                      effects_t *effects);
 bool proposer_reply (coordinator_t *self, operation_t *operation, message_t *message,

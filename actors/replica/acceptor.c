@@ -65,7 +65,8 @@ void acceptor_dry_mint (replica_t *self, const event_t *event, effects_t *effect
     minting_clear (&minting);
 }
 
-bool acceptor_allows_purge (const replica_t *self, bytes_t state, uint64_t wall_ms)
+bool acceptor_allows_purge (const replica_t *self, bytes_t key, bytes_t state, uint64_t wall_ms,
+                            effects_t *effects)
 {
     object_t object;
     const member_t *slow;
@@ -75,6 +76,11 @@ bool acceptor_allows_purge (const replica_t *self, bytes_t state, uint64_t wall_
     if (allows && object.promise_us > 0 && object_live (&object) == 0)
         allows = object.promise_us / 1000 + self->settings.grace_s * 1000 <
                  wall_clocks_slowest_ms (self->ring, wall_ms, self->now_us, &slow);
+    if (object.proposal.size > 0) {
+        message_t *message = message_new (MESSAGE_decide);
+        message->decide.key = bytes_copy (key.data, key.size);
+        effects_send_here (effects, ROLE_COORDINATOR, &message);
+    }
     object_clear (&object);
     return allows;
 }

@@ -22,7 +22,9 @@ void acceptor_describe (const replica_t *self, const message_t *message, const o
 void acceptor_dry_mint (replica_t *self, const event_t *event, effects_t *effects);
 
 /*  Returns false if a purge must leave this state alone: it has an open proposal, or it is a
- *  tombstone whose promise is not yet `delete/grace` behind the slowest clock. */
-bool acceptor_allows_purge (const replica_t *self, bytes_t state, uint64_t wall_ms);
+ *  tombstone whose promise is not yet `delete/grace` behind the slowest clock. It asks the
+ *  coordinator to decide an open proposal. */
+bool acceptor_allows_purge (const replica_t *self, bytes_t key, bytes_t state, uint64_t wall_ms,
+                            effects_t *effects);
 
 #endif

@@ -203,12 +203,12 @@ typedef struct {
     char name[40];    /* of one of them */
 } tombstones_left_t;
 
-/*  Whether the state has an open proposal, or a promise by a clock that was ahead. */
+/*  Whether the state has a promise by a clock that was ahead. */
 static bool s_has_ballot (bytes_t state, uint64_t time_us)
 {
     object_t object;
     object_decode (state, &object);
-    bool has = object.proposal.size > 0 || object.promise_us > time_us;
+    bool has = object.promise_us > time_us;
     object_clear (&object);
     return has;
 }

@@ -123,3 +123,35 @@ Test (proposer, a_round_asks_a_majority_and_avoids_a_late_owner)
     bytes_clear (&promise);
     rig_close (&rig);
 }
+
+Test (proposer, an_abandoned_proposal_is_committed_without_a_client)
+{
+    rig_t rig;
+    rig_open (&rig, 3, 2, 2);
+    s_learn (&rig);
+    bytes_t value = object_encode (&(object_t){0}), state = paxos_propose ((ballot_t){1, 1}, value);
+    message_t *message = message_new (MESSAGE_decide);
+    message->decide.key = rig_put ("").key;
+    drive_message (&rig.drive, 0, ROLE_REPLICA, message);
+    for (unsigned step = 0; step < 100; step++) {
+        const effect_t *sent = drive_sent (&rig.drive, MESSAGE_replicate, 0);
+        if (sent == NULL) {
+            rig_tick (&rig);
+            continue;
+        }
+        bytes_t merged = object_merge_states (state, sent->message->replicate.state);
+        if (merged.size > 0) {
+            bytes_clear (&state);
+            state = merged;
+        }
+        rig.request = sent->message->replicate.request;
+        s_vote (&rig, 0, state, STATUS_OK);
+        s_vote (&rig, 1, state, STATUS_OK);
+    }
+    object_t object;
+    cr_assert (object_decode (state, &object) == 0 && object.proposal.size == 0);
+    object_clear (&object);
+    bytes_clear (&state);
+    bytes_clear (&value);
+    rig_close (&rig);
+}

@@ -66,6 +66,7 @@ Test (acceptor, a_proposal_stays_until_its_commit)
     bytes_t deleted = object_encode (&(object_t){0});
     s_send (&rig, ROLE_COORDINATOR, paxos_propose ((ballot_t){1, 1}, deleted));
     cr_assert_not (s_is_purged_after (&rig, 1));
+    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_decide), 1);
     s_send (&rig, ROLE_COORDINATOR, paxos_commit ((ballot_t){1, 1}, deleted));
     cr_assert (s_is_purged_after (&rig, 1));
     bytes_clear (&deleted);
