@@ -6,6 +6,7 @@
 #include "messages/memory.h"
 #include "acceptor.h"
 #include "census.h"
+#include "core/capabilities.h"
 #include "expiry.h"
 #include "folding.h"
 #include "reads.h"
@@ -382,7 +383,9 @@ static int s_search_one (void *argument, place_t place, const stored_t *header)
 static int s_search_ended (void *argument, place_t place, const stored_t *header)
 {
     search_t *search = argument;
-    if (!s_is_held (search, place, header))
+    /* Each member has reported its clock since the expiry, and its capabilities with it. */
+    bool has_ballots = ring_identity (search->replica->ring)->used & CAPABILITY_PAXOS;
+    if (!has_ballots || !s_is_held (search, place, header))
         s_propose (
             search, place,
             (purge_entry_t){.aim = PURGE_ENDS, .hash = header->hash, .wall_ms = search->ended_ms});
