@@ -200,6 +200,19 @@ static bool s_is_under_end (const shop_key_t *key, const shop_write_t *write, co
            mint->key_ends > wall_ms && mint->key_ends < SHOP_NEVER;
 }
 
+/*  Whether the writer's read was stale, and the key has expired by an end that only the home knew.
+ *  The write then begins a new key. */
+static bool s_missed_expiry (bytes_t state, const mint_t *mint, uint64_t wall_ms)
+{
+    object_t object;
+    object_decode (state, &object);
+    const sibling_t *end = key_end_find (&object);
+    bool missed = end != NULL && key_end_read (end) <= wall_ms &&
+                  context_reach (&mint->context, end->dot.actor) < end->dot.counter;
+    object_clear (&object);
+    return missed;
+}
+
 /*  `endless`: in the merge of all copies, a field that was put under an end has an end, unless a
  *  `persist` holds. A delete may have removed the end that its writer saw. */
 static void s_check_ends (sim_t *sim, uint32_t number)
@@ -278,8 +291,9 @@ void shop_mints_after (sim_t *sim, const node_t *node, const mint_t *mint, shop_
                key->server.left ? "" : ", as one server");
     if (write->op == OP_EXPIRE || write->op == OP_PERSIST)
         write->outdates = write->mints == 0 ? s_outdated (sim, write->id[0], mint) : 0;
-    write->under_end =
-        (write->mints == 0 || write->under_end) && s_is_under_end (key, write, mint, wall_ms);
+    write->under_end = (write->mints == 0 || write->under_end) &&
+                       s_is_under_end (key, write, mint, wall_ms) &&
+                       !s_missed_expiry (inventory_state (sim, node, mint), mint, wall_ms);
     write->mints++;
     key->mints++;
     s_check_others (sim, write, &before);
