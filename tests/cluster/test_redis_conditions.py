@@ -2,6 +2,7 @@
 """test_redis_conditions.py - SET NX, WATCH and scripts are atomic through several gateways."""
 import concurrent.futures
 import contextlib
+import itertools
 import select
 import socket
 import threading
@@ -23,8 +24,8 @@ def run(wire, lines):
     return wire.pipeline([line.split() for line in lines.split(";")])[-1]
 
 
-def delay(case, node):
-    """Returns an address of the node at which each message takes DISTANCE_S longer."""
+def delay(case, node, lost=None):
+    """Returns an address of the node at which each message takes DISTANCE_S longer. Those with the bytes `lost` never arrive."""
     [endpoint] = harness.free_endpoints(1)
     listener = case.enterContext(socket.create_server(harness.host_port(endpoint)))
 
@@ -32,6 +33,8 @@ def delay(case, node):
         with contextlib.suppress(OSError), near, socket.create_connection(harness.host_port(node.client_endpoint)) as far:
             while data := (source := select.select([near, far], [], [])[0][0]).recv(65536):
                 time.sleep(DISTANCE_S)
+                if lost and lost in data:
+                    return
                 (far if source is near else near).sendall(data)
 
     def accept():
@@ -134,6 +137,13 @@ class Conditions(ClusterCase):
             finally:
                 stop.set()
         self.assertEqual(taken + int(distant("GETDEL", "visits")), sum(added))
+
+    def test_an_unknown_condition_is_no_err(self):
+        wire = RedisGateway(self, [delay(self, self.cluster[0], b"lost value")], "--timeout", "1500").connect()
+        for command, word in ("SETNX", b"UNKNOWN"), ("SET", b"ERR"):
+            replies = iter(lambda: wire.pipeline([[command, "doubt", "lost value"]])[0][1], None)
+            self.assertRegex(next(one for one in itertools.islice(replies, 20) if not one.startswith(b"TRYAGAIN")),
+                             b"^%s the outcome is unknown" % word)
 
 
 class Minority(ClusterCase):

@@ -114,9 +114,9 @@ class Redis(real_redis.Wire):
     @staticmethod
     def answer(operation, given, kind, content):
         if kind == "-":
-            text = content.decode()
+            text, unknown = content.decode(), "UNKNOWN" if is_decided(given) else "ERR"
             return {"message": text, "status": "refused" if text.startswith("TRYAGAIN") else
-                    "unknown" if text.startswith("ERR the outcome is unknown") else "error"}
+                    "unknown" if text.startswith(unknown + " the outcome is unknown") else "error"}
         if operation != "get_all":
             return {"status": "not_found" if content == 0 and operation != "set" else "ok"}
         if kind == "*":

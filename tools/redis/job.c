@@ -175,8 +175,10 @@ static void s_explain (job_t *self)
     struct redis_figures *figures = &self->caller->service->figures;
     resp_t *reply = &self->action.reply;
     buffer_clear (&reply->buffer);
+    /* phpredis turns ERR into `false`, which after a condition means that it did not hold. */
     if (self->fate == FATE_UNKNOWN)
-        resp_error (reply, "ERR the outcome is unknown: %s", self->why);
+        resp_error (reply, "%s the outcome is unknown: %s", self->root->decided ? "UNKNOWN" : "ERR",
+                    self->why);
     else if (self->changed)
         resp_error (reply, "%sthe command has stored some changes, and then failed: %s",
                     self->fate == FATE_REFUSED ? RESP_REFUSED : "ERR ", self->why);
