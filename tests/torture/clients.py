@@ -12,7 +12,7 @@ import subprocess
 import callers
 import real_redis
 import ways
-from history import DONE, REFUSED, UNKNOWN, adds_in
+from history import DONE, LIMIT, REFUSED, UNKNOWN, adds_in
 from test_cli import ABSENT, DONE as EXIT_DONE, LATE, REFUSED as EXIT_REFUSED, USAGE, environment
 
 CALL_MS = 4000
@@ -126,6 +126,35 @@ class Redis(real_redis.Wire):
         return {"status": "ok", "values": [] if content is None else [content]}
 
 
+class RedisWithScripts(Redis):
+    """Keeps locks and limits as libraries do: by SET NX and by scripts, without WATCH."""
+
+    READ = "return redis.call('GET', KEYS[1])"
+    RELEASE = "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end"
+    ADMIT = """local items, count = redis.call('GET', KEYS[1]), 1
+               if not items then return redis.call('SET', KEYS[1], ARGV[1]) end
+               for i = 1, #items do count = count + (string.sub(items, i, i) == ' ' and 1 or 0) end
+               if count < %d then return redis.call('APPEND', KEYS[1], ' ' .. ARGV[1]) end""" % LIMIT
+
+    def command(self, operation, key, **given):
+        if not is_decided(given):
+            return super().command(operation, key, **given)
+        if operation == "get":
+            return "EVAL", self.READ, 1, key
+        if operation == "delete":
+            return "EVAL", self.RELEASE, 1, key, given["if_unchanged"]
+        item = given["value"].split()[-1]
+        return ("SET", key, item, "NX") if key.startswith(b"lock/") else ("EVAL", self.ADMIT, 1, key, item)
+
+    def call(self, operation, given):
+        return next(self.calls(operation, [given]))
+
+    def answer(self, operation, given, kind, content):
+        if operation == "get":  # the value serves as the tag
+            return {**super().answer("get_all", given, kind, content), "tag": content}
+        return {"status": "changed"} if is_decided(given) and content is None else super().answer(operation, given, kind, content)
+
+
 class Http:
     """One connection to the gateway, for a class of ways.py."""
 
@@ -186,8 +215,8 @@ def open_all(stack, rig):
     def closing(way):
         return stack.enter_context(contextlib.closing(way))
     *redis, web = rig.gateways
-    found = [("%s/%d" % (gateway.name, number), closing(Redis(gateway.address)), WITH_TAGS)
-             for gateway in redis for number in (1, 2)]
+    found = [("%s/%d" % (gateway.name, number), closing(kind(gateway.address)), WITH_TAGS)
+             for gateway in redis for number, kind in ((1, Redis), (2, RedisWithScripts))]
     found += [("http/%d" % number, closing(Http(web.address, ways.Http)), WITH_CONTEXTS) for number in (1, 2)]
     found.append(("command", Command(rig.cartwheel, rig.endpoints(1)), PLAIN))
     for turn, (name, command) in enumerate(callers.commands().items()):
