@@ -81,6 +81,7 @@ typedef struct {
     /* LOSS_UNNOTICED, LOSS_UNCLEAN: a node lost it, and may still answer reads */
     uint8_t unnoticed;
     uint64_t handed_us;    /* when read_quorum_watch last ended its exemption */
+    uint64_t owned_us;     /* when it first reached an owner; only noted if n changes */
     int dropped[LIMIT_N];  /* by slot: copies that were refused or wait (checkers/deliveries.h) */
     bool interrupted;      /* a coordinator ended or lost mail while it worked on it */
     bool forfeit;          /* it was on so many lost disks that it may be gone */

@@ -248,6 +248,8 @@ static void s_step_checked (sim_t *sim, node_t *self, role_id_t role, const even
     actor_t *actor = &self->actors[role];
     if (event->message)
         ownership_taken (sim, self, role, event->message);
+    if (event->message && role == ROLE_REPLICA)
+        deliveries_arrive (sim, event->message);
     const hint_drop_t *drop =
         event->message && event->message->type == MESSAGE_hint_drop && role == ROLE_REPLICA
             ? &event->message->hint_drop

@@ -219,6 +219,7 @@ typedef struct {
 typedef struct {
     row_version_t *items;
     size_t count;
+    uint64_t opened_us; /* when a higher n last opened the slot; 0: never */
 } row_history_t;
 
 typedef struct {

@@ -52,6 +52,27 @@ static void s_note_mint (sim_t *sim, const mint_t *mint)
     }
 }
 
+static void s_note_owned (sim_t *sim, bytes_t value)
+{
+    uint32_t put = history_put (&sim->history, value);
+    if (put != NO_CHANGE && sim->history.changes[put].owned_us == 0)
+        sim->history.changes[put].owned_us = sim->now_us;
+}
+
+void deliveries_arrive (sim_t *sim, const message_t *message)
+{
+    if (sim->plan.first_n == 0)
+        return;
+    object_t object = {0};
+    if (message->type == MESSAGE_mint && !message->mint.hint)
+        s_note_owned (sim, message->mint.value);
+    if (message->type == MESSAGE_replicate && !message->replicate.hint)
+        object_decode (message->replicate.state, &object);
+    for (size_t i = 0; i < object.siblings.count; i++)
+        s_note_owned (sim, object.siblings.items[i].value);
+    object_clear (&object);
+}
+
 void deliveries_stored (sim_t *sim, const node_t *self, const message_t *message)
 {
     if (message->type == MESSAGE_mint &&
@@ -89,7 +110,8 @@ static bool s_is_owed (sim_t *sim, const past_write_t *put, const node_t *node)
         bool own = slot_table_owner (sim, partition, slot) == node;
         if (put->dropped[slot] > 0 && (own || sim->observed.written_us > put->sent_us))
             return false;
-        owns |= own;
+        uint64_t opened_us = sim->observed.slots[partition * sim->plan.settings.n + slot].opened_us;
+        owns |= own && !(put->acked_us < opened_us && opened_us < put->owned_us);
     }
     return owns;
 }

@@ -91,6 +91,8 @@ static void s_settle (sim_t *sim, size_t place)
     bool vacant = !slot_table_owner (sim, newest->partition, newest->slot);
     sim->observed.now[place] = *newest;
     sim->observed.written_us = sim->now_us;
+    if (!row_serves (&former) && row_serves (newest))
+        sim->observed.slots[place].opened_us = sim->now_us;
     if (vacant)
         read_quorum_filled (sim, newest->partition);
     sim->score.moves += former.owner != 0 && newest->owner != 0 && former.owner != newest->owner &&
