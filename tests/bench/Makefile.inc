@@ -49,6 +49,7 @@ EXTRA_DIST += \
 	%D%/antientropy.py \
 	%D%/client.py \
 	%D%/clock_shift.c \
+	%D%/contention.py \
 	%D%/copies.c \
 	%D%/disturbance.py \
 	%D%/fields.py \
@@ -167,6 +168,11 @@ bench-fields: all
 # The cost of a continuous backup.
 bench-follow: all
 	$(environment) $(PYTHON3) $(srcdir)/%D%/follow.py
+
+# How Redis gateways share one hot key.
+bench-contention: all
+	$(environment) $(PYTHON3) -B $(srcdir)/%D%/contention.py
+.PHONY: bench-contention
 
 # The cost of tokens and of hot keys. Needs valgrind and --disable-lto.
 bench-instructions: all
