@@ -49,8 +49,11 @@ class Frameworks(ClusterCase):
         for path, text in (name, read(name + ".in").replace("RECIPE\n", recipe)), ("recipe", recipe):
             with open(os.path.join(folder, path), "w") as file:
                 file.write(text)
+        return self.serve(gateway, folder, "%s %s" % (command, name))
+
+    def serve(self, gateway, folder, command):
         address = host, port = harness.host_port(harness.free_endpoints(1)[0])
-        server = subprocess.Popen("exec %s %s" % (command, name), shell=True, cwd=folder, preexec_fn=harness._follow_parent,
+        server = subprocess.Popen("exec " + command, shell=True, cwd=folder, preexec_fn=harness._follow_parent,
                                   env={**os.environ, "HOST": host, "PORT": str(port), "SECRET": "s" * 64,
                                        "REDIS_URL": "redis://%s:%d" % gateway.address})
         self.addCleanup(server.wait)
@@ -115,6 +118,20 @@ class Frameworks(ClusterCase):
     def test_limits_in_php(self):
         self.contend("limits.php", 'php -q -S "$HOST:$PORT"', "/limit/throttle", "/limit/login", "/lock/add", "/lock/laravel",
                      "/lock/session")
+
+    def test_redis_exporter(self):
+        cluster = self.new_cluster(1, partitions=4)
+        cluster.start()
+        gateway = RedisGateway(self, cluster.nodes)
+        gateway.connect()("MSET", "a", 1, "b", 2, "c", 3)
+        address = self.serve(gateway, cluster[0].folder,
+                             'prometheus-redis-exporter -redis.addr "$REDIS_URL" -web.listen-address "$HOST:$PORT"')
+
+        def scrape():
+            with urllib.request.build_opener(urllib.request.ProxyHandler({})).open("http://%s:%d/metrics" % address) as reply:
+                return set(reply.read().decode().splitlines())
+        harness.wait_for(lambda: {"redis_up 1", 'redis_db_keys{db="db0"} 3'} <= scrape(), "the keys")
+        self.assertEqual(gateway.figure("refused_commands"), 0, gateway.connect()("INFO", "refusals"))
 
     def test_express(self):
         self.follow("Express", "express.mjs", "node")

@@ -36,11 +36,11 @@ static const struct {
      "move "
      "msetex object randomkey restore sdiff* sinter* smove sort sort_ro spop srandmember substr "
      "sunion* swapdb touch wait waitaof ?*.?* acl bgrewriteaof bgsave debug failover lastsave "
-     "latency memory monitor psync replicaof save shutdown slaveof slowlog sync",
+     "memory monitor psync replicaof save shutdown slaveof sync",
      NOT_SERVED},
 };
 
-/*  Returns NULL if Redis has no such command, or if clients probe for it when they connect. */
+/*  Returns NULL if Redis has no such command, or if clients or redis_exporter probe for it. */
 static const char *s_reason (bytes_t word)
 {
     uint8_t name[NAME_BYTES];
