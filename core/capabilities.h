@@ -22,12 +22,14 @@
 #define CAPABILITY_PAXOS 256u    /* conditional writes: the tail of object */
 #define CAPABILITY_USERS 512u    /* it compares tables of users; never `used` */
 #define CAPABILITY_DELTAS 4096u  /* messages carry less than whole states; never `used` */
+/*  Records in extents (store/extents.h), and writes beyond LIMIT_OLDER_CHANGES_COUNT. */
+#define CAPABILITY_LARGE_KEYS 32768u
 
 /*  The capabilities of this program. */
 #define CAPABILITIES_KNOWN                                                                 \
     (CAPABILITY_TYPES | CAPABILITY_BUNDLES | CAPABILITY_HEARTBEATS | CAPABILITY_CHANGES |  \
      CAPABILITY_REPLICAS | CAPABILITY_REGIONS | CAPABILITY_LIFETIMES | CAPABILITY_OUTBOX | \
-     CAPABILITY_PAXOS | CAPABILITY_USERS | CAPABILITY_DELTAS)
+     CAPABILITY_PAXOS | CAPABILITY_USERS | CAPABILITY_DELTAS | CAPABILITY_LARGE_KEYS)
 
 #define CAPABILITIES_SAY(known, used) ((uint64_t) (used) << 32 | (known))
 #define CAPABILITIES_USED(said) ((uint32_t) ((said) >> 32))

@@ -3,6 +3,7 @@
 libstore_a_SOURCES = \
 	%D%/backup.c %D%/backup.h \
 	%D%/backup_check.c %D%/backup_check.h \
+	%D%/bases.c %D%/bases.h \
 	%D%/bdb.c \
 	%D%/btrees.c %D%/btrees.h \
 	%D%/cache.c %D%/cache.h \
@@ -13,6 +14,7 @@ libstore_a_SOURCES = \
 	%D%/copy_on_write.c %D%/copy_on_write.h \
 	%D%/diagnosis.c %D%/diagnosis.h \
 	%D%/environment.c %D%/environment.h \
+	%D%/extents.c %D%/extents.h \
 	%D%/failure.c %D%/failure.h \
 	%D%/file_limit.c %D%/file_limit.h \
 	%D%/folder.c %D%/folder.h %D%/folder_lock.c \

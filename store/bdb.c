@@ -37,6 +37,7 @@
 #include "presence.h"
 #include "probes.h"
 #include "watermark.h"
+#include "record.h"
 #include "recovery_check.h"
 #include "repack.h"
 #include "reserve.h"
@@ -118,7 +119,9 @@ static int s_put (store_t *base, store_database_t database, bytes_t key, bytes_t
     bdb_t *self = s_self (base);
     if (!failure_enter (&self->failure))
         return STORE_FAILED;
-    int error = btrees_put (self->trees, database, key, value);
+    bool in_parts =
+        value.size > STORE_EXTENTS_MIN_BYTES && base->extents && record_has_parts (value);
+    int error = (in_parts ? btrees_update : btrees_put) (self->trees, database, key, value);
     repack_follow (self->repack, database, key, &value);
     return error ? failure_set (&self->failure, "writing", error) : STORE_OK;
 }

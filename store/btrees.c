@@ -5,13 +5,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "bases.h"
 #include "diagnosis.h"
+#include "extents.h"
 #include "messages/memory.h"
 #include "readers.h"
 #include "stub.h"
 
 #define ROOM_BYTES_LEAST 4096u
 #define ROOM_BYTES_KEPT (1024u * 1024) /* a buffer that grew past this is not kept */
+#define EAGER_PAGES 8u /* Beside so many, the second entry of a new record costs little. */
 
 /* A row of STORE_SLOTS, committed with the first stub. Release 0.3.0 would drop stubs and cells as
  * damaged records. It cannot decode this row, and so refuses to start. */
@@ -36,6 +39,7 @@ typedef struct {
     room_t key;    /* read last */
     bool current;  /* the fields below still hold for that key */
     bool found;    /* it has an entry, and the cursor is on it */
+    bool based;    /* the entry has extents */
     stub_t stub;   /* the entry's tag if it is a stub; otherwise only the size that was read */
 } btree_t;
 
@@ -46,10 +50,12 @@ struct btrees {
     bool guarded;  /* GUARD_KEY was put since the open */
     btree_t trees[STORE_DATABASES];
     const btree_t *probed; /* `value` is that of its current key; or NULL */
+    const btree_t *loaded; /* likewise after a get, and `entry` is that key's too */
     room_t key;            /* of the entry that a cursor has stepped to */
     room_t value;          /* lent to the caller */
     room_t former;         /* a value that a write replaces */
-    room_t part;           /* a stub or cell that is being read or written */
+    room_t part;           /* a stub, cell or base that is being read or written */
+    room_t entry;          /* the extents that were read last */
 };
 
 /* ---- memory and cursors ---- */
@@ -147,6 +153,7 @@ static void s_read_tag (btree_t *tree, const room_t *room)
 {
     bytes_t entry = s_view (room);
     tree->stub = tree->tagged ? stub_decode (entry) : (stub_t){0};
+    tree->based = tree->tagged && extents_has_tag (entry);
     if (tree->stub.count == 0)
         tree->stub.value_bytes = entry.size;
 }
@@ -178,11 +185,31 @@ static int s_gather_cells (btrees_t *self, btree_t *tree, room_t *room)
     return error == DB_NOTFOUND ? 0 : error;
 }
 
+/*  Moves the entry in `room` to self->entry, and puts its value there. */
+static int s_gather_extents (btrees_t *self, const btree_t *tree, bytes_t key, room_t *room)
+{
+    memcpy (s_room (&self->entry, room->size).data, room->data, room->size);
+    self->entry.size = room->size;
+    bytes_t entry = s_view (&self->entry);
+    size_t size = extents_base_bytes (entry);
+    uint8_t *data = s_room (&self->part, size).data;
+    int error = bases_read ((base_t){tree->db, self->batch, key}, data, size);
+    bytes_t base = bytes_view (data, error ? 0 : size);
+    if (error) /* Only the header is left, so the next write makes a new base. */
+        entry.size = EXTENTS_HEAD_BYTES;
+    room->size = extents_assemble (entry, base, NULL);
+    s_grow (room, room->size);
+    extents_assemble (entry, base, room->data);
+    s_room (&self->part, 0); /* frees a large base */
+    return error == DB_NOTFOUND ? 0 : error;
+}
+
 /*  Makes a key current, present or not, and reads its value. Unless `most` is 0, it reads only so
  *  many bytes of the entry. */
 static int s_find (btrees_t *self, btree_t *tree, bytes_t key, size_t most, room_t *room)
 {
     self->probed = NULL;
+    self->loaded = room == &self->value ? tree : NULL;
     int error = s_cursor_open (self, tree);
     if (error)
         return error;
@@ -195,6 +222,8 @@ static int s_find (btrees_t *self, btree_t *tree, bytes_t key, size_t most, room
     s_read_tag (tree, room);
     if (error)
         return error == DB_NOTFOUND ? 0 : error;
+    if (most == 0 && tree->based)
+        return s_gather_extents (self, tree, key, room);
     return most == 0 && tree->stub.count > 0 ? s_gather_cells (self, tree, room) : 0;
 }
 
@@ -241,9 +270,10 @@ int btrees_scan (btrees_t *self, store_database_t database, bytes_t first, bytes
                  size_t prefix, store_visit_fn *visit, void *argument)
 {
     btree_t *tree = &self->trees[database];
-    size_t most = prefix > 0 ? prefix + STUB_TAG_BYTES_MOST : 0;
+    bool headers = prefix > 0 && prefix <= RECORD_HEADER_BYTES; /* Each entry has those. */
+    size_t most = headers ? prefix + STUB_TAG_BYTES_MOST : 0;
     bool everything = first.size == 0 && prefix == 0; /* such a scan checks each leaf */
-    self->probed = NULL;
+    self->probed = self->loaded = NULL;
     int error = s_cursor_open (self, tree);
     for (uint32_t how = first.size > 0 ? DB_SET_RANGE : DB_FIRST; !error; how = DB_NEXT) {
         error = s_move (self, tree, how, first, most, &self->value);
@@ -257,6 +287,8 @@ int btrees_scan (btrees_t *self, store_database_t database, bytes_t first, bytes
             continue;
         if (tree->stub.count > 0 && (prefix == 0 || s_value (tree, &self->value).size < prefix))
             error = s_gather_cells (self, tree, &self->value);
+        else if (tree->based && !headers)
+            error = s_gather_extents (self, tree, key, &self->value);
         bytes_t value = s_value (tree, &self->value);
         if (prefix > 0 && value.size > prefix)
             value.size = prefix;
@@ -295,6 +327,17 @@ static int s_erase (btree_t *tree)
     if (!error)
         error = tree->cursor->del (tree->cursor, 0);
     return error ? error : s_cursor_close (tree);
+}
+
+static base_t s_base (const btrees_t *self, const btree_t *tree)
+{
+    return (base_t){tree->db, self->batch, s_view (&tree->key)};
+}
+
+static int s_free_base (const btrees_t *self, btree_t *tree)
+{
+    int error = slabs_close (&tree->slabs);
+    return error ? error : bases_delete (s_base (self, tree));
 }
 
 static int s_free_cells (btrees_t *self, btree_t *tree)
@@ -370,6 +413,8 @@ static int s_replace (btrees_t *self, btree_t *tree, bytes_t value)
     bytes_t key = s_view (&tree->key);
     stub_t stub = stub_plan (tree->page_bytes, key, value.size, &tree->stub);
     int error = stub.count > 0 && !self->guarded ? s_guard (self) : 0;
+    if (!error && tree->based)
+        error = s_free_base (self, tree);
     if (!error)
         error = s_write_cells (self, tree, &stub, value);
     uint32_t how = tree->found ? DB_CURRENT : DB_KEYLAST;
@@ -386,6 +431,56 @@ int btrees_put (btrees_t *self, store_database_t database, bytes_t key, bytes_t 
     return error ? error : s_replace (self, tree, value);
 }
 
+/*  Makes a value the base of the current key. */
+static int s_rebase (btrees_t *self, btree_t *tree, bytes_t value)
+{
+    extents_t whole = extents_whole (value);
+    int error = s_store (self, tree, s_view (&tree->key), whole.entry,
+                         tree->found ? DB_CURRENT : DB_KEYLAST);
+    extents_clear (&whole);
+    if (!error)
+        error = s_free_cells (self, tree);
+    return error ? error : bases_write (s_base (self, tree), value);
+}
+
+/*  Whether a value gets a base. A short one has to show first that it changes in small parts. */
+static bool s_needs_base (const btree_t *tree, bytes_t before, bytes_t value)
+{
+    if (value.size >= (size_t) EAGER_PAGES * tree->page_bytes)
+        return true;
+    if (before.size <= STORE_EXTENTS_MIN_BYTES)
+        return false;
+    extents_t whole = extents_whole (before), next = extents_change (whole.entry, before, value);
+    bool small = next.entry.size > 0;
+    extents_clear (&whole);
+    extents_clear (&next);
+    return small;
+}
+
+int btrees_update (btrees_t *self, store_database_t database, bytes_t key, bytes_t value)
+{
+    btree_t *tree = &self->trees[database];
+    if (!tree->tagged || value.size <= tree->page_bytes / 2 || key.size > RECORD_HINT_KEY_BYTES)
+        return btrees_put (self, database, key, value);
+    bool loaded = self->loaded == tree && s_is_current (tree, key);
+    int error = loaded ? 0 : s_find (self, tree, key, 0, &self->former);
+    if (error)
+        return error;
+    self->changed = true;
+    bytes_t before = s_value (tree, loaded ? &self->value : &self->former);
+    if (!tree->based)
+        return (s_needs_base (tree, before, value) ? s_rebase : s_replace) (self, tree, value);
+    bytes_t entry = s_view (&self->entry);
+    extents_t next = extents_change (entry, before, value);
+    if (next.entry.size == 0)
+        return s_rebase (self, tree, value);
+    error = s_store (self, tree, key, next.entry, DB_CURRENT);
+    if (!error && next.appended.size > 0)
+        error = bases_append (s_base (self, tree), extents_base_bytes (entry), next.appended);
+    extents_clear (&next);
+    return error;
+}
+
 int btrees_delete (btrees_t *self, store_database_t database, bytes_t key)
 {
     btree_t *tree = &self->trees[database];
@@ -394,6 +489,8 @@ int btrees_delete (btrees_t *self, store_database_t database, bytes_t key)
         return error;
     self->changed = true;
     error = s_erase (tree);
+    if (!error && tree->based)
+        error = s_free_base (self, tree);
     return error ? error : s_free_cells (self, tree);
 }
 
@@ -464,6 +561,7 @@ void btrees_destroy (btrees_t **self_p)
     free (self->value.data);
     free (self->former.data);
     free (self->part.data);
+    free (self->entry.data);
     free (self);
     *self_p = NULL;
 }

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "bases.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "overlay.h"
@@ -102,7 +103,7 @@ static bool s_add_entry (leaves_t *self, leaves_cursor_t *cursor, const page_ite
     leaves_entry_t entry = {.key = key->bytes, .key_offset = key->offset, .value = *value};
     if (key->overflow) {
         buffer_t whole;
-        buffer_init (&whole, RECORD_HINT_KEY_BYTES);
+        buffer_init (&whole, BASES_KEY_BYTES);
         s_read_overflow (self, cursor, key, SIZE_MAX, &whole);
         entry.key = buffer_take (&whole);
     }

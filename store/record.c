@@ -118,6 +118,11 @@ int record_decode_header (bytes_t input, stored_t *record, const char **why)
     return s_header (input, record, &size, why);
 }
 
+bool record_has_parts (bytes_t input)
+{
+    return input.size > AT_FLAGS && (input.data[AT_FLAGS] & (RECORD_ENDS | RECORD_TYPED));
+}
+
 bytes_t record_key (uint8_t *data, uint32_t partition, uint64_t hash, bytes_t key)
 {
     assert (partition < LIMIT_PARTITIONS_COUNT);

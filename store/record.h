@@ -47,6 +47,9 @@ int record_decode (bytes_t input, stored_t *record, const char **why);
 /*  Decodes the header from at least RECORD_HEADER_BYTES. The checksum is not verified. */
 int record_decode_header (bytes_t input, stored_t *record, const char **why);
 
+/*  Whether a write can change a part of the record alone: it has fields or counters, or expires. */
+bool record_has_parts (bytes_t input);
+
 /*  A key of STORE_DATA: partition (2 bytes), hash of the key (8), key; numbers are big-endian.
  *  `data` has room for RECORD_KEY_BYTES. */
 #define RECORD_KEY_PREFIX_BYTES 10u

@@ -11,8 +11,10 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "bases.h"
 #include "btrees.h"
 #include "control_file.h"
+#include "extents.h"
 #include "leaves.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
@@ -54,15 +56,33 @@ static bool s_find (tree_t *tree, leaves_cursor_t *cursor, bytes_t key)
     return leaves_seek (tree->leaves, cursor, key) && bytes_equal (leaves_key (cursor), key);
 }
 
+/*  Replaces the extents in self->value with their record, as far as its base can be read. */
+static void s_assemble (salvage_t *self, tree_t *tree)
+{
+    uint8_t key[BASES_KEY_BYTES];
+    buffer_t *value = &self->value, base;
+    bytes_t entry = buffer_take (value);
+    buffer_init (&base, SIZE_MAX);
+    if (s_find (tree, &tree->cells, bases_key (key, leaves_key (&tree->entries))))
+        leaves_value (tree->leaves, &tree->cells, extents_base_bytes (entry), &base);
+    if (buffer_reserve (value, extents_assemble (entry, buffer_view (&base), NULL)) == 0)
+        value->size = extents_assemble (entry, buffer_view (&base), value->data);
+    buffer_clear (&base);
+    bytes_clear (&entry);
+}
+
 /*  The first `prefix` bytes (0: all) of the value under the cursor. A lost cell ends the value. */
 static bytes_t s_value (salvage_t *self, store_database_t database, size_t prefix)
 {
     tree_t *tree = &self->trees[database];
     buffer_t *value = &self->value;
+    bool header = prefix > 0 && prefix <= RECORD_HEADER_BYTES;
     buffer_trim (value);
     leaves_value (tree->leaves, &tree->entries,
-                  prefix > 0 ? prefix + STUB_TAG_BYTES_MOST : VALUE_BYTES_MOST, value);
+                  header ? prefix + STUB_TAG_BYTES_MOST : VALUE_BYTES_MOST, value);
     bool records = database == STORE_DATA || database == STORE_HINTS;
+    if (records && !header && extents_has_tag (buffer_view (value)))
+        s_assemble (self, tree);
     stub_t stub = records ? stub_decode (buffer_view (value)) : (stub_t){0};
     size_t tag = stub.count > 0 ? stub_tag_bytes (&stub) : 0;
     size_t most = stub.count > 0 ? stub.value_bytes : SIZE_MAX;

@@ -4,10 +4,11 @@
  *  at once and store_commit makes atomic. The replica's thread calls everything but the group
  *  "other threads". A read never waits for a flush.
  *
- *  A value of STORE_DATA or STORE_HINTS that has lost a cell (stub.h) reads as a shorter one. Its
- *  record then shows the damage (record.h), and one key is repaired instead of the store. In these
- *  maps, keys that begin with ff ff 80 or ff ff 81 belong to the engine. So does the key "cells" of
- *  STORE_SLOTS. No value of these two maps may begin with bc, as a stub does; a record has "CW".
+ *  A value of STORE_DATA or STORE_HINTS that has lost a cell or its base reads as a shorter one.
+ *  Its record then shows the damage (record.h), and one key is repaired instead of the store. In
+ *  these maps, keys that begin with ff ff 80 or ff ff 81 belong to the engine. So does the key
+ *  "cells" of STORE_SLOTS. No value of these two maps may begin with bc, as a stub does, or have
+ *  the tag of extents.h. No record does.
  *
  *  An int result is STORE_OK, STORE_ABSENT where stated, or STORE_FAILED. STORE_FAILED is final:
  *  store_error has cause and remedy, the node acknowledges nothing more, and the process ends.
@@ -118,6 +119,7 @@ struct store {
     struct backup *backup;     /* the running backup, or NULL */
     _Atomic bool hurried;      /* store_hurry */
     bool insists;              /* store_insist */
+    bool extents;              /* store_allow_extents */
     size_t noted;              /* store_noted; the engine raises it */
     store_closing_fn *closing; /* store_before_commit */
     void *closing_argument;
@@ -132,6 +134,10 @@ struct store {
 int store_get (store_t *self, store_database_t database, bytes_t key, bytes_t *value);
 /*  Writes into the open batch; cheapest right after a get of the same key. */
 int store_put (store_t *self, store_database_t database, bytes_t key, bytes_t value);
+/*  From now on, a put of a large record that has fields or expires writes only what differs from
+ *  the last one (extents.h). 0.5.0 cannot read that, so the folder must keep it out first. */
+void store_allow_extents (store_t *self, bool allowed);
+#define STORE_EXTENTS_MIN_BYTES 2048u /* Such a record is larger than this. */
 /*  Removes in the open batch; STORE_OK also when the key was absent. */
 int store_delete (store_t *self, store_database_t database, bytes_t key);
 /*  Visits the records with first <= key < end in order; an empty `end` means no upper bound. Only

@@ -56,6 +56,8 @@ static const char *s_feature (uint32_t capabilities)
 {
     if (capabilities & CAPABILITY_PAXOS)
         return "conditional writes";
+    if (capabilities & CAPABILITY_LARGE_KEYS)
+        return "large keys in the format of 0.6.0";
     if (capabilities == CAPABILITY_LIFETIMES)
         return "keys that expire by the rules of 0.6.0";
     if (capabilities & CAPABILITY_REGIONS)

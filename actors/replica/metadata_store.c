@@ -96,11 +96,18 @@ int metadata_store_users (store_t *store, user_row_list_t *users)
     return rc;
 }
 
+/*  The stored identity decides, and not the ring's, because it keeps 0.5.0 off the folder. */
+static void s_allow_formats (store_t *store, const identity_t *identity)
+{
+    store_allow_extents (store, identity->used & CAPABILITY_LARGE_KEYS);
+}
+
 int metadata_store_load (store_t *store, load_rows_reply_t *reply)
 {
     int rc = s_identity (store, &reply->identity);
     if (rc != STORE_OK)
         return rc;
+    s_allow_formats (store, &reply->identity);
     loaded_rows_t members = {.schema = &member_schema, .most = LIMIT_MEMBERS_COUNT};
     rc = s_rows (store, STORE_MEMBERS, MEMBER_KEY, &members);
     reply->members.items = (member_t *) (void *) members.items;
@@ -128,13 +135,16 @@ int metadata_store_persist (store_t *store, const persist_rows_t *rows)
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
     int rc = STORE_OK;
-    bool guarded = rows->identity.used & (CAPABILITY_CHANGES | CAPABILITY_REPLICAS |
-                                          CAPABILITY_REGIONS | CAPABILITY_LIFETIMES);
-    if (rows->identity.node != 0)
+    bool guarded =
+        rows->identity.used & (CAPABILITY_CHANGES | CAPABILITY_REPLICAS | CAPABILITY_REGIONS |
+                               CAPABILITY_LIFETIMES | CAPABILITY_LARGE_KEYS);
+    if (rows->identity.node != 0) {
+        s_allow_formats (store, &rows->identity);
         rc = identity_row_encode (&rows->identity, guarded, &buffer) != 0
                  ? STORE_FAILED
                  : store_put (store, STORE_MEMBERS, bytes_text (IDENTITY_KEY),
                               buffer_view (&buffer));
+    }
     for (size_t i = 0; i < rows->members.count && rc == STORE_OK; i++) {
         const member_t *member = &rows->members.items[i];
         uint8_t key[sizeof MEMBER_KEY - 1 + 8];

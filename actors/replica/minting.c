@@ -195,12 +195,22 @@ static void s_view (minting_t *minting, key_writer_t *writer)
         changes->ends = 0;
 }
 
+/*  Extents close the way back to 0.5.0, so they wait for a write that gains from them. */
+static void s_use_extents (const replica_t *self, const minting_t *minting, effects_t *effects)
+{
+    if (minting->record.bytes > STORE_EXTENTS_MIN_BYTES &&
+        ((minting->record.flags & RECORD_TYPED) || minting->changes.ends > 0) &&
+        ring_supports (self->ring, CAPABILITY_LARGE_KEYS))
+        replica_use (self, CAPABILITY_LARGE_KEYS, effects);
+}
+
 status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *writer,
                         mint_reply_t *reply, effects_t *effects)
 {
     const mint_t *mint = minting->mint;
     const object_t *local = &minting->local;
     bool first = s_is_first_write (minting);
+    s_use_extents (self, minting, effects);
     if (!mint->over && mint->key_ends == 0 && minting->changes.ends == 0 && !key_end_any (local))
         return STATUS_OK;
     if (!ring_supports (self->ring, CAPABILITY_LIFETIMES))

@@ -52,6 +52,7 @@ EXTRA_DIST += \
 	%D%/contention.py \
 	%D%/copies.c \
 	%D%/disturbance.py \
+	%D%/extents.py \
 	%D%/fields.py \
 	%D%/follow.py \
 	%D%/instructions.py \
@@ -160,6 +161,11 @@ bench-large: all %D%/pump$(EXEEXT) %D%/slow_disk$(EXEEXT) %D%/clock_shift.so
 	$(environment) BENCH_BEFORE='$(BENCH_BEFORE)' PYTHONPATH='$(abs_srcdir)/client/python' \
 		$(PYTHON3) -B $(srcdir)/%D%/large.py
 .PHONY: bench-large
+
+# Small changes to large keys on one node, beside the last release.
+bench-extents: all
+	$(environment) $(PYTHON3) $(srcdir)/%D%/extents.py
+.PHONY: bench-extents
 
 # One field of 1,000 beside one value of the same bytes.
 bench-fields: all

@@ -17,6 +17,7 @@
 #include <string.h>
 
 #include "messages/limits.h"
+#include "store/record.h"
 #include "store/store.h"
 
 #define VALUE_BYTES_MOST 40000u
@@ -31,6 +32,8 @@ typedef struct {
 } syncer_t;
 
 #define CHURNED_KEY "again and again"
+#define SLIDING_KEY "in extents"
+#define SLIDING_WORDS 1500u
 #define BALLAST_COUNT 8u
 #define CHURNED_COUNT 50u /* the newest records stay */
 
@@ -65,6 +68,15 @@ static bytes_t s_value (uint8_t *data, uint64_t number)
     return bytes_view (data, size);
 }
 
+/*  A record in extents. With each number it loses 80 bytes in front, and gains 80 at its end. */
+static bytes_t s_sliding (uint8_t *data, uint64_t number)
+{
+    for (uint64_t i = 0; i < SLIDING_WORDS; i++)
+        memcpy (data + 8 * i, &(uint64_t){s_mix (10 * number + i)}, 8);
+    record_head (&(stored_t){.flags = RECORD_TYPED}, data);
+    return bytes_view (data, 8 * SLIDING_WORDS);
+}
+
 static store_t *s_open (const char *folder, durability_t durability)
 {
     char why[LIMIT_SENTENCE_BYTES];
@@ -80,6 +92,7 @@ static store_t *s_open (const char *folder, durability_t durability)
         fprintf (stderr, "kill_store: %s\n", why);
         exit (2);
     }
+    store_allow_extents (store, true);
     printf ("recovered %llu\n", (unsigned long long) options.recovery_us);
     fflush (stdout);
     return store;
@@ -146,7 +159,8 @@ static void s_churn (store_t *store, uint64_t number)
         store_put (store, STORE_HINTS, bytes_text (CHURNED_KEY), content) ||
         store_put (store, STORE_HINTS, s_key (key, number), content) ||
         store_delete (store, STORE_HINTS,
-                      s_key (key, number > CHURNED_COUNT ? number - CHURNED_COUNT : 0)))
+                      s_key (key, number > CHURNED_COUNT ? number - CHURNED_COUNT : 0)) ||
+        store_put (store, STORE_HINTS, bytes_text (SLIDING_KEY), s_sliding (value, number)))
         s_die (store, "churn");
 }
 
@@ -248,7 +262,10 @@ static void s_check_churned (store_t *store, uint64_t number)
     bytes_t found;
     if (store_get (store, STORE_HINTS, bytes_text (CHURNED_KEY), &found) == STORE_FAILED)
         s_die (store, "get");
-    if (number > 0 && !bytes_equal (found, s_value (value, number - 1))) {
+    if (number > 0 &&
+        (!bytes_equal (found, s_value (value, number - 1)) ||
+         store_get (store, STORE_HINTS, bytes_text (SLIDING_KEY), &found) != STORE_OK ||
+         !bytes_equal (found, s_sliding (value, number - 1)))) {
         fprintf (stderr, "kill_store: the rewritten record is not that of the last batch\n");
         exit (1);
     }

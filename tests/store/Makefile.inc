@@ -14,6 +14,7 @@ unit_tests += %D%/unit
 	%D%/test_checkpoint.c \
 	%D%/test_checksum.c \
 	%D%/test_eviction.c \
+	%D%/test_extents.c \
 	%D%/test_io_error.c \
 	%D%/test_log_files.c \
 	%D%/test_machine.c \

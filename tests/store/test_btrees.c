@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "messages/codec.h"
+#include "store/bases.h"
 #include "store/stub.h"
 
 /* Sizes of values under the key "k". */
@@ -95,6 +96,7 @@ static void s_write (size_t size)
 {
     store_t *store = bdb_rig_open (s_folder);
     bytes_t key = bytes_text ("k");
+    store_allow_extents (store, true);
     cr_assert_eq (size ? store_put (store, STORE_DATA, key, bytes_view (s_data, size))
                        : store_delete (store, STORE_DATA, key),
                   STORE_OK);
@@ -164,6 +166,42 @@ Test (btrees, a_value_ends_before_a_missing_or_wrong_cell_and_is_mended_by_a_wri
         s_raw_write_cell (i % 2, sizes[i / 2]);
         s_write (0);
         cr_assert_eq (s_entries ("data.db"), 0);
+    }
+}
+
+/*  Gives "k" a base, by two writes that differ little. */
+static void s_write_base (void)
+{
+    record_head (&(stored_t){.flags = RECORD_TYPED}, s_data);
+    s_write (OVERFLOWING - 1);
+    s_write (OVERFLOWING);
+    cr_assert_eq (s_entries ("data.db"), 2);
+}
+
+Test (btrees, a_value_that_shrinks_or_goes_leaves_no_base_behind)
+{
+    const size_t sizes[] = {0, WHOLE, ONE_CELL};
+    for (unsigned i = 0; i < 3; i++) {
+        s_write_base ();
+        s_write (sizes[i]);
+        s_expect (sizes[i]);
+        cr_assert_eq (s_entries ("data.db"), i);
+    }
+}
+
+Test (btrees, a_missing_or_wrong_base_leaves_the_header_and_is_mended_by_a_write)
+{
+    uint8_t name[BASES_KEY_BYTES];
+    DBT key = {.data = name, .size = (uint32_t) bases_key (name, bytes_text ("k")).size};
+    for (unsigned i = 0; i < 2; i++) {
+        s_write_base ();
+        DB *db = s_raw_open ("data.db");
+        DBT entry = {.data = s_data, .size = OVERFLOWING - 9};
+        cr_assert_eq (i ? db->put (db, NULL, &key, &entry, 0) : db->del (db, NULL, &key, 0), 0);
+        s_raw_close (db);
+        s_expect (RECORD_HEADER_BYTES);
+        s_write (OVERFLOWING);
+        s_expect (OVERFLOWING);
     }
 }
 

@@ -13,6 +13,7 @@
 #include "core/rng.h"
 #include "store/page.h"
 #include "store/readers.h"
+#include "store/record.h"
 
 #define KEYS 6000u
 #define PAGE 4096u
@@ -230,6 +231,23 @@ Test (probes, a_hot_record_is_never_outdated)
         s_check (number, 0);
     }
     cr_assert_gt (s_store->hot_hits, 1000);
+}
+
+Test (probes, a_record_in_extents_is_read_without_a_wait_and_can_be_hot)
+{
+    s_open (EAGAIN, 1000, 5000);
+    store_allow_extents (s_store, true);
+    for (uint32_t i = 0; i < 2000; i++) { /* Three values in four have the flags for extents. */
+        s_versions[i / 2]--;
+        s_put (i / 2, 5010 + i % 2 * 10);
+    }
+    s_chill ();
+    unsigned rounds = 0;
+    for (uint32_t i = 0; i < 2000; i++)
+        rounds += s_check_hot (i < 1000 ? i : RECORD_TYPED);
+    cr_assert_gt (rounds, 900);
+    cr_assert_gt (s_store->hot_hits, 0);
+    cr_assert_eq (s_waits, 0);
 }
 
 Test (probes, a_get_after_a_probe_does_not_wait)

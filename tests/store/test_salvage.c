@@ -22,6 +22,7 @@
 #define STEPS 2500u
 #define VALUE_BYTES_MOST 9000u
 #define ENTRY_BYTES_LEAST 40u /* in a leaf: a short key, and the number of an overflow page */
+#define FRESH_BYTES 300u
 #define CACHE_BYTES (1u << 20)
 
 typedef struct {
@@ -67,10 +68,14 @@ static void s_record (unsigned number, uint32_t version, buffer_t *record)
     uint8_t object[VALUE_BYTES_MOST];
     size_t size = sizes[(number + version / 2) % (sizeof sizes / sizeof sizes[0])];
     memset (object, (int) (number + version) | 1, size);
+    memset (object, 2, FRESH_BYTES);
     bytes_write_number (object, number, 4);
     bytes_write_number (object + 4, version, 4);
     record->size = 0;
-    record_encode (&(stored_t){.live = 1, .object = bytes_view (object, size)}, record);
+    record_encode (&(stored_t){.flags = number % 3 ? RECORD_TYPED : 0,
+                               .live = 1,
+                               .object = bytes_view (object, size)},
+                   record);
 }
 
 static void s_change (rig_t *rig, store_t *store, model_key_t *keys)
@@ -83,6 +88,13 @@ static void s_change (rig_t *rig, store_t *store, model_key_t *keys)
     keys[number].present = rng_below (&rig->rng, 5) > 0;
     if (keys[number].present) {
         s_record (number, ++keys[number].version, &record);
+        /* Two drafts give a large record extents, and the last put appends to its base. */
+        bytes_t draft = bytes_copy (record.data, record.size);
+        for (unsigned i = 0; i < 2 && number % 3 && draft.size > STORE_EXTENTS_MIN_BYTES; i++) {
+            memset (draft.data + RECORD_HEADER_BYTES, 0, FRESH_BYTES);
+            cr_assert_eq (store_put (store, s_database (number), key, draft), STORE_OK);
+        }
+        bytes_clear (&draft);
         cr_assert_eq (store_put (store, s_database (number), key, buffer_view (&record)), STORE_OK);
     } else
         cr_assert_eq (store_delete (store, s_database (number), key), STORE_OK);
@@ -118,6 +130,7 @@ static void s_make (rig_t *rig, uint64_t seed, bool killed)
         .folder = live, .cache_bytes = CACHE_BYTES, .page_bytes = rig->page_bytes};
     store_t *store = bdb_open (&options, bdb_rig_why);
     cr_assert_not_null (store, "%s", bdb_rig_why);
+    store_allow_extents (store, true);
     cr_assert_eq (store_put (store, STORE_MEMBERS, bytes_text ("charter"), bytes_text ("row")),
                   STORE_OK);
     uint64_t checkpoint = STEPS / 2 + rng_below (&rig->rng, STEPS / 2 - 100);
