@@ -440,7 +440,7 @@ typedef struct {
     bool again;
 } cw_write_options_t;
 
-/*  Makes 1 .. 4096 changes, of which a reader sees all or none. Puts and deletes remove what
+/*  Makes 1 .. 32768 changes, of which a reader sees all or none. Puts and deletes remove what
  *  options->context covers; then the values and amounts are added. A field may have one change of
  *  each kind. All must fit one message (2 MiB by default). `with` and `result` may be NULL. With an
  *  add, the statuses are those of cw_add; else of cw_put. Needs release 0.5.0 (see cw_expire). */

@@ -14,6 +14,7 @@ libcore_a_SOURCES += \
 	%D%/effects.c %D%/effects.h \
 	%D%/ended_part.c %D%/ended_part.h \
 	%D%/event.h \
+	%D%/field_index.c %D%/field_index.h \
 	%D%/fold.c %D%/fold.h \
 	%D%/hash.c %D%/hash.h \
 	%D%/histogram.c %D%/histogram.h \

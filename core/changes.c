@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "bytes_map.h"
 #include "hlc.h"
 #include "mark.h"
 
@@ -91,23 +92,29 @@ bool changes_made (const sibling_t *sibling, bytes_t put_id)
            bytes_equal (sibling->put_id, put_id);
 }
 
-static bool s_names (const changes_t *self, bytes_t field)
+/*  `names` is filled at the first call, since most writes need none. */
+static bool s_names (const changes_t *self, bytes_map_t *names, bytes_t field)
 {
-    for (size_t i = 0; i < self->edits.count; i++)
-        if (bytes_equal (self->edits.items[i].field, field))
-            return true;
-    return false;
+    if (names->entries == NULL) {
+        bytes_map_init (names, self->edits.count);
+        for (size_t i = 0; i < self->edits.count; i++)
+            bytes_map_add (names, self->edits.items[i].field, 0);
+    }
+    return bytes_map_has (names, field);
 }
 
 bool changes_are_in (const changes_t *self, const object_t *object, bytes_t put_id)
 {
-    for (size_t i = 0; i < object->siblings.count; i++) {
+    bytes_map_t names = {0};
+    bool found = false;
+    for (size_t i = 0; i < object->siblings.count && !found; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
-        if (changes_made (sibling, put_id) &&
-            (sibling->flags & SIBLING_END ? self->ends > 0 : s_names (self, sibling->field)))
-            return true;
+        found = changes_made (sibling, put_id) &&
+                (sibling->flags & SIBLING_END ? self->ends > 0
+                                              : s_names (self, &names, sibling->field));
     }
-    return false;
+    bytes_map_clear (&names);
+    return found;
 }
 
 /* ---- what goes ---- */

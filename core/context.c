@@ -262,14 +262,14 @@ static void s_join_scopes (const context_t *a, const context_t *b, context_t *re
                         ? -1
                         : bytes_compare (a->scopes.items[i].field, b->scopes.items[j].field);
         bytes_t field = order <= 0 ? a->scopes.items[i].field : b->scopes.items[j].field;
-        context_t mine, theirs, both;
-        s_view (a, field, &mine);
-        s_view (b, field, &theirs);
-        s_join (&mine, &theirs, &both);
+        /* The joined common part has fewer exceptions than a client's, which may have thousands. */
+        context_t mine = order <= 0 ? s_part (&a->scopes.items[i]) : (context_t){0};
+        context_t theirs = order >= 0 ? s_part (&b->scopes.items[j]) : (context_t){0}, own, both;
+        s_join (&mine, &theirs, &own);
+        s_join (result, &own, &both);
         s_trim (result, &both);
         s_append (result, field, &both);
-        context_clear (&mine);
-        context_clear (&theirs);
+        context_clear (&own);
         i += order <= 0;
         j += order >= 0;
     }

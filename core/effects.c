@@ -116,6 +116,15 @@ void effects_log (effects_t *self, level_t level, const char *format, ...)
     va_end (arguments);
 }
 
+void effects_log_private (effects_t *self, level_t level, const char *format, ...)
+{
+    va_list arguments;
+    va_start (arguments, format);
+    s_say (self, (effect_t){.kind = EFFECT_LOG, .level = level, .unpublished = true}, format,
+           arguments);
+    va_end (arguments);
+}
+
 void effects_halt (effects_t *self, const char *format, ...)
 {
     va_list arguments;

@@ -28,6 +28,7 @@ typedef struct {
     /* REPLY: a small substitute if the client has no room for `frame`; may be empty */
     bytes_t instead;
     level_t level;
+    bool unpublished; /* LOG: see effects_log_private */
     char *text;
     uint64_t cutoff_ms; /* ASIDE: see effects_aside */
 } effect_t;
@@ -58,6 +59,9 @@ void effects_reply (effects_t *self, bytes_t client, bytes_t *frame, bytes_t *in
 void effects_publish (effects_t *self, const char *topic, const schema_t *schema,
                       const void *event);
 void effects_log (effects_t *self, level_t level, const char *format, ...)
+    __attribute__ ((format (printf, 3, 4)));
+/*  A line that names a key. It is not published, as the monitor stream needs no right to keys. */
+void effects_log_private (effects_t *self, level_t level, const char *format, ...)
     __attribute__ ((format (printf, 3, 4)));
 void effects_halt (effects_t *self, const char *format, ...)
     __attribute__ ((format (printf, 2, 3)));

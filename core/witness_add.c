@@ -22,6 +22,8 @@ bytes_t witness_add (bytes_t state, bytes_t put_id, const bytes_t *field, contex
             siblings->items[siblings->count++] =
                 (sibling_t){.dot = dot, .flags = WITNESS_FLAGS, .field = bytes_lend (value->field)};
         context_add (&own, dot);
+        if (siblings->count > count && own.vv.count > WITNESS_ENTRIES_COUNT)
+            break; /* They cannot fit. */
     }
     object_sort (siblings);
     context_join (&object.context, &own, &joined);

@@ -271,6 +271,7 @@
     F (U64, hinted_2, 0, UINT64_MAX) \
     F (U64, hints_sole, 0, UINT64_MAX) /* hints_t.sole */ \
     F (U64, unflushed, 0, UINT64_MAX) /* the first commit whose flush is awaited; 0: none */ \
+    F (U64, near_limit, 0, UINT64_MAX)      /* writes that key_limits_warn has counted */       \
     F (U64, scrubbed, 0, UINT64_MAX)        /* store_scrubbed */                                \
     F (BOOL, counting, 0, 1)                /* the census has yet to cover all records ... */   \
     F (U8, counted, 0, 100)                 /* ... and has come so far, in percent */           \

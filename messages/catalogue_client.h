@@ -315,6 +315,7 @@
     F (U64, grace, 0, UINT64_MAX) /* s */                                                         \
     F (U64, bytes, 0, UINT64_MAX) /* of the records here, about */                                \
     F (U64, room, 0, UINT64_MAX)  /* bytes that copies of slots may take here, if known */           \
+    F (U64, near_limit, 0, UINT64_MAX) /* writes that have grown a key near a limit */ \
     F (U64, scrubbed, 0, UINT64_MAX) /* the end of the last scrub, in s since 1970; 0: none */ \
     F (TEXT, secret, 0, LIMIT_NAME_BYTES) /* the stage of its change, while it has two lines */ \
     F (U16, spare, 0, UINT16_MAX) /* security/spare, while that port is open */

@@ -13,8 +13,9 @@
 #define LIMIT_VALUE_BYTES (16u * 1024 * 1024) /* the largest that limits/value may be set to */
 #define LIMIT_TTL_S 315360000u                /* ten years */
 #define LIMIT_FIELD_BYTES 255u                /* the name of a field of a key */
-#define LIMIT_FIELDS_COUNT 1000u              /* of a key, by client puts */
-#define LIMIT_CHANGES_COUNT 4096u             /* of one `write` */
+#define LIMIT_FIELDS_COUNT 10000u             /* of a key, by client puts */
+#define LIMIT_CHANGES_COUNT 32768u            /* of one `write`, ... */
+#define LIMIT_OLDER_CHANGES_COUNT 4096u       /* ... and of one that 0.5.0 can decode */
 #define LIMIT_READ_SHARES_BYTES (512u << 10)  /* of the shares that a client's context carries */
 #define LIMIT_COUNT_MOST (1ll << 53)          /* of a share of a count, either way */
 #define LIMIT_TICKET_BYTES 64u                /* of an add */
@@ -123,7 +124,8 @@
 #define LIMIT_CANDIDATES_COUNT 64u /* new nodes in a `plan` */
 #define LIMIT_WARNINGS_COUNT 64u   /* of a plan: a few kinds, each one sentence */
 #define LIMIT_NESTING_DEPTH 8u
-#define LIMIT_REQUEST_ITEMS 65536u           /* MessagePack values in one client request */
+#define LIMIT_REQUEST_ITEMS \
+    (10 * LIMIT_CHANGES_COUNT)               /* MessagePack values in one client request */
 #define LIMIT_FRAME_ITEMS (8u * 1024 * 1024) /* MessagePack values in one frame between nodes */
 #define LIMIT_PEER_FRAME_BYTES (LIMIT_STATE_BYTES + 24u * 1024 * 1024)
 #define LIMIT_BUNDLE_BYTES 32768u /* of the small frames that travel as one message */

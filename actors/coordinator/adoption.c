@@ -31,6 +31,7 @@ bool adoption_refuses (coordinator_t *self, operation_t *operation, bool patient
                    "%s need support on all members, and %.*s has not confirmed "
                    "it: start or upgrade that node; nothing was stored",
                    operation->paxos != NULL ? "decided gets and conditional writes"
+                   : operation->needs & CAPABILITY_LARGE_KEYS ? "writes with over 4096 changes"
                    : operation->needs & CAPABILITY_CHANGES
                        ? "the end of a key and writes with several changes"
                        : "ttl, fields and counts",

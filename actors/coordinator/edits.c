@@ -108,6 +108,8 @@ bool edits_take (coordinator_t *self, operation_t *operation, const request_t *r
         bytes_t encoded = buffer_take (&buffer);
         memory_budget_keep (self, operation, &operation->write.value, &encoded);
         operation->needs = CAPABILITY_TYPES | CAPABILITY_CHANGES;
+        if (changes.edits.count > LIMIT_OLDER_CHANGES_COUNT)
+            operation->needs |= CAPABILITY_LARGE_KEYS;
         operation->write.lookup.required = changes.edits.count == 0 || changes.keep_ttl;
         for (size_t i = 0; i < changes.edits.count; i++)
             operation->seen.fields |= changes.edits.items[i].field.size > 0;

@@ -9,6 +9,7 @@
 #include "fence.h"
 #include "core/hash.h"
 #include "core/changes.h"
+#include "core/field_index.h"
 
 static message_t *s_message (const coordinator_t *self, const operation_t *operation, uint8_t slot,
                              uint64_t node, bool hint, uint64_t now_us)
@@ -158,7 +159,7 @@ void fanout_state (coordinator_t *self, operation_t *operation, uint64_t now_us,
 /*  Whether a sibling of the merged state is a twin of a version in `ours`, and is to go. The client
  *  may know only that version, and a twin would come back when it deletes the value. If another
  *  coordinator handles the same put, it does likewise, so both keep the first of the two. */
-static bool s_is_twin (const operation_t *operation, const object_t *ours, const object_t *both,
+static bool s_is_twin (const operation_t *operation, field_index_t *ours, const object_t *kept,
                        const sibling_t *sibling)
 {
     if (!changes_made (sibling, operation->write.put_id) ||
@@ -167,22 +168,23 @@ static bool s_is_twin (const operation_t *operation, const object_t *ours, const
     if (operation->write.repeats.wanted && !(sibling->flags & SIBLING_END))
         return false; /* it goes with its witness */
     uint8_t flags = sibling->flags & SIBLING_END ? sibling->flags : 0;
-    const sibling_t *held = object_find_put (ours, sibling->field, sibling->put_id, flags);
+    const sibling_t *held = object_find_put (field_index_narrow (ours, sibling->field),
+                                             sibling->field, sibling->put_id, flags);
     int order = held != NULL ? context_compare_dots (sibling->dot, held->dot) : 0;
-    bool there = false;
-    for (size_t i = 0; i < both->siblings.count && order > 0; i++)
-        there = there || context_compare_dots (both->siblings.items[i].dot, held->dot) == 0;
+    bool there = order > 0 && object_at (kept, held->dot) != NULL;
     return order != 0 && (operation->write.own_id || there);
 }
 
 static void s_drop_twins (const operation_t *operation, const object_t *ours, object_t *both)
 {
     sibling_list_t *siblings = &both->siblings;
-    size_t count = 0;
+    object_t kept = {.siblings.items = siblings->items};
+    field_index_t index = {.object = ours};
     for (size_t i = 0; i < siblings->count; i++)
-        if (!s_is_twin (operation, ours, both, &siblings->items[i]))
-            siblings->items[count++] = siblings->items[i];
-    siblings->count = count;
+        if (!s_is_twin (operation, &index, &kept, &siblings->items[i]))
+            siblings->items[kept.siblings.count++] = siblings->items[i];
+    siblings->count = kept.siblings.count;
+    field_index_clear (&index);
 }
 
 void fanout_twin (coordinator_t *self, operation_t *operation, bytes_t state, uint64_t now_us,

@@ -443,6 +443,7 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
         GIVE (status_reply, &status, room, self->store_stats.room);
     if (self->store_stats.counting)
         GIVE (status_reply, &status, counted, self->store_stats.counted);
+    GIVE (status_reply, &status, near_limit, self->store_stats.near_limit);
     GIVE (status_reply, &status, scrubbed, self->store_stats.scrubbed);
     GIVE (status_reply, &status, expiry_waits,
           reply_node_name (self, self->store_stats.expiry_waits));

@@ -5,6 +5,7 @@
 
 #include "messages/memory.h"
 #include "core/changes.h"
+#include "core/field_index.h"
 #include "core/share.h"
 #include "core/ticket.h"
 
@@ -63,8 +64,11 @@ void additions_answer (replica_t *self, const minting_t *minting, const object_t
     count_list_t *counts = &reply->counts;
     if (edits->count > 0 && minting->mint->ticket.size > 0)
         counts->items = memory_new (edits->count, sizeof *counts->items);
+    field_index_t index = {.object = object};
     for (size_t i = 0; counts->items != NULL && i < edits->count; i++)
         if (edits->items[i].kind == EDIT_ADD)
-            share_sum (object, edits->items[i].field, &counts->items[counts->count++].count);
+            share_sum (field_index_narrow (&index, edits->items[i].field), edits->items[i].field,
+                       &counts->items[counts->count++].count);
+    field_index_clear (&index);
     free (counting.siblings.items);
 }

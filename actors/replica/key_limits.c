@@ -1,29 +1,52 @@
 /*  key_limits.c - see key_limits.h. */
 #include "key_limits.h"
 
+#include <stdio.h>
+
 #include "core/changes.h"
+#include "core/field_index.h"
 #include "core/key_end.h"
 #include "core/wall_clocks.h"
 
 #define SPARED_COUNT 4u /* versions of a field; with so many, a put replaces all equal ones */
+#define NEAR_PERCENT 80u
+#define WARNING_US 60000000u /* between two warnings */
+#define SHOWN_CHARS 120u     /* of a key's name */
+
+/*  The siblings of the first field that a put grows beyond `limit`; 0: there is none. */
+static size_t s_crowd (size_t limit, const object_t *before, const object_t *after,
+                       const edit_list_t *edits)
+{
+    size_t most = after->siblings.count, crowd = 0;
+    if (edits->count > 1 && most > limit)
+        object_fields (after, &most);
+    if (most <= limit)
+        return 0;
+    field_index_t former = {.object = before}, present = {.object = after};
+    for (size_t i = 0; i < edits->count && crowd == 0; i++) {
+        bytes_t field = edits->items[i].field;
+        if (edits->items[i].kind != EDIT_PUT)
+            continue;
+        size_t versions = object_versions (field_index_narrow (&present, field), field);
+        if (versions > limit &&
+            versions > object_versions (field_index_narrow (&former, field), field))
+            crowd = versions;
+    }
+    field_index_clear (&former);
+    field_index_clear (&present);
+    return crowd;
+}
 
 /*  Whether a put grows siblings that are at a limit. */
 static bool s_too_many (const settings_t *settings, const object_t *before, const object_t *after,
                         const edit_list_t *edits)
 {
+    if (s_crowd (settings->siblings_count, before, after, edits) > 0)
+        return true;
     const edit_t *largest = NULL;
-    size_t most = after->siblings.count;
-    if (edits->count > 1 && most > settings->siblings_count)
-        object_fields (after, &most);
     for (size_t i = 0; i < edits->count; i++) {
         const edit_t *edit = &edits->items[i];
-        if (edit->kind != EDIT_PUT)
-            continue;
-        size_t versions =
-            most > settings->siblings_count ? object_versions (after, edit->field) : 0;
-        if (versions > settings->siblings_count && versions > object_versions (before, edit->field))
-            return true;
-        if (largest == NULL || edit->value.size > largest->value.size)
+        if (edit->kind == EDIT_PUT && (largest == NULL || edit->value.size > largest->value.size))
             largest = edit;
     }
     uint64_t bytes = object_value_bytes (after);
@@ -96,14 +119,22 @@ static void s_alive (const object_t *object, uint64_t time_ms, object_t *result)
     object_clear (&left);
 }
 
+/*  The mint's edits. That of a single put or add lies in `only`. */
+static edit_list_t s_edits (const minting_t *minting, edit_t *only)
+{
+    const mint_t *mint = minting->mint;
+    *only = (edit_t){
+        .kind = mint->add ? EDIT_ADD : EDIT_PUT, .field = mint->field, .value = mint->value};
+    return mint->several ? minting->changes.edits : (edit_list_t){only, 1};
+}
+
 status_t key_limits_check (replica_t *self, minting_t *minting)
 {
     const mint_t *mint = minting->mint;
     if (!minting->changed || mint->remove)
         return STATUS_OK;
-    edit_t only = {
-        .kind = mint->add ? EDIT_ADD : EDIT_PUT, .field = mint->field, .value = mint->value};
-    edit_list_t edits = mint->several ? minting->changes.edits : (edit_list_t){&only, 1};
+    edit_t only;
+    edit_list_t edits = s_edits (minting, &only);
     if (minting->result.siblings.count > self->settings.siblings_count)
         s_prune (self, &minting->result, minting->wall_ms);
     status_t status = s_check (&self->settings, &minting->local, &minting->result, &edits);
@@ -134,4 +165,62 @@ uint64_t key_limits_spared (const replica_t *self, const minting_t *minting)
     bool room = most < SPARED_COUNT && most < self->settings.siblings_count &&
                 object_value_bytes (local) <= self->settings.value_bytes;
     return room ? hlc : 0;
+}
+
+/* ---- warnings ---- */
+
+typedef struct {
+    uint64_t used; /* 0: the key is near no limit */
+    uint64_t limit;
+    const char *text; /* the unit, and the remedy */
+} usage_t;
+
+static uint64_t s_near (uint64_t limit)
+{
+    return (limit * NEAR_PERCENT + 99) / 100;
+}
+
+static usage_t s_usage (const settings_t *settings, const minting_t *minting)
+{
+    const object_t *before = &minting->local, *after = &minting->result;
+    uint64_t bytes = object_value_bytes (after),
+             limit = LIMIT_SIBLINGS_VALUES * settings->value_bytes;
+    if (bytes >= s_near (limit) && bytes > object_value_bytes (before))
+        return (usage_t){bytes, limit, "bytes; use several keys, or raise limits/value"};
+    if (after->siblings.count <= before->siblings.count)
+        return (usage_t){0};
+    size_t most, near = s_near (LIMIT_FIELDS_COUNT);
+    size_t fields = after->siblings.count >= near ? object_fields (after, &most) : 0;
+    if (fields >= near)
+        return (usage_t){fields, LIMIT_FIELDS_COUNT, "fields; remove some, or use several keys"};
+    edit_t only;
+    edit_list_t edits = s_edits (minting, &only);
+    near = s_near (settings->siblings_count);
+    return (usage_t){s_crowd (near > 1 ? near - 1 : 1, before, after, &edits),
+                     settings->siblings_count,
+                     "siblings; get it, and put a merged value with that context"};
+}
+
+void key_limits_warn (replica_t *self, const minting_t *minting, effects_t *effects)
+{
+    if (minting->result.siblings.count < 2)
+        return;
+    usage_t usage = s_usage (&self->settings, minting);
+    self->near_limit += usage.used > 0;
+    if (usage.used == 0 || self->now_us < self->near_due_us)
+        return;
+    self->near_due_us = self->now_us + WARNING_US;
+    bytes_t key = minting->place.key;
+    char name[SHOWN_CHARS + sizeof "\\xff"] = "";
+    size_t shown = 0;
+    for (size_t at = 0; shown < key.size && at < SHOWN_CHARS; shown++) {
+        uint8_t byte = key.data[shown];
+        bool plain = byte >= ' ' && byte <= '~' && byte != '\\';
+        at += (size_t) snprintf (name + at, sizeof name - at, plain ? "%c" : "\\x%02x", byte);
+    }
+    effects_log_private (
+        effects, LEVEL_WARNING,
+        "the key %s%s is near a limit, at which writes fail: it has %llu of %llu %s", name,
+        shown < key.size ? "..." : "", (unsigned long long) usage.used,
+        (unsigned long long) usage.limit, usage.text);
 }

@@ -109,6 +109,7 @@ static void s_store_stats (replica_t *self, const event_t *event, effects_t *eff
     reply->hints_delivered = self->hints.delivered;
     reply->mark = store_mark (self->store);
     reply->unflushed = self->flush_asked > self->flushed ? self->flushed + 1 : 0;
+    reply->near_limit = self->near_limit;
     reply->scrubbed = store_scrubbed (self->store);
     reply->served = self->served;
     reply->background = self->background;

@@ -157,6 +157,8 @@ typedef struct replica {
     forwards_t forwards; /* of slots that are on their way to another node */
     minter_t minter;
     tickets_t tickets;     /* of adds */
+    uint64_t near_limit;   /* writes that key_limits_warn has counted */
+    uint64_t near_due_us;  /* It logs nothing before this time. */
     bool read_only;        /* the disk is nearly full */
     bool hints_told;       /* the log says that limits/hints is reached */
     uint64_t disk_free;    /* bytes at the last measurement; UINT64_MAX: none yet */

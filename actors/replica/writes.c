@@ -209,6 +209,7 @@ static status_t s_finish (replica_t *self, const message_t *message, minting_t *
                      &reply->mint_reply.context);
     if (status != STATUS_OK || !object_fits (&minting->result))
         return status != STATUS_OK ? status : STATUS_TOO_LARGE;
+    key_limits_warn (self, minting, effects);
     if (mint->add)
         additions_answer (self, minting, &minting->result, &reply->mint_reply);
     bytes_t base = patches_base (self, minting);

@@ -186,7 +186,12 @@ static void s_carry_out (shell_t *self)
         switch (effect->kind) {
         case EFFECT_SEND: s_send (self, effect); break;
         case EFFECT_REPLY: s_reply (self, effect); break;
-        case EFFECT_LOG: s_log (self, effect->level, effect->text); break;
+        case EFFECT_LOG:
+            if (effect->unpublished)
+                log_write (self->log, role_name (self->role->id), effect->level, effect->text);
+            else
+                s_log (self, effect->level, effect->text);
+            break;
         case EFFECT_ASIDE:
         case EFFECT_HALT:
             if (effect->kind == EFFECT_ASIDE)

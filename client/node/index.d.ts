@@ -263,7 +263,8 @@ export class Client {
     options?: Options & { r?: Numeric; newest?: boolean }): Promise<Map<string | Buffer, Buffer>>;
 
   /** Like `set` for each entry of a Map or an object; other fields are unchanged. `ttl` is that of
-   *  each field. The entries are one write, unless one message cannot hold them or a member runs
+   *  each field. The entries are one write, unless they are over 4096,
+   *  one message cannot hold them, or a member runs
    *  0.4.0. Then an error may leave some of them stored: call again. `timeout` applies to each
    *  request. */
   setFields (key: Bytes, fields: ReadonlyMap<Bytes, Bytes> | Record<string, Bytes>,
@@ -324,7 +325,7 @@ export class Client {
   add (key: Bytes, amount: Numeric, options: AddOptions & Exact): Promise<bigint>;
   add (key: Bytes, amount?: Numeric, options?: AddOptions): Promise<number>;
 
-  /** Makes 1 to 4096 changes to one key. A reader sees all of them or none. Puts and deletes remove
+  /** Makes 1 to 32768 changes to one key. A reader sees all of them or none. Puts and deletes remove
    *  what `options.context` covers; then the values and amounts are added. A field may have one
    *  change of each kind.
    *

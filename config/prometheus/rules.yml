@@ -125,6 +125,13 @@ groups:
         annotations:
           summary: "The continuous backup at {{ $labels.instance }} is over five minutes behind"
 
+      - alert: CartwheelKeyNearLimit
+        expr: increase(cartwheel_near_limit_writes_total[1h]) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A key is near a limit, at which writes fail; the log of {{ $labels.node }} names it"
+
       - alert: CartwheelErrors
         expr: |
           sum by (job, instance, node) (rate(cartwheel_errors_total{status=~"unavailable|timeout|unknown|overloaded|read_only|internal"}[5m]))

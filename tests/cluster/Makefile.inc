@@ -115,6 +115,7 @@ cluster_tests = \
 	%D%/test_ways.py \
 	%D%/test_web.py \
 	%D%/test_web_operate.py \
+	%D%/test_wide_keys.py \
 	%D%/test_wipe.py \
 	%D%/test_words.py
 EXTRA_DIST += $(cluster_tests) %D%/recipes %D%/words \

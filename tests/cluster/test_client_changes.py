@@ -98,12 +98,11 @@ class OneNode(Case):
     @each
     def test_members_are_one_write(self):
         names = [b"\xff%d" % number for number in range(1001)]
-        self.do("add_members", "too_large", names=names)
         self.do("add_members", names=2 * names[1:])
         self.assertEqual(self.do("remove_members", names=2 * names[:-1])["count"], 999)
         self.assertEqual(self.do("remove_fields", names=names[:5])["count"], 0)
         self.assertEqual(self.do("members")["values"], names[-1:])
-        self.assertEqual(self.do("traffic")["requests"], 6)
+        self.assertEqual(self.do("traffic")["requests"], 5)
 
     @each
     def test_more_than_a_message_or_a_key_holds(self):

@@ -182,7 +182,7 @@ class Limits(Case):
         self.run_on("delete", "cart")
         self.put(b"cart", b"a")
         self.put(b"cart", b"b")
-        self.run_on("import", "--csv", stdin=b"key,field,value\n" + b"".join(b"set,%d,\n" % number for number in range(1000)))
+        self.run_on("import", "--csv", stdin=b"key,field,value\n" + b"".join(b"set,%d,\n" % number for number in range(10000)))
         said = self.run_on("import", self.path, status=REFUSED)
         self.assertIn("too_large: the key set, field old: ", said)
         self.assertIn("too_many_siblings: the key cart: ", said)
@@ -341,7 +341,7 @@ class Ends(Case):
         self.ok("put", key=b"k", field=b"old")
         path = self.export("all")
         self.run_on("delete", "k")
-        self.ok("write", key=b"k", changes=[{"op": "put", "field": b"%d" % number, "ttl": 1} for number in range(1000)])
+        self.ok("write", key=b"k", changes=[{"op": "put", "field": b"%d" % number, "ttl": 1} for number in range(10000)])
         wait_for(lambda: not self.holds(b"k"), "the fields to end")
         self.run_on("import", path)
         self.assertEqual(self.holds(b"k"), {b"old": [b""]})
@@ -435,7 +435,7 @@ class Costs(Case):
                   b"counts": [(b"page%d" % (number // 3), number) for number in range(3000)],
                   b"starts": [(b"", number) for number in range(600)],
                   b"beyond a frame": [(b"%d" % number, bytes([number]) * 50000) for number in range(100)],
-                  b"merged": [(b"user%d" % (number // 3), b"%d" % number) for number in range(3600)]}
+                  b"merged": [(b"user%d" % (number // 2), b"%d" % number) for number in range(20400)]}
         self.begin(siblings=100)
         for key, versions in shapes.items():
             with self.subTest(key=key):

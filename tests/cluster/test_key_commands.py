@@ -73,10 +73,11 @@ class KeyCommands(harness.Case):
         self.assertEqual(self.command("write cart delete n add n 5 --persist"), "5\n")
         self.assertEqual(self.command("ttl cart"), "never\n")
         self.command("write cart --replace --value mine" +
-                     "".join(f" put {number} x" for number in range(1000)))
+                     "".join(f" put {number} x" for number in range(10000)))
         got = json.loads(self.command("get cart --fields --json"))
-        self.assertEqual((got["values"], len(got["fields"])), (["mine"], 1000))
-        self.command("write cart put 1 y put more y", status=REFUSED, err="too_large")
+        self.assertEqual((got["values"], len(got["fields"])), (["mine"], 10000))
+        ran = Ran("--timeout", "20000", *"write cart put 1 y put more y".split(), env=self.env)
+        self.assertRegex(ran.err, "too_large|no node confirmed", "a late refusal counts as unknown")
         self.assertEqual(self.command("get cart --field 1"), "x\n")
 
     def test_wrong_usage(self):

@@ -142,8 +142,9 @@ class Rules(Case):
         self.assertEqual(self.shown(key), ({b"": [b"x"]}, {b"a": 1, b"b": 5}))
 
     def test_limits_refuse_the_whole_write_and_ignore_ended_fields(self):
-        key, members = self.new_key(), [change("put", "m%d" % number, ttl=1) for number in range(1000)]
-        self.refused("too_large", {"op": "write", "key": key, "changes": [change("put", "m%d" % number) for number in range(1001)]})
+        key, members = self.new_key(), [change("put", "m%d" % number, ttl=1) for number in range(10000)]
+        reply = self.client.op("write", key=key, timeout=20000, changes=[change("put", "m%d" % number) for number in range(10001)])
+        self.assertRegex(reply["message"], "10000 fields|no node confirmed", "a late refusal counts as unknown")
         self.assertEqual(self.versions(key), 0)
         self.ask("write", key, changes=members)
         wait_for(lambda: self.ask("ttl", key)["status"] == "not_found", "the members to end")

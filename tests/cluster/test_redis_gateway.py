@@ -79,11 +79,11 @@ class Refusals(Base):
                                 ("255", "HSET", "k", "a", 1, "f" * 256, 1), ("255", "SADD", "k", "m" * 254),
                                 ("limits/value", "SET", "k", large), ("limits/value", "MSET", "k", 1, "l", large),
                                 (r"2\^53", "INCRBY", "k", 2 ** 53 + 1),
-                                ("1000", "SADD", "k", *range(1001))):
+                                ("10000", "SADD", "k", *range(10001))):
             self.fails("^NOPERM .*" + limit, command)
         self.assertEqual(wire("EXISTS", "k"), 0)
-        self.assertEqual(wire("SADD", "wide", *range(1000), 5), 1000)
-        self.fails("^NOPERM .*1000", "SADD wide more")
+        self.assertEqual(wire("SADD", "wide", *range(10000), 5), 10000)
+        self.fails("^NOPERM .*10000", "SCARD wide", "SADD wide more")
         commands = [["HSET", "k", i, full] for i in range(6)] + [["HSET", "k", 0, full, 1, full, 2, full], ["HDEL", "k", 0]]
         self.assertEqual("".join(kind for kind, _ in wire.pipeline(commands)), "::::---:")
         self.fails("^NOPERM .*64 MiB", ["HMGET", "k", *[1] * 100])

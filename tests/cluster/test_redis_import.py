@@ -140,7 +140,7 @@ class FromRedis(harness.Case):
     def test_keys_at_the_limits(self):
         redis = self.source()
         redis("SET", b"k" * 1024, b"v" * MIB)
-        redis("SADD", "wide", b"m" * 253, *range(999))
+        redis("SADD", "wide", b"m" * 253, *range(9999))
         redis("HSET", "heavy", *(word for i in range(1000) for word in (b"%255d" % i, b"v" * 4190)))
         redis("EXPIRE", "heavy", 86400)
         for _ in range(2):
@@ -155,7 +155,7 @@ class FromRedis(harness.Case):
                  ("1025 bytes", "SET", "n" * 1025, "v"), ("limits/value", "SET", "big", b"v" * (MIB + 1)),
                  ("limits/value", "HSET", "bigfield", "a", "b", "f", b"v" * (MIB + 1)),
                  ("4 times", "HSET", "bighash", *(word for i in range(5) for word in (i, b"v" * MIB))),
-                 ("1001 members", "SADD", "crowd", *range(1001)), ("254 bytes", "SADD", "long", "a", "m" * 254),
+                 ("10001 members", "SADD", "crowd", *range(10001)), ("254 bytes", "SADD", "long", "a", "m" * 254),
                  ("ten years", "SET", "late", "v", "EX", 400000000)]
         for _, *command in cases:
             redis(*command)

@@ -134,3 +134,17 @@ tests:
           - exp_labels: {severity: warning, instance: vault}
             exp_annotations:
               summary: "The continuous backup at vault is over five minutes behind"
+
+  - interval: 1m
+    input_series:
+      - series: 'cartwheel_near_limit_writes_total{node="node1"}'
+        values: 0x10 1x10
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: CartwheelKeyNearLimit
+      - eval_time: 15m
+        alertname: CartwheelKeyNearLimit
+        exp_alerts:
+          - exp_labels: {severity: warning, node: node1}
+            exp_annotations:
+              summary: "A key is near a limit, at which writes fail; the log of node1 names it"

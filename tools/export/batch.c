@@ -8,6 +8,8 @@
 #include "messages/memory.h"
 
 #define CHANGE_BYTES 48u /* at most, beside its value and its field */
+/* A node of 0.5.0 takes such a write too, and the caller may add a delete. */
+#define CHANGES_COUNT (LIMIT_OLDER_CHANGES_COUNT - 1)
 
 /*  The entries of the field that begins at `first`. */
 static entries_t s_field (const entries_t *entries, size_t first)
@@ -90,7 +92,7 @@ change_list_t batch_next (entries_t *entries, size_t room_bytes, uint64_t now_ms
             (last && !entry->is_count && bytes_equal (last->field, entry->field)))
             continue;
         bytes += entry->field.size + entry->value.size + CHANGE_BYTES;
-        if (last && (bytes > room_bytes || changes.count == LIMIT_CHANGES_COUNT))
+        if (last && (bytes > room_bytes || changes.count == CHANGES_COUNT))
             continue;
         changes.items = memory_grow (changes.items, changes.count, sizeof *changes.items);
         changes.items[changes.count++] = s_change (entry, now_ms);

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "core/field_index.h"
 #include "core/hash.h"
 #include "core/key_end.h"
 #include "core/mark.h"
@@ -40,19 +41,6 @@ void draft_parts_clear (draft_parts_t *self)
     *self = (draft_parts_t){0};
 }
 
-static int s_by_field (const void *a, const void *b)
-{
-    const sibling_t *one = a, *other = b;
-    int order = bytes_compare (one->field, other->field);
-    return order != 0 ? order : context_compare_dots (one->dot, other->dot);
-}
-
-static void s_sort (sibling_list_t *list, int (*compare) (const void *, const void *))
-{
-    if (list->count > 1)
-        qsort (list->items, list->count, sizeof *list->items, compare);
-}
-
 /*  A list that borrows the siblings of another, and has room for `more`. */
 static sibling_list_t s_lend (const sibling_list_t *list, size_t more)
 {
@@ -68,13 +56,12 @@ void draft_init (draft_t *self, const object_t *base, draft_limits_t limits, uin
     object_expire (base, wall_ms, &live);
     *self = (draft_t){.limits = limits,
                       .base = base,
-                      .sorted = s_lend (&base->siblings, 0),
+                      .sorted = field_index_sort (base),
                       .dropped = memory_new (base->siblings.count, sizeof (bool)),
                       .wall_ms = wall_ms,
                       .fields = object_fields (&live, &(size_t){0}),
                       .bytes = object_value_bytes (&live)};
     object_clear (&live);
-    s_sort (&self->sorted, s_by_field);
 }
 
 void draft_clear (draft_t *self)
@@ -99,18 +86,7 @@ void draft_rebase (draft_t *self, const object_t *base)
 
 object_t draft_field (const draft_t *self, bytes_t field)
 {
-    sibling_t *items = self->sorted.items;
-    size_t low = 0, high = self->sorted.count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (bytes_compare (items[middle].field, field) < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    while (high < self->sorted.count && bytes_equal (items[high].field, field))
-        high++;
-    return (object_t){.siblings = {.items = high > low ? items + low : NULL, .count = high - low}};
+    return (object_t){.siblings = field_index_range (self->sorted, field)};
 }
 
 void draft_drop (draft_t *self, const sibling_t *sibling)
@@ -229,9 +205,8 @@ static void s_spare (object_t *part, const object_t *other)
 static int s_split (const draft_t *self, const object_t *whole, const object_t *present,
                     draft_parts_t *parts)
 {
-    sibling_list_t left = s_lend (&whole->siblings, 0);
+    sibling_list_t left = field_index_sort (whole);
     bool fits;
-    s_sort (&left, s_by_field);
     do {
         object_t part = {.siblings = s_take_part (self, &left)};
         codec_copy (&context_schema, &whole->context, &part.context);

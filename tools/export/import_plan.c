@@ -17,7 +17,7 @@
 #define TAG_STEP (1ull << 32) /* between the actors of a field's restored shares */
 
 static const char s_large[] = "a value is larger than limits/value; raise that, and import again";
-static const char s_wide[] = "the key has 1000 fields; remove some, and import again";
+static const char s_wide[] = "the key has 10000 fields; remove some, and import again";
 static const char s_crowded[] = "another sibling would exceed limits/siblings, or 4 times "
                                 "limits/value in all; merge or delete some, and import again";
 static const char s_huge[] =

@@ -84,6 +84,8 @@ static const metric_t s_metrics[] = {
     {"disk_used_bytes", false, false, "disk", "What the node's data folder takes."},
     {"disk_free_bytes", false, false, "disk_free", "What is left on its file system."},
     {"disk_full", false, false, "disk_full", "Whether the node takes no writes for want of room."},
+    {"near_limit_writes_total", true, true, "near_limit",
+     "Writes that have grown a key to 80 % of a limit or more."},
     {"scrub_end_timestamp_seconds", false, true, "scrubbed",
      "When the node last finished reading all its pages."},
 };

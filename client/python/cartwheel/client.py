@@ -125,7 +125,8 @@ class Client(Base):
                    timeout: Optional[float] = None, quorum: Quorum = "local") -> None:
         """Like `set` for each entry of a mapping; other fields are unchanged.
 
-        `ttl` is that of each field. The entries are one write, unless one message cannot hold them
+        `ttl` is that of each field. The entries are one write, unless they are over 4096,
+        one message cannot hold them,
         or a member runs 0.4.0. Then an error may leave some of them stored: call again. `timeout`
         applies to each request."""
         get = Get(key, None, r, strict, quorum=quorum)
@@ -273,7 +274,7 @@ class Client(Base):
               put_id: Optional[bytes] = None, w: Optional[int] = None, strict: bool = False,
               timeout: Optional[float] = None, quorum: Quorum = "local",
               if_unchanged: Optional[bytes] = None, again: bool = False) -> Reply:
-        """Makes 1 to 4096 changes to one key. A reader sees all of them or none.
+        """Makes 1 to 32768 changes to one key. A reader sees all of them or none.
 
         Puts and deletes remove what `context` covers; then the values and amounts are added. A
         field may have one change of each kind. `ttl` and `persist` set the end of the whole key.

@@ -17,7 +17,7 @@ from .nodes import Nodes
 from .short import overwrite, require_owner
 
 NAME_BYTES = 255
-CHANGES = 4096  # of one write
+CHANGES = 4096  # of one write that a node of 0.5.0 takes too
 
 FieldMapping = Union[Mapping[str, Bytes], Mapping[bytes, Bytes], Mapping[Bytes, Bytes]]
 

@@ -8,6 +8,7 @@
 
 #include "actors/replica/records.h"
 #include "actors/replica/replica_state.h"
+#include "core/capabilities.h"
 #include "store/memory_store.h"
 
 #define PEER 2u /* the node of the requesting coordinator */
@@ -158,9 +159,16 @@ static inline const message_t *rig_only (rig_t *rig, message_type_t type)
     return effect->message;
 }
 
+/*  The step has no effect, but for the two that a large key may have. */
 static inline void rig_silent (rig_t *rig)
 {
-    cr_assert_eq (rig->drive.effects.count, 0, "%zu effects", rig->drive.effects.count);
+    const effect_t *use = drive_sent (&rig->drive, MESSAGE_use_capabilities, 0);
+    size_t allowed = use && use->message->use_capabilities.capabilities == CAPABILITY_LARGE_KEYS;
+    for (size_t i = 0; i < rig->drive.effects.count; i++) {
+        const effect_t *effect = &rig->drive.effects.items[i];
+        allowed += effect->unpublished && strstr (effect->text, "is near a limit");
+    }
+    cr_assert_eq (rig->drive.effects.count, allowed, "%zu effects", rig->drive.effects.count);
 }
 
 /*  Reads the key and gives its state, to be cleared with `frame`. */
