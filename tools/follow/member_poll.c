@@ -74,7 +74,8 @@ static void s_take_view (member_poll_t *self, answer_t *answer)
     answer_move (&self->view, answer);
     const member_status_list_t *all = &self->view.status.members;
     bytes_t region = s_own_row (&self->view.status)->region;
-    status_reply_t local = {.members.items = memory_new (all->count, sizeof *all->items)};
+    status_reply_t local = {.node = bytes_lend (self->view.status.node),
+                            .members.items = memory_new (all->count, sizeof *all->items)};
     for (size_t i = 0; i < all->count; i++)
         if (s_is_current (&all->items[i]) && bytes_equal (all->items[i].region, region))
             local.members.items[local.members.count++] = all->items[i];
