@@ -173,7 +173,7 @@ bench-fields: all
 
 # The cost of a continuous backup.
 bench-follow: all
-	$(environment) $(PYTHON3) $(srcdir)/%D%/follow.py
+	$(environment) $(PYTHON3) $(srcdir)/%D%/follow.py $(PARTS)
 
 # How Redis gateways share one hot key.
 bench-contention: all

@@ -3,11 +3,16 @@
 
 load   Three nodes take RATE (2000) puts a second for RUN_SECONDS (30), in ROUNDS (5) pairs of runs without and with a follower.
 keys   The follower's peak memory and CPU time for a full backup of each number of KEYS ("1000000 10000000"), and for a restart.
+watch  The time from a put's reply to its line in `watch`, on three nodes, and with one of them frozen.
+unused The share of the change log in a node's instructions for puts, without a follower. It needs valgrind, and -g in CFLAGS.
 
-The arguments choose these parts. `make bench-budgets` shows the cost without a follower.
+The arguments choose these parts.
 """
 import json
 import os
+import random
+import re
+import signal
 import statistics
 import subprocess
 import sys
@@ -15,7 +20,7 @@ import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../cluster"))
 import harness  # noqa: E402
-from cluster import Cluster  # noqa: E402
+from cluster import Cluster, ask  # noqa: E402
 from fields import cpu_us  # noqa: E402
 from following import Follower  # noqa: E402
 from test_cli import PROGRAM  # noqa: E402
@@ -72,6 +77,40 @@ def keys():
                 print("%d keys: %s; a restart %s" % (node.client.op("stats")["keys"], first, measure(follower)), flush=True)
 
 
+def watch():
+    with Cluster(3) as cluster, subprocess.Popen([PROGRAM, "--node", cluster[0].client_endpoint, "watch", "--all"],
+                                                 stdout=subprocess.PIPE) as watcher:
+        def delay():
+            time.sleep(random.random() / 5)
+            ask(cluster[0], op="put", key=os.urandom(8).hex(), value=b"x")
+            began = time.monotonic()
+            next(line for line in watcher.stdout if b'"key"' in line)
+            return time.monotonic() - began
+        delay()
+        for title in "all nodes up", "one node frozen":
+            delays = [delay() for _ in range(50)]
+            print("%s: median %.2f s, at most %.2f s" % (title, statistics.median(delays), max(delays)), flush=True)
+            cluster[2].process.send_signal(signal.SIGSTOP)
+        watcher.terminate()
+
+
+def unused():
+    with harness.Node(durability="none", start=False) as node:
+        profile = node.folder + "/profile"
+        node.write_config()
+        node.process = harness.launch(["--tool=callgrind", "--callgrind-out-file=" + profile, harness.program(), "--config", node.config],
+                                      subprocess.DEVNULL, other="valgrind")
+        node.wait_ready(300)
+        bench([node], "--keys", "20000", "--seconds", "1", "--reads", "0", "--timeout", "30000").communicate()
+        puts = node.client.op("stats")["puts"]
+        node.process.terminate()
+        node.process.wait()
+        text = subprocess.check_output(["callgrind_annotate", "--threshold=100", "--auto=no", profile], text=True).replace(",", "")
+    total, log = (sum(map(int, re.findall(r"(?m)^ *(\d+) .*" + name, text))) for name in ("PROGRAM TOTALS", "change_log"))
+    print("%d puts: %.0f instructions each, %.0f of them in the change log" % (puts, total / puts, log / puts))
+
+
 if __name__ == "__main__":
-    for part in sys.argv[1:] or ("load", "keys"):
-        {"load": load, "keys": keys}[part]()
+    PARTS = {"load": load, "keys": keys, "watch": watch, "unused": unused}
+    for part in sys.argv[1:] or PARTS:
+        PARTS[part]()
