@@ -3,6 +3,7 @@
 import contextlib
 import http.client
 import json
+import pathlib
 import re
 import resource
 import shlex
@@ -18,7 +19,7 @@ from real_redis import listens
 from test_cli import DONE, PROGRAM, REFUSED, Ran, environment
 
 
-class Following(ClusterCase):
+class Case(ClusterCase):
     shape = None
 
     def command(self, node, *words, status=DONE):
@@ -38,6 +39,8 @@ class Following(ClusterCase):
         self.addCleanup(process.kill)
         return process
 
+
+class Following(Case):
     def test_the_backup_goes_on_through_faults_and_without_its_first_node(self):
         cluster = self.new_cluster(3, partitions=4)
         cluster.start()
@@ -134,6 +137,11 @@ class Following(ClusterCase):
         self.command(node, "put", "cart/2", "later")
         self.assertEqual(Ran(*shlex.split(re.search("run: cartwheel (.*)", said)[1])).status, DONE)
         self.assertEqual(self.contents(node), before + [b'{"key":"cart/2","value":"later"}'])
+        saved = pathlib.Path(node.folder, "it's saved")
+        self.assertEqual(self.command(node, "import", saved, "--verify").out, b"restorable with --at end\n")
+        for _ in range(2):
+            max(saved.iterdir()).unlink()
+            self.assertIn("last files are missing", self.command(node, "import", saved, "--verify", status=REFUSED).err)
 
     def test_ballots_are_read_once_and_old_files_are_merged(self):
         node = self.one()
@@ -152,6 +160,10 @@ class Following(ClusterCase):
     def test_watch_says_and_mends_a_gap(self):
         node = self.one()
         self.command(node, "put", "cart/1", "milk")
+        with open("/dev/full", "w") as full:
+            failed = subprocess.run([PROGRAM, "--node", node.client_endpoint, "watch", "--all"], stdout=full, stderr=subprocess.PIPE,
+                                    env=environment(), timeout=90)
+        self.assertEqual((failed.returncode, b"No space left" in failed.stderr), (REFUSED, True))
         watch = self.begin(node, "watch", "cart/", "--all")
         lines = map(json.loads, watch.stdout)
         self.assertEqual(next(line for line in lines if "key" in line), {"key": "cart/1", "value": "milk"})

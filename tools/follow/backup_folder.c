@@ -168,6 +168,14 @@ backup_file_t *backup_folder_next (const backup_folder_t *self, const backup_fil
     return NULL;
 }
 
+backup_file_t *backup_folder_round (const backup_folder_t *self, uint64_t round)
+{
+    for (size_t i = self->count; i-- > 0;)
+        if (self->files[i].chained && self->files[i].rounds.last == round)
+            return &self->files[i];
+    return NULL;
+}
+
 backup_file_t *backup_folder_before (const backup_folder_t *self, uint64_t time_ms)
 {
     for (size_t i = self->count; i-- > 0;) {

@@ -12,6 +12,8 @@
 #include "key_table.h"
 #include "tools/common/archive.h"
 
+#define BACKUP_FOLDER_SKEW_MS 10000 /* A larger difference from the cluster's time is reported. */
+
 typedef struct backup_file {
     backup_rounds_t rounds; /* `cluster_id` is empty here. */
     const char *damage; /* It continues a sentence after the file's name; NULL: none is known. */
@@ -43,6 +45,8 @@ int backup_folder_verify (backup_folder_t *self, backup_file_t *file);
 
 /*  Returns the narrowest chained file of the next later round, or NULL. Begin with NULL. */
 backup_file_t *backup_folder_next (const backup_folder_t *self, const backup_file_t *file);
+/*  Returns the widest chained file that ends with this round, or NULL. */
+backup_file_t *backup_folder_round (const backup_folder_t *self, uint64_t round);
 /*  Returns the last whole round that ended by `time_ms`, or NULL. */
 backup_file_t *backup_folder_before (const backup_folder_t *self, uint64_t time_ms);
 /*  Returns the file that restores `time_ms`. Fails if that time is in a gap, or outside the backup.

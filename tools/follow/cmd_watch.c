@@ -1,4 +1,5 @@
 /*  cmd_watch.c - `cartwheel watch PREFIX`: prints keys as they change. */
+#include <errno.h>
 #include <unistd.h>
 
 #include "tools/cli/interrupt.h"
@@ -12,10 +13,12 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
                       options_given (options, "--all"))) {
         int signals = interrupt_open (0);
         watcher_run (&watcher, stdout, false, signals);
+        if (ferror (stdout))
+            command_say ("the changes cannot be written: %s", strerror (errno));
         interrupt_take (signals);
         close (signals);
     }
-    command_exit_t result = follower_report (&watcher.follower);
+    command_exit_t result = ferror (stdout) ? COMMAND_REFUSED : follower_report (&watcher.follower);
     follower_close (&watcher.follower);
     return result;
 }

@@ -72,6 +72,17 @@ static json_t *s_time (uint64_t time_ms)
 
 /* ---- the folder ---- */
 
+/*  An undo folder ends with a whole file that is not its first (rollback.c). */
+static bool s_check_undo (const backup_folder_t *folder)
+{
+    bool closed = folder->tip->rounds.whole && folder->tip->rounds.last > 1;
+    if (!closed)
+        command_say ("warning: the command that wrote %s was interrupted, or its last files are "
+                     "missing",
+                     folder->path);
+    return closed;
+}
+
 /*  Reads all files, and lists the ranges of time that they can restore. */
 static command_exit_t s_verify (moment_import_t *self)
 {
@@ -85,6 +96,12 @@ static command_exit_t s_verify (moment_import_t *self)
     if (faults == 0 && !backup_folder_find (folder, UINT64_MAX)) {
         command_say ("%s", folder->why);
         faults++;
+    }
+    if (folder->tip && folder->tip->rounds.undo) {
+        bool intact = faults == 0 && s_check_undo (folder);
+        if (intact && !self->options->json)
+            puts ("restorable with --at end");
+        return intact ? COMMAND_DONE : COMMAND_REFUSED;
     }
     json_t *ranges = json_array ();
     for (const backup_file_t *file = NULL, *next; (file = backup_folder_next (folder, file));) {
@@ -140,22 +157,58 @@ static int s_note_record (void *argument, bytes_t key, bytes_t state, const obje
     return 0;
 }
 
+/*  Reads the selected keys of the moment. If a merged file turns out to be damaged, its sources may
+ *  still be there. Returns -1 if no chain leads to the moment. */
+static int s_load (moment_import_t *self)
+{
+    uint64_t round = self->moment->rounds.last;
+    while (backup_folder_read (&self->folder, self->moment, 1, s_note_record, self) != 0) {
+        self->moment = backup_folder_round (&self->folder, round);
+        if (!self->moment)
+            return -1;
+        command_say ("warning: %s; other files have the same rounds", self->folder.why);
+        key_table_clear (&self->keys);
+        self->expired = 0;
+    }
+    return 0;
+}
+
+/*  Nothing shows that a folder's newest files are missing, so the user has to judge the age. */
+static void s_tell_moment (const moment_import_t *self, const char *ended, const char *began,
+                           uint64_t began_ms)
+{
+    uint64_t now_ms = cluster_time_ms (&self->rollback.limits.time);
+    char *age = print_duration (now_ms > began_ms ? (now_ms - began_ms) / 1000 : 0);
+    if (self->folder.tip->rounds.ended > now_ms + BACKUP_FOLDER_SKEW_MS) {
+        fprintf (stderr, "the moment is %s, with all writes before %s\n", ended, began);
+        command_say ("warning: the backup's last file is dated in the future, so its moments may "
+                     "be older than they say; check the follower's clock");
+    } else
+        fprintf (stderr, "the moment is %s, with all writes before %s (%s ago)\n", ended, began,
+                 age);
+    free (age);
+    if (self->time_ms == UINT64_MAX)
+        fprintf (stderr,
+                 "%s ends there; if you expected a later moment, its follower has stopped "
+                 "or its newest files are missing\n",
+                 self->folder.path);
+    if (!self->moment->rounds.whole)
+        command_say ("warning: the backup ends in a gap, so it has only some writes after %s",
+                     began);
+}
+
 static void s_name_moment (moment_import_t *self)
 {
     const backup_rounds_t *round = &self->moment->rounds;
     const backup_file_t *whole = backup_folder_before (&self->folder, round->ended);
-    char *ended = timestamp_print (round->ended), *began = timestamp_print (whole->rounds.began);
+    uint64_t began_ms = whole ? whole->rounds.began : 0;
+    char *ended = timestamp_print (round->ended), *began = timestamp_print (began_ms);
     json_object_set_new (self->report, "moment", json_string (ended));
     json_object_set_new (self->report, "complete", json_string (began));
-    if (!round->undo)
-        fprintf (stderr, "the moment is %s, with all writes before %s\n", ended, began);
-    if (round->undo && (!round->whole || round->last == 1))
-        command_say ("warning: the command that wrote %s was interrupted, or its last files are "
-                     "missing",
-                     self->folder.path);
-    else if (!round->whole)
-        command_say ("warning: the backup ends in a gap, so it has only some writes after %s",
-                     began);
+    if (round->undo)
+        s_check_undo (&self->folder);
+    else
+        s_tell_moment (self, ended, began, began_ms);
     free (ended);
     free (began);
 }
@@ -283,7 +336,7 @@ static command_exit_t s_restore (moment_import_t *self, cw_client_t *client)
     bool unsaved = !dry && !options_given (self->options, "--undo");
     bool undoes = self->moment->rounds.undo;
     self->lists = self->options->count == 1 && !undoes;
-    if (backup_folder_read (&self->folder, self->moment, 1, s_note_record, self) != 0)
+    if (s_load (self) != 0)
         return s_refuse (self);
     s_name_moment (self);
     command_exit_t result = self->lists ? s_list (self, unsaved)
