@@ -119,11 +119,11 @@ groups:
           summary: "{{ $labels.node }} is about to be read-only: it takes no writes with less than 64 MB free, or less than its next checkpoint needs"
 
       - alert: CartwheelBackupLags
-        expr: time() - cartwheel_backup_complete_seconds > 300
+        expr: abs(time() - cartwheel_backup_complete_seconds) > 300 # a clock that is ahead would hide a lag
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The continuous backup at {{ $labels.instance }} is over five minutes behind"
+          summary: "The continuous backup at {{ $labels.instance }} is over five minutes behind, or its clock is wrong"
 
       - alert: CartwheelKeyNearLimit
         expr: increase(cartwheel_near_limit_writes_total[1h]) > 0

@@ -40,6 +40,7 @@ cluster_tests = \
 	%D%/test_fold.py \
 	%D%/test_folder.py \
 	%D%/test_follow.py \
+	%D%/test_follow_faults.py \
 	%D%/test_formats.py \
 	%D%/test_founding.py \
 	%D%/test_guides.py \

@@ -17,12 +17,12 @@ def stamp(seconds):
 class Follower:
     """Its backup is in `path`. As a context manager, it ends the process and removes all files."""
 
-    def __init__(self, nodes, *options, program=PROGRAM):
+    def __init__(self, nodes, *options, program=PROGRAM, environment=None):
         self.temporary = tempfile.TemporaryDirectory(prefix="cartwheel-")
         self.path, self.metrics, self.log = (pathlib.Path(self.temporary.name, name) for name in ("backup", "metrics", "log"))
         self.words = ["export", "--follow", str(self.path), "--every", "1", "--metrics", str(self.metrics), *options,
                       *(word for node in nodes for word in ("--node", node.client_endpoint))]
-        self.program = program
+        self.program, self.environment = program, environment
         self.launch()
 
     def __enter__(self):
@@ -34,7 +34,7 @@ class Follower:
 
     def launch(self):
         with open(self.log, "ab") as log:
-            self.process = harness.launch(self.words, log, other=self.program)
+            self.process = harness.launch(self.words, log, self.environment, other=self.program)
 
     def kill(self):
         self.process.kill()

@@ -12,6 +12,7 @@ import msgpack
 
 import harness
 from cluster import ClusterCase, ask
+from following import Follower
 from harness import wait_for
 from test_cli import Ran
 
@@ -51,12 +52,15 @@ class Fold(Case):
         self.assertEqual(self.command("export", "before").status, 0)
         read = self.do("get", "resting")["context"]
         counts = itertools.count(13)
+        follower = self.enterContext(Follower(self.nodes.nodes))
+        moments = [(follower.moment(), 12)]
 
         def both_have(flags):
             count = next(counts)
             self.assertEqual(self.do("add", "busy", count % 3)["count"], count)
             return all(self.flags(key)[-1] >= flags for key in ("busy", "resting"))
         wait_for(lambda: both_have(PLAN), "the plans", FOLDED_SECONDS, 0.2)
+        moments.append((follower.moment(), self.do("get", "busy")["count"]))
         self.do("put", "session", value=b"anna")
         self.do("expire", "session", ends=1)
         wait_for(lambda: both_have(FOLD) and not self.flags("session"), "the folds and the tombstone", FOLDED_SECONDS, 0.2)
@@ -64,8 +68,13 @@ class Fold(Case):
         self.assertEqual(self.command("import", "before").status, 0)
         self.assertTrue(both_have(FOLD))
         self.assertEqual(self.do("get", "resting")["count"], 12)
+        moments.append((follower.moment(), self.do("get", "busy")["count"]))
         self.do("delete", "resting", context=read)
         self.assertEqual(self.do("get", "resting")["status"], "not_found")
+        for moment, count in moments:  # They are from before the fold, during it and after it.
+            self.assertEqual(self.command("import", follower.path, "--at", moment, "--undo", follower.new_folder()).status, 0)
+            for node in range(3):
+                self.assertEqual([self.do("add", key, node)["count"] - node - 1 for key in ("busy", "resting")], [count, 12])
 
 
 def share(actor, counter, amount):

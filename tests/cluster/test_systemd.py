@@ -126,6 +126,27 @@ class Systemd(harness.Case):
         self.sh("systemctl start " + NODE)
         self.expect_key()
 
+    def test_the_continuous_backup(self):
+        unit, folder = "cartwheel-backup@shop", "/var/lib/cartwheel-backup/shop"
+
+        def catch_up():
+            now = float(self.sh("date +%s.%N"))
+            self.wait(lambda: float(self.sh("tail -n 1 %s.prom || echo 0" % folder).split()[-1]) > now, "a whole round")
+        self.start()
+        self.sh("echo 'OPTIONS=--node 127.0.0.1 --every 1' >/etc/cartwheel/backup-shop.env; systemctl start " + unit)
+        catch_up()
+        self.assertIn('{backup="shop"}', self.sh("setpriv --reuid nobody cat %s.prom" % folder))
+        self.assertEqual(self.sh("stat -c '%U %a' " + folder), "cartwheel 700")
+        self.sh("kill -KILL %s; cartwheel --timeout 20000 put later tea" % self.shown("MainPID", unit))
+        catch_up()
+        self.sh("systemctl stop " + unit)
+        self.assertEqual(self.shown("Result", unit), "success")
+        self.sh("cartwheel --timeout 20000 delete cart later; cartwheel --timeout 20000 import %s --at end" % folder)
+        self.expect_key()
+        self.assertEqual(self.sh("cartwheel --timeout 20000 get later"), "tea")
+        self.sh("echo OPTIONS=--evry >/etc/cartwheel/backup-shop.env; systemctl start --no-block " + unit)
+        self.wait(lambda: self.shown("ActiveState", unit) == "failed", "the unit to give up")
+
     def test_a_wrong_setting_ends_in_failed(self):
         self.sh("sed -i 's/durability = batch/durability = often/' /etc/cartwheel/node1.cfg; systemctl start --no-block " + NODE)
         self.wait(lambda: self.shown("ActiveState") == "failed" or self.shown("NRestarts") != "0", "the start to end")

@@ -133,7 +133,23 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: vault}
             exp_annotations:
-              summary: "The continuous backup at vault is over five minutes behind"
+              summary: "The continuous backup at vault is over five minutes behind, or its clock is wrong"
+
+  # Of three followers, one has a clock that is a day ahead, and one has never begun.
+  - interval: 1m
+    input_series:
+      - series: 'cartwheel_backup_complete_seconds{backup="good"}'
+        values: 0+60x10
+      - series: 'cartwheel_backup_complete_seconds{backup="ahead"}'
+        values: 86400+60x10
+      - series: 'cartwheel_backup_complete_seconds{backup="never"}'
+        values: 0x10
+    promql_expr_test:
+      - expr: count by (backup) (ALERTS{alertname="CartwheelBackupLags", alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{backup="ahead"}', value: 1}
+          - {labels: '{backup="never"}', value: 1}
 
   - interval: 1m
     input_series:

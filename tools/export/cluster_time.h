@@ -23,7 +23,8 @@ typedef struct {
     "%s would set the expiry by its wrong clock; set that clock (NTP), or " \
     "choose one other node with --node"
 
-/*  Reports a failure on standard error, also if the clocks leave the time in doubt. */
+/*  Reports a failure on standard error, also if the clocks leave the time in doubt. `self` then has
+ *  the time of the node that was asked. After any other failure it is zeroed. */
 command_exit_t cluster_time_ask (cluster_time_t *self, cw_client_t *client);
 
 /*  Now, in ms since 1970. */

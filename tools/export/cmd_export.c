@@ -391,6 +391,8 @@ static const option_t s_options[] = {
     {"--keep", "DURATION", "with --follow, how far back moments are kept", .preset = "14d"},
     {"--metrics", "FILE", "with --follow, write the backup's time to FILE for Prometheus",
      .filled = true},
+    {"--label", "NAME", "with --metrics, name this backup among others of the machine",
+     .filled = true},
     {0},
 };
 

@@ -85,6 +85,7 @@ int backup_writer_end_round (backup_writer_t *self, bool whole, uint64_t pause_m
     bool timely = now_ms >= rounds->ended && now_ms - rounds->ended < pause_ms;
     rounds->gap = !whole || !rounds->whole || !timely;
     rounds->whole = whole;
+    rounds->began = MIN (rounds->began, now_ms);     /* The clock may have been set back. */
     rounds->ended = MAX (now_ms, rounds->ended) + 1; /* It is rounded up, and never goes back. */
     return backup_writer_commit (self);
 }

@@ -13,13 +13,14 @@
 #include "messages/memory.h"
 #include "thinning.h"
 #include "tools/cli/interrupt.h"
+#include "tools/common/print.h"
 #include "tools/export/timestamp.h"
 #include "tools/keys/argument.h"
 
 #define THINNING_MS 60000u /* between two runs of the thinning */
 #define LATE_MS 10000u     /* A round that ends so much too late follows a gap. */
 #define TELL_MS 60000u     /* between two lines about a backup that stays incomplete */
-#define CLOCK_MS 10000u    /* A larger difference from the cluster's time is reported. */
+#define METRIC "cartwheel_backup_complete_seconds"
 
 typedef struct {
     const options_t *options;
@@ -28,10 +29,12 @@ typedef struct {
     cluster_time_t time;
     uint64_t complete_ms; /* The last whole round began then. */
     bool behind;          /* The clock is behind the last file. */
+    bool skewed;          /* The clock differs from the cluster's. */
     bool told_whole;
     uint64_t told_ms;
     bool metrics_fail;
     uint64_t keep_ms, thinned_ms;
+    uint64_t thinning_ms; /* The thread takes this time since 1970 as the present. */
     pthread_t thread;
     bool thinning;            /* The thread has yet to be joined. */
     atomic_bool stop, broken; /* The thread reads the first, and sets the second. */
@@ -39,6 +42,12 @@ typedef struct {
 
 const char *follow_export_check (const options_t *options)
 {
+    const char *label = options_text (options, "--label");
+    if (label && !options_given (options, "--metrics"))
+        return "--label requires --metrics";
+    for (; label && *label; label++)
+        if (*label <= ' ' || *label > '~' || strchr ("\"\\", *label))
+            return "--label needs ASCII characters without spaces, quotes or backslashes";
     if (!options_given (options, "--follow"))
         return options_given (options, "--every") || options_given (options, "--keep") ||
                        options_given (options, "--metrics")
@@ -48,6 +57,8 @@ const char *follow_export_check (const options_t *options)
         options_given (options, "--json-lines") || options_given (options, "--csv") ||
         options_given (options, "--raw-cells"))
         return "--follow cannot be used with FILE, --prefix or a text format";
+    if (!strcmp (options_text (options, "--quorum"), "each"))
+        return "--follow reads one region, so it cannot be used with --quorum each";
     return argument_ttl (options_text (options, "--keep")) > 0 ? NULL
                                                                : "--keep needs " ARGUMENT_TTL;
 }
@@ -58,9 +69,7 @@ static void *s_thin (void *argument)
 {
     follow_export_t *self = argument;
     char why[LIMIT_SENTENCE_BYTES];
-    /* One clock that is ahead must not delete the history. */
-    uint64_t now_ms = MIN (timestamp_now_ms (), cluster_time_ms (&self->time));
-    int rc = thinning_run (self->writer.path, self->keep_ms, now_ms, &self->stop, why);
+    int rc = thinning_run (self->writer.path, self->keep_ms, self->thinning_ms, &self->stop, why);
     if (rc != 0)
         command_say ("old files were not thinned: %s", why);
     self->broken = rc == THINNING_BROKEN;
@@ -73,6 +82,8 @@ static void s_start_thinning (follow_export_t *self)
         (self->thinning && pthread_tryjoin_np (self->thread, NULL) != 0))
         return;
     self->thinned_ms = clock_now_ms ();
+    /* One clock that is ahead must not delete the history. */
+    self->thinning_ms = MIN (timestamp_now_ms (), cluster_time_ms (&self->time));
     self->thinning = pthread_create (&self->thread, NULL, s_thin, self) == 0;
 }
 
@@ -88,18 +99,51 @@ static bool s_write_metrics (follow_export_t *self)
         return true;
     int rc = atomic_file_open (&output, path, ATOMIC_FILE_PUBLIC, why);
     if (rc == 0) {
-        fprintf (output.file,
-                 "# HELP cartwheel_backup_complete_seconds The backup has all writes before this "
-                 "time.\n"
-                 "# TYPE cartwheel_backup_complete_seconds gauge\n"
-                 "cartwheel_backup_complete_seconds %" PRIu64 ".%03" PRIu64 "\n",
-                 self->complete_ms / 1000, self->complete_ms % 1000);
+        fputs ("# HELP " METRIC " The backup has all writes before this time.\n"
+               "# TYPE " METRIC " gauge\n" METRIC,
+               output.file);
+        if (options_given (self->options, "--label"))
+            fprintf (output.file, "{backup=\"%s\"}", options_text (self->options, "--label"));
+        fprintf (output.file, " %" PRIu64 ".%03" PRIu64 "\n", self->complete_ms / 1000,
+                 self->complete_ms % 1000);
         rc = atomic_file_commit (&output, "", false, why);
     }
     if (rc != 0 && !self->metrics_fail)
         command_say ("%s", why);
     self->metrics_fail = rc != 0;
     return rc == 0;
+}
+
+/*  Returns false if no node has told its time. A time in doubt will do, because it can only delay
+ *  the thinning. */
+static bool s_ask_time (follow_export_t *self)
+{
+    cluster_time_t time;
+    cluster_time_ask (&time, self->follower.members.client);
+    if (time.ahead_ms != 0)
+        self->time = time;
+    return time.ahead_ms != 0;
+}
+
+static int64_t s_skew_ms (const follow_export_t *self)
+{
+    return (int64_t) (timestamp_now_ms () - cluster_time_ms (&self->time));
+}
+
+/*  It asks again before it warns, because the cluster's clocks may have been set too. */
+static void s_check_clock (follow_export_t *self)
+{
+    if (!self->skewed && llabs (s_skew_ms (self)) > BACKUP_FOLDER_SKEW_MS)
+        s_ask_time (self);
+    int64_t skew_ms = s_skew_ms (self);
+    if (!self->skewed && llabs (skew_ms) > BACKUP_FOLDER_SKEW_MS) {
+        char *skew = print_duration ((uint64_t) llabs (skew_ms) / 1000);
+        command_say ("warning: this machine's clock dates the backup, and is %s %s the cluster's; "
+                     "set the clocks (NTP)",
+                     skew, skew_ms > 0 ? "ahead of" : "behind");
+        free (skew);
+    }
+    self->skewed = llabs (skew_ms) > BACKUP_FOLDER_SKEW_MS;
 }
 
 /*  While the clock is behind the folder's dates, no time can be restored, so the alert fires. */
@@ -123,9 +167,9 @@ static void s_tell (follow_export_t *self)
     if (round->whole && !self->told_whole)
         command_say ("%s can restore moments from %s on", self->writer.path, time);
     else if (!round->whole && (self->told_whole || clock_now_ms () >= self->told_ms + TELL_MS)) {
+        uint32_t compared = follower->pass == follower->tracker.pass ? follower->scan.done : 0;
         command_say ("the backup is incomplete at %s, with %u of %u partitions compared%s%s", time,
-                     follower->scan.done, follower->members.view.status.partitions,
-                     *why ? "; " : "", why);
+                     compared, follower->members.view.status.partitions, *why ? "; " : "", why);
         self->told_ms = clock_now_ms ();
     }
     self->told_whole = round->whole;
@@ -150,6 +194,7 @@ static bool s_round (follow_export_t *self)
         backup_writer_end_round (writer, tracker_is_whole (&follower->tracker), pause_ms,
                                  timestamp_now_ms ()) != 0)
         return false;
+    s_check_clock (self);
     s_note_time (self);
     s_write_metrics (self);
     s_tell (self);
@@ -193,20 +238,11 @@ static bool s_may_read_all (cw_client_t *client)
     return false;
 }
 
-static void s_check_clock (follow_export_t *self, cw_client_t *client)
-{
-    uint64_t now_ms = timestamp_now_ms ();
-    if (cluster_time_ask (&self->time, client) != COMMAND_DONE)
-        self->time.ahead_ms = now_ms - clock_now_ms ();
-    if (llabs ((int64_t) (cluster_time_ms (&self->time) - now_ms)) > CLOCK_MS)
-        command_say ("warning: this machine's clock dates the backup, and differs from the "
-                     "cluster's; set the clocks (NTP)");
-}
-
 command_exit_t follow_export_run (const options_t *options, cw_client_t *client)
 {
     follow_export_t *self = memory_new (1, sizeof *self);
     follower_t *follower = &self->follower;
+    const char *metrics = options_text (options, "--metrics");
     self->options = options;
     self->keep_ms = UINT64_C (1000) * argument_ttl (options_text (options, "--keep"));
     self->writer.path = options_text (options, "--follow");
@@ -214,15 +250,15 @@ command_exit_t follow_export_run (const options_t *options, cw_client_t *client)
                              .changed = s_take_change,
                              .argument = &self->writer};
     bool begun = follower_open (follower, options) && s_may_read_all (client) &&
-                 backup_writer_lock (&self->writer) == 0 && s_resume (self) &&
+                 s_ask_time (self) && backup_writer_lock (&self->writer) == 0 && s_resume (self) &&
                  s_write_metrics (self);
     if (begun) {
-        s_check_clock (self, client);
         follower->stop = interrupt_open_for_server ();
         while (s_round (self) && follower_wait (follower))
             continue;
         close (follower->stop);
-    }
+    } else if (metrics && access (metrics, F_OK) != 0)
+        s_write_metrics (self); /* So the alert also fires for a backup that has never begun. */
     self->stop = true;
     if (self->thinning)
         pthread_join (self->thread, NULL);

@@ -1,0 +1,216 @@
+#!/usr/bin/python3
+"""test_follow_faults.py - the continuous backup with wrong clocks, full disks, incomplete copies, regions and a change of secret.
+
+test_fold.py restores folded counters, and test_systemd.py runs the service.
+"""
+import contextlib
+import fcntl
+import json
+import os
+import pathlib
+import shutil
+import signal
+import subprocess
+import time
+import types
+
+import disk
+import harness
+import test_follow
+from cluster import ask
+from following import Follower, stamp
+from harness import wait_for
+from secure import SECONDS, Secure, new_secret
+from test_cli import REFUSED, USAGE, Ran
+from test_export_clocks import SHIFT
+
+DAY = 86400
+FIRST = "000000000001-000000000001"
+
+no_disk = "it was not tried"
+
+
+class Faults(test_follow.Case):
+    def restore(self, node, follower, moment, **how):
+        return self.command(node, "import", follower.path, "--at", moment, "--undo", follower.new_folder(), **how).err
+
+    def value(self, node, key="cart"):
+        return self.command(node, "get", key).out.decode().strip()
+
+    def wait_rounds(self, follower, count=2):
+        wanted = len(os.listdir(follower.path)) + count
+        wait_for(lambda: len(os.listdir(follower.path)) >= wanted, "further rounds", SECONDS)
+
+    def test_a_clock_that_leaps_is_reported_and_loses_no_history(self):
+        node = self.one()
+        library, shift = node.folder + "/shift.so", pathlib.Path(node.folder, "shift")
+        subprocess.run(["cc", "-shared", "-fPIC", "-o", library, "-xc", "-"], input=SHIFT, text=True, check=True)
+        self.command(node, "put", "cart", "milk", "--ttl", "1d")
+        follower = self.enterContext(Follower([node], environment={"LD_PRELOAD": library, "SHIFT_LINK": str(shift)}))
+        good = follower.moment()
+        self.command(node, "put", "cart", "tea", "--ttl", "1d")
+        follower.catch_up()
+        shift.symlink_to(str(100 * DAY))
+        wait_for(lambda: "ahead of the cluster's" in follower.log.read_text(), "the warning", SECONDS)
+        follower.kill()
+        follower.launch()  # Each start thins the folder.
+        self.wait_rounds(follower)
+        self.assertIn("has a gap", self.restore(node, follower, stamp(time.time()), status=REFUSED))
+        shift.unlink()
+        self.command(node, "put", "cart", "soap", "--ttl", "1d")
+        wait_for(lambda: follower.complete() == 0, "the metric to raise the alert", SECONDS)
+        self.wait_rounds(follower)
+        follower.kill()
+        self.assertEqual([path.name for path in follower.path.glob("000000000001-*")], [FIRST])
+        for moment, value in (good, "milk"), ("end", "soap"):
+            self.assertIn("dated in the future", self.restore(node, follower, moment))
+            self.assertEqual(self.value(node), value)
+
+    def test_a_full_disk_stops_the_follower_and_harms_no_moment(self):
+        if no_disk:
+            self.skipTest(no_disk)
+        node = self.one()
+        self.command(node, "put", "cart", "milk")
+        follower = self.enterContext(Follower([node]))
+        follower.catch_up()
+        follower.kill()
+        small = self.enterContext(contextlib.closing(disk.Disk(types.SimpleNamespace(data=str(follower.path)), disk.MB)))
+        follower.launch()
+        good = follower.moment()
+        for number in range(30):
+            node.client.op("put", key=b"%d" % number, value=os.urandom(50000))
+        written, wanted = time.time(), self.contents(node)
+        self.assertEqual(follower.process.wait(SECONDS), REFUSED)
+        self.assertIn("No space left on device", follower.log.read_text())
+        self.assertLess(follower.complete(), written)
+        self.command(node, "import", follower.path, "--verify")
+        gap = stamp(time.time())
+        small.resize(16 * disk.MB)
+        follower.launch()
+        later = follower.moment()
+        self.assertIn("has a gap", self.restore(node, follower, gap, status=REFUSED))
+        for moment, keys in (good, [b'{"key":"cart","value":"milk"}']), (later, wanted):
+            self.restore(node, follower, moment)
+            self.assertEqual(self.contents(node), keys)
+
+    def test_a_copy_without_its_newest_files_says_where_it_ends(self):
+        node = self.one()
+        follower = self.enterContext(Follower([node]))
+        follower.catch_up()
+        copy = shutil.copytree(follower.path, follower.new_folder())
+        later = follower.moment()
+        end = json.loads(Ran("import", copy, "--verify", "--json").out)["ranges"][-1]["to"]
+        self.assertRegex(self.command(node, "import", copy, "--at", "end").err,
+                         r"the moment is %s, .* \(\d+ \w+ ago\)\n.* ends there; .* newest files are missing" % end)
+        self.assertIn("nearest moment is " + end, self.command(node, "import", copy, "--at", later, status=REFUSED).err)
+
+    def test_the_sources_of_a_damaged_merge_are_used(self):
+        node, target = self.one(), self.one()
+        self.command(node, "put", "cart", "milk")
+        follower = self.enterContext(Follower([node]))
+        follower.catch_up()
+        folder = os.open(follower.path, os.O_RDONLY)
+        self.addCleanup(os.close, folder)
+        fcntl.flock(folder, fcntl.LOCK_SH)  # A reader's lock keeps the sources.
+        follower.kill()
+        follower.words += "--keep", "1s"
+        follower.launch()
+        wait_for(lambda: len(list(follower.path.glob("000000000001-*"))) > 1, "a merge", SECONDS)
+        follower.kill()
+        merged = max(follower.path.glob("000000000001-*"))
+        merged.write_bytes(merged.read_bytes().replace(b"milk", b"silk"))
+        self.assertIn(merged.name + " is damaged", self.restore(target, follower, "end"))
+        self.assertEqual(self.value(target), "milk")
+
+    def test_a_backup_that_cannot_begin_raises_the_alert(self):
+        node = self.one()
+        metrics = pathlib.Path(node.folder, "metrics")
+        words = "export", "--follow", node.folder + "/no/such", "--metrics", metrics
+        for wrong in ("--label", 'a"b'), ("--quorum", "each"):
+            self.assertIn(wrong[0], self.command(node, *words, *wrong, status=USAGE).err)
+        self.command(node, *words, "--label", "shop", status=REFUSED)
+        self.assertEqual(metrics.read_text().splitlines()[-1], 'cartwheel_backup_complete_seconds{backup="shop"} 0.000')
+
+    def test_two_regions(self):
+        """The small region has a write quorum of 1, so one restart is a gap there."""
+        cluster = self.new_cluster(0, n=2, r=1, w=2, partitions=2)
+        eu, _, us = (cluster.add(name=name, settings={"node/region": name[:-1]}) for name in ("eu1", "eu2", "us1"))
+        cluster.set_seeds()
+        cluster.start()
+        self.assertIn("has no replicas", self.command(us, "export", "--follow", us.folder + "/backup", status=REFUSED).err)
+        self.command(eu, "replicas", "eu=2", "us=1")
+        near, far = (self.enterContext(Follower([node])) for node in (eu, us))
+
+        def write(value):
+            for node in eu, us:
+                for words in ("put", node.name, value), ("put", value, "x"), ("add", "count", "1"):
+                    self.command(node, *words, "--quorum", "each")
+        write("good")
+        good, moments = self.contents(eu), [near.moment(), far.moment()]
+        far.process.send_signal(signal.SIGSTOP)
+        write("bad")
+        bad = self.contents(us)
+        us.stop()
+        near.catch_up()
+        us.start()
+        cluster.wait_ready()
+        far.process.send_signal(signal.SIGCONT)
+        for node, follower, moment, wanted in (us, near, moments[0], good), (eu, far, far.moment(), bad), (eu, far, moments[1], good):
+            self.restore(node, follower, moment)
+            wait_for(lambda: self.contents(eu) == self.contents(us) == wanted, "both regions to show the moment", SECONDS, pause=0.3)
+
+    def test_a_restore_voids_the_tags_of_the_keys_that_it_changes(self):
+        cluster = self.new_cluster(3, partitions=2).start()
+        follower = self.enterContext(Follower(cluster.nodes))
+
+        def read(key):
+            return ask(cluster[1], SECONDS, op="get", key=key, decided=True, timeout=20000)
+
+        def write(key, tag, op="put", **more):
+            return ask(cluster[2], SECONDS, op=op, key=key, if_unchanged=tag, timeout=20000, **more)["status"]
+        for key in "same", "replaced", "deleted":
+            self.assertEqual(write(key, read(key)["tag"], value=b"anna"), "ok")
+        moment, wanted = follower.moment(), self.contents(cluster[0])
+        tags = [(key, read(key)["tag"]) for key in ("same", "replaced", "deleted")]
+        for key, change in ("replaced", {"value": b"bob"}), ("created", {"value": b"bob"}), ("deleted", {"op": "delete"}):
+            self.assertEqual(write(key, read(key)["tag"], **change), "ok")
+            tags.append((key, read(key)["tag"]))
+        cluster[0].stop()  # It comes back with the last chosen states.
+        self.restore(cluster[1], follower, moment)
+        cluster[0].start()
+        cluster.wait_ready()
+        self.assertEqual([write(key, tag, value=b"anna") for key, tag in tags], ["ok"] + ["changed"] * 5)
+        self.assertEqual(self.contents(cluster[0]), wanted)
+        for key, _ in tags:
+            self.assertEqual(write(key, read(key)["tag"], value=b"carl"), "ok")
+            self.assertEqual(self.value(cluster[0], key), "carl")
+
+    def test_a_new_token_follows_through_a_change_of_secret(self):
+        cluster, target = self.enterContext(Secure(3)), self.one()
+        cluster.up()
+        follower, former = self.enterContext(Follower(cluster[:1])), "open"
+
+        def check(value):
+            cluster.must("put", "cart", value, "--strict")
+            follower.catch_up()
+            self.restore(target, follower, "end")
+            self.assertEqual(self.value(target), value)
+        for words in ("add", "backup", "--read-only"), ("rotate", "backup"):
+            secret = new_secret()
+            cluster.give(former, secret)
+            cluster.up()
+            check("with the old token")
+            follower.kill()
+            follower.environment = {"CARTWHEEL_TOKEN": cluster.must("user", *words)}
+            follower.launch()
+            check("with the new token")
+            cluster.must("secret", "finish", "--force")
+            cluster.give(former := secret)
+            check("with the new secret")
+        cluster.must("user", "remove", "backup")
+        self.assertEqual(follower.process.wait(SECONDS), REFUSED)
+
+
+if __name__ == "__main__":
+    no_disk = disk.enter()
+    harness.main()
