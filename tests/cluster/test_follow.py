@@ -17,6 +17,7 @@ from following import Follower, stamp
 from harness import Node, wait_for
 from real_redis import listens
 from test_cli import DONE, PROGRAM, REFUSED, Ran, environment
+from test_wipe import wipe
 
 
 class Case(ClusterCase):
@@ -62,6 +63,13 @@ class Following(Case):
         cluster.start()
         follower.process.send_signal(signal.SIGCONT)
         write("all killed")
+        cluster[2].kill()
+        wipe(cluster[2])
+        cluster[2].start()
+        write("lost disk")
+        cluster.add(settings={"cluster/seeds": cluster[1].gossip}).start()
+        write("joining")
+        wait_for(lambda: Ran("--node", cluster[1].client_endpoint, "status").out.startswith(b"healthy"), "the moves", 120, pause=0.5)
         self.command(cluster[1], "replicas", "2")
         self.command(cluster[0], "leave")
         write("left")

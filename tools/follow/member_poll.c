@@ -211,7 +211,12 @@ static void s_connect (member_poll_t *self)
         const callee_t *member = self->calls.members[i];
         if (s_is_checked (member) && member->reachable) {
             buffer_print (&list, "%s%s", count > 0 ? " " : "", member->contact.endpoint);
-            readers->server_keys[count++] = member->contact.key;
+            /* During a change of the secret, a member may still show its former key. */
+            const cw_certificate_t *key =
+                readers->spare > 0 ? self->options->server_keys : &member->contact.key;
+            if (memcmp (readers->server_keys[count].public_key, key->public_key, CW_KEY_BYTES) != 0)
+                pipeline_destroy (&self->pipeline);
+            readers->server_keys[count++] = *key;
         }
     }
     if (!self->pipeline || !bytes_equal (buffer_view (&list), bytes_text (readers->endpoints))) {
