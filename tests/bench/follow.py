@@ -70,7 +70,8 @@ def measure(follower):
 def keys():
     for count in KEYS:
         with harness.Node(durability="none", partitions=64) as node:
-            bench([node], "--keys", count, "--seconds", "1", "--rate", "1").communicate()
+            bench([node], "--keys", count, "--seconds", "1", "--rate", "1", "--timeout", "30000").communicate()
+            assert node.client.op("stats")["keys"] == int(count), "the keys were not all written"
             with Follower([node]) as follower:
                 first = measure(follower)
                 follower.launch()
