@@ -65,6 +65,7 @@ EXTRA_DIST += \
 	%D%/owners.py \
 	%D%/pump.py \
 	%D%/scale.py \
+	%D%/states.py \
 	%D%/slow.c
 CLEANFILES += bench.json bench.svg bench-peers.json bench-peers.svg %D%/copies.so %D%/slow.so \
 	%D%/coordination$(EXEEXT) %D%/gossip$(EXEEXT) %D%/pump$(EXEEXT)
@@ -170,6 +171,11 @@ bench-extents: all
 # One field of 1,000 beside one value of the same bytes.
 bench-fields: all
 	$(environment) $(PYTHON3) $(srcdir)/%D%/fields.py
+
+# The cost of requests by the size of their values.
+bench-states: all
+	$(environment) BENCH_BEFORE='$(BENCH_BEFORE)' $(PYTHON3) -B $(srcdir)/%D%/states.py
+.PHONY: bench-states
 
 # The cost of a continuous backup.
 bench-follow: all
