@@ -2,9 +2,11 @@
 #include "connection.h"
 
 #include <assert.h>
+#include <errno.h>
 #include <event2/buffer.h>
 #include <event2/bufferevent.h>
 #include <event2/bufferevent_ssl.h>
+#include <event2/event.h>
 #include <netinet/tcp.h>
 #include <sys/param.h>
 #include <unistd.h>
@@ -33,6 +35,7 @@ typedef struct connection {
     seat_t seat;
     uint64_t turn_ms;           /* when its turn ends; 0: it has had a reply */
     struct bufferevent *socket; /* NULL: it is closed, and replies are dropped */
+    struct event *reader;       /* It reads in place of `socket`, if it can (s_throttle). */
     struct evbuffer *input, *replies;
     resp_parser_t parser;
     job_t *next;       /* waits to be started */
@@ -48,8 +51,10 @@ static void s_close_socket (connection_t *self)
 {
     if (self->caller.stranger)
         seat_move (&self->seat, NULL);
-    if (self->socket)
+    if (self->socket) {
+        event_free (self->reader);
         bufferevent_free (self->socket);
+    }
     self->socket = NULL;
     self->silent = true;
 }
@@ -154,12 +159,24 @@ static bool s_step (connection_t *self)
 
 /* ---- the socket ---- */
 
+/*  For one piece, send is cheaper than writev. */
+static void s_write (struct evbuffer *replies, int socket)
+{
+    size_t size = evbuffer_get_length (replies);
+    if (evbuffer_get_contiguous_space (replies) < size) {
+        evbuffer_write (replies, socket);
+        return;
+    }
+    ssize_t sent = send (socket, evbuffer_pullup (replies, -1), size, MSG_NOSIGNAL);
+    evbuffer_drain (replies, sent > 0 ? (size_t) sent : 0);
+}
+
 /*  A direct write saves two calls of epoll_ctl. libevent handles the rest, and any error. */
 static void s_flush (connection_t *self)
 {
     struct evbuffer *output = self->socket ? bufferevent_get_output (self->socket) : NULL;
     if (output && !self->connections->tls && evbuffer_get_length (output) == 0)
-        evbuffer_write (self->replies, bufferevent_getfd (self->socket));
+        s_write (self->replies, bufferevent_getfd (self->socket));
     if (output)
         evbuffer_add_buffer (output, self->replies);
     else
@@ -176,7 +193,16 @@ static void s_throttle (connection_t *self)
         seat_move (&self->seat,
                    reads && large && service_is_tight (all->service) ? &all->waiting : NULL);
     reads = reads && self->seat.queue != &all->waiting;
-    if (self->socket && reads != ((bufferevent_get_enabled (self->socket) & EV_READ) != 0))
+    if (!self->socket)
+        return;
+    /* libevent needs two system calls for each read. It reads only for TLS or with a time-out. */
+    bool direct = reads && !all->tls && !caller->stranger && self->until_ms == 0;
+    if (direct)
+        event_add (self->reader, NULL);
+    else
+        event_del (self->reader);
+    reads = reads && !direct;
+    if (reads != ((bufferevent_get_enabled (self->socket) & EV_READ) != 0))
         (reads ? bufferevent_enable : bufferevent_disable) (self->socket, EV_READ);
 }
 
@@ -238,16 +264,34 @@ static bool s_work (connection_t *self)
     return !caller->quits || self->count > 0 || caller->unsent_bytes > 0 || s_linger (self);
 }
 
+static void s_note_input (connection_t *self, size_t bytes)
+{
+    if (self->turn_ms > 0) {
+        uint64_t now_ms = clock_now_ms (), from_ms = MAX (self->turn_ms, now_ms);
+        self->turn_ms = MIN (from_ms + bytes / TURN_MS_BYTES, now_ms + TURN_MS);
+    }
+    caller_wake (&self->caller);
+}
+
 static void s_on_read (struct bufferevent *socket, void *argument)
 {
     connection_t *self = argument;
-    if (self->turn_ms > 0) {
-        uint64_t now_ms = clock_now_ms (), from_ms = MAX (self->turn_ms, now_ms);
-        size_t bytes = evbuffer_get_length (bufferevent_get_input (socket));
-        self->turn_ms = MIN (from_ms + bytes / TURN_MS_BYTES, now_ms + TURN_MS);
-    }
+    s_note_input (self, evbuffer_get_length (bufferevent_get_input (socket)));
     bufferevent_read_buffer (socket, self->input);
-    caller_wake (&self->caller);
+}
+
+static void s_on_readable (evutil_socket_t socket, short what, void *argument)
+{
+    (void) what;
+    connection_t *self = argument;
+    uint8_t data[FREE_BYTES];
+    ssize_t size = recv (socket, data, sizeof data, 0);
+    if (size == 0)
+        self->silent = true;
+    else if (size < 0 ? errno != EAGAIN && errno != EINTR
+                      : evbuffer_add (self->input, data, (size_t) size) != 0)
+        s_close_socket (self);
+    s_note_input (self, size > 0 ? (size_t) size : 0);
 }
 
 static void s_on_written (struct bufferevent *socket, void *argument)
@@ -304,7 +348,9 @@ void connections_accept (connections_t *self, int socket)
                                  .socket = wrapped,
                                  .input = evbuffer_new (),
                                  .replies = evbuffer_new ()};
-    assert (connection->input && connection->replies);
+    connection->reader =
+        event_new (self->base, socket, EV_READ | EV_PERSIST, s_on_readable, connection);
+    assert (connection->reader && connection->input && connection->replies);
     connection->seat.connection = connection;
     TAILQ_INIT (&connection->caller.jobs);
     resp_parser_init (&connection->parser);
