@@ -29,7 +29,7 @@ enum { EXISTS, DELETE, GET, SET }; /* variants */
 static const verb_t s_parts[] = {
     {.run = s_exists, .needs = NEEDS_HEAD},
     {.run = s_delete, .needs = NEEDS_HEAD},
-    {.run = s_get},
+    {.run = s_get, .needs = NEEDS_ITEMS},
     {.run = s_set, .needs = NEEDS_HEAD, .shortcut = SHORTCUT_REPLACE},
 };
 

@@ -167,7 +167,7 @@ static void s_incr (action_t *self, key_copy_t *key)
 }
 
 const verb_t on_strings[] = {
-    {"get", 2, s_get, .type = KEY_STRING},
+    {"get", 2, s_get, .type = KEY_STRING, .needs = NEEDS_ITEMS},
     {"set", -3, .run = s_set, .blind = true, .needs = NEEDS_HEAD, .shortcut = SHORTCUT_REPLACE},
     {"setex", 4, .run = s_setex, .blind = true, .needs = NEEDS_HEAD, .shortcut = SHORTCUT_REPLACE},
     {"psetex", 4, s_setex, .variant = TIME_MS, .blind = true, .needs = NEEDS_HEAD,

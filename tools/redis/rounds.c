@@ -34,7 +34,7 @@ typedef struct {
     key_details_t details;
     bool detailed;
     shortcut_t shortcut;
-    bool wide;      /* A read with `only` was refused, or too little. */
+    bool wide;      /* A narrower read was refused, or too little. */
     uint32_t old_r; /* the r that stands in for `wait_for` at an older node; else 0 */
     key_copy_t copy;
     job_list_t taken; /* the jobs that have run */
@@ -418,7 +418,8 @@ static bool s_needs_condition (const flight_t *self)
 static void s_run (flight_t *self)
 {
     key_copy_init (&self->copy, &self->read, self->details, s_now_ms (self));
-    if (HAS (request, &self->request, only) && key_copy_needs_details (&self->copy)) {
+    bool narrow = HAS (request, &self->request, only) || !self->request.times;
+    if (narrow && !self->detailed && key_copy_needs_details (&self->copy)) {
         s_clear_read (self);
         self->wide = true;
         s_read (self);
@@ -510,7 +511,8 @@ static void s_read (flight_t *self)
         GIVE (request, request, fields, true);
     self->order.whole = self->detailed;
     if (!self->detailed) {
-        GIVE (request, request, times, true);
+        if (self->wide || shortcut_needs_times (round, self->early))
+            GIVE (request, request, times, true);
         GIVE (request, request, newest, true);
     }
     if (self->decided && !self->detailed)

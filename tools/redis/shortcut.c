@@ -113,6 +113,15 @@ static void s_add_names (const action_t *action, key_name_list_t *names)
     }
 }
 
+bool shortcut_needs_times (const round_t *round, size_t count)
+{
+    for (const job_t *job = TAILQ_FIRST (&round->waiting); count-- > 0;
+         job = TAILQ_NEXT (job, waiting))
+        if (job->action.verb->needs != NEEDS_ITEMS)
+            return true;
+    return false;
+}
+
 bool shortcut_narrow (const round_t *round, size_t count, request_t *get)
 {
     const job_t *first = TAILQ_FIRST (&round->waiting), *job = first;
@@ -120,7 +129,7 @@ bool shortcut_narrow (const round_t *round, size_t count, request_t *get)
     for (size_t i = 0; i < count; i++, job = TAILQ_NEXT (job, waiting)) {
         verb_needs_t needs = s_needs (&job->action);
         words += needs == NEEDS_HEAD ? 0 : job->action.count - 2;
-        if (needs == NEEDS_ALL || words > NAMES_COUNT)
+        if (needs == NEEDS_ALL || needs == NEEDS_ITEMS || words > NAMES_COUNT)
             return false;
     }
     if (s_may_have_tail (round) || s_has_old_node (round->rounds))

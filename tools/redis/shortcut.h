@@ -16,6 +16,8 @@ shortcut_t shortcut_choose (round_t *round, size_t count);
 /*  Takes the outcome of that write. Returns true if its jobs have to run again. */
 bool shortcut_has_missed (round_t *round, shortcut_t shortcut, const order_t *order);
 
+/*  Returns false if a get may leave out `times`. */
+bool shortcut_needs_times (const round_t *round, size_t count);
 /*  Gives a get `only` and `prefixes`, which codec_clear frees. Returns false, and gives it nothing,
  *  if the jobs need the whole key. */
 bool shortcut_narrow (const round_t *round, size_t count, request_t *get);

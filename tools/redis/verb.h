@@ -28,8 +28,9 @@ typedef enum { KEYS_FIRST, KEYS_EACH, KEYS_PAIRS, KEYS_COUNTED, KEYS_NONE, KEYS_
 enum { TIME_MS = 1, TIME_AT = 2 };
 
 /*  What a command needs of its key. NEEDS_HEAD is the type, the expiry time and the number of
- *  items. The next two add the items that each further word names, or each second one. */
-typedef enum { NEEDS_ALL, NEEDS_HEAD, NEEDS_NAMES, NEEDS_PAIRS } verb_needs_t;
+ *  items. The next two add the items that each further word names, or each second one.
+ *  NEEDS_ITEMS is all but the times, for a command that changes nothing. */
+typedef enum { NEEDS_ALL, NEEDS_HEAD, NEEDS_NAMES, NEEDS_PAIRS, NEEDS_ITEMS } verb_needs_t;
 
 /*  The write that may stand for a command's whole round (shortcut.h). */
 typedef enum { SHORTCUT_NONE, SHORTCUT_REPLACE, SHORTCUT_EXPIRE } shortcut_t;
