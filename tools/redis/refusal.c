@@ -67,7 +67,8 @@ bool refusal_explain (action_t *action, bool subcommand)
         resp_error (&action->reply,
                     "ERR unknown %s '%.*s', not supported by Cartwheel: " NOT_SERVED, kind,
                     RESP_QUOTE (action->words[subcommand]));
-    return reason != NULL;
+    return reason != NULL || resp_is (action->words[0], "latency") ||
+           resp_is (action->words[0], "slowlog");
 }
 
 /*  `key` NULL: all keys. */
