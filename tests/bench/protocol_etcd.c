@@ -35,6 +35,7 @@ typedef struct {
     uint32_t next;                  /* stream; the client's are odd */
     uint32_t flights[FLIGHTS_MOST]; /* by stream */
     bool answered[FLIGHTS_MOST];    /* a message has come */
+    bool open[FLIGHTS_MOST];
     bool swaps;
     varint_t revisions[FLIGHTS_MOST]; /* of swaps */
     size_t received;                  /* since the window was opened */
@@ -162,7 +163,10 @@ static void s_ask (void *line, const question_t *question)
     if (question->put && !self->swaps)
         s_bytes (&message, 2, question->value);
     bytes_write_number (message.data + 1, message.size - 5, 4);
+    while (self->open[self->next / 2 % FLIGHTS_MOST]) /* Many later calls may overtake one. */
+        self->next += 2;
     size_t place = self->next / 2 % FLIGHTS_MOST;
+    self->open[place] = true;
     self->flights[place] = question->flight;
     self->answered[place] = false;
     s_frame (self, HEADERS, END_HEADERS, self->next, buffer_view (&headers));
@@ -213,6 +217,7 @@ static bool s_take (line_t *self, bytes_t head, bytes_t body, answer_t *answer)
     }
     if (type != RESET && !((type == HEADERS || type == DATA) && flags & END_STREAM))
         return false;
+    self->open[place] = false;
     answer->flight = self->flights[place];
     answer->good = type != RESET && self->answered[place];
     answer->context = bytes_view (self->revisions[place].data, self->revisions[place].size);
