@@ -6,8 +6,8 @@
 #include "verb.h"
 
 /*  Replies to a command that has no verb, with the reason and the way around. Returns false if the
- *  caller must count it: the reply is `ERR unknown ...`, to a probe of a handshake or to a name that
- *  Redis lacks too. The probes of redis_exporter come with each scrape, and are not counted. */
+ *  caller must count it: the reply is `ERR unknown ...`, to a probe of a handshake or to a name
+ *  that Redis lacks too. The probes in each scrape of redis_exporter are not counted. */
 bool refusal_explain (action_t *action, bool subcommand);
 /*  Whether the options allow the command. If not, it has its error. */
 bool refusal_check (const options_t *options, action_t *action);
