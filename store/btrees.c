@@ -188,7 +188,9 @@ static int s_gather_cells (btrees_t *self, btree_t *tree, room_t *room)
 /*  Moves the entry in `room` to self->entry, and puts its value there. */
 static int s_gather_extents (btrees_t *self, const btree_t *tree, bytes_t key, room_t *room)
 {
-    memcpy (s_room (&self->entry, room->size).data, room->data, room->size);
+    s_grow (&self->entry, room->size);
+    assert (self->entry.data && room->data);
+    memcpy (self->entry.data, room->data, room->size);
     self->entry.size = room->size;
     bytes_t entry = s_view (&self->entry);
     size_t size = extents_base_bytes (entry);
