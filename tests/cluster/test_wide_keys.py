@@ -1,5 +1,6 @@
 #!/usr/bin/python3
 """test_wide_keys.py - keys with 10,000 items, the warnings before a limit, and their records in extents."""
+import json
 import os
 import subprocess
 import unittest
@@ -10,6 +11,7 @@ from cluster import ClusterCase, ask
 from harness import wait_for
 from redis_gateway import RedisGateway
 from test_cli import DONE, Ran, environment
+from test_http import Gateway
 
 ITEMS = 10000
 PATIENT = {"request/timeout": 20000}
@@ -53,6 +55,12 @@ class WideKeys(ClusterCase):
             self.command(node, "export", *form, path)
             self.command(self.single(), "import", *form, path)
             self.assertTrue([self.fields(key) for key in (b"hash", b"set")] == wanted, form)
+
+    def test_http(self):
+        changes = json.dumps([{"op": "put", "field": "page:%d" % number, "value": "v"} for number in range(ITEMS)])
+        with Gateway(self.single().client_endpoint, arguments=("--timeout", "20000")) as gateway:
+            self.assertEqual(gateway.ask("PATCH", "/keys/k", changes, Content_Type="application/json")[0], 200)
+            self.assertEqual(gateway.ask("GET", "/keys/k?fields=1")[2].count(b"page:"), ITEMS)
 
     def test_each_add_of_a_long_write_has_its_count(self):
         self.single()
