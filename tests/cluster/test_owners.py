@@ -16,6 +16,7 @@ from bundles import bundle, exchange, unbundle
 from cluster import ClusterCase
 from harness import pack, unpack, wait_for
 from redis_gateway import RedisGateway
+from secure import Secure, TokenClient, new_secret
 from test_cli import DONE, Ran, environment
 from test_direct import NOTICE_SECONDS, served
 
@@ -193,6 +194,25 @@ class Regions(ClusterCase):
         wait_for(lambda: wire.pipeline([("GET", key) for key in KEYS]) and served(cluster[1]) > len(KEYS),
                  "requests to go to the near owner", NOTICE_SECONDS)
         self.assertEqual(served(far), 0)
+
+
+class Users(ClusterCase):
+    def test_a_user_of_a_gateway_has_its_own_rights_at_the_owner(self):
+        cluster = self.enterContext(Secure(2, n=1, r=1, w=1))
+        cluster.give(new_secret())
+        cluster.up()
+        token = cluster.must("user", "add", "shop", "--prefix", "key-")
+        monitor = cluster.must("user", "add", "monitor", "--monitor")
+        clients = {node.name: TokenClient(node.client_endpoint, monitor) for node in cluster.nodes}
+        for client in clients.values():
+            self.addCleanup(client.close)
+        ring = clients["node1"].op("ring")
+        owner = ring["nodes"][ring["owners"][0][0]]["name"]
+        wire = RedisGateway(self, [node for node in cluster.nodes if node.name != owner], "--users").connect()
+        self.assertEqual(wire("AUTH", token), b"OK")
+        wait_for(lambda: wire.pipeline([("GET", key) for key in KEYS]) and clients[owner].op("stats")["gets"] > 0,
+                 "requests to go to the owner", NOTICE_SECONDS, pause=0.1)
+        self.assertEqual([kind for kind, _ in wire.pipeline([("GET", KEYS[0]), ("GET", "other")])], ["$", "-"])
 
 
 if __name__ == "__main__":
