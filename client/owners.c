@@ -49,6 +49,18 @@ static bool s_is_ready (cw_client_t *client, size_t index, uint64_t now_ms)
     return homes_admits (client, link) && link->detour.refused != link_number (link);
 }
 
+/*  The position of the first owner in the zone of the named node, or 0. */
+static size_t s_nearest (const route_t *route, const uint16_t *owners, size_t count, uint64_t name)
+{
+    size_t node = 0;
+    while (node < route->nodes_count && route->names[node] != name)
+        node++;
+    for (size_t i = 0; i < count && node < route->nodes_count; i++)
+        if (route->zones[owners[i]] == route->zones[node])
+            return i;
+    return 0;
+}
+
 size_t owners_choose (cw_client_t *client, const request_t *request, size_t given, size_t watched,
                       uint64_t now_ms)
 {
@@ -62,8 +74,9 @@ size_t owners_choose (cw_client_t *client, const request_t *request, size_t give
     for (size_t i = 0; i < count; i++)
         if (homes->route.names[nodes[i]] == usual->name)
             return given;
+    size_t first = s_nearest (&homes->route, nodes, count, usual->name);
     for (size_t i = 0; i < count; i++) {
-        size_t link = homes->links[nodes[i]];
+        size_t link = homes->links[nodes[(first + i) % count]];
         if (link < watched && !client->links[link].detour.away &&
             s_is_ready (client, link, now_ms)) {
             client->links[link].opened_ms = now_ms;

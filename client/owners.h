@@ -1,8 +1,9 @@
 /*  owners.h - sends a request of a gateway or a bulk call to an owner of its key.
  *
- *  That saves a hop, and gives each node fewer peers and fuller bundles. The ring and the links are
- *  those of homes.h. A request stays with its given node if that is an owner, so a cluster of n
- *  nodes gets no further connections.
+ *  That saves a hop, and spreads the work of coordinating. The ring and the links are those of
+ *  homes.h. A request stays with its given node if that is an owner, so a cluster of n nodes gets
+ *  no further connections. An owner in that node's zone comes next: the fewer nodes coordinate,
+ *  the fuller are their bundles.
  *
  *  No request waits for the ring or for a connection. An owner gets requests only after it has
  *  answered a greeting, and after a time-out it must answer another one.

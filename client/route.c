@@ -140,12 +140,14 @@ int route_read (route_t *self, bytes_t reply, const char **why)
         self->endpoints = memory_new (ring.nodes.count, sizeof *self->endpoints);
         self->keys = memory_new (ring.nodes.count, sizeof *self->keys);
         self->names = memory_new (ring.nodes.count, sizeof *self->names);
+        self->zones = memory_new (ring.nodes.count, sizeof *self->zones);
         self->nodes_count = ring.nodes.count;
         for (size_t i = 0; i < ring.nodes.count; i++) {
             const ring_node_t *node = &ring.nodes.items[i];
             bool sound =
                 !HAS (ring_node, node, key) || !certificate_decode (node->key, self->keys[i]);
             self->names[i] = route_digest (node->name);
+            self->zones[i] = route_digest (node->zone);
             self->endpoints[i] = sound ? s_endpoint (node->client) : NULL;
         }
         self->homes = memory_new ((size_t) self->partitions * self->n, sizeof *self->homes);
@@ -165,6 +167,7 @@ void route_clear (route_t *self)
     free (self->endpoints);
     free (self->keys);
     free (self->names);
+    free (self->zones);
     free (self->homes);
     free (self->cluster);
     *self = (route_t){0};

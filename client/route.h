@@ -18,6 +18,7 @@ typedef struct {
     uint8_t (*keys)[LIMIT_PUBLIC_KEY_BYTES]; /* of each node, with CURVE; else zeros */
     char **endpoints; /* of each node; NULL: it announced no usable endpoint */
     uint64_t *names;  /* the route_digest of each node's name */
+    uint64_t *zones;  /* likewise, of its zone */
     size_t nodes_count;
     uint16_t *homes; /* n for each partition, nodes in preference order, then ROUTE_NOBODY */
 } route_t;

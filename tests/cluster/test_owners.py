@@ -196,6 +196,22 @@ class Regions(ClusterCase):
         self.assertEqual(served(far), 0)
 
 
+class Zones(ClusterCase):
+    def test_the_owner_in_the_given_zone_comes_first(self):
+        cluster = self.new_cluster(0, n=2, r=1, w=1)
+        for zone in "abab":
+            cluster.add(settings={"node/zone": zone})
+        cluster.set_seeds()
+        cluster.start()
+        wire = RedisGateway(self, [cluster[0]]).connect()
+
+        def used():
+            before = [served(node) for node in cluster.nodes]
+            wire.pipeline([("GET", key) for key in KEYS])
+            return [served(node) > old for node, old in zip(cluster.nodes, before)]
+        wait_for(lambda: used() == [True, False, True, False], "requests to stay in one zone", NOTICE_SECONDS, pause=0.2)
+
+
 class Users(ClusterCase):
     def test_a_user_of_a_gateway_has_its_own_rights_at_the_owner(self):
         cluster = self.enterContext(Secure(2, n=1, r=1, w=1))
