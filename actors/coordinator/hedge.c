@@ -9,12 +9,19 @@
 #define READS 20u       /* one read in so many may be hedged; this also sets the percentile */
 #define STEP_SHARE 512u /* a step is this fraction of the estimate */
 #define OWED_MOST 1000u /* allows a burst of 50 hedges, as when a node becomes slow */
+#define TIMEOUT_SHARE 16u
 
 uint64_t hedge_begin (hedge_t *self)
 {
     self->owed -= self->owed > 0;
     uint64_t usual_us = self->usual / SCALE;
     return usual_us < LEAST_US ? LEAST_US : usual_us;
+}
+
+uint64_t hedge_begin_within (hedge_t *self, uint64_t timeout_us)
+{
+    uint64_t delay_us = hedge_begin (self), max_us = timeout_us / TIMEOUT_SHARE;
+    return delay_us < max_us ? delay_us : max_us;
 }
 
 void hedge_note (hedge_t *self, uint64_t took_us)

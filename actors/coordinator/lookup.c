@@ -64,8 +64,10 @@ bool lookup_is_vain (const operation_t *operation)
 static void s_ask (const coordinator_t *self, operation_t *operation, const slot_t *row,
                    bool digest, effects_t *effects)
 {
-    operation->write.lookup.digests[row->slot] = 0;
-    operation->write.lookup.sources |= (uint16_t) (!digest << row->slot);
+    lookup_t *lookup = &operation->write.lookup;
+    lookup->digests[row->slot] = 0;
+    lookup->spared &= (uint16_t) ~(1u << row->slot);
+    lookup->sources |= (uint16_t) (!digest << row->slot);
     message_t *message = message_new (MESSAGE_read);
     message->read.request = operation->id;
     message->read.slot = row->slot;
@@ -76,15 +78,26 @@ static void s_ask (const coordinator_t *self, operation_t *operation, const slot
     attempts_send (self, row->owner, &message, effects);
 }
 
-/*  The slot that is asked for its state at first. It is the likely home. */
-static uint8_t s_source (const operation_t *operation)
+/*  Spares all owners but the first r. Returns the slot of the first, which is the likely home. */
+static uint8_t s_choose (coordinator_t *self, operation_t *operation, uint64_t now_us)
 {
+    lookup_t *lookup = &operation->write.lookup;
     const quorum_t *quorum = &operation->quorum;
-    for (size_t i = 0; i < quorum->count; i++)
-        if (quorum->items[i].result == RESULT_PENDING &&
-            !quorum_is_far (quorum, quorum->items[i].slot))
-            return quorum->items[i].slot;
-    return 0;
+    uint8_t source = 0;
+    lookup->spared = 0;
+    for (size_t i = 0, count = 0; i < quorum->count; i++) {
+        const attempt_state_t *owner = &quorum->items[i];
+        if (owner->result != RESULT_PENDING || owner->hint || owner->unready ||
+            quorum_is_far (quorum, owner->slot))
+            continue;
+        if (count++ == 0)
+            source = owner->slot;
+        else if (count > lookup->need)
+            lookup->spared |= (uint16_t) (1u << owner->slot);
+    }
+    lookup->hedge_us =
+        now_us + hedge_begin_within (&self->hedge, operation->deadline_us - operation->began_us);
+    return source;
 }
 
 bool lookup_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
@@ -93,6 +106,8 @@ bool lookup_advance (coordinator_t *self, operation_t *operation, uint64_t now_u
     lookup_t *lookup = &operation->write.lookup;
     bool enough = lookup_is_quorum (operation), awaited = false;
     bool late = lookup->again_us > 0 && 2 * now_us >= operation->began_us + operation->deadline_us;
+    bool first = lookup->again_us == 0;
+    uint8_t source = first ? s_choose (self, operation, now_us) : 0;
     for (uint8_t slot = 0; slot < ring_identity (self->ring)->n && !enough; slot++) {
         const slot_t *row = ring_slot (self->ring, operation->partition, slot);
         if ((lookup->answers >> slot) & 1 || !row_serves (row) ||
@@ -100,11 +115,16 @@ bool lookup_advance (coordinator_t *self, operation_t *operation, uint64_t now_u
             !ring_reachable (self->ring, row->owner))
             continue;
         awaited = true;
-        if (now_us >= lookup->again_us || (lookup->digests[slot] != 0 && lookup->sources == 0))
-            s_ask (self, operation, row, lookup->again_us == 0 && slot != s_source (operation),
+        uint64_t due_us = lookup->spared >> slot & 1 ? lookup->hedge_us : lookup->again_us;
+        if (now_us >= due_us || (lookup->digests[slot] != 0 && lookup->sources == 0))
+            s_ask (self, operation, row, first ? slot != source : (lookup->spared >> slot & 1),
                    effects);
+        else
+            operation_wake (operation, due_us);
     }
     if (enough || (!operation->strict && (!awaited || late))) {
+        if (lookup->required)
+            hedge_note (&self->hedge, now_us - operation->began_us);
         lookup->done_ms =
             operation->seen.hidden > self->time_ms ? operation->seen.hidden : self->time_ms;
         return true;

@@ -28,6 +28,8 @@ typedef struct {
     bytes_t found;             /* the merged answers */
     uint64_t hash;             /* of `found`; 0: it is empty */
     uint16_t sources;          /* These slots were asked for their states, and have not answered. */
+    uint16_t spared;           /* These slots are not asked ... */
+    uint64_t hedge_us;         /* ... before this time. */
     uint64_t digests[LIMIT_N]; /* These answers wait for a state with that hash; 0: none. */
 } lookup_t;
 

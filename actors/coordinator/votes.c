@@ -7,7 +7,6 @@
 
 /*  Time-outs are learned from plain writes, which may wait for no flush. */
 #define FLUSH_US 100000u
-#define HEDGE_SHARE 16u /* A round spares owners for at most this part of the request's time-out. */
 
 void votes_end (coordinator_t *self, operation_t *operation)
 {
@@ -85,9 +84,9 @@ void votes_spare (coordinator_t *self, operation_t *operation)
             s_try_sparing (self, operation, &quorum->items[i]);
     for (size_t i = quorum->count; i-- > 0;)
         s_try_sparing (self, operation, &quorum->items[i]);
-    uint64_t delay_us = hedge_begin (&self->vote_hedge);
-    uint64_t max_us = (operation->deadline_us - operation->began_us) / HEDGE_SHARE;
-    operation->paxos->hedge_us = self->stepped_us + (delay_us < max_us ? delay_us : max_us);
+    operation->paxos->hedge_us =
+        self->stepped_us +
+        hedge_begin_within (&self->vote_hedge, operation->deadline_us - operation->began_us);
 }
 
 /*  Spares no owner any longer, if one that was asked is late or has refused. */

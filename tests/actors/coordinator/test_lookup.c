@@ -29,7 +29,9 @@ static void s_put_on_ended_key (rig_t *rig)
     message->mint_reply =
         (mint_reply_t){.request = rig->request, .status = STATUS_UNAVAILABLE, .over = true};
     rig_from (rig, 1, message);
-    cr_assert_eq (rig_asked (rig, MESSAGE_read), NODE (1) | NODE (2) | NODE (3));
+    cr_assert_eq (rig_asked (rig, MESSAGE_read), NODE (1) | NODE (2));
+    cr_assert_leq (put_until (rig, MESSAGE_read), 5 * MS);
+    cr_assert_eq (rig_asked (rig, MESSAGE_read), NODE (3));
     rig_absent (rig, 1);
     cr_assert_eq (rig_asked (rig, MESSAGE_mint), 0);
 }
@@ -64,7 +66,8 @@ Test (lookup, a_renewal_of_a_missing_key_waits_for_no_home)
     s_open (&rig, CAPABILITY_TYPES | CAPABILITY_CHANGES);
     request_t request = rig_about ("persist");
     rig_ask (&rig, &request);
-    cr_assert_eq (rig_asked (&rig, MESSAGE_read), NODE (1) | NODE (2) | NODE (3));
+    cr_assert_eq (rig_asked (&rig, MESSAGE_read), NODE (1) | NODE (2));
+    put_until (&rig, MESSAGE_read);
     rig_absent (&rig, 2);
     rig_absent (&rig, 3);
     cr_assert_eq (rig_asked (&rig, MESSAGE_mint), 0);
