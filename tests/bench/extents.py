@@ -4,7 +4,7 @@
 A node of the last release (`make last-release`, or CARTWHEEL_OLD) takes turns with one of this build. The
 bytes are a mean, which includes the rare writes of a new base. CPU time is the median of the rounds.
 
-Environment: ROUNDS (7), REQUESTS of a round (100).
+Environment: ROUNDS (31), REQUESTS of a round (20).
 """
 import os
 import random
@@ -16,8 +16,8 @@ from cartwheel import Client
 from cluster import Cluster
 import releases
 
-ROUNDS = int(os.environ.get("ROUNDS", 7))
-REQUESTS = int(os.environ.get("REQUESTS", 100))
+ROUNDS = int(os.environ.get("ROUNDS", 31))
+REQUESTS = int(os.environ.get("REQUESTS", 20))
 Load = Callable[[Client], object]
 LOADS: Dict[str, Load] = {
     "expire, 3 KB": lambda client: client.expire("short", 3600),
