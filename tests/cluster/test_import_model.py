@@ -26,7 +26,7 @@ KEYS = [b"%s/%d" % (kind, number) for kind in (b"a", b"b") for number in range(4
 STEPS = int(os.environ.get("STEPS", 14))
 FIELDS = b"", b"", b"f", b"g"
 VALUES = b"x", b"y", b""
-TTLS = None, None, 3600, 7200
+TTLS = None, None, 36000, 72000  # These and the expiry times of keys outlast a long run.
 WRITES = "set", "set", "set", "put", "add", "add", "delete", "delete all"
 LATEST, DELETED, SHARE, MARK, END, RENEWED = 1, 2, 8, 16, 32, 64
 
@@ -274,7 +274,7 @@ class Histories(harness.Case):
             self.ask(node, "delete", key, field=field, context=self.random.choice([context, context, None]) or self.contexts[node, key, field])
             self.contexts[node, key, field] = self.ask(node, "get", key, field=field)["context"]
         elif kind in ("expire", "end"):
-            self.ask(node, "expire", key, ends=int(time.time() * 1000) + (-1000 if kind == "end" else self.random.randrange(2, 9) * 10 ** 6))
+            self.ask(node, "expire", key, ends=int(time.time() * 1000) + (-1000 if kind == "end" else self.random.randrange(2, 9) * 10 ** 7))
         elif kind == "persist":
             self.ask(node, "persist", key)
         elif kind == "delete all":
@@ -349,7 +349,7 @@ class Model(Histories):
     def test_an_older_copy_leaves_a_value_that_came_back_from_another_cluster(self):
         self.policy, self.files = "siblings", []
         source, other = self.new_node(), self.new_node()
-        for op, fields in ("put", {"value": b"x"}), ("put", {"value": b"x", "ttl": 3600}), ("delete", {}):
+        for op, fields in ("put", {"value": b"x"}), ("put", {"value": b"x", "ttl": 36000}), ("delete", {}):
             for key in KEYS:
                 self.ask(source, op, key, context=self.ask(source, "get", key)["context"], **fields)
             self.save(source, True)
