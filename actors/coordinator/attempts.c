@@ -10,6 +10,8 @@
 #define FIRST_WRITE_US 400000u /* the first flush of a busy disk can take long */
 #define BYTES_A_US 16u         /* bytes of a state for each microsecond more, ... */
 #define QUEUED_A_US 128u       /* ... and bytes in progress before it */
+#define EDITS_A_STEP 100u      /* So many changes of one write ... */
+#define EDITS_STEP_US 10000u   /* ... lengthen its time-outs by so much. */
 /* a scan takes longer than the requests from which time-outs are learned */
 #define SCAN_US 50000u
 /* number of tries; after that, each time-out is twice as long as the one before */
@@ -109,10 +111,18 @@ void attempts_expect (coordinator_t *self, operation_t *operation, uint64_t byte
     }
 }
 
+/*  Returns the time that a replica gets for many changes. Another one must still have its turn. */
+static uint64_t s_edits_us (const operation_t *operation)
+{
+    uint64_t steps = operation_writes (operation) ? operation->write.edits / EDITS_A_STEP : 0;
+    uint64_t max_us = (operation->deadline_us - operation->began_us) / (TRIES_MOST + 2);
+    return steps * EDITS_STEP_US < max_us ? steps * EDITS_STEP_US : max_us;
+}
+
 static void s_begin_try (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
                          const message_t *message, uint64_t now_us)
 {
-    uint64_t timeout_us = s_timeout (self, attempt->node, message) +
+    uint64_t timeout_us = s_timeout (self, attempt->node, message) + s_edits_us (operation) +
                           s_bytes (message) / BYTES_A_US + self->bytes / QUEUED_A_US;
     if (attempt->tries > BACKOFF_FROM) {
         unsigned more = attempt->tries - BACKOFF_FROM;

@@ -111,6 +111,7 @@ bool edits_take (coordinator_t *self, operation_t *operation, const request_t *r
         if (changes.edits.count > LIMIT_OLDER_CHANGES_COUNT)
             operation->needs |= CAPABILITY_LARGE_KEYS;
         operation->write.lookup.required = changes.edits.count == 0 || changes.keep_ttl;
+        operation->write.edits = (uint32_t) changes.edits.count;
         for (size_t i = 0; i < changes.edits.count; i++)
             operation->seen.fields |= changes.edits.items[i].field.size > 0;
     }

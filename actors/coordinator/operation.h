@@ -105,6 +105,7 @@ typedef struct {
 typedef struct {
     bytes_t value;
     bool several;        /* `value` is an encoded `changes` (edits.h). */
+    uint32_t edits;      /* It has so many. */
     bool own_id;         /* put_id was drawn here, so no other coordinator has this write. */
     bool doubtful;       /* The outcome of some mint is unknown, so a version may exist. */
     uint64_t expires_ms; /* the value's expiry time since 1970; 0: never */

@@ -76,8 +76,8 @@ class KeyCommands(harness.Case):
                      "".join(f" put {number} x" for number in range(10000)))
         got = json.loads(self.command("get cart --fields --json"))
         self.assertEqual((got["values"], len(got["fields"])), (["mine"], 10000))
-        ran = Ran("--timeout", "20000", *"write cart put 1 y put more y".split(), env=self.env)
-        self.assertRegex(ran.err, "too_large|no node confirmed", "a late refusal counts as unknown")
+        # A slow home is asked again, and its refusal then leaves the first try unknown.
+        harness.wait_for(lambda: "too_large" in Ran(*"write cart put 1 y put more y".split(), env=self.env).err, "a refusal")
         self.assertEqual(self.command("get cart --field 1"), "x\n")
 
     def test_wrong_usage(self):

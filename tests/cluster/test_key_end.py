@@ -144,7 +144,7 @@ class Rules(Case):
     def test_limits_refuse_the_whole_write_and_ignore_ended_fields(self):
         key, members = self.new_key(), [change("put", "m%d" % number, ttl=1) for number in range(10000)]
         reply = self.client.op("write", key=key, timeout=20000, changes=[change("put", "m%d" % number) for number in range(10001)])
-        self.assertRegex(reply["message"], "10000 fields|no node confirmed", "a late refusal counts as unknown")
+        self.assertEqual(reply["status"], "too_large")
         self.assertEqual(self.versions(key), 0)
         self.ask("write", key, changes=members)
         wait_for(lambda: self.ask("ttl", key)["status"] == "not_found", "the members to end")
