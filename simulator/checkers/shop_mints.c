@@ -279,9 +279,9 @@ void shop_mints_after (sim_t *sim, const node_t *node, const mint_t *mint, shop_
     bool reads = write->keep_ttl || write->op == OP_EXPIRE || write->op == OP_PERSIST;
     bool sure = shop_history_is_sure (key, write->strict, write->sent_us);
     uint64_t wall_ms = looked ? mint->looked_ms : clocks_used_ms (sim, node, ROLE_REPLICA);
-    if (looked)
-        shop_history_lapse (sim, key, wall_ms, sure ? write->sent_us : 0);
     excuses_note_time (sim, wall_ms);
+    if (looked || excuses_misled (sim, sim->now_us))
+        shop_history_lapse (sim, key, wall_ms, sure ? write->sent_us : 0);
     write->takes_old_end |= write->basis.context.size == 0 && !looked && !before.complete;
     key->server.left |= s_times_disagree (sim, node, mint, write, wall_ms);
     one_server_write (sim, key, write, wall_ms, looked || reads || before.complete);
