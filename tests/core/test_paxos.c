@@ -23,11 +23,17 @@ Test (paxos, a_resend_is_settled_until_32_writes_have_followed)
         paxos_write_t write;
         paxos_verdict_t verdict;
     } cases[] = {
-        {1, {{1, 7}, 999, true}, PAXOS_APPLY},      {1, {{1, 8}, 999, false}, PAXOS_CHANGED},
-        {1, {{1, 8}, 999, true}, PAXOS_OVERRULE},   {1, {{0, 7}, 999, true}, PAXOS_OVERRULE},
-        {0, {{1, 7}, 999, true}, PAXOS_OVERRULE},   {2, {{1, 7}, 102, false}, PAXOS_DONE},
-        {33, {{1, 7}, 102, true}, PAXOS_DONE},      {33, {{1, 7}, 999, true}, PAXOS_CHANGED},
-        {34, {{1, 7}, 102, true}, PAXOS_FORGOTTEN}, {34, {{1, 7}, 999, false}, PAXOS_CHANGED},
+        {1, {{1, 7}, 999, true, false}, PAXOS_APPLY},
+        {1, {{1, 8}, 999, false, false}, PAXOS_CHANGED},
+        {1, {{1, 8}, 999, true, false}, PAXOS_OVERRULE},
+        {1, {{0, 7}, 999, true, false}, PAXOS_OVERRULE},
+        {0, {{1, 7}, 999, true, false}, PAXOS_OVERRULE},
+        {2, {{1, 7}, 102, false, false}, PAXOS_DONE},
+        {33, {{1, 7}, 102, true, false}, PAXOS_DONE},
+        {33, {{1, 7}, 999, true, false}, PAXOS_CHANGED},
+        {34, {{1, 7}, 102, true, false}, PAXOS_FORGOTTEN},
+        {34, {{1, 7}, 999, false, false}, PAXOS_CHANGED},
+        {3, {{3, 8}, 999, false, true}, PAXOS_APPLY},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         bytes_t list = s_revisions (cases[i].count);
