@@ -170,7 +170,12 @@ class Rights(harness.Case):
         """Starts a gateway. Returns a function that gives the code and the body of a request."""
         address = harness.host_port(harness.free_endpoints(1)[0])
         gateway = start("http", "--users", "--listen", "%s:%d" % address, "--timeout", "20000", "--node", self.cluster[0].client_endpoint)
-        self.addCleanup(lambda: self.assertEqual((gateway.terminate(), gateway.communicate()[1], gateway.wait()), (None, b"", DONE)))
+
+        def stop():
+            gateway.terminate()  # A watch may have connected anew after its user's removal.
+            said = [line for line in gateway.communicate()[1].splitlines() if not line.endswith(b"refuses this token")]
+            self.assertEqual((said, gateway.wait()), ([], DONE))
+        self.addCleanup(stop)
         self.assertIn(b"serves", gateway.stderr.readline())
         connection = http.client.HTTPConnection(*address, timeout=SECONDS)
         self.addCleanup(connection.close)
