@@ -50,6 +50,7 @@ def read_options():
 
 def child(seed, options, pipe):
     harness._follow_parent()
+    os.environ["CARTWHEEL_DISCOVERY"] = "on" if seed % 3 else "off"
     try:
         pipe.send(one_round.run(seed, options))
     except Exception:
