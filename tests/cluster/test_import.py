@@ -462,8 +462,10 @@ class Costs(Case):
                 row["field"].encode(): [row["value"].encode() if "value" in row else row["count"]] for row in rows}})
             versions = self.state(b"k").versions
             self.assertEqual((len(versions), sum(version.ends > 0 for version in versions)), (1001, 499))
+        full = self.client.op("write", key=b"k", changes=[{"op": "put", "field": b"f%d" % n} for n in range(9000)])
+        self.assertEqual(full["status"], "ok")
         rows = b"key,field,value\nk,new,\n" + b"k,v0,a\nk,v0,b\nk,v0,c\nk,v0,d\n" + b"".join(b"k,v%d,x\n" % n for n in range(1, 499))
-        said = self.cheaply(70000, "--csv", stdin=rows, status=REFUSED)
+        said = self.cheaply(500000, "--csv", stdin=rows, status=REFUSED)
         self.assertIn("line 2: too_large", said)
         self.assertIn("line 6: too_many_siblings", said)
         self.assertEqual([self.holds(b"k")[field] for field in (b"v0", b"v498")], [[b"a", b"b", b"c"], [b"x"]])
