@@ -158,6 +158,7 @@
     F (BOOL, has_fields, 0, 1) \
     F (BOOL, has_value, 0, 1) /* `only` has left out the key's own value or count */ \
     L (count, omitted, 1 + LIMIT_PREFIXES_COUNT) /* and so many fields: all, then by prefix */ \
+    F (BOOL, covered, 0, 1) /* with `only`: the key has nothing beyond the floor */ \
     F (TEXT, region, 0, LIMIT_NAME_BYTES) /* of this node, if there are regions */ \
     F (BOOL, no_owner, 0, 1) /* only fallbacks have answered */                    \
     F (U64, digest, 0, UINT64_MAX) /* with `whole`: of the state with its ballots, if any */ \

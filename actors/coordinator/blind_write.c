@@ -3,6 +3,8 @@
 
 #include "attempts.h"
 #include "core/capabilities.h"
+#include "core/changes.h"
+#include "core/witness.h"
 
 /*  Returns how many local owners must confirm the write: a read quorum, and a majority. */
 static size_t s_need (const coordinator_t *self, const operation_t *operation)
@@ -117,4 +119,21 @@ bool blind_write_has_replaced (const coordinator_t *self, const operation_t *ope
 {
     return s_may_confirm (operation) &&
            s_count (self, operation, false) >= s_need (self, operation);
+}
+
+bool blind_write_covers (const context_t *floor, const object_t *object)
+{
+    const sibling_t *items = object->siblings.items, *twin = NULL;
+    size_t count = object->siblings.count;
+    for (size_t i = 0; i < count && twin == NULL; i++)
+        if (witness_applies (&items[i]) && !object_covers (floor, &items[i])) {
+            twin = &items[i];
+            if (!context_covers_in (floor, twin->field, witness_dot (twin->put_id, twin->field)))
+                return false;
+        }
+    for (size_t i = 0; i < count; i++)
+        if (!object_covers (floor, &items[i]) &&
+            (twin == NULL || !changes_made (&items[i], twin->put_id)))
+            return false;
+    return true;
 }

@@ -3,7 +3,7 @@
  *
  *  The home may have missed writes. So each owner says in its acknowledgement whether the new state
  *  covers all that it has. If r owners say so, a read would have found no more, and the reply has
- *  `replaced`. Otherwise the client reads the key, and writes again.
+ *  `replaced`. Otherwise the client reads the key, and writes again if that shows more.
  *
  *  A late mint would replace writes that were made after the client's reply. So a home uses its own
  *  context only during a lease, which begins when the client sends the request. If a write may have
@@ -32,5 +32,9 @@ bool blind_write_is_early (operation_t *operation, uint64_t now_us);
 /*  Returns true if a write with w acknowledgements should wait: for that, or for more owners. */
 bool blind_write_waits (const coordinator_t *self, operation_t *operation, uint64_t now_us);
 bool blind_write_has_replaced (const coordinator_t *self, const operation_t *operation);
+
+/*  Returns true if a read has found nothing but what the write with the context `floor` has made or
+ *  replaced. The versions of its other tries count as its own. */
+bool blind_write_covers (const context_t *floor, const object_t *object);
 
 #endif

@@ -6,6 +6,7 @@
 
 #include "messages/memory.h"
 #include "background.h"
+#include "blind_write.h"
 #include "digests.h"
 #include "repeats.h"
 #include "reply.h"
@@ -197,6 +198,9 @@ static bool s_show (const coordinator_t *self, const operation_t *operation, con
     if (HAS (field_values, &own, count))
         GIVE (get_reply, got, count, own.count);
     bool omits = operation->get.only && selection_show (operation->request, object, &view, got);
+    if (operation->get.only && operation->get.has_floor &&
+        blind_write_covers (&operation->get.floor, object))
+        GIVE (get_reply, got, covered, true);
     if (operation->get.fields && !operation->get.only)
         values_view_fields (object, &view, &got->fields);
     if (operation->get.whole)

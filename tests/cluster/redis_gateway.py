@@ -44,6 +44,7 @@ class TappedGateway:
 
     def __init__(self, case, node, *options):
         [endpoint], self.node, self.unknown = harness.free_endpoints(1), case.client_of(node), ()
+        self.added = {}  # by op: further fields for the node
         self.relay = zmq.Context.instance().socket(zmq.ROUTER)
         case.addCleanup(self.relay.close, 0)
         self.relay.bind(endpoint)
@@ -56,6 +57,8 @@ class TappedGateway:
         while self.relay in zmq.select([self.relay, self.wire.socket], [], [], SECONDS)[0]:
             *envelope, body = self.relay.recv_multipart()
             request = harness.unpack(body)
+            if request["op"] in self.added:
+                body = harness.pack({**request, **self.added[request["op"]]})
             for field in request.keys() & self.unknown:
                 body = body.replace(field.encode(), field.upper().encode())
             self.node.send_frames(b"", body)

@@ -47,6 +47,25 @@ class Shortcuts(Case):
         self.assertNotIn("replaced", reply)
         self.assertGreaterEqual(reply["clock"], before + 200)
 
+    def test_a_read_shows_whether_a_resend_has_missed_anything(self):
+        key = self.new_key()
+        floor = self.ask("write", key, again=True, put_id=os.urandom(16), **{**SET, "persist": False, "ttl": 900})["context"]
+        self.assertTrue(self.ask("get", key, only=[], floor=floor)["covered"])
+        self.ask("add", key)
+        self.assertNotIn("covered", self.ask("get", key, only=[], floor=floor))
+
+    def test_a_resent_set_makes_no_second_write(self):
+        """A delete would remove only one of two put_ids."""
+        ask = TappedGateway(self, self.cluster[0])
+        ask.added = {"write": {"again": True}}
+
+        def is_blind():
+            self.assertEqual(ask("SET %s 1 EX 900" % os.urandom(8).hex()), b"OK")
+            return "replace" in ask.requests[0]
+
+        wait_for(is_blind, "a SET without a read")
+        self.assertEqual([request["op"] for request in ask.requests], ["write", "get"])
+
     def test_a_set_removes_what_its_home_has_missed(self):
         cluster = self.new_cluster(3, durability="none")
         cluster.start()

@@ -284,15 +284,24 @@ static void s_on_defeat (flight_t *self)
 }
 
 /*  A write without a read was not enough, so its jobs get an ordinary round. */
-static void s_on_miss (flight_t *self)
+static void s_on_miss (flight_t *self, bool stored)
 {
-    bool stored = self->order.call.status == CW_OK || self->order.job.doubtful;
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting)) {
         job->missed = true;
         job->stored = stored && job->changed;
     }
     s_put_back (self);
     s_land (self);
+}
+
+static void s_checked (order_t *order)
+{
+    bool covered = order->decoded && order->decoded->reply.got.covered;
+    data_conclude (order->decoded, NULL, NULL);
+    if (covered)
+        s_land ((flight_t *) order);
+    else
+        s_on_miss ((flight_t *) order, true);
 }
 
 static void s_written (order_t *order)
@@ -304,8 +313,12 @@ static void s_written (order_t *order)
         s_remember (self, &order->decoded->reply.written);
     bool missed = shortcut_has_missed (round, self->shortcut, order);
     data_conclude (order->decoded, NULL, NULL);
-    if (missed)
-        s_on_miss (self);
+    if (missed && status == CW_OK) {
+        s_clear_request (self);
+        self->request = shortcut_make_check (round);
+        s_send (self, CW_GET, round->rounds->service->options->timeout_ms, s_checked);
+    } else if (missed)
+        s_on_miss (self, order->job.doubtful);
     if (missed || s_insist (self))
         return;
     fate_t fate = job_fate (status, true);
@@ -427,6 +440,12 @@ static void s_run (flight_t *self)
     }
     if (s_is_refused (self)) {
         s_fail (self, FATE_AGAIN, PRIOR_READ_NO_OWNER);
+        return;
+    }
+    const job_t *first = TAILQ_FIRST (&self->round->waiting);
+    if (self->read.stale && first &&
+        first->stored) { /* Its two versions would stay side by side. */
+        s_fail (self, FATE_AGAIN, "the nodes that stored an earlier try do not answer");
         return;
     }
     self->copy.folds = self->round->folds;

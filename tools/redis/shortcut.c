@@ -4,7 +4,7 @@
 #include "messages/memory.h"
 
 #define OLD_NODE_MS 10000u
-/*  A missed `replace` costs a third request, so this many rounds read first after it. */
+/*  A missed `replace` costs further requests, so this many rounds read first after it. */
 #define PAUSE_COUNT 8u
 /*  A resend with `replace` takes 200 ms, and a try has a quarter of the time-out. */
 #define TIMEOUT_MIN_MS 1000
@@ -86,6 +86,15 @@ bool shortcut_has_missed (round_t *round, shortcut_t shortcut, const order_t *or
     /* After a read, the jobs may need no write, or one that is within the limits. */
     return status == CW_OK || status == CW_CHANGED || status == CW_NOT_FOUND ||
            job_fate (status, true) == FATE_REFUSED;
+}
+
+request_t shortcut_make_check (const round_t *round)
+{
+    request_t get = {0};
+    GIVE (request, &get, op, bytes_text ("get"));
+    GIVE (request, &get, only, (key_name_list_t){0});
+    GIVE (request, &get, floor, bytes_lend (round->floor));
+    return get;
 }
 
 /* ---- a narrow read ---- */

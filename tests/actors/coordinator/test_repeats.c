@@ -1,4 +1,5 @@
 /*  test_repeats.c - which puts get a witness, and when their home counts. */
+#include "actors/coordinator/blind_write.h"
 #include "core/capabilities.h"
 #include "core/witness.h"
 #include "put_rig.h"
@@ -115,4 +116,16 @@ Test (repeats, a_delete_after_a_sloppy_read_of_the_first_try_removes_the_twin)
     context_clear (&seen);
     codec_clear (&get_reply_schema, &got);
     rig_close (&rig);
+}
+
+Test (repeats, the_context_of_a_repeated_write_covers_its_twin)
+{
+    sibling_t twin = {.dot = {11, 1}, .put_id = PUT_ID};
+    object_t found = {.context.vv = {&twin.dot, 1}, .siblings = {&twin, 1}};
+    context_t floor = {0};
+    context_add (&floor, (dot_t){10, 1});
+    cr_assert_not (blind_write_covers (&floor, &found));
+    context_add (&floor, witness_dot (PUT_ID, bytes_text ("")));
+    cr_assert (blind_write_covers (&floor, &found));
+    context_clear (&floor);
 }
