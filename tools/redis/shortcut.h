@@ -16,7 +16,7 @@ shortcut_t shortcut_choose (round_t *round, size_t count);
 /*  Takes the outcome of that write. Returns true if its jobs have to run again. */
 bool shortcut_has_missed (round_t *round, shortcut_t shortcut, const order_t *order);
 /*  Returns the get whose `covered` shows that a stored `replace` has missed nothing after all. A
- *  second write would be no twin of the first, so a delete in a partition could miss one of them. */
+ *  second write would be no twin of the first, so a delete in a partition could miss one. */
 request_t shortcut_make_check (const round_t *round);
 
 /*  Returns false if a get may leave out `times`. */
