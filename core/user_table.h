@@ -2,7 +2,7 @@
  *
  *  Rows never change. A merge is their union, without the tokens that a removal names. So the order
  *  of merges does not matter, and none undoes a removal. A removal names one token, or a user's id.
- *  The removal of an id also ends a token that a node issues before it hears of that removal.
+ *  A node that has missed the removal of an id may issue a token for it. The removal ends that too.
  *
  *  Each row has a tag under a key of the cluster's secret. So nobody can plant a row while gossip
  *  is still open, and rows are void under another secret. A removal with a `serial` was carried

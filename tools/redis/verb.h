@@ -27,8 +27,8 @@ typedef enum { KEYS_FIRST, KEYS_EACH, KEYS_PAIRS, KEYS_COUNTED, KEYS_NONE, KEYS_
 /*  The variants of a command with a time. Without them it is in seconds from now. */
 enum { TIME_MS = 1, TIME_AT = 2 };
 
-/*  What a command needs of its key. NEEDS_HEAD is the type, the expiry time and the number of
- *  items. The next two add the items that each further word names, or each second one.
+/*  A command needs these parts of its key. NEEDS_HEAD is the type, the expiry time and the number
+ *  of items. NEEDS_NAMES adds the item of each further word, and NEEDS_PAIRS of each second word.
  *  NEEDS_ITEMS is all but the times, for a command that changes nothing. */
 typedef enum { NEEDS_ALL, NEEDS_HEAD, NEEDS_NAMES, NEEDS_PAIRS, NEEDS_ITEMS } verb_needs_t;
 
