@@ -58,7 +58,7 @@ typedef struct {
     stamp_t stamp;
     uint64_t hash; /* of the state: the acknowledgement must have it */
     bool counts;
-    uint64_t patience_us; /* it is not overdue sooner */
+    uint64_t patience_us; /* The sender waits at least this long for the acknowledgement. */
     bytes_t key;          /* taken, like the state */
     bytes_t state;
 } in_flight_state_t;

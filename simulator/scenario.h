@@ -160,7 +160,8 @@ typedef struct {
     uint32_t read_us;       /* the longest read of such a page */
     uint32_t mailbox_count; /* letters that one mailbox holds */
     uint32_t batch_count;   /* messages between two EVENT_DRAINED, at most: 1 .. 64 */
-    /* A timer holds until its tick, as in the runtime; else each step sets it. */
+    /* If true, a step can only move its actor's pending tick to an earlier time, as in the runtime.
+     * If false, each step replaces the time of that tick. */
     bool keep_timers;
     /* If n changes: the founder's, and the least; else 0. `settings` then has the largest n and
      * the least r and w, for the checkers. Clients name no quorum. */

@@ -40,7 +40,7 @@ uint64_t crossing_wait_us (const coordinator_t *self, const operation_t *operati
 /*  Whether an answered write outlasts its deadline for such a copy, or the hint in its place. */
 bool crossing_lingers (const coordinator_t *self, operation_t *operation, uint64_t now_us);
 
-/*  A bit for each far slot whose entry in the outbox has one of `results` (QUORUM_RESULT). */
+/*  A bit for each remote slot whose entry in the outbox has one of `results` (QUORUM_RESULT). */
 unsigned crossing_outbox (const coordinator_t *self, const operation_t *operation,
                           unsigned results);
 

@@ -1,8 +1,8 @@
 /*  budget.h - how much of the replica's time background work may take from clients.
  *
- *  All limits are in this module. After a slice, a job reports what the slice has cost, and must
- *  then rest for a multiple of that. Each kind of work has its own account: on a slow disk a scrub
- *  rests for seconds, and a listing that waited with it would time out.
+ *  A job chooses the size of its slices, and when it has work. After a slice, it reports the cost,
+ *  and must then rest for a multiple of that. Each kind of work has its own account: on a slow disk
+ *  a scrub rests for seconds, and a listing that waited with it would time out.
  *
  *  Requests of repair and handoff have no account, because their senders pace them
  *  (coordinator/throttle.h). They are only limited for each turn.

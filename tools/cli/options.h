@@ -55,7 +55,9 @@ typedef struct {
     cw_certificate_t *certificate; /* --certificate; owned; NULL: without CURVE */
     cw_certificate_t *server_keys; /* each --server-key, one for each node; owned */
     size_t server_keys_count;
-    uint16_t spare; /* of a token: connect_cluster also tries each node so many ports higher */
+    /* While the secret changes, a node also listens on its client port plus this offset
+     * (security/spare). Unless it is 0, connect_cluster tries both ports. */
+    uint16_t spare;
     struct directory *directory; /* that the clients of a gateway share; owned; else NULL */
     bool no_discovery;
     int timeout_ms;

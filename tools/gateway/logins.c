@@ -26,7 +26,7 @@ typedef struct entry {
 } entry_t;
 
 struct logins {
-    options_t options; /* a view, but for its endpoints */
+    options_t options; /* This shallow copy of the gateway's options owns only `endpoints`. */
     workers_t *workers;
     uint64_t attempts;
     STAILQ_HEAD (, entry) unproven; /* the first one is being checked */

@@ -43,7 +43,7 @@ typedef struct verb {
     int variant;      /* tells apart the commands of one function */
     bool conditional; /* It needs a decided round, unless its key matches a --relaxed. */
     bool blind;       /* It only sets, deletes or expires. */
-    bool takes_tag;   /* It runs before all changes of its round. */
+    bool takes_tag;   /* It notes the stored key's tag, so it runs only on an unchanged copy. */
     bool relaxed;     /* it needs --relaxed */
     bool flushes;     /* it needs --allow-flush */
     bool open;        /* it needs no password */

@@ -11,7 +11,8 @@
 #include "tools/cli/contact.h"
 #include "tools/cli/options.h"
 
-/*  How long a command waits for a silent member. `timeline` waits for all of --timeout. */
+/*  How long a command waits for a silent member. `timeline` waits for all of --timeout.
+ *  tools/follow/member_poll.c and tools/web/poller.c have time-outs of their own. */
 #define ROLL_CALL_BRIEF_MS 1000u  /* for `ping`, `top`, `monitor`, and changes of members */
 #define ROLL_CALL_REPORT_MS 5000u /* for a report, unless --timeout is shorter */
 #define ROLL_CALL_DOWN_MS 1000u   /* at most, if the other members cannot reach it either */

@@ -159,7 +159,8 @@ static inline const message_t *rig_only (rig_t *rig, message_type_t type)
     return effect->message;
 }
 
-/*  The step has no effect, but for the two that a large key may have. */
+/*  Asserts that the last step had no effects. A large key may cause two, which are allowed: the
+ *  first use of CAPABILITY_LARGE_KEYS, and the warning that the key is near a limit. */
 static inline void rig_silent (rig_t *rig)
 {
     const effect_t *use = drive_sent (&rig->drive, MESSAGE_use_capabilities, 0);
