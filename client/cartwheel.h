@@ -412,7 +412,7 @@ cw_status_t cw_expire (cw_client_t *self, const void *key, size_t key_size, uint
 /*  Like cw_expire, but removes the key's end. Fields with a ttl of their own keep it. */
 cw_status_t cw_persist (cw_client_t *self, const void *key, size_t key_size,
                         const cw_options_t *options);
-/*  `seconds` receives the time that a key has left, rounded up; 0: it has no end. Returns
+/*  `seconds` receives the time that a key has left, rounded up; 0: it never expires. Returns
  *  CW_NOT_FOUND if the key has nothing. `with` names a field, or is NULL. */
 cw_status_t cw_ttl (cw_client_t *self, const void *key, size_t key_size,
                     const cw_options_t *options, const cw_get_options_t *with, uint32_t *seconds);

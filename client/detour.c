@@ -9,7 +9,7 @@
 #include "inquiry.h"
 #include "ticket_cache.h"
 
-#define CONNECT_MS 250u /* for one address; it doubles with each round of the members */
+#define CONNECT_MS 250u /* for one address, at first */
 #define CONNECT_MS_MOST 2000u
 #define STAY_MS 2000u /* with a member; it doubles while the given node stays away */
 #define STAY_DOUBLINGS 3u
@@ -108,6 +108,11 @@ static bool s_has_time (const link_detour_t *self, uint64_t now_ms)
     return now_ms < self->since_ms + MAX (self->connect_ms, CONNECT_MS);
 }
 
+static void s_allow_more_time (link_detour_t *self)
+{
+    self->connect_ms = MIN (2 * MAX (self->connect_ms, CONNECT_MS), CONNECT_MS_MOST);
+}
+
 static bool s_do_all_fail (const cw_client_t *client, uint64_t now_ms)
 {
     for (size_t i = 0; i < client->given; i++)
@@ -144,7 +149,7 @@ static bool s_tend_given (cw_client_t *client, link_t *link, bool busy, uint64_t
     if (busy)
         return false;
     if (self->turn > 0 && self->turn % count == 0)
-        self->connect_ms = MIN (2 * MAX (self->connect_ms, CONNECT_MS), CONNECT_MS_MOST);
+        s_allow_more_time (self);
     self->turn++;
     s_lead (client, link, &entry, now_ms);
     return false;
@@ -164,8 +169,13 @@ static bool s_tend_away (cw_client_t *client, link_t *link, bool busy, uint64_t 
         return true;
     if (serves)
         self->turn = 0;
-    if (!busy)
-        s_lead (client, link, NULL, now_ms);
+    if (busy)
+        return false;
+    /* A member that has accepted the connection may only be far away, and so may all nodes. */
+    const struct pollfd item = link_pollfd (link);
+    if (self->proven == 0 && self->since_ms != 0 && item.fd >= 0 && !(item.events & POLLOUT))
+        s_allow_more_time (self);
+    s_lead (client, link, NULL, now_ms);
     return false;
 }
 

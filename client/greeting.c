@@ -36,6 +36,8 @@ bool greeting_take (link_t *link, bytes_t frame)
         link->bundle_count = pong.bundles;
         link->name = route_digest (pong.node);
         link->cluster = route_digest (pong.cluster_id);
+        link->provisional = bytes_equal (pong.status, bytes_text ("overloaded")) ||
+                            (pong.bundles > 0 && link->cluster == 0);
         uint32_t earlier_ms =
             (uint32_t) (link->greeted_ms -
                         bytes_read_number (pong.id.data + sizeof s_prefix, TIME_BYTES));

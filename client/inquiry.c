@@ -33,6 +33,7 @@ static bool s_take_answer (link_inquiry_t *inquiry, bytes_t id, bytes_t reply)
 void inquiry_take (cw_client_t *client, link_t *link, bytes_t reply)
 {
     error_reply_t head;
+    link->silent = 0; /* A late reply also shows that the node is alive. */
     if (codec_decode (&error_reply_schema, reply, &head, NULL))
         client->traffic.refused++;
     else if (!s_take_answer (&link->status, head.id, reply) &&

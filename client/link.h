@@ -66,6 +66,7 @@ typedef struct {
     uint64_t value_bytes;   /* its limit on values */
     bool times_restores;    /* it takes `until` in a `restore`, as nodes do since 0.5.0 */
     uint32_t bundle_count;  /* the requests that it takes in one bundle; 0: it takes none */
+    bool provisional;       /* The node was starting or overloaded, so its answer lacks facts. */
     uint64_t name, cluster; /* route_digest of its name, and of its cluster's id */
     /* For homes.c: */
     uint64_t home;       /* number of the last call whose key has this node as a home */

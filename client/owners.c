@@ -15,8 +15,8 @@ void owners_learn (cw_client_t *client, size_t link, uint64_t now_ms)
     if (++client->bulk_served < LEARN_AFTER_COUNT)
         return;
     used->bundling = used->measured;
-    if (!greeting_is_answered (used) || (used->bundle_count > 0 && used->cluster == 0))
-        greeting_send (used); /* a node that was starting has named no cluster */
+    if (!greeting_is_answered (used) || used->provisional)
+        greeting_send (used);
     else if (used->cluster != 0 && !used->detour.away && (client->seeks_owners || client->direct)) {
         if (!client->homes)
             client->homes = homes_new ();

@@ -5,6 +5,7 @@ A Member is a fake that answers each get with its name, so that a test sees who 
 """
 import contextlib
 import os
+import select
 import socket
 import sys
 import tempfile
@@ -36,7 +37,7 @@ class Member(threading.Thread):
     def __init__(self, name: str, endpoint: str, status: dict[str, Any], certificate: Optional[str]) -> None:
         super().__init__(name=name)
         self.endpoint, self.status = endpoint, status
-        self.mode = "serves"  # or: stops, silent, ended
+        self.mode = "serves"  # or: stops, silent, paused, ended
         self.ops: list[str] = []
         self.socket = zmq.Context().socket(zmq.ROUTER)
         if certificate:
@@ -50,6 +51,7 @@ class Member(threading.Thread):
             if not self.socket.poll(20):
                 continue
             *route, body = self.socket.recv_multipart()
+            wait_for(lambda: self.mode != "paused", "the end of the pause", SECONDS)
             request = harness.unpack(body)
             reply = {**proper(request), "clock": 1, "values": [self.name.encode()]}
             if request["op"] == "status":
@@ -140,6 +142,28 @@ class Faked(Case):
         self.until("near")
         given.mode = "serves"
         self.until("given")
+
+    def test_a_late_reply_ends_a_silence(self) -> None:
+        self.callers = {"C": self.callers["C"]}
+        given = self.learn(100)
+        self.start("near")
+
+        def stays() -> bool:
+            self.until("given")
+            given.mode = "paused"
+            failed, count = self.each(), len(given.ops)
+            given.mode = "serves"
+            wait_for(lambda: len(given.ops) > count or failed != {"timeout"}, "the late reply", SECONDS)
+            return (failed, self.each()) == ({"timeout"}, {"given"})
+        wait_for(stays, "a call to stay with its node", SECONDS)
+
+    def test_slow_members_get_more_time_before_all_were_tried(self) -> None:
+        self.callers = {"C": self.callers["C"]}
+        mute = [self.enterContext(socket.create_server(("127.0.0.1", 0))) for _ in range(12)]
+        self.endpoints = {"given": self.endpoints["given"], **{str(one.fileno()): "tcp://%s:%d" % one.getsockname() for one in mute}}
+        self.learn(4000).close()
+        self.assertLessEqual(self.each(), {"no_node", "timeout"})
+        self.assertIn(len(select.select(mute, [], [], 0)[0]), (1, 2, 3))
 
     def test_another_cluster_takes_the_address(self) -> None:
         self.learn(SHORT_MS).close()

@@ -84,6 +84,19 @@ class Bundles(harness.Case):
             self.assertEqual(ran.status, DONE, ran)
             self.assertEqual(any(len(unbundle(body)) > 1 for body in relay.bodies), not hidden)
 
+    def test_a_greeting_that_was_shed_is_repeated(self):
+        shed = []
+
+        def edit(reply):
+            if "bundles" not in reply or len(shed) > 2:  # The gateway's workers greet too.
+                return reply
+            shed.append(reply)
+            return {"id": reply["id"], "status": "overloaded", "message": "this node is busy"}
+        relay = Relay(self, self.node, edit)
+        wire = RedisGateway(self, [relay]).connect()
+        wait_for(lambda: wire.pipeline([("GET", key) for key in KEYS]) and any(len(unbundle(body)) > 1 for body in list(relay.bodies)),
+                 "a bundle", NOTICE_SECONDS, pause=0.1)
+
 
 class Owners(ClusterCase):
     shape = {"number": 5, "partitions": 32}
