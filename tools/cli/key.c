@@ -69,14 +69,6 @@ bytes_t key_find (cw_client_t *client, const char *text)
     return bytes_copy (text, strlen (text));
 }
 
-bool key_is (bytes_t key, const char *text)
-{
-    bytes_t read = key_read (text);
-    bool is = bytes_equal (key, read) || bytes_equal (key, bytes_text (text));
-    bytes_clear (&read);
-    return is;
-}
-
 bytes_t key_read_prefix (const char *text)
 {
     bytes_t read = key_read (text);
@@ -115,26 +107,52 @@ cw_bytes_t key_find_field (cw_client_t *client, bytes_t key, const char *text, k
     return field;
 }
 
+static int s_by_key (const void *a, const void *b)
+{
+    return bytes_compare (((const key_form_t *) a)->key, ((const key_form_t *) b)->key);
+}
+
 key_selection_t key_selection_new (const options_t *options, const char *prefix)
 {
-    return (key_selection_t){options, prefix, memory_new (options->count + 1, sizeof (bool))};
+    key_selection_t self = {.options = options,
+                            .prefix = prefix,
+                            .found = memory_new (options->count + 1, sizeof (bool)),
+                            .forms = memory_new (2 * options->count, sizeof (key_form_t))};
+    for (size_t i = 1; i < options->count; i++) {
+        self.forms[self.forms_count++] = (key_form_t){key_read (options->arguments[i]), i};
+        self.forms[self.forms_count++] = (key_form_t){bytes_text (options->arguments[i]), i};
+    }
+    qsort (self.forms, self.forms_count, sizeof *self.forms, s_by_key);
+    return self;
 }
 
 void key_selection_clear (key_selection_t *self)
 {
+    for (size_t i = 0; i < self->forms_count; i++)
+        bytes_clear (&self->forms[i].key);
+    free (self->forms);
     free (self->found);
-    self->found = NULL;
+    *self = (key_selection_t){0};
+}
+
+/*  Marks each argument that names the key. Returns false if none does. */
+static bool s_take_named (key_selection_t *self, bytes_t key)
+{
+    const key_form_t *form =
+        bsearch (&(key_form_t){.key = key}, self->forms, self->forms_count, sizeof *form, s_by_key);
+    if (!form)
+        return false;
+    while (form > self->forms && bytes_equal (form[-1].key, key))
+        form--;
+    for (; form < self->forms + self->forms_count && bytes_equal (form->key, key); form++)
+        self->found[form->argument] = true;
+    return true;
 }
 
 bool key_selection_take (key_selection_t *self, bytes_t key)
 {
-    const options_t *options = self->options;
-    if (self->prefix && !key_begins (key, self->prefix))
-        return false;
-    bool wanted = options->count <= 1;
-    for (size_t i = 1; i < options->count; i++)
-        if (key_is (key, options->arguments[i]))
-            wanted = self->found[i] = true;
+    bool wanted = (!self->prefix || key_begins (key, self->prefix)) &&
+                  (self->forms_count == 0 || s_take_named (self, key));
     self->found[0] = self->found[0] || wanted;
     return wanted;
 }

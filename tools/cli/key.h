@@ -24,8 +24,7 @@ bytes_t key_find (cw_client_t *client, const char *text);
  *  it. */
 bytes_t key_read_prefix (const char *text);
 
-/*  Whether the key equals the text, or begins with it, read either unescaped or literally. */
-bool key_is (bytes_t key, const char *text);
+/*  Whether the key begins with the prefix, read either unescaped or literally. */
 bool key_begins (bytes_t key, const char *prefix);
 
 typedef struct {
@@ -39,11 +38,19 @@ cw_bytes_t key_field (const options_t *options, cw_client_t *client, bytes_t key
 /*  The same for any text, or NULL. */
 cw_bytes_t key_find_field (cw_client_t *client, bytes_t key, const char *text, key_field_t *room);
 
+/*  An argument names a key in two forms: with its escapes read, and as it is. */
+typedef struct {
+    bytes_t key;
+    size_t argument;
+} key_form_t;
+
 /*  The keys of a file that an import takes, by --prefix and the keys after the file's name. */
 typedef struct {
     const options_t *options;
     const char *prefix; /* or NULL */
-    bool *found; /* by argument: the file has that key; [0]: it has any selected key. Owned */
+    bool *found;       /* by argument: the file has that key; [0]: it has any selected key. Owned */
+    key_form_t *forms; /* They are owned, and sorted by key. */
+    size_t forms_count;
 } key_selection_t;
 
 key_selection_t key_selection_new (const options_t *options, const char *prefix);
