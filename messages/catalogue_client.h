@@ -383,6 +383,7 @@
     F (U64, began, 0, INT64_MAX)   /* of the last round, in ms since 1970 */                     \
     F (U64, ended, 0, INT64_MAX)                                                                 \
     F (U64, merged, 0, INT64_MAX)  /* when thinning wrote the file; otherwise 0 */               \
+    F (U64, damaged, 0, INT64_MAX) /* No node could read so many keys in the last round. */      \
     F (BOOL, whole, 0, 1)          /* The last round has all writes from before `began`. */      \
     F (BOOL, gap, 0, 1)            /* No time between the parent and `ended` is covered. */      \
     F (BOOL, undo, 0, 1)           /* The folder says nothing about keys that it lacks. */

@@ -79,11 +79,17 @@ class Following(Case):
             self.assertEqual(self.contents(target), wanted)
 
     def test_the_follower_reads_a_quorum_even_if_the_cluster_does_not(self):
-        cluster = self.new_cluster(3, partitions=4, r=1)
+        self.check_quorum(1)
+
+    def test_an_option_does_not_lower_that_quorum(self):
+        self.check_quorum(2, "--r", "1")
+
+    def check_quorum(self, r, *options):
+        cluster = self.new_cluster(3, partitions=4, r=r)
         cluster.start()
         self.command(cluster[0], "put", "cart", "milk", "--w", "3")
         cluster.stop(cluster[1:])
-        follower = self.enterContext(Follower(cluster[:1]))
+        follower = self.enterContext(Follower(cluster[:1], *options))
         wait_for(lambda: len(list(follower.path.glob("0*"))) >= 3, "three rounds", 90)
         self.assertEqual(follower.complete(), 0, "against the model: one owner has made a round whole")
         self.assertIn("no complete backup", self.command(cluster[0], "import", follower.path, "--at", "end", status=REFUSED).err)

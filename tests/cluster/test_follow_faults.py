@@ -22,6 +22,7 @@ from following import Follower, stamp
 from harness import wait_for
 from secure import SECONDS, Secure, new_secret
 from test_cli import REFUSED, USAGE, Ran
+from test_damaged_records import wound
 from test_export_clocks import SHIFT
 
 DAY = 86400
@@ -104,23 +105,65 @@ class Faults(test_follow.Case):
                          r"the moment is %s, .* \(\d+ \w+ ago\)\n.* ends there; .* newest files are missing" % end)
         self.assertIn("nearest moment is " + end, self.command(node, "import", copy, "--at", later, status=REFUSED).err)
 
+    def merge(self, follower):
+        """Stops the follower after a merge whose sources are still there. Returns the merged file."""
+        follower.catch_up()
+        folder = os.open(follower.path, os.O_RDONLY)
+        with contextlib.ExitStack() as stack:
+            stack.callback(os.close, folder)
+            fcntl.flock(folder, fcntl.LOCK_SH)  # A reader's lock keeps the sources.
+            follower.kill()
+            follower.words += "--keep", "1s"
+            follower.launch()
+            wait_for(lambda: len(list(follower.path.glob("000000000001-*"))) > 1, "a merge", SECONDS)
+            follower.kill()
+        return max(follower.path.glob("000000000001-*"))
+
     def test_the_sources_of_a_damaged_merge_are_used(self):
         node, target = self.one(), self.one()
         self.command(node, "put", "cart", "milk")
         follower = self.enterContext(Follower([node]))
-        follower.catch_up()
-        folder = os.open(follower.path, os.O_RDONLY)
-        self.addCleanup(os.close, folder)
-        fcntl.flock(folder, fcntl.LOCK_SH)  # A reader's lock keeps the sources.
-        follower.kill()
-        follower.words += "--keep", "1s"
-        follower.launch()
-        wait_for(lambda: len(list(follower.path.glob("000000000001-*"))) > 1, "a merge", SECONDS)
-        follower.kill()
-        merged = max(follower.path.glob("000000000001-*"))
+        merged = self.merge(follower)
         merged.write_bytes(merged.read_bytes().replace(b"milk", b"silk"))
         self.assertIn(merged.name + " is damaged", self.restore(target, follower, "end"))
         self.assertEqual(self.value(target), "milk")
+        follower.launch()
+        follower.catch_up()
+        wait_for(lambda: not (follower.path / FIRST).exists(), "the thinning to go on", SECONDS)
+        self.command(node, "import", follower.path, "--verify")
+
+    def test_the_sources_of_a_merge_leave_a_full_disk(self):
+        if no_disk:
+            self.skipTest(no_disk)
+        node = self.one()
+        node.client.op("put", key=b"cart", value=os.urandom(100000))
+        follower = self.enterContext(Follower([node]))
+        follower.catch_up()
+        follower.kill()
+        self.enterContext(contextlib.closing(disk.Disk(types.SimpleNamespace(data=str(follower.path)), 4 * disk.MB)))
+        follower.launch()
+        self.merge(follower)
+        with self.assertRaises(OSError):
+            (follower.path / "ballast").write_bytes(bytes(4 * disk.MB))
+        wait_for(lambda: Ran(*follower.words).status == REFUSED and not (follower.path / FIRST).exists(), "room", SECONDS)
+        follower.words[-1] = "1d"
+        follower.launch()
+        follower.catch_up()
+
+    def test_an_import_warns_of_keys_that_no_node_could_read(self):
+        node, target = self.enterContext(harness.Node(partitions=2)), self.one()
+        for key in "cart", "lost", "gone":
+            self.command(node, "put", key, "milk")
+        for key in "lost", "gone":
+            wound(node, "data", key)
+            node.start()
+        follower = self.enterContext(Follower([node]))
+        self.assertIn("no node could read 2 keys", self.restore(target, follower, follower.moment()))
+        self.assertEqual(follower.log.read_text().count("lost is damaged on all nodes"), 1)
+        for words, left in (("put", "lost", "tea"), 1), (("delete", "gone"), None):
+            self.command(node, *words)
+            follower.catch_up()
+            self.assertEqual(json.loads(Ran("import", follower.path, "--verify", "--json").out).get("damaged"), left)
 
     def test_a_backup_that_cannot_begin_raises_the_alert(self):
         node = self.one()

@@ -116,6 +116,35 @@ Test (backup_folder, each_moment_survives_thinning_or_is_refused)
     s_end ();
 }
 
+static void s_add_numbered (uint32_t number, bool live)
+{
+    sibling_t value = {.dot = {1, 1}};
+    const object_t object = {.context.vv = {.items = &value.dot, .count = 1},
+                             .siblings = {.items = &value, .count = live}};
+    cr_assert_eq (backup_writer_add (&s_writer, bytes_view (&number, sizeof number), &object), 0);
+}
+
+Test (backup_folder, deleted_keys_take_no_memory)
+{
+    const uint32_t live = 100;
+    s_begin ();
+    for (uint32_t round = 1; round <= 50; round++) {
+        cr_assert_eq (backup_writer_begin_round (&s_writer, s_now_ms), 0);
+        for (uint32_t i = 0; i < 2 * live; i++)
+            s_add_numbered (round * live + i, i >= live);
+        cr_assert_eq (backup_writer_end_round (&s_writer, true, KEEP_MS, s_now_ms), 0);
+    }
+    backup_folder_t folder;
+    key_table_t table = {0};
+    backup_folder_open (&folder, s_path);
+    cr_assert_eq (backup_folder_load (&folder, &table), 0);
+    cr_assert_eq (table.count, live);
+    cr_assert_leq (table.capacity, 4 * table.used);
+    key_table_clear (&table);
+    backup_folder_close (&folder);
+    s_end ();
+}
+
 /*  Returns true if the end can be restored. The first round always can. */
 static bool s_is_intact (void)
 {

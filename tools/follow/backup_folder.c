@@ -252,25 +252,42 @@ int backup_folder_read (backup_folder_t *self, backup_file_t *file, uint64_t fir
     return rc;
 }
 
+static bool s_is_needed (const key_row_t *row, void *argument)
+{
+    (void) argument;
+    return row->digest != 0 || row->marked;
+}
+
+int backup_folder_replay (backup_folder_t *self, const backup_file_t *file, key_table_t *table,
+                          backup_visit_fn *visit, void *argument)
+{
+    size_t *chain = memory_new (self->count, sizeof *chain), count = 0, kept = 0;
+    for (; file; file = file->parent)
+        chain[count++] = (size_t) (file - self->files);
+    int rc = 0;
+    while (rc == 0 && count-- > 0) {
+        rc = s_read_file (self, &self->files[chain[count]], visit, argument);
+        if (count == 0 || table->count > kept + kept / 4) {
+            key_table_retain (table, s_is_needed, NULL);
+            kept = table->count;
+        }
+    }
+    free (chain);
+    return rc;
+}
+
 static int s_load_key (void *table, bytes_t key, bytes_t state, const object_t *object)
 {
-    if (key_table_find (table, key))
-        return 0;
     key_row_t *row = key_table_add (table, key);
     row->digest = state.size > 0 ? hash_bytes (state) : 0;
     row->contents = contents_hash (object, 0);
     return 0;
 }
 
-static bool s_is_live (const key_row_t *row, void *argument)
-{
-    (void) argument;
-    return row->digest != 0;
-}
-
 int backup_folder_load (backup_folder_t *self, key_table_t *table)
 {
-    int rc = backup_folder_read (self, self->tip, 1, s_load_key, table);
-    key_table_retain (table, s_is_live, NULL);
-    return rc;
+    for (; backup_folder_check (self) == 0; key_table_clear (table))
+        if (backup_folder_replay (self, self->tip, table, s_load_key, table) == 0)
+            return 0;
+    return -1;
 }

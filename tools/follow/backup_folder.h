@@ -60,7 +60,13 @@ typedef int backup_visit_fn (void *argument, bytes_t key, bytes_t state, const o
  *  its state at that moment: states are never merged. Returns 0, -1, or the result of `visit`. */
 int backup_folder_read (backup_folder_t *self, backup_file_t *file, uint64_t first,
                         backup_visit_fn *visit, void *argument);
-/*  Fills an empty table with the digest and contents of each live key at the tip. */
+/*  Visits the whole chain of `file` from round 1 on, so that `visit` can keep each key's last state
+ *  in `table`. Rows with neither a digest nor a mark are removed between files. So deleted keys
+ *  take no lasting memory. The result is as above. */
+int backup_folder_replay (backup_folder_t *self, const backup_file_t *file, key_table_t *table,
+                          backup_visit_fn *visit, void *argument);
+/*  Fills an empty table with the digest and contents of each live key in the last round. It fails
+ *  only if no intact chain leads there. */
 int backup_folder_load (backup_folder_t *self, key_table_t *table);
 
 #endif

@@ -26,9 +26,10 @@ typedef struct {
     size_t count;
 } contents_t;
 
-unsigned contents_read_quorum (const status_reply_t *view)
+unsigned contents_read_quorum (const status_reply_t *view, unsigned given)
 {
-    return view->w > 0 && view->r + view->w <= view->n ? view->n - view->w + 1 : 0;
+    unsigned r = given > 0 ? given : view->r;
+    return view->w > 0 && r + view->w <= view->n ? view->n - view->w + 1 : given;
 }
 
 int contents_decode (bytes_t frame, whole_key_t *result)

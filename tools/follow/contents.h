@@ -16,8 +16,8 @@ typedef struct {
     uint64_t digest; /* as in the ops `keys` and `changes` */
 } whole_key_t;
 
-/*  Returns the r with which a read meets each write, or 0 if the cluster's own r does. */
-unsigned contents_read_quorum (const status_reply_t *view);
+/*  Returns the `given` r, raised so that a read meets each write. 0 stands for the cluster's r. */
+unsigned contents_read_quorum (const status_reply_t *view, unsigned given);
 /*  Returns -1 if the frame is malformed. The caller clears the result in any case. */
 int contents_decode (bytes_t frame, whole_key_t *result);
 void contents_clear (whole_key_t *self);

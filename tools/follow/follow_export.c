@@ -76,14 +76,19 @@ static void *s_thin (void *argument)
     return NULL;
 }
 
+/*  One clock that is ahead must not delete the history. */
+static uint64_t s_earlier_clock_ms (const follow_export_t *self)
+{
+    return MIN (timestamp_now_ms (), cluster_time_ms (&self->time));
+}
+
 static void s_start_thinning (follow_export_t *self)
 {
     if (clock_now_ms () < self->thinned_ms + MIN (THINNING_MS, self->keep_ms / 2) ||
         (self->thinning && pthread_tryjoin_np (self->thread, NULL) != 0))
         return;
     self->thinned_ms = clock_now_ms ();
-    /* One clock that is ahead must not delete the history. */
-    self->thinning_ms = MIN (timestamp_now_ms (), cluster_time_ms (&self->time));
+    self->thinning_ms = s_earlier_clock_ms (self);
     self->thinning = pthread_create (&self->thread, NULL, s_thin, self) == 0;
 }
 
@@ -190,8 +195,10 @@ static bool s_round (follow_export_t *self)
     backup_writer_t *writer = &self->writer;
     uint64_t pause_ms = follower->began_us > 0 ? 2 * (uint64_t) follower->every_ms + LATE_MS : 0;
     if (backup_writer_begin_round (writer, timestamp_now_ms ()) != 0 || !follower_poll (follower) ||
-        !follower_read (follower) ||
-        backup_writer_end_round (writer, tracker_is_whole (&follower->tracker), pause_ms,
+        !follower_read (follower))
+        return false;
+    writer->rounds.damaged = follower->tracker.damaged;
+    if (backup_writer_end_round (writer, tracker_is_whole (&follower->tracker), pause_ms,
                                  timestamp_now_ms ()) != 0)
         return false;
     s_check_clock (self);
@@ -214,8 +221,7 @@ static bool s_resume (follow_export_t *self)
     if (foreign)
         command_say ("%s is %s; choose a new folder", writer->path,
                      folder.tip->rounds.undo ? "an undo folder" : "the backup of another cluster");
-    else if (rc != 0 || backup_folder_check (&folder) != 0 ||
-             backup_folder_load (&folder, &self->follower.tracker.table) != 0) {
+    else if (rc != 0 || backup_folder_load (&folder, &self->follower.tracker.table) != 0) {
         command_say ("%s", folder.why);
         self->broken = true;
     } else if (folder.tip) {
@@ -264,6 +270,10 @@ command_exit_t follow_export_run (const options_t *options, cw_client_t *client)
         pthread_join (self->thread, NULL);
     if (*self->writer.why)
         command_say ("%s", self->writer.why);
+    if (begun && *self->writer.why) { /* On a full disk, this may make room for the next start. */
+        self->thinning_ms = s_earlier_clock_ms (self);
+        s_thin (self);
+    }
     if (self->broken)
         command_say ("this backup cannot go on; put the file back from a copy, or choose a new "
                      "folder");

@@ -140,9 +140,10 @@ static bool s_take_read (follower_t *self, bytes_t key, const completion_t *comp
 {
     if (completion->status == STATUS_INTERNAL) {
         char *name = key_print (key);
-        command_say ("internal: %s is damaged on all nodes, so its last state is kept", name);
+        if (tracker_take_damaged (&self->tracker, key))
+            command_say ("internal: %s is damaged on all nodes; write it again, or delete it",
+                         name);
         free (name);
-        tracker_skip (&self->tracker, key);
         return true;
     }
     whole_key_t read = {0};

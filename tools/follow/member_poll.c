@@ -203,7 +203,7 @@ static cw_status_t s_ask_changes (member_poll_t *self, tracker_t *tracker, bytes
 static void s_connect (member_poll_t *self)
 {
     options_t *readers = &self->readers;
-    readers->r = MAX (self->options->r, contents_read_quorum (&self->view.status));
+    readers->r = contents_read_quorum (&self->view.status, self->options->r);
     buffer_t list;
     size_t count = 0;
     buffer_init (&list, SIZE_MAX);

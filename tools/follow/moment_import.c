@@ -19,12 +19,11 @@ typedef struct {
     backup_file_t *moment;
     key_selection_t selection;
     /* A row has the key's digest at the moment. It is marked if the key may differ now, and its
-     * `pass` is the last run that has taken it. */
+     * `pass` is the last run that has taken it. `contents` counts its values that have expired. */
     key_table_t keys;
     uint32_t run;
-    bool lists;       /* The cluster may have selected keys that `keys` lacks. */
-    uint64_t listed;  /* keys */
-    uint64_t expired; /* values, since the moment */
+    bool lists;      /* The cluster may have selected keys that `keys` lacks. */
+    uint64_t listed; /* keys */
     rollback_t rollback;
     json_t *report;
 } moment_import_t;
@@ -83,6 +82,18 @@ static bool s_check_undo (const backup_folder_t *folder)
     return closed;
 }
 
+static void s_tell_damaged (moment_import_t *self, const backup_file_t *file)
+{
+    if (!file || file->rounds.damaged == 0)
+        return;
+    char *keys = print_count (file->rounds.damaged, "key");
+    command_say ("warning: no node could read %s, which the follower's log names; the backup has "
+                 "an older state of each, or none",
+                 keys);
+    json_object_set_new (self->report, "damaged", json_integer ((json_int_t) file->rounds.damaged));
+    free (keys);
+}
+
 /*  Reads all files, and lists the ranges of time that they can restore. */
 static command_exit_t s_verify (moment_import_t *self)
 {
@@ -116,6 +127,7 @@ static command_exit_t s_verify (moment_import_t *self)
         json_array_append_new (ranges, json_pack ("{s:o,s:o}", "from", from, "to", to));
     }
     json_object_set_new (self->report, "ranges", ranges);
+    s_tell_damaged (self, folder->tip);
     return faults > 0 ? COMMAND_REFUSED : COMMAND_DONE;
 }
 
@@ -145,14 +157,14 @@ static command_exit_t s_refuse (const moment_import_t *self)
 static int s_note_record (void *argument, bytes_t key, bytes_t state, const object_t *object)
 {
     moment_import_t *self = argument;
-    if (key_table_find (&self->keys, key) || !key_selection_take (&self->selection, key))
+    if (!key_selection_take (&self->selection, key))
         return 0;
     key_row_t *row = key_table_add (&self->keys, key);
     row->digest = state.size > 0 ? hash_bytes (state) : 0;
     row->marked = state.size > 0 || !self->lists;
     uint64_t now_ms = cluster_time_ms (&self->rollback.limits.time);
     if (self->moment->rounds.ended < now_ms)
-        self->expired +=
+        row->contents =
             contents_count (object, self->moment->rounds.ended) - contents_count (object, now_ms);
     return 0;
 }
@@ -162,13 +174,13 @@ static int s_note_record (void *argument, bytes_t key, bytes_t state, const obje
 static int s_load (moment_import_t *self)
 {
     uint64_t round = self->moment->rounds.last;
-    while (backup_folder_read (&self->folder, self->moment, 1, s_note_record, self) != 0) {
+    while (backup_folder_replay (&self->folder, self->moment, &self->keys, s_note_record, self) !=
+           0) {
         self->moment = backup_folder_round (&self->folder, round);
         if (!self->moment)
             return -1;
         command_say ("warning: %s; other files have the same rounds", self->folder.why);
         key_table_clear (&self->keys);
-        self->expired = 0;
     }
     return 0;
 }
@@ -209,6 +221,7 @@ static void s_name_moment (moment_import_t *self)
         s_check_undo (&self->folder);
     else
         s_tell_moment (self, ended, began, began_ms);
+    s_tell_damaged (self, self->moment);
     free (ended);
     free (began);
 }
@@ -310,20 +323,23 @@ static command_exit_t s_roll_back (moment_import_t *self, bool dry)
 static void s_tell (moment_import_t *self, bool dry)
 {
     const rollback_counts_t *counts = &self->rollback.counts;
+    const key_row_t *row;
+    uint64_t expired = 0;
+    for (size_t at = 0; (row = key_table_next (&self->keys, &at));)
+        expired += row->contents;
     json_object_update_new (
         self->report,
         json_pack ("{s:I,s:I,s:I,s:I,s:I}", "create", (json_int_t) counts->created, "replace",
                    (json_int_t) counts->replaced, "delete", (json_int_t) counts->deleted, "refused",
-                   (json_int_t) counts->refused, "expired", (json_int_t) self->expired));
-    char *keys = print_count (counts->created, "key"),
-         *values = print_count (self->expired, "value");
+                   (json_int_t) counts->refused, "expired", (json_int_t) expired));
+    char *keys = print_count (counts->created, "key"), *values = print_count (expired, "value");
     fprintf (stderr,
              dry ? "would create %s, replace %" PRIu64 " and delete %" PRIu64
                  : "created %s, replaced %" PRIu64 " and deleted %" PRIu64,
              keys, counts->replaced, counts->deleted);
     if (counts->refused > 0)
         fprintf (stderr, "; %" PRIu64 " skipped", counts->refused);
-    if (self->expired > 0)
+    if (expired > 0)
         fprintf (stderr, "; %s had expired", values);
     fputc ('\n', stderr);
     free (keys);

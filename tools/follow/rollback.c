@@ -4,7 +4,6 @@
 
 #include <dirent.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "messages/memory.h"
 #include "tools/cli/key.h"
@@ -257,7 +256,7 @@ command_exit_t rollback_open (rollback_t *self, const options_t *options, cw_cli
     if (result != COMMAND_DONE)
         return result;
     self->partitions = answer.status.partitions;
-    self->options.r = MAX (options->r, contents_read_quorum (&answer.status));
+    self->options.r = contents_read_quorum (&answer.status, options->r);
     if (answer.status.siblings_limit > 0)
         self->limits.draft.siblings_count = answer.status.siblings_limit;
     answer_clear (&answer);

@@ -21,19 +21,30 @@ typedef struct {
     uint64_t began_ms; /* by the steady clock */
     const atomic_bool *stop;
     backup_writer_t writer;
-    key_table_t seen; /* These keys are in the open file. */
+    key_table_t keys; /* A key is marked once it is in the open file. */
 } thinning_t;
 
+static int s_note_live (void *argument, bytes_t key, bytes_t state, const object_t *object)
+{
+    thinning_t *self = argument;
+    (void) object;
+    key_table_add (&self->keys, key)->digest = state.size > 0;
+    return *self->stop;
+}
+
+/*  A file that begins with round 1 needs no deletions, so it takes only the keys noted as live. */
 static int s_copy (void *argument, bytes_t key, bytes_t state, const object_t *object)
 {
     thinning_t *self = argument;
+    (void) state;
     if (*self->stop)
         return 1;
-    if (key_table_find (&self->seen, key))
+    key_row_t *row = self->writer.rounds.first == 1 ? key_table_find (&self->keys, key)
+                                                    : key_table_add (&self->keys, key);
+    if (!row || row->marked)
         return 0;
-    key_table_add (&self->seen, key);
-    bool needed = state.size > 0 || self->writer.rounds.first > 1;
-    return needed ? backup_writer_add (&self->writer, key, object) : 0;
+    row->marked = true;
+    return backup_writer_add (&self->writer, key, object);
 }
 
 /*  Writes one file for the chain from `last` back to `first`. */
@@ -46,13 +57,15 @@ static int s_merge (thinning_t *self, const backup_file_t *first, backup_file_t 
     writer->rounds.parent = first->rounds.parent;
     writer->rounds.gap = first->rounds.gap;
     int rc = backup_writer_open (writer);
+    if (rc == 0 && first->rounds.first == 1)
+        rc = backup_folder_replay (&self->folder, last, &self->keys, s_note_live, self);
     if (rc == 0)
         rc = backup_folder_read (&self->folder, last, first->rounds.first, s_copy, self);
     writer->rounds.merged = self->now_ms + (clock_now_ms () - self->began_ms);
     if (rc == 0)
         rc = backup_writer_commit (writer);
     backup_writer_clear (writer);
-    key_table_clear (&self->seen);
+    key_table_clear (&self->keys);
     return rc;
 }
 
@@ -95,6 +108,24 @@ static int s_merge_all (thinning_t *self)
     return rc;
 }
 
+static void s_delete (const backup_folder_t *folder, const backup_file_t *file)
+{
+    char *path = backup_folder_path (folder->path, &file->rounds);
+    unlink (path);
+    free (path);
+}
+
+/*  Deletes each damaged merge whose sources are still there, so that the next run repeats it. */
+static void s_delete_damaged (const backup_folder_t *folder)
+{
+    for (size_t i = 0; i < folder->count; i++) {
+        const backup_file_t *file = &folder->files[i];
+        if (file->damage && file->rounds.first < file->rounds.last &&
+            backup_folder_round (folder, file->rounds.last))
+            s_delete (folder, file);
+    }
+}
+
 /*  Deletes the files that `merged` spans. It waits for another turn while a restore reads them. */
 static int s_delete_sources (thinning_t *self, backup_file_t *merged)
 {
@@ -106,11 +137,8 @@ static int s_delete_sources (thinning_t *self, backup_file_t *merged)
         return -1;
     if (flock (folder->directory, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
         return 0;
-    while (at-- > 0 && folder->files[at].rounds.last >= merged->rounds.first) {
-        char *path = backup_folder_path (folder->path, &folder->files[at].rounds);
-        unlink (path);
-        free (path);
-    }
+    while (at-- > 0 && folder->files[at].rounds.last >= merged->rounds.first)
+        s_delete (folder, &folder->files[at]);
     flock (folder->directory, LOCK_SH);
     return 0;
 }
@@ -126,8 +154,9 @@ int thinning_run (const char *path, uint64_t keep_ms, uint64_t now_ms, const ato
     for (backup_file_t *file = self.folder.tip; file && rc == 0; file = file->parent)
         if (file->rounds.merged + MIN (HOUR_MS, keep_ms / 2) <= now_ms)
             rc = s_delete_sources (&self, file);
-    if (rc == 0)
+    if (rc == 0 && !*stop)
         rc = s_merge_all (&self);
+    s_delete_damaged (&self.folder);
     memcpy (why, *self.writer.why ? self.writer.why : self.folder.why, LIMIT_SENTENCE_BYTES);
     int result = rc >= 0 ? 0 : backup_folder_check (&self.folder) != 0 ? THINNING_BROKEN : -1;
     backup_folder_close (&self.folder);

@@ -12,9 +12,9 @@
 
 enum { THINNING_BROKEN = -2 }; /* A file is missing or damaged, so later rounds are useless. */
 
-/*  Does all that is due at `now_ms` since 1970, or ends early once `stop` is set. Rounds may be
- *  added meanwhile. Returns 0. Otherwise it returns -1 or THINNING_BROKEN, with the cause in `why`
- *  (LIMIT_SENTENCE_BYTES). */
+/*  Does all that is due at `now_ms` since 1970, but merges nothing once `stop` is set. Rounds may
+ *  be added meanwhile. Returns 0. Otherwise it returns -1 or THINNING_BROKEN, with the cause in
+ *  `why` (LIMIT_SENTENCE_BYTES). */
 int thinning_run (const char *path, uint64_t keep_ms, uint64_t now_ms, const atomic_bool *stop,
                   char *why);
 

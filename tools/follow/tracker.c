@@ -6,6 +6,7 @@
 #include "messages/memory.h"
 
 #define UNKNOWN 1u            /* This digest and these contents differ from those of each read. */
+#define DAMAGED 2u            /* So does this digest, of a key that no node can read. */
 #define DELETIONS_COUNT 1024u /* Fewer are not worth a walk through the table. */
 
 static void s_clear_member (tracked_member_t *member)
@@ -186,21 +187,33 @@ bool tracker_next (tracker_t *self, bytes_t *key)
     return false;
 }
 
-void tracker_skip (tracker_t *self, bytes_t key)
+static void s_settle (tracker_t *self, bytes_t key)
 {
     key_table_find (&self->suspects, key)->marked = true;
     self->unread--;
 }
 
+bool tracker_take_damaged (tracker_t *self, bytes_t key)
+{
+    s_settle (self, key);
+    key_row_t *row = key_table_add (&self->table, key);
+    bool first = row->digest != DAMAGED;
+    self->damaged += first;
+    row->digest = DAMAGED;
+    row->pass = self->pass;
+    return first;
+}
+
 bool tracker_take_read (tracker_t *self, bytes_t key, uint64_t digest, uint64_t contents)
 {
-    tracker_skip (self, key);
+    s_settle (self, key);
     key_row_t *row =
         digest != 0 ? key_table_add (&self->table, key) : key_table_find (&self->table, key);
     if (!row)
         return false;
     bool changed = row->contents != contents;
     self->deletions += digest == 0 && row->digest != 0;
+    self->damaged -= row->digest == DAMAGED;
     row->digest = digest;
     row->contents = contents;
     row->pass = self->pass;

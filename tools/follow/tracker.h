@@ -36,6 +36,7 @@ typedef struct {
 
     key_table_t table;    /* It has the digest and contents of each key at its last read. */
     size_t deletions;     /* They are counted since deleted keys last left the table. */
+    size_t damaged;       /* No node can read so many of its keys. */
     key_table_t suspects; /* These keys are to be read. A read marks them until the next round. */
     size_t position;      /* of the next suspect */
     size_t unread;        /* suspects */
@@ -70,8 +71,8 @@ bool tracker_next (tracker_t *self, bytes_t *key);
 /*  Takes the result of a read from a quorum of owners. Returns true if the key's contents
  *  (contents_hash) have changed. */
 bool tracker_take_read (tracker_t *self, bytes_t key, uint64_t digest, uint64_t contents);
-/*  Gives up a key that no node can read. Its row stays as it is. */
-void tracker_skip (tracker_t *self, bytes_t key);
+/*  Gives up a key that no node can read, until it changes. Returns false if that was known. */
+bool tracker_take_damaged (tracker_t *self, bytes_t key);
 
 /*  Returns true if the table has each write that w owners had acknowledged before the last poll. */
 bool tracker_is_whole (const tracker_t *self);
