@@ -42,11 +42,12 @@ class Gateway:
         self.run("set", 64, 3 * KEYS)
 
     def run(self, command, connections, requests):
-        """The CPU time of the gateway and all nodes for a request, or with one connection its median latency."""
-        before = sum(map(cpu_us, self.pids))
+        """The CPU time of all processes and of the busiest node for a request, or with one connection its median latency."""
+        before = list(map(cpu_us, self.pids))
         words = "redis-benchmark -h %s -p %d --csv -d 100 -r %d -t %s -c %d -n %d" % (*self.address, KEYS, command, connections, requests)
         row = subprocess.run(words.split(), capture_output=True, text=True, check=True).stdout.split()[-1]
-        return (sum(map(cpu_us, self.pids)) - before) / requests if connections > 1 else 1000 * float(row.split('","')[4])
+        spent = [(cpu_us(pid) - began) / requests for pid, began in zip(self.pids, before)]
+        return [sum(spent), max(spent[1:])] if connections > 1 else [1000 * float(row.split('","')[4])]
 
 
 def measure(size, builds):
@@ -62,10 +63,11 @@ def measure(size, builds):
                 gateways[build, discovery] = Gateway(stack, build, cluster, discovery)
         rounds = [{(name, load): one.run(*load) for load in LOADS for name, one in gateways.items()} for _ in range(ROUNDS)]
     for name in gateways:
-        print("", size, *name, *("%.1f" % statistics.median(one[name, load] for one in rounds) for load in LOADS), "", sep=" | ")
+        columns = [column for load in LOADS for column in zip(*(one[name, load] for one in rounds))]
+        print("", size, *name, *("%.1f" % statistics.median(column) for column in columns), "", sep=" | ")
 
 
 if __name__ == "__main__":
-    print(" | nodes | build | discovery | GET, CPU µs | SET, CPU µs | GET of one client, p50 µs |")
+    print(" | nodes | build | discovery | GET, CPU µs | busiest node | SET, CPU µs | busiest node | GET of one client, p50 µs |")
     for count in SIZES:
         measure(count, sys.argv[1:])
