@@ -49,7 +49,7 @@ static uint64_t s_hinted_ms (const coordinator_t *self, unsigned blocks)
 }
 
 /*  A bit for each block of another region that this node does not use for local requests. */
-static unsigned s_far_blocks (const ring_t *ring)
+static unsigned s_remote_blocks (const ring_t *ring)
 {
     unsigned blocks = 0;
     for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++)
@@ -62,7 +62,7 @@ static unsigned s_far_blocks (const ring_t *ring)
 void lag_follow_hints (coordinator_t *self)
 {
     if (self->ring == NULL || self->sole == self->store_stats.hints_sole ||
-        s_hinted_ms (self, ~s_far_blocks (self->ring)) > 0)
+        s_hinted_ms (self, ~s_remote_blocks (self->ring)) > 0)
         return;
     self->sole = self->store_stats.hints_sole;
     if (ring_has_regions (self->ring))
@@ -123,7 +123,7 @@ static void s_measure (const coordinator_t *self, uint32_t region, unsigned bloc
     if (region == ring_region (self->ring))
         return;
     if (self->sole != self->store_stats.hints_sole)
-        s_raise (status, s_hinted_ms (self, ~s_far_blocks (self->ring)));
+        s_raise (status, s_hinted_ms (self, ~s_remote_blocks (self->ring)));
     if (self->progress.version != ring_version (self->ring)) /* there may be new doubts */
         s_raise (status, 1);
     if (self->stats_came_us != now_us) /* the replica has not answered */
@@ -190,7 +190,8 @@ region_status_list_t lag_regions (const coordinator_t *self, uint64_t now_us)
         GIVE (region_status, status, replicas, replication_in (&wanted, region));
         GIVE (region_status, status, lag, 0);
         unsigned blocks = s_count_slots (self, region, status);
-        if (blocks != 0 && (region != ring_region (self->ring) || s_far_blocks (self->ring) != 0))
+        if (blocks != 0 &&
+            (region != ring_region (self->ring) || s_remote_blocks (self->ring) != 0))
             s_measure (self, region, blocks, now_us, status);
     }
     for (size_t i = 0; i < list.count; i++)

@@ -14,13 +14,13 @@
 #define WALK_MOST_US 60000000u /* the longest pause between walks */
 #define SEARCH_PAUSE_US 1000u  /* added to the pause for each search of the last walk */
 #define SOON_US 1000000u       /* the pause after a walk that delivered only some hints */
-#define WINDOW_LEAST_BYTES 32768u
-#define QUEUED_US 300000u        /* the wait on a link up to which the window grows */
-#define DISTANCE_MOST_US 500000u /* a longer round trip of probes is a queue too */
-#define LOST_US 5000000u         /* until a state for a distant node counts as lost, ... */
-#define LOST_KIB_US 16000u       /* ... and so much more for each KiB in flight, ... */
-#define LOST_MOST_US 20000000u   /* ... within the life of its stamp */
-#define BACKLOG_US 500000u       /* a longer walk has a backlog */
+#define WINDOW_MIN_BYTES 32768u
+#define QUEUED_US 300000u       /* the wait on a link up to which the window grows */
+#define DISTANCE_MAX_US 500000u /* a longer round trip of probes is a queue too */
+#define LOST_US 5000000u        /* until a state for a distant node counts as lost, ... */
+#define LOST_KIB_US 16000u      /* ... and so much more for each KiB in flight, ... */
+#define LOST_MAX_US 20000000u   /* ... within the life of its stamp */
+#define BACKLOG_US 500000u      /* a longer walk has a backlog */
 
 /*  The hint that an entry of `in_flight` carries. */
 typedef struct {
@@ -183,7 +183,7 @@ static void s_begin (courier_t *self, uint64_t now_us, effects_t *effects)
 {
     self->again = false;
     self->begun_us = now_us;
-    self->window = self->window / 2 + WINDOW_LEAST_BYTES; /* the link may have changed */
+    self->window = self->window / 2 + WINDOW_MIN_BYTES; /* the link may have changed */
     routes_begin_walk (&self->receivers);
     self->searches = 0;
     self->first = self->resume % LIMIT_PARTITIONS_COUNT;
@@ -286,9 +286,9 @@ static void s_send (courier_t *self, hint_t *hint, uint64_t now_us, effects_t *e
     if (ring_is_distant (self->ring, first->node)) {
         uint64_t distance_us = ring_distance_us (self->ring, first->node);
         uint64_t lost_us = LOST_US + (limit->bytes + state.state.size) / 1024 * LOST_KIB_US;
-        state.patience_us = lost_us < LOST_MOST_US ? lost_us : LOST_MOST_US;
+        state.patience_us = lost_us < LOST_MAX_US ? lost_us : LOST_MAX_US;
         sent->prompt_us =
-            now_us + QUEUED_US + (distance_us < DISTANCE_MOST_US ? distance_us : DISTANCE_MOST_US);
+            now_us + QUEUED_US + (distance_us < DISTANCE_MAX_US ? distance_us : DISTANCE_MAX_US);
     }
     /* The hint is deleted afterwards, which logs its bytes again. */
     rate_limit_spend (limit, state.state.size + RATE_LIMIT_DELETE_BYTES, now_us);
@@ -347,7 +347,7 @@ static void s_adapt (courier_t *self, size_t bytes, bool prompt)
     size_t step = bytes / 2;
     if (!prompt)
         self->window =
-            self->window > WINDOW_LEAST_BYTES + step ? self->window - step : WINDOW_LEAST_BYTES;
+            self->window > WINDOW_MIN_BYTES + step ? self->window - step : WINDOW_MIN_BYTES;
     else if (2 * (self->in_flight.rate_limit.bytes + bytes) >= self->window)
         self->window += step;
 }
@@ -479,7 +479,7 @@ void courier_hurry (courier_t *self, uint64_t now_us)
 
 bool courier_has_backlog (const courier_t *self, uint64_t now_us)
 {
-    bool moves = self->moved_us > 0 && now_us < self->moved_us + LOST_MOST_US;
+    bool moves = self->moved_us > 0 && now_us < self->moved_us + LOST_MAX_US;
     bool first_try =
         self->lane > 0 && self->in_flight.rate_limit.states > 0 && self->rest_us == SOON_US;
     return now_us > self->begun_us + BACKLOG_US && (moves || first_try);

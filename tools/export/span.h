@@ -1,4 +1,4 @@
-/*  span.h - which adds a share of a count holds, so that an import restores each add once.
+/*  span.h - which increments a counter's share holds, so that an import restores each once.
  *
  *  All shares with one origin are sums over one row of adds (core/share.h). A share counts the adds
  *  after its mark, up to its own dot: that is its *span*.

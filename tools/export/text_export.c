@@ -65,7 +65,8 @@ static bool s_needs_guard (const text_export_t *self, bytes_t cell)
     return false;
 }
 
-/*  Sets the member `name` to a text, or `coded` to other bytes in base64. A formula gets both. */
+/*  Sets the member `name` to a text, or `coded` to other bytes in base64. A text that a spreadsheet
+ *  would run as a formula is written to both members. */
 static void s_set_bytes (const text_export_t *self, json_t *json, const char *name,
                          const char *coded, bytes_t bytes, bool may_be_text)
 {

@@ -20,7 +20,8 @@ uint64_t fairness_note_win (fairness_t *self, uint64_t now_ms, uint64_t took_ms)
 {
     self->period_wins = self->period == now_ms / PERIOD_MS ? self->period_wins + 1 : 1;
     self->period = now_ms / PERIOD_MS;
-    /* Rounds between regions are too long for the gap, so some of them pause without a rival. */
+    /* A distant rival's round may not fit into the gap. So a gateway with slow rounds pauses now
+     * and then, even if it knows of no rival. */
     bool slow = ++self->wins % OFTEN_COUNT == 0 && took_ms > GAP_MS / 2;
     uint64_t rounds = slow ? SLOW_COUNT : self->yields > 0;
     uint64_t pause_ms = MIN (rounds * (took_ms + 1), PERIOD_MS);

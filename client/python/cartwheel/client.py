@@ -186,7 +186,7 @@ class Client(Base):
             quorum: Quorum = "local") -> Optional[float]:
         """The seconds until the key or its `field` ends, rounded up.
 
-        Returns `math.inf` if it has no end, and None if it is not there."""
+        Returns `math.inf` if it never expires, and None if it is not there."""
         request = Get(key, None, r, strict, field=field, quorum=quorum).request()
         return self._run(self._begin(short.time_left, request, timeout), timeout)
 
