@@ -81,7 +81,9 @@ pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t d
                      options->endpoints);
         return NULL;
     }
-    bool bulk = patience_ms > 0 && depth > 1;
+    bool bulk = depth > 1;
+    if (patience_ms == 0) /* Such a request has no time for a try at an owner that fails. */
+        cw_set_discovery (client, false);
     const dispatcher_options_t dispatching = {.prepare = s_prepare,
                                               .persists = patience_ms > 0,
                                               .connections = connections,

@@ -9,16 +9,17 @@
 #define POLL_US 5000000u    /* Between rare rounds, polls keep the nodes' logs from overflowing. */
 #define ROUND_US 20000000u  /* A round then leaves its other keys to the next one. */
 #define LOOK_US 100000u     /* between two checks of `stop` */
-#define PACE_US 500u        /* at most, between two reads */
+#define PACE_US 500u        /* A bundle is followed by at most this pause for each read. */
 #define WAITING_COUNT 4000u /* A pass pauses while so many keys wait to be read. */
 
 /*  The times of a round. */
 typedef struct {
-    uint64_t pace_us, next_us; /* between two reads, and of the next one */
+    uint64_t pace_us, next_us; /* the pause for each read, and the time of the next bundle */
     uint64_t listing_us;       /* A pass goes on until then. */
     uint64_t until_us;
-    size_t failed; /* reads */
-    bool paused;   /* The next read is not due yet. */
+    size_t failed;  /* reads */
+    size_t bundles; /* They take the connections in turn. */
+    bool paused;    /* The next read is not due yet. */
 } pacing_t;
 
 static bool s_sleep (follower_t *self, uint64_t us)
@@ -114,23 +115,33 @@ static void s_begin_pass (follower_t *self)
 
 /* ---- reads ---- */
 
+/*  Fills one connection with reads. They share a bundle, which costs the nodes far less than single
+ *  reads. Returns false if no key is left. */
+static bool s_start_bundle (follower_t *self, pacing_t *pacing, size_t connection)
+{
+    pipeline_t *pipeline = self->members.pipeline;
+    for (size_t depth = 1; depth < MEMBER_POLL_DEPTH; depth++) {
+        size_t place = connection * MEMBER_POLL_DEPTH + depth;
+        bytes_t key;
+        if (!pipeline_is_idle (pipeline, place))
+            continue;
+        if (!tracker_next (&self->tracker, &key))
+            return false;
+        pacing->next_us += pacing->pace_us;
+        self->reading[place] = bytes_copy (key.data, key.size);
+        pipeline_get_whole (pipeline, place, key);
+    }
+    return true;
+}
+
 /*  Starts the reads that are due. Returns true if any request is in flight or still to be sent. */
 static bool s_start_reads (follower_t *self, pacing_t *pacing, uint64_t now_us)
 {
-    pipeline_t *pipeline = self->members.pipeline;
     bool busy = false, more = now_us < pacing->until_us;
-    for (size_t i = 0; i < FOLLOWER_PLACES; i++) {
-        size_t depth = i / MEMBER_POLL_CONNECTIONS; /* So few reads use all connections too. */
-        size_t place = i % MEMBER_POLL_CONNECTIONS * MEMBER_POLL_DEPTH + depth;
-        bytes_t key;
-        if (more && depth > 0 && pacing->next_us <= now_us && pipeline_is_idle (pipeline, place) &&
-            (more = tracker_next (&self->tracker, &key))) {
-            pacing->next_us += pacing->pace_us;
-            self->reading[place] = bytes_copy (key.data, key.size);
-            pipeline_get_whole (pipeline, place, key);
-        }
-        busy = busy || !pipeline_is_idle (pipeline, place);
-    }
+    for (size_t i = 0; i < MEMBER_POLL_CONNECTIONS && more && pacing->next_us <= now_us; i++)
+        more = s_start_bundle (self, pacing, pacing->bundles++ % MEMBER_POLL_CONNECTIONS);
+    for (size_t place = 0; place < FOLLOWER_PLACES && !busy; place++)
+        busy = !pipeline_is_idle (self->members.pipeline, place);
     pacing->paused = more && pacing->next_us > now_us;
     return busy || more;
 }
@@ -204,7 +215,7 @@ bool follower_read (follower_t *self)
         s_begin_pass (self);
     self->scan.pipeline = self->members.pipeline;
     self->scan.r = self->members.readers.r;
-    /* A burst of reads would delay the clients, so they are spread over most of the round. */
+    /* All reads at once would delay the clients, so they are spread over most of the round. */
     uint64_t now_us = clock_now_us (), spread_us = s_listing_us (self) * 3 / 4;
     pacing_t pacing = {.pace_us =
                            tracker->passing ? 0 : MIN (PACE_US, spread_us / (tracker->unread + 1)),
