@@ -26,8 +26,9 @@ FEW = {"BENCH_LOADS": "^(one|three|three redis|memcached): put, 64 clients", "BE
 SMALL = {"BENCH_ROUNDS": "1", "BENCH_SECONDS": "0.05", "BENCH_REQUESTS": "1000", "BENCH_KEYS": "1000", "BENCH_OPERATIONS": "1000",
          "KEYS": "1000", "SIZE": "100", "ROUNDS": "1", "SECONDS": "0.3", "DIFFERENT": "100", "TIMES": "1",
          "CLUSTERS": "12", "RING": "64", "BENCH_SPACE_KEYS": "500", "NODES": "1", "REQUESTS": "20",
-         "SETTLE_SECONDS": "0.2", "BENCH_IDLE": "12 5", "RINGS": "64", "LOADS": "64",
+         "SETTLE_SECONDS": "0.2", "BENCH_IDLE": "12 5", "RINGS": "64", "LOADS": "64", "RUN_SECONDS": "1",
          "PHASES": "hints moves"}  # a checkpoint comes after minutes of writes
+OWN = {"bench-link": {"LOADS": "10", "SIZE": "10000"}}  # Its LOADS are per cent of a link.
 
 
 class Bench(harness.Case):
@@ -104,7 +105,7 @@ class Bench(harness.Case):
         self.assertGreater(len(commands), 8)
         del commands["bench-large"]  # it needs root, and mounts a disk
         for target, given in sorted(commands.items()):
-            command = [target, *map("=".join, {**given, **FEW, **SMALL}.items())]
+            command = [target, *map("=".join, {**given, **FEW, **SMALL, **OWN.get(target, {})}.items())]
             with self.subTest(command):
                 done = subprocess.run(["make", "-s", "-C", BUILD, *command], env=dict(os.environ, TMPDIR=self.temporary),
                                       stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300)
