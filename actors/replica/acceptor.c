@@ -31,6 +31,8 @@ static status_t s_mint (replica_t *self, minting_t *minting, key_writer_t *write
                         mint_reply_t *reply, effects_t *effects)
 {
     const mint_t *mint = minting->mint;
+    if (!context_valid (&mint->context))
+        return STATUS_BAD_CONTEXT;
     if (self->ring == NULL || object_decode (mint->found, &minting->local) != 0 ||
         (mint->several && codec_decode (&changes_schema, mint->value, &minting->changes, NULL)))
         return STATUS_UNAVAILABLE;

@@ -256,6 +256,11 @@ Test (writes, an_unsound_context_or_state_is_refused)
     dot_t dots[] = {{.actor = 9, .counter = 1}, {.actor = 9, .counter = 2}};
     context_t unsound = {.vv = {dots, 2}};
     rig_refused (&rig, rig_mint (&rig, "milk", &unsound), STATUS_BAD_CONTEXT);
+    message_t *dry = message_new (MESSAGE_dry_mint);
+    dry->dry_mint.mint.remove = true;
+    codec_copy (&context_schema, &unsound, &dry->dry_mint.mint.context);
+    rig_ask (&rig, dry);
+    cr_assert_eq (rig_only (&rig, MESSAGE_mint_reply)->mint_reply.status, STATUS_BAD_CONTEXT);
     message_t *replicate = message_new (MESSAGE_replicate);
     replicate->replicate.key = bytes_copy (KEY, 4);
     replicate->replicate.state = bytes_copy ("nonsense", 8);
