@@ -31,13 +31,14 @@ static status_t s_mint (replica_t *self, minting_t *minting, key_writer_t *write
                         mint_reply_t *reply, effects_t *effects)
 {
     const mint_t *mint = minting->mint;
-    if (!context_valid (&mint->context))
-        return STATUS_BAD_CONTEXT;
+    status_t status = minting_check (mint);
+    if (status != STATUS_OK)
+        return status;
     if (self->ring == NULL || object_decode (mint->found, &minting->local) != 0 ||
         (mint->several && codec_decode (&changes_schema, mint->value, &minting->changes, NULL)))
         return STATUS_UNAVAILABLE;
     minting->actor = minter_proposer (&self->minter, &minting->local.context, &self->rng);
-    status_t status = minting_begin (self, minting, writer, reply, effects);
+    status = minting_begin (self, minting, writer, reply, effects);
     if (status == STATUS_OK && mint->several)
         status = minting_change (self, minting, false, reply);
     else if (status == STATUS_OK)

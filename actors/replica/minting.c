@@ -10,6 +10,16 @@
 #include "core/mark.h"
 #include "key_limits.h"
 
+status_t minting_check (const mint_t *mint)
+{
+    /* A record with another put_id could not be read again. */
+    if (mint->put_id.size != 0 && mint->put_id.size != LIMIT_PUT_ID_BYTES)
+        return STATUS_BAD_REQUEST;
+    if (mint->several ? mint->put_id.size == 0 : mint->value.size > LIMIT_VALUE_BYTES)
+        return STATUS_BAD_REQUEST;
+    return context_valid (&mint->context) ? STATUS_OK : STATUS_BAD_CONTEXT;
+}
+
 dot_t minting_dot (replica_t *self, const minting_t *minting)
 {
     const mint_t *mint = minting->mint;

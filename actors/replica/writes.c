@@ -186,12 +186,7 @@ static status_t s_admit (const replica_t *self, const mint_t *mint, place_t plac
         return STATUS_UNAVAILABLE;
     if (self->read_only && !mint->remove)
         return STATUS_READ_ONLY;
-    /* A record with another put_id could not be read again. */
-    if (mint->put_id.size != 0 && mint->put_id.size != LIMIT_PUT_ID_BYTES)
-        return STATUS_BAD_REQUEST;
-    if (mint->several ? mint->put_id.size == 0 : mint->value.size > LIMIT_VALUE_BYTES)
-        return STATUS_BAD_REQUEST;
-    return context_valid (&mint->context) ? STATUS_OK : STATUS_BAD_CONTEXT;
+    return minting_check (mint);
 }
 
 /*  Checks the result, stores it, and answers. */
