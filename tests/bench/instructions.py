@@ -44,7 +44,7 @@ def count(node, client, request):
     subprocess.run([*control, "--dump", str(node.process.pid)], capture_output=True, check=True)
     table = subprocess.check_output(["callgrind_annotate", "--inclusive=yes", "--threshold=100", "--auto=no",
                                      max(Path(node.folder).glob("counts.*"))], text=True).replace(",", "")
-    whole, note, tick = (int(re.search(r"^ *(\d+) .*" + name, table + "0 " + name, re.M)[1]) / REQUESTS
+    whole, note, tick = (int(re.search(r"^ *(\d+) .*" + name, table + "0 :top_keys_note :top_keys_tick", re.M)[1]) / REQUESTS
                          for name in ("PROGRAM TOTALS", ":top_keys_note", ":top_keys_tick"))
     return round(whole), round(note + tick) if note else "inlined"
 
