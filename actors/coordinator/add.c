@@ -137,7 +137,7 @@ bool add_take_ticket (coordinator_t *self, operation_t *operation, const attempt
     operation->add.next_ticket = bytes_view (NULL, 0);
     operation->write.doubtful = false;
     for (size_t i = 0; i < operation->quorum.count; i++)
-        operation->quorum.items[i].mints = 0; /* a request for a ticket counts nothing */
+        operation->quorum.items[i].mints = 0; /* A request for a ticket is not a mint. */
     s_start_over (self, operation);
     return false;
 }

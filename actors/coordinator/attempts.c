@@ -10,8 +10,8 @@
 #define FIRST_WRITE_US 400000u /* the first flush of a busy disk can take long */
 #define BYTES_A_US 16u         /* bytes of a state for each microsecond more, ... */
 #define QUEUED_A_US 128u       /* ... and bytes in progress before it */
-#define EDITS_A_STEP 100u      /* So many changes of one write ... */
-#define EDITS_STEP_US 10000u   /* ... lengthen its time-outs by so much. */
+#define EDITS_A_STEP 100u      /* Each group of this many changes in a write ... */
+#define EDITS_STEP_US 10000u   /* ... adds this time to the write's time-outs. */
 /* a scan takes longer than the requests from which time-outs are learned */
 #define SCAN_US 50000u
 /* number of tries; after that, each time-out is twice as long as the one before */
@@ -111,7 +111,8 @@ void attempts_expect (coordinator_t *self, operation_t *operation, uint64_t byte
     }
 }
 
-/*  Returns the time that a replica gets for many changes. Another one must still have its turn. */
+/*  Returns the extra time that a replica gets for a write with many changes. It is capped, so that
+ *  the client's time-out leaves room to try another replica. */
 static uint64_t s_edits_us (const operation_t *operation)
 {
     uint64_t steps = operation_writes (operation) ? operation->write.edits / EDITS_A_STEP : 0;
@@ -226,7 +227,7 @@ void attempts_hear (coordinator_t *self, uint64_t node, uint64_t request)
         crossing_hear (&peer->link, request);
 }
 
-/*  Until when the link to a node explains that the attempt has no answer. 0 for a near node. */
+/*  Returns the time until which a slow link explains a missing answer, or 0 for a near node. */
 static uint64_t s_excused_us (const coordinator_t *self, const operation_t *operation,
                               const attempt_state_t *attempt)
 {

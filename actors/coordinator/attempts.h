@@ -3,8 +3,8 @@
  *  An attempt is one slot of the operation's quorum and the node that is asked for it (quorum.h).
  *  Times are those of the current event.
  *
- *  A try counts even if its message is not sent again (crossing.h), so a silent node is passed over
- *  no later. A node that gossip finds far away is not late while a large state is on its link, for
+ *  A try counts even if crossing.h withholds its message, so a silent node is given up after the
+ *  same time. A node that gossip finds far away is not late while a large state is on its link, for
  *  up to half of a client's time.
  */
 #ifndef CARTWHEEL_ATTEMPTS_H
@@ -23,7 +23,7 @@ void attempts_send (const coordinator_t *self, uint64_t node, message_t **messag
 /*  Sends a message to the node of an attempt, and starts the attempt's time-out. Takes it. */
 void attempts_ask (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
                    message_t **message_p, uint64_t now_us, effects_t *effects);
-/*  Likewise, but the caller has the message sent by `relay`. */
+/*  Starts the time-out like attempts_ask, but sends nothing: `relay` passes the message on. */
 void attempts_ask_through (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
                            const message_t *message, uint64_t relay);
 /*  A read has found a state of this size. The other replicas probably send the same. */

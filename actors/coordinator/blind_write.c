@@ -13,7 +13,7 @@ static size_t s_need (const coordinator_t *self, const operation_t *operation)
     return rule.r > rule.n / 2u ? rule.r : rule.n / 2u + 1;
 }
 
-/*  Counts the distinct owners that have confirmed it. With `awaited`, also those that still may. */
+/*  Counts the distinct owners that have confirmed the write, or, with `awaited`, still may. */
 static size_t s_count (const coordinator_t *self, const operation_t *operation, bool awaited)
 {
     const quorum_t *quorum = &operation->quorum;
@@ -32,7 +32,7 @@ static size_t s_count (const coordinator_t *self, const operation_t *operation, 
     return count;
 }
 
-/*  Returns true if a read of the key would ask only local owners, by a rule that is at rest. */
+/*  Returns true if a read of the key would ask only local owners, and no slot opens or closes. */
 static bool s_reads_locally (const coordinator_t *self, const operation_t *operation)
 {
     for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++) {

@@ -15,13 +15,14 @@
 #include "coordinator_state.h"
 
 #define BLIND_LEASE_MS 150u
-/*  The wait is longer than a lease, because `until` is late by the time of an earlier request. */
+/*  The wait is longer than a lease, because a request's `until` is too late by the duration of the
+ *  earlier request from which the client learned this node's clock. */
 #define BLIND_WAIT_MS 200u
 
-/*  Call it with the quorum open. Returns false if the write is to be refused, because no
- *  acknowledgements could stand in for a read. A resend never is: it has to leave its witness. */
+/*  Call it after attempts_open. Returns false if the write must be refused, because its
+ *  acknowledgements could not replace a read. A resend always passes, to store its witness. */
 bool blind_write_open (const coordinator_t *self, operation_t *operation);
-/*  Gives a mint for this node its lease. Call it after repeats_describe. */
+/*  Sets the lease in a mint that goes to `node`. Call it after repeats_describe. */
 void blind_write_describe (const coordinator_t *self, const operation_t *operation, uint64_t node,
                            uint64_t now_us, mint_t *mint);
 /*  Notes the `replaced` of a home, or the `covered` of a node that has stored the state. */
@@ -29,7 +30,8 @@ void blind_write_note (operation_t *operation, const attempt_state_t *attempt, b
 
 /*  Returns true while another try may still use its lease. The write must not succeed then. */
 bool blind_write_is_early (operation_t *operation, uint64_t now_us);
-/*  Returns true if a write with w acknowledgements should wait: for that, or for more owners. */
+/*  Returns true if a write that has w acknowledgements should still wait, either until the leases
+ *  of its other tries end, or until more owners confirm it. */
 bool blind_write_waits (const coordinator_t *self, operation_t *operation, uint64_t now_us);
 bool blind_write_has_replaced (const coordinator_t *self, const operation_t *operation);
 

@@ -142,8 +142,9 @@ static bool s_contexts_open (coordinator_t *self, const request_t *request, oper
     else if (HAS (request, request, floor) &&
              context_open (request->floor, operation->hash, &operation->get.floor, &floor))
         bad = "floor";
+    /* A write's context has its increments as exceptions, but the read must wait for them. */
     if (bytes_equal (request->wait_for, bytes_text ("increments")))
-        operation->get.floor.ex.count = 0; /* a write's context lists them as exceptions */
+        operation->get.floor.ex.count = 0;
     operation->seen = seen;
     operation->seen.hidden = seen.hidden > floor.hidden ? seen.hidden : floor.hidden;
     operation->seen.shares =

@@ -43,7 +43,7 @@ typedef struct {
     bool ask_all;
 } read_group_t;
 
-/*  The conditional writes whose keys have the same low bits in their hashes (key_queue.h). */
+/*  A bucket lists the conditional writes whose key hashes have the same low bits (key_queue.h). */
 #define KEY_BUCKETS_COUNT 256u
 typedef struct {
     operation_t *first;
@@ -53,14 +53,14 @@ typedef struct {
 
 /*  This node's part of paths.h. */
 typedef struct {
-    path_report_t report;   /* the last one to gossip */
-    uint64_t unflushed;     /* in the last store_stats */
+    path_report_t report;   /* the last report sent to gossip */
+    uint64_t unflushed;     /* the field of that name in the last store_stats */
     unsigned disk_ticks;    /* since the store made progress, or had nothing to do */
-    unsigned agreed_ticks;  /* for so long the reports of the peers agree with this one */
-    unsigned backlog_ticks; /* for so long the last report of the handoff holds */
-    unsigned join_ticks;    /* for so long it is not `checked` */
-    bool answered, pinged;  /* a ping has passed to a peer, and from one */
-    bool checked;           /* both, or the node is not joining */
+    unsigned agreed_ticks;  /* how long the peers' reports have agreed with `report` */
+    unsigned backlog_ticks; /* how much longer handoff's report of a backlog is valid */
+    unsigned join_ticks;    /* how long `checked` has been false */
+    bool answered, pinged;  /* A peer has answered a ping; a peer has sent one. */
+    bool checked;           /* Pings have passed both ways, or the node is not joining. */
 } paths_t;
 
 typedef struct {
@@ -86,7 +86,7 @@ typedef struct {
     uint64_t publish_us;   /* when the next `stats` event is due */
     uint64_t wall_ms;      /* of the present step: this node's clock, ... */
     uint64_t time_ms;      /* ... and the cluster's time */
-    unsigned wall_us;      /* within that millisecond */
+    unsigned wall_us;      /* microseconds within the current millisecond */
     wall_clocks_t clocks;  /* of the peers */
     uint64_t stepped_us;   /* the same on the steady clock */
     uint64_t started_us;
@@ -104,12 +104,12 @@ typedef struct {
     bool guarded;                /* clients have certificates */
     allowed_keys_t allowed_keys; /* the accepted ones */
     access_t access;             /* the secret and the tokens */
-    uint64_t former_us; /* the last request of a client that the new secret will shut out */
+    uint64_t former_us;          /* when a client last asked that the new secret will shut out */
     peer_health_t peer_health;
     admission_t admission;
     hedge_t hedge;
-    hedge_t vote_hedge;  /* of the rounds of votes.h */
-    uint64_t late_voter; /* the node that last held one of them up */
+    hedge_t vote_hedge;  /* the hedge delay of Paxos votes (votes.h) */
+    uint64_t late_voter; /* the owner that was last late in a vote, or refused it */
     read_group_t reads;
     uint64_t repairs;    /* that the budget of read repair has left */
     uint64_t repairs_us; /* when that was */

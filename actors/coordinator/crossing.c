@@ -4,12 +4,12 @@
 #include "memory_budget.h"
 #include "paths.h"
 
-#define QUEUED_US 1000000u       /* a link with an older unanswered state is not clear, ... */
-#define QUEUED_BYTES (16u << 20) /* ... nor one with so many bytes */
-#define LOST_US 10000000u        /* after so long without a state, a link is tried again */
+#define QUEUED_US 1000000u       /* A link is not clear if an unanswered state is this old, ... */
+#define QUEUED_BYTES (16u << 20) /* ... or if this many bytes are unanswered. */
+#define LOST_US 10000000u        /* A link counts as empty this long after the last send. */
 #define WAIT_US 5000000u         /* from the start; the stamp of a hint is still good then */
-#define HINT_US 1000000u         /* more, for that hint */
-#define LOOK_US 250000u          /* between two checks whether the coordinator needs the room */
+#define HINT_US 1000000u         /* A write gets this time after WAIT_US to store its hint. */
+#define LOOK_US 250000u          /* A waiting write checks s_needs_room this often. */
 
 /* ---- a link ---- */
 
@@ -66,7 +66,8 @@ bool crossing_withholds (const coordinator_t *self, attempt_state_t *attempt, ef
         return true;
     }
     attempt->carried_us = 0;
-    return attempt->queued; /* It may have arrived just now, and wait for a flush. */
+    /* A queued message gets one more time-out: it may have just arrived, and wait for a flush. */
+    return attempt->queued;
 }
 
 void crossing_take_ping (coordinator_t *self, const message_t *message)
@@ -77,7 +78,8 @@ void crossing_take_ping (coordinator_t *self, const message_t *message)
         peer->link.drained_us = sent_us;
 }
 
-/*  Requests rise, and a connection keeps its order. So a later answer stands for a lost one. */
+/*  Request ids rise, and a connection keeps its order. So an answer shows that all earlier requests
+ *  have left the link, even if their own answers were lost. */
 void crossing_hear (unanswered_t *link, uint64_t request)
 {
     if ((int64_t) (request - link->large) >= 0)
@@ -90,7 +92,7 @@ void crossing_hear (unanswered_t *link, uint64_t request)
 
 /* ---- an attempt ---- */
 
-/*  Whether the attempt is open, behind a link, and no client waits for it. */
+/*  Returns true if the attempt is pending at a distant node, and no client waits for it. */
 static bool s_is_spare (const coordinator_t *self, const operation_t *operation,
                         const attempt_state_t *attempt)
 {

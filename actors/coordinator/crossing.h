@@ -7,9 +7,9 @@
  *  in five seconds becomes a hint. For another region that is one entry in this node's outbox,
  *  whatever its number of owners (handoff/routes.h).
  *
- *  A time-out alone repeats no state for a distant owner, and no large message for any peer. A ping
- *  goes instead. The connection keeps its order, so the ping's answer shows that the message is no
- *  longer on its way (like the tail loss probe of RFC 8985).
+ *  After a time-out, a ping is sent in place of a large message, or of a state for a distant owner.
+ *  The connection keeps its order, so the ping's answer shows that the message is no longer on its
+ *  way (like the tail loss probe of RFC 8985).
  */
 #ifndef CARTWHEEL_CROSSING_H
 #define CARTWHEEL_CROSSING_H
@@ -18,29 +18,34 @@
 
 #define CROSSING_LARGE_BYTES 8192u /* smaller states are part of the usual response time */
 
-/*  Gives up the distant owners that are to get the state from a hint. Returns whether it did. */
+/*  Sets RESULT_DOWN for each distant owner that should get the state from a hint instead. Returns
+ *  true if there was one. */
 bool crossing_give_up (coordinator_t *self, operation_t *operation, uint64_t now_us);
-/*  Whether the state is kept from an owner behind a full link, since the others may suffice. */
+/*  Returns true if the state should not go to this owner yet, because its link is not clear and the
+ *  other owners can make the quorum. */
 bool crossing_defers (const coordinator_t *self, const operation_t *operation,
                       const attempt_state_t *attempt, uint64_t now_us);
 
-/*  The attempt's message has gone. With its answer, it has so many bytes of states. */
+/*  Records that the attempt's message was sent. `bytes` is the size of the states in that message
+ *  and in its expected answer. */
 void crossing_note (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt,
                     uint64_t bytes);
-/*  Returns true if that message must not be repeated yet. It may send a ping instead. */
+/*  Returns true if the attempt's last message must not be repeated yet. It may send a ping. */
 bool crossing_withholds (const coordinator_t *self, attempt_state_t *attempt, effects_t *effects);
-/*  Takes a roots_reply. */
+/*  Takes the answer to a ping (a roots_reply): all earlier messages have left the link. */
 void crossing_take_ping (coordinator_t *self, const message_t *message);
-/*  A peer has answered a request. */
+/*  Records that the peer at the other end of `link` has answered `request`. */
 void crossing_hear (unanswered_t *link, uint64_t request);
 
-/*  If the attempt's only copy may be on its way: when to look again. Else 0. */
+/*  Returns when to check the attempt again, if its state may still be crossing the link and no
+ *  client waits for it. Otherwise returns 0. */
 uint64_t crossing_wait_us (const coordinator_t *self, const operation_t *operation,
                            const attempt_state_t *attempt, uint64_t now_us);
-/*  Whether an answered write outlasts its deadline for such a copy, or the hint in its place. */
+/*  Returns true if an answered write should outlive its deadline, because neither a distant owner
+ *  nor a hint for that owner has stored the state yet. */
 bool crossing_lingers (const coordinator_t *self, operation_t *operation, uint64_t now_us);
 
-/*  A bit for each remote slot whose entry in the outbox has one of `results` (QUORUM_RESULT). */
+/*  Returns a bit for each remote slot whose outbox entry has one of `results` (QUORUM_RESULT). */
 unsigned crossing_outbox (const coordinator_t *self, const operation_t *operation,
                           unsigned results);
 

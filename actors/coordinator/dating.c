@@ -16,11 +16,12 @@ void dating_step (coordinator_t *self, const event_t *event)
     self->wall_ms = event->wall_ms;
     self->wall_us = event->wall_us;
     self->time_ms = wall_clocks_time_ms (&self->clocks, event->wall_ms, event->now_us);
-    if (trusted && s_lead_ms (self) < 0) /* the last write may be dated by a wrong clock */
+    /* This node's clock has turned out to be ahead, so the last write's time may be wrong. */
+    if (trusted && s_lead_ms (self) < 0)
         self->write_hlc = 0;
 }
 
-/*  The present time, and later than the previous write. */
+/*  Returns the current time as a hybrid logical clock, later than that of the previous write. */
 static uint64_t s_next_hlc (coordinator_t *self)
 {
     uint64_t now = hlc_at (self->time_ms, self->wall_us), last = self->write_hlc;
@@ -40,8 +41,8 @@ bool dating_apply (coordinator_t *self, operation_t *operation, const request_t 
 {
     bool latest = self->settings.policy == POLICY_LAST_WRITE_WINS &&
                   (operation->op == OP_PUT || operation->op == OP_DELETE);
-    uint64_t hlc =
-        operation->write.several || latest ? s_next_hlc (self) : 0; /* else the home's time */
+    /* If `hlc` is 0, the home dates the write by its own clock. */
+    uint64_t hlc = operation->write.several || latest ? s_next_hlc (self) : 0;
     operation->write.hlc = hlc > operation->seen.hlc ? hlc : operation->seen.hlc;
     operation->write.lead_ms = s_lead_ms (self);
     if (HAS (request, request, ttl))

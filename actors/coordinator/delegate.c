@@ -37,7 +37,7 @@ bool delegate_change_reply (coordinator_t *self, operation_t *operation, const m
 {
     const admin_reply_t *reply = &message->admin_reply;
     if (reply->status == STATUS_OK) {
-        user_reply_t done = {0}; /* for other ops, only the head */
+        user_reply_t done = {0}; /* Other ops fill only the head, which all replies share. */
         if (reply->users.size > 0)
             codec_decode (&user_reply_schema, reply->users, &done, NULL);
         REPLY (self, operation, user_reply, &done, STATUS_OK, effects);
@@ -76,7 +76,8 @@ bool delegate_send (operation_t *operation, const request_t *request, effects_t 
     delegated->cursor = bytes_copy (request->cursor.data, request->cursor.size);
     bytes_t prefix = request->prefix;
     if (operation->op == OP_CHANGES) {
-        operation->field = operation_keep (operation, prefix); /* for s_drop_foreign */
+        /* s_drop_foreign filters by the client's own prefix, which may be longer. */
+        operation->field = operation_keep (operation, prefix);
         prefix.size = permission_narrow (operation, &prefix) ? prefix.size : 0;
     }
     delegated->prefix = bytes_copy (prefix.data, prefix.size);
@@ -87,7 +88,7 @@ bool delegate_send (operation_t *operation, const request_t *request, effects_t 
     return false;
 }
 
-/*  Leaves those changed keys that the client has asked for, and may see. */
+/*  Removes the changed keys that lack the client's prefix, or that its token may not read. */
 static void s_drop_foreign (const operation_t *operation, delegated_reply_t *reply)
 {
     size_t kept = 0;

@@ -24,7 +24,8 @@ static message_t *s_message (const coordinator_t *self, const operation_t *opera
     return message;
 }
 
-/*  The attempt by which the relay `first` serves another slot of its region, or NULL. */
+/*  Returns the attempt for `slot` that the relay `first` can serve: the pending owner's, or else a
+ *  new hint on the relay itself. Returns NULL if there is neither. */
 static attempt_state_t *s_relayed (const coordinator_t *self, quorum_t *quorum,
                                    const attempt_state_t *first, uint8_t slot)
 {
@@ -41,7 +42,7 @@ static attempt_state_t *s_relayed (const coordinator_t *self, quorum_t *quorum,
     return quorum_add (quorum, slot, first->node, true);
 }
 
-/*  Has a far owner pass the state on to the other slots of its region. */
+/*  Fills the message's `relays`, so that a remote owner passes the state on within its region. */
 static void s_relay (coordinator_t *self, operation_t *operation, const attempt_state_t *attempt,
                      message_t *message, uint64_t now_us)
 {
@@ -62,7 +63,8 @@ static void s_relay (coordinator_t *self, operation_t *operation, const attempt_
     }
 }
 
-/*  Only another node's record can be the base of a patch. A home has changed its record. */
+/*  Replaces the message's state by the patch, if the receiver may have the patch's base. Only
+ *  another owner may, and not one that was asked to mint, which changes its record. */
 static void s_use_patch (const coordinator_t *self, const operation_t *operation,
                          attempt_state_t *attempt, replicate_t *replicate)
 {
@@ -120,8 +122,8 @@ static void s_cover (coordinator_t *self, operation_t *operation, uint8_t slot, 
     }
 }
 
-/*  Whether the attempt's slot lacks a copy. A hint at this node may add no node to the quorum, so
- *  it does not replace an owner while the client waits. */
+/*  Returns true if the attempt's slot still needs a copy. While the client waits, a hint on this
+ *  node does not replace the owner, because this node may count toward the quorum already. */
 static bool s_is_needed (const coordinator_t *self, operation_t *operation,
                          const attempt_state_t *attempt)
 {
@@ -166,7 +168,7 @@ static bool s_is_twin (const operation_t *operation, field_index_t *ours, const 
         (!operation->write.several && !bytes_equal (sibling->field, operation->field)))
         return false;
     if (operation->write.repeats.wanted && !(sibling->flags & SIBLING_END))
-        return false; /* it goes with its witness */
+        return false; /* The twin is removed together with its witness. */
     uint8_t flags = sibling->flags & SIBLING_END ? sibling->flags : 0;
     const sibling_t *held = object_find_put (field_index_narrow (ours, sibling->field),
                                              sibling->field, sibling->put_id, flags);

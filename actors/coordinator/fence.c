@@ -58,8 +58,9 @@ static void s_add_closing (const coordinator_t *self, operation_t *operation)
     }
 }
 
-/*  The slots that the operation needs of a far region. A first slot that opens may be open by now,
- *  and serve its region alone. So it must store a write, and tell a read that it still opens. */
+/*  Returns how many slots of a remote region the operation needs. If the region's first slot is
+ *  opening, it may be open by now and serve the region alone. So that slot must store a write, and
+ *  must tell a read that it is still opening. */
 static uint8_t s_need_far (const operation_t *operation, quorum_rule_t rule)
 {
     if (rule.n > 0)
@@ -68,8 +69,8 @@ static uint8_t s_need_far (const operation_t *operation, quorum_rule_t rule)
     return promises && operation->op != OP_INSPECT ? rule.opening : 0;
 }
 
-/*  Adds a part for each far region that the operation needs. This node's region is far while it
- *  opens its first slot. */
+/*  Adds a part to the quorum for each remote region that the operation needs. This node's own
+ *  region counts as remote while its first slot is opening. */
 static void s_add_parts (const coordinator_t *self, operation_t *operation, uint16_t local)
 {
     quorum_t *quorum = &operation->quorum;

@@ -19,7 +19,7 @@
  *  (core/quorum_rule.h). */
 void fence_need (const coordinator_t *self, operation_t *operation);
 
-/*  Returns the open slots of a region that a request of proposer.h needs: a majority, or the
+/*  Returns how many open slots of a region a request of proposer.h needs: a majority, or the
  *  request's r or w if that is larger. */
 uint8_t fence_majority (const operation_t *operation, quorum_rule_t rule);
 
@@ -47,8 +47,8 @@ bool fence_refused (coordinator_t *self, operation_t *operation, attempt_state_t
 /*  Whether an answer under this slot version counts. */
 bool fence_counts (const operation_t *operation, const attempt_state_t *attempt, uint64_t version);
 
-/*  Whether this refusal of a read says that a region's first slot still opens. No write has its
- *  quorum in that region yet, so the refusal counts as an answer without data. */
+/*  Returns true if this refusal of a read says that a region's first slot is still opening. No
+ *  write has its quorum in that region yet, so the refusal counts as an answer without data. */
 bool fence_still_opens (const operation_t *operation, const attempt_state_t *attempt,
                         uint8_t status, const slot_list_t *rows);
 
@@ -62,7 +62,8 @@ void fence_follow (coordinator_t *self, operation_t *operation, uint64_t now_us)
 /*  Whether the attempt's slot has another owner than the node that was asked. */
 bool fence_is_elsewhere (const coordinator_t *self, const operation_t *operation,
                          const attempt_state_t *attempt);
-/*  Whether the slot has the write. While the client waits, a hint must count toward w. */
+/*  Returns true if the slot has the write. While the client waits, a hint suffices only if hints
+ *  count toward w. */
 bool fence_is_stored (const operation_t *operation, uint8_t slot);
 /*  Adds an attempt for each slot with a new owner, unless it has the write. */
 void fence_add_owners (const coordinator_t *self, operation_t *operation);

@@ -51,7 +51,8 @@ bool forward_take (coordinator_t *self, operation_t *operation, const forwarded_
         codec_clear (&status_reply_schema, &status);
     } else if (operation->op == OP_STATS &&
                codec_decode (&keyed_stats_schema, answer->reply, &stats, NULL) == 0) {
-        if (operation->user != NULL) /* The member does not know who asks. */
+        /* The other member did not know that this client's token may not see all keys. */
+        if (operation->user != NULL)
             stats.has &= ~CODEC_BIT (keyed_stats, top_keys);
         REPLY (self, operation, keyed_stats, &stats, STATUS_OK, effects);
         codec_clear (&keyed_stats_schema, &stats);

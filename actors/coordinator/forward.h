@@ -9,7 +9,7 @@
 
 #include "coordinator_state.h"
 
-/*  Whether the operation is such a request, and names another node than this one. */
+/*  Returns true for a `status` or `stats` that names another node than this one. */
 bool forward_is_needed (const coordinator_t *self, const operation_t *operation,
                         const request_t *request);
 

@@ -118,8 +118,8 @@ void get_merge (coordinator_t *self, operation_t *operation, object_t *object, b
     }
 }
 
-/*  The time that decides which values have expired: the cluster's, or a later expiry time from
- *  the client's floor. A session would otherwise see an expired value on a node with a slow
+/*  Returns the time that decides which values have expired: the cluster's, or a later expiry time
+ *  from the client's floor. A session would otherwise see an expired value on a node with a slow
  *  clock. */
 static uint64_t s_time_ms (const coordinator_t *self, const operation_t *operation)
 {

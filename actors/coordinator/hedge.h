@@ -19,7 +19,8 @@ typedef struct {
 
 /*  A read begins. Returns how long it should wait before it asks another owner, in us. */
 uint64_t hedge_begin (hedge_t *self);
-/*  The same for one of several rounds of a request. The delay is a small part of its time-out. */
+/*  Works like hedge_begin, for a request that makes several round trips. The delay is at most a
+ *  small part of `timeout_us`. */
 uint64_t hedge_begin_within (hedge_t *self, uint64_t timeout_us);
 /*  A read was answered after so long. */
 void hedge_note (hedge_t *self, uint64_t took_us);

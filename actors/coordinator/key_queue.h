@@ -12,7 +12,7 @@ bool key_queue_enter (coordinator_t *self, operation_t *operation);
 /*  Removes the operation, if it is in the queue, and wakes the next write of its key. */
 void key_queue_leave (coordinator_t *self, operation_t *operation);
 
-/*  Wakes the writes behind this one that these chosen revisions refuse, and sets their `stale`. */
+/*  Sets `stale` in each later write of the key whose tag `revisions` has outdated, and wakes it. */
 void key_queue_outdate (coordinator_t *self, const operation_t *operation, bytes_t revisions);
 
 /*  Notes that another client writes the operation's key too. The note holds for a second. */

@@ -13,7 +13,7 @@ bool keys_reply (coordinator_t *self, operation_t *operation, message_t *message
                  effects_t *effects);
 bool keys_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
 
-/*  Takes the request's fields, before keys_begin. False: the client has its reply. */
+/*  Takes the request's fields, before keys_begin. Returns false if it has answered the client. */
 bool keys_open (coordinator_t *self, const request_t *request, operation_t *operation,
                 effects_t *effects);
 

@@ -11,7 +11,7 @@
 #define UNSENT_US 10000000u /* until the region knows of an unsent write, ... */
 #define START_US 3000000u   /* ... and of this node's start */
 
-/*  The remote slots with an owner that have neither acknowledged a write, nor a hint of it. */
+/*  Returns a bit for each remote slot for which neither its owner nor a hint has the write. */
 static unsigned s_lacking (const coordinator_t *self, const operation_t *operation)
 {
     const quorum_t *quorum = &operation->quorum;
@@ -36,7 +36,7 @@ void lag_close (coordinator_t *self, const operation_t *operation)
         s_note_unsent (self, operation->began_us);
 }
 
-/*  The age of the oldest hint in these blocks of slots, in ms; 0: there is none. */
+/*  Returns the age of the oldest hint in these blocks of slots, or 0 if there is none. */
 static uint64_t s_hinted_ms (const coordinator_t *self, unsigned blocks)
 {
     const store_stats_reply_t *stats = &self->store_stats;
@@ -48,7 +48,7 @@ static uint64_t s_hinted_ms (const coordinator_t *self, unsigned blocks)
     return most;
 }
 
-/*  A bit for each block of another region that this node does not use for local requests. */
+/*  Returns a bit for each block of slots that is remote, and serves no local requests. */
 static unsigned s_remote_blocks (const ring_t *ring)
 {
     unsigned blocks = 0;
@@ -124,7 +124,8 @@ static void s_measure (const coordinator_t *self, uint32_t region, unsigned bloc
         return;
     if (self->sole != self->store_stats.hints_sole)
         s_raise (status, s_hinted_ms (self, ~s_remote_blocks (self->ring)));
-    if (self->progress.version != ring_version (self->ring)) /* there may be new doubts */
+    /* Anti-entropy has not seen the current ring, so its list of doubts may be incomplete. */
+    if (self->progress.version != ring_version (self->ring))
         s_raise (status, 1);
     if (self->stats_came_us != now_us) /* the replica has not answered */
         s_since (status, self->stats_came_us > 0 ? self->stats_came_us : self->started_us, now_us);
@@ -147,7 +148,7 @@ static void s_measure (const coordinator_t *self, uint32_t region, unsigned bloc
     }
 }
 
-/*  Notes the age of the last news from a region that is out of reach, if this process had any. */
+/*  Sets `silent` of an unreachable region to the age of its last message, if there was one. */
 static void s_note_silence (const ring_t *ring, uint64_t now_us, region_status_t *status)
 {
     size_t count;

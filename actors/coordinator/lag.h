@@ -19,9 +19,9 @@
 /*  The operation ends. */
 void lag_close (coordinator_t *self, const operation_t *operation);
 
-/*  Call when new store_stats have come. */
+/*  Call it after each store_stats. It notes unsent writes that only a hint had. */
 void lag_follow_hints (coordinator_t *self);
-/*  Call before `progress` replaces the last one. */
+/*  Call it before `progress` replaces the last report. It notes what a cleanup left unsent. */
 void lag_follow_cleanup (coordinator_t *self, const repair_progress_t *progress);
 
 /*  Each region that has members or is to have replicas, by name. The list owns its items, and

@@ -78,7 +78,8 @@ static void s_ask (const coordinator_t *self, operation_t *operation, const slot
     attempts_send (self, row->owner, &message, effects);
 }
 
-/*  Spares all owners but the first r. Returns the slot of the first, which is the likely home. */
+/*  Adds all owners but the first r to `spared`, so that they are asked only after the hedge delay.
+ *  Returns the slot of the first owner, which is the likely home. */
 static uint8_t s_choose (coordinator_t *self, operation_t *operation, uint64_t now_us)
 {
     lookup_t *lookup = &operation->write.lookup;

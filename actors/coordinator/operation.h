@@ -20,7 +20,7 @@ typedef struct {
 
 /*  The read before a write (lookup.h). */
 typedef struct {
-    bool required;             /* the write begins with it */
+    bool required;             /* The write begins with the lookup. */
     uint8_t need;              /* the largest r since the write began, because answers stay */
     uint16_t answers;          /* a bit for each slot */
     uint64_t again_us;         /* when the other owners are asked again */
@@ -30,24 +30,24 @@ typedef struct {
     uint16_t sources;          /* These slots were asked for their states, and have not answered. */
     uint16_t spared;           /* These slots are not asked ... */
     uint64_t hedge_us;         /* ... before this time. */
-    uint64_t digests[LIMIT_N]; /* These answers wait for a state with that hash; 0: none. */
+    uint64_t digests[LIMIT_N]; /* Each slot's answer waits for a state with this hash; 0: none. */
 } lookup_t;
 
 /*  The tries of a put (repeats.h). */
 typedef struct {
-    uint64_t begun_ms; /* by the cluster's time */
+    uint64_t begun_ms; /* when the first mint was sent, by the cluster's time */
     uint64_t nonce;    /* of the process that got the last mint */
-    bool again;        /* it may have two versions, ... */
-    bool wanted;       /* ... and all members know witnesses */
-    bool added;        /* the state has witnesses that its home has not minted */
+    bool again;        /* The put may have two versions. */
+    bool wanted;       /* `again` is set, and all members support witnesses. */
+    bool added;        /* The state has witnesses that its home has not minted. */
 } repeats_t;
 
 /*  A write with `replace` (blind_write.h). */
 typedef struct {
-    bool wanted;      /* The request has the field. */
+    bool wanted;      /* The request has `replace`. */
     bool leased;      /* Homes may use their own context. */
-    bool doubted;     /* A home has not done so, or an owner had more. */
-    uint16_t covered; /* a bit for each local slot whose owner had no more */
+    bool doubted;     /* A home did not use its context, or an owner had unseen versions. */
+    uint16_t covered; /* a bit for each local slot whose owner had no unseen version */
 } blind_t;
 
 /*  An operation waits in one of these phases. put.h and proposer.h show their order. */
@@ -77,10 +77,10 @@ typedef struct {
     bool newest;
     bool has_floor;
     bool has_digests;
-    bool awaits_owners; /* the reply waits for each owner that is up */
+    bool awaits_owners; /* The reply waits for each owner that is up. */
     context_t floor;
     uint32_t shorten;     /* as in the request; 0: the reply has the usual context */
-    bytes_t sealed_floor; /* kept for that */
+    bytes_t sealed_floor; /* the request's floor, kept only for `shorten` */
     holder_t *holders;    /* Only `inspect` has them. */
     size_t holders_count;
 } get_part_t;
@@ -105,12 +105,12 @@ typedef struct {
 typedef struct {
     bytes_t value;
     bool several;        /* `value` is an encoded `changes` (edits.h). */
-    uint32_t edits;      /* It has so many. */
+    uint32_t edits;      /* the number of changes in `value` */
     bool own_id;         /* put_id was drawn here, so no other coordinator has this write. */
     bool doubtful;       /* The outcome of some mint is unknown, so a version may exist. */
     uint64_t expires_ms; /* the value's expiry time since 1970; 0: never */
     uint64_t hlc;        /* the newest time seen; under last-write-wins, the write's own */
-    int64_t lead_ms;     /* The cluster's time was this far ahead when the write was dated. */
+    int64_t lead_ms;     /* the cluster's time minus this node's, when the write was dated */
     bytes_t put_id;
     context_t context; /* It is the request's until the mint, and then the reply's. */
     bytes_t state;     /* The home has minted it, and the other slots merge it. */
@@ -135,21 +135,21 @@ typedef struct {
 /*  The part of a decided get or a conditional write (proposer.h). */
 typedef struct {
     paxos_write_t write;
-    bytes_t context;        /* the client's, sealed, if the write `merges` */
+    bytes_t context;        /* the client's sealed context, if `write.merges` is set */
     struct operation *next; /* in the bucket of key_queue.h */
     bool stale;             /* The key has changed while the write was queued. */
-    bool proposed;          /* This operation has proposed its write, ... */
-    bool minted;            /* ... under the present ballot. */
-    unsigned defeats;       /* by higher ballots */
+    bool proposed;          /* This operation has proposed its write under some ballot. */
+    bool minted;            /* It has done so under the current ballot. */
+    unsigned defeats;       /* how often a higher ballot has won; each doubles the backoff */
     uint64_t floor;         /* the highest revision in the first answers */
     ballot_t ballot;
     ballot_t rival;      /* The request waits for the commit of this ballot, ... */
     uint64_t rival_us;   /* ... since then. */
-    uint64_t entered_us; /* the start of the round */
-    unsigned spared;     /* The round does not ask these slots, as bits, ... */
+    uint64_t entered_us; /* when the current vote began */
+    unsigned spared;     /* The vote does not ask these slots (a bit each) ... */
     uint64_t hedge_us;   /* ... before this time. */
     uint64_t resume_us;  /* the end of PHASE_BACKOFF or PHASE_DRY_MINT */
-    bytes_t sent;        /* the state of the round */
+    bytes_t sent;        /* the state that the current vote sends to the owners */
     bytes_t value;       /* the last proposal */
     revision_tag_t tag;  /* of the revision that the write has made */
 } paxos_part_t;
@@ -193,7 +193,7 @@ typedef struct operation {
     /* Its memory (memory_budget.h). */
     uint64_t kept;      /* bytes of the request, and of the states that it holds */
     uint64_t expected;  /* the estimate of `kept`, made before any state arrived */
-    uint64_t bytes;     /* The budget is charged the larger of the two. */
+    uint64_t bytes;     /* The budget is charged the larger of `kept` and `expected`. */
     bool giant;         /* It holds far more than other operations. */
     bool starved;       /* A state arrived for which there was no room. */
     uint64_t key_bytes; /* the largest state or value that it has seen (top_keys.h) */

@@ -6,13 +6,17 @@
 
 #define PING_TICKS 2u
 #define STALLED_TICKS 7u
-#define CLOSED_TICKS 9u  /* a stalled replica is silent too, and its own report comes first */
-#define DISSENT_TICKS 6u /* this node finds a dead member sooner by itself */
-#define AGREED_TICKS 3u  /* a peer's report may be older than this process for so long */
+/*  A peer port counts as closed after this much silence. A stalled replica is silent too, so this
+ *  exceeds STALLED_TICKS to let that node's own report arrive first. */
+#define CLOSED_TICKS 9u
+/*  A peer must miss a member for this long before that counts as a cut between the two. If the
+ *  member is dead, this node finds that out sooner by itself. */
+#define DISSENT_TICKS 6u
+#define AGREED_TICKS 3u /* For this long, a peer's report may predate this process. */
 #define BACKLOG_TICKS 3u
-#define SLOW_US 1500000u   /* a peer that answers a ping later is no spare, ... */
-#define RECENT_US 3000000u /* ... for so long; a time-out causes such pings for as long */
-#define STALE_MS 4000u     /* nor is a peer of a small cluster whose last frame is older */
+#define SLOW_US 1500000u   /* A peer is slow if a ping is unanswered for this long. */
+#define RECENT_US 3000000u /* A peer stays slow, or is pinged after a time-out, this long. */
+#define STALE_MS 4000u     /* In a small cluster, a peer is also slow if its stamp is older. */
 #define SUCCESSORS_COUNT 3u
 
 static path_t s_path (const coordinator_t *self, uint64_t node)
@@ -33,7 +37,8 @@ bool paths_serves (const coordinator_t *self, uint64_t node)
            s_path (self, node).silent_ticks < CLOSED_TICKS;
 }
 
-/*  The next current member after `member` in the table, or NULL at this node. Start with NULL. */
+/*  Iterates over the other current members, starting behind this node in the table. Pass NULL to
+ *  get the first one. Returns NULL after the last one. */
 static const member_t *s_next (const ring_t *ring, const member_t *member)
 {
     size_t count;
@@ -57,7 +62,7 @@ static bool s_is_mesh (const ring_t *ring)
     return true;
 }
 
-/*  Whether all members send pings and reports. Release 0.5.0 does not. */
+/*  Returns true if all members send pings and reports. Release 0.5.0 does not. */
 static bool s_all_report (const coordinator_t *self)
 {
     return ring_supports (self->ring, CAPABILITY_LIFETIMES);
@@ -77,7 +82,7 @@ static void s_count_silence (const coordinator_t *self, const member_t *member, 
 {
     uint8_t refuses = s_refuses (self, member->node);
     path->silent_ticks = refuses & REFUSES_STALLED ? 0 : path->silent_ticks + 1;
-    /* A congested peer is never silent, so only the delay of a ping shows it. */
+    /* A congested peer still sends answers, so only the delay of a ping shows the congestion. */
     uint64_t missed_us = peer_health_find (&self->peer_health, member->node)->missed_us;
     if (path->pinged_us > 0 && self->stepped_us - path->pinged_us > SLOW_US)
         path->slow_us = self->stepped_us;
@@ -119,7 +124,7 @@ static void s_check_peers (coordinator_t *self, bool tick, effects_t *effects)
 
 static void s_check_disk (coordinator_t *self, effects_t *effects)
 {
-    /* Each `stats` event asks the replica too. */
+    /* If `stats` events are frequent, their own requests to the replica suffice. */
     if (++self->paths.disk_ticks >= PING_TICKS && self->settings.monitor_ms > PING_TICKS * 1000) {
         message_t *message = message_new (MESSAGE_store_stats);
         effects_send_here (effects, ROLE_REPLICA, &message);
@@ -160,7 +165,7 @@ static void s_explain_join (const coordinator_t *self, effects_t *effects)
 
 /* ---- reports ---- */
 
-/*  Gives gossip the findings: `always`, or if the REFUSES_ bits have changed. */
+/*  Sends this node's report to gossip, if its REFUSES_ bits have changed or `always` is set. */
 static void s_report (coordinator_t *self, bool always, effects_t *effects)
 {
     paths_t *paths = &self->paths;
@@ -195,7 +200,7 @@ static void s_count_missed (coordinator_t *self)
     }
 }
 
-/*  The member that a peer says it misses, if that one serves this node; else NULL. */
+/*  Returns the member that `node` cannot reach although this node can, or NULL. */
 static const member_t *s_disputed (const coordinator_t *self, uint64_t node)
 {
     const member_t *missed = ring_member (self->ring, ring_peer (self->ring, node)->missed);
@@ -301,7 +306,8 @@ static bool s_serves (const void *self, uint64_t node)
     return paths_serves (self, node);
 }
 
-/*  After a pause of this process, a dead peer counts as reachable for some more seconds. */
+/*  Returns true if the peer has missed a ping lately, or its stamp is old. The stamp matters after
+ *  a pause of this process, when a dead peer counts as reachable for some more seconds. */
 static bool s_is_slow (const coordinator_t *self, uint64_t node)
 {
     path_t path = s_path (self, node);

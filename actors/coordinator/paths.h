@@ -1,15 +1,16 @@
-/*  paths.h - whether requests get through to each member's store. Gossip has its own port and needs
- *  no disk, so its probes do not show that. The results serve `status`, and route no request.
+/*  paths.h - checks that requests reach each member's store. Gossip has its own port and needs no
+ *  disk, so its probes do not show that. The results serve `status`, and route no request.
  *
- *  Each answer of a replica proves its path. A silent one gets a *ping*: a request for no tree's
- *  root, which all releases answer. In a large cluster a node checks only its next few members,
- *  and those that fail. The own disk is *stalled* if the replica or a flush makes no progress.
+ *  Each answer of a replica proves its path. A silent replica gets a *ping*: an empty `roots`
+ *  request, which all releases answer. In a large cluster a node checks only its next few members,
+ *  and those that fail. This node's disk is *stalled* if the replica or a flush makes no progress.
  *
  *  Gossip's probes spread each node's findings. So a node also learns of a cut between two others,
  *  and whether they reach it. A joining node takes no slots until a ping has passed each way.
  *
- *  Times are counted in ticks of a second, so a pause of this process accuses no member. A member
- *  without a recent and timely answer still serves, but is no spare.
+ *  Times are counted in ticks of a second, so a pause of this process makes no member look silent.
+ *  A member without a recent and timely answer still serves, but does not count toward the failures
+ *  that the cluster can survive.
  */
 #ifndef CARTWHEEL_PATHS_H
 #define CARTWHEEL_PATHS_H
@@ -27,15 +28,15 @@ void paths_take (coordinator_t *self, const message_t *message, effects_t *effec
 /*  Sends a ping. The `request` of its roots_reply is the time of this step. */
 void paths_ping (const coordinator_t *self, uint64_t node, effects_t *effects);
 
-/*  Whether gossip reaches the member, and neither its peer port nor its disk is silent. This
- *  function and the next need a ring. */
+/*  Returns true if gossip reaches the member, and neither its peer port nor its disk is silent.
+ *  This function and the next need a ring. */
 bool paths_serves (const coordinator_t *self, uint64_t node);
 /*  Fills in `reachable`, `fault` and `misses`. */
 void paths_describe (const coordinator_t *self, uint64_t node, member_status_t *member);
-/*  Whether the members in reach have confirmed that they reach this node, and the same others. */
+/*  Returns true if the reachable members report that they reach the same nodes as this one. */
 bool paths_confirmed (const coordinator_t *self);
-/*  The availability with the members that serve. A member that misses another one of the region is
- *  no spare. */
+/*  Returns the availability, counting the members for which paths_serves is true. The spare counts
+ *  also leave out members that are slow, or cannot reach another one of their region. */
 availability_t paths_availability (const coordinator_t *self);
 
 #endif

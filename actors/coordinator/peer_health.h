@@ -20,20 +20,20 @@
 /*  A peer answers at once, or after a flush of its disk. */
 typedef enum { PEER_HEALTH_QUICK, PEER_HEALTH_FLUSH, PEER_HEALTH_KINDS } peer_health_kind_t;
 
-/*  The way to a peer's store (paths.h). */
+/*  This records whether requests reach a peer's store (paths.h). */
 typedef struct {
     uint64_t nonce;         /* of the process that gossip reaches; 0: none */
-    bool awaited;           /* that process has yet to answer for the first time */
+    bool awaited;           /* That process has not answered yet. */
     unsigned silent_ticks;  /* since its last answer, while it is checked */
-    unsigned lost_ticks;    /* for so long this node has reported it as missed */
-    unsigned dissent_ticks; /* for so long it has missed a member that serves this node */
-    uint64_t pinged_us;     /* since then no ping was answered in time; 0: the last one was */
-    uint64_t slow_us;       /* when such a ping was last overdue; 0: never */
+    unsigned lost_ticks;    /* how long this node has reported the peer as missed */
+    unsigned dissent_ticks; /* how long the peer has missed a member that this node reaches */
+    uint64_t pinged_us;     /* since when a timely answer to a ping is awaited; 0: none is */
+    uint64_t slow_us;       /* when that answer was last overdue; 0: never */
 } path_t;
 
 typedef struct {
     uint64_t request;
-    uint64_t end; /* the bytes of all states up to this one */
+    uint64_t end; /* the total bytes of states sent, including this request's */
     uint64_t sent_us;
 } link_mark_t;
 
@@ -41,9 +41,9 @@ typedef struct {
 typedef struct {
     uint64_t crossed; /* bytes that have arrived or are lost */
     link_mark_t last;
-    link_mark_t watched; /* when it is answered, `last` takes its place */
+    link_mark_t watched; /* This message is timed. Once it is answered, `last` replaces it. */
     uint64_t large;      /* the last request with a large state, until it is answered; else 0 */
-    uint64_t drained_us; /* all that was sent before has arrived or is lost */
+    uint64_t drained_us; /* All messages sent before this time have arrived or are lost. */
 } unanswered_t;
 
 typedef struct {
@@ -69,10 +69,10 @@ void peer_health_clear (peer_health_t *self);
  *  LIMIT_MEMBERS_COUNT entries. */
 peer_entry_t *peer_health_entry (peer_health_t *self, uint64_t node);
 
-/*  Likewise, but NULL if there is none. */
+/*  Returns the entry of a peer, or NULL if there is none. */
 peer_entry_t *peer_health_find (const peer_health_t *self, uint64_t node);
 
-/*  The peer has answered a ping. That needs no disk, and so ends no suspicion. */
+/*  Records the answer to a ping. A ping needs no disk, so a suspected peer stays suspected. */
 peer_entry_t *peer_health_reached (peer_health_t *self, uint64_t node);
 /*  A message of the peer came, so it runs. Returns as peer_health_entry. */
 peer_entry_t *peer_health_heard (peer_health_t *self, uint64_t node);

@@ -6,7 +6,7 @@
 #include "messages/memory.h"
 #include "reply.h"
 
-#define FORMER_US 60000000u /* `secret finish` waits so long after a client of the former kind */
+#define FORMER_US 60000000u /* `secret finish` waits this long after a use of old credentials. */
 
 static const permission_rule_t s_rules[OP_COUNT] = {
     [OP_PING] = RULE_ANYONE,      [OP_RING] = RULE_ANYONE,        [OP_STATUS] = RULE_ANYONE,
@@ -61,7 +61,8 @@ static bool s_certificate_allows (coordinator_t *self, op_t op, const request_t 
     return false;
 }
 
-/*  Why the token does not allow the request, after the user's name; NULL: it does. */
+/*  Returns NULL if the token allows the request. Otherwise returns the reason, worded to follow the
+ *  user's name in a message. */
 static const char *s_lack (const user_row_t *user, permission_rule_t rule, bytes_t key)
 {
     if (user->role == USER_OPERATOR || rule == RULE_ANYONE)
@@ -81,7 +82,8 @@ static const char *s_lack (const user_row_t *user, permission_rule_t rule, bytes
     return NULL;
 }
 
-/*  Why the request does not suit a change of the secret; NULL: it does. */
+/*  Returns why the request is refused while the secret is being changed, or NULL. `former` says
+ *  that the client has used credentials that the new secret will end. */
 static const char *s_hinders_change (coordinator_t *self, op_t op, const request_t *request,
                                      bool former, uint64_t now_us)
 {
@@ -170,7 +172,9 @@ bool permission_narrow (const operation_t *operation, bytes_t *prefix)
         return true;
     for (size_t i = 0; i < operation->user->prefixes.count; i++) {
         bytes_t own = bytes_lend (operation->user->prefixes.items[i].bytes);
-        if (own.size == 0) /* the keys of database 0 that the test above has left */
+        /* An empty prefix grants the keys of Redis database 0. Here `wanted` begins with 0xff, and
+         * such keys are in database 0 only if a zero byte follows. */
+        if (own.size == 0)
             own = bytes_view ("\xff\0", 2);
         if (!bytes_begin (own, wanted))
             continue;

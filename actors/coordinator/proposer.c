@@ -21,8 +21,8 @@
 
 #define BACKOFF_MIN_US 300u
 #define BACKOFF_DOUBLINGS_MAX 5u
-#define PATIENCE_US 50000u /* An open proposal gets this time and some rounds for its commit. */
-#define PATIENCE_ROUNDS 4u
+#define PATIENCE_US 50000u  /* A rival's proposal gets this time for its commit, plus ... */
+#define PATIENCE_ROUNDS 4u  /* ... this many round trips. */
 #define DRY_MINT_US 500000u /* After this time, the request or its reply counts as lost. */
 #define RECOVERY_US 5000000u
 #define PROPOSAL_MAX_BYTES (LIMIT_STATE_BYTES / LIMIT_REPLICAS)
@@ -65,7 +65,8 @@ operation_t *proposer_new_recovery (coordinator_t *self, bytes_t key)
     operation->began_us = operation->due_us = self->stepped_us;
     operation->deadline_us = self->stepped_us + RECOVERY_US;
     proposer_take (self, operation, &(request_t){.decided = true});
-    operation->paxos->floor = UINT64_MAX; /* It also commits a proposal without a new revision. */
+    /* With this floor, the get also commits a proposal that adds no revision. */
+    operation->paxos->floor = UINT64_MAX;
     return operation;
 }
 
@@ -134,7 +135,7 @@ static void s_promise (coordinator_t *self, operation_t *operation, const object
     s_round (self, operation, PHASE_PROMISE, paxos_promise (paxos->ballot));
 }
 
-/*  Waits for a random time around `mean_us`, and then looks. */
+/*  Waits for a random time around `mean_us`. PHASE_LOOK follows. */
 static void s_back_off (coordinator_t *self, operation_t *operation, uint64_t mean_us)
 {
     mean_us = mean_us > BACKOFF_MIN_US ? mean_us : BACKOFF_MIN_US;
@@ -163,12 +164,13 @@ static void s_propose (coordinator_t *self, operation_t *operation, const object
         s_give_up (self, operation, STATUS_TOO_LARGE, "the key is too large", effects);
         return;
     }
-    paxos->rival = paxos->ballot; /* No other request will commit it soon. */
+    /* If a later look finds this proposal open, it must not wait for another request's commit. */
+    paxos->rival = paxos->ballot;
     paxos->rival_us = 0;
     s_round (self, operation, PHASE_PROPOSE, paxos_propose (paxos->ballot, paxos->value));
 }
 
-/*  Adds a revision to a state that borrows its revisions. */
+/*  Adds a revision to `value`. Its old list of revisions must be borrowed, as it is not freed. */
 static void s_revise (const coordinator_t *self, const operation_t *operation, object_t *value,
                       uint64_t write_id)
 {
@@ -178,7 +180,7 @@ static void s_revise (const coordinator_t *self, const operation_t *operation, o
     value->revisions = revisions_add (value->revisions, tag, write_id);
 }
 
-/*  Gives the write the context of a read of all of `base`. One that merges has its client's. */
+/*  Gives the write a context that covers all of `base`, or with `merge` the client's context. */
 static void s_choose_context (const coordinator_t *self, operation_t *operation,
                               const object_t *base)
 {
@@ -214,7 +216,8 @@ static void s_dry_mint (coordinator_t *self, operation_t *operation, const objec
     operation->paxos->resume_us = self->stepped_us + DRY_MINT_US;
 }
 
-/*  The write is among the chosen revisions of `value`. Takes the state that commits them. */
+/*  Enters PHASE_REPLICATE for a write that is among the chosen revisions of `value`. Takes
+ *  ownership of `state`, which commits those revisions. */
 static void s_commit (coordinator_t *self, operation_t *operation, const object_t *value,
                       bytes_t state)
 {
@@ -233,7 +236,7 @@ static void s_commit (coordinator_t *self, operation_t *operation, const object_
     operation->phase = PHASE_REPLICATE;
 }
 
-/* ---- the end of a round; `seen` is the merge of its answers ---- */
+/* ---- the end of a vote; `seen` is the merge of its answers ---- */
 
 static paxos_verdict_t s_judge (const coordinator_t *self, const operation_t *operation,
                                 const object_t *state)
@@ -247,7 +250,8 @@ static bool s_settles (coordinator_t *self, operation_t *operation, const object
                        const object_t *base, effects_t *effects)
 {
     paxos_part_t *paxos = operation->paxos;
-    /* No revision beyond those of the first answers was reported before the request began. */
+    /* Any revision that a client saw before this request began is in the first answers. So a get
+     * need not wait for later ones. */
     if (paxos->floor == 0)
         paxos->floor = revisions_last (base->revisions);
     uint64_t wanted = operation->op == OP_GET ? paxos->floor : paxos->write.tag.revision;
@@ -264,9 +268,10 @@ static bool s_settles (coordinator_t *self, operation_t *operation, const object
         case PAXOS_APPLY:
         case PAXOS_OVERRULE: return false;
         }
-    if (operation->phase == PHASE_PROMISE) /* No commit will make the spared owners equal. */
+    /* No commit follows, so the owners that were not asked need the promise to stay equal. */
+    if (operation->phase == PHASE_PROMISE)
         votes_tell (self, operation, paxos->sent, self->stepped_us, effects);
-    /* A plain write on a minority would otherwise give each quorum another tag. */
+    /* Without repair, a plain write that only a minority has gives each quorum a different tag. */
     if (seen->proposal.size == 0)
         get_repair (self, operation, self->stepped_us, effects);
     return true;
@@ -297,7 +302,8 @@ static void s_on_promise (coordinator_t *self, operation_t *operation, object_t 
         s_dry_mint (self, operation, base, effects);
         return;
     }
-    /* An earlier try may still run, and a plain write may make its tag match again. */
+    /* An earlier try may still run, and a plain write may make its tag match again. An empty
+     * revision rules that out. */
     if (verdict == PAXOS_OVERRULE &&
         revisions_last (base->revisions) <= operation->paxos->write.tag.revision)
         s_revise (self, operation, base, 0);
@@ -373,7 +379,7 @@ static void s_on_dry_mint (coordinator_t *self, operation_t *operation, mint_rep
 
 /* ---- events ---- */
 
-/*  Returns true if the round has ended. */
+/*  Returns true if the vote has ended. */
 static bool s_count_votes (coordinator_t *self, operation_t *operation, uint64_t now_us,
                            effects_t *effects)
 {
@@ -382,7 +388,8 @@ static bool s_count_votes (coordinator_t *self, operation_t *operation, uint64_t
         object_t seen;
         bytes_t merged;
         hedge_note (&self->vote_hedge, now_us - operation->paxos->entered_us);
-        get_merge (self, operation, &seen, &merged); /* It turns a malformed vote into a refusal. */
+        /* A malformed answer becomes a refusal in get_merge, so the answers are counted again. */
+        get_merge (self, operation, &seen, &merged);
         if (votes_advance (self, operation, now_us, effects) == VOTES_ENOUGH)
             s_on_votes (self, operation, &seen, effects);
         object_clear (&seen);
@@ -405,7 +412,7 @@ static bool s_leave_queue (coordinator_t *self, operation_t *operation, effects_
     else if (!key_queue_enter (self, operation))
         return false;
     else if (operation->paxos->write.doubtful || key_queue_has_rival (self, operation))
-        s_look (self, operation); /* A vain promise would defeat the ballot of a rival. */
+        s_look (self, operation); /* A needless promise would defeat a rival's ballot. */
     else
         s_promise (self, operation, &(object_t){0});
     return true;

@@ -3,9 +3,9 @@
  *      QUEUED -> LOOK -> PROMISE -> DRY_MINT -> PROPOSE -> REPLICATE (put.h)
  *                 ^ BACKOFF <-'-------------------'
  *
- *  A look only reads, and settles most gets and refusals. A write to a key without recent rivals
- *  begins with its promise. The replica here applies the write, by the rules of a plain one. The
- *  commit of a write is a strict plain write, so it leaves hints for owners that are down.
+ *  A look only reads, which suffices for most gets and refusals. A write to a key without recent
+ *  rivals begins with its promise. The replica here applies the write, by the rules of a plain one.
+ *  The commit of a write is a strict plain write, so it leaves hints for owners that are down.
  *
  *  A request that finds another one's open proposal waits for its commit. If none comes, the
  *  request proposes that state again under its own ballot. A change of any slot ends a ballot.

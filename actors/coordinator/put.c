@@ -208,9 +208,9 @@ static bool s_on_old_ring (coordinator_t *self, operation_t *operation, uint64_t
     return false;
 }
 
-/*  Returns true if only this home was asked, and it found the key absent or expired. If an earlier
- *  try was stored, it has gone with the key. Likewise if it has refused a `replace`, which it does
- *  for all copies of a mint or for none. */
+/*  Returns true if the home's refusal is final although a mint has timed out. No other home may
+ *  have been asked. Either the key is absent or expired, and any earlier try has gone with it. Or
+ *  the home has refused a `replace`, which it does for all copies of a mint or for none. */
 static bool s_found_nothing (const operation_t *operation, const attempt_state_t *home)
 {
     for (size_t i = 0; i < operation->quorum.count; i++)
@@ -295,8 +295,8 @@ static bool s_on_minted (coordinator_t *self, operation_t *operation, attempt_st
     }
     operation->phase = PHASE_REPLICATE;
     s_keep_minted (self, operation, home, message);
-    if (counts &&
-        (!reply->durable || operation->write.state.size > 0)) /* It waited for no flush. */
+    /* In these cases the home has answered without waiting for a flush. */
+    if (counts && (!reply->durable || operation->write.state.size > 0))
         peer_health_answer (&self->peer_health, home->node, PEER_HEALTH_QUICK, home->took_us);
     bool grown = repeats_witness (self, operation);
     if (!counts)
@@ -490,8 +490,8 @@ static bool s_on_deadline (coordinator_t *self, operation_t *operation, uint64_t
     if (operation->phase == PHASE_SETTLE)
         return true;
     size_t acks = s_acks (self, operation);
-    if (acks >=
-        operation->need) { /* It has only waited for an opening slot, or as a blind write. */
+    /* The write has its quorum, and only waited for an opening slot or for blind_write_waits. */
+    if (acks >= operation->need) {
         if (blind_write_is_early (operation, now_us))
             reply_failure (self, operation, effects, STATUS_UNKNOWN,
                            "an earlier try of this write may still replace the key; send it again "

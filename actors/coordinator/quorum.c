@@ -110,7 +110,8 @@ attempt_state_t *quorum_add_fallback (quorum_t *self, const ring_t *ring, uint8_
 
 /* ---- counting ---- */
 
-/*  Whether the node counts in the part of a `first` slot, so that its hints count in no other. */
+/*  Returns true if the node owns a slot of `first`. The node counts in that slot's part of the
+ *  quorum, so its hints must not count in another part. */
 static bool s_owns_first (const quorum_t *self, uint64_t node)
 {
     for (size_t i = 0; self->first != 0 && i < self->count; i++)

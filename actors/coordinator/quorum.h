@@ -25,7 +25,7 @@ typedef struct {
     bool partial;    /* It got a patch, or may answer with a digest. */
     bool source;     /* Digests wait for its state (digests.h). */
     bool late;       /* it has timed out or is suspected, so a fallback may be asked */
-    bool queued;     /* its last message is large, or behind a large one */
+    bool queued;     /* Its last message is large, or is queued behind a large one. */
     uint8_t carrier; /* the message_type_t of that message */
     result_t result; /* PENDING until it answered; DOWN when it is not reachable */
     status_t status; /* why it refused */
@@ -38,8 +38,8 @@ typedef struct {
     uint64_t due_us;   /* the end of its time-out; UINT64_MAX: timed out, and not repeated */
     uint64_t took_us;
     uint64_t digest;     /* the hash of its state; 0: not known */
-    uint64_t carried_us; /* since then that message may be on its way (crossing.h); 0: it is not */
-    uint64_t relay;      /* the node that passes it on; 0: none */
+    uint64_t carried_us; /* since when its last message may be in transit (crossing.h), or 0 */
+    uint64_t relay;      /* the node that passes that message on; 0: none */
 } attempt_state_t;
 
 /*  A region's part of a quorum that needs several. */
@@ -52,7 +52,7 @@ typedef struct {
     uint32_t partition;
     unsigned ignored; /* a bit for each slot that is not asked: it does not serve, or is far */
     unsigned far;     /* likewise for those that serve outside the local region */
-    unsigned first;   /* and for those of them that are needed, and open as their region's first */
+    unsigned first;   /* the needed slots of `far` that are opening as their region's first */
     size_t count;
     size_t parts_count; /* 0: the local region alone counts */
     attempt_state_t items[LIMIT_ATTEMPTS_COUNT];
@@ -65,8 +65,8 @@ typedef struct {
  *  are `unready`. */
 void quorum_init (quorum_t *self, const ring_t *ring, uint32_t partition, uint64_t turn);
 
-/*  Whether the slot is outside the local region; is among `first`; whether its owner's answer
- *  counts. */
+/*  These return true if the slot is remote, if it is in `first`, and if its owner's answer counts
+ *  toward the quorum, respectively. */
 bool quorum_is_far (const quorum_t *self, uint8_t slot);
 bool quorum_is_first (const quorum_t *self, uint8_t slot);
 bool quorum_counts (const quorum_t *self, uint8_t slot);

@@ -19,7 +19,7 @@ void repeats_describe (const coordinator_t *self, operation_t *operation,
     repeats->nonce = mint->stamp.nonce;
     repeats->wanted |= repeats->again && ring_supports (self->ring, CAPABILITY_LIFETIMES);
     mint->state_wanted |= repeats->wanted;
-    /* The time of a client's first try is not known. */
+    /* The time of a repeated put's first try is not known, so it gets the earliest time, 1. */
     if (mint->several || mint->field.size > 0)
         mint->begun_ms = repeats->wanted ? 1 : repeats->begun_ms;
 }
@@ -34,7 +34,7 @@ bool repeats_witness (coordinator_t *self, operation_t *operation)
     bytes_t state;
     unsigned ids = 0;
     memcpy (id, operation->write.put_id.data, sizeof id);
-    do /* the home may have used a later put_id */
+    do /* The home may have moved on to a later put_id (witness_next_id). */
         state = witness_add (operation->write.state, bytes_view (id, sizeof id), field, reply);
     while (state.size == 0 && ++ids < WITNESS_IDS_COUNT && witness_next_id (reply, id));
     if (state.size == 0)

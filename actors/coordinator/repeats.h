@@ -2,7 +2,7 @@
  *
  *  A put is repeated if its client says `again`, or if a second process is asked to mint it while
  *  the first may have. One process remembers its mints, so a slow home alone makes no witness. Nor
- *  does a write with an add, which only the home of its ticket mints.
+ *  does a write with an increment, which only the home of its ticket mints.
  *
  *  The coordinator adds the witnesses, because the first home may still be the one that answers.
  *  They need all members to know CAPABILITY_LIFETIMES, but do not bring it into use.
@@ -12,13 +12,13 @@
 
 #include "coordinator_state.h"
 
-/*  Notes and completes a mint that is about to go to `home`. `doubt`: an earlier one may make a
- *  version. */
+/*  Records a mint that is about to go to `home`, and sets its `state_wanted` and `begun_ms`.
+ *  `doubt` says that an earlier mint of this put may have made a version. */
 void repeats_describe (const coordinator_t *self, operation_t *operation,
                        const attempt_state_t *home, bool doubt, mint_t *mint);
 
-/*  Adds the witnesses to the minted state and to the reply's context. Returns whether the state has
- *  changed: its home then counts only when it has stored that. */
+/*  Adds the witnesses to the minted state and to the reply's context. Returns true if the state has
+ *  changed. The home then counts toward w only after it has stored the new state. */
 bool repeats_witness (coordinator_t *self, operation_t *operation);
 
 /*  Returns true if a get may show a twin without its witness: fallbacks have made up its quorum, or

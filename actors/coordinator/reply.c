@@ -50,7 +50,7 @@ static void s_send (coordinator_t *self, bytes_t client, const bytes_t *read_id,
     effects_reply (effects, client, &frame, &instead);
 }
 
-/*  Another member has asked on behalf of its client (forward.h). */
+/*  Sends the reply to the member that has asked on behalf of its client (forward.h). */
 static void s_send_to_member (const operation_t *operation, const schema_t *schema,
                               const void *reply, effects_t *effects)
 {

@@ -41,7 +41,8 @@ void report_ping (coordinator_t *self, operation_t *operation, effects_t *effect
     GIVE (ping_reply, &pong, protocol, PROTOCOL);
     GIVE (ping_reply, &pong, value_limit, self->settings.value_bytes);
     GIVE (ping_reply, &pong, clock, self->stepped_us / 1000);
-    if (self->access.keyring.stage != KEYS_NONE) /* an export needs it, and may not ask `stats` */
+    /* An export needs the node's time, and its token may not allow `stats`. */
+    if (self->access.keyring.stage != KEYS_NONE)
         GIVE (ping_reply, &pong, time, self->wall_ms);
     GIVE (ping_reply, &pong, bundles, BUNDLE_REQUESTS_COUNT);
     if (self->ring)
@@ -52,8 +53,8 @@ void report_ping (coordinator_t *self, operation_t *operation, effects_t *effect
 
 /* ---- ring ---- */
 
-/*  One entry a partition: the owners of its local open slots, as indexes into `nodes`. Raises `n`
- *  to the most of them, because clients refuse a longer entry. `places` has those indexes. */
+/*  Encodes the owners of each partition's local open slots, as indexes into the reply's `nodes`.
+ *  `places` has each member's index. Raises `n` to the longest list, which clients check. */
 static bytes_t s_owners (const ring_t *ring, const member_t *members, const size_t *places,
                          uint8_t *n)
 {
@@ -539,7 +540,7 @@ static void s_stats (coordinator_t *self, operation_t *operation, effects_t *eff
 bool report_begin (operation_t *operation, effects_t *effects)
 {
     message_t *message = message_new (MESSAGE_store_stats);
-    /* The event has its interval, so that an idle node sleeps. */
+    /* Only a request gets a short timer. The `stats` event has none, so an idle node can sleep. */
     bool asked = operation->client.size > 0 || operation->forward.from != 0;
     message->store_stats.request = operation->id;
     message->store_stats.turn = !asked;

@@ -1,5 +1,5 @@
-/*  request_limits.h - refuses a request that is too large or too late, before it takes memory.
- *  After false, the client has its refusal.
+/*  request_limits.h - refuses a request that is too large or too late, before it takes memory. A
+ *  function that returns false has sent the refusal.
  */
 #ifndef CARTWHEEL_REQUEST_LIMITS_H
 #define CARTWHEEL_REQUEST_LIMITS_H

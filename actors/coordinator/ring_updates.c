@@ -38,7 +38,7 @@ static bool s_lost_sight (coordinator_t *self, const peers_t *peers, uint64_t no
         if (!warmup_is_unheard (self, peer->node, now_us))
             peer_health_back (&self->peer_health, peer->node, now_us);
     }
-    /* That node may have been the relay of the states that others have not answered. */
+    /* The lost node may have been a relay, so the states in transit may never be answered. */
     for (size_t i = 0; lost && i < self->peer_health.count; i++)
         self->peer_health.items[i].link = (unanswered_t){0};
     return lost;

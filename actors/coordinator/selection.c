@@ -8,7 +8,7 @@
 #include "core/bytes_map.h"
 #include "core/key_end.h"
 
-#define NAMED (1u << 31) /* It is added to the number of a field's siblings. */
+#define NAMED (1u << 31) /* This bit in a field's sibling count means that `only` names it. */
 
 typedef struct {
     request_t request;
@@ -24,8 +24,8 @@ static void s_omit (selection_t *self, bytes_t name)
         self->omitted[1 + i].count += bytes_begin (name, prefixes->items[i].bytes);
 }
 
-/*  Counts each other field that has one live value and nothing else. Most are such, and need no
- *  sorting. Returns the remaining siblings, in a list that the caller frees. */
+/*  Counts as omitted each field that the request does not name, and that has only one live value.
+ *  That spares most fields the sorting. Returns the other siblings; the caller frees the list. */
 static sibling_list_t s_omit_simple (selection_t *self, const object_t *object, uint64_t wall_ms)
 {
     const sibling_list_t *all = &object->siblings;

@@ -4,9 +4,9 @@
 
 #include "values.h"
 
-/*  `frame` is the request, which was checked before. `got` shows the key's own value, and loses it
- *  unless the request has an empty name. It gets `fields`, which borrow from the object, and
- *  `omitted`. Returns whether anything was left out. */
+/*  Fills `fields` and `omitted` of `got` for the checked request in `frame`. The fields borrow from
+ *  the object. Removes the key's own value from `got`, unless `only` has an empty name. Returns
+ *  true if anything was left out. */
 bool selection_show (bytes_t frame, const object_t *object, reader_view_t *view, get_reply_t *got);
 
 #endif

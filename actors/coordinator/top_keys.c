@@ -4,7 +4,7 @@
 #include "messages/memory.h"
 
 #define SAMPLE_BITS 5u   /* one request in 32 */
-#define LEAST_SAMPLES 3u /* fewer may be chance */
+#define LEAST_SAMPLES 3u /* A key with fewer samples is not reported: they may be chance. */
 
 void top_keys_clear (top_keys_t *self)
 {
@@ -15,7 +15,7 @@ void top_keys_clear (top_keys_t *self)
     *self = (top_keys_t){0};
 }
 
-/*  The place of the hash, or `count`. */
+/*  Returns the index of the hash, or `count` if it is absent. */
 static size_t s_find (const uint64_t *hashes, size_t count, uint64_t hash)
 {
     size_t at = 0;
@@ -32,7 +32,7 @@ static size_t s_lightest (const top_entry_t *entries, size_t count)
     return at;
 }
 
-/*  The key's entry. A new key replaces the lightest, and keeps its weight. */
+/*  Returns the key's entry. A new key replaces the lightest entry, and inherits its weight. */
 static top_entry_t *s_enter (top_entry_t *entries, uint64_t *hashes, size_t count, bytes_t key,
                              uint64_t hash)
 {
@@ -62,7 +62,7 @@ static bool s_is_large (const top_keys_t *self, uint64_t hash)
 
 void top_keys_note (top_keys_t *self, bytes_t key, uint64_t hash, uint64_t bytes)
 {
-    /* Knuth's generator. Each 32nd request would be the same one of a client's loop. */
+    /* Samples are random (Knuth's LCG), as a fixed stride could always hit one key of a loop. */
     self->draw = self->draw * 6364136223846793005u + 1442695040888963407u;
     if (self->draw >> (64 - SAMPLE_BITS) == 0) {
         top_entry_t *busy = s_enter (self->busy, self->busy_hashes, TOP_KEYS_BUSY_COUNT, key, hash);
@@ -106,7 +106,7 @@ top_key_list_t top_keys_list (const top_keys_t *self)
 {
     top_key_list_t list = {
         .items = memory_new (TOP_KEYS_BUSY_COUNT + TOP_KEYS_LARGE_COUNT, sizeof *list.items)};
-    double span_s = self->span_s + 0.5; /* the present second has begun */
+    double span_s = self->span_s + 0.5; /* On average, half of the current second has passed. */
     for (size_t i = 0; i < TOP_KEYS_BUSY_COUNT; i++)
         if (self->busy[i].samples >= LEAST_SAMPLES)
             s_append (&list, &self->busy[i],

@@ -21,7 +21,7 @@ typedef struct {
     field_values_t *field;
 } shown_t;
 
-/*  When the value or share ends; 0: it has, and is noted as hidden. */
+/*  Returns the expiry time of a value or share. If that is past, raises `hidden` and returns 0. */
 static uint64_t s_ends (shown_t *shown, const sibling_t *sibling)
 {
     uint64_t ends_ms = key_end_expiry (shown->ends, sibling);
@@ -49,8 +49,8 @@ static void s_add (shown_t *shown, const sibling_t *sibling, size_t index, uint6
                  (times->ends < UINT64_MAX ? CODEC_BIT (value_times, ends) : 0);
 }
 
-/*  Notes of each put which of its siblings is the earliest. A renewed one comes first. A resend may
- *  have come after the key's end, and then stands alone. */
+/*  Maps each put_id to its earliest sibling, but prefers a renewed one. Siblings that expired with
+ *  the key are skipped, so that they do not hide a resend that came after the expiry. */
 static void s_note_puts (sibling_list_t group, const shown_t *shown, bytes_map_t *puts)
 {
     for (size_t i = 0; i < group.count; i++) {
@@ -101,7 +101,7 @@ static void s_choose (sibling_list_t group, shown_t *shown)
     }
 }
 
-/*  Shows the sum of the shares that have not ended. It takes the others out of the group. */
+/*  Shows the sum of the shares that have not expired, and removes the others from the group. */
 static void s_count (sibling_list_t group, shown_t *shown)
 {
     bytes_t name = group.items[0].field;

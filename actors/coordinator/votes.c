@@ -5,7 +5,8 @@
 #include "fence.h"
 #include "memory_budget.h"
 
-/*  Time-outs are learned from plain writes, which may wait for no flush. */
+/*  A vote always waits for a flush, and gets this extra time. The usual time-outs are learned from
+ *  plain writes, which may wait for none. */
 #define FLUSH_US 100000u
 
 void votes_end (coordinator_t *self, operation_t *operation)
@@ -76,7 +77,8 @@ static void s_try_sparing (const coordinator_t *self, operation_t *operation,
 void votes_spare (coordinator_t *self, operation_t *operation)
 {
     quorum_t *quorum = &operation->quorum;
-    if (ring_has_regions (self->ring)) /* A second try would cross the link again. */
+    /* Asking a spared owner later would cost a second round trip between regions. */
+    if (ring_has_regions (self->ring))
         return;
     peer_health_order (&self->peer_health, ring_self (self->ring), 0, quorum, self->stepped_us);
     for (size_t i = 0; i < quorum->count; i++)
@@ -89,7 +91,7 @@ void votes_spare (coordinator_t *self, operation_t *operation)
         hedge_begin_within (&self->vote_hedge, operation->deadline_us - operation->began_us);
 }
 
-/*  Spares no owner any longer, if one that was asked is late or has refused. */
+/*  Lets the vote ask the spared owners too, once an asked owner is late or has refused. */
 static void s_hedge (coordinator_t *self, operation_t *operation, uint64_t now_us)
 {
     paxos_part_t *paxos = operation->paxos;

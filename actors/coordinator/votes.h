@@ -1,8 +1,8 @@
-/*  votes.h - one round of Paxos: sends a state to the owners of a key, and counts their answers.
+/*  votes.h - one vote of Paxos: sends a state to the owners of a key, and counts their answers.
  *
- *  A round needs a majority of the open slots in each region, whatever the settings say. Only ready
+ *  A vote needs a majority of the open slots in each region, whatever the settings say. Only ready
  *  slots count toward it, because a slot in rebuild has forgotten its promises. Like a strict
- *  write, a round needs one more answer for each slot that opens. Fallbacks never vote.
+ *  write, a vote needs one more answer for each slot that opens. Fallbacks never take part.
  */
 #ifndef CARTWHEEL_VOTES_H
 #define CARTWHEEL_VOTES_H
@@ -15,10 +15,10 @@ typedef enum {
     VOTES_TOO_FEW, /* Too many owners are down, are not ready, or have refused. */
 } votes_outcome_t;
 
-/*  Begins a round, and takes the state. With an empty state the owners only show their own. */
+/*  Begins a vote, and takes the state. With an empty state the owners only show their own. */
 void votes_begin (coordinator_t *self, operation_t *operation, bytes_t *state);
 
-/*  Lets the new round ask only as many owners as it needs. It asks the *spared* ones too after a
+/*  Lets the new vote ask only as many owners as it needs. It asks the *spared* ones too after a
  *  refusal, or after the delay of hedge.h. The owner that was late last is spared first. */
 void votes_spare (coordinator_t *self, operation_t *operation);
 
@@ -33,11 +33,11 @@ void votes_take (coordinator_t *self, operation_t *operation, message_t *message
 /*  Returns the reason of an owner's refusal, or STATUS_UNAVAILABLE. */
 status_t votes_refusal (const operation_t *operation);
 
-/*  Sends a state to the owners of the last round, and awaits no answer. */
+/*  Sends a state to the owners of the last vote, and awaits no answer. */
 void votes_tell (const coordinator_t *self, const operation_t *operation, bytes_t state,
                  uint64_t now_us, effects_t *effects);
 
-/*  Forgets the last round. Its late answers then match no request. */
+/*  Forgets the last vote. Its late answers then match no request. */
 void votes_end (coordinator_t *self, operation_t *operation);
 
 #endif

@@ -73,8 +73,8 @@ static bool s_begin (coordinator_t *self, operation_t *operation, uint64_t now_u
     }
 }
 
-/*  Why an operation that waits no longer cannot begin; NULL: it can. Gossip answers for changes of
- *  members, also outside a cluster. After "ask another", clients use members that they learned. */
+/*  Returns why an operation cannot begin after its wait, or NULL. Gossip handles changes of members
+ *  even outside a cluster. If the text has "ask another", clients try the members they know. */
 static const char *s_obstacle (const coordinator_t *self, const operation_t *operation,
                                uint64_t now_us)
 {
@@ -104,7 +104,8 @@ static bool s_refuses_quorum (coordinator_t *self, operation_t *operation, effec
     quorum_rule_t rule = self->ring != NULL
                              ? quorum_rule (self->ring, &self->settings, operation->partition)
                              : self->rule;
-    if (operation->given <= rule.n || rule.n == 0) /* it has yet to hear of an open slot */
+    /* With n = 0, this node has not heard of an open slot yet. */
+    if (operation->given <= rule.n || rule.n == 0)
         return false;
     reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
                    "%s: the quorum cannot be larger than the number of replicas, n=%u",

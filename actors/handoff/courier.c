@@ -7,26 +7,26 @@
 #include "messages/memory.h"
 #include "core/in_flight.h"
 
-#define OUTSTANDING_COUNT 64u  /* states in flight in lane 0; see also rate_limit.h */
-#define PAGE_US 10000000u      /* an older page is fetched again, with newer stamps */
+#define OUTSTANDING_COUNT 64u  /* states in flight to this region; see also rate_limit.h */
+#define PAGE_US 10000000u      /* An older page is fetched again, with newer stamps. */
 #define PAGE_HINTS 128u        /* in a page, so that it delays no read for long */
 #define WALK_US 5000000u       /* between walks, because new hints arrive at any time */
 #define WALK_MOST_US 60000000u /* the longest pause between walks */
 #define SEARCH_PAUSE_US 1000u  /* added to the pause for each search of the last walk */
 #define SOON_US 1000000u       /* the pause after a walk that delivered only some hints */
 #define WINDOW_MIN_BYTES 32768u
-#define QUEUED_US 300000u       /* the wait on a link up to which the window grows */
-#define DISTANCE_MAX_US 500000u /* a longer round trip of probes is a queue too */
-#define LOST_US 5000000u        /* until a state for a distant node counts as lost, ... */
-#define LOST_KIB_US 16000u      /* ... and so much more for each KiB in flight, ... */
-#define LOST_MAX_US 20000000u   /* ... within the life of its stamp */
-#define BACKLOG_US 500000u      /* a longer walk has a backlog */
+#define QUEUED_US 300000u       /* The window grows while states queue for less than this. */
+#define DISTANCE_MAX_US 500000u /* Any round-trip time beyond this counts as queueing. */
+#define LOST_US 5000000u        /* A state for a distant node is lost after this time, ... */
+#define LOST_KIB_US 16000u      /* ... plus this time for each KiB in flight, ... */
+#define LOST_MAX_US 20000000u   /* ... up to this limit, within which its stamp is valid. */
+#define BACKLOG_US 500000u      /* A walk that takes longer has a backlog. */
 
 /*  The hint that an entry of `in_flight` carries. */
 typedef struct {
-    hint_route_t route; /* no stops: a free place */
-    unsigned awaited;   /* a bit for each stop that has not answered, ... */
-    unsigned stored;    /* ... and that has the state */
+    hint_route_t route; /* Without stops, this entry is free. */
+    unsigned awaited;   /* a bit for each stop that has not answered */
+    unsigned stored;    /* a bit for each stop that has stored the state */
     uint64_t prompt_us; /* a later answer shrinks the window; 0: the receiver is near */
     hint_id_t id;       /* owns its key */
 } sent_hint_t;
@@ -53,7 +53,7 @@ struct courier {
 
     walk_phase_t phase;
     uint32_t first;     /* the partition at which the walk began */
-    bool wrapped;       /* it has passed the last one, and goes on from 0 to `first` */
+    bool wrapped;       /* The walk has passed the last partition, and goes from 0 to `first`. */
     uint32_t resume;    /* where the next walk begins; 0: no hint of this one has failed */
     uint32_t partition; /* where the walk is */
     uint8_t slot;
@@ -61,7 +61,7 @@ struct courier {
     uint64_t asked; /* the number of the pending page request */
     uint64_t asked_us;
     hint_route_t route;                    /* of the page */
-    stamp_t stamps[LIMIT_REGION_REPLICAS]; /* of its stops, from before it was requested */
+    stamp_t stamps[LIMIT_REGION_REPLICAS]; /* of the stops, taken before the page's request */
     hint_page_reply_t page;                /* the hints to send */
     size_t next;                           /* the index of the next one */
     receivers_t receivers;
@@ -117,7 +117,7 @@ static void s_ask_page (courier_t *self, walk_phase_t phase, effects_t *effects)
     self->phase = phase;
 }
 
-/*  The route of the slot that the walk is at. The slots of other lanes have none. */
+/*  Returns the route of the walk's current slot. It is empty if another courier has the slot. */
 static hint_route_t s_route (courier_t *self)
 {
     const slot_id_t id = {self->partition, self->slot};
@@ -134,7 +134,7 @@ static void s_search_from (courier_t *self, uint32_t partition, effects_t *effec
     s_ask_page (self, WALK_SEARCH, effects);
 }
 
-/*  No hint is left in this direction. */
+/*  Continues the walk at partition 0, or stops searching if it has covered all partitions. */
 static void s_wrap (courier_t *self, effects_t *effects)
 {
     if (self->first == 0 || self->wrapped)
@@ -183,7 +183,8 @@ static void s_begin (courier_t *self, uint64_t now_us, effects_t *effects)
 {
     self->again = false;
     self->begun_us = now_us;
-    self->window = self->window / 2 + WINDOW_MIN_BYTES; /* the link may have changed */
+    /* The link may have become slower since the last walk. */
+    self->window = self->window / 2 + WINDOW_MIN_BYTES;
     routes_begin_walk (&self->receivers);
     self->searches = 0;
     self->first = self->resume % LIMIT_PARTITIONS_COUNT;
@@ -243,7 +244,7 @@ static address_t s_replica (const courier_t *self, uint64_t node)
     return (address_t){.node = node == ring_self (self->ring) ? 0 : node, .role = ROLE_REPLICA};
 }
 
-/*  Brings the message for the route's first stop to the others too. */
+/*  Adds the route's other stops to the message as relays, or else sends each of them a copy. */
 static void s_spread (const courier_t *self, message_t *message, effects_t *effects)
 {
     relay_list_t *relays = &message->replicate.relays;
@@ -352,12 +353,12 @@ static void s_adapt (courier_t *self, size_t bytes, bool prompt)
         self->window += step;
 }
 
-/*  Each stop has answered, or the time is over. */
+/*  Records the outcome of a sent hint, once all stops have answered or its time-out has passed. */
 static void s_settle (courier_t *self, const in_flight_entry_t *ended, uint64_t now_us)
 {
     sent_hint_t *sent = &self->sent[ended->owner];
     bool delivered = sent->stored == (1u << sent->route.count) - 1;
-    /* A silent relay says nothing about the others. */
+    /* If the relay has not answered, the stops behind it are not blamed. */
     size_t judged = sent->route.relayed && (sent->awaited & 1) ? 1 : sent->route.count;
     for (size_t i = 0; i < judged; i++) {
         receiver_t *receiver = routes_receiver (&self->receivers, sent->route.stops[i].node);

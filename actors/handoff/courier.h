@@ -1,14 +1,14 @@
-/*  courier.h - delivers one lane of this node's hints: those for its region, or an outbox.
+/*  courier.h - delivers this node's hints for one destination: its own region, or a remote one.
  *
- *  A walk visits all slots of the lane that have hints here: at start, when owners or their
+ *  A walk visits all slots of the destination that have hints here: at start, when owners or their
  *  reachability change, and every few seconds. It skips slots without a route (routes.h), and sends
  *  pages of the others. The receivers' stamps are taken before a page is requested, so no state is
  *  older than its stamp. The replica deletes a hint only if each acknowledgement and the stored
  *  hint have the sent hash. A walk sends no hint twice, and the next begins after its last answer.
- *  It begins behind the partition of the first failure, so refused hints hold no others back.
+ *  That one starts behind the partition of the first failure, so refused hints hold no others back.
  *
- *  States for distant nodes go under a window of unacknowledged bytes. It shrinks when answers
- *  take longer than the distance explains. So the link's queue stays short, and new writes pass.
+ *  A window limits the unacknowledged bytes for distant nodes. It shrinks when answers take longer
+ *  than the distance explains. So the link's queue stays short, and new writes pass.
  */
 #ifndef CARTWHEEL_COURIER_H
 #define CARTWHEEL_COURIER_H
@@ -22,8 +22,8 @@ typedef struct courier courier_t;
 courier_t *courier_new (unsigned lane, const char *name, uint64_t seed);
 void courier_destroy (courier_t **self_p);
 
-/*  Takes an allowance, a hint_page_reply or a replicate_reply, and ignores replies to other lanes.
- *  `ring` is NULL until gossip has sent one. */
+/*  Takes an allowance, a hint_page_reply or a replicate_reply, and ignores replies to other
+ *  couriers. `ring` is NULL until gossip has sent one. */
 void courier_take (courier_t *self, const ring_t *ring, const event_t *event, effects_t *effects);
 /*  Starts a walk at once, or after the current one. */
 void courier_hurry (courier_t *self, uint64_t now_us);
@@ -33,7 +33,8 @@ void courier_advance (courier_t *self, const ring_t *ring, const event_t *event,
 /*  Has the replica delete the delivered hints. */
 void courier_flush (courier_t *self, effects_t *effects);
 
-/*  Whether a long walk makes progress, whose keys a comparison would send across a link too. */
+/*  Returns true while a long walk makes progress. Anti-entropy should wait then, because it would
+ *  send the same keys across the link. */
 bool courier_has_backlog (const courier_t *self, uint64_t now_us);
 
 #endif

@@ -4,7 +4,7 @@
  *  Emits    hint_page, hint_drop, snapshot_ack, path_report; replicate to a slot's owner or to a
  *           fallback; `handoff`.
  *
- *  Each lane (routes.h) has its own courier, so a slow link delays no other region.
+ *  Each destination (routes.h) has its own courier, so a slow link delays no other region.
  */
 #include <stdlib.h>
 

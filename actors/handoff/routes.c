@@ -38,7 +38,7 @@ static bool s_can_receive (const ring_t *ring, receivers_t *receivers, uint64_t 
 
 /* ---- to one node ---- */
 
-/*  The slot's owner; 0: there is none. */
+/*  Returns the slot's owner, or 0 if there is none. */
 static uint64_t s_owner (const ring_t *ring, uint32_t partition, uint8_t slot)
 {
     return slot < ring_identity (ring)->n ? row_server (ring_slot (ring, partition, slot)) : 0;
@@ -50,8 +50,8 @@ static bool s_leaves (const ring_t *ring)
     return own != NULL && own->state > MEMBER_UP;
 }
 
-/*  Whether the slot is vacant and stays so: it closes, too few members stay, or it is filled only
- *  after this node has left (placement.h). */
+/*  Returns true if the slot is vacant and stays so: it closes, too few members stay, or it is
+ *  filled only after this node has left (placement.h). */
 static bool s_stays_vacant (const ring_t *ring, slot_id_t id)
 {
     if (id.slot >= ring_identity (ring)->n)
@@ -114,7 +114,8 @@ static fitness_t s_fitness (const ring_t *ring, receivers_t *receivers, uint64_t
     return ring_keeps_hints (ring, node) ? OWNER_KEEPS_HINTS : OWNER_STORES;
 }
 
-/*  The fittest owner is first. Equal ones take turns, by partition and by walk. */
+/*  Returns the route to all owners of a remote region. The fittest owner comes first, as the relay.
+ *  Equally fit owners take turns, by partition and by walk. */
 static hint_route_t s_to_region (const ring_t *ring, receivers_t *receivers, slot_id_t id)
 {
     hint_route_t route = {.relayed = true};

@@ -12,7 +12,8 @@
 
 #include "core/ring.h"
 
-/*  Lane 0 has the hints for this region, and each block of slots has one for its outbox. */
+/*  Destination 0 is this node's region. Destination 1 + b is the remote region that has block b of
+ *  the slots. A block has LIMIT_REGION_REPLICAS slots. */
 #define ROUTES_LANES (1u + LIMIT_REGIONS)
 
 typedef struct {
@@ -33,7 +34,7 @@ typedef struct {
     uint64_t delivered;
     uint64_t left;
     unsigned failures; /* each success subtracts one */
-    bool failed;       /* it had failures at the end of the walk before */
+    bool failed;       /* The node had failures at the end of the previous walk. */
 } receiver_t;
 
 /*  Zeroed: none. */
@@ -43,7 +44,7 @@ typedef struct {
     uint64_t walks;
 } receivers_t;
 
-/*  The node's entry, valid until the next call. It is made if there is none. */
+/*  Returns the node's entry, which is valid until the next call. A missing entry is created. */
 receiver_t *routes_receiver (receivers_t *receivers, uint64_t node);
 void routes_begin_walk (receivers_t *receivers);
 
