@@ -32,7 +32,7 @@ static void s_add (unanswered_t *link, uint64_t request, uint64_t bytes, uint64_
     bool empty = s_is_empty (link, now_us);
     if (empty)
         link->crossed = link->last.end;
-    link->last = (link_mark_t){request, link->last.end + bytes, now_us};
+    link->last = (link_position_t){request, link->last.end + bytes, now_us};
     if (empty)
         link->watched = link->last;
 }
@@ -120,12 +120,13 @@ bool crossing_give_up (coordinator_t *self, operation_t *operation, uint64_t now
         attempt_state_t *attempt = &operation->quorum.items[i];
         if (!s_is_spare (self, operation, attempt))
             continue;
-        bool far = quorum_is_far (&operation->quorum, attempt->slot);
-        bool vain = s_was_sent (attempt)
-                        ? attempt->due_us == UINT64_MAX || attempt->status != STATUS_OK
-                        : !s_is_clear (self, attempt->node, now_us) ||
-                              (far && (ring_refuses (self->ring, attempt->node) & REFUSES_WRITES));
-        if (vain || (far && operation->answered && s_needs_room (self))) {
+        bool remote = quorum_is_far (&operation->quorum, attempt->slot);
+        bool vain =
+            s_was_sent (attempt)
+                ? attempt->due_us == UINT64_MAX || attempt->status != STATUS_OK
+                : !s_is_clear (self, attempt->node, now_us) ||
+                      (remote && (ring_refuses (self->ring, attempt->node) & REFUSES_WRITES));
+        if (vain || (remote && operation->answered && s_needs_room (self))) {
             attempt->result = RESULT_DOWN;
             any = true;
         }

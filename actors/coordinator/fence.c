@@ -61,7 +61,7 @@ static void s_add_closing (const coordinator_t *self, operation_t *operation)
 /*  Returns how many slots of a remote region the operation needs. If the region's first slot is
  *  opening, it may be open by now and serve the region alone. So that slot must store a write, and
  *  must tell a read that it is still opening. */
-static uint8_t s_need_far (const operation_t *operation, quorum_rule_t rule)
+static uint8_t s_need_remote (const operation_t *operation, quorum_rule_t rule)
 {
     if (rule.n > 0)
         return operation->given > rule.n && !operation->paxos ? rule.n : s_need (operation, rule);
@@ -80,7 +80,7 @@ static void s_add_parts (const coordinator_t *self, operation_t *operation, uint
             ring_slot (self->ring, operation->partition, (uint8_t) __builtin_ctz (left))->region;
         quorum_rule_t rule =
             quorum_rule_in (self->ring, &self->settings, operation->partition, region);
-        uint8_t need = s_need_far (operation, rule);
+        uint8_t need = s_need_remote (operation, rule);
         left &= ~(unsigned) rule.slots;
         if (need == 0 || (!operation->each && region != ring_region (self->ring)))
             continue;

@@ -41,11 +41,11 @@ static uint64_t s_hinted_ms (const coordinator_t *self, unsigned blocks)
 {
     const store_stats_reply_t *stats = &self->store_stats;
     const uint64_t hinted[LIMIT_REGIONS] = {stats->hinted_0, stats->hinted_1, stats->hinted_2};
-    uint64_t most = 0;
+    uint64_t max_ms = 0;
     for (unsigned block = 0; block < LIMIT_REGIONS; block++)
-        if ((blocks >> block & 1) && hinted[block] > most)
-            most = hinted[block];
-    return most;
+        if ((blocks >> block & 1) && hinted[block] > max_ms)
+            max_ms = hinted[block];
+    return max_ms;
 }
 
 /*  Returns a bit for each block of slots that is remote, and serves no local requests. */

@@ -183,7 +183,7 @@ static void s_report (coordinator_t *self, bool always, effects_t *effects)
 static void s_count_missed (coordinator_t *self)
 {
     path_report_t *report = &self->paths.report;
-    unsigned least = UINT32_MAX;
+    unsigned min_ticks = UINT32_MAX;
     report->missed = report->missed_count = 0;
     for (const member_t *member = NULL; (member = s_next (self->ring, member)) != NULL;) {
         peer_entry_t *peer = peer_health_entry (&self->peer_health, member->node);
@@ -193,8 +193,8 @@ static void s_count_missed (coordinator_t *self)
         bool lost = path->awaited || !paths_serves (self, member->node);
         path->lost_ticks = lost ? path->lost_ticks + 1 : 0;
         report->missed_count += lost;
-        if (lost && path->lost_ticks < least) {
-            least = path->lost_ticks;
+        if (lost && path->lost_ticks < min_ticks) {
+            min_ticks = path->lost_ticks;
             report->missed = member->node;
         }
     }

@@ -35,15 +35,15 @@ typedef struct {
     uint64_t request;
     uint64_t end; /* the total bytes of states sent, including this request's */
     uint64_t sent_us;
-} link_mark_t;
+} link_position_t;
 
 /*  The messages on their way to a peer (crossing.h). Zeroed: none. */
 typedef struct {
     uint64_t crossed; /* bytes that have arrived or are lost */
-    link_mark_t last;
-    link_mark_t watched; /* This message is timed. Once it is answered, `last` replaces it. */
-    uint64_t large;      /* the last request with a large state, until it is answered; else 0 */
-    uint64_t drained_us; /* All messages sent before this time have arrived or are lost. */
+    link_position_t last;
+    link_position_t watched; /* This message is timed. Once it is answered, `last` replaces it. */
+    uint64_t large;          /* the last request with a large state, until it is answered; else 0 */
+    uint64_t drained_us;     /* All messages sent before this time have arrived or are lost. */
 } unanswered_t;
 
 typedef struct {

@@ -21,9 +21,9 @@
 
 #define BACKOFF_MIN_US 300u
 #define BACKOFF_DOUBLINGS_MAX 5u
-#define PATIENCE_US 50000u  /* A rival's proposal gets this time for its commit, plus ... */
-#define PATIENCE_ROUNDS 4u  /* ... this many round trips. */
-#define DRY_MINT_US 500000u /* After this time, the request or its reply counts as lost. */
+#define PATIENCE_US 50000u      /* A rival's proposal gets this time for its commit, plus ... */
+#define PATIENCE_ROUND_TRIPS 4u /* ... this many round trips. */
+#define DRY_MINT_US 500000u     /* After this time, the request or its reply counts as lost. */
 #define RECOVERY_US 5000000u
 #define PROPOSAL_MAX_BYTES (LIMIT_STATE_BYTES / LIMIT_REPLICAS)
 
@@ -113,8 +113,8 @@ static void s_answer_forgotten (coordinator_t *self, operation_t *operation, eff
 
 /* ---- entering a phase ---- */
 
-static void s_round (coordinator_t *self, operation_t *operation, operation_phase_t phase,
-                     bytes_t state)
+static void s_begin_vote (coordinator_t *self, operation_t *operation, operation_phase_t phase,
+                          bytes_t state)
 {
     votes_begin (self, operation, &state);
     operation->phase = phase;
@@ -124,7 +124,7 @@ static void s_round (coordinator_t *self, operation_t *operation, operation_phas
 
 static void s_look (coordinator_t *self, operation_t *operation)
 {
-    s_round (self, operation, PHASE_LOOK, bytes_view (NULL, 0));
+    s_begin_vote (self, operation, PHASE_LOOK, bytes_view (NULL, 0));
 }
 
 static void s_promise (coordinator_t *self, operation_t *operation, const object_t *seen)
@@ -132,7 +132,7 @@ static void s_promise (coordinator_t *self, operation_t *operation, const object
     paxos_part_t *paxos = operation->paxos;
     uint64_t time_us = self->time_ms * 1000 + self->wall_us;
     paxos->ballot = paxos_next_ballot (seen, time_us, rng_next (&self->rng));
-    s_round (self, operation, PHASE_PROMISE, paxos_promise (paxos->ballot));
+    s_begin_vote (self, operation, PHASE_PROMISE, paxos_promise (paxos->ballot));
 }
 
 /*  Waits for a random time around `mean_us`. PHASE_LOOK follows. */
@@ -167,7 +167,7 @@ static void s_propose (coordinator_t *self, operation_t *operation, const object
     /* If a later look finds this proposal open, it must not wait for another request's commit. */
     paxos->rival = paxos->ballot;
     paxos->rival_us = 0;
-    s_round (self, operation, PHASE_PROPOSE, paxos_propose (paxos->ballot, paxos->value));
+    s_begin_vote (self, operation, PHASE_PROPOSE, paxos_propose (paxos->ballot, paxos->value));
 }
 
 /*  Adds a revision to `value`. Its old list of revisions must be borrowed, as it is not freed. */
@@ -280,13 +280,13 @@ static bool s_settles (coordinator_t *self, operation_t *operation, const object
 static void s_on_look (coordinator_t *self, operation_t *operation, const object_t *seen)
 {
     paxos_part_t *paxos = operation->paxos;
-    uint64_t now_us = self->stepped_us, round_us = now_us - paxos->entered_us;
+    uint64_t now_us = self->stepped_us, round_trip_us = now_us - paxos->entered_us;
     if (ballot_compare (ballot_accepted (seen), paxos->rival) != 0) {
         paxos->rival = ballot_accepted (seen);
         paxos->rival_us = now_us;
     }
     uint64_t waited_us = now_us - paxos->rival_us;
-    if (seen->proposal.size > 0 && waited_us < PATIENCE_US + PATIENCE_ROUNDS * round_us &&
+    if (seen->proposal.size > 0 && waited_us < PATIENCE_US + PATIENCE_ROUND_TRIPS * round_trip_us &&
         4 * waited_us < operation->deadline_us - operation->began_us)
         s_back_off (self, operation, waited_us / 4);
     else
@@ -334,8 +334,8 @@ static void s_on_chosen (coordinator_t *self, operation_t *operation, effects_t 
     object_clear (&value);
 }
 
-static void s_on_votes (coordinator_t *self, operation_t *operation, const object_t *seen,
-                        effects_t *effects)
+static void s_on_vote_end (coordinator_t *self, operation_t *operation, const object_t *seen,
+                           effects_t *effects)
 {
     bool granted = ballot_compare (ballot_promised (seen), operation->paxos->ballot) == 0;
     if (operation->phase == PHASE_PROPOSE) {
@@ -380,8 +380,8 @@ static void s_on_dry_mint (coordinator_t *self, operation_t *operation, mint_rep
 /* ---- events ---- */
 
 /*  Returns true if the vote has ended. */
-static bool s_count_votes (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                           effects_t *effects)
+static bool s_advance_vote (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                            effects_t *effects)
 {
     votes_outcome_t outcome = votes_advance (self, operation, now_us, effects);
     if (outcome == VOTES_ENOUGH) {
@@ -391,7 +391,7 @@ static bool s_count_votes (coordinator_t *self, operation_t *operation, uint64_t
         /* A malformed answer becomes a refusal in get_merge, so the answers are counted again. */
         get_merge (self, operation, &seen, &merged);
         if (votes_advance (self, operation, now_us, effects) == VOTES_ENOUGH)
-            s_on_votes (self, operation, &seen, effects);
+            s_on_vote_end (self, operation, &seen, effects);
         object_clear (&seen);
         bytes_clear (&merged);
     } else if (outcome == VOTES_TOO_FEW && warmup_awaits_slots (self, operation, now_us))
@@ -433,7 +433,7 @@ static bool s_run (coordinator_t *self, operation_t *operation, uint64_t now_us,
                 operation_wake (operation, operation->paxos->resume_us);
             break;
         case PHASE_REPLICATE: return put_replicate (self, operation, now_us, effects);
-        default: ended = s_count_votes (self, operation, now_us, effects);
+        default: ended = s_advance_vote (self, operation, now_us, effects);
         }
     if (operation->answered)
         key_queue_leave (self, operation);

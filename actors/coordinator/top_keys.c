@@ -3,8 +3,8 @@
 
 #include "messages/memory.h"
 
-#define SAMPLE_BITS 5u   /* one request in 32 */
-#define LEAST_SAMPLES 3u /* A key with fewer samples is not reported: they may be chance. */
+#define SAMPLE_BITS 5u /* one request in 32 */
+#define SAMPLES_MIN 3u /* A key with fewer samples is not reported: they may be chance. */
 
 void top_keys_clear (top_keys_t *self)
 {
@@ -48,7 +48,7 @@ static top_entry_t *s_enter (top_entry_t *entries, uint64_t *hashes, size_t coun
 
 static void s_index_large (top_keys_t *self)
 {
-    self->least_bytes = self->large[s_lightest (self->large, TOP_KEYS_LARGE_COUNT)].weight;
+    self->min_bytes = self->large[s_lightest (self->large, TOP_KEYS_LARGE_COUNT)].weight;
     self->large_bits = 0;
     for (size_t i = 0; i < TOP_KEYS_LARGE_COUNT; i++)
         self->large_bits |= UINT64_C (1) << self->large_hashes[i] % 64;
@@ -70,7 +70,7 @@ void top_keys_note (top_keys_t *self, bytes_t key, uint64_t hash, uint64_t bytes
         busy->samples++;
         busy->bytes = bytes;
     }
-    if (bytes == 0 || (bytes <= self->least_bytes && !s_is_large (self, hash)))
+    if (bytes == 0 || (bytes <= self->min_bytes && !s_is_large (self, hash)))
         return;
     top_entry_t *large = s_enter (self->large, self->large_hashes, TOP_KEYS_LARGE_COUNT, key, hash);
     large->weight = large->bytes = bytes;
@@ -108,7 +108,7 @@ top_key_list_t top_keys_list (const top_keys_t *self)
         .items = memory_new (TOP_KEYS_BUSY_COUNT + TOP_KEYS_LARGE_COUNT, sizeof *list.items)};
     double span_s = self->span_s + 0.5; /* On average, half of the current second has passed. */
     for (size_t i = 0; i < TOP_KEYS_BUSY_COUNT; i++)
-        if (self->busy[i].samples >= LEAST_SAMPLES)
+        if (self->busy[i].samples >= SAMPLES_MIN)
             s_append (&list, &self->busy[i],
                       (double) (self->busy[i].samples << SAMPLE_BITS) / span_s);
     for (size_t i = 0; i < TOP_KEYS_LARGE_COUNT; i++)

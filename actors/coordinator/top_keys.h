@@ -28,9 +28,9 @@ typedef struct {
 /*  Zeroed: empty. */
 typedef struct {
     uint64_t busy_hashes[TOP_KEYS_BUSY_COUNT], large_hashes[TOP_KEYS_LARGE_COUNT];
-    uint64_t large_bits;  /* a filter: bit `hash % 64` is set for each of `large_hashes` */
-    uint64_t least_bytes; /* the smallest size in `large` */
-    uint64_t draw;        /* chooses the samples */
+    uint64_t large_bits; /* a filter: bit `hash % 64` is set for each of `large_hashes` */
+    uint64_t min_bytes;  /* the smallest size in `large` */
+    uint64_t draw;       /* chooses the samples */
     uint64_t second;
     double span_s; /* the time that the samples cover */
     top_entry_t busy[TOP_KEYS_BUSY_COUNT], large[TOP_KEYS_LARGE_COUNT];

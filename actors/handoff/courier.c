@@ -40,7 +40,7 @@ typedef enum {
 } walk_phase_t;
 
 struct courier {
-    unsigned lane;
+    unsigned destination;
     const char *name;
     const ring_t *ring; /* borrowed for one call */
     uint64_t walk_us;   /* when the next walk begins */
@@ -74,13 +74,13 @@ struct courier {
 
 /* ---- life ---- */
 
-courier_t *courier_new (unsigned lane, const char *name, uint64_t seed)
+courier_t *courier_new (unsigned destination, const char *name, uint64_t seed)
 {
     courier_t *self = memory_new (1, sizeof *self);
-    self->lane = lane;
+    self->destination = destination;
     self->name = name;
     self->walk_us = UINT64_MAX;
-    in_flight_init (&self->in_flight, lane > 0 ? IN_FLIGHT_STATES : OUTSTANDING_COUNT, seed);
+    in_flight_init (&self->in_flight, destination > 0 ? IN_FLIGHT_STATES : OUTSTANDING_COUNT, seed);
     return self;
 }
 
@@ -121,7 +121,7 @@ static void s_ask_page (courier_t *self, walk_phase_t phase, effects_t *effects)
 static hint_route_t s_route (courier_t *self)
 {
     const slot_id_t id = {self->partition, self->slot};
-    if (routes_lane (self->ring, id) != self->lane)
+    if (routes_destination (self->ring, id) != self->destination)
         return (hint_route_t){0};
     return routes_find (self->ring, &self->receivers, id);
 }
@@ -482,7 +482,7 @@ bool courier_has_backlog (const courier_t *self, uint64_t now_us)
 {
     bool moves = self->moved_us > 0 && now_us < self->moved_us + LOST_MAX_US;
     bool first_try =
-        self->lane > 0 && self->in_flight.rate_limit.states > 0 && self->rest_us == SOON_US;
+        self->destination > 0 && self->in_flight.rate_limit.states > 0 && self->rest_us == SOON_US;
     return now_us > self->begun_us + BACKLOG_US && (moves || first_try);
 }
 

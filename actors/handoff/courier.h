@@ -19,7 +19,7 @@
 typedef struct courier courier_t;
 
 /*  `name` is this node's, and must outlive the courier. `seed` is as in in_flight_init. */
-courier_t *courier_new (unsigned lane, const char *name, uint64_t seed);
+courier_t *courier_new (unsigned destination, const char *name, uint64_t seed);
 void courier_destroy (courier_t **self_p);
 
 /*  Takes an allowance, a hint_page_reply or a replicate_reply, and ignores replies to other

@@ -16,7 +16,7 @@ typedef struct {
     ring_t *ring;  /* NULL until gossip has sent one */
     uint64_t view; /* owners and their reachability, in one number */
     bool stopping;
-    courier_t *couriers[ROUTES_LANES];
+    courier_t *couriers[ROUTES_DESTINATIONS];
 } handoff_t;
 
 static void *handoff_create (const setup_t *setup)
@@ -24,8 +24,8 @@ static void *handoff_create (const setup_t *setup)
     handoff_t *self = memory_new (1, sizeof *self);
     rng_t rng = setup->rng;
     self->settings = *setup->settings;
-    for (unsigned lane = 0; lane < ROUTES_LANES; lane++)
-        self->couriers[lane] = courier_new (lane, self->settings.name, rng_next (&rng));
+    for (unsigned i = 0; i < ROUTES_DESTINATIONS; i++)
+        self->couriers[i] = courier_new (i, self->settings.name, rng_next (&rng));
     return self;
 }
 
@@ -34,8 +34,8 @@ static void handoff_destroy (void **core_p)
     handoff_t *self = *core_p;
     if (self == NULL)
         return;
-    for (unsigned lane = 0; lane < ROUTES_LANES; lane++)
-        courier_destroy (&self->couriers[lane]);
+    for (unsigned i = 0; i < ROUTES_DESTINATIONS; i++)
+        courier_destroy (&self->couriers[i]);
     ring_destroy (&self->ring);
     free (self);
     *core_p = NULL;
@@ -59,16 +59,16 @@ static uint64_t s_view (const ring_t *ring, uint64_t now_us)
 static void s_follow_view (handoff_t *self, uint64_t now_us)
 {
     uint64_t view = s_view (self->ring, now_us);
-    unsigned lanes = ring_has_regions (self->ring) ? ROUTES_LANES : 1;
-    for (unsigned lane = 0; lane < lanes && view != self->view; lane++)
-        courier_hurry (self->couriers[lane], now_us);
+    unsigned count = ring_has_regions (self->ring) ? ROUTES_DESTINATIONS : 1;
+    for (unsigned i = 0; i < count && view != self->view; i++)
+        courier_hurry (self->couriers[i], now_us);
     self->view = view;
 }
 
 static void s_report_backlog (const handoff_t *self, uint64_t now_us, effects_t *effects)
 {
-    for (unsigned lane = 0; lane < ROUTES_LANES; lane++)
-        if (courier_has_backlog (self->couriers[lane], now_us)) {
+    for (unsigned i = 0; i < ROUTES_DESTINATIONS; i++)
+        if (courier_has_backlog (self->couriers[i], now_us)) {
             message_t *message = message_new (MESSAGE_path_report);
             message->path_report.refuses = REFUSES_COMPARISONS;
             effects_send_here (effects, ROLE_COORDINATOR, &message);
@@ -85,8 +85,8 @@ static void s_message (handoff_t *self, const event_t *event, effects_t *effects
         ring_apply_peers (self->ring, &message->peers, event->now_us);
     else if (message->type == MESSAGE_allowance)
         s_report_backlog (self, event->now_us, effects);
-    for (unsigned lane = 0; lane < ROUTES_LANES; lane++)
-        courier_take (self->couriers[lane], self->ring, event, effects);
+    for (unsigned i = 0; i < ROUTES_DESTINATIONS; i++)
+        courier_take (self->couriers[i], self->ring, event, effects);
     bool changed = message->type == MESSAGE_snapshot || message->type == MESSAGE_peers;
     if (changed && self->ring != NULL)
         s_follow_view (self, event->now_us);
@@ -98,11 +98,11 @@ static void handoff_step (void *core, const event_t *event, effects_t *effects)
     self->stopping = self->stopping || event->kind == EVENT_STOP;
     if (event->kind == EVENT_MESSAGE)
         s_message (self, event, effects);
-    for (unsigned lane = 0; lane < ROUTES_LANES; lane++) {
+    for (unsigned i = 0; i < ROUTES_DESTINATIONS; i++) {
         if (!self->stopping && self->ring != NULL)
-            courier_advance (self->couriers[lane], self->ring, event, effects);
+            courier_advance (self->couriers[i], self->ring, event, effects);
         if (event->kind == EVENT_DRAINED)
-            courier_flush (self->couriers[lane], effects);
+            courier_flush (self->couriers[i], effects);
     }
 }
 

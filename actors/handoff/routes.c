@@ -93,7 +93,7 @@ static hint_route_t s_to_fallback (const ring_t *ring, receivers_t *receivers, s
 
 /* ---- to a region ---- */
 
-unsigned routes_lane (const ring_t *ring, slot_id_t id)
+unsigned routes_destination (const ring_t *ring, slot_id_t id)
 {
     unsigned slots = ring_outbox_slots (ring, id.partition, id.slot);
     for (uint8_t slot = 0; slots >> slot != 0; slot++)
@@ -150,7 +150,7 @@ hint_route_t routes_find (const ring_t *ring, receivers_t *receivers, slot_id_t 
     if (id.partition >= ring_identity (ring)->partitions)
         return (hint_route_t){0};
     hint_route_t route =
-        (routes_lane (ring, id) > 0 ? s_to_region : s_to_owner) (ring, receivers, id);
+        (routes_destination (ring, id) > 0 ? s_to_region : s_to_owner) (ring, receivers, id);
     return route.count == 0 && s_leaves (ring) ? s_to_fallback (ring, receivers, id) : route;
 }
 

@@ -14,7 +14,7 @@
 
 /*  Destination 0 is this node's region. Destination 1 + b is the remote region that has block b of
  *  the slots. A block has LIMIT_REGION_REPLICAS slots. */
-#define ROUTES_LANES (1u + LIMIT_REGIONS)
+#define ROUTES_DESTINATIONS (1u + LIMIT_REGIONS)
 
 typedef struct {
     uint64_t node;
@@ -48,7 +48,7 @@ typedef struct {
 receiver_t *routes_receiver (receivers_t *receivers, uint64_t node);
 void routes_begin_walk (receivers_t *receivers);
 
-unsigned routes_lane (const ring_t *ring, slot_id_t id);
+unsigned routes_destination (const ring_t *ring, slot_id_t id);
 hint_route_t routes_find (const ring_t *ring, receivers_t *receivers, slot_id_t id);
 bool routes_equal (const hint_route_t *one, const hint_route_t *other);
 

@@ -103,7 +103,7 @@ Test (proposer, a_malformed_vote_does_not_count)
     rig_close (&rig);
 }
 
-Test (proposer, a_round_asks_a_majority_and_avoids_a_late_owner)
+Test (proposer, a_vote_asks_a_majority_and_avoids_a_late_owner)
 {
     rig_t rig;
     rig_open (&rig, 3, 2, 2);
