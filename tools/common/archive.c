@@ -10,7 +10,7 @@
 
 #define VERSION 1u
 #define ROUNDS_VERSION 2u
-#define TAIL_BYTES 1024 /* The last record of such a file is shorter. */
+#define TAIL_BYTES 1024 /* The last record of a continuous backup's file is shorter. */
 #define HEAD_BYTES 5u   /* header of a MessagePack bin with a 32-bit length */
 #define CHECK_BYTES 9u  /* the 64-bit checksum after the bin */
 #define HEAD_CODE 0xc6
@@ -177,7 +177,7 @@ int archive_add (archive_t *self, bytes_t key, const object_t *object)
     /* Release 0.4.0 refuses a record with this field, but would not notice it in `erased`. */
     bool changes = object_has (object, SIBLINGS_OF_CHANGES);
     record.has |= changes ? CODEC_BIT (export_record, ends_and_marks) : 0;
-    if (!key_end_is_single (object)) /* release 0.5.0 would misread it, and so refuses it */
+    if (!key_end_is_single (object)) /* The field makes 0.5.0 refuse what it would misread. */
         GIVE (export_record, &record, lifetimes, true);
     self->keys += record.values.count > 0;
     bool alone = record.values.count > 0 || changes || self->erased.count == LIMIT_ERASED_COUNT;
@@ -258,7 +258,8 @@ static const char *s_read (archive_t *self, archived_t *archived)
     return s_damaged;
 }
 
-/*  The checksum of the record before it is the seed of its own, so it is checked like any other. */
+/*  Searches the file's tail for a record that reaches exactly to the end. The 8 bytes before a
+ *  record are the previous checksum, which is the seed that verifies this one. */
 const char *archive_read_last (FILE *file, archived_t *last)
 {
     uint8_t tail[TAIL_BYTES];

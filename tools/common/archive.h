@@ -17,7 +17,7 @@ typedef struct {
     FILE *file;
     uint64_t checksum;                /* of the last record */
     uint64_t records;                 /* of keys, so far */
-    uint64_t keys;                    /* that have values, ended or not */
+    uint64_t keys;                    /* keys with values, expired ones included */
     buffer_t buffer;                  /* one record */
     exported_tombstone_list_t erased; /* deleted keys to write or to return; owned */
     size_t handed;                    /* how many of them were returned */

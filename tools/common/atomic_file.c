@@ -179,7 +179,7 @@ int atomic_file_commit (atomic_file_t *self, const char *suffix, bool fresh, cha
     if (!whole)
         s_fail (path, "written", why);
     else if (self->path)
-        (void) folder_sync_of (path); /* not each file system supports it */
+        (void) folder_sync_of (path); /* Some file systems cannot sync a folder. */
     int error = errno;
     atomic_file_discard (self);
     errno = error;

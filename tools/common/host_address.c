@@ -72,7 +72,8 @@ bool host_address_route (const endpoint_t *host, endpoint_t *own)
     size_t count = host_address_resolve (host, addresses);
     bool found = false;
     for (size_t i = 0; i < count && !found; i++) {
-        if (host_address_is_loopback (&addresses[i])) { /* the kernel says 127.0.0.1 for all */
+        /* The kernel would always pick 127.0.0.1. */
+        if (host_address_is_loopback (&addresses[i])) {
             *own = addresses[i];
             return true;
         }

@@ -12,11 +12,12 @@
 /*  Accepts a name or an address, with or without tcp:// and a port. An IPv6 address needs brackets
  *  only before a port. */
 bool host_address_parse (const char *text, endpoint_t *endpoint);
-/*  The addresses of a host with its port, IPv4 first. Returns their number. */
+/*  Writes the host's addresses, IPv4 first, each with the host's port. Returns their number. */
 size_t host_address_resolve (const endpoint_t *host, endpoint_t addresses[LIMIT_ADDRESSES_COUNT]);
-/*  The address of this machine that reaches the host. Sends nothing. False if there is none. */
+/*  Sets `own` to the local address that has a route to the host, without sending a packet. Returns
+ *  false if there is no route. */
 bool host_address_route (const endpoint_t *host, endpoint_t *own);
-/*  0 if that port of the address can be bound, or else the errno. Port 0 is any. */
+/*  Returns 0 if the port can be bound on the address, or else the errno. Port 0 means any port. */
 int host_address_try (const endpoint_t *address, unsigned port);
 bool host_address_is_loopback (const endpoint_t *address);
 

@@ -9,13 +9,13 @@
 #include "messages/catalogue.h"
 #include "timestamp.h"
 
-#define AGREE_MS 30000 /* clocks agree within this; a busy node hears the others late */
+#define AGREE_MS 30000 /* The tolerance is wide, as a busy node reads others' clocks late. */
 
 /*  One node's own clock. */
 typedef struct {
     bytes_t node;
-    uint64_t ahead_ms; /* of the steady clock */
-    int64_t took_ms;   /* the request for it */
+    uint64_t ahead_ms; /* the node's clock minus this machine's monotonic clock */
+    int64_t took_ms;   /* round trip of the request that read the clock */
 } reading_t;
 
 uint64_t cluster_time_ms (const cluster_time_t *self)
@@ -29,8 +29,9 @@ static bool s_agree (uint64_t one_ms, uint64_t other_ms, int64_t within_ms)
     return apart_ms >= -within_ms && apart_ms <= within_ms;
 }
 
-/*  Turns each `clock_offset` into the member's lead on the steady clock, and returns that of the
- *  median. Before 0.5.0 there are no offsets: then only the clock that was read is known. */
+/*  Rewrites each member's `clock_offset` as an offset from this machine's monotonic clock, and
+ *  returns that offset for the median. Nodes before 0.5.0 report no offsets, so with them only the
+ *  clock in `reading` is known. */
 static uint64_t s_relate (member_status_list_t members, const reading_t *reading)
 {
     member_status_t *read = NULL;
@@ -56,7 +57,8 @@ static bool s_shows (const member_status_t *member, uint64_t ahead_ms, int64_t w
            s_agree ((uint64_t) member->clock_offset, ahead_ms, within_ms);
 }
 
-/*  False if the time is in doubt. */
+/*  Chooses the median if a majority of the members or this machine agrees with it, and otherwise a
+ *  member's clock that agrees with this machine. Returns false if there is neither. */
 static bool s_choose (cluster_time_t *self, member_status_list_t members, const reading_t *reading)
 {
     self->ahead_ms = s_relate (members, reading);
@@ -75,14 +77,15 @@ static bool s_choose (cluster_time_t *self, member_status_list_t members, const 
     return false;
 }
 
-/*  A node of a later release goes by the median that it knows, which of two clocks is its own. */
+/*  Returns true if the member judges expiry by its own clock. From 0.6.0 on a node uses the median
+ *  of the members' clocks, but with only two members that is its own clock. */
 static bool s_goes_alone (const member_status_t *member, size_t members)
 {
     return members <= 2 || bytes_equal (member->version, bytes_text ("0.4.0")) ||
            bytes_equal (member->version, bytes_text ("0.5.0"));
 }
 
-/*  `only` is the one node that gets requests, or empty. */
+/*  Sets `fast` and `slow`. If all requests go to one node, `only` names it; else it is empty. */
 static void s_name_wrong (cluster_time_t *self, member_status_list_t members, bytes_t only)
 {
     for (size_t i = 0; i < members.count; i++) {
@@ -121,7 +124,8 @@ command_exit_t cluster_time_ask (cluster_time_t *self, cw_client_t *client)
     *self = (cluster_time_t){0};
     uint64_t sent_ms = clock_now_us () / 1000;
     cw_status_t status = answer_ask (&answer, client, "stats", NULL);
-    bool pings = status == CW_FORBIDDEN; /* a node that has users tells its time there too */
+    /* A user who may not ask `stats` gets the time by `ping`. */
+    bool pings = status == CW_FORBIDDEN;
     if (pings)
         status = answer_ask (&answer, client, "ping", NULL);
     command_exit_t result = status == CW_OK ? COMMAND_DONE : command_fail (client, status);

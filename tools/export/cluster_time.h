@@ -1,8 +1,8 @@
 /*  cluster_time.h - the median of the members' clocks, by which exports and imports judge expiry.
  *
- *  A node is asked once, and this machine's steady clock carries the time on. It is behind by the
- *  way of one reply, so nothing ends early. This machine's wall clock only has a vote if no
- *  majority of the members is known to agree.
+ *  A node is asked once, and this machine's monotonic clock advances the time from there. The
+ *  result lags by the travel time of one reply, so nothing expires early. This machine's wall clock
+ *  is consulted only if no majority of the members is known to agree.
  */
 #ifndef CARTWHEEL_CLUSTER_TIME_H
 #define CARTWHEEL_CLUSTER_TIME_H
@@ -13,12 +13,12 @@
 /*  Up to 0.5.0, a node lists keys and counts a `ttl` by its own clock. `fast` and `slow` name such
  *  a node that has a wrong clock and may get the command's requests, or are empty. */
 typedef struct {
-    uint64_t ahead_ms; /* of the steady clock */
+    uint64_t ahead_ms; /* the cluster's time minus this machine's monotonic clock */
     char fast[LIMIT_NAME_BYTES + 1];
     char slow[LIMIT_NAME_BYTES + 1];
 } cluster_time_t;
 
-/*  The refusal of a `ttl`, with the name of such a node. */
+/*  This message refuses a `ttl`. Its argument is `fast` or `slow`. */
 #define CLUSTER_TIME_WRONG                                                  \
     "%s would set the expiry by its wrong clock; set that clock (NTP), or " \
     "choose one other node with --node"
@@ -27,7 +27,7 @@ typedef struct {
  *  the time of the node that was asked. After any other failure it is zeroed. */
 command_exit_t cluster_time_ask (cluster_time_t *self, cw_client_t *client);
 
-/*  Now, in ms since 1970. */
+/*  Returns the cluster's current time, in ms since 1970. */
 uint64_t cluster_time_ms (const cluster_time_t *self);
 
 #endif

@@ -312,8 +312,6 @@ static command_exit_t s_tell_missing (uint64_t missing, const char *path, bool b
     return COMMAND_REFUSED;
 }
 
-/*  A failed or incomplete export leaves the previous file intact: it may have keys that are
- *  unreadable today. */
 static void s_warn_of_regions (cw_client_t *client)
 {
     answer_t answer = {0};
@@ -331,6 +329,8 @@ static void s_warn_of_regions (cw_client_t *client)
     answer_clear (&answer);
 }
 
+/*  A failed or incomplete export leaves the previous file intact: it may have keys that are
+ *  unreadable today. */
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     if (options_given (options, "--follow"))

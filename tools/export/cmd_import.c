@@ -161,7 +161,7 @@ static command_exit_t s_compare (import_t *self, job_t *job, const completion_t 
     bool refused =
         prior_read_judge (read, CW_OK, prior_read_lacks_owner (&got, false)) == PRIOR_REFUSE;
     job->read = !refused || job->strict;
-    job->strict = job->strict || refused; /* such a read waits for the owners */
+    job->strict = job->strict || refused; /* A strict read waits for the owners. */
     job->damaged = job->damaged || damaged;
     job->part = 0;
     job->siblings_limit = self->rules.limits.siblings_count;

@@ -18,7 +18,7 @@
 #define TITLES_BYTES 400u           /* of the list of columns in an error */
 #define MAX_COLUMNS 16384u          /* as in a spreadsheet */
 #define BLOCK_BYTES 65536u          /* by which libcsv grows a cell */
-#define NOTES_SHOWN 20u             /* about single rows */
+#define NOTES_SHOWN 20u             /* max number of warnings about single rows */
 #define STRICT (CSV_STRICT | CSV_STRICT_FINI | CSV_REPALL_NL)
 
 struct csv_reader {
@@ -38,7 +38,7 @@ struct csv_reader {
     size_t titles_count;
     bool header_too_long;
     bytes_t header_text; /* as in the file; owned */
-    buffer_t text;       /* of the current row, while it may be the header again */
+    buffer_t text;       /* the start of the current row, to detect a repeated header */
     size_t unnamed;      /* columns before the first title, where pandas and R number the rows */
     size_t notes;
 };
@@ -348,7 +348,7 @@ static bool s_is_short (const csv_reader_t *self)
     return false;
 }
 
-/*  Whether the cell is R's mark of a missing number or time. */
+/*  Returns true if a column of numbers or times has "NA", which R writes for a missing value. */
 static bool s_is_missing (const char *name, bytes_t cell)
 {
     return bytes_equal (cell, bytes_text ("NA")) &&
@@ -425,7 +425,7 @@ static void s_note (csv_reader_t *self, uint64_t line, const char *sentence)
         command_say ("%s: line %" PRIu64 " %s", self->name, line, sentence);
 }
 
-/*  Files that are joined keep their headers and byte order marks. */
+/*  Returns true if the row equals the header. Concatenated files repeat it, perhaps with a BOM. */
 static bool s_repeats_header (const csv_reader_t *self)
 {
     bytes_t text = buffer_view (&self->text);
@@ -434,8 +434,8 @@ static bool s_repeats_header (const csv_reader_t *self)
     return !self->text.overflowed && bytes_equal (line_reader_trim (text), self->header_text);
 }
 
-/*  Many programs write tabs or `|` without quoting. Two quotes in their data then join all rows
- *  between them into one cell. NULL, or the error. */
+/*  Many programs write files with tabs or `|` without quoting. Two stray quotes in the data then
+ *  join all rows between them into one cell. Returns an error if the row looks so, or NULL. */
 static const char *s_check_quotes (csv_reader_t *self, uint64_t line)
 {
     uint64_t breaks = self->lines->number - line, delimiters = 0;

@@ -295,7 +295,7 @@ static bool s_read_integer (bytes_t json, int64_t least, int64_t most, int64_t *
     errno = 0;
     *number = strtoll (text, &end, 10);
     bool whole = end != text && errno == 0;
-    /* R writes 100000 as 1e+05. A spreadsheet's 1.23457E+11 has lost digits. */
+    /* Accept R's 1e+05 in a string, but not a spreadsheet's 1.23457E+11, which has lost digits. */
     if (whole && *end && (!json_text_is (json, '"') || strstr (text, "e+"))) {
         json_t *parsed = json_loads (text, JSON_DECODE_ANY, NULL);
         double real = json_real_value (parsed);
@@ -476,8 +476,8 @@ static char *s_add_fields (entries_t *self, bytes_t fields, const entry_t *key)
     return error;
 }
 
-/*  Whether the line has its value's `expires` exactly as an export writes it. Up to 0.5.0, an
- *  export does not say that the fields lack that expiry. */
+/*  Returns true if the line has `expires` exactly where and how an export writes it. The fields of
+ *  such a line must not inherit that expiry time, but exports up to 0.5.0 do not say so. */
 static bool s_is_exported (const members_t *members)
 {
     static const char before[] = ",\"expires\":", time[] = "\"2030-01-31T12:00:00.000Z\"";

@@ -6,9 +6,10 @@
 
 #include "messages/memory.h"
 
-#define UNDATED_HLC 1u /* of an end that only overrides notes: each client's end is newer */
+/*  An expiry version with this clock overrides notes, but loses to any that a client writes. */
+#define UNDATED_HLC 1u
 
-/*  Whether it is a value or a share that only the key's end can hide. */
+/*  Returns true if the version is a value or a share whose own expiry time has not passed. */
 static bool s_is_content (const sibling_t *version, uint64_t wall_ms)
 {
     return !(version->flags & SIBLING_DELETED) && (version->ends == 0 || version->ends > wall_ms);
@@ -53,7 +54,7 @@ void import_end_clear (import_end_t *self)
     object_clear (&self->plain);
 }
 
-/*  Whether `other` has an end that the side has missed, for versions that the side knows. */
+/*  Returns true if `other` has a renewal that `side` has missed, for versions that `side` knows. */
 static bool s_renews (const import_side_t *other, const import_side_t *side, uint64_t wall_ms)
 {
     const context_t *seen = &side->state->context;
@@ -72,7 +73,7 @@ static bool s_has_ended (const import_side_t *side, const sibling_t *version, ui
     return !(version->flags & SIBLING_DELETED) && key_end_of (&side->ends, version) <= wall_ms;
 }
 
-/*  Whether the other side shows that version. */
+/*  Returns true if `other` has the same version, and it is live there. */
 static bool s_shows (const import_end_t *self, const import_side_t *other, const sibling_t *version)
 {
     const sibling_t *its = object_at (other->state, version->dot);
@@ -155,13 +156,13 @@ const import_side_t *import_end_choose (const import_end_t *self, const object_t
 typedef struct {
     const import_end_t *sides;
     draft_t *next;
-    uint64_t ends_ms; /* of the key; 0: it shows nothing */
-    bool uneven;      /* a version may keep the earlier end of its settled note */
-    key_ends_t ends;  /* of the next state */
-    sibling_t made;   /* one of them, if it is new */
+    uint64_t ends_ms; /* of the key; 0: no version is live */
+    bool uneven;      /* A version may keep an earlier expiry time from its note. */
+    key_ends_t ends;  /* the expiry versions of the next state */
+    sibling_t made;   /* a new expiry version, or zeroed if none is needed */
 } ending_t;
 
-/*  A version of the draft's base with the note that the cluster will have. */
+/*  Returns the version with the note that the cluster will store, in place of its settled note. */
 static sibling_t s_unsettle (const import_end_t *self, sibling_t version)
 {
     const sibling_t *stored = object_at (&self->plain, version.dot);
@@ -169,7 +170,9 @@ static sibling_t s_unsettle (const import_end_t *self, sibling_t version)
     return version;
 }
 
-/*  Whether the ends give each planned version the key's end. `since` gets the oldest one's time. */
+/*  Returns true if the planned expiry versions make each value and share expire at the intended
+ *  time. Sets `since` to the hybrid clock of the oldest of those, or UINT64_MAX if there is
+ *  none. */
 static bool s_fits (const ending_t *self, uint64_t *since)
 {
     const draft_t *next = self->next;
@@ -190,7 +193,8 @@ static bool s_fits (const ending_t *self, uint64_t *since)
     return fits;
 }
 
-/*  Takes the first that fits: the ends of both sides, the chosen one alone, none, or a new one. */
+/*  Chooses the expiry versions of the next state. It tries those of both sides, then only `chosen`
+ *  (none if that is NULL), and makes a new one if neither gives the intended time. */
 static void s_choose_ends (ending_t *self, const sibling_t *chosen)
 {
     const import_end_t *sides = self->sides;
@@ -204,13 +208,13 @@ static void s_choose_ends (ending_t *self, const sibling_t *chosen)
     self->ends.count = self->ends.items[0] != NULL;
     if ((!chosen || self->ends.count > 0) && s_fits (self, &since))
         return;
-    /* With its old time, so that a client's renewal meanwhile wins. */
+    /* The new version keeps the old clock, so that a client's concurrent renewal wins. */
     self->made = key_end_make ((dot_t){0}, chosen ? chosen->hlc : UNDATED_HLC, self->ends_ms);
     self->made.note = sides->notes ? MIN (since, self->made.hlc) : 0;
     self->ends = (key_ends_t){.count = 1, .items = {&self->made}};
 }
 
-/*  Whether a version of the plain merge is hidden in the next state. */
+/*  Returns true if a version of the plain merge counts as expired in the next state. */
 static bool s_stays_hidden (const ending_t *self, const sibling_t *version)
 {
     const import_end_t *sides = self->sides;
@@ -236,7 +240,7 @@ static void s_gather (const ending_t *self, sibling_list_t *all)
                                    : s_stays_hidden (self, stored) ? *stored
                                                                    : *version;
     }
-    /* After a renewal, an ended share would count beside its restored copy. */
+    /* An expired share must go, or after a renewal it would count beside its restored copy. */
     bool restores = object_has (&(object_t){.siblings = next->added}, SIBLING_SHARE);
     for (size_t i = 0; i < plain->siblings.count; i++) {
         const sibling_t *version = &plain->siblings.items[i];

@@ -11,7 +11,7 @@ typedef struct {
     bool types;                          /* all members have expiry, fields and counts */
     bool changes;                        /* all have the op `write`, ends of keys and marks */
     char old_node[LIMIT_NAME_BYTES + 1]; /* if not, the member that has least */
-    bool lifetimes;                      /* all are known to have an end for each version */
+    bool lifetimes;                      /* All members are known to store `sibling_t.note`. */
 } import_limits_t;
 
 /*  Reports a failure on standard error. */

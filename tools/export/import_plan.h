@@ -18,7 +18,7 @@
 typedef struct {
     bool revive;    /* replaced and deleted values come back */
     bool changes;   /* all members know ends and marks; one of 0.4.0 would drop them */
-    bool lifetimes; /* all are known to keep notes */
+    bool lifetimes; /* All members are known to store `sibling_t.note` (core/key_end.h). */
     uint64_t wall_ms;
     draft_limits_t limits;
 } import_rules_t;

@@ -4,12 +4,12 @@
 
 #include "entry.h"
 
-/*  Whether the text is such an object. One that looks like a single record is not, nor is one that
- *  wraps an array of records. With a layout of the user's own, each value must be an object. */
+/*  Returns true if the text is an object of keys and values, and not a single record or a wrapper
+ *  around an array of records. If entry_layout_is_own, each value must be an object. */
 bool json_pairs_fit (bytes_t text, const entry_layout_t *layout);
 
-/*  Replaces `record` with that of one member. It has `key`, and `value` or with such a layout the
- *  value's members. */
+/*  Replaces `record` with {"key":name,"value":value}. If entry_layout_is_own, the members of the
+ *  value take the place of "value". */
 void json_pairs_record (buffer_t *record, bytes_t name, bytes_t value,
                         const entry_layout_t *layout);
 

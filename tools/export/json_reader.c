@@ -75,7 +75,7 @@ static void s_count_brackets (json_reader_t *self, bytes_t text)
     }
 }
 
-/*  Like s_take, outside an array. */
+/*  Moves the piece to a record that is outside an array. Returns true if the record is complete. */
 static bool s_take_line (json_reader_t *self)
 {
     bytes_t piece = self->piece;
@@ -89,7 +89,7 @@ static bool s_take_line (json_reader_t *self)
         if (line.data[0] == '{' && strchr ("{[,", line.data[line.size - 1]))
             s_count_brackets (self, line);
     }
-    if (self->lines->ended && self->quoted) { /* no string has a line end */
+    if (self->lines->ended && self->quoted) { /* A JSON string cannot span lines. */
         self->open = 0;
         self->quoted = self->escaped = false;
     }

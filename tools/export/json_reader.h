@@ -14,13 +14,13 @@
 typedef struct {
     line_reader_t *lines;
     bytes_t piece;  /* what is left of the last one */
-    uint64_t line;  /* the last one from which a record has text */
+    uint64_t line;  /* number of the last line that gave text to a record */
     buffer_t text;  /* of the current record */
     bool skipping;  /* the current record is too long, and has been reported */
     bool has_lines; /* the file began with something else than an array */
     size_t depth;   /* of open brackets; 0: outside an array */
-    size_t open;    /* brackets of an object that goes on over further lines */
-    uint8_t last;   /* byte of that object, other than white space */
+    size_t open;    /* unclosed brackets of an object that spans lines */
+    uint8_t last;   /* that object's last byte other than white space */
     bool quoted;    /* inside a string */
     bool escaped;   /* after a backslash in it */
     uint64_t items; /* that have ended in the current array */
@@ -31,7 +31,7 @@ void json_reader_init (json_reader_t *self, line_reader_t *lines, size_t max_byt
 void json_reader_clear (json_reader_t *self);
 /*  The next line that is not empty, or the next item. Its text is not checked. False at the end. */
 bool json_reader_next (json_reader_t *self, text_record_t *record);
-/*  Whether only white space is left. It may read further lines; the last record stays valid. */
+/*  Returns true if only white space is left. It may read ahead; the last record stays valid. */
 bool json_reader_is_done (json_reader_t *self);
 
 #endif

@@ -148,7 +148,7 @@ static void s_set_large (loader_t *self, job_t *job)
     s_send (self, job, job->parts.count > 0 ? STEP_RESTORE : STEP_GET_WHOLE, &request);
 }
 
-/*  False if the count is the entry's. */
+/*  Sends the next request that brings the counter to the entry's value. Returns false when done. */
 static bool s_add (loader_t *self, job_t *job, const entry_t *entry)
 {
     if (job->target.counted && job->target.count == entry->count) {
@@ -306,7 +306,7 @@ static command_exit_t s_take_get (loader_t *self, job_t *job, const completion_t
     bool rewrites = job->batching || s_entry (job)->is_count;
     const prior_read_t read = {.purpose = rewrites ? PRIOR_FOR_REWRITE : PRIOR_FOR_PUT};
     bool good = prior_read_judge (read, CW_OK, prior_read_lacks_owner (&got, false)) == PRIOR_WRITE;
-    if (good && job->batching) /* otherwise single writes follow */
+    if (good && job->batching) /* Without a plan, the entries are written one by one. */
         batch_plan (&job->entries, &got, s_now_ms (self));
     codec_clear (&get_reply_schema, &got);
     const completion_t refusal = {.status = STATUS_UNAVAILABLE,

@@ -33,7 +33,7 @@ struct redis_source {
     const char *keyspace; /* its lines of the databases that are still to be read */
     unsigned long long cursor;
     uint64_t total;
-    bool lacks_field_ends; /* it does not know HPTTL */
+    bool lacks_field_ends; /* The server does not know HPTTL. */
     redis_source_page_t page;
 };
 
@@ -241,7 +241,7 @@ static void s_ask_field_ends (redis_source_t *self, const redis_source_key_t *ke
     free (number);
 }
 
-/*  `reply` has for each field the ms that are left; -1: no expiry; -2: it has gone. */
+/*  `reply` has the remaining ms of each field, -1 if it never expires, or -2 if it is gone. */
 static void s_set_field_ends (redis_source_t *self, redis_source_key_t *key,
                               const redisReply *reply)
 {
@@ -272,7 +272,7 @@ static void s_take_field_ends (redis_source_t *self, redis_source_key_t *key)
     const redisReply *reply = s_receive (self, "HPTTL", ANY_REPLY);
     if (!reply)
         return;
-    /* A server that counts such fields has the command, unless its settings hide it. */
+    /* If INFO has figures on expiring fields, HPTTL exists but is disabled, which is an error. */
     if (s_is_error (reply, "ERR unknown command") && !strstr (self->info, ",subexpiry=") &&
         !strstr (self->info, ",keys_with_volatile_items="))
         self->lacks_field_ends = true;

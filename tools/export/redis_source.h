@@ -1,8 +1,8 @@
 /*  redis_source.h - reads the strings, hashes and sets of a running Redis, a page at a time.
  *
  *  It sends only commands that read, through hiredis. A page takes five round trips: SCAN, the
- *  types, the sizes, the contents with their ends, and the ends of fields. So a key that is too
- *  large stays unread.
+ *  types, the sizes, the contents with their expiry times, and those of fields. So a key that is
+ *  too large stays unread.
  */
 #ifndef CARTWHEEL_REDIS_SOURCE_H
 #define CARTWHEEL_REDIS_SOURCE_H

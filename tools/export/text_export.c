@@ -164,8 +164,9 @@ static void s_write_line (const text_export_t *self, json_t *line, const field_v
     for (size_t i = 0; i < fields.count; i++) {
         json_t *field = json_object ();
         s_describe (self, field, &fields.items[i], state);
+        /* Without a `ttl` of 0, an import would give the field the line's expiry time. */
         if (json_object_get (line, "expires") && !json_object_get (field, "expires"))
-            json_object_set_new (field, "ttl", json_integer (0)); /* or it inherits the line's */
+            json_object_set_new (field, "ttl", json_integer (0));
         json_array_append_new (json_object_get (line, "fields"), field);
     }
     json_dumpf (line, self->file, JSON_COMPACT);
@@ -218,8 +219,8 @@ int text_export_begin (text_export_t *self, FILE *file, bool csv, bool raw)
     return ferror (file) ? -1 : 0;
 }
 
-/*  The live versions, each with the key's end as its note. If the key ends earlier for a value than
- *  for the others, that becomes the value's own end. The caller frees the list. */
+/*  Returns the live versions, each with the key's expiry time as its note. A value for which the
+ *  key expires earlier gets that time as its own expiry time. The caller frees the list. */
 static sibling_list_t s_level (text_export_t *self, const object_t *object, uint64_t now_ms)
 {
     sibling_list_t live = {.items = memory_new (object->siblings.count, sizeof (sibling_t))};

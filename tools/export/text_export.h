@@ -18,7 +18,7 @@ typedef struct {
     bool terminal;   /* the file is one */
     uint64_t keys;   /* written so far */
     uint64_t values; /* likewise; a count is one */
-    bool prolonged;  /* a count ends before its key */
+    bool prolonged;  /* A counter expires before its key, which text cannot express. */
 } text_export_t;
 
 /*  Each function returns 0, or -1 with errno if the file cannot be written. */

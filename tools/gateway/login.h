@@ -5,8 +5,8 @@
 
 #include "tools/cli/connect.h"
 
-#define LOGINS_COUNT 80u     /* of one gateway */
-#define LOGIN_NODES_COUNT 8u /* of the gateway's, that a login connects to */
+#define LOGINS_COUNT 80u     /* max tokens that one gateway keeps */
+#define LOGIN_NODES_COUNT 8u /* A login connects to at most so many of the given nodes. */
 #define LOGIN_IDLE_COUNT 4u
 
 typedef struct login {
@@ -14,15 +14,15 @@ typedef struct login {
     credentials_t token;
     size_t slot;     /* below LOGINS_COUNT */
     uint64_t serial; /* differs for each token that has had the slot; from 1 */
-    size_t holders;  /* while there is one, it keeps its slot */
-    bool proven;     /* a node has accepted it, and none has refused it since */
+    size_t holders;  /* reference count; the slot can be reused only at 0 */
+    bool proven;     /* A node has accepted the token, and none has refused it since. */
     cw_client_t *idle[LOGIN_IDLE_COUNT];
     size_t idle_count;
 } login_t;
 
 /*  Makes `*place` a holder of this login instead of its former one. Either may be NULL. */
 void login_hold (login_t **place, login_t *login);
-/*  A client for blocking calls; and its return, so that its connections are used again. */
+/*  Lends a client for blocking calls. The caller returns it, so that its connections are reused. */
 cw_client_t *login_take_client (login_t *self);
 void login_return_client (login_t *self, cw_client_t **client_p);
 

@@ -12,7 +12,7 @@
 #include "tools/cli/local_secret.h"
 
 #define UNPROVEN_COUNT 16u
-#define PENALTY_MS 50 /* after a wrong token, because each costs the nodes a handshake */
+#define PENALTY_MS 50 /* pause after a wrong token, as each check costs the nodes a handshake */
 
 typedef struct entry {
     task_t task; /* the check; it must be the first member */
@@ -21,7 +21,7 @@ typedef struct entry {
     uint8_t digest[crypto_generichash_BYTES]; /* of the token's text */
     uint64_t tried;                           /* the number of its last attempt */
     login_verdict_t verdict;                  /* of the check */
-    SLIST_HEAD (, login_attempt) attempts;    /* that wait for it */
+    SLIST_HEAD (, login_attempt) attempts;    /* attempts that wait for the check */
     STAILQ_ENTRY (entry) queued;
 } entry_t;
 
@@ -105,7 +105,7 @@ static void s_checked (task_t *task)
     }
 }
 
-/*  False if too many unproven tokens wait. */
+/*  Starts or queues the check of a token. Returns false if too many unproven tokens wait. */
 static bool s_begin_check (logins_t *self, entry_t *entry)
 {
     if (!entry->login.proven) {
@@ -127,7 +127,7 @@ static uint64_t s_rank (const entry_t *entry)
     return entry->login.proven ? entry->tried : 0;
 }
 
-/*  The token's entry, perhaps a new one. If there is none, `verdict` says why. */
+/*  Finds or creates the token's entry. On failure, returns NULL with the reason in `verdict`. */
 static entry_t *s_find (logins_t *self, bytes_t text, login_verdict_t *verdict)
 {
     uint8_t digest[crypto_generichash_BYTES];

@@ -3,7 +3,7 @@
  *  The gateway connects to its own nodes with a token's keys, so it needs no credential, and the
  *  nodes enforce all rights. A token's addresses and ports are ignored, because anyone can make one
  *  up. A ping proves a token. Unproven ones take 16 slots and one worker at most, so strangers can
- *  delay new logins, but disturb no others.
+ *  delay new logins, but cannot disturb clients that have logged in.
  */
 #ifndef CARTWHEEL_LOGINS_H
 #define CARTWHEEL_LOGINS_H
@@ -24,22 +24,22 @@ typedef struct logins logins_t;
 typedef enum { LOGIN_WAITS, LOGIN_GOOD, LOGIN_WRONG, LOGIN_LATER } login_verdict_t;
 
 typedef struct login_attempt {
-    void (*done) (void *argument); /* both are set by the caller */
+    void (*done) (void *argument); /* The caller sets `done` and `argument`. */
     void *argument;
     login_verdict_t verdict;
-    login_t *login; /* with LOGIN_GOOD; the caller must hold it at once */
+    login_t *login; /* With LOGIN_GOOD, the caller must pass this to login_hold at once. */
     SLIST_ENTRY (login_attempt) next;
 } login_attempt_t;
 
-/*  NULL without --users. */
+/*  Returns NULL without --users. */
 logins_t *logins_new (const options_t *options, workers_t *workers);
-/*  After the workers. */
+/*  Destroy the workers first, because a running check uses its login. */
 void logins_destroy (logins_t **self_p);
 
-/*  Sets the verdict. After LOGIN_WAITS, workers_collect sets another one, and calls `done`. With
- *  `again`, a proven token is checked too. */
+/*  Checks a token, and sets the attempt's verdict. After LOGIN_WAITS, workers_collect sets the
+ *  final verdict and calls `done`. With `again`, a node is asked even if the token is proven. */
 void logins_try (logins_t *self, bytes_t token, bool again, login_attempt_t *attempt);
-/*  The proven login that was tried last, or NULL. */
+/*  Returns the proven login that was tried last, or NULL. */
 login_t *logins_newest (logins_t *self);
 
 #endif

@@ -14,7 +14,7 @@ enum { SMALL, LARGE, SIZES };
 
 #define PATHS_COUNT ((size_t) SIZES * (1 + LOGINS_COUNT))
 
-/*  The way of one size of request, with one login's rights. */
+/*  A path has the connections for either the small or the large requests of one login. */
 typedef struct {
     cw_client_t *client;
     dispatcher_t *dispatcher; /* NULL: it was not needed yet */
@@ -26,7 +26,7 @@ typedef struct {
 struct multiplexer {
     const options_t *options;
     path_t paths[PATHS_COUNT]; /* the gateway's own, then those of each login's slot */
-    size_t count;              /* no later path is in use */
+    size_t count;              /* All paths from this index on are unused. */
     uint64_t opened;
     size_t items; /* of the last poll; the number never falls */
     uint64_t connections[MULTIPLEXER_POLL_COUNT];
@@ -81,7 +81,8 @@ static dispatcher_t *s_open (multiplexer_t *self, const login_t *login, size_t s
                      .serial = login ? login->serial : 0,
                      .number = ++self->opened};
     assert (path->client); /* the worker pool has already created one */
-    /* A poll takes no more items than the process may have descriptors. */
+    /* poll() fails with more items than the descriptor limit. So a login connects directly to
+     * owners only while the limit leaves room. */
     size_t owners = login ? MULTIPLEXER_LOGIN_OWNERS_COUNT : DISPATCHER_OWNERS_COUNT;
     bool fits = !login || index * owners < process_max_descriptors () / 4;
     const dispatcher_options_t dispatching = {

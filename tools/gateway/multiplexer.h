@@ -21,7 +21,7 @@ typedef struct order {
     const char *quorum;     /* as in a request; NULL: that of --quorum */
                             /* Sent as it is. Of `call`, only the op and the time-out count then. */
     const request_t *request;
-    login_t *login;     /* that the caller holds; NULL: the gateway's own rights */
+    login_t *login;     /* held by the caller; NULL: use the gateway's own credentials */
     replace_t *replace; /* as in dispatch_t; a get ignores it */
     void (*done) (struct order *self);
     /* Set before `done` is called: */
@@ -31,14 +31,14 @@ typedef struct order {
     dispatch_t job; /* set by multiplexer_start */
 } order_t;
 
-/*  With `lazy`, it uses the gateway's own credentials only once an order needs them. */
+/*  With `lazy`, the gateway's own credentials are not used until an order needs them. */
 multiplexer_t *multiplexer_new (const options_t *options, bool lazy);
 void multiplexer_destroy (multiplexer_t **self_p);
 
 /*  Starts a call. Its bytes must stay valid until `done`, which is never called from here. */
 void multiplexer_start (multiplexer_t *self, order_t *order);
 
-#define MULTIPLEXER_LOGIN_OWNERS_COUNT 16u /* that a login connects to, beside the given nodes */
+#define MULTIPLEXER_LOGIN_OWNERS_COUNT 16u /* max owners for a login, beside the given nodes */
 
 /*  As in dispatcher.h. There are MULTIPLEXER_POLL_COUNT items at most. */
 #define MULTIPLEXER_POLL_COUNT             \

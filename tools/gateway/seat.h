@@ -16,7 +16,7 @@ typedef struct seat {
     TAILQ_ENTRY (seat) link;
 } seat_t;
 
-/*  Appends the seat to a queue, unless it is in that already. With NULL, it only leaves its own. */
+/*  Moves the seat to the end of `queue`, unless it is in that queue. NULL only removes it. */
 static inline void seat_move (seat_t *self, seats_t *queue)
 {
     if (self->queue == queue)

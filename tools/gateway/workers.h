@@ -15,7 +15,7 @@ typedef struct task {
     void (*run) (struct task *self, cw_client_t *client); /* in a worker thread */
     void (*done) (struct task *self);                     /* later, in workers_collect */
     cw_quorum_t quorum;                                   /* of the client in `run` */
-    login_t *login;        /* whose client `run` gets; NULL: the gateway's own */
+    login_t *login;        /* `run` gets a client of this login; NULL: of the gateway. */
     cw_client_t *borrowed; /* internal */
 } task_t;
 

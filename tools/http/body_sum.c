@@ -30,7 +30,7 @@ static bool s_matches (const EVP_MD *algorithm, const char *text, bytes_t body)
     return bytes_equal (bytes_view (text, given), bytes_text (coded));
 }
 
-/*  Of each algorithm, only the first checksum counts, which bounds the time. */
+/*  Only the first checksum of each algorithm is verified, so a long header costs no more time. */
 static bool s_list_matches (const char *list, bytes_t body)
 {
     bool known = false;

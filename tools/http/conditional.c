@@ -88,7 +88,7 @@ static void s_read (order_t *order)
     }
 }
 
-/*  The next round needs no pause, because the node queues the writes of a key. */
+/*  A retry after `changed` needs no pause, because the node queues the writes of a key. */
 static void s_written (order_t *order)
 {
     exchange_t *self = (exchange_t *) order;

@@ -8,13 +8,13 @@
 
 #include "exchange.h"
 
-/*  Gives the filled order the tag of If-Match, if there is one. Returns -1 after responding with an
- *  error. */
+/*  Copies the tag of If-Match, if any, into the order. Call it after exchange_fill_order. Returns
+ *  -1 after responding with an error. */
 int conditional_take_tag (exchange_t *self);
 /*  Runs the PUT or DELETE of the order, which has its put_id, and responds. */
 void conditional_write (exchange_t *self);
 
-/*  The ETag of the order's result; the caller frees it. */
+/*  Returns the ETag of the order's result. The caller frees it. */
 char *conditional_etag (const exchange_t *self);
 /*  Adds that ETag and the revision to the response. */
 void conditional_add_headers (exchange_t *self);

@@ -164,7 +164,7 @@ char *exchange_explain (cw_status_t status, const char *why, const cw_call_t *ca
         advice = "nothing was stored; try again later";
     if (status == CW_UNKNOWN && with->again)
         advice = "send the same request again to settle it";
-    /* In these cases, a node adds advice that only a client library can follow. */
+    /* With `unknown` or no majority, cut the node's advice, which only a library can follow. */
     char *said = print_text (
         bytes_view (why, strcspn (why, status == CW_UNKNOWN || no_majority ? ";" : "")), false);
     char *sentence = print_format ("%s%s%s", said, *said ? "; " : "", advice);

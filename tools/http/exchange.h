@@ -32,7 +32,7 @@ struct exchange {
     struct MHD_Connection *connection;
     void (*begin) (exchange_t *self); /* called when the request is complete */
     login_attempt_t attempt;
-    bool logs_in; /* it has no route yet, because its token is being checked */
+    bool logs_in; /* The request is not routed yet, because its token is being checked. */
     bool whole;
     bool asleep;
     /* The request. */
@@ -65,7 +65,7 @@ void exchange_suspend (exchange_t *self);
 
 /* ---- responses; each completes the request, and resumes its connection ---- */
 
-/*  Takes a response of any kind. */
+/*  Responds with a response that the caller has built, and takes ownership of it. */
 void exchange_respond (exchange_t *self, unsigned code, const char *type,
                        struct MHD_Response *response);
 /*  Responds with bytes that must stay valid until the request ends. */

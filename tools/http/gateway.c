@@ -173,7 +173,8 @@ static void s_logged_in (void *argument)
     }
 }
 
-/*  Whether the request may be served. If not, it has an error response, or `logs_in`. */
+/*  Returns true if the request may be served. Otherwise it has an error response, or `logs_in` is
+ *  set while its token is checked. */
 static bool s_admits (exchange_t *self)
 {
     const gateway_t *gateway = self->gateway;
@@ -304,7 +305,7 @@ enum MHD_Result gateway_handle (void *argument, struct MHD_Connection *connectio
         self->connection = connection;
         self->http_1_0 = !strcmp (version, MHD_HTTP_VERSION_1_0);
     }
-    if (first || self->logs_in) { /* the library repeats the first call after a suspension */
+    if (first || self->logs_in) { /* libmicrohttpd repeats the first call after a resume. */
         self->logs_in = false;
         if (first ? s_admits (self) : !self->code)
             s_admit (self, s_path (path), method);

@@ -10,7 +10,7 @@
 #include "exchange.h"
 #include "watches.h"
 
-/*  The `why` of CW_OVERLOADED, while `held` is over its limit. */
+/*  This message explains CW_OVERLOADED while `gateway_t.held` exceeds its limit. */
 #define GATEWAY_BUSY "the gateway is busy with too many large values"
 
 /*  One method of a path. If the path ends with a slash, a key follows it. */

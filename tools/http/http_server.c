@@ -12,7 +12,7 @@
 
 #define HTTP_SERVER_HURRIED_COUNT 16u /* polls without a wait; each may move 16 KB of a value */
 #define HTTP_SERVER_SPARE_COUNT 64u   /* connections beyond those of the options */
-#define HTTP_SERVER_GRACE_MS 2000u /* for a connection's next request, even if the server is full */
+#define HTTP_SERVER_GRACE_MS 2000u    /* Even a full server waits so long for a request. */
 #define HTTP_SERVER_PRIORITIES "NORMAL:-VERS-TLS1.0:-VERS-TLS1.1"
 
 /* ---- origin checks ---- */
@@ -129,8 +129,8 @@ void http_server_admit (http_server_t *self, struct MHD_Connection *connection)
     s_move (s_guest (connection), &self->busy);
 }
 
-/*  Closes the oldest of the list, while it and `others` are too many. The library has no call for
- *  that, but notices the socket's end. */
+/*  Closes the list's oldest connections while the list and `others` together exceed the limit.
+ *  libmicrohttpd has no call to close a connection, but notices when the socket is shut down. */
 static void s_make_room (http_server_t *self, seats_t *list, size_t others)
 {
     while (list->count > 0 && list->count + others > self->options.connections) {
@@ -148,7 +148,7 @@ void http_server_run (http_server_t *self)
 {
     self->freed = false;
     MHD_run (self->daemon);
-    if (self->freed) /* only its next run listens again */
+    if (self->freed) /* After being full, libmicrohttpd accepts again only in its next run. */
         MHD_run (self->daemon);
     s_make_room (self, &self->strangers, s_count_admitted (self));
     s_make_room (self, &self->idle, self->busy.count);

@@ -5,8 +5,8 @@
  *  cross-site, and must name the server by an IP address, `localhost` or the name in --listen. The
  *  second rule defeats DNS rebinding.
  *
- *  A full server closes connections that only take up room. It has spare places for new ones, so
- *  an admitted connection yields only to another that was admitted.
+ *  A full server closes idle connections. New ones wait in spare places, so a connection that has
+ *  passed the access checks is closed only to make room for another that has passed them.
  */
 #ifndef CARTWHEEL_HTTP_SERVER_H
 #define CARTWHEEL_HTTP_SERVER_H
@@ -31,8 +31,8 @@ typedef struct {
     listener_t listener;
     unsigned hurried; /* polls in a row without a wait */
     http_server_options_t options;
-    seats_t strangers;  /* never admitted */
-    seats_t busy, idle; /* with an admitted request, and after it */
+    seats_t strangers;  /* connections on which no request has passed the access checks */
+    seats_t busy, idle; /* the others, during a request and between requests */
     seats_t closing;
     bool freed; /* a connection has left the full server */
 } http_server_t;

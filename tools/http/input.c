@@ -27,8 +27,8 @@ typedef struct {
     kind_t kind;
     unsigned on;         /* the requests that take it */
     int64_t least, most; /* of a number, or of the size in bytes */
-    unsigned idle;       /* other requests, whose result it could not change */
-    const char *only;    /* the values that a header may have, as for s_is_among; or NULL */
+    unsigned idle;       /* the requests that ignore it, as it cannot change their result */
+    const char *only;    /* a header's allowed values, separated by spaces; NULL: any */
     const char *advice;  /* for a request that does not take the header */
 } row_t;
 
@@ -206,7 +206,7 @@ void input_refuse (input_t *self, const char *sentence)
     s_refuse (self, memory_string (sentence));
 }
 
-/*  Whether a list with spaces between its words has this one, in any case. */
+/*  Returns true if the space-separated list contains the word, ignoring case. */
 static bool s_is_among (bytes_t word, const char *list)
 {
     for (size_t size; (size = strcspn (list, " ")); list += size + (list[size] == ' '))
@@ -215,7 +215,7 @@ static bool s_is_among (bytes_t word, const char *list)
     return false;
 }
 
-/*  The row of a parameter or member, or NULL. */
+/*  Returns the row of a parameter or member, or NULL. */
 static const row_t *s_row (bytes_t name)
 {
     for (const row_t *row = s_rows; row->kind < HEADER; row++)
@@ -224,8 +224,8 @@ static const row_t *s_row (bytes_t name)
     return NULL;
 }
 
-/*  Whether the request does not take the row, and ignores it. `off`: the value is 0 or false. With
- *  `fields=0`, a delete may mean to spare the fields. */
+/*  Returns true if the request has no use for the parameter, and may ignore it. `off` means that
+ *  the value is 0 or false. A delete ignores no flag, as `fields=0` may mean "keep the fields". */
 static bool s_is_idle (const input_t *self, const row_t *row, bool off)
 {
     bool deletes = self->on & (ON_DELETE | ON_CALL_DELETE | ON_CHANGE_DELETE);
@@ -233,7 +233,7 @@ static bool s_is_idle (const input_t *self, const row_t *row, bool off)
            ((row->idle & self->on) || (off && row->kind == FLAG && !deletes));
 }
 
-/*  Like s_row. If the request does not take it, refuses and returns NULL. */
+/*  Returns the named row. If the request does not take it, refuses the input and returns NULL. */
 static const row_t *s_find (input_t *self, bytes_t name)
 {
     const row_t *found = s_row (name);
@@ -345,7 +345,7 @@ static bool s_read_number (input_value_t *value)
     return isdigit ((unsigned char) text[sign]) && !errno && end == text + value->bytes.size;
 }
 
-/*  Whether ignoring the parameter cannot change the result. `name` has a NUL behind it. */
+/*  Returns true if ignoring the parameter cannot change the result. `name` is NUL-terminated. */
 static bool s_is_harmless (const input_t *self, bytes_t name, bytes_t text)
 {
     static const char busters[] =
@@ -356,9 +356,13 @@ static bool s_is_harmless (const input_t *self, bytes_t name, bytes_t text)
     bool number = name.size > 0 && strspn ((const char *) name.data, "0123456789.") == name.size;
     if ((self->on & ON_READ) && (number || s_is_among (name, busters)))
         return true;
-    if (!text.data) /* some libraries write a null so; any other name alone may be a flag */
+    /* Some libraries send a null as a name without `=`. That is ignored only for a number, because
+     * any other bare name may be meant as a flag. */
+    if (!text.data)
         return row && row->kind == NUMBER;
-    if (text.size == 0) /* an unset variable must not mean the whole key, no end or no check */
+    /* An empty value often comes from an unset variable. It must not silently select the whole key,
+     * or turn off expiry or atomicity. */
+    if (text.size == 0)
         return !s_is_among (name, "atomic field key ttl") &&
                ((row && (row->on & self->on)) || !(self->on & ON_DELETE));
     return row && !memchr (text.data, '%', text.size) &&

@@ -81,7 +81,7 @@ bytes_t input_bytes (const input_t *self, const char *name);
 /*  The same as a string; NULL if the value is absent. */
 const char *input_text (const input_t *self, const char *name);
 
-/*  The text of Idempotency-Key, under either of its names; empty if there is none. */
+/*  Returns the text of Idempotency-Key or X-Idempotency-Key. It is empty if there is neither. */
 bytes_t input_idempotency_key (const input_t *self);
 /*  The values that are options of a call, except `fields`. They borrow from the input. */
 cw_call_options_t input_options (const input_t *self);

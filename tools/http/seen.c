@@ -161,8 +161,8 @@ bytes_t seen_shorten (cw_client_t *client, const cw_call_t *write, cw_bytes_t fi
         sealed = bytes_copy (get.reply.got.context.data, get.reply.got.context.size);
         data_deliver (&get, NULL);
     } else {
-        bool read =
-            status == CW_BAD_REQUEST && !s_read_state (&self, client, write); /* before 0.6.0 */
+        /* A node before 0.6.0 refuses `shorten`, so the gateway reads the state itself. */
+        bool read = status == CW_BAD_REQUEST && !s_read_state (&self, client, write);
         sealed = short_context_make (&self.given, read ? &self.state : NULL, self.got.context,
                                      s_view (field));
     }

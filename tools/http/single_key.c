@@ -28,7 +28,7 @@ static bool s_has_it (const exchange_t *self, const char *tag)
     return known && (!strcmp (known, "*") || strstr (known, tag));
 }
 
-/*  The ETag of a read; pass it to s_add_tag. */
+/*  Returns the ETag of a read. The caller passes it to s_add_tag, which frees it. */
 static char *s_tag (const exchange_t *self, uint64_t digest)
 {
     const cw_call_t *call = &self->order.call;
@@ -80,7 +80,7 @@ static void s_show (exchange_t *self)
         exchange_add_header (self, MHD_HTTP_HEADER_VARY, MHD_HTTP_HEADER_ACCEPT);
 }
 
-/*  Dates the response by the cluster's time, since a client compares `ends` with it. */
+/*  Sets the header Date to the cluster's time, because clients compare expiry times with it. */
 static void s_add_date (exchange_t *self)
 {
     const cw_bytes_t reply = self->order.call.result.reply;
@@ -202,7 +202,8 @@ static void s_judged (order_t *order)
             (cw_bytes_t){self->replace.context.data, self->replace.context.size};
     seen_verdict_t verdict = seen_judge (&write, order->with.field);
     order->whole = false;
-    /* A resend replaces nothing more. It is written, as the first try may lack copies. */
+    /* A resend must not replace later values, so it gets no context. It is still sent, because the
+     * first try may have reached too few replicas. */
     if (!tagged && verdict == SEEN_STORED)
         bytes_clear (&self->replace.context);
     if (tagged && verdict == SEEN_OVERTAKEN)

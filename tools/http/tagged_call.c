@@ -29,8 +29,8 @@ static bool s_is_over (const tagged_call_t *item)
            !item->with.if_unchanged.data;
 }
 
-/*  Runs the writes that read first and are in that phase. After the reads, the other calls run with
- *  them, so that all are sent in their order. */
+/*  With REPLACE_READING, sends the reads of all writes that need a context. With REPLACE_HELD,
+ *  sends those writes together with all other calls, so that the order of the request is kept. */
 static void s_carry_out (cw_client_t *client, tagged_call_t *items, size_t count,
                          replace_phase_t phase)
 {

@@ -1,4 +1,4 @@
-/*  watches.c - see watches.h. A thread's first byte says that its watcher is open or has failed. */
+/*  watches.c - see watches.h. */
 #include "watches.h"
 
 #include <errno.h>
@@ -16,9 +16,9 @@
 
 typedef struct watch {
     exchange_t *exchange; /* It is NULL once the response is over. */
-    int reader;           /* the loop's end of the pair */
+    int reader;           /* the main loop's end of the socket pair */
     pthread_t thread;
-    /* The thread has the rest. */
+    /* The fields below belong to the thread. */
     FILE *writer;
     options_t options;
     cw_cluster_t user; /* With a login, `options` borrows from it. */
@@ -34,6 +34,7 @@ static void *s_run (void *argument)
     watch_t *self = argument;
     bool open = watcher_open (&self->watcher, &self->options, self->prefix, self->all);
     self->status = (int) self->watcher.follower.status;
+    /* The first byte tells the main loop that `status` is set. The client does not get it. */
     fputc ('\n', self->writer);
     fputs (self->resumes ? "id: 1\ndata: " WATCHER_GAP "\n\n" : "id: 1\n\n", self->writer);
     if (fflush (self->writer) == 0 && open)
@@ -117,7 +118,7 @@ static void s_release (void *argument)
 {
     watch_t *self = argument;
     self->exchange = NULL;
-    shutdown (self->reader, SHUT_RDWR); /* That stops the thread. */
+    shutdown (self->reader, SHUT_RDWR); /* The thread exits when it sees the socket shut down. */
 }
 
 static void s_respond (watch_t *self)

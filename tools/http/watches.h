@@ -10,15 +10,15 @@
 
 #include "exchange.h"
 
-#define WATCHES_COUNT 32u /* Each has a connection to every member, and a table of its keys. */
+#define WATCHES_COUNT 32u /* Each watch connects to every member, and keeps a table of keys. */
 
-/*  A zeroed one has no watches. */
+/*  A zeroed struct has no watches. */
 typedef struct {
     struct watch *items[WATCHES_COUNT];
     size_t count;
 } watches_t;
 
-/*  Handles the request. */
+/*  Starts a watch for the request, or responds with `overloaded` if there are too many. */
 void watches_begin (exchange_t *exchange);
 
 /*  Writes a poll item for each watch, and returns their number. */

@@ -19,12 +19,12 @@
 #define RUNNING_BYTES (4u << 20) /* of requests; then no further one is read while a job runs */
 #define FIRST_WINDOW_COUNT 16u
 #define STRANGER_S 60               /* of silence before AUTH */
-#define STRANGERS_BYTES (16u << 20) /* of all connections before AUTH */
-#define LOGIN_BYTES 2048u           /* that each of them may hold beyond that */
-#define FREE_BYTES 4096u            /* of requests, that a connection may hold without a turn */
+#define STRANGERS_BYTES (16u << 20) /* max buffers of all connections before AUTH */
+#define LOGIN_BYTES 2048u           /* Past that limit, one that holds more than this is closed. */
+#define FREE_BYTES 4096u            /* Requests up to this size need no turn (connection.h). */
 #define TURNS_COUNT 16u
-#define TURN_MS 1000u     /* without input, unless the connection waits for the store */
-#define TURN_MS_BYTES 16u /* of input, which prolong a turn by a millisecond */
+#define TURN_MS 1000u     /* A turn ends after this silence, unless the store is at work. */
+#define TURN_MS_BYTES 16u /* So many bytes of input prolong a turn by 1 ms. */
 #define KEEPALIVE_S 300
 #define LINGER_S 5
 
@@ -35,13 +35,13 @@ typedef struct connection {
     seat_t seat;
     uint64_t turn_ms;           /* when its turn ends; 0: it has had a reply */
     struct bufferevent *socket; /* NULL: it is closed, and replies are dropped */
-    struct event *reader;       /* It reads in place of `socket`, if it can (s_throttle). */
+    struct event *reader;       /* reads directly, bypassing `socket`; see s_throttle */
     struct evbuffer *input, *replies;
     resp_parser_t parser;
     job_t *next;       /* waits to be started */
     size_t count;      /* of caller.jobs */
     size_t held_bytes; /* of its buffers, as counted in `sum` */
-    uint64_t *sum;     /* of the strangers, or in the figures */
+    uint64_t *sum;     /* `stranger_bytes` before AUTH, then `figures.held_bytes` */
     bool silent;       /* the client has sent its last byte */
     bool talks;        /* some of its input was discarded */
     uint64_t until_ms; /* if not 0, all is sent, and input is discarded until then */
@@ -159,7 +159,7 @@ static bool s_step (connection_t *self)
 
 /* ---- the socket ---- */
 
-/*  For one piece, send is cheaper than writev. */
+/*  If the replies are contiguous, send() is cheaper than the writev() of libevent. */
 static void s_write (struct evbuffer *replies, int socket)
 {
     size_t size = evbuffer_get_length (replies);
@@ -195,7 +195,8 @@ static void s_throttle (connection_t *self)
     reads = reads && self->seat.queue != &all->waiting;
     if (!self->socket)
         return;
-    /* libevent needs two system calls for each read. It reads only for TLS or with a time-out. */
+    /* A bufferevent needs two system calls for each read, so it is used only for TLS or
+     * time-outs. */
     bool direct = reads && !all->tls && !caller->stranger && self->until_ms == 0;
     if (direct)
         event_add (self->reader, NULL);
@@ -401,7 +402,7 @@ static void s_pass_turns (connections_t *self)
         next = TAILQ_NEXT (seat, link);
         bool stores = one->count > 0 && one->caller.unsent_bytes == 0;
         if (one->turn_ms == 0 || (now_ms >= one->turn_ms && !stores))
-            seat_move (&one->seat, NULL); /* it waits again when it sends more */
+            seat_move (&one->seat, NULL); /* The connection queues again when it sends more. */
     }
     while (self->waiting.count > 0 && self->served.count < TURNS_COUNT) {
         connection_t *one = TAILQ_FIRST (&self->waiting.all)->connection;

@@ -23,8 +23,8 @@ typedef struct {
     size_t most;  /* connections */
     LIST_HEAD (, connection) all;
     seats_t strangers;       /* open, and not logged in */
-    seats_t waiting, served; /* for a turn, and in it */
-    uint64_t stranger_bytes; /* that their buffers hold */
+    seats_t waiting, served; /* connections that wait for a turn, and those that have one */
+    uint64_t stranger_bytes; /* in the buffers of all `strangers` */
 } connections_t;
 
 /*  Consumes the socket. */

@@ -7,8 +7,8 @@
 #define PERIOD_MS 500u
 #define GAP_MS (PERIOD_MS / 10)
 #define OFTEN_COUNT 8u
-#define EARLY_COUNT 6u /* rounds */
-#define SLOW_COUNT 3u  /* In so many rounds, a slower rival ends one and makes another. */
+#define EARLY_COUNT 6u /* With a rival, the gap begins earlier by so many pauses. */
+#define SLOW_COUNT 3u  /* A pause of so many rounds lets a slower rival fail once and retry. */
 #define YIELDS_COUNT 8u
 
 void fairness_note_defeat (fairness_t *self)
@@ -26,7 +26,8 @@ uint64_t fairness_note_win (fairness_t *self, uint64_t now_ms, uint64_t took_ms)
     uint64_t rounds = slow ? SLOW_COUNT : self->yields > 0;
     uint64_t pause_ms = MIN (rounds * (took_ms + 1), PERIOD_MS);
     uint64_t left_ms = PERIOD_MS - now_ms % PERIOD_MS;
-    /* Rivals share the wins, and their last rounds reach into the gap, so they stop earlier. */
+    /* A gateway with rivals wins less often, so two wins are enough to make it leave the gap. It
+     * also stops early, because the rivals' last rounds would otherwise reach into the gap. */
     bool rests = self->period_wins >= (self->yields > 0 ? 2 : OFTEN_COUNT) &&
                  left_ms <= GAP_MS + MIN (EARLY_COUNT * pause_ms, PERIOD_MS / 4);
     self->yields -= self->yields > 0;

@@ -28,7 +28,7 @@ typedef struct {
     bool several;        /* it has more than one key */
     bool strict;         /* one of them matches no --relaxed */
     bool reads;          /* A command on a key is not `blind`. */
-    bool guarded;        /* It depends on the watched key. */
+    bool guarded;        /* The transaction runs only if the watched key is unchanged. */
     bool spoiled;        /* a command was refused */
     const char *refusal; /* This text says why the commands cannot be one transaction. */
     size_t bytes;        /* that it will take to run */
@@ -67,7 +67,8 @@ static const verb_t s_transaction[] = {
     {0},
 };
 
-/*  A command without a key runs before the tag is compared, so it must have no effect. */
+/*  Returns true if the command may be in a MULTI after WATCH. A command without a key runs before
+ *  the watched key's tag is compared, so it must have no effect. */
 static bool s_can_be_guarded (const action_t *action)
 {
     bytes_t name = action->words[0];
@@ -228,7 +229,8 @@ static bool s_check_keys (action_t *action)
     return true;
 }
 
-/*  A plain read of a watched key could be older than its tag. */
+/*  Returns true if the command needs a `decided` read. Each command on the watched key does,
+ *  because a plain read could return a state older than the tag that WATCH took. */
 static bool s_needs_decision (const caller_t *caller, const action_t *action)
 {
     const bytes_t *key;

@@ -175,7 +175,7 @@ static void s_explain (job_t *self)
     struct redis_figures *figures = &self->caller->service->figures;
     resp_t *reply = &self->action.reply;
     buffer_clear (&reply->buffer);
-    /* phpredis turns ERR into `false`, which after a condition means that it did not hold. */
+    /* phpredis turns ERR into `false`, which for a conditional command means "not stored". */
     if (self->fate == FATE_UNKNOWN)
         resp_error (reply, "%s the outcome is unknown: %s", self->root->decided ? "UNKNOWN" : "ERR",
                     self->why);

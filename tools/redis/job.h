@@ -25,17 +25,17 @@ typedef struct {
     const options_t *options;
     char *password;   /* owned; NULL: none is required */
     logins_t *logins; /* with --users; else NULL */
-    bool guarded;     /* by one of these two */
+    bool guarded;     /* Clients must log in, with the password or a token. */
     unsigned port;
     uint64_t began_ms;
     bool ends; /* the gateway takes no more commands */
     cluster_facts_t cluster;
-    job_list_t pings; /* that wait for the first survey */
+    job_list_t pings; /* PINGs that wait for the first survey (survey.h) */
     workers_t *workers;
     size_t listings; /* that the workers have */
     struct rounds *rounds;
-    struct key_count *key_count;           /* It is owned, or NULL. */
-    uint64_t keys[LAYOUT_DATABASES_COUNT]; /* The last count has found so many. */
+    struct key_count *key_count;           /* owned; NULL until INFO needs it */
+    uint64_t keys[LAYOUT_DATABASES_COUNT]; /* keys in each database, as last counted */
     script_cache_t scripts;
     refusal_log_t refusals;
     STAILQ_HEAD (, caller) woken; /* connections that have something to do */
@@ -50,7 +50,7 @@ typedef struct {
 typedef struct caller {
     service_t *service;
     uint64_t id;
-    login_t *login; /* that it holds; NULL: it has the gateway's own rights */
+    login_t *login; /* held; NULL: the connection uses the gateway's own credentials */
     bytes_t name;   /* owned */
     unsigned database;
     bool three;      /* it speaks RESP3 */
@@ -78,7 +78,7 @@ struct job {
     unsigned database;
     uint64_t began_us;
     bool exclusive; /* no other job of its connection runs beside it */
-    bool decided;   /* In a root: its rounds read with `decided`, and write with `if_unchanged`. */
+    bool decided;   /* The rounds of this root job read with `decided`, and write with a tag. */
     bool watches;   /* It is an EXEC after a WATCH. */
     bool aborted;   /* In an EXEC: its watched key has changed, so its commands do not run. */
     bool done;
@@ -94,12 +94,12 @@ struct job {
     size_t step; /* these three are for `advance` */
     int64_t sum;
     void *state;    /* freed with the job */
-    bytes_t script; /* The job owns this source. */
+    bytes_t script; /* the Lua source of an EVAL; owned */
 
     struct round *round; /* for which it waits */
     TAILQ_ENTRY (job) waiting;
-    bool missed; /* A round without a read has not settled it (shortcut.h), ... */
-    bool stored; /* ... but may have stored its write. */
+    bool missed; /* A write without a read (shortcut.h) was not enough for this job. */
+    bool stored; /* That write may have been stored all the same. */
     bool holds;  /* it reserves its key for its parent, until rounds_release */
 
     /* Internal: */
@@ -120,7 +120,7 @@ void job_destroy (job_t **self_p);
 /*  For rounds_start_job: the job takes its connection's present database and protocol. */
 void job_begin (job_t *self);
 void job_advance (job_t *self);
-/*  Inside `advance`: the job waits in this list, until job_resume_all advances it again. */
+/*  Makes the job wait in the list until job_resume_all advances it. Call it inside `advance`. */
 void job_suspend (job_t *self, job_list_t *list);
 void job_resume_all (job_list_t *list);
 /*  Runs a job with verb.run on a copy. That can be undone until the job is finished. */
@@ -135,7 +135,7 @@ void job_note_refusal (job_t *self);
 /*  Ends a job with verb.run. It may be destroyed from here on. */
 void job_finish (job_t *self);
 
-/*  Whether the connections hold so much that they must be slowed. */
+/*  Returns true if the connections hold so much memory that they must be slowed. */
 bool service_is_tight (const service_t *self);
 
 void caller_wake (caller_t *self);

@@ -149,7 +149,8 @@ void key_copy_init (key_copy_t *self, const get_reply_t *read, key_details_t det
         s_load (self, field->name, &field->values, field->count);
     }
     s_load_omitted (self, &read->omitted);
-    /* A key that shows nothing is not deleted: it may have a renewal that this read has missed. */
+    /* If the key has only foreign fields (layout.h), the next write deletes them. A key that reads
+     * as empty gets no delete, because it may have a renewal that this read has missed. */
     self->wiped = self->type == KEY_NONE && read->fields.count > 0;
     if (self->type != KEY_NONE && read->ttl_ms > 0 && read->ttl_ms < read->ends &&
         read->ends < INT64_MAX) {

@@ -38,7 +38,7 @@ typedef struct {
     int64_t ends_ms; /* later than `now_ms` */
     size_t changes;  /* grows with each change */
     bool folds;      /* set by the caller: an add first moves the count into the value */
-    bytes_t tail;    /* The caller sets it, as layout_tail returns it. */
+    bytes_t tail;    /* set by the caller to the result of layout_tail */
     size_t kept_bytes;
     const get_reply_t *read;
     /* Internal: */
@@ -54,17 +54,18 @@ typedef struct {
     bool relative; /* it was given as a time from now, so the node's clock decides */
 } key_copy_t;
 
-/*  `read` answers a get with `times` and `newest`, and with `fields` or as in shortcut_narrow. A
- *  string whose value it has left out shows 0. `details` may be all 0. */
+/*  `read` answers a get with `times` and `newest`, and with `fields` or as in shortcut_narrow. If
+ *  the get has left out a string's value, the copy shows "0" for it. `details` may be zeroed. */
 void key_copy_init (key_copy_t *self, const get_reply_t *read, key_details_t details,
                     int64_t now_ms);
 void key_copy_clear (key_copy_t *self);
 /*  Takes heap memory from which the copy borrows, and frees it with the copy. */
 void key_copy_keep (key_copy_t *self, void *memory, size_t size);
-/*  Returns the present state, which the caller clears. key_copy_restore moves it back. */
+/*  Returns a snapshot, which the caller clears. key_copy_restore rolls the copy back to it. */
 key_copy_t key_copy_save (const key_copy_t *self);
 void key_copy_restore (key_copy_t *self, key_copy_t *saved);
-/*  After the last change: the write is to have the read's tag, and sums in place of adds. */
+/*  Makes the write conditional on the read's tag, and turns its increments into puts of the sums.
+ *  Call it after the last change. */
 void key_copy_make_conditional (key_copy_t *self);
 /*  Whether the copy or its write would depend on the details. That is rare. */
 bool key_copy_needs_details (const key_copy_t *self);
@@ -86,7 +87,7 @@ void key_copy_add (key_copy_t *self, key_type_t type, bytes_t name, int64_t amou
 /*  Returns whether there was such an item. The key goes with its last one. */
 bool key_copy_remove (key_copy_t *self, bytes_t name);
 void key_copy_delete (key_copy_t *self);
-/*  An end that has passed deletes the key. One beyond LIMIT_TTL_S is shortened to that. */
+/*  Sets the key's expiry time, at most LIMIT_TTL_S from now. A time in the past deletes the key. */
 void key_copy_end (key_copy_t *self, int64_t ends_ms, bool relative);
 
 /*  Gives an empty request the op, changes, context and end that store the difference. It borrows

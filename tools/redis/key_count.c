@@ -9,7 +9,7 @@
 
 #define SAMPLE_COUNT 10000u
 #define SAMPLE_MS 500u
-#define REST_FACTOR 50u /* Unless a client waits, counts take one part in so many of the time. */
+#define REST_FACTOR 50u /* Unless a client waits, rest so many times as long as a count took. */
 
 typedef struct key_count {
     task_t task;

@@ -8,8 +8,8 @@
 
 #include "job.h"
 
-/*  Renews the service's `keys`, if a node answers. With `waits`, the job is suspended until then.
- *  Without it, a count starts only if the last one is old. A user's token starts none. */
+/*  Updates the service's `keys`, if a node answers. With `waits`, the job is suspended until then.
+ *  Otherwise a count starts only if the last one is old. Does nothing for a client with a token. */
 void key_count_start (job_t *job, bool waits);
 
 #endif

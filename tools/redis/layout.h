@@ -5,8 +5,8 @@
  *      a field of a hash        itself; after FF 'h' if it is empty or begins with FF
  *      a member of a set        FF 's' member, a field with an empty value
  *
- *  A key that is too long for its two bytes in front has a hash in place of its *tail*. The foreign
- *  field LAYOUT_TAIL_FIELD keeps that tail for listings.
+ *  If the prefix FF N would make a key too long, a hash replaces its last bytes, the *tail*. The
+ *  foreign field LAYOUT_TAIL_FIELD keeps that tail for listings.
  *
  *  UTF-8 has no byte FF, so native clients see the usual keys and hashes under their own names.
  *  Each Redis name has one stored name. Other stored names that begin with FF are *foreign*: only
@@ -44,7 +44,7 @@ layout_kind_t layout_read_field (bytes_t stored, bytes_t *name);
 
 /*  Returns the `prefixes` by which a get counts the omitted fields. The caller owns them. */
 key_name_list_t layout_prefixes (void);
-/*  Returns the kind that all `omitted` fields of its reply have; LAYOUT_FOREIGN if unsure. */
+/*  Returns the kind that all fields counted in `omitted` share, or LAYOUT_FOREIGN if unsure. */
 layout_kind_t layout_read_counts (const count_list_t *omitted);
 
 #endif

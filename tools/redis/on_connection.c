@@ -6,7 +6,7 @@
 #include "pattern.h"
 #include "redis_report.h"
 
-#define CONFIG_PATTERNS_COUNT 256u /* Redis has fewer settings */
+#define CONFIG_PATTERNS_COUNT 256u /* for CONFIG GET; more than Redis has settings */
 
 static bool s_ok (job_t *self)
 {
@@ -32,7 +32,7 @@ static bool s_echo (job_t *self)
     return true;
 }
 
-/*  Probes and load balancers send it, so it fails if the gateway cannot serve. */
+/*  Health checks and load balancers send PING, so it fails while no node answers. */
 static bool s_ping (job_t *self)
 {
     service_t *service = self->caller->service;
@@ -76,7 +76,7 @@ static void s_checked (void *argument)
     job_advance (self);
 }
 
-/*  Whether the job waits for the check of a token. It then runs again, and finds the verdict. */
+/*  Returns true while the job's token is being checked. The job runs again after the check. */
 static bool s_waits (const job_t *self)
 {
     return self->state && ((const login_attempt_t *) self->state)->verdict == LOGIN_WAITS;
@@ -100,7 +100,7 @@ static bool s_admit (caller_t *caller, login_t *login)
     return true;
 }
 
-/*  A token says who its user is, so any name goes with it. */
+/*  A token identifies its user, so the name in `user` matters only with the password. */
 static bool s_log_in (job_t *self, bytes_t user, bytes_t given)
 {
     service_t *service = self->caller->service;

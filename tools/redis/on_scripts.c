@@ -3,7 +3,7 @@
 #include "rounds.h"
 #include "script.h"
 
-enum { BY_DIGEST = 1 }; /* a variant */
+enum { BY_DIGEST = 1 }; /* the `variant` of EVALSHA */
 
 /*  Returns the script from the cache, or NULL after an error. */
 static const cached_script_t *s_load (job_t *self, bytes_t source)
@@ -42,7 +42,8 @@ static bool s_check_key_count (action_t *action)
            resp_error (&action->reply, "ERR Number of keys can't be greater than number of args");
 }
 
-/*  It takes the source now, because the cache may drop it before the round. */
+/*  Gives the job a reference to the source, because the cache may drop it before the round. A
+ *  script without a key needs no round, and runs at once. */
 static bool s_prepare (job_t *self)
 {
     action_t *action = &self->action;

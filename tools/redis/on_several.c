@@ -72,7 +72,7 @@ static bool s_each (job_t *self)
     return true;
 }
 
-/*  In a script, all keys of the command are the same. */
+/*  Runs a multi-key command inside a script, where each key argument names the script's one key. */
 static void s_each_in_script (action_t *self, key_copy_t *key)
 {
     int variant = self->verb->variant;

@@ -12,19 +12,20 @@
 typedef struct {
     bytes_t glob; /* borrowed */
     size_t parts;
-    size_t words;      /* of each set */
+    size_t words;      /* 64-bit words in each bit set */
     uint64_t *stars;   /* the places that have a `*`; owns all sets */
-    uint64_t *reached; /* by the text so far */
+    uint64_t *reached; /* the places that the text so far can reach */
     uint64_t *fitting; /* for each byte, the parts that it fits */
-    bool known[256];   /* whether that set has been computed */
+    bool known[256];   /* for each byte, whether its set in `fitting` is computed */
 } pattern_t;
 
 void pattern_init (pattern_t *self, bytes_t glob);
 void pattern_clear (pattern_t *self);
-/*  It takes a step for each byte and 64 parts, and reads the glob once for each new byte value. */
+/*  Returns true if the text matches. Each byte costs one step per 64 parts, and the first use of a
+ *  byte value costs one pass over the glob. */
 bool pattern_test (pattern_t *self, bytes_t text);
 
-/*  The same for a single text. */
+/*  Returns true if the text matches. For many texts, pattern_test is faster. */
 bool pattern_matches (bytes_t pattern, bytes_t text);
 /*  A view of the bytes with which each match begins. */
 bytes_t pattern_prefix (bytes_t pattern);

@@ -80,7 +80,7 @@ static bool s_is_wanted (const action_t *action, const char *section)
     return action->count == 1;
 }
 
-/*  Tools expect `expires` and `avg_ttl`, which a listing does not tell. */
+/*  Tools expect `expires` and `avg_ttl`. A listing of keys cannot tell them, so both are 0. */
 static void s_write_lists (const service_t *service, const char *section, buffer_t *text)
 {
     const refused_command_t *refused = service->refusals.commands;
@@ -98,7 +98,8 @@ bool redis_report_info (job_t *job)
     const service_t *service = job->caller->service;
     action_t *action = &job->action;
     if (job->step++ == 0 && s_is_wanted (action, "keyspace")) {
-        key_count_start (job, action->count > 1); /* Clients send a bare INFO when they connect. */
+        /* A bare INFO does not wait for the count, because clients send it when they connect. */
+        key_count_start (job, action->count > 1);
         return false;
     }
     buffer_t text;

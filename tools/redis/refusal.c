@@ -11,7 +11,7 @@
 #define NOT_SERVED \
     "the gateway serves strings, counters, hashes and sets; `man cartwheel` lists the commands"
 
-/*  The commands of Redis and its modules. The first row counts that has a pattern for the name. */
+/*  These commands of Redis and its modules are refused. The first matching row gives the reason. */
 static const struct {
     const char *patterns;
     const char *reason;

@@ -5,9 +5,10 @@
 #include "tools/cli/options.h"
 #include "verb.h"
 
-/*  Replies to a command that has no verb, with the reason and the way around. Returns false if the
- *  caller must count it: the reply is `ERR unknown ...`, to a probe of a handshake or to a name
- *  that Redis lacks too. The probes in each scrape of redis_exporter are not counted. */
+/*  Replies to an unsupported command, with the reason and an alternative. Returns false if the
+ *  caller must call job_note_refusal, because the reply is `ERR unknown ...`, which job_finish does
+ *  not count. LATENCY and SLOWLOG are never counted, as redis_exporter sends them in each
+ *  scrape. */
 bool refusal_explain (action_t *action, bool subcommand);
 /*  Whether the options allow the command. If not, it has its error. */
 bool refusal_check (const options_t *options, action_t *action);

@@ -24,7 +24,7 @@ typedef struct {
     size_t count, unknown_count;
 } refusal_log_t;
 
-/*  `known`: Redis has this command. Names beyond the bounds are counted as "other". */
+/*  `known` is true if Redis has this command. Names beyond the limits are counted as "other". */
 void refusal_log_note (refusal_log_t *self, bytes_t command, bool known, bytes_t reason);
 
 #endif

@@ -22,11 +22,11 @@ typedef struct {
 void resp_status (resp_t *self, const char *text);
 /*  The text begins with its code, such as ERR. Returns false, for checks that end with it. */
 bool resp_error (resp_t *self, const char *format, ...) __attribute__ ((format (printf, 2, 3)));
-/*  A status ("+") or an error ("-") with a script's text, of any length. */
+/*  Writes a status (`head` "+") or an error ("-") of any length. Line ends become spaces. */
 void resp_line (resp_t *self, const char *head, const char *text);
 /*  Returns the text behind RESP_REFUSED if the reply is such an error, and otherwise nothing. */
 bytes_t resp_refusal (const resp_t *self);
-/*  The reply to TIME, by this machine's clock. */
+/*  Writes the reply to TIME, by this machine's clock. */
 void resp_time (resp_t *self);
 void resp_integer (resp_t *self, int64_t number);
 void resp_bulk (resp_t *self, bytes_t bytes);

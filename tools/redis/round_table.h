@@ -13,7 +13,7 @@
 
 typedef struct round {
     rounds_t *rounds;
-    login_t *login; /* Each has its own rounds, so no job sees a read of another user. */
+    login_t *login; /* Each login has its own rounds, so no job sees another user's read. */
     LIST_ENTRY (round) bucket;
     TAILQ_ENTRY (round) due;
     job_list_t waiting;
@@ -23,12 +23,12 @@ typedef struct round {
     unsigned repeats;
     bool folds;             /* one node's share of a count may be at its limit */
     bool plainly;           /* A decided round has failed, so the plain jobs in front run alone. */
-    uint64_t revision;      /* in the read before the last defeat */
-    unsigned plain_defeats; /* So many defeats came without a new revision. */
-    uint64_t defeated_ms;   /* Each write since then was answered `changed`; 0: none. */
-    uint64_t resume_ms;     /* It rests until then. */
+    uint64_t revision;      /* of the read before the last *defeat*, a `changed` write */
+    unsigned plain_defeats; /* defeats by plain writes, which leave the revision as it is */
+    uint64_t defeated_ms;   /* when the current series of defeats began; 0: there is none */
+    uint64_t resume_ms;     /* when the key's pause (fairness.h) ends */
     bytes_t floor;          /* the context of the last write; owned */
-    const char *wait_for;   /* as in a get, if r owners may lack that write; else NULL */
+    const char *wait_for;   /* `wait_for` of later gets if r owners may lack that write, or NULL */
     size_t users;           /* places in the `floors` of callers */
     bytes_t key;            /* as stored; it follows the struct */
 } round_t;
@@ -37,7 +37,7 @@ typedef struct round {
 typedef struct {
     uint64_t hash;
     fairness_t fairness;
-    uint64_t resume_ms; /* No decided round of the key begins before. */
+    uint64_t resume_ms; /* No decided round of the key begins before this time. */
 } contest_t;
 
 struct rounds {
@@ -61,7 +61,7 @@ void round_set_floor (round_t *round, bytes_t context);
 void round_tend (round_t *round);
 /*  Points a place in a caller's floors to another key, or to none. */
 void round_use (round_t **place, round_t *round);
-/*  Returns the key's entry. It may displace that of another key. */
+/*  Returns the key's entry in `contests`. After a hash collision, it displaces another key's. */
 contest_t *round_contest (const round_t *round);
 /*  Returns whether the key must pause before a decided round. If so, it will be due again. */
 bool round_rests (round_t *round);

@@ -12,11 +12,11 @@
 #include "sandbox.h"
 #include "shortcut.h"
 
-#define RUN_MS 10u       /* of one round; then it takes no further unit */
+#define RUN_MS 10u       /* After this time, a round takes no further command or EXEC. */
 #define UNIT_CPU_MS 250u /* a round that computes longer is refused, as it holds up all clients */
-#define CHECK_COUNT 16u  /* jobs between two checks of that */
+#define CHECK_COUNT 16u  /* jobs between two checks of UNIT_CPU_MS */
 #define REPEATS_COUNT 8u /* of a round whose write another writer has overtaken */
-#define PLAIN_DEFEATS_COUNT 2u /* Then a conditional write merges with plain ones. */
+#define PLAIN_DEFEATS_COUNT 2u /* After so many defeats by plain writes, send `merge`. */
 #define OLD_NODE                                                                             \
     "conditional commands need 0.6.0 on all nodes; upgrade them, or start the gateway with " \
     "--relaxed GLOB for keys that are no locks"
@@ -34,7 +34,7 @@ typedef struct {
     key_details_t details;
     bool detailed;
     shortcut_t shortcut;
-    bool wide;      /* A narrower read was refused, or too little. */
+    bool wide;      /* Read the whole key, as a narrow read was refused or not enough. */
     uint32_t old_r; /* the r that stands in for `wait_for` at an older node; else 0 */
     key_copy_t copy;
     job_list_t taken; /* the jobs that have run */
@@ -43,7 +43,8 @@ typedef struct {
 
 /* ---- reading one's own writes ---- */
 
-/*  A context shows no delete or renewal, so only all owners together are sure to have one. */
+/*  Returns the `wait_for` that lets a later get see this write. A floor cannot reveal a missing
+ *  delete or renewal, so after those the get must wait for all owners. */
 static const char *s_wait_for (const request_t *write)
 {
     for (size_t i = 0; i < write->changes.count; i++)
@@ -81,7 +82,7 @@ static bool s_may_run (const job_t *job)
     return !over;
 }
 
-/*  Whether the round has used UNIT_CPU_MS since its first check, which sets `began_ms`. */
+/*  Returns true if the round has used UNIT_CPU_MS since the first call, which sets `began_ms`. */
 static bool s_is_overlong (uint64_t *began_ms)
 {
     uint64_t now_ms = 1 + sandbox_cpu_ms ();
@@ -333,7 +334,7 @@ static void s_written (order_t *order)
         return;
     }
     bool overtaken = status == CW_NOT_FOUND || status == CW_TOO_MANY_SIBLINGS;
-    if (fate == FATE_REFUSED && s_has_several_units (self)) /* only the one over a limit may fail */
+    if (fate == FATE_REFUSED && s_has_several_units (self)) /* Isolate the unit over a limit. */
         round->units = s_put_back (self) / 2;
     else if (overtaken && round->repeats++ < REPEATS_COUNT)
         s_put_back (self);
@@ -351,8 +352,9 @@ static void s_written (order_t *order)
         s_fail (self, fate, overtaken ? "the owners of this key do not agree yet" : order->why);
 }
 
-/*  Returns true if plain writes keep defeating the round, and no WATCH must notice them. They are
- *  concurrent with its commands, which all came before the read. */
+/*  Returns true if plain writes keep defeating the round, and no WATCH must notice them. Merging is
+ *  safe then: the commands all arrived before the read, so those writes are concurrent with
+ *  them. */
 static bool s_merges (const flight_t *self)
 {
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
@@ -379,7 +381,8 @@ static void s_write (flight_t *self)
     if (conditional && s_merges (self)) {
         GIVE (request, &self->request, merge, true);
         GIVE (request, &self->request, context, bytes_lend (self->read.context));
-    } else if (self->frame.size >= BYTES_SHARED_LEAST) { /* It needs only its context or tag. */
+    } else if (self->frame.size >= BYTES_SHARED_LEAST) {
+        /* Free the large reply now, because the write needs only its context or tag. */
         bytes_t *base = conditional ? &self->request.if_unchanged : &self->request.context;
         bytes_t copy = bytes_copy (base->data, base->size);
         bytes_clear (&self->frame);
@@ -402,15 +405,16 @@ static void s_write (flight_t *self)
 
 static void s_read (flight_t *self);
 
-/*  An expiry that has passed deletes the key, so this machine's clock is the last resort. */
+/*  Returns the cluster's time from the read. This machine's clock is the last resort, because a
+ *  fast clock would put an expiry time in the past, and so delete the key. */
 static int64_t s_now_ms (const flight_t *self)
 {
     return self->read.now > 0 && self->read.now < INT64_MAX / 2 ? (int64_t) self->read.now
                                                                 : zclock_time ();
 }
 
-/*  Whether the read is too little for the copy as it is now. A string that was set last hides all
- *  that the read has missed. A hash, a set or a deleted key does not. */
+/*  Returns true if only fallbacks have answered, and the copy is not a string. A newer string hides
+ *  all that the read has missed, but a hash, a set or a delete does not. */
 static bool s_is_refused (const flight_t *self)
 {
     const prior_read_t read = {.purpose = self->copy.type == KEY_STRING ? PRIOR_FOR_PUT
@@ -419,7 +423,8 @@ static bool s_is_refused (const flight_t *self)
     return prior_read_judge (read, CW_OK, no_owner) == PRIOR_REFUSE;
 }
 
-/*  Plain jobs write plainly also after a decided read, so that no rival can defeat them. */
+/*  Returns true if a job that needs a decided read has changed the copy. Otherwise the write is
+ *  unconditional, so that no other writer can make it fail. */
 static bool s_needs_condition (const flight_t *self)
 {
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
@@ -443,15 +448,15 @@ static void s_run (flight_t *self)
         return;
     }
     const job_t *first = TAILQ_FIRST (&self->round->waiting);
-    if (self->read.stale && first &&
-        first->stored) { /* Its two versions would stay side by side. */
+    /* A stale read may lack the job's earlier write, which would then stay as a sibling. */
+    if (self->read.stale && first && first->stored) {
         s_fail (self, FATE_AGAIN, "the nodes that stored an earlier try do not answer");
         return;
     }
     self->copy.folds = self->round->folds;
     bool ran = s_take (self, &self->copy);
     if (!ran || s_is_refused (self)) {
-        if (s_has_several_units (self)) { /* only the one at fault may fail */
+        if (s_has_several_units (self)) { /* Halve the round, so that only one unit fails. */
             self->round->units = s_put_back (self) / 2;
             s_land (self);
         } else if (ran)
@@ -474,8 +479,8 @@ static void s_run (flight_t *self)
     s_read (self);
 }
 
-/*  Nodes before 0.6.0 refuse `only`, and `wait_for`. For that they are asked for all owners, and
- *  then for fewer. */
+/*  Repeats a failed get in a form that nodes before 0.6.0 accept, or returns false. `only` becomes
+ *  a read of the whole key. `wait_for` becomes r = n, and each further failure lowers r by one. */
 static bool s_read_older (flight_t *self)
 {
     const service_t *service = self->round->rounds->service;

@@ -29,7 +29,7 @@ long rounds_wait_ms (const rounds_t *self, long max_ms);
 void rounds_release (job_t *job, bytes_t key);
 /*  Goes on with jobs that had to wait until the client reads. */
 void rounds_resume (caller_t *caller);
-/*  Whether a key of the job's database is in use, or among the last writes of a connection. */
+/*  Returns true if a key of the job's database is in use, or among a connection's last writes. */
 bool rounds_know (const job_t *job, bytes_t key);
 /*  Drops the floors of a connection that ends. */
 void rounds_forget (caller_t *caller);

@@ -129,7 +129,7 @@ static int s_guard_insert (lua_State *lua)
     return s_guard_length (lua);
 }
 
-/*  The original's count of results can overflow. */
+/*  Lua's own `unpack` can overflow when it computes the number of results. */
 static int s_guard_unpack (lua_State *lua)
 {
     s_check_index (lua, lua_tonumber (lua, 2));
@@ -143,7 +143,7 @@ static int s_is_less (lua_State *lua)
     return 1;
 }
 
-/*  With a function, each comparison runs the hook. */
+/*  Supplies a default comparison function, so that each comparison runs the hook's time check. */
 static int s_guard_sort (lua_State *lua)
 {
     if (lua_isnoneornil (lua, 2)) {
@@ -247,7 +247,7 @@ static int s_open_all (lua_State *lua)
     lua_setfield (lua, 1, "math");
     s_open (lua, luaopen_string, string);
     sandbox_seal (lua);
-    lua_pushliteral (lua, ""); /* The methods of strings would lead to the whole library. */
+    lua_pushliteral (lua, ""); /* Methods such as s:rep() must use the guarded table too. */
     lua_getmetatable (lua, -1);
     lua_pushvalue (lua, 2);
     lua_setfield (lua, -2, "__index");
@@ -275,7 +275,7 @@ void sandbox_load (lua_State *lua, bytes_t source)
     lua_pushvalue (lua, LUA_GLOBALSINDEX);
     s_seal (lua, s_read_missing_global);
     lua_pop (lua, 1);
-    lua_gc (lua, LUA_GCSTOP, 0); /* The parser does not protect the chunk's name from it. */
+    lua_gc (lua, LUA_GCSTOP, 0); /* The collector could free the chunk's name during parsing. */
     int failed = lua_load (lua, s_read_piece, &source, CHUNK_NAME);
     if (sandbox_of (lua)->refused)
         s_unwind (lua);
@@ -284,7 +284,7 @@ void sandbox_load (lua_State *lua, bytes_t source)
     lua_gc (lua, LUA_GCRESTART, 0);
 }
 
-/*  An error is a text, or a table whose `err` has a code already. */
+/*  Copies the error on the stack: a string, or a table whose `err` begins with an error code. */
 static void s_describe (sandbox_t *self, lua_State *lua)
 {
     bool coded = lua_istable (lua, -1);
@@ -302,7 +302,7 @@ sandbox_outcome_t sandbox_run (sandbox_t *self, lua_CFunction body)
     lua_State *lua = lua_newstate (s_allocate, self);
     assert (lua);
     bool failed = lua_cpcall (lua, s_open_all, NULL);
-    self->lua = lua; /* The limits hold while it is set. */
+    self->lua = lua; /* s_allocate enforces the limits only while this is set. */
     self->cpu_until_ms = sandbox_cpu_ms () + SANDBOX_CPU_MS;
     lua_sethook (lua, s_hook, LUA_MASKCALL | LUA_MASKCOUNT, HOOK_COUNT);
     failed = failed || lua_cpcall (lua, body, NULL);

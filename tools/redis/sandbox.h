@@ -30,7 +30,7 @@ typedef struct {
     uint64_t check_ms, cpu_until_ms;
 } sandbox_t;
 
-/*  Calls `body` in a new state, and frees that. */
+/*  Calls `body` in a new Lua state, and frees the state afterwards. */
 sandbox_outcome_t sandbox_run (sandbox_t *self, lua_CFunction body);
 /*  Returns the CPU time of this thread. */
 uint64_t sandbox_cpu_ms (void);
@@ -40,7 +40,7 @@ uint64_t sandbox_cpu_ms (void);
 sandbox_t *sandbox_of (lua_State *lua);
 /*  Pushes the compiled source. Code can add no global variables from here on. */
 void sandbox_load (lua_State *lua, bytes_t source);
-/*  Makes the use of a missing member of the table on top of the stack a refusal. */
+/*  Seals the table on top of the stack: a script that reads a missing member is refused. */
 void sandbox_seal (lua_State *lua);
 /*  Counts memory outside Lua toward the limit, and checks the time. */
 void sandbox_charge (lua_State *lua, size_t bytes);

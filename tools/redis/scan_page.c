@@ -13,7 +13,7 @@
 #include "pattern.h"
 
 #define DROPPED_BITS 12u
-#define PAGE_MS 30u       /* Then a page sends no further request. */
+#define PAGE_MS 30u       /* After this time, a page sends no further request. */
 #define ASKED_COUNT 1000u /* keys of one request */
 
 static uint64_t s_cursor (const void *key, size_t size)

@@ -171,7 +171,7 @@ static int s_status_reply (lua_State *lua)
     return s_push_table (lua, "ok", s_bytes (lua, 1));
 }
 
-/*  A single word is no code. */
+/*  The first word of the text is its error code. A text of only one word gets the code ERR. */
 static int s_error_reply (lua_State *lua)
 {
     const char *text = luaL_checkstring (lua, 1);

@@ -10,8 +10,8 @@
 
 /*  Returns whether the source compiles. If not, the action has its error. */
 bool script_check (action_t *action, bytes_t source);
-/*  The action's words are those of EVAL, with one key. If `key` is NULL, they have none. Returns
- *  false if the script was refused. */
+/*  Runs the script, and writes the action's reply. The action's words are those of an EVAL with one
+ *  key, or with none if `key` is NULL. Returns false if the script was refused. */
 bool script_run (action_t *action, bytes_t source, key_copy_t *key);
 
 #endif

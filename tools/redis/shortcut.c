@@ -6,7 +6,8 @@
 #define OLD_NODE_MS 10000u
 /*  A missed `replace` costs further requests, so this many rounds read first after it. */
 #define PAUSE_COUNT 8u
-/*  A resend with `replace` takes 200 ms, and a try has a quarter of the time-out. */
+/*  With a shorter time-out, `replace` is not used. Its resend takes at least 200 ms, and each try
+ *  has only a quarter of the time-out. */
 #define TIMEOUT_MIN_MS 1000
 #define NAMES_COUNT 1024u /* of one get */
 
@@ -28,7 +29,8 @@ void shortcut_note_old_node (rounds_t *rounds)
 
 /* ---- no read ---- */
 
-/*  An absolute time needs the cluster's clock, which only a read brings. */
+/*  Returns the shortcut that the job allows. An absolute expiry time allows none, because it needs
+ *  the cluster's time, which only a read brings. */
 static shortcut_t s_of (const job_t *job)
 {
     const action_t *action = &job->action;
@@ -66,7 +68,8 @@ shortcut_t shortcut_choose (round_t *round, size_t count)
     while (shortcut != SHORTCUT_NONE && --count > 0)
         if (s_of (job = TAILQ_NEXT (job, waiting)) != shortcut)
             return SHORTCUT_NONE;
-    /* The nodes consult cluster/r local owners, which must be what the read would have done. */
+    /* For a shortcut the node consults cluster/r local owners. Any other quorum needs a real
+     * read. */
     if (round->holder || round->wait_for || s_may_have_tail (round) || service->cluster.n == 0 ||
         (options->r && options->r != service->cluster.r) || options->quorum == CW_QUORUM_EACH)
         return SHORTCUT_NONE;
@@ -115,7 +118,7 @@ static void s_add_names (const action_t *action, key_name_list_t *names)
          i += needs == NEEDS_PAIRS ? 2 : 1) {
         uint8_t room[LIMIT_FIELD_BYTES];
         bytes_t name = layout_field (room, kind, action->words[i]);
-        if (name.size == 0) /* It is too long to be stored. */
+        if (name.size == 0) /* The name is too long to be stored. */
             continue;
         names->items = memory_grow (names->items, names->count, sizeof *names->items);
         names->items[names->count++].bytes = bytes_copy (name.data, name.size);

@@ -11,12 +11,13 @@
 
 #include "round_table.h"
 
-/*  Returns the write that stands for the round. */
+/*  Returns the kind of write that serves these jobs without a read, or SHORTCUT_NONE. */
 shortcut_t shortcut_choose (round_t *round, size_t count);
 /*  Takes the outcome of that write. Returns true if its jobs have to run again. */
 bool shortcut_has_missed (round_t *round, shortcut_t shortcut, const order_t *order);
-/*  Returns the get whose `covered` shows that a stored `replace` has missed nothing after all. A
- *  second write would be no twin of the first, so a delete in a partition could miss one. */
+/*  Returns a get to send after a `replace` was stored without `replaced`. If the reply has
+ *  `covered`, the write has missed nothing, and is not repeated. A repeat would not be a twin of
+ *  the first write, so a delete during a network partition could miss one of the two. */
 request_t shortcut_make_check (const round_t *round);
 
 /*  Returns false if a get may leave out `times`. */
@@ -24,7 +25,7 @@ bool shortcut_needs_times (const round_t *round, size_t count);
 /*  Gives a get `only` and `prefixes`, which codec_clear frees. Returns false, and gives it nothing,
  *  if the jobs need the whole key. */
 bool shortcut_narrow (const round_t *round, size_t count, request_t *get);
-/*  A node before 0.6.0 has refused such a request. The gateway sends none for a while. */
+/*  Notes that a node before 0.6.0 has refused `replace` or `only`. Neither is sent for a while. */
 void shortcut_note_old_node (rounds_t *rounds);
 
 #endif

@@ -32,7 +32,7 @@ enum { TIME_MS = 1, TIME_AT = 2 };
  *  NEEDS_ITEMS is all but the times, for a command that changes nothing. */
 typedef enum { NEEDS_ALL, NEEDS_HEAD, NEEDS_NAMES, NEEDS_PAIRS, NEEDS_ITEMS } verb_needs_t;
 
-/*  The write that may stand for a command's whole round (shortcut.h). */
+/*  This kind of write can serve a command without a read (shortcut.h). */
 typedef enum { SHORTCUT_NONE, SHORTCUT_REPLACE, SHORTCUT_EXPIRE } shortcut_t;
 
 typedef struct verb {
@@ -50,7 +50,7 @@ typedef struct verb {
     verb_keys_t keys;
     verb_needs_t needs;
     shortcut_t shortcut;
-    bool (*prepare) (struct job *job); /* It precedes the round. If false, the reply is complete. */
+    bool (*prepare) (struct job *job); /* runs before the round; false: the reply is complete */
     bool (*advance) (struct job *job); /* in place of `run`: see job.h */
     bool stepwise;                     /* it needs several rounds, one after another */
     const struct verb *subcommands;    /* a table for the second word */
@@ -62,7 +62,7 @@ extern const verb_t on_strings[], on_fields[], on_expiry[], on_several[], on_key
 
 /*  The row with this name, or NULL. */
 const verb_t *verb_find (const verb_t *table, bytes_t name);
-/*  The same among the commands on the data of named keys. */
+/*  Returns the row of a command that works on named keys, or NULL. */
 const verb_t *verb_find_for_data (bytes_t name);
 bool verb_takes (const verb_t *self, size_t words);
 
@@ -80,7 +80,7 @@ void action_add (action_t *self, key_copy_t *key, key_type_t type, bytes_t name,
 
 bool action_check_type (action_t *self, const key_copy_t *key, key_type_t type);
 bool action_check_size (action_t *self, size_t value_bytes);
-/*  From this word on, there is at most a SYNC or ASYNC. */
+/*  Checks that the command ends before `word`, or has only SYNC or ASYNC there. */
 bool action_check_flush_mode (action_t *self, size_t word);
 bool action_read_integer (action_t *self, size_t word, int64_t *number);
 /*  Reads a time of at least `least` in this variant, as ms since 1970. */

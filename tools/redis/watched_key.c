@@ -55,7 +55,7 @@ static bool s_prepare (job_t *job)
     if (!single)
         return resp_error (&action->reply, RESP_REFUSED "a connection can WATCH only one key; keep "
                                                         "the data in the fields of one hash");
-    if (self->tagged) { /* The first tag stays. */
+    if (self->tagged) { /* A repeated WATCH keeps the tag of the first one. */
         resp_status (&action->reply, "OK");
         return false;
     }

@@ -9,7 +9,7 @@
 typedef struct {
     bytes_t name; /* It is owned, and empty if no key is watched. */
     unsigned database;
-    bool tagged; /* If not, the WATCH has failed, and so will an EXEC on its key. */
+    bool tagged; /* `tag` is set. If not, WATCH has failed, and an EXEC on the key aborts. */
     uint8_t tag[LIMIT_TAG_BYTES];
 } watched_key_t;
 
@@ -17,7 +17,7 @@ extern const verb_t watched_key_verbs[];
 
 bool watched_key_is (const watched_key_t *self, unsigned database, bytes_t name);
 void watched_key_clear (watched_key_t *self);
-/*  Gives an EXEC a first child that sets its `aborted`. The child has no reply. */
+/*  Gives an EXEC a first child, without a reply, that sets `aborted` if the key has changed. */
 void watched_key_guard (const watched_key_t *self, struct job *exec);
 
 #endif

@@ -456,7 +456,7 @@ static void s_work (poller_t *self, target_t *target)
     }
 }
 
-/*  Whether the node of the view reaches the target, and is in another region. */
+/*  Returns true if the node whose view is shown reaches the target, and is in another region. */
 static bool s_is_remote (const poller_t *self, const target_t *target)
 {
     const target_t *source = poller_view_source (self);
@@ -467,7 +467,8 @@ static bool s_is_remote (const poller_t *self, const target_t *target)
                         json_object_get (poller_member (source->status, source->name), "region"));
 }
 
-/*  The client ports of another region may be closed. No socket is polled for a detour. */
+/*  Asks a silent remote member through another node, because a firewall may close the client ports
+ *  of its region. The detour's socket is not polled, so its reply waits for the next pass. */
 static void s_work_detour (poller_t *self, target_t *target)
 {
     contact_t *detour = &target->detour;

@@ -20,10 +20,10 @@ typedef enum { ASK_STATUS, ASK_STATS, ASK_PING, ASK_RING, ASK_PLAN, ASK_NOTHING 
 /*  A node, or an endpoint at which there should be one. */
 typedef struct {
     contact_t contact;
-    contact_t detour;   /* to a member of another region, while `contact` is silent */
-    uint64_t detour_ms; /* when that asks next */
-    bool detour_stats;  /* it has asked for `stats`, not `status` */
-    bool indirect;      /* the last status came that way */
+    contact_t detour;   /* asks a remote member through another node while `contact` is silent */
+    uint64_t detour_ms; /* when `detour` asks next */
+    bool detour_stats;  /* `detour` has asked for `stats`, not `status`. */
+    bool indirect;      /* The last status came through `detour`. */
     char *name;         /* NULL: unknown */
     char *stream;       /* where its monitor stream should be; NULL: it has not answered yet */
     bool given;         /* named on the command line, so it is polled even if it is no member */
@@ -65,7 +65,7 @@ typedef struct {
 int poller_begin (poller_t *self, const options_t *options);
 void poller_end (poller_t *self);
 
-/*  The entry of the named member in a reply to `status`, or NULL. */
+/*  Returns the entry of the named member in a reply to `status`, or NULL. */
 json_t *poller_member (const json_t *view, const char *name);
 
 /*  Writes a poll item for each node, and returns their number: LIMIT_WEB_NODES_COUNT at most. */

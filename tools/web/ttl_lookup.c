@@ -45,7 +45,7 @@ static void s_run (task_t *task, cw_client_t *client)
             call->status = call_fail (client, CW_INTERNAL, "the key's state is malformed");
         else {
             call->status = CW_OK;
-            uint64_t now_ms = prepared.reply.got.now; /* from 0.6.0 on */
+            uint64_t now_ms = prepared.reply.got.now; /* Nodes before 0.6.0 leave it 0. */
             exchange_write_json (exchange, s_list (&object, now_ms ? now_ms : timestamp_now_ms ()));
             object_clear (&object);
         }

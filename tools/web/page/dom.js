@@ -104,8 +104,8 @@ function place (name)
 }
 
 /**
- * Gives the nodes their places. The browser keeps them, so that a join or a leave changes no other
- * node's colour at the next visit.
+ * Gives each node a colour index. The browser stores them, so that a join or a leave changes no
+ * other node's colour at the next visit.
  * @param {string | null} cluster @param {string[]} names
  */
 export function keepPlaces (cluster, names)

@@ -80,7 +80,7 @@ const memberRow = node => row(node, stateCell(node), releaseCell(node),
     cell('Uptime', known(node.uptime) ? span(node.uptime) : '–'));
 
 /**
- * The rows of nodes that are sorted by region. With several regions, each has a heading.
+ * Returns the rows of `nodes`, which are sorted by region. Several regions get a heading each.
  * @param {NodeStatus[]} nodes @param {(node: NodeStatus) => HTMLElement} rowOf
  * @param {number} colspan
  */
