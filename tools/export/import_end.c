@@ -19,19 +19,19 @@ static bool s_is_content (const sibling_t *version, uint64_t wall_ms)
 
 static bool s_is_live (const import_side_t *side, const sibling_t *version, uint64_t wall_ms)
 {
-    return s_is_content (version, wall_ms) && key_end_of (&side->ends, version) > wall_ms;
+    return s_is_content (version, wall_ms) && key_end_of (&side->expiries, version) > wall_ms;
 }
 
 static void s_init_side (import_side_t *side, const object_t *state, uint64_t wall_ms)
 {
     *side = (import_side_t){.state = state};
-    key_end_collect (state, &side->ends);
+    key_end_collect (state, &side->expiries);
     for (size_t i = 0; i < state->siblings.count; i++) {
         if (!s_is_live (side, &state->siblings.items[i], wall_ms))
             continue;
-        uint64_t its_ms = key_end_of (&side->ends, &state->siblings.items[i]);
-        side->uneven |= side->ends_ms > 0 && its_ms != side->ends_ms;
-        side->ends_ms = MAX (side->ends_ms, its_ms);
+        uint64_t its_ms = key_end_of (&side->expiries, &state->siblings.items[i]);
+        side->uneven |= side->expiry_ms > 0 && its_ms != side->expiry_ms;
+        side->expiry_ms = MAX (side->expiry_ms, its_ms);
     }
     const sibling_t *newest = key_end_find (state);
     if (newest && newest->hlc != UNDATED_HLC && key_end_read (newest) > wall_ms)
@@ -68,9 +68,9 @@ static bool s_renews (const import_side_t *other, const import_side_t *side, uin
     return false;
 }
 
-static bool s_has_ended (const import_side_t *side, const sibling_t *version, uint64_t wall_ms)
+static bool s_has_expired (const import_side_t *side, const sibling_t *version, uint64_t wall_ms)
 {
-    return !(version->flags & SIBLING_DELETED) && key_end_of (&side->ends, version) <= wall_ms;
+    return !(version->flags & SIBLING_DELETED) && key_end_of (&side->expiries, version) <= wall_ms;
 }
 
 /*  Returns true if `other` has the same version, and it is live there. */
@@ -95,16 +95,16 @@ void import_end_settle (const import_end_t *self, const import_side_t *side, obj
         bool stays = true;
         if (version.flags & SIBLING_END)
             stays = side->running && key_end_read (&version) > wall_ms &&
-                    (side->ends_ms > 0 || object_covers (&other->state->context, &version));
-        else if (s_has_ended (side, &version, wall_ms)) {
+                    (side->expiry_ms > 0 || object_covers (&other->state->context, &version));
+        else if (s_has_expired (side, &version, wall_ms)) {
             const sibling_t *merged = object_at (&self->plain, version.dot);
             stays = merged && !(merged->flags & SIBLING_DELETED) &&
                     key_end_of (&both, merged) > wall_ms &&
                     (renews || s_shows (self, other, &version));
         } else if (version.flags == (SIBLING_FOLD | SIBLING_DELETED))
-            stays = side->ends_ms > 0 || renews;
+            stays = side->expiry_ms > 0 || renews;
         else if (!side->running && !(version.flags & SIBLING_DELETED))
-            its_ms = key_end_of (&side->ends, &version);
+            its_ms = key_end_of (&side->expiries, &version);
         version.note = its_ms < UINT64_MAX ? its_ms : 0;
         if (!stays && (version.flags & SIBLING_LATEST))
             key_end_empty (&version);
@@ -135,20 +135,20 @@ const import_side_t *import_end_choose (const import_end_t *self, const object_t
                                         bool revive)
 {
     const import_side_t *present = &self->present, *filed = &self->filed;
-    if (filed->ends_ms == 0 || present->ends_ms == 0)
-        return filed->ends_ms == 0 ? present : filed;
+    if (filed->expiry_ms == 0 || present->expiry_ms == 0)
+        return filed->expiry_ms == 0 ? present : filed;
     import_side_t both;
     s_init_side (&both, merged, self->wall_ms);
-    uint64_t merged_ms = both.running ? key_end_read (both.running) : both.ends_ms;
-    if (filed->ends_ms <= present->ends_ms)
-        return merged_ms == filed->ends_ms &&
+    uint64_t merged_ms = both.running ? key_end_read (both.running) : both.expiry_ms;
+    if (filed->expiry_ms <= present->expiry_ms)
+        return merged_ms == filed->expiry_ms &&
                        !import_end_has_content (merged, &filed->state->context, self->wall_ms)
                    ? filed
                    : present;
     /* The cluster's end may have come back from an older file. */
     bool newer =
         revive && filed->running && present->running && filed->running->hlc > present->running->hlc;
-    return merged_ms != present->ends_ms || newer ? filed : present;
+    return merged_ms != present->expiry_ms || newer ? filed : present;
 }
 
 /* ---- the next state ---- */
@@ -156,11 +156,11 @@ const import_side_t *import_end_choose (const import_end_t *self, const object_t
 typedef struct {
     const import_end_t *sides;
     draft_t *next;
-    uint64_t ends_ms; /* of the key; 0: no version is live */
-    bool uneven;      /* A version may keep an earlier expiry time from its note. */
-    key_ends_t ends;  /* the expiry versions of the next state */
-    sibling_t made;   /* a new expiry version, or zeroed if none is needed */
-} ending_t;
+    uint64_t expiry_ms;  /* of the key; 0: no version is live */
+    bool uneven;         /* A version may keep an earlier expiry time from its note. */
+    key_ends_t expiries; /* the expiry versions of the next state */
+    sibling_t made;      /* a new expiry version, or zeroed if none is needed */
+} expiry_plan_t;
 
 /*  Returns the version with the note that the cluster will store, in place of its settled note. */
 static sibling_t s_unsettle (const import_end_t *self, sibling_t version)
@@ -173,7 +173,7 @@ static sibling_t s_unsettle (const import_end_t *self, sibling_t version)
 /*  Returns true if the planned expiry versions make each value and share expire at the intended
  *  time. Sets `since` to the hybrid clock of the oldest of those, or UINT64_MAX if there is
  *  none. */
-static bool s_fits (const ending_t *self, uint64_t *since)
+static bool s_fits (const expiry_plan_t *self, uint64_t *since)
 {
     const draft_t *next = self->next;
     bool fits = true;
@@ -185,9 +185,9 @@ static bool s_fits (const ending_t *self, uint64_t *since)
         if ((!added && next->dropped[i]) || !s_is_content (planned, next->wall_ms))
             continue;
         sibling_t version = added ? *planned : s_unsettle (self->sides, *planned);
-        uint64_t its_ms = key_end_of (&self->ends, &version);
-        bool early = self->uneven && its_ms < self->ends_ms && its_ms == planned->note;
-        fits = fits && (its_ms == self->ends_ms || early);
+        uint64_t its_ms = key_end_of (&self->expiries, &version);
+        bool early = self->uneven && its_ms < self->expiry_ms && its_ms == planned->note;
+        fits = fits && (its_ms == self->expiry_ms || early);
         *since = MIN (*since, version.hlc);
     }
     return fits;
@@ -195,37 +195,38 @@ static bool s_fits (const ending_t *self, uint64_t *since)
 
 /*  Chooses the expiry versions of the next state. It tries those of both sides, then only `chosen`
  *  (none if that is NULL), and makes a new one if neither gives the intended time. */
-static void s_choose_ends (ending_t *self, const sibling_t *chosen)
+static void s_choose_expiries (expiry_plan_t *self, const sibling_t *chosen)
 {
     const import_end_t *sides = self->sides;
     uint64_t since;
-    key_end_collect (&sides->plain, &self->ends);
+    key_end_collect (&sides->plain, &self->expiries);
     bool fits = s_fits (self, &since);
-    if (since == UINT64_MAX || (fits && (sides->notes || self->ends.count == 0 ||
-                                         key_end_read (self->ends.items[0]) == self->ends_ms)))
+    if (since == UINT64_MAX ||
+        (fits && (sides->notes || self->expiries.count == 0 ||
+                  key_end_read (self->expiries.items[0]) == self->expiry_ms)))
         return;
-    self->ends.items[0] = chosen ? object_at (&sides->plain, chosen->dot) : NULL;
-    self->ends.count = self->ends.items[0] != NULL;
-    if ((!chosen || self->ends.count > 0) && s_fits (self, &since))
+    self->expiries.items[0] = chosen ? object_at (&sides->plain, chosen->dot) : NULL;
+    self->expiries.count = self->expiries.items[0] != NULL;
+    if ((!chosen || self->expiries.count > 0) && s_fits (self, &since))
         return;
     /* The new version keeps the old clock, so that a client's concurrent renewal wins. */
-    self->made = key_end_make ((dot_t){0}, chosen ? chosen->hlc : UNDATED_HLC, self->ends_ms);
+    self->made = key_end_make ((dot_t){0}, chosen ? chosen->hlc : UNDATED_HLC, self->expiry_ms);
     self->made.note = sides->notes ? MIN (since, self->made.hlc) : 0;
-    self->ends = (key_ends_t){.count = 1, .items = {&self->made}};
+    self->expiries = (key_ends_t){.count = 1, .items = {&self->made}};
 }
 
 /*  Returns true if a version of the plain merge counts as expired in the next state. */
-static bool s_stays_hidden (const ending_t *self, const sibling_t *version)
+static bool s_stays_hidden (const expiry_plan_t *self, const sibling_t *version)
 {
     const import_end_t *sides = self->sides;
     if (!version || (version->flags & SIBLING_DELETED) ||
-        key_end_of (&self->ends, version) > sides->wall_ms)
+        key_end_of (&self->expiries, version) > sides->wall_ms)
         return false;
     return sides->notes ||
-           (self->ends.count > 0 && key_end_read (self->ends.items[0]) <= sides->wall_ms);
+           (self->expiries.count > 0 && key_end_read (self->expiries.items[0]) <= sides->wall_ms);
 }
 
-static void s_gather (const ending_t *self, sibling_list_t *all)
+static void s_gather (const expiry_plan_t *self, sibling_list_t *all)
 {
     const object_t *plain = &self->sides->plain;
     const draft_t *next = self->next;
@@ -249,8 +250,8 @@ static void s_gather (const ending_t *self, sibling_list_t *all)
             object_covers (&next->base->context, version))
             all->items[all->count++] = *version;
     }
-    for (size_t i = 0; i < self->ends.count && !self->made.flags; i++)
-        all->items[all->count++] = *self->ends.items[i];
+    for (size_t i = 0; i < self->expiries.count && !self->made.flags; i++)
+        all->items[all->count++] = *self->expiries.items[i];
     for (size_t i = 0; i < all->count && !self->sides->notes; i++)
         all->items[i].note = 0;
     object_sort (all);
@@ -259,22 +260,22 @@ static void s_gather (const ending_t *self, sibling_list_t *all)
 void import_end_finish (const import_end_t *self, const import_side_t *chosen, draft_t *next,
                         object_t *base)
 {
-    ending_t ending = {.sides = self,
-                       .next = next,
-                       .ends_ms = chosen->ends_ms,
-                       .uneven = self->present.uneven || self->filed.uneven};
+    expiry_plan_t plan = {.sides = self,
+                          .next = next,
+                          .expiry_ms = chosen->expiry_ms,
+                          .uneven = self->present.uneven || self->filed.uneven};
     for (size_t i = 0; i < next->added.count; i++) {
         sibling_t *version = &next->added.items[i];
-        if (!ending.uneven || version->note == 0 || version->note > ending.ends_ms)
-            version->note = ending.ends_ms;
+        if (!plan.uneven || version->note == 0 || version->note > plan.expiry_ms)
+            version->note = plan.expiry_ms;
         if (!self->notes || version->note == UINT64_MAX || (version->flags & SIBLING_DELETED))
             version->note = 0;
     }
-    s_choose_ends (&ending, chosen->running);
+    s_choose_expiries (&plan, chosen->running);
     *base = (object_t){0};
     codec_copy (&context_schema, &next->base->context, &base->context);
-    s_gather (&ending, &base->siblings);
+    s_gather (&plan, &base->siblings);
     draft_rebase (next, base);
-    if (ending.made.flags)
-        draft_add (next, ending.made);
+    if (plan.made.flags)
+        draft_add (next, plan.made);
 }

@@ -16,9 +16,9 @@
 
 typedef struct {
     const object_t *state;
-    key_ends_t ends;
+    key_ends_t expiries;
     const sibling_t *running; /* the expiry version that applies to all live versions, or NULL */
-    uint64_t ends_ms;         /* of the key; 0: no version is live */
+    uint64_t expiry_ms;       /* of the key; 0: no version is live */
     bool uneven;              /* The key expires earlier for some live versions. */
 } import_side_t;
 

@@ -490,17 +490,17 @@ static void s_plan (planner_t *self, const object_t *present, object_t *filed)
     s_begin (self, &self->filed, &settled_filed);
     s_merge (self, &merged);
     s_begin (self, &self->next, &merged);
-    const import_side_t *ending = import_end_choose (&sides, &merged, self->rules.revive);
-    self->present_ms = sides.present.ends_ms;
-    self->filed_ms = sides.filed.ends_ms;
-    self->next_ms = ending->ends_ms;
+    const import_side_t *chosen = import_end_choose (&sides, &merged, self->rules.revive);
+    self->present_ms = sides.present.expiry_ms;
+    self->filed_ms = sides.filed.expiry_ms;
+    self->next_ms = chosen->expiry_ms;
     if (self->filed_ms > 0)
         s_plan_fields (self);
     if (sides.filed.uneven && !sides.notes)
         s_lose (self->plan, bytes_view (NULL, 0), STATUS_OK, s_uneven);
     self->plan->deletes = self->present_ms > 0 && self->next.added.count == 0 &&
                           !import_end_has_content (&merged, NULL, wall_ms);
-    import_end_finish (&sides, ending, &self->next, &base);
+    import_end_finish (&sides, chosen, &self->next, &base);
     if (draft_finish (&self->next, present, &self->plan->parts) != 0) {
         s_lose (self->plan, bytes_view (NULL, 0), STATUS_TOO_LARGE, s_huge);
         self->plan->gained = 0;

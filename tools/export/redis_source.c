@@ -33,7 +33,7 @@ struct redis_source {
     const char *keyspace; /* its lines of the databases that are still to be read */
     unsigned long long cursor;
     uint64_t total;
-    bool lacks_field_ends; /* The server does not know HPTTL. */
+    bool lacks_field_expiry; /* The server does not know HPTTL. */
     redis_source_page_t page;
 };
 
@@ -219,7 +219,7 @@ static bool s_is_hash (const redis_source_key_t *key)
     return key->type && key->type->kind == LAYOUT_HASH && key->entries.count > 0;
 }
 
-static void s_ask_field_ends (redis_source_t *self, const redis_source_key_t *key)
+static void s_ask_field_expiry (redis_source_t *self, const redis_source_key_t *key)
 {
     enum { HEAD_COUNT = 4 };
     size_t count = HEAD_COUNT + key->entries.count;
@@ -242,8 +242,8 @@ static void s_ask_field_ends (redis_source_t *self, const redis_source_key_t *ke
 }
 
 /*  `reply` has the remaining ms of each field, -1 if it never expires, or -2 if it is gone. */
-static void s_set_field_ends (redis_source_t *self, redis_source_key_t *key,
-                              const redisReply *reply)
+static void s_set_field_expiry (redis_source_t *self, redis_source_key_t *key,
+                                const redisReply *reply)
 {
     const cluster_time_t *time = self->options->time;
     entries_t live = {0};
@@ -267,7 +267,7 @@ static void s_set_field_ends (redis_source_t *self, redis_source_key_t *key,
         s_drop (key, print_format (CLUSTER_TIME_WRONG, *time->fast ? time->fast : time->slow));
 }
 
-static void s_take_field_ends (redis_source_t *self, redis_source_key_t *key)
+static void s_take_field_expiry (redis_source_t *self, redis_source_key_t *key)
 {
     const redisReply *reply = s_receive (self, "HPTTL", ANY_REPLY);
     if (!reply)
@@ -275,11 +275,11 @@ static void s_take_field_ends (redis_source_t *self, redis_source_key_t *key)
     /* If INFO has figures on expiring fields, HPTTL exists but is disabled, which is an error. */
     if (s_is_error (reply, "ERR unknown command") && !strstr (self->info, ",subexpiry=") &&
         !strstr (self->info, ",keys_with_volatile_items="))
-        self->lacks_field_ends = true;
+        self->lacks_field_expiry = true;
     else if (!s_check_reply (self, key, "HPTTL", REDIS_REPLY_ARRAY))
         return;
     else if (reply->elements == key->entries.count)
-        s_set_field_ends (self, key, reply);
+        s_set_field_expiry (self, key, reply);
     else
         s_fail_reply (self, "HPTTL");
 }
@@ -348,13 +348,13 @@ static void s_read_keys (redis_source_t *self, redis_source_key_t *keys, size_t 
     for (size_t i = 0; i < count; i++)
         if (keys[i].type)
             s_take_content (self, &keys[i]);
-    bool asks = !self->lacks_field_ends;
+    bool asks = !self->lacks_field_expiry;
     for (size_t i = 0; asks && i < count; i++)
         if (s_is_hash (&keys[i]))
-            s_ask_field_ends (self, &keys[i]);
+            s_ask_field_expiry (self, &keys[i]);
     for (size_t i = 0; asks && i < count; i++)
         if (s_is_hash (&keys[i]))
-            s_take_field_ends (self, &keys[i]);
+            s_take_field_expiry (self, &keys[i]);
     for (size_t i = 0; i < count; i++)
         if (keys[i].type && keys[i].entries.count > 0)
             s_add_tail (self, &keys[i]);

@@ -151,12 +151,12 @@ size_t watches_poll (const watches_t *self, struct pollfd *items)
     return self->count;
 }
 
-void watches_work (watches_t *self, const struct pollfd *items, bool ends)
+void watches_work (watches_t *self, const struct pollfd *items, bool stops)
 {
     size_t kept = 0;
     for (size_t i = 0; i < self->count; i++) {
         watch_t *watch = self->items[i];
-        if (ends)
+        if (stops)
             shutdown (watch->reader, SHUT_RDWR);
         if (items[i].revents && watch->exchange->code == 0)
             s_respond (watch);

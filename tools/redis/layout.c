@@ -11,7 +11,7 @@
 #define TAG_HASH 'h'
 #define TAG_SET 's'
 #define TAIL_AT (LIMIT_KEY_BYTES - LAYOUT_TAIL_BYTES)
-#define TAIL_MARK "#blake2#"
+#define TAIL_LABEL "#blake2#"
 #define TAIL_HASH_BYTES 16u
 
 /*  Whether the name can be stored as it is. */
@@ -63,7 +63,7 @@ bytes_t layout_tail (unsigned database, bytes_t key)
 bytes_t layout_head (bytes_t stored)
 {
     bool hashed = stored.size == LIMIT_KEY_BYTES && !s_plain (stored) &&
-                  !memcmp (stored.data + HEAD_BYTES + TAIL_AT, TAIL_MARK, strlen (TAIL_MARK));
+                  !memcmp (stored.data + HEAD_BYTES + TAIL_AT, TAIL_LABEL, strlen (TAIL_LABEL));
     return bytes_view (stored.data, hashed ? HEAD_BYTES + TAIL_AT : 0);
 }
 
@@ -75,9 +75,10 @@ bytes_t layout_key (uint8_t room[LIMIT_KEY_BYTES], unsigned database, bytes_t ke
         return s_store (room, LIMIT_KEY_BYTES, database == 0 && s_plain (key), (uint8_t) database,
                         key);
     uint8_t hash[TAIL_HASH_BYTES];
-    char text[LAYOUT_TAIL_BYTES - HEAD_BYTES + 1] = TAIL_MARK;
+    char text[LAYOUT_TAIL_BYTES - HEAD_BYTES + 1] = TAIL_LABEL;
     crypto_generichash (hash, sizeof hash, key.data, key.size, NULL, 0);
-    sodium_bin2hex (text + strlen (TAIL_MARK), sizeof text - strlen (TAIL_MARK), hash, sizeof hash);
+    sodium_bin2hex (text + strlen (TAIL_LABEL), sizeof text - strlen (TAIL_LABEL), hash,
+                    sizeof hash);
     memcpy (room + layout_prefix (room, database, key).size, text, sizeof text - 1);
     return bytes_view (room, LIMIT_KEY_BYTES);
 }
