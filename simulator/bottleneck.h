@@ -19,9 +19,9 @@ typedef struct {
     uint64_t since_us; /* when it was queued */
 } queued_frame_t;
 
-/*  Zeroed: empty. */
+/*  A zeroed bottleneck is empty. */
 typedef struct {
-    struct connection *first; /* of those with frames; it sends the next segment */
+    struct connection *first; /* The first connection sends the next segment. */
     struct connection *last;
 } bottleneck_t;
 
@@ -30,7 +30,7 @@ typedef struct {
 bool bottleneck_push (bottleneck_t *self, uint64_t number, queued_frame_t frame,
                       size_t bound_bytes);
 
-/*  The bytes of the next segment; 0: no frame waits. */
+/*  Returns the size of the next segment in bytes, or 0 if no frame waits. */
 size_t bottleneck_segment (const bottleneck_t *self);
 
 /*  Sends that segment. Returns true if it ends a frame, whose letter the caller then owns. */

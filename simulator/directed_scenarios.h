@@ -24,12 +24,12 @@ bool directed_expiry (scenario_t *self);
 /*  Clients add to counts. The seed keeps its faults, except those that may lose an acknowledged
  *  write. */
 bool directed_counts (scenario_t *self);
-/*  Likewise, and all nodes are killed just before the first add. */
+/*  This is directed_counts, but all nodes are killed just before the first increment. */
 bool directed_blackout (scenario_t *self);
 /*  Keys have fields, nodes are killed, and frames are lost, so homes know less than their
  *  clients. */
 bool directed_fields (scenario_t *self);
-/*  Clients keep sessions, carts and counts. The seed keeps most of its faults, and often gets
+/*  Clients keep sessions, carts and counters. The seed keeps most of its faults, and often gets
  *  more of those that make an owner miss a write. */
 bool directed_shop (scenario_t *self);
 /*  The shop runs for about twenty minutes, in which nodes restart. Faults leave time for purges. */
@@ -42,7 +42,7 @@ bool directed_salvage (scenario_t *self);
 bool directed_large (scenario_t *self);
 /*  Nodes join, and those that give them slots lose their disks (transfer_faults.h). */
 bool directed_lost_giver (scenario_t *self);
-/*  Disks are lost one at a time, and no operator accepts a loss. Then wrong_folders.h plays. */
+/*  Disks are lost one at a time, and no operator accepts a loss. wrong_folders_play follows. */
 bool directed_wrong_folders (scenario_t *self);
 
 #endif

@@ -94,8 +94,8 @@ static bool s_is_alone (const sim_t *sim, const node_t *self, uint32_t partition
     return true;
 }
 
-/*  Whether the node owns a slot of the partition or, with `takes`, takes one. Otherwise it drops
- *  its records. */
+/*  Returns true if the node owns a slot of the partition or, with `takes`, is its next owner. Any
+ *  other node drops its records of the partition. */
 static bool s_holds (const sim_t *sim, const node_t *self, uint32_t partition, bool takes)
 {
     uint8_t n = sim->plan.settings.n;

@@ -100,8 +100,8 @@ bool disk_faults_may_lose (const sim_t *sim, const node_t *node)
 
 /*  Says what a node keeps when it copies its store into a new one. */
 typedef struct {
-    uint64_t cutoff_ms; /* if it is not 0, only later versions are kept */
-    uint64_t lost_in;   /* if it is not 0, one record in so many is lost */
+    uint64_t cutoff_ms; /* Unless this is 0, only versions from this time on are kept. */
+    uint64_t lost_in;   /* Unless this is 0, one in this many records is lost. */
     rng_t *rng;
     store_t *to;
     store_database_t database;
@@ -120,7 +120,7 @@ static bool s_rewrite_one (void *argument, bytes_t key, bytes_t value)
     return true;
 }
 
-/*  Keeps only the databases before `end`. The caller commits. */
+/*  Rewrites the store, and keeps only the databases before `end`. The caller commits. */
 static void s_rewrite (rewrite_t how, store_database_t end)
 {
     memory_store_clear_faults (how.to);
@@ -132,7 +132,7 @@ static void s_rewrite (rewrite_t how, store_database_t end)
     store_destroy (&old);
 }
 
-/*  `cutoff_ms` is that of effects_aside. */
+/*  Empties the node's folder. Unless `cutoff_ms` is 0, the versions from that time on stay. */
 static void s_empty (sim_t *sim, node_t *self, unsigned how, uint64_t cutoff_ms)
 {
     inventory_t *before = inventory_new (sim, self);

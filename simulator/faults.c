@@ -96,10 +96,10 @@ void faults_acknowledged (sim_t *sim)
 
 static void s_clock (sim_t *sim, node_t *node)
 {
-    if (sim->plan.seed / 8 % 2) /* always the same clock */
+    if (sim->plan.seed / 8 % 2) /* In these seeds, only one node's clock is ever wrong. */
         node = &sim->nodes[sim->plan.seed % sim->plan.first_count];
     if (node->restored && sim->plan.purges)
-        return; /* an older copy tells its recent versions by the clock */
+        return; /* A node on an older copy needs its clock to recognise its recent versions. */
     int64_t hour = 3600000;
     int64_t most = rng_below (&sim->rng_faults, 4) == 0 ? 365 * 24 * hour : hour;
     bool right = rng_below (&sim->rng_faults, 3) == 0;
@@ -116,7 +116,7 @@ static void s_break_disk (sim_t *sim, node_t *node)
         memory_store_fail_flush (node->store);
 }
 
-/*  Slows the wire from the node to any other one. */
+/*  Slows the wire from the node to a random one. */
 static void s_slow_link (sim_t *sim, const node_t *node, uint64_t until_us)
 {
     const node_t *other = &sim->nodes[rng_below (&sim->rng_faults, sim->plan.nodes_count)];

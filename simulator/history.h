@@ -20,7 +20,7 @@
 
 #define NO_CHANGE UINT32_MAX
 #define KNOWLEDGE_COUNT 6
-#define HISTORY_TRIES 3u /* of one put */
+#define HISTORY_TRIES 3u /* the max tries of one put */
 
 /*  When a version was made, by the hybrid clock. The dot breaks ties. */
 typedef struct {
@@ -39,10 +39,10 @@ typedef struct {
 typedef struct {
     uint8_t region; /* of its coordinator */
     bool each;
-    bool abroad; /* that region had no open slot, so the request used another */
+    bool abroad; /* That region had no open slot, so the request used another region. */
 } locality_t;
 
-/*  The coverage of the `ok` of a put's last try (checkers/twins.h). */
+/*  This describes the `ok` of a put's last try (checkers/twins.h). */
 typedef struct {
     uint64_t tried_us; /* when that try was sent; 0: there is no such reply */
     uint64_t acked_us;
@@ -72,7 +72,7 @@ typedef struct {
     uint8_t filled;    /* the most slots of its partition with owners at once, since it was sent */
     uint32_t minter;   /* the node that was last asked to mint it, plus one; 0: none yet */
     uint64_t life;     /* of that node, when it was asked */
-    /* The operations that have sent its mints. */
+    /* These are the ids of the coordinators' operations that have sent its mints. */
     uint64_t requests[HISTORY_TRIES];
     bool twin;      /* minted by two processes, or twice by a fallback: two versions may exist */
     bool scattered; /* those versions are on two nodes */
@@ -83,7 +83,7 @@ typedef struct {
     uint64_t handed_us;    /* when read_quorum_watch last ended its exemption */
     uint64_t owned_us;     /* when it first reached an owner; only noted if n changes */
     int dropped[LIMIT_N];  /* by slot: copies that were refused or wait (checkers/deliveries.h) */
-    bool interrupted;      /* a coordinator ended or lost mail while it worked on it */
+    bool interrupted;      /* A coordinator stopped or lost messages during the write. */
     bool forfeit;          /* it was on so many lost disks that it may be gone */
     instant_t first;       /* the oldest version that it made */
     instant_t last;        /* and the newest */
@@ -109,7 +109,7 @@ typedef struct {
     uint32_t add;        /* its number in counter_clients_t, plus one; 0: none */
     status_t expects;    /* the status for a deliberately wrong request; else STATUS_OK */
     bool nameless;       /* the id cannot be read, so the reply has none */
-    bool bad_disk;       /* excuses_bad_disk held when it was sent */
+    bool bad_disk;       /* excuses_bad_disk was true when the request was sent. */
     bool late_mistake;   /* only a node with a ring can detect the mistake */
     uint8_t r;
     bool strict;

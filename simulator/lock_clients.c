@@ -12,9 +12,9 @@
 
 #define CLIENTS_COUNT 4u
 #define TRIES_MAX 5u
-#define RESEND_US 30000000u /* A later resend may meet a purge. */
+#define RESEND_US 30000000u /* After this time, a purge may have removed the first try. */
 #define TTL_MS 3000u
-#define CONNECTION_BYTES 4u /* Those of random_clients.h are longer. */
+#define CONNECTION_BYTES 4u /* The longer connection ids are those of random_clients.h. */
 
 typedef enum { USE_LOCK, USE_MIXED, USE_LEASE, USES } use_t;
 typedef enum { CALL_DECIDED, CALL_STRICT, CALL_INSPECT, CALL_WRITE } call_kind_t;
@@ -95,7 +95,7 @@ static void s_send (sim_t *sim, lock_call_t call, op_t op, request_t *request)
             impatient ? scenario_magnitude (&self->rng, 200, 100000) : timeout_us + SIM_SLACK_US);
 }
 
-/*  Has a plain request use a majority in each region. If n changes, that is the default. */
+/*  Makes a plain request use a majority in each region. If n changes, that is the default. */
 static void s_use_majority (const sim_t *sim, request_t *request, bool writes)
 {
     GIVE (request, request, strict, true);
@@ -158,7 +158,7 @@ static void s_try (sim_t *sim, unsigned client, unsigned key, unsigned number)
     s_send (sim, call, op, &request);
 }
 
-/*  Sends a new write that rests on the reply to `call`. */
+/*  Sends a new write that is based on the reply to `call`. */
 static void s_write (sim_t *sim, lock_call_t call, lock_kind_t kind)
 {
     lock_key_t *key = &sim->locks->keys[call.key];
@@ -250,7 +250,7 @@ void lock_clients_act (sim_t *sim, uint32_t client, uint64_t turn)
 
 /* ---- replies ---- */
 
-/*  Gives the checker a reply that has succeeded. That of a write has the same fields as a get's. */
+/*  Passes a successful reply to the checker. A write's reply is decoded like that of a get. */
 static void s_learn (sim_t *sim, lock_call_t *call, const get_reply_t *got)
 {
     lock_view_t *view = &call->view;

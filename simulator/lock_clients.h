@@ -10,14 +10,14 @@
 
 #include "sim_state.h"
 
-/*  They run until the story's own clients are done. */
+/*  Starts the clients, which run until the story's own clients are done. */
 void lock_clients_start (sim_t *sim);
 void lock_clients_clear (sim_t *sim);
 
 /*  Handles an ACTION_LOCK. */
 void lock_clients_act (sim_t *sim, uint32_t client, uint64_t turn);
 
-/*  Returns true if the connection is one of theirs. */
+/*  Returns true if the connection belongs to one of these clients. */
 bool lock_clients_have (bytes_t connection);
 void lock_clients_answer (sim_t *sim, bytes_t connection, bytes_t frame);
 

@@ -12,7 +12,7 @@ bytes_t names_key (uint32_t key, char *text, size_t size);
 /*  The number of a key by its name, or UINT32_MAX. */
 uint32_t names_key_number (const sim_t *sim, bytes_t name);
 
-/*  The same for the keys of lock_clients.h. */
+/*  These functions name, number and recognise the keys of lock_clients.h. */
 bytes_t names_lock (uint32_t key, char *text, size_t size);
 uint32_t names_lock_number (bytes_t name);
 bool names_is_lock (bytes_t name);

@@ -8,7 +8,7 @@
 #include "core/ring.h"
 #include "sim_keys.h"
 
-#define SLOWER 32u /* a wire has this part of its bandwidth while SLOW_LINK strikes */
+#define SLOWER 32u /* While SLOW_LINK strikes, a wire's bandwidth is divided by this. */
 #define DELAYED_US 1000000u
 
 void network_learn (sim_t *sim, actor_t *actor, const snapshot_t *snapshot)
@@ -132,7 +132,7 @@ static bool s_is_cut (sim_t *sim, const node_t *from, const node_t *to)
     return cut;
 }
 
-/*  The frame has left its sender. */
+/*  Delivers a frame that has left its sender, unless a fault drops it. */
 static void s_carry (sim_t *sim, node_t *from, node_t *to, role_id_t role, bytes_t frame)
 {
     if ((to->port_closed && role == ROLE_REPLICA) || to->deaf_to == from ||
@@ -175,7 +175,7 @@ void network_segment_sent (sim_t *sim, uint32_t wire)
     if (bottleneck_send (&sim->wires[wire].queues, &frame)) {
         node_t *from = &sim->nodes[frame.letter->sender];
         sim->score.delayed += sim->now_us - frame.since_us > DELAYED_US;
-        if (from->up && from->life == frame.life) /* a queue ends with its process */
+        if (from->up && from->life == frame.life) /* A queue is lost with its process. */
             s_carry (sim, from, &sim->nodes[frame.to], frame.letter->role, frame.letter->frame);
         letter_destroy (&frame.letter);
     }
@@ -190,7 +190,7 @@ static void s_enqueue (sim_t *sim, node_t *from, node_t *to, role_id_t sender, l
     uint64_t connection = from->life << 32 | from->index << 24 | to->index << 16 |
                           (uint64_t) sender << 8 | letter->role;
     queued_frame_t frame = {letter, to->index, from->life, sim->now_us};
-    /* Queues are smaller than real ones. Those always hold the window of anti-entropy. */
+    /* These queues are smaller than real ones, which always have room for anti-entropy's window. */
     uint32_t queue_bytes =
         sim->plan.queue_bytes + (sender == ROLE_ANTIENTROPY ? RATE_LIMIT_BYTES : 0);
     if (!bottleneck_push (&wire->queues, connection, frame, queue_bytes)) {

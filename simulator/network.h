@@ -29,10 +29,10 @@ bool network_admits (sim_t *sim, const actor_t *actor, const letter_t *letter);
  *  process; then this takes the letter. */
 void network_keep (sim_t *sim, const node_t *to, letter_t **letter_p);
 
-/*  Whether the nodes are in different regions. */
+/*  Returns true if the nodes are in different regions, or only one is in a distant zone. */
 bool network_is_far (const node_t *one, const node_t *other);
 
-/*  The wire that takes the frames between these nodes. */
+/*  Returns the wire that carries the frames between these nodes. */
 wire_t *network_wire (sim_t *sim, const node_t *from, const node_t *to);
 /*  Carries out an ACTION_SEGMENT. */
 void network_segment_sent (sim_t *sim, uint32_t wire);

@@ -30,7 +30,7 @@ void operator_return (sim_t *sim);
 /*  At rest: all members are told to leave at once. One stays, with all data. */
 void operator_dismiss (sim_t *sim);
 
-/*  After that: the last member is told to keep one replica, and must close all vacant slots. */
+/*  Call after operator_dismiss. The last member gets n = 1, and must close all vacant slots. */
 void operator_shrink (sim_t *sim);
 
 /*  Call when a node has persisted a member's row. */

@@ -122,8 +122,8 @@ static bool s_replace (sim_t *sim, operator_command_t *command)
 
 /* ---- a region is lost ---- */
 
-/*  Whether only one of the region's two links is cut before, so that the third region alone has
- *  its last writes. */
+/*  Returns true if only one of the region's two links is cut before its loss. Only one surviving
+ *  region then has its last writes. */
 static bool s_cuts_one_link (const sim_t *sim)
 {
     return sim->plan.regions_count == 3 && sim->plan.seed % 2 == 1;
@@ -137,7 +137,7 @@ static bool s_lose (sim_t *sim, operator_command_t *command)
         return false;
     if (!command->begun)
         region_loss_strike (sim, victim->region);
-    if (s_cuts_one_link (sim)) /* later writes and reads would repair what the lag misses */
+    if (s_cuts_one_link (sim)) /* Further requests would repair writes that the lag overlooks. */
         sim->ops_left = 0;
     command->begun = true;
     const node_t *node = membership_draw (sim, &sim->operator.rng);
@@ -148,7 +148,7 @@ static bool s_lose (sim_t *sim, operator_command_t *command)
                         (request_spec_t){.op = OP_REMOVE, .member = sim->nodes[i].settings.name},
                         node);
     } else if (s_cuts_one_link (sim) && lags_are_open (sim))
-        return false; /* the operator waits for "no region lags" */
+        return false; /* The operator waits for "no region lags". */
     else if (replication_in (&node->view.replication, membership_region (victim)) > 0)
         s_ask (sim, 1u << victim->region, (const uint8_t[LIMIT_REGIONS]){0});
     else
@@ -171,7 +171,7 @@ static void s_ask_lags (sim_t *sim)
                 forwards ? sim->nodes : node);
 }
 
-/*  Half of the runs cut the region off. */
+/*  Cuts off the victim's region in half of the runs. Other runs may cut one of its links. */
 static void s_cut_before_loss (sim_t *sim, const node_t *victim)
 {
     uint64_t until_us = sim->now_us + 2 * STEP_US;
@@ -186,7 +186,7 @@ static void s_cut_before_loss (sim_t *sim, const node_t *victim)
                 sim->links[i][k].dead_until_us = sim->links[k][i].dead_until_us = until_us;
 }
 
-/*  Cuts the first region off, or one far node from all others. */
+/*  Cuts the first region off, or one remote node from all others. */
 static void s_make_backlog (sim_t *sim)
 {
     uint64_t until_us = sim->now_us + BACKLOGS_AWAY_US;
@@ -206,9 +206,9 @@ void region_operator_cut_zone (sim_t *sim)
 uint64_t region_operator_act (sim_t *sim, operator_command_t *command)
 {
     plot_t plot = sim->plan.plot;
-    if (plot != PLOT_BACKLOG || sim->healed) /* a check of so many keys is slow */
+    if (plot != PLOT_BACKLOG || sim->healed) /* A backlog has too many keys to check often. */
         s_ask_lags (sim);
-    if (sim->healed && !command->begun) /* under load some region nearly always lags */
+    if (sim->healed && !command->begun) /* Lags seldom reach 0 before the load has stopped. */
         return lags_are_open (sim) ? STEP_US : 0;
     if (plot == PLOT_RESIZE)
         return s_resize (sim);

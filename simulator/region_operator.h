@@ -7,7 +7,7 @@
 
 #include "sim_state.h"
 
-/*  Before the load: gives each region replicas, unless the plot does that later. */
+/*  Gives each region replicas before the load, unless the plot does that later. */
 void region_operator_spread (sim_t *sim);
 
 /*  The operator's next step; also asks each member for its lags. The command is `begun` while the

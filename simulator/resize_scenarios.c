@@ -54,7 +54,7 @@ void resize_scenarios_retreat (scenario_t *self)
                         PLAN_SHORT_US / 2);
 }
 
-/*  The faults of a plot with regions. */
+/*  Draws the faults of a plot with regions. */
 static void s_draw_plot (scenario_t *self, rng_t *rng)
 {
     self->plot_us = (uint32_t) scenario_between (rng, 1, scenario_load_us (self) / 2);
@@ -93,7 +93,7 @@ void resize_scenarios_regions (scenario_t *self, plot_t plot)
     s_draw_plot (self, &rng);
     self->regions_count = rng_below (&rng, 4) ? 2 : 3;
     if (self->plot == PLOT_LOSS && self->regions_count == 3 && !self->folds)
-        self->settings.repair_s = 30; /* longer than the removal of the lost region takes */
+        self->settings.repair_s = 30; /* The lost region is removed in less time than this. */
     uint32_t joining = self->nodes_count - self->first_count;
     self->first_count = 2u * self->regions_count + (uint32_t) rng_below (&rng, 4);
     self->nodes_count = self->first_count + joining;

@@ -10,9 +10,9 @@
 
 /*  Operators change n all the time. The plan keeps its faults and other commands. */
 void resize_scenarios_replicas (scenario_t *self);
-/*  For such a plan: changes lack room, and are taken back. */
+/*  Extends such a plan: disks lack the room for moves, and operators cancel leaves. */
 void resize_scenarios_retreat (scenario_t *self);
-/*  Two or three regions of two to four nodes. */
+/*  Makes two or three regions of two to four nodes each. */
 void resize_scenarios_regions (scenario_t *self, plot_t plot);
 
 #endif

@@ -8,8 +8,8 @@
 #define MILLION 1000000u
 #define RECONFIG_EVERY 3u /* one seed in so many has reconfigurations */
 
-/*  Traits go with any story. A seed has one if its remainder by EVERY is FIRST, so a short range of
- *  seeds has them all. */
+/*  These traits combine with any story. A seed has one if seed % EVERY == FIRST, so a short range
+ *  of seeds has them all. */
 #define COLD_EVERY 5u
 #define COLD_FIRST 2u
 #define ALIASES_EVERY 11u
@@ -417,7 +417,7 @@ static void s_draw_expulsion (scenario_t *self)
     memset (self->mean_us, 0, sizeof self->mean_us);
 }
 
-/*  The nodes hold more than their memory. */
+/*  In some seeds the data is larger than the memory, so reads wait for the disk. */
 static void s_draw_cold (scenario_t *self)
 {
     rng_t rng;

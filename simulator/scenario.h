@@ -68,7 +68,7 @@ typedef struct {
 #define PLAN_NODES 9u
 #define PLAN_PARTITIONS 4u        /* the most, if a seed changes n */
 #define PLAN_LOAD_US 60000000ull  /* the duration of the load in runs where slots move */
-#define PLAN_SHORT_US 15000000ull /* the least duration of a paced load */
+#define PLAN_SHORT_US 15000000ull /* the min result of scenario_load_us */
 #define TRIAL_NODES 24u           /* the most nodes in a trial (trial.h) */
 
 /*  Which nodes each node has as `seeds`. */
@@ -89,7 +89,7 @@ typedef enum { SEEDINGS (SEEDING) SEEDING_COUNT } seeding_t;
     PLOT (LOSS, loss)       /* likewise, and one region is destroyed */                       \
     PLOT (CUTS, cuts)       /* only cuts, or nothing */                                       \
     PLOT (REPLACE, replace) /* only one disk is lost, mostly while its region is cut off */   \
-    PLOT (BACKLOG, backlog) /* only that of checkers/backlogs.h */
+    PLOT (BACKLOG, backlog) /* only the outage of checkers/backlogs.h */
 
 #define PLOT(upper, lower) PLOT_##upper,
 typedef enum { PLOTS (PLOT) PLOT_COUNT } plot_t;
@@ -145,16 +145,16 @@ typedef struct {
     uint32_t clients_count;
     uint32_t keys_count;
     uint32_t ops_count; /* client operations in all */
-    bool ops_given;     /* by the caller, so no story may change it */
+    bool ops_given;     /* The caller has set `ops_count`, so no story may change it. */
     uint32_t mean_think_us;
     uint32_t value_bytes;    /* the usual size of a value */
     uint32_t link_delay_us;  /* the least delay of a frame between two nodes */
     uint32_t link_jitter_us; /* the most that is added to it */
     uint32_t far_delay_us;   /* added, each way, if the nodes are in different regions */
-    /* With SLOW_LINK, bytes a second: from a node to its region; from a region to another. */
+    /* With SLOW_LINK, these are bytes a second: from a node to its region, and between regions. */
     uint32_t link_bytes;
     uint32_t far_bytes;
-    uint32_t queue_bytes;   /* that wait on one connection */
+    uint32_t queue_bytes;   /* the max bytes that wait on one connection */
     uint32_t flush_us;      /* the usual length of a flush */
     uint32_t cold_share;    /* of 1,024 probes of a store, so many miss (cold_reads.h) */
     uint32_t read_us;       /* the longest read of such a page */
@@ -168,10 +168,10 @@ typedef struct {
     uint8_t first_n;
     uint8_t least_n;
     bool gaps; /* replicas miss many writes, and rival operators are cut off from each other */
-    /* Operators call leaves off, FULL_DISK stops only copies, and the last member gets n = 1. */
+    /* Operators cancel leaves, FULL_DISK stops only slot copies, and the last member gets n = 1. */
     bool retreats;
     uint8_t regions_count; /* that a seed has drawn, or 0; node i is in region i modulo this */
-    bool distant_zone;     /* without regions: the last node is behind a link */
+    bool distant_zone;     /* There are no regions, but the last node is behind a slow link. */
     bool upgrades;         /* checkers/old_peers.h */
     plot_t plot;
     uint32_t plot_us; /* from the start of the load to the loss of the region or disk */
@@ -185,7 +185,7 @@ typedef struct {
     settings_t settings;             /* the part that all nodes share */
 } scenario_t;
 
-/*  Draws the plan from which each story begins (stories.h). `ops_count` 0: the seed draws it. */
+/*  Draws the plan from which each story begins (stories.h). If `ops_count` is 0, it is drawn. */
 void scenario_draw (scenario_t *self, uint64_t seed, uint32_t ops_count);
 
 /*  Whether this seed may lose a disk, or unflushed writes. */
@@ -223,7 +223,7 @@ uint64_t scenario_load_us (const scenario_t *self);
 bool scenario_chance (rng_t *rng, uint32_t rate);
 /*  least .. most, both included. */
 uint64_t scenario_between (rng_t *rng, uint64_t least, uint64_t most);
-/*  Likewise, and each magnitude is equally likely. */
+/*  Draws like scenario_between, but each power of two is equally likely. */
 uint64_t scenario_magnitude (rng_t *rng, uint64_t least, uint64_t most);
 /*  A waiting time with that mean, at most ten times as long. */
 uint64_t scenario_wait (rng_t *rng, uint64_t mean_us);

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#define OPERATION_US 66667u /* of a paced load, on average */
+#define OPERATION_US 66667u /* the mean time between two operations after scenario_pace */
 
 void scenario_set_fault (scenario_t *self, fault_t fault, uint64_t mean_us, uint64_t length_us)
 {

@@ -9,16 +9,16 @@
 #include "simulator/checkers/replies.h"
 #include "user_operator.h"
 
-#define OWN_BYTES 1u /* of its connection */
+#define OWN_BYTES 1u /* the size of the operator's connection id */
 #define ANSWER_US 2000000u
-#define FAULTS_US 60000000u  /* it tries for so long under faults, ... */
-#define FINISH_US 240000000u /* ... and for so long in all */
+#define FAULTS_US 60000000u  /* Faults stop after `secret finish` has failed for this long. */
+#define FINISH_US 240000000u /* The run fails if the command has not succeeded by this time. */
 
 bool secret_operator_direct (scenario_t *plan)
 {
     if (plan->nodes_count > 5 || !user_operator_direct (plan))
         return false;
-    if (plan->seed % 3 > 0) /* otherwise the command seldom finds all members */
+    if (plan->seed % 3 > 0) /* With the seed's faults, `secret finish` seldom finds all members. */
         scenario_drop_faults (plan);
     scenario_set_fault (plan, FAULT_POWER, 15000000, 2000000);
     scenario_set_fault (plan, FAULT_PARTITION, 10000000, 8000000);
@@ -47,15 +47,15 @@ void secret_operator_answer (sim_t *sim, bytes_t connection, bytes_t frame)
     sim->answered = true;
 }
 
-/*  Sends the action, or `status` if it is NULL, on a connection of that size. Returns whether
- *  sim->answer is `ok`. */
+/*  Sends the action, or `status` if it is NULL. The `size` of the connection id selects the
+ *  client's key (sim_keys.h). Returns true if sim->answer is `ok`. */
 static bool s_ask (sim_t *sim, size_t node, size_t size, const char *action)
 {
     const uint8_t connection[SIM_KEYS_FORMER_BYTES] = {++sim->tokens->asked};
     request_t request = {0};
     buffer_t buffer;
     if (!sim->nodes[node].up || sim->tokens->nodes[node].stage == KEYS_NONE)
-        return false; /* no port has the new key */
+        return false; /* No port of the node has the new key. */
     GIVE (request, &request, op, bytes_text (action ? "secret" : "status"));
     if (action)
         GIVE (request, &request, action, bytes_text (action));
@@ -67,7 +67,7 @@ static bool s_ask (sim_t *sim, size_t node, size_t size, const char *action)
     sim->answered = false;
     sim_node_arrive (sim, &sim->nodes[node], &letter);
     sim_pass (sim, sim->now_us + ANSWER_US, true);
-    sim->tokens->asked++; /* a late reply is ignored */
+    sim->tokens->asked++; /* A late reply now has the wrong number, and is ignored. */
     return sim->answered && !sim->failed && replies_status (sim->answer) == STATUS_OK;
 }
 
@@ -89,7 +89,7 @@ static bool s_await (sim_t *sim, const key_step_t *step)
     }
 }
 
-/*  One run of the command. `switched` gets a bit for each member that acknowledges that step. */
+/*  Runs `secret finish` once. `switched` gets a bit for each member that acknowledges `switch`. */
 static bool s_finish (sim_t *sim, unsigned *switched)
 {
     key_step_t step;

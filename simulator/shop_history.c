@@ -56,7 +56,7 @@ bool shop_history_is_skewed (const sim_t *sim, const shop_key_t *key)
     return excuses_wrong_clock (sim, key->writes[0].sent_us);
 }
 
-/*  `renewable`: a renewal replaces the end. */
+/*  Notes whether the expiry time has passed. A renewal replaces it only if it is `renewable`. */
 static void s_lapse (const sim_t *sim, shop_end_t *end, bool renewable, uint64_t wall_ms,
                      uint64_t knows_us)
 {

@@ -34,7 +34,7 @@ typedef struct {
     unsigned fields;      /* that were read and compared; 0: none */
     uint32_t mints;       /* of the key at that time */
     bool over;            /* the key had an end, and showed nothing */
-    bool ended;           /* that end had passed */
+    bool ended;           /* The key's expiry time had passed. */
     bool has_fields;      /* it had fields that had not ended */
     uint64_t ends_ms;     /* in the reply; 0: none */
 } shop_basis_t;
@@ -44,12 +44,12 @@ typedef struct {
     uint64_t ttl_ms;  /* as asked for; 0: there is none; SHOP_NEVER: `persist` */
     uint64_t at_ms;   /* the earliest that a mint had; 0: none yet */
     uint64_t last_ms; /* the latest */
-    /* When a renewal that replaces it was acknowledged. 0: none was; SHOP_AT_REST: it was not
-     * strict, so only a read at rest must see it. */
+    /* A renewal that replaces this expiry time was acknowledged then, or never if this is 0. With
+     * SHOP_AT_REST the renewal was not strict, so only a read at rest must see it. */
     uint64_t renewed_us;
-    bool passed; /* it has come on all clocks, and was not renewed before */
-    bool holds;  /* it has come for the node that judged the key last */
-    bool lapsed; /* likewise for any node so far */
+    bool passed; /* The time has passed on all clocks, and was not renewed before. */
+    bool holds;  /* The time has passed for the node that judged the key last. */
+    bool lapsed; /* `holds` has been true at least once. */
 } shop_end_t;
 
 /*  A write, with all its tries. No field has both a put and an add. */
@@ -59,20 +59,20 @@ typedef struct {
     unsigned puts, adds, deletes;   /* sets of fields; SHOP_ALL deletes the key */
     shop_end_t key_end, value_end;
     bool keep_ttl;
-    bool replace;       /* Its basis grows by checkers/blind_writes.h. */
-    bool under_end;     /* at each mint, its context had the key's last end, which had not passed */
-    bool takes_old_end; /* it has no context, and its home had missed a write */
+    bool replace;       /* checkers/blind_writes.h adds to the `basis` of such a write. */
+    bool under_end;     /* At each mint, its context had the key's current expiry time. */
+    bool takes_old_end; /* The write has no context, and its home had missed a write. */
     bool strict;
     uint8_t w;
     shop_basis_t basis;
     last_ok_t ok;
     uint32_t sent, refused; /* tries; those that were refused without an effect */
     uint32_t mints;         /* that changed a store; with more than one it may have twins */
-    uint32_t outdates;      /* the writes whose ends of the key were gone after its mint */
+    uint32_t outdates;      /* the writes whose `key_end` its mint has replaced, as bits */
     uint64_t sent_us;       /* of the first try */
     uint64_t tried_us;      /* of the last one */
     uint64_t acked_us;      /* 0: never */
-    uint64_t done_us;       /* Its client has got an `ok` then, and sends no further try. */
+    uint64_t done_us;       /* when the client got an `ok`, after which it sends no further try */
     bool forfeit;           /* w disks of its key were lost since (checkers/lost_disks.h) */
 } shop_write_t;
 
@@ -81,10 +81,10 @@ typedef struct {
     bool left;                /* the history has more than one legal outcome */
     const shop_write_t *last; /* that was applied; NULL: none */
     bool anew;                /* that write began a new key */
-    bool had_end;       /* at any time, so a home that has missed a write may still have one */
+    bool had_end;       /* The key once had an expiry time, which a stale home may still hold. */
     shop_items_t items; /* also those that have ended */
     uint64_t end_ms;    /* of the key */
-    uint64_t began_ms;  /* the end of its last lifetime, which a slow clock still shows */
+    uint64_t began_ms;  /* when the previous lifetime expired; a slow clock still shows it */
     uint64_t ends_ms[NAMES_FIELDS][SHOP_WRITES_MOST]; /* of each item by itself */
 } shop_server_t;
 
@@ -113,7 +113,7 @@ bool shop_history_is_sure (const shop_key_t *key, bool strict, uint64_t sent_us)
 /*  Whether the write is one of those. */
 bool shop_history_precedes (const shop_write_t *write, uint64_t sent_us);
 
-/*  Whether a clock has been wrong since the key's first write. */
+/*  Returns true if a clock has been wrong since the key's first write. */
 bool shop_history_is_skewed (const sim_t *sim, const shop_key_t *key);
 /*  A node judges the key by `wall_ms`, with all renewals that were acknowledged before `knows_us`.
  *  Notes the ends that it may act on. */

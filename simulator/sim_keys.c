@@ -80,7 +80,7 @@ void sim_keys_sent (sim_t *sim, const node_t *node, const effect_t *effect)
 
 bool sim_keys_connect (const sim_t *sim, const node_t *from, const node_t *to, role_id_t role)
 {
-    bool has_port = role == ROLE_REPLICA || role == ROLE_GOSSIP; /* the others only get answers */
+    bool has_port = role == ROLE_REPLICA || role == ROLE_GOSSIP; /* Others only get answers. */
     return has_port ? s_reaches (sim, from->index, to->index)
                     : s_reaches (sim, to->index, from->index);
 }

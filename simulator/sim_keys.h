@@ -11,19 +11,19 @@
 
 #include "simulator/checkers/tokens.h"
 
-/*  The size of the connection of a client from before the change. All others are operators. */
+/*  A connection id of this size is a client with the former key. All others are operators. */
 #define SIM_KEYS_FORMER_BYTES 2u
 
-/*  The `access` that the node's main thread makes of its file; NULL: it has no secret. */
+/*  Returns the `access` message for the node's file of secrets, or NULL if it has no secret. */
 message_t *sim_keys_read (const sim_t *sim, const node_t *node);
-/*  Likewise for a node that starts, with the stage on its disk. */
+/*  Does the same for a node that starts, and resumes the stage that is stored on its disk. */
 message_t *sim_keys_start (sim_t *sim, const node_t *node);
-/*  An actor of the node sends this message. Tells checkers/tokens.h too. */
+/*  Call for each message that an actor of the node sends. It also calls tokens_sent. */
 void sim_keys_sent (sim_t *sim, const node_t *node, const effect_t *effect);
 
-/*  Whether a frame for that role has a connection. */
+/*  Returns true if the keys of the two nodes let a frame for that role pass. */
 bool sim_keys_connect (const sim_t *sim, const node_t *from, const node_t *to, role_id_t role);
-/*  The public key of a client's connection. */
+/*  Returns the public key of a client's connection. */
 bytes_t sim_keys_of_client (bytes_t connection);
 
 #endif

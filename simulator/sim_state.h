@@ -125,7 +125,7 @@ typedef struct {
 
 struct node {
     size_t index;
-    uint8_t site;   /* its side of the links: its region, or 1 in a distant zone */
+    uint8_t site;   /* the node's location in the network: its region, or 1 in a distant zone */
     uint8_t region; /* its number, if the seed has drawn regions */
     standing_t standing;
     settings_t settings;
@@ -145,12 +145,12 @@ struct node {
     uint64_t resumed_us;
     uint64_t due_check_us; /* the next run of checkers/due_times.h */
     uint64_t slow_until_us;
-    uint64_t hung_until_us; /* no flush ends before */
-    bool port_closed;       /* no frame reaches its replica */
-    const void *deaf_to;    /* no frame of that node reaches it */
+    uint64_t hung_until_us; /* No flush completes before this time. */
+    bool port_closed;       /* No frame reaches the node's replica. */
+    const void *deaf_to;    /* a node whose frames do not reach this one, or NULL */
     uint64_t full_until_us;
     int64_t clock_ms;         /* the offset of its wall clock */
-    bool clock_was_wrong;     /* at any time */
+    bool clock_was_wrong;     /* The offset has been other than 0 at some time. */
     int64_t clock_most_ms;    /* the largest such offset; 0: it was never ahead */
     store_t *copy;            /* of its folder, owned; NULL: none */
     uint64_t copy_life;       /* of the process that had it open last */
@@ -158,10 +158,10 @@ struct node {
     bool lost;                /* it lost its disk since all slots were last ready */
     bool restored;            /* it runs on a restored copy, and has not noticed yet */
     bool unclean;             /* the machine stopped with unflushed writes */
-    bool miscounted;          /* damage has changed a record of this folder behind its census */
-    bool broken;              /* its disk fails the next commit or flush, or has */
+    bool miscounted;          /* A record was damaged, so the replica's key counts may be off. */
+    bool broken;              /* The disk has failed, or will at the next commit or flush. */
     bool clone;
-    bool foreign; /* it runs on another folder, and only wrong_folders.h checks its steps */
+    bool foreign; /* The node runs on a wrong folder, and only wrong_folders.h checks it. */
     uint64_t lost_us;
     bool asked;        /* a request for the roots of its trees is open */
     unsigned disputes; /* replies with roots that differed from its store */
@@ -185,7 +185,7 @@ typedef struct {
     uint64_t dead_until_us;
 } link_t;
 
-/*  What several links share: a node's way into its region, or one region's way to another. */
+/*  Links share a wire's bandwidth. A wire leads from a node into its region, or between regions. */
 typedef struct {
     bottleneck_t queues;
     uint64_t slow_until_us;
@@ -301,16 +301,16 @@ typedef struct {
 typedef struct {
     uint64_t begun_us;                  /* the load; 0: not yet, or there are no regions */
     uint64_t level_us[SIM_NODES];       /* by node: when it was last asked and had no lag */
-    uint32_t followers[LIMIT_REGIONS];  /* the nodes that knew its replicas then, as bits */
-    uint64_t crossed_us[LIMIT_REGIONS]; /* likewise for all nodes of a region at once */
-    uint64_t even_us;                   /* likewise for all members */
+    uint32_t followers[LIMIT_REGIONS];  /* by region: the nodes that knew its replicas, as bits */
+    uint64_t crossed_us[LIMIT_REGIONS]; /* by region: when all its nodes at once had no lag */
+    uint64_t even_us;                   /* when all members at once last had no lag */
     uint64_t written_us;                /* the last acknowledged write */
-    uint64_t filled_us[LIMIT_REGIONS];  /* since when its replicas are complete; 0: they are not */
+    uint64_t filled_us[LIMIT_REGIONS];  /* by region: since when it has all replicas, or 0 */
     unsigned lost;                      /* regions, as bits */
     uint64_t cleared_us[PLAN_PARTITIONS][SIM_NODES]; /* when a purge last asked that node */
     uint32_t writes;
     uint32_t crossings; /* states that their coordinators sent to other regions */
-    uint32_t states;    /* likewise from any actor */
+    uint32_t states;    /* states that any actor sent to other regions */
 } sim_regions_t;
 
 /*  A record that cannot be read. */
@@ -357,7 +357,7 @@ typedef struct {
 #define CHECKER_BYTES 48u
 #define KNOWN_FAILURES_COUNT 32u
 
-/*  The faults of the product that are not mended yet, by the names of their findings. */
+/*  These checkers find faults of the product that are known, and not mended yet. */
 typedef struct {
     char names[KNOWN_FAILURES_COUNT][CHECKER_BYTES];
     bool found[KNOWN_FAILURES_COUNT];
@@ -417,7 +417,7 @@ struct sim {
     uint64_t changed_us;     /* when a node or a link last failed, or a node started */
     uint64_t full_us;        /* when a replica last ran with a full disk */
     uint64_t broken_us;      /* likewise, with a broken one */
-    uint64_t misled_us;      /* a node last served a request by a time that was ahead */
+    uint64_t misled_us;      /* when a node last served a request with a time that was ahead */
     uint64_t wrong_clock_us; /* when an actor last ran with a wrong clock */
     /* By partition * n + slot: the least version which shows that the slot's loss was noticed. */
     uint64_t *renewed;

@@ -9,7 +9,7 @@
 #include "secret_operator.h"
 #include "user_operator.h"
 
-#define STRIDE 23u /* consecutive seeds are so far apart in the table */
+#define STRIDE 23u /* Consecutive seeds are this many turns apart in the table. */
 
 static bool s_plain (scenario_t *plan)
 {
@@ -65,7 +65,7 @@ static bool s_retreat (scenario_t *plan)
     return true;
 }
 
-/*  The shop's checkers cannot tell which writes a lost region takes along. */
+/*  A shop never loses a region, because its checkers cannot tell which writes go with it. */
 static bool s_with_regions (scenario_t *plan, plot_t plot)
 {
     if (!s_draw_clients (plan, 11) || (plot == PLOT_LOSS && plan->shop))
@@ -122,7 +122,7 @@ static void s_narrow (scenario_t *plan, rng_t *rng)
                         PLAN_SHORT_US / 2);
 }
 
-/*  Larger values on narrow links, in one region or several. */
+/*  Clients write larger values through narrow links, in one region or several. */
 static bool s_congestion (scenario_t *plan)
 {
     rng_t rng;
@@ -140,7 +140,7 @@ static bool s_congestion (scenario_t *plan)
     return true;
 }
 
-/*  Puts of new keys, which need 10 to 70 % of the links between regions or zones. */
+/*  Clients put new keys, which use 10 to 70 % of the bandwidth between regions or zones. */
 static bool s_region_backlog (scenario_t *plan)
 {
     if (plan->settings.value_bytes < 65536 || !s_draw_clients (plan, 16))
@@ -171,7 +171,7 @@ static bool s_region_backlog (scenario_t *plan)
     return true;
 }
 
-/*  Draws the clients, the replicas and each further fault by itself, so that all of them meet. */
+/*  Draws the clients, the replicas and each further fault independently, so that they combine. */
 static bool s_mix (scenario_t *plan)
 {
     static const fault_t faults[] = {FAULT_DAMAGE, FAULT_RESTORE, FAULT_WIPE,
@@ -198,7 +198,7 @@ static bool s_mix (scenario_t *plan)
     return true;
 }
 
-/*  A shop, alone or in the mix, whose clients replace keys without reading them. */
+/*  The clients of a shop replace keys without reading them. Some seeds add the story `mix`. */
 static bool s_blind (scenario_t *plan)
 {
     plan->blind = true;
@@ -230,7 +230,7 @@ static bool s_conditional (scenario_t *plan)
     return !plan->split_brain && plan->plot != PLOT_BACKLOG && scenario_compares (plan);
 }
 
-/*  Any other story runs with hashes and patches for nearly all states. */
+/*  Runs any other story, and sends nearly all states as digests and patches, like large ones. */
 static bool s_deltas (scenario_t *plan)
 {
     const story_t *story = stories_of_seed (plan->seed);

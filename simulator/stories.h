@@ -10,20 +10,20 @@
 
 typedef struct {
     const char *name;
-    unsigned turns; /* so many of stories_period consecutive seeds have it, if none is named */
+    unsigned turns; /* Of stories_period consecutive seeds, this many default to the story. */
     bool (*direct) (scenario_t *plan); /* false: the plan does not suit the story */
 } story_t;
 
-/*  The stories from 0 on; NULL after the last. */
+/*  Returns the story with that index, or NULL after the last one. */
 const story_t *stories_at (size_t index);
-/*  NULL if no story has that name. */
+/*  Returns the story with that name, or NULL. */
 const story_t *stories_find (const char *name);
 
-/*  The story whose turn it is at this seed. */
+/*  Returns the story that a seed runs if none is named. */
 const story_t *stories_of_seed (uint64_t seed);
 unsigned stories_period (void);
 
-/*  Draws the plan. It has `ops_count` client operations; 0: the seed draws the number. */
+/*  Draws a plan with `ops_count` client operations. If that is 0, the seed draws the number. */
 void stories_draw (const story_t *story, uint64_t seed, uint32_t ops_count, scenario_t *plan);
 
 #endif

@@ -11,7 +11,7 @@
 #include "simulator/checkers/tokens.h"
 
 #define PAUSE_US 500000u /* the mean time between two changes */
-#define RECENT_COUNT 4u  /* most changes are about the last few users, so that they meet */
+#define RECENT_COUNT 4u  /* Most changes go to this many recent users, so that they conflict. */
 
 bool user_operator_direct (scenario_t *plan)
 {

@@ -5,13 +5,13 @@
 
 #include "sim_state.h"
 
-/*  The story `users`. */
+/*  Turns the plan into the story `users`. Returns false if the plan does not suit it. */
 bool user_operator_direct (scenario_t *plan);
-/*  Makes sim->tokens, which free () frees. */
+/*  Allocates sim->tokens, which the caller frees. */
 void user_operator_init (sim_t *sim);
-/*  Makes so many changes while time passes, up to TOKENS_CHANGES_COUNT in all. */
+/*  Runs the simulation through `count` changes of users, up to TOKENS_CHANGES_COUNT in all. */
 void user_operator_play (sim_t *sim, size_t count);
-/*  After the faults: lets the nodes compare their tables, and checks them. */
+/*  Lets the nodes compare their tables of users after the faults, and checks them. */
 void user_operator_conclude (sim_t *sim);
 
 #endif

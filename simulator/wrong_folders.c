@@ -11,15 +11,15 @@
 #include "sim_node.h"
 #include "simulator/checkers/slot_table.h"
 
-#define BOOT_US 3000000u   /* machines start within this time */
-#define WRONG_US 15000000u /* and run on the wrong folders for so long */
-#define NEWS_US 10000000u  /* until all members know of a new process */
+#define BOOT_US 3000000u   /* Machines start within this time. */
+#define WRONG_US 15000000u /* They run on the wrong folders for this long. */
+#define NEWS_US 10000000u  /* All members learn of a new process within this time. */
 
-/*  A member's own folder and configuration, while its machine has others. */
+/*  A shelf keeps a member's own folder and settings while its machine runs on wrong ones. */
 typedef struct {
     store_t *store;
     settings_t settings;
-    char seed[1][LIMIT_ENDPOINT_BYTES + 1]; /* of the other configuration */
+    char seed[1][LIMIT_ENDPOINT_BYTES + 1]; /* the seed in the wrong settings */
 } shelf_t;
 
 static void s_boot (sim_t *sim, const node_t *node)
@@ -28,7 +28,7 @@ static void s_boot (sim_t *sim, const node_t *node)
                (action_t){.kind = ACTION_RESTART, .who = (uint32_t) node->index});
 }
 
-/*  Restarts the machine on `store`, which this takes, or else on an empty folder. */
+/*  Restarts the machine on `store`, which the node then owns. NULL gives it an empty folder. */
 static void s_swap (sim_t *sim, shelf_t *shelves, node_t *node, store_t *store)
 {
     sim_node_fall (sim, node, FAULT_KILL);

@@ -32,7 +32,7 @@
 #define LISTED_MS 60000u   /* from the last read of a key to its listing, at most */
 #define ENDS_SOON SIZE_MAX /* in place of a number of values: the key may be listed or not */
 
-/*  The put's value is there, so no acknowledged write may have replaced it. */
+/*  A read at rest shows put `index`. Fails the run if an acknowledged write has replaced it. */
 static void s_check_shown (sim_t *sim, uint32_t index)
 {
     const history_t *history = &sim->history;
@@ -97,7 +97,7 @@ static void s_read_all (sim_t *sim, size_t *live)
         if (membership_near (sim, membership_first (sim)) == nodes &&
             sim->plan.regions_count == 0) /* else anti-entropy has made the owners equal */
             spec.r = n < nodes ? n : (uint8_t) nodes;
-        else if (sim->plan.on[FAULT_DAMAGE]) /* only a read of a record finds its damage */
+        else if (sim->plan.on[FAULT_DAMAGE]) /* Only a read finds a damaged record. */
             settle_ask (sim, &(request_spec_t){.op = OP_INSPECT, .key = key});
         get_reply_t got;
         live[key] = 1;

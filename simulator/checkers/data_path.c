@@ -11,7 +11,7 @@
 
 static const char *const s_faults[] = {"peer port", "disk", ""};
 
-/*  Has the replica wait for a flush, as a write would. */
+/*  Makes the replica wait for a flush, as a write would. */
 static void s_write (sim_t *sim, node_t *node)
 {
     load_rows_reply_t rows = {0};

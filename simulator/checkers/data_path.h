@@ -1,4 +1,4 @@
-/*  data_path.h - after a run, one fault strikes that gossip's probes do not show to the third node.
+/*  data_path.h - after a run, a member gets a fault that a third node's probes cannot detect.
  *  A peer port is closed, a disk hangs, or two members lose each other.
  *
  *  Checker `data-path`: within 15 s the `status` of that third node names the member.

@@ -8,7 +8,8 @@
 #include "slot_table.h"
 #include "ttl.h"
 
-/*  A bit for each slot that the node's copy for `slot` is for: an outbox serves a whole block. */
+/*  Returns, as bits, the slots that the node's copy for `slot` has to reach. A copy in an outbox is
+ *  for all slots of the remote region. */
 static unsigned s_slots (sim_t *sim, const node_t *self, uint32_t key, uint8_t slot)
 {
     size_t place = (size_t) slot_table_partition (sim, key) * sim->plan.settings.n + slot;
@@ -100,8 +101,8 @@ void deliveries_interrupt (sim_t *sim, const node_t *self)
     }
 }
 
-/*  Whether the node owns a slot of the put's key, and no copy for that slot was dropped. If rows
- *  have changed since, the slot may have its content from any other. */
+/*  Returns true if the node owns a slot of the put's key, and no copy for that slot was dropped. If
+ *  rows have changed since the put, data may have moved between slots, so any drop counts. */
 static bool s_is_owed (sim_t *sim, const past_write_t *put, const node_t *node)
 {
     uint32_t partition = slot_table_partition (sim, put->key);

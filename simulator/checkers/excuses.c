@@ -5,8 +5,8 @@
 #include "inventory.h"
 #include "simulator/clocks.h"
 
-/*  Whether the node goes by the clocks of others, which it may remember from when they were
- *  wrong. */
+/*  Returns true if the node corrects its time by the clocks of other nodes. Its readings of those
+ *  clocks may date from when they were wrong. */
 static bool s_corrects (const sim_t *sim, const node_t *self)
 {
     uint64_t own_ms = clocks_now_ms (sim, self);

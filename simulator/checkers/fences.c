@@ -63,8 +63,8 @@ static bool s_is_anothers (const sim_t *sim, const node_t *self, const message_t
     return known->owner != view->node && !(stores && slot_rows_await (sim, &row, view->node));
 }
 
-/*  Whether the message reads a record that is damaged on this disk. A digest reads only the
- *  header, and counts only beside a whole state with that hash. */
+/*  Returns true if the message reads a record that is damaged on this disk. A read of a digest is
+ *  exempt: it touches only the header, and counts only beside a whole state with that hash. */
 static bool s_is_damaged (const sim_t *sim, const node_t *self, const message_t *message)
 {
     const replica_t *replica = self->actors[ROLE_REPLICA].core;

@@ -88,8 +88,8 @@ static bool s_is_lost (const sim_t *sim, const node_t *node)
     return node->lost_us > 0 && node->lost_us + LOST_US > sim->now_us;
 }
 
-/*  Whether a leaving node has passed the hint on to another node, or an outbox to a neighbour of
- *  the owner. */
+/*  Returns true if another node has taken the hint over. A leaving node may pass it to any node,
+ *  and an outbox to a relay in the owner's region. */
 static bool s_passed_on (const sim_t *sim, const node_t *self, const node_t *owner,
                          const hint_id_t *id, bytes_t state)
 {

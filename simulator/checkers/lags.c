@@ -5,17 +5,17 @@
 #include "simulator/counter_clients.h"
 #include "ttl.h"
 
-#define SILENCE_SLACK_US 500000u /* for the news to pass through the actors of a node */
+#define SILENCE_SLACK_US 500000u /* A node's actors need this long to pass the news on. */
 
-/*  What the replies of one command say about one region. */
+/*  The replies to one `status` command claim that a region does not lag. */
 typedef struct {
-    uint8_t far;       /* the region that does not lag */
-    unsigned sources;  /* behind these regions, as bits */
-    bool all;          /* each member has said so */
-    uint64_t since_us; /* when they were asked */
+    uint8_t far;       /* the region that is said not to lag */
+    unsigned sources;  /* the regions whose writes it is said to have, as bits */
+    bool all;          /* All members of the cluster have made the claim. */
+    uint64_t since_us; /* when the members were asked */
 } claim_of_lag_t;
 
-/*  Whether the node is a member that runs, or may run again. */
+/*  Returns true if the node is a member that runs, or may run again. */
 static bool s_lives (const node_t *node)
 {
     return node->standing == STANDING_IN || node->standing == STANDING_LEAVING;
@@ -30,18 +30,18 @@ static uint32_t s_living (const sim_t *sim, unsigned regions)
     return nodes;
 }
 
-/*  The region lacks a write. `lost`: a disk that had it was lost. */
+/*  Reports that the region lacks a write. `lost` is true if a disk with that write was lost. */
 static void s_report (sim_t *sim, const claim_of_lag_t *claim, locality_t scope, bool lost,
                       const char *what, uint32_t number, uint32_t key)
 {
     if (!(claim->sources >> scope.region & 1) || (lost && !claim->all))
-        return; /* another member may report it */
+        return; /* A member of another region may report this lag. */
     sim_fail (sim, "lag", "no member%s reports a lag, and %s lacks %s %u of key-%u from %s",
               claim->all ? "" : " of its region", sim->nodes[claim->far].settings.region, what,
               number, key, sim->nodes[scope.region].settings.region);
 }
 
-/*  Whether the write is missing from the first content, and not from the second. */
+/*  Returns true if the write has taken effect in `anywhere`, but not in `there`. */
 static bool s_is_missing (const sim_t *sim, uint32_t index, const inventory_t *there,
                           const inventory_t *anywhere)
 {
@@ -92,7 +92,7 @@ static bool s_follows (const sim_t *sim, const status_reply_t *status, uint8_t r
     return false;
 }
 
-/*  Whether each member in the regions has answered the command without a lag. */
+/*  Returns true if each member in the regions has answered the command without a lag. */
 static bool s_are_level (const sim_t *sim, unsigned regions, uint64_t sent_us)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
@@ -104,7 +104,8 @@ static bool s_are_level (const sim_t *sim, unsigned regions, uint64_t sent_us)
     return true;
 }
 
-/*  Whether each member in the regions knows the replicas of `far`. If not, its lag is unknown. */
+/*  Returns true if each member in the regions knows that `remote` has replicas. Otherwise the lag
+ *  of `remote` is unknown. */
 static bool s_all_follow (const sim_t *sim, unsigned regions, uint8_t far)
 {
     return (s_living (sim, regions) & ~sim->regions.followers[far]) == 0;
@@ -125,7 +126,7 @@ static void s_check_silence (sim_t *sim, size_t node, uint64_t asked_us,
 
 void lags_status (sim_t *sim, const call_t *attempt, const status_reply_t *status)
 {
-    size_t node = attempt->node; /* It may have asked another one. */
+    size_t node = attempt->node; /* This node may have forwarded the request. */
     for (size_t i = 0; sim->plan.plot == PLOT_CUTS && i < sim->plan.nodes_count; i++)
         if (bytes_equal (status->node, bytes_text (sim->nodes[i].settings.name)))
             node = i;

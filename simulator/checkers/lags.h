@@ -1,8 +1,8 @@
-/*  lags.h - takes the lags in `status` at their word.
+/*  lags.h - checks the lags in `status` against the stores.
  *
  *  Checker `lag`: if the members of a region report no lag, the other regions have each put, delete
- *  and add that it had acknowledged before. If all members do, `status` says "no region lags". Then
- *  each region has each acknowledged write that is left anywhere.
+ *  and increment that it had acknowledged before. If all members do, `status` says "no region
+ *  lags". Then each region has each acknowledged write that is left anywhere.
  *
  *  Checker `silence`: if only links fail, the reply says since when a region is out of reach. That
  *  time is no later than its last frame, since `remove` calls the writes from then on unknown.
@@ -14,7 +14,7 @@
 
 #include "simulator/sim_state.h"
 
-/*  Whether a write was acknowledged or a disk lost since all members last reported no lag. */
+/*  Returns true if a write was acknowledged or a disk lost since all members reported no lag. */
 bool lags_are_open (const sim_t *sim);
 
 /*  Takes the reply `ok` to a `status`. Requests that were sent at one time are one command. */

@@ -15,7 +15,7 @@ static bool s_is_conditional (const lock_write_t *write)
     return write->kind < LOCK_PLAIN_PUT;
 }
 
-/*  Returns true if a decided request of that time must see the write. */
+/*  Returns true if a decided request that was sent at `sent_us` must see the write. */
 static bool s_precedes (const lock_key_t *self, const lock_write_t *write, uint64_t sent_us)
 {
     return write->acked_us > 0 && write->acked_us < sent_us &&
@@ -147,7 +147,7 @@ void linearizable_purged (sim_t *sim, const purge_t *purge)
     }
 }
 
-/*  Notes the present losses in the keys from `first` on. */
+/*  Makes the keys from `first` on forfeit if a majority of their owners may have lost data. */
 static void s_note_losses (sim_t *sim, unsigned first)
 {
     lock_history_t *self = sim->locks;

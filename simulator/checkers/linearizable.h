@@ -16,11 +16,11 @@
 #include "simulator/sim_state.h"
 
 #define LOCK_KEYS_COUNT 16u
-#define LOCK_WRITES_COUNT 50u /* of a key; each has a bit in a set, and in the key's counter */
+#define LOCK_WRITES_COUNT 50u /* per key; each write has a bit in sets and in the key's counter */
 
 /*  The reply to a read, or to a conditional write. */
 typedef struct {
-    uint64_t sent_us; /* 0: there is none */
+    uint64_t sent_us; /* when the request was sent; 0: there is no reply */
     uint64_t floor;   /* the highest revision that had been reported by then */
     uint64_t revision;
     uint64_t shown; /* the set of writes whose values are there */
@@ -42,10 +42,10 @@ typedef struct {
     lock_view_t basis;
     uint64_t removes;    /* a part of basis.shown */
     uint64_t sent_us;    /* the first try */
-    uint64_t floor;      /* as in a view */
-    uint64_t expires_us; /* Its value lives at least until then; 0: for ever. */
+    uint64_t floor;      /* the highest revision that had been reported by the first try */
+    uint64_t expires_us; /* The value lives at least until this time; 0: for ever. */
     uint64_t acked_us;
-    uint64_t refused_us; /* Its last try was answered `changed`. */
+    uint64_t refused_us; /* when the last try was answered `changed` */
     uint64_t revision;   /* of its `ok` */
     unsigned tries;
     bool merges;    /* It has `merge`, so plain writes since its read do not count. */
@@ -70,14 +70,14 @@ typedef struct lock_history {
 /*  Takes the next unused key, if there is one. */
 void linearizable_open_key (sim_t *sim);
 
-/*  A read was answered. If it was not `decided`, it was strict, and has no revision. */
+/*  Checks the reply to a read. A read that is not `decided` is strict, and has no revision. */
 void linearizable_read (sim_t *sim, unsigned key, const lock_view_t *view, bool decided);
-/*  A try of a write was answered `ok`. */
+/*  Call when a try of a write is answered `ok`. */
 void linearizable_acked (sim_t *sim, unsigned key, unsigned number, uint64_t revision);
-/*  The last try of a write was answered `changed`. */
+/*  Call when the last try of a write is answered `changed`. */
 void linearizable_refused (sim_t *sim, unsigned key, unsigned number);
 
-/*  These do nothing in a run without such clients. */
+/*  These functions note a purge and a node's loss of data. They do nothing without plan.locks. */
 void linearizable_purged (sim_t *sim, const purge_t *purge);
 void linearizable_lose (sim_t *sim, const node_t *node, bool only_unflushed);
 

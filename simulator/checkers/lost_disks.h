@@ -29,8 +29,8 @@ void lost_disks_clear (sim_t *sim);
  *  `how` has LOSS_ bits. */
 void lost_disks_count (sim_t *sim, node_t *node, inventory_t **before_p, unsigned how);
 
-/*  The sides of a split brain agree. The owners that stay may lack the writes of the other side,
- *  until their keys are repaired. */
+/*  Call when the sides of a split brain agree again. The owners that stay may lack the writes of
+ *  the other side, until their keys are repaired. */
 void lost_disks_reunite (sim_t *sim);
 
 /*  Resets the counts of losses that have been rebuilt. */

@@ -28,7 +28,7 @@ bool membership_vacant (const sim_t *sim, size_t place);
 /*  Whether the members know exactly each other, all as up, their tables are equal, and no slot
  *  moves. */
 bool membership_complete (const sim_t *sim);
-/*  A slot that is not ready, as some member sees it; NULL: none. */
+/*  Returns a slot that is not ready in the view of some member, or NULL. */
 const slot_t *membership_unready (const sim_t *sim);
 /*  Whether the cluster is complete, and each slot answers reads in a version from after its last
  *  loss. */

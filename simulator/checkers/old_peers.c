@@ -4,7 +4,7 @@
 #include "core/capabilities.h"
 #include "slot_table.h"
 
-#define UPGRADE_US 4000000u /* from one member to the next */
+#define UPGRADE_US 4000000u /* the time between the upgrades of two members */
 
 static bool s_is_old (const sim_t *sim, const node_t *node)
 {

@@ -138,7 +138,7 @@ void one_server_write (const sim_t *sim, shop_key_t *key, const shop_write_t *wr
     bool renews = write->op == OP_EXPIRE || write->op == OP_PERSIST;
     bool had_end = self->had_end || self->end_ms != SHOP_NEVER;
     bool ended = self->end_ms <= wall_ms || write->basis.ended;
-    /* A writer that has seen the key alive keeps its end, also if it has become empty since. */
+    /* A writer that has seen the key alive keeps its expiry time, even if the key is empty now. */
     if (ended || write->basis.over || (write->basis.context.size == 0 && s_is_over (self, wall_ms)))
         *self = (shop_server_t){.left = self->left,
                                 .anew = !renews,

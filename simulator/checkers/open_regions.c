@@ -11,7 +11,7 @@ static uint32_t s_id (const sim_t *sim, uint8_t region)
     return region_id (bytes_text (sim->nodes[region].settings.region));
 }
 
-/*  Whether the rows of one partition have an open slot in the region. */
+/*  Returns true if the rows of one partition have an open slot in the region. */
 static bool s_is_open (const slot_t *rows, uint8_t n, uint32_t region)
 {
     for (uint8_t slot = 0; slot < n; slot++)

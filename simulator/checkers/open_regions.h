@@ -8,11 +8,11 @@
 
 #include "simulator/sim_state.h"
 
-/*  A slot has a new newest row. */
+/*  Call when the newest row of any slot changes. */
 void open_regions_written (sim_t *sim);
 /*  Call when a coordinator takes the request, and when it answers. Sets `abroad`. */
 void open_regions_observe (sim_t *sim, call_t *attempt);
-/*  A put or delete is answered `ok`. */
+/*  Call when a put or delete is answered `ok`. */
 void open_regions_acknowledged (sim_t *sim, const call_t *attempt);
 
 #endif

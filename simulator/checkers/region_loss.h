@@ -1,8 +1,8 @@
 /*  region_loss.h - what the loss of a region may cost.
  *
  *  Writes that their region had acknowledged before it last reported no lag (lags.h), those with
- *  `each`, and those of other regions outlive it: `lost-write`, `resurrection` and `counted` ask
- *  for them.
+ *  `each`, and those of other regions must survive the loss. The checkers `lost-write`,
+ *  `resurrection` and `counted` require them.
  */
 #ifndef CARTWHEEL_SIM_REGION_LOSS_H
 #define CARTWHEEL_SIM_REGION_LOSS_H

@@ -48,7 +48,7 @@ static bool s_says_more (const sim_t *sim, store_t *store, bytes_t key, int slot
     return more;
 }
 
-/*  Returns a copy of the record that a digest stands for. It is empty if that is damaged. */
+/*  Returns a copy of the state that a digest stands for, or nothing if the record is damaged. */
 static bytes_t s_digested (sim_t *sim, const node_t *self, bytes_t key, uint64_t digest)
 {
     bytes_t state;

@@ -45,7 +45,7 @@ status_t replies_status (bytes_t frame)
     return status;
 }
 
-/*  The statuses that a valid request may get. */
+/*  Returns, as bits, the statuses that a valid request may get. */
 static unsigned s_permitted (const sim_t *sim, const call_t *attempt)
 {
     op_t op = attempt->op;
@@ -74,7 +74,7 @@ static unsigned s_permitted (const sim_t *sim, const call_t *attempt)
     return permitted;
 }
 
-/*  The capability that the request needs, or 0. */
+/*  Returns the capability that the request needs, or 0. */
 static uint32_t s_capability (const sim_t *sim, const call_t *attempt)
 {
     if (attempt->op == OP_WRITE || attempt->op == OP_EXPIRE || attempt->op == OP_PERSIST)
@@ -85,8 +85,8 @@ static uint32_t s_capability (const sim_t *sim, const call_t *attempt)
     return typed ? CAPABILITY_TYPES : 0;
 }
 
-/*  Checks the reasons for `unavailable` that a node's start may bring, by the state in which its
- *  coordinator has answered. */
+/*  Checks that a node has not answered `unavailable` only because it has just started, and still
+ *  lacks its ring or the capabilities of a member. */
 static void s_judge_start (sim_t *sim, uint32_t index)
 {
     const call_t *attempt = &sim->history.attempts[index];

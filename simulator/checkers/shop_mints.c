@@ -21,7 +21,7 @@ static bool s_has_ended (bytes_t state, uint64_t time_ms)
     return ended;
 }
 
-/*  The values without a `ttl`, and the shares, of one field. */
+/*  Returns the number of shares, and of values without a `ttl`, in one field. */
 static size_t s_versions (bytes_t state, uint8_t field)
 {
     object_t object;
@@ -36,8 +36,8 @@ static size_t s_versions (bytes_t state, uint8_t field)
     return count;
 }
 
-/*  Counts the versions that only the home's own context lets a mint remove: those of other writes
- *  that last until `from_ms`, if the request has no context. */
+/*  Counts the versions that a mint without a context can remove only by the home's own context.
+ *  These are the versions of other writes that do not expire before `from_ms`. */
 static size_t s_unseen (const sim_t *sim, const node_t *node, const mint_t *mint, uint64_t from_ms)
 {
     object_t object;
@@ -156,7 +156,7 @@ static void s_check_counts (sim_t *sim, uint32_t key)
     bytes_clear (&all);
 }
 
-/*  The acknowledged writes, as bits, if the mint has replaced all other ends of the key. */
+/*  Returns the acknowledged writes as bits, or 0 if an expiry time of another write remains. */
 static uint32_t s_outdated (const sim_t *sim, uint32_t number, const mint_t *mint)
 {
     bytes_t all = inventory_merge (sim, number, INVENTORY_ALL);
@@ -174,8 +174,8 @@ static uint32_t s_outdated (const sim_t *sim, uint32_t number, const mint_t *min
     return writes;
 }
 
-/*  Whether wrong clocks have left open what comes before an end: the key has a version that is
- *  later than the home's time, or the write has an end that is earlier. */
+/*  Returns true if wrong clocks leave the order of writes and expiry open. Either the key has a
+ *  version from after the home's time, or the write's expiry time has passed already. */
 static bool s_times_disagree (const sim_t *sim, const node_t *node, const mint_t *mint,
                               const shop_write_t *write, uint64_t wall_ms)
 {
@@ -188,7 +188,8 @@ static bool s_times_disagree (const sim_t *sim, const node_t *node, const mint_t
     return ahead || (write->key_end.ttl_ms > 0 && write->key_end.at_ms <= wall_ms);
 }
 
-/*  Whether the writer has seen an end, and keeps it. No end was set since its read. */
+/*  Returns true if the write keeps an expiry time that its writer has read, and no write has set
+ *  another one since that read. */
 static bool s_is_under_end (const shop_key_t *key, const shop_write_t *write, const mint_t *mint,
                             uint64_t wall_ms)
 {
@@ -200,8 +201,8 @@ static bool s_is_under_end (const shop_key_t *key, const shop_write_t *write, co
            mint->key_ends > wall_ms && mint->key_ends < SHOP_NEVER;
 }
 
-/*  Whether the writer's read was stale, and the key has expired by an end that only the home knew.
- *  The write then begins a new key. */
+/*  Returns true if the key has expired at a time that the home knew, but the writer's stale read
+ *  did not. The write then begins a new lifetime of the key. */
 static bool s_missed_expiry (bytes_t state, const mint_t *mint, uint64_t wall_ms)
 {
     object_t object;
@@ -213,8 +214,8 @@ static bool s_missed_expiry (bytes_t state, const mint_t *mint, uint64_t wall_ms
     return missed;
 }
 
-/*  `endless`: in the merge of all copies, a field that was put under an end has an end, unless a
- *  `persist` holds. A delete may have removed the end that its writer saw. */
+/*  Checker `endless`: in the merge of all copies, a field whose writer saw an expiry time must
+ *  expire, unless a `persist` holds. That applies even if a delete has removed that time. */
 static void s_check_ends (sim_t *sim, uint32_t number)
 {
     bytes_t all = inventory_merge (sim, number, INVENTORY_ALL);
@@ -238,8 +239,8 @@ static void s_check_ends (sim_t *sim, uint32_t number)
     bytes_clear (&all);
 }
 
-/*  `destroyed`: a write of some fields of an ended key leaves the others. No reply shows that,
- *  unless a renewal turns up. */
+/*  Checker `destroyed`: a write to some fields of an expired key must keep the other fields.
+ *  Replies would show their loss only if a renewal arrived later. */
 static void s_check_others (sim_t *sim, const shop_write_t *write, const shop_home_t *before)
 {
     if (write->key_end.ttl_ms > 0 || (write->basis.context.size > 0 && !write->basis.ended))

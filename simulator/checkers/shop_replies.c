@@ -85,7 +85,7 @@ static void s_take (sim_t *sim, shop_read_t *read, const get_reply_t *got)
 
 /* ---- what a reply must show ---- */
 
-/*  Whether a write may have removed the item of that write. */
+/*  Returns true if any write may have removed the item that write `number` has in the field. */
 static bool s_may_be_removed (const sim_t *sim, const shop_key_t *key, unsigned number,
                               unsigned field)
 {
@@ -102,12 +102,12 @@ static bool s_may_be_removed (const sim_t *sim, const shop_key_t *key, unsigned 
     return false;
 }
 
-/*  What an end says about a missing item, from the weakest explanation to the best. */
+/*  These verdicts say how well an expiry time explains a missing item, from worst to best. */
 typedef enum {
     END_UNRELATED,
-    END_WRONG_CLOCK, /* it has come only on a clock that was ahead */
-    END_RENEWED,     /* it was put off in time */
-    END_EARLIER,     /* it had come before the item was written */
+    END_WRONG_CLOCK, /* The time has passed only on a clock that was ahead. */
+    END_RENEWED,     /* A renewal replaced the time before it passed. */
+    END_EARLIER,     /* The time had passed before the item was written. */
     END_EXPLAINS
 } end_verdict_t;
 
@@ -115,7 +115,7 @@ static const char *const s_faults[END_EXPLAINS] = {[END_WRONG_CLOCK] = "lost-by-
                                                    [END_RENEWED] = "lost-after-renewal",
                                                    [END_EARLIER] = "hidden-by-earlier-end"};
 
-/*  `written_ms`: the earliest time of the item; 0: unknown. */
+/*  Judges one expiry time. The item was written at `written_ms` or later, which is 0 if unknown. */
 static end_verdict_t s_weigh (const shop_end_t *end, bool skewed, uint64_t written_ms)
 {
     if (!end->lapsed)
@@ -127,7 +127,7 @@ static end_verdict_t s_weigh (const shop_end_t *end, bool skewed, uint64_t writt
     return skewed ? END_WRONG_CLOCK : END_RENEWED;
 }
 
-/*  The best explanation that an end has for the absence of that write's item. */
+/*  Returns the best verdict of all expiry times on the missing item of write `number`. */
 static end_verdict_t s_weigh_ends (const sim_t *sim, const shop_key_t *key, unsigned number,
                                    unsigned field)
 {
@@ -147,7 +147,7 @@ static end_verdict_t s_weigh_ends (const sim_t *sim, const shop_key_t *key, unsi
         inherited |= write->takes_old_end && i < number && other->key_end.last_ms > written_ms &&
                      other->key_end.at_ms <= sim->wall_ms + sim->now_us / 1000;
     }
-    /* The key had ended, but the write's home still had a later end, which has now come too. */
+    /* The key had expired, but the write's home still had a later expiry time, now past too. */
     return best == END_EARLIER && inherited ? END_EXPLAINS : best;
 }
 
@@ -161,7 +161,7 @@ static bool s_may_miss_fold (const sim_t *sim, const shop_write_t *write)
            done_us > write->basis.read_us + LIMIT_PURGE_WAIT_MS * 1000ull;
 }
 
-/*  The reply must show the write's item in the field. `checker` NULL: that of the item. */
+/*  Fails if the reply lacks the write's item. If `checker` is NULL, the kind of item selects it. */
 static void s_require_item (sim_t *sim, const shop_read_t *read, unsigned number, unsigned field,
                             const char *checker)
 {
@@ -185,7 +185,7 @@ static void s_require_item (sim_t *sim, const shop_read_t *read, unsigned number
               read->attempt + 1, attempt->key, number, field);
 }
 
-/*  The checker that reports an item of `old` after `write` has removed it; NULL: it may stay. */
+/*  Returns the checker to report an item of `old` that `write` removed, or NULL if it may stay. */
 static const char *s_back (const sim_t *sim, const shop_write_t *old, const shop_write_t *write,
                            unsigned field, const char *checker)
 {
@@ -280,7 +280,7 @@ static uint32_t s_past (const shop_key_t *key, const call_t *attempt, bytes_t bl
     return past;
 }
 
-/*  The context covers the items of its fields that the reply has hidden for their end. */
+/*  Notes that the read's context also covers the items that the reply has hidden as expired. */
 static void s_cover_ended (const sim_t *sim, const shop_key_t *key, shop_read_t *read)
 {
     for (unsigned field = 0; field < NAMES_FIELDS; field++)

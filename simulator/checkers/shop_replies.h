@@ -7,11 +7,11 @@
  *  - `whole-write`: a reply shows one change of a write, and not another.
  *  - `times`: a value has a time at which it was not being written, or `newest` shows several.
  *  - `hidden-by-earlier-end`, `lost-after-renewal`, `lost-by-wrong-clock`: an item is missing, and
- *    the only end that a node may have acted on came before its write, was put off in time, or came
+ *    the only expiry time that may explain it was before its write, was renewed in time, or passed
  *    on a clock that was ahead.
  *
  *  A strict read must have the strict writes that were acknowledged before it, and a read at rest
- *  all acknowledged ones. one_server.h is exact about ends.
+ *  all acknowledged ones. one_server.h is exact about expiry times.
  */
 #ifndef CARTWHEEL_SIM_SHOP_REPLIES_H
 #define CARTWHEEL_SIM_SHOP_REPLIES_H

@@ -39,11 +39,11 @@ void slot_rows_found (sim_t *sim, const slot_t *table);
 void slot_rows_agree (sim_t *sim, const slot_t *table);
 /*  The newest version of a slot that any node other than this one was told to persist. */
 uint64_t slot_rows_newest (const sim_t *sim, const node_t *self, uint32_t partition, uint32_t slot);
-/*  Whether the slot is pending to the node, in this row or a newer one. */
+/*  Returns true if node `id` is the slot's next owner, in the row `place` or a newer one. */
 bool slot_rows_await (const sim_t *sim, const slot_t *place, uint64_t id);
 
-/*  Whether the node serves unconfirmed from an older copy. Its rows go aside with the folder, so
- *  they are not recorded. If another node gets one, that node counts as its writer. */
+/*  Returns true if the node serves unconfirmed from an older copy. Its rows will be set aside with
+ *  the folder, so they are not recorded. If another node gets one, it counts as the writer. */
 bool slot_rows_are_void (const node_t *self);
 
 #endif

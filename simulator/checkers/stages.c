@@ -87,7 +87,7 @@ void stages_answered (sim_t *sim, uint32_t index, uint32_t acks)
                   op_name (attempt->op), acks, need);
 }
 
-/*  Whether no disk is being rebuilt after a loss, and the members are still the founders. */
+/*  Returns true if no disk is being rebuilt, and the members are still the founders. */
 static bool s_is_steady (const sim_t *sim)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)

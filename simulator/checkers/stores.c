@@ -87,7 +87,8 @@ static bool s_visit (void *argument, bytes_t key, bytes_t value)
                   "node%zu holds a record whose hash is another state's", copies->node + 1);
     bytes_t name =
         bytes_view (key.data + RECORD_KEY_PREFIX_BYTES, key.size - RECORD_KEY_PREFIX_BYTES);
-    if (!damaged && !copies->sim->plan.shop && !names_is_lock (name)) /* else not in that history */
+    /* The writes of the shop and of locks are not in sim->history. */
+    if (!damaged && !copies->sim->plan.shop && !names_is_lock (name))
         s_check_twins (copies->sim, copies->node, record.object);
     copies->items = memory_grow (copies->items, copies->count, sizeof *copies->items);
     copies->items[copies->count++] =
@@ -203,7 +204,7 @@ typedef struct {
     char name[40];    /* of one of them */
 } tombstones_left_t;
 
-/*  Whether the state has a promise by a clock that was ahead. */
+/*  Returns true if the state has promised a ballot after `time_us`, by a clock that was ahead. */
 static bool s_has_ballot (bytes_t state, uint64_t time_us)
 {
     object_t object;

@@ -12,7 +12,7 @@ void tokens_start (sim_t *sim, const node_t *node)
         sim->tokens->nodes[node->index].stage != KEYS_NONE;
 }
 
-/*  Whether the node must know of the change by now. */
+/*  Returns true if the node must know of the change by now. */
 static bool s_binds (const sim_t *sim, const token_change_t *change, size_t node, bool at_rest)
 {
     uint64_t started_us = sim->tokens->nodes[node].started_us;
@@ -24,7 +24,7 @@ static bool s_binds (const sim_t *sim, const token_change_t *change, size_t node
             sim->now_us < started_us + USER_SYNC_ALONE_US);
 }
 
-/*  Whether the node must serve the token, if its user was not removed. */
+/*  Returns true if the node must serve the token, provided that its user was not removed. */
 static bool s_owes (const sim_t *sim, const token_change_t *token, size_t node, bool at_rest)
 {
     bool confirmed = token->nodes >> node & 1;
@@ -79,7 +79,7 @@ void tokens_sent (sim_t *sim, const node_t *node, const effect_t *effect)
 {
     const message_t *message = effect->message;
     if (message->type == MESSAGE_admin_reply && message->admin_reply.users.size > 0 &&
-        message->admin_reply.request < sim->tokens->count) /* not an id of the coordinator */
+        message->admin_reply.request < sim->tokens->count) /* The coordinator's ids are higher. */
         s_acknowledged (sim, &message->admin_reply);
     if (message->type != MESSAGE_access || effect->to.role != ROLE_COORDINATOR)
         return;

@@ -17,8 +17,8 @@
 typedef struct {
     unsigned user;
     bool removes;
-    bool former;    /* its node did not have the new secret yet */
-    unsigned nodes; /* that have it by its reply, as bits */
+    bool former;    /* The node that took the request did not have the new secret yet. */
+    unsigned nodes; /* the nodes that have the change according to the reply, as bits */
     uint64_t acked_us;
 } token_change_t;
 
@@ -29,13 +29,13 @@ typedef struct token_history {
     rng_t rng;
     token_change_t changes[TOKENS_CHANGES_COUNT];
     size_t count;
-    unsigned newest; /* user */
-    bool was_open;   /* there is no former secret */
-    uint8_t asked;   /* numbers the requests of secret_operator.h */
+    unsigned newest; /* the number of the newest user */
+    bool was_open;   /* The cluster had no secret before the change. */
+    uint8_t asked;   /* the number of the present request of secret_operator.h */
     struct {
         secret_file_t file;
-        key_stage_t stage; /* of its sockets, with the new secret */
-        bool started_new;  /* it had that secret at its start */
+        key_stage_t stage; /* the stage of the new secret on the node's sockets */
+        bool started_new;  /* The node had the new secret when it started. */
         bool confirmed;
         uint64_t served; /* the changes whose tokens it serves, as bits */
         uint64_t started_us;
@@ -43,7 +43,7 @@ typedef struct token_history {
 } token_history_t;
 
 void tokens_start (sim_t *sim, const node_t *node);
-/*  An actor of the node sends this message. */
+/*  Call for each message that an actor of the node sends. */
 void tokens_sent (sim_t *sim, const node_t *node, const effect_t *effect);
 void tokens_check_at_rest (sim_t *sim);
 

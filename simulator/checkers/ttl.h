@@ -10,7 +10,7 @@
 
 /*  Call when the node takes a put. Records when the value expires by that node's clock. */
 void ttl_sent (const sim_t *sim, const node_t *node, past_write_t *change);
-/*  A home gets a mint. With wrong clocks, a put that has waited may have been dated again. */
+/*  Call when a home gets a mint. With wrong clocks, a delayed put may have a new expiry time. */
 void ttl_minted (sim_t *sim, const mint_t *mint);
 
 /*  Whether no store needs to have the value any more. */

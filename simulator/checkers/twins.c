@@ -13,7 +13,7 @@ static void s_note (past_write_t *change, const sibling_t *version)
 {
     instant_t made = {.hlc = version->hlc, .dot = version->dot};
     bool first = change->first.dot.counter == 0;
-    /* One mint, however often it arrives, has no excuse for a second version. */
+    /* A single mint must not make a second version, however often it arrives. */
     bool again = !first && (change->sent > 1 || change->twin);
     change->doubled |= again && (made.dot.actor != change->first.dot.actor ||
                                  made.dot.counter != change->first.dot.counter);
@@ -69,7 +69,7 @@ void twins_answered (const sim_t *sim, const call_t *attempt, bytes_t context,
 void twins_read (sim_t *sim, const past_write_t *put, bytes_t context)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        if (sim->nodes[i].lost_us >= put->sent_us) /* it may have kept only the first try */
+        if (sim->nodes[i].lost_us >= put->sent_us) /* The node may have only the first try. */
             return;
     if (put->ok.witnessed != 0 && put->ok.acked_us == put->acked_us &&
         twins_witnessed (put->key, context, put->minted_id) == 0)

@@ -5,7 +5,7 @@
 #include "excuses.h"
 #include "simulator/clocks.h"
 
-#define LATE_MS 10000u /* the first report of a clock may have waited so long */
+#define LATE_MS 10000u /* The first report of a clock may have been delayed this long. */
 
 void wrong_clock_check (sim_t *sim, const node_t *node)
 {

@@ -40,7 +40,7 @@ static FILE *s_open_file (const backup_folder_t *self, backup_file_t *file)
 
 /* ---- the list of files ---- */
 
-/*  Other names, such as the temporary files of rsync, are ignored. */
+/*  Returns false unless the name is FIRST-LAST, so the temporary files of rsync are ignored. */
 static bool s_parse_name (const char *name, backup_rounds_t *rounds)
 {
     char *rest, printed[48];
@@ -124,7 +124,7 @@ int backup_folder_open (backup_folder_t *self, const char *path)
                               .directory = open (path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
     if (self->directory >= 0) {
         flock (self->directory, LOCK_SH); /* A file system without locks can still be read. */
-        /* A listing beside a follower may skip a new file and show the next, so it is repeated. */
+        /* A listing during a backup may skip a new file but show the next, so it is repeated. */
         if (s_list (self) == 0 && (backup_folder_check (self) == 0 || s_list (self) == 0))
             return 0;
     }

@@ -86,6 +86,6 @@ int backup_writer_end_round (backup_writer_t *self, bool whole, uint64_t pause_m
     rounds->gap = !whole || !rounds->whole || !timely;
     rounds->whole = whole;
     rounds->began = MIN (rounds->began, now_ms);     /* The clock may have been set back. */
-    rounds->ended = MAX (now_ms, rounds->ended) + 1; /* It is rounded up, and never goes back. */
+    rounds->ended = MAX (now_ms, rounds->ended) + 1; /* Dates are rounded up, and never go back. */
     return backup_writer_commit (self);
 }

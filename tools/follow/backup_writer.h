@@ -29,11 +29,11 @@ void backup_writer_clear (backup_writer_t *self);
 int backup_writer_begin_round (backup_writer_t *self, uint64_t now_ms);
 /*  Adds a key, at most once for each file. A state without live versions is a deletion. */
 int backup_writer_add (backup_writer_t *self, bytes_t key, const object_t *object);
-/*  Dates and commits the round. It follows a gap if the round before it has ended more than
- *  `pause_ms` ago, or by this clock not yet. */
+/*  Dates and commits the round. The round gets `gap` if it or its parent is not whole, or if the
+ *  parent ended at least `pause_ms` ago, or after `now_ms`. */
 int backup_writer_end_round (backup_writer_t *self, bool whole, uint64_t pause_ms, uint64_t now_ms);
 
-/*  These open and commit a file with the `rounds` that the caller has set. */
+/*  These functions open and commit a file with the `rounds` that the caller has set. */
 int backup_writer_open (backup_writer_t *self);
 int backup_writer_commit (backup_writer_t *self);
 

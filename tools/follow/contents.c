@@ -17,12 +17,12 @@ typedef struct {
     bytes_t field, value;
     bool is_counter;
     int64_t sum;
-    uint64_t own_ms, key_ms; /* Its own expiry time, and the key's for it; UINT64_MAX: never. */
-    uint64_t hlc;            /* It orders siblings, because a client may ask for the newest. */
+    uint64_t own_ms, key_ms; /* expiry times: its own, and that from the key; UINT64_MAX: never */
+    uint64_t hlc;            /* Siblings keep their order, as a client may ask for the newest. */
 } content_t;
 
 typedef struct {
-    content_t *items; /* The owner frees them. */
+    content_t *items; /* owned */
     size_t count;
 } contents_t;
 
@@ -70,7 +70,7 @@ static int s_by_age (const void *a, const void *b)
     return order ? order : s_by_value (a, b);
 }
 
-/*  Makes one item of equal values, and one of the shares of a counter. */
+/*  Merges equal values into one item, and sums the shares of each counter. */
 static void s_combine (contents_t *self)
 {
     size_t kept = 0;
@@ -94,7 +94,7 @@ static contents_t s_list (const object_t *object, uint64_t now_ms)
     contents_t self = {.items = memory_new (object->siblings.count, sizeof *self.items)};
     key_ends_t ends;
     key_end_collect (object, &ends);
-    draft_t index; /* It finds the marks of a share without a search through all fields. */
+    draft_t index; /* The index finds a share's marks without a search through all fields. */
     draft_init (&index, object, (draft_limits_t){0}, 0);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *version = &object->siblings.items[i];
@@ -149,8 +149,8 @@ static bool s_always (const sibling_t *sibling, const void *argument)
     return true;
 }
 
-/*  Returns the state after a delete of all that `present` has. `shares` is from mark_carry. Without
- *  their marks, one concurrent increment would bring back a whole share. */
+/*  Returns the state after a delete of all that `present` has. It leaves marks for the `shares`
+ *  (mark_carry), or else one concurrent increment would bring back a whole share. */
 static object_t s_delete (const object_t *present, bytes_t shares, uint64_t hlc)
 {
     object_t result = {0};
@@ -187,7 +187,7 @@ static int s_add (draft_t *draft, contents_t list, uint64_t hlc, bool lifetimes)
         first_ms = MIN (first_ms, item->key_ms);
         last_ms = MAX (last_ms, item->key_ms);
     }
-    if (first_ms < last_ms) /* Only the notes can say that (core/key_end.h). */
+    if (first_ms < last_ms) /* Different expiry times need `note` (core/key_end.h). */
         return lifetimes ? 0 : -1;
     if (first_ms < UINT64_MAX) {
         sibling_t end = key_end_make ((dot_t){0}, hlc + 1 + list.count, first_ms);

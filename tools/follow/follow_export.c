@@ -18,7 +18,7 @@
 #include "tools/keys/argument.h"
 
 #define THINNING_MS 60000u /* between two runs of the thinning */
-#define LATE_MS 10000u     /* A round that ends so much too late follows a gap. */
+#define LATE_MS 10000u     /* A round that is overdue by this much follows a gap. */
 #define TELL_MS 60000u     /* between two lines about a backup that stays incomplete */
 #define METRIC "cartwheel_backup_complete_seconds"
 
@@ -27,17 +27,17 @@ typedef struct {
     follower_t follower;
     backup_writer_t writer;
     cluster_time_t time;
-    uint64_t complete_ms; /* The last whole round began then. */
-    bool behind;          /* The clock is behind the last file. */
+    uint64_t complete_ms; /* when the last whole round began */
+    bool behind;          /* This machine's clock is behind the date of the last file. */
     bool skewed;          /* The clock differs from the cluster's. */
     bool told_whole;
     uint64_t told_ms;
     bool metrics_fail;
     uint64_t keep_ms, thinned_ms;
-    uint64_t thinning_ms; /* The thread takes this time since 1970 as the present. */
+    uint64_t thinning_ms; /* the present time for the thinning thread, since 1970 */
     pthread_t thread;
     bool thinning;            /* The thread has yet to be joined. */
-    atomic_bool stop, broken; /* The thread reads the first, and sets the second. */
+    atomic_bool stop, broken; /* The thread reads `stop`, and sets `broken`. */
 } follow_export_t;
 
 const char *follow_export_check (const options_t *options)
@@ -76,7 +76,7 @@ static void *s_thin (void *argument)
     return NULL;
 }
 
-/*  One clock that is ahead must not delete the history. */
+/*  Thinning uses the earlier of two clocks, so that one fast clock cannot delete the history. */
 static uint64_t s_earlier_clock_ms (const follow_export_t *self)
 {
     return MIN (timestamp_now_ms (), cluster_time_ms (&self->time));
@@ -119,8 +119,8 @@ static bool s_write_metrics (follow_export_t *self)
     return rc == 0;
 }
 
-/*  Returns false if no node has told its time. A time in doubt will do, because it can only delay
- *  the thinning. */
+/*  Asks for the cluster's time, and returns false if no node tells it. Even a time that the nodes
+ *  doubt is used, because a wrong one can only delay the thinning. */
 static bool s_ask_time (follow_export_t *self)
 {
     cluster_time_t time;
@@ -135,7 +135,7 @@ static int64_t s_skew_ms (const follow_export_t *self)
     return (int64_t) (timestamp_now_ms () - cluster_time_ms (&self->time));
 }
 
-/*  It asks again before it warns, because the cluster's clocks may have been set too. */
+/*  Warns of clock skew. It first reads the cluster's time again, which may have been set too. */
 static void s_check_clock (follow_export_t *self)
 {
     if (!self->skewed && llabs (s_skew_ms (self)) > BACKUP_FOLDER_SKEW_MS)
@@ -151,7 +151,8 @@ static void s_check_clock (follow_export_t *self)
     self->skewed = llabs (skew_ms) > BACKUP_FOLDER_SKEW_MS;
 }
 
-/*  While the clock is behind the folder's dates, no time can be restored, so the alert fires. */
+/*  Updates the metric's time. It is 0 while the clock is behind the folder's dates, so that the
+ *  alert fires: new rounds cannot be restored by their time then. */
 static void s_note_time (follow_export_t *self)
 {
     const backup_rounds_t *round = &self->writer.rounds;
@@ -209,7 +210,7 @@ static bool s_round (follow_export_t *self)
     return !self->broken;
 }
 
-/*  Reads the folder into the tracker. Prints why it cannot be continued. */
+/*  Reads the folder into the tracker. If the backup cannot go on, prints why and returns false. */
 static bool s_resume (follow_export_t *self)
 {
     backup_folder_t folder;
@@ -233,8 +234,8 @@ static bool s_resume (follow_export_t *self)
     return !foreign && !self->broken;
 }
 
-/*  Nodes hide foreign keys from a token with prefixes, so a restore of its backup would delete
- *  them. Such a token may not read this key. */
+/*  Nodes hide other keys from a token with prefixes, so a restore of its backup would delete them.
+ *  A read of a key outside all usual prefixes detects such a token. */
 static bool s_may_read_all (cw_client_t *client)
 {
     static const uint8_t key[] = {0xff, 0xff};
@@ -264,13 +265,13 @@ command_exit_t follow_export_run (const options_t *options, cw_client_t *client)
             continue;
         close (follower->stop);
     } else if (metrics && access (metrics, F_OK) != 0)
-        s_write_metrics (self); /* So the alert also fires for a backup that has never begun. */
+        s_write_metrics (self); /* The alert must also fire for a backup that has never begun. */
     self->stop = true;
     if (self->thinning)
         pthread_join (self->thread, NULL);
     if (*self->writer.why)
         command_say ("%s", self->writer.why);
-    if (begun && *self->writer.why) { /* On a full disk, this may make room for the next start. */
+    if (begun && *self->writer.why) { /* On a full disk, thinning may make room for a restart. */
         self->thinning_ms = s_earlier_clock_ms (self);
         s_thin (self);
     }

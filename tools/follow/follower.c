@@ -1,4 +1,4 @@
-/*  follower.c - see follower.h. The first place of each connection lists, and the others read. */
+/*  follower.c - see follower.h. A connection's first pipeline place lists keys; the rest read. */
 #include "follower.h"
 
 #include <stdlib.h>
@@ -6,19 +6,19 @@
 
 #include "tools/cli/key.h"
 
-#define POLL_US 5000000u    /* Between rare rounds, polls keep the nodes' logs from overflowing. */
-#define ROUND_US 20000000u  /* A round then leaves its other keys to the next one. */
+#define POLL_US 5000000u    /* Polls at this interval keep the change logs from overflowing. */
+#define ROUND_US 20000000u  /* After this time, a round leaves its unread keys to the next one. */
 #define LOOK_US 100000u     /* between two checks of `stop` */
-#define PACE_US 500u        /* A bundle is followed by at most this pause for each read. */
-#define WAITING_COUNT 4000u /* A pass pauses while so many keys wait to be read. */
+#define PACE_US 500u        /* the max pause after a bundle, for each read in it */
+#define WAITING_COUNT 4000u /* A pass pauses while this many keys wait to be read. */
 
-/*  The times of a round. */
+/*  This state paces the requests of one round. */
 typedef struct {
     uint64_t pace_us, next_us; /* the pause for each read, and the time of the next bundle */
-    uint64_t listing_us;       /* A pass goes on until then. */
+    uint64_t listing_us;       /* The round lists keys for a pass until this time. */
     uint64_t until_us;
-    size_t failed;  /* reads */
-    size_t bundles; /* They take the connections in turn. */
+    size_t failed;  /* the number of failed reads */
+    size_t bundles; /* the number of bundles so far, which selects the next connection */
     bool paused;    /* The next read is not due yet. */
 } pacing_t;
 
@@ -72,7 +72,7 @@ bool follower_poll (follower_t *self)
     return s_poll (self);
 }
 
-/*  A round that has spent this time on a pass is followed by the next one at once. */
+/*  Returns how long a round may list keys. While work is left, rounds begin at this interval. */
 static uint64_t s_listing_us (const follower_t *self)
 {
     return MIN (self->every_ms * UINT64_C (1000), POLL_US);

@@ -12,10 +12,10 @@
 
 #define FOLLOWER_PLACES (MEMBER_POLL_CONNECTIONS * MEMBER_POLL_DEPTH)
 
-/*  Gets a key whose contents have changed. Returns 0, or -1 to stop the follower. */
+/*  This callback gets a key with changed contents. It returns 0, or -1 to stop the follower. */
 typedef int follower_change_fn (void *argument, bytes_t key, const whole_key_t *read);
 
-/*  The caller sets the first group and the tracker's options, and zeroes the rest. */
+/*  The caller sets the fields up to `argument` and the tracker's options, and zeroes the rest. */
 typedef struct {
     const char *prefix; /* as for key_begins; NULL: all keys */
     unsigned every_ms;  /* from the beginning of one round to the next */
@@ -26,17 +26,17 @@ typedef struct {
 
     tracker_t tracker;
     member_poll_t members; /* Its `why` also explains a round that is not whole. */
-    cw_status_t status;    /* Any other than CW_OK has stopped the follower. */
+    cw_status_t status;    /* the error that has stopped the follower, or CW_OK */
     bool stopped;
     uint64_t began_us; /* of the round */
     key_scan_t scan;
     uint32_t pass;                    /* The scan is for this pass of the tracker; 0: none. */
-    bytes_t reading[FOLLOWER_PLACES]; /* Each place owns the key that it reads. */
+    bytes_t reading[FOLLOWER_PLACES]; /* by place in the pipeline: the key being read; owned */
 } follower_t;
 
 /*  The next four functions return false once the follower has stopped. */
 
-/*  Finds the members. Close the follower in any case. */
+/*  Finds the members. The caller closes the follower even after a failure. */
 bool follower_open (follower_t *self, const options_t *options);
 /*  Waits until the next round is due. */
 bool follower_wait (follower_t *self);

@@ -8,7 +8,7 @@
 
 #include "messages/bytes.h"
 
-/*  All but `size` and `key` is the caller's, and is 0 in a new row. */
+/*  The caller may use all fields except `size` and `key`. They are 0 in a new row. */
 typedef struct {
     uint64_t digest;
     union {
@@ -23,7 +23,7 @@ typedef struct {
 
 /*  A zeroed table is empty. A pointer to a row is valid until rows are added or removed. */
 typedef struct {
-    uint64_t *words; /* They hold the rows. */
+    uint64_t *words; /* the block of rows */
     size_t used, capacity;
     uint32_t *index; /* An item is 1 more than the position of a row, or 0. */
     size_t width;    /* of the index; a power of two */

@@ -8,11 +8,11 @@
 #include "messages/memory.h"
 #include "tools/cli/connect.h"
 
-#define WAIT_MS 2000u  /* for a member's reply */
-#define BRIEF_MS 500u  /* The first try waits only so long, since a poll can do without a member. */
-#define VIEW_MS 900u   /* A younger view is used again. */
-#define SILENT_MS 200u /* A member that is down delays a poll by this time, ... */
-#define SILENT_TRIPS 8u   /* ... and by so many round trips, which a new connection needs. */
+#define WAIT_MS 2000u     /* for a member's reply */
+#define BRIEF_MS 500u     /* the wait of the first try, since a poll can do without a member */
+#define VIEW_MS 900u      /* A view that is younger than this is used again. */
+#define SILENT_MS 200u    /* The wait for a member that was silent is this time, ... */
+#define SILENT_TRIPS 8u   /* ... plus this many round trips, which a new connection needs. */
 #define PAGES_COUNT 1000u /* A member with more pages in one poll is missed. */
 
 static cw_status_t s_fail (member_poll_t *self, cw_status_t status, const char *why)
@@ -83,7 +83,7 @@ static void s_take_view (member_poll_t *self, answer_t *answer)
     free (local.members.items);
 }
 
-/*  No member has answered. They may all have new addresses, which a --node knows. */
+/*  Asks the nodes of --node after no member has answered, because all may have new addresses. */
 static cw_status_t s_ask_given_nodes (member_poll_t *self)
 {
     answer_t answer;
@@ -159,7 +159,7 @@ static bool s_region_has_replicas (const status_reply_t *view)
     return true;
 }
 
-/*  A member that the view has just added has yet to show its status. */
+/*  Returns true if the member has proved its identity, and has not failed since. */
 static bool s_is_checked (const callee_t *member)
 {
     return member->silent_ms == 0 && member->contact.asked_us > 0;
@@ -175,7 +175,7 @@ static cw_status_t s_ask_changes (member_poll_t *self, tracker_t *tracker, bytes
         tracker_member (tracker, members[i]->name);
         members[i]->skipped = !s_is_checked (members[i]);
     }
-    for (size_t i = 0; i < self->calls.count; i++) { /* The tracker's members stay in place now. */
+    for (size_t i = 0; i < self->calls.count; i++) { /* No new member can move the cursors now. */
         const uint8_t *cursor = tracker_member (tracker, members[i]->name)->cursor;
         GIVE (request, &members[i]->request, cursor, bytes_view (cursor, LIMIT_CURSOR_BYTES));
         GIVE (request, &members[i]->request, prefix, bytes_lend (prefix));
@@ -199,7 +199,7 @@ static cw_status_t s_ask_changes (member_poll_t *self, tracker_t *tracker, bytes
     return CW_OK;
 }
 
-/*  Gives the pipeline the members that have answered, if they are others than before. */
+/*  Connects the pipeline to the members that have answered, if they or their keys have changed. */
 static void s_connect (member_poll_t *self)
 {
     options_t *readers = &self->readers;

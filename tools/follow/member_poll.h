@@ -16,22 +16,22 @@
 
 typedef struct {
     const options_t *options;
-    cw_client_t *client; /* of the --node */
+    cw_client_t *client; /* connected to the nodes of --node */
     char cluster_id[LIMIT_NAME_BYTES + 1];
-    answer_t view; /* This is the status of the member that reaches the most others. */
+    answer_t view; /* the status of the member that reaches the most others */
     uint64_t viewed_ms;
-    unsigned w; /* This is the lowest write quorum that a member has reported. */
+    unsigned w; /* the lowest write quorum that a member has reported */
     roll_call_t calls;
-    options_t readers;    /* It names the members for the pipeline, and the read quorum. */
-    pipeline_t *pipeline; /* It leads to members that have answered; NULL: there are none. */
-    char why[LIMIT_SENTENCE_BYTES]; /* It explains a failure, or else the last missed member. */
+    options_t readers;    /* the pipeline's options: the members to read from, and r */
+    pipeline_t *pipeline; /* connected to members that have answered; NULL: there are none */
+    char why[LIMIT_SENTENCE_BYTES]; /* the cause of a failure, or else of the last missed member */
 } member_poll_t;
 
-/*  Close the poll in any case. */
+/*  Learns the cluster's id and members. The caller closes the poll even after a failure. */
 cw_status_t member_poll_open (member_poll_t *self, const options_t *options);
 void member_poll_close (member_poll_t *self);
 
-/*  Makes one poll, while the pipeline is idle. It fails only if another try is of no use. */
+/*  Makes one poll. The pipeline must be idle. Returns an error only if a retry cannot help. */
 cw_status_t member_poll_run (member_poll_t *self, tracker_t *tracker, bytes_t prefix);
 
 #endif

@@ -15,14 +15,14 @@
 typedef struct {
     const options_t *options;
     backup_folder_t folder;
-    uint64_t time_ms; /* UINT64_MAX: `end` */
+    uint64_t time_ms; /* the time of --at; UINT64_MAX: `end` */
     backup_file_t *moment;
     key_selection_t selection;
-    /* A row has the key's digest at the moment. It is marked if the key may differ now, and its
-     * `pass` is the last run that has taken it. `contents` counts its values that have expired. */
+    /* A row has the key's digest in the backup, and is `flagged` if the key may differ now. `pass`
+     * is the last `run` that has taken the key. `contents` counts its values that have expired. */
     key_table_t keys;
     uint32_t run;
-    bool lists;      /* The cluster may have selected keys that `keys` lacks. */
+    bool lists;      /* The cluster is listed, because it may have keys that `keys` lacks. */
     uint64_t listed; /* keys */
     rollback_t rollback;
     json_t *report;
@@ -243,7 +243,7 @@ static bool s_take_listed (void *argument, bytes_t key)
     return true;
 }
 
-/*  With `any`, it stops at the first page that has a key. */
+/*  Lists the cluster, and flags the keys that differ. With `any`, it stops once it finds a key. */
 static command_exit_t s_list (moment_import_t *self, bool any)
 {
     listing_pass_t comparison = {self,
@@ -300,7 +300,7 @@ static int s_restore_record (void *argument, bytes_t key, bytes_t state, const o
     return (int) rollback_add (&self->rollback, key, state);
 }
 
-/*  Gives all marked keys to the rollback. Deletes come last. */
+/*  Gives all flagged keys to the rollback. Deletes come last. */
 static command_exit_t s_roll_back (moment_import_t *self, bool dry)
 {
     const key_row_t *row;

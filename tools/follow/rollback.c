@@ -18,8 +18,8 @@
 typedef struct rollback_key {
     bytes_t key, state; /* owned */
     draft_parts_t parts;
-    size_t part;       /* This one is sent next. */
-    uint64_t *outcome; /* It points to the count of its kind of change. */
+    size_t part;       /* the index of the next part to send */
+    uint64_t *outcome; /* the field of `counts` that a successful change raises */
 } rollback_key_t;
 
 /* ---- the undo folder ---- */
@@ -61,7 +61,7 @@ static bool s_has_files (const char *path)
     return found;
 }
 
-/*  Appends a word as a shell reads it. */
+/*  Appends a word, quoted for a shell if needed. */
 static void s_quote (buffer_t *line, const char *word)
 {
     static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
@@ -175,7 +175,7 @@ static void s_write (rollback_t *self, const rollback_key_t *item, size_t place)
     if (item->part >= item->parts.count)
         return;
     GIVE (request, &request, object, bytes_lend (item->parts.items[item->part]));
-    GIVE (request, &request, strict, true); /* So the next import, or the undo, reads it. */
+    GIVE (request, &request, strict, true); /* A later import or undo must see this write. */
     pipeline_send (self->pipeline, place, "restore", item->key, &request);
 }
 

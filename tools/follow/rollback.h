@@ -23,7 +23,7 @@ typedef struct {
 } rollback_counts_t;
 
 typedef struct {
-    options_t options;    /* It borrows from those of the command, and may have a higher r. */
+    options_t options;    /* a shallow copy of the command's options, in which r may be higher */
     pipeline_t *pipeline; /* The caller may use it before rollback_begin. */
     import_limits_t limits;
     uint32_t partitions;
@@ -35,7 +35,7 @@ typedef struct {
     rollback_counts_t counts;
 } rollback_t;
 
-/*  `undo` is a folder that is new or empty, or NULL. Close the rollback in any case. */
+/*  `undo` is a new or empty folder, or NULL. The caller closes the rollback even on failure. */
 command_exit_t rollback_open (rollback_t *self, const options_t *options, cw_client_t *client,
                               const char *undo);
 /*  Prints the command that undoes the changes, if any were saved. */
@@ -43,12 +43,12 @@ void rollback_close (rollback_t *self);
 
 /*  Begins a run over `total` keys. A dry run only counts, and another run may follow it. */
 command_exit_t rollback_begin (rollback_t *self, bool dry, const char *title, size_t total);
-/*  Copies a key with the encoded state that it is to show. An empty state deletes the key. */
+/*  Queues a copy of the key and of the encoded state to restore. An empty state deletes the key. */
 command_exit_t rollback_add (rollback_t *self, bytes_t key, bytes_t state);
 /*  Completes the run. Keys that the cluster cannot store are only counted as `refused`. */
 command_exit_t rollback_finish (rollback_t *self);
 
-/*  Does all of that for `delete --prefix --undo`. `deleted` gets the number of deleted keys. */
+/*  Runs a whole rollback for `delete --prefix --undo`, and counts the `deleted` keys. */
 command_exit_t rollback_delete (const options_t *options, cw_client_t *client, const bytes_t *keys,
                                 size_t count, size_t *deleted);
 

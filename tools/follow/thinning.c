@@ -21,7 +21,7 @@ typedef struct {
     uint64_t began_ms; /* by the steady clock */
     const atomic_bool *stop;
     backup_writer_t writer;
-    key_table_t keys; /* A key is marked once it is in the open file. */
+    key_table_t keys; /* A key is flagged once it is in the open file. */
 } thinning_t;
 
 static int s_note_live (void *argument, bytes_t key, bytes_t state, const object_t *object)
@@ -69,7 +69,7 @@ static int s_merge (thinning_t *self, const backup_file_t *first, backup_file_t 
     return rc;
 }
 
-/*  Returns the end of the minute or hour that is to be one file, or 0 if the file is too young. */
+/*  Returns the end of the minute or hour into which the file is merged, or 0 if it is too young. */
 static uint64_t s_period (const thinning_t *self, const backup_file_t *file)
 {
     uint64_t hour_ms = roundup (file->rounds.ended, HOUR_MS);
@@ -79,7 +79,8 @@ static uint64_t s_period (const thinning_t *self, const backup_file_t *file)
     return minute_ms + HOUR_MS <= self->now_ms ? minute_ms : 0;
 }
 
-/*  A merged file is either one gap or has none, so that no moment at the edge of a gap is lost. */
+/*  Returns true if the file is to be merged with its parent. A merged file covers only a gap or no
+ *  gap, so that no moment at the edge of a gap is lost. */
 static bool s_joins_parent (const thinning_t *self, const backup_file_t *file)
 {
     const backup_file_t *parent = file->parent;
@@ -126,7 +127,7 @@ static void s_delete_damaged (const backup_folder_t *folder)
     }
 }
 
-/*  Deletes the files that `merged` spans. It waits for another turn while a restore reads them. */
+/*  Deletes the files that `merged` spans. During a restore, it leaves them to a later run. */
 static int s_delete_sources (thinning_t *self, backup_file_t *merged)
 {
     backup_folder_t *folder = &self->folder;

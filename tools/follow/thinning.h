@@ -2,7 +2,8 @@
  *
  *  Each round stays for an hour, each minute for two days, and then each hour. The moments around a
  *  gap stay too. Once in each `keep_ms`, all that is older becomes one file. The sources of a merge
- *  are deleted an hour later, so that a running rsync still finds a whole chain.
+ *  are deleted an hour later, or after half of `keep_ms` if that is less, so that a running rsync
+ *  still finds a whole chain.
  */
 #ifndef CARTWHEEL_THINNING_H
 #define CARTWHEEL_THINNING_H

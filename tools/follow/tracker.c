@@ -5,9 +5,9 @@
 
 #include "messages/memory.h"
 
-#define UNKNOWN 1u            /* This digest and these contents differ from those of each read. */
-#define DAMAGED 2u            /* So does this digest, of a key that no node can read. */
-#define DELETIONS_COUNT 1024u /* Fewer are not worth a walk through the table. */
+#define UNKNOWN 1u            /* This digest or hash of contents matches no read. */
+#define DAMAGED 2u            /* This digest stands for a key that no node can read. */
+#define DELETIONS_COUNT 1024u /* Fewer deletions are not worth a walk through the table. */
 
 static void s_clear_member (tracked_member_t *member)
 {
@@ -45,7 +45,7 @@ tracked_member_t *tracker_member (tracker_t *self, const char *name)
     return &self->members[i];
 }
 
-/*  A quiet pass may have read the change already, so the key's next read has to count as one. */
+/*  Makes the key's next read count as a change, which a quiet pass may have read already. */
 static void s_announce (tracker_t *self, bytes_t key)
 {
     key_row_t *row = key_table_add (&self->table, key);
@@ -73,7 +73,8 @@ bool tracker_take_page (tracker_t *self, const char *name, const changes_reply_t
     return page->more;
 }
 
-/*  A member that is missed now may have stored a write at any time since the poll before. */
+/*  Returns true if the member's lost changes may include a write that was still under way at the
+ *  last poll. That write may have reached a member that is missed now. */
 static bool s_was_missed (const tracker_t *self, const tracked_member_t *member)
 {
     return member->missed_ms > 0 && member->missed_ms + TRACKER_WINDOW_MS >= self->polled_ms;
@@ -87,7 +88,7 @@ void tracker_end_poll (tracker_t *self, unsigned w, uint64_t began_ms, uint64_t 
         tracked_member_t member = self->members[i];
         bool lost = member.lost && !(first && self->from_now);
         bool gone = member.was_present && !member.present;
-        bool silent = member.present && !member.complete; /* Its names may still come. */
+        bool silent = member.present && !member.complete; /* Its changes may still arrive. */
         if (lost || gone)
             member.missed_ms = now_ms;
         missed_now += lost || gone || silent;

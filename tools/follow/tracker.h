@@ -2,11 +2,12 @@
  *
  *  A *poll* takes the keys that each member has named (actors/replica/change_log.h). A *round* then
  *  reads those whose digest differs from the table. A write may reach its quorum long after its
- *  first owner has named it, so a name counts for the longest life of a write.
+ *  first owner has named it, so a named key is compared in each round for TRACKER_WINDOW_MS.
  *
- *  A member is *missed* if it is silent, new or gone, or has lost names. A write can escape only if
- *  w members are missed within its life. That begins a *gap*, which ends when a *pass* has compared
- *  a listing of all keys with the table. A pass also runs daily, for writes with a lower quorum.
+ *  A member is *missed* if it is silent, new or gone, or its log has lost changes. A write can
+ *  escape only if w members are missed within that window. That begins a *gap*, which ends when a
+ *  *pass* has compared a listing of all keys with the table. A pass also runs daily, for writes
+ *  with a lower quorum.
  *
  *  Times are ms of a steady clock. The digest of a key without live versions is 0.
  */
@@ -21,11 +22,11 @@
 
 typedef struct {
     char *name;
-    uint8_t cursor[LIMIT_CURSOR_BYTES]; /* The next request for `changes` carries it. */
-    key_table_t named;                  /* It has each key's last digest, and when that came. */
-    bool present, was_present;          /* It is a member in this poll, and was in the last one. */
-    bool complete, lost;                /* In this poll, its last page came, or `missed`. */
-    uint64_t missed_ms;                 /* Names were last lost for good then; 0: never. */
+    uint8_t cursor[LIMIT_CURSOR_BYTES]; /* for the next request for `changes` */
+    key_table_t named;                  /* the last digest of each key that it named, and when */
+    bool present, was_present;          /* in the cluster at this poll, and at the last one */
+    bool complete, lost;                /* This poll got its last page; a page with `missed`. */
+    uint64_t missed_ms;                 /* when its changes were last lost for good; 0: never */
 } tracked_member_t;
 
 /*  The caller sets the first three fields, and zeroes the others. */
@@ -34,15 +35,15 @@ typedef struct {
     bool quiet;     /* Until the table is complete, only named keys count as changed. */
     bool no_passes; /* The table is never complete, and gaps are not mended. */
 
-    key_table_t table;    /* It has the digest and contents of each key at its last read. */
-    size_t deletions;     /* They are counted since deleted keys last left the table. */
-    size_t damaged;       /* No node can read so many of its keys. */
-    key_table_t suspects; /* These keys are to be read. A read marks them until the next round. */
+    key_table_t table;    /* the digest and contents of each key at its last read */
+    size_t deletions;     /* since the rows of deleted keys were last removed from the table */
+    size_t damaged;       /* the number of keys that no node can read */
+    key_table_t suspects; /* the keys to read; a read key stays `flagged` until the next round */
     size_t position;      /* of the next suspect */
-    size_t unread;        /* suspects */
+    size_t unread;        /* the number of suspects that are not flagged */
     tracked_member_t *members;
     size_t members_count;
-    uint64_t polled_ms; /* The last poll began then. */
+    uint64_t polled_ms; /* when the last poll began */
     bool escaped;       /* A write may have escaped that poll. */
     bool gap;
     bool passing;
@@ -54,14 +55,14 @@ void tracker_clear (tracker_t *self);
 
 /*  Enters a member into this poll. The pointer is valid until the next call. */
 tracked_member_t *tracker_member (tracker_t *self, const char *name);
-/*  Takes a member's reply. Returns true if it is to be asked again. */
+/*  Takes a member's reply to `changes`. Returns true if the member has another page. */
 bool tracker_take_page (tracker_t *self, const char *name, const changes_reply_t *page,
                         uint64_t now_ms);
 void tracker_end_poll (tracker_t *self, unsigned w, uint64_t began_ms, uint64_t now_ms);
 
 /*  Begins a round, after one or more polls. */
 void tracker_begin_round (tracker_t *self);
-/*  Takes a key of the pass. `digest` is 0 if the owners differ. */
+/*  Takes a key that the pass has listed. `digest` is 0 if the owners differ. */
 void tracker_take_listed (tracker_t *self, bytes_t key, uint64_t digest);
 void tracker_end_pass (tracker_t *self);
 

@@ -2,9 +2,9 @@
 #include "watcher.h"
 
 #define EVERY_MS 200u
-#define SMALL_KEYS_COUNT 100000u /* A node of a small cluster has at most so many keys ... */
+#define SMALL_KEYS_COUNT 100000u /* A node of a small cluster has at most this many keys ... */
 #define SMALL_BYTES (64u << 20)  /* ... and bytes. */
-#define HEARTBEAT_ROUNDS 10u     /* Only a write shows that the reader of the events has gone. */
+#define HEARTBEAT_ROUNDS 10u     /* Only a write to the stream shows that its reader has gone. */
 
 static int s_print (void *argument, bytes_t key, const whole_key_t *read)
 {

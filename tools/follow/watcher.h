@@ -19,7 +19,7 @@ typedef struct {
 } watcher_t;
 
 /*  Borrows `options` and `prefix`. Returns true once all later writes will be shown. Otherwise the
- *  follower has the error. Close the follower in any case. */
+ *  follower has the error. The caller closes the follower even after a failure. */
 bool watcher_open (watcher_t *self, const options_t *options, const char *prefix, bool all);
 
 /*  Prints until the descriptor `stop` is readable, the file cannot be written, or the follower
