@@ -187,7 +187,7 @@ static lock_kind_t s_draw_kind (sim_t *sim, const lock_call_t *call)
     static const lock_kind_t kinds[USES][8] = {
         [USE_LOCK] = {LOCK_PUT, LOCK_PUT, LOCK_PUT, LOCK_DELETE, LOCK_DELETE},
         [USE_MIXED] = {LOCK_PUT, LOCK_PUT, LOCK_DELETE, LOCK_PLAIN_PUT, LOCK_PLAIN_PUT,
-                       LOCK_PLAIN_ADD, LOCK_PLAIN_DELETE},
+                       LOCK_PLAIN_INCREMENT, LOCK_PLAIN_DELETE},
         [USE_LEASE] = {LOCK_RENEW, LOCK_RENEW, LOCK_RENEW, LOCK_DELETE}};
     lock_kind_t kind = kinds[s_use (sim, call->key)][rng_below (&sim->lock_clients->rng, 8)];
     bool vain = (kind == LOCK_RENEW && call->view.shown == 0) ||

@@ -162,7 +162,7 @@ static void s_begin_segment (sim_t *sim, const wire_t *wire)
 {
     uint32_t index = (uint32_t) (wire - sim->wires);
     uint64_t bytes = bottleneck_segment (&wire->queues);
-    uint64_t rate = index < SIM_NODES ? sim->plan.link_bytes : sim->plan.far_bytes;
+    uint64_t rate = index < SIM_NODES ? sim->plan.link_bytes : sim->plan.remote_bytes;
     if (wire->slow_until_us > sim->now_us && !sim->healed)
         rate /= SLOWER;
     if (bytes > 0)

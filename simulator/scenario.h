@@ -153,7 +153,7 @@ typedef struct {
     uint32_t far_delay_us;   /* added, each way, if the nodes are in different regions */
     /* With SLOW_LINK, these are bytes a second: from a node to its region, and between regions. */
     uint32_t link_bytes;
-    uint32_t far_bytes;
+    uint32_t remote_bytes;
     uint32_t queue_bytes;   /* the max bytes that wait on one connection */
     uint32_t flush_us;      /* the usual length of a flush */
     uint32_t cold_share;    /* of 1,024 probes of a store, so many miss (cold_reads.h) */

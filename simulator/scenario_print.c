@@ -57,7 +57,7 @@ void scenario_print (const scenario_t *self)
     printf ("%s", scenario_calm (self) ? " none" : "");
     if (self->on[FAULT_SLOW_LINK])
         printf ("; links of %u KB/s, far ones of %u KB/s, queues of %u KB", self->link_bytes >> 10,
-                self->far_bytes >> 10, self->queue_bytes >> 10);
+                self->remote_bytes >> 10, self->queue_bytes >> 10);
     if (self->first_n > 0)
         printf ("; n begins at %u, and is at least %u%s", self->first_n, self->least_n,
                 self->gaps ? ", gaps" : "");

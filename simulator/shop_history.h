@@ -34,7 +34,7 @@ typedef struct {
     unsigned fields;      /* that were read and compared; 0: none */
     uint32_t mints;       /* of the key at that time */
     bool over;            /* the key had an end, and showed nothing */
-    bool ended;           /* The key's expiry time had passed. */
+    bool expired;         /* The key's expiry time had passed. */
     bool has_fields;      /* it had fields that had not ended */
     uint64_t ends_ms;     /* in the reply; 0: none */
 } shop_basis_t;
@@ -59,9 +59,9 @@ typedef struct {
     unsigned puts, adds, deletes;   /* sets of fields; SHOP_ALL deletes the key */
     shop_end_t key_end, value_end;
     bool keep_ttl;
-    bool replace;       /* checkers/blind_writes.h adds to the `basis` of such a write. */
-    bool under_end;     /* At each mint, its context had the key's current expiry time. */
-    bool takes_old_end; /* The write has no context, and its home had missed a write. */
+    bool replace;         /* checkers/blind_writes.h adds to the `basis` of such a write. */
+    bool keeps_expiry;    /* At each mint, its context had the key's current expiry time. */
+    bool inherits_expiry; /* The write has no context, and its home had missed a write. */
     bool strict;
     uint8_t w;
     shop_basis_t basis;
@@ -81,7 +81,7 @@ typedef struct {
     bool left;                /* the history has more than one legal outcome */
     const shop_write_t *last; /* that was applied; NULL: none */
     bool anew;                /* that write began a new key */
-    bool had_end;       /* The key once had an expiry time, which a stale home may still hold. */
+    bool had_expiry;    /* The key once had an expiry time, which a stale home may still hold. */
     shop_items_t items; /* also those that have ended */
     uint64_t end_ms;    /* of the key */
     uint64_t began_ms;  /* when the previous lifetime expired; a slow clock still shows it */

@@ -114,7 +114,7 @@ static bool s_older_copy (scenario_t *plan)
 static void s_narrow (scenario_t *plan, rng_t *rng)
 {
     plan->link_bytes = (uint32_t) scenario_magnitude (rng, 256u << 10, 16u << 20);
-    plan->far_bytes = (uint32_t) scenario_magnitude (rng, 128u << 10, 4u << 20);
+    plan->remote_bytes = (uint32_t) scenario_magnitude (rng, 128u << 10, 4u << 20);
     plan->queue_bytes = (uint32_t) scenario_magnitude (rng, 16u << 10, LIMIT_PEER_BYTES / 16);
     plan->settings.timeout_ms = 2000;
     scenario_set_fault (plan, FAULT_SLOW_LINK,
@@ -164,7 +164,7 @@ static bool s_region_backlog (scenario_t *plan)
     plan->rest_us = 0;
     plan->mean_think_us = BACKLOGS_LOAD_US / plan->ops_count * plan->clients_count;
     uint64_t load = (uint64_t) plan->ops_count * plan->value_bytes * 1000000 / BACKLOGS_LOAD_US;
-    plan->far_bytes = (uint32_t) (load * 100 / (10 + plan->seed % 3 * 30));
+    plan->remote_bytes = (uint32_t) (load * 100 / (10 + plan->seed % 3 * 30));
     plan->link_bytes = 100u << 20;
     plan->queue_bytes = LIMIT_PEER_BYTES;
     scenario_set_fault (plan, FAULT_SLOW_LINK, 0, 0);

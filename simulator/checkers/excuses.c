@@ -58,8 +58,8 @@ bool excuses_bad_disk (sim_t *sim, uint32_t key, uint64_t since_us)
             return true;
     object_t object;
     bytes_t all = inventory_merge (sim, key, INVENTORY_ALL);
-    bool marked = object_decode (all, &object) == 0 && object_is_damaged (&object);
+    bool damaged = object_decode (all, &object) == 0 && object_is_damaged (&object);
     object_clear (&object);
     bytes_clear (&all);
-    return marked;
+    return damaged;
 }

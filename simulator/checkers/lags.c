@@ -9,7 +9,7 @@
 
 /*  The replies to one `status` command claim that a region does not lag. */
 typedef struct {
-    uint8_t far;       /* the region that is said not to lag */
+    uint8_t remote;    /* the region that is said not to lag */
     unsigned sources;  /* the regions whose writes it is said to have, as bits */
     bool all;          /* All members of the cluster have made the claim. */
     uint64_t since_us; /* when the members were asked */
@@ -37,7 +37,7 @@ static void s_report (sim_t *sim, const claim_of_lag_t *claim, locality_t scope,
     if (!(claim->sources >> scope.region & 1) || (lost && !claim->all))
         return; /* A member of another region may report this lag. */
     sim_fail (sim, "lag", "no member%s reports a lag, and %s lacks %s %u of key-%u from %s",
-              claim->all ? "" : " of its region", sim->nodes[claim->far].settings.region, what,
+              claim->all ? "" : " of its region", sim->nodes[claim->remote].settings.region, what,
               number, key, sim->nodes[scope.region].settings.region);
 }
 
@@ -57,7 +57,7 @@ static bool s_is_missing (const sim_t *sim, uint32_t index, const inventory_t *t
 
 static void s_check (sim_t *sim, const claim_of_lag_t *claim)
 {
-    inventory_t *there = inventory_merged (sim, s_living (sim, 1u << claim->far));
+    inventory_t *there = inventory_merged (sim, s_living (sim, 1u << claim->remote));
     inventory_t *anywhere = inventory_merged (sim, s_living (sim, ~0u));
     history_touch (&sim->history);
     for (uint32_t i = 0; i < sim->history.changes_count; i++) {
@@ -67,10 +67,11 @@ static void s_check (sim_t *sim, const claim_of_lag_t *claim)
             s_report (sim, claim, change->scope, change->lost > 0, "change", i, change->key);
     }
     for (uint32_t i = 0; sim->plan.counts && i < sim->counter_clients->adds_count; i++) {
-        const added_once_t *add = &sim->counter_clients->adds[i];
-        uint64_t missing = anywhere->adds[add->key] & ~there->adds[add->key];
-        if (add->acked_us > 0 && add->acked_us < claim->since_us && (missing >> 2 * add->place & 3))
-            s_report (sim, claim, add->scope, add->lost > 0, "add", i, add->key);
+        const added_once_t *increment = &sim->counter_clients->adds[i];
+        uint64_t missing = anywhere->adds[increment->key] & ~there->adds[increment->key];
+        if (increment->acked_us > 0 && increment->acked_us < claim->since_us &&
+            (missing >> 2 * increment->place & 3))
+            s_report (sim, claim, increment->scope, increment->lost > 0, "add", i, increment->key);
     }
     inventory_destroy (&there);
     inventory_destroy (&anywhere);
@@ -106,9 +107,9 @@ static bool s_are_level (const sim_t *sim, unsigned regions, uint64_t sent_us)
 
 /*  Returns true if each member in the regions knows that `remote` has replicas. Otherwise the lag
  *  of `remote` is unknown. */
-static bool s_all_follow (const sim_t *sim, unsigned regions, uint8_t far)
+static bool s_all_follow (const sim_t *sim, unsigned regions, uint8_t remote)
 {
-    return (s_living (sim, regions) & ~sim->regions.followers[far]) == 0;
+    return (s_living (sim, regions) & ~sim->regions.followers[remote]) == 0;
 }
 
 static void s_check_silence (sim_t *sim, size_t node, uint64_t asked_us,
@@ -139,9 +140,9 @@ void lags_status (sim_t *sim, const call_t *attempt, const status_reply_t *statu
         if (status->regions.items[i].lag > 0 && s_can_lag (&status->regions.items[i]))
             return;
     sim->regions.level_us[node] = attempt->sent_us;
-    for (uint8_t far = 0; far < sim->plan.regions_count; far++) {
-        sim->regions.followers[far] &= ~(1u << node);
-        sim->regions.followers[far] |= (uint32_t) s_follows (sim, status, far) << node;
+    for (uint8_t remote = 0; remote < sim->plan.regions_count; remote++) {
+        sim->regions.followers[remote] &= ~(1u << node);
+        sim->regions.followers[remote] |= (uint32_t) s_follows (sim, status, remote) << node;
     }
     if (!s_are_level (sim, 1u << region, attempt->sent_us))
         return;
@@ -155,9 +156,9 @@ void lags_status (sim_t *sim, const call_t *attempt, const status_reply_t *statu
                claim.all ? "" : " of its region");
     if (claim.all)
         sim->regions.even_us = attempt->sent_us;
-    for (; claim.far < sim->plan.regions_count; claim.far++)
-        if ((claim.all || claim.far != region) && s_follows (sim, status, claim.far) &&
-            s_all_follow (sim, claim.sources, claim.far))
+    for (; claim.remote < sim->plan.regions_count; claim.remote++)
+        if ((claim.all || claim.remote != region) && s_follows (sim, status, claim.remote) &&
+            s_all_follow (sim, claim.sources, claim.remote))
             s_check (sim, &claim);
 }
 

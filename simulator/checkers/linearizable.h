@@ -33,7 +33,7 @@ typedef enum {
     LOCK_DELETE,
     LOCK_RENEW,
     LOCK_PLAIN_PUT,
-    LOCK_PLAIN_ADD,
+    LOCK_PLAIN_INCREMENT,
     LOCK_PLAIN_DELETE,
 } lock_kind_t;
 

@@ -73,7 +73,7 @@ static bool s_needs_home (const sim_t *sim, const shop_key_t *key, const shop_wr
     const shop_server_t *self = &key->server;
     bool ends = write->key_end.ttl_ms > 0, blind = write->basis.context.size == 0;
     bool ordered = ends || (sim->history.latest && (write->puts & SHOP_OWN));
-    bool notes = blind && !ends && self->had_end && self->end_ms == SHOP_NEVER;
+    bool notes = blind && !ends && self->had_expiry && self->end_ms == SHOP_NEVER;
     return !write->basis.over &&
            (notes || s_is_over (self, wall_ms) ||
             (blind && ordered && shop_history_is_skewed (sim, key)) ||
@@ -136,18 +136,19 @@ void one_server_write (const sim_t *sim, shop_key_t *key, const shop_write_t *wr
     self->left = !s_can_follow (sim, key, write, wall_ms) ||
                  (!informed && s_needs_home (sim, key, write, wall_ms));
     bool renews = write->op == OP_EXPIRE || write->op == OP_PERSIST;
-    bool had_end = self->had_end || self->end_ms != SHOP_NEVER;
-    bool ended = self->end_ms <= wall_ms || write->basis.ended;
+    bool had_expiry = self->had_expiry || self->end_ms != SHOP_NEVER;
+    bool expired = self->end_ms <= wall_ms || write->basis.expired;
     /* A writer that has seen the key alive keeps its expiry time, even if the key is empty now. */
-    if (ended || write->basis.over || (write->basis.context.size == 0 && s_is_over (self, wall_ms)))
+    if (expired || write->basis.over ||
+        (write->basis.context.size == 0 && s_is_over (self, wall_ms)))
         *self = (shop_server_t){.left = self->left,
                                 .anew = !renews,
                                 .end_ms = SHOP_NEVER,
-                                .began_ms = ended ? self->end_ms : self->began_ms};
+                                .began_ms = expired ? self->end_ms : self->began_ms};
     else
         self->anew = false;
     self->last = write;
-    self->had_end = had_end;
+    self->had_expiry = had_expiry;
     for (unsigned field = 0; field < NAMES_FIELDS; field++)
         s_write_field (sim, key, write, field, wall_ms);
     if (write->key_end.ttl_ms > 0)
@@ -219,7 +220,7 @@ void one_server_read (sim_t *sim, shop_read_t *read)
                   (long long) ends_ms);
     read->basis.fields = read->fields;
     read->basis.mints = key->mints;
-    read->basis.ended = self->end_ms <= wall_ms;
+    read->basis.expired = self->end_ms <= wall_ms;
     read->basis.over = s_is_over (self, wall_ms);
     read->basis.has_fields = s_last (self, SHOP_ALL & ~SHOP_OWN) > wall_ms;
 }

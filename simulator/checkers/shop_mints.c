@@ -11,14 +11,14 @@
 #include "shop_replies.h"
 #include "simulator/clocks.h"
 
-static bool s_has_ended (bytes_t state, uint64_t time_ms)
+static bool s_has_expired (bytes_t state, uint64_t time_ms)
 {
     object_t object;
     object_decode (state, &object);
-    const sibling_t *end = key_end_find (&object);
-    bool ended = end != NULL && key_end_read (end) <= time_ms;
+    const sibling_t *expiry = key_end_find (&object);
+    bool expired = expiry != NULL && key_end_read (expiry) <= time_ms;
     object_clear (&object);
-    return ended;
+    return expired;
 }
 
 /*  Returns the number of shares, and of values without a `ttl`, in one field. */
@@ -41,17 +41,18 @@ static size_t s_versions (bytes_t state, uint8_t field)
 static size_t s_unseen (const sim_t *sim, const node_t *node, const mint_t *mint, uint64_t from_ms)
 {
     object_t object;
-    key_ends_t ends;
+    key_ends_t expiries;
     size_t count = 0;
     if (mint->lease_ms == 0 || mint->context.vv.count + mint->context.scopes.count > 0)
         return 0;
     bytes_t all = inventory_merge (sim, names_key_number (sim, mint->key), 1u << node->index);
     object_decode (all, &object);
-    key_end_collect (&object, &ends);
+    key_end_collect (&object, &expiries);
     for (size_t i = 0; i < object.siblings.count; i++) {
         const sibling_t *one = &object.siblings.items[i];
         count += !(one->flags & (SIBLING_DELETED | SIBLING_DAMAGED | SIBLING_LATEST)) &&
-                 !bytes_equal (one->put_id, mint->put_id) && key_end_expiry (&ends, one) >= from_ms;
+                 !bytes_equal (one->put_id, mint->put_id) &&
+                 key_end_expiry (&expiries, one) >= from_ms;
     }
     object_clear (&object);
     bytes_clear (&all);
@@ -71,11 +72,11 @@ shop_home_t shop_mints_before (const sim_t *sim, const node_t *node, const mint_
         bytes_clear (&more);
     }
     uint64_t time_ms = clocks_used_ms (sim, node, ROLE_REPLICA);
-    if (mint->looked_ms > 0 || !s_has_ended (inventory_state (sim, node, mint), time_ms))
+    if (mint->looked_ms > 0 || !s_has_expired (inventory_state (sim, node, mint), time_ms))
         return home;
     bytes_t all = inventory_merge (sim, names_key_number (sim, mint->key), INVENTORY_ALL);
-    for (uint8_t field = 0; field < NAMES_FIELDS && s_has_ended (all, time_ms); field++)
-        home.ended[field] = s_versions (all, field);
+    for (uint8_t field = 0; field < NAMES_FIELDS && s_has_expired (all, time_ms); field++)
+        home.expired[field] = s_versions (all, field);
     bytes_clear (&all);
     return home;
 }
@@ -190,7 +191,7 @@ static bool s_times_disagree (const sim_t *sim, const node_t *node, const mint_t
 
 /*  Returns true if the write keeps an expiry time that its writer has read, and no write has set
  *  another one since that read. */
-static bool s_is_under_end (const shop_key_t *key, const shop_write_t *write, const mint_t *mint,
+static bool s_keeps_expiry (const shop_key_t *key, const shop_write_t *write, const mint_t *mint,
                             uint64_t wall_ms)
 {
     for (const shop_write_t *other = key->writes; other < key->writes + key->count; other++)
@@ -207,30 +208,30 @@ static bool s_missed_expiry (bytes_t state, const mint_t *mint, uint64_t wall_ms
 {
     object_t object;
     object_decode (state, &object);
-    const sibling_t *end = key_end_find (&object);
-    bool missed = end != NULL && key_end_read (end) <= wall_ms &&
-                  context_reach (&mint->context, end->dot.actor) < end->dot.counter;
+    const sibling_t *expiry = key_end_find (&object);
+    bool missed = expiry != NULL && key_end_read (expiry) <= wall_ms &&
+                  context_reach (&mint->context, expiry->dot.actor) < expiry->dot.counter;
     object_clear (&object);
     return missed;
 }
 
 /*  Checker `endless`: in the merge of all copies, a field whose writer saw an expiry time must
  *  expire, unless a `persist` holds. That applies even if a delete has removed that time. */
-static void s_check_ends (sim_t *sim, uint32_t number)
+static void s_check_endless (sim_t *sim, uint32_t number)
 {
     bytes_t all = inventory_merge (sim, number, INVENTORY_ALL);
     object_t object;
-    key_ends_t ends;
+    key_ends_t expiries;
     bool persists = false;
     object_decode (all, &object);
-    key_end_collect (&object, &ends);
-    for (size_t i = 0; i < ends.count; i++)
-        persists |= key_end_read (ends.items[i]) == SHOP_NEVER;
+    key_end_collect (&object, &expiries);
+    for (size_t i = 0; i < expiries.count; i++)
+        persists |= key_end_read (expiries.items[i]) == SHOP_NEVER;
     for (size_t i = 0; i < object.siblings.count && !persists; i++) {
         const sibling_t *value = &object.siblings.items[i];
         if (value->flags == 0 && value->field.size > 0 && value->note != SHOP_NEVER &&
-            sim->shop[number].writes[value->value.data[1] % SHOP_WRITES_MOST].under_end &&
-            key_end_of (&ends, value) == SHOP_NEVER)
+            sim->shop[number].writes[value->value.data[1] % SHOP_WRITES_MOST].keeps_expiry &&
+            key_end_of (&expiries, value) == SHOP_NEVER)
             sim_fail (sim, "endless",
                       "write %u of key-%u has no end, although its writer had seen one",
                       value->value.data[1], number);
@@ -243,13 +244,13 @@ static void s_check_ends (sim_t *sim, uint32_t number)
  *  Replies would show their loss only if a renewal arrived later. */
 static void s_check_others (sim_t *sim, const shop_write_t *write, const shop_home_t *before)
 {
-    if (write->key_end.ttl_ms > 0 || (write->basis.context.size > 0 && !write->basis.ended))
+    if (write->key_end.ttl_ms > 0 || (write->basis.context.size > 0 && !write->basis.expired))
         return;
     for (uint8_t field = 0; field < NAMES_FIELDS; field++) {
-        if (before->ended[field] == 0 || ((write->puts | write->deletes) >> field & 1))
+        if (before->expired[field] == 0 || ((write->puts | write->deletes) >> field & 1))
             continue;
         bytes_t all = inventory_merge (sim, write->id[0], INVENTORY_ALL);
-        if (s_versions (all, field) < before->ended[field])
+        if (s_versions (all, field) < before->expired[field])
             sim_fail (sim, "destroyed",
                       "write %u of key-%u removes from field %u, because the key looks ended",
                       write->id[1], write->id[0], field);
@@ -283,7 +284,7 @@ void shop_mints_after (sim_t *sim, const node_t *node, const mint_t *mint, shop_
     excuses_note_time (sim, wall_ms);
     if (looked || excuses_misled (sim, sim->now_us))
         shop_history_lapse (sim, key, wall_ms, sure ? write->sent_us : 0);
-    write->takes_old_end |= write->basis.context.size == 0 && !looked && !before.complete;
+    write->inherits_expiry |= write->basis.context.size == 0 && !looked && !before.complete;
     key->server.left |= s_times_disagree (sim, node, mint, write, wall_ms);
     one_server_write (sim, key, write, wall_ms, looked || reads || before.complete);
     trace_say (&sim->trace, sim->now_us, "node%zu mints write %u of key-%u at %llu%s%s%s",
@@ -292,14 +293,14 @@ void shop_mints_after (sim_t *sim, const node_t *node, const mint_t *mint, shop_
                key->server.left ? "" : ", as one server");
     if (write->op == OP_EXPIRE || write->op == OP_PERSIST)
         write->outdates = write->mints == 0 ? s_outdated (sim, write->id[0], mint) : 0;
-    write->under_end = (write->mints == 0 || write->under_end) &&
-                       s_is_under_end (key, write, mint, wall_ms) &&
-                       !s_missed_expiry (inventory_state (sim, node, mint), mint, wall_ms);
+    write->keeps_expiry = (write->mints == 0 || write->keeps_expiry) &&
+                          s_keeps_expiry (key, write, mint, wall_ms) &&
+                          !s_missed_expiry (inventory_state (sim, node, mint), mint, wall_ms);
     write->mints++;
     key->mints++;
     s_check_others (sim, write, &before);
-    if (write->under_end || write->deletes == SHOP_ALL)
-        s_check_ends (sim, write->id[0]);
+    if (write->keeps_expiry || write->deletes == SHOP_ALL)
+        s_check_endless (sim, write->id[0]);
     /* A restored folder may have what a purge has forgotten, until its node notices. */
     if (sim->plan.resets && !sim->plan.purges)
         s_check_counts (sim, write->id[0]);

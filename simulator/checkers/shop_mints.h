@@ -13,9 +13,9 @@
 /*  A home's record before a mint. */
 typedef struct {
     uint64_t hash;
-    size_t unseen;              /* versions that only the home's own context can remove */
-    bool complete;              /* no owner has more */
-    size_t ended[NAMES_FIELDS]; /* versions by field, if the key has expired here and overall */
+    size_t unseen;                /* versions that only the home's own context can remove */
+    bool complete;                /* no owner has more */
+    size_t expired[NAMES_FIELDS]; /* versions by field, if the key has expired here and overall */
 } shop_home_t;
 
 /*  Call them around the replica's step. */

@@ -104,51 +104,53 @@ static bool s_may_be_removed (const sim_t *sim, const shop_key_t *key, unsigned 
 
 /*  These verdicts say how well an expiry time explains a missing item, from worst to best. */
 typedef enum {
-    END_UNRELATED,
-    END_WRONG_CLOCK, /* The time has passed only on a clock that was ahead. */
-    END_RENEWED,     /* A renewal replaced the time before it passed. */
-    END_EARLIER,     /* The time had passed before the item was written. */
-    END_EXPLAINS
-} end_verdict_t;
+    EXPIRY_UNRELATED,
+    EXPIRY_WRONG_CLOCK, /* The time has passed only on a clock that was ahead. */
+    EXPIRY_RENEWED,     /* A renewal replaced the time before it passed. */
+    EXPIRY_EARLIER,     /* The time had passed before the item was written. */
+    EXPIRY_EXPLAINS
+} expiry_verdict_t;
 
-static const char *const s_faults[END_EXPLAINS] = {[END_WRONG_CLOCK] = "lost-by-wrong-clock",
-                                                   [END_RENEWED] = "lost-after-renewal",
-                                                   [END_EARLIER] = "hidden-by-earlier-end"};
+static const char *const s_faults[EXPIRY_EXPLAINS] = {[EXPIRY_WRONG_CLOCK] = "lost-by-wrong-clock",
+                                                      [EXPIRY_RENEWED] = "lost-after-renewal",
+                                                      [EXPIRY_EARLIER] = "hidden-by-earlier-end"};
 
 /*  Judges one expiry time. The item was written at `written_ms` or later, which is 0 if unknown. */
-static end_verdict_t s_weigh (const shop_end_t *end, bool skewed, uint64_t written_ms)
+static expiry_verdict_t s_weigh (const shop_end_t *expiry, bool skewed, uint64_t written_ms)
 {
-    if (!end->lapsed)
-        return END_UNRELATED;
-    if (end->last_ms < written_ms)
-        return END_EARLIER;
-    if (end->passed || end->holds)
-        return END_EXPLAINS;
-    return skewed ? END_WRONG_CLOCK : END_RENEWED;
+    if (!expiry->lapsed)
+        return EXPIRY_UNRELATED;
+    if (expiry->last_ms < written_ms)
+        return EXPIRY_EARLIER;
+    if (expiry->passed || expiry->holds)
+        return EXPIRY_EXPLAINS;
+    return skewed ? EXPIRY_WRONG_CLOCK : EXPIRY_RENEWED;
 }
 
 /*  Returns the best verdict of all expiry times on the missing item of write `number`. */
-static end_verdict_t s_weigh_ends (const sim_t *sim, const shop_key_t *key, unsigned number,
-                                   unsigned field)
+static expiry_verdict_t s_weigh_expiries (const sim_t *sim, const shop_key_t *key, unsigned number,
+                                          unsigned field)
 {
     const shop_write_t *write = &key->writes[number];
     bool skewed = shop_history_is_skewed (sim, key);
     uint64_t written_ms = skewed ? 0 : sim->wall_ms + write->sent_us / 1000;
-    end_verdict_t best = END_UNRELATED;
+    expiry_verdict_t best = EXPIRY_UNRELATED;
     bool inherited = false;
     for (unsigned i = 0; i < key->count; i++) {
         const shop_write_t *other = &key->writes[i];
         bool past = (write->basis.past >> i & 1) && other->mints == 1;
         bool applies = (write->puts >> field & 1) && (i == number || write->keep_ttl);
-        end_verdict_t of_key = past ? END_UNRELATED : s_weigh (&other->key_end, skewed, written_ms);
-        end_verdict_t of_value = applies ? s_weigh (&other->value_end, skewed, 0) : END_UNRELATED;
+        expiry_verdict_t of_key =
+            past ? EXPIRY_UNRELATED : s_weigh (&other->key_end, skewed, written_ms);
+        expiry_verdict_t of_value =
+            applies ? s_weigh (&other->value_end, skewed, 0) : EXPIRY_UNRELATED;
         best = of_key > best ? of_key : best;
         best = of_value > best ? of_value : best;
-        inherited |= write->takes_old_end && i < number && other->key_end.last_ms > written_ms &&
+        inherited |= write->inherits_expiry && i < number && other->key_end.last_ms > written_ms &&
                      other->key_end.at_ms <= sim->wall_ms + sim->now_us / 1000;
     }
     /* The key had expired, but the write's home still had a later expiry time, now past too. */
-    return best == END_EARLIER && inherited ? END_EXPLAINS : best;
+    return best == EXPIRY_EARLIER && inherited ? EXPIRY_EXPLAINS : best;
 }
 
 /*  Whether the write's context may be older than the plan of a fold that was carried out before the
@@ -171,11 +173,11 @@ static void s_require_item (sim_t *sim, const shop_read_t *read, unsigned number
     if (!((write->puts | write->adds) >> field & 1) ||
         (read->basis.covered.of[field] >> number & 1) || s_may_be_removed (sim, key, number, field))
         return;
-    end_verdict_t verdict = s_weigh_ends (sim, key, number, field);
-    if (verdict == END_EXPLAINS ||
-        (verdict == END_WRONG_CLOCK && excuses_misled (sim, key->writes[0].sent_us)))
+    expiry_verdict_t verdict = s_weigh_expiries (sim, key, number, field);
+    if (verdict == EXPIRY_EXPLAINS ||
+        (verdict == EXPIRY_WRONG_CLOCK && excuses_misled (sim, key->writes[0].sent_us)))
         return;
-    if (verdict != END_UNRELATED)
+    if (verdict != EXPIRY_UNRELATED)
         checker = s_faults[verdict];
     else if (checker == NULL)
         checker = write->adds >> field & 1 ? "reset" : "renewed";
@@ -257,7 +259,7 @@ void shop_replies_count (sim_t *sim, uint32_t number, unsigned field, int64_t co
         unsigned times = (unsigned) ((uint64_t) count >> 2 * i & 3);
         unsigned least = adds && key->writes[i].acked_us > 0 && !key->writes[i].forfeit &&
                          !s_may_be_removed (sim, key, i, field) &&
-                         s_weigh_ends (sim, key, i, field) == END_UNRELATED;
+                         s_weigh_expiries (sim, key, i, field) == EXPIRY_UNRELATED;
         unsigned most = adds && !(removed >> i & 1);
         if (times < least || times > most)
             sim_fail (sim, "reset",
@@ -281,11 +283,11 @@ static uint32_t s_past (const shop_key_t *key, const call_t *attempt, bytes_t bl
 }
 
 /*  Notes that the read's context also covers the items that the reply has hidden as expired. */
-static void s_cover_ended (const sim_t *sim, const shop_key_t *key, shop_read_t *read)
+static void s_cover_expired (const sim_t *sim, const shop_key_t *key, shop_read_t *read)
 {
     for (unsigned field = 0; field < NAMES_FIELDS; field++)
         for (unsigned i = 0; (read->fields >> field & 1) && i < key->count; i++)
-            if (s_weigh_ends (sim, key, i, field) == END_EXPLAINS)
+            if (s_weigh_expiries (sim, key, i, field) == EXPIRY_EXPLAINS)
                 read->basis.covered.of[field] |= 1u << i;
 }
 
@@ -310,7 +312,7 @@ void shop_replies_read (sim_t *sim, uint32_t index, status_t status, const get_r
                         clocks_used_ms (sim, &sim->nodes[attempt->node], ROLE_COORDINATOR),
                         sure ? knows_us : 0);
     s_judge (sim, &read, sure);
-    s_cover_ended (sim, key, &read);
+    s_cover_expired (sim, key, &read);
     one_server_read (sim, &read);
     read.basis.past = sure ? s_past (key, attempt, got->context) : 0;
     shop_history_learn (key, &read.basis);

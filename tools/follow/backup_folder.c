@@ -255,7 +255,7 @@ int backup_folder_read (backup_folder_t *self, backup_file_t *file, uint64_t fir
 static bool s_is_needed (const key_row_t *row, void *argument)
 {
     (void) argument;
-    return row->digest != 0 || row->marked;
+    return row->digest != 0 || row->flagged;
 }
 
 int backup_folder_replay (backup_folder_t *self, const backup_file_t *file, key_table_t *table,

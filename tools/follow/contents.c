@@ -92,19 +92,19 @@ static void s_combine (contents_t *self)
 static contents_t s_list (const object_t *object, uint64_t now_ms)
 {
     contents_t self = {.items = memory_new (object->siblings.count, sizeof *self.items)};
-    key_ends_t ends;
-    key_end_collect (object, &ends);
+    key_ends_t expiries;
+    key_end_collect (object, &expiries);
     draft_t index; /* The index finds a share's marks without a search through all fields. */
     draft_init (&index, object, (draft_limits_t){0}, 0);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *version = &object->siblings.items[i];
         if ((version->flags & (SIBLING_DELETED | SIBLING_DAMAGED)) ||
-            key_end_expiry (&ends, version) <= now_ms)
+            key_end_expiry (&expiries, version) <= now_ms)
             continue;
         content_t item = {.field = bytes_lend (version->field),
                           .is_counter = version->flags & SIBLING_SHARE,
                           .own_ms = version->ends > 0 ? version->ends : UINT64_MAX,
-                          .key_ms = key_end_of (&ends, version)};
+                          .key_ms = key_end_of (&expiries, version)};
         if (item.is_counter) {
             const object_t field = draft_field (&index, version->field);
             item.sum = share_net (&field, version);
@@ -190,9 +190,9 @@ static int s_add (draft_t *draft, contents_t list, uint64_t hlc, bool lifetimes)
     if (first_ms < last_ms) /* Different expiry times need `note` (core/key_end.h). */
         return lifetimes ? 0 : -1;
     if (first_ms < UINT64_MAX) {
-        sibling_t end = key_end_make ((dot_t){0}, hlc + 1 + list.count, first_ms);
-        end.note = lifetimes ? hlc : 0;
-        draft_add (draft, end);
+        sibling_t expiry = key_end_make ((dot_t){0}, hlc + 1 + list.count, first_ms);
+        expiry.note = lifetimes ? hlc : 0;
+        draft_add (draft, expiry);
     }
     return 0;
 }

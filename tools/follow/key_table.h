@@ -17,7 +17,7 @@ typedef struct {
     };
     uint32_t pass;
     uint16_t size;
-    bool marked;
+    bool flagged;
     uint8_t key[];
 } key_row_t;
 

@@ -161,7 +161,7 @@ static int s_note_record (void *argument, bytes_t key, bytes_t state, const obje
         return 0;
     key_row_t *row = key_table_add (&self->keys, key);
     row->digest = state.size > 0 ? hash_bytes (state) : 0;
-    row->marked = state.size > 0 || !self->lists;
+    row->flagged = state.size > 0 || !self->lists;
     uint64_t now_ms = cluster_time_ms (&self->rollback.limits.time);
     if (self->moment->rounds.ended < now_ms)
         row->contents =
@@ -238,7 +238,7 @@ static bool s_take_listed (void *argument, bytes_t key)
     listing_pass_t *self = argument;
     key_selection_take (&self->import->selection, key);
     key_row_t *row = key_table_add (&self->import->keys, key);
-    row->marked = self->scan.digest == 0 || self->scan.digest != row->digest;
+    row->flagged = self->scan.digest == 0 || self->scan.digest != row->digest;
     self->import->listed++;
     return true;
 }
@@ -281,7 +281,7 @@ static command_exit_t s_add_named (moment_import_t *self, cw_client_t *client)
         bytes_t key = key_find (client, self->options->arguments[i]);
         cw_status_t status = cw_exists (client, key.data, key.size);
         if (status == CW_OK && key_selection_take (&self->selection, key))
-            key_table_add (&self->keys, key)->marked = true;
+            key_table_add (&self->keys, key)->flagged = true;
         bytes_clear (&key);
         if (status != CW_OK && status != CW_NOT_FOUND)
             return command_fail (client, status);
@@ -294,7 +294,7 @@ static int s_restore_record (void *argument, bytes_t key, bytes_t state, const o
     moment_import_t *self = argument;
     (void) object;
     key_row_t *row = key_table_find (&self->keys, key);
-    if (!row || !row->marked || row->digest == 0 || row->pass == self->run)
+    if (!row || !row->flagged || row->digest == 0 || row->pass == self->run)
         return 0;
     row->pass = self->run;
     return (int) rollback_add (&self->rollback, key, state);
@@ -306,13 +306,13 @@ static command_exit_t s_roll_back (moment_import_t *self, bool dry)
     const key_row_t *row;
     size_t total = 0;
     for (size_t at = 0; (row = key_table_next (&self->keys, &at));)
-        total += row->marked;
+        total += row->flagged;
     self->run++;
     int rc = (int) rollback_begin (&self->rollback, dry, dry ? "comparing" : "restoring", total);
     if (rc == 0 && total > 0)
         rc = backup_folder_read (&self->folder, self->moment, 1, s_restore_record, self);
     for (size_t at = 0; rc == 0 && (row = key_table_next (&self->keys, &at));)
-        if (row->marked && row->digest == 0)
+        if (row->flagged && row->digest == 0)
             rc = (int) rollback_add (&self->rollback, key_table_key (row), bytes_view (NULL, 0));
     if (rc >= 0)
         return rc == 0 ? rollback_finish (&self->rollback) : (command_exit_t) rc;

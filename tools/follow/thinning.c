@@ -41,9 +41,9 @@ static int s_copy (void *argument, bytes_t key, bytes_t state, const object_t *o
         return 1;
     key_row_t *row = self->writer.rounds.first == 1 ? key_table_find (&self->keys, key)
                                                     : key_table_add (&self->keys, key);
-    if (!row || row->marked)
+    if (!row || row->flagged)
         return 0;
-    row->marked = true;
+    row->flagged = true;
     return backup_writer_add (&self->writer, key, object);
 }
 

@@ -49,9 +49,9 @@ tracked_member_t *tracker_member (tracker_t *self, const char *name)
 static void s_announce (tracker_t *self, bytes_t key)
 {
     key_row_t *row = key_table_add (&self->table, key);
-    if (!row->marked)
+    if (!row->flagged)
         row->digest = row->contents = UNKNOWN;
-    row->marked = true;
+    row->flagged = true;
 }
 
 bool tracker_take_page (tracker_t *self, const char *name, const changes_reply_t *page,
@@ -135,7 +135,7 @@ static bool s_compare (const key_row_t *named, void *argument)
 static bool s_is_unread (const key_row_t *suspect, void *argument)
 {
     (void) argument;
-    return !suspect->marked;
+    return !suspect->flagged;
 }
 
 /*  While the tracker is quiet, a deleted key's row keeps the delete from counting twice. */
@@ -181,7 +181,7 @@ void tracker_end_pass (tracker_t *self)
 bool tracker_next (tracker_t *self, bytes_t *key)
 {
     for (const key_row_t *row; (row = key_table_next (&self->suspects, &self->position));)
-        if (!row->marked) {
+        if (!row->flagged) {
             *key = key_table_key (row);
             return true;
         }
@@ -190,7 +190,7 @@ bool tracker_next (tracker_t *self, bytes_t *key)
 
 static void s_settle (tracker_t *self, bytes_t key)
 {
-    key_table_find (&self->suspects, key)->marked = true;
+    key_table_find (&self->suspects, key)->flagged = true;
     self->unread--;
 }
 
@@ -218,5 +218,5 @@ bool tracker_take_read (tracker_t *self, bytes_t key, uint64_t digest, uint64_t 
     row->digest = digest;
     row->contents = contents;
     row->pass = self->pass;
-    return changed && (!self->quiet || row->marked);
+    return changed && (!self->quiet || row->flagged);
 }
