@@ -11,8 +11,8 @@
 #define SOON_US 100000u       /* until the next one, after the ring of a leaving node has changed */
 #define ANSWER_US 5000000u    /* a request without an answer is sent again */
 #define PATIENCE_US 20000000u /* for an owner out of reach, if a slot was vacated */
-#define SNAPSHOT_US 1000000u  /* until the replica knows too that a slot has gone */
-#define OURS UINT64_MAX       /* `left_us` of a partition with a slot here; 0: nothing is left */
+#define SNAPSHOT_US 1000000u  /* The replica may learn of a new ring this much later. */
+#define OURS UINT64_MAX       /* This value in `left_us` means that the node has a slot there. */
 
 void cleanup_clear (cleanup_t *self)
 {
@@ -26,7 +26,7 @@ static bool s_leaves (const ring_t *ring)
     return own != NULL && own->state == MEMBER_LEAVING;
 }
 
-/*  Whether this node owns a slot of the partition, or is taking one. */
+/*  Returns true if this node owns a slot of the partition, or is taking one. */
 static bool s_is_ours (const ring_t *ring, uint32_t partition)
 {
     for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++) {
@@ -39,7 +39,8 @@ static bool s_is_ours (const ring_t *ring, uint32_t partition)
 
 /* ---- the lag ---- */
 
-/*  At the start, any partition may have been ours. */
+/*  Records the time at which this node lost each partition. The node does not know its former rings
+ *  after a start, so it then assumes that it has just lost all partitions of other nodes. */
 static void s_note_left (cleanup_t *self, const ring_t *ring, uint64_t now_us)
 {
     bool first = self->left_count != ring_identity (ring)->partitions;
@@ -55,7 +56,8 @@ static void s_note_left (cleanup_t *self, const ring_t *ring, uint64_t now_us)
             self->left_us[p] = now_us;
 }
 
-/*  A scan has passed the partitions from `self->next` on. It lists those with records, in order. */
+/*  Updates `left_us` for the scanned partitions, which begin at `self->next`. The reply lists those
+ *  that still have records, in ascending order. */
 static void s_note_scan (cleanup_t *self, const list_orphans_reply_t *reply, const means_t *means)
 {
     const number_list_t *found = &reply->partitions;

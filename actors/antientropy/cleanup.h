@@ -41,7 +41,9 @@ typedef struct {
     uint64_t due_us;      /* of the next scan, which also waits for all lanes */
     uint64_t pause_us;    /* after the scan that is under way, or the next one */
     uint64_t patience_us; /* until when owners out of reach are awaited; 0: none was */
-    uint64_t *left_us;    /* with regions, by partition: since when records may be left; owned */
+    /* With regions, this owned array tells for each partition since when the node may hold records
+     * that the new owners lack. 0 means that it holds none. */
+    uint64_t *left_us;
     uint32_t left_count;
     uint64_t unsent; /* partitions that were deleted without a comparison with each owner */
 } cleanup_t;
@@ -50,9 +52,10 @@ void cleanup_clear (cleanup_t *self);
 
 /*  The next partition to compare, with MEND_THERE. Returns false if there is none. */
 bool cleanup_next (cleanup_t *self, means_t *means, pair_t *pair);
-/*  Asks the replica for more, if that is due. The lag needs that while transfers are paused too. */
+/*  Asks the replica which partitions have leftover records, if a scan is due. Call it even while
+ *  transfers are paused, because the lag depends on the answer. */
 void cleanup_scan (cleanup_t *self, means_t *means);
-/*  Whether records are being deleted. */
+/*  Returns true while records are being deleted. */
 bool cleanup_discards (const cleanup_t *self);
 /*  Fills in `orphans_us` and `unsent`. */
 void cleanup_report (const cleanup_t *self, repair_progress_t *progress);

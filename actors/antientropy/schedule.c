@@ -9,10 +9,10 @@
 #define TENTH_US 100000u
 #define OUT UINT32_MAX         /* turn_t.due of a pair that is being compared */
 #define NEVER (UINT32_MAX - 1) /* ... of a pair that the other owner begins */
-#define SURE UINT32_MAX        /* turn_t.doubt of a pair that has none */
+#define SURE UINT32_MAX        /* This value in turn_t.doubt means that there is no doubt. */
 #define SOON_US 1000000u
 #define AFTER_YOU_US 3000000u /* for the other owner to begin, if it saw the same change */
-#define WAIT_US 4000000u      /* until the news of a backlog has spread */
+#define WAIT_US 4000000u      /* All members hear of a backlog of hints within this time. */
 #define RETRY_US 1000000u
 #define RETRY_MOST_US 60000000u
 #define LOOKS_COUNT 65536u /* turns that one step examines */

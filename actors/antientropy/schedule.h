@@ -27,7 +27,7 @@ typedef struct {
     uint8_t here;
     uint8_t there;
     uint8_t failures; /* since it was last compared to the end */
-    bool ready;       /* both slots are; else it is listed only for its doubt */
+    bool ready;       /* Both slots are READY. Other pairs are listed only to keep `doubt`. */
 } turn_t;
 
 /*  An owner of slots that we share partitions with. */
@@ -79,11 +79,12 @@ void schedule_done (schedule_t *self, const pair_t *pair, uint64_t now_us);
 void schedule_retry (schedule_t *self, const pair_t *pair, uint64_t now_us);
 void schedule_again (schedule_t *self, const pair_t *pair, uint64_t now_us);
 
-/*  Takes an allowance, which tells of this node's backlog. */
+/*  Delays comparisons with distant replicas if the allowance reports a backlog of hints here. */
 void schedule_allow (schedule_t *self, const allowance_t *allowance, uint64_t now_us);
-/*  Whether both slots of the pair are READY, still have the same owners, and need not wait.
- *  Distant replicas wait while any member delivers a backlog of hints, and after a member's loss or
- *  return until that is known. Each pair would send the same keys again. */
+/*  Returns true if both slots of the pair are READY, still have the same owners, and need not wait.
+ *  Distant replicas wait while any member delivers a backlog of hints, because each pair would send
+ *  the same keys again. They also wait briefly after a member fails or returns, since news of a
+ *  backlog may follow. */
 bool schedule_admits (const schedule_t *self, const ring_t *ring, const pair_t *pair,
                       uint64_t now_us);
 
