@@ -13,11 +13,15 @@ typedef struct {
 
 static const struct {
     rest_t busy, idle;
-    uint64_t credit_us; /* A job whose timer was late may make up for this much time. */
+    uint64_t credit_us;      /* A job whose timer was late may make up for this much time. */
+    uint64_t min_us, max_us; /* These bound each rest. */
 } s_rules[ACCOUNT_COUNT] = {
-    [ACCOUNT_LISTING] = {.busy = {0, 3}, .credit_us = 1000},
-    [ACCOUNT_SCRUB] = {.busy = {25000, 9}, .idle = {1000, 0}}, /* A slice has up to 250 KB. */
-    [ACCOUNT_COMPACTION] = {.busy = {0, 3}, .idle = {0, 3}},
+    [ACCOUNT_LISTING] = {.busy = {0, 3}, .credit_us = 1000, .max_us = REST_MAX_US},
+    /* A slice of a scrub reads up to 250 KB. */
+    [ACCOUNT_SCRUB] = {.busy = {25000, 9}, .idle = {1000, 0}, .max_us = REST_MAX_US},
+    [ACCOUNT_COMPACTION] = {.busy = {0, 3}, .idle = {0, 3}, .max_us = REST_MAX_US},
+    /* The search for the oldest hint is charged once, after its last slice. */
+    [ACCOUNT_HINTS] = {.busy = {0, 19}, .idle = {0, 19}, .min_us = 10000000, .max_us = UINT64_MAX},
 };
 
 bool budget_has_clients (const budget_t *self, uint64_t now_us)
@@ -37,7 +41,9 @@ void budget_spend (budget_t *self, account_t account, uint64_t cost_us, uint64_t
     uint64_t *ready_us = &self->ready_us[account];
     if (*ready_us + s_rules[account].credit_us < now_us)
         *ready_us = now_us - s_rules[account].credit_us;
-    *ready_us += rest_us < REST_MAX_US ? rest_us : REST_MAX_US;
+    if (rest_us < s_rules[account].min_us)
+        rest_us = s_rules[account].min_us;
+    *ready_us += rest_us < s_rules[account].max_us ? rest_us : s_rules[account].max_us;
 }
 
 uint64_t budget_end_turn (budget_t *self)

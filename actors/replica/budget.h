@@ -29,10 +29,11 @@ typedef enum {
     ACCOUNT_LISTING,
     ACCOUNT_SCRUB,
     ACCOUNT_COMPACTION,
+    ACCOUNT_HINTS,
     ACCOUNT_COUNT
 } account_t;
 
-/*  It starts zeroed. The replica keeps the last three fields up to date. */
+/*  A budget starts zeroed. The replica keeps the last three fields up to date. */
 typedef struct {
     uint64_t ready_us[ACCOUNT_COUNT]; /* The account's jobs rest until then. */
     uint64_t client_us;  /* the last request of a client, except listings and exports */

@@ -11,7 +11,6 @@
 #define WALK_RECORDS 64u /* a slice: about a millisecond where they are not in the cache */
 #define SLOT_BYTES 3u    /* of a key: the partition and the slot */
 #define ROOM_PART 8u     /* the limit counts as lifted when an eighth is free */
-#define WALK_REST 19u    /* the pause between walks is at least so many times a walk */
 
 void hints_init (hints_t *self, store_t *store, uint64_t most_bytes)
 {
@@ -74,12 +73,10 @@ static bool s_walk_one (void *argument, bytes_t key, bytes_t value)
 
 uint64_t hints_due_us (const hints_t *self)
 {
-    if (!self->counted || self->walking)
-        return 0;
-    return self->stale ? self->due_us : UINT64_MAX;
+    return !self->counted || self->walking || self->stale ? 0 : UINT64_MAX;
 }
 
-int hints_walk (hints_t *self, uint64_t now_us)
+int hints_walk (hints_t *self, budget_t *budget, uint64_t now_us)
 {
     if (!self->walking) {
         bytes_clear (&self->cursor);
@@ -93,8 +90,7 @@ int hints_walk (hints_t *self, uint64_t now_us)
                          &ended);
     if (!ended)
         return rc;
-    uint64_t rest_us = (now_us - self->walked_us) * WALK_REST;
-    self->due_us = now_us + (rest_us > HINTS_WALK_US ? rest_us : HINTS_WALK_US);
+    budget_spend (budget, ACCOUNT_HINTS, now_us - self->walked_us, now_us);
     self->walking = false;
     self->sole += !self->counted && self->count > 0;
     self->counted = true;
@@ -360,7 +356,8 @@ int hints_discard (hints_t *self, bytes_t key)
 int hints_remake (hints_t *self, records_t *records, place_t place, uint8_t slot)
 {
     uint8_t data[RECORD_HINT_KEY_BYTES];
-    uint64_t seen_ms = self->oldest_ms; /* if it is unknown, the time of the last write stands in */
+    /* The hint's age is lost, so it gets that of the oldest hint, or else of its last write. */
+    uint64_t seen_ms = self->oldest_ms;
     int rc =
         hints_discard (self, record_hint_key (data, place.partition, slot, place.hash, place.key));
     if (rc != STORE_OK)

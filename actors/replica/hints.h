@@ -13,6 +13,7 @@
 #ifndef CARTWHEEL_HINTS_H
 #define CARTWHEEL_HINTS_H
 
+#include "budget.h"
 #include "records.h"
 #include "core/rng.h"
 
@@ -43,20 +44,19 @@ typedef struct {
     uint64_t count;
     uint64_t bytes;
     uint64_t oldest_ms; /* wall clock: no hint was stored earlier; UINT64_MAX: there is none */
-    uint64_t blocks[LIMIT_REGIONS];   /* `count` by blocks of slots, ... */
-    uint64_t block_ms[LIMIT_REGIONS]; /* ... and when each last rose from 0 */
+    uint64_t blocks[LIMIT_REGIONS];   /* the number of hints for each region */
+    uint64_t block_ms[LIMIT_REGIONS]; /* when each of those numbers last rose from 0 */
     bool refused;                     /* a hint was refused, and little room was freed since */
     uint64_t refusals;                /* writes that were not kept, since the process started */
     uint64_t stored;                  /* hints that were made since then */
     uint64_t delivered;               /* hints delivered since then */
-    uint64_t sole;                    /* rises if a hint is lost, or may have a version alone */
-    bytes_t cursor;                   /* the last record that the census has passed */
-    bool counted;                     /* it has passed all */
+    uint64_t sole;        /* This rises when a hint is lost, or may be the only copy of a write. */
+    bytes_t cursor;       /* the last record that the census has passed */
+    bool counted;         /* it has passed all */
     bool walking;         /* a walk that looks for the oldest is under way, from `cursor` */
     bool stale;           /* the oldest has gone */
     uint64_t found_ms;    /* the oldest that this walk has seen */
     uint64_t walked_us;   /* when the last walk began */
-    uint64_t due_us;      /* when there may be another */
     hint_actor_t *actors; /* buckets, in each the newest first; NULL until one is needed */
     buffer_t buffer;      /* the record being written */
 } hints_t;
@@ -108,11 +108,10 @@ int hints_has (hints_t *self, place_t place, uint8_t n, bool *has);
 
 /*  These two run the walk over the headers as a job (jobs.h). */
 uint64_t hints_due_us (const hints_t *self);
-int hints_walk (hints_t *self, uint64_t now_us);
+int hints_walk (hints_t *self, budget_t *budget, uint64_t now_us);
 
 /*  The age of the oldest hint, in s. After that hint is deleted, the age is too high until the next
- *  walk. Walks are HINTS_WALK_US apart, or more if there are many hints. */
-#define HINTS_WALK_US 10000000u
+ *  walk. budget.c sets the time between walks. */
 uint64_t hints_oldest_s (const hints_t *self, uint64_t wall_ms);
 
 #endif

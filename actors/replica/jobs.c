@@ -25,7 +25,7 @@ static uint64_t s_hints_due_us (const replica_t *self)
 static int s_hints_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
 {
     (void) wall_ms, (void) effects;
-    return hints_walk (&self->hints, self->now_us);
+    return hints_walk (&self->hints, &self->budget, self->now_us);
 }
 
 static const struct {
@@ -35,7 +35,7 @@ static const struct {
 } s_jobs[] = {
     {audit_due_us, audit_walk, ACCOUNT_SCRUB},          /* counts the keys, and checks all pages */
     {s_summary_due_us, s_summary_walk, ACCOUNT_NONE},   /* writes the first summary */
-    {s_hints_due_us, s_hints_walk, ACCOUNT_NONE},       /* counts hints, and finds the oldest */
+    {s_hints_due_us, s_hints_walk, ACCOUNT_HINTS},      /* counts hints, and finds the oldest */
     {tombstones_due_us, tombstones_walk, ACCOUNT_NONE}, /* cleans up after unfinished purges */
     {expiry_due_us, expiry_walk, ACCOUNT_NONE},         /* removes expired values */
     {reclaim_due_us, reclaim_walk, ACCOUNT_COMPACTION}, /* compacts the files */

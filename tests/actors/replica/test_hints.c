@@ -13,6 +13,7 @@ typedef struct {
     store_t *store;
     hints_t hints;
     uint64_t wall_ms;
+    budget_t budget;
     rng_t rng; /* draws actors */
 } rig_t;
 
@@ -20,8 +21,9 @@ typedef struct {
 static unsigned s_count_all (rig_t *rig)
 {
     unsigned slices = 0;
+    rig->budget = (budget_t){0};
     for (; hints_due_us (&rig->hints) <= 5000; slices++)
-        cr_assert_eq (hints_walk (&rig->hints, 5000), STORE_OK);
+        cr_assert_eq (hints_walk (&rig->hints, &rig->budget, 5000), STORE_OK);
     return slices;
 }
 
@@ -234,7 +236,7 @@ Test (hints, the_census_counts_what_changes_beside_it_once)
     s_open (&rig, UINT64_MAX);
     s_fill (&rig, 2500, 1, 10);
     s_reopen (&rig);
-    cr_assert_eq (hints_walk (&rig.hints, 1), STORE_OK);
+    cr_assert_eq (hints_walk (&rig.hints, &rig.budget, 1), STORE_OK);
     cr_assert_not (rig.hints.counted);
     char name[16];
     for (unsigned i = 0; i < 2600; i++) {
@@ -267,10 +269,10 @@ Test (hints, the_age_is_that_of_the_oldest_that_is_left)
     s_count_all (&rig);
     cr_assert_eq (hints_oldest_s (&rig.hints, rig.wall_ms), 65, "also after a restart");
     s_deliver (&rig, "milk", 1);
-    wake_us = hints_due_us (&rig.hints);
-    cr_assert_gt (wake_us, 5001);
-    cr_assert_leq (wake_us, 5000 + HINTS_WALK_US);
-    cr_assert_eq (hints_walk (&rig.hints, wake_us), STORE_OK);
+    cr_assert_eq (hints_due_us (&rig.hints), 0);
+    wake_us = rig.budget.ready_us[ACCOUNT_HINTS];
+    cr_assert_eq (wake_us, 5000 + 10000 * MS);
+    cr_assert_eq (hints_walk (&rig.hints, &rig.budget, wake_us), STORE_OK);
     cr_assert_eq (hints_oldest_s (&rig.hints, rig.wall_ms), 5);
     cr_assert_eq (hints_due_us (&rig.hints), UINT64_MAX, "it is found");
     s_deliver (&rig, "eggs", 2);
@@ -289,9 +291,9 @@ Test (hints, a_long_walk_is_followed_by_a_longer_rest)
     s_deliver (&rig, "key0", 1);
     cr_assert (hints_due_us (&rig.hints) <= now_us);
     for (; hints_due_us (&rig.hints) <= now_us; now_us += 200 * MS)
-        cr_assert_eq (hints_walk (&rig.hints, now_us), STORE_OK);
+        cr_assert_eq (hints_walk (&rig.hints, &rig.budget, now_us), STORE_OK);
     s_deliver (&rig, "key1", 1);
-    cr_assert_gt (hints_due_us (&rig.hints), now_us + 15 * (now_us - began_us));
+    cr_assert_gt (rig.budget.ready_us[ACCOUNT_HINTS], now_us + 15 * (now_us - began_us));
     s_close (&rig);
 }
 
