@@ -5,7 +5,8 @@
 #include "cartwheel.h"
 #include "messages/codec.h"
 
-/*  The member with the op's name points into `frame`. Without a reply, all of it is zero. */
+/*  The union's member with the op's name holds the reply, and points into `frame`. If no reply has
+ *  come, both are zero. */
 typedef struct {
     bytes_t frame;
     const schema_t *schema;
@@ -29,9 +30,10 @@ typedef struct {
  *  clears the answer. `self` is NULL if only the status is wanted. */
 cw_status_t answer_ask (answer_t *self, cw_client_t *client, const char *op,
                         const request_t *request);
-/*  Zeroes the answer, and returns the call that decodes into it. The caller moves the frame. */
+/*  Zeroes the answer, and returns a call that decodes its reply into the answer. When that call has
+ *  ended, the caller moves the call's frame to `self->frame`. */
 struct call answer_prepare (answer_t *self, const char *op, const request_t *request);
-/*  Clears `to`, and leaves `from` empty. */
+/*  Frees the contents of `to`, moves those of `from` there, and leaves `from` empty. */
 void answer_move (answer_t *to, answer_t *from);
 void answer_clear (answer_t *self);
 

@@ -1,8 +1,8 @@
 /*  atomic.c - cw_create and cw_update_atomic: a decided get, then a put on its tag.
  *
- *  `changed` says that the put has stored nothing and never will, so both begin again. They never
- *  do after `unknown`, which could apply the change twice. A round that the time limit would cut
- *  short is not begun, because it could end as `unknown`.
+ *  `changed` says that the put has stored nothing and never will, so the get and the put are
+ *  repeated. After `unknown` they are not, since that could apply the change twice. An attempt that
+ *  the time limit would cut short is not begun, because it could end as `unknown`.
  */
 #include <assert.h>
 #include <poll.h>
@@ -14,7 +14,7 @@ typedef struct {
     cw_client_t *client;
     cw_call_t put;
     cw_call_options_t more; /* of the put */
-    cw_merge_t *merge;      /* NULL: the put has its value, and needs an absent key */
+    cw_merge_t *merge;      /* NULL for cw_create, which has its value already */
     void *argument;
     hot_key_t hot;
     cw_result_t last; /* of the get or the put */
@@ -30,7 +30,7 @@ static cw_status_t s_run (atomic_t *self, cw_call_t call, cw_call_options_t more
     return single_run (self->client, call, more, &self->last);
 }
 
-/*  `lost` receives whether another write has come between the get and the put. */
+/*  Runs one get and one put. Sets `lost` if another write has come between them. */
 static cw_status_t s_round (atomic_t *self, bool *lost)
 {
     const cw_call_t get = {.op = CW_GET, .key = self->put.key, .options = self->put.options};

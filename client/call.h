@@ -13,11 +13,11 @@ typedef struct call {
     int timeout_ms;                    /* 0: the client's */
     struct replace *replace;           /* for dispatcher_call: as in dispatch_t */
     const schema_t *schema;            /* of the reply */
-    bool (*check) (const void *reply); /* whether it has all required fields; may be NULL */
+    bool (*check) (const void *reply); /* tests for required fields; may be NULL */
     void *reply;     /* out: points into `frame`; clear it after CW_OK and CW_NOT_FOUND */
     bytes_t frame;   /* out: the caller owns it after CW_OK and CW_NOT_FOUND; else empty */
-    bool increments; /* it gets a ticket, even if its amount is 0 */
-    bool is_void;    /* out: an add's ticket is void, and no node will count it */
+    bool increments; /* The request needs a ticket, even if its amount is 0. */
+    bool is_void;    /* out: the increment's ticket is void, and no node will count it */
 } call_t;
 
 #define CALL_MESSAGE_CHARS (LIMIT_SENTENCE_BYTES + 1)
@@ -40,11 +40,11 @@ void call_begin (cw_client_t *client);
 /*  Adds links to the nodes of cw_new, in turn, until there are `count`. Not with direct routing. */
 void call_add_links (cw_client_t *client, size_t count);
 
-/*  The number of links to the nodes of cw_new. */
+/*  Returns the number of links to the nodes of cw_new. */
 size_t call_count_links (const cw_client_t *client);
-/*  The number of a link's connection, which differs for each new socket. It is 0 without one. */
+/*  Returns the number of a link's connection, which differs for each socket, or 0 without one. */
 uint64_t call_connection (const cw_client_t *client, size_t link);
-/*  Why the link could not connect, as the end of a sentence. It may be empty. */
+/*  Returns why the link could not connect, as the end of a sentence. The text may be empty. */
 const char *call_connection_failure (const cw_client_t *client, size_t link);
 
 /*  Sets the client's error and returns the status. */

@@ -122,7 +122,7 @@ typedef struct {
  *          key = node2.cert
  *
  *  A token, from $CARTWHEEL_TOKEN or else a line `token = cwu1_...`, replaces all certificates. It
- *  names the nodes too. Only `node` lines beside a `token` line come before those.
+ *  also names nodes, which are used unless the file with the `token` line has `node` lines too.
  *
  *  If endpoints are given and the file lists them all, their keys come from the file. Returns 0, or
  *  -1 with an empty cluster and the cause in `why`, a buffer of `size` bytes. */
@@ -256,7 +256,7 @@ typedef struct {
      * `times`, as in cw_set_with and cw_update_with. Needs release 0.5.0 (see cw_expire). */
     bool keep_ttl;
     cw_bytes_t if_unchanged; /* from cw_tag, in place of a context: a conditional write */
-    bool again; /* it repeats a conditional write that ended as CW_UNKNOWN in another client */
+    bool again; /* This repeats a conditional write that ended as CW_UNKNOWN in another client. */
 } cw_put_options_t;
 
 /*  Like cw_put; `with` may be NULL. A node of release 0.3.0 answers a ttl or a field with
@@ -456,17 +456,18 @@ size_t cw_counts (const cw_result_t *result, int64_t *counts, size_t room);
 
 /* ---- conditional writes (docs/conditional-writes.md; nodes of 0.6.0) ---- */
 
-/*  The tag of a decided get, also after CW_NOT_FOUND, or of a conditional write. The result owns
- *  it. A write with it as `if_unchanged` returns CW_CHANGED if the key has changed since. After
- *  CW_UNKNOWN, repeat that write with the same put_id. Other results give an empty tag, which a
- *  write refuses. A conditional cw_write has no CW_ADD, and needs no change if it sets the end. */
+/*  Returns the tag of a decided get, also after CW_NOT_FOUND, or of a conditional write. The result
+ *  owns the tag. A write that passes it as `if_unchanged` returns CW_CHANGED if the key has changed
+ *  since. After CW_UNKNOWN, repeat that write with the same put_id. Other results give an empty
+ *  tag, which a write refuses. A conditional cw_write takes no CW_ADD, and needs no changes if it
+ *  sets the expiry time. */
 cw_bytes_t cw_tag (const cw_result_t *result);
-/*  The revision of such a result, or 0. It rises with each conditional write of the key. */
+/*  Returns the revision that came with the tag, or 0. Each conditional write of a key raises it. */
 uint64_t cw_revision (const cw_result_t *result);
 
-/*  Stores a value only if the key has nothing; with a field in `with`, only if that has nothing.
- *  Otherwise returns CW_CHANGED, and `result` has what is there. After CW_UNKNOWN, call again and
- *  compare that value. `options` takes no put_id or context. The last three may be NULL. */
+/*  Stores a value only if the key, or the field in `with`, does not exist. Otherwise returns
+ *  CW_CHANGED, and `result` has the stored value. After CW_UNKNOWN, call again and compare that
+ *  value with yours. `options` takes no put_id or context. The last three arguments may be NULL. */
 cw_status_t cw_create (cw_client_t *self, const void *key, size_t key_size, const void *value,
                        size_t value_size, const cw_options_t *options, const cw_put_options_t *with,
                        cw_result_t *result);

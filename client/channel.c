@@ -45,7 +45,7 @@ struct channel {
     size_t addresses;     /* number of the host's known addresses */
     int fd;               /* -1: none */
     bool connecting;
-    bool refused; /* the last attempt has found the only address closed */
+    bool refused; /* The host has one address, and it refused the last attempt to connect. */
     bool blocks;  /* recv can wait, for RECEIVE_MS */
     uint64_t number;
     uint64_t again_ms; /* earliest time of the next attempt */
@@ -326,7 +326,7 @@ void channel_cork (channel_t *self, bool corked)
     self->corked = corked && self->out.size == 0;
 }
 
-/*  An empty run may have no address, and C forbids even to add 0 to NULL. */
+/*  Returns `run` without its first bytes. Empty data may be NULL, and C forbids even NULL + 0. */
 static bytes_t s_rest (bytes_t run, size_t skipped)
 {
     return bytes_view (skipped ? run.data + skipped : run.data, run.size - skipped);

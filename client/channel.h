@@ -16,9 +16,9 @@ typedef struct channel channel_t;
 /*  Returns NULL with EINVAL unless the endpoint is tcp://HOST:PORT. Connects on first use. */
 channel_t *channel_new (const char *endpoint);
 void channel_destroy (channel_t **self_p);
-/*  Replaces the channel by one to a valid endpoint. The numbers of its connections go on. */
+/*  Replaces the channel by one to a valid endpoint. No connection number is used again. */
 void channel_redirect (channel_t **self_p, const char *endpoint);
-/*  Whether the last attempt has found that nothing listens there. */
+/*  Returns true if the last attempt to connect found that nothing listens at the endpoint. */
 bool channel_is_refused (const channel_t *self);
 
 /*  Advances connecting. Returns whether the channel is connected. */

@@ -13,17 +13,19 @@ struct cw_client {
     link_t *links;           /* to the nodes of cw_new, then to those that only the ring names */
     size_t count;            /* of all links */
     size_t given;            /* the first links, those of cw_new */
-    struct tickets *tickets; /* for adds, from earlier replies (ticket_cache.h); NULL: none */
-    uint64_t *doubts;        /* of writes that ended in doubt (resend.h); NULL: none */
+    struct tickets *tickets; /* for increments (ticket_cache.h); NULL: none */
+    uint64_t *doubts;        /* put_ids with an unknown outcome (resend.h); NULL: none */
     size_t current;          /* the node of cw_new that replied last */
     struct homes *homes;     /* the ring, for direct routing and owners.h; may be NULL */
-    bool direct;             /* blocking calls use it too */
+    bool direct;             /* Blocking calls are routed by the ring too. */
     bool seeks_owners;       /* bulk requests may go to nodes that were not given */
-    uint64_t bulk_served;    /* replies to them */
-    bool greets;             /* also the first write on a connection has `until` (greeting.h) */
+    uint64_t bulk_served;    /* the number of bulk requests that have succeeded */
+    bool greets;             /* A greeting precedes the first write, to give it `until`. */
     cw_quorum_t quorum;
     bool discovers; /* see detour.h */
-    bool gateway;   /* it borrows the directory, learns at once, and asks nothing about one node */
+    /* A gateway's client borrows `directory`, asks for the members before its first request, and
+     * may send every op to a learned member. */
+    bool gateway;
     struct directory *directory;
     uint64_t learn_ms; /* when to ask for the members again */
     int timeout_ms;

@@ -15,7 +15,7 @@ bool counter_needs_ticket (const request_t *request)
             request->ttl_ms > 0 || request->ends > 0);
 }
 
-/*  Turns the request into the one that fetches its ticket, and counts nothing. */
+/*  Replaces the request by one that only fetches a ticket, and leaves the counter unchanged. */
 static void s_ask_ticket (data_request_t *prepared)
 {
     const request_t *request = &prepared->call.request;
@@ -59,7 +59,7 @@ bool counter_take (counter_t *self, cw_client_t *client, size_t link, data_reque
     if (fetched || doubtful || status == CW_UNKNOWN)
         return false;
     bytes_clear (&self->ticket);
-    prepared->call.is_void = false; /* that does not end this job */
+    prepared->call.is_void = false; /* The job goes on with a new ticket. */
     bool first = status == CW_UNAVAILABLE && !self->renewed;
     self->renewed |= first;
     return first;

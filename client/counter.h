@@ -1,4 +1,4 @@
-/*  counter.h - requests that add to a count (docs/protocol.md, Counters).
+/*  counter.h - requests that increment a counter (docs/protocol.md, Counters).
  *
  *  The client gets a ticket, then sends the request with it until the outcome is known. If the
  *  ticket is void or its node is unreachable, the client gets a new one, unless a try is in doubt.
@@ -10,13 +10,13 @@
 
 #define COUNTER_DOUBT \
     "the add was counted once or not at all, and no node can say which; do not add it again"
-/*  With CW_UNAVAILABLE, in place of `unknown` for the request that fetches a ticket. */
+/*  If the fetch of a ticket ends as `unknown`, the caller gets CW_UNAVAILABLE with this message. */
 #define COUNTER_NO_TICKET "no owner of this key answered in time; nothing was counted; try again"
 
 /*  Whether the request has no ticket, and must not be sent twice without one. */
 bool counter_needs_ticket (const request_t *request);
 
-/*  The ticket of a dispatcher's job. While the job needs one, its tries fetch one. */
+/*  The ticket of a dispatcher's job. While a needed ticket is missing, each try is a fetch. */
 typedef struct {
     bytes_t ticket; /* owned; empty: none */
     bool needed;
@@ -26,8 +26,9 @@ typedef struct {
 /*  Gives the request its ticket, or turns it into a fetch. The first ticket may be a cached one. */
 void counter_prepare (counter_t *self, cw_client_t *client, data_request_t *prepared);
 
-/*  Takes the status and the ticket of the reply to that request. `doubtful`: a former try may have
- *  counted. Returns whether the job goes on at once, and the node has not failed. */
+/*  Handles the reply to a request of counter_prepare. `doubtful` says that an earlier try may have
+ *  been counted. Returns true if the job sends its next request at once, without blaming the node:
+ *  after a ticket was fetched, or after the first `unavailable` for a ticket. */
 bool counter_take (counter_t *self, cw_client_t *client, size_t link, data_request_t *prepared,
                    cw_status_t status, bytes_t ticket, bool doubtful);
 

@@ -28,7 +28,7 @@ bool data_has_put_id (cw_op_t op);
 #define DATA_HAS_MEMBER(with, member) \
     ((with) && (with)->size >= offsetof (__typeof__ (*(with)), member) + sizeof (with)->member)
 
-/*  The initializers of a call's condition, from the options of a put, delete or write. */
+/*  Initializes `if_unchanged` and `again` from the options of a put, delete or write. */
 #define DATA_CONDITION(with)                                                                \
     .if_unchanged = DATA_HAS_MEMBER (with, again) ? (with)->if_unchanged : (cw_bytes_t){0}, \
     .again = DATA_HAS_MEMBER (with, again) && (with)->again

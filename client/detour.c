@@ -9,12 +9,15 @@
 #include "inquiry.h"
 #include "ticket_cache.h"
 
-#define CONNECT_MS 250u /* for one address, at first */
+#define CONNECT_MS 250u /* the initial time limit for connecting to one address */
 #define CONNECT_MS_MOST 2000u
-#define STAY_MS 2000u /* with a member; it doubles while the given node stays away */
+/*  A link stays with a member for this time, and then tries its given node again. The time doubles
+ *  with each further stay. */
+#define STAY_MS 2000u
 #define STAY_DOUBLINGS 3u
-#define FRESH_MS 3000u /* so long a failed attempt to connect counts */
-#define AGE_MS 10000u  /* of the directory, or AGE_MEMBER_MS for each member if that is more */
+#define FRESH_MS 3000u /* A failed attempt to connect is remembered for this time. */
+/*  The directory is refreshed after AGE_MS, or after AGE_MEMBER_MS per member if that is longer. */
+#define AGE_MS 10000u
 #define AGE_MEMBER_MS 1000u
 
 static bool s_is_on (const cw_client_t *client)
@@ -66,7 +69,7 @@ static void s_take_answer (cw_client_t *client, link_t *link, uint64_t now_ms)
     if (link->detour.away && members > 0)
         s_begin_stay (client, link, now_ms);
     else if (link->detour.away)
-        link->detour.since_ms = 0; /* its time is over */
+        link->detour.since_ms = 0; /* The node did not name our cluster, so the link leaves it. */
 }
 
 void detour_catch_up (cw_client_t *client)
@@ -82,7 +85,7 @@ void detour_catch_up (cw_client_t *client)
 
 /* ---- where a link leads ---- */
 
-/*  `entry` NULL: to its given node. */
+/*  Points the link at the member `entry`, or back at its given node if `entry` is NULL. */
 static void s_lead (cw_client_t *client, link_t *link, const directory_entry_t *entry,
                     uint64_t now_ms)
 {
@@ -96,7 +99,7 @@ static void s_lead (cw_client_t *client, link_t *link, const directory_entry_t *
     link->detour.since_ms = link->detour.looked_ms = now_ms;
 }
 
-/*  Whether the link is connected to a node that is silent, or sends its clients away. */
+/*  Returns true if the connected node has left a try unanswered, or has replied "ask another". */
 static bool s_is_useless (const link_t *link)
 {
     uint64_t number = link_number (link);
@@ -136,7 +139,7 @@ static bool s_tend_given (cw_client_t *client, link_t *link, bool busy, uint64_t
         if (now_ms > self->looked_ms + FRESH_MS)
             self->since_ms = now_ms;
         self->looked_ms = now_ms;
-        /* Right after a stay, a closed port needs no second look. */
+        /* A link that has just returned from a working member leaves a closed port at once. */
         bool closed = self->stays > 0 && self->turn == 0 && zmtp_is_refused (link->zmtp);
         if (s_has_time (self, now_ms) && !closed)
             return false;
@@ -171,7 +174,8 @@ static bool s_tend_away (cw_client_t *client, link_t *link, bool busy, uint64_t 
         self->turn = 0;
     if (busy)
         return false;
-    /* A member that has accepted the connection may only be far away, and so may all nodes. */
+    /* The member accepted the connection, but did not answer in time. The round trip may simply be
+     * long, so the next attempt gets more time. */
     const struct pollfd item = link_pollfd (link);
     if (self->proven == 0 && self->since_ms != 0 && item.fd >= 0 && !(item.events & POLLOUT))
         s_allow_more_time (self);

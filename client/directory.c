@@ -15,7 +15,7 @@
 
 struct directory {
     pthread_mutex_t lock;
-    char cluster[LIMIT_NAME_BYTES + 1]; /* its id; empty: not known yet */
+    char cluster[LIMIT_NAME_BYTES + 1]; /* the cluster's id; empty: not known yet */
     char region[LIMIT_NAME_BYTES + 1];  /* of the first node that has answered */
     size_t start;                       /* random, so that clients spread over the members */
     size_t count;

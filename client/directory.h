@@ -18,16 +18,17 @@ typedef struct {
 directory_t *directory_new (void);
 void directory_destroy (directory_t **self_p);
 
-/*  Makes a new client one of a command: even its first write has `until` (greeting.h). A gateway
- *  lends it a directory. With NULL, the client stays with its given nodes. */
+/*  Sets up a new client for the `cartwheel` command, so that even its first write has `until`
+ *  (greeting.h). A gateway passes the directory that its clients share, which must outlive them. If
+ *  `self` is NULL, the client takes no detours. */
 void directory_lend (directory_t *self, cw_client_t *client);
 
 /*  Takes a reply to `status`, of a `given` node or a learned one. Returns the number of members, or
  *  0 if the reply does not name the client's cluster. */
 size_t directory_take (directory_t *self, const cw_client_t *client, bytes_t reply, bool given);
 
-/*  Returns the number of entries. If there are any, `entry` gets number `turn`, modulo that; it may
- *  be NULL. Reachable members come first, and among them those of the client's region. */
+/*  Returns the number of entries. If there are any and `entry` is not NULL, it receives the one at
+ *  `turn` modulo that number. Reachable members come first, and among them the local ones. */
 size_t directory_find (directory_t *self, size_t turn, directory_entry_t *entry);
 
 #endif

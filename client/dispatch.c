@@ -100,7 +100,8 @@ void dispatch_choose (dispatch_t *job, cw_client_t *client, const request_t *req
     job->link = job->rerouted
                     ? job->given
                     : (uint32_t) owners_choose (client, request, job->given, watched, now_ms);
-    /* Two tries at an owner leave half of the time to the given nodes. */
+    /* A try at an owner gets a quarter of the time-out at most. So even after a repeat there, half
+     * of the time is left for the given nodes. */
     uint32_t timeout_ms = job->timeout_ms ? job->timeout_ms : (uint32_t) client->timeout_ms;
     job->owner_ms =
         job->link == job->given ? 0 : MIN (job->try_ms, dispatch_try_ms (SHARES_COUNT, timeout_ms));
@@ -158,7 +159,7 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request, 
 
 /* ---- a failed try ---- */
 
-/*  `in_doubt`: the try may have stored something. */
+/*  Decides what follows a failed try. `in_doubt` says that the try may have stored something. */
 static dispatch_step_t s_plan (dispatch_t *job, cw_client_t *client, bool in_doubt, bool slow,
                                const char *reason, uint64_t now_ms)
 {
@@ -172,7 +173,7 @@ static dispatch_step_t s_plan (dispatch_t *job, cw_client_t *client, bool in_dou
         node_order_failed (client, job->link, reason, now_ms);
         homes_doubt (client);
     }
-    if (job->owner_ms) { /* the given nodes still have all their tries */
+    if (job->owner_ms) { /* A failure at an owner uses up no try at a given node. */
         job->refusals = 0;
         return DISPATCH_RETRY;
     }
@@ -194,14 +195,16 @@ static dispatch_step_t s_plan (dispatch_t *job, cw_client_t *client, bool in_dou
 dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
 {
     /* A node that took most of the try is slow or starting, and is asked again. So is one that has
-     * timed out with less than its share. */
+     * timed out in a try that was shorter than `share_ms`. */
     bool late = job->status == CW_TIMEOUT || job->status == CW_UNKNOWN;
     bool slow = 2 * now_ms > job->began_ms + job->until_ms || (late && job->try_ms < job->share_ms);
     bool in_doubt = job->write && job->status == CW_UNKNOWN;
     bool excused = !job->pinned && !job->owner_ms &&
                    detour_excuses (client, &client->links[job->link], job->status, job->message);
-    job->refusals += !excused && !slow && (!in_doubt || job->repeats); /* a repeat counts once */
-    /* A job that persists ends only if each node finds its key damaged, or its token void. */
+    /* An `unknown` and its repeat at the same node count as one refusal. */
+    job->refusals += !excused && !slow && (!in_doubt || job->repeats);
+    /* A job that persists gives up early only if each node reports a damaged key (`internal`), or
+     * refuses the token. */
     if (job->persists && job->status != CW_INTERNAL && job->status != CW_FORBIDDEN)
         job->refusals = 0;
     return s_plan (job, client, in_doubt, slow, job->message, now_ms);
@@ -214,7 +217,7 @@ dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool 
     ticket_cache_drop (client, link);
     if (!sent && !job->doubtful)
         bytes_clear (&job->counter.ticket);
-    /* Another node may know a new token already. */
+    /* A new token may not have reached this node yet, so the other nodes are tried too. */
     if (!sent && link_is_denied (link)) {
         dispatch_refuse (job, CW_FORBIDDEN, CREDENTIALS_UNKNOWN);
         return dispatch_after_refusal (job, client, now_ms);
@@ -222,7 +225,7 @@ dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool 
     if (silent)
         link->silent = link_number (link);
     if (silent && job->owner_ms)
-        link->measured = link->greeted = 0; /* it must answer a new greeting */
+        link->measured = link->greeted = 0; /* The owner must answer a new greeting. */
     bool stranger = job->link >= client->given || (link->detour.away && !link->detour.proven);
     if (job->status == CW_NO_NODE && (sent || (silent && !stranger)))
         job->status = CW_TIMEOUT;
@@ -243,7 +246,8 @@ static void s_explain (const dispatch_t *job, const link_t *link, bool doubt,
         snprintf (within, sizeof within, " within %u ms", job->timeout_ms);
     if (doubt && job->counter.needed)
         snprintf (message, CALL_MESSAGE_CHARS, COUNTER_DOUBT);
-    else if (doubt && job->resend.conditional) { /* a node's advice is only about its own try */
+    else if (doubt && job->resend.conditional) {
+        /* The node's advice, after the semicolon, is dropped: it ignores earlier tries. */
         const char *why = job->message ? job->message : "no answer came in time";
         snprintf (message, CALL_MESSAGE_CHARS,
                   "the write takes effect once or never, perhaps later: %.*s%s",
@@ -277,7 +281,7 @@ cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,
     message[0] = 0;
     if (!served)
         s_explain (job, link, doubt, message);
-    /* Nothing runs between two blocking calls, so the client asks for news of the cluster now. */
+    /* No code runs between two blocking calls, so a due `status` or `ring` is sent now. */
     if (job->share_ms > 0 && served && !job->pinned)
         detour_tend (client, link, true, job->began_ms);
     if (job->share_ms > 0 && client->direct) {

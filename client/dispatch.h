@@ -24,7 +24,7 @@ typedef struct dispatch {
     /* Internal: */
     TAILQ_ENTRY (dispatch) queue;
     uint64_t deadline_ms;
-    uint32_t links, nodes; /* that it may use; link i leads to node i % nodes */
+    uint32_t links, nodes; /* how many the job may use; link i leads to node i % nodes */
     uint32_t share_ms;     /* a blocking call's full time for one try; else 0 */
     uint32_t owner_ms;     /* the time for this try, if owners.h has chosen its link; else 0 */
     uint32_t given;        /* the link that such a try would have taken otherwise */
@@ -32,7 +32,7 @@ typedef struct dispatch {
     uint64_t sent_us;
     uint64_t id;       /* of the current try */
     uint64_t began_ms; /* when it was sent, or began to wait for its connection */
-    uint64_t until_ms; /* its time-out, or the end of a pause */
+    uint64_t until_ms; /* when the try times out, or the job's pause ends */
     uint64_t asked;    /* a bit for each node that has failed in this round */
     char *message;     /* of the last refusal; owned */
     counter_t counter;
@@ -41,37 +41,38 @@ typedef struct dispatch {
     uint32_t refusals;  /* that came at once */
     cw_status_t status; /* of the last reply; CW_NO_NODE: no node was reached */
     bool persists;      /* as in dispatcher_options_t */
-    bool pinned;        /* only a given node can answer it, so it takes no detour */
-    bool rerouted;      /* a try has failed, so the others go to the given nodes */
+    bool pinned;        /* Only a given node can answer, so the job takes no detour. */
+    bool rerouted;      /* A try has failed, so later tries go to the given nodes. */
     bool write;
     bool sent;
     bool doubtful; /* a try of this write has an unknown outcome */
     bool repeats;  /* this try goes to the node of the last one, which knows the put_id */
 } dispatch_t;
 
-/*  Begins the job's first request, or the next one of a replace. `nodes` is as in the job. */
+/*  Begins the job's first request, or the next one of a replace. `nodes` is the number of distinct
+ *  nodes behind the given links. */
 void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool persists,
                      uint64_t now_ms);
 /*  Turns the caller's request into the one that the job has to send now. */
 request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_t *prepared);
 
-/*  Whether the request is a `restore`: a write without a put_id or a ticket. */
+/*  Returns true if the request is a `restore`: a write without a put_id or a ticket. */
 bool dispatch_restores (const request_t *request);
 
 /*  Records a failure as the job's latest. `message` is copied, and may be empty. */
 void dispatch_refuse (dispatch_t *job, cw_status_t status, const char *message);
 
-/*  The default of `try_ms`. */
+/*  Returns the default of `try_ms`. */
 uint32_t dispatch_try_ms (size_t nodes, uint32_t timeout_ms);
 
-/*  The time for the current try. */
+/*  Returns the time limit of the current try. */
 uint32_t dispatch_time_ms (const dispatch_t *job);
 
 /*  Sets the link of the next try. With `spread`, a job begins at the link that its caller chose.
- *  It may go to an owner among the first `watched` links instead. */
+ *  The try may go to an owner among the first `watched` links instead. */
 void dispatch_choose (dispatch_t *job, cw_client_t *client, const request_t *request, bool spread,
                       size_t watched, uint64_t now_ms);
-/*  The same for a blocking call, which may also go to its key's homes. It sets `try_ms` too. */
+/*  Sets the link and `try_ms` of a blocking call's next try, which may go to a home of its key. */
 void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, uint64_t now_ms);
 
 /*  Encodes a try that ends at `until_ms`. Returns false if its link has to greet the node first.
@@ -81,8 +82,8 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request, 
 
 typedef enum { DISPATCH_RETRY, DISPATCH_PAUSE, DISPATCH_END } dispatch_step_t;
 
-/*  These say what follows a try that a node has refused, and one that got no reply. `sent`: it has
- *  left this process. `silent`: its connection is still up. */
+/*  These return the job's next step after a try was refused, or got no reply. `sent` says that the
+ *  request has left this process, and `silent` that its connection is still up. */
 dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, uint64_t now_ms);
 dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool sent, bool silent,
                                      uint64_t now_ms);

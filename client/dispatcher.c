@@ -38,8 +38,8 @@ struct dispatcher {
     cw_client_t *client;
     dispatcher_options_t options;
     size_t nodes;  /* link i leads to node i % nodes */
-    link_t *links; /* those that it watches; a blocking call watches only that of its try */
-    lane_t *lanes; /* of each of them */
+    link_t *links; /* the watched links; for a blocking call, only that of its try */
+    lane_t *lanes; /* one for each watched link */
     size_t count, max_count;
     bool blocks;
     bool pinned; /* as in the job of a blocking call */
@@ -55,7 +55,7 @@ struct dispatcher {
     uint64_t pause_ms;
     uint64_t look_ms; /* when a link needs another pass */
     uint64_t pass_ms; /* when this pass began */
-    size_t visited;   /* links that it has read; more than `count` when it has ended */
+    size_t visited;   /* links that this pass has read; over `count` after the pass */
     bool stopped;
     buffer_t buffer;
     data_request_t *prepared;
@@ -113,19 +113,19 @@ static void s_end_try (dispatcher_t *self, queue_t *from, queue_t *to, dispatch_
     s_move (from, to, job);
 }
 
-/*  The queue in which a job waits for that step. */
+/*  Returns the queue in which the job waits for `step`, and schedules the end of a pause. */
 static queue_t *s_queue (dispatcher_t *self, dispatch_t *job, dispatch_step_t step, uint64_t now_ms)
 {
     if (step != DISPATCH_PAUSE)
         return step == DISPATCH_END ? &self->ended : &self->ready;
     self->resume_ms = MIN (self->resume_ms, MIN (now_ms + self->pause_ms, s_deadline (self, job)));
-    job->until_ms = 0; /* it goes on with the first of the paused jobs */
+    job->until_ms = 0; /* The job resumes as soon as any paused job does. */
     return &self->paused;
 }
 
 /* ---- sending ---- */
 
-/*  Builds the job's request in self->prepared-> */
+/*  Builds the job's request in `self->prepared`. */
 static request_t *s_prepare (dispatcher_t *self, dispatch_t *job)
 {
     if (self->options.prepare)
@@ -213,7 +213,8 @@ void dispatcher_start (dispatcher_t *self, dispatch_t *job)
 
 /* ---- replies ---- */
 
-/*  Ends a try that has changed the job's request. The job goes first, while a ticket is fresh. */
+/*  Ends a try after which the job sends a different request, such as the increment after its
+ *  ticket. The job goes to the head of the queue, so that a ticket is used while it is fresh. */
 static void s_go_on (dispatcher_t *self, dispatch_t *job)
 {
     job->sent = false;
@@ -238,7 +239,7 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
     if (head->clock > 0)
         link_set_clock (link, head->clock, job->began_ms);
     queue_t *next = &self->ended;
-    if (!self->blocks) /* otherwise the request of its only job is still there */
+    if (!self->blocks) /* In a blocking call, `prepared` still holds the request. */
         s_prepare (self, job);
     cw_status_t status = call_read (&self->prepared->call, head, reply, self->message);
     if (resend_is_refused (&job->resend, status, self->message) ||
@@ -251,7 +252,8 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
     if (job->status == CW_OK || job->status == CW_NOT_FOUND) {
         size_t current = self->client->current;
         node_order_served (self->client, job->link, head->region);
-        if (job->owner_ms) /* otherwise a key would change its coordinator with each request */
+        /* An owner does not become the current node, or a key's coordinator would keep changing. */
+        if (job->owner_ms)
             self->client->current = current;
         if (self->options.bulk && head->clock > 0)
             owners_learn (self->client, job->link, now_ms);
@@ -352,7 +354,7 @@ static void s_follow_ring (dispatcher_t *self)
     self->links = self->client->links;
     for (; self->count < MIN (self->client->count, self->max_count); self->count++) {
         lane_open (&self->lanes[self->count], &self->links[self->count], clock_now_us ());
-        self->lanes[self->count].readable = true; /* an inquiry's answer may be buffered */
+        self->lanes[self->count].readable = true; /* A reply may be buffered already. */
     }
 }
 
@@ -549,7 +551,7 @@ void dispatcher_destroy (dispatcher_t **self_p)
 
 /* ---- a blocking call ---- */
 
-/*  It waits in recv, which saves the system call of a poll. */
+/*  A blocking call watches one link, so it waits in recv, and saves the system call of a poll. */
 cw_status_t dispatcher_call (cw_client_t *client, call_t *call)
 {
     lane_t lane;

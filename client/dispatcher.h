@@ -43,7 +43,7 @@ typedef struct {
     size_t connections;
     /* Requests go to owners (owners.h), and share bundles while the dispatcher is corked. */
     bool bulk;
-    size_t owners; /* the links that it may use for that, beside the given ones */
+    size_t owners; /* the max number of links to owners, beside the given links */
 } dispatcher_options_t;
 
 /*  How a job ended. All of it is valid until the next dispatcher_next or dispatcher_wake. */

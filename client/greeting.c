@@ -7,8 +7,8 @@
 
 #define AGAIN_MS 1000u /* then a greeting without an answer is repeated */
 
-/*  The id of a greeting: this prefix, and the low 32 bits of its time of sending, since the answer
- *  to an earlier one may be read late. A client's other ids begin at random. */
+/*  A greeting's id is this prefix and the low 32 bits of its time of sending. So even a late answer
+ *  to an earlier greeting sets the clock correctly. A client's other ids begin at random. */
 static const uint8_t s_prefix[] = {0xc4, 8, 0xff, 0xff, 0xff, 0xff};
 #define TIME_BYTES (LINK_ID_BYTES - sizeof s_prefix)
 

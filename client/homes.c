@@ -116,7 +116,8 @@ static place_t *s_places (const cw_client_t *client)
     return places;
 }
 
-/*  Marks the nodes that get a link. Bulk requests need only homes. The caller frees the list. */
+/*  Returns for each node whether it needs a link: all do with direct routing, and otherwise only
+ *  the homes. The caller frees the array. */
 static bool *s_needed (const cw_client_t *client, const route_t *route)
 {
     bool *needed = memory_new (route->nodes_count, sizeof *needed);
@@ -128,8 +129,8 @@ static bool *s_needed (const cw_client_t *client, const route_t *route)
     return needed;
 }
 
-/*  Maps the needed nodes to the links that they have already, or to HOMES_CLOSED. Marks those links
- *  in `kept`. */
+/*  Maps the needed nodes to the links that they have already, or to HOMES_CLOSED. Sets `kept` for
+ *  those links. */
 static void s_match (cw_client_t *client, const route_t *route, const bool *needed, bool *kept)
 {
     place_t *places = s_places (client);
@@ -170,8 +171,8 @@ static void s_prune (cw_client_t *client, const route_t *route, size_t fixed, co
     free (moved);
 }
 
-/*  Gives each needed node a link. Remaining nodes keep their connections. A dispatcher uses only
- *  the first links, so each client begins at another node. */
+/*  Gives each needed node a link. Remaining nodes keep their connections. A dispatcher uses a
+ *  limited number of links, so new links begin at a random node, which spreads the clients. */
 static void s_relink (cw_client_t *client, const route_t *route, size_t fixed)
 {
     bool *needed = s_needed (client, route), *kept = memory_new (client->count, sizeof *kept);
@@ -209,8 +210,8 @@ static void s_adopt (cw_client_t *client, route_t *route, size_t fixed)
     *route = (route_t){0};
 }
 
-/*  Adopts the ring if it is newer than ours. Another id can come only from a given node, and
- *  that says which cluster is meant. */
+/*  Adopts the ring if it is newer than ours. A ring with another cluster id is always adopted: only
+ *  a given node can have sent it, and the given nodes decide which cluster is meant. */
 static void s_consider (cw_client_t *client, route_t *route, size_t fixed)
 {
     homes_t *self = client->homes;

@@ -40,10 +40,11 @@ void homes_destroy (homes_t **self_p);
  *  move. */
 size_t homes_first (cw_client_t *client, bytes_t key, bool write, size_t otherwise,
                     uint64_t now_ms);
-/*  Adopts the ring that has been read, if any. The first `fixed` links keep their indexes, at least
- *  the given ones; of the others among them, a closed one may pass to a new node. */
+/*  Adopts a ring that has arrived, if any. The first `fixed` links, which must include the given
+ *  ones, keep their indexes. A closed link among them that was not given may pass to a new node. */
 void homes_take (cw_client_t *client, size_t fixed);
-/*  Whether a link is connected to a node of the ring's cluster. It greets the node if need be. */
+/*  Returns true if the link is connected to a node of the ring's cluster. If the node has yet to
+ *  show that, a greeting is sent. */
 bool homes_admits (const cw_client_t *client, link_t *link);
 /*  Opens the node's link if it is closed. Returns -1 if there are too many connections. */
 int homes_open (cw_client_t *client, size_t node, uint64_t now_ms);

@@ -24,7 +24,8 @@ typedef struct {
  *  read again, or -1 if the tries end. */
 int hot_key_pause_ms (hot_key_t *self, cw_status_t status, cw_bytes_t context);
 
-/*  The same after a conditional write has lost to another one. After -1, say HOT_KEY_LOST. */
+/*  Returns the pause before the next attempt of a conditional write that has lost to another one.
+ *  Returns -1 if too little time is left; the caller then reports HOT_KEY_LOST. */
 int hot_key_back_off_ms (hot_key_t *self);
 #define HOT_KEY_LOST "other writes of the key came first until the time limit; nothing was stored"
 

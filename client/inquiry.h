@@ -7,7 +7,7 @@
 /*  Sends an op without fields. `inquiry` is a member of the link; its earlier request is given up.
  *  Returns -1 without a connection. */
 int inquiry_send (cw_client_t *client, link_t *link, link_inquiry_t *inquiry, const char *op);
-/*  Takes a reply that belongs to no try. It answers an inquiry or a greeting, or counts as late. */
+/*  Handles a reply that matches no try: the answer to an inquiry or greeting, or a late reply. */
 void inquiry_take (cw_client_t *client, link_t *link, bytes_t reply);
 /*  Reads the replies that have arrived, without waiting. No try may be in flight on the link. */
 void inquiry_read (cw_client_t *client, link_t *link);

@@ -88,7 +88,7 @@ cw_status_t key_pager_next (key_pager_t *self, cw_client_t *client, cw_page_t *p
         status = call_fail (client, CW_INTERNAL, "the reply is malformed: it is no list of keys");
         cw_reply_clear (&reply);
     }
-    cw_page_clear (page); /* this late, because the cursor may have pointed into it */
+    cw_page_clear (page); /* This comes last, because the cursor may point into the page. */
     *page = next;
     page->reply = (cw_bytes_t){reply.data, reply.size};
     return status;

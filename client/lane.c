@@ -3,9 +3,9 @@
 
 #include <sys/param.h>
 
-#define CONNECT_MS 100u       /* a try waits so long for its connection, if there are other links */
+#define CONNECT_MS 100u       /* a try's max wait for a connection, if other links remain */
 #define CONNECT_AGAIN_MS 250u /* the same for a write that this node may have received */
-#define OWNER_SILENT_MS 250u  /* then a read leaves an owner for the given nodes */
+#define OWNER_SILENT_MS 250u  /* After this silence, a read leaves an owner for a given node. */
 
 void lane_open (lane_t *lane, link_t *link, uint64_t now_us)
 {

@@ -13,18 +13,18 @@ typedef struct {
     size_t flying_count;
     uint64_t number;        /* of their connection; 0: none */
     uint64_t heard_ms;      /* when the last reply came */
-    uint64_t heard_sent_ms; /* when its try was sent */
+    uint64_t heard_sent_ms; /* when the request for that reply was sent */
     size_t reads;           /* messages that this pass may still read */
     bool readable;
-    bool unproven; /* its node was not given, and has yet to name the cluster */
+    bool unproven; /* The link's node was not given, and has yet to name the cluster's id. */
 } lane_t;
 
-/*  Makes an empty lane, for a link that may have been idle. */
+/*  Initializes an empty queue, and checks whether the idle link has lost its connection. */
 void lane_open (lane_t *lane, link_t *link, uint64_t now_us);
-/*  The try with this id; NULL if it was given up. */
+/*  Returns the job whose flying try has this id, or NULL if that try was given up. */
 dispatch_t *lane_find (const lane_t *lane, bytes_t id);
-/*  When a held or flying try times out, apart from its job's deadline. While replies to earlier
- *  tries arrive, it only waits in line. */
+/*  Returns when a held or flying try times out, ignoring its job's deadline. Each reply to an
+ *  earlier try postpones that time, since the node is then working through its requests. */
 uint64_t lane_expiry_ms (const lane_t *lane, const dispatch_t *job, bool flying);
 
 #endif

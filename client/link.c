@@ -81,7 +81,8 @@ int link_send (link_t *self, bytes_t request)
     return zmtp_send (self->zmtp, request);
 }
 
-/*  Requests for a connection that has ended are dropped: their tries count as lost with it. */
+/*  Sends the collected requests. If their connection has ended, they are dropped, because the
+ *  dispatcher counts their tries as lost. */
 static void s_send_bundle (link_t *self)
 {
     if (self->requests.count == 0)

@@ -24,16 +24,16 @@ typedef struct {
 
 /*  A link's state in detour.c. */
 typedef struct {
-    bool away;           /* it leads to a learned member */
+    bool away;           /* The link leads to a learned member, not to its given node. */
     uint64_t asked;      /* number of the connection that carried the last `status` */
     uint64_t proven;     /* the same, once a member has named our cluster on it; else 0 */
-    uint64_t refused;    /* number of the connection whose node sends clients away; else 0 */
-    uint64_t since_ms;   /* when it began to connect to this address */
-    uint64_t looked_ms;  /* when it last tried to */
-    uint64_t connect_ms; /* the time for that, if it is more than the least */
+    uint64_t refused;    /* number of the connection whose node said "ask another"; else 0 */
+    uint64_t since_ms;   /* when the link began to connect to this address */
+    uint64_t looked_ms;  /* when the link last tried to connect */
+    uint64_t connect_ms; /* the time limit for connecting, if it is over CONNECT_MS */
     uint64_t down_ms;    /* until then, the given node counts as failed */
-    size_t turn;         /* of the next member */
-    unsigned stays;      /* with members, since the given node last served */
+    size_t turn;         /* the directory's index of the next member to try */
+    unsigned stays;      /* detours to a member since the given node last served */
 } link_detour_t;
 
 typedef struct {
@@ -44,12 +44,12 @@ typedef struct {
     uint64_t silent;      /* number of the connection if its last request timed out; else 0 */
     uint64_t answered_us; /* when the last expected reply arrived */
     link_inquiry_t status, ring; /* of detour.c and homes.c */
-    /* Bundles, each with the number of its connection: */
+    /* Bundles. Each `_number` names the connection that its bundle belongs to. */
     bool corked;
-    uint64_t bundling; /* the connection on which owners.h has started them */
-    bundle_t requests; /* that are not sent yet */
+    uint64_t bundling; /* the connection on which owners.h has enabled bundles */
+    bundle_t requests; /* collected, but not sent yet */
     uint64_t requests_number;
-    bytes_t replies; /* a copy, which is read up to the offset */
+    bytes_t replies; /* the last bundle that arrived; it is read up to `replies_offset` */
     size_t replies_offset;
     uint64_t replies_number;
     /* The node's clock, from the replies on one connection: */
@@ -65,13 +65,13 @@ typedef struct {
     uint64_t measured;      /* number of the connection on which the node answered one */
     uint64_t value_bytes;   /* its limit on values */
     bool times_restores;    /* it takes `until` in a `restore`, as nodes do since 0.5.0 */
-    uint32_t bundle_count;  /* the requests that it takes in one bundle; 0: it takes none */
+    uint32_t bundle_count;  /* the node's max number of requests in a bundle; 0: no bundles */
     bool provisional;       /* The node was starting or overloaded, so its answer lacks facts. */
     uint64_t name, cluster; /* route_digest of its name, and of its cluster's id */
     /* For homes.c: */
     uint64_t home;       /* number of the last call whose key has this node as a home */
     uint64_t wanted_ms;  /* time of that call */
-    uint64_t opened_ms;  /* when the link was opened, or last fit for a bulk request */
+    uint64_t opened_ms;  /* when the link was opened, or last chosen for a bulk request */
     uint64_t took_us[2]; /* moving mean of read and write latency; 0: unknown */
     uint64_t took_ms[2]; /* when each was updated */
     link_detour_t detour;
@@ -86,7 +86,7 @@ void link_init (link_t *self, const char *endpoint, const cw_certificate_t *own,
 int link_open (link_t *self);
 /*  The cause of the last connection failure, as the end of a sentence; may be empty. */
 const char *link_failure (const link_t *self);
-/*  As zmtp_is_denied. */
+/*  Returns true if the node has just refused the token. */
 bool link_is_denied (const link_t *self);
 /*  Ends the connection; link_open may follow. */
 void link_close (link_t *self);
@@ -103,11 +103,12 @@ void link_resume (link_t *self, uint64_t now_us);
 
 /*  Sends a request without waiting. Returns -1 if there is no connection. */
 int link_send (link_t *self, bytes_t request);
-/*  The same, but while the link is corked, small requests share a bundle if the node takes one. */
+/*  Works like link_send, but a corked link bundles small requests if the node accepts bundles. */
 int link_submit (link_t *self, bytes_t request);
-/*  As channel_cork. */
+/*  Sends the collected bundle, and then corks or uncorks the connection (channel_cork). */
 void link_cork (link_t *self, bool corked);
-/*  As zmtp_receive, with the replies of a bundle one by one. A poll does not report its rest. */
+/*  Works like zmtp_receive, but returns the replies of a bundle one by one. poll does not report
+ *  the unread rest of a bundle, so call this until it returns 0. */
 int link_receive (link_t *self, bytes_t *reply);
 
 /*  Records the node's clock from the reply to a request that was sent at `sent_ms`. */

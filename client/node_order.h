@@ -19,7 +19,7 @@ typedef struct {
     bool connects;       /* a link without a connection is as good as one with it */
 } node_choice_t;
 
-/*  Beyond 64 nodes, several share a bit. To try one of them counts for all. */
+/*  Returns the node's bit in `asked`. Beyond 64 nodes, those that share a bit count as one. */
 uint64_t node_order_bit (size_t node);
 /*  Returns the link for a try. */
 size_t node_order_choose (const cw_client_t *client, node_choice_t choice, uint64_t now_ms);
@@ -31,7 +31,7 @@ bool node_order_is_avoided (const cw_client_t *client, size_t node, uint64_t now
  *  cw_new, or neither has named one. */
 bool node_order_is_local (const cw_client_t *client, size_t node);
 
-/*  Records a failure that has cost no request. */
+/*  Makes the client avoid the node for a while, without logging or counting a failover. */
 void node_order_avoid (link_t *link, uint64_t now_ms);
 /*  Records and logs a failure: no connection, no reply, or one that sends the client elsewhere. */
 void node_order_failed (cw_client_t *client, size_t node, const char *reason, uint64_t now_ms);

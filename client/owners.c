@@ -6,8 +6,10 @@
 #include "node_order.h"
 #include "process.h"
 
-#define LEARN_AFTER_COUNT 16u /* replies; a smaller batch would not repay the questions */
-#define CONNECT_MS 1000u      /* so long failed attempts to connect are repeated */
+/*  The client greets a node and asks for the ring only after this many replies. For a smaller
+ *  batch, those requests would cost more than they save. */
+#define LEARN_AFTER_COUNT 16u
+#define CONNECT_MS 1000u /* An owner is given up if connecting fails for this time. */
 
 void owners_learn (cw_client_t *client, size_t link, uint64_t now_ms)
 {
@@ -32,7 +34,7 @@ static void s_give_up (cw_client_t *client, link_t *link, uint64_t now_ms)
     homes_doubt (client);
 }
 
-/*  Whether the link can carry a request now. If not, it is prepared for later ones. */
+/*  Returns true if the link can carry a request now. Otherwise it may start to connect or greet. */
 static bool s_is_ready (cw_client_t *client, size_t index, uint64_t now_ms)
 {
     link_t *link = &client->links[index];
@@ -49,7 +51,7 @@ static bool s_is_ready (cw_client_t *client, size_t index, uint64_t now_ms)
     return homes_admits (client, link) && link->detour.refused != link_number (link);
 }
 
-/*  The position of the first owner in the zone of the named node, or 0. */
+/*  Returns the position of the first owner in the zone of the named node, or 0. */
 static size_t s_nearest (const route_t *route, const uint16_t *owners, size_t count, uint64_t name)
 {
     size_t node = 0;

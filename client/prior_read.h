@@ -1,4 +1,4 @@
-/*  prior_read.h - judges the read that gives a write its context; pure.
+/*  prior_read.h - pure functions that judge the read which gives a write its context.
  *
  *  Each command, gateway and library call that reads a key and then writes over it asks here. The
  *  table "prior reads" of tests/client/cases.json has the rule, also for Python and Node.js.
@@ -23,27 +23,27 @@ typedef enum {
 
 typedef struct {
     prior_purpose_t purpose;
-    bool optional_fields; /* it has asked for all fields, which a node of 0.3.0 refuses */
-    bool over_damage;     /* the write is to replace a key that is damaged for good */
+    bool optional_fields; /* The read asks for all fields, which a node of 0.3.0 refuses. */
+    bool over_damage;     /* The write goes ahead even if the key is too damaged to be read. */
     bool best_effort;     /* the user has chosen no quorum, and prefers siblings to a failure */
-    bool lowered;         /* it follows PRIOR_AGAIN_WITH_ONE */
+    bool lowered;         /* The read is the repeat with r = 1. */
 } prior_read_t;
 
 typedef enum {
-    PRIOR_FAIL,        /* with the read's status */
-    PRIOR_REFUSE,      /* with `unavailable` and PRIOR_READ_REFUSAL */
-    PRIOR_NOTHING,     /* to delete: the status is `not_found` */
-    PRIOR_WRITE,       /* with the read's context */
-    PRIOR_WRITE_BLIND, /* with an empty context */
+    PRIOR_FAIL,        /* Fail with the read's status. */
+    PRIOR_REFUSE,      /* Fail with `unavailable` and PRIOR_READ_REFUSAL. */
+    PRIOR_NOTHING,     /* There is nothing to delete; the status is `not_found`. */
+    PRIOR_WRITE,       /* Write with the read's context. */
+    PRIOR_WRITE_BLIND, /* Write with an empty context. */
     PRIOR_AGAIN_WITHOUT_FIELDS,
-    PRIOR_AGAIN_WITH_ONE, /* r = 1 */
+    PRIOR_AGAIN_WITH_ONE, /* Read again with r = 1. */
 } prior_verdict_t;
 
-/*  `no_owner`: only fallbacks have answered. */
+/*  Returns what follows a read with this status. `no_owner` says that only fallbacks answered. */
 prior_verdict_t prior_read_judge (prior_read_t read, cw_status_t status, bool no_owner);
 
-/*  Whether the reply says so. A node before 0.6.0 says only `stale`, for a get of all fields. With
- *  a floor, that word has a second meaning. */
+/*  Returns true if only fallbacks have answered. A node before 0.6.0 reports that as `stale`, and
+ *  only for a get of all fields. With a floor, `stale` is ignored: it may mean an unmet floor. */
 bool prior_read_lacks_owner (const get_reply_t *reply, bool has_floor);
 prior_purpose_t prior_read_purpose (cw_op_t op, const cw_call_options_t *with);
 

@@ -6,7 +6,7 @@
 
 /*  As getpid, also in the child of a fork. Any thread may call it. */
 pid_t process_id (void);
-/*  The number of file descriptors that the process may open. */
+/*  Returns the number of file descriptors that the process may open. */
 size_t process_max_descriptors (void);
 
 #endif

@@ -65,7 +65,8 @@ static bool s_take_read (replace_t *self, cw_status_t *status, const get_reply_t
     else if (verdict == PRIOR_AGAIN_WITH_ONE)
         self->read.lowered = true;
     else if (got && !s_meets_condition (self)) {
-        if (self->condition == REPLACE_SAME && !self->widened) /* the hash may be of all fields */
+        /* The caller's hash may come from a get of all fields, so that read is tried too. */
+        if (self->condition == REPLACE_SAME && !self->widened)
             self->fields = self->read.optional_fields = self->widened = true;
         else
             self->phase = REPLACE_UNMET;

@@ -15,7 +15,7 @@ typedef enum { REPLACE_ANY, REPLACE_ABSENT, REPLACE_PRESENT, REPLACE_SAME } repl
 
 typedef enum {
     REPLACE_READING,
-    REPLACE_UNMET, /* the job has ended because of the condition */
+    REPLACE_UNMET, /* The job has ended, because the read did not meet the condition. */
     REPLACE_HELD,  /* the job has ended before its write, and goes on if it is started again */
     REPLACE_WRITING
 } replace_phase_t;
@@ -25,7 +25,7 @@ typedef struct replace {
     prior_read_t read; /* only `over_damage` and `best_effort` */
     hot_key_t hot;     /* without a deadline, nothing is repeated */
     bool shares_time;  /* all requests end by that deadline; else each has the job's time-out */
-    bool holds;        /* see REPLACE_HELD */
+    bool holds;        /* The job ends after its read, in the phase REPLACE_HELD. */
     replace_condition_t condition;
     uint64_t hash, (*hash_of) (cw_bytes_t key, cw_bytes_t context);
     /* Results, of the last read: */
@@ -33,7 +33,7 @@ typedef struct replace {
     bool unread; /* too few replicas have answered, so the write leaves siblings */
     cw_status_t found;
     size_t siblings;
-    bytes_t context; /* the caller clears it in the end */
+    bytes_t context; /* The caller frees it after the job. */
     /* Internal: */
     cw_call_t get;
     cw_bytes_t field;
@@ -43,7 +43,7 @@ typedef struct replace {
 /*  Derives the read from the write, whose bytes it borrows. */
 void replace_init (replace_t *self, const cw_call_t *write, const cw_call_options_t *with);
 
-/*  For the dispatcher: turns the write into the read, or gives it a context. */
+/*  Replaces the prepared write by the read, or after the read gives the write its context. */
 void replace_prepare (replace_t *self, data_request_t *prepared);
 /*  Takes the outcome of a request, and consumes the reply to a read. Returns the pause before the
  *  next request in ms, or -1 if the job ends. It may change the status and the message then. */

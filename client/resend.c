@@ -8,7 +8,7 @@
 
 #define BUCKETS_BITS 10u
 #define WAYS_COUNT 16u             /* put_ids in a bucket, the newest first */
-#define SPREAD 0x9e3779b97f4a7c15u /* put_ids may be counted up */
+#define SPREAD 0x9e3779b97f4a7c15u /* spreads sequential put_ids over the buckets */
 
 static const char s_refusal[] = "again: ";
 

@@ -1,20 +1,21 @@
-/*  resend.h - marks a write with `again` if an earlier try may have been stored
+/*  resend.h - sets the field `again` in a write if an earlier try may have been stored
  *  (docs/consistency.md, Retries).
  *
- *  A client remembers the put_ids of its last calls that ended in doubt, so its caller's own resend
- *  is marked too. Nodes before 0.6.0 refuse the field, and are asked again without it. A
- *  conditional write never is: only with the field does `changed` speak for its earlier tries.
+ *  A client remembers the put_ids of its last calls with an unknown outcome, so a resend by its
+ *  caller gets the field too. Nodes before 0.6.0 refuse the field, and get the write again without
+ *  it. A conditional write keeps it: only then does `changed` prove that no earlier try took
+ *  effect.
  */
 #ifndef CARTWHEEL_CLIENT_RESEND_H
 #define CARTWHEEL_CLIENT_RESEND_H
 
 #include "call.h"
 
-/*  Of one call. Zeroed: it has not begun. */
+/*  The state of one call, which begins as all zeros. */
 typedef struct {
     uint64_t id;  /* a digest of its put_id; 0: it has none */
-    bool marked;  /* the last try had the field */
-    bool refused; /* a node does not know the field */
+    bool marked;  /* The last try had `again`. */
+    bool refused; /* A node has refused `again`. */
     bool conditional;
 } resend_t;
 
@@ -22,13 +23,13 @@ typedef struct {
  *  left in doubt. */
 bool resend_prepare (resend_t *self, const cw_client_t *client, const request_t *request);
 
-/*  Sets or removes the field before a try. `doubtful`: an earlier try has an unknown outcome. */
+/*  Sets or removes `again` before a try. `doubtful` says that an earlier try is in doubt. */
 void resend_mark (resend_t *self, const cw_client_t *client, request_t *request, bool doubtful);
 
-/*  Whether the reply refuses the field. The next try then goes without it. */
+/*  Returns true if the reply refuses `again`. The next try then goes without it. */
 bool resend_is_refused (resend_t *self, cw_status_t status, const char *message);
 
-/*  Notes the final status of the call, and returns it. */
+/*  Remembers the call's put_id if `status` leaves its outcome unknown. Returns `status`. */
 cw_status_t resend_conclude (const resend_t *self, cw_client_t *client, cw_status_t status);
 
 #endif

@@ -67,8 +67,8 @@ size_t cw_counts (const cw_result_t *result, int64_t *counts, size_t room)
     return copied;
 }
 
-/*  The replies to gets and writes share these two fields. An empty tag has an address, so that it
- *  does not read as "no condition". */
+/*  Returns the revision and sets `tag`, for a get or a write. An empty tag is not NULL, so that a
+ *  write refuses it instead of becoming unconditional. */
 static uint64_t s_decided (const cw_result_t *result, cw_bytes_t *tag)
 {
     write_reply_t head;

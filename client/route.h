@@ -11,7 +11,7 @@
 
 typedef struct {
     char *cluster;
-    uint64_t cluster_id; /* its route_digest; 0 before 0.6.0 */
+    uint64_t cluster_id; /* the route_digest of the id; 0 from a node before 0.6.0 */
     uint64_t version;
     uint32_t partitions; /* a power of two; 0: there is no table */
     uint32_t n;
@@ -25,7 +25,7 @@ typedef struct {
 
 #define ROUTE_NOBODY UINT16_MAX
 
-/*  A hash by which names and ids are compared. It is 0 for an empty one. */
+/*  Returns the hash by which names and ids are compared, or 0 for an empty text. */
 uint64_t route_digest (bytes_t text);
 
 /*  Visits the owners of each partition, which are indexes into the ring's nodes. Returns -1 if the

@@ -16,7 +16,7 @@ cw_status_t cw_set (cw_client_t *self, const void *key, size_t key_size, const v
     return cw_set_with (self, key, key_size, value, value_size, NULL, NULL, NULL);
 }
 
-/*  Reads what a write changes, and sends it over that. */
+/*  Reads the key, and then sends the write with the context of that read. */
 static cw_status_t s_replace (cw_client_t *self, cw_call_t call, cw_call_options_t more,
                               cw_result_t *result)
 {

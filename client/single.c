@@ -18,7 +18,7 @@ cw_status_t single_replace (cw_client_t *self, cw_call_t what, cw_call_options_t
 {
     uint8_t drawn[CW_PUT_ID_BYTES];
     data_request_t prepared;
-    prepared.call.frame = (bytes_t){0}; /* to zero all of it twice would cost time */
+    prepared.call.frame = (bytes_t){0}; /* data_request_init zeroes the large rest. */
     change_list_t changes = {0};
     if (more.if_unchanged.data) /* the caller has read the key */
         replace = NULL;

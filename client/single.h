@@ -9,7 +9,8 @@ cw_call_t single_call (cw_op_t op, const void *key, size_t key_size, const cw_op
 /*  Checks and runs one call of any op. `result` may be NULL. */
 cw_status_t single_run (cw_client_t *self, cw_call_t what, cw_call_options_t more,
                         cw_result_t *result);
-/*  The same for a write that reads first. It initializes `replace`, and clears its context. */
+/*  Works like single_run, but reads the write's context first, unless the write is conditional. It
+ *  calls replace_init, and frees `replace->context` afterwards. */
 cw_status_t single_replace (cw_client_t *self, cw_call_t what, cw_call_options_t more,
                             replace_t *replace, cw_result_t *result);
 

@@ -46,7 +46,7 @@ struct zmtp {
     bool delimited;                  /* the first frame of a message has arrived */
     bool odd;                        /* the current message has an unexpected shape */
     bool told;                       /* the cause of this connection's failure is recorded */
-    bool denied;                     /* the node has ended the last handshake with 400 */
+    bool denied;                     /* The last handshake ended with 400: an unknown token. */
     uint8_t topic[ZMTP_TOPIC_BYTES]; /* of the last message */
     size_t topic_size;
     char failure[256];
@@ -241,8 +241,8 @@ static void s_refused (zmtp_t *self, bytes_t command)
     s_hang_up (self, self->denied ? "it refuses this token" : why);
 }
 
-/*  A client that names another one's routing id gets its replies. So with CURVE, each connection of
- *  a DEALER has a random one. */
+/*  Returns the metadata of a CURVE handshake. A DEALER gets a random routing id for each
+ *  connection, because a client that guessed the id would receive this client's replies. */
 static bytes_t s_name (const zmtp_t *self, uint8_t metadata[sizeof s_dealer + ROUTING_ID_BYTES])
 {
     if (self->subscribes)
@@ -296,7 +296,7 @@ static void s_advance_handshake (zmtp_t *self)
             s_hang_up (self, "the server there is not a Cartwheel node");
 }
 
-/*  Why the node may have closed the connection during the handshake. */
+/*  Returns why the node may have closed the connection during the handshake. */
 static const char *s_guess_cause (const zmtp_t *self)
 {
     if (!self->own)

@@ -18,7 +18,7 @@
 
 /*  The longest topic of a message that a SUB takes. */
 #define ZMTP_TOPIC_BYTES 32u
-/*  The end of zmtp_failure if the node has another key than the client expects. */
+/*  zmtp_failure ends with this text if the node's key is not the one that the client expects. */
 #define ZMTP_OTHER_KEY "is the token or secret of another cluster?"
 
 typedef struct zmtp zmtp_t;
@@ -30,10 +30,10 @@ zmtp_t *zmtp_new (const char *endpoint, const cw_certificate_t *own, const uint8
 /*  The same as a SUB. Frames are twice LIMIT_EVENT_BYTES at most. */
 zmtp_t *zmtp_new_sub (const char *endpoint, const cw_certificate_t *own, const uint8_t *node);
 void zmtp_destroy (zmtp_t **self_p);
-/*  As in channel.h. `node` is the key of the node there. */
+/*  These wrap channel_redirect and channel_is_refused. `node` is the new node's public key. */
 void zmtp_redirect (zmtp_t *self, const char *endpoint, const uint8_t *node);
 bool zmtp_is_refused (const zmtp_t *self);
-/*  Whether the node has just refused the token, and no new attempt has begun. */
+/*  Returns true if the node has just refused the token, and no new attempt has begun. */
 bool zmtp_is_denied (const zmtp_t *self);
 
 /*  Advances connecting. Returns whether messages can be sent. */

@@ -16,7 +16,7 @@ static uint64_t s_acquire (cw_client_t *office, const char *key, const char *hol
     cw_status_t status =
         cw_create (office, key, strlen (key), holder, strlen (holder), NULL, &with, lock);
     if (example_check (office, status) != CW_OK)
-        cw_result_clear (lock); /* it has the other holder's tag and revision */
+        cw_result_clear (lock); /* The result has the other holder's tag and revision. */
     return cw_revision (lock);
 }
 

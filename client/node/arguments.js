@@ -85,7 +85,7 @@ export function checkClientOptions (options, surplus) {
   if (logger && typeof logger.warn !== "function") throw new TypeError(`logger: an object with \`warn\`, not ${shown(logger)}`);
 }
 
-/*  The option `direct` or `discovery`. Text, as from process.env, means what it says. */
+/*  Converts the option `direct` or `discovery`, which may be text from process.env. */
 export function switchOf (name, given) {
   if (typeof given !== "string") return Boolean(given);
   if (/^(true|yes|on|1)$/i.test(given)) return true;
@@ -157,7 +157,8 @@ const FIELDS = {
   value: ["value", (_, given) => valueOf(given)],
 };
 
-/*  A plain reply has no tag. Its `undefined` must not make a write unconditional. */
+/*  Returns the fields of a conditional write, or null. An `ifUnchanged` that is `undefined`, like
+ *  the tag of a plain reply, is refused: it must not make the write unconditional. */
 function conditionOf (options) {
   const { ifUnchanged } = options;
   const again = flagOf("again", options.again ?? false);

@@ -1,7 +1,7 @@
 /*  atomic.js - `create` and the atomic `update`: a decided get, then a put on its tag.
  *
- *  `changed` says that the put has stored nothing and never will, so both begin again. They never
- *  do after `unknown`, which could apply the change twice.
+ *  `changed` says that the put has stored nothing and never will, so the get and the put are
+ *  repeated. After `unknown` they are not, since that could apply the change twice.
  */
 import { bytesOf, getRequest, putRequest } from "./arguments.js";
 import { CartwheelError } from "./error.js";
@@ -9,7 +9,7 @@ import { now, pause } from "./link.js";
 
 const PAUSE_MS = 8; // the bound of the first pause, which is random; it doubles
 const PAUSE_MAX_MS = 256;
-const LEFT_MS = 100; // a round with less time would only turn the refusal into `unknown`
+const LEFT_MS = 100; // an attempt with less time would only turn the refusal into `unknown`
 
 /*  Puts the value that `choose` makes of a read. If there is none, resolves to the read. `run`
  *  sends a request with a time-out, and `left` gives the time that the call has left. */

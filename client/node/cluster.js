@@ -50,7 +50,7 @@ function read (path) {
   return { endpoints, certificate, serverKeys };
 }
 
-/*  The token of the cluster file. Given endpoints work even if that file is bad. */
+/*  Returns the cluster file's token. A bad file is ignored, so that given endpoints work. */
 function savedToken (env) {
   try {
     return read(pathOf(env)).token;

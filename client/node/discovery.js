@@ -9,17 +9,17 @@ import { isTcp, keyOf, Link, now, pause } from "./link.js";
 /** @typedef {Record<string, any>} Fields */
 /** @typedef {{ reply?: Fields, sent: boolean, silent?: boolean, heldUp: number }} Answer */
 
-const CONNECT_MS = 250; // for one address; for members it doubles with each round ...
+const CONNECT_MS = 250; // the time to connect; it doubles after each pass over the members ...
 const DOUBLINGS = 3; // ... up to 2 s
-const HOLD_MS = 1000; // so long a try waits for a spare, rather than go to a node that has failed
-const AGE_MS = 10000; // of what was learned, or AGE_MEMBER_MS for each member if that is more
+const HOLD_MS = 1000; // a try's max wait for a spare, before it goes to a node that has failed
+const AGE_MS = 10000; // between two `status` requests, or AGE_MEMBER_MS per member if longer
 const AGE_MEMBER_MS = 1000;
 const ANSWER_MS = 2000; // time-out of a request in the background
-const LOOK_MS = 20; // a try without a connection looks for another way so often
+const LOOK_MS = 20; // A try without a connection chooses its link again at this interval.
 const LEFT_MS = 100; // a refused try with less time is not sent again
 const MEMBERS = 16;
 
-/** Whether any member can answer the request.
+/** Returns true if any member can answer the request.
  *  @type {(request: Fields) => boolean} */
 const suits = ({ op, key, partition }) => key !== undefined || partition !== undefined || op === "ring";
 
@@ -38,7 +38,7 @@ export class Discovery {
   /** @type {Link | null} */
   #spare = null;
   #proven = false;
-  #cluster = ""; // its id
+  #cluster = ""; // the cluster's id
   /** @type {unknown} */
   #region;
   /** @type {Fields[]} the best first */
@@ -61,7 +61,7 @@ export class Discovery {
     this.#dropSpare();
   }
 
-  /** As Link.exchange.
+  /** Works like Link.exchange, but uses the spare while all given nodes fail.
    *  @type {(given: Link, request: Fields, connectUntil: number, until: number) => Promise<Answer>} */
   async exchange (given, request, connectUntil, until) {
     if (!this.#on || !suits(request)) return given.exchange(request, connectUntil, until);
@@ -84,10 +84,10 @@ export class Discovery {
   /** @type {(link: Link, reply: Fields) => void} */
   #note (link, reply) {
     link.refusesUntil = sendsAway(reply) ? now() + HOLD_MS : 0;
-    if (link.once) delete reply.region; // it is not that of the given node
-    if (reply.clock === undefined || now() < this.#learnAt) return; // older nodes name no id
+    if (link.once) delete reply.region; // The caller would take it for the given node's region.
+    if (reply.clock === undefined || now() < this.#learnAt) return; // A node without `clock` has no cluster id.
     this.#learnAt = now() + AGE_MS;
-    const until = now() + (link.once ? ANSWER_MS : AGE_MS); // a spare with a request is not replaced
+    const until = now() + (link.once ? ANSWER_MS : AGE_MS); // A busy spare cannot be replaced, so it gets less time.
     link.exchange({ op: "status" }, 0, until).then((answer) => this.#take(answer.reply, !link.once));
   }
 
@@ -116,12 +116,12 @@ export class Discovery {
     this.#proven = false;
   }
 
-  /** The link for a try at this given node; null: the try waits.
+  /** Returns the link for a try at this given node, or null if the try must wait for a spare.
    *  @type {(link: Link) => Link | null} */
   #choose (link) {
     if (!link.connected) link.missedAt = Math.min(link.missedAt, now());
     const needed = this.#given.every(fails);
-    if (needed && now() >= this.#probeAt) { // it connects, and an answer ends a node's silence
+    if (needed && now() >= this.#probeAt) { // A ping reconnects, and shows when a given node is back.
       this.#probeAt = now() + HOLD_MS;
       for (const one of this.#given) one.exchange({ op: "ping" }, 0, now() + HOLD_MS);
     }

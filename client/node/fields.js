@@ -8,7 +8,7 @@ import { CartwheelError, OVERSIZED, UNSUPPORTED } from "./error.js";
 /** @typedef {import("./index.js").Change} Change */
 
 const NAME_BYTES = 255;
-const CHANGES = 4096; // of one write that a node of 0.5.0 takes too
+const CHANGES = 4096; // A node of 0.5.0 accepts no more changes in one write.
 
 /** Checks a field's name. Returns it with a character for each byte, so that a Map finds it.
  *  @type {(name: unknown) => string} */

@@ -81,8 +81,8 @@ export interface Decided<Count = number> extends Answer<Count> {
   revision: number;
 }
 
-/** Makes a put, delete or write conditional. Such a `write` has no add, and needs no change if it
- *  sets the end. */
+/** Makes a put, delete or write conditional. Such a `write` takes no increment, and needs no
+ *  changes if it sets the expiry time. */
 export interface Condition {
   /** A reply's `tag`, in place of a context. The call rejects with `changed` if the key has changed
    *  since. */
@@ -263,10 +263,9 @@ export class Client {
     options?: Options & { r?: Numeric; newest?: boolean }): Promise<Map<string | Buffer, Buffer>>;
 
   /** Like `set` for each entry of a Map or an object; other fields are unchanged. `ttl` is that of
-   *  each field. The entries are one write, unless they are over 4096,
-   *  one message cannot hold them, or a member runs
-   *  0.4.0. Then an error may leave some of them stored: call again. `timeout` applies to each
-   *  request. */
+   *  each field. The entries are one write, unless there are over 4096, one message cannot hold
+   *  them, or a member runs 0.4.0. Then an error may leave some of them stored: call again.
+   *  `timeout` applies to each request. */
   setFields (key: Bytes, fields: ReadonlyMap<Bytes, Bytes> | Record<string, Bytes>,
     options?: Omit<SetOptions, "field" | "keepTtl">): Promise<void>;
 

@@ -131,7 +131,7 @@ class Call {
       // A node that starts holds a request for most of the try. The call then goes on.
       const held = 2 * now() > time + until && now() < deadline - LEFT_MS;
       if (reply && this.#take(reply, link, brief, held)) return reply;
-      if (denied) { // another node may know a new token already
+      if (denied) { // A new token may not have reached this node yet, so the others are tried.
         this.#status = "forbidden";
         this.#message = denied;
         this.#inconclusive++;
@@ -147,7 +147,7 @@ class Call {
     throw this.#error(link);
   }
 
-  /*  The request of the next try, which says whether an earlier one may have been stored. */
+  /*  Returns the request of the next try, with `again` if an earlier try may have been stored. */
   #nextRequest () {
     const putId = this.#request.put_id;
     const again = putId && this.#marks && (this.#doubtful || this.#nodes.isInDoubt(putId));
@@ -173,7 +173,7 @@ class Call {
     if (!STATUSES.has(reply.status)) {
       this.#status = "internal";
       this.#message = "the reply has no status that is known here";
-    } else if (reply.status === "not_found" && this.#request.if_unchanged) { // it only sets the end of a missing key
+    } else if (reply.status === "not_found" && this.#request.if_unchanged) { // The write only sets an expiry time.
       throw new CartwheelError(reply.status, this.#message);
     } else if (reply.status === "ok" || reply.status === "not_found") {
       if (isWhole(this.#request, reply)) {
@@ -216,7 +216,7 @@ class Call {
     if (this.#doubtful && !final) {
       const silence = link.mayRefuse(this.#request)
         ? `no answer came, and a value of ${this.#request.value.length} bytes may be over the node's limits/value` : "no answer came in time";
-      if (this.#request.if_unchanged) { // a node's advice is only about its own try
+      if (this.#request.if_unchanged) { // The node's advice is dropped: it ignores earlier tries.
         return new CartwheelError("unknown", "the write takes effect once or never, perhaps later: " +
           `${this.#message.split(";")[0] || silence}; see the key by a decided get`);
       }

@@ -38,7 +38,7 @@ export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 /*  Accepts only a single TCP address: a node must not name a Unix socket or a source. */
 export const isTcp = (endpoint) => typeof endpoint === "string" && /^tcp:\/\/[!-)+-.0-:<-~]+$/.test(endpoint);
 
-/*  The public key of a node in a reply, or null. */
+/*  Returns the public key of a node in a reply, or null. */
 export const keyOf = (node) => (typeof node?.key === "string" && /^[!-~]{40}$/.test(node.key) ? node.key : null);
 
 const isRounded = (count) => Math.abs(count) > Number.MAX_SAFE_INTEGER;
@@ -99,9 +99,9 @@ export class Link {
    *  the first connection that brings a reply is the last: the next might reach another cluster. */
   constructor (endpoint, own = null, key = null, once = false) {
     this.once = once;
-    this.cluster = null; // the id that its node must name before it gets a request, if any
-    this.missedAt = Infinity; // since when calls have found it without a connection
-    this.refusesUntil = 0; // its node has sent a call away
+    this.cluster = null; // the cluster id that the node must name before it gets a request, if any
+    this.missedAt = Infinity; // since when calls have found the link without a connection
+    this.refusesUntil = 0; // After it says "ask another", the node counts as failed until then.
     this.endpoint = endpoint;
     this.own = own;
     this.key = key;
@@ -173,7 +173,7 @@ export class Link {
     return this.connected && !this.silent && this.#isTrusted();
   }
 
-  /*  Whether the connected node is of the expected cluster. It is asked if need be. */
+  /*  Returns true if the node has named the expected cluster. Otherwise a ping asks for the id. */
   #isTrusted () {
     if (this.cluster === null || this.#named === this.cluster) return true;
     if (now() >= this.#greetAt) {

@@ -186,7 +186,7 @@ export class Nodes {
   }
 
   #consider (ring) {
-    // Another id can come only from a given node, and that says which cluster is meant.
+    // A ring with another cluster id is always adopted: only a given node can have sent it.
     const ours = ring.id === null || ring.id === this.#ring?.id ? this.#ring : null;
     const time = now();
     const same = ours?.cluster === ring.cluster;

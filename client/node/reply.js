@@ -31,7 +31,7 @@ function valuesOf ({ values, times }) {
 export const replyOf = (found) =>
   Object.defineProperties(found, found.fields ? SHORT : { ...SHORT, ...NONE });
 
-/** Refuses a read without a floor that only fallbacks have answered (client/prior_read.h).
+/** Throws if only fallbacks have answered the read, which must have no floor (client/prior_read.h).
  *  @param {import("./index.js").Reply} seen */
 export function requireOwner (seen) {
   if (!seen.noOwner && !seen.stale) return seen;

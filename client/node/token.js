@@ -12,7 +12,7 @@ function fieldsOf (text) {
   }
 }
 
-/*  Returns { server, secret, nodes, spare }. Its error never quotes the text. */
+/*  Returns { server, secret, nodes, spare }. An error never quotes the token, which is secret. */
 export function parseToken (text) {
   const { server, secret, nodes = [], spare = 0 } = fieldsOf(text);
   if (isKey(server) && isKey(secret) && Array.isArray(nodes) && nodes.every(isTcp) && spare === (spare & 0xffff)) {
@@ -21,7 +21,7 @@ export function parseToken (text) {
   throw new TypeError("token: not a token; copy the whole line that `cartwheel user add` has printed");
 }
 
-/*  The endpoints, and then their spare ports if the token has any. */
+/*  Returns the endpoints, and then their spare ports if the token has any. */
 export function withSpares (endpoints, spare) {
   const spares = spare > 0 ? endpoints.filter((one) => isTcp(one) && Number(/\d+$/.exec(one)) + spare <= 0xffff) : [];
   return [...endpoints, ...spares.map((one) => one.replace(/\d+$/, (port) => Number(port) + spare))];

@@ -38,7 +38,7 @@ typedef struct command {
     bool local;   /* contacts no node at all */
     /* Returns a usage error, or NULL. Optional; runs if there are `least` arguments. */
     const char *(*check) (const options_t *options);
-    /* Returns true if it has a form for --json with these options. Optional. */
+    /* Returns true if the command prints its own JSON with these options. It may be NULL. */
     bool (*has_json) (const options_t *options);
     command_exit_t (*run) (const options_t *options, cw_client_t *client);
 } command_t;
@@ -60,7 +60,7 @@ extern const command_group_t command_groups[];
 
 /*  Prints the client's last error on standard error, and returns the matching exit status. */
 command_exit_t command_fail (const cw_client_t *client, cw_status_t status);
-/*  As answer_ask. Returns COMMAND_DONE, or the result of command_fail. */
+/*  Calls answer_ask. Returns COMMAND_DONE, or the result of command_fail. */
 command_exit_t command_ask (answer_t *answer, cw_client_t *client, const char *op,
                             const request_t *request);
 /*  Prints `cartwheel: ...` on standard error, and escapes all bytes outside printable ASCII. */

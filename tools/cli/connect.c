@@ -55,7 +55,7 @@ bool connect_member_key (const options_t *options, bytes_t text, uint8_t key[CW_
     memset (key, 0, CW_KEY_BYTES);
     if (!options->certificate || certificate_decode (text, key) == 0)
         return true;
-    if (options->spare > 0) /* the member is still open */
+    if (options->spare > 0) /* The member has no key yet, but takes ours at its spare port. */
         memcpy (key, options->server_keys->public_key, CW_KEY_BYTES);
     return options->spare > 0;
 }

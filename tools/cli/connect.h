@@ -7,14 +7,14 @@
 
 /*  A client of all nodes of the command line. Returns NULL if an endpoint is invalid. */
 cw_client_t *connect_cluster (const options_t *options);
-/*  The same with the keys of this token. The token's own endpoints are not used. */
+/*  Works like connect_cluster, with the token's keys. The token's own endpoints are not used. */
 cw_client_t *connect_user (const options_t *options, const credentials_t *token);
 
-/*  A client of one node with that key. Credentials from a change of the secret give their key
- *  instead, and a second link to the spare port. Returns NULL if the endpoint is invalid. */
+/*  Returns a client of one node, whose public key is `node`, or NULL if the endpoint is invalid.
+ *  While the secret changes, the client uses the command's server key, and also the spare port. */
 cw_client_t *connect_member (const options_t *options, const char *endpoint,
                              const cw_certificate_t *node, int timeout_ms);
-/*  Reads a member's `key` in `status`. Returns whether the command can connect to that member. */
+/*  Decodes a member's `key` from a reply to `status`. Returns false if a needed key is missing. */
 bool connect_member_key (const options_t *options, bytes_t text, uint8_t key[CW_KEY_BYTES]);
 
 /*  The public key of the i-th node of the command line; NULL: it has no --server-key. */

@@ -6,7 +6,7 @@
 #include "client/dispatcher.h"
 #include "connect.h"
 
-/*  It points into itself, so it must not be moved. */
+/*  A contact points into itself, so it must not be moved. */
 typedef struct {
     char *endpoint;       /* after contact_ask_through, the member's name */
     cw_certificate_t key; /* the node's, with CURVE */
@@ -21,12 +21,12 @@ typedef struct {
     answer_t answer;
 } contact_t;
 
-/*  Connects as connect_member. Returns whether the endpoint is valid. Close it in any case. */
+/*  Calls connect_member. Returns false if the endpoint is invalid. Always call contact_close. */
 bool contact_open (contact_t *self, const options_t *options, const char *endpoint,
                    const uint8_t *key);
 void contact_close (contact_t *self);
 
-/*  Starts a request as answer_ask does. Its bytes must stay valid while the contact is busy. */
+/*  Starts a request without waiting. The request's bytes must stay valid while `busy` is set. */
 void contact_ask (contact_t *self, const char *op, const request_t *request, uint32_t timeout_ms);
 /*  Asks the nodes of the command line for a member's `status` or `stats`. The contact needs no
  *  contact_open: zero it before the first request. */

@@ -18,21 +18,21 @@ typedef struct {
     char text[2 * LIMIT_TAG_BYTES + 1];
 } decided_text_t;
 
-/*  The result's tag in hexadecimal; empty if it has none. */
+/*  Returns the result's tag in hexadecimal, or an empty text if it has none. */
 decided_text_t decided_format (const cw_result_t *result);
-/*  Returns a view of `room` with the tag, or {0} if the text is none. */
+/*  Decodes a hexadecimal tag into `room`. Returns a view of it, or {0} if the text is not a tag. */
 cw_bytes_t decided_parse (bytes_t text, decided_tag_t *room);
 
-/*  If the result has a tag, adds it and the revision to `json`, or else prints them as a line. */
+/*  Adds the result's tag and revision, if any, to `json`, or prints them if `json` is NULL. */
 void decided_print (const cw_result_t *result, json_t *json, FILE *file);
 
 /* ---- the option --if-unchanged ---- */
 
 #define DECIDED_OPTION \
     "--if-unchanged", "TAG", "only if the key still has this tag of a decided get", .once = true
-/*  Its tag, as from decided_parse. */
+/*  Returns the option's tag as a view of `room`, or {0} if the option is absent or invalid. */
 cw_bytes_t decided_option (const options_t *options, decided_tag_t *room);
-/*  Its usage error, or NULL. */
+/*  Returns a usage error if the option's value is not a tag, or else NULL. */
 const char *decided_check (const options_t *options);
 
 #endif

@@ -19,7 +19,7 @@ int interrupt_open (int more)
 
 int interrupt_open_for_server (void)
 {
-    signal (SIGHUP, SIG_IGN); /* systemd takes an end by it for a clean one, and does not restart */
+    signal (SIGHUP, SIG_IGN); /* systemd does not restart a service that SIGHUP has killed. */
     signal (SIGPIPE, SIG_IGN);
     return interrupt_open (0);
 }

@@ -135,7 +135,7 @@ void key_selection_clear (key_selection_t *self)
     *self = (key_selection_t){0};
 }
 
-/*  Marks each argument that names the key. Returns false if none does. */
+/*  Sets `found` for each argument that names the key. Returns false if none does. */
 static bool s_take_named (key_selection_t *self, bytes_t key)
 {
     const key_form_t *form =

@@ -24,7 +24,7 @@ bytes_t key_find (cw_client_t *client, const char *text);
  *  it. */
 bytes_t key_read_prefix (const char *text);
 
-/*  Whether the key begins with the prefix, read either unescaped or literally. */
+/*  Returns true if the key begins with the prefix, read either unescaped or literally. */
 bool key_begins (bytes_t key, const char *prefix);
 
 typedef struct {
@@ -49,7 +49,7 @@ typedef struct {
     const options_t *options;
     const char *prefix; /* or NULL */
     bool *found;       /* by argument: the file has that key; [0]: it has any selected key. Owned */
-    key_form_t *forms; /* They are owned, and sorted by key. */
+    key_form_t *forms; /* two for each argument, sorted by key; owned */
     size_t forms_count;
 } key_selection_t;
 

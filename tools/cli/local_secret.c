@@ -7,7 +7,8 @@
 
 #include "command.h"
 
-/*  A path is a variable's value, and the text after it. If the first is set, only it counts. */
+/*  The places of a node's secret, in the order of the search. Each path is the variable's value
+ *  followed by `rest`. If the first variable is set, no other place is tried. */
 static const struct {
     const char *variable, *rest;
 } s_places[] = {

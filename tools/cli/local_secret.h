@@ -5,13 +5,13 @@
 
 #include "messages/credentials.h"
 
-/*  Reads $CARTWHEEL_SECRET; the word `open` there means no secret. Without it, and with `files`,
- *  reads the first file of a node that this user may read (cartwheel(1)). Returns 0, perhaps
- *  with SECRET_NONE, or prints the error and returns -1. */
+/*  Reads $CARTWHEEL_SECRET; the word `open` there means no secret. If the variable is unset and
+ *  `files` is true, reads the first readable secret file of a local node (cartwheel(1)). Returns 0,
+ *  perhaps with SECRET_NONE, or prints the error and returns -1. */
 int local_secret_find (secrets_t *secrets, bool files);
 
-/*  The nodes' security/spare: $CARTWHEELD_SECURITY_SPARE, or the default. If that variable is
- *  invalid, prints the error and returns 0. */
+/*  Returns the nodes' security/spare: $CARTWHEELD_SECURITY_SPARE, or the default. If that variable
+ *  is invalid, prints the error and returns 0. */
 uint16_t local_secret_spare (void);
 
 #endif

@@ -72,8 +72,8 @@ static bool s_fits (const command_t *command, const options_t *options)
     return false;
 }
 
-/*  A token names several nodes, and commands on one node are for operators. Another user is told
- *  that first, because a --node would not help. */
+/*  Prints an error and returns true if a command for a single node has a token that names several
+ *  nodes and is not an operator's. s_fits would ask for a --node, which would not help. */
 static bool s_lacks_right (const command_t *command, const options_t *options)
 {
     const char *token = getenv ("CARTWHEEL_TOKEN");
@@ -114,7 +114,7 @@ static command_exit_t s_run (const command_t *command, options_t *options)
     command_exit_t result = command->run (options, client);
     cw_destroy (&client);
     bool has_json = command->json || (command->has_json && command->has_json (options));
-    if (options->json && !has_json) /* its output is always JSON */
+    if (options->json && !has_json) /* With --json, every command prints some JSON. */
         print_json_line (json_pack ("{s:b}", "done", result == COMMAND_DONE), stdout, 2);
     if ((fflush (stdout) || ferror (stdout)) && result == COMMAND_DONE) {
         command_say ("standard output cannot be written: %s", strerror (errno));

@@ -299,7 +299,8 @@ static int s_check_curve (const options_t *self)
     return -1;
 }
 
-/*  The environment comes before the cluster file, and that before the file of a node here. */
+/*  Gives the cluster the keys of a token or secret. The environment has priority over the cluster
+ *  file, and the cluster file over the secret file of a local node. */
 static int s_apply_token (options_t *self, cw_cluster_t *cluster, credentials_t *token)
 {
     secrets_t secrets = {.current.kind = SECRET_NONE};
@@ -328,7 +329,7 @@ static int s_find_cluster (options_t *self)
         command_say ("%s", why);
         return -1;
     }
-    /* `secret new >FILE` runs while that file is empty. */
+    /* `secret new >FILE` must not read a secret, because the shell has just emptied that file. */
     bool makes =
         self->command == &command_secret && self->count > 0 && !strcmp (self->arguments[0], "new");
     if (!self->certificate && !makes && s_apply_token (self, &cluster, &token) != 0) {

@@ -28,7 +28,7 @@ typedef struct {
     bool once;   /* it selects something, so a second value is refused; else the last one counts */
 } option_t;
 
-/*  A command with this row goes on through other members. All others stay with their --node. */
+/*  A command that lists this option fails over to learned members. No other command does. */
 #define OPTIONS_NO_DISCOVERY                                                       \
     {                                                                              \
         "--no-discovery", .help = "use only each --node, even if all of them fail" \
@@ -58,7 +58,7 @@ typedef struct {
     /* While the secret changes, a node also listens on its client port plus this offset
      * (security/spare). Unless it is 0, connect_cluster tries both ports. */
     uint16_t spare;
-    struct directory *directory; /* that the clients of a gateway share; owned; else NULL */
+    struct directory *directory; /* shared by a gateway's clients, or NULL; owned */
     bool no_discovery;
     int timeout_ms;
     unsigned r; /* 0: the cluster's */

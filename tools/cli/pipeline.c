@@ -82,7 +82,7 @@ pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t d
         return NULL;
     }
     bool bulk = depth > 1;
-    if (patience_ms == 0) /* Such a request has no time for a try at an owner that fails. */
+    if (patience_ms == 0) /* A request then has no spare time for a failed try at an owner. */
         cw_set_discovery (client, false);
     const dispatcher_options_t dispatching = {.prepare = s_prepare,
                                               .persists = patience_ms > 0,
@@ -110,7 +110,8 @@ pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t d
     return self;
 }
 
-/*  A caller may block between two completions, so the dispatcher is corked only in here. */
+/*  Starts the gathered requests together, so that they share bundles. The dispatcher is corked only
+ *  here, because the caller may block between two completions. */
 static void s_start_gathered (pipeline_t *self)
 {
     if (self->gathered_count == 0)

@@ -45,7 +45,7 @@ void pipeline_rotate (pipeline_t *self);
 bool pipeline_is_idle (const pipeline_t *self, size_t place);
 /*  Sends a copy of the request from an idle place. */
 void pipeline_start (pipeline_t *self, size_t place, const request_t *request);
-/*  The same for an op on a key. It adds a write's `put_id`, and --r, --w and --strict. */
+/*  Calls pipeline_start after adding the op, the key, a write's `put_id`, --r, --w and --strict. */
 void pipeline_send (pipeline_t *self, size_t place, const char *op, bytes_t key,
                     request_t *request);
 /*  Reads the whole state of a key from its owners. */
@@ -54,7 +54,7 @@ void pipeline_get_whole (pipeline_t *self, size_t place, bytes_t key);
 void pipeline_set_replace (pipeline_t *self, size_t place, replace_t *replace);
 /*  Waits until `until_us` for a request to complete. Returns whether one did. */
 bool pipeline_next (pipeline_t *self, completion_t *completion, uint64_t until_us);
-/*  The same without a limit. Returns false if all places are idle. */
+/*  Works like pipeline_next without a time limit. Returns false if all places are idle. */
 bool pipeline_wait (pipeline_t *self, completion_t *completion);
 /*  Prints why a request has failed, and returns the exit status. */
 command_exit_t pipeline_fail (const completion_t *completion);

@@ -44,7 +44,8 @@ command_exit_t bulk_delete_keys (const options_t *options, const bytes_t *keys, 
             s_start (options, pipeline, last.place, &replaces[last.place], keys[begun++]);
     }
     progress_bar_break (&progress);
-    if (bytes_equal (last.message, bytes_text (PRIOR_READ_REFUSAL))) /* other keys were changed */
+    /* The refusal ends with "nothing was changed", but other keys may be deleted already. */
+    if (bytes_equal (last.message, bytes_text (PRIOR_READ_REFUSAL)))
         last.message = bytes_text (PRIOR_READ_NO_OWNER);
     command_exit_t result = done < count ? pipeline_fail (&last) : COMMAND_DONE;
     if (result != COMMAND_DONE)

@@ -13,8 +13,8 @@
 /*  The listing of one partition. */
 typedef struct part {
     key_pager_t pager;
-    uint64_t due_us; /* 0 until it has failed */
-    bool digests;    /* A node before 0.6.0 refuses them. */
+    uint64_t due_us; /* when a failed listing is retried; else 0 */
+    bool digests;    /* Digests are requested, until a node before 0.6.0 refuses that. */
     STAILQ_ENTRY (part) queue;
 } part_t;
 

@@ -22,7 +22,7 @@ command_exit_t key_scan_run (const options_t *options, cw_client_t *client, cons
                              key_scan_visit_fn *visit, void *argument, uint32_t *missing,
                              uint32_t *partitions);
 
-/*  The same listing in steps, on a pipeline that carries other requests too. */
+/*  The state of a listing that its caller drives, on a pipeline that carries other requests too. */
 typedef struct {
     /* Set by the caller: */
     pipeline_t *pipeline;
@@ -30,14 +30,14 @@ typedef struct {
     uint32_t partitions;
     uint64_t patience_us; /* a failed partition is retried until no page has come for so long */
     const char *prefix;
-    bool digests; /* `visit` wants them */
+    bool digests; /* `visit` needs `digest`. */
     unsigned r;   /* with `digests`; 0: the cluster's */
     key_scan_visit_fn *visit;
     void *argument;
     /* Results: */
-    uint64_t digest; /* of the key that `visit` has; 0: the owners differ, or did not say */
-    uint32_t done;   /* partitions */
-    bool stopped;    /* by `visit` */
+    uint64_t digest; /* of the visited key; 0: the owners differ, or did not say */
+    uint32_t done;   /* the number of completely listed partitions */
+    bool stopped;    /* `visit` has returned false. */
     /* Internal: */
     bytes_t filter; /* the part of the prefix that the nodes apply; owned */
     struct part *parts, *flying[KEY_SCAN_WIDTH_MAX];
@@ -47,7 +47,7 @@ typedef struct {
 
 void key_scan_begin (key_scan_t *self);
 void key_scan_clear (key_scan_t *self);
-/*  Asks for pages, as far as its places are idle. */
+/*  Requests a page from each idle place of the pipeline that the listing uses. */
 void key_scan_send (key_scan_t *self);
 /*  Returns false if the request was not for a page. If the listing fails, it prints the error and
  *  sets `result`. */

@@ -53,7 +53,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         s_add (&answers, &contact->answer, contact->answered_us - contact->asked_us,
                view.status.members.items[i].name, view.status.members.items[i].client);
     }
-    if (all.count == 0) /* it has no cluster yet */
+    if (all.count == 0) /* The node is in no cluster yet, or did not answer `status`. */
         s_add (&answers, &pong, took_us, bytes_text ("-"), bytes_text (options->endpoints));
     if (options->json)
         print_json_line (json_incref (answers.list), stdout, 2);

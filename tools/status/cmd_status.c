@@ -159,8 +159,8 @@ static void s_show_regions (const options_t *options, status_reply_t *status, by
     json_decref (view);
 }
 
-/*  Whether the status passes --check, or --ready if that is given. A node of 0.5.0 has no
- *  confirmation by the others, and must reach them all. */
+/*  Returns true if the status passes --check, and --ready if that is given. A node of 0.5.0 does
+ *  not report whether the other members reach it, so it must reach all of them instead. */
 static bool s_passes (const options_t *options, const status_reply_t *status)
 {
     bool older = !HAS (status_reply, status, confirmed), confirmed = older || status->confirmed;
@@ -170,7 +170,7 @@ static bool s_passes (const options_t *options, const status_reply_t *status)
            (!options_given (options, "--ready") || (status->ready && confirmed));
 }
 
-/*  Prints a node's status. Returns whether it passes. */
+/*  Prints a node's status. Returns the result of s_passes. */
 static bool s_show (const options_t *options, cw_client_t *client, status_reply_t *status,
                     bytes_t reply)
 {

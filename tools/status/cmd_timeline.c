@@ -76,7 +76,8 @@ static void s_take (timeline_t *self, const callee_t *member)
     free (name);
 }
 
-/*  A node dates its events by its own clock, so an age counts from that. */
+/*  Collects the members' events. A node dates events by its own clock, so an age in `since` is
+ *  subtracted from the time in that node's `stats`. */
 static void s_ask (timeline_t *self, const status_reply_t *view, const char *since)
 {
     roll_call_t all = {.options = self->options};

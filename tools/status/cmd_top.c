@@ -45,8 +45,8 @@ typedef struct {
     size_t count;
     char *health; /* the line and the summary of health.h */
     char *summary;
-    json_t *ranking; /* key_ranking.h */
-    bool keys_only;  /* the screen shows just that */
+    json_t *ranking; /* the busiest and largest keys (key_ranking.h) */
+    bool keys_only;  /* The screen shows the ranking in place of the tables. */
     char sort;       /* the key that selected the sort order */
     bool reversed;
 } top_t;
@@ -62,7 +62,7 @@ static void s_clear_nodes (node_t *nodes, size_t count)
     free (nodes);
 }
 
-/*  Sets the rates since the reply before. A restarted process counts from 0, and has none. */
+/*  Sets the rates since the previous reply, unless a restart has reset the node's statistics. */
 static void s_note_rates (node_t *node, const stats_reply_t *last)
 {
     const stats_reply_t *stats = &node->last;

@@ -22,7 +22,7 @@ typedef struct {
     size_t reached;
     size_t joining;
     size_t leaving;
-    size_t missing;            /* members that miss another one, which this node reaches */
+    size_t missing;            /* members that cannot reach a member which this node reaches */
     size_t near, near_reached; /* members in the node's region, if that has replicas; else all */
 } view_t;
 
@@ -277,7 +277,7 @@ void health_note_replicas (FILE *out, const status_reply_t *status)
     free (view.sorted);
 }
 
-/*  Writes the faults on the way to the members' stores. */
+/*  Reports stalled disks, closed peer ports, and members that cannot reach each other. */
 static void s_note_paths (FILE *out, const view_t *view)
 {
     if (s_name (out, view, "; the disk does not answer on ", s_has_stalled_disk) > 0)

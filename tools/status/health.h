@@ -28,8 +28,8 @@ typedef enum {
 /*  Judges a reply to `status`; the caller frees the line. */
 health_t health_judge (const status_reply_t *status, char **line);
 
-/*  The length of the line's first part. A long line about missing members ends with their names,
- *  and each further part begins with "; ". */
+/*  Returns how much of health_judge's line is the headline. That is all of it, unless a long line
+ *  names unreachable members: it is then cut after the names. Further parts begin with "; ". */
 size_t health_headline (const char *line);
 
 /*  "node2 is down. One more failure stops reads and writes." The caller frees it. */

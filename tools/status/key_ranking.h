@@ -12,8 +12,8 @@
  *  a second, of all nodes) and `bytes`. */
 json_t *key_ranking_merge (json_t *replies, size_t most);
 
-/*  Prints a table for each of the arrays that is not empty, after an empty line. Keys lose their
- *  middle to keep `width` columns; 0: they do not. */
+/*  Prints a table for each of the arrays that is not empty, after an empty line. Unless `width` is
+ *  0, long keys are shortened in the middle, so that a line fits that many columns. */
 void key_ranking_print (const json_t *ranking, size_t width, FILE *file);
 
 #endif

@@ -17,7 +17,7 @@ static bool s_reached (const status_reply_t *status, bytes_t name)
 typedef struct {
     const bool *up; /* of each node */
     size_t r, unreadable;
-    size_t min_owners; /* that a partition can reach */
+    size_t min_owners; /* the min number of reachable owners of any partition */
 } count_owners_t;
 
 static bool s_count (void *argument, size_t partition, const uint64_t *owners, size_t count)

@@ -127,7 +127,7 @@ static const char *s_name (const json_t *map)
     return name ? name : "";
 }
 
-/*  A reply's entry for the region, or NULL. */
+/*  Returns a reply's entry for the region, or NULL. */
 static const json_t *s_reported (const json_t *reply, const json_t *name)
 {
     size_t i;

@@ -1,9 +1,9 @@
 /*  regions.h - what the loss of a region would cost, for `status`, `plan` and the page.
  *
- *  A node reports only how far the regions are behind itself (coordinator/lag.h). So a
- *  region's lag is the largest that any member reports. While a member of another region is silent,
- *  the lag is unknown: that member may hold writes for it. So may one that does not know its
- *  replicas yet.
+ *  A node reports only how far the regions are behind itself (coordinator/lag.h). So a region's lag
+ *  is the largest that any member reports. While a member of another region is silent, the lag is
+ *  unknown: that member may hold writes for it. The lag is also unknown while a member has yet to
+ *  learn that the region has replicas.
  */
 #ifndef CARTWHEEL_REGIONS_H
 #define CARTWHEEL_REGIONS_H
@@ -22,7 +22,7 @@ bytes_t regions_own (const status_reply_t *status);
 /*  Whether the region has members, and the node reaches none of them. */
 bool regions_is_away (const region_status_t *region);
 
-/*  "region us has been silent for 12 s", of such a region. The caller frees it. */
+/*  Returns a text such as "region us has been silent for 12 s", which the caller frees. */
 char *regions_silence (const region_status_t *region);
 
 /*  Like health_note_replicas, for a cluster with several regions. */

@@ -20,8 +20,9 @@ void roll_call_add (roll_call_t *self, bytes_t name, const char *endpoint, const
     self->members[self->count++] = callee;
 }
 
-/*  Takes the member out of the list, or makes it. Members behind forwarded ports may share an
- *  endpoint, so the name counts too. So does the key, which a new certificate changes. */
+/*  Removes the member's entry from the list and returns it, or returns a new one. An entry must
+ *  match in endpoint, name and key: members behind forwarded ports may share an endpoint, and a new
+ *  certificate changes the key. */
 static callee_t *s_recall (roll_call_t *self, const member_status_t *member)
 {
     uint8_t key[CW_KEY_BYTES];
@@ -71,7 +72,8 @@ static bool s_ask_by_detour (const roll_call_t *self, callee_t *member, const ch
     return member->detour.busy;
 }
 
-/*  Returns the contact that the member's request waits on, if that is busy. */
+/*  Advances the member's request, and returns the contact to poll. If that contact is not busy, the
+ *  request has ended. */
 static const contact_t *s_work (callee_t *member, const char *op, uint32_t wait_ms)
 {
     if (contact_work (&member->detour)) {

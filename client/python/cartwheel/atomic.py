@@ -1,7 +1,7 @@
 """atomic.py - `create` and the atomic `update`: a decided get, then a put on its tag.
 
-`changed` says that the put has stored nothing and never will, so both begin again. They never do
-after `unknown`, which could apply the change twice.
+`changed` says that the put has stored nothing and never will, so the get and the put are repeated.
+After `unknown` they are not, since that could apply the change twice.
 """
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from .short import countdown
 
 PAUSE = 0.008  # seconds: the bound of the first pause, which is random; it doubles
 PAUSE_MAX = 0.256
-LEFT = 0.1     # a round with less time would only turn the refusal into `unknown`
+LEFT = 0.1     # an attempt with less time would only turn the refusal into `unknown`
 
 
 def change(nodes: Nodes, get: Map, put: Map, choose: Callable[[Reply], Optional[Bytes]],

@@ -35,7 +35,7 @@ def _requests(get: Get, put: Put) -> Tuple[Map, Map]:
 
 def _links(endpoints: Sequence[str], certificate: Optional[str], server_keys: Sequence[str],
            token: Optional[str]) -> Tuple[List[Link], Optional[Own]]:
-    """The given nodes and the client's keys. What the arguments leave open comes from `cluster`."""
+    """Returns the given nodes and the client's keys, with defaults from cluster.py."""
     certified = bool(certificate or server_keys)
     if certified and token is not None:
         raise ValueError("token: it cannot be combined with certificate or server_keys")

@@ -230,7 +230,7 @@ class Call:
             if answer.reply is not None and self.take(answer.reply, link, brief, held):
                 return answer.reply
             now = time.monotonic()
-            if not answer.sent and link.is_denied():  # another node may know a new token already
+            if not answer.sent and link.is_denied():  # Another node may know a new token already.
                 self.status, self.message = "forbidden", UNKNOWN
                 self.inconclusive += 1
             if self.again(answer):
@@ -249,13 +249,13 @@ class Call:
         raise self.error(link)
 
     def next_request(self) -> Map:
-        """The request of the next try, which says whether an earlier one may have been stored."""
+        """Returns the next try's request, with `again` if an earlier try may have been stored."""
         if self.marks and (self.doubtful or bytes(self.request["put_id"]) in self.nodes.doubts):
             return {**self.request, "again": True}
         return dict(self.request)
 
     def unmarks(self, answer: Answer) -> bool:
-        """Whether a node before 0.6.0 has refused `again`. The next try goes without it."""
+        """Returns True if a node before 0.6.0 has refused `again`. The next try goes without it."""
         if not self.marks or answer.reply is None or answer.reply.get("status") != "bad_request":
             return False
         self.marks = self.conditional or not str(answer.reply.get("message")).startswith("again: ")
@@ -287,7 +287,7 @@ class Call:
         status, message = reply.get("status"), reply.get("message", "")
         if not isinstance(status, str) or status not in STATUSES:
             status, message = "internal", "the reply has no status that is known here"
-        elif status == "not_found" and self.conditional:  # it only sets the end of a missing key
+        elif status == "not_found" and self.conditional:  # The write only sets an expiry time.
             raise CartwheelError(status, _sentence(message))
         elif status in ("ok", "not_found"):
             if _is_whole(self.request, reply):
@@ -325,7 +325,7 @@ class Call:
                                 ("bad_request", "bad_context", "too_large", "internal"))
         if self.doubtful and not final:
             silence = "no answer came in time"
-            if self.conditional:  # a node's advice is only about its own try
+            if self.conditional:  # The node's advice is dropped: it ignores earlier tries.
                 return CartwheelError("unknown", "the write takes effect once or never, perhaps later: %s; "
                                       "see the key by a decided get" % (self.message.partition(";")[0] or silence))
             if self.unmeasured:

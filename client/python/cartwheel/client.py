@@ -125,10 +125,9 @@ class Client(Base):
                    timeout: Optional[float] = None, quorum: Quorum = "local") -> None:
         """Like `set` for each entry of a mapping; other fields are unchanged.
 
-        `ttl` is that of each field. The entries are one write, unless they are over 4096,
-        one message cannot hold them,
-        or a member runs 0.4.0. Then an error may leave some of them stored: call again. `timeout`
-        applies to each request."""
+        `ttl` is that of each field. The entries are one write, unless there are over 4096, one
+        message cannot hold them, or a member runs 0.4.0. Then an error may leave some of them
+        stored: call again. `timeout` applies to each request."""
         get = Get(key, None, r, strict, quorum=quorum)
         put = Put(key, b"", w=w, strict=strict, ttl=ttl, quorum=quorum)
         steps = write_mapping(self._nodes, get, put, fields, self._seconds(timeout))
@@ -279,7 +278,7 @@ class Client(Base):
         Puts and deletes remove what `context` covers; then the values and amounts are added. A
         field may have one change of each kind. `ttl` and `persist` set the end of the whole key.
         `keep_ttl`, `put_id`, `if_unchanged` and `again` are as in `put`. A conditional write has no
-        add, and needs no change if it sets the end.
+        increment, and needs no changes if it sets the expiry time.
 
         With adds, the reply has their results in `count` and `counts`. Such a write takes no
         `put_id`: do not repeat it after `unknown`."""
@@ -307,7 +306,7 @@ class Client(Base):
         `merge` combines a list of siblings, which may be empty, and applies the change. It is
         called again after a concurrent write, so the change must be idempotent. If it returns
         None, the key is unchanged. With a `ttl`, even an unchanged value is written. `keep_ttl`
-        keeps the present end.
+        keeps the present expiry time.
 
         With `atomic`, no other conditional write comes between the read and the put. Only the last
         result of `merge` is stored, so it need not be idempotent. If that is None, the reply's

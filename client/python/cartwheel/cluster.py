@@ -31,7 +31,7 @@ def find(token: Optional[str] = None) -> Cluster:
 
 
 def saved_token() -> Optional[str]:
-    """The token of the cluster file. Given endpoints work even if that file is bad."""
+    """Returns the cluster file's token. A bad file is ignored, so that given endpoints work."""
     path = _path()
     try:
         return _read(path).token if path else None

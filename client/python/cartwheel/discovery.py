@@ -14,14 +14,14 @@ from typing import Any, Callable, Generator, List, Optional, Tuple
 from .link import Answer, Link, Map, Try
 from .ring import endpoint_of, key_of
 
-CONNECT = 0.25  # seconds for one address; for members it doubles with each round ...
+CONNECT = 0.25  # seconds to connect; the time doubles after each pass over the members ...
 DOUBLINGS = 3   # ... up to 2
-HOLD = 1.0      # so long a try waits for a spare, rather than go to a node that has just failed
-AGE = 10.0      # of what was learned, or a second for each member if that is more
+HOLD = 1.0      # a try's max wait for a spare, before it goes to a node that has just failed
+AGE = 10.0      # between two `status` requests, or a second per member if that is longer
 ANSWER = 2.0    # time-out of a request in the background
-LOOK = 0.02     # a try without a connection looks for another way so often
+LOOK = 0.02     # A try without a connection chooses its link again at this interval.
 LEFT = 0.1      # a refused try with less time is not sent again
-FIRST = 0.25    # so long a blocking client waits for its first `status`
+FIRST = 0.25    # a blocking client's max wait for its first `status`
 MEMBERS = 16
 
 Exchange = Generator[Try, Answer, Answer]
@@ -29,7 +29,7 @@ Errand = Generator[Try, Answer, None]
 
 
 def suits(request: Map) -> bool:
-    """Whether any member can answer the request."""
+    """Returns True if any member can answer the request."""
     return "key" in request or "partition" in request or request["op"] == "ring"
 
 
@@ -52,11 +52,11 @@ class Discovery:
         self._launch, self._close, self._switched = launch, close_link, switched
         self.closed = False
         # libzmq drops an unread reply with its connection, and a blocking client reads only in a
-        # call. So the first call stays for the members until this time; 0: they have come.
+        # call. So the first call waits for `status` until this time, which is 0 afterwards.
         self.awaited_until = 0.0
         self.spare: Optional[Link] = None
         self._proven = False
-        self._cluster = ""  # its id
+        self._cluster = ""  # the cluster's id
         self._region: object = None
         self._members: List[Tuple[str, Optional[bytes]]] = []  # endpoint and key, the best first
         self._turn = 0
@@ -68,7 +68,7 @@ class Discovery:
         self.spare, self._proven = None, False
 
     def exchange(self, one: Try, anywhere: bool) -> Exchange:
-        """Makes a try. It waits for a connection in slices, since a lookup or a search may end."""
+        """Makes a try. Waits to connect are short, so that a new address or spare is used soon."""
         roams = anywhere and self._on
         limit, refusal = one.connect_until, None
         while True:
@@ -92,11 +92,12 @@ class Discovery:
     def _note(self, link: Link, reply: Map, now: float) -> None:
         link.refuses_until = now + HOLD if _sends_away(reply) else 0.0
         if link.once:
-            reply.pop("region", None)  # it is not that of the given node
-        if "clock" in reply and now >= self._learn_at:  # older nodes name no id
+            reply.pop("region", None)  # The caller would take it for the given node's region.
+        if "clock" in reply and now >= self._learn_at:  # A node without `clock` has no cluster id.
             self.awaited_until = 0.0 if self._learn_at else now + FIRST
             self._learn_at = now + AGE
-            until = now + (ANSWER if link.once else AGE)  # a spare with a request is not replaced
+            # A busy spare cannot be replaced, so it gets less time.
+            until = now + (ANSWER if link.once else AGE)
             self._launch(_errand(Try(link, {"op": "status"}, until, until),
                                  lambda status: self._take(status, not link.once)))
 
@@ -126,11 +127,11 @@ class Discovery:
         return all(_fails(link, now) for link in self._given)
 
     def _choose(self, link: Link, now: float) -> Optional[Link]:
-        """The link for a try at this given node. None: the try waits."""
+        """Returns the link for a try at this given node, or None if it must wait for a spare."""
         if not link.connected:
             link.missed = min(link.missed, now)
         needed, spare = _fails(link, now) and self._all_fail(now), self.spare
-        if needed and now >= self._probe_at:  # an answer ends a node's silence
+        if needed and now >= self._probe_at:  # A ping shows when a given node is back.
             self._probe_at = now + HOLD
             for one in self._given:
                 self._launch(_errand(Try(one, {"op": "ping"}, now + HOLD, now + ANSWER), bool))
@@ -162,5 +163,6 @@ class Discovery:
             logging.getLogger("cartwheel").warning("all given nodes fail; %s serves", spare.endpoint)
             return
         self._close(spare)
-        yield Try(spare, {}, 0.0, min(until, now + CONNECT))  # another cluster is not asked in a loop
+        # An empty try is a pause. Without it, a node of another cluster would be asked nonstop.
+        yield Try(spare, {}, 0.0, min(until, now + CONNECT))
         self.renew()

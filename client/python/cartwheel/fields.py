@@ -17,7 +17,7 @@ from .nodes import Nodes
 from .short import overwrite, require_owner
 
 NAME_BYTES = 255
-CHANGES = 4096  # of one write that a node of 0.5.0 takes too
+CHANGES = 4096  # A node of 0.5.0 accepts no more changes in one write.
 
 FieldMapping = Union[Mapping[str, Bytes], Mapping[bytes, Bytes], Mapping[Bytes, Bytes]]
 
@@ -43,7 +43,7 @@ class _Writer:
     def __init__(self, nodes: Nodes, put: Put, timeout: float) -> None:
         self.nodes, self.timeout = nodes, timeout
         self.common = {**put.request(), "value": None, "ttl": None}
-        # By the place and size of a part, so that its repeat counts as a resend.
+        # A part, known by its place and size, keeps its put_id, so that a repeat is a resend.
         self.put_ids: Dict[Tuple[int, int], bytes] = {}
 
     def _send(self, request: Map, context: Optional[bytes]) -> Steps[Reply]:

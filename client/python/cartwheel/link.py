@@ -29,7 +29,7 @@ TIMEOUT_MS = 20000     # the longest time-out that a node accepts
 PATIENCE = 5.0         # seconds after which a socket that does not connect is replaced
 NAME_PATIENCE = 1.0    # the same if its host name has another address, or it connects only once
 GREET = 1.0            # between two pings that ask for a node's cluster
-DENIED = 0.5           # the same after a failed handshake
+DENIED = 0.5           # the age at which a socket with a failed handshake is replaced
 CONNECT_MS = 2000      # the kernel would keep trying a vanished machine for two minutes
 # Detection of a vanished machine, as in client/channel.c: DEAD_MS with unacknowledged data, TCP
 # keepalive without.
@@ -99,9 +99,9 @@ class Own:
 class Link:
     endpoint: str
     key: Optional[bytes] = None  # with CURVE, the node's public key
-    once: bool = False  # it makes no second connection, which might reach another cluster
-    # The id that its node must name before it gets a request, if any. Each connection then has a
-    # socket of its own, because ZeroMQ reconnects unnoticed.
+    once: bool = False  # The link never reconnects, because it might reach another cluster
+    # The cluster id that the node must name before it gets a request, if any. Each connection then
+    # has a socket of its own, because ZeroMQ reconnects unnoticed.
     cluster: object = None
     named: object = None  # the id that the node has named
     greet_at: float = 0.0
@@ -113,12 +113,12 @@ class Link:
     opened: float = 0.0
     heard: float = 0.0
     silent: bool = False   # the last request timed out
-    aligned: bool = True   # the socket is still as `_align` left it
+    aligned: bool = True   # Each receive has brought two frames, as `_align` requires.
     reached: bool = False  # this socket has connected at least once
     ahead_ms: Optional[int] = None  # upper bound of the node's clock minus ours; None: unknown
     address: str = ""      # the endpoint that the socket connects to
-    missed: float = math.inf  # since when calls have found it without a connection
-    refuses_until: float = 0.0  # its node has sent a call away
+    missed: float = math.inf  # since when calls have found the link without a connection
+    refuses_until: float = 0.0  # After "ask another", the node counts as failed until then.
     error: int = 0         # the errno of the last attempt to make a socket
     failures: int = 0  # consecutive
     region: str = ""  # from its replies; empty: none, or not known
@@ -137,7 +137,7 @@ class Link:
     def open(self, context: "zmq.Context[Any]", own: Optional[Own]) -> None:
         """Starts connecting. Raises zmq.ZMQError for a bad endpoint, or if sockets run out."""
         if zmq.SOCKS_PROXY in context.sockopts:
-            self.name = None  # the proxy looks it up
+            self.name = None  # The proxy resolves the host name.
         if self.name:
             self.name.refresh(True)
         known = self.name.endpoints if self.name else [self.endpoint]
@@ -224,13 +224,13 @@ class Link:
         return int(self.socket.get(zmq.EVENTS)) if self.socket is not None else 0
 
     def handshake_failure(self) -> int:
-        """The event after which ZeroMQ has given this socket up, or 0."""
+        """Returns the event after which ZeroMQ has given this socket up, or 0."""
         if self.watch is not None and not self.connected and int(self.watch.get(zmq.EVENTS)) & zmq.POLLIN:
             self.ended = int.from_bytes(self.watch.recv_multipart()[0][:2], sys.byteorder)
         return self.ended
 
     def is_denied(self) -> bool:
-        """Whether the node has refused the token."""
+        """Returns True if the node has refused the token."""
         return self.handshake_failure() == zmq.EVENT_HANDSHAKE_FAILED_AUTH
 
     def stranded(self) -> bool:

@@ -13,7 +13,7 @@ from typing import List, Optional
 
 AGE = 30.0   # seconds between two lookups of a name
 DOUBT = 1.0  # the same while no address answers
-QUICK = 0.005  # the wait for the first one, which is mostly enough
+QUICK = 0.005  # the wait for the first lookup, which is usually enough
 
 _NAMED = re.compile(r"(tcp://(?:[^;]*;)?)([\w.-]*[A-Za-z][\w.-]*):(\d+)\Z")
 
@@ -40,7 +40,7 @@ class Name:
             self._look_up()
 
     def renew(self) -> None:
-        """Waits no longer for a lookup, whose thread a `fork` may have left behind."""
+        """Allows a new lookup, because the thread of a running one does not survive a `fork`."""
         self._ended = min(self._ended, time.monotonic() - DOUBT)
 
     def _look_up(self) -> None:
@@ -56,6 +56,6 @@ class Name:
 
 
 def name_of(endpoint: str) -> Optional[Name]:
-    """None if the endpoint needs no lookup."""
+    """Returns the endpoint's host name, or None if the endpoint needs no lookup."""
     found = _NAMED.match(endpoint)
     return Name(found[1], found[2], found[3]) if found else None

@@ -165,7 +165,7 @@ class Nodes:
             self._doubted = True
             return
         ours = self._ring
-        # Another id can come only from a given node, and that says which cluster is meant.
+        # A ring with another cluster id is always adopted: only a given node can have sent it.
         if ours is not None and ring.cluster_id in (None, ours.cluster_id):
             same = ring.cluster == ours.cluster
             if same and ring.version == ours.version:

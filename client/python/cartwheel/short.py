@@ -63,7 +63,7 @@ def replace(nodes: Nodes, get: Map, put: Map, timeout: float, began: float) -> S
 
 
 def require_owner(seen: Reply) -> Reply:
-    """Refuses a read without a floor that only fallbacks have answered (client/prior_read.h)."""
+    """Raises if only fallbacks answered a read that had no floor (client/prior_read.h)."""
     if seen.no_owner or seen.stale:
         raise CartwheelError("unavailable", "the reply is stale, so fields may be missing; try "
                              "again when the owners of the key are reachable")

@@ -21,14 +21,14 @@ class Token(NamedTuple):
     spare: int
 
     def with_spares(self, endpoints: Sequence[str]) -> List[str]:
-        """The endpoints, and then their spare ports if the token has any."""
+        """Returns the endpoints, and then their spare ports if the token has any."""
         parts = [one.rpartition(":") for one in endpoints if self.spare and is_tcp(one)]
         return [*endpoints, *("%s:%d" % (host, int(port) + self.spare) for host, _, port in parts
                               if port.isdigit() and int(port) + self.spare < 65536)]
 
 
 def parse(text: str) -> Token:
-    """Its errors never quote the text."""
+    """Decodes a token. An error never quotes it, because it is secret."""
     if not isinstance(text, str):
         raise TypeError("token: a str is wanted, not %s" % type(text).__name__)
     found = _TOKEN.match(text)
