@@ -24,7 +24,6 @@ libclient_a_SOURCES = \
 	%D%/hot_key.c %D%/hot_key.h \
 	%D%/inquiry.c %D%/inquiry.h \
 	%D%/key_pager.c %D%/key_pager.h \
-	%D%/lane.c %D%/lane.h \
 	%D%/link.c %D%/link.h \
 	%D%/many.c %D%/many.h \
 	%D%/node_order.c %D%/node_order.h \
@@ -38,6 +37,7 @@ libclient_a_SOURCES = \
 	%D%/short.c \
 	%D%/single.c %D%/single.h \
 	%D%/ticket_cache.c %D%/ticket_cache.h \
+	%D%/try_queue.c %D%/try_queue.h \
 	%D%/update.c \
 	%D%/value_limit.c %D%/value_limit.h \
 	%D%/write.c %D%/write.h \

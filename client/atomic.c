@@ -31,7 +31,7 @@ static cw_status_t s_run (atomic_t *self, cw_call_t call, cw_call_options_t more
 }
 
 /*  Runs one get and one put. Sets `lost` if another write has come between them. */
-static cw_status_t s_round (atomic_t *self, bool *lost)
+static cw_status_t s_attempt (atomic_t *self, bool *lost)
 {
     const cw_call_t get = {.op = CW_GET, .key = self->put.key, .options = self->put.options};
     cw_status_t status =
@@ -64,7 +64,7 @@ static cw_status_t s_repeat (atomic_t *self)
     for (;;) {
         bool lost;
         uint64_t began_ms = clock_now_ms ();
-        cw_status_t status = s_round (self, &lost);
+        cw_status_t status = s_attempt (self, &lost);
         if (!lost)
             return status;
         uint64_t now_ms = clock_now_ms (), needed_ms = 2 * (now_ms - began_ms);

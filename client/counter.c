@@ -60,7 +60,7 @@ bool counter_take (counter_t *self, cw_client_t *client, size_t link, data_reque
         return false;
     bytes_clear (&self->ticket);
     prepared->call.is_void = false; /* The job goes on with a new ticket. */
-    bool first = status == CW_UNAVAILABLE && !self->renewed;
-    self->renewed |= first;
+    bool first = status == CW_UNAVAILABLE && !self->refused;
+    self->refused |= first;
     return first;
 }

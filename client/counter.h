@@ -20,7 +20,7 @@ bool counter_needs_ticket (const request_t *request);
 typedef struct {
     bytes_t ticket; /* owned; empty: none */
     bool needed;
-    bool renewed; /* a ticket of this job was refused */
+    bool refused; /* a ticket of this job was refused */
 } counter_t;
 
 /*  Gives the request its ticket, or turns it into a fetch. The first ticket may be a cached one. */

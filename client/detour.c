@@ -10,7 +10,7 @@
 #include "ticket_cache.h"
 
 #define CONNECT_MS 250u /* the initial time limit for connecting to one address */
-#define CONNECT_MS_MOST 2000u
+#define CONNECT_MAX_MS 2000u
 /*  A link stays with a member for this time, and then tries its given node again. The time doubles
  *  with each further stay. */
 #define STAY_MS 2000u
@@ -113,7 +113,7 @@ static bool s_has_time (const link_detour_t *self, uint64_t now_ms)
 
 static void s_allow_more_time (link_detour_t *self)
 {
-    self->connect_ms = MIN (2 * MAX (self->connect_ms, CONNECT_MS), CONNECT_MS_MOST);
+    self->connect_ms = MIN (2 * MAX (self->connect_ms, CONNECT_MS), CONNECT_MAX_MS);
 }
 
 static bool s_do_all_fail (const cw_client_t *client, uint64_t now_ms)

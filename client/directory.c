@@ -84,8 +84,8 @@ static void s_fill (directory_t *self, const cw_client_t *client, const status_r
     for (unsigned rank = 0; rank < RANKS_COUNT; rank++)
         for (size_t i = 0; i < members->count && self->count < ENTRIES_COUNT; i++) {
             const member_status_t *member = &members->items[(self->start + i) % members->count];
-            bool far = !bytes_equal (member->region, bytes_text (self->region));
-            if (rank == 2u * !member->reachable + far &&
+            bool remote = !bytes_equal (member->region, bytes_text (self->region));
+            if (rank == 2u * !member->reachable + remote &&
                 !(given && bytes_equal (member->name, status->node)))
                 s_add (self, client, member);
         }

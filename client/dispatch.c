@@ -146,7 +146,7 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request, 
     uint8_t id[LINK_ID_BYTES];
     envelope_id (client, request, id);
     envelope_quorum (client, request);
-    resend_mark (&job->resend, client, request, job->doubtful);
+    resend_set_again (&job->resend, client, request, job->doubtful);
     envelope_limit (request, restores ? link->times_restores : job->write, link, now_ms, until_ms);
     buffer_trim (buffer);
     char message[CALL_MESSAGE_CHARS];

@@ -17,7 +17,7 @@
 #include "detour.h"
 #include "homes.h"
 #include "inquiry.h"
-#include "lane.h"
+#include "try_queue.h"
 #include "messages/memory.h"
 #include "node_order.h"
 #include "owners.h"
@@ -37,9 +37,9 @@
 struct dispatcher {
     cw_client_t *client;
     dispatcher_options_t options;
-    size_t nodes;  /* link i leads to node i % nodes */
-    link_t *links; /* the watched links; for a blocking call, only that of its try */
-    lane_t *lanes; /* one for each watched link */
+    size_t nodes;            /* link i leads to node i % nodes */
+    link_t *links;           /* the watched links; for a blocking call, only that of its try */
+    try_queue_t *try_queues; /* one for each watched link */
     size_t count, max_count;
     bool blocks;
     bool pinned; /* as in the job of a blocking call */
@@ -62,9 +62,9 @@ struct dispatcher {
     char *message; /* of CALL_MESSAGE_CHARS */
 };
 
-static lane_t *s_lane (const dispatcher_t *self, const dispatch_t *job)
+static try_queue_t *s_try_queue (const dispatcher_t *self, const dispatch_t *job)
 {
-    return &self->lanes[self->blocks ? 0 : job->link];
+    return &self->try_queues[self->blocks ? 0 : job->link];
 }
 
 static bool s_is_given (const dispatcher_t *self, const link_t *link)
@@ -94,7 +94,7 @@ static uint64_t s_expiry (const dispatcher_t *self, const dispatch_t *job, bool 
 {
     if (self->stopped)
         return flying && job->write ? job->until_ms : 0;
-    return MIN (lane_expiry_ms (s_lane (self, job), job, flying), s_deadline (self, job));
+    return MIN (try_queue_expiry_ms (s_try_queue (self, job), job, flying), s_deadline (self, job));
 }
 
 static void s_note_progress (dispatcher_t *self, uint64_t now_ms)
@@ -106,8 +106,8 @@ static void s_note_progress (dispatcher_t *self, uint64_t now_ms)
 /*  Ends a job's try, and moves the job from its link's queue to another. */
 static void s_end_try (dispatcher_t *self, queue_t *from, queue_t *to, dispatch_t *job)
 {
-    lane_t *lane = s_lane (self, job);
-    lane->flying_count -= from == &lane->flying;
+    try_queue_t *tries = s_try_queue (self, job);
+    tries->flying_count -= from == &tries->flying;
     self->tries--;
     self->bytes -= job->bytes;
     s_move (from, to, job);
@@ -141,15 +141,15 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
 {
     uint64_t now_ms = now_us / 1000;
     link_t *link = &self->client->links[job->link];
-    lane_t *lane = s_lane (self, job);
-    if (lane->number == 0 || lane->number != link_number (link) ||
+    try_queue_t *tries = s_try_queue (self, job);
+    if (tries->number == 0 || tries->number != link_number (link) ||
         (link_pollfd (link).events & POLLOUT) || !s_may_carry (self, link, true, now_ms))
         return false;
     uint64_t until_ms = MIN (now_ms + dispatch_time_ms (job), s_deadline (self, job));
     if (!dispatch_encode (job, self->client, request, now_ms, until_ms, &self->buffer))
         return false;
     if (self->buffer.size == 0) {
-        s_end_try (self, &lane->held, &self->ended, job);
+        s_end_try (self, &tries->held, &self->ended, job);
         return true;
     }
     if (link_submit (link, buffer_view (&self->buffer)))
@@ -161,8 +161,8 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
     job->began_ms = now_ms;
     job->until_ms = until_ms;
     self->expiry_ms = MIN (self->expiry_ms, s_expiry (self, job, true));
-    lane->flying_count++;
-    s_move (&lane->held, &lane->flying, job);
+    tries->flying_count++;
+    s_move (&tries->held, &tries->flying, job);
     return true;
 }
 
@@ -184,7 +184,7 @@ static void s_dispatch (dispatcher_t *self)
             dispatch_route (job, self->client, &self->prepared->call, now_ms);
             self->links = &self->client->links[job->link];
             self->pinned = job->pinned;
-            lane_open (self->lanes, self->links, now_us);
+            try_queue_open (self->try_queues, self->links, now_us);
         } else
             dispatch_choose (job, self->client, request, self->options.connections > 0, self->count,
                              now_ms);
@@ -194,7 +194,7 @@ static void s_dispatch (dispatcher_t *self)
         job->until_ms = now_ms + dispatch_time_ms (job);
         self->tries++;
         self->bytes += job->bytes;
-        queue_t *held = &s_lane (self, job)->held;
+        queue_t *held = &s_try_queue (self, job)->held;
         s_move (&self->ready, held, job);
         if (job != TAILQ_FIRST (held) || !s_send (self, job, request, now_us))
             self->look_ms = 0;
@@ -221,7 +221,7 @@ static void s_go_on (dispatcher_t *self, dispatch_t *job)
     job->tries = 0;
     if (job->status == CW_NO_NODE)
         job->status = CW_TIMEOUT;
-    s_end_try (self, &s_lane (self, job)->flying, &self->ready, job);
+    s_end_try (self, &s_try_queue (self, job)->flying, &self->ready, job);
     TAILQ_REMOVE (&self->ready, job, queue);
     TAILQ_INSERT_HEAD (&self->ready, job, queue);
 }
@@ -230,11 +230,11 @@ static void s_go_on (dispatcher_t *self, dispatch_t *job)
 static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t *head,
                         bytes_t reply)
 {
-    lane_t *lane = s_lane (self, job);
+    try_queue_t *tries = s_try_queue (self, job);
     link_t *link = &self->client->links[job->link];
     link->answered_us = clock_now_us ();
-    uint64_t now_ms = lane->heard_ms = link->answered_us / 1000;
-    lane->heard_sent_ms = job->began_ms;
+    uint64_t now_ms = tries->heard_ms = link->answered_us / 1000;
+    tries->heard_sent_ms = job->began_ms;
     link->silent = 0;
     if (head->clock > 0)
         link_set_clock (link, head->clock, job->began_ms);
@@ -272,7 +272,7 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
             self->window = (self->window + 1) / 2;
         next = s_queue (self, job, dispatch_after_refusal (job, self->client, now_ms), now_ms);
     }
-    s_end_try (self, &lane->flying, next, job);
+    s_end_try (self, &tries->flying, next, job);
     return next == &self->ended;
 }
 
@@ -283,12 +283,12 @@ static void s_receive (dispatcher_t *self, size_t index, dispatch_outcome_t *out
     bytes_t reply;
     write_reply_t head; /* has all fields that replies share */
     int got = link_receive (link, &reply);
-    self->lanes[index].readable = got != 0;
+    self->try_queues[index].readable = got != 0;
     if (got <= 0 || codec_decode (&write_reply_schema, reply, &head, NULL)) {
         self->client->traffic.refused += got != 0;
         return;
     }
-    dispatch_t *job = lane_find (&self->lanes[index], head.id);
+    dispatch_t *job = try_queue_find (&self->try_queues[index], head.id);
     if (job && s_answered (self, job, &head, reply))
         *outcome = (dispatch_outcome_t){.reply = reply, .context = head.context};
     else if (!job)
@@ -299,9 +299,9 @@ static void s_receive (dispatcher_t *self, size_t index, dispatch_outcome_t *out
 /* ---- time-outs and connections ---- */
 
 /*  Gives up the tries in one of a link's queues that have timed out; with `lost`, all of them. */
-static void s_expire (dispatcher_t *self, lane_t *lane, queue_t *queue, bool lost)
+static void s_expire (dispatcher_t *self, try_queue_t *tries, queue_t *queue, bool lost)
 {
-    bool flying = queue == &lane->flying;
+    bool flying = queue == &tries->flying;
     for (dispatch_t *job = TAILQ_FIRST (queue), *after; job; job = after) {
         after = TAILQ_NEXT (job, queue);
         uint64_t expiry_ms = lost ? 0 : s_expiry (self, job, flying);
@@ -309,7 +309,7 @@ static void s_expire (dispatcher_t *self, lane_t *lane, queue_t *queue, bool los
             self->expiry_ms = MIN (self->expiry_ms, expiry_ms);
             continue;
         }
-        bool silent = lane->number != 0 && !lost;
+        bool silent = tries->number != 0 && !lost;
         dispatch_step_t step =
             dispatch_after_loss (job, self->client, flying, silent, self->pass_ms);
         s_end_try (self, queue, s_queue (self, job, step, self->pass_ms), job);
@@ -317,33 +317,33 @@ static void s_expire (dispatcher_t *self, lane_t *lane, queue_t *queue, bool los
 }
 
 /*  Advances a link's connection, and sends the tries that it holds. */
-static void s_tend (dispatcher_t *self, lane_t *lane, link_t *link)
+static void s_tend (dispatcher_t *self, try_queue_t *tries, link_t *link)
 {
-    if (lane->number != link_number (link)) {
+    if (tries->number != link_number (link)) {
         /* The same number of tries could break the next connection too. */
-        if (self->options.batch && lane->flying_count > 0)
-            self->window = (lane->flying_count + 1) / 2;
+        if (self->options.batch && tries->flying_count > 0)
+            self->window = (tries->flying_count + 1) / 2;
         ticket_cache_drop (self->client, link);
-        s_expire (self, lane, &lane->flying, true);
+        s_expire (self, tries, &tries->flying, true);
     }
     bool given = s_is_given (self, link);
-    if (!given && !self->blocks && TAILQ_EMPTY (&lane->held) && lane->flying_count == 0)
+    if (!given && !self->blocks && TAILQ_EMPTY (&tries->held) && tries->flying_count == 0)
         owners_tend (self->client, link, self->pass_ms);
     bool wanted = self->blocks || (given && self->options.connections) ||
-                  !TAILQ_EMPTY (&lane->held) || link_pollfd (link).fd >= 0 ||
+                  !TAILQ_EMPTY (&tries->held) || link_pollfd (link).fd >= 0 ||
                   (given && self->client->gateway && self->client->learn_ms == 0);
-    lane->number = wanted && link_connected (link) ? link_number (link) : 0;
-    bool waits = wanted && !s_may_carry (self, link, lane->flying_count > 0, self->pass_ms);
-    lane->unproven = waits && !given;
+    tries->number = wanted && link_connected (link) ? link_number (link) : 0;
+    bool waits = wanted && !s_may_carry (self, link, tries->flying_count > 0, self->pass_ms);
+    tries->unproven = waits && !given;
     if (waits && self->pending > 0)
         self->look_ms = MIN (self->look_ms, self->pass_ms + CONNECT_LOOK_MS);
-    for (dispatch_t *job; (job = TAILQ_FIRST (&lane->held));) {
+    for (dispatch_t *job; (job = TAILQ_FIRST (&tries->held));) {
         uint64_t now_us = clock_now_us ();
         if (now_us / 1000 >= s_deadline (self, job) ||
             !s_send (self, job, s_prepare (self, job), now_us))
             break;
     }
-    if (lane->readable || lane->number != link_number (link))
+    if (tries->readable || tries->number != link_number (link))
         self->look_ms = 0;
 }
 
@@ -353,8 +353,8 @@ static void s_follow_ring (dispatcher_t *self)
     homes_take (self->client, MAX (self->count, self->client->given));
     self->links = self->client->links;
     for (; self->count < MIN (self->client->count, self->max_count); self->count++) {
-        lane_open (&self->lanes[self->count], &self->links[self->count], clock_now_us ());
-        self->lanes[self->count].readable = true; /* A reply may be buffered already. */
+        try_queue_open (&self->try_queues[self->count], &self->links[self->count], clock_now_us ());
+        self->try_queues[self->count].readable = true; /* A reply may be buffered already. */
     }
 }
 
@@ -368,11 +368,11 @@ static void s_end_pass (dispatcher_t *self)
     if (due)
         self->expiry_ms = UINT64_MAX;
     for (size_t i = 0; i < self->count; i++) {
-        lane_t *lane = &self->lanes[i];
-        s_tend (self, lane, &self->links[i]);
-        s_expire (self, lane, &lane->held, link_is_denied (&self->links[i]));
+        try_queue_t *tries = &self->try_queues[i];
+        s_tend (self, tries, &self->links[i]);
+        s_expire (self, tries, &tries->held, link_is_denied (&self->links[i]));
         if (due)
-            s_expire (self, lane, &lane->flying, false);
+            s_expire (self, tries, &tries->flying, false);
     }
     if (self->pass_ms >= self->resume_ms || self->stopped) {
         self->resume_ms = UINT64_MAX;
@@ -423,8 +423,8 @@ static dispatch_t *s_next_ended (dispatcher_t *self, dispatch_outcome_t *outcome
             break;
         if (self->visited > self->count)
             return NULL;
-        lane_t *lane = &self->lanes[self->visited];
-        if (self->visited < self->count && lane->readable && lane->reads-- > 0)
+        try_queue_t *tries = &self->try_queues[self->visited];
+        if (self->visited < self->count && tries->readable && tries->reads-- > 0)
             s_receive (self, self->visited, outcome);
         else if (self->visited++ == self->count)
             s_end_pass (self);
@@ -460,10 +460,10 @@ void dispatcher_wake (dispatcher_t *self, const struct pollfd *items)
     self->pass_ms = clock_now_ms ();
     self->visited = 0;
     for (size_t i = 0; i < self->count; i++) {
-        lane_t *lane = &self->lanes[i];
+        try_queue_t *tries = &self->try_queues[i];
         /* Before a time-out all links are read: this process may have stalled since its poll. */
-        lane->readable |= items[i].revents != 0 || self->pass_ms >= self->expiry_ms;
-        lane->reads = lane->flying_count + READ_COUNT;
+        tries->readable |= items[i].revents != 0 || self->pass_ms >= self->expiry_ms;
+        tries->reads = tries->flying_count + READ_COUNT;
         if ((items[i].revents & POLLOUT) && self->links[i].zmtp)
             zmtp_process (self->links[i].zmtp);
     }
@@ -484,7 +484,7 @@ void dispatcher_cork (dispatcher_t *self, bool corked)
 {
     for (size_t i = 0; i < self->count; i++) {
         link_cork (&self->links[i], corked);
-        if (self->lanes[i].number != link_number (&self->links[i]))
+        if (self->try_queues[i].number != link_number (&self->links[i]))
             self->look_ms = 0;
     }
 }
@@ -529,7 +529,7 @@ dispatcher_t *dispatcher_new (cw_client_t *client, const dispatcher_options_t *o
     self->prepared = memory_new (1, sizeof *self->prepared);
     self->message = memory_new (CALL_MESSAGE_CHARS, 1);
     self->items = memory_new (self->max_count, sizeof *self->items);
-    self->lanes = memory_new (self->max_count, sizeof *self->lanes);
+    self->try_queues = memory_new (self->max_count, sizeof *self->try_queues);
     s_follow_ring (self);
     return self;
 }
@@ -541,7 +541,7 @@ void dispatcher_destroy (dispatcher_t **self_p)
         return;
     assert (self->pending == 0);
     buffer_clear (&self->buffer);
-    free (self->lanes);
+    free (self->try_queues);
     free (self->items);
     free (self->prepared);
     free (self->message);
@@ -554,12 +554,12 @@ void dispatcher_destroy (dispatcher_t **self_p)
 /*  A blocking call watches one link, so it waits in recv, and saves the system call of a poll. */
 cw_status_t dispatcher_call (cw_client_t *client, call_t *call)
 {
-    lane_t lane;
+    try_queue_t tries;
     data_request_t prepared;
     dispatcher_t self = {.prepared = &prepared,
                          .message = client->error,
                          .links = client->links,
-                         .lanes = &lane,
+                         .try_queues = &tries,
                          .items = &(struct pollfd){.revents = POLLIN},
                          .count = 1,
                          .blocks = true};

@@ -35,19 +35,19 @@ bool resend_prepare (resend_t *self, const cw_client_t *client, const request_t 
     return self->conditional && (request->again || s_is_known (self, client));
 }
 
-void resend_mark (resend_t *self, const cw_client_t *client, request_t *request, bool doubtful)
+void resend_set_again (resend_t *self, const cw_client_t *client, request_t *request, bool doubtful)
 {
     if (!HAS (request, request, put_id))
         return;
-    self->marked = !self->refused && (doubtful || s_is_known (self, client));
+    self->has_again = !self->refused && (doubtful || s_is_known (self, client));
     request->has &= ~CODEC_BIT (request, again);
-    if (self->marked)
+    if (self->has_again)
         GIVE (request, request, again, true);
 }
 
 bool resend_is_refused (resend_t *self, cw_status_t status, const char *message)
 {
-    bool refused = self->marked && !self->conditional && status == CW_BAD_REQUEST &&
+    bool refused = self->has_again && !self->conditional && status == CW_BAD_REQUEST &&
                    strncmp (message, s_refusal, sizeof s_refusal - 1) == 0;
     self->refused |= refused;
     return refused;

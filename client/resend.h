@@ -13,9 +13,9 @@
 
 /*  The state of one call, which begins as all zeros. */
 typedef struct {
-    uint64_t id;  /* a digest of its put_id; 0: it has none */
-    bool marked;  /* The last try had `again`. */
-    bool refused; /* A node has refused `again`. */
+    uint64_t id;    /* a digest of its put_id; 0: it has none */
+    bool has_again; /* The last try had `again`. */
+    bool refused;   /* A node has refused `again`. */
     bool conditional;
 } resend_t;
 
@@ -24,7 +24,8 @@ typedef struct {
 bool resend_prepare (resend_t *self, const cw_client_t *client, const request_t *request);
 
 /*  Sets or removes `again` before a try. `doubtful` says that an earlier try is in doubt. */
-void resend_mark (resend_t *self, const cw_client_t *client, request_t *request, bool doubtful);
+void resend_set_again (resend_t *self, const cw_client_t *client, request_t *request,
+                       bool doubtful);
 
 /*  Returns true if the reply refuses `again`. The next try then goes without it. */
 bool resend_is_refused (resend_t *self, cw_status_t status, const char *message);

@@ -16,7 +16,7 @@ const LEFT_MS = 100; // an attempt with less time would only turn the refusal in
 export async function change (key, choose, options, run, left) {
   if (options.putId) throw new CartwheelError("bad_request", "putId: an atomic update cannot be repeated");
   const deadline = now() + left();
-  for (let most = PAUSE_MS; ; most = Math.min(2 * most, PAUSE_MAX_MS)) {
+  for (let maxMs = PAUSE_MS; ; maxMs = Math.min(2 * maxMs, PAUSE_MAX_MS)) {
     const began = now();
     const seen = await run(getRequest(key, { ...options, decided: true }), left());
     const chosen = await choose(seen) ?? null;
@@ -28,7 +28,7 @@ export async function change (key, choose, options, run, left) {
     } catch (error) {
       if (error.status !== "changed") throw error;
     }
-    const ms = most * Math.random();
+    const ms = maxMs * Math.random();
     if (now() + ms + Math.max(LEFT_MS, 2 * (now() - began)) >= deadline) {
       throw new CartwheelError("timeout", "other writes of the key came first until the time limit; nothing was stored");
     }

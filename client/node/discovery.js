@@ -139,10 +139,10 @@ export class Discovery {
 
   /*  Tries the next member. */
   async #search () {
-    const rounds = Math.floor(this.#turn / this.#members.length);
+    const passes = Math.floor(this.#turn / this.#members.length);
     const member = this.#members[this.#turn++ % this.#members.length];
     const spare = this.#spare = new Link(member.client, this.#given[0].own, keyOf(member), true);
-    const until = now() + CONNECT_MS * 2 ** Math.min(rounds, DOUBLINGS);
+    const until = now() + CONNECT_MS * 2 ** Math.min(passes, DOUBLINGS);
     this.#searchAt = now() + CONNECT_MS;
     const { reply } = await spare.exchange({ op: "status" }, until, until);
     if (!this.#take(reply, false)) {

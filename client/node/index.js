@@ -87,7 +87,7 @@ class Call {
   #message = "";
   #sent = false;
   #doubtful = false;
-  #marks = true; // a resend has `again`, until a node before 0.6.0 refuses that
+  #usesAgain = true; // a resend has `again`, until a node before 0.6.0 refuses that
   #unanswered = 0; // consecutive tries at this node
   #inconclusive = 0; // replies in this round of the nodes that were not final
   #shed = 0; // how many of them were `overloaded`
@@ -125,7 +125,7 @@ class Call {
       deadline += heldUp;
       if (request.again && reply?.status === "bad_request" && typeof reply.message === "string" &&
         reply.message.startsWith("again: ") && !request.if_unchanged) {
-        this.#marks = false;
+        this.#usesAgain = false;
         continue;
       }
       // A node that starts holds a request for most of the try. The call then goes on.
@@ -150,7 +150,7 @@ class Call {
   /*  Returns the request of the next try, with `again` if an earlier try may have been stored. */
   #nextRequest () {
     const putId = this.#request.put_id;
-    const again = putId && this.#marks && (this.#doubtful || this.#nodes.isInDoubt(putId));
+    const again = putId && this.#usesAgain && (this.#doubtful || this.#nodes.isInDoubt(putId));
     return again ? { ...this.#request, again: true } : this.#request;
   }
 

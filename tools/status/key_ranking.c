@@ -36,7 +36,7 @@ static int s_descending (const void *left, const void *right, void *figure)
     return one < other ? 1 : one > other ? -1 : strcmp (s_key (a), s_key (b));
 }
 
-static json_t *s_rank (json_t *keys, const char *figure, size_t most)
+static json_t *s_rank (json_t *keys, const char *figure, size_t max_count)
 {
     json_t **all = memory_new (json_object_size (keys) + 1, sizeof (json_t *));
     json_t *entry, *ranked = json_array ();
@@ -48,13 +48,13 @@ static json_t *s_rank (json_t *keys, const char *figure, size_t most)
             all[count++] = entry;
     }
     qsort_r (all, count, sizeof (json_t *), s_descending, (void *) figure);
-    for (size_t i = 0; i < count && i < most; i++)
+    for (size_t i = 0; i < count && i < max_count; i++)
         json_array_append (ranked, all[i]);
     free (all);
     return ranked;
 }
 
-json_t *key_ranking_merge (json_t *replies, size_t most)
+json_t *key_ranking_merge (json_t *replies, size_t max_count)
 {
     json_t *keys = json_object (), *reply;
     const char *node;
@@ -64,8 +64,8 @@ json_t *key_ranking_merge (json_t *replies, size_t most)
         for (size_t i = 0; i < json_array_size (list); i++)
             s_add (keys, json_array_get (list, i));
     }
-    json_t *ranking = json_pack ("{s:o,s:o}", "busiest", s_rank (keys, "rate", most), "largest",
-                                 s_rank (keys, "bytes", most));
+    json_t *ranking = json_pack ("{s:o,s:o}", "busiest", s_rank (keys, "rate", max_count),
+                                 "largest", s_rank (keys, "bytes", max_count));
     json_decref (keys);
     return ranking;
 }

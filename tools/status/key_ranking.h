@@ -8,9 +8,9 @@
 #define KEY_RANKING_COUNT 10u
 
 /*  `replies` maps names of nodes to their replies, as print_json makes them. Returns a new object
- *  with the arrays `busiest` and `largest`, of at most `most` objects with `key`, `rate` (requests
- *  a second, of all nodes) and `bytes`. */
-json_t *key_ranking_merge (json_t *replies, size_t most);
+ *  with the arrays `busiest` and `largest`, of up to `max_count` objects with `key`, `rate`
+ *  (requests a second, of all nodes) and `bytes`. */
+json_t *key_ranking_merge (json_t *replies, size_t max_count);
 
 /*  Prints a table for each of the arrays that is not empty, after an empty line. Unless `width` is
  *  0, long keys are shortened in the middle, so that a line fits that many columns. */

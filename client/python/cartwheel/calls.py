@@ -191,7 +191,7 @@ class Call:
         self.conditional = "if_unchanged" in request
         self.doubtful = self.conditional and (
             "again" in request or request.get("put_id") in nodes.doubts)
-        self.marks = "put_id" in request  # a resend has `again`, until a node refuses that
+        self.uses_again = "put_id" in request  # a resend has `again`, until a node refuses that
         self.unmeasured = False  # the value is large, and the node (before 0.4.0) reports no limit
         # Unanswered tries at this node, and replies in this round that were not final.
         self.unanswered = self.inconclusive = 0
@@ -220,7 +220,7 @@ class Call:
             if self.size < LARGE or (yield from self.fits(Try(link, {"op": "ping"}, min(until, now + patience), until, weight=self.size))):
                 one = Try(link, self.next_request(), min(until, time.monotonic() + patience), until, weight=self.size)
                 answer = yield from self.nodes.discovery.exchange(one, suits(self.request))
-            if self.unmarks(answer):
+            if self.drops_again(answer):
                 now = time.monotonic()
                 continue
             self.sent |= answer.sent
@@ -250,16 +250,16 @@ class Call:
 
     def next_request(self) -> Map:
         """Returns the next try's request, with `again` if an earlier try may have been stored."""
-        if self.marks and (self.doubtful or bytes(self.request["put_id"]) in self.nodes.doubts):
+        if self.uses_again and (self.doubtful or bytes(self.request["put_id"]) in self.nodes.doubts):
             return {**self.request, "again": True}
         return dict(self.request)
 
-    def unmarks(self, answer: Answer) -> bool:
+    def drops_again(self, answer: Answer) -> bool:
         """Returns True if a node before 0.6.0 has refused `again`. The next try goes without it."""
-        if not self.marks or answer.reply is None or answer.reply.get("status") != "bad_request":
+        if not self.uses_again or answer.reply is None or answer.reply.get("status") != "bad_request":
             return False
-        self.marks = self.conditional or not str(answer.reply.get("message")).startswith("again: ")
-        return not self.marks
+        self.uses_again = self.conditional or not str(answer.reply.get("message")).startswith("again: ")
+        return not self.uses_again
 
     def fits(self, ping: Try) -> Steps[bool]:
         """Returns whether the node is there to accept the value. Raises if it is too large."""

@@ -63,7 +63,7 @@ class Discovery:
         self._learn_at = self._probe_at = 0.0
         self._hold_until: Optional[float] = None  # None: some given node serves
 
-    def renew(self) -> None:
+    def forget_spare(self) -> None:
         """Forgets the spare after all connections were dropped."""
         self.spare, self._proven = None, False
 
@@ -141,7 +141,7 @@ class Discovery:
                 return spare
             if not spare.sent and not spare.waiting:
                 self._close(spare)
-                self.renew()
+                self.forget_spare()
         if not needed:
             self._hold_until = None
             return link
@@ -152,10 +152,10 @@ class Discovery:
 
     def _search(self, now: float) -> Errand:
         """Tries the next member."""
-        rounds, index = divmod(self._turn, len(self._members))
+        passes, index = divmod(self._turn, len(self._members))
         self._turn += 1
         spare = self.spare = Link(*self._members[index], once=True)
-        until = now + CONNECT * 2 ** min(rounds, DOUBLINGS)
+        until = now + CONNECT * 2 ** min(passes, DOUBLINGS)
         answer = yield from self.exchange(Try(spare, {"op": "status"}, until, until), False)
         if self._take(answer.reply, False):
             self._proven, self._turn = True, 0
@@ -165,4 +165,4 @@ class Discovery:
         self._close(spare)
         # An empty try is a pause. Without it, a node of another cluster would be asked nonstop.
         yield Try(spare, {}, 0.0, min(until, now + CONNECT))
-        self.renew()
+        self.forget_spare()

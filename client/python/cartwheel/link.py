@@ -189,7 +189,7 @@ class Link:
         self.waiting, self.sent = [], {}
         self.tickets.clear()  # after a fork, two adds with the same ticket would count as one
         if self.name:
-            self.name.renew()
+            self.name.forget_lookup()
 
     def keep_ticket(self, key: bytes, ticket: bytes) -> None:
         if len(self.tickets) >= TICKETS:

@@ -154,7 +154,7 @@ class Many:
         del self.flying[index]
         self.news = True
         call = self.calls[index]
-        if call.unmarks(answer):
+        if call.drops_again(answer):
             self.turns[index] -= 1
             self.waiting.appendleft(index)
             return

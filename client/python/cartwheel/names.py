@@ -39,7 +39,7 @@ class Name:
         except RuntimeError:  # the interpreter is ending, or may start no thread
             self._look_up()
 
-    def renew(self) -> None:
+    def forget_lookup(self) -> None:
         """Allows a new lookup, because the thread of a running one does not survive a `fork`."""
         self._ended = min(self._ended, time.monotonic() - DOUBT)
 

@@ -73,7 +73,7 @@ class Nodes:
 
     def renew(self) -> None:
         """Forgets a pending ring request after all connections were dropped."""
-        self.discovery.renew()
+        self.discovery.forget_spare()
         self._asking = False
 
     # ---- choosing a node ----

@@ -1,6 +1,6 @@
-/*  lane.h - the dispatcher's tries on one link, and when each of them times out. */
-#ifndef CARTWHEEL_CLIENT_LANE_H
-#define CARTWHEEL_CLIENT_LANE_H
+/*  try_queue.h - the dispatcher's tries on one link, and when each of them times out. */
+#ifndef CARTWHEEL_CLIENT_TRY_QUEUE_H
+#define CARTWHEEL_CLIENT_TRY_QUEUE_H
 
 #include "dispatch.h"
 #include "link.h"
@@ -17,14 +17,14 @@ typedef struct {
     size_t reads;           /* messages that this pass may still read */
     bool readable;
     bool unproven; /* The link's node was not given, and has yet to name the cluster's id. */
-} lane_t;
+} try_queue_t;
 
 /*  Initializes an empty queue, and checks whether the idle link has lost its connection. */
-void lane_open (lane_t *lane, link_t *link, uint64_t now_us);
+void try_queue_open (try_queue_t *self, link_t *link, uint64_t now_us);
 /*  Returns the job whose flying try has this id, or NULL if that try was given up. */
-dispatch_t *lane_find (const lane_t *lane, bytes_t id);
+dispatch_t *try_queue_find (const try_queue_t *self, bytes_t id);
 /*  Returns when a held or flying try times out, ignoring its job's deadline. Each reply to an
  *  earlier try postpones that time, since the node is then working through its requests. */
-uint64_t lane_expiry_ms (const lane_t *lane, const dispatch_t *job, bool flying);
+uint64_t try_queue_expiry_ms (const try_queue_t *self, const dispatch_t *job, bool flying);
 
 #endif

@@ -1,5 +1,5 @@
-/*  lane.c - see lane.h. */
-#include "lane.h"
+/*  try_queue.c - see try_queue.h. */
+#include "try_queue.h"
 
 #include <sys/param.h>
 
@@ -7,34 +7,34 @@
 #define CONNECT_AGAIN_MS 250u /* the same for a write that this node may have received */
 #define OWNER_SILENT_MS 250u  /* After this silence, a read leaves an owner for a given node. */
 
-void lane_open (lane_t *lane, link_t *link, uint64_t now_us)
+void try_queue_open (try_queue_t *self, link_t *link, uint64_t now_us)
 {
     link_resume (link, now_us);
-    *lane = (lane_t){.number = link_number (link)};
-    TAILQ_INIT (&lane->held);
-    TAILQ_INIT (&lane->flying);
+    *self = (try_queue_t){.number = link_number (link)};
+    TAILQ_INIT (&self->held);
+    TAILQ_INIT (&self->flying);
 }
 
-dispatch_t *lane_find (const lane_t *lane, bytes_t id)
+dispatch_t *try_queue_find (const try_queue_t *self, bytes_t id)
 {
     if (id.size != LINK_ID_BYTES || id.data[0] != 0xc4) /* MessagePack: bin */
         return NULL;
     uint64_t number = bytes_read_number (id.data + 2, 8);
-    dispatch_t *job = TAILQ_FIRST (&lane->flying);
+    dispatch_t *job = TAILQ_FIRST (&self->flying);
     while (job && (int64_t) (job->id - number) < 0)
         job = TAILQ_NEXT (job, queue);
     return job && job->id == number ? job : NULL;
 }
 
-uint64_t lane_expiry_ms (const lane_t *lane, const dispatch_t *job, bool flying)
+uint64_t try_queue_expiry_ms (const try_queue_t *self, const dispatch_t *job, bool flying)
 {
     uint64_t until_ms = job->until_ms;
-    bool connects = lane->number == 0 || (lane->unproven && !flying);
+    bool connects = self->number == 0 || (self->unproven && !flying);
     if (connects && (job->links > 1 || job->owner_ms))
         return MIN (until_ms, job->began_ms + (job->repeats ? CONNECT_AGAIN_MS : CONNECT_MS));
-    if (lane->heard_sent_ms < until_ms)
-        until_ms = MAX (until_ms, lane->heard_ms + dispatch_time_ms (job));
+    if (self->heard_sent_ms < until_ms)
+        until_ms = MAX (until_ms, self->heard_ms + dispatch_time_ms (job));
     if (job->owner_ms && !job->write)
-        until_ms = MIN (until_ms, MAX (job->began_ms, lane->heard_ms) + OWNER_SILENT_MS);
+        until_ms = MIN (until_ms, MAX (job->began_ms, self->heard_ms) + OWNER_SILENT_MS);
     return until_ms;
 }
