@@ -140,6 +140,8 @@ class Rights(harness.Case):
         self.compare([status_of(clients[name], **request) for name, request in self.requests()])
         with cartwheel.Client(token=self.unknown, timeout=20) as stranger:
             self.assertEqual(status_of(stranger, "ping"), "forbidden")
+            for request in cartwheel.Get("k"), cartwheel.Put("k", bytes(1000000)):
+                self.assertEqual({one.status for one in stranger.many([request] * 3)}, {"forbidden"})
         for wrong in "", "cwu1_", self.unknown[:-9], altered(self.unknown, nodes=["ipc://x"]):
             self.assertRaisesRegex(ValueError, "not a token", cartwheel.Client, token=wrong)
 

@@ -230,9 +230,8 @@ class Call:
             if answer.reply is not None and self.take(answer.reply, link, brief, held):
                 return answer.reply
             now = time.monotonic()
-            if not answer.sent and link.is_denied():  # Another node may know a new token already.
-                self.status, self.message = "forbidden", UNKNOWN
-                self.inconclusive += 1
+            if not answer.sent and link.is_denied():
+                self.deny()
             if self.again(answer):
                 continue
             self.unanswered = 0
@@ -247,6 +246,11 @@ class Call:
                 now, pause = time.monotonic(), min(2 * pause, SHED_MOST)
                 self.inconclusive = self.shed = 0
         raise self.error(link)
+
+    def deny(self) -> None:
+        """Records that a node has refused the token. Another node may know a new one already."""
+        self.status, self.message = "forbidden", UNKNOWN
+        self.inconclusive += 1
 
     def next_request(self) -> Map:
         """Returns the next try's request, with `again` if an earlier try may have been stored."""

@@ -56,13 +56,17 @@ class Many:
 
     def run(self) -> List[Union[Reply, CartwheelError]]:
         """Gives each node a turn, until all calls are complete or the time-out passes."""
-        pause, idle = PAUSE, 0
+        pause, idle, denials = PAUSE, 0, 0
         while self.left and time.monotonic() < self.until and not self.nodes.closed:
             left = self.left
             self._turn()
             if self.doubt and self.left:  # retry at the same node, which knows the put_ids
                 self._turn()
-            if not self.left:
+            denials = denials + 1 if self.link.is_denied() else 0
+            if denials:
+                for index in self.waiting:
+                    self.calls[index].deny()
+            if not self.left or denials >= self.nodes.reach():
                 break
             idle = 0 if self.left < left else idle + 1
             if idle == 0:
