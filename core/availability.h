@@ -19,11 +19,11 @@ typedef struct {
     uint64_t spare_writes; /* likewise */
 } availability_t;
 
-/*  Whether a member that gossip reaches counts. */
+/*  Returns true if a member that gossip reaches should count as available. */
 typedef bool availability_counts_fn (const void *argument, uint64_t node);
 
 /*  `refuses` has the REFUSES_ bits of this node. If `ring` is NULL, all partitions are unreadable
- *  and unwritable. If `counts` is NULL, all members do. */
+ *  and unwritable. If `counts` is NULL, all reachable members count. */
 availability_t availability_compute (const ring_t *ring, const settings_t *settings,
                                      uint8_t refuses, availability_counts_fn *counts,
                                      const void *argument);

@@ -20,18 +20,18 @@ ballot_t ballot_accepted (const object_t *object);
 /*  Returns <0, 0 or >0. */
 int ballot_compare (ballot_t a, ballot_t b);
 
-/*  Returns true if the state has any of these parts. */
+/*  Returns true if the state has a ballot, a proposal or revisions. */
 static inline bool ballot_any (const object_t *object)
 {
     return (object->promise_us | object->promise_id | object->accepted_us | object->accepted_id |
             object->revisions.size | object->proposal.size) != 0;
 }
 
-/*  Returns a state without versions that borrows these parts. Code that builds the successor of a
- *  state begins with it. */
+/*  Returns a state without versions that borrows the object's ballots, proposal and revisions. Code
+ *  that builds the successor of a state begins with this result. */
 object_t ballot_keep (const object_t *object);
 
-/*  Likewise returns the merge of these parts of two states. */
+/*  Works as ballot_keep, but merges the ballots, proposals and revisions of two states. */
 object_t ballot_merge (const object_t *a, const object_t *b);
 
 /*  Returns a view of the versions alone. It shares the object's lists, and must not be cleared. */

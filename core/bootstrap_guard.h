@@ -47,8 +47,8 @@ bool bootstrap_guard_inherit (bootstrap_guard_t *self, const settings_t *setting
 /*  Adds or drops the sender of the hello as a witness. */
 void bootstrap_guard_take (bootstrap_guard_t *self, const settings_t *settings,
                            const hello_t *hello, uint64_t now_us);
-/*  For a hello that may be meant for the former user of this node's address. Its sender becomes no
- *  witness. If it cannot name its cluster yet, this node waits for that. */
+/*  Handles a hello that may be meant for the previous node at this address. The sender does not
+ *  become a witness. If the sender cannot name its cluster yet, this node delays founding one. */
 void bootstrap_guard_overhear (bootstrap_guard_t *self, const settings_t *settings,
                                const hello_t *hello, uint64_t now_us);
 

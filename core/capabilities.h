@@ -17,10 +17,10 @@
 #define CAPABILITY_CHANGES 8u    /* the end of a key, several changes in a write, marks of counts */
 #define CAPABILITY_REPLICAS 16u  /* a change of n: the tails of member and slot */
 #define CAPABILITY_REGIONS 32u   /* a member has named a region */
-#define CAPABILITY_LIFETIMES 64u /* an end for each version; witnesses, which need it only known */
+#define CAPABILITY_LIFETIMES 64u /* an expiry time per version; witnesses, even before `used` */
 #define CAPABILITY_OUTBOX 128u   /* a relay serves outboxes, and keeps hints; never `used` */
 #define CAPABILITY_PAXOS 256u    /* conditional writes: the tail of object */
-#define CAPABILITY_USERS 512u    /* it compares tables of users; never `used` */
+#define CAPABILITY_USERS 512u    /* gossip compares tables of users; never `used` */
 #define CAPABILITY_DELTAS 4096u  /* messages carry less than whole states; never `used` */
 /*  Records in extents (store/extents.h), and writes beyond LIMIT_OLDER_CHANGES_COUNT. */
 #define CAPABILITY_LARGE_KEYS 32768u

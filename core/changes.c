@@ -14,7 +14,7 @@
 typedef struct {
     edit_t edit;         /* borrows; the amount of an add becomes the sum of its share */
     size_t index;        /* in the changes */
-    bool met;            /* an add has met the newest share of its actor */
+    bool met;            /* The actor's newest share for this increment was already found. */
     dot_t origin;        /* of the share that an add replaces */
     uint64_t present_ms; /* the last end of the values that a put finds; 0: there are none */
 } step_t;
@@ -92,7 +92,7 @@ bool changes_made (const sibling_t *sibling, bytes_t put_id)
            bytes_equal (sibling->put_id, put_id);
 }
 
-/*  `names` is filled at the first call, since most writes need none. */
+/*  Returns true if an edit names the field. The first call fills `names`; most writes make none. */
 static bool s_names (const changes_t *self, bytes_map_t *names, bytes_t field)
 {
     if (names->entries == NULL) {
@@ -119,8 +119,8 @@ bool changes_are_in (const changes_t *self, const object_t *object, bytes_t put_
 
 /* ---- what goes ---- */
 
-/*  The hybrid clock of the new end. A late mint dates it back, so that it hides no write that was
- *  made after its time. */
+/*  Returns the hybrid clock for the new expiry version. If the expiry time passed while the mint
+ *  was on its way, the clock is set just before that time, so that later writes stay visible. */
 static uint64_t s_end_hlc (const applying_t *self)
 {
     const changer_t *changer = self->changer;
@@ -214,7 +214,7 @@ static void s_keep_ends (applying_t *self, const object_t *local)
         self->ends = key_ms;
 }
 
-/*  Takes the `ttl` off the key's own values that the new end holds for. */
+/*  Removes the `ttl` from those of the key's own values to which the new expiry time applies. */
 static void s_renew (const applying_t *self, sibling_list_t *siblings)
 {
     for (size_t i = 0; i < siblings->count; i++) {
@@ -227,7 +227,7 @@ static void s_renew (const applying_t *self, sibling_list_t *siblings)
     }
 }
 
-/*  Moves the newest shares of this actor into the adds that go on with them. */
+/*  Moves this actor's newest share of each counter into the increment that continues it. */
 static void s_take_shares (applying_t *self, sibling_list_t *siblings)
 {
     size_t kept = 0;

@@ -43,9 +43,9 @@ typedef struct {
 /*  Makes the new state, which borrows from all arguments. The caller clears it in any case. Returns
  *  false if a share or the context would be over its limit.
  *
- *  A new end replaces older ends (lifetime_replaces), and the `ttl` of the key's own values. With
- *  `keep_ttl`, a put ends with the present values of its field. The edit's own end then holds only
- *  if there are none, and the key has no end. */
+ *  A new expiry time replaces older ones (lifetime_replaces), and the `ttl` of the key's own
+ *  values. With `keep_ttl`, a put expires with the present values of its field. The edit's own
+ *  expiry time then holds only if there are none, and the key has no expiry time. */
 bool changes_apply (const changes_t *changes, const changer_t *changer, const object_t *local,
                     object_t *result);
 

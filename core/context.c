@@ -282,7 +282,7 @@ void context_join (const context_t *a, const context_t *b, context_t *result)
         s_join_scopes (a, b, result);
 }
 
-/*  Drops the witnesses of other fields, or each scope would repeat them all. */
+/*  Drops the witnesses of other fields. Otherwise each scope would repeat all witnesses. */
 static void s_drop_witnesses (dot_list_t *dots, bytes_t field)
 {
     size_t kept = 0;

@@ -60,7 +60,7 @@ void effects_publish (effects_t *self, const char *topic, const schema_t *schema
                       const void *event);
 void effects_log (effects_t *self, level_t level, const char *format, ...)
     __attribute__ ((format (printf, 3, 4)));
-/*  A line that names a key. It is not published, as the monitor stream needs no right to keys. */
+/*  Logs a line that names a key. It is not published, as monitors may have no right to keys. */
 void effects_log_private (effects_t *self, level_t level, const char *format, ...)
     __attribute__ ((format (printf, 3, 4)));
 void effects_halt (effects_t *self, const char *format, ...)

@@ -11,7 +11,8 @@ typedef struct {
     uint64_t wall_ms;
 } splitting_t;
 
-/*  If the newest end has passed, all live versions end by their notes. */
+/*  Returns true if the sibling belongs in the expired part. All expiry versions do once the newest
+ *  has passed, because the live versions then expire by their notes. */
 static bool s_has_ended (const sibling_t *sibling, const void *argument)
 {
     const splitting_t *self = argument;

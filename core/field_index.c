@@ -5,7 +5,7 @@
 
 #include "messages/memory.h"
 
-#define UNSORTED_COUNT 16u /* So many searches cost less than the sort. */
+#define UNSORTED_COUNT 16u /* Fewer linear searches than this cost less than a sort. */
 
 static int s_by_field (const void *a, const void *b)
 {

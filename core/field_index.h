@@ -16,14 +16,14 @@ typedef struct {
     object_t found;
 } field_index_t;
 
-/*  An object with all siblings of the field in the order of their dots, and perhaps with others. It
- *  is lent until the next call. */
+/*  Returns an object with all siblings of the field in the order of their dots, and perhaps with
+ *  others. The object is valid until the next call. */
 const object_t *field_index_narrow (field_index_t *self, bytes_t field);
 void field_index_clear (field_index_t *self);
 
-/*  The siblings by field and dot. They borrow from the object, and the caller frees the list. */
+/*  Returns the siblings sorted by field and dot. The caller frees the list, whose items borrow. */
 sibling_list_t field_index_sort (const object_t *object);
-/*  The part of such a list that has one field. */
+/*  Returns the siblings of one field, as a view into a list from field_index_sort. */
 sibling_list_t field_index_range (sibling_list_t sorted, bytes_t field);
 
 #endif

@@ -16,7 +16,7 @@ typedef struct {
     const fold_step_t *step;
     object_t *result;
     key_ends_t ends;
-    uint64_t ends_ms; /* the last end among the shares of the count at hand */
+    uint64_t ends_ms; /* the latest expiry time among the shares of the current counter */
     uint64_t counter; /* of the last new plan */
     uint64_t digest;
     bool changed;
@@ -96,7 +96,8 @@ static int s_by_field (const void *a, const void *b)
     return order != 0 ? order : context_compare_dots (other.dot, one.dot);
 }
 
-/*  A fold has one end, so it takes only the shares that end last. A purge removes the others. */
+/*  Returns true if the sibling expires at another time than the counter's last share. A fold has
+ *  one expiry time, so it leaves such shares to a purge. */
 static bool s_ends_apart (const folder_t *self, const sibling_t *sibling)
 {
     return !(sibling->flags & SIBLING_MARK) && key_end_of (&self->ends, sibling) != self->ends_ms;
@@ -159,8 +160,8 @@ static void s_plan (folder_t *self, const object_t *count)
     self->changed = true;
 }
 
-/*  Turns the plan into a share, with the origin of an earlier fold or of the oldest part. False if
- *  a write has removed something of a part, or their ends differ. */
+/*  Turns the plan into a share, with the origin of an earlier fold or of the oldest part. Returns
+ *  false if a write has removed something of a part, or the parts' expiry times differ. */
 static bool s_carry_out (const folder_t *self, object_t *count, sibling_t *plan)
 {
     sibling_t *parts[PARTS_COUNT], *oldest = NULL;

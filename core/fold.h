@@ -35,8 +35,8 @@ typedef struct {
 
 /*  Takes the step, and drops the marks of past actors that have no share. The caller clears the
  *  result, which borrows from the object. Returns 0 if nothing changes, or a proposal is open.
- *  Otherwise it returns a digest of all that the step depends on, which new adds and values do not
- *  change. */
+ *  Otherwise it returns a digest of all that the step depends on, which new increments and values
+ *  do not change. */
 uint64_t fold_advance (const object_t *object, const fold_step_t *step, object_t *result);
 
 #endif

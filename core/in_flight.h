@@ -66,11 +66,11 @@ typedef struct {
 void in_flight_send (in_flight_t *self, uint64_t owner, in_flight_state_t *state, uint64_t now_us,
                      effects_t *effects);
 
-/*  Likewise, but returns the message for the caller to send. */
+/*  Works as in_flight_send, but returns the message for the caller to send. */
 message_t *in_flight_enter (in_flight_t *self, uint64_t owner, in_flight_state_t *state,
                             uint64_t now_us);
 
-/*  The entry of a request, or NULL. */
+/*  Returns the entry of a request, or NULL. */
 in_flight_entry_t *in_flight_find (in_flight_t *self, uint64_t request);
 /*  Ends an entry, which frees its place. */
 void in_flight_end (in_flight_t *self, in_flight_entry_t *place, in_flight_entry_t *ended);

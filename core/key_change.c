@@ -25,7 +25,7 @@ bool key_change_step (size_t number, size_t members, bool force, key_step_t *ste
     const key_step_t rounds[] = {
         {.action = force ? NULL : "check", .spare = true, .awaits = true},
         {.action = "switch", .spare = true, .awaits = true, .wait_ms = HEAL_MS},
-        {.action = "close"}, /* on the usual port, which stays open for the reply */
+        {.action = "close"}, /* It uses the usual port, which stays open for the reply. */
     };
     if (number >= members * (sizeof rounds / sizeof *rounds))
         return false;

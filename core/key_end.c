@@ -32,9 +32,9 @@ uint64_t key_end_of (const key_ends_t *ends, const sibling_t *version)
     for (size_t i = ends->count; i-- > 0;) {
         const sibling_t *end = ends->items[i];
         uint64_t its_ms = key_end_read (end);
-        if (end->hlc < version->hlc) /* it holds for the writes before its time */
+        if (end->hlc < version->hlc) /* It applies to writes made before it passes. */
             ends_ms = version->hlc >> 16 < its_ms ? its_ms : noted_ms;
-        else if (end->hlc >> 16 < ends_ms || end->note <= version->hlc) /* it came in time */
+        else if (end->hlc >> 16 < ends_ms || end->note <= version->hlc) /* a timely renewal */
             ends_ms = its_ms;
     }
     return ends_ms;
@@ -61,7 +61,7 @@ const sibling_t *key_end_find (const object_t *object)
     return ends.count > 0 ? ends.items[0] : NULL;
 }
 
-/*  The earliest and the latest key_end_of. Without values and shares, the first is the greater. */
+/*  Finds the min and max key_end_of over all values and shares. If there are none, min > max. */
 static void s_span (const object_t *object, uint64_t *first_ms, uint64_t *last_ms)
 {
     key_ends_t ends;

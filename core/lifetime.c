@@ -21,13 +21,13 @@ lifetime_t lifetime_view (const object_t *object, uint64_t time_ms)
             alive.since = sibling->hlc < alive.since ? sibling->hlc : alive.since;
         }
     }
-    /* A new end replaces these, so it holds for all that they hold for. */
+    /* A new expiry time replaces those that have not passed, so it inherits their `since`. */
     for (size_t i = 0; i < ends.count && key_end_read (ends.items[i]) > time_ms; i++)
         alive.since = ends.items[i]->note < alive.since ? ends.items[i]->note : alive.since;
     return alive.ends_ms > 0 ? alive : ended;
 }
 
-/*  The time of the newest end. */
+/*  Returns the time of the newest expiry version, or UINT64_MAX. */
 static uint64_t s_newest_ms (const object_t *object)
 {
     const sibling_t *newest = key_end_find (object);
@@ -60,7 +60,8 @@ bool lifetime_has_fields (const object_t *object, const context_t *seen, uint64_
     return false;
 }
 
-/*  Whether the client knew of each end of the state. A read of one field has them in its scope. */
+/*  Returns true if the client has seen all expiry versions of the state. After a read of one field,
+ *  the context has them in that field's scope. */
 static bool s_knows_ends (const object_t *local, const context_t *context)
 {
     key_ends_t ends;
@@ -77,7 +78,7 @@ lifetime_t lifetime_choose (const object_t *local, const context_t *context, lif
     bool misjudged = carried.since == LIFETIME_ENDED && carried.ends_ms > time_ms + LIMIT_CLOCK_MS;
     if (misjudged || !s_knows_ends (local, context))
         return lifetime_view (local, time_ms);
-    if (carried.ends_ms == 0) { /* the client has seen no end, so the home's are outdated */
+    if (carried.ends_ms == 0) { /* The client saw no expiry time, so the home's are outdated. */
         carried = lifetime_view (local, time_ms);
         carried.ends_ms = carried.since == LIFETIME_ENDED ? carried.ends_ms : UINT64_MAX;
     } else if (carried.ends_ms <= time_ms)
@@ -131,7 +132,7 @@ void lifetime_hand_down (const key_writer_t *writer, bool renews, object_t *resu
         if ((version->flags & SIBLING_DELETED) || version->hlc > writer->ends.items[0]->hlc)
             continue;
         uint64_t before_ms = key_end_of (&writer->ends, version);
-        /* A merge prefers the greater note. */
+        /* A note can only be raised, because a merge prefers the greater one. */
         if (before_ms > version->note && !(renews && before_ms > writer->time_ms) &&
             before_ms != key_end_of (&left, version))
             version->note = before_ms;

@@ -1,58 +1,59 @@
-/*  lifetime.h - what a write does about the end of its key. key_end.h has the reader's part, and
+/*  lifetime.h - how a write treats the expiry time of its key. key_end.h has the reader's part, and
  *  docs/algorithms.md the rules and their reasons.
  *
- *  A writer acts on the key's lifetime as it has seen it (lifetime_t): by its read, whose context
- *  carries it, or else by the home's state. Either may have missed a renewal. So a write to an
- *  ended key begins a new lifetime beside the old one, and removes nothing.
+ *  A writer acts on the key's lifetime as it has seen it (lifetime_t). That view comes from the
+ *  client's context, or else from the home's state. Either may have missed a renewal. So a write to
+ *  an expired key begins a new lifetime beside the old one, and removes nothing.
  *
- *  These rules need CAPABILITY_LIFETIMES. Without it a write removes an ended key, as 0.5.0 does.
+ *  These rules need CAPABILITY_LIFETIMES. Without it a write removes an expired key, as in 0.5.0.
  */
 #ifndef CARTWHEEL_LIFETIME_H
 #define CARTWHEEL_LIFETIME_H
 
 #include "key_end.h"
 
-/*  The lifetime that a reader of the state sees at `time_ms`. */
+/*  Returns the lifetime that a reader of the state sees at `time_ms`. */
 lifetime_t lifetime_view (const object_t *object, uint64_t time_ms);
 
-/*  Whether the next write removes the whole state: the key is empty, and its newest end has yet to
- *  pass. Unless the cluster has the capability (`capable`), also if that end has passed. */
+/*  Returns true if the next write removes the whole state: the key is empty, and its newest expiry
+ *  time has yet to pass. Without CAPABILITY_LIFETIMES (`capable`), an expired key also counts. */
 bool lifetime_is_over (const object_t *object, uint64_t time_ms, bool capable);
 
-/*  Whether the key has fields, so that a put of its own value leaves them and the end. While an end
- *  has yet to pass, the fields of earlier lifetimes do not count. Nor do those that `seen` covers,
- *  unless that is NULL. */
+/*  Returns true if the key has fields. A put of its own value then keeps them and the expiry time.
+ *  Fields that `seen` covers are ignored; `seen` may be NULL. While an expiry time has yet to pass,
+ *  the fields of earlier lifetimes are ignored too. */
 bool lifetime_has_fields (const object_t *object, const context_t *seen, uint64_t time_ms);
 
-/*  The lifetime on which a write acts. `carried` is that of the client's context. It counts unless
- *  the home has an end of which the client did not know. */
+/*  Returns the lifetime on which a write acts. That is `carried`, from the client's context, unless
+ *  the home has an expiry version that the client has not seen. */
 lifetime_t lifetime_choose (const object_t *local, const context_t *context, lifetime_t carried,
                             uint64_t time_ms);
 
-/*  A write at its home. */
+/*  What a write knows about its key's expiry, at the home that mints it. */
 typedef struct {
     lifetime_t seen;  /* from lifetime_choose */
-    uint64_t time_ms; /* by which it judges ends */
-    uint64_t note;    /* of its values and shares */
+    uint64_t time_ms; /* Expiry times are compared with this time. */
+    uint64_t note;    /* the expiry time that new values and shares note, or 0 */
     key_ends_t ends;  /* of the home's state */
 } key_writer_t;
 
-/*  Whether a value or a share is alive both for the writer and by its home's state. */
+/*  Returns true if a value or a share is alive both for the writer and by its home's state. */
 bool lifetime_includes (const key_writer_t *writer, const sibling_t *version);
 
-/*  Whether an add goes on with this share, its actor's newest. `writer` may be NULL. */
+/*  Returns true if an increment continues this share, its actor's newest. `writer` may be NULL. */
 bool lifetime_continues (const key_writer_t *writer, const sibling_t *share);
 
-/*  Whether a new end replaces this older one. An end that has passed stays, because it hides the
- *  versions of its lifetime. `writer` may be NULL. */
+/*  Returns true if a new expiry version replaces this older one. One that has passed stays, because
+ *  it hides the versions of its lifetime. `writer` may be NULL. */
 bool lifetime_replaces (const key_writer_t *writer, const sibling_t *end);
 
-/*  An object_goes_fn for a key_writer_t that sets an end: whether the sibling is of the lifetime
- *  before the last. So a busy key, which no purge finds unchanged, holds about two lifetimes. */
+/*  Returns true if the sibling belongs to the lifetime before the last one. A write that sets an
+ *  expiry time removes such siblings, so a key that is too busy for a purge holds about two
+ *  lifetimes. This is an object_goes_fn, and `writer` is a key_writer_t. */
 bool lifetime_is_outlived (const sibling_t *sibling, const void *writer);
 
-/*  If the write has removed an end and left a version that is older, that version notes its end.
- *  `renews`: the write has set a new end, which holds for the live ones. */
+/*  If the write has removed an expiry version, copies its time into the notes of the older versions
+ *  that stay. With `renews`, it skips live versions, which get the new expiry time. */
 void lifetime_hand_down (const key_writer_t *writer, bool renews, object_t *result);
 
 #endif

@@ -17,9 +17,9 @@
  *  out: their actors are the least likely to add again. */
 bytes_t mark_carry (const object_t *object, const bytes_t *field);
 
-/*  The same for the reply to a write: the request's `carried`, and the marks of the result. Its
- *  context covers the marks that these have replaced, so a stale home would otherwise drop those
- *  and leave none. The bytes are empty if `carried` suffices. */
+/*  Encodes the shares for the reply to a write: the request's `carried`, and the result's marks.
+ *  The reply's context covers the older marks, so without the new ones a stale home would drop
+ *  those and leave none. Returns empty bytes if `carried` suffices. */
 bytes_t mark_carry_on (bytes_t carried, const object_t *result, const context_t *reply);
 
 /*  The version for a mark. It owns its value, and borrows its field. */

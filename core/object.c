@@ -142,8 +142,9 @@ static void s_keep_latest (sibling_list_t *siblings)
     siblings->count = kept;
 }
 
-/*  Of two forms of one version. A version may lose its value, and a renewal that an owner has
- *  missed overrides that. Programs of 0.5.0 drop notes. */
+/*  Returns true if a merge prefers `one` to `other`, two forms of the same version. By their flags,
+ *  expired wins over plain, and renewed over expired. Then the greater note wins, because 0.5.0
+ *  drops notes. */
 static bool s_is_later (const sibling_t *one, const sibling_t *other)
 {
     return one->flags != other->flags ? one->flags > other->flags : one->note > other->note;

@@ -49,7 +49,7 @@ sibling_t object_lend (const sibling_t *sibling);
 void object_insert (sibling_list_t *siblings, sibling_t sibling);
 /*  Brings siblings into that order. */
 void object_sort (sibling_list_t *siblings);
-/*  The sibling with that dot, or NULL. */
+/*  Returns the sibling with that dot, or NULL. */
 static inline const sibling_t *object_at (const object_t *object, dot_t dot)
 {
     for (size_t low = 0, high = object->siblings.count; low < high;) {
@@ -84,7 +84,7 @@ bool object_covers (const context_t *context, const sibling_t *sibling);
 
 /*  Merges two states: the siblings that neither has seen replaced, and the union of the contexts.
  *  Of two forms of one version, that with the greater flags is the later. Commutative, associative
- *  and idempotent. Versions go with their witness (witness.h). */
+ *  and idempotent. It drops versions whose witness was removed (witness.h). */
 void object_merge (const object_t *a, const object_t *b, object_t *result);
 /*  The merge of two encoded states, owned. Empty if it equals `a`, is too large, or a state is
  *  invalid. */
@@ -109,9 +109,9 @@ size_t object_live (const object_t *object);
 uint64_t object_value_bytes (const object_t *object);
 /*  The newest hybrid clock of its siblings, 0 when there are none. */
 uint64_t object_hlc (const object_t *object);
-/*  Whether it has fields, counts or ballots, which programs of 0.3.0 would lose. */
+/*  Returns true if the state has fields, counters or ballots, which 0.3.0 would lose. */
 bool object_typed (const object_t *object);
-/*  Whether a sibling other than a witness has one of these flags. */
+/*  Returns true if a sibling other than a witness has one of these flags. */
 bool object_has (const object_t *object, unsigned flags);
 /*  Whether a value or a share belongs to a field. */
 bool object_has_fields (const object_t *object);
@@ -125,7 +125,7 @@ uint64_t object_ends (const object_t *object);
  *  delete. A version of the key's own value stays without the value. So no older one wins under
  *  last-write-wins, and a renewal that this owner has missed still holds. */
 void object_expire (const object_t *object, uint64_t wall_ms, object_t *result);
-/*  The number of idle entries in its context: their actors have no sibling and no exception. */
+/*  Returns the number of idle context entries, whose actors have no sibling and no exception. */
 size_t object_idle (const object_t *object);
 /*  Whether the object covers all dots of the actor up to `dot`, and has none of them as a sibling.
  *  Then no merge can bring one back. */
@@ -152,7 +152,7 @@ typedef struct {
     uint64_t note; /* likewise (key_end.h) */
     bytes_t field; /* likewise; empty: the key's own value */
     bool fields;   /* the client has seen that the key has fields */
-    /* Unseen equal values of this time or later stay; 0: none do. */
+    /* A put replaces unseen equal values only if they are older than this. 0 sets no limit. */
     uint64_t spared_hlc;
 } write_t;
 

@@ -25,7 +25,7 @@ enum {
 /*  The members of an encoded sibling: without its tail, and up to each member of the tail. */
 enum { MEMBERS_PLAIN = 5, MEMBERS_ENDS, MEMBERS_FIELD, MEMBERS_NOTE };
 
-/*  Likewise of a state: without ballots, with revisions, and with a proposal too. */
+/*  The members of an encoded state: without ballots, with revisions, and with a proposal too. */
 enum { MEMBERS_DATA = 2, MEMBERS_REVISIONS = 7, MEMBERS_PROPOSAL };
 
 #define FIXARRAY_MOST 15u
@@ -146,7 +146,7 @@ static void s_read_context (reader_t *reader, context_t *context)
     }
 }
 
-/*  Returns the reader behind these siblings. Without calls it stays in registers. */
+/*  Reads the siblings, and returns the advanced reader. `flatten` keeps the reader in registers. */
 __attribute__ ((flatten)) static reader_t s_read_siblings (reader_t reader, sibling_list_t siblings)
 {
     for (size_t i = 0; i < siblings.count; i++) {

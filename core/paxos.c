@@ -21,7 +21,7 @@ revision_tag_t paxos_tag (const object_t *object, uint64_t key_hash, uint64_t ti
     key_end_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
-        if (sibling->flags & SIBLING_MARK) /* It changes the value of a counter. */
+        if (sibling->flags & SIBLING_MARK) /* A mark changes the value of a counter. */
             marks = s_digest (marks, sibling->dot, 0);
         uint64_t expires_ms =
             sibling->flags & SIBLING_DELETED ? 0 : key_end_expiry (&ends, sibling);
@@ -52,7 +52,7 @@ void paxos_base (const object_t *seen, object_t *base)
 {
     object_t data = ballot_strip (seen), proposal;
     data.revisions = bytes_lend (seen->revisions);
-    object_decode (seen->proposal, &proposal); /* A malformed one is empty. */
+    object_decode (seen->proposal, &proposal); /* A malformed proposal decodes as empty. */
     object_merge (&data, &proposal, base);
     object_clear (&proposal);
 }
@@ -96,7 +96,7 @@ paxos_verdict_t paxos_judge (const paxos_write_t *write, bytes_t revisions, revi
         return PAXOS_DONE;
     if (tag.revision == write->tag.revision && (write->merges || tag.digest == write->tag.digest))
         return PAXOS_APPLY;
-    /* Each try would have made the revision that follows its tag. */
+    /* A try can only make the revision after its tag. If another write made it, all tries fail. */
     if (!write->doubtful || revisions_follow (revisions, write->tag.revision))
         return PAXOS_CHANGED;
     return revisions_dropped (revisions) > write->tag.revision ? PAXOS_FORGOTTEN : PAXOS_OVERRULE;

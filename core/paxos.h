@@ -15,7 +15,7 @@
 revision_tag_t paxos_tag (const object_t *object, uint64_t key_hash, uint64_t time_ms);
 /*  Returns the bytes that a client carries. The caller owns them. */
 bytes_t paxos_encode_tag (revision_tag_t tag);
-/*  `bytes` has LIMIT_TAG_BYTES. */
+/*  Decodes a client's tag, which must have LIMIT_TAG_BYTES. */
 revision_tag_t paxos_decode_tag (bytes_t bytes);
 
 /*  Makes the *base* of a state: its data merged with its open proposal, without ballots. The result

@@ -34,7 +34,7 @@ enum {
     REFUSES_HINTS = 2,        /* limits/hints is reached: it keeps no more writes for others */
     REFUSES_REPAIR = 4,       /* it still counts its keys, and is no source for others */
     REFUSES_ADDS = 8,         /* it stops, and its tickets end with it */
-    REFUSES_COPIES = 16,      /* the rest of its disk is for clients: it takes no more slots */
+    REFUSES_COPIES = 16,      /* it takes no more slots, to keep its disk's room for clients */
     REFUSES_UNCHECKED = 32,   /* it joins, and has not checked its peer port yet */
     REFUSES_STALLED = 64,     /* its disk does not answer */
     REFUSES_COMPARISONS = 128 /* between distant nodes: it delivers a backlog of hints */
@@ -68,15 +68,15 @@ bool ring_reachable (const ring_t *self, uint64_t node);
 bool ring_takes_states (const ring_t *self, uint64_t node);
 /*  The REFUSES_ bits that another node last reported. For `ring_self` use ring_refused. */
 uint8_t ring_refuses (const ring_t *self, uint64_t node);
-/*  Gossip's last news of a member. Zeroed for this node, and for one that is no member. */
+/*  Returns gossip's last report of a member. It is zeroed for this node and for non-members. */
 const peer_status_t *ring_peer (const ring_t *self, uint64_t node);
 /*  The version that another node last reported (release.h); 0: none. */
 uint32_t ring_release (const ring_t *self, uint64_t node);
 /*  The round trip of gossip's probes to a node; 0: unknown, or the node is this one. */
 uint64_t ring_distance_us (const ring_t *self, uint64_t node);
-/*  Whether a link lies between: the node is in another region, or its round trip is long. */
+/*  Returns true if the node is in another region, or its round trip is long. */
 bool ring_is_distant (const ring_t *self, uint64_t node);
-/*  Whether another node has reported CAPABILITY_OUTBOX; whether it takes hints. */
+/*  The first returns true if a peer has CAPABILITY_OUTBOX, the second if it takes hints. */
 bool ring_relays (const ring_t *self, uint64_t node);
 bool ring_keeps_hints (const ring_t *self, uint64_t node);
 /*  The REFUSES_ bits of this node, from the store_stats of its replica. */
@@ -84,8 +84,8 @@ uint8_t ring_refused (const store_stats_reply_t *stats);
 /*  A member that has not reported all these CAPABILITY_ bits, or NULL. Until it reports to this
  *  process its row counts, and `asked` is set if it is reachable. This node itself has all. */
 const member_t *ring_lacking (const ring_t *self, uint32_t capabilities, bool *asked);
-/*  Whether they are in use, or no member lacks them. It holds before this node hears of their first
- *  use, also while it is cut off. */
+/*  Returns true if the capabilities are in use, or no member lacks them. So the result is true even
+ *  if this node is cut off, and has not heard of their first use. */
 bool ring_supports (const ring_t *self, uint32_t capabilities);
 /*  The time on a member's wall clock, by its last report; 0: unknown. `wall_ms` is this node's. */
 uint64_t ring_wall_ms (const ring_t *self, uint64_t node, uint64_t wall_ms, uint64_t now_us);
@@ -108,7 +108,7 @@ bool ring_settled (const ring_t *self);
 bool ring_heard (const ring_t *self);
 /*  Likewise each member of this node's region. */
 bool ring_heard_near (const ring_t *self);
-/*  Whether this node serves from a folder that no member has checked (gossip/incarnation.h). */
+/*  Returns true if no member has checked this node's folder yet (gossip/incarnation.h). */
 bool ring_unconfirmed (const ring_t *self);
 
 /*  Whether the ring has a newer version of any slot than the list. A version that the list lacks
@@ -151,8 +151,8 @@ uint64_t ring_first (const ring_t *self, uint32_t partition);
 /*  The slot of the partition that `node` owns, or -1. A closing one only if it has no other. */
 int ring_slot_of (const ring_t *self, uint32_t partition, uint64_t node);
 
-/*  If the slot is in another region, a hint for it here is for all slots that serve there. Returns
- *  a bit for each of those; 0 for any other slot, also for one out of range. */
+/*  Returns a bit for each slot that serves in the region of a remote `slot`, because one outbox
+ *  hint stands for them all. Returns 0 if the slot is local or out of range. */
 unsigned ring_outbox_slots (const ring_t *self, uint32_t partition, uint8_t slot);
 
 /*  How many slots of the partition have an owner. */

@@ -1,4 +1,4 @@
-/*  ring_links.c - the part of ring.h about nodes and slots behind a link. */
+/*  ring_links.c - the part of ring.h about distant nodes and remote slots. */
 #include "ring.h"
 
 #include "capabilities.h"

@@ -13,7 +13,7 @@
 
 /*  The arguments of `create`. A role copies the values that it keeps. The node owns the store. */
 typedef struct {
-    /* That the node may use, for memory_share.h; 0: no limit. */
+    /* The node may use this much memory (memory_share.h). 0 sets no limit. */
     uint64_t memory_bytes;
     const settings_t *settings;
     store_t *store;      /* NULL for all but the replica */

@@ -9,13 +9,13 @@
 
 #include "messages/bytes.h"
 
-/*  `secret` is keyring_t.cursor_key. The caller owns both results. */
+/*  Returns the cursor for a key, which the caller owns. `secret` is keyring_t.cursor_key. */
 bytes_t sealed_key_new (bytes_t key, bytes_t secret);
-/*  Empty if the cursor is damaged, or was sealed under another secret. */
+/*  Returns the owned key, or empty bytes if the cursor is damaged or has another secret. */
 bytes_t sealed_key_open (bytes_t cursor, bytes_t secret);
-/*  Whether the cursor has that form. */
+/*  Returns true if the cursor has the prefix and size of a sealed one. */
 bool sealed_key_is (bytes_t cursor);
-/*  The hash of a cursor's key. If it is sealed, the low half is 0. */
+/*  Returns the hash of a cursor's key. For a sealed cursor, the low 32 bits are 0. */
 uint64_t sealed_key_hash (bytes_t cursor);
 
 #endif

@@ -95,7 +95,7 @@ bool share_sum (const object_t *object, bytes_t field, int64_t *sum)
     return counted;
 }
 
-/*  The share that the addition replaces, or NULL. */
+/*  Returns the share that the increment replaces, or NULL. */
 static const sibling_t *s_replaced (const object_t *local, const addition_t *addition)
 {
     for (size_t i = local->siblings.count; i-- > 0;) {

@@ -22,12 +22,12 @@ typedef struct {
     uint64_t hlc;
     bytes_t field; /* of the count; empty: the key's own */
     int64_t amount;
-    const key_writer_t *writer; /* NULL: the key has no end */
+    const key_writer_t *writer; /* NULL: the key has no expiry time */
 } addition_t;
 
-/*  Adds to the newest share of the dot's actor, or begins a share if that one has ended. The result
- *  lends from both arguments. Returns false, with an empty result, if the share would be beyond
- *  LIMIT_COUNT_MOST. */
+/*  Adds to the newest share of the dot's actor, or begins a share if that one has expired. The
+ *  result borrows from both arguments. Returns false, with an empty result, if the share would be
+ *  beyond LIMIT_COUNT_MOST. */
 bool share_add (const object_t *local, const addition_t *addition, object_t *result);
 
 /*  A share with the dot, time and field of `addition`, and its amount as the whole sum. It owns its

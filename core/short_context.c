@@ -21,13 +21,13 @@ bytes_t short_context_trim (const short_context_t *self)
 bytes_t short_context_restore (const short_context_t *self, const object_t *state)
 {
     seen_times_t times = self->times;
-    times.shares = mark_carry (state, NULL); /* a write marks only those that it covers */
+    times.shares = mark_carry (state, NULL); /* A write marks only the shares that it covers. */
     bytes_t sealed = context_seal (&self->context, self->key_hash, times);
     bytes_clear (&times.shares);
     return sealed;
 }
 
-/*  Seals a context, joined with `more` unless that is NULL. Empty if it is too long. */
+/*  Seals a context, joined with `more` unless that is NULL. Returns no bytes if it is too long. */
 static bytes_t s_seal (const short_context_t *self, const context_t *context, const context_t *more)
 {
     short_context_t both = *self;
@@ -39,7 +39,7 @@ static bytes_t s_seal (const short_context_t *self, const context_t *context, co
     return sealed;
 }
 
-/*  The state's context without the live versions that the client has not seen. */
+/*  Seals the state's context without the live versions that the client has not seen. */
 static bytes_t s_condense (const short_context_t *self, const object_t *state, bytes_t read)
 {
     context_t shown;

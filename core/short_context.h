@@ -8,7 +8,7 @@
 
 #include "object.h"
 
-/*  Stands for shares (mark.h) that were left out. A write finds none in it. */
+/*  This placeholder replaces shares (mark.h) that were left out. A write reads it as no shares. */
 #define SHORT_CONTEXT_NO_SHARES "?"
 
 /*  A client's context as context_open gives it. The caller owns the results of all functions. */
@@ -19,13 +19,14 @@ typedef struct {
     size_t max_bytes;
 } short_context_t;
 
-/*  Seals it. While it is too long, the shares are left out, and then the expiry time. */
+/*  Seals the context. If the result is too long, it omits the shares, and then the expiry time. */
 bytes_t short_context_trim (const short_context_t *self);
-/*  Seals it with the shares of the key's state. */
+/*  Seals the context with the shares of `state`, in place of those that were left out. */
 bytes_t short_context_restore (const short_context_t *self, const object_t *state);
-/*  Covers the same live versions of `state` without naming their fields. If that is too long, or
- *  `state` is NULL, the entries of all fields but `field` are dropped. Empty if nothing fits. If
- *  the client has seen all, the result is `read`, the state's own context, of any size. */
+/*  Returns a sealed context that covers the same live versions of `state` without naming their
+ *  fields. If that is too long, or `state` is NULL, it drops the scopes of all fields but `field`.
+ *  The result is empty if nothing fits. If the client has seen the whole state, the result is a
+ *  copy of `read`, the state's own context, whatever its size. */
 bytes_t short_context_make (const short_context_t *self, const object_t *state, bytes_t read,
                             bytes_t field);
 

@@ -118,7 +118,7 @@ static int s_order (const user_row_t *a, const user_row_t *b)
     return order != 0 ? order : bytes_compare (a->tag, b->tag);
 }
 
-/*  The index of the first row that is not before this one. */
+/*  Returns the index of the first row that does not sort before `row`. */
 static size_t s_place (const user_row_list_t *list, const user_row_t *row)
 {
     size_t min = 0, max = list->count;

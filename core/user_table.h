@@ -17,7 +17,7 @@
 typedef enum {
     USER_TOKEN,
     USER_REMOVAL, /* of the token `key`; if that is empty, of all tokens of `user` */
-    USER_STAGE    /* of this node, in `serial`; only on its disk, and in no table */
+    USER_STAGE    /* this node's key_stage_t, in `serial`; only on its disk, and in no table */
 } user_kind_t;
 typedef enum { USER_READ, USER_WRITE, USER_MONITOR, USER_OPERATOR, USER_ROLES } user_role_t;
 /*  How far a node has come with a secret. */
@@ -28,7 +28,7 @@ typedef enum {
     KEYS_FINISHED
 } key_stage_t;
 
-/*  A table with so many rows takes no token, so that there is room for removals. */
+/*  A table with this many rows refuses new tokens, to keep room for removals. */
 #define USER_TABLE_FULL_COUNT (LIMIT_USER_ROWS_COUNT - 2 * LIMIT_TOKENS_COUNT)
 
 /*  Zeroed: empty. */
@@ -43,26 +43,26 @@ void user_table_clear (user_table_t *self);
 /*  Copies the row in, unless it is known, removed, or no part of a table. Returns whether it did.
  *  The caller has checked the tag. */
 bool user_table_merge (user_table_t *self, const user_row_t *row);
-/*  A view, until the next merge. */
+/*  Returns a view of the tokens, which is valid until the next merge. */
 user_row_list_t user_table_tokens (const user_table_t *self);
-/*  The token with this key among such tokens, or NULL. */
+/*  Returns the token with this key in a list from user_table_tokens, or NULL. */
 const user_row_t *user_table_find (const user_row_list_t *tokens, bytes_t key);
 
 /*  Sets the tag, which the caller clears. */
 void user_row_sign (user_row_t *row, bytes_t row_key);
-/*  False for an empty key. */
+/*  Returns true if the row's tag is valid under `row_key`. No tag is valid under an empty key. */
 bool user_row_is_signed (const user_row_t *row, bytes_t row_key);
-/*  Whether the token may read the monitor stream. */
+/*  Returns true if the token may read the monitor stream. */
 bool user_row_subscribes (const user_row_t *row);
-/*  Appends a copy; frees the first `count` rows. */
+/*  The first appends a copy of the row. The second removes and frees the first `count` rows. */
 void user_rows_append (user_row_list_t *list, const user_row_t *row);
 void user_rows_shift (user_row_list_t *list, size_t count);
-/*  The highest stage in a node's stored rows, under that key; with an empty key, under any. */
+/*  Returns the highest stage among the rows that `row_key` has signed. An empty key accepts all. */
 key_stage_t user_rows_stage (const user_row_list_t *stored, bytes_t row_key);
 
 const char *user_role_name (user_role_t role);
-/*  Whether a user with these prefixes has the key. Without any, the user has all keys. An empty
- *  prefix stands for Redis database 0 (tools/redis/layout.h). */
+/*  Returns true if a user with these prefixes may access the key. An empty list allows all keys. An
+ *  empty prefix stands for Redis database 0 (tools/redis/layout.h). */
 bool user_prefixes_cover (const key_name_list_t *prefixes, bytes_t key);
 
 #endif

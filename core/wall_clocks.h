@@ -12,7 +12,7 @@
 uint64_t wall_clocks_slowest_ms (const ring_t *ring, uint64_t wall_ms, uint64_t now_us,
                                  const member_t **slow);
 
-/*  A peer's time arrives late. So a node trusts its own clock if that is so near the median. */
+/*  A peer's time arrives late, so a node trusts its own clock if it is this near the median. */
 #define WALL_CLOCKS_TOLERANCE_MS 5000u
 
 /*  The middle of the peers' clocks. A member that is away counts with its last report. */
@@ -23,11 +23,11 @@ typedef struct {
 
 wall_clocks_t wall_clocks_read (const ring_t *ring, uint64_t now_us);
 
-/*  The median of the members' known clocks, which a minority of wrong clocks does not move. Of two
- *  in the middle it is the one nearer to `wall_ms`. */
+/*  Returns the median of the members' known clocks, which a minority of wrong clocks does not move.
+ *  If two clocks are in the middle, it takes the one nearer to `wall_ms`. */
 uint64_t wall_clocks_median_ms (const wall_clocks_t *self, uint64_t wall_ms, uint64_t now_us);
-/*  The *cluster's time*, which dates writes and judges ends: `wall_ms` within the tolerance, and
- *  else the median. */
+/*  Returns the *cluster's time*, which dates writes and decides what has expired. That is `wall_ms`
+ *  if it is within the tolerance of the median, and otherwise the median. */
 uint64_t wall_clocks_time_ms (const wall_clocks_t *self, uint64_t wall_ms, uint64_t now_us);
 
 #endif

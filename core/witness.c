@@ -60,7 +60,7 @@ static bool s_has_any (const dot_list_t *dots)
     return false;
 }
 
-/*  `sweeps`: witnesses without a value go too. */
+/*  Drops the versions whose witness was removed. With `sweeps`, unused witnesses go too. */
 static void s_filter (object_t *object, bool sweeps)
 {
     sibling_list_t *siblings = &object->siblings;

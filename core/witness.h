@@ -18,36 +18,36 @@
 #include "object.h"
 
 #define WITNESS_FLAGS (SIBLING_DELETED | SIBLING_RENEWED)
-#define WITNESS_COUNTER_BITS 62u    /* the next bit is set, which no home's counter reaches */
-#define WITNESS_IDS_COUNT 32u       /* put_ids of one put (witness_next_id) */
-#define WITNESS_ENTRIES_COUNT 2048u /* witnesses grow no context beyond so many entries */
+#define WITNESS_COUNTER_BITS 62u    /* This bit is set only in the counter of a witness. */
+#define WITNESS_IDS_COUNT 32u       /* A put tries at most this many put_ids (witness_next_id). */
+#define WITNESS_ENTRIES_COUNT 2048u /* No witness is added to a context beyond this size. */
 
-/*  Whether a dot, or an entry of a context, is that of a witness. */
+/*  Returns true if a dot, or an entry of a context, is that of a witness. */
 static inline bool witness_is (dot_t dot)
 {
     return dot.counter >> WITNESS_COUNTER_BITS == 1;
 }
 
-/*  The counter of all witnesses of a field. */
+/*  Returns the dot counter that all witnesses of a field share. */
 static inline uint64_t witness_counter (bytes_t field)
 {
     return UINT64_C (1) << WITNESS_COUNTER_BITS | hash_bytes (field) >> (64 - WITNESS_COUNTER_BITS);
 }
 
-/*  Its actor is a hash of the put_id (16 bytes) and the counter. */
+/*  Returns the dot of a put's witness. Its actor is a hash of the put_id (16 bytes) and counter. */
 dot_t witness_dot (bytes_t put_id, bytes_t field);
 
-/*  Whether it may have a witness: it is the value of a put, expired or not. */
+/*  Returns true if the sibling may have a witness: it is the value of a put, expired or not. */
 bool witness_applies (const sibling_t *sibling);
 
-/*  The state with a witness for each value of that put_id, owned; empty if it stays as it is. With
- *  `field`, only for that one. `reply` then covers the witnesses. Values under last-write-wins get
- *  none: a merge that could drop the newest would not be associative. */
+/*  Adds a witness for each value of that put_id, only in `field` unless that is NULL, and makes
+ *  `reply` cover them. Returns the owned state, or empty bytes if nothing changes. Values under
+ *  last-write-wins get no witness: a merge that could drop the newest would not be associative. */
 bytes_t witness_add (bytes_t state, bytes_t put_id, const bytes_t *field, context_t *reply);
 
-/*  If a put's context covers a witness of its own put_id, its client has read since an earlier try.
- *  A new version would go at once, along with all that the client has read. Then this changes the
- *  put_id into the next one to use, and returns true. */
+/*  If the context covers a witness of `put_id`, derives the next put_id in place and returns true.
+ *  The client has then read the key since an earlier try. Under the old put_id, the new version
+ *  would be removed at once, along with all that the client has read. */
 bool witness_next_id (const context_t *context, uint8_t put_id[LIMIT_PUT_ID_BYTES]);
 
 /*  Makes the object's context with the witnesses that its values may have elsewhere. A write with
@@ -61,8 +61,8 @@ bool witness_meets_floor (const context_t *context, const context_t *floor);
 /*  Drops the versions whose witness was removed. */
 void witness_filter (object_t *object);
 
-/*  The same after a mint, which also removes the witnesses whose value is gone. They stay while the
- *  context has exceptions, because one of those may be the value. */
+/*  Works as witness_filter after a mint, and also removes the witnesses whose value is gone. They
+ *  stay while the context has exceptions, because one of those may be the value. */
 void witness_settle (object_t *object);
 
 #endif

@@ -23,7 +23,7 @@ bytes_t witness_add (bytes_t state, bytes_t put_id, const bytes_t *field, contex
                 (sibling_t){.dot = dot, .flags = WITNESS_FLAGS, .field = bytes_lend (value->field)};
         context_add (&own, dot);
         if (siblings->count > count && own.vv.count > WITNESS_ENTRIES_COUNT)
-            break; /* They cannot fit. */
+            break; /* The witnesses cannot fit into the context. */
     }
     object_sort (siblings);
     context_join (&object.context, &own, &joined);

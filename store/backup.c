@@ -166,7 +166,8 @@ static int s_database_close (DB_ENV *env, const char *name, void *handle)
     return handle ? s_close (handle) : 0;
 }
 
-/*  Berkeley DB opens the file anew. The page is read twice, because one read may meet a write. */
+/*  Returns true if the meta page is damaged, which could abort Berkeley DB when it opens the file
+ *  for the copy. A failed check is repeated once, because a read may overlap a write. */
 static bool s_has_damaged_meta (const backup_source_t *source, size_t i)
 {
     char said[LIMIT_SENTENCE_BYTES];
@@ -199,7 +200,7 @@ static void s_copy_databases (struct backup *self)
 
 /* ---- the log ---- */
 
-/*  No log is cut or removed during a backup, so it can be mapped. */
+/*  Verifies a log file. Mapping it is safe, because no log is cut or removed during a backup. */
 static void s_check_log (struct backup *self, const char *name, int file, control_file_t flushed)
 {
     off_t end = lseek (file, 0, SEEK_END);

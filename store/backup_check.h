@@ -10,22 +10,22 @@
 #include "control_file.h"
 #include "store.h"
 
-/*  Zeroed at first. Positions in the log are as page_lsn has them. */
+/*  The caller zeroes this struct. Log positions have the form of page_lsn. */
 typedef struct {
     struct {
         uint32_t page_bytes;
-        uint32_t last;      /* page, by the meta page */
+        uint32_t last;      /* the number of the last page, according to the meta page */
         uint32_t absent;    /* the first page that was not seen */
-        uint64_t logged_at; /* the last record that allocates or frees a page of that number */
+        uint64_t logged_at; /* the last log record that allocates or frees page `absent` */
     } files[STORE_DATABASES];
     uint64_t redo_at; /* where a recovery of the copy begins */
 } backup_check_t;
 
-/*  Takes the pages of the databases, in their order. False if one is damaged. */
+/*  Checks the next pages of a database, in file order. Returns false if one is damaged. */
 bool backup_check_pages (backup_check_t *self, size_t database, bytes_t pages, uint64_t offset);
-/*  Then takes each file of the log. False if a record is damaged or missing. */
+/*  Checks a log file, after all pages. Returns false if a record is damaged or missing. */
 bool backup_check_log (backup_check_t *self, uint32_t number, bytes_t log, control_file_t flushed);
-/*  At last: whether the database lacks no page. */
+/*  Returns true if the database lacks no page. Call it after the last log file. */
 bool backup_check_complete (const backup_check_t *self, size_t database);
 
 #endif

@@ -22,10 +22,10 @@ typedef struct {
     bytes_t key;
 } base_t;
 
-/*  The key of a record's base, in `data` (BASES_KEY_BYTES). A key that is too long is cut. */
+/*  Builds the key of a record's base in `data` (BASES_KEY_BYTES). An overlong key is truncated. */
 bytes_t bases_key (uint8_t *data, bytes_t key);
 
-/*  DB_NOTFOUND if the base is missing, or does not have `size` bytes. */
+/*  Reads the base. Returns DB_NOTFOUND if it is missing, or does not have `size` bytes. */
 int bases_read (base_t base, uint8_t *data, size_t size);
 int bases_write (base_t base, bytes_t content);
 /*  Appends to a base that has `size` bytes. */

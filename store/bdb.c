@@ -295,7 +295,8 @@ static int s_checkpoint_make (bdb_t *self, bool hurry, bool gently)
     return error ? failure_set (&self->failure, "checkpointing", error) : STORE_OK;
 }
 
-/*  Likewise. If only the log is gone, a last checkpoint saves its changes. 0 or DIAGNOSIS_GONE. */
+/*  Returns DIAGNOSIS_GONE if a file was deleted or replaced, and otherwise 0. If only the log is
+ *  gone, a last checkpoint saves its changes. The caller has claimed the files. */
 static int s_check_names (bdb_t *self)
 {
     if (!presence_of_files (self->folder, &self->watermark, self->databases))

@@ -14,7 +14,7 @@
 
 #define ROOM_BYTES_LEAST 4096u
 #define ROOM_BYTES_KEPT (1024u * 1024) /* a buffer that grew past this is not kept */
-#define EAGER_PAGES 8u /* Beside so many, the second entry of a new record costs little. */
+#define EAGER_PAGES 8u /* From this many pages on, a base costs little, so a record gets one. */
 
 /* A row of STORE_SLOTS, committed with the first stub. Release 0.3.0 would drop stubs and cells as
  * damaged records. It cannot decode this row, and so refuses to start. */
@@ -50,7 +50,7 @@ struct btrees {
     bool guarded;  /* GUARD_KEY was put since the open */
     btree_t trees[STORE_DATABASES];
     const btree_t *probed; /* `value` is that of its current key; or NULL */
-    const btree_t *loaded; /* likewise after a get, and `entry` is that key's too */
+    const btree_t *loaded; /* the tree whose current key is in `value` and `entry`; or NULL */
     room_t key;            /* of the entry that a cursor has stepped to */
     room_t value;          /* lent to the caller */
     room_t former;         /* a value that a write replaces */
@@ -185,7 +185,7 @@ static int s_gather_cells (btrees_t *self, btree_t *tree, room_t *room)
     return error == DB_NOTFOUND ? 0 : error;
 }
 
-/*  Moves the entry in `room` to self->entry, and puts its value there. */
+/*  Moves the extents from `room` to self->entry, and assembles their record in `room`. */
 static int s_gather_extents (btrees_t *self, const btree_t *tree, bytes_t key, room_t *room)
 {
     s_grow (&self->entry, room->size);
@@ -272,7 +272,7 @@ int btrees_scan (btrees_t *self, store_database_t database, bytes_t first, bytes
                  size_t prefix, store_visit_fn *visit, void *argument)
 {
     btree_t *tree = &self->trees[database];
-    bool headers = prefix > 0 && prefix <= RECORD_HEADER_BYTES; /* Each entry has those. */
+    bool headers = prefix > 0 && prefix <= RECORD_HEADER_BYTES; /* A header needs no base. */
     size_t most = headers ? prefix + STUB_TAG_BYTES_MOST : 0;
     bool everything = first.size == 0 && prefix == 0; /* such a scan checks each leaf */
     self->probed = self->loaded = NULL;
@@ -445,7 +445,7 @@ static int s_rebase (btrees_t *self, btree_t *tree, bytes_t value)
     return error ? error : bases_write (s_base (self, tree), value);
 }
 
-/*  Whether a value gets a base. A short one has to show first that it changes in small parts. */
+/*  Returns true if the value should get a base: it is long, or differs little from `before`. */
 static bool s_needs_base (const btree_t *tree, bytes_t before, bytes_t value)
 {
     if (value.size >= (size_t) EAGER_PAGES * tree->page_bytes)

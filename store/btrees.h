@@ -34,7 +34,7 @@ int btrees_probe_hole (btrees_t *self, store_database_t database, unsigned per_s
 /*  DB_NOTFOUND for an absent key. */
 int btrees_get (btrees_t *self, store_database_t database, bytes_t key, bytes_t *value);
 int btrees_put (btrees_t *self, store_database_t database, bytes_t key, bytes_t value);
-/*  As btrees_put, for a record of over STORE_EXTENTS_MIN_BYTES that may get extents (extents.h). */
+/*  Works as btrees_put for a record over STORE_EXTENTS_MIN_BYTES, and may use extents.h. */
 int btrees_update (btrees_t *self, store_database_t database, bytes_t key, bytes_t value);
 int btrees_delete (btrees_t *self, store_database_t database, bytes_t key);
 int btrees_scan (btrees_t *self, store_database_t database, bytes_t first, bytes_t end,

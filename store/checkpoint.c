@@ -228,7 +228,7 @@ int checkpoint_make (checkpoint_t *self, bool hurry)
     self->attended_us = UINT64_MAX;
     self->began_at += logged;
     s_begin (self);
-    /* Without the flag, it writes nothing if all new log is from during the last checkpoint. */
+    /* Without DB_FORCE, Berkeley DB skips this if nothing was logged after the last one ended. */
     error = self->env->txn_checkpoint (self->env, 0, 0, DB_FORCE);
     s_end ();
     self->recovery_at = self->began_at;

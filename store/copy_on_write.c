@@ -11,7 +11,7 @@
 
 #include "store.h"
 
-/* The numbers of statfs. Not all headers have the last two. */
+/* These are values of statfs.f_type. Some system headers lack the last two. */
 #define KIND_BTRFS 0x9123683eu
 #define KIND_ZFS 0x2fc12fc1u
 #define KIND_BCACHEFS 0xca451a4eu
@@ -22,7 +22,7 @@ static uint32_t s_kind (const char *folder)
     return statfs (folder, &disk) ? 0 : (uint32_t) disk.f_type;
 }
 
-/*  Whether a file or folder of btrfs has the attribute C. With `set`, tries to add it. */
+/*  Returns true if a btrfs file or folder had the attribute C. With `set`, tries to add it. */
 static bool s_in_place (const char *path, bool set)
 {
     int flags = 0, file = open (path, O_RDONLY | O_CLOEXEC);

@@ -9,11 +9,11 @@
 
 #include <stdbool.h>
 
-/*  Has the future files of a folder written in place, if its file system can be told so. */
+/*  Turns copy-on-write off for the future files of a folder on btrfs. Elsewhere it does nothing. */
 void copy_on_write_disable (const char *folder);
 
-/*  Whether the store in the folder is copied on write. If so, `sentence` (LIMIT_SENTENCE_BYTES) has
- *  the danger and the remedy. */
+/*  Returns true if the store in the folder is copied on write. If so, `sentence`
+ *  (LIMIT_SENTENCE_BYTES) has the danger and the remedy. */
 bool copy_on_write_warning (const char *folder, char *sentence);
 
 #endif

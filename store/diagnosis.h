@@ -11,7 +11,7 @@
 #define DIAGNOSIS_CHECKSUM "checksum error"
 /* The error of btrees_open for a folder that no release wrote. Berkeley DB leaves it unused. */
 #define DIAGNOSIS_PIECES (-1000)
-/* Likewise for files that have lost their names (presence.h). */
+/* This error means that an open file was deleted, moved or replaced (presence.h). */
 #define DIAGNOSIS_GONE (-1001)
 
 /*  Writes the message to `sentence` (LIMIT_SENTENCE_BYTES). `doing` is the activity, such as

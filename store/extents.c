@@ -18,9 +18,9 @@ enum { AT_MAGIC = RECORD_HEADER_BYTES, AT_COUNT = AT_MAGIC + 4, AT_BASE = AT_COU
 #define RECORD_MAX_BYTES (RECORD_HEADER_BYTES + (size_t) LIMIT_STATE_BYTES)
 
 #define RUN_MIN_BYTES 16u   /* A shorter run of the base costs less in the tail. */
-#define TAIL_MAX_BYTES 256u /* holds a context and an expiry time */
-#define CHANGE_SHARE 4u     /* of a record: the largest change that counts as small */
-#define UNUSED_SHARE 8u     /* of a record: by so much its base may exceed it */
+#define TAIL_MAX_BYTES 256u /* The tail has room for a context and an expiry time. */
+#define CHANGE_SHARE 4u     /* A change is small up to the record's size divided by this. */
+#define UNUSED_SHARE 8u     /* A base may waste the record's size divided by this. */
 
 typedef struct {
     size_t offset; /* in the base and the tail together */
@@ -79,7 +79,7 @@ size_t extents_assemble (bytes_t entry, bytes_t base, uint8_t *data)
 
 /* ---- writes ---- */
 
-/*  The next entry, as far as it is made. */
+/*  The new entry while it is being built. */
 typedef struct {
     bytes_t record;
     size_t done_bytes; /* of the record */
@@ -140,7 +140,7 @@ typedef struct {
     size_t start; /* of that extent, in the former object */
 } cursor_t;
 
-/*  Adds a run of the former object, by the extents that had it. */
+/*  Adds a byte range of the former object, by reusing the extents that held it. */
 static void s_copy (builder_t *self, cursor_t *cursor, size_t from, size_t size)
 {
     while (cursor->start > from)
@@ -158,8 +158,9 @@ static void s_copy (builder_t *self, cursor_t *cursor, size_t from, size_t size)
     }
 }
 
-/*  Each change logs the list and adds about two extents, and a new base logs the record. The sum is
- *  least if the list may grow with the square root of the record's size. */
+/*  Returns true while extents cost less than a new base. Each change logs the list and adds about
+ *  two extents, while a new base logs the record. The total is smallest if the list may grow with
+ *  the square root of the record's size. */
 static bool s_pays (const builder_t *self)
 {
     size_t size = self->record.size;
@@ -173,8 +174,8 @@ static bytes_t s_object (bytes_t record)
     return bytes_view (record.data + header, record.size - header);
 }
 
-/*  Whether one of two samples is still near its place. For a wholly new value this costs a small
- *  part of the search for a patch. */
+/*  Returns true if one of two samples of `after` occurs near the same offset in `before`. This
+ *  rejects a wholly new value much faster than the search for a patch would. */
 static bool s_are_alike (bytes_t before, bytes_t after)
 {
     size_t reach = after.size / CHANGE_SHARE;

@@ -17,9 +17,9 @@
  *  an older release counts the record rightly before it refuses the folder. */
 #define EXTENTS_HEAD_BYTES (RECORD_HEADER_BYTES + 10u)
 
-/*  Whether an entry begins with such a head. */
+/*  Returns true if the entry has the tag of extents after the record's header. */
 bool extents_has_tag (bytes_t entry);
-/*  The size that the base of a tagged entry should have. */
+/*  Returns the size that the base of a tagged entry should have. */
 size_t extents_base_bytes (bytes_t entry);
 /*  Writes the record of a tagged entry to `data`, unless that is NULL, and returns its size. The
  *  record ends before the first extent that is invalid, or that `base` lacks. */
@@ -31,10 +31,10 @@ typedef struct {
     bytes_t appended; /* to the base */
 } extents_t;
 
-/*  The entry of a record that is its own base. */
+/*  Returns the entry of a record that is its own base. */
 extents_t extents_whole (bytes_t record);
-/*  The entry of `after`, over the base from which `entry` has given `before`. It is empty if
- *  `after` should become the base instead. */
+/*  Returns the entry for the record `after`. It reuses the base of `entry`, whose record is
+ *  `before`. The result is empty if `after` should become the new base instead. */
 extents_t extents_change (bytes_t entry, bytes_t before, bytes_t after);
 void extents_clear (extents_t *self);
 

@@ -57,7 +57,7 @@ int folder_replace (const char *folder, const char *name, const void *data, size
     int file = open (fresh, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, FILE_MODE);
     if (file < 0)
         return -1;
-    errno = ENOSPC; /* a short write sets none */
+    errno = ENOSPC; /* A short write does not set errno. */
     bool done = write (file, data, size) == (ssize_t) size && fsync (file) == 0;
     int error = errno;
     close (file);

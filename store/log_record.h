@@ -27,7 +27,7 @@ static inline uint32_t log_record_checksum (const uint8_t *record, uint32_t prev
     return checksum_bytes (NULL, record + AT_TYPE, size - AT_TYPE) ^ previous ^ size;
 }
 
-/*  The size of the record that begins these bytes; 0 if there is no valid one. */
+/*  Returns the size of the record at the start of these bytes, or 0 if it is not valid. */
 static inline uint32_t log_record_size (const uint8_t *record, size_t room)
 {
     uint32_t size = room < RECORD_BYTES_LEAST ? 0 : log_record_word (record + AT_SIZE);

@@ -59,11 +59,11 @@ size_t page_free_bytes (const uint8_t *page);
 /*  The free page behind a free page, or the first one if `number` is 0; 0: none. */
 uint32_t page_next_free (const uint8_t *page, uint32_t number);
 
-/*  The last page of the file, and the size of its pages, by a meta page. */
+/*  These return the number of the file's last page, and its page size, from its meta page. */
 uint32_t page_meta_last (const uint8_t *meta);
 uint32_t page_meta_size (const uint8_t *meta);
-/*  Whether Berkeley DB can be left to verify a page that was read as this number. It compares no
- *  numbers, and believes a page that has the type of a meta page and claims to have no checksum. */
+/*  Returns false for damage that Berkeley DB would miss in page `number`. The library does not
+ *  compare page numbers, and trusts any page that claims to be a meta page without a checksum. */
 bool page_is_plausible (const uint8_t *page, uint32_t number);
 
 /*  The page size in a file's meta page, unchecked; 0 for another file, such as a log. */

@@ -10,12 +10,12 @@
 
 #include "watermark.h"
 
-/*  Whether the folder still has a control file. One system call, for each flush. */
+/*  Returns true if the folder still has a control file. It costs each flush one system call. */
 bool presence_of_folder (const char *folder);
-/*  Whether the names of the control file and of the databases lead to the open files. The caller of
- *  this and the next function has claimed the files (checkpoint.h). */
+/*  Returns true if the names of the control file and of the databases lead to the open files. The
+ *  caller of this and the next function has claimed the files (checkpoint.h). */
 bool presence_of_files (const char *folder, const watermark_t *watermark, DB *const *databases);
-/*  Whether the folder has the files of the log that a recovery would read. */
+/*  Returns true if the folder has the files of the log that a recovery would read. */
 bool presence_of_log (const char *folder, const watermark_t *watermark);
 
 #endif

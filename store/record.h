@@ -20,7 +20,7 @@
 #define RECORD_WIDE 2u
 #define RECORD_ENDS 4u      /* some values expire, the first at `seen_ms` */
 #define RECORD_TYPED 8u     /* it has fields or counts */
-#define RECORD_KEY_ENDS 16u /* with ENDS: that is an end of the key */
+#define RECORD_KEY_ENDS 16u /* with RECORD_ENDS: `seen_ms` is an expiry time of the key */
 
 typedef struct {
     uint8_t flags;
@@ -47,7 +47,7 @@ int record_decode (bytes_t input, stored_t *record, const char **why);
 /*  Decodes the header from at least RECORD_HEADER_BYTES. The checksum is not verified. */
 int record_decode_header (bytes_t input, stored_t *record, const char **why);
 
-/*  Whether a write can change a part of the record alone: it has fields or counters, or expires. */
+/*  Returns true if the record has parts that change alone: fields, counters or an expiry time. */
 bool record_has_parts (bytes_t input);
 
 /*  A key of STORE_DATA: partition (2 bytes), hash of the key (8), key; numbers are big-endian.

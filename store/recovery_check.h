@@ -17,8 +17,8 @@
  *  before recovery; file 0 if that is unknown. */
 int recovery_check_folder (const char *folder, int control_file, const char *const *databases,
                            size_t count, lsn_t *end, char *said);
-/*  Likewise for the meta page of one database, unless its file is absent or empty. Berkeley DB may
- *  abort the process if it opens a damaged one. */
+/*  Checks the meta page of one database, and returns as recovery_check_folder does. An absent or
+ *  empty file passes. Berkeley DB may abort the process if it opens a damaged meta page. */
 int recovery_check_meta (const char *folder, const char *name, char *said);
 
 #endif

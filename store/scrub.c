@@ -29,7 +29,7 @@ typedef struct {
     char path[PATH_MAX];
     uint64_t offset;
     uint32_t page_bytes;
-    bool opened; /* if not, descriptors are short, and the read is repeated */
+    bool opened; /* If the open failed, as when descriptors run out, the read is repeated. */
     uint64_t took_us;
     found_t found[SLICE_BYTES / PAGE_BYTES_LEAST];
     uint8_t room[SLICE_BYTES + ALIGNMENT];
@@ -41,9 +41,9 @@ struct scrub {
     uint64_t sizes[STORE_DATABASES]; /* at the beginning; later pages are new */
     unsigned database;
     uint64_t offset;     /* of the next or running read */
-    uint64_t settled_at; /* `recovery_at` when it began: older changes were on disk */
+    uint64_t settled_at; /* Changes before this log position were on disk when the read began. */
     bool reading;        /* `thread` is to be joined */
-    bool discarded;      /* its result is not used */
+    bool discarded;      /* the running read's result is to be ignored */
     pthread_t thread;
     slice_t slice;
 };
@@ -70,7 +70,7 @@ static void *s_read (void *argument)
     uint8_t *data = slice->room + ALIGNMENT - (uintptr_t) slice->room % ALIGNMENT;
     uint64_t began_us = steady_clock_us ();
     ssize_t got = s_read_file (slice, data, O_DIRECT);
-    if (got < 0 && errno != EIO) /* not each file system has direct reads */
+    if (got < 0 && errno != EIO) /* Some file systems have no direct reads. */
         got = s_read_file (slice, data, 0);
     slice->took_us = steady_clock_us () - began_us;
     for (size_t size = slice->page_bytes, at = 0; at < SLICE_BYTES; at += size) {
@@ -114,7 +114,8 @@ static void s_start (scrub_t *self)
 int scrub_dirty (DB_MPOOLFILE *pages, void *page_p, void *thread, DB_TXN *transaction,
                  DB_CACHE_PRIORITY priority, uint32_t flags) __asm__("__memp_dirty");
 
-/*  Has a page written again from memory, unless the database ends before it. 0 or an error. */
+/*  Makes a page dirty, so that it is written again from memory. It skips a page beyond the end of
+ *  the database. Returns 0 or an error. */
 static int s_rewrite (const scrub_t *self, db_pgno_t number, found_t found, store_scrub_t *job)
 {
     DB *db = self->source.databases[self->database];
@@ -138,7 +139,7 @@ static int s_rewrite (const scrub_t *self, db_pgno_t number, found_t found, stor
     return error ? error : pages->put (pages, page, DB_PRIORITY_UNCHANGED, 0);
 }
 
-/*  Takes the result of the read, and moves on. 0 or an error. */
+/*  Joins the reading thread, rewrites the failed pages, and moves on. Returns 0 or an error. */
 static int s_finish (scrub_t *self, store_scrub_t *job)
 {
     const slice_t *slice = &self->slice;
@@ -162,7 +163,7 @@ static int s_finish (scrub_t *self, store_scrub_t *job)
     return error;
 }
 
-/* ---- the time of the last end: if it is lost, only a figure is ---- */
+/* ---- when the last scrub ended; the file is only a statistic, and is not synced ---- */
 
 uint64_t scrub_last_end (const char *folder)
 {

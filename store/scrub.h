@@ -23,14 +23,14 @@ typedef struct {
     checkpoint_t *pages;
 } scrub_source_t;
 
-/*  The next slice of `job`. Creates `*self_p` at the first one, and destroys it after the last.
- *  Returns 0 or an error of the store. */
+/*  Runs the next slice of `job`. Creates `*self_p` at the first one, and destroys it after the
+ *  last. Returns 0 or an error of the store. */
 int scrub_slice (scrub_t **self_p, const scrub_source_t *source, store_scrub_t *job);
-/*  A file was replaced, so the read under way says nothing. `self` may be NULL. */
+/*  Discards the running read, because its file may have been replaced. `self` may be NULL. */
 void scrub_discard_read (scrub_t *self);
 void scrub_destroy (scrub_t **self_p);
 
-/*  The folder's record for store_scrubbed. */
+/*  Returns when the folder's last scrub ended, in s since 1970, or 0. */
 uint64_t scrub_last_end (const char *folder);
 
 #endif

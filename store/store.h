@@ -29,7 +29,7 @@ typedef enum {
     STORE_DATABASES
 } store_database_t;
 
-/*  In STORE_MEMBERS, the key of a user_row_t is this and its tag. */
+/*  In STORE_MEMBERS, the key of a user_row_t is this prefix followed by the row's tag. */
 #define STORE_USER_PREFIX "user"
 /*  The last rows of STORE_MEMBERS begin so (actors/replica/summary.h). It is the range of cells, so
  *  that a salvage takes a lost page among them for no loss. */
@@ -52,7 +52,7 @@ typedef struct {
     uint64_t live_bytes; /* of its keys and values, about */
     uint64_t done_bytes; /* of those */
     uint64_t pause_us;   /* the next slice should not come sooner after the start of the last */
-    uint64_t took_us;    /* A slice that moves pages is long, and reports its time here. Else 0. */
+    uint64_t took_us;    /* the duration of the last slice if it moved pages; otherwise 0 */
     bool ended;
     status_t status; /* set if the file could not be made smaller; `why` then has the remedy */
     char why[LIMIT_SENTENCE_BYTES];
@@ -64,7 +64,7 @@ typedef struct {
     uint64_t bytes;   /* of the databases, at the beginning */
     uint64_t done_bytes;
     uint64_t mended;  /* pages that were damaged on disk, and whole in memory */
-    uint64_t took_us; /* for the disk, if a read has ended since the last slice; else 0 */
+    uint64_t took_us; /* the duration of the read that the last slice has finished, or 0 */
     bool ended;
 } store_scrub_t;
 
@@ -134,10 +134,10 @@ struct store {
 int store_get (store_t *self, store_database_t database, bytes_t key, bytes_t *value);
 /*  Writes into the open batch; cheapest right after a get of the same key. */
 int store_put (store_t *self, store_database_t database, bytes_t key, bytes_t value);
-/*  From now on, a put of a large record that has fields or expires writes only what differs from
- *  the last one (extents.h). 0.5.0 cannot read that, so the folder must keep it out first. */
+/*  If `allowed`, a put of a large record that has fields or expires writes only what has changed
+ *  (extents.h). 0.5.0 cannot read that, so the folder's identity must already lock 0.5.0 out. */
 void store_allow_extents (store_t *self, bool allowed);
-#define STORE_EXTENTS_MIN_BYTES 2048u /* Such a record is larger than this. */
+#define STORE_EXTENTS_MIN_BYTES 2048u /* Only larger records get extents. */
 /*  Removes in the open batch; STORE_OK also when the key was absent. */
 int store_delete (store_t *self, store_database_t database, bytes_t key);
 /*  Visits the records with first <= key < end in order; an empty `end` means no upper bound. Only
@@ -147,10 +147,10 @@ int store_scan (store_t *self, store_database_t database, bytes_t first, bytes_t
 /*  Whether no record has first <= key < end. Without `wait` it may return STORE_COLD. */
 int store_empty (store_t *self, store_database_t database, bytes_t first, bytes_t end, bool wait,
                  bool *empty);
-/*  The next slice of a scrub. It does not wait for the read that it starts, except under
+/*  Runs the next slice of a scrub. It does not wait for the read that it starts, except under
  *  store_insist. A damaged page that cannot be mended fails the store. */
 int store_scrub (store_t *self, store_scrub_t *job);
-/*  When a scrub of this folder last ended, in s since 1970; 0: never. */
+/*  Returns when a scrub of this folder last ended, in s since 1970, or 0 if none has. */
 uint64_t store_scrubbed (const store_t *self);
 /*  Commits the open batch. With DURABILITY_BATCH a kill can lose the commit until the next flush.
  *  An empty batch is not committed, and the sequence stays. */
@@ -201,7 +201,8 @@ int store_probe_put (store_t *self, store_database_t database, bytes_t key, size
 /*  Likewise for a client's get in STORE_DATA. A record that is probed so again and again stays in
  *  memory, whatever else is read (hot_records.h). */
 int store_probe_hot (store_t *self, bytes_t key);
-/*  Reads a record's header for such a get. STORE_ABSENT: it is missing or malformed. */
+/*  Reads only a record's header, for a client's get. Returns STORE_ABSENT if the header is missing
+ *  or malformed, and otherwise as store_probe_hot does. */
 int store_try_header (store_t *self, bytes_t key, stored_t *header);
 /*  As store_scan. It visits the records before the missing page. */
 int store_try_scan (store_t *self, store_database_t database, bytes_t first, bytes_t end,

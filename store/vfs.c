@@ -161,7 +161,7 @@ static ssize_t s_read_overlay_page (int file, void *page, size_t size, off_t off
     return s_check_page (file, page, size, offset, overlay_read (file, page, size, offset));
 }
 
-/*  Recovery also reads pages that were never written. */
+/*  Works as s_check_page, but accepts a blank page, because recovery reads unwritten pages. */
 static ssize_t s_check_written (int file, void *page, size_t size, off_t offset, ssize_t got)
 {
     bool blank = got >= (ssize_t) PAGE_BYTES_LEAST && page_is_blank (page);

@@ -73,7 +73,7 @@ bool acceptor_allows_purge (const replica_t *self, bytes_t key, bytes_t state, u
 {
     object_t object;
     const member_t *slow;
-    object_decode (state, &object); /* A malformed one is empty, and the purge reports it. */
+    object_decode (state, &object); /* A malformed state decodes as empty; the purge reports it. */
     bool allows = object.proposal.size == 0;
     /* After the purge, ballots and revisions begin again at the time of some clock. */
     if (allows && object.promise_us > 0 && object_live (&object) == 0)

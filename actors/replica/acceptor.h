@@ -13,12 +13,13 @@
  *  majority of several owners includes a member that checks the folder. */
 bool acceptor_may_vote (const replica_t *self, uint32_t partition);
 
-/*  Adds the state to the reply to a `replicate`, if it needs one. `theirs` has arrived, and
- *  `merged` is the result. The reply to a vote has STATUS_READ_ONLY if the disk is full. */
+/*  Adds a state to the reply if the `replicate` is a vote or hands ballots over. `theirs` is the
+ *  received state, and `merged` the result. On a full disk, a vote gets STATUS_READ_ONLY. */
 void acceptor_describe (const replica_t *self, const message_t *message, const object_t *theirs,
                         const object_t *merged, replicate_reply_t *reply);
 
-/*  Answers a dry_mint. It touches no record, so this node need not own the key. */
+/*  Answers a dry_mint: applies a write to the state in the message, and stores nothing. So this
+ *  node need not own the key. Only the node's own coordinator can send that message. */
 void acceptor_dry_mint (replica_t *self, const event_t *event, effects_t *effects);
 
 /*  Returns false if a purge must leave this state alone: it has an open proposal, or it is a

@@ -24,7 +24,7 @@ status_t additions_open (const replica_t *self, place_t place, const mint_t *min
     return ticket->counted && !remembered ? STATUS_UNKNOWN : STATUS_OK;
 }
 
-/*  The marks, and the shares that have not ended. The caller frees the list. */
+/*  Returns the marks, and the shares that have not expired. The caller frees the list. */
 static sibling_list_t s_counting (const object_t *object, uint64_t time_ms)
 {
     key_ends_t ends;
@@ -51,7 +51,7 @@ void additions_answer (replica_t *self, const minting_t *minting, const object_t
                      .number = tickets_give (&self->tickets)};
     reply->ticket = ticket_seal (&next);
     object_t counting = {0};
-    /* The reply has the add itself, even if the write's own end has passed. */
+    /* The sum includes this increment, even if the write's own expiry time has passed. */
     const key_writer_t *writer = minting->writer;
     uint64_t time_ms = writer != NULL ? writer->time_ms : minting->time_ms;
     uint64_t ends_ms = writer != NULL ? writer->note : minting->changes.ends;

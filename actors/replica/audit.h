@@ -16,7 +16,7 @@ int audit_begin (replica_t *self, effects_t *effects);
 /*  These two run the census or the scrub as a job (jobs.h). */
 uint64_t audit_due_us (const replica_t *self);
 int audit_walk (replica_t *self, uint64_t wall_ms, effects_t *effects);
-/*  A delegated `scrub`: begins one unless it only watches, and tells the progress. */
+/*  Answers the op `scrub` with the progress. Without `watch`, it first starts a scrub. */
 void audit_delegated (replica_t *self, const message_t *message, effects_t *effects);
 
 #endif

@@ -40,7 +40,8 @@ bool backlog_put (backlog_t *self, message_t *message, uint64_t now_us);
 
 /*  The oldest task that can be handled now, or NULL. Valid until the next backlog_remove. */
 task_t *backlog_next (backlog_t *self, bool listings_rest);
-/*  Returns when there will be one, if listings rest until `listings_us` and no read ends. */
+/*  Returns when backlog_next will have a task, or UINT64_MAX if none is ready without a disk read.
+ *  Listings pause until `listings_us`. */
 uint64_t backlog_wake_us (backlog_t *self, uint64_t listings_us, uint64_t now_us);
 void backlog_remove (backlog_t *self, task_t *task);
 

@@ -27,7 +27,8 @@ void census_change (records_t *self, bytes_t key, place_t place, const stored_t 
 void census_drop (records_t *self, bytes_t key, place_t place, const stored_t *header,
                   uint64_t leaf_hash);
 
-/*  The store has no record of the partition. Takes out what damaged headers have left. */
+/*  Resets the counts and the tree of a partition that has no records left. Records with damaged
+ *  headers would otherwise stay counted. */
 void census_vacate (records_t *self, uint32_t partition);
 
 /*  Applies a delta, and adds it to the journal. After damage it may take out more than was counted,

@@ -4,7 +4,7 @@
 #include "messages/memory.h"
 
 #define PAGE_KEYS_COUNT 2000u
-#define PAGE_ENTRIES_COUNT 20000u /* One request looks at no more, so that others hardly wait. */
+#define PAGE_ENTRIES_COUNT 20000u /* A request reads at most this many, to keep its step short. */
 
 typedef struct {
     uint64_t digest;
@@ -51,7 +51,7 @@ static bool s_find (const change_log_t *self, bytes_t cursor, uint64_t *next)
            self->bytes - s_entry (self, *next)->offset <= CHANGE_LOG_KEYS_BYTES;
 }
 
-/*  Returns the number of the entry behind the page. */
+/*  Fills a page of the reply from entry `next` on. Returns the first entry of the next page. */
 static uint64_t s_fill (const change_log_t *self, uint64_t next, bytes_t prefix,
                         delegated_reply_t *reply)
 {

@@ -17,14 +17,14 @@
 /*  A zeroed log is off. */
 typedef struct {
     struct change_buffer *buffer; /* It is owned, and NULL while the log is off. */
-    uint64_t id;                  /* Each buffer has another one. */
-    uint64_t entries, bytes;      /* These count all that the buffer was ever given. */
+    uint64_t id;                  /* distinguishes this buffer's cursors from earlier ones */
+    uint64_t entries, bytes;      /* totals since the buffer was allocated */
     uint64_t asked_us;
 } change_log_t;
 
 void change_log_clear (change_log_t *self);
 
-/*  Names a key with the digest of its record, or with 0 if that has no live version. */
+/*  Appends a key with the digest of its record, or with 0 if the record has no live version. */
 void change_log_add (change_log_t *self, bytes_t key, const stored_t *record);
 
 /*  Answers a `delegated` request for `changes`. `nonce` identifies this process. */

@@ -99,7 +99,7 @@ void compaction_drop (compaction_t *self, place_t place, const dot_list_t *dots,
     free (copy.items);
 }
 
-/*  Whether the object has entries that were dropped, also in the scope of a field. */
+/*  Returns true if the object's context, or one of its scopes, has any of the pruned `dots`. */
 static bool s_has (const object_t *object, const dot_list_t *dots)
 {
     context_t trimmed;

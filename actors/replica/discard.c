@@ -23,7 +23,7 @@ int discard_list (replica_t *self, const message_t *message, effects_t *effects)
         rc = rc == STORE_FAILED || found == STORE_OK ? rc : found;
         if (!empty)
             list->items[list->count++].number = partition;
-        else if (found == STORE_OK) /* a node that counts a record does not leave the cluster */
+        else if (found == STORE_OK) /* A node cannot leave while its census counts a record. */
             census_vacate (&self->records, partition);
     }
     reply->next = partition < partitions ? partition : 0;

@@ -18,8 +18,8 @@ void disk_space_count (replica_t *self, uint64_t wall_ms, effects_t *effects);
 /*  Whether another replica's state may be stored, as `merged` over `local`. On a full disk it must
  *  bring no new value, or remove more than it brings. */
 bool disk_space_takes (const replica_t *self, const object_t *local, const object_t *merged);
-/*  Whether the message is a part of this node's copy of that slot, and has to wait for room. Copies
- *  stop LIMIT_DISK_COPIES_BYTES before clients' writes do. */
+/*  Returns true if the message copies data here for a transfer or rebuild of the slot, and the disk
+ *  lacks room. Such copies stop LIMIT_DISK_COPIES_BYTES before clients' writes do. */
 bool disk_space_stops_copy (const replica_t *self, const message_t *message, slot_id_t id);
 /*  Fills in `read_only`, `room` and `disk_low`. The last two ignore dirty pages, so that a move is
  *  not given up while it only waits for a checkpoint. */

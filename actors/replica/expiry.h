@@ -15,8 +15,8 @@
 
 #define EXPIRY_PERIOD_MS 600000u
 
-/*  Versions whose key has ended by this time may go: a period before the slowest clock. A
- *  purge does that (purge.h), because an owner may have missed a renewal. */
+/*  Returns the time up to which expired keys may be removed: one period before the slowest clock. A
+ *  purge removes them (purge.h), because an owner may have missed a renewal. */
 uint64_t expiry_keys_until_ms (const replica_t *self, uint64_t wall_ms);
 /*  A step of that purge, at an owner. `held` gets whether the key still has the entry's state.
  *  STORE_OK or STORE_FAILED. */

@@ -8,12 +8,12 @@
 #include "core/key_end.h"
 #include "core/wall_clocks.h"
 
-#define SPARED_COUNT 4u /* versions of a field; with so many, a put replaces all equal ones */
+#define SPARED_COUNT 4u /* If a field has this many versions, a put replaces all equal ones. */
 #define NEAR_PERCENT 80u
 #define WARNING_US 60000000u /* between two warnings */
 #define SHOWN_CHARS 120u     /* of a key's name */
 
-/*  The siblings of the first field that a put grows beyond `limit`; 0: there is none. */
+/*  Returns the number of siblings of the first field that a put grows beyond `limit`, or 0. */
 static size_t s_crowd (size_t limit, const object_t *before, const object_t *after,
                        const edit_list_t *edits)
 {
@@ -110,7 +110,7 @@ static void s_prune (replica_t *self, object_t *object, uint64_t wall_ms)
     siblings->count = kept;
 }
 
-/*  The state without all that has ended. */
+/*  Makes a view of the state without the versions that have expired by `time_ms`. */
 static void s_alive (const object_t *object, uint64_t time_ms, object_t *result)
 {
     object_t left;
@@ -119,7 +119,7 @@ static void s_alive (const object_t *object, uint64_t time_ms, object_t *result)
     object_clear (&left);
 }
 
-/*  The mint's edits. That of a single put or add lies in `only`. */
+/*  Returns the mint's edits. For a single put or increment, the list points to `only`. */
 static edit_list_t s_edits (const minting_t *minting, edit_t *only)
 {
     const mint_t *mint = minting->mint;

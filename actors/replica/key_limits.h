@@ -15,8 +15,9 @@ status_t key_limits_check (replica_t *self, minting_t *minting);
 /*  Counts an accepted write that grows its key near a limit, and logs one such key a minute. */
 void key_limits_warn (replica_t *self, const minting_t *minting, effects_t *effects);
 
-/*  write_t.spared_hlc of the mint. A late try may lose its witness, so it spares equal values that
- *  are newer than its put. It spares none if they could fill the field or the key. */
+/*  Returns write_t.spared_hlc for the mint. A put replaces equal values, but a late retry spares
+ *  those written after its first try, because its own version may be removed with its witness.
+ *  Returns 0, which spares none, if they could fill the field or the key. */
 uint64_t key_limits_spared (const replica_t *self, const minting_t *minting);
 
 #endif

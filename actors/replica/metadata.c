@@ -8,7 +8,7 @@
 #include "messages/memory.h"
 #include "core/row.h"
 
-/*  Whether the store has neither records nor hints. Returns STORE_OK or STORE_FAILED. */
+/*  Sets `empty` if the store has neither records nor hints. Returns STORE_OK or STORE_FAILED. */
 static int s_is_empty (replica_t *self, bool *empty)
 {
     bytes_t all = bytes_view (NULL, 0);

@@ -96,7 +96,7 @@ int metadata_store_users (store_t *store, user_row_list_t *users)
     return rc;
 }
 
-/*  The stored identity decides, and not the ring's, because it keeps 0.5.0 off the folder. */
+/*  Extents follow the stored identity, not the ring's: only the stored one locks 0.5.0 out. */
 static void s_allow_formats (store_t *store, const identity_t *identity)
 {
     store_allow_extents (store, identity->used & CAPABILITY_LARGE_KEYS);

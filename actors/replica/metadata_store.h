@@ -16,7 +16,7 @@
 enum { METADATA_STORE_DAMAGED = 2, METADATA_STORE_FORMER = 3 };
 int metadata_store_load (store_t *store, load_rows_reply_t *reply);
 
-/*  Only the rows of users, which the caller owns in any case. */
+/*  Loads only the rows of users. The caller owns them, even after an error. */
 int metadata_store_users (store_t *store, user_row_list_t *users);
 
 /*  Writes the rows in the open batch. */

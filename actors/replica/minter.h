@@ -37,8 +37,8 @@ void minter_forget (minter_t *self, uint32_t partition, rng_t *rng);
  *  then replaced, and the result is false. */
 bool minter_check (minter_t *self, uint32_t partition, const context_t *seen, rng_t *rng);
 
-/*  Returns the actor for a conditional write to a state with this context. It is not that of a
- *  partition, whose next dot would cover a proposal that is committed later. */
+/*  Returns the actor for a conditional write to a state with this context. A partition's actor
+ *  would not do, because its next dot would cover a proposal that is committed later. */
 uint64_t minter_proposer (minter_t *self, const context_t *seen, rng_t *rng);
 
 #endif

@@ -85,9 +85,10 @@ status_t minting_rebase (minting_t *minting, bytes_t state)
     return object_decode (state, &minting->local) == 0 ? STATUS_OK : STATUS_INTERNAL;
 }
 
-/* ---- the key's end ---- */
+/* ---- the key's expiry time ---- */
 
-/*  Continues from `left`, which it clears, with marks for the `shares` that the context covers. */
+/*  Makes `left` the mint's local state, and clears `left`. The `shares` that `context` covers first
+ *  get their marks. */
 static status_t s_go_on (replica_t *self, minting_t *minting, object_t *left,
                          const context_t *context, bytes_t shares)
 {
@@ -99,7 +100,7 @@ static status_t s_go_on (replica_t *self, minting_t *minting, object_t *left,
     return state.size > 0 ? minting_rebase (minting, state) : STATUS_TOO_LARGE;
 }
 
-/*  Removes all that the client has read, if it has found the key over. */
+/*  If the client's read found the key expired or empty, removes all that its context covers. */
 static status_t s_remove_read (replica_t *self, minting_t *minting)
 {
     const mint_t *mint = minting->mint;
@@ -117,7 +118,7 @@ static bool s_any (const sibling_t *sibling, const void *argument)
     return true;
 }
 
-/*  Removes the siblings of the home's state that `goes` names. */
+/*  Removes the siblings for which `goes` returns true from the mint's local state. */
 static status_t s_remove (replica_t *self, minting_t *minting, object_goes_fn *goes,
                           const void *argument)
 {
@@ -139,14 +140,16 @@ static status_t s_remove (replica_t *self, minting_t *minting, object_goes_fn *g
     return status;
 }
 
-/*  Whether this mint may begin a new key. */
+/*  Returns true unless the mint is a repeat, a renewal or a request for a ticket. Those never begin
+ *  a new lifetime. */
 static bool s_is_first_write (const minting_t *minting)
 {
     const mint_t *mint = minting->mint;
     return !minting->again && !s_only_renews (minting) && !(mint->add && mint->ticket.size == 0);
 }
 
-/*  A member of 0.5.0 takes the newest end for that of all versions, so an ended key has to go. */
+/*  Removes an expired key before the write. A member of 0.5.0 applies the newest expiry time to all
+ *  versions, so it cannot keep two lifetimes apart. */
 static status_t s_begin_beside_older (replica_t *self, minting_t *minting, mint_reply_t *reply)
 {
     const mint_t *mint = minting->mint;
@@ -166,13 +169,14 @@ static status_t s_begin_beside_older (replica_t *self, minting_t *minting, mint_
 
 bool minting_has_fields (const minting_t *minting)
 {
-    /* The end stays for fields that the client has not seen, too. The others were deleted. */
+    /* A field that the client has not seen also keeps the key's expiry time. If its context covers
+     * a field and `fields` is unset, that field was deleted. */
     return minting->mint->fields ||
            (object_has (&minting->local, SIBLING_END) &&
             lifetime_has_fields (&minting->local, &minting->mint->context, s_time_ms (minting)));
 }
 
-/*  Whether the write replaces the whole key, and so takes over no end. */
+/*  Returns true if the write replaces the whole key, and so inherits no expiry time. */
 static bool s_replaces_key (const minting_t *minting)
 {
     const mint_t *mint = minting->mint;
@@ -181,7 +185,7 @@ static bool s_replaces_key (const minting_t *minting)
     return !mint->add && mint->field.size == 0 && (mint->remove || !minting_has_fields (minting));
 }
 
-/*  Chooses the writer's lifetime and its note. */
+/*  Chooses the lifetime on which the write acts, and the expiry time that its versions note. */
 static void s_view (minting_t *minting, key_writer_t *writer)
 {
     const mint_t *mint = minting->mint;
@@ -191,7 +195,7 @@ static void s_view (minting_t *minting, key_writer_t *writer)
                                     (lifetime_t){mint->key_ends, mint->key_since}, writer->time_ms);
     uint64_t ends_ms = writer->seen.ends_ms;
     bool ended = writer->seen.since == LIFETIME_ENDED;
-    /* The write is after that end, also if its coordinator's clock or this one is behind. */
+    /* The write is dated after the expiry, even if this clock or the coordinator's is behind. */
     if (ended && hlc_at (ends_ms, 0) > minting->hlc)
         minting->hlc = hlc_at (ends_ms, 0);
     if (ended && ends_ms > writer->time_ms)
@@ -199,13 +203,14 @@ static void s_view (minting_t *minting, key_writer_t *writer)
     if (changes->ends > 0 || ended || s_replaces_key (minting))
         ends_ms = changes->ends;
     writer->note = ends_ms < UINT64_MAX ? ends_ms : 0;
-    /* An add that repeats the end of its read only notes it. A new end would undo a renewal. */
+    /* If an increment repeats the expiry time that its client has read, the share only notes that
+     * time. Setting it again could undo a concurrent renewal. */
     if (mint->add && writer->note > 0 && changes->ends == mint->key_ends &&
         !s_replaces_key (minting))
         changes->ends = 0;
 }
 
-/*  Extents close the way back to 0.5.0, so they wait for a write that gains from them. */
+/*  Enables extents only when a write gains from them, because 0.5.0 cannot read them. */
 static void s_use_extents (const replica_t *self, const minting_t *minting, effects_t *effects)
 {
     if (minting->record.bytes > STORE_EXTENTS_MIN_BYTES &&
@@ -228,12 +233,12 @@ status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *write
     replica_use (self, CAPABILITY_LIFETIMES, effects);
     status_t status = first ? s_remove_read (self, minting) : STATUS_OK;
     s_view (minting, writer);
-    /* A hint may have the end alone, although the key is not empty. */
+    /* An empty key begins anew. A hint cannot prove that, since it may lack the key's values. */
     if (status == STATUS_OK && first && !mint->hint && writer->seen.since == LIFETIME_ENDED &&
         lifetime_is_over (local, writer->time_ms, true)) {
         status = s_remove (self, minting, s_any, NULL);
         if (mint->key_since != LIFETIME_ENDED && mint->key_ends > writer->time_ms)
-            s_view (minting, writer); /* as after a delete, the client's expiry time counts */
+            s_view (minting, writer); /* As after a delete, the client's expiry time applies. */
     }
     key_end_collect (local, &writer->ends);
     if (status == STATUS_OK && !minting->again && minting->changes.ends > 0) {
@@ -244,7 +249,7 @@ status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *write
     return status;
 }
 
-/*  The end that the write has set. A repeat finds that of its first try, which is earlier. */
+/*  Returns the expiry time for the reply. A repeated write keeps that of its first try. */
 static uint64_t s_noted_ms (const minting_t *minting)
 {
     const sibling_t *end = minting->changes.ends > 0 ? key_end_find (&minting->result) : NULL;

@@ -1,5 +1,5 @@
-/*  minting.h - a mint under way, and the steps that make its result: the key's end, the new
- *  versions, and the marks of counts. writes.c loads, stores and answers.
+/*  minting.h - a mint under way, and the steps that make its result: the expiry time, the new
+ *  versions, and the marks of counters. writes.c loads, stores and answers.
  */
 #ifndef CARTWHEEL_MINTING_H
 #define CARTWHEEL_MINTING_H
@@ -12,8 +12,8 @@ typedef struct {
     place_t place;
     uint64_t actor;             /* of a dry mint (acceptor.h); 0: that of the slot or hint */
     uint64_t wall_ms;           /* on this node's clock */
-    uint64_t time_ms;           /* the cluster's */
-    uint64_t hlc;               /* new versions are later */
+    uint64_t time_ms;           /* the cluster's time (core/wall_clocks.h) */
+    uint64_t hlc;               /* New versions get a later hybrid clock than this. */
     const key_writer_t *writer; /* NULL: the write has nothing to do with lifetimes */
     changes_t changes;          /* of a mint with `several`; owned */
     bool again;                 /* it was taken before */
@@ -36,16 +36,16 @@ dot_t minting_dot (replica_t *self, const minting_t *minting);
  *  STATUS_INTERNAL. */
 status_t minting_rebase (minting_t *minting, bytes_t state);
 
-/*  Prepares a write to a key that has or gets an end (core/lifetime.h), in `writer`. Without
- *  CAPABILITY_LIFETIMES an ended key is removed, and this node's copy alone does not prove its end.
- *  The mint is then refused with `over` in the reply, or with STATUS_NOT_FOUND if the coordinator's
- *  read has not reached r owners. */
+/*  Fills `writer` if the key has or gets an expiry time (core/lifetime.h). Without
+ *  CAPABILITY_LIFETIMES it removes an expired key instead, but only after the coordinator has read
+ *  the key. Until then it refuses the mint with `over` in the reply, or with STATUS_NOT_FOUND if
+ *  that read has not reached r owners. */
 status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *writer,
                         mint_reply_t *reply, effects_t *effects);
-/*  Completes the notes of the result, and the lifetime and the marks in the reply. */
+/*  Updates the notes in the result (lifetime_hand_down), and the reply's lifetime and marks. */
 void minting_end (minting_t *minting, mint_reply_t *reply);
 
-/*  Whether a single put of the key's own value leaves fields, and so the end. */
+/*  Returns true if the key has fields. A put of its own value then keeps the expiry time. */
 bool minting_has_fields (const minting_t *minting);
 
 /*  Leaves the marks of a single put or delete in the result. `write` is NULL for an add. */

@@ -8,11 +8,11 @@
 
 #include "minting.h"
 
-/*  If the mint has a lease and may use it, replaces it by `copy`, which has the home's context.
- *  The reply then has `replaced`. Returns STATUS_OK, or STATUS_CHANGED as a refusal. */
+/*  If the mint's lease allows it, points minting->mint to `copy`, which has the home's context, and
+ *  sets `replaced` in the reply. Returns STATUS_OK, or STATUS_CHANGED as a refusal. */
 status_t own_context_take (const replica_t *self, minting_t *minting, mint_t *copy,
                            mint_reply_t *reply);
-/*  Frees the copy, after a `replaced`. */
+/*  Frees the copy. Call it only if own_context_take has set `replaced`. */
 void own_context_clear (mint_t *copy);
 
 /*  Returns true if the slot answers reads, and `theirs` covers this node's hints of the key. It

@@ -37,7 +37,7 @@ typedef struct {
     bool gathers;     /* it reads all states of the key (gathering.h) */
     size_t put_bytes; /* 0: it writes nothing */
     bool hot;         /* a client reads the record */
-    bool digest;      /* its hash may suffice */
+    bool digest;      /* The read accepts the record's hash in place of its state. */
 } need_t;
 
 /*  Returns false for a message that is not about one key. */

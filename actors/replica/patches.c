@@ -18,7 +18,7 @@ bytes_t patches_expand (replica_t *self, place_t place, const replicate_t *repli
 {
     stored_t record;
     if (records_load (&self->records, place, &record) != STORE_OK)
-        return bytes_view (NULL, 0); /* The whole state will meet any damage. */
+        return bytes_view (NULL, 0); /* The retry with the whole state handles any damage. */
     if (record.hash == replicate->patched)
         return bytes_share (record.object);
     buffer_t state;

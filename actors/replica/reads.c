@@ -16,8 +16,8 @@ static bool s_has_others (const replica_t *self, uint32_t partition, bool whole)
     return false;
 }
 
-/*  Whether the partition may have owners of which this node has yet to hear. A mark of the loss
- *  would then reach their intact copies. */
+/*  Returns true if the partition may have owners that this node has not heard of. A placeholder for
+ *  the lost record would then spread to their intact copies. */
 static bool s_may_have_unheard (const replica_t *self, uint32_t partition)
 {
     uint8_t n = row_first_n (ring_identity (self->ring));
@@ -70,7 +70,7 @@ static int s_replace (replica_t *self, place_t place, stored_t *record)
 }
 
 /*  Gives up a damaged hint, because the key's other owners have its content. If there is no other
- *  owner, a mark of the loss replaces it. While that is unknown, it stays. */
+ *  owner, a placeholder replaces it. While the owners are unknown, the hint stays. */
 static int s_lose_hint (replica_t *self, place_t place, uint8_t slot)
 {
     replica_hint_moved (self, place.partition);

@@ -21,8 +21,8 @@
 int reads_load (replica_t *self, place_t place, uint8_t slot, bool hint, stored_t *record,
                 effects_t *effects);
 
-/*  Likewise for background work, which names no slot. Without a slot of the partition this node
- *  drops the record anyway, and does not handle its damage. */
+/*  Calls reads_load for this node's slot of the partition. If the node has none, damage is not
+ *  handled, because cleanup drops the record anyway. */
 int reads_load_own (replica_t *self, place_t place, stored_t *record, effects_t *effects);
 
 /*  Handles a damaged record. RECORDS_DAMAGED: refuse the request; gossip was told. STORE_ABSENT:

@@ -200,7 +200,7 @@ int repair_source_leaves (replica_t *self, const message_t *message, effects_t *
     reply->request = leaves->request;
     reply->status = STATUS_UNAVAILABLE;
     int rc = STORE_OK;
-    /* A copy without room ends here, before it fetches states in vain. */
+    /* On a nearly full disk, a transfer or rebuild stops here, before it fetches states in vain. */
     bool serves =
         s_serves (self, &leaves->id, message) && !disk_space_stops_copy (self, message, leaves->id);
     if (serves && s_sound (&leaves->leaves, self->records.merkle.depth))

@@ -363,7 +363,7 @@ static void s_take (replica_t *self, const event_t *event, effects_t *effects)
 {
     message_t *message = event->message;
     if (message->from.node != 0 && self->ring != NULL && ring_unconfirmed (self->ring))
-        return; /* an older copy could give purged versions to the other node */
+        return; /* The folder may be an older copy, which could spread purged versions. */
     if (message->type == MESSAGE_forwarded) {
         message_t *copy = message_copy (message);
         copy->forwarded.node = message->from.node;

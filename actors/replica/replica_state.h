@@ -115,7 +115,7 @@ typedef struct {
 typedef struct {
     bool begun;
     bool asked;     /* a scrub was requested since the process started */
-    bool requested; /* this one was */
+    bool requested; /* an operator has requested the running scrub */
     store_scrub_t scrub;
     uint64_t due_us;  /* of the next slice, or of the next scrub */
     uint64_t told_us; /* the last line about the census; 0: there was none */
@@ -146,7 +146,7 @@ typedef struct replica {
     compaction_t compaction;
     recent_replies_t recent_replies;
     bool headers_first;     /* The last read that accepted a digest got one (read_answer.h). */
-    uint64_t probed_digest; /* It answers the message that was probed last. 0: there is none. */
+    uint64_t probed_digest; /* the hash that read_answer_probe found for the next read, or 0 */
     parking_t parking;
     budget_t budget;
     bool jobs_wait;      /* The jobs of jobs.h wait for a read. */
@@ -158,7 +158,7 @@ typedef struct replica {
     minter_t minter;
     tickets_t tickets;     /* of adds */
     uint64_t near_limit;   /* writes that key_limits_warn has counted */
-    uint64_t near_due_us;  /* It logs nothing before this time. */
+    uint64_t near_due_us;  /* key_limits_warn logs nothing before this time. */
     bool read_only;        /* the disk is nearly full */
     bool hints_told;       /* the log says that limits/hints is reached */
     uint64_t disk_free;    /* bytes at the last measurement; UINT64_MAX: none yet */
@@ -228,7 +228,7 @@ void replica_note_time (replica_t *self, uint64_t **times, uint32_t partition);
  *  deleted. A copy may be in flight, so purges in the partition must wait. */
 void replica_hint_moved (replica_t *self, uint32_t partition);
 
-/*  Asks gossip to bring these capabilities into use, unless they are. */
+/*  Asks gossip to bring these capabilities into use, unless they are in use already. */
 void replica_use (const replica_t *self, uint32_t capabilities, effects_t *effects);
 
 /*  Returns true if a hash or a patch may stand for a state of this size. */

@@ -263,8 +263,8 @@ typedef struct {
     uint64_t wall_ms;
     uint64_t before_ms; /* those first seen by then are old enough */
     due_span_t span;    /* their leaves, and those of misdated records */
-    uint64_t ended_ms;  /* keys that ended by then have ended long enough ago */
-    due_span_t ended;   /* their leaves */
+    uint64_t ended_ms;  /* Keys that expired by this time may be purged. */
+    due_span_t ended;   /* selects the leaves that have such keys */
     bytes_t busy;       /* of the request */
     purge_entry_list_t *entries;
     size_t dots; /* in them */
@@ -383,7 +383,7 @@ static int s_search_one (void *argument, place_t place, const stored_t *header)
 static int s_search_ended (void *argument, place_t place, const stored_t *header)
 {
     search_t *search = argument;
-    /* Each member has reported its clock since the expiry, and its capabilities with it. */
+    /* `used` is current: each member has reported it with its clock since the key expired. */
     bool has_ballots = ring_identity (search->replica->ring)->used & CAPABILITY_PAXOS;
     if (!has_ballots || !s_is_held (search, place, header))
         s_propose (

@@ -24,7 +24,7 @@ int tombstones_list (replica_t *self, const event_t *event, effects_t *effects);
 /*  Whether the partition's tree omits STABLE tombstones that a rebuild or a move must see. */
 bool tombstones_hidden (const replica_t *self, uint32_t partition);
 
-/*  These two run the removal of marks as a job (jobs.h). */
+/*  These two run the removal of the tombstones' purge flags as a job (jobs.h). */
 uint64_t tombstones_due_us (const replica_t *self);
 int tombstones_walk (replica_t *self, uint64_t wall_ms, effects_t *effects);
 

@@ -323,8 +323,8 @@ static status_t s_gather (replica_t *self, minting_t *minting, effects_t *effect
     return minting_rebase (minting, object_merge_states (minting->whole, mint->found));
 }
 
-/*  Gives a put the put_id under which it is found or made (witness_next_id). The mint may then be
- *  `copy`, with the put_id in `id`. */
+/*  If the client's context covers a witness of the put_id, moves on to the next put_id
+ *  (witness_next_id). minting->mint then points to `copy`, whose put_id is stored in `id`. */
 static void s_choose_id (minting_t *minting, mint_t *copy, uint8_t id[LIMIT_PUT_ID_BYTES])
 {
     for (unsigned i = 1; i < WITNESS_IDS_COUNT && minting->mint->put_id.size > 0; i++) {
@@ -523,7 +523,7 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
     object_t local;
     status_t status =
         s_load (self, place, replicate->slot, replicate->hint, &record, &local, effects);
-    if (status == STATUS_OK && replicate->vote && replicate->state.size == 0) { /* a look */
+    if (status == STATUS_OK && replicate->vote && replicate->state.size == 0) { /* only reads */
         (*reply_p)->replicate_reply.state = bytes_copy (record.object.data, record.object.size);
         effects_send (effects, event->message->from, reply_p);
     } else if (status == STATUS_OK) {
