@@ -121,7 +121,7 @@ bool changes_are_in (const changes_t *self, const object_t *object, bytes_t put_
 
 /*  Returns the hybrid clock for the new expiry version. If the expiry time passed while the mint
  *  was on its way, the clock is set just before that time, so that later writes stay visible. */
-static uint64_t s_end_hlc (const applying_t *self)
+static uint64_t s_expiry_hlc (const applying_t *self)
 {
     const changer_t *changer = self->changer;
     bool late = changer->writer != NULL && changer->asked_ms < self->ends &&
@@ -156,7 +156,7 @@ static bool s_replaces (const applying_t *self, const step_t *step, const siblin
 static bool s_goes (const sibling_t *sibling, const void *argument)
 {
     const applying_t *self = argument;
-    if (((sibling->flags & SIBLING_END) && self->ends > 0 && sibling->hlc < s_end_hlc (self) &&
+    if (((sibling->flags & SIBLING_END) && self->ends > 0 && sibling->hlc < s_expiry_hlc (self) &&
          lifetime_replaces (self->changer->writer, sibling)) ||
         ((sibling->flags & SIBLING_DAMAGED) && self->count > 0))
         return true;
@@ -220,7 +220,7 @@ static void s_renew (const applying_t *self, sibling_list_t *siblings)
     for (size_t i = 0; i < siblings->count; i++) {
         sibling_t *sibling = &siblings->items[i];
         if (sibling->field.size == 0 && sibling->ends > self->changer->wall_ms &&
-            (sibling->hlc <= s_end_hlc (self) || sibling->hlc >> 16 < self->ends)) {
+            (sibling->hlc <= s_expiry_hlc (self) || sibling->hlc >> 16 < self->ends)) {
             sibling->flags |= SIBLING_RENEWED;
             sibling->ends = 0;
         }
@@ -303,7 +303,7 @@ bool changes_apply (const changes_t *changes, const changer_t *changer, const ob
     for (size_t i = 0; i < self.count && fits; i++)
         fits = s_make (&self, &self.steps[i], siblings);
     if (self.ends > 0) {
-        sibling_t end = key_end_make (s_dot (&self), s_end_hlc (&self), self.ends);
+        sibling_t end = key_end_make (s_dot (&self), s_expiry_hlc (&self), self.ends);
         if (changer->writer != NULL)
             end.note =
                 changer->writer->seen.since < end.hlc ? changer->writer->seen.since : end.hlc;

@@ -13,7 +13,7 @@ typedef struct {
 
 /*  Returns true if the sibling belongs in the expired part. All expiry versions do once the newest
  *  has passed, because the live versions then expire by their notes. */
-static bool s_has_ended (const sibling_t *sibling, const void *argument)
+static bool s_has_expired (const sibling_t *sibling, const void *argument)
 {
     const splitting_t *self = argument;
     if (sibling->flags & SIBLING_END)
@@ -31,10 +31,10 @@ void ended_part_split (const object_t *object, uint64_t wall_ms, get_reply_t *go
     splitting_t self = {.wall_ms = wall_ms};
     object_t left, ended = {.context = object->context};
     key_end_collect (object, &self.ends);
-    key_end_drop (object, s_has_ended, &self, &left);
+    key_end_drop (object, s_has_expired, &self, &left);
     ended.siblings.items = memory_new (object->siblings.count, sizeof (sibling_t));
     for (size_t i = 0; i < object->siblings.count; i++)
-        if (s_has_ended (&object->siblings.items[i], &self))
+        if (s_has_expired (&object->siblings.items[i], &self))
             ended.siblings.items[ended.siblings.count++] = object->siblings.items[i];
     GIVE (get_reply, got, object, object_encode (&left));
     if (ended.siblings.count > 0)

@@ -16,8 +16,8 @@ typedef struct {
     const fold_step_t *step;
     object_t *result;
     key_ends_t ends;
-    uint64_t ends_ms; /* the latest expiry time among the shares of the current counter */
-    uint64_t counter; /* of the last new plan */
+    uint64_t expires_ms; /* the latest expiry time among the shares of the current counter */
+    uint64_t counter;    /* of the last new plan */
     uint64_t digest;
     bool changed;
 } folder_t;
@@ -98,9 +98,10 @@ static int s_by_field (const void *a, const void *b)
 
 /*  Returns true if the sibling expires at another time than the counter's last share. A fold has
  *  one expiry time, so it leaves such shares to a purge. */
-static bool s_ends_apart (const folder_t *self, const sibling_t *sibling)
+static bool s_expires_apart (const folder_t *self, const sibling_t *sibling)
 {
-    return !(sibling->flags & SIBLING_MARK) && key_end_of (&self->ends, sibling) != self->ends_ms;
+    return !(sibling->flags & SIBLING_MARK) &&
+           key_end_of (&self->ends, sibling) != self->expires_ms;
 }
 
 /*  Each delete makes a mark again, so its own dot and its copies do not count. */
@@ -116,7 +117,8 @@ static void s_digest (folder_t *self, const object_t *count)
         uint8_t data[sizeof numbers];
         for (size_t k = 0; k < sizeof numbers / 8; k++)
             bytes_write_number (data + 8 * k, numbers[k], 8);
-        self->digest += hash_bytes (bytes_view (data, sizeof data)) << s_ends_apart (self, sibling);
+        self->digest += hash_bytes (bytes_view (data, sizeof data))
+                        << s_expires_apart (self, sibling);
     }
 }
 
@@ -138,7 +140,7 @@ static void s_plan (folder_t *self, const object_t *count)
     const sibling_t *newest = NULL;
     for (size_t i = 0; i < count->siblings.count && parts < PARTS_COUNT; i++) {
         const sibling_t *share = &count->siblings.items[i];
-        if (!s_is_share (share) || s_ends_apart (self, share) || !s_add (count, share, &sum))
+        if (!s_is_share (share) || s_expires_apart (self, share) || !s_add (count, share, &sum))
             continue;
         uint8_t *part = value + ++parts * FOLD_BYTES;
         bytes_write_number (part, share->dot.actor, 8);
@@ -172,14 +174,14 @@ static bool s_carry_out (const folder_t *self, object_t *count, sibling_t *plan)
          i < count->siblings.count && found < PARTS_COUNT && fold_part (plan, found, &next); i++) {
         sibling_t *share = &count->siblings.items[i];
         if (!s_is_share (share) || context_compare_dots (share->dot, next) != 0 ||
-            s_ends_apart (self, share) || !s_add (count, share, &sum))
+            s_expires_apart (self, share) || !s_add (count, share, &sum))
             continue;
         parts[found++] = share;
         if (oldest == NULL || share->flags > oldest->flags ||
             (share->flags == oldest->flags && share->hlc < oldest->hlc))
             oldest = share;
     }
-    if (oldest == NULL || s_ends_apart (self, plan) || fold_part (plan, found, &next) ||
+    if (oldest == NULL || s_expires_apart (self, plan) || fold_part (plan, found, &next) ||
         sum != share_read (plan).sum)
         return false;
     plan->flags = SIBLING_FOLD | SIBLING_SHARE;
@@ -209,11 +211,11 @@ static void s_keep (folder_t *self, const object_t *count)
 static void s_advance (folder_t *self, object_t *count)
 {
     size_t plans = 0;
-    self->ends_ms = 0;
+    self->expires_ms = 0;
     for (size_t i = 0; i < count->siblings.count; i++) {
         const sibling_t *sibling = &count->siblings.items[i];
-        uint64_t ends_ms = s_is_share (sibling) ? key_end_of (&self->ends, sibling) : 0;
-        self->ends_ms = ends_ms > self->ends_ms ? ends_ms : self->ends_ms;
+        uint64_t expires_ms = s_is_share (sibling) ? key_end_of (&self->ends, sibling) : 0;
+        self->expires_ms = expires_ms > self->expires_ms ? expires_ms : self->expires_ms;
         plans += sibling->flags == PLAN;
     }
     s_digest (self, count);

@@ -22,14 +22,14 @@ void key_change_resume (keyring_t *keyring, const user_row_list_t *stored)
 
 bool key_change_step (size_t number, size_t members, bool force, key_step_t *step)
 {
-    const key_step_t rounds[] = {
+    const key_step_t passes[] = {
         {.action = force ? NULL : "check", .spare = true, .awaits = true},
         {.action = "switch", .spare = true, .awaits = true, .wait_ms = HEAL_MS},
         {.action = "close"}, /* It uses the usual port, which stays open for the reply. */
     };
-    if (number >= members * (sizeof rounds / sizeof *rounds))
+    if (number >= members * (sizeof passes / sizeof *passes))
         return false;
-    *step = rounds[number / members];
+    *step = passes[number / members];
     step->member = number % members;
     return true;
 }

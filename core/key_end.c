@@ -178,7 +178,7 @@ typedef struct {
     bool all;
 } expiring_t;
 
-static bool s_has_ended (const sibling_t *sibling, const void *argument)
+static bool s_has_expired (const sibling_t *sibling, const void *argument)
 {
     const expiring_t *self = argument;
     return self->all || (!(sibling->flags & SIBLING_DELETED) &&
@@ -189,5 +189,5 @@ void key_end_expire (const object_t *object, uint64_t wall_ms, object_t *result)
 {
     expiring_t expiring = {.wall_ms = wall_ms, .all = key_end_time (object) <= wall_ms};
     key_end_collect (object, &expiring.ends);
-    key_end_drop (object, s_has_ended, &expiring, result);
+    key_end_drop (object, s_has_expired, &expiring, result);
 }

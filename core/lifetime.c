@@ -10,13 +10,13 @@ lifetime_t lifetime_view (const object_t *object, uint64_t time_ms)
     key_end_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
-        bool is_end = sibling->flags & SIBLING_END;
-        if (!is_end && (sibling->flags & SIBLING_DELETED))
+        bool is_expiry = sibling->flags & SIBLING_END;
+        if (!is_expiry && (sibling->flags & SIBLING_DELETED))
             continue;
-        uint64_t its_ms = is_end ? key_end_read (sibling) : key_end_of (&ends, sibling);
+        uint64_t its_ms = is_expiry ? key_end_read (sibling) : key_end_of (&ends, sibling);
         if (its_ms <= time_ms)
             ended.ends_ms = its_ms > ended.ends_ms ? its_ms : ended.ends_ms;
-        else if (!is_end && (sibling->ends == 0 || sibling->ends > time_ms)) {
+        else if (!is_expiry && (sibling->ends == 0 || sibling->ends > time_ms)) {
             alive.ends_ms = its_ms > alive.ends_ms ? its_ms : alive.ends_ms;
             alive.since = sibling->hlc < alive.since ? sibling->hlc : alive.since;
         }
@@ -62,7 +62,7 @@ bool lifetime_has_fields (const object_t *object, const context_t *seen, uint64_
 
 /*  Returns true if the client has seen all expiry versions of the state. After a read of one field,
  *  the context has them in that field's scope. */
-static bool s_knows_ends (const object_t *local, const context_t *context)
+static bool s_knows_expiries (const object_t *local, const context_t *context)
 {
     key_ends_t ends;
     bool known = context->vv.count + context->scopes.count > 0;
@@ -76,7 +76,7 @@ lifetime_t lifetime_choose (const object_t *local, const context_t *context, lif
                             uint64_t time_ms)
 {
     bool misjudged = carried.since == LIFETIME_ENDED && carried.ends_ms > time_ms + LIMIT_CLOCK_MS;
-    if (misjudged || !s_knows_ends (local, context))
+    if (misjudged || !s_knows_expiries (local, context))
         return lifetime_view (local, time_ms);
     if (carried.ends_ms == 0) { /* The client saw no expiry time, so the home's are outdated. */
         carried = lifetime_view (local, time_ms);

@@ -10,15 +10,15 @@
 #include <stdint.h>
 
 #define MEMORY_SHARE_FULL_BYTES (UINT64_C (3) << 30)
-#define MEMORY_SHARE_LEAST_BYTES (UINT64_C (128) << 20) /* Bounds shrink no further below this. */
+#define MEMORY_SHARE_MIN_BYTES (UINT64_C (128) << 20) /* Bounds shrink no further below this. */
 
 /*  Returns `bound` scaled to the node's memory. If `memory_bytes` is 0, memory is not limited. */
 static inline uint64_t memory_share (uint64_t memory_bytes, uint32_t bound)
 {
     if (memory_bytes == 0 || memory_bytes >= MEMORY_SHARE_FULL_BYTES)
         return bound;
-    if (memory_bytes < MEMORY_SHARE_LEAST_BYTES)
-        memory_bytes = MEMORY_SHARE_LEAST_BYTES;
+    if (memory_bytes < MEMORY_SHARE_MIN_BYTES)
+        memory_bytes = MEMORY_SHARE_MIN_BYTES;
     return bound * memory_bytes / MEMORY_SHARE_FULL_BYTES;
 }
 

@@ -46,7 +46,7 @@ static status_t s_mint (replica_t *self, minting_t *minting, key_writer_t *write
     if (status != STATUS_OK)
         return status;
     witness_settle (&minting->result);
-    minting_end (minting, reply);
+    minting_finish (minting, reply);
     status = key_limits_check (self, minting);
     return status != STATUS_OK || object_fits (&minting->result) ? status : STATUS_TOO_LARGE;
 }

@@ -25,7 +25,7 @@ status_t additions_open (const replica_t *self, place_t place, const mint_t *min
 }
 
 /*  Returns the marks, and the shares that have not expired. The caller frees the list. */
-static sibling_list_t s_counting (const object_t *object, uint64_t time_ms)
+static sibling_list_t s_live_shares (const object_t *object, uint64_t time_ms)
 {
     key_ends_t ends;
     sibling_list_t list = {.items = memory_new (object->siblings.count, sizeof (sibling_t))};
@@ -57,7 +57,7 @@ void additions_answer (replica_t *self, const minting_t *minting, const object_t
     uint64_t ends_ms = writer != NULL ? writer->note : minting->changes.ends;
     if (key_end_any (object)) {
         counting.siblings =
-            s_counting (object, ends_ms > 0 && ends_ms <= time_ms ? ends_ms - 1 : time_ms);
+            s_live_shares (object, ends_ms > 0 && ends_ms <= time_ms ? ends_ms - 1 : time_ms);
         object = &counting;
     }
     share_sum (object, minting->mint->field, &reply->sum);

@@ -17,10 +17,10 @@
 static size_t s_crowd (size_t limit, const object_t *before, const object_t *after,
                        const edit_list_t *edits)
 {
-    size_t most = after->siblings.count, crowd = 0;
-    if (edits->count > 1 && most > limit)
-        object_fields (after, &most);
-    if (most <= limit)
+    size_t max = after->siblings.count, crowd = 0;
+    if (edits->count > 1 && max > limit)
+        object_fields (after, &max);
+    if (max <= limit)
         return 0;
     field_index_t former = {.object = before}, present = {.object = after};
     for (size_t i = 0; i < edits->count && crowd == 0; i++) {
@@ -58,12 +58,12 @@ static bool s_too_many (const settings_t *settings, const object_t *before, cons
 /*  Whether the write made a field beyond those that a key may have. */
 static bool s_too_wide (const object_t *before, const object_t *after, const edit_list_t *edits)
 {
-    size_t most;
+    size_t max;
     if (after->siblings.count <= LIMIT_FIELDS_COUNT ||
         (edits->count == 1 && object_versions (before, edits->items[0].field) > 0))
         return false;
-    size_t fields = object_fields (after, &most);
-    return fields > LIMIT_FIELDS_COUNT && fields > object_fields (before, &most);
+    size_t fields = object_fields (after, &max);
+    return fields > LIMIT_FIELDS_COUNT && fields > object_fields (before, &max);
 }
 
 static status_t s_check (const settings_t *settings, const object_t *before, const object_t *after,
@@ -157,12 +157,12 @@ uint64_t key_limits_spared (const replica_t *self, const minting_t *minting)
     uint64_t hlc = (mint->begun_ms + 1) << 16;
     if (mint->begun_ms == 0 || object_hlc (local) < hlc)
         return 0;
-    size_t most;
+    size_t max;
     if (mint->several)
-        object_fields (local, &most);
+        object_fields (local, &max);
     else
-        most = object_versions (local, mint->field);
-    bool room = most < SPARED_COUNT && most < self->settings.siblings_count &&
+        max = object_versions (local, mint->field);
+    bool room = max < SPARED_COUNT && max < self->settings.siblings_count &&
                 object_value_bytes (local) <= self->settings.value_bytes;
     return room ? hlc : 0;
 }
@@ -189,8 +189,8 @@ static usage_t s_usage (const settings_t *settings, const minting_t *minting)
         return (usage_t){bytes, limit, "bytes; use several keys, or raise limits/value"};
     if (after->siblings.count <= before->siblings.count)
         return (usage_t){0};
-    size_t most, near = s_near (LIMIT_FIELDS_COUNT);
-    size_t fields = after->siblings.count >= near ? object_fields (after, &most) : 0;
+    size_t max, near = s_near (LIMIT_FIELDS_COUNT);
+    size_t fields = after->siblings.count >= near ? object_fields (after, &max) : 0;
     if (fields >= near)
         return (usage_t){fields, LIMIT_FIELDS_COUNT, "fields; remove some, or use several keys"};
     edit_t only;

@@ -258,7 +258,7 @@ static uint64_t s_noted_ms (const minting_t *minting)
                                                              : minting->writer->note;
 }
 
-void minting_end (minting_t *minting, mint_reply_t *reply)
+void minting_finish (minting_t *minting, mint_reply_t *reply)
 {
     const key_writer_t *writer = minting->writer;
     object_t *result = &minting->result;

@@ -43,7 +43,7 @@ status_t minting_rebase (minting_t *minting, bytes_t state);
 status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *writer,
                         mint_reply_t *reply, effects_t *effects);
 /*  Updates the notes in the result (lifetime_hand_down), and the reply's lifetime and marks. */
-void minting_end (minting_t *minting, mint_reply_t *reply);
+void minting_finish (minting_t *minting, mint_reply_t *reply);
 
 /*  Returns true if the key has fields. A put of its own value then keeps the expiry time. */
 bool minting_has_fields (const minting_t *minting);

@@ -261,11 +261,11 @@ int tombstones_purge (replica_t *self, const event_t *event, effects_t *effects)
 typedef struct {
     replica_t *replica;
     uint64_t wall_ms;
-    uint64_t before_ms; /* those first seen by then are old enough */
-    due_span_t span;    /* their leaves, and those of misdated records */
-    uint64_t ended_ms;  /* Keys that expired by this time may be purged. */
-    due_span_t ended;   /* selects the leaves that have such keys */
-    bytes_t busy;       /* of the request */
+    uint64_t before_ms;  /* those first seen by then are old enough */
+    due_span_t span;     /* their leaves, and those of misdated records */
+    uint64_t expired_ms; /* Keys that expired by this time may be purged. */
+    due_span_t ended;    /* selects the leaves that have such keys */
+    bytes_t busy;        /* of the request */
     purge_entry_list_t *entries;
     size_t dots; /* in them */
     effects_t *effects;
@@ -386,9 +386,9 @@ static int s_search_ended (void *argument, place_t place, const stored_t *header
     /* `used` is current: each member has reported it with its clock since the key expired. */
     bool has_ballots = ring_identity (search->replica->ring)->used & CAPABILITY_PAXOS;
     if (!has_ballots || !s_is_held (search, place, header))
-        s_propose (
-            search, place,
-            (purge_entry_t){.aim = PURGE_ENDS, .hash = header->hash, .wall_ms = search->ended_ms});
+        s_propose (search, place,
+                   (purge_entry_t){
+                       .aim = PURGE_ENDS, .hash = header->hash, .wall_ms = search->expired_ms});
     s_keep_due (search, DUE_KEYS, place, header->seen_ms);
     return STORE_OK;
 }
@@ -473,8 +473,8 @@ int tombstones_list (replica_t *self, const event_t *event, effects_t *effects)
     search.span = due_span (search.before_ms > 1000 ? search.before_ms : 1000, search.wall_ms);
     bool ready = self->ring != NULL && self->records.counted &&
                  self->records.tombstones + self->records.wide + self->records.ending > 0;
-    search.ended_ms = ready ? expiry_keys_until_ms (self, event->wall_ms) : 0;
-    search.ended = due_span (search.ended_ms, UINT64_MAX);
+    search.expired_ms = ready ? expiry_keys_until_ms (self, event->wall_ms) : 0;
+    search.ended = due_span (search.expired_ms, UINT64_MAX);
     uint32_t at = ready ? s_next (&search, query->partition) : UINT32_MAX;
     int rc = STORE_OK;
     if (at < self->records.merkle.partitions)

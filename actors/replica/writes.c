@@ -198,7 +198,7 @@ static status_t s_finish (replica_t *self, const message_t *message, minting_t *
     bytes_t state = bytes_view (NULL, 0);
     if (minting->changed)
         witness_settle (&minting->result);
-    minting_end (minting, &reply->mint_reply);
+    minting_finish (minting, &reply->mint_reply);
     status_t status = key_limits_check (self, minting);
     compaction_trim (&self->compaction, minting->place, false, self->now_us, &minting->result,
                      &reply->mint_reply.context);
