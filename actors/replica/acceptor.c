@@ -31,11 +31,11 @@ static status_t s_mint (replica_t *self, minting_t *minting, key_writer_t *write
                         mint_reply_t *reply, effects_t *effects)
 {
     const mint_t *mint = minting->mint;
-    status_t status = minting_check (mint);
+    /* An increment needs a home's ticket, and a hint would take its dots from another counter. */
+    status_t status = mint->add || mint->hint ? STATUS_BAD_REQUEST : minting_check (minting);
     if (status != STATUS_OK)
         return status;
-    if (self->ring == NULL || object_decode (mint->found, &minting->local) != 0 ||
-        (mint->several && codec_decode (&changes_schema, mint->value, &minting->changes, NULL)))
+    if (self->ring == NULL || object_decode (mint->found, &minting->local) != 0)
         return STATUS_UNAVAILABLE;
     minting->actor = minter_proposer (&self->minter, &minting->local.context, &self->rng);
     status = minting_begin (self, minting, writer, reply, effects);

@@ -10,14 +10,28 @@
 #include "core/mark.h"
 #include "key_limits.h"
 
-status_t minting_check (const mint_t *mint)
+/*  Decodes the changes. Returns false if they are malformed, or do not fit the mint. */
+static bool s_open_changes (minting_t *minting)
 {
+    changes_t *changes = &minting->changes;
+    if (codec_decode (&changes_schema, minting->mint->value, changes, NULL) == 0 &&
+        changes_repeated (changes) == NULL && changes_has (changes, EDIT_ADD) == minting->mint->add)
+        return true;
+    codec_clear (&changes_schema, changes);
+    return false;
+}
+
+status_t minting_check (minting_t *minting)
+{
+    const mint_t *mint = minting->mint;
     /* A record with another put_id could not be read again. */
     if (mint->put_id.size != 0 && mint->put_id.size != LIMIT_PUT_ID_BYTES)
         return STATUS_BAD_REQUEST;
     if (mint->several ? mint->put_id.size == 0 : mint->value.size > LIMIT_VALUE_BYTES)
         return STATUS_BAD_REQUEST;
-    return context_valid (&mint->context) ? STATUS_OK : STATUS_BAD_CONTEXT;
+    if (!context_valid (&mint->context))
+        return STATUS_BAD_CONTEXT;
+    return !mint->several || s_open_changes (minting) ? STATUS_OK : STATUS_BAD_REQUEST;
 }
 
 dot_t minting_dot (replica_t *self, const minting_t *minting)

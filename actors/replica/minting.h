@@ -25,9 +25,9 @@ typedef struct {
     bool changed;
 } minting_t;
 
-/*  Checks the put_id, the value's size and the context, which the functions below trust. Returns
- *  STATUS_OK, STATUS_BAD_REQUEST or STATUS_BAD_CONTEXT. */
-status_t minting_check (const mint_t *mint);
+/*  Checks the put_id, the value's size, the context and the changes, which the functions below
+ *  trust. Returns STATUS_OK with `changes` decoded, STATUS_BAD_REQUEST or STATUS_BAD_CONTEXT. */
+status_t minting_check (minting_t *minting);
 
 /*  The next dot. A hint has an actor of its own for as long as this process holds it. */
 dot_t minting_dot (replica_t *self, const minting_t *minting);

@@ -186,7 +186,7 @@ static status_t s_admit (const replica_t *self, const mint_t *mint, place_t plac
         return STATUS_UNAVAILABLE;
     if (self->read_only && !mint->remove)
         return STATUS_READ_ONLY;
-    return minting_check (mint);
+    return STATUS_OK;
 }
 
 /*  Checks the result, stores it, and answers. */
@@ -342,17 +342,6 @@ static void s_choose_id (minting_t *minting, mint_t *copy, uint8_t id[LIMIT_PUT_
     }
 }
 
-/*  Decodes the changes. False if they are malformed, or do not fit the mint. */
-static bool s_open_changes (minting_t *minting)
-{
-    changes_t *changes = &minting->changes;
-    if (codec_decode (&changes_schema, minting->mint->value, changes, NULL) == 0 &&
-        changes_repeated (changes) == NULL && changes_has (changes, EDIT_ADD) == minting->mint->add)
-        return true;
-    codec_clear (&changes_schema, changes);
-    return false;
-}
-
 static status_t s_try_mint (replica_t *self, const event_t *event, place_t place, bool again,
                             message_t *reply, effects_t *effects)
 {
@@ -365,10 +354,10 @@ static status_t s_try_mint (replica_t *self, const event_t *event, place_t place
                          .again = again};
     key_writer_t writer;
     status_t status = s_admit (self, mint, minting.place);
+    if (status == STATUS_OK)
+        status = minting_check (&minting);
     if (status != STATUS_OK)
         return status;
-    if (mint->several && !s_open_changes (&minting))
-        return STATUS_BAD_REQUEST;
     s_check_memory (self, place.partition, &mint->context, effects);
     status = s_load (self, minting.place, mint->slot, mint->hint, &minting.record, &minting.local,
                      effects);

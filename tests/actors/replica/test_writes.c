@@ -270,6 +270,32 @@ Test (writes, an_unsound_context_or_state_is_refused)
     rig_close (&rig);
 }
 
+Test (writes, a_dry_mint_refuses_repeated_edits_increments_and_hints)
+{
+    enum { VALID, REPEATED, HIDDEN_INCREMENT, INCREMENT, HINT, CASES };
+    rig_t rig;
+    rig_open (&rig, DURABILITY_BATCH);
+    for (int i = VALID; i < CASES; i++) {
+        uint8_t kind = i == HIDDEN_INCREMENT || i == INCREMENT ? EDIT_ADD : EDIT_PUT;
+        edit_t edits[] = {{.kind = kind}, {.kind = kind}};
+        buffer_t buffer;
+        buffer_init (&buffer, SIZE_MAX);
+        codec_encode (&changes_schema, &(changes_t){.edits = {edits, i == REPEATED ? 2 : 1}},
+                      &buffer);
+        message_t *dry = message_new (MESSAGE_dry_mint);
+        dry->dry_mint.mint = (mint_t){.several = true,
+                                      .add = i == INCREMENT,
+                                      .hint = i == HINT,
+                                      .value = buffer_take (&buffer),
+                                      .put_id = context_dot_as_id ((dot_t){1, 1})};
+        rig_ask (&rig, dry);
+        status_t status = rig_only (&rig, MESSAGE_mint_reply)->mint_reply.status;
+        cr_expect_eq (status, i == VALID ? STATUS_OK : STATUS_BAD_REQUEST, "case %d: %d", i,
+                      status);
+    }
+    rig_close (&rig);
+}
+
 Test (writes, a_damaged_record_is_refused_and_not_written_over)
 {
     rig_t rig;

@@ -447,7 +447,7 @@ Test (transport, what_is_not_for_outside_is_refused)
         MESSAGE_hint_page,    MESSAGE_hint_page_reply,
         MESSAGE_hint_drop,    MESSAGE_host_stats,
         MESSAGE_sync,         MESSAGE_synced,
-        MESSAGE_publish,
+        MESSAGE_publish,      MESSAGE_dry_mint,
     };
     size_t count = sizeof local / sizeof *local;
     for (size_t i = 0; i < count; i++)
