@@ -11,7 +11,7 @@
 
 #include "bytes.h"
 
-/*  The requests in one bundle of a client. A node reads them all before another client's. */
+/*  A client's bundle has at most this many requests, because other clients wait meanwhile. */
 #define BUNDLE_REQUESTS_COUNT 64u
 
 /*  Zeroed: empty. */
@@ -36,7 +36,7 @@ bool bundle_is_bundle (bytes_t message);
 /*  A view of the frame at `*offset`, which is 0 at first and the message's size after the last
  *  frame. If the rest is malformed, the frame is empty, and the last one. */
 bytes_t bundle_next (bytes_t message, size_t *offset);
-/*  The number of frames in a bundle; 0 if any part of it is malformed. */
+/*  Returns the number of frames in a bundle, or 0 if any part of it is malformed. */
 size_t bundle_count (bytes_t message);
 
 #endif

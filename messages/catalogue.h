@@ -50,7 +50,7 @@
 
 #define TAIL_read(F, L, R)                                                   \
     F (BOOL, bulk, 0, 1)   /* of an export or import: it yields to others */ \
-    F (BOOL, digest, 0, 1) /* The hash may stand for a large state. */
+    F (BOOL, digest, 0, 1) /* For a large state, the reply may have only its hash. */
 #define FIELDS_read(F, L, R) /* coordinator -> replica: the state of a key */  \
     F (U64, request, 0, UINT64_MAX)                                            \
     F (U8, slot, 0, LIMIT_N - 1)                                               \
@@ -87,8 +87,8 @@
     F (BOOL, confirmed, 0, 1) /* r owners have answered that read */ \
     FIELDS_LIFETIME (F) /* of the client's context */ \
     F (U64, begun_ms, 0, UINT64_MAX) /* no try of this put is older; 0: not said */ \
-    F (U64, lease_ms, 0, UINT64_MAX) /* until then, by its clock, the home uses its own context */ \
-    F (BOOL, insists, 0, 1) /* if it may not, it uses `context` and does not refuse */
+    F (U64, lease_ms, 0, UINT64_MAX) /* The home uses its own context until then (its clock). */   \
+    F (BOOL, insists, 0, 1) /* If the home may not do so, it uses `context` and does not refuse. */
 #define FIELDS_mint(F, L, R) /* coordinator -> a home's replica: make a version, or delete */      \
     F (U64, request, 0, UINT64_MAX)                                                                \
     F (U8, slot, 0, LIMIT_N - 1)                                                                   \
@@ -111,8 +111,8 @@
     L (count, counts, LIMIT_CHANGES_COUNT) /* as `sum`, for each add of several changes */ \
     F (BOOL, over, 0, 1) /* refused, because the key is over here: read it, and ask again */ \
     FIELDS_LIFETIME (F) /* for the client's context */ \
-    F (BIN, shares, 0, LIMIT_READ_SHARES_BYTES) /* likewise; empty: those of the mint */ \
-    F (BIN, patch, 0, LIMIT_STATE_BYTES) /* It makes `state` from the state before; or empty. */ \
+    F (BIN, shares, 0, LIMIT_READ_SHARES_BYTES) /* for that context; empty: as in the mint */ \
+    F (BIN, patch, 0, LIMIT_STATE_BYTES) /* from the previous state to `state`; may be empty */  \
     F (BOOL, replaced, 0, 1) /* the home has used its own context (replica/own_context.h) */
 #define FIELDS_mint_reply(F, L, R)                                                            \
     F (U64, request, 0, UINT64_MAX)                                                           \
@@ -133,10 +133,10 @@
 #define TAIL_replicate(F, L, R)                    \
     L (relay, relays, LIMIT_REGION_REPLICAS - 1)   \
     F (U64, coordinator, 0, UINT64_MAX) /* if a relay sends it: for that node */ \
-    F (BOOL, outbox, 0, 1) /* and for its handoff */                             \
+    F (BOOL, outbox, 0, 1) /* The reply is for that node's handoff. */           \
     F (BOOL, vote, 0, 1)   /* a step of Paxos: the reply has the result */      \
     F (U64, patched, 0, UINT64_MAX) /* Unless 0, `state` is a patch whose result has this hash. */ \
-    F (BOOL, checks, 0, 1) /* the reply is to say `covered` */
+    F (BOOL, checks, 0, 1) /* The replica must set `covered` in its reply. */
 #define FIELDS_replicate(F, L, R) /* -> replica: merge this state into slot `slot` of the key */ \
     F (U64, request, 0, UINT64_MAX)                                                              \
     F (U8, slot, 0, LIMIT_N - 1)                                                                 \
@@ -177,7 +177,7 @@
 
 #define FIELDS_key_name(F, L, R) F (DATA, bytes, 0, LIMIT_KEY_BYTES)
 
-#define TAIL_scan_reply(F, L, R) L (hash, digests, LIMIT_KEYS_COUNT) /* if wanted: of each key */
+#define TAIL_scan_reply(F, L, R) L (hash, digests, LIMIT_KEYS_COUNT) /* of each key, if asked */
 #define FIELDS_scan_reply(F, L, R)                                                             \
     F (U64, request, 0, UINT64_MAX)                                                            \
     F (U8, slot, 0, LIMIT_N - 1)                                                               \
@@ -193,7 +193,7 @@
     F (U64, request, 0, UINT64_MAX)                                                \
     F (U64, node, 0, UINT64_MAX)          /* the sender; the replica sets it */    \
     F (BOOL, stats, 0, 1)                 /* it asks for `stats`, not `status` */  \
-    F (BIN, reply, 0, LIMIT_CLIENT_BYTES) /* as for a client; empty: a question */
+    F (BIN, reply, 0, LIMIT_CLIENT_BYTES) /* as for a client; empty in a request */
 
 /* ---- between roles of one node ---- */
 
@@ -205,7 +205,7 @@
     F (BOOL, transfers_paused, 0, 1)                                               \
     F (U8, withheld, 0, UINT8_MAX) /* slices that the clients of this node need */ \
     F (U64, rate, 0, LIMIT_RATE_BYTES) /* a second: the floor for transfers and hints */ \
-    F (U64, unsent, 0, UINT64_MAX) /* writes that a far slot may never get (coordinator/lag.h) */ \
+    F (U64, unsent, 0, UINT64_MAX) /* writes that a remote slot may miss (coordinator/lag.h) */   \
     F (BOOL, backlog, 0, 1) /* this node has REFUSES_COMPARISONS */
 
 /* Coordinator -> replica here: apply this mint to its `found` alone, and store nothing. A
@@ -275,8 +275,8 @@
     F (U64, scrubbed, 0, UINT64_MAX)        /* store_scrubbed */                                \
     F (BOOL, counting, 0, 1)                /* the census has yet to cover all records ... */   \
     F (U8, counted, 0, 100)                 /* ... and has come so far, in percent */           \
-    F (U64, room, 0, UINT64_MAX) /* bytes for copies of slots; 0: not known, ... */             \
-    F (BOOL, disk_low, 0, 1)     /* ... or none */
+    F (U64, room, 0, UINT64_MAX) /* bytes free for copies of slots; 0: unknown, or none */      \
+    F (BOOL, disk_low, 0, 1)     /* The disk has no room for such copies. */
 
 #define FIELDS_load_rows(F, L, R) /* gossip -> replica here: asks for the stored rows */ \
     F (U64, request, 0, UINT64_MAX)
@@ -335,7 +335,7 @@
 #define FIELDS_peers(F, L, R) /* gossip -> the actors here: each second, and on change */ \
     L (peer_status, peers, LIMIT_MEMBERS_COUNT)                                           \
     F (U8, withheld, 0, UINT8_MAX) /* the most slices that a peer has lately withheld */ \
-    F (U64, at_us, 0, UINT64_MAX) /* when their wall clocks were read */
+    F (U64, at_us, 0, UINT64_MAX) /* the time to which each peer's `wall_ms` refers */
 
 #define FIELDS_suspect(F, L, R) /* coordinator -> gossip here: this peer does not answer */ \
     F (U64, node, 0, UINT64_MAX)

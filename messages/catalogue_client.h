@@ -114,7 +114,7 @@
     F (U64, value_limit, 0, UINT64_MAX) /* bytes */ \
     F (U64, clock, 0, UINT64_MAX) /* as in failure */ \
     F (U64, time, 0, UINT64_MAX) /* as in `stats`; only with a secret */ \
-    F (U32, bundles, 0, UINT32_MAX) /* the requests that one may hold */ \
+    F (U32, bundles, 0, UINT32_MAX) /* max requests in a bundle */       \
     F (TEXT, cluster_id, 0, LIMIT_NAME_BYTES) /* as in `status` */
 
 #define FIELDS_attempt(F, L, R) /* one replica that was asked */ \
@@ -157,13 +157,13 @@
     F (U64, ttl_ms, 0, UINT64_MAX) \
     F (BOOL, has_fields, 0, 1) \
     F (BOOL, has_value, 0, 1) /* `only` has left out the key's own value or count */ \
-    L (count, omitted, 1 + LIMIT_PREFIXES_COUNT) /* and so many fields: all, then by prefix */ \
+    L (count, omitted, 1 + LIMIT_PREFIXES_COUNT) /* fields left out: all, then by prefix */    \
     F (BOOL, covered, 0, 1) /* with `only`: the key has nothing beyond the floor */ \
     F (TEXT, region, 0, LIMIT_NAME_BYTES) /* of this node, if there are regions */ \
     F (BOOL, no_owner, 0, 1) /* only fallbacks have answered */                    \
     F (U64, digest, 0, UINT64_MAX) /* with `whole`: of the state with its ballots, if any */ \
     FIELDS_DECIDED (F)                                                             \
-    F (U64, now, 0, UINT64_MAX) /* with `times` or `whole`: the time that has judged expiry */ \
+    F (U64, now, 0, UINT64_MAX) /* the time used for expiry */                                 \
     F (BIN, ended, 0, LIMIT_STATE_BYTES) /* what `object` leaves out (core/ended_part.h) */
 
 #define FIELDS_write_reply(F, L, R) /* all writes but `add` */ \
@@ -250,7 +250,7 @@
     F (BOOL, hints_full, 0, 1) /* it keeps no more writes for others */                   \
     F (BOOL, contested, 0, 1)  /* another member has its advertise/peer, too */           \
     F (TEXT, fault, 0, LIMIT_NAME_BYTES) /* "disk" or "peer port", if gossip answers */ \
-    F (TEXT, misses, 0, LIMIT_NAME_BYTES) /* a member that serves this node, but not it */ \
+    F (TEXT, misses, 0, LIMIT_NAME_BYTES) /* a member that this node reaches, and it does not */ \
     F (TEXT, version, 0, LIMIT_NAME_BYTES) /* as in peer */                               \
     F (I64, clock_offset, 0, INT64_MAX) /* ms ahead of the median clock, if known */      \
     F (BOOL, counting, 0, 1) /* it counts its keys, and is no source of repair yet */ \
@@ -318,7 +318,7 @@
     F (U64, room, 0, UINT64_MAX)  /* bytes that copies of slots may take here, if known */           \
     F (U64, near_limit, 0, UINT64_MAX) /* writes that have grown a key near a limit */ \
     F (U64, scrubbed, 0, UINT64_MAX) /* the end of the last scrub, in s since 1970; 0: none */ \
-    F (TEXT, secret, 0, LIMIT_NAME_BYTES) /* the stage of its change, while it has two lines */ \
+    F (TEXT, secret, 0, LIMIT_NAME_BYTES) /* the stage of a change, while it has two lines */   \
     F (U16, spare, 0, UINT16_MAX) /* security/spare, while that port is open */
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
@@ -401,7 +401,7 @@
     L (exported_tombstone, erased, LIMIT_ERASED_COUNT) \
     L (value, ends_and_marks, LIMIT_SIBLINGS_COUNT) \
     R (backup_rounds, rounds) /* in the last record of version 2 */ \
-    F (BOOL, lifetimes, 0, 1) /* the newest end does not hold for all versions */
+    F (BOOL, lifetimes, 0, 1) /* the newest expiry time does not hold for all versions */
 
 /* ---- the monitor stream (docs/protocol.md, The monitor stream) ---- */
 
@@ -490,7 +490,8 @@
     F (U64, interval, 0, UINT64_MAX) /* ms: monitor/interval, of which the latencies are */ \
     L (latency_histogram, spreads, 3)
 #define FIELDS_stats_reply(F, L, R) FIELDS_HEAD (F) FIELDS_ALL_STATS (F, L, R)
-/*  The same as a node writes it. A record has at most 64 fields, and `acks` is never sent. */
+/*  A node encodes `stats_reply` by this record, which has `top_keys` in place of the unused `acks`.
+ *  Both would exceed the 64 fields that a record may have. */
 #define FIELDS_keyed_stats(F, L, R) \
     FIELDS_OUTCOME (F) FIELDS_ALL_STATS (F, L, R) L (top_key, top_keys, 256)
 

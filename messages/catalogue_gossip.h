@@ -123,7 +123,8 @@
     R (hello, hello)                                                    \
     R (member, member)
 
-/*  If the receiver gets a member's id: its partitions without another known copy (last_copy.h). */
+/*  If the receiver takes a member's place, `last_copies` counts that member's partitions without
+ *  another known copy (actors/gossip/last_copy.h). */
 #define TAIL_welcome(F, L, R) F (U32, last_copies, 0, LIMIT_PARTITIONS_COUNT)
 #define FIELDS_welcome(F, L, R)                                                 \
     R (hello, hello)                                                            \

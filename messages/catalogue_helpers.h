@@ -14,7 +14,7 @@
     F (BIN, cursor, 0, LIMIT_CURSOR_BYTES) /* changes (replica) */                           \
     F (BIN, prefix, 0, LIMIT_KEY_BYTES)                                                      \
     F (U64, deadline_us, 0, UINT64_MAX)   /* the client's, on this machine's steady clock */ \
-    F (BOOL, watch, 0, 1)                 /* compact, scrub (replica): none is begun */
+    F (BOOL, watch, 0, 1)                 /* compact, scrub: only report the progress */
 
 #define FIELDS_CHANGED(F, L) /* a page of actors/replica/change_log.h */ \
     L (key_name, keys, LIMIT_KEYS_COUNT)                                 \
@@ -31,7 +31,7 @@
     FIELDS_CHANGED (F, L)                                                                   \
     F (U64, bytes, 0, UINT64_MAX)            /* of the backup, or of the databases */       \
     F (U64, before, 0, UINT64_MAX)           /* of those, before the compaction */          \
-    F (U8, percent, 0, 100)                  /* of it, or of a scrub, that is done */       \
+    F (U8, percent, 0, 100)                  /* progress of the compaction or scrub */      \
     F (U64, mended, 0, UINT64_MAX)           /* pages, by the scrub */
 
 #define FIELDS_host_stats(F, L, R)          /* monitor -> coordinator, replica: machine measurements */ \

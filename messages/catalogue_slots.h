@@ -90,7 +90,7 @@
     F (U64, total, 0, UINT64_MAX) /* as far as known */                          \
     F (U64, waits, 0, UINT64_MAX) /* an unreachable member that it needs; 0: none */
 
-#define FIELDS_region_lag(F, L, R) /* no comparison covers it since then  */ \
+#define FIELDS_region_lag(F, L, R) /* since when no comparison covers a region */ \
     F (U32, region, 0, UINT32_MAX)                                           \
     F (U64, since_us, 0, UINT64_MAX)
 
@@ -114,7 +114,7 @@
     L (dot, idle, LIMIT_IDLE_DOTS) \
  F (U8, aim, 0, PURGE_AIM_COUNT - 1) \
  F (U64, actor, 0, UINT64_MAX) /* of a fold: a fresh one */ \
- F (U64, wall_ms, 0, UINT64_MAX) /* of a fold: the cluster's time; else the last end to go */
+ F (U64, wall_ms, 0, UINT64_MAX) /* fold: the cluster's time; else the max expiry time */
 
 #define FIELDS_purge(F, L, R) /* a step of a purge; answered when it is on disk */ \
     F (U64, request, 0, UINT64_MAX)                                                \

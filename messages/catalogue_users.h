@@ -8,7 +8,7 @@
 #define FIELDS_user_row(F, L, R) /* core/user_table.h */                         \
     F (U8, kind, 0, UINT8_MAX) /* user_kind_t */                                 \
     F (TEXT, key, 0, 40) /* a token's public key, in Z85 */                      \
-    F (U64, user, 0, UINT64_MAX) /* random, drawn when the name is added */      \
+    F (U64, user, 0, UINT64_MAX) /* the hash of the user's first key */          \
     F (TEXT, name, 0, LIMIT_USER_NAME_BYTES)                                     \
     F (U8, role, 0, UINT8_MAX) /* user_role_t */                                 \
     L (key_name, prefixes, LIMIT_PREFIXES_COUNT)                                 \
@@ -17,7 +17,7 @@
 
 #define FIELDS_user_rows(F, L, R) /* gossip -> gossip: actors/gossip/user_sync.h */ \
     F (U8, step, 0, UINT8_MAX)                                                      \
-    F (U64, asker, 0, UINT64_MAX) /* the nonce of the process that began */         \
+    F (U64, asker, 0, UINT64_MAX) /* the nonce of the asking process */             \
     F (U64, digest, 0, UINT64_MAX) /* of the sender's table, ... */                 \
     F (BOOL, saved, 0, 1) /* ... all of which is on its disk */                     \
     F (BOOL, confirmed, 0, 1) /* the sender serves tokens */                        \
@@ -30,14 +30,15 @@
     F (BIN, row_key, 0, 32)                                                           \
     F (BIN, former_row_key, 0, 32) /* of the secret that this one replaces, if any */ \
     F (BIN, cursor_key, 0, 64)                                                        \
-    F (BOOL, two_lines, 0, 1) /* its file names what it replaces */                   \
+    F (BOOL, two_lines, 0, 1) /* the secret still has the line of the former one */   \
     F (U16, spare, 0, UINT16_MAX) /* security/spare */                                \
     F (BIN, curve, 0, 16) /* for the runtime alone: the address of a curve_t */
 
-/*  Main -> the actors at the start, and gossip after SIGHUP; gossip -> the actors here. */
+/*  The main thread sends this to each actor at the start, and to gossip after SIGHUP. Gossip sends
+ *  it to the other actors of its node after each change. */
 #define FIELDS_access(F, L, R)                                             \
     R (keyring, keyring)                                                   \
-    F (BOOL, confirmed, 0, 1) /* until then, `tokens` is empty */          \
+    F (BOOL, confirmed, 0, 1) /* while false, `tokens` is empty */         \
     F (BOOL, revoked, 0, 1) /* a token that could subscribe was removed */ \
     L (user_row, tokens, LIMIT_USER_ROWS_COUNT) /* sorted by key */
 

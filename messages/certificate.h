@@ -25,7 +25,8 @@ int certificate_parse (bytes_t text, certificate_t *self);
 /*  Likewise from a file; -1 sets errno, to EINVAL if it is no certificate. `shared`: the file's
  *  mode is wider than docs/security.md allows, so the caller refuses a secret key in it. */
 int certificate_load (const char *path, certificate_t *self, bool *shared);
-/*  Reads the start of a file that may hold a secret. Its size, or -1 with errno. */
+/*  Reads up to CERTIFICATE_BYTES of a file that may hold a secret, and sets `shared` as above.
+ *  Returns the number of bytes, or -1 with errno. */
 long certificate_read_file (const char *path, char text[CERTIFICATE_BYTES], bool *shared);
 
 /*  The key as text, with a NUL behind it. */

@@ -18,8 +18,8 @@ long certificate_read_file (const char *path, char text[CERTIFICATE_BYTES], bool
     errno = size < 0 ? error : EINVAL;
     if (size < 0)
         return -1;
-    /* Root may lend a key to a group, as Kubernetes does with a Secret. If root's own process could
-     * change the file, it has no need for that. */
+    /* A file of root may be readable by its group, which is how Kubernetes mounts a Secret. That is
+     * not allowed if this process is root and the file is writable: root can then use mode 600. */
     bool lent = status.st_uid == 0 && (geteuid () != 0 || !(status.st_mode & S_IWUSR));
     *shared = (status.st_mode & (lent ? 037 : 077)) != 0;
     return size;

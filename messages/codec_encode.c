@@ -78,7 +78,7 @@ static int s_encode_fields (const schema_t *schema, const void *item, size_t cou
     return 0;
 }
 
-/*  It visits only the bits of `has`, because a request uses few of its many fields. */
+/*  The loop visits only the set bits of `has`, because a request uses few of its many fields. */
 static int s_encode_map (const schema_t *schema, const void *item, buffer_t *buffer)
 {
     uint64_t has = *(const uint64_t *) item & UINT64_MAX >> (64 - schema->count);

@@ -20,7 +20,7 @@
 
 enum { KEY_NODE = 1, KEY_ADMIN, KEY_ROWS, KEY_CURSORS };
 
-/*  The number of bytes; 0 if the text is invalid. */
+/*  Decodes the base64 behind `head`. Returns the number of bytes, or 0 if the text is invalid. */
 static size_t s_decode (bytes_t text, const char *head, uint8_t *data, size_t room)
 {
     size_t size = 0;

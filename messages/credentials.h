@@ -22,7 +22,7 @@
 
 typedef enum { SECRET_NONE, SECRET_OPEN, SECRET_FOLDERS, SECRET_KEYS } secret_kind_t;
 
-/*  One line. The keys are set for SECRET_KEYS. */
+/*  One line of a secret's file. The keys are set only for SECRET_KEYS. */
 typedef struct {
     secret_kind_t kind;
     char text[SECRET_CHARS + 1];
@@ -30,7 +30,7 @@ typedef struct {
     uint8_t row_key[32], cursor_key[64];
 } secret_line_t;
 
-/*  The last line, and during a change the one before it. */
+/*  `current` is the file's last line. `former` is the line before it, during a change. */
 typedef struct {
     secret_line_t former, current;
 } secrets_t;
@@ -39,24 +39,25 @@ typedef struct {
     certificate_t own;
     uint8_t server[LIMIT_PUBLIC_KEY_BYTES];
     char nodes[TOKEN_CHARS]; /* endpoints, separated by spaces */
-    uint16_t spare;          /* each is also tried so many ports higher; 0: it is not */
+    uint16_t spare;          /* the offset of each endpoint's spare port; 0: none is tried */
 } credentials_t;
 
 void credentials_new_secret (char text[SECRET_CHARS + 1]);
-/*  0, or -1 with a sentence that begins with `origin`. */
+/*  Parses one or two lines. Returns 0, or -1 with a sentence that begins with `origin`. */
 int credentials_parse_secrets (bytes_t text, const char *origin, secrets_t *secrets, char *why);
-/*  Likewise from a file, or from $CARTWHEEL_SECRET if `path` is NULL. If there is no such file or
+/*  Parses a file likewise, or $CARTWHEEL_SECRET if `path` is NULL. If there is no such file or
  *  variable, the result is 0 with SECRET_NONE. */
 int credentials_load_secrets (const char *path, secrets_t *secrets, char *why);
-/*  From both, as a node starts. It is an error if they belong to different clusters. */
+/*  Reads both the file and the variable. The variable wins, unless the file has a change away from
+ *  its secret. Returns -1 if neither is equal to the other or follows from it. */
 int credentials_find_secrets (const char *path, secrets_t *secrets, char *why);
 
-/*  The operator's keys of the last line. During a change, they have the default spare port. */
+/*  Sets the operator's keys of the current secret, and during a change the default spare port. */
 void credentials_of_secrets (const secrets_t *secrets, credentials_t *self);
 
-/*  0, or -1 if the text is no token. White space may follow it. */
+/*  Returns 0, or -1 if the text is not a token. White space may follow it. */
 int credentials_parse_token (bytes_t text, credentials_t *self);
-/*  The caller frees the text. */
+/*  Returns the token as text, which the caller frees. */
 char *credentials_write_token (const user_token_t *token);
 
 #endif

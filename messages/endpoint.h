@@ -32,7 +32,7 @@ const char *endpoint_split (bytes_t text, bytes_t *host, uint16_t *port);
 /*  Writes the endpoint of a host, with brackets where it is an IPv6 address. */
 void endpoint_write (char text[ENDPOINT_TEXT_BYTES], bytes_t host, uint16_t port);
 
-/*  Writes the endpoint so many ports higher. False if there is no such endpoint. */
+/*  Writes the endpoint with `ports` added to its port. Returns false if the result is invalid. */
 bool endpoint_shift (bytes_t endpoint, uint16_t ports, char text[ENDPOINT_TEXT_BYTES]);
 
 /*  As endpoint_split. Refuses `*` as host or port, and port 0. */

@@ -80,9 +80,10 @@
 /* After this time, no earlier message is accepted; with a margin. */
 #define LIMIT_PURGE_WAIT_MS (LIMIT_MESSAGE_AGE_MS + 10000u)
 #define LIMIT_IDLE_COUNT 32u /* entries of a context that no sibling needs; more are compacted */
-/* A state of this size leaves its leaf. Nodes send its hash or a patch where that suffices. */
+/*  A state of this size no longer fits into its leaf page in the store. Nodes send its hash or a
+ *  patch where that suffices. */
 #define LIMIT_LARGE_STATE_BYTES 960u
-#define LIMIT_IDLE_DOTS 4096u         /* of those, dropped from one key at once */
+#define LIMIT_IDLE_DOTS 4096u         /* unneeded entries of a context that are dropped at once */
 #define LIMIT_IDLE_ROUND 8192u        /* found by one search in all keys, roughly */
 #define LIMIT_PURGE_COUNT 128u        /* tombstones in one message of a purge */
 #define LIMIT_PURGE_BATCHES 1024u     /* such messages that a node handles at once */
@@ -211,7 +212,8 @@
 #define LIMIT_DISK_SPARE_BYTES (256u << 10) /* ... or so much in the files (store/space.h) */
 #define LIMIT_DISK_STEADY_MS 2000u
 #define LIMIT_DISK_LEAST_BYTES (8u << 20) /* below this, deletes are refused too */
-/*  Copies of slots stop so far above the reserve. Below that a checkpoint is due (reserve.h). */
+/*  A node takes no copies of slots if its free space is less than this above the reserve. With less
+ *  space, a checkpoint is due (reserve.h). */
 #define LIMIT_DISK_COPIES_BYTES LIMIT_DISK_RESUME_BYTES
 
 /* Configuration. */

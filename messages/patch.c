@@ -33,7 +33,8 @@ static size_t s_search (bytes_t base, size_t from, const uint8_t *sample, size_t
     return found != NULL ? (size_t) (found - base.data) : SIZE_MAX;
 }
 
-/*  Returns the step that makes the beginning of `rest`. The last step has ended at `from`. */
+/*  Returns the step that makes the beginning of `rest`. The previous step's part of the base ends
+ *  at `from`. */
 static patch_step_t s_next_step (bytes_t base, size_t from, bytes_t rest, size_t max_bytes,
                                  size_t *work)
 {

@@ -45,7 +45,7 @@ typedef enum { OPS (OP) OP_COUNT } op_t;
 #undef OP
 
 const char *op_name (op_t op);
-/*  Whether the op changes the members, the number of replicas, or who has access. */
+/*  Returns true if the op changes the members, the number of replicas, or who has access. */
 bool op_reconfigures (op_t op);
 /*  Whether the op needs an operator's certificate, if clients have certificates. */
 bool op_guarded (op_t op);

@@ -5,8 +5,8 @@
 
 #include <stdint.h>
 
-/*  STATUS (name in C, name for clients). Nodes exchange the number, so new ones go at the end.
- *  No node sends `no_node`, but the C client has released its number. */
+/*  STATUS (name in C, name for clients). Nodes exchange the number, so new ones go at the end. No
+ *  node sends `no_node`, but its number is part of the C client's released interface. */
 #define STATUSES(STATUS)                          \
     STATUS (OK, ok)                               \
     STATUS (NOT_FOUND, not_found)                 \
@@ -50,7 +50,7 @@ typedef enum {
 /*  The aim of a purge for one key. All but the first need CAPABILITY_CHANGES. */
 typedef enum {
     PURGE_FORGETS, /* a tombstone, or entries of a context */
-    PURGE_ENDS,    /* the versions of an ended key go */
+    PURGE_ENDS,    /* the versions of an expired key are removed */
     PURGE_FOLDS,   /* shares of past processes become one */
     PURGE_AIM_COUNT
 } purge_aim_t;
@@ -58,7 +58,7 @@ typedef enum {
 /*  The name on the wire; "internal" or "refused" for a number that is none. */
 const char *status_name (status_t status);
 const char *result_name (result_t result);
-/*  The status that a node sends under that name, or STATUS_COUNT. */
+/*  Returns the status that a node sends under that name, or STATUS_COUNT. */
 status_t status_find (const char *name);
 
 #endif

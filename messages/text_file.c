@@ -31,7 +31,7 @@ static uint32_t s_unit (bytes_t file, size_t at, encoding_t encoding)
     return high << 8 | low;
 }
 
-/*  UTF-16 as UTF-8. */
+/*  Converts UTF-16 to UTF-8. */
 static bytes_t s_convert (bytes_t file, encoding_t encoding)
 {
     buffer_t text;

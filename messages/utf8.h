@@ -16,7 +16,7 @@ bool utf8_is_text (bytes_t run);
 size_t utf8_shown (const uint8_t *data, size_t size);
 /*  How many characters a text has. */
 size_t utf8_length (const char *text);
-/*  The rest of a text after so many characters; its end if it has fewer. */
+/*  Returns the text after its first `count` characters, or its end if it has fewer. */
 const char *utf8_skip (const char *text, size_t count);
 
 #endif

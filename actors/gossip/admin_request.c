@@ -167,8 +167,8 @@ static const char *s_begin_leave (gossip_t *self, const member_t *own, effects_t
     return NULL;
 }
 
-/*  Whether this node may hold the data of a vacated slot that would not come back to it. That slot
- *  waits for the data only while the node is leaving (placement.h). */
+/*  Returns true if this node may hold the data of a vacated slot that another member would get.
+ *  Such a slot waits for the data only while this node is leaving (placement.h). */
 static bool s_owes_data (const gossip_t *self)
 {
     const cluster_state_t *table = &self->table;

@@ -14,14 +14,14 @@ typedef struct {
     bool joined;      /* this process joined because of a `join` */
     bool leave_waits; /* a `leave` waits until it is recorded */
     uint64_t leave_request;
-    uint64_t leave_version; /* of this node's row that records it */
+    uint64_t leave_version; /* the version of this node's row that records the leave */
     uint64_t deserted_us;   /* since when all members leave; 0: one stays */
 } admin_request_t;
 
 /*  A request came from the coordinator here. */
 void admin_request_take (gossip_t *self, const message_t *message, effects_t *effects);
 
-/*  Rows have taken effect. Answers a `leave` that is recorded now. */
+/*  Answers a waiting `leave` if its row is on disk. Call it after rows have taken effect. */
 void admin_request_follow (gossip_t *self, effects_t *effects);
 
 /*  Each second: if all members leave, none could take their data, so one of them stays. It is the

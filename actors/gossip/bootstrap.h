@@ -36,15 +36,16 @@ typedef struct {
     uint64_t former;      /* the cluster of that folder; 0: unknown, or any will do */
     uint64_t former_node; /* that folder's member; 0: unknown */
     bool salvaged;        /* it has records of that folder, and no cluster yet (salvaged.h) */
-    bool outdated;        /* these are only the recent versions of an older copy */
+    bool outdated;        /* those records are only the recent versions of an older copy */
     uint64_t inquired;    /* the cluster that got the last inquiry (strangers.h) */
-    uint64_t inquire_us;  /* no further one is sent before */
+    uint64_t inquire_us;  /* the earliest time for the next inquiry */
     uint64_t declined_us; /* since when it declines welcomes (last_copy.h); 0: it does not */
 } bootstrap_t;
 
-/*  Whether this node may found a cluster: no seed stands before it. */
+/*  Returns true if this node may found a cluster: it is the first seed or has no seeds, and
+ *  cluster/join is not manual. */
 bool bootstrap_entitled (const gossip_t *self);
-/*  Whether it looks for a cluster now. */
+/*  Returns true while this node is founding or joining a cluster. */
 bool bootstrap_seeks (const gossip_t *self);
 
 /*  The replica has sent what the folder holds. */
@@ -62,9 +63,11 @@ void bootstrap_announce (const gossip_t *self, effects_t *effects);
  *  name server could tell that of a wildcard listener or a forwarded port. The node still greets
  *  the seed, because a name may stand for several nodes. */
 void bootstrap_echo (gossip_t *self, const greet_t *greet, effects_t *effects);
-/*  A hello came from another node, whose settings may differ. `told`: by strangers_told. */
+/*  Passes another node's hello to the bootstrap guard, even if their settings differ. `told` is the
+ *  result of strangers_told for that hello. */
 void bootstrap_listen (gossip_t *self, const hello_t *hello, bool told);
-/*  A greeting came from a node whose settings agree, and whose cluster is no stranger. */
+/*  Handles the greeting of a node whose settings agree. The sender must be in no cluster, or in one
+ *  that this node may join (strangers.h). */
 void bootstrap_hear (gossip_t *self, const hello_t *hello, effects_t *effects);
 /*  Sends a request to join to the member at that endpoint. */
 void bootstrap_ask (gossip_t *self, bytes_t endpoint, effects_t *effects);

@@ -9,7 +9,7 @@
 #include "messages/memory.h"
 #include "probe_budget.h"
 
-#define CLOCK_STEP_MS 1000ull /* a wall clock that moves so far against the steady one was set */
+#define CLOCK_STEP_MS 1000ull /* A larger jump of a wall clock means that it was set. */
 #define INTERVAL_US 1000000u
 #define TIMEOUT_LEAST_US 100000u
 #define TIMEOUT_MOST_US 2000000u
@@ -184,17 +184,17 @@ bool failure_detector_stops (const watched_peer_t *peer)
     return peer->stopping != 0 && peer->stopping == peer->stamp.nonce;
 }
 
-/*  Notes a peer's wall clock, and returns whether that was set since its last report. A report may
- *  have waited for long, so the peer's steady clock says when it was made at the latest. */
+/*  Records a peer's wall clock, and returns true if that clock was set since the last report. A
+ *  report may be delayed, so it is dated by the peer's monotonic clock where possible. */
 static bool s_note_clock (watched_peer_t *peer, const heartbeat_t *beat, uint64_t now_us)
 {
     uint64_t known_ms = failure_detector_wall_ms (peer, now_us);
     if (peer->stamp.nonce != 0 && beat->nonce != peer->stamp.nonce && beat->wall_ms < known_ms)
         return false; /* the report may be late: its process has ended, or has not answered yet */
-    uint64_t steady_ms = beat->clock_ms - peer->said.clock_ms; /* wraps if it was overtaken */
+    uint64_t steady_ms = beat->clock_ms - peer->said.clock_ms; /* wraps for an older report */
     bool follows = peer->wall_us > 0 && beat->nonce == peer->said.nonce;
     bool set = beat->wall_ms - peer->wall_ms - steady_ms + CLOCK_STEP_MS > 2 * CLOCK_STEP_MS;
-    uint64_t made_us = peer->wall_us + steady_ms * 1001; /* clocks drift by less than that */
+    uint64_t made_us = peer->wall_us + steady_ms * 1001; /* allows for a drift of 0.1 % */
     peer->wall_ms = beat->wall_ms;
     peer->wall_us = follows && !set && made_us < now_us ? made_us : now_us;
     return set && beat->wall_ms > 0;

@@ -42,7 +42,7 @@ typedef struct {
     bool reported;         /* it reported whether it holds a record, ... */
     bool data;             /* ... and it does, or may */
     bool heard;            /* it sent a digest of its table, which had no row that ours lacks */
-    uint64_t shown_us;     /* when it last did; 0: never */
+    uint64_t shown_us;     /* the time of the last such digest; 0: never */
     uint8_t refuses;       /* which data it has no space for: REFUSES_ bits of ring.h */
     uint64_t capabilities; /* what it knows and uses (core/capabilities.h) */
     uint32_t release;      /* of its program (core/release.h); 0: not known */
@@ -50,7 +50,7 @@ typedef struct {
     uint64_t wall_us;      /* ... at this time of ours; 0: not known */
     uint64_t mark;         /* the highest store mark that the process of `stamp` reported */
     uint64_t stopping;     /* the nonce of its last process that reported REFUSES_ADDS; 0: none */
-    uint64_t missed;       /* as it reported: FIELDS_MISSED */
+    uint64_t missed;       /* the last member that stopped serving it (FIELDS_MISSED) */
     uint32_t missed_count;
     rtt_t rtt;
     uint64_t distance_us; /* the shorter of its last two round trips: one pause does not count */
@@ -98,13 +98,14 @@ bool failure_detector_empty (const failure_detector_t *self);
 /*  A member reports whether it holds a record. Returns whether one of the two answers above
  *  changed. */
 bool failure_detector_set_data (failure_detector_t *self, uint64_t node, bool data);
-/*  A member reports its REFUSES_ bits, and whom it misses. Returns whether the bits changed. */
+/*  Records a member's REFUSES_ bits, and which members do not serve it. Returns true if the bits
+ *  changed. */
 bool failure_detector_refuse (failure_detector_t *self, const heartbeat_t *beat);
 /*  Whether the process of the peer's stamp is stopping or has stopped (stop_notice.h). Neither a
  *  late frame nor a frame of the next process revokes that. */
 bool failure_detector_stops (const watched_peer_t *peer);
-/*  A member reports what it knows and uses, and its wall clock. Returns whether the former
- *  has changed, or the clock was set. */
+/*  Records a member's capabilities and wall clock. Returns true if the capabilities have changed,
+ *  or the clock was set. */
 bool failure_detector_know (failure_detector_t *self, const heartbeat_t *beat, uint64_t now_us);
 /*  A member reports the version of its program. */
 void failure_detector_set_release (failure_detector_t *self, uint64_t node, uint32_t release);

@@ -48,7 +48,7 @@ static void *gossip_create (const setup_t *setup)
         self->bootstrap.former_node = setup->former->identity.node;
     self->bootstrap.salvaged = setup->former != NULL && setup->former->identity.node_name.size > 0;
     self->bootstrap.outdated = setup->former != NULL && setup->former->outdated;
-    self->settings.lose_data |= setup->volatile_store; /* no folder can come back */
+    self->settings.lose_data |= setup->volatile_store; /* its data cannot come back */
     self->public_key = bytes_copy (setup->public_key.data, setup->public_key.size);
     self->wake_us = self->placement.due_us = UINT64_MAX;
     failure_detector_init (&self->detector);

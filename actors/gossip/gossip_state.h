@@ -94,7 +94,7 @@ struct gossip {
 
     /* The state of each module, as its header declares it. */
     cluster_state_t table; /* LOOKING, SERVING, DISSOLVING */
-    path_report_t paths;   /* the coordinator's last */
+    path_report_t paths;   /* the coordinator's newest report */
     failure_detector_t detector;
     announce_t announce;
     bootstrap_t bootstrap;
@@ -132,7 +132,7 @@ bytes_t gossip_region (const gossip_t *self);
 bool gossip_is_near (const gossip_t *self, const member_t *row);
 /*  Whether a gossip endpoint is this node's own. */
 bool gossip_is_own (const gossip_t *self, bytes_t endpoint);
-/*  Whether another node of the table, present or former, has this gossip endpoint. */
+/*  Returns true if another node of the table, present or former, has this gossip endpoint. */
 bool gossip_had_endpoint (const gossip_t *self, bytes_t endpoint);
 /*  Whether the seed of that index is this node, also under another name (bootstrap_echo). */
 bool gossip_is_seed (const gossip_t *self, size_t index);

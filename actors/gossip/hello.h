@@ -26,8 +26,9 @@ const char *hello_clean (bytes_t said, char *text);
 void hello_fill (const gossip_t *self, hello_t *hello);
 /*  Sends a hello to an endpoint, unless that is this node's own. */
 void hello_greet (const gossip_t *self, bytes_t endpoint, effects_t *effects);
-/*  Likewise to the seed of that index. The greeting names the seed, should it come back. It does
- *  not if the seed stands for a member, whose address may have another user (strangers.h). */
+/*  Sends a hello to the seed of that index. The message names the seed, so that this node can
+ *  recognize itself. It names none if a member has had that address, because a node of another
+ *  cluster may have the address now (strangers.h). */
 void hello_greet_seed (const gossip_t *self, size_t index, effects_t *effects);
 /*  Answers a hello, with the sender's row if the table has one. */
 void hello_answer (const gossip_t *self, const hello_t *hello, effects_t *effects);

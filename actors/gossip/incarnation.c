@@ -205,7 +205,7 @@ static bool s_is_replicated (const gossip_t *self)
     return (shown.time > stored.time ? shown.n : stored.n) > 1;
 }
 
-/*  This folder is an older copy, and the member last ran at `there`. */
+/*  Halts the node, because its folder is an older copy of a member that last ran at `there`. */
 static void s_stay_out (gossip_t *self, bytes_t there, effects_t *effects)
 {
     char text[LIMIT_SENTENCE_BYTES];
@@ -318,7 +318,8 @@ static void s_compare (gossip_t *self, const greeting_t *greeting)
     incarnation_t *incarnation = &self->incarnation;
     incarnation->older |= s_is_behind (incarnation, greeting);
     incarnation->elsewhere |= !gossip_is_own (self, greeting->you.items[0].gossip);
-    if (gossip_had_endpoint (self, greeting->hello.gossip)) /* else it may be a copy too */
+    /* A sender at an unknown address may run on a copied folder too, so its answer is no check. */
+    if (gossip_had_endpoint (self, greeting->hello.gossip))
         incarnation->origin = 0;
 }
 
@@ -360,8 +361,8 @@ void incarnation_persisted (gossip_t *self, const identity_t *identity)
         self->incarnation.unconfirmed = false;
 }
 
-/*  Judges a folder that has served unconfirmed, in this process or in those before it. No member
- *  knows of these starts, so they do not count. Returns whether the folder goes aside. */
+/*  Checks whether a folder that has served unconfirmed is an older copy. No member knows of the
+ *  unconfirmed starts, so they do not count. Returns true if the folder is moved aside. */
 static bool s_check_late (gossip_t *self, const greeting_t *greeting, effects_t *effects)
 {
     incarnation_t *incarnation = &self->incarnation;

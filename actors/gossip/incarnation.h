@@ -9,8 +9,8 @@
  *  one does. An older copy then goes aside too, but the node keeps its recent versions
  *  (replica/older_copy.h). If a confirmed node learns of a later process, it rebuilds in place.
  *
- *  An older copy at another address ends instead: the real folder may still be where it was. If two
- *  processes of one node run at once, the younger one ends.
+ *  A node with an older copy at another address halts: the real folder may still be where it was.
+ *  If two processes of one node run at once, the younger one ends.
  */
 #ifndef CARTWHEEL_INCARNATION_H
 #define CARTWHEEL_INCARNATION_H
@@ -45,7 +45,7 @@ void incarnation_clear (gossip_t *self);
 
 /*  Adapts this node's own row to the configuration and to this process. */
 void incarnation_renew (gossip_t *self);
-/*  This node's ports have another public key now. Its own row follows. */
+/*  Writes the new public key of this node's ports into its own row. */
 void incarnation_rekey (gossip_t *self, bytes_t public_key);
 /*  The table is filled from the folder: asks the other members what they know of this node. Then it
  *  serves, or has the folder put aside. `found` is store_mark, as it was when the store was
@@ -60,16 +60,16 @@ void incarnation_look (gossip_t *self, uint64_t found, effects_t *effects);
 void incarnation_tick (gossip_t *self, effects_t *effects);
 uint64_t incarnation_wake (const gossip_t *self);
 
-/*  If this node is unconfirmed, greets that member: at the endpoint of `hello`, unless it is
- *  NULL. */
+/*  Greets the member if this node is unconfirmed. The greeting goes to the endpoint in `hello`, or
+ *  to that in the member's row if `hello` is NULL. */
 void incarnation_ask (gossip_t *self, uint64_t node, const hello_t *hello, effects_t *effects);
-/*  Whether an unconfirmed node must ignore this message of a peer. It asks the peer instead. The
- *  two then have no stamps of each other, so neither takes the other's writes. */
+/*  Returns true if this node is unconfirmed and must ignore the peer's message. It greets the peer
+ *  instead. The two then have no stamps of each other, so neither takes the other's writes. */
 bool incarnation_defers (gossip_t *self, const message_t *message, effects_t *effects);
-/*  A node has answered a greeting. If it is of this cluster, it confirms this node. */
+/*  Handles an answer to a greeting. An answer from this cluster confirms this node. */
 void incarnation_answered (gossip_t *self, const hello_t *hello);
-/*  A confirmation takes effect when it is on disk. If members learned of this process earlier, its
- *  folder would seem an older copy after a crash. */
+/*  Lets a confirmation take effect once `identity` is on disk. If members learned of this process
+ *  earlier, its folder would look like an older copy after a crash. */
 void incarnation_persisted (gossip_t *self, const identity_t *identity);
 
 /*  A greeting came. It may have the sender's row of this node. */

@@ -111,7 +111,8 @@ static bool s_hears (const gossip_t *self, const hello_t *hello)
     return self->node != 0 && self->phase != GOSSIP_DISSOLVING && hello_valid (hello);
 }
 
-/*  Takes a hello that is no reason to leave a cluster, but may be one to join its cluster. */
+/*  Handles a hello that does not make this node give up its own cluster. A node that has none yet
+ *  may join the sender's. */
 static void s_consider (gossip_t *self, const hello_t *hello, bool told, effects_t *effects)
 {
     if (told || hello->cluster == 0)
@@ -363,7 +364,7 @@ static bool s_refuses_region (gossip_t *self, const ask_join_t *ask, const membe
     return true;
 }
 
-/*  Shows the members to a node that has the name and address of one (strangers.h). */
+/*  Answers an inquiry (strangers.h) if a member has the sender's name and address. */
 static void s_answer_inquiry (gossip_t *self, const hello_t *hello, effects_t *effects)
 {
     const member_t *taken = s_namesake (self, hello->name, hello->node);

@@ -95,7 +95,7 @@ static void s_adopt (gossip_t *self, const welcome_t *welcome, effects_t *effect
                  self->settings.name);
 }
 
-/*  An inquiry has found this node's cluster. */
+/*  Starts to rejoin the cluster that an inquiry (strangers.h) has shown to be this node's own. */
 static void s_return (gossip_t *self, const hello_t *hello, effects_t *effects)
 {
     bootstrap_listen (self, hello, true);

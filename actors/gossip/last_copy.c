@@ -6,10 +6,10 @@
 #include "messages/memory.h"
 #include "push.h"
 
-#define AGAIN_US 250000u  /* between two requests, ... */
+#define AGAIN_US 250000u  /* A node that declines a welcome asks again at this interval ... */
 #define PROOF_US 3000000u /* ... for as long as owners usually take to show their tables */
 
-/*  Whether the member owns a slot of the partition, or this table cannot tell yet. */
+/*  Returns true if the member owns a slot of the partition, or the table has no row of it yet. */
 static bool s_may_own (const cluster_state_t *table, uint32_t partition, uint64_t member)
 {
     bool known = false;
@@ -22,7 +22,8 @@ static bool s_may_own (const cluster_state_t *table, uint32_t partition, uint64_
     return !known;
 }
 
-/*  Whether another owner has shown a copy. Marks the peers in `wanted` that may still do so. */
+/*  Returns true if an owner other than `member` is known to have had the partition after
+ *  `since_us`. Sets `wanted` for each reachable owner that has not shown its table since then. */
 static bool s_has_copy (const gossip_t *self, uint32_t partition, uint64_t member,
                         uint64_t since_us, bool *wanted)
 {

@@ -7,20 +7,20 @@
  *  A READY row is no proof of a copy: its owner may have lost its folder in the same minute. The
  *  owner must also have shown its table since the node began to ask.
  *
- *  The admitting member counts, and the joining node decides, because it has the operator's word.
- *  Releases before 0.6.0 do neither.
+ *  The admitting member counts the last copies. The joining node decides, because only it knows of
+ *  --lose-data. Releases before 0.6.0 do neither.
  */
 #ifndef CARTWHEEL_LAST_COPY_H
 #define CARTWHEEL_LAST_COPY_H
 
 #include "gossip_state.h"
 
-/*  The partitions of the member for which no other owner has shown a copy after `since_us`. If that
- *  time is past, such owners are asked, so a later call may count fewer. */
+/*  Counts the member's partitions of which no other owner has shown a copy after `since_us`. If
+ *  that time is past, those owners are asked for their tables, so a later call may count fewer. */
 uint32_t last_copy_count (gossip_t *self, uint64_t member, uint64_t since_us, effects_t *effects);
 
-/*  Whether this node must not take the place that the welcome offers. It then asks again. A node
- *  that brings the member's salvaged records takes it. */
+/*  Returns true if this node must not take the member's place that the welcome offers. The node
+ *  then asks again. It never declines if it has that member's salvaged records. */
 bool last_copy_declines (gossip_t *self, const welcome_t *welcome, effects_t *effects);
 
 #endif

@@ -376,7 +376,8 @@ static bool s_shrinks (const share_t *share)
  *  moves wait then. */
 static bool s_plan_step (placement_t *self, const share_t *share, uint64_t node)
 {
-    /* No step begins before a member has left. Two that leave must not wait for each other. */
+    /* No slot opens or closes while a vacated one waits for a member to leave. Moves go on, so that
+     * two leaving members do not wait for each other. */
     if (share->waits && s_owns (share->rows, share->count, 0))
         return share->steps;
     bool opens =
@@ -393,8 +394,8 @@ static bool s_plan_step (placement_t *self, const share_t *share, uint64_t node)
     return true;
 }
 
-/*  An opening slot that is no longer wanted need not be filled first: the open slots have the
- *  quorum of each write. If its owner vacates it, s_plan_unwanted closes it. */
+/*  Lists this node's opening slots that are no longer wanted. They need not be filled first,
+ *  because the open slots hold a quorum of each write. s_plan_unwanted closes them once vacated. */
 static void s_plan_surplus (placement_t *self, const share_t *share, uint64_t node)
 {
     if (share->count <= share->n || share->all->copies == 0 || share->all->late)

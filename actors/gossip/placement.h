@@ -25,7 +25,7 @@ typedef struct {
     slot_list_t moves;       /* own slots to be moved; `pending` is the next owner */
     slot_list_t vacated;     /* own slots that no other member can have, or that are one too many */
     slot_list_t steps;   /* slots that this node opens or closes; `pending` is their owner then */
-    slot_list_t surplus; /* like `vacated`: own slots that open, though n was lowered since */
+    slot_list_t surplus; /* own opening slots that may be vacated, because n was lowered */
     size_t moving;       /* own slots on their way */
     size_t vacant;       /* vacant slots that a member could hold, whichever node assigns them */
     size_t misplaced;    /* slots that another member should have, whichever node gives them */
@@ -55,7 +55,7 @@ size_t placement_give_up (placement_t *self, const cluster_state_t *table, const
                           uint64_t node, uint32_t *partitions);
 void placement_clear (placement_t *self);
 
-/*  Whether the owner of an open slot has given it up. */
+/*  Returns true if the owner of an open slot has given it up. */
 bool placement_is_vacated (const slot_t *row);
 
 /*  A row that replaces the row of an owner that is gone for good. Its version is far above what

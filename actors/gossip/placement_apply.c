@@ -68,7 +68,7 @@ static void s_claim (gossip_t *self)
     free (members.items);
 }
 
-/*  Takes out the rows for joining members that have not checked their ports. */
+/*  Removes the rows that would give a slot to a joining member before it has checked its ports. */
 static void s_withhold (gossip_t *self, slot_list_t *rows)
 {
     size_t count = rows->count;

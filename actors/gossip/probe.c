@@ -12,7 +12,7 @@
 #include "push.h"
 
 #define EXCHANGES 2u       /* of heartbeats, that a node begins each second */
-#define OVERTAKEN_MS 1000u /* a peer of a small cluster has reported again after this time */
+#define OVERTAKEN_MS 1000u /* a report this much older than the peer's stamp is outdated */
 #define MANY_PEERS 128u /* above so many one more, so that a heartbeat reaches all within 3.5 s */
 
 /*  The fields of this node's own probes. */

@@ -23,7 +23,7 @@ void probe_beat (gossip_t *self, effects_t *effects);
 void probe_ask (gossip_t *self, uint64_t node, effects_t *effects);
 /*  The coordinator here reports that this member did not answer a request in time. */
 void probe_suspect (gossip_t *self, uint64_t node, effects_t *effects);
-/*  The coordinator here reports its findings, which all later probes carry. */
+/*  Stores the coordinator's report on which members serve it. All later probes carry the report. */
 void probe_report (gossip_t *self, const path_report_t *report, effects_t *effects);
 
 /*  A probe came from a member: replies to it. */

@@ -29,7 +29,7 @@ void probe_budget_answered (failure_detector_t *self, watched_peer_t *peer, uint
                             uint64_t now_us);
 /*  Whether answers come, and all of them late. */
 bool probe_budget_lags (const failure_detector_t *self, uint64_t now_us);
-/*  Whether probes stay unanswered: the last answer of any peer was timely, and is 3.5 s old. */
+/*  Returns true if all probes have gone unanswered for 3.5 s, after a timely answer. */
 bool probe_budget_unanswered (const failure_detector_t *self, uint64_t now_us);
 /*  Whether probes on demand have to take the place of exchanges. */
 bool probe_budget_rations (const failure_detector_t *self, uint64_t now_us);
@@ -38,8 +38,8 @@ bool probe_budget_tardy (const watched_peer_t *peer, uint64_t now_us);
 
 /*  From when on there is a reason to probe the peer; UINT64_MAX: there is none. */
 uint64_t probe_budget_reason_us (const failure_detector_t *self, const watched_peer_t *peer);
-/*  Whether a silent peer needs no further probe to be down. It has had its tries, or this node is
- *  cut off: no peer answers, so rationed probes would only delay the result. */
+/*  Returns true if a silent peer may be declared down without another probe. Either it has had all
+ *  its tries, or no peer answers at all, so that waiting for the budget would gain nothing. */
 bool probe_budget_exhausted (const failure_detector_t *self, const watched_peer_t *peer,
                              uint64_t now_us);
 /*  Takes a probe for the peer from the budget. False: it has to wait. */

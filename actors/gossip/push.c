@@ -390,7 +390,7 @@ void push_changes (gossip_t *self, const member_list_t *members, const slot_list
                    const slot_list_t *empty_moves, effects_t *effects)
 {
     if (members->count + slots->count + empty_moves->count == 0 || self->detector.count == 0 ||
-        self->incarnation.unconfirmed) /* its own row would replace the evidence */
+        self->incarnation.unconfirmed) /* its new row would hide that the folder is older */
         return;
     bool *partitions = memory_new (self->table.identity.partitions, sizeof *partitions);
     bool *marked = memory_new (self->detector.count, sizeof *marked);

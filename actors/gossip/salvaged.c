@@ -30,7 +30,8 @@ bool salvaged_is_marked (const ask_join_t *ask)
 
 void salvaged_refuse (gossip_t *self, const hello_t *hello, effects_t *effects)
 {
-    bool removed = false; /* otherwise this table may be late, and the node asks again */
+    /* Without a known removal, this table may be outdated, so the node is left to ask again. */
+    bool removed = false;
     for (size_t i = 0; i < self->table.members_count; i++)
         removed |= s_was_named (&self->table.members[i].newest, hello->name);
     hello_refuse (self, hello, removed, removed ? s_removed : s_unknown, effects);

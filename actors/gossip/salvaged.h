@@ -12,12 +12,13 @@
 
 #include "gossip_state.h"
 
-/*  Marks this node's request to join, if it has such records. */
+/*  Flags this node's request to join, if the node has salvaged records and no rows. */
 void salvaged_mark (const gossip_t *self, ask_join_t *ask);
 bool salvaged_is_marked (const ask_join_t *ask);
-/*  Answers a marked request whose name no member has. */
+/*  Refuses a flagged request whose name no member has. */
 void salvaged_refuse (gossip_t *self, const hello_t *hello, effects_t *effects);
-/*  Whether the welcome may offer the place of another member than the records'. The node ends. */
+/*  Halts the node and returns true if the welcome may offer the place of a member other than the
+ *  one that stored the salvaged records. */
 bool salvaged_declines (gossip_t *self, const welcome_t *welcome, effects_t *effects);
 
 #endif

@@ -1,8 +1,9 @@
 /*  strangers.c - see strangers.h. */
 #include "strangers.h"
 
-#define SEEDS_FIRST_US 500000u /* a node that cannot found a cluster gives its seeds this lead */
-#define AGAIN_US 500000u       /* between two inquiries */
+/*  A node that may not found a cluster waits this long for its seeds before it sends an inquiry. */
+#define SEEDS_FIRST_US 500000u
+#define AGAIN_US 500000u /* between two inquiries */
 
 static bool s_is_seed (const gossip_t *self, bytes_t endpoint)
 {
@@ -12,7 +13,8 @@ static bool s_is_seed (const gossip_t *self, bytes_t endpoint)
     return bytes_equal (endpoint, self->bootstrap.seed);
 }
 
-/*  Whether the message answers a greeting of this node, and not one of the address's last user. */
+/*  Returns true if the message answers a greeting of this node, and not one of an earlier node at
+ *  the same address. */
 static bool s_is_answer (const gossip_t *self, const message_t *message)
 {
     char why[LIMIT_SENTENCE_BYTES];
@@ -24,8 +26,8 @@ static bool s_is_answer (const gossip_t *self, const message_t *message)
     return you->count == 0 || you->items[0].node == self->node;
 }
 
-/*  A node without a cluster greets only where it was told to, so each answer counts. But if it had
- *  a cluster, those addresses may have other users by now. */
+/*  A node without a cluster greets only its seeds, so it trusts each answer. If it had a cluster
+ *  before, it trusts only that one, because other nodes may have those addresses by now. */
 static bool s_seeker_told (const gossip_t *self, const hello_t *hello, const message_t *message)
 {
     const bootstrap_t *bootstrap = &self->bootstrap;
@@ -40,9 +42,9 @@ static bool s_member_told (const gossip_t *self, const hello_t *hello, const mes
 {
     if (cluster_state_find (&self->table, hello->node) != NULL ||
         message->origin.cluster == gossip_cluster (self))
-        return true; /* a member has gone over, or says that it will */
+        return true; /* A member has joined the other cluster, or is about to. */
     if (gossip_had_endpoint (self, hello->gossip))
-        return false; /* as a seed, the address stood for that member */
+        return false; /* Even if the address is a seed, it meant the member that had it. */
     if (s_is_seed (self, hello->gossip))
         return true;
     /* If both clusters are empty, it does not matter which one has the other as a seed. */
@@ -59,7 +61,7 @@ bool strangers_told (const gossip_t *self, const hello_t *hello, const message_t
                                       : s_seeker_told (self, hello, message);
 }
 
-/*  Whether this node has found no cluster yet, or has only founded one that is still unused. */
+/*  Returns true if this node has no cluster yet, or has founded one that is still unused. */
 static bool s_is_free (const gossip_t *self)
 {
     const bootstrap_t *bootstrap = &self->bootstrap;

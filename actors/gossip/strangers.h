@@ -14,12 +14,12 @@
 
 #include "gossip_state.h"
 
-/*  Whether this node was told of the sender of the hello, which came in that message. */
+/*  Returns true if the sender is no stranger, by the rules above. `hello` is part of `message`. */
 bool strangers_told (const gossip_t *self, const hello_t *hello, const message_t *message);
 
-/*  This node does not join the sender's cluster. It inquires if it may be a member there. */
+/*  Sends an inquiry to the sender of the hello, if this node may be a member of its cluster. */
 void strangers_inquire (gossip_t *self, const hello_t *hello, effects_t *effects);
-/*  Whether the welcome answers an inquiry, and shows this node's own cluster. */
+/*  Returns true if the welcome answers an inquiry, and shows this node's own cluster. */
 bool strangers_is_home (const gossip_t *self, const welcome_t *welcome);
 
 #endif

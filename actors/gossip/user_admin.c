@@ -17,7 +17,7 @@ static bool s_asks (const request_t *request, const char *action)
     return bytes_equal (request->action, bytes_text (action));
 }
 
-/*  Clears the reply. */
+/*  Sends the reply to the coordinator, and clears it. */
 static void s_reply (uint64_t request, user_reply_t *reply, effects_t *effects)
 {
     message_t *message = message_new (MESSAGE_admin_reply);
@@ -30,7 +30,7 @@ static void s_reply (uint64_t request, user_reply_t *reply, effects_t *effects)
     effects_send_here (effects, ROLE_COORDINATOR, &message);
 }
 
-/*  The newest token of this token's user; `count` gets the number of all. */
+/*  Returns the newest token of the same user. `count` gets the number of that user's tokens. */
 static const user_row_t *s_newest (const user_table_t *table, const user_row_t *token,
                                    uint32_t *count)
 {
@@ -72,7 +72,7 @@ static void s_list (const user_table_t *table, uint64_t request, effects_t *effe
 
 /* ---- changes: each returns NULL, or why it is refused ---- */
 
-/*  The id follows from the first token, so a repeat at another node makes the same row. */
+/*  The user's id is the hash of its first key, so a repeat at another node makes the same row. */
 static const char *s_add (gossip_t *self, const request_t *request)
 {
     user_row_t row = {.key = request->public_key,
@@ -95,7 +95,8 @@ static const char *s_add (gossip_t *self, const request_t *request)
     return NULL;
 }
 
-/*  Only the rows of the present secret count, because a change needs a new token for each user. */
+/*  Returns why no further token may be issued, or NULL. Rows of the former secret do not count,
+ *  because a change of the secret needs a new token for each user. */
 static const char *s_limit (const user_sync_t *users)
 {
     const user_row_list_t *rows = &users->table.rows;
@@ -193,7 +194,7 @@ static const char *s_change_user (gossip_t *self, const request_t *request, effe
     return NULL;
 }
 
-/*  The coordinator has done the work of `check`. */
+/*  Carries out the op `secret`. `check` needs no work here: coordinator/permission.c decides it. */
 static const char *s_change_stage (gossip_t *self, const request_t *request)
 {
     key_stage_t stage = s_asks (request, "switch")  ? KEYS_SWITCHED
@@ -251,7 +252,7 @@ void user_admin_take (gossip_t *self, const admin_t *admin, effects_t *effects)
     request_clear (&request);
 }
 
-/*  Lists the members that may lack a change. Returns whether one of them may still answer. */
+/*  Lists the members that may lack a change. Returns true if one of them may still answer. */
 static bool s_find_pending (const gossip_t *self, user_reply_t *reply)
 {
     label_list_t pending = {.items = memory_new (self->detector.count, sizeof (label_t))};

@@ -22,7 +22,7 @@ typedef struct {
 } user_admin_t;
 
 void user_admin_take (gossip_t *self, const admin_t *admin, effects_t *effects);
-/*  Answers the requests that wait no longer. */
+/*  Answers each request whose change all reachable members have, or whose wait has ended. */
 void user_admin_tick (gossip_t *self, effects_t *effects);
 uint64_t user_admin_wake (const gossip_t *self);
 

@@ -10,7 +10,7 @@
 #include "neighbours.h"
 
 #define ANSWERED_US 2000000u
-#define PAUSE_MIN_US 20000u /* it grows, up to a second */
+#define PAUSE_MIN_US 20000u /* between two urgent comparisons; the pause grows up to a second */
 
 enum { STEP_ASK, STEP_ANSWER, STEP_PUSH };
 
@@ -53,8 +53,9 @@ static void s_write (gossip_t *self, user_row_t row, bytes_t row_key)
     codec_clear (&user_row_schema, &own);
 }
 
-/*  A user keeps its id through a change of the secret. So its removal is signed again, because some
- *  node may have given it a new token. The change after that drops the row. */
+/*  Signs a user's removal again with the new secret. The user keeps its id through the change, and
+ *  a node that missed the removal may have issued a new token. Serial 1 says that the row was
+ *  carried over, so that the next change drops it. */
 static void s_carry_over (gossip_t *self, const user_row_t *former)
 {
     if (former->kind == USER_REMOVAL && former->key.size == 0 && former->serial == 0)
@@ -69,12 +70,12 @@ void user_sync_write (gossip_t *self, user_row_t row)
     if (row.kind != USER_REMOVAL || keyring->stage != KEYS_OFFERED ||
         keyring->former_row_key.size == 0)
         return;
-    /* For members that lack the new secret, and in case the change is given up. */
+    /* A removal must also hold on members without the new secret, and if the change is given up. */
     s_write (self, row, keyring->former_row_key);
     s_carry_over (self, &row);
 }
 
-/*  Takes the rows that have a valid tag. */
+/*  Merges the rows that are validly signed. The former secret counts until the ports switch. */
 static void s_merge_all (gossip_t *self, const user_row_list_t *rows, bool stored)
 {
     const keyring_t *keyring = &self->users.keyring;
@@ -88,7 +89,7 @@ static void s_merge_all (gossip_t *self, const user_row_list_t *rows, bool store
     }
 }
 
-/*  Judges all rows again, after the keys or the stage have changed. */
+/*  Checks all rows' signatures again, after the keys or the stage have changed. */
 static void s_review (gossip_t *self)
 {
     user_table_t before = self->users.table;

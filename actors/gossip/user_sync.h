@@ -23,26 +23,27 @@ typedef struct gossip gossip_t;
 typedef struct {
     keyring_t keyring;
     user_table_t table;
-    user_row_list_t unsaved; /* the first of them may be in flight */
+    user_row_list_t unsaved; /* rows not yet on disk; the first ones may be being written */
     bool confirmed;
-    bool late;           /* the actors need an `access` */
-    uint64_t confirm_us; /* when it stops waiting for answers; 0: it is in no cluster yet */
-    uint64_t ask_us;     /* when it next sends its digest, ... */
-    uint64_t pause_us;   /* ... and the pause after that */
-    /* Members that have answered, while it is not confirmed. From then on, members that have all
-     * rows on disk that this node had at the last user_sync_spread. */
+    bool late;           /* the actors have yet to get the last change */
+    uint64_t confirm_us; /* when the wait for confirmation ends; 0: it has not begun */
+    uint64_t ask_us;     /* when the next digest is sent */
+    uint64_t pause_us;   /* the current pause between two digests */
+    /* Until this node is confirmed, these are the members that have answered. Afterwards, they are
+     * the members that have stored all rows of the last user_sync_spread. */
     node_id_list_t agreed;
 } user_sync_t;
 
 void user_sync_clear (gossip_t *self);
-/*  Takes the keys of the main thread; the stored rows; the rows of a flight that is on disk. */
+/*  These take the keyring from the main thread, the rows that were read at the start, and the rows
+ *  that the replica has just written. */
 void user_sync_configure (gossip_t *self, const keyring_t *keyring);
 void user_sync_loaded (gossip_t *self, const user_row_list_t *stored);
 void user_sync_persisted (gossip_t *self, const user_row_list_t *saved);
 /*  Takes a `user_rows` of a member. */
 void user_sync_take (gossip_t *self, const message_t *message, effects_t *effects);
 
-/*  Signs a row of this node, and takes a copy. A stage takes effect when it is on disk. */
+/*  Signs a copy of the row, and adds it. A USER_STAGE row takes effect only when it is on disk. */
 void user_sync_write (gossip_t *self, user_row_t row);
 /*  Sends the table to all reachable members, and notes from now on who has it on disk. */
 void user_sync_spread (gossip_t *self, effects_t *effects);

@@ -174,7 +174,8 @@ static void s_send (shell_t *self, effect_t *effect)
         transport_send (self->transport, effect->to, &effect->message);
     else if (!s_greet_each (self, effect))
         transport_send_endpoint (self->transport, effect->endpoint, &effect->message);
-    if (access) /* before another node hears that this one knows a token */
+    /* The coordinator must get a token before another node hears that this node has it. */
+    if (access)
         transport_flush (self->transport);
 }
 

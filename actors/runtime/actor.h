@@ -24,7 +24,8 @@
  *  the node must restart with an empty store, ACTOR_ASIDE follows as a second frame, with the
  *  cutoff of effects_aside in decimal. */
 #define ACTOR_MAIN "main"
-#define ACTOR_UNFIT "unfit" /* that frame if gossip halts: the node cannot be a member as it is */
+/*  This is the second frame if gossip halts. It says that a restart will not help. */
+#define ACTOR_UNFIT "unfit"
 #define ACTOR_ASIDE "aside"
 
 typedef struct {

@@ -7,7 +7,7 @@
 #include "messages/credentials.h"
 #include "config.h"
 
-/*  Whether the node needs these files. A secret replaces them. */
+/*  Returns true if the node uses certificate files. A secret replaces them after its change. */
 bool certificates_are_used (const config_t *config, const secrets_t *secrets);
 
 /*  Reads this node's certificate with its secret key, from FILE_secret or else from FILE. Only the

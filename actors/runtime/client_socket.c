@@ -73,7 +73,7 @@ client_socket_t *client_socket_new (listen_t listen, uint64_t value_bytes, drop_
     return self;
 }
 
-/*  Writes the endpoint so many ports higher. Returns it, or NULL if there is none. */
+/*  Writes the endpoint with `ports` added to its port. Returns `text`, or NULL if invalid. */
 static const char *s_shift (const char *endpoint, uint16_t ports, char text[ENDPOINT_TEXT_BYTES])
 {
     return endpoint && endpoint_shift (bytes_text (endpoint), ports, text) ? text : NULL;
@@ -161,8 +161,8 @@ static bytes_t s_delimited (client_socket_t *self)
     return bytes_view (self->address, size);
 }
 
-/*  Whether the client has so many unread replies that not even a refusal has room. If not, the
- *  request is counted. Sets `crowded` and `asked` in the event. */
+/*  Returns true if the client has so many unread replies that not even a refusal has room.
+ *  Otherwise it counts the request. Sets `crowded` and `asked` in the event. */
 static bool s_is_backed_up (client_socket_t *self, event_t *event)
 {
     client_t *client = clients_get (self->clients, s_view (&self->identity));

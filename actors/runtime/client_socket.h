@@ -28,10 +28,10 @@ typedef struct client_socket client_socket_t;
  *  socket cannot be bound, the result is NULL, with the sentence in `why`. */
 client_socket_t *client_socket_new (listen_t listen, uint64_t value_bytes, drop_counters_t *drops,
                                     char *why);
-/*  Likewise on the spare port beside `listen`, with the keys of the new secret. */
+/*  Opens the spare port that belongs to `listen`, with the new secret's keys. It fails likewise. */
 client_socket_t *client_socket_new_spare (listen_t listen, const keyring_t *keyring,
                                           uint64_t value_bytes, drop_counters_t *drops, char *why);
-/*  Whether a client's address is of such a socket. */
+/*  Returns true if the client with this reply address is connected to the spare port. */
 bool client_socket_is_spare (bytes_t client);
 /*  Closes the socket. Replies that were sent have a second to leave. */
 void client_socket_destroy (client_socket_t **self_p);
@@ -47,7 +47,7 @@ typedef enum {
 /*  Reads one request. After CLIENT_SOCKET_EVENT, `event` is a REQUEST or GARBAGE. The caller clears
  *  its frame. Its other views end with the next call. */
 client_socket_outcome_t client_socket_next (client_socket_t *self, event_t *event);
-/*  Whether a bundle is partly read. A poll would not report its rest. */
+/*  Returns true if a bundle has unread requests. A poll does not report those. */
 bool client_socket_has_rest (const client_socket_t *self);
 
 /*  Sends `frame` to a client, or `instead` if there is no room for `frame`. Takes both. */

@@ -493,7 +493,8 @@ static void s_settle_seeds (loader_t *self)
 
 /* ---- loading ---- */
 
-/*  A secret that cannot be read counts too: it ends the start, with a better message. */
+/*  Returns true if a secret protects all ports. An unreadable secret counts too, because the start
+ *  then fails later with a better message. */
 static bool s_is_secured (const config_t *config, const config_source_t *source)
 {
     char why[LIMIT_SENTENCE_BYTES];

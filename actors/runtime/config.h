@@ -47,7 +47,7 @@ typedef struct {
     char operators[LIMIT_PATH_BYTES + 1];
     char secret[LIMIT_PATH_BYTES + 1];
     uint32_t spare;
-    bool secured;        /* no setting: there is a secret, and no line `open` before it */
+    bool secured;        /* derived: there is a secret, and no line `open` before it */
     input_hooks_t input; /* set by the program, not by a file */
 } config_t;
 

@@ -72,7 +72,7 @@ static size_t s_quota (const connection_limit_t *self)
     return s_queue (self) + HELD_MORE;
 }
 
-/*  The number of highest descriptors that no accepted connection may keep. */
+/*  Returns how many of the highest descriptors are closed to accepted connections. */
 static rlim_t s_floor (const connection_limit_t *self)
 {
     return self->reserve < self->most ? self->reserve / 2 : 0;

@@ -23,7 +23,7 @@ static inline size_t frame_sizes_fragment (role_id_t role)
     return role == ROLE_GOSSIP ? GOSSIP_BYTES : FRAGMENT_BYTES;
 }
 
-/*  The largest ZeroMQ message that may come from a node, without the seal. */
+/*  Returns the max size of a ZeroMQ message from a node, without CURVE's overhead. */
 static inline uint64_t frame_sizes_message (role_id_t role)
 {
     return role == ROLE_GOSSIP ? LIMIT_GOSSIP_FRAME_BYTES

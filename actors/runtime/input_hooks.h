@@ -9,9 +9,9 @@
 
 /*  Both functions are set, or neither. Any thread may call them. */
 typedef struct {
-    /* This descriptor accepts clients. The node may use `memory_bytes`; 0: it is not limited. */
+    /* Reports a descriptor that accepts clients, and the node's memory limit, or 0 for none. */
     void (*listen) (int listener, uint64_t memory_bytes);
-    /* The coordinator has taken a request of this size. SIZE_MAX: it has taken all. */
+    /* Reports that the coordinator has read a request of this size; SIZE_MAX means all. */
     void (*taken) (size_t bytes);
 } input_hooks_t;
 

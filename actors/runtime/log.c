@@ -13,10 +13,10 @@
 #include "host.h"
 
 #define PATIENCE_MS 1000
-#define PRINT_MS 250 /* for a text outside the log, of which there are only a few */
+#define PRINT_MS 250 /* the wait of log_print, which is called only a few times */
 
-/*  Returns false if there is no room. O_NONBLOCK would also change the descriptor for other
- *  processes, so it polls first. */
+/*  Writes the text, or returns false if `fd` has no room within `wait_ms`. It polls first, because
+ *  O_NONBLOCK would also change the descriptor for other processes. */
 static bool s_put (int fd, const char *text, int wait_ms)
 {
     struct pollfd item = {.fd = fd, .events = POLLOUT};
@@ -76,7 +76,7 @@ void log_write (const log_t *self, const char *who, level_t level, const char *t
 {
     if (!s_is_enabled (self, level))
         return;
-    log_t *shared = (log_t *) self; /* its last two members change */
+    log_t *shared = (log_t *) self; /* Only `lock` and `dropped` change. */
     pthread_mutex_lock (&shared->lock);
     if (shared->dropped > 0) {
         char warning[LIMIT_SENTENCE_BYTES];

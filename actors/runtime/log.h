@@ -19,7 +19,7 @@ typedef struct {
     char node[LIMIT_NAME_BYTES + 1];
     level_t level;         /* less urgent lines are not written */
     int fd;                /* standard error, but for tests */
-    pthread_mutex_t lock;  /* no other thread takes the room that a writer has found */
+    pthread_mutex_t lock;  /* held from the poll for room until the write */
     unsigned long dropped; /* lines, since the last one that was written */
 } log_t;
 
@@ -28,7 +28,7 @@ void log_init (log_t *self, const char *node, level_t level);
 /*  Writes the line if its level is enabled. `who` is a role, or "main". */
 void log_write (const log_t *self, const char *who, level_t level, const char *text);
 
-/*  As fprintf to standard error, for a text below PIPE_BUF. It is dropped if there is no room. */
+/*  Prints a text shorter than PIPE_BUF to standard error, or drops it if the reader has stopped. */
 void log_print (const char *format, ...) __attribute__ ((format (printf, 1, 2)));
 
 /*  The line as an event of topic `log` on the monitor stream; the caller owns it. Empty if the

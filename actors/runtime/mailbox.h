@@ -44,7 +44,7 @@ bool inbox_receive (inbox_t *self);
 typedef struct outbox outbox_t;
 
 outbox_t *outbox_new (const prefix_t *prefix, role_id_t role);
-/*  The same in a node with so much memory (core/memory_share.h). */
+/*  Makes an outbox whose bound is scaled to the node's `memory_bytes` (core/memory_share.h). */
 outbox_t *outbox_new_within (const prefix_t *prefix, role_id_t role, uint64_t memory_bytes);
 void outbox_destroy (outbox_t **self_p);
 /*  Takes the message into the open batch. If the queue is full, the message is dropped, unless it

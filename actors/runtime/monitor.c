@@ -96,8 +96,8 @@ static void s_open (monitor_t *self, effects_t *effects)
         effects_halt (effects, "%s", why);
 }
 
-/*  A PUB socket cannot close one connection. After a removal it is bound anew, so that each
- *  subscriber has to pass the ZAP handler again. */
+/*  A PUB socket cannot close one connection. After a token's removal or a change of keys it is
+ *  bound anew, so that each subscriber has to pass the ZAP handler again. */
 static void s_follow_access (monitor_t *self, const access_t *access, effects_t *effects)
 {
     if (!access->revoked && self->listen.curve == socket_port_keys (&access->keyring))

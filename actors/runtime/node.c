@@ -266,7 +266,7 @@ static bool s_failure (node_t *self, char *why)
         snprintf (why, LIMIT_SENTENCE_BYTES, "%.*s", (int) zmq_msg_size (&frame),
                   (const char *) zmq_msg_data (&frame));
     while (failed && zmq_msg_more (&frame) && zmq_msg_recv (&frame, socket, 0) >= 0)
-        if (!self->failed) { /* there is one such frame */
+        if (!self->failed) { /* Only the first failure counts. */
             char kind[32] = {0};
             snprintf (kind, sizeof kind, "%.*s", (int) zmq_msg_size (&frame),
                       (const char *) zmq_msg_data (&frame));

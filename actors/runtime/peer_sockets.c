@@ -19,7 +19,7 @@
 #define FOLLOW_US 10000000u   /* between two checks whether a name's address has changed */
 #define REST_US 1000000u      /* the pause after all keys have failed */
 #define RENEW_US 5000000u     /* a socket without a connection is replaced after this time */
-#define TURN_US 1000000u      /* the same in the first round, if the name has several addresses */
+#define TURN_US 1000000u      /* the same in the first pass, if the name has several addresses */
 #define TRIED_EVENTS                                                        \
     (ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | \
      ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL | ZMQ_EVENT_HANDSHAKE_FAILED_AUTH)
@@ -39,7 +39,7 @@ struct peer_socket {
     uint64_t news;         /* resolver_news at the last look-up of the name */
     uint64_t follow_us;    /* the time of the next look-up */
     bytes_t key;           /* with CURVE, of the node there, as far as it is known */
-    const curve_t *curve;  /* this node's keys for it */
+    const curve_t *curve;  /* the keys with which this node connects */
     void *socket;          /* NULL: all keys have failed, or no address is known */
     void *watch;           /* tells how the handshake went, while keys are tried; else NULL */
     size_t tried;          /* keys that were wrong, `key` among them if there is one */
@@ -66,7 +66,7 @@ struct peer_sockets {
     size_t waiting_bytes; /* for all connections */
     bool changed;
     public_key_list_t keys; /* of all nodes */
-    const curve_t *next;    /* during a change of the secret, its keys; else NULL */
+    const curve_t *next;    /* the new keys during a change of the secret; else NULL */
     uint64_t look_us;       /* the next look-up of names without an address */
     uint64_t pause_us;      /* between two such look-ups */
 };

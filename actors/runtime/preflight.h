@@ -12,8 +12,8 @@
  *  True if there is none. */
 bool preflight (const config_t *config, const char *file, buffer_t *faults);
 
-/*  After a start has failed: whether the next one will too, because the settings name a folder,
- *  port or certificate that this process may not use. */
+/*  Returns true if a failed start would fail again, because this process has too few descriptors,
+ *  or may not use a folder, port or certificate of its settings. */
 bool preflight_is_denied (const config_t *config);
 
 /*  Reads identity, members and slots from a data folder; all are zero if it has no store. Returns

@@ -18,8 +18,8 @@
 #include "config.h"
 #include "log.h"
 
-/*  `why` has the cause. Unless `cutoff_ms` is 0, the new store is not empty: it gets the versions
- *  from that time on (actors/replica/older_copy.h). */
+/*  Replaces a store that is an older copy. On entry, `why` has the cause. The new store gets the
+ *  versions from `cutoff_ms` on (actors/replica/older_copy.h), or none if that is 0. */
 int renewal_outdated (const config_t *config, const log_t *log, uint64_t cutoff_ms, char *why);
 
 /*  If no other node has a copy and keys are lost with their names, gets of those keys would answer

@@ -7,7 +7,7 @@
 #include "core/key_change.h"
 #include "messages/memory.h"
 
-/*  The actors use two at most, so the third is free for the next secret. */
+/*  The actors use at most the former and the current keys, so a third entry is always free. */
 #define CURVES_COUNT 3u
 
 struct security {
@@ -191,7 +191,8 @@ void security_end (security_t *self)
 {
     if (!self->context)
         return;
-    if (self->access && self->zap) /* the next store may be empty */
+    /* The node may begin again with an empty store, so the stage is kept in memory. */
+    if (self->access && self->zap)
         self->access->access.keyring.stage = (uint8_t) zap_stage (self->zap);
     zap_destroy (&self->zap);
     while (zmq_ctx_term (self->context) != 0 && zmq_errno () == EINTR)
@@ -232,7 +233,7 @@ int security_reload (security_t *self, char *why)
     return 0;
 }
 
-/*  Why a running node cannot go on to these secrets; NULL: it can. */
+/*  Returns why the running node cannot change to these secrets, or NULL if it can. */
 static const char *s_obstacle (const security_t *self, const secrets_t *next)
 {
     const char *present = self->access  ? self->secrets.current.text
@@ -271,7 +272,8 @@ int security_reload_secret (security_t *self, char *why)
     s_make_keyring (self);
     if (next.former.kind == SECRET_KEYS)
         zap_learn (self->zap, self->allowed_keys);
-    zap_tell (&self->access->access); /* tokens wait until gossip has answered */
+    /* The handler now has no tokens. New connections retry until gossip has sent them again. */
+    zap_tell (&self->access->access);
     snprintf (why, LIMIT_SENTENCE_BYTES, "%s",
               begins ? "the spare port takes the new secret; give each application a new token, "
                        "then run `cartwheel secret finish`"

@@ -1,7 +1,8 @@
 /*  security.h - a node's CURVE: its secret or certificates, and the ZAP handler.
  *
- *  During a change of the secret, the former way in is described as certificates: those of the
- *  folders, the two of the former secret, or none. Only the main thread calls these functions.
+ *  During a change of the secret, `allowed_keys` has the keys that were accepted before: those in
+ *  the folders, or the node's and the operator's key of the former secret. Only the main thread
+ *  calls these functions.
  */
 #ifndef CARTWHEEL_SECURITY_H
 #define CARTWHEEL_SECURITY_H
@@ -23,13 +24,13 @@ int security_begin (security_t *self, const prefix_t *prefix, char *why);
  *  their linger time is over. */
 void security_end (security_t *self);
 
-/*  Takes the stage from the store, before the roles start. -1 with a sentence if the node would be
- *  open, although its store was secure. */
+/*  Reads from the store how far a change of the secret has come. Call it before the roles start.
+ *  Returns 0, or -1 with a sentence in `why` if a secure store would be served openly. */
 int security_resume (security_t *self, store_t *store, char *why);
 
-/*  Between security_begin and security_end: the keys of the ports; NULL: they are open. */
+/*  Returns the ports' keys, or NULL if they are open. The keys are valid until security_end. */
 const curve_t *security_curve (const security_t *self);
-/*  The keyring, or NULL without a secret. */
+/*  Returns the `access` message with the keyring, or NULL without a secret. */
 const message_t *security_access (const security_t *self);
 /*  The accepted certificates, or NULL. */
 const message_t *security_allowed_keys (const security_t *self);
@@ -37,7 +38,7 @@ const message_t *security_allowed_keys (const security_t *self);
 /*  Reads the folders again, and tells the ZAP handler. `why` has a warning, or is empty. If they
  *  cannot be read, the result is -1 with a sentence in `why`, and the old certificates stay. */
 int security_reload (security_t *self, char *why);
-/*  Whether the node uses those folders. */
+/*  Returns true if the node uses the folders of certificates. */
 bool security_has_folders (const security_t *self);
 /*  Reads the secret's file again. Returns 1 if the keyring has changed, 0 if not, -1 if the file
  *  is refused. `why` has a line for the log, or is empty if there is no secret. */

@@ -14,10 +14,11 @@ typedef struct curve {
     uint8_t secret_key[LIMIT_PUBLIC_KEY_BYTES];
     struct zap *zap;
     bool shared; /* the keys come from the cluster's secret, so all nodes have them */
-    const struct curve *former; /* that these replace; NULL: none, or no encryption */
+    const struct curve *former; /* the keys before these; NULL: none, or no encryption */
 } curve_t;
 
-/*  The keys of the secret; and those that the node's usual ports have at the keyring's stage. */
+/*  The first returns the keys of the newest secret. The second returns the keys that all ports but
+ *  the spare one have at the keyring's stage, or NULL while they are open. */
 const curve_t *socket_new_keys (const keyring_t *keyring);
 const curve_t *socket_port_keys (const keyring_t *keyring);
 
@@ -42,7 +43,7 @@ void *socket_open (const curve_t *curve, int type);
 void *socket_try (const curve_t *curve, int type);
 void socket_close (void **self_p);
 
-/*  A bound of this socket, fitted to its node's memory (core/memory_share.h). */
+/*  Returns `bound`, scaled to the memory of the socket's node (core/memory_share.h). */
 uint64_t socket_share (listen_t listen, uint32_t bound);
 
 /*  With CURVE, `setting` is the ZAP domain. 0, or -1 with a sentence in `why`
@@ -53,7 +54,7 @@ int socket_bind (void *self, listen_t listen, char *why);
  *  LIMIT_PUBLIC_KEY_BYTES bytes or as text. */
 void socket_expect (void *self, const curve_t *curve, const void *key, size_t size);
 
-/*  Before connecting: sets a routing id that nobody can guess. */
+/*  Sets a routing id that nobody can guess. Call it before the socket connects. */
 #define SOCKET_ID_BYTES 16u
 void socket_draw_id (void *self);
 

@@ -31,7 +31,7 @@ struct transport {
     zmq_pollitem_t *items; /* spare, inbox, ROUTER, DEALERs */
     uint64_t wake_us;      /* when the next wait has to end */
     bool routed;           /* something was sent by the ROUTER since they were last waited for */
-    bool rebound;          /* the ROUTER in them is closed */
+    bool rebound;          /* `items` still has a ROUTER that was closed */
     size_t item_count;
     size_t first_dealer; /* the item of the first of `dealers` */
     size_t first_watch;  /* likewise, of the first watch */
@@ -55,7 +55,8 @@ static int s_open_router (transport_t *self, const transport_options_t *options,
     socket_limit (router, options->peers.curve, frame_sizes_message (options->role),
                   frame_sizes_queue (options->role));
     zsock_set_router_mandatory (router, 1); /* else a message without a route counts as sent */
-    zsock_set_router_handover (router, 1);  /* a peer that reconnects unnoticed keeps its id */
+    /* A peer may reconnect with its routing id before the old connection is seen to be broken. */
+    zsock_set_router_handover (router, 1);
     self->router = router;
     self->limit = connection_limit_new (router, CONNECTION_LIMIT_PEERS, options->peers);
     return socket_bind (router, options->peers, why);

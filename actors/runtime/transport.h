@@ -52,7 +52,8 @@ void transport_note_peers (transport_t *self, const peers_t *peers);
 /*  Takes the keys of all nodes that have certificates. An unknown endpoint has one of these. */
 void transport_trust (transport_t *self, const allowed_keys_t *allowed_keys);
 
-/*  Follows a change of the secret. 0, or -1 with a sentence if the ROUTER cannot be bound again. */
+/*  Gives the sockets the keys of the keyring's stage. Returns 0, or -1 with a sentence in `why` if
+ *  the ROUTER cannot be bound again. */
 int transport_rekey (transport_t *self, const keyring_t *keyring, char *why);
 
 /*  Takes the message, and makes this actor its sender. It leaves with the next transport_flush at

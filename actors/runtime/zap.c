@@ -14,7 +14,7 @@
  *  succeeds once its certificate is added. After 400 it would never try again, and after 300 the
  *  connection hangs for half a minute. */
 #define REFUSED "refused"
-#define DENIED "400"       /* for a token: it will never be accepted */
+#define DENIED "400"       /* for an unknown token, so that its client stops trying */
 #define QUIET_US 10000000u /* between two lines of a kind */
 #define HOLD_US                                                                                   \
     /* If a connection closed before its address was read, the line waits so long for a retry. */ \

@@ -29,10 +29,10 @@ void zap_destroy (zap_t **self_p);
 /*  Replaces the certificates. Existing connections stay. */
 void zap_learn (zap_t *self, const message_t *allowed_keys);
 
-/*  Replaces the keyring and the tokens of the handler in the keyring's context, before it judges
- *  another connection. Any thread may call it. */
+/*  Gives a new keyring and tokens to the handler that the keyring's curve_t names. They apply from
+ *  the next connection on. Any thread may call it. */
 void zap_tell (const access_t *access);
-/*  The stage in the last keyring that the handler has taken. */
+/*  Returns the stage in the last keyring that the handler has taken. */
 key_stage_t zap_stage (const zap_t *self);
 
 #define ZAP_SPARE "security/spare" /* the domain of the spare port */

@@ -13,7 +13,7 @@
 #define PAUSE_MS 100
 #define ALL_PERCENT 100u
 
-/*  Starts the op, which nodes know since that release. */
+/*  Starts the op. `release` is the first one that has the op, for the error message. */
 static command_exit_t s_begin (answer_t *answer, cw_client_t *client, const char *op,
                                const char *release)
 {
@@ -24,7 +24,7 @@ static command_exit_t s_begin (answer_t *answer, cw_client_t *client, const char
     return result;
 }
 
-/*  Renews the answer until its member `percent` says that the node is done. */
+/*  Polls the node until it is done. `percent` points into `answer`, which each poll replaces. */
 static cw_status_t s_watch (answer_t *answer, cw_client_t *client, const char *op,
                             const uint8_t *percent, const char *unit, size_t total)
 {

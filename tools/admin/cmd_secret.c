@@ -12,7 +12,8 @@
 #include "tools/cli/local_secret.h"
 #include "tools/common/print.h"
 
-/*  Sends the action to one member, or `status` if it is NULL. `spare`: see credentials_t. */
+/*  Sends the op `secret` with this action to one member, or the op `status` if `action` is NULL.
+ *  Unless `spare` is 0, the port at that offset is tried too. */
 static command_exit_t s_ask (const options_t *options, const member_status_t *member,
                              uint16_t spare, const char *action, answer_t *answer)
 {

@@ -48,7 +48,7 @@ static const char *s_check (const options_t *options)
 
 /* ---- list ---- */
 
-/*  The user with the options that made it: the prefixes are those within its Redis database. */
+/*  Returns the user as JSON, with the Redis database split from the prefixes, as in `user add`. */
 static json_t *s_describe (const user_status_t *user)
 {
     json_t *prefixes = json_array ();
@@ -136,7 +136,8 @@ static command_exit_t s_change (const options_t *options, cw_client_t *client,
     return COMMAND_DONE;
 }
 
-/*  Names members of the asked node's region first, and among them those that are up. */
+/*  Returns the token's text, which the caller frees. For its addresses, members of the connected
+ *  node's region are preferred, and then members that are up. */
 static char *s_token (const status_reply_t *status, const uint8_t *server, const uint8_t *secret)
 {
     const member_status_list_t *members = &status->members;

@@ -18,7 +18,7 @@ static bool s_is_named (const options_t *options, bytes_t region)
     return false;
 }
 
-/*  Reads the status, and checks the regions' names. The caller clears both results. */
+/*  Reads the status, and checks the regions' names. The caller clears `view`. */
 static cw_status_t s_look (const options_t *options, cw_client_t *client, answer_t *view)
 {
     const char *name;

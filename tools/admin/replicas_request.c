@@ -11,7 +11,8 @@
 #include "tools/status/regions.h"
 
 #define LOOK_MS 200
-#define LOOKS_COUNT 25 /* a region whose nodes have just started seems away too */
+/*  A region whose nodes have just started looks unreachable, so the check is repeated. */
+#define LOOKS_COUNT 25
 
 /*  The number of replicas in the text, or -1. */
 static int s_number (const char *text)
@@ -55,7 +56,7 @@ const char *replicas_request_check (const char *const *words, size_t count)
     return wrong;
 }
 
-/*  A region that is away, and that the request does not empty; or NULL. */
+/*  Returns an unreachable region that the request does not empty, or NULL. */
 static const region_status_t *s_away (const request_t *self, const status_reply_t *status)
 {
     for (size_t i = 0; i < status->regions.count; i++) {

@@ -12,9 +12,9 @@ const char *replicas_request_parse (request_t *self, const char *const *words, s
 /*  Only that error. */
 const char *replicas_request_check (const char *const *words, size_t count);
 
-/*  CW_OK if it may be sent as the op `replicas` (`acts`) or `plan`; else cw_error says why not. The
- *  node may be too old. A region that is away may take a rival order, of which only one would
- *  hold; such a region can only be emptied. */
+/*  Returns CW_OK if the request may be sent: as the op `replicas` if `acts`, else as `plan`.
+ *  Otherwise cw_error says that the node is too old, or that a region is unreachable. Such a region
+ *  may have accepted a conflicting change, so it can only be emptied. */
 cw_status_t replicas_request_admit (cw_client_t *client, const request_t *self, bool acts);
 
 /*  Whether the node of that status aims at what the request asks for. */

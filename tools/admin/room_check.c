@@ -7,7 +7,7 @@
 #include "tools/common/print.h"
 #include "tools/status/roll_call.h"
 
-/*  A store's files by its records, after the sizes in docs/deployment.md (Sizing). */
+/*  These estimate the size of a store's files from its records: see docs/deployment.md (Sizing). */
 #define PAGES_FACTOR 1.1
 #define KEY_BYTES 150
 
@@ -29,7 +29,7 @@ static double s_file_bytes (const json_t *status)
     return s_number (status, "bytes") * PAGES_FACTOR + s_number (status, "keys") * KEY_BYTES;
 }
 
-/*  A member's own status, if that has its room. Nodes before 0.6.0 report none. */
+/*  Returns a member's own status, or NULL if that lacks `room`, as it does before 0.6.0. */
 static const json_t *s_report (const json_t *replies, const member_status_t *member)
 {
     const json_t *status = s_of (replies, member->name);
@@ -61,7 +61,8 @@ static char *s_shortage (bytes_t member, double need, double room, size_t count)
     return text;
 }
 
-/*  Names the member that lacks the most. `load` maps names to their slots after the change. */
+/*  Returns a sentence about the member that lacks the most space, or NULL if all have enough.
+ *  `load` maps names to their numbers of slots after the change. */
 static char *s_judge (const member_status_list_t *members, const json_t *load,
                       const json_t *replies, size_t *unknown)
 {
@@ -88,7 +89,7 @@ static char *s_judge (const member_status_list_t *members, const json_t *load,
     return count > 0 ? s_shortage (worst, worst_need, worst_room, count) : NULL;
 }
 
-/*  The reply to `plan`, or NULL. */
+/*  Returns the plan for `change`, or for a leave if that is NULL. Returns NULL after an error. */
 static json_t *s_plan (cw_client_t *client, const status_reply_t *view, const request_t *change)
 {
     answer_t answer;

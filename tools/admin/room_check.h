@@ -12,13 +12,13 @@
 #define ROOM_CHECK_OPTION "--no-room-check"
 #define ROOM_CHECK_HELP "begin even if a disk seems too small for its new copies"
 
-/*  Checks the `replicas` of `change`, or with NULL a leave of the connected node. Returns why that
- *  does not fit, for the caller to free, or NULL. `unknown` counts the members that would get
- *  slots, and do not report their room. Without a plan there is no objection. */
+/*  Checks the `replicas` request `change`, or a leave of the connected node if it is NULL. Returns
+ *  why the data does not fit, for the caller to free. Returns NULL if it fits, or the node gives no
+ *  plan. `unknown` counts the members that would get slots, and do not report their room. */
 char *room_check_assess (const options_t *options, cw_client_t *client, const request_t *change,
                          size_t *unknown);
 
-/*  Likewise for a command that has ROOM_CHECK_OPTION. Prints the reason unless it returns true. */
+/*  Returns true if that check passes or ROOM_CHECK_OPTION was given. Otherwise prints why. */
 bool room_check_passes (const options_t *options, cw_client_t *client, const request_t *change);
 
 #endif

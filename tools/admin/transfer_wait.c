@@ -17,7 +17,7 @@
 #define LOOK_MS 200
 #define AWAY_S 120 /* a change of n is watched so long without the connected node */
 #define SPREAD_S 3 /* a number that no member has reported for so long has lost */
-/* A member that is silent for so long is not asked again. A dead one is found down before. */
+/*  A member that is silent this long is not asked again. The nodes find a dead one down sooner. */
 #define SILENT_MS 8000
 
 /*  The result of polling all members once. */
@@ -61,7 +61,8 @@ static void s_add_steps (const request_t *wanted, outlook_t *outlook,
     outlook->over = outlook->over && holds && condition->steps == 0;
     if (holds && condition->steps > outlook->reading.slots)
         outlook->reading.slots = condition->steps;
-    for (size_t i = 0; i < condition->regions.count; i++) /* it may have taken a rival order */
+    /* An unreachable region may have accepted a conflicting change of n. */
+    for (size_t i = 0; i < condition->regions.count; i++)
         outlook->over &= !regions_is_away (&condition->regions.items[i]);
     for (size_t i = 0; i < condition->paused.count; i++)
         if (bytes_equal (condition->paused.items[i].name, bytes_text ("transfers")))
@@ -79,7 +80,7 @@ static void s_add (transfer_wait_t *self, outlook_t *outlook, const status_reply
                     condition->version == outlook->reading.version;
 }
 
-/*  Adds the own transfers of the other members, unless they are down or stay silent. */
+/*  Adds the transfers that each other member reports, unless it is down or stays silent. */
 static void s_ask_others (transfer_wait_t *self, const status_reply_t *view, outlook_t *outlook)
 {
     uint64_t now_ms = clock_now_ms ();

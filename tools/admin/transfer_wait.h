@@ -4,8 +4,8 @@
  *  when all are ready, have no transfers, and have the same ring. If progress stalls, the cause and
  *  the remedy are printed.
  *
- *  An operator may reach one node only. For a member that stays silent although that node reaches
- *  it, that node's ring counts: no slot is in rebuild there, and none has yet to move.
+ *  An operator may reach one node only. If a member answers that node but not the command, that
+ *  node's ring decides: the member must rebuild no slot, and no slot may be left to move.
  */
 #ifndef CARTWHEEL_TRANSFER_WAIT_H
 #define CARTWHEEL_TRANSFER_WAIT_H

@@ -63,7 +63,7 @@ void config_draft_override (config_draft_t *self, const char *text, const char *
     s_insert (self, self->count, text, origin);
 }
 
-/*  Kubernetes sets these for a service that is named cartwheeld, or cartwheeld-ANYTHING. */
+/*  Returns true for a variable that Kubernetes sets for a service named cartwheeld[-NAME]. */
 static bool s_is_of_service (const char *variable)
 {
     static const char *const patterns[] = {"CARTWHEELD_PORT*", "CARTWHEELD_SERVICE_*",

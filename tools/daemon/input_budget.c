@@ -17,9 +17,9 @@
 
 typedef struct connection {
     TAILQ_ENTRY (connection) link; /* in `reading` or `paused`, while `missing` is not 0 */
-    pthread_t thread;              /* that reads it */
-    size_t missing;                /* bytes of its current large message */
-    size_t received;               /* likewise */
+    pthread_t thread;              /* the I/O thread that reads the connection */
+    size_t missing;                /* bytes of its current large message that are still to come */
+    size_t received;               /* bytes of that message that were read */
     size_t granted;                /* bytes that its turn may read above the budget; 0: no turn */
     uint64_t progress_us;
     bool paused;
@@ -36,8 +36,8 @@ static struct {
     uint64_t budget;
     size_t partial;         /* bytes received of incomplete messages */
     atomic_size_t complete; /* bytes of messages that the coordinator has not taken */
-    size_t granted;         /* of all turns */
-    size_t untrimmed;       /* bytes of turns since the heap was trimmed */
+    size_t granted;         /* the sum of `granted` of all connections */
+    size_t untrimmed;       /* bytes granted since the heap was trimmed */
     uint64_t complete_us;   /* when `complete` last changed */
     uint64_t swept_us;
 } s_all = {.mutex = PTHREAD_MUTEX_INITIALIZER,
@@ -143,15 +143,16 @@ void input_budget_received (int file, size_t bytes)
     pthread_mutex_unlock (&s_all.mutex);
 }
 
-/*  libzmq reads the end of such a connection, and closes it. A connection with unread bytes has not
- *  stalled: this process was slow. */
+/*  Shuts down the connections that have stalled; libzmq then closes them. A connection with unread
+ *  bytes has not stalled: this process was slow. */
 static void s_close_stalled (void)
 {
     uint64_t now_us = host_now_us ();
     if (now_us - s_all.swept_us < SWEEP_US)
         return;
     s_all.swept_us = now_us;
-    if (now_us - s_all.complete_us > STALL_US) /* libzmq has dropped them with their connections */
+    /* If nobody takes the complete messages, libzmq has dropped them with their connections. */
+    if (now_us - s_all.complete_us > STALL_US)
         s_all.complete = 0;
     for (connection_t *one = TAILQ_FIRST (&s_all.reading); one; one = TAILQ_NEXT (one, link)) {
         int file = (int) (one - s_connections), unread = 0;
@@ -161,7 +162,8 @@ static void s_close_stalled (void)
     }
 }
 
-/*  Partial messages may fill the budget, so some turns go beyond it. */
+/*  Returns true if a paused connection may resume. Partial messages alone may fill the budget, so
+ *  resumed ones may exceed it by a quarter. Otherwise none could complete. */
 static bool s_has_room_for_turn (void)
 {
     size_t held = s_all.granted + s_all.complete;

@@ -19,7 +19,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define INPUT_BUDGET_BYTES (128u << 20)       /* before core/memory_share.h; turns add a quarter */
+/*  core/memory_share.h scales this to the node's memory. Resumed connections may add a quarter. */
+#define INPUT_BUDGET_BYTES (128u << 20)
 #define INPUT_BUDGET_DESCRIPTORS_COUNT 65536u /* higher descriptors are not counted */
 
 /*  The connections that this listening socket accepts count against the budget. */
@@ -28,18 +29,18 @@ void input_budget_accept (int listener, int file);
 /*  To be called before any descriptor is closed. */
 void input_budget_close (int file);
 
-/*  Whether a recv of `size` bytes is part of a client's large message. Only then are the next two
- *  functions called. */
+/*  Returns true if a recv of `size` bytes is part of a client's large message. Only then are the
+ *  next two functions called. */
 bool input_budget_counts (int file, size_t size);
-/*  Whether that recv may be made now. Otherwise the connection is paused. */
+/*  Returns true if that recv may be made now. Otherwise the connection is paused. */
 bool input_budget_admits (int file, size_t size);
 void input_budget_received (int file, size_t bytes);
 
-/*  The paused connection of the calling thread whose turn has come, or -1. `waiting` gets whether
- *  any connection is paused; the caller then asks again within some milliseconds. */
+/*  Resumes the calling thread's next paused connection and returns it, or -1 if none may resume.
+ *  Sets `waiting` if any connection is paused; the caller then asks again within milliseconds. */
 int input_budget_resume (bool *waiting);
 
-/*  The coordinator has taken a request of this size. SIZE_MAX: it has taken all. */
+/*  Frees the budget of a request that the coordinator has read; SIZE_MAX means all. */
 void input_budget_taken (size_t bytes);
 
 #endif

@@ -23,7 +23,7 @@ typedef struct {
     size_t count;
 } query_t;
 
-/*  Asks as the operator of the secret. */
+/*  Takes the operator's keys and the nodes' public key from the secret. */
 static int s_read_secret (query_t *self, const config_t *config, char *why)
 {
     secrets_t secrets;
@@ -75,7 +75,7 @@ static void s_send (query_t *self, size_t pair)
         contact_ask (contact, "status", NULL, WAIT_MS);
 }
 
-/*  Without an answer it takes all of WAIT_MS, so that the caller may repeat it at once. */
+/*  Waits for an answer. Without one it takes all of WAIT_MS, so the caller needs no pause. */
 static member_query_t s_wait (query_t *self, int signals, status_reply_t *status, char *why)
 {
     for (uint64_t end_ms = clock_now_ms () + WAIT_MS; clock_now_ms () < end_ms;) {

@@ -22,7 +22,7 @@ static bool s_may_invent (const config_t *config)
     return first && alone && !settings->join_manual;
 }
 
-/*  Reads a line without echo. The program has blocked the signals that should end this wait. */
+/*  Reads a line without echo. Signals are unblocked meanwhile, so that Ctrl-C ends the wait. */
 static const char *s_prompt (void)
 {
     sigset_t none, before;

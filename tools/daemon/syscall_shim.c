@@ -10,8 +10,8 @@
  *    after ROOM_GUESSES such reports, the kernel watches it.
  *  - recv: a client's large message may have to wait for memory (input_budget.h).
  *
- *  CARTWHEEL_SHIM=off spares no call: the node behaves the same, and takes more CPU time.
- *  Sanitizers replace the same functions, so their builds lack this file.
+ *  With CARTWHEEL_SHIM=off each call reaches the kernel, which only takes more CPU time. Sanitizers
+ *  replace the same functions, so their builds lack this file.
  */
 #undef _FORTIFY_SOURCE /* it defines some of these functions inline */
 
@@ -435,7 +435,7 @@ int epoll_wait (int epoll, struct epoll_event *events, int most, int timeout_ms)
 
 /* ---- large messages of clients ---- */
 
-/*  Under another name in C: the C library declares the address as a union. */
+/*  This is accept4. Its name in C differs, because libc declares the address as a union. */
 int syscall_shim_accept4 (int listener, struct sockaddr *address, socklen_t *size,
                           int flags) __asm__("accept4");
 
