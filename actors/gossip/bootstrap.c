@@ -334,7 +334,7 @@ void bootstrap_ask (gossip_t *self, bytes_t endpoint, effects_t *effects)
     message_t *message = message_new (MESSAGE_ask_join);
     hello_fill (self, &message->ask_join.hello);
     s_introduce (self, &message->ask_join.member);
-    salvaged_mark (self, &message->ask_join);
+    salvaged_flag (self, &message->ask_join);
     effects_send_endpoint (effects, endpoint, &message);
 }
 

@@ -384,7 +384,7 @@ static void s_decide (gossip_t *self, const message_t *message, effects_t *effec
         hello_refuse (self, &ask->hello, false, why, effects);
         return;
     }
-    if (!member && ask->member.nonce == 0 && !salvaged_is_marked (ask)) {
+    if (!member && ask->member.nonce == 0 && !salvaged_is_flagged (ask)) {
         s_answer_inquiry (self, &ask->hello, effects);
         return;
     }
@@ -407,7 +407,7 @@ static void s_decide (gossip_t *self, const message_t *message, effects_t *effec
         hello_refuse (self, &ask->hello, false, why, effects);
     } else if (taken != NULL)
         s_decide_name (self, &ask->hello, taken, effects);
-    else if (salvaged_is_marked (ask))
+    else if (salvaged_is_flagged (ask))
         salvaged_refuse (self, &ask->hello, effects);
     else if (member && horizon_hides (self, ask->member.joined))
         s_turn_away (self, ask, effects);

@@ -15,7 +15,7 @@ static bool s_was_named (const member_t *row, bytes_t name)
     return row->state > MEMBER_LEAVING && bytes_equal (row->name, name);
 }
 
-void salvaged_mark (const gossip_t *self, ask_join_t *ask)
+void salvaged_flag (const gossip_t *self, ask_join_t *ask)
 {
     if (!self->bootstrap.salvaged)
         return;
@@ -23,7 +23,7 @@ void salvaged_mark (const gossip_t *self, ask_join_t *ask)
     ask->hello.data = true;
 }
 
-bool salvaged_is_marked (const ask_join_t *ask)
+bool salvaged_is_flagged (const ask_join_t *ask)
 {
     return ask->hello.cluster == 0 && ask->member.nonce == 0 && ask->hello.data;
 }

@@ -13,8 +13,8 @@
 #include "gossip_state.h"
 
 /*  Flags this node's request to join, if the node has salvaged records and no rows. */
-void salvaged_mark (const gossip_t *self, ask_join_t *ask);
-bool salvaged_is_marked (const ask_join_t *ask);
+void salvaged_flag (const gossip_t *self, ask_join_t *ask);
+bool salvaged_is_flagged (const ask_join_t *ask);
 /*  Refuses a flagged request whose name no member has. */
 void salvaged_refuse (gossip_t *self, const hello_t *hello, effects_t *effects);
 /*  Halts the node and returns true if the welcome may offer the place of a member other than the

@@ -15,8 +15,8 @@
 
 #define NUMBER_BYTES 4u /* the request number of ZMQ_REQ_CORRELATE */
 #define IDENTITY_BYTES 255u
-#define SPARE_MARK 0x80u  /* in the first byte of an address on the spare port */
-#define BUNDLE_MARK 0x40u /* likewise, if the request came in a bundle */
+#define SPARE_FLAG 0x80u  /* in the first byte of an address on the spare port */
+#define BUNDLE_FLAG 0x40u /* likewise, if the request came in a bundle */
 #define BUNDLES_COUNT 32u /* clients whose replies are collected at a time */
 
 /*  The replies to one client that wait for client_socket_flush. */
@@ -36,7 +36,7 @@ struct client_socket {
     bool guarded;                                       /* with CURVE */
     zmq_msg_t identity;                                 /* of the current message */
     uint8_t address[1 + NUMBER_BYTES + IDENTITY_BYTES]; /* likewise: where its reply goes */
-    uint8_t mark;                                       /* SPARE_MARK, or 0 */
+    uint8_t flag;                                       /* SPARE_FLAG, or 0 */
     zmq_msg_t body;
     event_t bundled; /* if the body is a bundle: what its requests have in common, ... */
     size_t offset;   /* ... where the next one begins, ... */
@@ -52,7 +52,7 @@ client_socket_t *client_socket_new (listen_t listen, uint64_t value_bytes, drop_
     self->socket = socket_open (listen.curve, ZMQ_ROUTER);
     self->handle = zsock_resolve (self->socket);
     self->drops = drops;
-    self->mark = streq (listen.setting, ZAP_SPARE) ? SPARE_MARK : 0;
+    self->flag = streq (listen.setting, ZAP_SPARE) ? SPARE_FLAG : 0;
     self->input = listen.limits ? listen.limits->input : (input_hooks_t){0};
     self->guarded = listen.curve != NULL;
     self->clients = clients_new (socket_share (listen, LIMIT_REPLIES_BYTES));
@@ -97,7 +97,7 @@ client_socket_t *client_socket_new_spare (listen_t listen, const keyring_t *keyr
 
 bool client_socket_is_spare (bytes_t client)
 {
-    return (client.data[0] & SPARE_MARK) != 0;
+    return (client.data[0] & SPARE_FLAG) != 0;
 }
 
 void client_socket_destroy (client_socket_t **self_p)
@@ -157,7 +157,7 @@ static bytes_t s_delimited (client_socket_t *self)
         return bytes_view (NULL, 0);
     memcpy (number + 1 + *number, identity.data, identity.size);
     size_t size = 1 + *number + identity.size;
-    *number |= self->mark;
+    *number |= self->flag;
     return bytes_view (self->address, size);
 }
 
@@ -186,7 +186,7 @@ static void s_open_bundle (client_socket_t *self, event_t *event)
         event->text = "a request must be a map, or a bundle of 1 to 64 maps, each after its size";
         return;
     }
-    self->address[0] |= BUNDLE_MARK;
+    self->address[0] |= BUNDLE_FLAG;
     self->bundled = *event;
     self->offset = 0;
     self->left = count - 1;
@@ -311,7 +311,7 @@ void client_socket_reply (client_socket_t *self, bytes_t client, bytes_t *frame,
     bytes_t *fitting =
         send_window_has_room (window, frame->size) || instead->size == 0 ? frame : instead;
     bool sent = send_window_has_room (window, fitting->size);
-    if (sent && (client.data[0] & BUNDLE_MARK) && fitting->size <= LIMIT_BUNDLED_BYTES)
+    if (sent && (client.data[0] & BUNDLE_FLAG) && fitting->size <= LIMIT_BUNDLED_BYTES)
         s_collect (self, identity, *fitting);
     else if (sent)
         sent = s_send_envelope (self, identity, bytes_view (client.data + 1, number)) &&

@@ -202,7 +202,7 @@ struct outbox {
     void *socket;
     void *handle;
     load_t *load;
-    uint64_t most_bytes;
+    uint64_t max_bytes;
     batch_t *batch; /* open; NULL when nothing was added */
 };
 
@@ -214,7 +214,7 @@ outbox_t *outbox_new (const prefix_t *prefix, role_id_t role)
 outbox_t *outbox_new_within (const prefix_t *prefix, role_id_t role, uint64_t memory_bytes)
 {
     outbox_t *self = memory_new (1, sizeof *self);
-    self->most_bytes = memory_share (memory_bytes, LIMIT_MAILBOX_BYTES);
+    self->max_bytes = memory_share (memory_bytes, LIMIT_MAILBOX_BYTES);
     self->load = s_load_new ();
     self->socket = socket_new (ZMQ_PUSH);
     zsock_set_sndhwm (self->socket, 0);
@@ -247,7 +247,7 @@ static bool s_has_room (const outbox_t *self, uint64_t values)
     if (frames >= LIMIT_MAILBOX_FRAMES)
         return false;
     uint64_t bytes = atomic_load_explicit (&self->load->bytes, memory_order_relaxed);
-    uint64_t most = self->most_bytes;
+    uint64_t most = self->max_bytes;
     return bytes < (values > 0 ? most : most + most / LIGHT_SHARE);
 }
 
