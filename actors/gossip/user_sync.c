@@ -26,6 +26,7 @@ void user_sync_clear (gossip_t *self)
     codec_clear (&keyring_schema, &users->keyring);
     user_table_clear (&users->table);
     user_rows_shift (&users->unsaved, users->unsaved.count);
+    user_rows_shift (&users->foreign, users->foreign.count);
     s_forget_agreed (users);
 }
 
@@ -104,12 +105,16 @@ void user_sync_configure (gossip_t *self, const keyring_t *keyring)
     codec_clear (&keyring_schema, &self->users.keyring);
     codec_copy (&keyring_schema, keyring, &self->users.keyring);
     s_review (self);
+    s_merge_all (self, &self->users.foreign, true);
 }
 
 void user_sync_loaded (gossip_t *self, const user_row_list_t *stored)
 {
     const keyring_t *keyring = &self->users.keyring;
     s_merge_all (self, stored, true);
+    for (size_t i = 0; i < stored->count; i++)
+        if (!user_row_is_signed (&stored->items[i], keyring->row_key))
+            user_rows_append (&self->users.foreign, &stored->items[i]);
     if (keyring->stage > user_rows_stage (stored, keyring->row_key))
         user_sync_write (self, (user_row_t){.kind = USER_STAGE, .serial = keyring->stage});
 }

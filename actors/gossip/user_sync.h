@@ -24,6 +24,8 @@ typedef struct {
     keyring_t keyring;
     user_table_t table;
     user_row_list_t unsaved; /* rows not yet on disk; the first ones may be being written */
+    /* The stored rows of other secrets are kept, because SIGHUP may resume a change to one. */
+    user_row_list_t foreign;
     bool confirmed;
     bool late;           /* the actors have yet to get the last change */
     uint64_t confirm_us; /* when the wait for confirmation ends; 0: it has not begun */

@@ -83,6 +83,22 @@ class Secret(harness.Case):
         cluster.up()
         self.assertEqual([cluster.run("ring", token=token).status for token in (kept, gone)], [DONE, REFUSED])
 
+    def test_a_change_that_is_taken_up_again_has_its_users(self):
+        cluster, old, new = self.enterContext(Secure(1)), new_secret(), new_secret()
+        cluster.give(old)
+        cluster.up()
+        cluster.must("user", "add", "gone")
+        cluster.give(old, new)
+        kept, gone = cluster.must("user", "add", "kept"), cluster.must("user", "rotate", "gone")
+        cluster[0].stop()
+        cluster.give(old)
+        cluster.up()
+        cluster.must("user", "remove", "gone")
+        cluster.give(old, new)
+        self.assertEqual([user["name"] for user in json.loads(cluster.must("user", "list", "--json"))["users"]], ["kept"])
+        cluster.must("secret", "finish", "--force")
+        self.assertEqual([cluster.run("ring", token=token).status for token in (kept, gone)], [DONE, REFUSED])
+
     def test_a_cluster_with_all_its_tokens_can_change_the_secret(self):
         cluster, secret = self.enterContext(Secure(1, engine="memory")), new_secret()
         cluster.give(secret)
