@@ -113,6 +113,17 @@ class Secret(harness.Case):
         cluster.give(secret, new_secret())
         cluster.must("ring", token=cluster.must("user", "rotate", "chief"))
 
+    def test_no_node_answers_for_another_member(self):
+        """Members on several machines have the same client address if each serves only its own loopback."""
+        cluster = self.enterContext(Secure(2))
+        cluster[1].arguments += ["--set", "advertise/client=" + cluster[0].client_endpoint]
+        cluster.give("open", new_secret())
+        cluster.up()
+        ran = cluster.run("secret", "finish", "--force")
+        self.assertEqual(ran.status, REFUSED, ran)
+        self.assertIn("node1 answers at the address of node2", ran.err)
+        self.assertEqual(json.loads(cluster.must("status", "--json"))["secret"], "offered")
+
     @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
     def test_a_member_of_the_last_release_holds_the_change_up(self):
         cluster = self.enterContext(Secure(2))

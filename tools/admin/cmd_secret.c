@@ -47,6 +47,14 @@ static command_exit_t s_await (const options_t *options, const member_status_t *
         command_exit_t result = s_ask (options, member, spare, NULL, &answer);
         if (result != COMMAND_DONE)
             return result;
+        bytes_t name = answer.status.node;
+        if (!bytes_equal (name, member->name)) {
+            command_say ("%.*s answers at the address of %.*s; give each member its own "
+                         "advertise/client, then run this again",
+                         (int) name.size, name.data, (int) member->name.size, member->name.data);
+            answer_clear (&answer);
+            return COMMAND_REFUSED;
+        }
         const member_status_t *away = key_change_find_absent (&answer.status);
         bool whole = away == NULL, late = clock_now_ms () >= until_ms;
         if (!whole && late)
