@@ -24,8 +24,8 @@ static const char s_huge[] =
     "its version history is too large to store; delete the key, and import again";
 static const char s_old[] = "the end of a key and a reset count need support on all members; "
                             "upgrade them, and import again";
-static const char s_uneven[] = "its parts end at different times, which needs support on all "
-                               "members; they now end together with the last";
+static const char s_uneven[] = "its parts expire at different times, which needs support on all "
+                               "members; they now expire together with the last";
 static const char s_folded[] =
     "the count was folded, so it is unknown which adds the cluster and the file have in common; to "
     "restore the file's count, delete the key's count and import again";
