@@ -191,7 +191,10 @@
     L (hash, digests, LIMIT_KEYS_COUNT)  \
     F (RAW, next, 0, LIMIT_AFTER_BYTES + 8) /* bin, or nil at the end */
 
-#define FIELDS_changes_reply(F, L, R) FIELDS_HEAD (F) FIELDS_CHANGED (F, L)
+#define FIELDS_changes_reply(F, L, R) \
+    FIELDS_HEAD (F)                   \
+    FIELDS_CHANGED (F, L)             \
+    F (BOOL, filtered, 0, 1) /* The token has prefixes, so other keys are left out. */
 
 #define FIELDS_replica_status(F, L, R) /* one replica's state of a key; nil: it did not say */ \
     F (U32, slot, 0, LIMIT_N - 1)                                                              \

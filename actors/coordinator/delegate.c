@@ -145,6 +145,8 @@ bool delegate_take_reply (coordinator_t *self, operation_t *operation, message_t
         GIVE (changes_reply, &page, cursor, bytes_lend (reply->cursor));
         GIVE (changes_reply, &page, missed, reply->missed);
         GIVE (changes_reply, &page, more, reply->more);
+        if (operation->user != NULL)
+            GIVE (changes_reply, &page, filtered, true);
         REPLY (self, operation, changes_reply, &page, STATUS_OK, effects);
         return true;
     }

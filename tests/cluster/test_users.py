@@ -4,6 +4,7 @@
 `Rights` sends every op with every kind of token, and compares the answers with the table RULES.
 SEED draws the keys.
 """
+import glob
 import http.client
 import json
 import os
@@ -198,8 +199,14 @@ class Rights(harness.Case):
         self.assertEqual(next(events), "seen:1")
         ran = Ran("export", "--follow", self.cluster[0].folder + "/backup", env={**environment(), "CARTWHEEL_TOKEN": token})
         self.assertEqual((ran.status, "without prefixes" in ran.err), (REFUSED, True), ran)
+        self.assertEqual(glob.glob(self.cluster[0].folder + "/backup/[0-9]*"), [])
         self.cluster.must("user", "remove", "watcher")
         self.assertEqual(list(events), [])
+
+    def test_changes_says_when_it_hides_keys(self):
+        for name in "all", "operator", "shop", "reader", "zero", "three":
+            with cartwheel.Client(token=self.tokens[name]) as client:
+                self.assertEqual(client.ask("changes").get("filtered", False), USERS[name][2] != b"", name)
 
     def test_http(self):
         ask = self.http()

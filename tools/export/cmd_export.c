@@ -334,7 +334,7 @@ static void s_warn_of_regions (cw_client_t *client)
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     if (options_given (options, "--follow"))
-        return follow_export_run (options, client);
+        return follow_export_run (options);
     const char *path = options->count ? options->arguments[0] : "-";
     char why[LIMIT_SENTENCE_BYTES];
     atomic_file_t output;

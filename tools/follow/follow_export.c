@@ -234,18 +234,7 @@ static bool s_resume (follow_export_t *self)
     return !foreign && !self->broken;
 }
 
-/*  Nodes hide other keys from a token with prefixes, so a restore of its backup would delete them.
- *  A read of a key outside all usual prefixes detects such a token. */
-static bool s_may_read_all (cw_client_t *client)
-{
-    static const uint8_t key[] = {0xff, 0xff};
-    if (cw_exists (client, key, sizeof key) != CW_FORBIDDEN)
-        return true;
-    command_say ("forbidden: a backup has to read all keys; use a token without prefixes");
-    return false;
-}
-
-command_exit_t follow_export_run (const options_t *options, cw_client_t *client)
+command_exit_t follow_export_run (const options_t *options)
 {
     follow_export_t *self = memory_new (1, sizeof *self);
     follower_t *follower = &self->follower;
@@ -256,10 +245,11 @@ command_exit_t follow_export_run (const options_t *options, cw_client_t *client)
     *follower = (follower_t){.every_ms = options_number (options, "--every") * 1000,
                              .changed = s_take_change,
                              .argument = &self->writer};
-    bool begun = follower_open (follower, options) && s_may_read_all (client) &&
-                 s_ask_time (self) && backup_writer_lock (&self->writer) == 0 && s_resume (self) &&
+    bool begun = follower_open (follower, options) && s_ask_time (self) &&
+                 backup_writer_lock (&self->writer) == 0 && s_resume (self) &&
                  s_write_metrics (self);
     if (begun) {
+        follower->members.needs_all_keys = true;
         follower->stop = interrupt_open_for_server ();
         while (s_round (self) && follower_wait (follower))
             continue;

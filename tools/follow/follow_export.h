@@ -11,6 +11,6 @@
 /*  Returns a usage error of --follow and its options, or NULL. */
 const char *follow_export_check (const options_t *options);
 /*  Runs until SIGINT or SIGTERM, or until the folder cannot be written. */
-command_exit_t follow_export_run (const options_t *options, cw_client_t *client);
+command_exit_t follow_export_run (const options_t *options);
 
 #endif

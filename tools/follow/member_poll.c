@@ -188,6 +188,9 @@ static cw_status_t s_ask_changes (member_poll_t *self, tracker_t *tracker, bytes
             callee_t *member = members[i];
             if (!member->skipped && member->contact.status == CW_FORBIDDEN)
                 return s_fail (self, CW_FORBIDDEN, cw_error (member->contact.client));
+            if (self->needs_all_keys && member->answered && member->contact.answer.changes.filtered)
+                return s_fail (self, CW_FORBIDDEN,
+                               "a backup has to read all keys; use a token without prefixes");
             if (!member->skipped && !member->answered)
                 s_miss_silent (self, member);
             member->skipped = !member->answered ||

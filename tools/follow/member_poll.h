@@ -21,6 +21,9 @@ typedef struct {
     answer_t view; /* the status of the member that reaches the most others */
     uint64_t viewed_ms;
     unsigned w; /* the lowest write quorum that a member has reported */
+    /* A backup sets this after member_poll_open, so that a token with prefixes fails each poll.
+     * Nodes hide other keys from such a token, and a restore would delete them. */
+    bool needs_all_keys;
     roll_call_t calls;
     options_t readers;    /* the pipeline's options: the members to read from, and r */
     pipeline_t *pipeline; /* connected to members that have answered; NULL: there are none */
