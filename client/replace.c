@@ -11,6 +11,9 @@ void replace_init (replace_t *self, const cw_call_t *write, const cw_call_option
     self->fields = write->op != CW_PUT && !with->field.size && self->condition != REPLACE_SAME;
     self->read.purpose = prior_read_purpose (write->op, with);
     self->read.optional_fields = self->fields && write->op == CW_DELETE;
+    /* A condition cannot be checked without a complete read. */
+    if (self->condition != REPLACE_ANY)
+        self->read.over_damage = self->read.best_effort = false;
 }
 
 void replace_prepare (replace_t *self, data_request_t *prepared)

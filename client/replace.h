@@ -22,7 +22,7 @@ typedef enum {
 
 typedef struct replace {
     /* Set by the caller: */
-    prior_read_t read; /* only `over_damage` and `best_effort` */
+    prior_read_t read; /* only `over_damage` and `best_effort`; a condition turns both off */
     hot_key_t hot;     /* without a deadline, nothing is repeated */
     bool shares_time;  /* all requests end by that deadline; else each has the job's time-out */
     bool holds;        /* The job ends after its read, in the phase REPLACE_HELD. */

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "client/prior_read.h"
+#include "client/replace.h"
 
 static bool s_is (const json_t *row, const char *name, const char *text)
 {
@@ -62,4 +63,21 @@ Test (prior_read, a_missed_floor_says_nothing_about_owners)
 {
     cr_expect (!prior_read_lacks_owner (&(get_reply_t){.stale = true}, true));
     cr_expect (prior_read_lacks_owner (&(get_reply_t){.stale = true, .no_owner = true}, true));
+}
+
+Test (prior_read, a_write_with_a_condition_fails_with_its_read)
+{
+    static const cw_status_t failures[] = {CW_INTERNAL, CW_UNAVAILABLE, CW_TIMEOUT};
+    for (replace_condition_t condition = REPLACE_ANY; condition <= REPLACE_SAME; condition++)
+        for (size_t i = 0; i < sizeof failures / sizeof *failures; i++) {
+            replace_t replace = {.read = {.over_damage = true, .best_effort = true},
+                                 .condition = condition};
+            cw_status_t status = failures[i];
+            data_request_t *decoded = NULL;
+            char message[CALL_MESSAGE_CHARS] = "";
+            replace_init (&replace, &(cw_call_t){.op = CW_PUT}, &(cw_call_options_t){0});
+            cr_assert_eq (replace_take (&replace, &status, &decoded, message),
+                          condition == REPLACE_ANY ? 0 : -1);
+            cr_assert_eq (status, failures[i]);
+        }
 }

@@ -312,9 +312,8 @@ static void s_begin_replace (exchange_t *self)
 {
     const cw_options_t *options = &self->order.call.options;
     replace_t *replace = self->order.replace = &self->replace;
-    replace->read.over_damage = replace->condition == REPLACE_ANY;
-    replace->read.best_effort =
-        replace->condition == REPLACE_ANY && !options->r && !options->strict;
+    replace->read.over_damage = true;
+    replace->read.best_effort = !options->r && !options->strict;
     replace->hot.deadline_ms = clock_now_ms () + (uint64_t) options->timeout_ms;
     replace->hot.repeatable = replace->condition == REPLACE_ANY && !self->removes;
     replace->holds = self->named && !self->removes && replace->condition != REPLACE_SAME;
