@@ -208,6 +208,11 @@ class Rights(harness.Case):
             with cartwheel.Client(token=self.tokens[name]) as client:
                 self.assertEqual(client.ask("changes").get("filtered", False), USERS[name][2] != b"", name)
 
+    def test_a_command_for_one_node_names_the_fault_of_its_token(self):
+        for token, fault in (self.unknown, "token is unknown"), (self.tokens["all"], "is for operators"):
+            ran = Ran("compact", env={**environment(), "CARTWHEEL_TOKEN": token})
+            self.assertEqual((ran.status, fault in ran.err), (REFUSED, True), ran)
+
     def test_http(self):
         ask = self.http()
         for name, token in self.tokens.items():
