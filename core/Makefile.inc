@@ -12,8 +12,8 @@ libcore_a_SOURCES += \
 	%D%/claim.c %D%/claim.h \
 	%D%/context.c %D%/context.h \
 	%D%/effects.c %D%/effects.h \
-	%D%/ended_part.c %D%/ended_part.h \
 	%D%/event.h \
+	%D%/expired_part.c %D%/expired_part.h \
 	%D%/field_index.c %D%/field_index.h \
 	%D%/fold.c %D%/fold.h \
 	%D%/hash.c %D%/hash.h \

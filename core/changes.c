@@ -195,9 +195,9 @@ static bool s_remember (const applying_t *self, const context_t *local, context_
 /*  Gives each put the end of the present values, and the key its end again if that is deleted. */
 static void s_keep_ends (applying_t *self, const object_t *local)
 {
-    key_ends_t ends;
+    key_expiries_t ends;
     lifetime_t present = lifetime_view (local, self->changer->wall_ms);
-    uint64_t key_ms = present.since == LIFETIME_ENDED ? UINT64_MAX : present.ends_ms;
+    uint64_t key_ms = present.since == LIFETIME_EXPIRED ? UINT64_MAX : present.ends_ms;
     key_end_collect (local, &ends);
     for (size_t i = 0; i < local->siblings.count; i++) {
         const sibling_t *sibling = &local->siblings.items[i];

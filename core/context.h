@@ -77,10 +77,10 @@ void context_clear (context_t *self);
 /*  The lifetime of a key, as a client has seen it (lifetime.h). It is 0 without an expiry time. */
 typedef struct {
     uint64_t ends_ms; /* the key's expiry time, which may have passed; UINT64_MAX: never */
-    uint64_t since;   /* the hybrid clock from which its versions were alive, or LIFETIME_ENDED */
+    uint64_t since;   /* the hybrid clock from which its versions were alive, or LIFETIME_EXPIRED */
 } lifetime_t;
 
-#define LIFETIME_ENDED UINT64_MAX
+#define LIFETIME_EXPIRED UINT64_MAX
 
 /*  The facts that a blob carries beside the context. */
 typedef struct {
@@ -88,7 +88,7 @@ typedef struct {
     uint64_t hidden; /* the latest expiry of values hidden from the client; ms since 1970 */
     bool fields;     /* the key has fields */
     bytes_t shares;  /* that were read (mark.h); a view into the blob */
-    bool over;       /* lifetime_is_over held, so a write removes all that is covered. */
+    bool over;       /* lifetime_is_void held, so a write removes all that is covered. */
     uint64_t ends;   /* of what a get with `times` has shown; 0: none */
     lifetime_t lifetime;
 } seen_times_t;

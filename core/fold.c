@@ -15,7 +15,7 @@
 typedef struct {
     const fold_step_t *step;
     object_t *result;
-    key_ends_t ends;
+    key_expiries_t ends;
     uint64_t expires_ms; /* the latest expiry time among the shares of the current counter */
     uint64_t counter;    /* of the last new plan */
     uint64_t digest;

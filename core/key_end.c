@@ -3,7 +3,7 @@
 
 #include "messages/memory.h"
 
-void key_end_collect (const object_t *object, key_ends_t *ends)
+void key_end_collect (const object_t *object, key_expiries_t *ends)
 {
     ends->count = 0;
     for (size_t i = 0; i < object->siblings.count; i++) {
@@ -11,12 +11,12 @@ void key_end_collect (const object_t *object, key_ends_t *ends)
         if (!(end->flags & SIBLING_END))
             continue;
         size_t at = ends->count;
-        ends->count += ends->count < KEY_ENDS_COUNT;
+        ends->count += ends->count < KEY_EXPIRIES_COUNT;
         /* They are sorted by dot, so of equal clocks the later dot wins. */
         for (; at > 0 && ends->items[at - 1]->hlc <= end->hlc; at--)
-            if (at < KEY_ENDS_COUNT)
+            if (at < KEY_EXPIRIES_COUNT)
                 ends->items[at] = ends->items[at - 1];
-        if (at < KEY_ENDS_COUNT)
+        if (at < KEY_EXPIRIES_COUNT)
             ends->items[at] = end;
     }
 }
@@ -26,7 +26,7 @@ uint64_t key_end_read (const sibling_t *end)
     return bytes_read_number (end->value.data, END_BYTES);
 }
 
-uint64_t key_end_of (const key_ends_t *ends, const sibling_t *version)
+uint64_t key_end_of (const key_expiries_t *ends, const sibling_t *version)
 {
     uint64_t noted_ms = version->note > 0 ? version->note : UINT64_MAX, ends_ms = noted_ms;
     for (size_t i = ends->count; i-- > 0;) {
@@ -40,7 +40,7 @@ uint64_t key_end_of (const key_ends_t *ends, const sibling_t *version)
     return ends_ms;
 }
 
-uint64_t key_end_expiry (const key_ends_t *ends, const sibling_t *version)
+uint64_t key_end_expiry (const key_expiries_t *ends, const sibling_t *version)
 {
     uint64_t key_ms = key_end_of (ends, version);
     return version->ends > 0 && version->ends < key_ms ? version->ends : key_ms;
@@ -56,7 +56,7 @@ bool key_end_any (const object_t *object)
 
 const sibling_t *key_end_find (const object_t *object)
 {
-    key_ends_t ends;
+    key_expiries_t ends;
     key_end_collect (object, &ends);
     return ends.count > 0 ? ends.items[0] : NULL;
 }
@@ -64,7 +64,7 @@ const sibling_t *key_end_find (const object_t *object)
 /*  Finds the min and max key_end_of over all values and shares. If there are none, min > max. */
 static void s_span (const object_t *object, uint64_t *first_ms, uint64_t *last_ms)
 {
-    key_ends_t ends;
+    key_expiries_t ends;
     key_end_collect (object, &ends);
     *first_ms = UINT64_MAX;
     *last_ms = 0;
@@ -106,7 +106,7 @@ bool key_end_is_single (const object_t *object)
 
 uint64_t key_end_last (const object_t *object, const bytes_t *field)
 {
-    key_ends_t ends;
+    key_expiries_t ends;
     uint64_t last_ms = 0;
     key_end_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count && last_ms < UINT64_MAX; i++) {
@@ -173,7 +173,7 @@ void key_end_remove (const object_t *object, const context_t *context, object_t 
 }
 
 typedef struct {
-    key_ends_t ends;
+    key_expiries_t ends;
     uint64_t wall_ms;
     bool all;
 } expiring_t;

@@ -17,22 +17,22 @@
 
 #include "object.h"
 
-#define KEY_ENDS_COUNT 32u /* A reader considers this many expiry versions, the newest ones. */
+#define KEY_EXPIRIES_COUNT 32u /* A reader considers this many expiry versions, the newest ones. */
 
 /*  The expiry versions of a state by (hlc, dot), the newest first. They point into the object. */
 typedef struct {
     size_t count;
-    const sibling_t *items[KEY_ENDS_COUNT];
-} key_ends_t;
+    const sibling_t *items[KEY_EXPIRIES_COUNT];
+} key_expiries_t;
 
-void key_end_collect (const object_t *object, key_ends_t *ends);
+void key_end_collect (const object_t *object, key_expiries_t *ends);
 /*  Returns the time that an expiry version stores. */
 uint64_t key_end_read (const sibling_t *end);
 
 /*  Returns the key's expiry time as it applies to this value or share. */
-uint64_t key_end_of (const key_ends_t *ends, const sibling_t *version);
+uint64_t key_end_of (const key_expiries_t *ends, const sibling_t *version);
 /*  Returns when readers stop seeing the version: at key_end_of, or earlier by its own `ttl`. */
-uint64_t key_end_expiry (const key_ends_t *ends, const sibling_t *version);
+uint64_t key_end_expiry (const key_expiries_t *ends, const sibling_t *version);
 
 /*  Returns true if the state has an expiry version or a note. */
 bool key_end_any (const object_t *object);

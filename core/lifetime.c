@@ -5,8 +5,9 @@
 
 lifetime_t lifetime_view (const object_t *object, uint64_t time_ms)
 {
-    key_ends_t ends;
-    lifetime_t alive = {.since = LIFETIME_ENDED}, ended = {.ends_ms = 1, .since = LIFETIME_ENDED};
+    key_expiries_t ends;
+    lifetime_t alive = {.since = LIFETIME_EXPIRED},
+               ended = {.ends_ms = 1, .since = LIFETIME_EXPIRED};
     key_end_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
@@ -34,7 +35,7 @@ static uint64_t s_newest_ms (const object_t *object)
     return newest != NULL ? key_end_read (newest) : UINT64_MAX;
 }
 
-bool lifetime_is_over (const object_t *object, uint64_t time_ms, bool capable)
+bool lifetime_is_void (const object_t *object, uint64_t time_ms, bool capable)
 {
     uint64_t newest_ms = s_newest_ms (object);
     if (newest_ms <= time_ms)
@@ -48,7 +49,7 @@ bool lifetime_has_fields (const object_t *object, const context_t *seen, uint64_
         return false;
     uint64_t newest_ms = s_newest_ms (object);
     bool running = newest_ms > time_ms && newest_ms < UINT64_MAX;
-    key_ends_t ends;
+    key_expiries_t ends;
     key_end_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
@@ -64,7 +65,7 @@ bool lifetime_has_fields (const object_t *object, const context_t *seen, uint64_
  *  the context has them in that field's scope. */
 static bool s_knows_expiries (const object_t *local, const context_t *context)
 {
-    key_ends_t ends;
+    key_expiries_t ends;
     bool known = context->vv.count + context->scopes.count > 0;
     key_end_collect (local, &ends);
     for (size_t i = 0; i < ends.count && known; i++)
@@ -75,21 +76,22 @@ static bool s_knows_expiries (const object_t *local, const context_t *context)
 lifetime_t lifetime_choose (const object_t *local, const context_t *context, lifetime_t carried,
                             uint64_t time_ms)
 {
-    bool misjudged = carried.since == LIFETIME_ENDED && carried.ends_ms > time_ms + LIMIT_CLOCK_MS;
+    bool misjudged =
+        carried.since == LIFETIME_EXPIRED && carried.ends_ms > time_ms + LIMIT_CLOCK_MS;
     if (misjudged || !s_knows_expiries (local, context))
         return lifetime_view (local, time_ms);
     if (carried.ends_ms == 0) { /* The client saw no expiry time, so the home's are outdated. */
         carried = lifetime_view (local, time_ms);
-        carried.ends_ms = carried.since == LIFETIME_ENDED ? carried.ends_ms : UINT64_MAX;
+        carried.ends_ms = carried.since == LIFETIME_EXPIRED ? carried.ends_ms : UINT64_MAX;
     } else if (carried.ends_ms <= time_ms)
-        carried.since = LIFETIME_ENDED;
+        carried.since = LIFETIME_EXPIRED;
     return carried;
 }
 
 bool lifetime_includes (const key_writer_t *writer, const sibling_t *version)
 {
     lifetime_t seen = writer->seen;
-    uint64_t since = seen.since == LIFETIME_ENDED ? hlc_at (seen.ends_ms, 0) : seen.since;
+    uint64_t since = seen.since == LIFETIME_EXPIRED ? hlc_at (seen.ends_ms, 0) : seen.since;
     return version->hlc >= since && key_end_of (&writer->ends, version) > writer->time_ms;
 }
 
@@ -102,8 +104,8 @@ bool lifetime_continues (const key_writer_t *writer, const sibling_t *share)
 bool lifetime_replaces (const key_writer_t *writer, const sibling_t *end)
 {
     return writer == NULL || key_end_read (end) > writer->time_ms ||
-           (writer->ends.count == KEY_ENDS_COUNT &&
-            end->hlc <= writer->ends.items[KEY_ENDS_COUNT - 1]->hlc);
+           (writer->ends.count == KEY_EXPIRIES_COUNT &&
+            end->hlc <= writer->ends.items[KEY_EXPIRIES_COUNT - 1]->hlc);
 }
 
 bool lifetime_is_outlived (const sibling_t *sibling, const void *writer)
@@ -125,7 +127,7 @@ bool lifetime_is_outlived (const sibling_t *sibling, const void *writer)
 
 void lifetime_hand_down (const key_writer_t *writer, bool renews, object_t *result)
 {
-    key_ends_t left;
+    key_expiries_t left;
     key_end_collect (result, &left);
     for (size_t i = 0; writer->ends.count > 0 && i < result->siblings.count; i++) {
         sibling_t *version = &result->siblings.items[i];

@@ -17,7 +17,7 @@ lifetime_t lifetime_view (const object_t *object, uint64_t time_ms);
 
 /*  Returns true if the next write removes the whole state: the key is empty, and its newest expiry
  *  time has yet to pass. Without CAPABILITY_LIFETIMES (`capable`), an expired key also counts. */
-bool lifetime_is_over (const object_t *object, uint64_t time_ms, bool capable);
+bool lifetime_is_void (const object_t *object, uint64_t time_ms, bool capable);
 
 /*  Returns true if the key has fields. A put of its own value then keeps them and the expiry time.
  *  Fields that `seen` covers are ignored; `seen` may be NULL. While an expiry time has yet to pass,
@@ -31,10 +31,10 @@ lifetime_t lifetime_choose (const object_t *local, const context_t *context, lif
 
 /*  What a write knows about its key's expiry, at the home that mints it. */
 typedef struct {
-    lifetime_t seen;  /* from lifetime_choose */
-    uint64_t time_ms; /* Expiry times are compared with this time. */
-    uint64_t note;    /* the expiry time that new values and shares note, or 0 */
-    key_ends_t ends;  /* of the home's state */
+    lifetime_t seen;     /* from lifetime_choose */
+    uint64_t time_ms;    /* Expiry times are compared with this time. */
+    uint64_t note;       /* the expiry time that new values and shares note, or 0 */
+    key_expiries_t ends; /* of the home's state */
 } key_writer_t;
 
 /*  Returns true if a value or a share is alive both for the writer and by its home's state. */

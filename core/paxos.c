@@ -17,7 +17,7 @@ revision_tag_t paxos_tag (const object_t *object, uint64_t key_hash, uint64_t ti
 {
     uint64_t versions = key_hash, marks = 0;
     bool has_counter = false;
-    key_ends_t ends;
+    key_expiries_t ends;
     key_end_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];

@@ -164,7 +164,7 @@
     F (U64, digest, 0, UINT64_MAX) /* with `whole`: of the state with its ballots, if any */ \
     FIELDS_DECIDED (F)                                                             \
     F (U64, now, 0, UINT64_MAX) /* the time used for expiry */                                 \
-    F (BIN, ended, 0, LIMIT_STATE_BYTES) /* what `object` leaves out (core/ended_part.h) */
+    F (BIN, ended, 0, LIMIT_STATE_BYTES) /* what `object` leaves out (core/expired_part.h) */
 
 #define FIELDS_write_reply(F, L, R) /* all writes but `add` */ \
     FIELDS_HEAD (F)                                      \

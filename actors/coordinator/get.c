@@ -18,7 +18,7 @@
 #include "core/hash.h"
 #include "core/capabilities.h"
 #include "core/lifetime.h"
-#include "core/ended_part.h"
+#include "core/expired_part.h"
 #include "core/mark.h"
 #include "core/short_context.h"
 #include "core/witness.h"
@@ -134,7 +134,7 @@ seen_times_t get_seen (const coordinator_t *self, const operation_t *operation,
                                    lifetime_has_fields (object, NULL, time_ms)};
     if (key_end_any (object)) {
         seen.over =
-            lifetime_is_over (object, time_ms, ring_supports (self->ring, CAPABILITY_LIFETIMES));
+            lifetime_is_void (object, time_ms, ring_supports (self->ring, CAPABILITY_LIFETIMES));
         seen.lifetime = lifetime_view (object, time_ms);
     }
     return seen;
@@ -204,7 +204,7 @@ static bool s_show (const coordinator_t *self, const operation_t *operation, con
     if (operation->get.fields && !operation->get.only)
         values_view_fields (object, &view, &got->fields);
     if (operation->get.whole)
-        ended_part_split (object, view.wall_ms, got);
+        expired_part_split (object, view.wall_ms, got);
     else
         got->has |= CODEC_BIT (get_reply, values) |
                     (operation->get.fields ? CODEC_BIT (get_reply, fields) : 0);

@@ -31,7 +31,7 @@ static sibling_list_t s_omit_simple (selection_t *self, const object_t *object, 
     const sibling_list_t *all = &object->siblings;
     sibling_list_t rest = {0};
     uint32_t **counts = (uint32_t **) memory_new (all->count, sizeof *counts);
-    key_ends_t ends;
+    key_expiries_t ends;
     key_end_collect (object, &ends);
     for (size_t i = 0; i < all->count; i++)
         if (all->items[i].field.size > 0) {

@@ -17,7 +17,7 @@ static bool s_is_value (const sibling_t *sibling)
 /*  The values of one field that the reader gets, collected so far. */
 typedef struct {
     reader_view_t *view;
-    const key_ends_t *ends;
+    const key_expiries_t *ends;
     field_values_t *field;
 } shown_t;
 
@@ -149,7 +149,7 @@ void values_view (const object_t *object, bytes_t name, reader_view_t *view, fie
         group.items[group.count++] = siblings->items[i];
     }
     *field = (field_values_t){0};
-    key_ends_t ends;
+    key_expiries_t ends;
     key_end_collect (object, &ends);
     s_show (group, (shown_t){view, &ends, field});
     if (group.items != few)
@@ -167,7 +167,7 @@ void values_view_fields (const object_t *object, reader_view_t *view, field_valu
 {
     const sibling_list_t *siblings = &object->siblings;
     sibling_list_t all = {.items = memory_new (siblings->count, sizeof *all.items)};
-    key_ends_t ends;
+    key_expiries_t ends;
     key_end_collect (object, &ends);
     for (size_t i = 0; i < siblings->count; i++)
         if (siblings->items[i].field.size > 0)

@@ -27,7 +27,7 @@ status_t additions_open (const replica_t *self, place_t place, const mint_t *min
 /*  Returns the marks, and the shares that have not expired. The caller frees the list. */
 static sibling_list_t s_live_shares (const object_t *object, uint64_t time_ms)
 {
-    key_ends_t ends;
+    key_expiries_t ends;
     sibling_list_t list = {.items = memory_new (object->siblings.count, sizeof (sibling_t))};
     key_end_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {

@@ -169,7 +169,7 @@ static status_t s_begin_beside_older (replica_t *self, minting_t *minting, mint_
     const mint_t *mint = minting->mint;
     const object_t *local = &minting->local;
     status_t status = STATUS_OK;
-    if (lifetime_is_over (local, s_time_ms (minting), false) &&
+    if (lifetime_is_void (local, s_time_ms (minting), false) &&
         !(mint->over && context_includes (&mint->context, &local->context))) {
         reply->over = mint->looked_ms == 0;
         if (reply->over)
@@ -208,7 +208,7 @@ static void s_view (minting_t *minting, key_writer_t *writer)
     writer->seen = lifetime_choose (&minting->local, &mint->context,
                                     (lifetime_t){mint->key_ends, mint->key_since}, writer->time_ms);
     uint64_t ends_ms = writer->seen.ends_ms;
-    bool ended = writer->seen.since == LIFETIME_ENDED;
+    bool ended = writer->seen.since == LIFETIME_EXPIRED;
     /* The write is dated after the expiry, even if this clock or the coordinator's is behind. */
     if (ended && hlc_at (ends_ms, 0) > minting->hlc)
         minting->hlc = hlc_at (ends_ms, 0);
@@ -248,10 +248,10 @@ status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *write
     status_t status = first ? s_remove_read (self, minting) : STATUS_OK;
     s_view (minting, writer);
     /* An empty key begins anew. A hint cannot prove that, since it may lack the key's values. */
-    if (status == STATUS_OK && first && !mint->hint && writer->seen.since == LIFETIME_ENDED &&
-        lifetime_is_over (local, writer->time_ms, true)) {
+    if (status == STATUS_OK && first && !mint->hint && writer->seen.since == LIFETIME_EXPIRED &&
+        lifetime_is_void (local, writer->time_ms, true)) {
         status = s_remove (self, minting, s_any, NULL);
-        if (mint->key_since != LIFETIME_ENDED && mint->key_ends > writer->time_ms)
+        if (mint->key_since != LIFETIME_EXPIRED && mint->key_ends > writer->time_ms)
             s_view (minting, writer); /* As after a delete, the client's expiry time applies. */
     }
     key_end_collect (local, &writer->ends);

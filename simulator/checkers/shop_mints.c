@@ -41,7 +41,7 @@ static size_t s_versions (bytes_t state, uint8_t field)
 static size_t s_unseen (const sim_t *sim, const node_t *node, const mint_t *mint, uint64_t from_ms)
 {
     object_t object;
-    key_ends_t expiries;
+    key_expiries_t expiries;
     size_t count = 0;
     if (mint->lease_ms == 0 || mint->context.vv.count + mint->context.scopes.count > 0)
         return 0;
@@ -198,7 +198,7 @@ static bool s_keeps_expiry (const shop_key_t *key, const shop_write_t *write, co
         if (other->key_end.ttl_ms > 0 &&
             (other->acked_us == 0 || other->acked_us > write->basis.read_us))
             return false;
-    return write->deletes != SHOP_ALL && mint->key_since != LIFETIME_ENDED &&
+    return write->deletes != SHOP_ALL && mint->key_since != LIFETIME_EXPIRED &&
            mint->key_ends > wall_ms && mint->key_ends < SHOP_NEVER;
 }
 
@@ -221,7 +221,7 @@ static void s_check_endless (sim_t *sim, uint32_t number)
 {
     bytes_t all = inventory_merge (sim, number, INVENTORY_ALL);
     object_t object;
-    key_ends_t expiries;
+    key_expiries_t expiries;
     bool persists = false;
     object_decode (all, &object);
     key_end_collect (&object, &expiries);

@@ -200,7 +200,7 @@ void table_print (const table_t *self, FILE *file)
     size_t total = (self->columns - 1) * PRINT_GAP;
     for (size_t i = 0; i < self->columns; i++)
         total += widths[i] = s_width (self, i);
-    for (; self->most_width && total > self->most_width && widths[0] > NAME_LEAST_COLUMNS; total--)
+    for (; self->max_width && total > self->max_width && widths[0] > NAME_LEAST_COLUMNS; total--)
         widths[0]--;
     for (size_t i = 0; i < self->count; i++) {
         size_t column = i % self->columns;

@@ -39,9 +39,9 @@ void print_bar (const char *title, double share, const char *rest);
 
 typedef struct {
     size_t columns;
-    size_t count;      /* of cells */
-    char **cells;      /* owned */
-    size_t most_width; /* cells of the first column lose their middle to keep it; 0: any */
+    size_t count;     /* of cells */
+    char **cells;     /* owned */
+    size_t max_width; /* cells of the first column lose their middle to keep it; 0: any */
 } table_t;
 
 /*  Begins a table. `titles` ends with NULL. A title that begins with '>' marks a right-aligned

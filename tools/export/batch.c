@@ -127,7 +127,7 @@ int batch_set_large (const entry_t *entry, bytes_t present, draft_limits_t limit
     addition_t rest = {.hlc = hlc_next (now_ms, object_hlc (&object)),
                        .field = entry->field,
                        .amount = entry->count};
-    key_ends_t ends;
+    key_expiries_t ends;
     key_end_collect (&object, &ends);
     uint64_t note = 0;
     /* The shares of replicas stay, because a replica that adds meanwhile brings its share back. */

@@ -18,7 +18,7 @@
 #include "tools/common/atomic_file.h"
 #include "tools/common/print.h"
 #include "tools/status/regions.h"
-#include "core/ended_part.h"
+#include "core/expired_part.h"
 #include "core/key_end.h"
 #include "cluster_time.h"
 #include "text_export.h"
@@ -100,7 +100,7 @@ static int s_write (export_t *self, bytes_t key, get_reply_t *got)
         self->values += got->values.count;
         return got->values.count ? archive_add_values (&self->archive, key, got->values) : 0;
     }
-    if (ended_part_join (got) != 0 || object_decode (got->object, &object) != 0)
+    if (expired_part_join (got) != 0 || object_decode (got->object, &object) != 0)
         return -2;
     int rc = 0;
     uint64_t now_ms = cluster_time_ms (&self->time);

@@ -18,7 +18,7 @@
 #include "messages/memory.h"
 #include "tools/common/progress_bar.h"
 #include "tools/common/print.h"
-#include "core/ended_part.h"
+#include "core/expired_part.h"
 #include "import_limits.h"
 #include "import_plan.h"
 #include "redis_import.h"
@@ -168,7 +168,7 @@ static command_exit_t s_compare (import_t *self, job_t *job, const completion_t 
     import_rules_t rules = self->rules;
     rules.wall_ms = cluster_time_ms (&self->time);
     rules.revive = rules.revive || job->damaged;
-    int rc = damaged || (HAS (get_reply, &got, object) && ended_part_join (&got) == 0)
+    int rc = damaged || (HAS (get_reply, &got, object) && expired_part_join (&got) == 0)
                  ? import_plan_make (&job->archived, got.object, rules, &job->plan)
                  : -1;
     codec_clear (&get_reply_schema, &got);

@@ -85,7 +85,7 @@ void import_end_settle (const import_end_t *self, const import_side_t *side, obj
     const import_side_t *other = side == &self->present ? &self->filed : &self->present;
     uint64_t wall_ms = self->wall_ms;
     bool renews = s_renews (other, side, wall_ms);
-    key_ends_t both;
+    key_expiries_t both;
     key_end_collect (&self->plain, &both);
     object_merge (side->state, &(object_t){0}, result);
     size_t kept = 0;
@@ -156,10 +156,10 @@ const import_side_t *import_end_choose (const import_end_t *self, const object_t
 typedef struct {
     const import_end_t *sides;
     draft_t *next;
-    uint64_t expiry_ms;  /* of the key; 0: no version is live */
-    bool uneven;         /* A version may keep an earlier expiry time from its note. */
-    key_ends_t expiries; /* the expiry versions of the next state */
-    sibling_t made;      /* a new expiry version, or zeroed if none is needed */
+    uint64_t expiry_ms;      /* of the key; 0: no version is live */
+    bool uneven;             /* A version may keep an earlier expiry time from its note. */
+    key_expiries_t expiries; /* the expiry versions of the next state */
+    sibling_t made;          /* a new expiry version, or zeroed if none is needed */
 } expiry_plan_t;
 
 /*  Returns the version with the note that the cluster will store, in place of its settled note. */
@@ -212,7 +212,7 @@ static void s_choose_expiries (expiry_plan_t *self, const sibling_t *chosen)
     /* The new version keeps the old clock, so that a client's concurrent renewal wins. */
     self->made = key_end_make ((dot_t){0}, chosen ? chosen->hlc : UNDATED_HLC, self->expiry_ms);
     self->made.note = sides->notes ? MIN (since, self->made.hlc) : 0;
-    self->expiries = (key_ends_t){.count = 1, .items = {&self->made}};
+    self->expiries = (key_expiries_t){.count = 1, .items = {&self->made}};
 }
 
 /*  Returns true if a version of the plain merge counts as expired in the next state. */

@@ -16,7 +16,7 @@
 
 typedef struct {
     const object_t *state;
-    key_ends_t expiries;
+    key_expiries_t expiries;
     const sibling_t *running; /* the expiry version that applies to all live versions, or NULL */
     uint64_t expiry_ms;       /* of the key; 0: no version is live */
     bool uneven;              /* The key expires earlier for some live versions. */

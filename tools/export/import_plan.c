@@ -395,7 +395,7 @@ static void s_leave_out_large (planner_t *self, const object_t *present, object_
     const context_t *known = &present->context;
     size_t kept = 0;
     object_t whole; /* `ends` points into this copy, because the loop overwrites `filed`. */
-    key_ends_t ends;
+    key_expiries_t ends;
     object_merge (filed, &(object_t){0}, &whole);
     key_end_collect (&whole, &ends);
     for (size_t i = 0; i < filed->siblings.count; i++) {

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "batch.h"
-#include "core/ended_part.h"
+#include "core/expired_part.h"
 #include "messages/memory.h"
 #include "tools/cli/pipeline.h"
 #include "tools/common/progress_bar.h"
@@ -327,7 +327,7 @@ static command_exit_t s_take_large (loader_t *self, job_t *job, const completion
     if (codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
         return command_fail_reply ("it has no list of values");
     job->part = 0;
-    int rc = ended_part_join (&got);
+    int rc = expired_part_join (&got);
     if (rc == 0)
         rc = batch_set_large (s_entry (job), got.object, self->limits.draft, s_now_ms (self),
                               &job->parts);

@@ -225,7 +225,7 @@ static sibling_list_t s_level (text_export_t *self, const object_t *object, uint
 {
     sibling_list_t live = {.items = memory_new (object->siblings.count, sizeof (sibling_t))};
     uint64_t key_ms = lifetime_view (object, now_ms).ends_ms;
-    key_ends_t ends;
+    key_expiries_t ends;
     key_end_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {
         sibling_t version = object_lend (&object->siblings.items[i]);

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "core/ended_part.h"
+#include "core/expired_part.h"
 #include "core/hash.h"
 #include "core/hlc.h"
 #include "core/mark.h"
@@ -37,7 +37,7 @@ int contents_decode (bytes_t frame, whole_key_t *result)
     *result = (whole_key_t){0};
     get_reply_t *got = &result->reply;
     if (codec_decode (&get_reply_schema, frame, got, NULL) != 0 || !HAS (get_reply, got, object) ||
-        ended_part_join (got) != 0 || object_decode (got->object, &result->object) != 0)
+        expired_part_join (got) != 0 || object_decode (got->object, &result->object) != 0)
         return -1;
     if (object_live (&result->object) > 0)
         result->digest = HAS (get_reply, got, digest) ? got->digest : hash_bytes (got->object);
@@ -92,7 +92,7 @@ static void s_combine (contents_t *self)
 static contents_t s_list (const object_t *object, uint64_t now_ms)
 {
     contents_t self = {.items = memory_new (object->siblings.count, sizeof *self.items)};
-    key_ends_t expiries;
+    key_expiries_t expiries;
     key_end_collect (object, &expiries);
     draft_t index; /* The index finds a share's marks without a search through all fields. */
     draft_init (&index, object, (draft_limits_t){0}, 0);

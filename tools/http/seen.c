@@ -2,7 +2,7 @@
 #include "seen.h"
 
 #include "client/dispatcher.h"
-#include "core/ended_part.h"
+#include "core/expired_part.h"
 #include "core/hash.h"
 #include "core/share.h"
 #include "core/short_context.h"
@@ -34,7 +34,7 @@ static int s_take_state (seen_t *self, const cw_call_t *get)
 {
     if ((get->status != CW_OK && get->status != CW_NOT_FOUND) ||
         codec_decode (&get_reply_schema, s_view (get->result.reply), &self->got, NULL) ||
-        ended_part_join (&self->got))
+        expired_part_join (&self->got))
         return -1;
     return HAS (get_reply, &self->got, object) ? object_decode (self->got.object, &self->state)
                                                : -1;

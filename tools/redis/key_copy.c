@@ -215,7 +215,7 @@ key_details_t key_copy_details (bytes_t state, int64_t now_ms)
     uint64_t newest_hlc = 0;
     if (object_decode (state, &object))
         return details;
-    key_ends_t ends;
+    key_expiries_t ends;
     key_end_collect (&object, &ends);
     for (size_t i = 0; i < object.siblings.count; i++) { /* in the order of their dots */
         const sibling_t *sibling = &object.siblings.items[i];

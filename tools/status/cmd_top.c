@@ -291,7 +291,7 @@ static int s_compare (const void *left, const void *right, void *argument)
 
 static void s_print_table (const top_t *self, unsigned which, const column_t *sorted, FILE *file)
 {
-    table_t table = {.columns = which == 0 ? 2 : 1, .most_width = print_columns (STDOUT_FILENO)};
+    table_t table = {.columns = which == 0 ? 2 : 1, .max_width = print_columns (STDOUT_FILENO)};
     table_add (&table, memory_string ("NODE"));
     if (which == 0)
         table_add (&table, memory_string ("STATE"));

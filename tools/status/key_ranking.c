@@ -76,7 +76,7 @@ static void s_print (const json_t *list, const char *title, size_t width, FILE *
         return;
     table_t table;
     table_begin (&table, (const char *const[]){title, ">REQUESTS/S", ">SIZE", NULL});
-    table.most_width = width;
+    table.max_width = width;
     for (size_t i = 0; i < json_array_size (list); i++) {
         const json_t *entry = json_array_get (list, i);
         double rate = s_figure (entry, "rate");

@@ -11,7 +11,7 @@ static json_t *s_list (const object_t *object, uint64_t now_ms)
     json_t *list = json_array ();
     if (object_ends (object) == UINT64_MAX && key_end_first (object) == UINT64_MAX)
         return list;
-    key_ends_t ends;
+    key_expiries_t ends;
     key_end_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];

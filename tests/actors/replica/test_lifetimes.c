@@ -64,7 +64,7 @@ Test (lifetimes, an_add_after_the_end_counts_alone_at_a_home_whose_clock_is_behi
     s_open (&rig);
     uint64_t ends_ms = rig.drive.wall_ms + WINDOW_MS;
     cr_assert_eq (s_add (&rig, 5, ends_ms, UNREAD), 5);
-    cr_assert_eq (s_add (&rig, 1, 0, (lifetime_t){ends_ms, LIFETIME_ENDED}), 1);
+    cr_assert_eq (s_add (&rig, 1, 0, (lifetime_t){ends_ms, LIFETIME_EXPIRED}), 1);
     rig.drive.wall_ms = ends_ms + 1;
     cr_assert_eq (s_add (&rig, 2, 0, UNREAD), 3, "the end has not taken it");
     rig_close (&rig);

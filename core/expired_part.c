@@ -1,5 +1,5 @@
-/*  ended_part.c - see ended_part.h. */
-#include "ended_part.h"
+/*  expired_part.c - see expired_part.h. */
+#include "expired_part.h"
 
 #include <stdlib.h>
 
@@ -7,7 +7,7 @@
 #include "messages/memory.h"
 
 typedef struct {
-    key_ends_t ends;
+    key_expiries_t ends;
     uint64_t wall_ms;
 } splitting_t;
 
@@ -22,7 +22,7 @@ static bool s_has_expired (const sibling_t *sibling, const void *argument)
            key_end_of (&self->ends, sibling) <= self->wall_ms;
 }
 
-void ended_part_split (const object_t *object, uint64_t wall_ms, get_reply_t *got)
+void expired_part_split (const object_t *object, uint64_t wall_ms, get_reply_t *got)
 {
     if (!key_end_any (object) || key_end_is_single (object)) {
         GIVE (get_reply, got, object, object_encode (object));
@@ -43,7 +43,7 @@ void ended_part_split (const object_t *object, uint64_t wall_ms, get_reply_t *go
     object_clear (&left);
 }
 
-int ended_part_join (get_reply_t *got)
+int expired_part_join (get_reply_t *got)
 {
     object_t left, whole;
     if (got->ended.size == 0)
