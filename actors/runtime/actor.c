@@ -126,8 +126,11 @@ static void s_rekey (shell_t *self, const keyring_t *keyring)
     else if (self->clients && !self->spare) {
         self->spare =
             client_socket_new_spare (self->listen, keyring, self->value_bytes, &self->drops, why);
-        if (!self->spare)
+        if (!self->spare) {
+            size_t size = strlen (why);
+            snprintf (why + size, sizeof why - size, ", then restart this node");
             s_log (self, LEVEL_ERROR, why);
+        }
     }
 }
 

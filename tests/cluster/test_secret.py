@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """test_secret.py - programs that run through a change of the secret, and changes that stop half-way (docs/security.md)."""
 import json
+import socket
 import threading
 import unittest
 
@@ -112,6 +113,17 @@ class Secret(harness.Case):
         self.assertIn("has 1024 tokens", cluster.run("user", "rotate", "chief").err)
         cluster.give(secret, new_secret())
         cluster.must("ring", token=cluster.must("user", "rotate", "chief"))
+
+    def test_a_busy_spare_port_is_opened_as_the_log_advises(self):
+        cluster = self.enterContext(Secure(1))
+        cluster.up()
+        host, port = cluster[0].client_endpoint.removeprefix("tcp://").rsplit(":", 1)
+        with socket.create_server((host, int(port) + 50)):
+            cluster.give("open", new_secret())
+            wait_for(lambda: "another port, then restart this node" in cluster[0].errors(), "the advice", SECONDS)
+        cluster[0].stop()
+        cluster.up()
+        cluster.must("secret", "finish", "--force")
 
     def test_no_node_answers_for_another_member(self):
         """Members on several machines have the same client address if each serves only its own loopback."""
