@@ -534,9 +534,9 @@ typedef struct {
     cw_result_t result;   /* out: free it with cw_result_clear */
 } cw_call_t;
 
-/*  Runs a batch, in no particular order, also among the calls of one key. They are pipelined on one
- *  connection, up to 256 calls or 4 MiB of values at a time. They go to one node of cw_new. Calls
- *  that this node cannot complete go to the next nodes in rotation.
+/*  Runs a batch, in no particular order, also among the calls of one key. Up to 256 calls or 4 MiB
+ *  of values are in flight. A call goes to an owner of its key once the client knows one, else to a
+ *  node of cw_new. A call that its node cannot complete goes to the next nodes in rotation.
  *
  *  The client's time-out restarts whenever a call completes, so it limits the time without
  *  progress. Returns the number of calls whose status is neither CW_OK nor CW_NOT_FOUND. cw_error

@@ -65,8 +65,8 @@ void help_print (const command_t *command)
     if (!command)
         puts ("\nOptions may stand before or after the command; `--` ends them.\n"
               "See `cartwheel COMMAND --help` for a command's own options.\n\n"
-              "Exit status: 0 success, 1 not found, 2 usage error, 3 refused or unavailable,\n"
-              "4 timed out, or the outcome of a write is unknown.\n\n"
+              "Exit status: 0 success, 1 not found or condition not met, 2 usage error,\n"
+              "3 refused or unavailable, 4 timed out, or the outcome of a write is unknown.\n\n"
               "Example:\n  cartwheel put cart 'milk, bread' && cartwheel get cart");
 }
 
