@@ -24,7 +24,8 @@
 
 typedef enum { FOREGROUND_READ, FOREGROUND_WRITE, FOREGROUND_COUNT } foreground_t;
 
-/*  Latencies in logarithmic buckets, 8 to a power of two from 64 us on, so exact to an eighth. */
+/*  Latencies in logarithmic buckets, 8 to a power of two from 64 us on, so exact to an eighth.
+ *  The buckets of core/histogram.h are too fine: halving `quiet` would empty most of them. */
 typedef struct {
     uint32_t period[THROTTLE_BUCKETS]; /* of the requests in the present period */
     uint32_t quiet[THROTTLE_BUCKETS];  /* the percentiles of quiet periods; older ones count less */
