@@ -161,7 +161,7 @@
     F (BOOL, covered, 0, 1) /* with `only`: the key has nothing beyond the floor */ \
     F (TEXT, region, 0, LIMIT_NAME_BYTES) /* of this node, if there are regions */ \
     F (BOOL, no_owner, 0, 1) /* only fallbacks have answered */                    \
-    F (U64, digest, 0, UINT64_MAX) /* with `whole`: of the state with its ballots, if any */ \
+    F (U64, digest, 0, UINT64_MAX) /* with `whole`: the state's hash, if it has ballots */ \
     FIELDS_DECIDED (F)                                                             \
     F (U64, now, 0, UINT64_MAX) /* the time used for expiry */                                 \
     F (BIN, ended, 0, LIMIT_STATE_BYTES) /* what `object` leaves out (core/expired_part.h) */

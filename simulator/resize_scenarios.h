@@ -1,7 +1,7 @@
 /*  resize_scenarios.h - plans in which the number of replicas changes: in one region or several.
  *
- *  Each function changes a plan that has no expulsion and no merger (scenario.h). The plan keeps
- *  its clients. stories.h gives the plans their names.
+ *  Each function changes a plan in which no running member is removed, and no node joins from a
+ *  cluster of its own. The plan keeps its clients. stories.h gives the plans their names.
  */
 #ifndef CARTWHEEL_SIM_RESIZE_SCENARIOS_H
 #define CARTWHEEL_SIM_RESIZE_SCENARIOS_H

@@ -31,7 +31,7 @@ typedef struct {
     bytes_t appended; /* to the base */
 } extents_t;
 
-/*  Returns the entry of a record that is its own base. */
+/*  Returns the entry for a record that is written whole, as a new base. */
 extents_t extents_whole (bytes_t record);
 /*  Returns the entry for the record `after`. It reuses the base of `entry`, whose record is
  *  `before`. The result is empty if `after` should become the new base instead. */

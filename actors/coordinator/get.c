@@ -160,7 +160,8 @@ static bytes_t s_context (const coordinator_t *self, const operation_t *operatio
     return blob;
 }
 
-/*  Replaces the context of the whole key by a short form of the client's floor. */
+/*  Replaces the reply's context by the client's floor, shortened to the size that the client has
+ *  asked for, such as that of an HTTP header (core/short_context.h). */
 static void s_shorten (const operation_t *operation, const object_t *object, bytes_t *context)
 {
     short_context_t floor = {.key_hash = operation->hash, .max_bytes = operation->get.shorten};

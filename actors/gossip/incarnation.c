@@ -361,8 +361,9 @@ void incarnation_persisted (gossip_t *self, const identity_t *identity)
         self->incarnation.unconfirmed = false;
 }
 
-/*  Checks whether a folder that has served unconfirmed is an older copy. No member knows of the
- *  unconfirmed starts, so they do not count. Returns true if the folder is moved aside. */
+/*  Checks whether the folder is an older copy, after the node has served without a member's answer.
+ *  No member knows of such starts, so the comparison of `boots` leaves them out. Returns true if
+ *  the folder is moved aside. */
 static bool s_check_late (gossip_t *self, const greeting_t *greeting, effects_t *effects)
 {
     incarnation_t *incarnation = &self->incarnation;

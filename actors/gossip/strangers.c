@@ -47,7 +47,7 @@ static bool s_member_told (const gossip_t *self, const hello_t *hello, const mes
         return false; /* Even if the address is a seed, it meant the member that had it. */
     if (s_is_seed (self, hello->gossip))
         return true;
-    /* If both clusters are empty, it does not matter which one has the other as a seed. */
+    /* A sender that has this node as a seed is no stranger, if its cluster has no data. */
     if (message->type == MESSAGE_greet)
         return message->greet.seed != 0 && !hello->data;
     /* While no member is down, an answer comes from a seed under another name. */

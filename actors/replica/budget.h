@@ -19,7 +19,7 @@
 #define BUDGET_SLICE_WRITES 8u
 #define BUDGET_SLICE_BYTES 65536u
 
-/*  Beside clients, all exports together have one read of the disk under way (parking.h). It has
+/*  While clients are present, all exports together have one disk read under way (parking.h). It has
  *  these limits, because a client's request waits behind all answers that follow it. */
 #define BUDGET_EXPORT_RECORDS 32u
 #define BUDGET_EXPORT_BYTES (96u << 10)

@@ -17,8 +17,8 @@ typedef struct curve {
     const struct curve *former; /* the keys before these; NULL: none, or no encryption */
 } curve_t;
 
-/*  The first returns the keys of the newest secret. The second returns the keys that all ports but
- *  the spare one have at the keyring's stage, or NULL while they are open. */
+/*  The first returns the keys of the newest secret. The second returns those that all ports but the
+ *  spare one use now, which are the former keys early in a change. NULL means no encryption. */
 const curve_t *socket_new_keys (const keyring_t *keyring);
 const curve_t *socket_port_keys (const keyring_t *keyring);
 

@@ -27,7 +27,7 @@ typedef struct {
     int directory;        /* A shared lock on this descriptor keeps thinning from deleting. */
     backup_file_t *files; /* sorted by last round, then from the narrowest to the widest */
     size_t count;
-    backup_file_t *tip; /* the last chained file, or NULL */
+    backup_file_t *tip; /* the last of `files` that has `chained` set, or NULL */
     char cluster_id[LIMIT_NAME_BYTES + 1];
     char why[LIMIT_SENTENCE_BYTES];
 } backup_folder_t;

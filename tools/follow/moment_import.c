@@ -15,7 +15,7 @@
 typedef struct {
     const options_t *options;
     backup_folder_t folder;
-    uint64_t time_ms; /* the time of --at; UINT64_MAX: `end` */
+    uint64_t time_ms; /* the time of --at; UINT64_MAX: the newest moment (`--at end`) */
     backup_file_t *moment;
     key_selection_t selection;
     /* A row has the key's digest in the backup, and is `flagged` if the key may differ now. `pass`

@@ -1,7 +1,8 @@
 /*  roll_call.h - sends one request to every member, concurrently.
  *
  *  The client ports of other regions may be closed. So `status` and `stats` go to their members by
- *  a detour through the connected node, and directly only if that fails.
+ *  a detour through the connected node, and directly only if that fails. Each of the two
+ *  tries has the full wait.
  */
 #ifndef CARTWHEEL_ROLL_CALL_H
 #define CARTWHEEL_ROLL_CALL_H
