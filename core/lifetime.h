@@ -29,7 +29,7 @@ bool lifetime_has_fields (const object_t *object, const context_t *seen, uint64_
 lifetime_t lifetime_choose (const object_t *local, const context_t *context, lifetime_t carried,
                             uint64_t time_ms);
 
-/*  What a write knows about its key's expiry, at the home that mints it. */
+/*  A home keeps these facts about a key's expiry while it mints a write. */
 typedef struct {
     lifetime_t seen;     /* from lifetime_choose */
     uint64_t time_ms;    /* Expiry times are compared with this time. */
