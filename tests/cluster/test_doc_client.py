@@ -5,20 +5,22 @@ import os
 import re
 import subprocess
 import sys
+import textwrap
 
 import harness
 
 DOCS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "docs")
 SECONDS = 30
-REQUEST = re.compile(r'\w: (?P<op>get|put|delete) \w+(?: "(?P<value>.*?)")?(?: +ttl=(?P<ttl>\d+))?'
-                     r'(?: +context=(?P<sent>\w+))? +→ (?P<status>\w+)'
-                     r'(?:, values (?P<values>\[.*?\]))?(?:, context (?P<told>\w+))?(?: +\(.*\))?')
+REQUEST = re.compile(r'\w: (?P<op>\w+) \w+(?: "(?P<value>.*?)")?(?P<options>(?: +\w+(?:=\w+)?)*) +→ (?P<status>\w+)'
+                     r'(?:, values (?P<values>\[.*?\]))?(?:, count (?P<count>\d+))?(?:, ttl (?P<ttl>\d+|none))?'
+                     r'(?:, context (?P<told>\w+))?(?: +\(.*\))?')
 
 
 def blocks(page):
-    """Its blocks of code, each as its language and its text."""
+    """Its blocks of code, also those in lists, each as its language and its text."""
     with open(os.path.join(DOCS, page), encoding="utf-8") as file:
-        return re.findall(r"^```(\w*)\n(.*?)^```$", file.read(), re.MULTILINE | re.DOTALL)
+        found = re.findall(r"^ *```(\w*)\n(.*?)^ *```$", file.read(), re.MULTILINE | re.DOTALL)
+    return [(kind, textwrap.dedent(text)) for kind, text in found]
 
 
 def program_with(word):
@@ -63,6 +65,16 @@ class DocumentedClient(harness.Case):
         self.assertEqual(lines[-1], "{'keys': %d}" % (len(lines) - 2))
 
 
+def option(word, contexts):
+    """A request's field, from a word such as `again`, `ttl=60` or `context=c1`."""
+    name, _, text = word.partition("=")
+    if name == "context":
+        return name, contexts[text]
+    if name == "put_id":
+        return name, text.encode().ljust(16)
+    return name, int(text) if text.isdigit() else text or True
+
+
 class Consistency(harness.Case):
     def follow(self, trace):
         """Each request is answered as the page says; what the first one finds is there before."""
@@ -74,16 +86,24 @@ class Consistency(harness.Case):
             if number == 0:
                 for value in values:
                     self.put(key, value)
-            fields = {"value": step["value"] and step["value"].encode(), "context": contexts.get(step["sent"]),
-                      "ttl": step["ttl"] and int(step["ttl"])}
-            reply = self.client.op(step["op"], key=key, **{name: field for name, field in fields.items() if field is not None})
+            fields = dict(option(word, contexts) for word in step["options"].split())
+            if step["value"]:
+                fields["value"] = step["value"].encode()
+            reply = self.client.op(step["op"], key=key, **fields)
             self.assertEqual((reply["status"], sorted(reply.get("values", []))), (step["status"], values), line)
+            self.assertEqual(reply.get("count"), step["count"] and int(step["count"]), line)
+            if step["ttl"] == "none":
+                self.assertNotIn("ttl_ms", reply, line)
+            elif step["ttl"]:
+                self.assertTrue(0 <= int(step["ttl"]) - reply["ttl_ms"] / 1000 < SECONDS, line)
             if step["told"]:
                 contexts[step["told"]] = reply["context"]
 
     def test_what_two_clients_see(self):
         traces = [text for _, text in blocks("consistency.md") if "→" in text]
         self.assertGreater(len(traces), 1)
+        with open(os.path.join(DOCS, "consistency.md"), encoding="utf-8") as file:
+            self.assertEqual("".join(traces).count("→"), file.read().count("→"), "a request stands outside the blocks")
         for trace in traces:
             self.follow(trace)
 
