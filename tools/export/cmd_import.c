@@ -169,7 +169,8 @@ static command_exit_t s_compare (import_t *self, job_t *job, const completion_t 
     rules.wall_ms = cluster_time_ms (&self->time);
     rules.revive = rules.revive || job->damaged;
     int rc = damaged || (HAS (get_reply, &got, object) && expired_part_join (&got) == 0)
-                 ? import_plan_make (&job->archived, got.object, rules, &job->plan)
+                 ? import_plan_make (job->archived.state, &job->archived.record.values, got.object,
+                                     rules, &job->plan)
                  : -1;
     codec_clear (&get_reply_schema, &got);
     return rc == 0 ? COMMAND_DONE : command_fail_reply ("a key's state cannot be decoded");

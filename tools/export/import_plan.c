@@ -524,17 +524,17 @@ static void s_list_values (const value_list_t *values, object_t *filed)
             (sibling_t){.dot.counter = i + 1, .value = bytes_lend (values->items[i].bytes)};
 }
 
-int import_plan_make (const archived_t *archived, bytes_t present, import_rules_t rules,
-                      import_plan_t *result)
+int import_plan_make (bytes_t state, const value_list_t *values, bytes_t present,
+                      import_rules_t rules, import_plan_t *result)
 {
-    planner_t self = {.rules = rules, .versioned = archived->state.size > 0, .plan = result};
+    planner_t self = {.rules = rules, .versioned = state.size > 0, .plan = result};
     object_t now, filed = {0};
     *result = (import_plan_t){0};
     int rc = object_decode (present, &now);
     if (rc == 0 && self.versioned)
-        rc = object_decode (archived->state, &filed);
+        rc = object_decode (state, &filed);
     if (rc == 0 && !self.versioned) {
-        s_list_values (&archived->record.values, &filed);
+        s_list_values (values, &filed);
         /* The cluster cannot have replaced them if it knows nothing of the key. */
         self.rules.revive = rules.revive || now.context.vv.count == 0;
     }

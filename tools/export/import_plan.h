@@ -12,7 +12,6 @@
 #ifndef CARTWHEEL_IMPORT_PLAN_H
 #define CARTWHEEL_IMPORT_PLAN_H
 
-#include "tools/common/archive.h"
 #include "draft.h"
 
 typedef struct {
@@ -39,10 +38,11 @@ typedef struct {
     bool deletes;    /* the file records the deletion of the key's current values */
 } import_plan_t;
 
-/*  `present` is the cluster's state from `get`, or empty. Returns -1 if it is malformed. Always
- *  clear the result afterwards. */
-int import_plan_make (const archived_t *archived, bytes_t present, import_rules_t rules,
-                      import_plan_t *result);
+/*  `state` is the key's encoded state in the file. If it is empty, the file has only `values`, as
+ *  an export of 0.3.0 has. `present` is the cluster's state from `get`, or empty. Returns -1 if a
+ *  state is malformed. Always clear the result afterwards. */
+int import_plan_make (bytes_t state, const value_list_t *values, bytes_t present,
+                      import_rules_t rules, import_plan_t *result);
 void import_plan_clear (import_plan_t *self);
 
 #endif
