@@ -4,51 +4,36 @@ libcore_a_SOURCES += \
 	%D%/apportion.c %D%/apportion.h \
 	%D%/assignment.c %D%/assignment.h \
 	%D%/availability.c %D%/availability.h \
-	%D%/ballot.c %D%/ballot.h \
 	%D%/bootstrap_guard.c %D%/bootstrap_guard.h \
 	%D%/bytes_map.c %D%/bytes_map.h \
 	%D%/capabilities.h \
-	%D%/changes.c %D%/changes.h \
 	%D%/claim.c %D%/claim.h \
-	%D%/context.c %D%/context.h \
 	%D%/effects.c %D%/effects.h \
 	%D%/event.h \
-	%D%/expired_part.c %D%/expired_part.h \
-	%D%/field_index.c %D%/field_index.h \
-	%D%/fold.c %D%/fold.h \
 	%D%/hash.c %D%/hash.h \
 	%D%/histogram.c %D%/histogram.h \
 	%D%/hlc.c %D%/hlc.h \
 	%D%/in_flight.c %D%/in_flight.h \
 	%D%/key_change.c %D%/key_change.h \
-	%D%/key_end.c %D%/key_end.h \
-	%D%/lifetime.c %D%/lifetime.h \
-	%D%/mark.c %D%/mark.h \
 	%D%/memory_share.h \
 	%D%/merkle.c %D%/merkle.h \
-	%D%/object.c %D%/object.h \
-	%D%/object_codec.c %D%/object_codec.h \
-	%D%/object_idle.c \
-	%D%/paxos.c %D%/paxos.h \
 	%D%/quorum_rule.c %D%/quorum_rule.h \
 	%D%/rate_limit.c %D%/rate_limit.h \
 	%D%/region.c %D%/region.h \
 	%D%/release.c %D%/release.h \
 	%D%/replication.c %D%/replication.h \
-	%D%/revisions.c %D%/revisions.h \
-	%D%/ring.c %D%/ring.h %D%/ring_links.c %D%/ring_owners.c \
+	%D%/ring.c %D%/ring.h \
+	%D%/ring_links.c \
+	%D%/ring_owners.c \
 	%D%/rng.c %D%/rng.h \
 	%D%/role.h \
 	%D%/row.c %D%/row.h \
 	%D%/rtt.c %D%/rtt.h \
-	%D%/settings.h \
 	%D%/sealed_key.c %D%/sealed_key.h \
-	%D%/share.c %D%/share.h \
-	%D%/short_context.c %D%/short_context.h \
-	%D%/ticket.c %D%/ticket.h \
+	%D%/settings.h \
 	%D%/user_table.c %D%/user_table.h \
-	%D%/wall_clocks.c %D%/wall_clocks.h \
-	%D%/witness.c %D%/witness.h \
-	%D%/witness_add.c
+	%D%/wall_clocks.c %D%/wall_clocks.h
 EXTRA_DIST += \
 	%D%/README.md
+
+include %D%/key/Makefile.inc

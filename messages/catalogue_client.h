@@ -138,7 +138,7 @@
     F (I64, count, 0, INT64_MAX) /* where something was counted */ \
     L (value_times, times, LIMIT_SIBLINGS_COUNT)
 
-#define FIELDS_DECIDED(F) /* of a decided get or a conditional write (core/paxos.h) */ \
+#define FIELDS_DECIDED(F) /* of a decided get or a conditional write (core/key/paxos.h) */ \
     F (BIN, tag, LIMIT_TAG_BYTES, LIMIT_TAG_BYTES)                                     \
     F (U64, revision, 0, UINT64_MAX)
 
@@ -164,7 +164,7 @@
     F (U64, digest, 0, UINT64_MAX) /* with `whole`: the state's hash, if it has ballots */ \
     FIELDS_DECIDED (F)                                                             \
     F (U64, now, 0, UINT64_MAX) /* the time used for expiry */                                 \
-    F (BIN, ended, 0, LIMIT_STATE_BYTES) /* what `object` leaves out (core/expired_part.h) */
+    F (BIN, ended, 0, LIMIT_STATE_BYTES) /* what `object` leaves out (core/key/expired_part.h) */
 
 #define FIELDS_write_reply(F, L, R) /* all writes but `add` */ \
     FIELDS_HEAD (F)                                      \

@@ -5,7 +5,7 @@
 #ifndef CARTWHEEL_CATALOGUE_VERSIONS_H
 #define CARTWHEEL_CATALOGUE_VERSIONS_H
 
-/* ---- versions (core/context.h, core/object.h; algorithms of docs/consistency.md) ---- */
+/* ---- versions (core/key/context.h, core/key/object.h; algorithms of docs/consistency.md) ---- */
 
 #define FIELDS_dot(F, L, R)       \
     F (U64, actor, 0, UINT64_MAX) \
@@ -28,21 +28,21 @@
 #define TAIL_sibling(F, L, R)                                  \
     F (U64, ends, 0, UINT64_MAX) /* ms since 1970; 0: never */ \
     F (BIN, field, 0, LIMIT_FIELD_BYTES) /* that it is a value of; empty: the key's own */ \
-    F (U64, note, 0, UINT64_MAX) /* about the key's expiry time (core/key_end.h); 0: none */
+    F (U64, note, 0, UINT64_MAX) /* about the key's expiry time (core/key/key_end.h); 0: none */
 #define FIELDS_sibling(F, L, R)                                                            \
     R (dot, dot)                                                                           \
     F (BIN, put_id, 0, LIMIT_PUT_ID_BYTES) /* 16 bytes, or empty */                        \
     F (U64, hlc, 0, UINT64_MAX)            /* hybrid clock: ms since 1970 << 16 | count */ \
-    F (U8, flags, 0, UINT8_MAX)            /* SIBLING_ of core/object.h */                 \
+    F (U8, flags, 0, UINT8_MAX)            /* SIBLING_ of core/key/object.h */                 \
     F (BIN, value, 0, LIMIT_VALUE_BYTES)                                                   \
     TAIL_sibling (F, L, R)
 
-#define TAIL_object(F, L, R) /* only after a conditional write (core/paxos.h) */  \
+#define TAIL_object(F, L, R) /* only after a conditional write (core/key/paxos.h) */  \
     F (U64, promise_us, 0, INT64_MAX) /* the highest ballot that was promised */  \
     F (U64, promise_id, 0, UINT64_MAX)                                            \
     F (U64, accepted_us, 0, INT64_MAX) /* the highest one with a proposal */      \
     F (U64, accepted_id, 0, UINT64_MAX)                                           \
-    F (BIN, revisions, 0, LIMIT_REVISIONS_BYTES) /* core/revisions.h */           \
+    F (BIN, revisions, 0, LIMIT_REVISIONS_BYTES) /* core/key/revisions.h */           \
     F (BIN, proposal, 0, LIMIT_STATE_BYTES) /* a state; empty after its commit */
 #define FIELDS_object(F, L, R) /* the whole state of a key; no live siblings: a tombstone */ \
     R (context, context)                                                                     \
@@ -55,7 +55,7 @@
     F (BIN, field, 0, LIMIT_FIELD_BYTES)
 #define FIELDS_read_shares(F, L, R) L (read_share, list, LIMIT_SIBLINGS_COUNT)
 
-#define FIELDS_edit(F, L, R) /* one change of a write (core/changes.h) */ \
+#define FIELDS_edit(F, L, R) /* one change of a write (core/key/changes.h) */ \
     F (U8, kind, 0, 2) /* edit_kind_t */                                  \
     F (BIN, field, 0, LIMIT_FIELD_BYTES)                                  \
     F (BIN, value, 0, LIMIT_VALUE_BYTES)                                  \
@@ -66,11 +66,11 @@
     F (U64, ends, 0, UINT64_MAX) /* of the key; 0: it stays; UINT64_MAX: never */ \
     F (BOOL, keep_ttl, 0, 1)
 
-#define FIELDS_LIFETIME(F) /* lifetime_t of core/context.h */ \
+#define FIELDS_LIFETIME(F) /* lifetime_t of core/key/context.h */ \
     F (U64, key_ends, 0, UINT64_MAX)                          \
     F (U64, key_since, 0, UINT64_MAX)
 
-#define TAIL_context_token(F, L, R) /* core/context.h */ \
+#define TAIL_context_token(F, L, R) /* core/key/context.h */ \
     F (U64, hidden, 0, UINT64_MAX)                       \
     F (BOOL, fields, 0, 1)                               \
     F (BIN, shares, 0, LIMIT_READ_SHARES_BYTES)          \

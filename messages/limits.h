@@ -25,7 +25,7 @@
 #define LIMIT_PUT_ID_BYTES 16u
 #define LIMIT_CONTEXT_BYTES (2u * 1024 * 1024) /* a context blob */
 
-/* Conditional writes (core/revisions.h). */
+/* Conditional writes (core/key/revisions.h). */
 #define LIMIT_TAG_BYTES 16u
 #define LIMIT_REVISIONS_COUNT 32u /* that a key remembers */
 #define LIMIT_REVISIONS_BYTES ((LIMIT_REVISIONS_COUNT + 1) * 16u)

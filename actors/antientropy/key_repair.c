@@ -6,7 +6,7 @@
 
 #include "messages/memory.h"
 #include "core/hash.h"
-#include "core/object.h"
+#include "core/key/object.h"
 
 #define FETCH_KEYS 64u      /* in one request, so that no client's read waits long behind it */
 #define FETCH_US 8000000u   /* for 4 MB, and for the requests before them */

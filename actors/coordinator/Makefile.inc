@@ -32,7 +32,8 @@ libcore_a_SOURCES += \
 	%D%/peer_health.c %D%/peer_health.h \
 	%D%/permission.c %D%/permission.h \
 	%D%/plan.c %D%/plan.h \
-	%D%/plan_state.h %D%/plan_warnings.c \
+	%D%/plan_state.h \
+	%D%/plan_warnings.c \
 	%D%/proposer.c %D%/proposer.h \
 	%D%/put.c %D%/put.h \
 	%D%/quorum.c %D%/quorum.h \
@@ -45,7 +46,6 @@ libcore_a_SOURCES += \
 	%D%/selection.c %D%/selection.h \
 	%D%/throttle.c %D%/throttle.h \
 	%D%/top_keys.c %D%/top_keys.h \
-	%D%/values.c %D%/values.h \
 	%D%/votes.c %D%/votes.h \
 	%D%/waiting.c %D%/waiting.h \
 	%D%/warmup.c %D%/warmup.h

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "core/capabilities.h"
-#include "core/ticket.h"
+#include "core/key/ticket.h"
 #include "fence.h"
 #include "reply.h"
 

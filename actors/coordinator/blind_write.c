@@ -3,8 +3,8 @@
 
 #include "attempts.h"
 #include "core/capabilities.h"
-#include "core/changes.h"
-#include "core/witness.h"
+#include "core/key/changes.h"
+#include "core/key/witness.h"
 
 /*  Returns how many local owners must confirm the write: a read quorum, and a majority. */
 static size_t s_need (const coordinator_t *self, const operation_t *operation)

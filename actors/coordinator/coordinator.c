@@ -33,7 +33,7 @@
 #include "restore.h"
 #include "ring_updates.h"
 #include "waiting.h"
-#include "core/context.h"
+#include "core/key/context.h"
 
 #define PAUSE_US 2000000u /* a longer gap between steps means that the process was paused */
 #define LINGER_SHARE 2u   /* answered operations may take as many places again as unanswered ones */

@@ -5,7 +5,7 @@
 
 #include "messages/memory.h"
 #include "core/capabilities.h"
-#include "core/changes.h"
+#include "core/key/changes.h"
 #include "memory_budget.h"
 #include "reply.h"
 

@@ -8,8 +8,8 @@
 #include "memory_budget.h"
 #include "fence.h"
 #include "core/hash.h"
-#include "core/changes.h"
-#include "core/field_index.h"
+#include "core/key/changes.h"
+#include "core/key/field_index.h"
 
 static message_t *s_message (const coordinator_t *self, const operation_t *operation, uint8_t slot,
                              uint64_t node, bool hint, uint64_t now_us)

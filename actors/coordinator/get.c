@@ -13,15 +13,15 @@
 #include "memory_budget.h"
 #include "fence.h"
 #include "selection.h"
-#include "values.h"
+#include "core/key/values.h"
 #include "warmup.h"
 #include "core/hash.h"
 #include "core/capabilities.h"
-#include "core/lifetime.h"
-#include "core/expired_part.h"
-#include "core/mark.h"
-#include "core/short_context.h"
-#include "core/witness.h"
+#include "core/key/lifetime.h"
+#include "core/key/expired_part.h"
+#include "core/key/mark.h"
+#include "core/key/short_context.h"
+#include "core/key/witness.h"
 
 #define LATE_US 200000u /* from the start: how long read repair waits for late answers */
 #define ASK_ALL_ONE_IN 10u
@@ -161,7 +161,7 @@ static bytes_t s_context (const coordinator_t *self, const operation_t *operatio
 }
 
 /*  Replaces the reply's context by the client's floor, shortened to the size that the client has
- *  asked for, such as that of an HTTP header (core/short_context.h). */
+ *  asked for, such as that of an HTTP header (core/key/short_context.h). */
 static void s_shorten (const operation_t *operation, const object_t *object, bytes_t *context)
 {
     short_context_t floor = {.key_hash = operation->hash, .max_bytes = operation->get.shorten};

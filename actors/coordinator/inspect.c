@@ -11,8 +11,8 @@
 #include "fence.h"
 #include "get.h"
 #include "core/hash.h"
-#include "core/key_end.h"
-#include "core/share.h"
+#include "core/key/key_end.h"
+#include "core/key/share.h"
 
 #define RAW_BYTES 16u
 

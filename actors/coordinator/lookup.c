@@ -1,9 +1,9 @@
 /*  lookup.c - see lookup.h. */
 #include "lookup.h"
 
-#include "core/changes.h"
+#include "core/key/changes.h"
 #include "core/hash.h"
-#include "core/key_end.h"
+#include "core/key/key_end.h"
 #include "attempts.h"
 #include "fence.h"
 #include "memory_budget.h"

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
-#include "core/context.h"
+#include "core/key/context.h"
 
 #define USUAL_ATTEMPTS 3
 

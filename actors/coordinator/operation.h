@@ -2,7 +2,7 @@
 #ifndef CARTWHEEL_OPERATION_H
 #define CARTWHEEL_OPERATION_H
 
-#include "core/paxos.h"
+#include "core/key/paxos.h"
 #include "messages/request.h"
 #include "core/effects.h"
 #include "quorum.h"

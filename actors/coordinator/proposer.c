@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "attempts.h"
-#include "core/changes.h"
+#include "core/key/changes.h"
 #include "core/hash.h"
-#include "core/mark.h"
+#include "core/key/mark.h"
 #include "fence.h"
 #include "get.h"
 #include "home.h"

@@ -1,4 +1,4 @@
-/*  proposer.h - decided gets and conditional writes: the proposer of Paxos (core/paxos.h).
+/*  proposer.h - decided gets and conditional writes: the proposer of Paxos (core/key/paxos.h).
  *
  *      QUEUED -> LOOK -> PROMISE -> DRY_MINT -> PROPOSE -> REPLICATE (put.h)
  *                 ^ BACKOFF <-'-------------------'

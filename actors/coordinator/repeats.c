@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "core/capabilities.h"
-#include "core/witness.h"
+#include "core/key/witness.h"
 #include "memory_budget.h"
 
 void repeats_describe (const coordinator_t *self, operation_t *operation,

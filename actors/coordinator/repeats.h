@@ -1,4 +1,4 @@
-/*  repeats.h - gives witnesses (core/witness.h) to a put that may have two versions.
+/*  repeats.h - gives witnesses (core/key/witness.h) to a put that may have two versions.
  *
  *  A put is repeated if its client says `again`, or if a second process is asked to mint it while
  *  the first may have. One process remembers its mints, so a slow home alone makes no witness. Nor

@@ -5,7 +5,7 @@
 #include "memory_budget.h"
 #include "core/capabilities.h"
 #include "core/hlc.h"
-#include "core/object.h"
+#include "core/key/object.h"
 
 /*  Applies the limits of a put to the restored state. */
 static bool s_is_allowed (coordinator_t *self, operation_t *operation, const object_t *object,

@@ -6,7 +6,7 @@
 #include "messages/memory.h"
 #include "messages/request.h"
 #include "core/bytes_map.h"
-#include "core/key_end.h"
+#include "core/key/key_end.h"
 
 #define NAMED (1u << 31) /* This bit in a field's sibling count means that `only` names it. */
 

@@ -1,8 +1,8 @@
 /*  acceptor.c - see acceptor.h. */
 #include "acceptor.h"
 
-#include "core/paxos.h"
-#include "core/witness.h"
+#include "core/key/paxos.h"
+#include "core/key/witness.h"
 #include "key_limits.h"
 
 bool acceptor_may_vote (const replica_t *self, uint32_t partition)

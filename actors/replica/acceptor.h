@@ -1,4 +1,4 @@
-/*  acceptor.h - a replica's part in conditional writes (core/paxos.h).
+/*  acceptor.h - a replica's part in conditional writes (core/key/paxos.h).
  *
  *  A vote is a `replicate`, which writes.c merges like any other. Its reply has the resulting
  *  state, from which the coordinator learns whether its ballot still holds. A reply with a state

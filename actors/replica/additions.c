@@ -4,10 +4,10 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
-#include "core/changes.h"
-#include "core/field_index.h"
-#include "core/share.h"
-#include "core/ticket.h"
+#include "core/key/changes.h"
+#include "core/key/field_index.h"
+#include "core/key/share.h"
+#include "core/key/ticket.h"
 
 status_t additions_open (const replica_t *self, place_t place, const mint_t *mint,
                          addition_ticket_t *ticket)

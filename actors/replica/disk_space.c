@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "core/paxos.h"
+#include "core/key/paxos.h"
 
 #define LOG_COPIES 3u /* log bytes for each written byte: old, new and overhead */
 

@@ -1,7 +1,7 @@
 /*  expiry.c - see expiry.h. */
 #include "expiry.h"
 
-#include "core/key_end.h"
+#include "core/key/key_end.h"
 #include "core/wall_clocks.h"
 #include "reads.h"
 

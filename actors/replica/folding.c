@@ -2,7 +2,7 @@
 #include "folding.h"
 
 #include "core/capabilities.h"
-#include "core/fold.h"
+#include "core/key/fold.h"
 #include "core/wall_clocks.h"
 
 static bool s_is_adopted (const replica_t *self)

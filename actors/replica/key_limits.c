@@ -3,9 +3,9 @@
 
 #include <stdio.h>
 
-#include "core/changes.h"
-#include "core/field_index.h"
-#include "core/key_end.h"
+#include "core/key/changes.h"
+#include "core/key/field_index.h"
+#include "core/key/key_end.h"
 #include "core/wall_clocks.h"
 
 #define SPARED_COUNT 4u /* If a field has this many versions, a put replaces all equal ones. */

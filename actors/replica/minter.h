@@ -11,7 +11,7 @@
 #define CARTWHEEL_MINTER_H
 
 #include "core/rng.h"
-#include "core/context.h"
+#include "core/key/context.h"
 
 typedef struct {
     uint32_t partitions;

@@ -5,9 +5,9 @@
 
 #include "messages/memory.h"
 #include "core/capabilities.h"
-#include "core/changes.h"
+#include "core/key/changes.h"
 #include "core/hlc.h"
-#include "core/mark.h"
+#include "core/key/mark.h"
 #include "key_limits.h"
 
 /*  Decodes the changes. Returns false if they are malformed, or do not fit the mint. */

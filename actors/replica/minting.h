@@ -4,7 +4,7 @@
 #ifndef CARTWHEEL_MINTING_H
 #define CARTWHEEL_MINTING_H
 
-#include "core/lifetime.h"
+#include "core/key/lifetime.h"
 #include "replica_state.h"
 
 typedef struct {
@@ -36,7 +36,7 @@ dot_t minting_dot (replica_t *self, const minting_t *minting);
  *  STATUS_INTERNAL. */
 status_t minting_rebase (minting_t *minting, bytes_t state);
 
-/*  Fills `writer` if the key has or gets an expiry time (core/lifetime.h). Without
+/*  Fills `writer` if the key has or gets an expiry time (core/key/lifetime.h). Without
  *  CAPABILITY_LIFETIMES it removes an expired key instead, but only after the coordinator has read
  *  the key. Until then it refuses the mint with `over` in the reply, or with STATUS_NOT_FOUND if
  *  that read has not reached r owners. */

@@ -2,7 +2,7 @@
 #include "older_copy.h"
 
 #include "core/hlc.h"
-#include "core/witness.h"
+#include "core/key/witness.h"
 #include "messages/memory.h"
 #include "records.h"
 

@@ -3,9 +3,9 @@
 
 #include <string.h>
 
-#include "core/changes.h"
-#include "core/mark.h"
-#include "core/witness.h"
+#include "core/key/changes.h"
+#include "core/key/mark.h"
+#include "core/key/witness.h"
 #include "gathering.h"
 
 static bool s_is_allowed (const replica_t *self, const minting_t *minting)

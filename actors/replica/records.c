@@ -5,10 +5,10 @@
 #include <string.h>
 
 #include "messages/memory.h"
-#include "core/fold.h"
+#include "core/key/fold.h"
 #include "core/hash.h"
-#include "core/key_end.h"
-#include "core/object_codec.h"
+#include "core/key/key_end.h"
+#include "core/key/object_codec.h"
 #include "core/ring.h"
 #include "store/walk.h"
 #include "census.h"

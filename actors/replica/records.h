@@ -10,7 +10,7 @@
 #include "delta.h"
 #include "store/record.h"
 #include "store/store.h"
-#include "core/object.h"
+#include "core/key/object.h"
 #include "core/merkle.h"
 
 enum { RECORDS_DAMAGED = 2 }; /* beside STORE_OK, STORE_ABSENT and STORE_FAILED */
@@ -52,7 +52,7 @@ typedef struct {
     due_t due;          /* of the records that it covers */
     census_t *census;   /* by partition; owned */
     size_t idle_most;   /* a context with more unneeded entries is WIDE */
-    size_t shares_most; /* so is a count with more shares (core/fold.h) */
+    size_t shares_most; /* so is a count with more shares (core/key/fold.h) */
     change_log_t changes;
 } records_t;
 

@@ -11,7 +11,7 @@
 #include "census.h"
 #include "dual_writes.h"
 #include "discard.h"
-#include "core/fold.h"
+#include "core/key/fold.h"
 #include "audit.h"
 #include "jobs.h"
 #include "listing.h"

@@ -2,7 +2,7 @@
 #include "deliveries.h"
 
 #include "actors/coordinator/coordinator_state.h"
-#include "core/object.h"
+#include "core/key/object.h"
 #include "inventory.h"
 #include "membership.h"
 #include "slot_table.h"

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "core/object.h"
+#include "core/key/object.h"
 #include "core/ring.h"
 #include "messages/memory.h"
 #include "simulator/network.h"

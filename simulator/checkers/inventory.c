@@ -5,7 +5,7 @@
 
 #include "core/hash.h"
 #include "core/ring.h"
-#include "core/share.h"
+#include "core/key/share.h"
 #include "messages/memory.h"
 #include "store/record.h"
 #include "simulator/names.h"

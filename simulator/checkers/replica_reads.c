@@ -4,7 +4,7 @@
 #include "actors/coordinator/coordinator_state.h"
 #include "actors/replica/records.h"
 #include "core/hash.h"
-#include "core/object.h"
+#include "core/key/object.h"
 #include "core/ring.h"
 #include "slot_table.h"
 #include "inventory.h"

@@ -1,9 +1,9 @@
 /*  shop_mints.c - see shop_mints.h. */
 #include "shop_mints.h"
 
-#include "core/changes.h"
+#include "core/key/changes.h"
 #include "core/hash.h"
-#include "core/share.h"
+#include "core/key/share.h"
 #include "blind_writes.h"
 #include "excuses.h"
 #include "inventory.h"

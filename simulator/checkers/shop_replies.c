@@ -1,7 +1,7 @@
 /*  shop_replies.c - see shop_replies.h. */
 #include "shop_replies.h"
 
-#include "core/context.h"
+#include "core/key/context.h"
 #include "core/hash.h"
 #include "blind_writes.h"
 #include "excuses.h"

@@ -2,8 +2,8 @@
 #include "shop_space.h"
 
 #include "actors/replica/replica_state.h"
-#include "core/key_end.h"
-#include "core/fold.h"
+#include "core/key/key_end.h"
+#include "core/key/fold.h"
 #include "inventory.h"
 #include "membership.h"
 #include "simulator/shop_history.h"

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "core/hash.h"
-#include "core/object.h"
+#include "core/key/object.h"
 #include "core/ring.h"
 #include "messages/memory.h"
 #include "simulator/names.h"

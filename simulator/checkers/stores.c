@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "core/hash.h"
-#include "core/object.h"
+#include "core/key/object.h"
 #include "core/ring.h"
 #include "messages/memory.h"
 #include "store/record.h"

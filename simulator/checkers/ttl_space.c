@@ -1,7 +1,7 @@
 /*  ttl_space.c - see ttl_space.h. */
 #include "ttl_space.h"
 
-#include "core/object.h"
+#include "core/key/object.h"
 #include "membership.h"
 #include "simulator/clocks.h"
 #include "store/record.h"

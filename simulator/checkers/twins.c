@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "core/hash.h"
-#include "core/witness.h"
+#include "core/key/witness.h"
 #include "inventory.h"
 #include "last_write_wins.h"
 #include "simulator/names.h"

@@ -6,27 +6,18 @@ unit_tests += %D%/unit
 	%D%/test_assignment.c \
 	%D%/test_availability.c \
 	%D%/test_bootstrap_guard.c \
-	%D%/test_changes.c \
 	%D%/test_claim.c \
-	%D%/test_context.c \
-	%D%/test_fields.c \
 	%D%/test_histogram.c \
 	%D%/test_hlc.c \
 	%D%/test_merkle.c \
-	%D%/test_model.c \
-	%D%/test_object.c \
-	%D%/test_object_codec.c \
-	%D%/test_object_expiry.c \
-	%D%/test_paxos.c \
 	%D%/test_replication.c \
 	%D%/test_ring.c \
 	%D%/test_rng.c \
 	%D%/test_rtt.c \
-	%D%/test_share.c \
-	%D%/test_ticket.c \
 	%D%/test_user_table.c \
-	%D%/test_wall_clocks.c \
-	%D%/test_witness.c
+	%D%/test_wall_clocks.c
 EXTRA_DIST += \
 	%D%/symbols.allow \
 	%D%/symbols.sh
+
+include %D%/key/Makefile.inc

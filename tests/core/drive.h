@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "core/hash.h"
-#include "core/object.h"
+#include "core/key/object.h"
 #include "core/ring.h"
 #include "core/role.h"
 #include "messages/memory.h"

@@ -8,7 +8,6 @@ unit_tests += %D%/unit
 	tools/common/archive.c \
 	tools/common/atomic_file.c \
 	tools/common/print.c \
-	tools/export/draft.c \
 	tools/follow/backup_folder.c \
 	tools/follow/backup_writer.c \
 	tools/follow/contents.c \

@@ -1,7 +1,7 @@
 /*  test_contents.c - a restore beside other writes. cluster/test_restore_model.py has the rest. */
 #include <criterion/criterion.h>
 
-#include "core/share.h"
+#include "core/key/share.h"
 #include "tools/follow/contents.h"
 
 Test (contents, a_concurrent_increment_counts_once_and_a_concurrent_restore_not_at_all)

@@ -8,7 +8,7 @@
 
 #include "actors/gossip/gossip_state.h"
 #include "core/hash.h"
-#include "core/object.h"
+#include "core/key/object.h"
 #include "core/ring.h"
 #include "messages/memory.h"
 #include "messages/request.h"

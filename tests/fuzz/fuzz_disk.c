@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "core/hash.h"
-#include "core/object.h"
+#include "core/key/object.h"
 #include "messages/limits.h"
 #include "store/record.h"
 

@@ -5,7 +5,7 @@
 #include <xxhash.h>
 
 #include "core/bytes_map.h"
-#include "core/key_end.h"
+#include "core/key/key_end.h"
 #include "messages/memory.h"
 
 #define VERSION 1u

@@ -11,7 +11,7 @@
 
 #include <stdio.h>
 
-#include "core/object.h"
+#include "core/key/object.h"
 
 typedef struct {
     FILE *file;

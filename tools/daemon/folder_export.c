@@ -10,7 +10,7 @@
 
 #include "actors/runtime/host.h"
 #include "tools/common/archive.h"
-#include "core/object.h"
+#include "core/key/object.h"
 #include "messages/memory.h"
 #include "tools/common/atomic_file.h"
 #include "store/overlay.h"

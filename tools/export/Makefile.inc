@@ -6,19 +6,14 @@ cartwheel_SOURCES += \
 	%D%/cmd_export.c \
 	%D%/cmd_import.c \
 	%D%/csv_reader.c %D%/csv_reader.h \
-	%D%/draft.c %D%/draft.h \
 	%D%/entry.c %D%/entry.h \
-	%D%/import_end.c %D%/import_end.h \
-	%D%/import_fold.c %D%/import_fold.h \
 	%D%/import_limits.c %D%/import_limits.h \
-	%D%/import_plan.c %D%/import_plan.h \
 	%D%/json_pairs.c %D%/json_pairs.h \
 	%D%/json_reader.c %D%/json_reader.h \
 	%D%/line_reader.c %D%/line_reader.h \
 	%D%/loader.c %D%/loader.h \
 	%D%/redis_import.c %D%/redis_import.h \
 	%D%/redis_source.c %D%/redis_source.h \
-	%D%/span.c %D%/span.h \
 	%D%/spool.c %D%/spool.h \
 	%D%/text_export.c %D%/text_export.h \
 	%D%/text_import.c %D%/text_import.h \

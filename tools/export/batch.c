@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "core/hlc.h"
-#include "core/share.h"
+#include "core/key/share.h"
 #include "messages/memory.h"
 
 #define CHANGE_BYTES 48u /* at most, beside its value and its field */

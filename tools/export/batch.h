@@ -9,7 +9,7 @@
 #define CARTWHEEL_TEXT_BATCH_H
 
 #include "entry.h"
-#include "draft.h"
+#include "core/key/draft.h"
 
 /*  Of a write's changes, beside limits/value and its context (docs/protocol.md, Transport). */
 #define BATCH_SPARE_BYTES (256u * 1024)

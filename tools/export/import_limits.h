@@ -3,7 +3,7 @@
 #define CARTWHEEL_IMPORT_LIMITS_H
 
 #include "cluster_time.h"
-#include "draft.h"
+#include "core/key/draft.h"
 
 typedef struct {
     draft_limits_t draft;

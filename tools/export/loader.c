@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "batch.h"
-#include "core/expired_part.h"
+#include "core/key/expired_part.h"
 #include "messages/memory.h"
 #include "tools/cli/pipeline.h"
 #include "tools/common/progress_bar.h"

@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "actors/coordinator/values.h"
-#include "core/lifetime.h"
-#include "draft.h"
+#include "core/key/values.h"
+#include "core/key/lifetime.h"
+#include "core/key/draft.h"
 #include "entry.h"
 #include "line_reader.h"
 #include "messages/memory.h"

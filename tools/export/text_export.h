@@ -9,7 +9,7 @@
 
 #include <stdio.h>
 
-#include "core/object.h"
+#include "core/key/object.h"
 
 typedef struct {
     FILE *file; /* the caller's */

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "core/expired_part.h"
+#include "core/key/expired_part.h"
 #include "core/hash.h"
 #include "core/hlc.h"
-#include "core/mark.h"
+#include "core/key/mark.h"
 #include "messages/memory.h"
 
 #define ORDER(a, b) (((a) > (b)) - ((a) < (b)))
@@ -187,7 +187,7 @@ static int s_add (draft_t *draft, contents_t list, uint64_t hlc, bool lifetimes)
         first_ms = MIN (first_ms, item->key_ms);
         last_ms = MAX (last_ms, item->key_ms);
     }
-    if (first_ms < last_ms) /* Different expiry times need `note` (core/key_end.h). */
+    if (first_ms < last_ms) /* Different expiry times need `note` (core/key/key_end.h). */
         return lifetimes ? 0 : -1;
     if (first_ms < UINT64_MAX) {
         sibling_t expiry = key_end_make ((dot_t){0}, hlc + 1 + list.count, first_ms);

@@ -2,10 +2,10 @@
 #include "seen.h"
 
 #include "client/dispatcher.h"
-#include "core/expired_part.h"
+#include "core/key/expired_part.h"
 #include "core/hash.h"
-#include "core/share.h"
-#include "core/short_context.h"
+#include "core/key/share.h"
+#include "core/key/short_context.h"
 #include "tag.h"
 
 /*  A key's state, and a client's context. */

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "core/key_end.h"
+#include "core/key/key_end.h"
 #include "layout.h"
 #include "messages/memory.h"
 

@@ -2,7 +2,7 @@
 #include "ttl_lookup.h"
 
 #include "client/dispatcher.h"
-#include "core/key_end.h"
+#include "core/key/key_end.h"
 #include "tools/common/print.h"
 #include "tools/export/timestamp.h"
 

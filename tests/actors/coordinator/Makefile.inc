@@ -29,13 +29,12 @@ unit_tests += %D%/unit
 	%D%/test_proposer.c \
 	%D%/test_put.c \
 	%D%/test_quorum.c \
+	%D%/test_read_group.c \
 	%D%/test_regions.c \
 	%D%/test_repeats.c \
-	%D%/test_read_group.c \
 	%D%/test_report.c \
 	%D%/test_restore.c \
 	%D%/test_throttle.c \
 	%D%/test_top_keys.c \
 	%D%/test_unready.c \
-	%D%/test_values.c \
 	%D%/test_waiting.c

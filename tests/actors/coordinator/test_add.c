@@ -1,6 +1,6 @@
 /*  test_add.c - the choice of the home that counts an add, and the ticket in the reply. */
 #include "core/capabilities.h"
-#include "core/ticket.h"
+#include "core/key/ticket.h"
 #include "fence_rig.h"
 
 #define NONCE 1002u /* of node 2, as set by rig_peers */

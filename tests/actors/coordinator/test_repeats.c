@@ -1,7 +1,7 @@
 /*  test_repeats.c - which puts get a witness, and when their home counts. */
 #include "actors/coordinator/blind_write.h"
 #include "core/capabilities.h"
-#include "core/witness.h"
+#include "core/key/witness.h"
 #include "put_rig.h"
 
 #define PUT_ID bytes_text ("0123456789abcdef")

@@ -1,7 +1,7 @@
 /*  test_acceptor.c - votes wait for the flush, and purges spare ballots that still count. */
 #include "purge_rig.h"
 
-#include "core/paxos.h"
+#include "core/key/paxos.h"
 
 #define HOUR_MS 3600000ull
 

@@ -2,7 +2,7 @@
  */
 #include "replica_rig.h"
 
-#include "core/share.h"
+#include "core/key/share.h"
 
 static message_t *s_add (rig_t *rig, int64_t amount, bytes_t ticket)
 {

@@ -3,7 +3,7 @@
 #include "purge_rig.h"
 
 #include "actors/replica/expiry.h"
-#include "core/key_end.h"
+#include "core/key/key_end.h"
 
 #define AWAY 3u
 #define HOUR_MS 3600000u

@@ -2,9 +2,9 @@
 #include "replica_rig.h"
 
 #include "core/capabilities.h"
-#include "core/changes.h"
+#include "core/key/changes.h"
 #include "core/hlc.h"
-#include "core/share.h"
+#include "core/key/share.h"
 
 #define WINDOW_MS 100u
 #define UNREAD ((lifetime_t){0})

@@ -1,7 +1,7 @@
 /*  test_witnesses.c - tries of a put that arrive after its value was read or removed. */
 #include "replica_rig.h"
 
-#include "core/witness.h"
+#include "core/key/witness.h"
 
 #define MEMBER bytes_text ("member")
 #define FIRST bytes_text ("the first put_id")

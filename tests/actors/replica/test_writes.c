@@ -3,7 +3,7 @@
  */
 #include "replica_rig.h"
 
-#include "core/changes.h"
+#include "core/key/changes.h"
 
 /* ---- effects of a write ---- */
 

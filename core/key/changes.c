@@ -1,0 +1,334 @@
+/*  changes.c - see changes.h. */
+#include "changes.h"
+
+#include <stdlib.h>
+
+#include "messages/memory.h"
+#include "core/bytes_map.h"
+#include "core/hlc.h"
+#include "mark.h"
+
+#define SCOPES_DOTS_MOST (1u << 22) /* in the scopes of one write, before they are trimmed */
+
+/*  An edit, and what the state has for it. */
+typedef struct {
+    edit_t edit;         /* borrows; the amount of an add becomes the sum of its share */
+    size_t index;        /* in the changes */
+    bool met;            /* The actor's newest share for this increment was already found. */
+    dot_t origin;        /* of the share that an add replaces */
+    uint64_t present_ms; /* the last end of the values that a put finds; 0: there are none */
+} step_t;
+
+typedef struct {
+    const changer_t *changer;
+    step_t *steps; /* by field and kind */
+    size_t count;
+    bool whole;    /* the whole key is deleted */
+    uint64_t ends; /* of the key; 0: it stays */
+} applying_t;
+
+static int s_by_field (const void *a, const void *b)
+{
+    const step_t *one = a, *other = b;
+    int order = bytes_compare (one->edit.field, other->edit.field);
+    return order != 0 ? order : one->edit.kind - other->edit.kind;
+}
+
+/*  The caller frees them. */
+static step_t *s_steps (const edit_list_t *edits)
+{
+    step_t *steps = memory_new (edits->count + 1, sizeof *steps);
+    for (size_t i = 0; i < edits->count; i++)
+        steps[i] = (step_t){.edit = edits->items[i], .index = i};
+    qsort (steps, edits->count, sizeof *steps, s_by_field);
+    return steps;
+}
+
+static step_t *s_find (const applying_t *self, bytes_t field, edit_kind_t kind)
+{
+    step_t wanted = {.edit = {.kind = (uint8_t) kind, .field = field}};
+    return bsearch (&wanted, self->steps, self->count, sizeof wanted, s_by_field);
+}
+
+const edit_t *changes_repeated (const changes_t *self)
+{
+    step_t *steps = s_steps (&self->edits);
+    const edit_t *repeated = NULL;
+    for (size_t i = 1; i < self->edits.count && repeated == NULL; i++)
+        if (s_by_field (&steps[i - 1], &steps[i]) == 0)
+            repeated = &self->edits.items[steps[i].index];
+    free (steps);
+    return repeated;
+}
+
+bool changes_has (const changes_t *self, edit_kind_t kind)
+{
+    for (size_t i = 0; i < self->edits.count; i++)
+        if (self->edits.items[i].kind == kind)
+            return true;
+    return false;
+}
+
+bool changes_delete_key (const changes_t *self)
+{
+    for (size_t i = 0; i < self->edits.count; i++)
+        if (self->edits.items[i].kind == EDIT_DELETE && self->edits.items[i].field.size == 0)
+            return true;
+    return false;
+}
+
+/*  The put_id of an end differs from the write's. The key's own value would be its twin. */
+static dot_t s_end_id (bytes_t put_id)
+{
+    dot_t id = context_id_as_dot (put_id);
+    return (dot_t){~id.actor, id.counter};
+}
+
+bool changes_made (const sibling_t *sibling, bytes_t put_id)
+{
+    if (sibling->flags & SIBLING_END)
+        return context_compare_dots (context_id_as_dot (sibling->put_id), s_end_id (put_id)) == 0;
+    return put_id.size > 0 && sibling->flags != SIBLING_DELETED &&
+           bytes_equal (sibling->put_id, put_id);
+}
+
+/*  Returns true if an edit names the field. The first call fills `names`; most writes make none. */
+static bool s_names (const changes_t *self, bytes_map_t *names, bytes_t field)
+{
+    if (names->entries == NULL) {
+        bytes_map_init (names, self->edits.count);
+        for (size_t i = 0; i < self->edits.count; i++)
+            bytes_map_add (names, self->edits.items[i].field, 0);
+    }
+    return bytes_map_has (names, field);
+}
+
+bool changes_are_in (const changes_t *self, const object_t *object, bytes_t put_id)
+{
+    bytes_map_t names = {0};
+    bool found = false;
+    for (size_t i = 0; i < object->siblings.count && !found; i++) {
+        const sibling_t *sibling = &object->siblings.items[i];
+        found = changes_made (sibling, put_id) &&
+                (sibling->flags & SIBLING_END ? self->ends > 0
+                                              : s_names (self, &names, sibling->field));
+    }
+    bytes_map_clear (&names);
+    return found;
+}
+
+/* ---- what goes ---- */
+
+/*  Returns the hybrid clock for the new expiry version. If the expiry time passed while the mint
+ *  was on its way, the clock is set just before that time, so that later writes stay visible. */
+static uint64_t s_expiry_hlc (const applying_t *self)
+{
+    const changer_t *changer = self->changer;
+    bool late = changer->writer != NULL && changer->asked_ms < self->ends &&
+                self->ends <= changer->wall_ms && self->ends <= changer->hlc >> 16;
+    return late ? hlc_at (self->ends, 0) - 1 : changer->hlc;
+}
+
+/*  A put or a delete as a single write. Its dot only says whether it has a value. */
+static write_t s_write (const applying_t *self, const edit_t *edit)
+{
+    bool puts = edit->kind == EDIT_PUT, wins = self->changer->latest && edit->field.size == 0;
+    return (write_t){
+        .context = self->changer->context,
+        .value = bytes_lend (edit->value),
+        .dot.counter = puts,
+        .spared_hlc = self->changer->spared_hlc,
+        .flags = (uint8_t) ((wins ? SIBLING_LATEST : 0) | (puts ? 0 : SIBLING_DELETED)),
+        .ends = edit->ends,
+        .note = puts && self->changer->writer != NULL ? self->changer->writer->note : 0,
+        .field = bytes_lend (edit->field),
+        .fields = true};
+}
+
+static bool s_replaces (const applying_t *self, const step_t *step, const sibling_t *sibling)
+{
+    if (step == NULL)
+        return false;
+    write_t write = s_write (self, &step->edit);
+    return object_is_replaced (sibling, &write);
+}
+
+static bool s_goes (const sibling_t *sibling, const void *argument)
+{
+    const applying_t *self = argument;
+    if (((sibling->flags & SIBLING_END) && self->ends > 0 && sibling->hlc < s_expiry_hlc (self) &&
+         lifetime_replaces (self->changer->writer, sibling)) ||
+        ((sibling->flags & SIBLING_DAMAGED) && self->count > 0))
+        return true;
+    const step_t *removal = self->whole ? self->steps : s_find (self, sibling->field, EDIT_DELETE);
+    return s_replaces (self, removal, sibling) ||
+           s_replaces (self, s_find (self, sibling->field, EDIT_PUT), sibling);
+}
+
+/*  The state's context, joined with the client's for the fields that are put or deleted. */
+static bool s_remember (const applying_t *self, const context_t *local, context_t *result)
+{
+    context_join (local, self->changer->context, result);
+    if (self->whole || context_includes (local, self->changer->context))
+        return true;
+    if ((result->vv.count + result->ex.count) * self->count > SCOPES_DOTS_MOST)
+        return false;
+    context_t seen = {.scopes.items = memory_new (self->count, sizeof (scope_t))}, one;
+    for (size_t i = 0; i < self->count; i++) {
+        const edit_t *edit = &self->steps[i].edit;
+        if (edit->kind == EDIT_ADD ||
+            (i > 0 && bytes_equal (self->steps[i - 1].edit.field, edit->field)))
+            continue;
+        context_restrict (result, edit->field, &one);
+        if (one.scopes.count > 0)
+            seen.scopes.items[seen.scopes.count++] = one.scopes.items[0];
+        free (one.scopes.items);
+    }
+    context_clear (result);
+    context_join (local, &seen, result);
+    context_clear (&seen);
+    return true;
+}
+
+/* ---- what comes ---- */
+
+/*  Gives each put the end of the present values, and the key its end again if that is deleted. */
+static void s_keep_ends (applying_t *self, const object_t *local)
+{
+    key_expiries_t ends;
+    lifetime_t present = lifetime_view (local, self->changer->wall_ms);
+    uint64_t key_ms = present.since == LIFETIME_EXPIRED ? UINT64_MAX : present.ends_ms;
+    key_end_collect (local, &ends);
+    for (size_t i = 0; i < local->siblings.count; i++) {
+        const sibling_t *sibling = &local->siblings.items[i];
+        step_t *put = s_find (self, sibling->field, EDIT_PUT);
+        uint64_t ends_ms = sibling->ends > 0 ? sibling->ends : UINT64_MAX;
+        if (put != NULL && !(sibling->flags & (SIBLING_DELETED | SIBLING_SHARE)) &&
+            key_end_expiry (&ends, sibling) > self->changer->wall_ms && ends_ms > put->present_ms)
+            put->present_ms = ends_ms;
+    }
+    for (step_t *step = self->steps; step < self->steps + self->count; step++)
+        if (step->present_ms > 0 || key_ms < UINT64_MAX)
+            step->edit.ends = step->present_ms < UINT64_MAX ? step->present_ms : 0;
+    if (self->whole && key_ms < UINT64_MAX)
+        self->ends = key_ms;
+}
+
+/*  Removes the `ttl` from those of the key's own values to which the new expiry time applies. */
+static void s_renew (const applying_t *self, sibling_list_t *siblings)
+{
+    for (size_t i = 0; i < siblings->count; i++) {
+        sibling_t *sibling = &siblings->items[i];
+        if (sibling->field.size == 0 && sibling->ends > self->changer->wall_ms &&
+            (sibling->hlc <= s_expiry_hlc (self) || sibling->hlc >> 16 < self->ends)) {
+            sibling->flags |= SIBLING_RENEWED;
+            sibling->ends = 0;
+        }
+    }
+}
+
+/*  Moves this actor's newest share of each counter into the increment that continues it. */
+static void s_take_shares (applying_t *self, sibling_list_t *siblings)
+{
+    size_t kept = 0;
+    for (size_t i = siblings->count; i-- > 0;) {
+        sibling_t *share = &siblings->items[i];
+        bool own = share->dot.actor == self->changer->dots.actor && (share->flags & SIBLING_SHARE);
+        step_t *add = own ? s_find (self, share->field, EDIT_ADD) : NULL;
+        if (add == NULL || add->met)
+            continue;
+        add->met = true;
+        if (lifetime_continues (self->changer->writer, share) &&
+            share_take (share, &add->edit.amount)) {
+            add->origin = share_origin (share);
+            share->dot.counter = 0;
+        }
+    }
+    for (size_t i = 0; i < siblings->count; i++)
+        if (siblings->items[i].dot.counter > 0)
+            siblings->items[kept++] = siblings->items[i];
+    siblings->count = kept;
+}
+
+static dot_t s_dot (const applying_t *self)
+{
+    return (dot_t){self->changer->dots.actor, ++*self->changer->dots.counter};
+}
+
+/*  Appends the version of an edit, if it has one. False: a share is over its limit. */
+static bool s_make (const applying_t *self, const step_t *step, sibling_list_t *siblings)
+{
+    const edit_t *edit = &step->edit;
+    if (edit->kind == EDIT_ADD) {
+        addition_t total = {s_dot (self), self->changer->hlc, edit->field, edit->amount,
+                            self->changer->writer};
+        siblings->items[siblings->count++] =
+            share_make (&total, step->origin.actor != 0 ? step->origin : total.dot);
+        return total.amount <= LIMIT_COUNT_MOST && total.amount >= -LIMIT_COUNT_MOST;
+    }
+    write_t write = s_write (self, edit);
+    if (edit->kind == EDIT_PUT ||
+        ((write.flags & SIBLING_LATEST) && s_find (self, edit->field, EDIT_PUT) == NULL))
+        siblings->items[siblings->count++] =
+            (sibling_t){.dot = s_dot (self),
+                        .put_id = bytes_lend (self->changer->put_id),
+                        .hlc = self->changer->hlc,
+                        .flags = write.flags,
+                        .ends = write.ends,
+                        .value = write.value,
+                        .field = write.field,
+                        .note = write.note};
+    return true;
+}
+
+bool changes_apply (const changes_t *changes, const changer_t *changer, const object_t *local,
+                    object_t *result)
+{
+    applying_t self = {.changer = changer,
+                       .steps = s_steps (&changes->edits),
+                       .count = changes->edits.count,
+                       .ends = changes->ends};
+    sibling_list_t *siblings = &result->siblings;
+    self.whole = changes_delete_key (changes);
+    if (changes->keep_ttl)
+        s_keep_ends (&self, local);
+    *result = ballot_keep (local);
+    bool fits = s_remember (&self, &local->context, &result->context);
+    object_keep (local, s_goes, &self, siblings);
+    if (changes->ends > 0)
+        s_renew (&self, siblings);
+    s_take_shares (&self, siblings);
+    size_t kept = siblings->count;
+    siblings->items = memory_resize (siblings->items, kept + self.count + 1, sizeof (sibling_t));
+    for (size_t i = 0; i < self.count && fits; i++)
+        fits = s_make (&self, &self.steps[i], siblings);
+    if (self.ends > 0) {
+        sibling_t end = key_end_make (s_dot (&self), s_expiry_hlc (&self), self.ends);
+        if (changer->writer != NULL)
+            end.note =
+                changer->writer->seen.since < end.hlc ? changer->writer->seen.since : end.hlc;
+        end.put_id = context_dot_as_id (s_end_id (changer->put_id));
+        siblings->items[siblings->count++] = end;
+    }
+    if (siblings->count > kept)
+        context_add (&result->context, siblings->items[siblings->count - 1].dot);
+    object_sort (siblings);
+    mark_leave (result, &(marking_t){changer->shares, s_goes, &self, changer->dots, changer->hlc});
+    free (self.steps);
+    return fits;
+}
+
+void changes_reply (const object_t *state, const context_t *seen, bytes_t put_id, context_t *reply)
+{
+    context_t own = {0}, common = {.vv = state->context.vv, .ex = state->context.ex};
+    /* The exceptions for a larger state would not fit into a context. */
+    if (state->siblings.count <= LIMIT_VERSIONS_COUNT)
+        codec_copy (&context_schema, &common, &own);
+    for (size_t i = 0; i < state->siblings.count; i++) {
+        const sibling_t *sibling = &state->siblings.items[i];
+        if (!changes_made (sibling, put_id) && !object_covers (seen, sibling))
+            context_except (&own, sibling->dot);
+    }
+    context_join (&own, seen, reply);
+    context_clear (&own);
+}

@@ -1,0 +1,592 @@
+/*  object.c - see object.h. */
+#include "object.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "messages/memory.h"
+#include "object_codec.h"
+#include "core/bytes_map.h"
+#include "witness.h"
+
+/*  Replaces the put_id, which otherwise has 16 bytes or none. So a program that does not know
+ *  SIBLING_DAMAGED refuses the state, and does not return its bytes as a value. */
+static const char s_damaged_id[] = "damaged";
+
+/*  Of a fold, a mark or an end. */
+static bool s_sound_form (const sibling_t *sibling)
+{
+    if (sibling->flags == (SIBLING_FOLD | SIBLING_DELETED) ||
+        sibling->flags == (SIBLING_FOLD | SIBLING_SHARE))
+        return sibling->value.size > FOLD_BYTES && sibling->value.size % FOLD_BYTES == 0 &&
+               sibling->ends == 0;
+    if (sibling->flags == (SIBLING_MARK | SIBLING_DELETED))
+        return sibling->value.size == MARK_BYTES && sibling->ends == 0;
+    return sibling->flags == (SIBLING_END | SIBLING_DELETED) && sibling->value.size == END_BYTES &&
+           sibling->ends == 0 && sibling->field.size == 0;
+}
+
+static bool s_sound_id (const sibling_t *sibling)
+{
+    if (sibling->flags & (SIBLING_FOLD | SIBLING_MARK | SIBLING_END) && !s_sound_form (sibling))
+        return false;
+    if (sibling->flags & SIBLING_DAMAGED)
+        return bytes_equal (sibling->put_id, bytes_text (s_damaged_id));
+    if ((sibling->flags & (SIBLING_SHARE | SIBLING_FOLD)) == SIBLING_SHARE &&
+        sibling->value.size != SHARE_BYTES)
+        return false;
+    return sibling->put_id.size == 0 || sibling->put_id.size == LIMIT_PUT_ID_BYTES;
+}
+
+static bool s_sound (const object_t *object)
+{
+    const sibling_list_t *siblings = &object->siblings;
+    unsigned latest = 0;
+    if (!context_valid (&object->context))
+        return false;
+    for (size_t i = 0; i < siblings->count; i++) {
+        const sibling_t *sibling = &siblings->items[i];
+        if (i > 0 && context_compare_dots (siblings->items[i - 1].dot, sibling->dot) >= 0)
+            return false;
+        /* Without exceptions the last dot of an actor stands for its earlier ones. */
+        bool implied = object->context.ex.count == 0 && i + 1 < siblings->count &&
+                       siblings->items[i + 1].dot.actor == sibling->dot.actor;
+        if (!implied && !context_covers (&object->context, sibling->dot))
+            return false;
+        latest += sibling->flags & SIBLING_LATEST;
+        if (!s_sound_id (sibling))
+            return false;
+    }
+    return latest <= 1;
+}
+
+int object_decode (bytes_t state, object_t *object)
+{
+    memset (object, 0, sizeof *object);
+    if (state.size == 0)
+        return 0;
+    if (object_codec_decode (state, object) != 0)
+        return -1;
+    if (s_sound (object))
+        return 0;
+    object_clear (object);
+    return -1;
+}
+
+/*  Upper bounds for the encoding of a sibling without its value, and of a dot. */
+#define SIBLING_BYTES 80u
+#define DOT_BYTES 20u
+
+bool object_fits (const object_t *object)
+{
+    const context_t *context = &object->context;
+    uint64_t siblings = object->siblings.count;
+    if (siblings > LIMIT_SIBLINGS_COUNT || context->vv.count > LIMIT_ENTRIES_COUNT ||
+        context->ex.count > LIMIT_SIBLINGS_COUNT)
+        return false;
+    /* A put's reply may except each sibling. */
+    uint64_t excepted = siblings < LIMIT_VERSIONS_COUNT ? siblings : LIMIT_VERSIONS_COUNT;
+    uint64_t context_bytes = (context->vv.count + context->ex.count + excepted + 4) * DOT_BYTES;
+    for (size_t i = 0; i < context->scopes.count; i++) {
+        const scope_t *scope = &context->scopes.items[i];
+        context_bytes += scope->field.size + (scope->vv.count + scope->ex.count + 1) * DOT_BYTES;
+    }
+    uint64_t bytes = object_value_bytes (object) + siblings * SIBLING_BYTES + context_bytes;
+    for (size_t i = 0; i < siblings; i++)
+        bytes += object->siblings.items[i].field.size;
+    if (ballot_any (object))
+        bytes += object->proposal.size + object->revisions.size + SIBLING_BYTES;
+    return bytes <= LIMIT_STATE_BYTES && context_bytes <= LIMIT_CONTEXT_BYTES;
+}
+
+bytes_t object_encode (const object_t *object)
+{
+    buffer_t buffer;
+    buffer_init (&buffer, SIZE_MAX);
+    int rc = object_codec_encode (object, &buffer);
+    assert (rc == 0);
+    return buffer_take (&buffer);
+}
+
+void object_clear (object_t *object)
+{
+    object_codec_clear (object);
+}
+
+sibling_t object_lend (const sibling_t *sibling)
+{
+    sibling_t lent = *sibling;
+    lent.put_id.owner = lent.value.owner = lent.field.owner = NULL;
+    return lent;
+}
+
+bool object_covers (const context_t *context, const sibling_t *sibling)
+{
+    return sibling->flags & SIBLING_END ? context_covers (context, sibling->dot)
+                                        : context_covers_in (context, sibling->field, sibling->dot);
+}
+
+/*  Keeps only the newest of the siblings with SIBLING_LATEST. */
+static void s_keep_latest (sibling_list_t *siblings)
+{
+    size_t newest = siblings->count, kept = 0;
+    for (size_t i = 0; i < siblings->count; i++)
+        /* They are sorted by dot, so of equal clocks the later dot wins. */
+        if ((siblings->items[i].flags & SIBLING_LATEST) &&
+            (newest == siblings->count || siblings->items[i].hlc >= siblings->items[newest].hlc))
+            newest = i;
+    for (size_t i = 0; i < siblings->count; i++)
+        if (i == newest || !(siblings->items[i].flags & SIBLING_LATEST))
+            siblings->items[kept++] = siblings->items[i];
+    siblings->count = kept;
+}
+
+/*  Returns true if a merge prefers `one` to `other`, two forms of the same version. By their flags,
+ *  expired wins over plain, and renewed over expired. Then the greater note wins, because 0.5.0
+ *  drops notes. */
+static bool s_is_later (const sibling_t *one, const sibling_t *other)
+{
+    return one->flags != other->flags ? one->flags > other->flags : one->note > other->note;
+}
+
+void object_merge (const object_t *a, const object_t *b, object_t *result)
+{
+    uint8_t flags = 0;
+    *result = ballot_merge (a, b);
+    context_join (&a->context, &b->context, &result->context);
+    size_t most = a->siblings.count + b->siblings.count;
+    result->siblings.items = memory_new (most, sizeof (sibling_t));
+    size_t i = 0;
+    size_t j = 0;
+    while (i < a->siblings.count || j < b->siblings.count) {
+        int order = i == a->siblings.count ? 1
+                    : j == b->siblings.count
+                        ? -1
+                        : context_compare_dots (a->siblings.items[i].dot, b->siblings.items[j].dot);
+        const sibling_t *sibling = order <= 0 ? &a->siblings.items[i] : &b->siblings.items[j];
+        if (order == 0 && s_is_later (&b->siblings.items[j], sibling))
+            sibling = &b->siblings.items[j];
+        flags |= sibling->flags;
+        /* If only one side has the sibling, the other has not seen it or has seen it replaced. */
+        bool live = order == 0 || !object_covers (order < 0 ? &b->context : &a->context, sibling);
+        i += order <= 0;
+        j += order >= 0;
+        if (live)
+            result->siblings.items[result->siblings.count++] = object_lend (sibling);
+    }
+    if (flags & SIBLING_LATEST)
+        s_keep_latest (&result->siblings);
+    witness_filter (result);
+}
+
+bytes_t object_merge_states (bytes_t a, bytes_t b)
+{
+    bytes_t both = bytes_view (NULL, 0);
+    object_t one, other, merged;
+    if (b.size == 0 || bytes_equal (a, b) || object_decode (a, &one) != 0)
+        return both;
+    if (object_decode (b, &other) == 0) {
+        object_merge (&one, &other, &merged);
+        if (object_fits (&merged) && !codec_equal (&object_schema, &merged, &one))
+            both = object_encode (&merged);
+        object_clear (&merged);
+        object_clear (&other);
+    }
+    object_clear (&one);
+    return both;
+}
+
+void object_make_damaged (bytes_t record, dot_t dot, object_t *result)
+{
+    memset (result, 0, sizeof *result);
+    context_add (&result->context, dot);
+    result->siblings.items = memory_new (1, sizeof (sibling_t));
+    result->siblings.count = 1;
+    bytes_t kept = bytes_lend (record);
+    if (kept.size > LIMIT_VALUE_BYTES)
+        kept.size = LIMIT_VALUE_BYTES;
+    result->siblings.items[0] = (sibling_t){
+        .dot = dot, .put_id = bytes_text (s_damaged_id), .flags = SIBLING_DAMAGED, .value = kept};
+}
+
+bool object_is_damaged (const object_t *object)
+{
+    bool damaged = false;
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        uint8_t flags = object->siblings.items[i].flags;
+        if ((flags & (SIBLING_DAMAGED | SIBLING_DELETED)) == 0)
+            return false;
+        damaged = damaged || (flags & SIBLING_DAMAGED);
+    }
+    return damaged;
+}
+
+size_t object_live (const object_t *object)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < object->siblings.count; i++)
+        count += !(object->siblings.items[i].flags & SIBLING_DELETED);
+    return count;
+}
+
+uint64_t object_value_bytes (const object_t *object)
+{
+    uint64_t sum = 0;
+    for (size_t i = 0; i < object->siblings.count; i++)
+        sum += object->siblings.items[i].value.size;
+    return sum;
+}
+
+uint64_t object_hlc (const object_t *object)
+{
+    uint64_t newest = 0;
+    for (size_t i = 0; i < object->siblings.count; i++)
+        if (object->siblings.items[i].hlc > newest)
+            newest = object->siblings.items[i].hlc;
+    return newest;
+}
+
+bool object_typed (const object_t *object)
+{
+    if (object->context.scopes.count > 0 || ballot_any (object))
+        return true;
+    for (size_t i = 0; i < object->siblings.count; i++)
+        if (object->siblings.items[i].field.size > 0 || object->siblings.items[i].note > 0)
+            return true;
+    return object_has (object, SIBLING_SHARE | SIBLINGS_OF_CHANGES);
+}
+
+bool object_has (const object_t *object, unsigned flags)
+{
+    for (size_t i = 0; i < object->siblings.count; i++)
+        if ((object->siblings.items[i].flags & flags) &&
+            !witness_is (object->siblings.items[i].dot))
+            return true;
+    return false;
+}
+
+/*  Whether it is a value or a share of a field. */
+static bool s_in_field (const sibling_t *sibling)
+{
+    return sibling->field.size > 0 && !(sibling->flags & SIBLING_DELETED);
+}
+
+bool object_has_fields (const object_t *object)
+{
+    for (size_t i = 0; i < object->siblings.count; i++)
+        if (s_in_field (&object->siblings.items[i]))
+            return true;
+    return false;
+}
+
+size_t object_versions (const object_t *object, bytes_t field)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < object->siblings.count; i++)
+        count += bytes_equal (object->siblings.items[i].field, field) &&
+                 !(object->siblings.items[i].flags & SIBLING_DELETED);
+    return count;
+}
+
+size_t object_fields (const object_t *object, size_t *most)
+{
+    bytes_map_t names;
+    size_t count = 0;
+    *most = object_versions (object, bytes_view (NULL, 0));
+    bytes_map_init (&names, object->siblings.count);
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        if (!s_in_field (&object->siblings.items[i]))
+            continue;
+        uint32_t *versions = bytes_map_add (&names, object->siblings.items[i].field, 0);
+        count += ++*versions == 1;
+        *most = *versions > *most ? *versions : *most;
+    }
+    bytes_map_clear (&names);
+    return count;
+}
+
+uint64_t object_ends (const object_t *object)
+{
+    uint64_t first = UINT64_MAX;
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        uint64_t ends = object->siblings.items[i].ends;
+        if (ends > 0 && ends < first)
+            first = ends;
+    }
+    return first;
+}
+
+const sibling_t *object_find_put (const object_t *object, bytes_t field, bytes_t put_id,
+                                  uint8_t flags)
+{
+    if (put_id.size == 0)
+        return NULL;
+    for (size_t i = 0; i < object->siblings.count; i++)
+        if (bytes_equal (object->siblings.items[i].put_id, put_id) &&
+            (object->siblings.items[i].flags & ~SIBLING_RENEWED) == flags &&
+            bytes_equal (object->siblings.items[i].field, field))
+            return &object->siblings.items[i];
+    return NULL;
+}
+
+/*  Whether a write applies its context to its field alone. A delete without a field applies to all
+ *  fields. */
+static bool s_is_scoped (const write_t *write)
+{
+    return write->field.size > 0 || (write->fields && !(write->flags & SIBLING_DELETED));
+}
+
+/*  Whether a put of a field has the sibling's value, and expires no earlier. */
+static bool s_is_renewed (const sibling_t *sibling, const write_t *write)
+{
+    bool longer = write->ends == 0 || (sibling->ends > 0 && sibling->ends <= write->ends);
+    bool older = write->spared_hlc == 0 || sibling->hlc < write->spared_hlc;
+    return write->dot.counter > 0 && longer && older && sibling->flags == write->flags &&
+           bytes_equal (sibling->value, write->value);
+}
+
+bool object_is_replaced (const sibling_t *sibling, const void *argument)
+{
+    const write_t *write = argument;
+    if (sibling->flags & SIBLING_DAMAGED)
+        return true;
+    if (sibling->flags & SIBLING_END)
+        return !s_is_scoped (write) && object_covers (write->context, sibling);
+    if (s_is_scoped (write) && !bytes_equal (sibling->field, write->field))
+        return false;
+    if ((write->flags & SIBLING_LATEST) && (sibling->flags & SIBLING_LATEST))
+        return true;
+    return context_covers_in (write->context, sibling->field, sibling->dot) ||
+           (write->field.size > 0 && s_is_renewed (sibling, write));
+}
+
+static int s_by_put (const void *a, const void *b)
+{
+    const sibling_t *one = a, *other = b;
+    int order = bytes_compare (one->put_id, other->put_id);
+    return order != 0 ? order : bytes_compare (one->field, other->field);
+}
+
+/*  Drops siblings that have the put_id and the field of a dropped sibling. One put_id may have
+ *  served several fields. Shares with one origin are no twins: they hold different adds. */
+static void s_drop_twins (const object_t *local, sibling_list_t *kept)
+{
+    sibling_t *gone = memory_new (local->siblings.count - kept->count, sizeof *gone);
+    size_t dropped = 0, count = 0;
+    for (size_t i = 0, next = 0; i < local->siblings.count; i++) {
+        const sibling_t *sibling = &local->siblings.items[i];
+        if (next < kept->count && context_compare_dots (kept->items[next].dot, sibling->dot) == 0)
+            next++;
+        else if (sibling->put_id.size > 0 && !(sibling->flags & SIBLING_SHARE))
+            gone[dropped++] = *sibling;
+    }
+    qsort (gone, dropped, sizeof *gone, s_by_put);
+    for (size_t i = 0; i < kept->count; i++)
+        if (bsearch (&kept->items[i], gone, dropped, sizeof *gone, s_by_put) == NULL)
+            kept->items[count++] = kept->items[i];
+    kept->count = count;
+    free (gone);
+}
+
+void object_keep (const object_t *local, object_goes_fn *goes, const void *argument,
+                  sibling_list_t *kept)
+{
+    kept->items = memory_new (local->siblings.count + 1, sizeof *kept->items);
+    for (size_t i = 0; i < local->siblings.count; i++)
+        if (!goes (&local->siblings.items[i], argument))
+            kept->items[kept->count++] = object_lend (&local->siblings.items[i]);
+    if (kept->count > 0 && kept->count < local->siblings.count)
+        s_drop_twins (local, kept);
+}
+
+/*  The argument is the time. */
+static bool s_has_ended (const sibling_t *sibling, const void *argument)
+{
+    const uint64_t *wall_ms = argument;
+    return sibling->ends > 0 && sibling->ends <= *wall_ms;
+}
+
+void object_expire (const object_t *object, uint64_t wall_ms, object_t *result)
+{
+    *result = ballot_keep (object);
+    codec_copy (&context_schema, &object->context, &result->context);
+    sibling_list_t live = {0};
+    object_keep (object, s_has_ended, &wall_ms, &live);
+    result->siblings.items = memory_new (object->siblings.count, sizeof (sibling_t));
+    for (size_t i = 0, next = 0; i < object->siblings.count; i++) {
+        sibling_t sibling = object_lend (&object->siblings.items[i]);
+        if (next < live.count && context_compare_dots (live.items[next].dot, sibling.dot) == 0)
+            next++;
+        else if (sibling.field.size > 0)
+            continue;
+        else if (sibling.ends > 0) { /* a twin that was renewed has none */
+            sibling.flags |= SIBLING_DELETED;
+            sibling.value = bytes_view (NULL, 0);
+            sibling.ends = 0;
+        }
+        result->siblings.items[result->siblings.count++] = sibling;
+    }
+    free (live.items);
+}
+
+void object_insert (sibling_list_t *siblings, sibling_t sibling)
+{
+    size_t at = siblings->count;
+    while (at > 0 && context_compare_dots (siblings->items[at - 1].dot, sibling.dot) > 0) {
+        siblings->items[at] = siblings->items[at - 1];
+        at--;
+    }
+    siblings->items[at] = sibling;
+    siblings->count++;
+}
+
+static int s_by_dot (const void *a, const void *b)
+{
+    return context_compare_dots (((const sibling_t *) a)->dot, ((const sibling_t *) b)->dot);
+}
+
+void object_sort (sibling_list_t *siblings)
+{
+    if (siblings->count > 1)
+        qsort (siblings->items, siblings->count, sizeof *siblings->items, s_by_dot);
+}
+
+/*  The context of a reply about one field: the request's, joined with the state's for that field.
+ *  It excepts the siblings that the client has neither seen nor made. */
+static void s_reply_field (const object_t *state, const write_t *write, const dot_t *made,
+                           context_t *reply)
+{
+    context_t own;
+    context_restrict (&state->context, write->field, &own);
+    for (size_t i = 0; i < state->siblings.count; i++) {
+        const sibling_t *sibling = &state->siblings.items[i];
+        if (context_compare_dots (sibling->dot, *made) != 0 &&
+            bytes_equal (sibling->field, write->field) &&
+            !context_covers_in (write->context, write->field, sibling->dot))
+            context_except_in (&own, write->field, sibling->dot);
+    }
+    context_join (write->context, &own, reply);
+    context_clear (&own);
+}
+
+/*  The context of a reply: the request's, joined with the state's. It excepts the siblings that the
+ *  client has neither seen nor made. */
+static void s_reply (const object_t *state, const context_t *seen, const dot_t *made,
+                     context_t *reply)
+{
+    /* A repeated put may carry a context that its first attempt did not have. */
+    context_join (&state->context, seen, reply);
+    dot_list_t unseen = {0};
+    for (size_t i = 0; i < state->siblings.count; i++) {
+        dot_t dot = state->siblings.items[i].dot;
+        bool own = made != NULL && context_compare_dots (dot, *made) == 0;
+        if (!own && !context_covers (seen, dot)) {
+            unseen.items = memory_grow (unseen.items, unseen.count, sizeof *unseen.items);
+            unseen.items[unseen.count++] = dot;
+        }
+    }
+    context_except_all (reply, &unseen);
+    free (unseen.items);
+}
+
+/*  The same for a put. */
+static void s_reply_put (const object_t *state, const write_t *write, const dot_t *made,
+                         context_t *reply)
+{
+    if (s_is_scoped (write) || object_has_fields (state))
+        s_reply_field (state, write, made, reply);
+    else
+        s_reply (state, write->context, made, reply);
+}
+
+/*  The state's context after a write: joined with the write's, for its field or for all fields. */
+static void s_remember (const context_t *local, const write_t *write, context_t *result)
+{
+    if (!s_is_scoped (write)) {
+        context_join (local, write->context, result);
+        return;
+    }
+    context_t seen;
+    context_restrict (write->context, write->field, &seen);
+    context_join (local, &seen, result);
+    context_clear (&seen);
+}
+
+static void s_same (const object_t *local, object_t *result)
+{
+    static const object_t empty = {.siblings = {NULL, 0}};
+    object_merge (local, &empty, result);
+}
+
+bool object_mint (const object_t *local, const write_t *write, object_t *result, context_t *reply)
+{
+    const sibling_t *made = object_find_put (local, write->field, write->put_id, write->flags);
+    if (made != NULL) {
+        s_same (local, result);
+        s_reply_put (result, write, &made->dot, reply);
+        return false;
+    }
+    *result = ballot_keep (local);
+    object_keep (local, object_is_replaced, write, &result->siblings);
+    object_insert (&result->siblings, (sibling_t){
+                                          .dot = write->dot,
+                                          .put_id = bytes_lend (write->put_id),
+                                          .hlc = write->hlc,
+                                          .flags = write->flags,
+                                          .ends = write->ends,
+                                          .note = write->note,
+                                          .value = bytes_lend (write->value),
+                                          .field = bytes_lend (write->field),
+                                      });
+    s_remember (&local->context, write, &result->context);
+    context_add (&result->context, write->dot);
+    s_reply_put (result, write, &write->dot, reply);
+    return true;
+}
+
+bool object_delete (const object_t *local, const context_t *context, object_t *result,
+                    context_t *reply)
+{
+    write_t write = {.context = context};
+    *result = ballot_keep (local);
+    object_keep (local, object_is_replaced, &write, &result->siblings);
+    context_join (&local->context, context, &result->context);
+    if (object_has_fields (local)) /* the client has seen no more than it had */
+        codec_copy (&context_schema, context, reply);
+    else
+        s_reply (result, context, NULL, reply);
+    return result->siblings.count != local->siblings.count ||
+           !context_includes (&local->context, context);
+}
+
+bool object_delete_field (const object_t *local, const context_t *context, bytes_t field,
+                          object_t *result, context_t *reply)
+{
+    write_t write = {.context = context, .field = field};
+    *result = ballot_keep (local);
+    object_keep (local, object_is_replaced, &write, &result->siblings);
+    s_remember (&local->context, &write, &result->context);
+    codec_copy (&context_schema, context, reply);
+    return result->siblings.count != local->siblings.count ||
+           !context_includes (&local->context, &result->context);
+}
+
+void object_adapt (object_t *object, bool latest)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        sibling_t sibling = object->siblings.items[i];
+        if ((sibling.flags & SIBLING_DAMAGED) ||
+            (!latest && (sibling.flags & SIBLING_DELETED) && (sibling.flags & SIBLING_LATEST)))
+            continue;
+        bool is_value = !(sibling.flags & (SIBLING_SHARE | SIBLING_DELETED));
+        bool wins =
+            latest && sibling.field.size == 0 && (is_value || (sibling.flags & SIBLING_LATEST));
+        sibling.flags =
+            (uint8_t) (wins ? sibling.flags | SIBLING_LATEST : sibling.flags & ~SIBLING_LATEST);
+        object->siblings.items[kept++] = sibling;
+    }
+    object->siblings.count = kept;
+    s_keep_latest (&object->siblings);
+}

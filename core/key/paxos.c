@@ -1,0 +1,103 @@
+/*  paxos.c - see paxos.h. */
+#include "paxos.h"
+
+#include "core/hash.h"
+#include "key_end.h"
+
+static uint64_t s_digest (uint64_t digest, dot_t dot, uint64_t expires_ms)
+{
+    const uint64_t words[] = {digest, dot.actor, dot.counter, expires_ms};
+    uint8_t bytes[sizeof words];
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++)
+        bytes_write_number (bytes + 8 * i, words[i], 8);
+    return hash_bytes (bytes_view (bytes, sizeof bytes));
+}
+
+revision_tag_t paxos_tag (const object_t *object, uint64_t key_hash, uint64_t time_ms)
+{
+    uint64_t versions = key_hash, marks = 0;
+    bool has_counter = false;
+    key_expiries_t ends;
+    key_end_collect (object, &ends);
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *sibling = &object->siblings.items[i];
+        if (sibling->flags & SIBLING_MARK) /* A mark changes the value of a counter. */
+            marks = s_digest (marks, sibling->dot, 0);
+        uint64_t expires_ms =
+            sibling->flags & SIBLING_DELETED ? 0 : key_end_expiry (&ends, sibling);
+        if (expires_ms <= time_ms)
+            continue;
+        versions = s_digest (versions, sibling->dot, expires_ms);
+        has_counter = has_counter || (sibling->flags & SIBLING_SHARE);
+    }
+    return (revision_tag_t){revisions_last (object->revisions),
+                            has_counter ? versions ^ marks : versions};
+}
+
+bytes_t paxos_encode_tag (revision_tag_t tag)
+{
+    uint8_t bytes[LIMIT_TAG_BYTES];
+    bytes_write_number (bytes, tag.revision, 8);
+    bytes_write_number (bytes + 8, tag.digest, 8);
+    return bytes_copy (bytes, sizeof bytes);
+}
+
+revision_tag_t paxos_decode_tag (bytes_t bytes)
+{
+    return (revision_tag_t){bytes_read_number (bytes.data, 8),
+                            bytes_read_number (bytes.data + 8, 8)};
+}
+
+void paxos_base (const object_t *seen, object_t *base)
+{
+    object_t data = ballot_strip (seen), proposal;
+    data.revisions = bytes_lend (seen->revisions);
+    object_decode (seen->proposal, &proposal); /* A malformed proposal decodes as empty. */
+    object_merge (&data, &proposal, base);
+    object_clear (&proposal);
+}
+
+ballot_t paxos_next_ballot (const object_t *seen, uint64_t time_us, uint64_t id)
+{
+    uint64_t us = time_us > seen->promise_us ? time_us : seen->promise_us + 1;
+    return (ballot_t){us < INT64_MAX ? us : INT64_MAX, id};
+}
+
+bytes_t paxos_promise (ballot_t ballot)
+{
+    return object_encode (&(object_t){.promise_us = ballot.us, .promise_id = ballot.id});
+}
+
+static bytes_t s_accepted (ballot_t ballot, object_t object, bytes_t proposal)
+{
+    object.promise_us = object.accepted_us = ballot.us;
+    object.promise_id = object.accepted_id = ballot.id;
+    object.proposal = bytes_lend (proposal);
+    return object_encode (&object);
+}
+
+bytes_t paxos_propose (ballot_t ballot, bytes_t value)
+{
+    return s_accepted (ballot, (object_t){0}, value);
+}
+
+bytes_t paxos_commit (ballot_t ballot, bytes_t value)
+{
+    object_t data;
+    object_decode (value, &data);
+    bytes_t state = s_accepted (ballot, data, bytes_view (NULL, 0));
+    object_clear (&data);
+    return state;
+}
+
+paxos_verdict_t paxos_judge (const paxos_write_t *write, bytes_t revisions, revision_tag_t tag)
+{
+    if (revisions_find (revisions, write->id).revision > 0)
+        return PAXOS_DONE;
+    if (tag.revision == write->tag.revision && (write->merges || tag.digest == write->tag.digest))
+        return PAXOS_APPLY;
+    /* A try can only make the revision after its tag. If another write made it, all tries fail. */
+    if (!write->doubtful || revisions_follow (revisions, write->tag.revision))
+        return PAXOS_CHANGED;
+    return revisions_dropped (revisions) > write->tag.revision ? PAXOS_FORGOTTEN : PAXOS_OVERRULE;
+}

@@ -1,0 +1,68 @@
+/*  witness.h - lets one delete remove all versions of a write that was tried more than once.
+ *
+ *  Two homes may each mint a version of one put. A client's context covers only one of these twins,
+ *  so the other would return after a delete. A repeated write therefore gets a witness in each
+ *  field: a sibling without a value, whose dot follows from the put_id and the field. Contexts
+ *  cover it like any version. A version goes if its witness is covered and absent. That stays
+ *  true in every later merge, so the merge keeps its laws.
+ *
+ *  Code that removes a witness thus removes its value on all nodes.
+ *
+ *  Release 0.5.0 keeps a witness like any version without a value. It would prune one with
+ *  SIBLING_DELETED alone, and would take one with a put_id for the first of the twins.
+ */
+#ifndef CARTWHEEL_WITNESS_H
+#define CARTWHEEL_WITNESS_H
+
+#include "core/hash.h"
+#include "object.h"
+
+#define WITNESS_FLAGS (SIBLING_DELETED | SIBLING_RENEWED)
+#define WITNESS_COUNTER_BITS 62u    /* This bit is set only in the counter of a witness. */
+#define WITNESS_IDS_COUNT 32u       /* A put tries at most this many put_ids (witness_next_id). */
+#define WITNESS_ENTRIES_COUNT 2048u /* No witness is added to a context beyond this size. */
+
+/*  Returns true if a dot, or an entry of a context, is that of a witness. */
+static inline bool witness_is (dot_t dot)
+{
+    return dot.counter >> WITNESS_COUNTER_BITS == 1;
+}
+
+/*  Returns the dot counter that all witnesses of a field share. */
+static inline uint64_t witness_counter (bytes_t field)
+{
+    return UINT64_C (1) << WITNESS_COUNTER_BITS | hash_bytes (field) >> (64 - WITNESS_COUNTER_BITS);
+}
+
+/*  Returns the dot of a put's witness. Its actor is a hash of the put_id (16 bytes) and counter. */
+dot_t witness_dot (bytes_t put_id, bytes_t field);
+
+/*  Returns true if the sibling may have a witness: it is the value of a put, expired or not. */
+bool witness_applies (const sibling_t *sibling);
+
+/*  Adds a witness for each value of that put_id, only in `field` unless that is NULL, and makes
+ *  `reply` cover them. Returns the owned state, or empty bytes if nothing changes. Values under
+ *  last-write-wins get no witness: a merge that could drop the newest would not be associative. */
+bytes_t witness_add (bytes_t state, bytes_t put_id, const bytes_t *field, context_t *reply);
+
+/*  If the context covers a witness of `put_id`, derives the next put_id in place and returns true.
+ *  The client has then read the key since an earlier try. Under the old put_id, the new version
+ *  would be removed at once, along with all that the client has read. */
+bool witness_next_id (const context_t *context, uint8_t put_id[LIMIT_PUT_ID_BYTES]);
+
+/*  Makes the object's context with the witnesses that its values may have elsewhere. A write with
+ *  that context removes their twins too. The context grows to LIMIT_IDLE_COUNT entries at most, so
+ *  that it stays small during a long outage. The caller clears `context`. */
+void witness_presume (const object_t *object, context_t *context);
+
+/*  Like context_includes, but it ignores the floor's witnesses, which may be only presumed. */
+bool witness_meets_floor (const context_t *context, const context_t *floor);
+
+/*  Drops the versions whose witness was removed. */
+void witness_filter (object_t *object);
+
+/*  Works as witness_filter after a mint, and also removes the witnesses whose value is gone. They
+ *  stay while the context has exceptions, because one of those may be the value. */
+void witness_settle (object_t *object);
+
+#endif

@@ -1,0 +1,167 @@
+/*  test_changes.c - several changes, marks and renewals, on replicas that merge in any order. */
+#include <criterion/criterion.h>
+
+#include "messages/memory.h"
+#include "core/key/changes.h"
+#include "core/key/key_end.h"
+#include "core/key/mark.h"
+#include "core/rng.h"
+
+#define STEPS 50u
+
+typedef struct {
+    bytes_t state;
+    dot_t last; /* of its actor */
+} home_t;
+
+static object_t s_open (bytes_t state)
+{
+    object_t object;
+    cr_assert_eq (object_decode (state, &object), 0);
+    return object;
+}
+
+/*  Takes the object. */
+static void s_store (bytes_t *state, object_t *object)
+{
+    bytes_t next = object_encode (object);
+    object_clear (object);
+    bytes_clear (state);
+    *state = next;
+}
+
+static void s_merge (bytes_t *state, bytes_t other)
+{
+    bytes_t merged = object_merge_states (*state, other);
+    if (merged.size > 0) {
+        bytes_clear (state);
+        *state = merged;
+    }
+}
+
+/*  A write by a client that has read the state `read`. */
+static void s_write (home_t *home, changes_t changes, bytes_t read)
+{
+    object_t local = s_open (home->state), seen = s_open (read), result;
+    changer_t changer = {
+        .context = &seen.context,
+        .shares = mark_carry (&seen, NULL),
+        .put_id = context_dot_as_id ((dot_t){home->last.counter + 1000, home->last.actor}),
+        .dots = {home->last.actor, &home->last.counter},
+        .hlc = object_hlc (&local) + object_hlc (&seen) + 1};
+    cr_assert (changes_apply (&changes, &changer, &local, &result));
+    s_store (&home->state, &result);
+    bytes_clear (&changer.shares);
+    bytes_clear (&changer.put_id);
+    object_clear (&local);
+    object_clear (&seen);
+}
+
+static int64_t s_count (bytes_t state, bytes_t field)
+{
+    object_t object = s_open (state);
+    int64_t sum;
+    share_sum (&object, field, &sum);
+    object_clear (&object);
+    return sum;
+}
+
+/*  Each add has a bit of its own, so a count says which adds it holds. */
+static void s_count_at_random (rng_t *rng)
+{
+    home_t homes[3] = {{.last.actor = 1}, {.last.actor = 2}, {.last.actor = 3}};
+    bytes_t past[STEPS + 1] = {{0}}, fields[2] = {bytes_text ("a"), bytes_text ("b")};
+    int64_t wanted[2] = {0, 0};
+    for (unsigned step = 0; step < STEPS; step++) {
+        home_t *home = &homes[rng_below (rng, 3)];
+        uint64_t chance = rng_below (rng, 20), which = rng_below (rng, 2);
+        bytes_t read = past[step - rng_below (rng, step < 8 ? step + 1 : 8)], all = {0};
+        edit_t edit = {.kind = chance < 8 ? EDIT_ADD : EDIT_DELETE,
+                       .field = fields[which],
+                       .amount = 1ll << step};
+        if (chance == 8) {
+            edit.field = (bytes_t){0};
+            wanted[!which] &= ~s_count (read, fields[!which]);
+        }
+        if (chance < 12) {
+            s_write (home, (changes_t){.edits = {&edit, 1}}, read);
+            wanted[which] = chance < 8 ? wanted[which] | edit.amount
+                                       : wanted[which] & ~s_count (read, fields[which]);
+        } else if (chance == 12)
+            home->last = (dot_t){.actor = 10 + step};
+        else
+            s_merge (&home->state, read);
+        s_merge (&past[step + 1], home->state);
+        for (unsigned i = 0; i < 3; i++)
+            s_merge (&all, homes[(step + i) % 3].state);
+        for (unsigned i = 0; i < 2; i++)
+            cr_assert_eq (s_count (all, fields[i]), wanted[i]);
+        bytes_clear (&all);
+    }
+    for (unsigned i = 0; i <= STEPS; i++)
+        bytes_clear (&past[i]);
+    for (unsigned i = 0; i < 3; i++)
+        bytes_clear (&homes[i].state);
+}
+
+Test (changes, a_count_has_the_adds_that_no_delete_has_read)
+{
+    rng_t rng;
+    rng_seed (&rng, 1);
+    for (int round = 0; round < 1000; round++)
+        s_count_at_random (&rng);
+}
+
+static uint64_t s_last_of_both (bytes_t a, bytes_t b)
+{
+    object_t one = s_open (a), other = s_open (b), both;
+    object_merge (&one, &other, &both);
+    uint64_t last_ms = key_end_last (&both, NULL);
+    object_clear (&both);
+    object_clear (&one);
+    object_clear (&other);
+    return last_ms;
+}
+
+Test (changes, a_renewal_wins_over_an_owner_that_missed_it_but_not_over_a_delete)
+{
+    home_t renewed = {.last.actor = 1}, deleted = {.last.actor = 2};
+    edit_t login = {.kind = EDIT_PUT, .value = bytes_text ("anna"), .ends = 100}, logout = {0};
+    bytes_t away = {0};
+    s_write (&renewed, (changes_t){.edits = {&login, 1}}, away);
+    s_write (&deleted, (changes_t){.edits = {&logout, 1}}, renewed.state);
+    object_t before = s_open (renewed.state), expired;
+    object_expire (&before, 100, &expired);
+    s_store (&away, &expired);
+    object_clear (&before);
+    cr_assert_eq (s_last_of_both (renewed.state, away), 0);
+    s_write (&renewed, (changes_t){.ends = 500}, (bytes_t){0});
+    cr_assert_eq (s_last_of_both (renewed.state, away), 500);
+    cr_assert_eq (s_last_of_both (away, renewed.state), 500);
+    cr_assert_eq (s_last_of_both (renewed.state, deleted.state), 0);
+    bytes_clear (&away);
+    bytes_clear (&renewed.state);
+    bytes_clear (&deleted.state);
+}
+
+Test (changes, the_largest_states_of_all_homes_merge)
+{
+    bytes_t all = {0}, field = bytes_text ("views");
+    sibling_t *shares = memory_new (LIMIT_VERSIONS_COUNT, sizeof *shares);
+    sibling_t one = share_make (&(addition_t){.field = field, .amount = 1}, (dot_t){0});
+    for (uint64_t actor = 1; actor <= LIMIT_REPLICAS; actor++) {
+        dot_t last = {.actor = actor};
+        for (size_t i = 0; i < LIMIT_VERSIONS_COUNT; i++) {
+            shares[i] = one;
+            shares[i].dot = (dot_t){actor, ++last.counter};
+        }
+        bytes_t state = object_encode (
+            &(object_t){.context.vv = {&last, 1}, .siblings = {shares, LIMIT_VERSIONS_COUNT}});
+        s_merge (&all, state);
+        bytes_clear (&state);
+    }
+    cr_assert_eq (s_count (all, field), LIMIT_REPLICAS * LIMIT_VERSIONS_COUNT);
+    codec_clear (&sibling_schema, &one);
+    bytes_clear (&all);
+    free (shares);
+}

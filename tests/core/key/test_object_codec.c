@@ -1,0 +1,130 @@
+/*  test_object_codec.c - the codec of states has the results of the generic one, for any input. */
+#include <criterion/criterion.h>
+
+#include "core/key/object_codec.h"
+#include "core/rng.h"
+#include "messages/memory.h"
+
+static const uint8_t s_filler[UINT16_MAX + 2] = "some bytes of a value, an id or a name";
+
+/*  A number next to a change of width. */
+static uint64_t s_number (rng_t *rng)
+{
+    static const uint64_t edges[] = {1, 127, UINT8_MAX, UINT16_MAX, UINT32_MAX, UINT64_MAX - 1};
+    return edges[rng_below (rng, 6)] + rng_below (rng, 2);
+}
+
+/*  Rarely one byte more than `most`. */
+static bytes_t s_run (rng_t *rng, size_t most)
+{
+    size_t size = rng_below (rng, 40) ? rng_below (rng, 4) : most + rng_below (rng, 2);
+    return bytes_copy (s_filler, size);
+}
+
+static dot_list_t s_dots (rng_t *rng)
+{
+    size_t count = rng_below (rng, 20) ? rng_below (rng, 3) : 15 + rng_below (rng, 2);
+    dot_list_t dots = {.items = memory_new (count, sizeof (dot_t)), .count = count};
+    for (size_t i = 0; i < dots.count; i++)
+        dots.items[i] = (dot_t){s_number (rng), rng_below (rng, 99) ? s_number (rng) : 0};
+    return dots;
+}
+
+static object_t s_object (rng_t *rng, size_t siblings, size_t value_bytes)
+{
+    object_t object = {.context = {.vv = s_dots (rng), .ex = s_dots (rng)}};
+    scope_list_t *scopes = &object.context.scopes;
+    scopes->items = memory_new (1, sizeof (scope_t));
+    if (rng_below (rng, 2))
+        scopes->items[scopes->count++] =
+            (scope_t){.field = s_run (rng, 8), .vv = s_dots (rng), .ex = s_dots (rng)};
+    object.siblings.items = memory_new (siblings, sizeof (sibling_t));
+    while (object.siblings.count < siblings)
+        object.siblings.items[object.siblings.count++] =
+            (sibling_t){.dot = {s_number (rng), rng_below (rng, 99) ? s_number (rng) : 0},
+                        .put_id = s_run (rng, LIMIT_PUT_ID_BYTES),
+                        .hlc = s_number (rng),
+                        .flags = (uint8_t) rng_below (rng, 130),
+                        .value = s_run (rng, value_bytes),
+                        .ends = rng_below (rng, 2) ? s_number (rng) : 0,
+                        .field = s_run (rng, LIMIT_FIELD_BYTES),
+                        .note = rng_below (rng, 2) ? s_number (rng) : 0};
+    switch (rng_below (rng, 9)) {                       /* The tail may end at each member. */
+    case 0: object.proposal = s_run (rng, value_bytes); /* fall through */
+    case 1: object.revisions = s_run (rng, LIMIT_REVISIONS_BYTES);     /* fall through */
+    case 2: object.accepted_id = s_number (rng);                       /* fall through */
+    case 3: object.accepted_us = s_number (rng) >> rng_below (rng, 4); /* fall through */
+    case 4: object.promise_id = s_number (rng);                        /* fall through */
+    case 5: object.promise_us = s_number (rng) >> rng_below (rng, 4); break;
+    default: break;
+    }
+    return object;
+}
+
+/*  The input is copied, so that a sanitizer sees a read past its end. */
+static bool s_decodes_alike (const uint8_t *data, size_t size)
+{
+    bytes_t input = bytes_copy (data, size);
+    object_t ours, generic;
+    bool alike =
+        object_codec_decode (input, &ours) == codec_decode (&object_schema, input, &generic, NULL);
+    alike = alike && codec_equal (&object_schema, &ours, &generic);
+    object_codec_clear (&ours);
+    object_codec_clear (&generic);
+    bytes_clear (&input);
+    return alike;
+}
+
+Test (object_codec, knows_each_member)
+{
+    cr_expect (object_schema.count == 8 && sibling_schema.count == 8 && dot_schema.count == 2,
+               "a record of a state has changed: change core/key/object_codec.c with it");
+}
+
+Test (object_codec, writes_and_reads_the_bytes_of_the_generic_codec)
+{
+    rng_t rng;
+    unsigned refused = 0;
+    rng_seed (&rng, 1);
+    for (unsigned i = 0; i < 2000; i++) {
+        object_t object = s_object (&rng, i % 19, i % 2 ? UINT8_MAX : UINT16_MAX);
+        buffer_t ours, generic;
+        buffer_init (&ours, i % 5 ? SIZE_MAX : rng_below (&rng, 600));
+        buffer_init (&generic, ours.maximum);
+        int rc = codec_encode (&object_schema, &object, &generic);
+        refused += rc != 0;
+        for (unsigned grown = 0; grown < 2; grown++) {
+            ours.size = 0;
+            cr_assert_eq (object_codec_encode (&object, &ours), rc);
+            cr_assert (bytes_equal (buffer_view (&ours), buffer_view (&generic)));
+        }
+        cr_assert (s_decodes_alike (ours.data, ours.size));
+        buffer_clear (&ours);
+        buffer_clear (&generic);
+        object_codec_clear (&object);
+    }
+    cr_expect (refused > 100 && refused < 1000, "%u", refused);
+}
+
+Test (object_codec, judges_each_truncation_and_changed_byte_as_the_generic_codec_does)
+{
+    rng_t rng;
+    size_t tried = 0;
+    rng_seed (&rng, 2);
+    while (tried < 400) {
+        object_t object = s_object (&rng, 2, 8);
+        buffer_t state;
+        buffer_init (&state, SIZE_MAX);
+        object_codec_encode (&object, &state);
+        for (size_t at = 0; at < state.size; at++, tried++) {
+            bool alike = s_decodes_alike (state.data, at);
+            for (unsigned step = 0; step <= UINT8_MAX; step++) {
+                state.data[at]++;
+                alike = alike && s_decodes_alike (state.data, state.size);
+            }
+            cr_assert (alike, "at byte %zu", at);
+        }
+        buffer_clear (&state);
+        object_codec_clear (&object);
+    }
+}
