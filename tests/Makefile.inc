@@ -80,14 +80,12 @@ include %D%/client/Makefile.inc
 include %D%/cluster/Makefile.inc
 include %D%/core/Makefile.inc
 include %D%/durability/Makefile.inc
-include %D%/follow/Makefile.inc
 include %D%/formats/Makefile.inc
 include %D%/frameworks/Makefile.inc
 include %D%/fuzz/Makefile.inc
 include %D%/install/Makefile.inc
 include %D%/lint/Makefile.inc
 include %D%/messages/Makefile.inc
-include %D%/redis/Makefile.inc
 include %D%/releases/Makefile.inc
 include %D%/runner/Makefile.inc
 include %D%/sim/Makefile.inc

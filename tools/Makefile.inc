@@ -1,11 +1,14 @@
 ##  Makefile.inc - the programs
 
 bin_PROGRAMS = cartwheeld cartwheel
-cartwheel_SOURCES =
-# It uses the node's histogram and random generator; -lm is for the charts.
-cartwheel_LDADD = libactors.a libsimulator.a libcore.a libstore.a $(client_libraries) $(MICROHTTPD_LIBS) \
-	$(EVENT_LIBS) $(OPENSSL_LIBS) $(EDIT_LIBS) -lm
-nodist_cartwheel_SOURCES =
+# libtools.a has all of `cartwheel` but main, so unit tests and fuzzers can call any module.
+noinst_LIBRARIES += libtools.a
+libtools_a_SOURCES =
+nodist_libtools_a_SOURCES =
+# The tools use the node's histogram and random generator; -lm is for the charts.
+tools_libraries = libtools.a libactors.a libsimulator.a libcore.a libstore.a $(client_libraries) \
+	$(MICROHTTPD_LIBS) $(EVENT_LIBS) $(OPENSSL_LIBS) $(EDIT_LIBS) -lm
+cartwheel_LDADD = $(tools_libraries)
 EXTRA_DIST += \
 	%D%/README.md \
 	%D%/cluster \
@@ -14,21 +17,12 @@ EXTRA_DIST += \
 	%D%/package \
 	%D%/setup
 
-include %D%/admin/Makefile.inc
-include %D%/bench/Makefile.inc
+include %D%/backup/Makefile.inc
 include %D%/cli/Makefile.inc
+include %D%/commands/Makefile.inc
 include %D%/common/Makefile.inc
 include %D%/daemon/Makefile.inc
-include %D%/export/Makefile.inc
-include %D%/follow/Makefile.inc
-include %D%/gateway/Makefile.inc
-include %D%/http/Makefile.inc
-include %D%/keys/Makefile.inc
-include %D%/redis/Makefile.inc
-include %D%/simulate/Makefile.inc
-include %D%/status/Makefile.inc
-include %D%/tour/Makefile.inc
-include %D%/web/Makefile.inc
+include %D%/gateways/Makefile.inc
 
 # The installed name of tools/cluster.
 bin_SCRIPTS = cartwheel-cluster

@@ -78,7 +78,7 @@ class Checkers(harness.Case):
     def test_each_file_is_linted(self):
         self.said(0, "tests/lint/run", "tests/one")
         new = {"tools/new": BAD_SHELL, "tests/new.sh": "cd $1\n", "tests/new.mjs": BAD_JAVASCRIPT,
-               "client/new.js": "document.close();\n", "tools/web/page/new.js": "process.exit();\n",
+               "client/new.js": "document.close();\n", "tools/gateways/web/page/new.js": "process.exit();\n",
                "tools/new.py": UNTYPED, "docs/script": "#!/usr/bin/python3\n" + UNTYPED}
         for name, text in new.items():
             self.write(name, text)

@@ -506,15 +506,15 @@ class Usage(harness.Case):
     def test_each_command_reads_its_own_rows(self):
         """Options are read by name, so the compiler finds neither a mistyped name nor an unused row."""
         common = set(re.findall(r"^  (--\S+)", Ran("--help").out.decode(), re.M))
-        paths = glob.glob(os.path.join(os.environ["CARTWHEEL_SOURCE"], "tools/*/cmd_*.c"))
+        paths = glob.glob(os.path.join(os.environ["CARTWHEEL_SOURCE"], "tools/**/cmd_*.c"), recursive=True)
         self.assertGreater(len(paths), 20)
-        parts = {"cmd_import.c": "follow/moment_import.c", "cmd_export.c": "follow/follow_export.c"}
+        parts = {"cmd_import.c": "moment_import.c", "cmd_export.c": "follow_export.c"}
         for path in paths:
             files, shared = [Path(path)], common
             if files[0].name == "cmd_redis.c":  # the whole folder is this command
                 files, shared = files[0].parent.glob("*.c"), {*common, "--tls-certificate", "--tls-key", "--users"}
             elif files[0].name in parts:
-                files.append(files[0].parents[1] / parts[files[0].name])
+                files.append(files[0].parent / parts[files[0].name])
             source = "".join(one.read_text(encoding="utf-8") for one in files)
             source = source.replace("key_field (", '(options, "--field"')
             source = source.replace("decided_option (", '(options, "--if-unchanged"').replace("DECIDED_OPTION", '"--if-unchanged"')

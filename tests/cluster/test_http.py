@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """test_http.py - `cartwheel http` as programs in any language meet it.
 
-docs/http.md and tools/http/openapi.json are what it is held to. All answers are noted, and the last test
+docs/http.md and tools/gateways/http/openapi.json are what it is held to. All answers are noted, and the last test
 compares them with the OpenAPI document, both ways. A node that answers as it is told (fakes.py) brings
 up what a cluster in good health never says.
 
@@ -518,7 +518,7 @@ class Http(ClusterCase):
 
     def test_z_the_document_is_what_is_served(self):
         document = self.http.json("GET", "/openapi.json")
-        with open(os.path.join(SOURCE, "tools/http/openapi.json"), encoding="utf-8") as file:
+        with open(os.path.join(SOURCE, "tools/gateways/http/openapi.json"), encoding="utf-8") as file:
             self.assertEqual(json.load(file), document)
         paths = document["paths"]
         self.assertEqual({path: tuple(name for name in paths[path] if name != "parameters") for path in paths}, METHODS)

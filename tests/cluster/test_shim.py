@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """test_shim.py - the shim of libzmq's system calls: its symbols, its switch, reset connections, and a static link.
 
-tests/tools/test_syscall_shim.c tests its functions.
+tests/tools/daemon/test_syscall_shim.c tests its functions.
 """
 import os
 import socket

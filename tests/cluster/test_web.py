@@ -268,7 +268,7 @@ class Cluster3(ClusterCase):
         for path in re.findall(r'(?:href|src)="([^"#]+)"', body.decode()):
             if path != "data:,":
                 self.assertEqual(self.web.ask(urllib.parse.urljoin("/", path))[0], 200, path)
-        for name in os.listdir(os.path.join(SOURCE, "tools/web/page")):
+        for name in os.listdir(os.path.join(SOURCE, "tools/gateways/web/page")):
             if name.endswith(".js"):
                 self.assertEqual(self.web.ask("/" + name)[0], 200, name)
 

@@ -92,7 +92,7 @@ class Complaints(harness.Case):
     def test_each_sentence_is_in_the_file(self):
         said = ""
         tools = os.path.join(SOURCE, "tools")
-        for path in sorted(glob.glob(tools + "/*/*.c")):
+        for path in sorted(glob.glob(tools + "/**/*.c", recursive=True)):
             pattern = PIECES if os.path.basename(path) == "health.c" else COMPLAINTS
             with open(path, encoding="utf-8") as file:
                 sentences = [readable(function, arguments) for function, arguments in pattern.findall(file.read())]
@@ -113,7 +113,7 @@ class Manual(harness.Case):
     options = None
 
     def test_it_has_each_redis_command(self):
-        sources = "".join(path.read_text(encoding="utf-8") for path in Path(SOURCE, "tools/redis").glob("on_*.c"))
+        sources = "".join(path.read_text(encoding="utf-8") for path in Path(SOURCE, "tools/gateways/redis").glob("on_*.c"))
         tables = "".join(re.findall(r"(?ms)^const verb_t .*?};", sources))
         served = set(re.findall(r'\{"(\w+)", -?\d', tables.upper()))
         self.assertGreater(len(served), 60)

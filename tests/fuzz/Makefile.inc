@@ -26,12 +26,9 @@ EXTRA_libfuzz_a_SOURCES = \
 	%D%/fuzz_shell_line.c
 
 fuzzers = $(EXTRA_libfuzz_a_SOURCES:.c=)
-CLEANFILES += libfuzz.a libcommands.a $(fuzzers)
-# A fuzzer may call any module of `cartwheel`. From an archive, the linker takes only what it needs.
-libcommands.a: $(cartwheel_OBJECTS)
-	$(AM_V_AR)rm -f $@ && $(AR) crs $@ $(filter-out %/main.$(OBJEXT),$^)
-$(fuzzers): %: %.$(OBJEXT) libfuzz.a libcommands.a $(filter %.a,$(cartwheel_LDADD))
-	$(AM_V_CCLD)$(LINK) -fsanitize=fuzzer $< libfuzz.a libcommands.a $(cartwheel_LDADD)
+CLEANFILES += libfuzz.a $(fuzzers)
+$(fuzzers): %: %.$(OBJEXT) libfuzz.a $(filter %.a,$(tools_libraries))
+	$(AM_V_CCLD)$(LINK) -fsanitize=fuzzer $< libfuzz.a $(tools_libraries)
 
 # A build without --enable-fuzzers makes one with it, in fuzz-build/.
 FUZZ_SECONDS = 60

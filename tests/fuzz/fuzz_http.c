@@ -8,8 +8,8 @@
 
 #include "messages/limits.h"
 #include "messages/memory.h"
-#include "tools/http/input.h"
-#include "tools/http/tag.h"
+#include "tools/gateways/http/input.h"
+#include "tools/gateways/http/tag.h"
 
 int LLVMFuzzerTestOneInput (const uint8_t *data, size_t size);
 

@@ -8,8 +8,8 @@
 
 #include "messages/memory.h"
 #include "messages/request.h"
-#include "tools/redis/resp_parser.h"
-#include "tools/redis/verb.h"
+#include "tools/gateways/redis/resp_parser.h"
+#include "tools/gateways/redis/verb.h"
 
 int LLVMFuzzerTestOneInput (const uint8_t *data, size_t size);
 

@@ -2,7 +2,7 @@
 import js from '@eslint/js';
 import globals from 'globals';
 
-const page = 'tools/web/page/**';
+const page = 'tools/gateways/web/page/**';
 
 /** @type {import('eslint').Linter.Config[]} */
 export default [

@@ -1,6 +1,6 @@
 """circles.py FOLDER ... - finds circles of calls, and of headers, between the files of each folder.
 
-Calls are followed into subfolders too.
+Calls are followed into subfolders too. The subfolders must not include each other in a circle either.
 A file calls another one if it names a function that the other one defines and that is not static.
 Prints each circle, with a call or an include for each of its steps. Prints nothing if there is none.
 """
@@ -11,6 +11,7 @@ import sys
 NOISE = re.compile(r'/\*.*?\*/|"(?:[^"\\\n]|\\.)*"', re.S)
 FUNCTION = re.compile(r'^(?!static\b)[a-z_][^;{}()=#]*?\b(\w+) \([^;{}]*\)\n\{', re.M)
 INCLUDE = re.compile(r'^#include "(?:[^"]*/)?([^"/]+)"', re.M)
+FOLDER_INCLUDE = re.compile(r'^#include "([^"]*)/([^"/]+)"', re.M)
 
 
 def calls(folder):
@@ -32,6 +33,17 @@ def includes(folder):
                    if name in headers and name != file} for file, text in headers.items()}
 
 
+def folder_includes(folder):
+    """Which subfolder includes which, in the same form. Such an include has the whole path."""
+    steps = {}
+    for path in sorted(folder.glob('*/**/*.[ch]')):
+        others = steps.setdefault(str(path.parent), {})
+        for other, name in FOLDER_INCLUDE.findall(path.read_text()):
+            others.setdefault(other, f'{path.name} includes {name}')
+    return {one: {other: why for other, why in others.items() if other in steps and other != one}
+            for one, others in steps.items()}
+
+
 def way(steps, start, end):
     """The shortest way from one file to another, without the first one, or None."""
     ways = [[start]]
@@ -48,7 +60,7 @@ def way(steps, start, end):
 
 def main():
     for folder in map(pathlib.Path, sys.argv[1:]):
-        for steps in (calls(folder), includes(folder)):
+        for steps in (calls(folder), includes(folder), folder_includes(folder)):
             told = set()
             for file in steps:
                 circle = way(steps, file, file)

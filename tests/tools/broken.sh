@@ -5,7 +5,7 @@
 #      make broken-import [BROKEN='NAME ...']
 #
 #  COMPILE is the compiler with its flags. COMMAND names the objects and libraries of `cartwheel`,
-#  and FOLLOW and REPLICA those of two programs of unit tests.
+#  and BACKUP and REPLICA those of two programs of unit tests.
 set -euo pipefail
 
 here=$(cd "$(dirname "$0")" && pwd)
@@ -14,9 +14,9 @@ work=$(mktemp -d "${TMPDIR:-/tmp}/cartwheel-broken.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 [ $# -gt 0 ] || set -- "$here"/broken/*.patch
 
-s_link () { # WORDS: links the patched $source in place of its object
-    local word rest=()
-    for word in $1; do [ "$word" = "${source%.c}.o" ] || rest+=("$word"); done
+s_link () { # WORDS: links the patched $source, which hides its twin in a library
+    local rest
+    read -r -a rest <<<"$1"
     $COMPILE -I "$root" -I "$root/${source%/*}" -o "$work/cartwheel" "$work/broken.c" "${rest[@]}"
 }
 
@@ -32,7 +32,7 @@ for name in "$@"; do
         CARTWHEEL_BUILD=$work SEED=1 "$PYTHON3" "$root/tests/cluster/test_${test#*/}.py" \
             --failfast -k "${method:-test}" >"$work/log" 2>&1 || true
     else
-        if [[ $test == follow/* ]]; then s_link "$FOLLOW"; else s_link "$REPLICA"; fi
+        if [[ $test == tools/backup/* ]]; then s_link "$BACKUP"; else s_link "$REPLICA"; fi
         TMPDIR=$work "$work/cartwheel" --filter "${test##*/}/*" >"$work/log" 2>&1 || true
     fi
     if grep -qE '^AssertionError: .*against the model|: Assertion [Ff]ailed|\.[ch]:[0-9]+: failed: ' "$work/log"; then

@@ -1,6 +1,7 @@
 ##  Makefile.inc - what all commands of `cartwheel` share, and the shell
 
-cartwheel_SOURCES += \
+libtools_a_SOURCES += \
+	%D%/argument.c %D%/argument.h \
 	%D%/cmd_shell.c \
 	%D%/command.c %D%/command.h \
 	%D%/connect.c %D%/connect.h \
@@ -9,9 +10,12 @@ cartwheel_SOURCES += \
 	%D%/help.c %D%/help.h \
 	%D%/interrupt.c %D%/interrupt.h \
 	%D%/key.c %D%/key.h \
+	%D%/key_scan.c %D%/key_scan.h \
 	%D%/line_editor.c %D%/line_editor.h \
 	%D%/local_secret.c %D%/local_secret.h \
-	%D%/main.c \
 	%D%/options.c %D%/options.h \
 	%D%/pipeline.c %D%/pipeline.h \
+	%D%/regions.c %D%/regions.h \
+	%D%/roll_call.c %D%/roll_call.h \
 	%D%/shell_line.c %D%/shell_line.h
+cartwheel_SOURCES = %D%/main.c

@@ -1,11 +1,13 @@
 ##  Makefile.inc - modules of more than one program
 
-cartwheel_SOURCES += \
+libtools_a_SOURCES += \
 	%D%/archive.c %D%/archive.h \
 	%D%/atomic_file.c %D%/atomic_file.h \
 	%D%/base64.c %D%/base64.h \
 	%D%/descriptors.c %D%/descriptors.h \
 	%D%/host_address.c %D%/host_address.h \
 	%D%/json_text.c %D%/json_text.h \
+	%D%/layout.c %D%/layout.h \
 	%D%/print.c %D%/print.h \
-	%D%/progress_bar.c %D%/progress_bar.h
+	%D%/progress_bar.c %D%/progress_bar.h \
+	%D%/timestamp.c %D%/timestamp.h

@@ -54,7 +54,7 @@ int archive_open (archive_t *self, FILE *file, const char **why);
 archive_found_t archive_next (archive_t *self, archived_t *archived, const char **why);
 void archived_clear (archived_t *archived);
 
-/*  These are for a file of a continuous backup (tools/follow/backup_folder.h). It has version 2, so
+/*  These are for a file of a continuous backup (tools/backup/backup_folder.h). It has version 2, so
  *  that no program takes it for a whole export. */
 int archive_create_rounds (archive_t *self, FILE *file);
 int archive_finish_rounds (archive_t *self, const backup_rounds_t *rounds);

@@ -1,0 +1,8 @@
+##  Makefile.inc - the tests of tools/backup/
+
+unit_tests += %D%/unit
+%C%_unit_SOURCES = \
+	%D%/test_backup_folder.c \
+	%D%/test_contents.c \
+	%D%/test_tracker.c
+%C%_unit_LDADD = $(tools_test_libraries)

@@ -1,0 +1,34 @@
+##  Makefile.inc - `cartwheel export`, `import` and `watch`
+
+libtools_a_SOURCES += \
+	%D%/backup_folder.c %D%/backup_folder.h \
+	%D%/backup_writer.c %D%/backup_writer.h \
+	%D%/batch.c %D%/batch.h \
+	%D%/cluster_time.c %D%/cluster_time.h \
+	%D%/cmd_export.c \
+	%D%/cmd_import.c \
+	%D%/cmd_watch.c \
+	%D%/contents.c %D%/contents.h \
+	%D%/csv_reader.c %D%/csv_reader.h \
+	%D%/entry.c %D%/entry.h \
+	%D%/follow_export.c %D%/follow_export.h \
+	%D%/follower.c %D%/follower.h \
+	%D%/import_limits.c %D%/import_limits.h \
+	%D%/json_pairs.c %D%/json_pairs.h \
+	%D%/json_reader.c %D%/json_reader.h \
+	%D%/key_table.c %D%/key_table.h \
+	%D%/line_reader.c %D%/line_reader.h \
+	%D%/loader.c %D%/loader.h \
+	%D%/member_poll.c %D%/member_poll.h \
+	%D%/moment_import.c %D%/moment_import.h \
+	%D%/redis_import.c %D%/redis_import.h \
+	%D%/redis_source.c %D%/redis_source.h \
+	%D%/rollback.c %D%/rollback.h \
+	%D%/spool.c %D%/spool.h \
+	%D%/text_export.c %D%/text_export.h \
+	%D%/text_import.c %D%/text_import.h \
+	%D%/thinning.c %D%/thinning.h \
+	%D%/tracker.c %D%/tracker.h \
+	%D%/watcher.c %D%/watcher.h
+tools_libraries += $(CSV_LIBS) $(HIREDIS_LIBS)
+EXTRA_DIST += %D%/README.md

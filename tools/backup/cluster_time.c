@@ -1,0 +1,141 @@
+/*  cluster_time.c - see cluster_time.h. */
+#include "cluster_time.h"
+
+#include <stdio.h>
+
+#include "client/answer.h"
+#include "client/call.h"
+#include "client/clock.h"
+#include "messages/catalogue.h"
+#include "tools/common/timestamp.h"
+
+#define AGREE_MS 30000 /* The tolerance is wide, as a busy node reads others' clocks late. */
+
+/*  One node's own clock. */
+typedef struct {
+    bytes_t node;
+    uint64_t ahead_ms; /* the node's clock minus this machine's monotonic clock */
+    int64_t took_ms;   /* round trip of the request that read the clock */
+} reading_t;
+
+uint64_t cluster_time_ms (const cluster_time_t *self)
+{
+    return clock_now_us () / 1000 + self->ahead_ms;
+}
+
+static bool s_agree (uint64_t one_ms, uint64_t other_ms, int64_t within_ms)
+{
+    int64_t apart_ms = (int64_t) (one_ms - other_ms);
+    return apart_ms >= -within_ms && apart_ms <= within_ms;
+}
+
+/*  Rewrites each member's `clock_offset` as an offset from this machine's monotonic clock, and
+ *  returns that offset for the median. Nodes before 0.5.0 report no offsets, so with them only the
+ *  clock in `reading` is known. */
+static uint64_t s_relate (member_status_list_t members, const reading_t *reading)
+{
+    member_status_t *read = NULL;
+    for (size_t i = 0; i < members.count; i++)
+        if (bytes_equal (members.items[i].name, reading->node))
+            read = &members.items[i];
+    bool related = read && HAS (member_status, read, clock_offset);
+    uint64_t median_ms = reading->ahead_ms - (related ? (uint64_t) read->clock_offset : 0);
+    for (size_t i = 0; i < members.count; i++) {
+        member_status_t *member = &members.items[i];
+        if (member == read || (related && HAS (member_status, member, clock_offset)))
+            GIVE (member_status, member, clock_offset,
+                  (int64_t) (median_ms + (uint64_t) member->clock_offset));
+        else
+            member->has &= ~CODEC_BIT (member_status, clock_offset);
+    }
+    return median_ms;
+}
+
+static bool s_shows (const member_status_t *member, uint64_t ahead_ms, int64_t within_ms)
+{
+    return HAS (member_status, member, clock_offset) &&
+           s_agree ((uint64_t) member->clock_offset, ahead_ms, within_ms);
+}
+
+/*  Chooses the median if a majority of the members or this machine agrees with it, and otherwise a
+ *  member's clock that agrees with this machine. Returns false if there is neither. */
+static bool s_choose (cluster_time_t *self, member_status_list_t members, const reading_t *reading)
+{
+    self->ahead_ms = s_relate (members, reading);
+    size_t votes = 0;
+    for (size_t i = 0; i < members.count; i++)
+        votes += s_shows (&members.items[i], self->ahead_ms, AGREE_MS);
+    uint64_t here_ms = timestamp_now_ms () - clock_now_us () / 1000;
+    int64_t within_ms = AGREE_MS + reading->took_ms;
+    if (2 * votes > members.count || s_agree (self->ahead_ms, here_ms, within_ms))
+        return true;
+    for (size_t i = 0; i < members.count; i++)
+        if (s_shows (&members.items[i], here_ms, within_ms)) {
+            self->ahead_ms = (uint64_t) members.items[i].clock_offset;
+            return true;
+        }
+    return false;
+}
+
+/*  Returns true if the member judges expiry by its own clock. From 0.6.0 on a node uses the median
+ *  of the members' clocks, but with only two members that is its own clock. */
+static bool s_goes_alone (const member_status_t *member, size_t members)
+{
+    return members <= 2 || bytes_equal (member->version, bytes_text ("0.4.0")) ||
+           bytes_equal (member->version, bytes_text ("0.5.0"));
+}
+
+/*  Sets `fast` and `slow`. If all requests go to one node, `only` names it; else it is empty. */
+static void s_name_wrong (cluster_time_t *self, member_status_list_t members, bytes_t only)
+{
+    for (size_t i = 0; i < members.count; i++) {
+        const member_status_t *member = &members.items[i];
+        if (!HAS (member_status, member, clock_offset) || !s_goes_alone (member, members.count) ||
+            s_shows (member, self->ahead_ms, AGREE_MS) ||
+            (only.size > 0 && !bytes_equal (only, member->name)))
+            continue;
+        snprintf (member->clock_offset > (int64_t) self->ahead_ms ? self->fast : self->slow,
+                  sizeof self->fast, "%.*s", (int) member->name.size, member->name.data);
+    }
+}
+
+static command_exit_t s_compare (cluster_time_t *self, cw_client_t *client,
+                                 const reading_t *reading)
+{
+    answer_t answer;
+    command_exit_t result = command_ask (&answer, client, "status", NULL);
+    if (result == COMMAND_DONE) {
+        if (!s_choose (self, answer.status.members, reading)) {
+            command_say ("the clocks of %.*s and this machine differ, and too few others are known "
+                         "to tell what has expired; set the wrong clock (NTP)",
+                         (int) reading->node.size, reading->node.data);
+            result = COMMAND_REFUSED;
+        }
+        s_name_wrong (self, answer.status.members,
+                      call_count_links (client) == 1 ? reading->node : bytes_view (NULL, 0));
+    }
+    answer_clear (&answer);
+    return result;
+}
+
+command_exit_t cluster_time_ask (cluster_time_t *self, cw_client_t *client)
+{
+    answer_t answer;
+    *self = (cluster_time_t){0};
+    uint64_t sent_ms = clock_now_us () / 1000;
+    cw_status_t status = answer_ask (&answer, client, "stats", NULL);
+    /* A user who may not ask `stats` gets the time by `ping`. */
+    bool pings = status == CW_FORBIDDEN;
+    if (pings)
+        status = answer_ask (&answer, client, "ping", NULL);
+    command_exit_t result = status == CW_OK ? COMMAND_DONE : command_fail (client, status);
+    if (result == COMMAND_DONE) {
+        uint64_t got_ms = clock_now_us () / 1000;
+        reading_t reading = {pings ? answer.ping.node : answer.stats.node,
+                             (pings ? answer.ping.time : answer.stats.time) - got_ms,
+                             (int64_t) (got_ms - sent_ms)};
+        result = s_compare (self, client, &reading);
+    }
+    answer_clear (&answer);
+    return result;
+}

@@ -1,0 +1,40 @@
+/*  member_poll.h - asks each member of one region for its `changes`, and gives them to a tracker.
+ *
+ *  The region is that of the first node that answers. The members come from `status`, so the poll
+ *  goes on when every --node has left. Each member must show its name and the cluster's id: a node
+ *  that has lost its disk and founded a new cluster would report all keys as deleted.
+ */
+#ifndef CARTWHEEL_MEMBER_POLL_H
+#define CARTWHEEL_MEMBER_POLL_H
+
+#include "tools/cli/pipeline.h"
+#include "tools/cli/roll_call.h"
+#include "tracker.h"
+
+#define MEMBER_POLL_CONNECTIONS 4u
+#define MEMBER_POLL_DEPTH 16u
+
+typedef struct {
+    const options_t *options;
+    cw_client_t *client; /* connected to the nodes of --node */
+    char cluster_id[LIMIT_NAME_BYTES + 1];
+    answer_t view; /* the status of the member that reaches the most others */
+    uint64_t viewed_ms;
+    unsigned w; /* the lowest write quorum that a member has reported */
+    /* A backup sets this after member_poll_open, so that a token with prefixes fails each poll.
+     * Nodes hide other keys from such a token, and a restore would delete them. */
+    bool needs_all_keys;
+    roll_call_t calls;
+    options_t readers;    /* the pipeline's options: the members to read from, and r */
+    pipeline_t *pipeline; /* connected to members that have answered; NULL: there are none */
+    char why[LIMIT_SENTENCE_BYTES]; /* the cause of a failure, or else of the last missed member */
+} member_poll_t;
+
+/*  Learns the cluster's id and members. The caller closes the poll even after a failure. */
+cw_status_t member_poll_open (member_poll_t *self, const options_t *options);
+void member_poll_close (member_poll_t *self);
+
+/*  Makes one poll. The pipeline must be idle. Returns an error only if a retry cannot help. */
+cw_status_t member_poll_run (member_poll_t *self, tracker_t *tracker, bytes_t prefix);
+
+#endif

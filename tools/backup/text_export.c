@@ -1,0 +1,279 @@
+/*  text_export.c - see text_export.h. */
+#include "text_export.h"
+
+#include <csv.h>
+#include <sodium.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "core/key/values.h"
+#include "core/key/lifetime.h"
+#include "core/key/draft.h"
+#include "entry.h"
+#include "line_reader.h"
+#include "messages/memory.h"
+#include "tools/common/timestamp.h"
+#include "tools/common/print.h"
+#include "messages/utf8.h"
+
+/*  Text has no control characters except tabs and line ends. Spreadsheets drop the others, and
+ *  terminals interpret them. */
+static bool s_is_text (bytes_t bytes)
+{
+    for (size_t at = 0, size; at < bytes.size; at += size) {
+        uint32_t code;
+        size = utf8_character (bytes.data + at, bytes.size - at, &code);
+        if (size == 0 || (code >= 0x7f && code < 0xa0) ||
+            (code < ' ' && code != '\t' && code != '\n' && code != '\r'))
+            return false;
+    }
+    return true;
+}
+
+/*  Whether a key or a field's name may be text. On a terminal it has to be printable. */
+static bool s_may_show (const text_export_t *self, bytes_t name)
+{
+    for (size_t at = 0, size; self->terminal && at < name.size; at += size)
+        if ((size = utf8_shown (name.data + at, name.size - at)) == 0)
+            return false;
+    return true;
+}
+
+/*  Such as -5 or -0.25, which is no formula. */
+static bool s_is_negative (bytes_t cell)
+{
+    size_t digits = 0, points = 0;
+    for (size_t i = 1; i < cell.size; i++) {
+        digits += cell.data[i] >= '0' && cell.data[i] <= '9';
+        points += cell.data[i] == '.';
+    }
+    return digits > 0 && points <= 1 && 1 + digits + points == cell.size && cell.data[0] == '-';
+}
+
+/*  OWASP's list for CSV injection, also after white space. The last four are full-width signs. */
+static bool s_needs_guard (const text_export_t *self, bytes_t cell)
+{
+    static const char *const signs[] = {"=",  "+",      "-",      "@",      "\t",    "\r",
+                                        "\n", "\uff1d", "\uff0b", "\uff0d", "\uff20"};
+    if (!self->csv || self->raw || s_is_negative (cell))
+        return false;
+    bytes_t trimmed = line_reader_trim (cell);
+    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
+        if (bytes_begin (cell, bytes_text (signs[i])) ||
+            bytes_begin (trimmed, bytes_text (signs[i])))
+            return true;
+    return false;
+}
+
+/*  Sets the member `name` to a text, or `coded` to other bytes in base64. A text that a spreadsheet
+ *  would run as a formula is written to both members. */
+static void s_set_bytes (const text_export_t *self, json_t *json, const char *name,
+                         const char *coded, bytes_t bytes, bool may_be_text)
+{
+    if (may_be_text && s_is_text (bytes)) {
+        json_object_set_new (json, name, print_json_bytes (bytes));
+        if (!s_needs_guard (self, bytes))
+            return;
+    }
+    size_t size = sodium_base64_encoded_len (bytes.size, sodium_base64_VARIANT_ORIGINAL);
+    char *text = memory_new (size, 1);
+    sodium_bin2base64 (text, size, bytes.data, bytes.size, sodium_base64_VARIANT_ORIGINAL);
+    json_object_set_new (json, coded, json_string (text));
+    free (text);
+}
+
+static void s_set_end (json_t *json, const char *name, uint64_t end_ms)
+{
+    if (end_ms == UINT64_MAX)
+        return;
+    char *text = timestamp_print (end_ms);
+    json_object_set_new (json, name, json_string (text));
+    free (text);
+}
+
+/*  Adds the members of a field, or of the key's own value. `state` is NULL if nothing expires. */
+static void s_describe (const text_export_t *self, json_t *json, const field_values_t *field,
+                        const draft_t *state)
+{
+    const object_t versions = state ? draft_field (state, field->name) : (object_t){0};
+    if (field->name.size > 0)
+        s_set_bytes (self, json, "field", "field_base64", field->name,
+                     s_may_show (self, field->name));
+    if (field->values.count > 1)
+        json_object_set_new (json, "siblings", json_array ());
+    for (size_t i = 0; i < field->values.count; i++) {
+        bytes_t value = field->values.items[i].bytes;
+        json_t *sibling = field->values.count > 1 ? json_object () : json;
+        s_set_bytes (self, sibling, "value", "base64", value, true);
+        if (state)
+            s_set_end (sibling, "expires", values_end (&versions, field->name, value));
+        if (sibling != json)
+            json_array_append_new (json_object_get (json, "siblings"), sibling);
+    }
+    if (HAS (field_values, field, count))
+        json_object_set_new (json, "count", json_integer (field->count));
+}
+
+static void s_write_cell (const text_export_t *self, bytes_t cell)
+{
+    if (!s_needs_guard (self, cell)) {
+        csv_fwrite (self->file, cell.data, cell.size);
+        return;
+    }
+    char *guarded = print_format ("'%.*s", (int) cell.size, cell.data); /* text has no NUL */
+    csv_fwrite (self->file, guarded, cell.size + 1);
+    free (guarded);
+}
+
+/*  One row, for a field with one value or only a count. */
+static void s_write_row (const text_export_t *self, json_t *key, const field_values_t *field,
+                         const draft_t *state)
+{
+    json_t *row = json_copy (key);
+    s_describe (self, row, field, state);
+    for (size_t i = 0; i < ENTRY_EXPORTED_COLUMNS; i++) {
+        const json_t *cell = json_object_get (row, entry_columns[i]);
+        if (json_is_integer (cell))
+            fprintf (self->file, "%" JSON_INTEGER_FORMAT, json_integer_value (cell));
+        else if (cell)
+            s_write_cell (self, bytes_view (json_string_value (cell), json_string_length (cell)));
+        fputs (i + 1 < ENTRY_EXPORTED_COLUMNS ? "," : "\r\n", self->file);
+    }
+    json_decref (row);
+}
+
+static void s_write_rows (const text_export_t *self, json_t *key, field_values_t field,
+                          const draft_t *state)
+{
+    for (size_t i = 0; i < field.values.count; i++) {
+        const field_values_t one = {.name = field.name,
+                                    .values = {.items = &field.values.items[i], .count = 1}};
+        s_write_row (self, key, &one, state);
+    }
+    field.values.count = 0;
+    if (HAS (field_values, &field, count))
+        s_write_row (self, key, &field, NULL);
+}
+
+static void s_write_line (const text_export_t *self, json_t *line, const field_values_t *own,
+                          field_values_list_t fields, const draft_t *state)
+{
+    s_describe (self, line, own, state);
+    if (fields.count > 0)
+        json_object_set_new (line, "fields", json_array ());
+    for (size_t i = 0; i < fields.count; i++) {
+        json_t *field = json_object ();
+        s_describe (self, field, &fields.items[i], state);
+        /* Without a `ttl` of 0, an import would give the field the line's expiry time. */
+        if (json_object_get (line, "expires") && !json_object_get (field, "expires"))
+            json_object_set_new (field, "ttl", json_integer (0));
+        json_array_append_new (json_object_get (line, "fields"), field);
+    }
+    json_dumpf (line, self->file, JSON_COMPACT);
+    fputc ('\n', self->file);
+}
+
+static size_t s_count_values (const field_values_t *field)
+{
+    return field->values.count + (HAS (field_values, field, count) ? 1 : 0);
+}
+
+static json_t *s_begin_line (const text_export_t *self, bytes_t key)
+{
+    json_t *json = json_object ();
+    /* An import skips a row that has only white space. */
+    s_set_bytes (self, json, "key", "key_base64", key,
+                 line_reader_trim (key).size > 0 && s_may_show (self, key));
+    return json;
+}
+
+static int s_write (text_export_t *self, bytes_t key, const field_values_t *own,
+                    field_values_list_t fields, const draft_t *state)
+{
+    size_t values = s_count_values (own);
+    for (size_t i = 0; i < fields.count; i++)
+        values += s_count_values (&fields.items[i]);
+    if (values == 0)
+        return 0;
+    self->keys++;
+    self->values += values;
+    json_t *json = s_begin_line (self, key);
+    if (state)
+        s_set_end (json, "key_expires", key_end_time (state->base));
+    if (self->csv) {
+        s_write_rows (self, json, *own, state);
+        for (size_t i = 0; i < fields.count; i++)
+            s_write_rows (self, json, fields.items[i], state);
+    } else
+        s_write_line (self, json, own, fields, state);
+    json_decref (json);
+    return ferror (self->file) ? -1 : 0;
+}
+
+int text_export_begin (text_export_t *self, FILE *file, bool csv, bool raw)
+{
+    *self =
+        (text_export_t){.file = file, .csv = csv, .raw = raw, .terminal = isatty (fileno (file))};
+    for (size_t i = 0; csv && i < ENTRY_EXPORTED_COLUMNS; i++)
+        fprintf (file, "%s%s", entry_columns[i], i + 1 < ENTRY_EXPORTED_COLUMNS ? "," : "\r\n");
+    return ferror (file) ? -1 : 0;
+}
+
+/*  Returns the live versions, each with the key's expiry time as its note. A value for which the
+ *  key expires earlier gets that time as its own expiry time. The caller frees the list. */
+static sibling_list_t s_level (text_export_t *self, const object_t *object, uint64_t now_ms)
+{
+    sibling_list_t live = {.items = memory_new (object->siblings.count, sizeof (sibling_t))};
+    uint64_t key_ms = lifetime_view (object, now_ms).ends_ms;
+    key_expiries_t ends;
+    key_end_collect (object, &ends);
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        sibling_t version = object_lend (&object->siblings.items[i]);
+        uint64_t its_ms = key_end_expiry (&ends, &version);
+        if ((version.flags & SIBLING_DELETED) || its_ms <= now_ms)
+            continue;
+        if (its_ms < key_ms && (version.flags & SIBLING_SHARE))
+            self->prolonged = true;
+        else if (its_ms < key_ms)
+            version.ends = its_ms;
+        version.note = key_ms;
+        live.items[live.count++] = version;
+    }
+    return live;
+}
+
+int text_export_add (text_export_t *self, bytes_t key, const object_t *object, uint64_t now_ms)
+{
+    field_values_t own = {0};
+    get_reply_t got = {0};
+    values_view (object, own.name, &(reader_view_t){.wall_ms = now_ms}, &own);
+    values_show_fields (object, now_ms, &got.fields);
+    /* A draft has the versions sorted by field, so no field's end needs a search through all. */
+    draft_t state = {0};
+    bool expires = object_ends (object) < UINT64_MAX || key_end_any (object);
+    object_t live = {0};
+    if (expires) {
+        live.siblings = s_level (self, object, now_ms);
+        draft_init (&state, &live, (draft_limits_t){0}, now_ms);
+    }
+    int rc = s_write (self, key, &own, got.fields, expires ? &state : NULL);
+    draft_clear (&state);
+    free (live.siblings.items);
+    codec_clear (&field_values_schema, &own);
+    codec_clear (&get_reply_schema, &got);
+    return rc;
+}
+
+int text_export_add_deleted (text_export_t *self, bytes_t key)
+{
+    json_t *json = s_begin_line (self, key);
+    json_object_set_new (json, "deleted", json_true ());
+    s_write_line (self, json, &(field_values_t){0}, (field_values_list_t){0}, NULL);
+    json_decref (json);
+    return ferror (self->file) ? -1 : 0;
+}
+
+int text_export_add_values (text_export_t *self, bytes_t key, value_list_t values)
+{
+    return s_write (self, key, &(field_values_t){.values = values}, (field_values_list_t){0}, NULL);
+}

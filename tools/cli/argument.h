@@ -1,0 +1,17 @@
+/*  argument.h - the times and amounts of the commands that write keys. */
+#ifndef CARTWHEEL_ARGUMENT_H
+#define CARTWHEEL_ARGUMENT_H
+
+#include "command.h"
+
+#define ARGUMENT_TTL "a time from 1 second to ten years, such as 1800, 30m, 12h or 7d"
+
+/*  Such a time in seconds; 0 if the text is NULL or invalid. */
+uint32_t argument_ttl (const char *text);
+/*  The usage error of an invalid --ttl, or NULL. */
+const char *argument_check_ttl (const options_t *options);
+
+/*  Returns 0, or prints the error and returns -1. */
+int argument_amount (const char *text, int64_t *amount);
+
+#endif

@@ -1,0 +1,53 @@
+/*  roll_call.h - sends one request to every member, concurrently.
+ *
+ *  The client ports of other regions may be closed. So `status` and `stats` go to their members by
+ *  a detour through the connected node, and directly only if that fails. Each of the two
+ *  tries has the full wait.
+ */
+#ifndef CARTWHEEL_ROLL_CALL_H
+#define CARTWHEEL_ROLL_CALL_H
+
+#include <jansson.h>
+
+#include "contact.h"
+#include "options.h"
+
+/*  How long a command waits for a silent member. `timeline` waits for all of --timeout.
+ *  tools/backup/member_poll.c and tools/gateways/web/poller.c have time-outs of their own. */
+#define ROLL_CALL_BRIEF_MS 1000u  /* for `ping`, `top`, `monitor`, and changes of members */
+#define ROLL_CALL_REPORT_MS 5000u /* for a report, unless --timeout is shorter */
+#define ROLL_CALL_DOWN_MS 1000u   /* the max for a member that is reported as unreachable */
+
+typedef struct {
+    char *name;
+    bool reachable;
+    bool remote;        /* The member is not in the region of the node that listed it. */
+    bool skipped;       /* the caller sets it to leave the member out */
+    request_t request;  /* the caller may set fields for the op */
+    bool answered;      /* contact.answer has its reply */
+    answer_t before;    /* its reply in the previous run; may be empty */
+    uint64_t silent_ms; /* for the caller: since when the member is silent */
+    contact_t contact;
+    contact_t detour;
+} callee_t;
+
+/*  Set `options`, and zero the rest. */
+typedef struct {
+    const options_t *options;
+    callee_t **members; /* in the order of the view */
+    size_t count;
+} roll_call_t;
+
+/*  Takes the members of `view`. Those that were known keep their connections. With `skips_down`,
+ *  those that the view calls unreachable are skipped. */
+void roll_call_update (roll_call_t *self, const status_reply_t *view, bool skips_down);
+/*  Adds a node by its endpoint, such as one from the command line. */
+void roll_call_add (roll_call_t *self, bytes_t name, const char *endpoint, const uint8_t *key);
+/*  Asks the members, and waits for their replies. */
+void roll_call_run (roll_call_t *self, const char *op, uint32_t wait_ms);
+void roll_call_clear (roll_call_t *self);
+
+/*  Sends `op` to all members of `view`, and waits. Returns a new map from names to replies. */
+json_t *roll_call (const options_t *options, const status_reply_t *view, const char *op);
+
+#endif

@@ -1,0 +1,116 @@
+/*  cmd_replicas.c - `cartwheel replicas`: shows n, or changes it and waits for the copies. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "client/answer.h"
+#include "tools/common/print.h"
+#include "tools/commands/status/health.h"
+#include "tools/commands/status/legacy_availability.h"
+#include "replicas_request.h"
+#include "room_check.h"
+#include "transfer_wait.h"
+
+static json_t *s_json_regions (const status_reply_t *status)
+{
+    json_t *regions = json_array ();
+    for (size_t i = 0; i < status->regions.count; i++) {
+        const region_status_t *region = &status->regions.items[i];
+        json_array_append_new (
+            regions, json_pack ("{s:o,s:i,s:i}", "name", print_json_bytes (region->name), "n",
+                                (int) region->n, "replicas", (int) region->replicas));
+    }
+    return regions;
+}
+
+static void s_print (const options_t *options, const status_reply_t *status)
+{
+    uint32_t wanted = HAS (status_reply, status, replicas) ? status->replicas : status->n;
+    if (options->json) {
+        json_t *json = json_pack ("{s:i,s:i,s:i,s:i,s:I}", "n", (int) status->n, "r",
+                                  (int) status->r, "w", (int) status->w, "replicas", (int) wanted,
+                                  "steps", (json_int_t) status->steps);
+        if (status->regions.count > 0)
+            json_object_set_new (json, "regions", s_json_regions (status));
+        print_json_line (json, stdout, 2);
+        return;
+    }
+    char *summary = health_summary (status);
+    for (size_t i = 0; i < status->regions.count; i++) {
+        print_escaped (stdout, status->regions.items[i].name, false);
+        printf ("=%" PRIu32 "%s", status->regions.items[i].n,
+                i + 1 < status->regions.count ? " " : "; for local requests here, ");
+    }
+    printf ("n = %" PRIu32 ", r = %" PRIu32 ", w = %" PRIu32, status->n, status->r, status->w);
+    health_note_replicas (stdout, status);
+    printf ("\n%s\n", summary);
+    free (summary);
+}
+
+static command_exit_t s_show (const options_t *options, cw_client_t *client)
+{
+    answer_t answer;
+    command_exit_t result = command_ask (&answer, client, "status", NULL);
+    if (result == COMMAND_DONE) {
+        legacy_availability_fetch (&answer.status, client);
+        s_print (options, &answer.status);
+    }
+    answer_clear (&answer);
+    return result;
+}
+
+static const char *s_check (const options_t *options)
+{
+    return options->count > 0 ? replicas_request_check (options->arguments, options->count) : NULL;
+}
+
+static command_exit_t s_change (const options_t *options, cw_client_t *client,
+                                const request_t *request)
+{
+    cw_status_t status = replicas_request_admit (client, request, true);
+    if (status != CW_OK)
+        return command_fail (client, status);
+    if (!room_check_passes (options, client, request))
+        return COMMAND_REFUSED;
+    status = answer_ask (NULL, client, "replicas", request);
+    return status == CW_OK ? transfer_wait_replicas (options, client, request)
+                           : command_fail (client, status);
+}
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    if (options->count == 0)
+        return s_show (options, client);
+    request_t request = {0};
+    replicas_request_parse (&request, options->arguments, options->count);
+    command_exit_t result = s_change (options, client, &request);
+    request_clear (&request);
+    if (result == COMMAND_LATE)
+        command_say ("the change may go on without this command; repeat it to see the progress");
+    return result == COMMAND_DONE ? s_show (options, client) : result;
+}
+
+static const option_t s_options[] = {
+    {ROOM_CHECK_OPTION, .help = ROOM_CHECK_HELP},
+    {0},
+};
+
+const command_t command_replicas = {
+    .name = "replicas",
+    .synopsis = "[N | REGION=N ...]",
+    .summary = "Show or change the number of copies of each key",
+    .help =
+        "With N, from 1 to 7, the cluster adds or drops copies while clients go on. The "
+        "quorums r and w become majorities. The command ends when each key has N copies. It is "
+        "safe to interrupt and to repeat. The change waits while a member is down.\n\n"
+        "If nodes set node/region, REGION=N gives a region 1 to 3 copies, or 0 to empty it. "
+        "Other regions keep theirs. A plain N is for each region that has copies.\n\n"
+        "The exit status is 3 if there are fewer than N members, a disk is too small, a region is "
+        "cut off, a member runs a release before 0.5.0, or another operator's number has won.",
+    .example = "  cartwheel replicas 3\n",
+    .options = s_options,
+    .most = LIMIT_REGIONS,
+    .json = true,
+    .check = s_check,
+    .run = s_run,
+};

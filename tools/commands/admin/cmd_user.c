@@ -1,0 +1,261 @@
+/*  cmd_user.c - `cartwheel user`: adds, rotates, removes and lists users.
+ *
+ *  The command makes a token's key pair, and the nodes get only the public half.
+ */
+#include <sodium.h>
+#include <stdlib.h>
+
+#include "messages/credentials.h"
+#include "tools/cli/command.h"
+#include "tools/common/print.h"
+#include "tools/common/layout.h"
+
+#define NODES_COUNT 3u /* in a token; clients learn the other members */
+
+static bool s_does (const options_t *options, const char *action)
+{
+    return strcmp (options->arguments[0], action) == 0;
+}
+
+static const char *s_check (const options_t *options)
+{
+    size_t keyless = options_given (options, "--monitor") + options_given (options, "--operator");
+    size_t roles = keyless + options_given (options, "--read-only");
+    size_t prefixes = options_given (options, "--prefix"), size = 0;
+    bool scoped = prefixes > 0 || options_given (options, "--database");
+    for (size_t i = 0; i < prefixes; i++)
+        size += strlen (options_nth (options, "--prefix", i));
+    if (!s_does (options, "add") && !s_does (options, "rotate") && !s_does (options, "remove") &&
+        !s_does (options, "list"))
+        return "the action must be add, rotate, remove or list";
+    if (s_does (options, "list") != (options->count == 1))
+        return options->count == 1 ? "the user's NAME is missing" : "`user list` takes no NAME";
+    if (options->count > 1 &&
+        (!*options->arguments[1] || strlen (options->arguments[1]) > LIMIT_USER_NAME_BYTES))
+        return "NAME must have 1 to 64 characters";
+    if ((roles > 0 || scoped) && !s_does (options, "add"))
+        return "only `user add` takes rights; for other rights, add another user";
+    if (options_given (options, "--old") && !s_does (options, "remove"))
+        return "--old belongs to `user remove`";
+    if (roles > 1)
+        return "give only one of --read-only, --monitor and --operator";
+    if (keyless > 0 && scoped)
+        return "--monitor and --operator cannot be combined with --prefix or --database";
+    return prefixes > LIMIT_PREFIXES_COUNT || size > LIMIT_PREFIXES_BYTES
+               ? "a user has at most 32 prefixes, of 512 bytes together"
+               : NULL;
+}
+
+/* ---- list ---- */
+
+/*  Returns the user as JSON, with the Redis database split from the prefixes, as in `user add`. */
+static json_t *s_describe (const user_status_t *user)
+{
+    json_t *prefixes = json_array ();
+    json_t *shown = json_pack ("{s:o,s:o,s:o,s:i}", "name", print_json_bytes (user->name), "role",
+                               print_json_bytes (user->role), "prefixes", prefixes, "tokens",
+                               (int) user->tokens);
+    for (size_t i = 0; i < user->prefixes.count; i++) {
+        bytes_t prefix = user->prefixes.items[i].bytes;
+        bool numbered = prefix.size >= 2 && prefix.data[0] == 0xff;
+        if (numbered || prefix.size == 0)
+            json_object_set_new (shown, "database", json_integer (numbered ? prefix.data[1] : 0));
+        if (numbered)
+            prefix = bytes_view (prefix.data + 2, prefix.size - 2);
+        if (prefix.size > 0)
+            json_array_append_new (prefixes, print_json_bytes (prefix));
+    }
+    return shown;
+}
+
+static command_exit_t s_list (const options_t *options, cw_client_t *client,
+                              const request_t *request)
+{
+    answer_t answer;
+    table_t table;
+    command_exit_t result = command_ask (&answer, client, "user", request);
+    if (result != COMMAND_DONE)
+        return result;
+    json_t *users = json_array ();
+    table_begin (&table,
+                 (const char *const[]){"NAME", "ROLE", "TOKENS", "DATABASE", "PREFIXES", NULL});
+    for (size_t i = 0; i < answer.user.users.count; i++) {
+        const user_status_t *user = &answer.user.users.items[i];
+        json_t *shown = s_describe (user), *prefixes = json_object_get (shown, "prefixes");
+        const char *any = bytes_equal (user->role, bytes_text ("monitor")) ? "none" : "any";
+        json_array_append_new (users, shown);
+        table_add (&table, print_text (user->name, false));
+        table_add (&table, print_text (user->role, false));
+        table_add (&table, print_format ("%u", user->tokens));
+        table_add (&table, user->prefixes.count > 0
+                               ? print_format ("%d", (int) json_integer_value (
+                                                         json_object_get (shown, "database")))
+                               : print_format ("%s", any));
+        table_add (&table, json_array_size (prefixes) > 0 ? json_dumps (prefixes, JSON_ENSURE_ASCII)
+                                                          : print_format ("%s", any));
+    }
+    if (options->json)
+        print_json_line (json_pack ("{s:O}", "users", users), stdout, 2);
+    else
+        table_print (&table, stdout);
+    table_end (&table);
+    json_decref (users);
+    answer_clear (&answer);
+    return COMMAND_DONE;
+}
+
+/* ---- changes ---- */
+
+/*  Sends the change, and prints its result. `token` is NULL for a removal. */
+static command_exit_t s_change (const options_t *options, cw_client_t *client,
+                                const request_t *request, const char *token)
+{
+    answer_t answer;
+    command_exit_t result = command_ask (&answer, client, "user", request);
+    if (result == COMMAND_LATE && s_does (options, "add"))
+        command_say (
+            "if `cartwheel user list` shows the user, `cartwheel user rotate` gives it a token");
+    if (result != COMMAND_DONE)
+        return result;
+    json_t *pending = json_array ();
+    for (size_t i = 0; i < answer.user.pending.count; i++) {
+        bytes_t name = answer.user.pending.items[i].name;
+        json_array_append_new (pending, print_json_bytes (name));
+        if (!options->json)
+            command_say ("%.*s has not confirmed the change; it follows when it reaches a member",
+                         (int) name.size, name.data);
+    }
+    if (options->json)
+        print_json_line (json_pack ("{s:o,s:s*,s:O}", "name", print_json_bytes (request->name),
+                                    "token", token, "pending", pending),
+                         stdout, 2);
+    else if (token)
+        puts (token);
+    json_decref (pending);
+    answer_clear (&answer);
+    return COMMAND_DONE;
+}
+
+/*  Returns the token's text, which the caller frees. For its addresses, members of the connected
+ *  node's region are preferred, and then members that are up. */
+static char *s_token (const status_reply_t *status, const uint8_t *server, const uint8_t *secret)
+{
+    const member_status_list_t *members = &status->members;
+    token_node_t items[NODES_COUNT];
+    token_node_list_t nodes = {.items = items};
+    user_token_t token = {0};
+    size_t own = 0;
+    while (own + 1 < members->count && !bytes_equal (members->items[own].name, status->node))
+        own++;
+    for (unsigned rank = 0; rank < 4; rank++)
+        for (size_t i = 0; i < members->count && nodes.count < NODES_COUNT; i++) {
+            const member_status_t *member = &members->items[(own + i) % members->count];
+            bool up = member->reachable && bytes_equal (member->state, bytes_text ("up"));
+            if (rank == 2u * !bytes_equal (member->region, members->items[own].region) + !up &&
+                member->client.size > 0)
+                items[nodes.count++].endpoint = member->client;
+        }
+    GIVE (user_token, &token, server, bytes_view (server, CW_KEY_BYTES));
+    GIVE (user_token, &token, secret, bytes_view (secret, CW_KEY_BYTES));
+    GIVE (user_token, &token, nodes, nodes);
+    if (status->spare > 0)
+        GIVE (user_token, &token, spare, status->spare);
+    return credentials_write_token (&token);
+}
+
+static command_exit_t s_issue (const options_t *options, cw_client_t *client, request_t request)
+{
+    answer_t answer;
+    certificate_t pair;
+    char key[CERTIFICATE_KEY_CHARS + 1];
+    command_exit_t result = command_ask (&answer, client, "status", NULL);
+    if (result != COMMAND_DONE)
+        return result;
+    crypto_box_keypair (pair.public_key, pair.secret_key);
+    certificate_encode (pair.public_key, key);
+    GIVE (request, &request, public_key, bytes_text (key));
+    char *token = s_token (&answer.status, options->server_keys->public_key, pair.secret_key);
+    if (answer.status.members.count > 0)
+        result = s_change (options, client, &request, token);
+    else {
+        command_say ("the node is starting, or in no cluster yet; try again");
+        result = COMMAND_REFUSED;
+    }
+    free (token);
+    answer_clear (&answer);
+    return result;
+}
+
+static command_exit_t s_add (const options_t *options, cw_client_t *client, request_t request)
+{
+    uint8_t room[LIMIT_PREFIXES_COUNT][LIMIT_KEY_BYTES];
+    key_name_t items[LIMIT_PREFIXES_COUNT];
+    key_name_list_t prefixes = {.items = items, .count = options_given (options, "--prefix")};
+    if (prefixes.count == 0 && options_given (options, "--database"))
+        prefixes.count = 1;
+    for (size_t i = 0; i < prefixes.count; i++) {
+        const char *prefix = options_nth (options, "--prefix", i);
+        items[i].bytes = layout_prefix (room[i], options_number (options, "--database"),
+                                        bytes_text (prefix ? prefix : ""));
+    }
+    const char *role = options_given (options, "--operator")    ? "operator"
+                       : options_given (options, "--monitor")   ? "monitor"
+                       : options_given (options, "--read-only") ? "read"
+                                                                : "write";
+    GIVE (request, &request, role, bytes_text (role));
+    GIVE (request, &request, prefixes, prefixes);
+    return s_issue (options, client, request);
+}
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    request_t request = {0};
+    if (!options->certificate) {
+        command_say (
+            "this needs the cluster's secret: run it on a node's machine, or set " SECRET_VARIABLE
+            ". If the cluster is still open, see security.md");
+        return COMMAND_REFUSED;
+    }
+    GIVE (request, &request, action,
+          bytes_text (options_given (options, "--old") ? "remove_old" : options->arguments[0]));
+    if (s_does (options, "list"))
+        return s_list (options, client, &request);
+    GIVE (request, &request, name, bytes_text (options->arguments[1]));
+    if (s_does (options, "remove"))
+        return s_change (options, client, &request, NULL);
+    return (s_does (options, "add") ? s_add : s_issue) (options, client, request);
+}
+
+static const option_t s_options[] = {
+    {"--prefix", "PREFIX", .help = "allow only keys that begin with it; may be repeated",
+     .filled = true},
+    {"--database", "N", .help = "allow only this Redis database; prefixes are within it",
+     .most = LAYOUT_DATABASES_COUNT - 1, .once = true},
+    {"--read-only", .help = "allow no writes"},
+    {"--monitor", .help = "allow statistics and events, but no keys"},
+    {"--operator", .help = "allow everything"},
+    {"--old", .help = "with remove: keep the user and its newest token"},
+    {0},
+};
+
+const command_t command_user = {
+    .name = "user",
+    .synopsis = "ACTION [NAME]",
+    .summary = "Add, rotate, remove or list users",
+    .help =
+        "`add NAME` prints a token, once. It is all that an application needs, in CARTWHEEL_TOKEN. "
+        "Without options, the user may read and write all keys. `rotate NAME` prints a further "
+        "token with the same rights. `remove NAME` ends all its tokens. `list` shows the users.\n\n"
+        "A change is on the disk of each reachable member when the command ends. It names the "
+        "other members, which follow when they return.",
+    .example = "  cartwheel user add shop --prefix shop:\n"
+               "  cartwheel user rotate shop\n"
+               "  cartwheel user remove shop --old\n",
+    .options = s_options,
+    .words = "add rotate remove list",
+    .least = 1,
+    .most = 2,
+    .json = true,
+    .check = s_check,
+    .run = s_run,
+};

@@ -1,0 +1,124 @@
+/*  plan_region.c - see plan_region.h. */
+#include "plan_region.h"
+
+#include <stdlib.h>
+
+#include "client/call.h"
+#include "messages/memory.h"
+#include "tools/common/print.h"
+#include "tools/cli/regions.h"
+#include "tools/cli/roll_call.h"
+
+static bool s_is_named (const options_t *options, bytes_t region)
+{
+    const char *name;
+    for (size_t i = 0; (name = options_nth (options, "--region", i)); i++)
+        if (bytes_equal (region, bytes_text (name)))
+            return true;
+    return false;
+}
+
+/*  Reads the status, and checks the regions' names. The caller clears `view`. */
+static cw_status_t s_look (const options_t *options, cw_client_t *client, answer_t *view)
+{
+    const char *name;
+    cw_status_t status = answer_ask (view, client, "status", NULL);
+    for (size_t i = 0; status == CW_OK && (name = options_nth (options, "--region", i)); i++)
+        if (!regions_find (&view->status, bytes_text (name)))
+            status = call_fail (
+                client, CW_BAD_REQUEST,
+                "no member has node/region = %s; `cartwheel status` lists the members", name);
+    return status;
+}
+
+cw_status_t plan_region_lose (const options_t *options, cw_client_t *client, cw_reply_t *reply)
+{
+    answer_t view;
+    cw_status_t status = s_look (options, client, &view);
+    char **names = memory_new (view.status.members.count + options->count, sizeof *names);
+    cw_plan_t plan = {.lose = (const char *const *) names};
+    for (size_t i = 1; i < options->count; i++)
+        names[plan.lose_count++] = memory_string (options->arguments[i]);
+    for (size_t i = 0; i < view.status.members.count; i++)
+        if (s_is_named (options, view.status.members.items[i].region))
+            names[plan.lose_count++] = print_text (view.status.members.items[i].name, false);
+    answer_clear (&view);
+    if (status == CW_OK)
+        status = cw_plan (client, &plan, reply);
+    for (size_t i = 0; i < plan.lose_count; i++)
+        free (names[i]);
+    free (names);
+    return status;
+}
+
+/* ---- a cut ---- */
+
+/*  Whether the cut parts the region from another that has replicas. */
+static bool s_is_parted (const options_t *options, const status_reply_t *view,
+                         const region_status_t *region)
+{
+    for (size_t i = 0; i < view->regions.count; i++) {
+        const region_status_t *other = &view->regions.items[i];
+        if (other != region && other->n > 0 &&
+            (s_is_named (options, region->name) || s_is_named (options, other->name)))
+            return true;
+    }
+    return false;
+}
+
+/*  Whether each member that answers there can read and write all keys; null if none answers. */
+static json_t *s_serves (const status_reply_t *view, const region_status_t *region,
+                         const json_t *replies)
+{
+    json_t *serves = json_null ();
+    for (size_t i = 0; i < view->members.count && !json_is_false (serves); i++) {
+        char *name = print_text (view->members.items[i].name, true);
+        const json_t *reply = json_object_get (replies, name);
+        if (reply && bytes_equal (view->members.items[i].region, region->name))
+            serves =
+                json_boolean (json_integer_value (json_object_get (reply, "unreadable")) == 0 &&
+                              json_integer_value (json_object_get (reply, "unwritable")) == 0);
+        free (name);
+    }
+    return serves;
+}
+
+static void s_print_cut (const options_t *options, const status_reply_t *view)
+{
+    json_t *replies = roll_call (options, view, "status"), *regions = json_array ();
+    size_t copies = 0;
+    for (size_t i = 0; i < view->regions.count; i++) {
+        const region_status_t *region = &view->regions.items[i];
+        bool parted = s_is_parted (options, view, region), empty = parted && region->n == 0;
+        json_t *serves = empty ? json_false () : s_serves (view, region, replies);
+        char *name = print_text (region->name, false);
+        copies += parted && !empty;
+        json_array_append_new (regions, json_pack ("{s:s,s:o}", "name", name, "serves", serves));
+        if (!options->json)
+            printf ("region %s: %s\n", name,
+                    empty                   ? "requests can fail, because it has no replicas"
+                    : json_is_true (serves) ? "local reads and writes continue"
+                    : json_is_false (serves)
+                        ? "some requests fail, as they do now; run `cartwheel status` there"
+                        : "unknown, because no node answers there");
+        free (name);
+    }
+    if (options->json)
+        print_json_line (json_pack ("{s:O,s:b}", "regions", regions, "each", copies == 0), stdout,
+                         2);
+    else if (copies > 0)
+        puts ("\nRequests with quorum `each` would fail. No data would move or be lost.\nThe "
+              "regions would exchange their writes after the cut.");
+    json_decref (regions);
+    json_decref (replies);
+}
+
+command_exit_t plan_region_cut (const options_t *options, cw_client_t *client)
+{
+    answer_t view;
+    cw_status_t status = s_look (options, client, &view);
+    if (status == CW_OK)
+        s_print_cut (options, &view.status);
+    answer_clear (&view);
+    return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
+}

@@ -1,0 +1,122 @@
+/*  replicas_request.c - see replicas_request.h. */
+#include "replicas_request.h"
+
+#include <string.h>
+#include <time.h>
+
+#include "client/answer.h"
+#include "client/call.h"
+#include "core/region.h"
+#include "messages/memory.h"
+#include "tools/cli/regions.h"
+
+#define LOOK_MS 200
+/*  A region whose nodes have just started looks unreachable, so the check is repeated. */
+#define LOOKS_COUNT 25
+
+/*  The number of replicas in the text, or -1. */
+static int s_number (const char *text)
+{
+    unsigned n = (unsigned) (text[0] - '0');
+    return n <= LIMIT_REPLICAS && text[1] == 0 ? (int) n : -1;
+}
+
+static const char *s_parse_regions (request_t *self, const char *const *words, size_t count)
+{
+    if (count > LIMIT_REGIONS)
+        return "at most 3 regions can be named";
+    region_replicas_list_t list = {.items = memory_new (count, sizeof *list.items), .count = count};
+    GIVE (request, self, regions, list);
+    for (size_t i = 0; i < count; i++) {
+        const char *sign = strrchr (words[i], '=');
+        size_t size = sign ? (size_t) (sign - words[i]) : 0;
+        if (size == 0 || size > LIMIT_NAME_BYTES || s_number (sign + 1) < 0)
+            return "write each region as REGION=N, such as eu=3; N is 0 to 3";
+        GIVE (region_replicas, &list.items[i], name, bytes_view (words[i], size));
+        GIVE (region_replicas, &list.items[i], n, (uint8_t) s_number (sign + 1));
+    }
+    return NULL;
+}
+
+const char *replicas_request_parse (request_t *self, const char *const *words, size_t count)
+{
+    if (strchr (words[0], '='))
+        return s_parse_regions (self, words, count);
+    if (count != 1 || s_number (words[0]) < 1)
+        return "N must be one number from 1 to 7";
+    GIVE (request, self, n, (uint32_t) s_number (words[0]));
+    return NULL;
+}
+
+const char *replicas_request_check (const char *const *words, size_t count)
+{
+    request_t request = {0};
+    const char *wrong = replicas_request_parse (&request, words, count);
+    request_clear (&request);
+    return wrong;
+}
+
+/*  Returns an unreachable region that the request does not empty, or NULL. */
+static const region_status_t *s_away (const request_t *self, const status_reply_t *status)
+{
+    for (size_t i = 0; i < status->regions.count; i++) {
+        const region_status_t *region = &status->regions.items[i];
+        bool empties = false;
+        for (size_t k = 0; k < self->regions.count; k++)
+            empties |= self->regions.items[k].n == 0 &&
+                       bytes_equal (self->regions.items[k].name, region->name);
+        if (regions_is_away (region) && !empties)
+            return region;
+    }
+    return NULL;
+}
+
+static cw_status_t s_admit (cw_client_t *client, const request_t *self, bool acts, bool *cut)
+{
+    answer_t answer;
+    cw_status_t status = answer_ask (&answer, client, "status", NULL);
+    if (status == CW_OK) {
+        const region_status_t *away = acts ? s_away (self, &answer.status) : NULL;
+        *cut = away != NULL;
+        if (answer.status.members.count > 0 && !HAS (status_reply, &answer.status, replicas))
+            status =
+                call_fail (client, CW_BAD_REQUEST,
+                           "a change of n needs release 0.5.0 on all members, and %.*s runs "
+                           "an older one: upgrade that node; nothing was changed",
+                           (int) answer.status.node.size, (const char *) answer.status.node.data);
+        else if (away != NULL)
+            status =
+                call_fail (client, CW_BAD_REQUEST,
+                           "region %.*s is down or cut off, and an order given there could undo "
+                           "this one: bring it back, or remove its members; nothing was changed",
+                           (int) away->name.size, (const char *) away->name.data);
+    }
+    answer_clear (&answer);
+    return status;
+}
+
+cw_status_t replicas_request_admit (cw_client_t *client, const request_t *self, bool acts)
+{
+    for (unsigned looks = 1;; looks++) {
+        bool cut = false;
+        cw_status_t status = s_admit (client, self, acts, &cut);
+        if (!cut || looks == LOOKS_COUNT)
+            return status;
+        nanosleep (&(struct timespec){.tv_nsec = LOOK_MS * 1000000L}, NULL);
+    }
+}
+
+bool replicas_request_holds (const request_t *self, const status_reply_t *status)
+{
+    bool holds = self->n == 0 || status->regions.count > 0 || status->replicas == self->n;
+    for (size_t i = 0; i < status->regions.count && self->n > 0; i++)
+        holds &=
+            status->regions.items[i].replicas == 0 || status->regions.items[i].replicas == self->n;
+    for (size_t i = 0; i < self->regions.count; i++) {
+        const region_replicas_t *wanted = &self->regions.items[i];
+        const region_status_t *region = regions_find (status, wanted->name);
+        bool only = status->regions.count == 0 && region_id (wanted->name) == 0;
+        holds &= wanted->n == (region ? region->replicas : only ? status->replicas : 0);
+    }
+    return holds;
+}

@@ -1,0 +1,368 @@
+/*  safety_check.c - see safety_check.h. */
+#include "safety_check.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "client/answer.h"
+#include "room_check.h"
+#include "messages/memory.h"
+#include "tools/common/print.h"
+#include "tools/cli/regions.h"
+#include "tools/cli/roll_call.h"
+
+#define LOOK_MS 200
+
+typedef struct {
+    const options_t *options;
+    bool leaves;       /* true: it hands over and leaves; false: it is dead and is removed */
+    char *name;        /* of the departing member */
+    bool own;          /* it is the node that the client is connected to */
+    bool dead;         /* that node cannot reach it */
+    bool answers;      /* that node can reach it */
+    bool silent;       /* a member does not reply, and the node has not noticed yet */
+    bool told;         /* it is already leaving */
+    char *down;        /* members that do not answer, "node2, node3" */
+    char *region;      /* the departing member's, if there are several; else NULL */
+    char *silence;     /* if that region is away and has replicas: since when; else NULL */
+    bool cut;          /* the node cannot reach it, but it answers this program */
+    size_t staying;    /* other members of its region that reply */
+    uint64_t w;        /* the write quorum there */
+    answer_t forecast; /* the worst reply to `plan`; may be empty */
+} safety_check_t;
+
+static void s_clear (safety_check_t *self)
+{
+    free (self->name);
+    free (self->region);
+    free (self->silence);
+    free (self->down);
+    answer_clear (&self->forecast);
+    *self = (safety_check_t){.options = self->options, .leaves = self->leaves};
+}
+
+/* ---- the forecast ---- */
+
+/*  The departing member's region, if there are several. */
+static const region_status_t *s_region (const safety_check_t *self, const status_reply_t *condition)
+{
+    for (size_t i = 0; i < condition->members.count && condition->regions.count > 1; i++)
+        if (bytes_equal (condition->members.items[i].name, bytes_text (self->name)))
+            return regions_find (condition, condition->members.items[i].region);
+    return NULL;
+}
+
+/*  To the nodes, a region that is cut off looks dead. The operator may reach both sides. */
+static void s_note_region (safety_check_t *self, const status_reply_t *condition,
+                           const region_status_t *region)
+{
+    self->region = print_text (region->name, false);
+    self->w = region->n == condition->n ? condition->w : region->n / 2 + 1;
+    if (region->replicas == 0 || regions_is_away (region))
+        self->w = 0; /* no write depends on it */
+    if (!regions_is_away (region))
+        return;
+    if (region->n > 0 || region->replicas > 0)
+        self->silence = regions_silence (region);
+    json_t *replies = roll_call (self->options, condition, "status");
+    self->cut = json_object_get (replies, self->name) != NULL;
+    json_decref (replies);
+}
+
+static void s_note (safety_check_t *self, const member_status_t *fellow,
+                    const region_status_t *region)
+{
+    char *name = print_text (fellow->name, false);
+    bool it = !strcmp (name, self->name);
+    bool stays = bytes_equal (fellow->state, bytes_text ("up")) ||
+                 bytes_equal (fellow->state, bytes_text ("joining"));
+    if (it) { /* if two members share the name, the dead one is removed */
+        self->answers = fellow->reachable && !self->dead;
+        self->dead |= !fellow->reachable;
+        self->told |= self->leaves && !stays;
+    }
+    self->staying += !it && stays && fellow->reachable &&
+                     (!region || bytes_equal (region->name, fellow->region));
+    if (!fellow->reachable) {
+        char *longer = print_format ("%s%s%s", self->down, *self->down ? ", " : "", name);
+        free (self->down);
+        self->down = longer;
+    }
+    free (name);
+}
+
+/*  Keeps a node's forecast if it is the worst so far. */
+static void s_keep_worst (safety_check_t *self, answer_t *answer)
+{
+    const plan_reply_t *worst = &self->forecast.plan;
+    if (answer->plan.lost > worst->lost ||
+        (answer->plan.lost == worst->lost && answer->plan.below_r > worst->below_r))
+        answer_move (&self->forecast, answer);
+}
+
+/*  Asks the connected node for its forecast, and then the other members. */
+static cw_status_t s_ask (safety_check_t *self, cw_client_t *client, const status_reply_t *view)
+{
+    request_t request = {0};
+    const label_list_t names = {&(label_t){.name = bytes_text (self->name)}, 1};
+    if (self->leaves)
+        GIVE (request, &request, leave, names);
+    else
+        GIVE (request, &request, lose, names);
+    cw_status_t status = answer_ask (&self->forecast, client, "plan", &request);
+    if (status != CW_OK)
+        return status;
+    roll_call_t all = {.options = self->options};
+    roll_call_update (&all, view, true);
+    for (size_t i = 0; i < all.count; i++) {
+        all.members[i]->skipped |= bytes_equal (view->members.items[i].name, view->node);
+        all.members[i]->request = request;
+    }
+    roll_call_run (&all, "plan", ROLL_CALL_BRIEF_MS);
+    for (size_t i = 0; i < all.count; i++) {
+        contact_t *contact = &all.members[i]->contact;
+        self->silent |= contact->status == CW_NO_NODE || contact->status == CW_TIMEOUT;
+        s_keep_worst (self, &contact->answer);
+    }
+    roll_call_clear (&all);
+    return CW_OK;
+}
+
+static void s_read_w (safety_check_t *self, cw_client_t *client)
+{
+    answer_t answer;
+    if (answer_ask (&answer, client, "ring", NULL) == CW_OK)
+        self->w = answer.ring.w;
+    answer_clear (&answer);
+}
+
+/*  Gathers the members' state and the forecast once. If the node rejects the plan, there is no
+ *  forecast: the order is then invalid or already done. A leave may also lack one, since it loses
+ *  no data. */
+static cw_status_t s_look (safety_check_t *self, cw_client_t *client, const char *name)
+{
+    answer_t answer;
+    const status_reply_t *view = &answer.status;
+    s_clear (self);
+    cw_status_t status = answer_ask (&answer, client, "status", NULL);
+    if (status != CW_OK)
+        return status;
+    self->name = name ? memory_string (name) : print_text (view->node, false);
+    self->own = bytes_equal (bytes_text (self->name), view->node);
+    self->down = memory_string ("");
+    const region_status_t *region = s_region (self, view);
+    for (size_t i = 0; i < view->members.count; i++)
+        s_note (self, &view->members.items[i], region);
+    status = s_ask (self, client, view);
+    if (status == CW_OK && region)
+        s_note_region (self, view, region);
+    else if (status == CW_OK)
+        s_read_w (self, client);
+    answer_clear (&answer);
+    return status == CW_BAD_REQUEST || self->leaves ? CW_OK : status;
+}
+
+/*  Repeats s_look until the node knows which members are dead, or the time-out passes. */
+static cw_status_t s_foresee (safety_check_t *self, cw_client_t *client, const char *name)
+{
+    uint64_t until_us = clock_now_us () + (uint64_t) self->options->timeout_ms * 1000;
+    cw_status_t status = s_look (self, client, name);
+    while (status == CW_OK && self->silent && clock_now_us () < until_us) {
+        nanosleep (&(struct timespec){.tv_nsec = LOOK_MS * 1000000L}, NULL);
+        status = s_look (self, client, name);
+    }
+    return status;
+}
+
+static harm_t s_judge (const safety_check_t *self)
+{
+    if (!self->forecast.frame.size || self->told)
+        return HARM_NONE;
+    if (self->forecast.plan.lost)
+        return HARM_LOSES;
+    return self->silence || self->forecast.plan.below_r || self->staying < self->w ? HARM_ENDS
+                                                                                   : HARM_NONE;
+}
+
+/*  Whether the node would refuse the removal because the member responds. The order must still not
+ *  be sent: the member could die in between. */
+static bool s_is_refused (const safety_check_t *self)
+{
+    return (self->answers || self->cut) && !self->leaves;
+}
+
+/* ---- warnings and confirmation ---- */
+
+static void s_foretell (const safety_check_t *self)
+{
+    const plan_reply_t *planned = &self->forecast.plan;
+    if (s_is_refused (self) || !self->forecast.frame.size)
+        return;
+    char *bytes = print_bytes (planned->bytes);
+    char *lost = self->silence && planned->lost == 0
+                     ? memory_string ("")
+                     : print_format (", %" PRIu64 " lost", planned->lost);
+    command_say ("forecast: slots to move %" PRIu64 ", about %s; partitions at risk: %" PRIu64
+                 " below r, %" PRIu64 " below w%s",
+                 planned->moves, bytes, planned->below_r, planned->below_w, lost);
+    free (lost);
+    if (self->silence)
+        command_say ("%s: its writes since then, and those within its lag, are unknown here",
+                     self->silence);
+    if (planned->below_r || planned->below_w)
+        command_say ("`below r` means too few replicas for a read, and `below w` for a write");
+    for (size_t i = 0; i < planned->warnings.count; i++) {
+        char *text = print_text (planned->warnings.items[i].text, false);
+        command_say ("warning: %s", text);
+        free (text);
+    }
+    free (bytes);
+}
+
+static char *s_danger (const safety_check_t *self, harm_t harm)
+{
+    char *partitions = print_count (
+        harm == HARM_LOSES ? self->forecast.plan.lost : self->forecast.plan.below_r, "partition");
+    char *text;
+    if (harm == HARM_LOSES)
+        text = print_format ("without %s the data of %s is lost: no other member has all of it",
+                             self->name, partitions);
+    else if (self->silence && !self->forecast.plan.below_r)
+        text = print_format ("%s; without %s the writes that only it has are lost", self->silence,
+                             self->name);
+    else if (self->region && self->staying < self->w)
+        text = print_format ("without %s %sall writes are refused in region %s", self->name,
+                             self->forecast.plan.below_r ? "reads and " : "", self->region);
+    else if (!self->forecast.plan.below_r)
+        text = print_format ("without %s all writes are refused", self->name);
+    else
+        text = print_format ("without %s reads of %s%s are refused", self->name, partitions,
+                             self->staying < self->w ? ", and all writes," : "");
+    free (partitions);
+    return text;
+}
+
+static char *s_advice (const safety_check_t *self)
+{
+    if (self->down && *self->down)
+        return print_format ("to avoid this, first start the nodes that are down: %s", self->down);
+    if (self->staying == 0 || self->forecast.plan.lost > 0)
+        return print_format ("to avoid this, add another node first");
+    return print_format ("to avoid this, add another node first, or lower n with `cartwheel "
+                         "replicas %s%s%zu`, which also works afterwards",
+                         self->region ? self->region : "", self->region ? "=" : "", self->staying);
+}
+
+static char *s_refusal (const safety_check_t *self)
+{
+    if (self->own)
+        return print_format ("a node cannot remove itself; use `cartwheel leave`");
+    if (self->cut)
+        return print_format ("%s is still running, and may have writes that only region %s has; "
+                             "repair the link, or stop the node first",
+                             self->name, self->region);
+    return print_format ("%s is still running; use `cartwheel leave` on it, or stop it first",
+                         self->name);
+}
+
+/*  Prints the sentence, and frees it. */
+static void s_say (const char *prefix, char *sentence)
+{
+    command_say ("%s%s", prefix, sentence);
+    free (sentence);
+}
+
+/*  Decides whether the order may be sent despite the harm. */
+static command_exit_t s_ask_user (const safety_check_t *self, harm_t harm)
+{
+    if (s_is_refused (self)) {
+        s_say ("bad_request: ", s_refusal (self));
+        return COMMAND_REFUSED;
+    }
+    s_say ("", s_danger (self, harm));
+    s_say ("", s_advice (self));
+    if (isatty (STDIN_FILENO) && isatty (STDERR_FILENO)) {
+        if (command_agrees (self->leaves ? "leave anyway?" : "remove it anyway?"))
+            return COMMAND_DONE;
+        command_say ("nothing was changed");
+        return COMMAND_REFUSED;
+    }
+    if (harm == HARM_ENDS)
+        return COMMAND_DONE;
+    command_say ("nothing was changed; to accept the loss of that data, add --lose-data");
+    return COMMAND_REFUSED;
+}
+
+command_exit_t safety_check_confirm (const options_t *options, cw_client_t *client,
+                                     const char *name, bool *loses)
+{
+    safety_check_t self = {.options = options, .leaves = !name};
+    harm_t agreed = *loses ? HARM_LOSES : HARM_NONE;
+    bool foretold = false;
+    command_exit_t result = COMMAND_DONE;
+    cw_status_t status;
+    while ((status = s_foresee (&self, client, name)) == CW_OK) {
+        harm_t harm = s_judge (&self);
+        if (!foretold)
+            s_foretell (&self);
+        foretold = true;
+        if (harm <= agreed && !self.cut)
+            break;
+        result = s_ask_user (&self, harm);
+        if (result != COMMAND_DONE)
+            break;
+        agreed = harm; /* check again: the risk may have grown during the prompt */
+    }
+    s_clear (&self);
+    *loses = agreed == HARM_LOSES;
+    return status == CW_OK ? result : command_fail (client, status);
+}
+
+cw_status_t safety_check_assess (const options_t *options, cw_client_t *client, const char *name,
+                                 risk_t *risk)
+{
+    safety_check_t self = {.options = options, .leaves = !name};
+    *risk = (risk_t){0};
+    cw_status_t status = s_foresee (&self, client, name);
+    self.own = false; /* the user did not choose the connected node */
+    if (status == CW_OK && s_is_refused (&self))
+        risk->refusal = s_refusal (&self);
+    else if (status == CW_OK && self.leaves && !self.told)
+        risk->refusal = room_check_assess (options, client, NULL, &(size_t){0});
+    if (status == CW_OK && risk->refusal == NULL) {
+        risk->harm = s_judge (&self);
+        risk->blind = self.silence != NULL;
+        risk->forecast = (cw_reply_t){self.forecast.frame.data, self.forecast.frame.size};
+        self.forecast.frame = (bytes_t){0};
+    }
+    if (risk->harm != HARM_NONE) {
+        risk->danger = s_danger (&self, risk->harm);
+        risk->advice = s_advice (&self);
+    }
+    s_clear (&self);
+    return status;
+}
+
+void safety_check_clear (risk_t *risk)
+{
+    cw_reply_clear (&risk->forecast);
+    free (risk->danger);
+    free (risk->advice);
+    free (risk->refusal);
+    *risk = (risk_t){0};
+}
+
+cw_status_t safety_check_remove (cw_client_t *client, const char *name, bool loses,
+                                 cw_reply_t *reply)
+{
+    if (!loses) {
+        cw_status_t status = cw_remove_replicated (client, name, reply);
+        if (status != CW_BAD_REQUEST || !strstr (cw_error (client), "replicated"))
+            return status;
+    }
+    return cw_remove (client, name, reply);
+}

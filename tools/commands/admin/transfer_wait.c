@@ -1,0 +1,301 @@
+/*  transfer_wait.c - see transfer_wait.h. */
+#include "transfer_wait.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "messages/memory.h"
+#include "tools/common/print.h"
+#include "replicas_request.h"
+#include "tools/cli/regions.h"
+#include "tools/cli/roll_call.h"
+
+#define LOOK_MS 200
+#define AWAY_S 120 /* a change of n is watched so long without the connected node */
+#define SPREAD_S 3 /* a number that no member has reported for so long has lost */
+/*  A member that is silent this long is not asked again. The nodes find a dead one down sooner. */
+#define SILENT_MS 8000
+
+/*  The result of polling all members once. */
+typedef struct {
+    size_t members;
+    uint64_t slots; /* of the connected node */
+    reading_t reading;
+    bool over;
+    bool unasked;      /* a reachable member was left out */
+    char *missing;     /* names of members that do not answer, "node2, node3" */
+    char *obstacle;    /* the first thing that the change waits for, or NULL */
+    bool holds;        /* a member aims at the wanted n */
+    uint32_t replicas; /* the aim of the connected node */
+} outlook_t;
+
+typedef struct {
+    roll_call_t all;
+    transfer_progress_t progress;
+    bool own;                /* only slots that move to the connected node count */
+    const request_t *wanted; /* of a change of n; else NULL */
+} transfer_wait_t;
+
+static void s_close (transfer_wait_t *self)
+{
+    transfer_progress_end (&self->progress);
+    roll_call_clear (&self->all);
+}
+
+static void s_obstruct (outlook_t *outlook, bytes_t node, const char *why)
+{
+    if (outlook->obstacle == NULL)
+        outlook->obstacle =
+            print_format ("waiting for %.*s, %s", (int) node.size, (const char *) node.data, why);
+}
+
+static void s_add_steps (const request_t *wanted, outlook_t *outlook,
+                         const status_reply_t *condition)
+{
+    bool holds = replicas_request_holds (wanted, condition);
+    outlook->holds |= holds;
+    outlook->over = outlook->over && holds && condition->steps == 0;
+    if (holds && condition->steps > outlook->reading.slots)
+        outlook->reading.slots = condition->steps;
+    /* An unreachable region may have accepted a conflicting change of n. */
+    for (size_t i = 0; i < condition->regions.count; i++)
+        outlook->over &= !regions_is_away (&condition->regions.items[i]);
+    for (size_t i = 0; i < condition->paused.count; i++)
+        if (bytes_equal (condition->paused.items[i].name, bytes_text ("transfers")))
+            s_obstruct (outlook, condition->node,
+                        "where transfers are paused: run `cartwheel resume transfers` on it");
+}
+
+static void s_add (transfer_wait_t *self, outlook_t *outlook, const status_reply_t *condition)
+{
+    if (self->wanted != NULL)
+        s_add_steps (self->wanted, outlook, condition);
+    outlook->reading.moving += condition->transfers.count;
+    outlook->reading.keys += self->own ? 0 : condition->keys;
+    outlook->over = outlook->over && condition->ready && condition->transfers.count == 0 &&
+                    condition->version == outlook->reading.version;
+}
+
+/*  Adds the transfers that each other member reports, unless it is down or stays silent. */
+static void s_ask_others (transfer_wait_t *self, const status_reply_t *view, outlook_t *outlook)
+{
+    uint64_t now_ms = clock_now_ms ();
+    roll_call_update (&self->all, view, true);
+    for (size_t i = 0; i < self->all.count; i++) {
+        callee_t *member = self->all.members[i];
+        member->skipped |= bytes_equal (view->members.items[i].name, view->node);
+        if (member->skipped)
+            member->silent_ms = 0;
+        else if (member->silent_ms > 0 && now_ms > member->silent_ms + SILENT_MS) {
+            member->skipped = outlook->unasked = true;
+            outlook->reading.moving += view->members.items[i].rebuilding;
+            outlook->over &= view->members.items[i].rebuilding == 0;
+        }
+    }
+    roll_call_run (&self->all, "status", ROLL_CALL_BRIEF_MS);
+    for (size_t i = 0; i < self->all.count; i++) {
+        callee_t *member = self->all.members[i];
+        const status_reply_t *own = &member->contact.answer.status;
+        /* Another node may have the member's address. */
+        if (member->answered && bytes_equal (own->node, bytes_text (member->name)) &&
+            (own->cluster_id.size == 0 || view->cluster_id.size == 0 ||
+             bytes_equal (own->cluster_id, view->cluster_id))) {
+            member->silent_ms = 0;
+            s_add (self, outlook, own);
+        } else if (!member->skipped) {
+            member->silent_ms = member->silent_ms ? member->silent_ms : now_ms;
+            outlook->over = false;
+        }
+    }
+}
+
+/*  Adds the slots that have yet to move, by the ring of the connected node. */
+static void s_add_moves (cw_client_t *client, outlook_t *outlook)
+{
+    answer_t answer;
+    outlook->over &= answer_ask (&answer, client, "plan", NULL) == CW_OK && answer.plan.moves == 0;
+    outlook->reading.slots += answer.plan.moves;
+    answer_clear (&answer);
+}
+
+static void s_miss (outlook_t *outlook, bytes_t name)
+{
+    char *text = print_text (name, false);
+    char *longer =
+        print_format ("%s%s%s", outlook->missing, outlook->missing[0] != 0 ? ", " : "", text);
+    free (outlook->missing);
+    free (text);
+    outlook->missing = longer;
+    s_obstruct (outlook, name, "which is down: start it, or remove it if it will never return");
+}
+
+/*  The slots that the node still lacks according to its weight. Zones may give it fewer. */
+static uint64_t s_lacking (const status_reply_t *condition, uint64_t slots)
+{
+    double all = 0, weights = 0, own = 0;
+    bytes_t region = regions_own (condition);
+    for (size_t i = 0; i < condition->members.count; i++) {
+        const member_status_t *fellow = &condition->members.items[i];
+        if (!bytes_equal (fellow->region, region))
+            continue;
+        all += (double) fellow->slots;
+        weights += fellow->weight;
+        if (bytes_equal (fellow->name, condition->node))
+            own = fellow->weight;
+    }
+    double share = weights > 0 ? all * own / weights : 0;
+    return share > (double) slots ? (uint64_t) share - slots : 0;
+}
+
+static command_exit_t s_look (transfer_wait_t *self, cw_client_t *client, outlook_t *outlook)
+{
+    answer_t answer;
+    const status_reply_t *view = &answer.status;
+    cw_status_t status = answer_ask (&answer, client, "status", NULL);
+    if (status != CW_OK)
+        return self->wanted ? COMMAND_LATE : command_fail (client, status);
+    outlook->reading.version = view->version;
+    outlook->members = view->members.count;
+    outlook->replicas = view->replicas;
+    outlook->over = true;
+    s_add (self, outlook, view);
+    for (size_t i = 0; i < view->members.count; i++) {
+        const member_status_t *fellow = &view->members.items[i];
+        if (bytes_equal (fellow->name, view->node))
+            outlook->slots = fellow->slots;
+        if (fellow->disk_full)
+            s_obstruct (outlook, fellow->name, "whose disk is full: free some space");
+        if (fellow->disk_low)
+            s_obstruct (outlook, fellow->name, "which has no room for copies: free some space");
+        if (!fellow->reachable)
+            s_miss (outlook, fellow->name);
+    }
+    s_ask_others (self, view, outlook);
+    /* Moves of a member that is down do not begin, and no command waits for them. */
+    if (outlook->over && outlook->unasked && outlook->missing[0] == 0)
+        s_add_moves (client, outlook);
+    if (self->own) {
+        outlook->reading.slots = s_lacking (view, outlook->slots);
+        outlook->reading.keys = view->keys;
+    }
+    answer_clear (&answer);
+    return COMMAND_DONE;
+}
+
+/*  Prints why nothing moves, and the remedy. */
+static void s_explain (transfer_wait_t *self, const outlook_t *outlook)
+{
+    char *line;
+    if (outlook->missing[0] != 0)
+        line = print_format (
+            "the transfer is stalled: it needs data from %s, which cannot be reached. Start each "
+            "node that is down, or remove it if it will never return",
+            outlook->missing);
+    else if (outlook->obstacle != NULL)
+        line = memory_string (outlook->obstacle);
+    else
+        line =
+            print_format ("the transfers are stalled, and %zu slots are waiting; check `cartwheel "
+                          "status` and the log of each node, and whether transfers are paused",
+                          self->progress.last.moving);
+    transfer_progress_say (&self->progress, line);
+    free (line);
+}
+
+static command_exit_t s_follow (const options_t *options, cw_client_t *client, const char *what,
+                                bool own, transfer_wait_result_t *followed)
+{
+    transfer_wait_t self = {.all.options = options, .own = own};
+    transfer_progress_begin (&self.progress, what);
+    command_exit_t result = COMMAND_DONE;
+    for (bool over = false; !over && result == COMMAND_DONE;) {
+        outlook_t outlook = {.missing = memory_string ("")};
+        result = s_look (&self, client, &outlook);
+        over = outlook.over;
+        *followed = (transfer_wait_result_t){.members = outlook.members,
+                                             .slots = outlook.slots,
+                                             .seconds = transfer_progress_seconds (&self.progress)};
+        if (result == COMMAND_DONE && !over) {
+            if (outlook.reading.slots < outlook.reading.moving)
+                outlook.reading.slots = outlook.reading.moving;
+            if (transfer_progress_show (&self.progress, outlook.reading))
+                s_explain (&self, &outlook);
+            nanosleep (&(struct timespec){.tv_nsec = LOOK_MS * 1000000L}, NULL);
+        }
+        free (outlook.missing);
+        free (outlook.obstacle);
+    }
+    s_close (&self);
+    return result;
+}
+
+command_exit_t transfer_wait_rebuild (const options_t *options, cw_client_t *client,
+                                      transfer_wait_result_t *followed)
+{
+    return s_follow (options, client, "rebuilding", false, followed);
+}
+
+command_exit_t transfer_wait_join (const options_t *options, cw_client_t *client,
+                                   transfer_wait_result_t *followed)
+{
+    return s_follow (options, client, "joining", true, followed);
+}
+
+/* ---- a change of n ---- */
+
+/*  Shows the progress, and each new obstacle. `said` keeps the last one. */
+static void s_show_steps (transfer_wait_t *self, outlook_t *outlook, char **said)
+{
+    if (outlook->reading.slots == 0) /* slots move to their final owners */
+        outlook->reading.slots = outlook->reading.moving;
+    if (outlook->members == 0)
+        s_obstruct (outlook, bytes_text (self->all.options->endpoints), "where no member answers");
+    else if (outlook->holds && transfer_progress_show (&self->progress, outlook->reading) &&
+             !outlook->obstacle)
+        s_explain (self, outlook);
+    if (outlook->obstacle && (!*said || strcmp (*said, outlook->obstacle) != 0))
+        transfer_progress_say (&self->progress, outlook->obstacle);
+    free (*said);
+    *said = outlook->obstacle;
+    outlook->obstacle = NULL;
+}
+
+command_exit_t transfer_wait_replicas (const options_t *options, cw_client_t *client,
+                                       const request_t *wanted)
+{
+    transfer_wait_t self = {.all.options = options, .wanted = wanted};
+    transfer_progress_begin (&self.progress, "changing n");
+    double answered_s = 0, held_s = 0;
+    char *said = NULL;
+    outlook_t outlook = {0};
+    bool lost = false, away = false;
+    while (!outlook.over && !lost && !away) {
+        nanosleep (&(struct timespec){.tv_nsec = LOOK_MS * 1000000L}, NULL);
+        outlook = (outlook_t){.missing = memory_string ("")};
+        s_look (&self, client, &outlook);
+        double now_s = transfer_progress_seconds (&self.progress);
+        answered_s = outlook.members > 0 ? now_s : answered_s;
+        held_s = outlook.holds || outlook.members == 0 ? now_s : held_s;
+        away = now_s - answered_s > AWAY_S;
+        lost = now_s - held_s > SPREAD_S;
+        if (!outlook.over)
+            s_show_steps (&self, &outlook, &said);
+        free (outlook.missing);
+        free (outlook.obstacle);
+    }
+    free (said);
+    s_close (&self);
+    if (lost && wanted->regions.count > 0)
+        command_say ("the cluster is set to other numbers, which `cartwheel replicas` shows; "
+                     "repeat the command to set these again");
+    else if (lost)
+        command_say ("the cluster is set to n = %" PRIu32
+                     " instead: another operator's number has won, or the node that took this one "
+                     "has failed; repeat the command to set it again",
+                     outlook.replicas);
+    return lost ? COMMAND_REFUSED : away ? COMMAND_LATE : COMMAND_DONE;
+}

@@ -1,0 +1,150 @@
+/*  cmd_delete.c - `cartwheel delete KEY ...`, `cartwheel delete --prefix P`. */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "tools/cli/command.h"
+#include "bulk_delete.h"
+#include "client/single.h"
+#include "tools/cli/decided.h"
+#include "tools/cli/key.h"
+#include "messages/memory.h"
+#include "tools/common/print.h"
+#include "tools/backup/rollback.h"
+#include "tools/cli/key_scan.h"
+
+/* ---- by prefix ---- */
+
+typedef struct {
+    bytes_t *keys;
+    size_t count;
+} found_t;
+
+static bool s_note (void *argument, bytes_t key)
+{
+    found_t *found = argument;
+    found->keys = memory_grow (found->keys, found->count, sizeof *found->keys);
+    found->keys[found->count++] = bytes_copy (key.data, key.size);
+    return true;
+}
+
+/*  Whether the deletion is confirmed, by --yes or at the terminal. */
+static bool s_may (const options_t *options, size_t count)
+{
+    char *keys = print_count (count, "key");
+    char *question = print_format ("delete %s?", keys);
+    bool may = options_given (options, "--yes") || command_agrees (question);
+    if (!may)
+        command_say ("nothing was deleted; to delete %s without confirmation, add --yes", keys);
+    free (question);
+    free (keys);
+    return may;
+}
+
+static command_exit_t s_delete_prefix (const options_t *options, cw_client_t *client,
+                                       const char *prefix)
+{
+    found_t found = {0};
+    uint32_t missing, partitions;
+    command_exit_t result =
+        key_scan_run (options, client, prefix, s_note, &found, &missing, &partitions);
+    if (result != COMMAND_DONE && found.count)
+        command_say ("nothing was deleted: the keys of %u of %u partitions cannot be listed; see "
+                     "`cartwheel status`",
+                     missing, partitions);
+    else if (result == COMMAND_DONE && !found.count) {
+        command_say ("not_found: no key begins with %s", prefix);
+        result = COMMAND_ABSENT;
+    } else if (result == COMMAND_DONE && !s_may (options, found.count))
+        result = COMMAND_REFUSED;
+    else if (result == COMMAND_DONE) {
+        size_t deleted = 0;
+        result = options_given (options, "--undo")
+                     ? rollback_delete (options, client, found.keys, found.count, &deleted)
+                     : bulk_delete_keys (options, found.keys, found.count, &deleted);
+        char *keys = print_count (deleted, "key");
+        if (result == COMMAND_DONE)
+            fprintf (stderr, "deleted %s\n", keys);
+        if (result == COMMAND_DONE && deleted == 0)
+            result = COMMAND_ABSENT;
+        free (keys);
+    }
+    for (size_t i = 0; i < found.count; i++)
+        bytes_clear (&found.keys[i]);
+    free (found.keys);
+    return result;
+}
+
+/* ---- by name ---- */
+
+static command_exit_t s_delete (const options_t *options, cw_client_t *client, const char *name)
+{
+    bytes_t key = key_find (client, name);
+    cw_call_t call = {.op = CW_DELETE,
+                      .key = {key.data, key.size},
+                      .options = {.r = options->r, .w = options->w, .strict = options->strict}};
+    key_field_t room;
+    decided_tag_t tag;
+    const cw_call_options_t more = {.field = key_field (options, client, key, &room),
+                                    .if_unchanged = decided_option (options, &tag)};
+    replace_t replace = {.read.over_damage = true};
+    cw_status_t status = single_replace (client, call, more, &replace, NULL);
+    if (status == CW_NOT_FOUND)
+        command_say ("not_found: the key \"%s\" has no %s, so there is nothing to delete", name,
+                     options_given (options, "--field") ? "such field" : "value");
+    bytes_clear (&key);
+    if (status == CW_OK)
+        return COMMAND_DONE;
+    return status == CW_NOT_FOUND ? COMMAND_ABSENT : command_fail (client, status);
+}
+
+static const char *s_check (const options_t *options)
+{
+    bool prefix = options_given (options, "--prefix");
+    if (prefix && options_given (options, "--field"))
+        return "--field cannot be used with --prefix, which deletes whole keys";
+    if (!prefix && options_given (options, "--undo"))
+        return "--undo requires --prefix";
+    if (options_given (options, "--if-unchanged") && options->count != 1)
+        return "--if-unchanged requires exactly one KEY";
+    return prefix == (options->count > 0) ? "delete requires either KEY or --prefix"
+                                          : decided_check (options);
+}
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    const char *prefix = options_text (options, "--prefix");
+    if (prefix)
+        return s_delete_prefix (options, client, prefix);
+    command_exit_t worst = COMMAND_DONE;
+    for (size_t i = 0; i < options->count && worst <= COMMAND_ABSENT; i++) {
+        command_exit_t exit = s_delete (options, client, options->arguments[i]);
+        worst = exit > worst ? exit : worst;
+    }
+    return worst;
+}
+
+static const option_t s_options[] = {
+    {"--field", "NAME", "delete only this field of the key", .filled = true, .once = true},
+    {"--prefix", "PREFIX", .help = "delete all keys that begin with PREFIX; asks first",
+     .once = true},
+    {"--undo", "FOLDER", "with --prefix, save the keys in this new folder first", .filled = true,
+     .once = true},
+    {"--yes", .help = "do not ask for confirmation"},
+    {DECIDED_OPTION},
+    {0},
+};
+
+const command_t command_delete = {
+    .name = "delete",
+    .synopsis = "KEY ... | --prefix PREFIX",
+    .summary = "Delete keys",
+    .help = "A value that another client writes at the same time is kept. The exit status is 1 if "
+            "there was nothing to delete.",
+    .example = "  cartwheel delete cart\n"
+               "  cartwheel delete cart --field milk\n"
+               "  cartwheel delete --prefix cart/ --yes\n",
+    .options = s_options,
+    .most = 1000,
+    .check = s_check,
+    .run = s_run,
+};

@@ -1,0 +1,16 @@
+##  Makefile.inc - the commands that show a cluster
+
+libtools_a_SOURCES += \
+	%D%/cmd_hotkeys.c \
+	%D%/cmd_monitor.c \
+	%D%/cmd_ping.c \
+	%D%/cmd_ring.c \
+	%D%/cmd_status.c \
+	%D%/cmd_timeline.c \
+	%D%/cmd_top.c \
+	%D%/event_text.c %D%/event_text.h \
+	%D%/health.c %D%/health.h \
+	%D%/key_ranking.c %D%/key_ranking.h \
+	%D%/legacy_availability.c %D%/legacy_availability.h \
+	%D%/screen.c %D%/screen.h \
+	%D%/stream.c %D%/stream.h

@@ -1,0 +1,55 @@
+/*  cmd_hotkeys.c - `cartwheel hotkeys`: the busiest and the largest keys. */
+#include "tools/cli/command.h"
+#include "tools/common/print.h"
+#include "key_ranking.h"
+#include "tools/cli/roll_call.h"
+
+static void s_show (const options_t *options, const status_reply_t *view)
+{
+    json_t *replies = roll_call (options, view, "stats"), *reply;
+    json_t *ranking = key_ranking_merge (replies, KEY_RANKING_COUNT);
+    const char *node;
+    size_t count = 0;
+    json_object_foreach (replies, node, reply)
+    {
+        count += json_object_get (reply, "top_keys") != NULL;
+    }
+    if (count < view->members.count)
+        command_say (
+            "some members do not answer, or are older than 0.6.0; their requests are missing");
+    if (options->json)
+        print_json_line (json_incref (ranking), stdout, 2);
+    else {
+        printf ("These keys are from the recent requests to %zu of %zu nodes.\n", count,
+                view->members.count);
+        if (json_array_size (json_object_get (ranking, "busiest")) == 0)
+            puts ("No key is busy.");
+        key_ranking_print (ranking, 0, stdout);
+    }
+    json_decref (ranking);
+    json_decref (replies);
+}
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    answer_t answer;
+    if (options->certificate && answer_ask (NULL, client, "stats", NULL) == CW_FORBIDDEN)
+        return command_fail (client, CW_FORBIDDEN);
+    command_exit_t result = command_ask (&answer, client, "status", NULL);
+    if (result == COMMAND_DONE)
+        s_show (options, &answer.status);
+    answer_clear (&answer);
+    return result;
+}
+
+const command_t command_hotkeys = {
+    .name = "hotkeys",
+    .summary = "Show the busiest and the largest keys",
+    .help =
+        "Rates are estimates from a sample of the requests of the last 20 seconds. Sizes are of "
+        "the keys that clients have read or written in the last hour. A size includes all "
+        "fields and versions of the key.",
+    .example = "  cartwheel hotkeys --json\n",
+    .json = true,
+    .run = s_run,
+};

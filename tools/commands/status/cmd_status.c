@@ -1,0 +1,266 @@
+/*  cmd_status.c - `cartwheel status`: the health, then the members. */
+#include <inttypes.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "client/clock.h"
+#include "tools/cli/command.h"
+#include "health.h"
+#include "legacy_availability.h"
+#include "messages/memory.h"
+#include "tools/cli/regions.h"
+#include "tools/cli/roll_call.h"
+#include "tools/common/print.h"
+
+#define AGAIN_MS 200 /* between two requests of --wait */
+#define SAY_MS 5000  /* between two progress lines of --wait */
+
+static int s_by_name (const void *left, const void *right)
+{
+    return bytes_compare (((const member_status_t *) left)->name,
+                          ((const member_status_t *) right)->name);
+}
+
+static void s_print_members (const status_reply_t *status)
+{
+    static const char *const titles[] = {"NODE",    "STATE",  "REACHABLE", "REGION",  "ZONE",
+                                         ">WEIGHT", ">SLOTS", "CLIENT",    "VERSION", NULL};
+    table_t table;
+    table_begin (&table, titles);
+    for (size_t i = 0; i < status->members.count; i++) {
+        const member_status_t *member = &status->members.items[i];
+        table_add (&table, print_text (member->name, false));
+        bool down = !member->reachable && bytes_equal (member->state, bytes_text ("up"));
+        table_add (&table, down ? memory_string ("down") : print_text (member->state, false));
+        table_add (&table, memory_string (member->reachable ? "yes" : "no"));
+        table_add (&table, print_text (member->region, false));
+        table_add (&table,
+                   member->zone.size ? print_text (member->zone, false) : memory_string ("-"));
+        table_add (&table, print_format ("%.4g", member->weight));
+        table_add (&table, print_format ("%" PRIu64, member->slots));
+        table_add (&table, print_text (member->client, false));
+        table_add (&table, member->version.size ? print_text (member->version, false)
+                                                : memory_string ("-"));
+    }
+    if (status->regions.count == 0)
+        table_drop (&table, "REGION");
+    table_print (&table, stdout);
+    table_end (&table);
+}
+
+static void s_print_transfers (const status_reply_t *status)
+{
+    static const char *const titles[] = {">PARTITION", ">SLOT", "FROM",   "TO",
+                                         "PHASE",      ">DONE", ">TOTAL", NULL};
+    table_t table;
+    table_begin (&table, titles);
+    for (size_t i = 0; i < status->transfers.count; i++) {
+        const transfer_t *transfer = &status->transfers.items[i];
+        table_add (&table, print_format ("%" PRIu32, transfer->partition));
+        table_add (&table, print_format ("%" PRIu32, transfer->slot));
+        char *waits = print_text (transfer->waits, false);
+        table_add (&table, transfer->waits.size ? print_format ("waits for %s", waits)
+                                                : print_text (transfer->from, false));
+        free (waits);
+        table_add (&table, print_text (transfer->to, false));
+        table_add (&table, print_text (transfer->phase, false));
+        table_add (&table, print_format ("%" PRIu64, transfer->done));
+        table_add (&table, print_format ("%" PRIu64, transfer->total));
+    }
+    putchar ('\n');
+    table_print (&table, stdout);
+    table_end (&table);
+}
+
+static void s_print_health (const char *health, const char *summary)
+{
+    size_t size = health_headline (health);
+    printf ("%.*s\n%s\n", (int) size, health, summary);
+    for (const char *part = health + size; *part; part += size) {
+        part += strlen ("; ");
+        const char *next = strstr (part, "; ");
+        size = next ? (size_t) (next - part) : strlen (part);
+        printf ("  %.*s\n", (int) size, part);
+    }
+}
+
+static void s_print (status_reply_t *status, const char *health, const json_t *regions)
+{
+    if (status->members.count)
+        qsort (status->members.items, status->members.count, sizeof (member_status_t), s_by_name);
+    char *summary = health_summary (status), *node = print_text (status->node, false);
+    char *keys = print_count (status->keys, "key");
+    char *hints = print_count (status->hints, "hint");
+    char *transfers = print_count (status->transfers.count, "transfer");
+    char *scrubbed = status->scrubbed > 0 ? print_time (status->scrubbed * 1000) : NULL;
+    s_print_health (health, summary);
+    printf ("as %s sees it: up for %" PRIu64 " s, ring version %" PRIu64
+            ", about %s here, %s for others, %s%s%s\n\n",
+            node, status->uptime, status->version, keys, hints, transfers,
+            scrubbed ? ", last scrub " : "", scrubbed ? scrubbed : "");
+    free (scrubbed);
+    free (summary);
+    free (node);
+    free (keys);
+    free (hints);
+    free (transfers);
+    if (status->regions.count > 1) {
+        regions_print (regions);
+        putchar ('\n');
+    }
+    s_print_members (status);
+    if (status->transfers.count)
+        s_print_transfers (status);
+}
+
+/*  If slots move or are rebuilt, prints the time that is left: that of a plan without a change.
+ *  The line avoids the word "left", by which scripts see that a node may be stopped. */
+static void s_print_time (const status_reply_t *status, cw_client_t *client)
+{
+    bool moves = status->transfers.count > 0 || status->steps > 0;
+    for (size_t i = 0; i < status->members.count; i++) {
+        const member_status_t *member = &status->members.items[i];
+        moves = moves || member->rebuilding > 0 ||
+                bytes_equal (member->state, bytes_text ("joining")) ||
+                bytes_equal (member->state, bytes_text ("leaving"));
+    }
+    answer_t answer;
+    if (!moves || status->rate == 0 || answer_ask (&answer, client, "plan", NULL) != CW_OK)
+        return;
+    char *time = print_duration (answer.plan.seconds), *rate = print_bytes (status->rate);
+    if (answer.plan.seconds > 0)
+        printf ("\ntime remaining: about %s at %s per second (repair/rate)\n", time, rate);
+    free (time);
+    free (rate);
+    answer_clear (&answer);
+}
+
+/*  With regions, the lags are those of all members. */
+static void s_show_regions (const options_t *options, status_reply_t *status, bytes_t reply,
+                            const char *health)
+{
+    json_t *view = print_json (reply);
+    json_t *replies = status->regions.count > 1 ? roll_call (options, status, "status") : NULL;
+    regions_mark (view, status);
+    json_t *regions = regions_merge (view, replies);
+    char *lags = regions_lags (regions), *line = print_format ("%s%s", health, lags);
+    json_object_del (view, "id");
+    json_object_set_new (view, "regions", regions);
+    json_object_set_new (view, "health", json_string (line));
+    if (options->json)
+        print_json_line (json_incref (view), stdout, 2);
+    else
+        s_print (status, line, regions);
+    free (line);
+    free (lags);
+    json_decref (replies);
+    json_decref (view);
+}
+
+/*  Returns true if the status passes --check, and --ready if that is given. A node of 0.5.0 does
+ *  not report whether the other members reach it, so it must reach all of them instead. */
+static bool s_passes (const options_t *options, const status_reply_t *status)
+{
+    bool older = !HAS (status_reply, status, confirmed), confirmed = older || status->confirmed;
+    for (size_t i = 0; older && i < status->members.count; i++)
+        confirmed = confirmed && status->members.items[i].reachable;
+    return health_serves (status) &&
+           (!options_given (options, "--ready") || (status->ready && confirmed));
+}
+
+/*  Prints a node's status. Returns the result of s_passes. */
+static bool s_show (const options_t *options, cw_client_t *client, status_reply_t *status,
+                    bytes_t reply)
+{
+    char *health;
+    health_judge (status, &health);
+    if (status->regions.count > 0)
+        s_show_regions (options, status, reply, health);
+    else if (options->json)
+        print_json_reply (reply, health);
+    else
+        s_print (status, health, NULL);
+    if (!options->json)
+        s_print_time (status, client);
+    free (health);
+    return s_passes (options, status);
+}
+
+/*  Prints the reason for waiting: at once, and then every few seconds. */
+static void s_explain (const status_reply_t *status, const cw_client_t *client, uint64_t *due_ms)
+{
+    uint64_t now_ms = clock_now_ms ();
+    if (now_ms < *due_ms)
+        return;
+    *due_ms = now_ms + SAY_MS;
+    char *health = NULL;
+    if (status)
+        health_judge (status, &health);
+    command_say ("waiting: %s", health ? health : cw_error (client));
+    free (health);
+}
+
+/*  Polls until all keys can be read and written, or the time-out passes. */
+static command_exit_t s_wait (const options_t *options, cw_client_t *client)
+{
+    uint64_t said_ms = 0, end_ms = clock_now_ms () + (uint64_t) options->timeout_ms;
+    for (;;) {
+        answer_t answer;
+        bool told = answer_ask (&answer, client, "status", NULL) == CW_OK;
+        if (told)
+            legacy_availability_fetch (&answer.status, client);
+        bool served = told && s_passes (options, &answer.status);
+        bool over = options_given (options, "--timeout") && clock_now_ms () >= end_ms;
+        if (!served && !over)
+            s_explain (told ? &answer.status : NULL, client, &said_ms);
+        else if (told)
+            s_show (options, client, &answer.status, answer.frame);
+        else
+            command_say ("%s", cw_error (client));
+        answer_clear (&answer);
+        if (served || over)
+            return served ? COMMAND_DONE : COMMAND_LATE;
+        poll (NULL, 0, AGAIN_MS);
+    }
+}
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    if (options_given (options, "--wait"))
+        return s_wait (options, client);
+    answer_t answer;
+    command_exit_t result = command_ask (&answer, client, "status", NULL);
+    if (result == COMMAND_DONE) {
+        legacy_availability_fetch (&answer.status, client);
+        if (!s_show (options, client, &answer.status, answer.frame) &&
+            (options_given (options, "--check") || options_given (options, "--ready")))
+            result = COMMAND_REFUSED;
+    }
+    answer_clear (&answer);
+    return result;
+}
+
+static const option_t s_options[] = {
+    {"--check", .help = "exit with 3 unless all keys can be read and written"},
+    {"--ready", .help = "as --check, and the node must have its data, and the other members must "
+                        "reach it; --wait then waits for that"},
+    {"--wait", .help = "wait until all keys can be read and written; with --timeout, exit with 4 "
+                       "after that time"},
+    {0},
+};
+
+const command_t command_status = {
+    .name = "status",
+    .summary = "Show the health of the cluster and its members",
+    .help = "The first line has the state and the faults. The second says what another failure "
+            "would do. A "
+            "table of the members and their data transfers follows. All of it is the view of the "
+            "node that answers. VERSION is `-` if the answering node does not know which release "
+            "a member runs; `cartwheel ping` asks each member directly.",
+    .example = "  cartwheel status --wait --timeout 60000 && echo ready\n",
+    .options = s_options,
+    .json = true,
+    .run = s_run,
+};

@@ -1,0 +1,144 @@
+/*  event_text.c - see event_text.h. */
+#include "event_text.h"
+
+#include <errno.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "tools/cli/command.h"
+#include "tools/common/timestamp.h"
+
+static bool s_is_topic (const char *word)
+{
+    static const char *const topics[] = {"stats",  "member", "peer", "transfer", "handoff",
+                                         "repair", "store",  "log",  NULL};
+    for (const char *const *topic = topics; *topic; topic++)
+        if (!strcmp (*topic, word))
+            return true;
+    return false;
+}
+
+bool event_topics (const options_t *options)
+{
+    for (size_t i = 0; i < options->count; i++) {
+        if (s_is_topic (options->arguments[i]))
+            continue;
+        command_say ("unknown topic \"%s\"; the topics are stats, member, peer, transfer, handoff, "
+                     "repair, store and log",
+                     options->arguments[i]);
+        return false;
+    }
+    return true;
+}
+
+static bool s_is_head (const char *name)
+{
+    return !strcmp (name, "node") || !strcmp (name, "time") || !strcmp (name, "topic");
+}
+
+static void s_print_fields (json_t *event)
+{
+    const char *name;
+    json_t *value;
+    json_object_foreach (event, name, value)
+    {
+        if (s_is_head (name))
+            continue;
+        if (json_is_string (value)) {
+            printf (" %s=\"%s\"", name, json_string_value (value));
+            continue;
+        }
+        char *text = json_dumps (value, JSON_ENCODE_ANY | JSON_COMPACT | JSON_REAL_PRECISION (10));
+        printf (" %s=%s", name, text ? text : "?");
+        free (text);
+    }
+}
+
+static const char *s_text (json_t *event, const char *name)
+{
+    const char *text = json_string_value (json_object_get (event, name));
+    return text ? text : "?";
+}
+
+void event_print (json_t *event)
+{
+    char *time = timestamp_print ((uint64_t) json_integer_value (json_object_get (event, "time")));
+    printf ("%s %s %s", time, s_text (event, "node"), s_text (event, "topic"));
+    free (time);
+    s_print_fields (event);
+    putchar ('\n');
+}
+
+void event_print_short (json_t *event)
+{
+    static const char *const figures[] = {"gets", "puts", "deletes", "get_p99", "put_p99", NULL};
+    time_t seconds = (time_t) (json_integer_value (json_object_get (event, "time")) / 1000);
+    struct tm parts;
+    char clock[16] = "?";
+    if (localtime_r (&seconds, &parts))
+        strftime (clock, sizeof clock, "%H:%M:%S", &parts);
+    const char *topic = s_text (event, "topic"), *name;
+    bool stats = !strcmp (topic, "stats");
+    printf ("%s %s %s", clock, s_text (event, "node"), topic);
+    json_t *value;
+    for (size_t i = 0; stats && figures[i]; i++)
+        if ((value = json_object_get (event, figures[i])) != NULL)
+            printf (" %s %.0f", figures[i], json_number_value (value));
+    json_object_foreach (event, name, value)
+    {
+        if (stats || s_is_head (name))
+            continue;
+        char *text = json_is_string (value) ? strdup (json_string_value (value))
+                                            : json_dumps (value, JSON_ENCODE_ANY | JSON_COMPACT);
+        printf (" %s", text ? text : "?");
+        free (text);
+    }
+    putchar ('\n');
+}
+
+/* ---- parsing a time ---- */
+
+/*  Parses a relative time: a whole number and a unit. */
+static int s_ago (const char *text, uint64_t now_ms, uint64_t *time_ms)
+{
+    static const char units[] = "smhd";
+    static const uint64_t unit_ms[] = {1000, 60000, 3600000, 86400000};
+    char *end = NULL;
+    errno = 0;
+    unsigned long number = strtoul (text, &end, 10);
+    const char *unit = *end ? strchr (units, *end) : NULL;
+    if (errno || !unit || end[1] || strspn (text, "0123456789") != strlen (text) - 1 ||
+        number > 100000000)
+        return -1;
+    uint64_t ago_ms = number * unit_ms[unit - units];
+    *time_ms = now_ms > ago_ms ? now_ms - ago_ms : 0;
+    return 0;
+}
+
+int event_time (const char *text, uint64_t now_ms, uint64_t *time_ms)
+{
+    static const char *const formats[] = {"%Y-%m-%dT%H:%M:%S", "%Y-%m-%dT%H:%M", "%Y-%m-%d"};
+    if (s_ago (text, now_ms, time_ms) == 0)
+        return 0;
+    for (size_t i = 0; i < sizeof formats / sizeof *formats; i++) {
+        struct tm parts = {0};
+        unsigned ms = 0;
+        const char *rest = strptime (text, formats[i], &parts);
+        if (rest && i == 0 && *rest == '.') {
+            size_t digits = strspn (rest + 1, "0123456789");
+            if (digits != 3)
+                return -1;
+            ms = (unsigned) strtoul (rest + 1, NULL, 10);
+            rest += 4;
+        }
+        time_t seconds = timegm (&parts);
+        if (!rest || (*rest && strcmp (rest, "Z") != 0) || seconds < 0)
+            continue;
+        *time_ms = (uint64_t) seconds * 1000 + ms;
+        return 0;
+    }
+    return -1;
+}

@@ -1,0 +1,547 @@
+/*  health.c - see health.h. */
+#include "health.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "messages/memory.h"
+#include "tools/common/print.h"
+#include "tools/cli/regions.h"
+
+#define HEADLINE_CHARS 100u
+#define NAMES_COUNT 5u /* names in one list; further nodes are only counted */
+#define SAFE_N 3u      /* the least n whose majorities survive a failure */
+
+/*  A summary of a reply to `status`. */
+typedef struct {
+    const status_reply_t *status_reply;
+    const member_status_t **sorted; /* the current members, sorted by name; owned */
+    size_t members;
+    size_t reached;
+    size_t joining;
+    size_t leaving;
+    size_t missing;            /* members that cannot reach a member which this node reaches */
+    size_t near, near_reached; /* members in the node's region, if that has replicas; else all */
+} view_t;
+
+/* ---- members ---- */
+
+static bool s_is (const member_status_t *member, const char *state)
+{
+    return bytes_equal (member->state, bytes_text (state));
+}
+
+static bool s_is_skewed (const member_status_t *member)
+{
+    return llabs (member->clock_offset) > LIMIT_CLOCK_MS;
+}
+
+static int s_by_name (const void *left, const void *right)
+{
+    const member_status_t *const *one = left, *const *other = right;
+    return bytes_compare ((*one)->name, (*other)->name);
+}
+
+static view_t s_view (const status_reply_t *status)
+{
+    view_t view = {.status_reply = status,
+                   .sorted = memory_new (status->members.count + 1, sizeof *view.sorted)};
+    for (size_t i = 0; i < status->members.count; i++) {
+        const member_status_t *member = &status->members.items[i];
+        if (s_is (member, "left") || s_is (member, "removed"))
+            continue;
+        view.sorted[view.members++] = member;
+        view.reached += member->reachable;
+        view.missing += HAS (member_status, member, misses);
+        view.joining += s_is (member, "joining");
+        view.leaving += s_is (member, "leaving");
+    }
+    const region_status_t *own = regions_find (status, regions_own (status));
+    view.near = own && own->n > 0 ? own->nodes : view.members;
+    view.near_reached = own && own->n > 0 ? own->reachable : view.reached;
+    qsort (view.sorted, view.members, sizeof *view.sorted, s_by_name);
+    return view;
+}
+
+/*  The member of that name, or NULL. */
+static const member_status_t *s_member (const status_reply_t *status, bytes_t name)
+{
+    for (size_t i = 0; i < status->members.count; i++)
+        if (bytes_equal (status->members.items[i].name, name))
+            return &status->members.items[i];
+    return NULL;
+}
+
+static bool s_is_missing (const member_status_t *member)
+{
+    return !member->reachable;
+}
+static bool s_has_stalled_disk (const member_status_t *member)
+{
+    return bytes_equal (member->fault, bytes_text ("disk"));
+}
+static bool s_has_closed_port (const member_status_t *member)
+{
+    return bytes_equal (member->fault, bytes_text ("peer port"));
+}
+static bool s_misses (const member_status_t *member)
+{
+    return HAS (member_status, member, misses);
+}
+static bool s_is_rebuilding (const member_status_t *member)
+{
+    return member->reachable && member->rebuilding > 0 && s_is (member, "up");
+}
+static bool s_has_full_disk (const member_status_t *member)
+{
+    return member->reachable && member->disk_full;
+}
+static bool s_has_low_disk (const member_status_t *member)
+{
+    return member->reachable && member->disk_low && !member->disk_full;
+}
+static bool s_is_contested (const member_status_t *member)
+{
+    return member->contested;
+}
+static bool s_is_counting (const member_status_t *member)
+{
+    return member->reachable && member->counting;
+}
+static bool s_has_full_hints (const member_status_t *member)
+{
+    return member->reachable && member->hints_full;
+}
+
+static bool s_is_joining (const member_status_t *member)
+{
+    return s_is (member, "joining");
+}
+static bool s_is_leaving (const member_status_t *member)
+{
+    return s_is (member, "leaving");
+}
+
+/*  The possible faults of a member, the worst first. */
+static const struct {
+    bool (*belongs) (const member_status_t *);
+    health_t health;
+    const char *one, *many; /* follows a name, or "2 nodes" */
+} s_troubles[] = {
+    {s_has_stalled_disk, HEALTH_DEGRADED, "has a stalled disk", "have a stalled disk"},
+    {s_has_closed_port, HEALTH_DEGRADED, "does not answer at its peer port",
+     "do not answer at their peer port"},
+    {s_is_missing, HEALTH_DEGRADED, "is down", "are down"},
+    {s_misses, HEALTH_DEGRADED, "does not reach all members", "do not reach all members"},
+    {s_has_full_disk, HEALTH_DEGRADED, "has a full disk", "have a full disk"},
+    {s_is_contested, HEALTH_DEGRADED, "shares its address", "have the same address"},
+    {s_is_skewed, HEALTH_DEGRADED, "has a wrong clock", "have a wrong clock"},
+    {s_is_rebuilding, HEALTH_DEGRADED, "is rebuilding its data", "are rebuilding their data"},
+    {s_has_full_hints, HEALTH_DEGRADED, "has no room for hints", "have no room for hints"},
+    {s_is_counting, HEALTH_DEGRADED, "is counting its keys", "are counting their keys"},
+    {s_is_joining, HEALTH_MOVING, "is joining", "are joining"},
+    {s_is_leaving, HEALTH_MOVING, "is leaving", "are leaving"},
+};
+
+/*  The health that the members' worst trouble means. Sets `words` to a sentence about it, or to
+ *  NULL; the caller frees it. */
+static health_t s_trouble (const view_t *view, char **words)
+{
+    *words = NULL;
+    for (size_t i = 0; i < view->status_reply->regions.count; i++) {
+        const region_status_t *region = &view->status_reply->regions.items[i];
+        if (region->reachable > 0 || view->reached + region->nodes < view->members)
+            continue;
+        char *name = print_text (region->name, false);
+        *words = print_format ("Region %s %s. ", name,
+                               region->nodes > 0 ? "is down or cut off" : "has no members");
+        free (name);
+        return HEALTH_DEGRADED;
+    }
+    for (size_t i = 0; i < sizeof s_troubles / sizeof *s_troubles; i++) {
+        size_t count = 0, last = 0;
+        for (size_t j = 0; j < view->members; j++)
+            if (s_troubles[i].belongs (view->sorted[j]))
+                count++, last = j;
+        if (count == 0)
+            continue;
+        char *name = print_text (view->sorted[last]->name, false);
+        *words = count == 1 ? print_format ("%s %s. ", name, s_troubles[i].one)
+                            : print_format ("%zu nodes %s. ", count, s_troubles[i].many);
+        free (name);
+        return s_troubles[i].health;
+    }
+    return HEALTH_FINE;
+}
+
+/*  Writes `before` and the names of the matching members, "node2, node3", if there are any. Returns
+ *  their number. */
+static size_t s_name (FILE *out, const view_t *view, const char *before,
+                      bool (*belongs) (const member_status_t *))
+{
+    size_t count = 0;
+    for (size_t i = 0; i < view->members; i++) {
+        if (!belongs (view->sorted[i]) || ++count > NAMES_COUNT)
+            continue;
+        fputs (count == 1 ? before : ", ", out);
+        print_escaped (out, view->sorted[i]->name, false);
+        if (belongs == s_is_missing && view->sorted[i]->fault.size > 0)
+            fputs (s_has_stalled_disk (view->sorted[i]) ? " (disk)" : " (peer port)", out);
+    }
+    if (count > NAMES_COUNT)
+        fprintf (out, " and %zu more", count - NAMES_COUNT);
+    return count;
+}
+
+/* ---- parts of the line ---- */
+
+/*  "no key can be read", "some keys cannot be written (12 of 256 partitions)". */
+static void s_lack (FILE *out, uint64_t lacking, uint64_t partitions, const char *done)
+{
+    if (lacking >= partitions)
+        fprintf (out, "no key can be %s", done);
+    else
+        fprintf (out, "some keys cannot be %s (%" PRIu64 " of %" PRIu64 " partitions)", done,
+                 lacking, partitions);
+}
+
+/*  The partitions in which not even fallbacks help a get. */
+static uint64_t s_unread (const status_reply_t *status)
+{
+    return status->unreadable > status->sloppy ? status->unreadable - status->sloppy : 0;
+}
+
+/*  Writes the effect on clients, if any, followed by "; ". */
+static void s_suffer (FILE *out, const status_reply_t *status)
+{
+    uint64_t reads = s_unread (status), writes = status->unwritable;
+    if (reads > 0 && reads == writes)
+        s_lack (out, reads, status->partitions, "read or written");
+    else if (reads > 0)
+        s_lack (out, reads, status->partitions, "read");
+    if (reads > 0 && writes > 0 && reads != writes)
+        fputs (", ", out);
+    if (writes > 0 && reads != writes)
+        s_lack (out, writes, status->partitions, "written");
+    if (reads > 0 || writes > 0)
+        fputs ("; ", out);
+    if (status->sloppy > 0)
+        fprintf (out,
+                 "strict reads and reads of absent keys fail (%" PRIu64 " of %" PRIu32
+                 " partitions); ",
+                 status->unreadable, status->partitions);
+}
+
+/*  Writes "; the clock of node3 is 2 hours ahead of the others", for each such member. */
+static void s_note_clocks (FILE *out, const view_t *view)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < view->members && count < NAMES_COUNT; i++) {
+        const member_status_t *member = view->sorted[i];
+        if (!s_is_skewed (member))
+            continue;
+        uint64_t minutes = ((uint64_t) llabs (member->clock_offset) + 30000) / 60000;
+        uint64_t hours = (minutes + 30) / 60;
+        char *span = minutes < 120 ? print_count (minutes, "minute")
+                     : hours < 48  ? print_count (hours, "hour")
+                                   : print_count ((hours + 12) / 24, "day");
+        fputs (count++ == 0 ? "; the clock of " : ", that of ", out);
+        print_escaped (out, member->name, false);
+        fprintf (out, " is %s %s the others", span,
+                 member->clock_offset > 0 ? "ahead of" : "behind");
+        free (span);
+    }
+    if (count > 0)
+        fputs (", so values may expire at the wrong time, and last-write-wins may keep the older "
+               "write: set the clocks (NTP)",
+               out);
+}
+
+void health_note_replicas (FILE *out, const status_reply_t *status)
+{
+    view_t view = s_view (status);
+    size_t staying = view.members - view.leaving, safer = staying < SAFE_N ? staying : SAFE_N;
+    if (status->regions.count > 1)
+        regions_note (out, status);
+    else if (status->steps > 0)
+        fprintf (out, "; n is changing to %" PRIu32 " (%" PRIu64 " slot%s to go)", status->replicas,
+                 status->steps, status->steps == 1 ? "" : "s");
+    else if (view.members < status->n)
+        fprintf (out, "; each key has %zu of %" PRIu32 " replicas until more nodes join",
+                 view.members, status->n);
+    else if (status->replicas > 0 && status->replicas < safer)
+        fprintf (out, "; each key has %s; run `cartwheel replicas %zu`",
+                 status->replicas == 1 ? "one copy" : "two copies", safer);
+    free (view.sorted);
+}
+
+/*  Reports stalled disks, closed peer ports, and members that cannot reach each other. */
+static void s_note_paths (FILE *out, const view_t *view)
+{
+    if (s_name (out, view, "; the disk does not answer on ", s_has_stalled_disk) > 0)
+        fputs (": check that volume", out);
+    if (s_name (out, view, "; the peer port does not answer on ", s_has_closed_port) > 0)
+        fputs (": open listen/peer in the firewall, or correct advertise/peer", out);
+    size_t count = 0;
+    for (size_t i = 0; i < view->members && count < NAMES_COUNT; i++) {
+        const member_status_t *member = view->sorted[i];
+        if (!s_misses (member))
+            continue;
+        fputs (count++ == 0 ? "; " : ", ", out);
+        print_escaped (out, member->name, false);
+        fputs (" does not reach ", out);
+        print_escaped (out, member->misses.size ? member->misses : bytes_text ("all members"),
+                       false);
+    }
+    if (count > 0)
+        fputs (": check the peer and gossip ports between them", out);
+}
+
+/*  Writes the problems other than unreachable members, each after "; ". */
+static void s_note (FILE *out, const view_t *view)
+{
+    const status_reply_t *status = view->status_reply;
+    s_note_paths (out, view);
+    if (s_name (out, view, "; the disk is full on ", s_has_full_disk) > 0)
+        fputs (", so writes are refused there: free some space", out);
+    if (s_name (out, view, "; disk space is short on ", s_has_low_disk) > 0)
+        fputs (", so no slots are copied there: free some space", out);
+    if (s_name (out, view, "; the same advertise/peer is set on ", s_is_contested) > 0)
+        fputs (", so one of them gets no data: correct the setting and restart that node", out);
+    s_note_clocks (out, view);
+    if (status->expiry_waits.size > 0) {
+        fputs ("; expired values stay on disk while ", out);
+        print_escaped (out, status->expiry_waits, false);
+        fputs (" is down: start it, or remove it if it will never return", out);
+    }
+    if (s_name (out, view, "; a scan of the stored keys still runs on ", s_is_counting) > 0)
+        fputs (", which delays repairs", out);
+    if (HAS (status_reply, status, counted))
+        fprintf (out, "; %" PRIu32 " %% of the keys on this node are counted so far",
+                 status->counted);
+    s_name (out, view, "; slots are being rebuilt at ", s_is_rebuilding);
+    for (size_t i = 0; i < status->transfers.count; i++) {
+        bytes_t awaited = status->transfers.items[i].waits;
+        if (awaited.size == 0)
+            continue;
+        const member_status_t *member = s_member (status, awaited);
+        fputs ("; a rebuild here waits for ", out);
+        print_escaped (out, awaited, false);
+        fputs (", which may have the only copy of some writes", out);
+        fputs (member && member->reachable ? "" : ": start it", out);
+        break;
+    }
+    if (s_name (out, view, "; limits/hints is reached on ", s_has_full_hints) > 0)
+        fputs (", so no more hints are kept there, and nodes that are down will take longer to "
+               "catch up",
+               out);
+    for (size_t i = 0; i < status->paused.count; i++) {
+        fputs (i == 0 ? "; paused here until `cartwheel resume`: " : ", ", out);
+        print_escaped (out, status->paused.items[i].name, false);
+    }
+    if (status->secret.size > 0)
+        fputs (status->spare > 0
+                   ? "; the old way in stays open until `cartwheel secret finish`"
+                   : "; the secret is changed: delete its first line, and send SIGHUP",
+               out);
+    health_note_replicas (out, status);
+}
+
+/* ---- the node's own state ---- */
+
+/*  Describes a node that is not ready. */
+static health_t s_unready (FILE *out, const view_t *view, const char *node, const char *cluster)
+{
+    const status_reply_t *status = view->status_reply;
+    const member_status_t *self = s_member (status, status->node);
+    fputs ("not ready: ", out);
+    if (!view->members) {
+        fprintf (out,
+                 "%s has not joined cluster %s yet: it waits for one of its cluster/seeds to "
+                 "answer, or for `cartwheel join`; see its log",
+                 node, cluster);
+        return HEALTH_NOT_READY;
+    }
+    s_suffer (out, status);
+    fprintf (out,
+             "%s of cluster %s is still waiting for its data or for other members (%zu of %zu "
+             "nodes reachable)",
+             node, cluster, view->reached, view->members);
+    s_note (out, view);
+    return self && (s_is (self, "joining") || s_is (self, "leaving")) ? HEALTH_PASSING
+                                                                      : HEALTH_NOT_READY;
+}
+
+/*  Whether the only problem is that the cluster never had enough members for a quorum. */
+static bool s_is_young (const view_t *view)
+{
+    const status_reply_t *status = view->status_reply;
+    return view->reached == view->members &&
+           (view->members < status->r || view->members < status->w);
+}
+
+/*  Writes "degraded: " and the cause; or the effect on clients, and then the cause. */
+static void s_degraded (FILE *out, const view_t *view, const char *node, const char *cluster)
+{
+    const status_reply_t *status = view->status_reply;
+    fputs ("degraded: ", out);
+    if (view->reached < view->members) {
+        fprintf (out, "%s reaches %zu of %zu nodes of cluster %s", node, view->reached,
+                 view->members, cluster);
+        s_name (out, view, ", not ", s_is_missing);
+        if (status->hints > 0)
+            fprintf (out, "; it keeps %" PRIu64 " hint%s (writes for other nodes)", status->hints,
+                     status->hints == 1 ? "" : "s");
+    } else if (s_is_young (view)) {
+        char *count = print_count (view->members, "member");
+        fprintf (out,
+                 "cluster %s has %s, but a read needs %" PRIu32 " and a write %" PRIu32
+                 ": add more nodes, or run `cartwheel replicas %zu`",
+                 cluster, count, status->r, status->w, view->members);
+        free (count);
+    } else
+        fprintf (out, "cluster %s, %zu of %zu nodes reachable", cluster, view->reached,
+                 view->members);
+}
+
+/*  Describes a healthy cluster in which members join or leave, or slots move. */
+static void s_moving (FILE *out, const view_t *view, const char *cluster)
+{
+    size_t slots = view->status_reply->transfers.count;
+    fprintf (out, "moving: cluster %s, all %zu nodes reachable", cluster, view->members);
+    if (view->joining > 0)
+        fprintf (out, ", %zu joining", view->joining);
+    if (view->leaving > 0)
+        fprintf (out, ", %zu leaving", view->leaving);
+    if (slots > 0)
+        fprintf (out, ", %zu slot%s being moved to or from this node", slots,
+                 slots == 1 ? "" : "s");
+    else if (view->status_reply->moves > 0)
+        fputs (", slots being moved between other nodes", out);
+}
+
+/*  Describes the cluster of a ready node. */
+static health_t s_ready (FILE *out, const view_t *view, const char *node, const char *cluster)
+{
+    const status_reply_t *status = view->status_reply;
+    char *words;
+    health_t health = s_trouble (view, &words);
+    free (words);
+    if (HAS (status_reply, status, unreadable) && !health_serves (status) && !s_is_young (view)) {
+        health = HEALTH_UNAVAILABLE;
+        fputs ("unavailable: ", out);
+        s_suffer (out, status);
+        s_degraded (out, view, node, cluster);
+    } else if (health == HEALTH_DEGRADED || s_is_young (view)) {
+        health = HEALTH_DEGRADED;
+        s_degraded (out, view, node, cluster);
+    } else if (health == HEALTH_MOVING || status->transfers.count || status->steps ||
+               status->moves) {
+        health = HEALTH_MOVING;
+        s_moving (out, view, cluster);
+    } else if (status->hints) {
+        health = HEALTH_CATCHING_UP;
+        char *hints = print_count (status->hints, "hint");
+        fprintf (out, "catching up: cluster %s, all %zu nodes reachable, %s still to be delivered",
+                 cluster, view->members, hints);
+        free (hints);
+    } else
+        fprintf (out, "healthy: cluster %s, %zu of %zu nodes reachable", cluster, view->reached,
+                 view->members);
+    s_note (out, view);
+    return health;
+}
+
+bool health_serves (const status_reply_t *status)
+{
+    return HAS (status_reply, status, unreadable) && status->unreadable == 0 &&
+           status->unwritable == 0;
+}
+
+health_t health_judge (const status_reply_t *status, char **line)
+{
+    size_t size;
+    FILE *out = open_memstream (line, &size);
+    if (!out) {
+        *line = memory_string ("");
+        return HEALTH_NOT_READY;
+    }
+    view_t view = s_view (status);
+    const member_status_t *self = s_member (status, status->node);
+    char *cluster = print_text (status->cluster, false);
+    char *node = print_text (status->node, false);
+    health_t health = HEALTH_LEFT;
+    if (self && s_is (self, "left"))
+        fprintf (out,
+                 "%s has left cluster %s: it can be stopped, or join again with an empty data "
+                 "folder",
+                 node, cluster);
+    else
+        health = status->ready ? s_ready (out, &view, node, cluster)
+                               : s_unready (out, &view, node, cluster);
+    fclose (out);
+    free (view.sorted);
+    free (cluster);
+    free (node);
+    return health;
+}
+
+size_t health_headline (const char *line)
+{
+    const char *missing = strstr (line, ", not "), *rest = missing ? strstr (missing, "; ") : NULL;
+    return rest && strlen (line) > HEADLINE_CHARS ? (size_t) (rest - line) : strlen (line);
+}
+
+/* ---- the summary ---- */
+
+/*  The effect on clients now, or else that of another failure. The caller frees it. */
+static char *s_outlook (const view_t *view)
+{
+    const status_reply_t *status = view->status_reply;
+    uint64_t reads = s_unread (status), writes = status->unwritable;
+    if (reads > 0 || writes > 0) {
+        bool all = reads % status->partitions == 0 && writes % status->partitions == 0;
+        return print_format ("%s fail%s.",
+                             !writes  ? "Reads"
+                             : !reads ? "Writes"
+                                      : "Reads and writes",
+                             all ? "" : " for some keys");
+    }
+    if (status->sloppy > 0)
+        return memory_string ("Some reads fail, and others may show old values.");
+    if (!HAS (status_reply, status, spare_reads))
+        return memory_string ("");
+    reads = status->spare_reads, writes = status->spare_writes;
+    uint64_t spare = reads < writes ? reads : writes;
+    const char *more = view->near_reached < view->near ? "more " : "";
+    if (spare > 0)
+        return print_format ("Reads and writes continue if %" PRIu64 " %s%s.", spare, more,
+                             spare == 1 ? "node fails" : "nodes fail");
+    return print_format ("One %sfailure %s %s.", more,
+                         view->near > status->n || view->missing > 0 ? "can stop" : "stops",
+                         writes  ? "reads"
+                         : reads ? "writes"
+                                 : "reads and writes");
+}
+
+char *health_summary (const status_reply_t *status)
+{
+    const member_status_t *self = s_member (status, status->node);
+    if (!self || s_is (self, "left") || status->partitions == 0)
+        return memory_string ("This node is not a member of a cluster.");
+    view_t view = s_view (status);
+    char *trouble, *outlook = s_outlook (&view);
+    s_trouble (&view, &trouble);
+    const char *calm = s_is_young (&view)  ? "The cluster has too few nodes. "
+                       : !status->ready    ? "This node is starting. "
+                       : status->steps > 0 ? "The number of replicas is changing. "
+                       : view.members == 1 ? "The only node is up. "
+                                           : "All nodes are up. ";
+    char *summary = print_format ("%s%s", trouble ? trouble : calm, outlook);
+    free (view.sorted);
+    free (trouble);
+    free (outlook);
+    return summary;
+}

@@ -1,0 +1,36 @@
+##  Makefile.inc - `cartwheel redis`
+
+libtools_a_SOURCES += \
+	%D%/cmd_redis.c \
+	%D%/connection.c %D%/connection.h \
+	%D%/fairness.c %D%/fairness.h \
+	%D%/intake.c %D%/intake.h \
+	%D%/job.c %D%/job.h \
+	%D%/key_copy.c %D%/key_copy.h \
+	%D%/key_count.c %D%/key_count.h \
+	%D%/on_connection.c \
+	%D%/on_expiry.c \
+	%D%/on_fields.c \
+	%D%/on_keyspace.c \
+	%D%/on_scripts.c \
+	%D%/on_several.c \
+	%D%/on_strings.c \
+	%D%/pattern.c %D%/pattern.h \
+	%D%/redis_report.c %D%/redis_report.h \
+	%D%/redis_server.c %D%/redis_server.h \
+	%D%/refusal.c %D%/refusal.h \
+	%D%/refusal_log.c %D%/refusal_log.h \
+	%D%/resp.c %D%/resp.h \
+	%D%/resp_parser.c %D%/resp_parser.h \
+	%D%/round_table.c %D%/round_table.h \
+	%D%/rounds.c %D%/rounds.h \
+	%D%/sandbox.c %D%/sandbox.h \
+	%D%/scan_page.c %D%/scan_page.h \
+	%D%/script.c %D%/script.h \
+	%D%/script_cache.c %D%/script_cache.h \
+	%D%/shortcut.c %D%/shortcut.h \
+	%D%/survey.c %D%/survey.h \
+	%D%/verb.c %D%/verb.h \
+	%D%/watched_key.c %D%/watched_key.h
+tools_libraries += $(LUA_LIBS)
+EXTRA_DIST += %D%/README.md

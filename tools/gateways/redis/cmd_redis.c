@@ -1,0 +1,43 @@
+/*  cmd_redis.c - `cartwheel redis`: serves keys over the Redis protocol until it is interrupted. */
+#include "redis_server.h"
+#include "tools/gateways/shared/listener.h"
+#include "tools/gateways/shared/logins.h"
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    (void) client;
+    return redis_server_run (options);
+}
+
+static const option_t s_options[] = {
+    {"--listen", "ADDRESS:PORT", "address to serve on", .preset = "127.0.0.1:6379"},
+    {"--password", "FILE",
+     .help = "file with the password that clients must send with AUTH (default: the password in "
+             "$CARTWHEEL_REDIS_PASSWORD)"},
+    LOGINS_OPTION,
+    {"--relaxed", "GLOB",
+     "on keys that match, allow RENAME and any MULTI, and run SET NX, scripts and the like without "
+     "a majority; they are then not atomic across gateways; may be repeated",
+     .filled = true},
+    {"--allow-flush", .help = "allow FLUSHDB and FLUSHALL, which delete keys in the whole cluster"},
+    {"--metrics", "ADDRESS:PORT", .help = "serve /metrics for Prometheus on this address"},
+    LISTENER_TLS_OPTIONS ("TLS"),
+    OPTIONS_NO_DISCOVERY,
+    {0},
+};
+
+const command_t command_redis = {
+    .name = "redis",
+    .summary = "Serve keys over the Redis protocol",
+    .help = "Serves strings, counters, hashes and sets, with expiry. SET NX, WATCH and scripts are "
+            "atomic on one key, and need a majority of its owners. Lists, sorted sets and pub/sub "
+            "are refused. Of two SETs at the same moment, the later one wins. The guide redis.md "
+            "lists the commands and the differences.\n\n"
+            "The gateway keeps no state, so you can run several. On SIGTERM it finishes open "
+            "commands and exits. If other machines can reach the address, a password is required.",
+    .example = "  cartwheel redis --node tcp://127.0.0.1:7101\n"
+               "  redis-cli set session:17 alice ex 3600\n",
+    .options = s_options,
+    .offline = true,
+    .run = s_run,
+};

@@ -1,0 +1,38 @@
+/*  connection.h - the sockets of clients: reads commands, starts jobs, and sends replies in order.
+ *
+ *  The callbacks of libevent only wake a connection. connections_work then does all that is due, so
+ *  the replies of one pass share a system call.
+ *
+ *  While memory is short, a large request is read only in its connection's *turn*. So a few
+ *  requests complete and free their memory, and the others wait in their sockets. Connections that
+ *  have not logged in are counted apart, and are the first to lose their places.
+ */
+#ifndef CARTWHEEL_CONNECTION_H
+#define CARTWHEEL_CONNECTION_H
+
+#include <event2/event.h>
+#include <openssl/ssl.h>
+
+#include "job.h"
+#include "tools/gateways/shared/seat.h"
+
+typedef struct {
+    service_t *service;
+    struct event_base *base;
+    SSL_CTX *tls; /* NULL: none */
+    size_t most;  /* connections */
+    LIST_HEAD (, connection) all;
+    seats_t strangers;       /* open, and not logged in */
+    seats_t waiting, served; /* connections that wait for a turn, and those that have one */
+    uint64_t stranger_bytes; /* in the buffers of all `strangers` */
+} connections_t;
+
+/*  Consumes the socket. */
+void connections_accept (connections_t *self, int socket);
+/*  Serves the connections that were woken. */
+void connections_work (connections_t *self);
+/*  Reads no more commands. Each connection closes when its replies are sent, or with `abandon` when
+ *  its jobs have ended. */
+void connections_close (connections_t *self, bool abandon);
+
+#endif

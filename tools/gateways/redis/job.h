@@ -1,0 +1,145 @@
+/*  job.h - a command from its arrival to its reply, and the state that commands see.
+ *
+ *  A job with verb.run waits for a round of its key. Any other has verb.advance, which may start
+ *  child jobs: MGET starts one for each key, EXEC one for each command. `advance` is called at the
+ *  start, and again whenever no child runs. It returns whether the reply is complete.
+ */
+#ifndef CARTWHEEL_JOB_H
+#define CARTWHEEL_JOB_H
+
+#include <sys/queue.h>
+
+#include "tools/common/layout.h"
+#include "refusal_log.h"
+#include "resp_parser.h"
+#include "script_cache.h"
+#include "survey.h"
+#include "tools/gateways/shared/logins.h"
+#include "watched_key.h"
+
+typedef struct job job_t;
+typedef TAILQ_HEAD (job_list, job) job_list_t;
+
+/*  The state that all connections share. */
+typedef struct {
+    const options_t *options;
+    char *password;   /* owned; NULL: none is required */
+    logins_t *logins; /* with --users; else NULL */
+    bool guarded;     /* Clients must log in, with the password or a token. */
+    unsigned port;
+    uint64_t began_ms;
+    bool ends; /* the gateway takes no more commands */
+    cluster_facts_t cluster;
+    job_list_t pings; /* PINGs that wait for the first survey (survey.h) */
+    workers_t *workers;
+    size_t listings; /* that the workers have */
+    struct rounds *rounds;
+    struct key_count *key_count;           /* owned; NULL until INFO needs it */
+    uint64_t keys[LAYOUT_DATABASES_COUNT]; /* keys in each database, as last counted */
+    script_cache_t scripts;
+    refusal_log_t refusals;
+    STAILQ_HEAD (, caller) woken; /* connections that have something to do */
+    struct redis_figures {
+        uint64_t connections, accepted, rejected, evicted, malformed, wrong_passwords;
+        uint64_t commands, command_us, refused, rounds, writes, conflicts, unavailable, unknown;
+        uint64_t held_bytes;
+    } figures;
+} service_t;
+
+/*  A connection, as its commands see it. */
+typedef struct caller {
+    service_t *service;
+    uint64_t id;
+    login_t *login; /* held; NULL: the connection uses the gateway's own credentials */
+    bytes_t name;   /* owned */
+    unsigned database;
+    bool three;      /* it speaks RESP3 */
+    bool stranger;   /* it has yet to give the password */
+    bool quits;      /* no further command is read */
+    job_list_t jobs; /* that have started, in the order of their replies */
+    job_t *multi;    /* collects the commands between MULTI and EXEC */
+    watched_key_t watched;
+    size_t request_bytes, reply_bytes; /* that its jobs hold */
+    size_t unsent_bytes;
+    size_t window;    /* how many jobs, or children of one, should run at once */
+    bool passed_over; /* a round has left one of its jobs waiting */
+    struct round *floors[LIMIT_REDIS_FLOORS_COUNT]; /* the keys of its last writes */
+    size_t floors_count;                            /* of all its writes */
+    bool is_woken;
+    STAILQ_ENTRY (caller) woken;
+} caller_t;
+
+/*  How the store has failed a job, from mild to grave. All but the last have stored nothing. */
+typedef enum { FATE_GOOD, FATE_AGAIN, FATE_REFUSED, FATE_UNKNOWN } fate_t;
+
+struct job {
+    action_t action; /* It must be the first member. */
+    caller_t *caller;
+    unsigned database;
+    uint64_t began_us;
+    bool exclusive; /* no other job of its connection runs beside it */
+    bool decided;   /* The rounds of this root job read with `decided`, and write with a tag. */
+    bool watches;   /* It is an EXEC after a WATCH. */
+    bool aborted;   /* In an EXEC: its watched key has changed, so its commands do not run. */
+    bool done;
+    bool changed; /* it or a child has written */
+    fate_t fate;  /* the gravest of it and its children */
+    char *why;    /* of that fate; owned */
+
+    job_t *parent, *root;
+    job_list_t children;
+    size_t running; /* children */
+    TAILQ_ENTRY (job) sibling;
+
+    size_t step; /* these three are for `advance` */
+    int64_t sum;
+    void *state;    /* freed with the job */
+    bytes_t script; /* the Lua source of an EVAL; owned */
+
+    struct round *round; /* for which it waits */
+    TAILQ_ENTRY (job) waiting;
+    bool missed; /* A write without a read (shortcut.h) was not enough for this job. */
+    bool stored; /* That write may have been stored all the same. */
+    bool holds;  /* it reserves its key for its parent, until rounds_release */
+
+    /* Internal: */
+    words_t words;
+    size_t reply_bytes;
+    size_t family_bytes; /* of a root: all replies below it */
+};
+
+/*  Consumes the words. The verb may be set later. */
+job_t *job_new (caller_t *caller, const verb_t *verb, words_t words);
+/*  A child that has not started. It borrows the bytes of its arguments. */
+job_t *job_new_child (job_t *parent, const verb_t *verb, const bytes_t *arguments, size_t count);
+void job_adopt (job_t *parent, job_t *child);
+/*  Destroys the children, none of which may run. */
+void job_drop_children (job_t *self);
+void job_destroy (job_t **self_p);
+
+/*  For rounds_start_job: the job takes its connection's present database and protocol. */
+void job_begin (job_t *self);
+void job_advance (job_t *self);
+/*  Makes the job wait in the list until job_resume_all advances it. Call it inside `advance`. */
+void job_suspend (job_t *self, job_list_t *list);
+void job_resume_all (job_list_t *list);
+/*  Runs a job with verb.run on a copy. That can be undone until the job is finished. */
+void job_run (job_t *self, key_copy_t *key);
+void job_forget_run (job_t *self);
+/*  Sets a fate, whose error becomes the reply of the job and of its parents. */
+void job_fail (job_t *self, fate_t fate, const char *why);
+/*  The fate for a status of the store. */
+fate_t job_fate (cw_status_t status, bool write);
+/*  Counts and logs the job's error as a refusal. job_finish does so for RESP_REFUSED. */
+void job_note_refusal (job_t *self);
+/*  Ends a job with verb.run. It may be destroyed from here on. */
+void job_finish (job_t *self);
+
+/*  Returns true if the connections hold so much memory that they must be slowed. */
+bool service_is_tight (const service_t *self);
+
+void caller_wake (caller_t *self);
+/*  Whether so many bytes of replies are too many to wait for one client. */
+bool caller_is_over (const caller_t *self, size_t bytes);
+
+#endif

@@ -1,0 +1,417 @@
+/*  key_copy.c - see key_copy.h. */
+#include "key_copy.h"
+
+#include <stdlib.h>
+
+#include "core/key/key_end.h"
+#include "tools/common/layout.h"
+#include "messages/memory.h"
+
+/*  An add this close to the key's end repeats the end. If it arrived after the end, it would
+ *  otherwise begin a count that never ends. */
+#define NEAR_END_MS 1000
+
+/* ---- types and names ---- */
+
+const char *key_copy_type_name (key_type_t type)
+{
+    static const char *const names[] = {"none", "string", "hash", "set"};
+    return names[type];
+}
+
+static key_type_t s_read_name (bytes_t stored, bytes_t *name)
+{
+    layout_kind_t kind = layout_read_field (stored, name);
+    if (stored.size == 0)
+        return KEY_STRING;
+    return kind == LAYOUT_HASH ? KEY_HASH : kind == LAYOUT_SET ? KEY_SET : KEY_NONE;
+}
+
+static bytes_t s_stored_name (uint8_t room[LIMIT_FIELD_BYTES], key_type_t type, bytes_t name)
+{
+    if (type == KEY_STRING)
+        return (bytes_t){0};
+    return layout_field (room, type == KEY_SET ? LAYOUT_SET : LAYOUT_HASH, name);
+}
+
+bool key_copy_name_fits (key_type_t type, bytes_t name)
+{
+    uint8_t room[LIMIT_FIELD_BYTES];
+    return s_stored_name (room, type, name).size > 0;
+}
+
+/* ---- items ---- */
+
+/*  Whether the name is there; `at` is its place in any case. */
+static bool s_seek (const key_copy_t *self, bytes_t name, size_t *at)
+{
+    *at = 0;
+    for (size_t end = self->count; *at < end;) {
+        size_t middle = (*at + end) / 2;
+        if (bytes_compare (self->items[middle].name, name) < 0)
+            *at = middle + 1;
+        else
+            end = middle;
+    }
+    return *at < self->count && bytes_equal (self->items[*at].name, name);
+}
+
+const item_t *key_copy_find (const key_copy_t *self, bytes_t name)
+{
+    size_t at;
+    return s_seek (self, name, &at) ? &self->items[at] : NULL;
+}
+
+static item_t *s_insert (key_copy_t *self, bytes_t name)
+{
+    size_t at;
+    if (s_seek (self, name, &at))
+        return &self->items[at];
+    if (self->count == self->capacity)
+        self->items = memory_resize (self->items, self->capacity *= 2, sizeof (item_t));
+    memmove (self->items + at + 1, self->items + at, (self->count++ - at) * sizeof (item_t));
+    self->items[at] = (item_t){.name = bytes_lend (name), .value = bytes_text ("0")};
+    return &self->items[at];
+}
+
+bytes_t key_copy_show (const item_t *item, uint8_t room[RESP_DIGITS_BYTES])
+{
+    int64_t sum;
+    if (!item)
+        return bytes_text ("");
+    if (item->count == 0 || !resp_read_integer (item->value, &sum))
+        return bytes_lend (item->value);
+    if (__builtin_add_overflow (sum, item->count, &sum))
+        sum = item->count < 0 ? INT64_MIN : INT64_MAX;
+    return resp_digits (room, sum);
+}
+
+static void s_drop_items (key_copy_t *self)
+{
+    while (self->count > 0)
+        bytes_clear (&self->items[--self->count].value);
+    self->omitted = 0;
+}
+
+/* ---- reading ---- */
+
+static bool s_has_string (const get_reply_t *read)
+{
+    return read->values.count > 0 || read->has_value || HAS (get_reply, read, count);
+}
+
+static void s_load (key_copy_t *self, bytes_t stored, const value_list_t *values, int64_t count)
+{
+    bytes_t name;
+    key_type_t type = s_read_name (stored, &name);
+    if (type == KEY_NONE)
+        return;
+    if (self->type != KEY_NONE && self->type != type) {
+        self->mixed = true;
+        if (type != self->details.newest)
+            return;
+        s_drop_items (self);
+    }
+    self->type = type;
+    item_t *item = s_insert (self, name);
+    if (values->count > 0)
+        item->value = bytes_lend (values->items[0].bytes);
+    item->count = count;
+    item->kept = true;
+}
+
+/*  Takes the fields that the read has only counted. Unless they are all items of the key's type,
+ *  the key counts as mixed. */
+static void s_load_omitted (key_copy_t *self, const count_list_t *omitted)
+{
+    if (omitted->count == 0 || omitted->items[0].count <= 0)
+        return;
+    layout_kind_t kind = layout_read_counts (omitted);
+    key_type_t type = kind == LAYOUT_SET ? KEY_SET : KEY_HASH;
+    self->mixed |= kind == LAYOUT_FOREIGN || (self->type != KEY_NONE && self->type != type);
+    self->type = type;
+    self->omitted = (size_t) omitted->items[0].count;
+}
+
+void key_copy_init (key_copy_t *self, const get_reply_t *read, key_details_t details,
+                    int64_t now_ms)
+{
+    *self = (key_copy_t){.read = read,
+                         .details = details,
+                         .now_ms = now_ms,
+                         .ends_ms = KEY_COPY_NEVER,
+                         .capacity = read->fields.count + 1};
+    self->items = memory_resize (NULL, self->capacity, sizeof (item_t));
+    if (s_has_string (read))
+        s_load (self, (bytes_t){0}, &read->values, read->count);
+    for (size_t i = 0; i < read->fields.count; i++) {
+        const field_values_t *field = &read->fields.items[i];
+        s_load (self, field->name, &field->values, field->count);
+    }
+    s_load_omitted (self, &read->omitted);
+    /* If the key has only foreign fields (layout.h), the next write deletes them. A key that reads
+     * as empty gets no delete, because it may have a renewal that this read has missed. */
+    self->wiped = self->type == KEY_NONE && read->fields.count > 0;
+    if (self->type != KEY_NONE && read->ttl_ms > 0 && read->ttl_ms < read->ends &&
+        read->ends < INT64_MAX) {
+        self->ends_ms = (int64_t) read->ends;
+        self->now_ms = (int64_t) (read->ends - read->ttl_ms);
+    }
+}
+
+void key_copy_clear (key_copy_t *self)
+{
+    s_drop_items (self);
+    free (self->items);
+    while (self->kept_count > 0)
+        free (self->kept[--self->kept_count]);
+    free ((void *) self->kept);
+    *self = (key_copy_t){0};
+}
+
+void key_copy_keep (key_copy_t *self, void *memory, size_t size)
+{
+    self->kept = (void **) memory_grow ((void *) self->kept, self->kept_count, sizeof memory);
+    self->kept[self->kept_count++] = memory;
+    self->kept_bytes += size;
+}
+
+key_copy_t key_copy_save (const key_copy_t *self)
+{
+    key_copy_t saved = *self;
+    saved.kept = NULL;
+    saved.kept_count = 0;
+    saved.items = memory_resize (NULL, self->capacity, sizeof (item_t));
+    for (size_t i = 0; i < self->count; i++) {
+        saved.items[i] = self->items[i];
+        if (self->items[i].value.owner)
+            saved.items[i].value = bytes_share (self->items[i].value);
+    }
+    return saved;
+}
+
+void key_copy_restore (key_copy_t *self, key_copy_t *saved)
+{
+    s_drop_items (self);
+    free (self->items);
+    saved->kept = self->kept;
+    saved->kept_count = self->kept_count;
+    saved->kept_bytes = self->kept_bytes;
+    *self = *saved;
+    *saved = (key_copy_t){0};
+}
+
+/*  The first count of a string has to end with the value. */
+bool key_copy_needs_details (const key_copy_t *self)
+{
+    return self->mixed || (self->type == KEY_STRING && self->items[0].added && !self->renewed &&
+                           self->ends_ms != KEY_COPY_NEVER && !HAS (get_reply, self->read, count));
+}
+
+key_details_t key_copy_details (bytes_t state, int64_t now_ms)
+{
+    object_t object;
+    key_details_t details = {0};
+    uint64_t newest_hlc = 0;
+    if (object_decode (state, &object))
+        return details;
+    key_expiries_t ends;
+    key_end_collect (&object, &ends);
+    for (size_t i = 0; i < object.siblings.count; i++) { /* in the order of their dots */
+        const sibling_t *sibling = &object.siblings.items[i];
+        key_type_t type = s_read_name (sibling->field, &(bytes_t){0});
+        if (type == KEY_NONE || (sibling->flags & SIBLING_DELETED) || sibling->hlc < newest_hlc ||
+            key_end_expiry (&ends, sibling) <= (uint64_t) now_ms)
+            continue;
+        newest_hlc = sibling->hlc;
+        details.newest = type;
+    }
+    details.value_ends = key_end_time (&object) == UINT64_MAX;
+    object_clear (&object);
+    return details;
+}
+
+/* ---- changes ---- */
+
+static void s_note_edit (key_copy_t *self, key_type_t type)
+{
+    self->type = type;
+    self->edited = true;
+    self->changes++;
+}
+
+static void s_replace (item_t *item, bytes_t value)
+{
+    bytes_clear (&item->value);
+    *item = (item_t){.name = item->name, .value = value, .put = true};
+}
+
+/*  Writes the item anew, with its count in the value. `amount` of it stays an add. */
+static void s_rewrite (item_t *item, int64_t amount)
+{
+    uint8_t room[RESP_DIGITS_BYTES];
+    item->count -= amount;
+    bytes_t shown = key_copy_show (item, room);
+    s_replace (item, bytes_copy (shown.data, shown.size));
+    item->count = item->amount = amount;
+    item->added = amount != 0;
+}
+
+void key_copy_put (key_copy_t *self, key_type_t type, bytes_t name, bytes_t value)
+{
+    s_note_edit (self, type);
+    s_replace (s_insert (self, name), value);
+}
+
+static bool s_count_fits (int64_t count, int64_t amount)
+{
+    return count <= LIMIT_COUNT_MOST - amount && count >= -LIMIT_COUNT_MOST - amount;
+}
+
+void key_copy_add (key_copy_t *self, key_type_t type, bytes_t name, int64_t amount)
+{
+    s_note_edit (self, type);
+    item_t *item = s_insert (self, name);
+    if (self->folds || !s_count_fits (item->count, amount) || !s_count_fits (item->amount, amount))
+        s_rewrite (item, 0);
+    item->count += amount;
+    item->amount += amount;
+    item->added = true;
+}
+
+bool key_copy_remove (key_copy_t *self, bytes_t name)
+{
+    size_t at;
+    if (!s_seek (self, name, &at))
+        return false;
+    s_note_edit (self, self->type);
+    bytes_clear (&self->items[at].value);
+    memmove (self->items + at, self->items + at + 1, (--self->count - at) * sizeof (item_t));
+    if (self->count + self->omitted == 0)
+        key_copy_delete (self);
+    return true;
+}
+
+void key_copy_delete (key_copy_t *self)
+{
+    s_note_edit (self, KEY_NONE);
+    s_drop_items (self);
+    self->ends_ms = KEY_COPY_NEVER;
+    self->wiped = true;
+    self->renewed = false;
+}
+
+void key_copy_end (key_copy_t *self, int64_t ends_ms, bool relative)
+{
+    int64_t max_ms = self->now_ms + LIMIT_TTL_S * INT64_C (1000);
+    bool shortened = ends_ms > max_ms && ends_ms != KEY_COPY_NEVER;
+    self->ends_ms = shortened ? max_ms : ends_ms;
+    self->relative = relative || shortened;
+    self->renewed = true;
+    self->changes++;
+    if (ends_ms <= self->now_ms)
+        key_copy_delete (self);
+}
+
+/* ---- the write ---- */
+
+void key_copy_make_conditional (key_copy_t *self)
+{
+    self->conditional = true;
+    for (size_t i = 0; i < self->count; i++)
+        if (self->items[i].added)
+            s_rewrite (&self->items[i], 0);
+}
+
+static change_t *s_change (request_t *request, const char *op, bytes_t field)
+{
+    change_list_t *list = &request->changes;
+    list->items = memory_grow (list->items, list->count, sizeof (change_t));
+    change_t *change = &list->items[list->count++];
+    *change = (change_t){0};
+    GIVE (change, change, op, bytes_text (op));
+    if (field.size > 0)
+        GIVE (change, change, field, bytes_copy (field.data, field.size));
+    return change;
+}
+
+static void s_write_deletes (key_copy_t *self, request_t *request)
+{
+    if (!self->wiped && self->type != KEY_STRING && s_has_string (self->read)) {
+        /* Only a delete of the whole key removes its own value. */
+        self->wiped = true;
+        self->renewed |= self->ends_ms != KEY_COPY_NEVER;
+        for (size_t i = 0; i < self->count; i++)
+            s_rewrite (&self->items[i], self->items[i].amount);
+    }
+    if (self->wiped)
+        s_change (request, "delete", (bytes_t){0});
+    for (size_t i = 0; !self->wiped && i < self->read->fields.count; i++) {
+        bytes_t stored = self->read->fields.items[i].name, name;
+        key_type_t type = s_read_name (stored, &name);
+        const item_t *item = type == self->type ? key_copy_find (self, name) : NULL;
+        if (type != KEY_NONE && !(item && (item->kept || item->put)))
+            s_change (request, "delete", stored);
+    }
+}
+
+static void s_write_items (key_copy_t *self, int timeout_ms, request_t *request)
+{
+    bool puts = false, adds = false;
+    for (const item_t *item = self->items; item < self->items + self->count; item++) {
+        uint8_t room[LIMIT_FIELD_BYTES];
+        if (item->put) {
+            change_t *put = s_change (request, "put", s_stored_name (room, self->type, item->name));
+            GIVE (change, put, value, bytes_lend (item->value));
+        }
+        if (item->added) {
+            change_t *add = s_change (request, "add", s_stored_name (room, self->type, item->name));
+            GIVE (change, add, amount, item->amount);
+        }
+        puts |= item->put;
+        adds |= item->added;
+    }
+    if (self->renewed || self->ends_ms == KEY_COPY_NEVER)
+        return;
+    int64_t left_ms = self->ends_ms - self->now_ms;
+    if (adds && (left_ms < NEAR_END_MS || self->details.value_ends))
+        self->renewed = true;
+    else if (puts && (left_ms < timeout_ms || self->type == KEY_STRING))
+        GIVE (request, request, keep_ttl, true); /* it costs the node another read */
+}
+
+static void s_write_tail (const key_copy_t *self, request_t *request)
+{
+    bool kept = !self->wiped && self->read->fields.count > 0;
+    if (self->tail.size > 0 && self->type != KEY_NONE && !kept) {
+        change_t *put = s_change (request, "put", bytes_text (LAYOUT_TAIL_FIELD));
+        GIVE (change, put, value, self->tail);
+    }
+}
+
+bool key_copy_write (key_copy_t *self, int timeout_ms, request_t *request)
+{
+    if (self->edited) {
+        s_write_deletes (self, request);
+        s_write_items (self, timeout_ms, request);
+        s_write_tail (self, request);
+    }
+    bool edits = request->changes.count > 0, ends = self->ends_ms != KEY_COPY_NEVER;
+    bool writes = edits || self->conditional;
+    GIVE (request, request, op, bytes_text (writes ? "write" : ends ? "expire" : "persist"));
+    if (edits)
+        request->has |= CODEC_BIT (request, changes);
+    if (self->conditional)
+        GIVE (request, request, if_unchanged, bytes_lend (self->read->tag));
+    else if (edits)
+        GIVE (request, request, context, bytes_lend (self->read->context));
+    if (!self->renewed)
+        return edits;
+    if (ends && self->relative)
+        GIVE (request, request, ttl_ms, (uint64_t) (self->ends_ms - self->now_ms));
+    else if (ends)
+        GIVE (request, request, ends, (uint64_t) self->ends_ms);
+    else if (writes)
+        GIVE (request, request, persist, true);
+    return true;
+}

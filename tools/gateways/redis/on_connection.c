@@ -1,0 +1,288 @@
+/*  on_connection.c - the commands that concern no key. */
+#include <sodium.h>
+
+#include "tools/common/layout.h"
+#include "messages/memory.h"
+#include "pattern.h"
+#include "redis_report.h"
+
+#define CONFIG_PATTERNS_COUNT 256u /* for CONFIG GET; more than Redis has settings */
+
+static bool s_ok (job_t *self)
+{
+    resp_status (&self->action.reply, "OK");
+    return true;
+}
+
+static bool s_fail (job_t *self, const char *error)
+{
+    resp_error (&self->action.reply, "%s", error);
+    return true;
+}
+
+static bool s_echo (job_t *self)
+{
+    action_t *action = &self->action;
+    if (action->count > 2)
+        resp_error (&action->reply, RESP_ARITY, action->verb->name);
+    else if (action->count == 2)
+        resp_bulk (&action->reply, action->words[1]);
+    else
+        resp_status (&action->reply, "PONG");
+    return true;
+}
+
+/*  Health checks and load balancers send PING, so it fails while no node answers. */
+static bool s_ping (job_t *self)
+{
+    service_t *service = self->caller->service;
+    if (service->cluster.reach == REACH_UNKNOWN) {
+        job_suspend (self, &service->pings);
+        return false;
+    }
+    return service->cluster.reach == REACH_NODE ? s_echo (self)
+                                                : s_fail (self, "TRYAGAIN " SURVEY_NO_NODE);
+}
+
+static bool s_quit (job_t *self)
+{
+    self->caller->quits = true;
+    return s_ok (self);
+}
+
+static bool s_time (job_t *self)
+{
+    resp_time (&self->action.reply);
+    return true;
+}
+
+static bool s_select (job_t *self)
+{
+    int64_t database;
+    if (!action_read_integer (&self->action, 1, &database))
+        return true;
+    if ((uint64_t) database >= LAYOUT_DATABASES_COUNT)
+        return s_fail (self, "ERR DB index is out of range");
+    self->caller->database = (unsigned) database;
+    return s_ok (self);
+}
+
+/* ---- AUTH and HELLO ---- */
+
+static void s_checked (void *argument)
+{
+    job_t *self = argument;
+    self->running--;
+    job_advance (self);
+}
+
+/*  Returns true while the job's token is being checked. The job runs again after the check. */
+static bool s_waits (const job_t *self)
+{
+    return self->state && ((const login_attempt_t *) self->state)->verdict == LOGIN_WAITS;
+}
+
+static const login_attempt_t *s_try_token (job_t *self, bytes_t token)
+{
+    if (self->state)
+        return self->state;
+    login_attempt_t *attempt = self->state = memory_new (1, sizeof *attempt);
+    *attempt = (login_attempt_t){.done = s_checked, .argument = self};
+    logins_try (self->caller->service->logins, token, true, attempt);
+    self->running += s_waits (self);
+    return attempt;
+}
+
+static bool s_admit (caller_t *caller, login_t *login)
+{
+    login_hold (&caller->login, login);
+    caller->stranger = false;
+    return true;
+}
+
+/*  A token identifies its user, so the name in `user` matters only with the password. */
+static bool s_log_in (job_t *self, bytes_t user, bytes_t given)
+{
+    service_t *service = self->caller->service;
+    const char *password = service->password;
+    if (service->logins && self->parent)
+        return resp_error (&self->action.reply, "ERR with --users, log in before MULTI");
+    if (bytes_equal (user, bytes_text ("default")) &&
+        (password
+             ? given.size == strlen (password) && !sodium_memcmp (given.data, password, given.size)
+             : !service->guarded))
+        return s_admit (self->caller, NULL);
+    const login_attempt_t *attempt = service->logins ? s_try_token (self, given) : NULL;
+    if (attempt && attempt->verdict == LOGIN_LATER)
+        return resp_error (&self->action.reply, "TRYAGAIN " LOGINS_LATER);
+    if (attempt && attempt->verdict != LOGIN_WRONG)
+        return attempt->verdict == LOGIN_GOOD && s_admit (self->caller, attempt->login);
+    service->figures.wrong_passwords++;
+    return resp_error (&self->action.reply,
+                       "WRONGPASS invalid username-password pair or user is disabled.");
+}
+
+static bool s_auth (job_t *self)
+{
+    const action_t *action = &self->action;
+    if (action->count > 3)
+        return s_fail (self, RESP_SYNTAX);
+    if (action->count == 2 && !self->caller->service->guarded) /* clients know these words */
+        return s_fail (self, "ERR AUTH <password> called without any password configured for the "
+                             "default user. Are you sure your configuration is correct?");
+    bytes_t user = action->count == 3 ? action->words[1] : bytes_text ("default");
+    return s_log_in (self, user, action->words[action->count - 1]) ? s_ok (self) : !s_waits (self);
+}
+
+static bool s_take_name (job_t *self, bytes_t name)
+{
+    if (name.size > LIMIT_KEY_BYTES)
+        return resp_error (&self->action.reply, RESP_REFUSED "a client's name has at most %u bytes",
+                           LIMIT_KEY_BYTES);
+    for (size_t i = 0; i < name.size; i++)
+        if (name.data[i] <= ' ' || name.data[i] > '~')
+            return resp_error (
+                &self->action.reply,
+                "ERR Client names cannot contain spaces, newlines or special characters.");
+    bytes_clear (&self->caller->name);
+    self->caller->name = bytes_copy (name.data, name.size);
+    return true;
+}
+
+static bool s_take_hello_options (job_t *self)
+{
+    const bytes_t *end = self->action.words + self->action.count;
+    bool good = true;
+    for (const bytes_t *word = self->action.words + 2; good && word < end; word += 2)
+        if (resp_is (*word, "auth") && end - word > 2) {
+            good = s_log_in (self, word[1], word[2]);
+            word++;
+        } else if (resp_is (*word, "setname") && end - word > 1)
+            good = s_take_name (self, word[1]);
+        else
+            good = resp_error (&self->action.reply, "ERR Syntax error in HELLO option '%.*s'",
+                               RESP_QUOTE (*word));
+    return good;
+}
+
+static void s_texts (resp_t *reply, const char *const *texts)
+{
+    while (*texts)
+        resp_text (reply, *texts++);
+}
+
+static bool s_hello (job_t *self)
+{
+    resp_t *reply = &self->action.reply;
+    int64_t version = self->caller->three ? 3 : 2;
+    if (self->action.count > 1 && !resp_read_integer (self->action.words[1], &version))
+        return s_fail (self, "ERR Protocol version is not an integer or out of range");
+    if (version != 2 && version != 3)
+        return s_fail (self, "NOPROTO unsupported protocol version");
+    if (self->action.count > 2 && !s_take_hello_options (self))
+        return !s_waits (self);
+    if (self->caller->stranger)
+        return s_fail (self, "NOAUTH send AUTH first, or HELLO 3 AUTH default PASSWORD");
+    reply->three = self->caller->three = version == 3;
+    resp_map (reply, 7);
+    s_texts (reply, (const char *[]){"server", "redis", "version", REDIS_VERSION, "proto", NULL});
+    resp_integer (reply, version);
+    resp_text (reply, "id");
+    resp_integer (reply, (int64_t) self->caller->id);
+    s_texts (reply, (const char *[]){"mode", "standalone", "role", "master", "modules", NULL});
+    resp_array (reply, 0);
+    return true;
+}
+
+/* ---- subcommands ---- */
+
+static bool s_client_id (job_t *self)
+{
+    resp_integer (&self->action.reply, (int64_t) self->caller->id);
+    return true;
+}
+
+static bool s_set_name (job_t *self)
+{
+    return !s_take_name (self, self->action.words[2]) || s_ok (self);
+}
+
+static bool s_get_name (job_t *self)
+{
+    if (self->caller->name.size > 0)
+        resp_bulk (&self->action.reply, self->caller->name);
+    else
+        resp_null (&self->action.reply);
+    return true;
+}
+
+static bool s_no_commands (job_t *self)
+{
+    action_t *action = &self->action;
+    if (action->count > 1 && resp_is (action->words[1], "count"))
+        resp_integer (&action->reply, 0);
+    else if (action->count > 1 && resp_is (action->words[1], "docs"))
+        resp_map (&action->reply, 0);
+    else
+        resp_array (&action->reply, 0);
+    return true;
+}
+
+static bool s_config_get (job_t *self)
+{
+    static const char *const settings[][3] = {
+        {"databases", "16"}, {"save", ""}, {"appendonly", "no"}};
+    enum { COUNT = sizeof settings / sizeof *settings };
+    unsigned wanted = 0;
+    bytes_t pattern;
+    if (self->action.count > 2 + CONFIG_PATTERNS_COUNT)
+        return s_fail (self, RESP_REFUSED "CONFIG GET takes at most 256 patterns");
+    for (size_t word = 2; word < self->action.count; word++) {
+        if (!action_read_pattern (&self->action, word, &pattern))
+            return true;
+        for (unsigned i = 0; i < COUNT; i++)
+            if (resp_is (pattern, settings[i][0]) ||
+                pattern_matches (pattern, bytes_text (settings[i][0])))
+                wanted |= 1u << i;
+    }
+    resp_map (&self->action.reply, (size_t) __builtin_popcount (wanted));
+    for (unsigned i = 0; i < COUNT; i++)
+        if (wanted >> i & 1)
+            s_texts (&self->action.reply, settings[i]);
+    return true;
+}
+
+#define KEYLESS(function) .advance = function, .keys = KEYS_NONE
+
+static const verb_t s_client[] = {
+    {"id", 2, KEYLESS (s_client_id)},
+    {"setname", 3, KEYLESS (s_set_name)},
+    {"getname", 2, KEYLESS (s_get_name)},
+    {"setinfo", 4, KEYLESS (s_ok)},
+    {0},
+};
+static const verb_t s_command[] = {
+    {"count", 2, KEYLESS (s_no_commands)},
+    {"docs", -2, KEYLESS (s_no_commands)},
+    {"info", -2, KEYLESS (s_no_commands)},
+    {"list", -2, KEYLESS (s_no_commands)},
+    {0},
+};
+static const verb_t s_config[] = {{"get", -3, KEYLESS (s_config_get)}, {0}};
+static const verb_t s_function[] = {{"flush", -2, KEYLESS (s_ok)}, {0}};
+
+const verb_t on_connection[] = {
+    {"ping", -1, KEYLESS (s_ping)},
+    {"echo", 2, KEYLESS (s_echo)},
+    {"quit", -1, KEYLESS (s_quit), .open = true},
+    {"auth", -2, KEYLESS (s_auth), .open = true},
+    {"hello", -1, KEYLESS (s_hello), .open = true},
+    {"time", 1, KEYLESS (s_time)},
+    {"select", 2, KEYLESS (s_select)},
+    {"info", -1, KEYLESS (redis_report_info)},
+    {"command", -1, KEYLESS (s_no_commands), .subcommands = s_command},
+    {"client", -2, .subcommands = s_client},
+    {"config", -2, .subcommands = s_config},
+    {"function", -2, .subcommands = s_function},
+    {0},
+};

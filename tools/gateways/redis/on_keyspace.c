@@ -1,0 +1,173 @@
+/*  on_keyspace.c - SCAN, KEYS, DBSIZE and the two flushes.
+ *
+ *  A worker lists a page. Child jobs then delete its keys, or read their types. A listing may show
+ *  a key whose delete has not reached each owner, so recently written keys are read in any case.
+ */
+#include <sys/param.h>
+
+#include "tools/common/layout.h"
+#include "messages/memory.h"
+#include "rounds.h"
+#include "scan_page.h"
+
+#define PAGE_COUNT 1000u    /* keys, unless SCAN has a COUNT */
+#define LISTINGS_COUNT 256u /* at a time */
+#define CHILDREN_COUNT 64u  /* at a time; each reads a whole key */
+
+enum { SCAN, KEYS, DBSIZE, FLUSHDB, FLUSHALL }; /* variants */
+
+/*  The state of a job. Its `step` is the next key of the page, and its `sum` counts keys. */
+typedef struct {
+    task_t task;
+    job_t *job;
+    scan_page_t page;
+    const bytes_t *type;
+} walk_t;
+
+static void s_list (task_t *task, cw_client_t *client)
+{
+    scan_page_fill (&((walk_t *) task)->page, client);
+}
+
+static void s_listed (task_t *task)
+{
+    walk_t *walk = (walk_t *) task;
+    if (walk->page.status != CW_OK)
+        job_fail (walk->job, job_fate (walk->page.status, false), walk->page.why);
+    walk->job->running--;
+    job_advance (walk->job);
+}
+
+static bool s_next_page (job_t *self, walk_t *walk)
+{
+    self->step = 0;
+    self->running++;
+    walk->task.login = self->caller->login;
+    workers_submit (self->caller->service->workers, &walk->task);
+    return false;
+}
+
+static bool s_read_arguments (action_t *action, scan_options_t *options, uint64_t *cursor)
+{
+    *options = (scan_options_t){.pattern = bytes_text ("*"), .count = PAGE_COUNT};
+    if (action->verb->variant == SCAN)
+        return action_read_cursor (action, 1, cursor) && action_read_scan (action, 2, options);
+    if (action->verb->variant == KEYS)
+        return action_read_pattern (action, 1, &options->pattern);
+    return action_check_flush_mode (action, 1);
+}
+
+static bool s_begin (job_t *self)
+{
+    service_t *service = self->caller->service;
+    scan_options_t options;
+    uint64_t cursor = 0;
+    if (service->listings == LISTINGS_COUNT)
+        job_fail (self, FATE_AGAIN, "the gateway is busy with too many listings");
+    if (self->fate != FATE_GOOD || !s_read_arguments (&self->action, &options, &cursor))
+        return true;
+    bool everywhere = self->action.verb->variant == FLUSHALL;
+    walk_t *walk = self->state = memory_new (1, sizeof *walk);
+    *walk = (walk_t){.task = {.run = s_list, .done = s_listed},
+                     .job = self,
+                     .type = options.type,
+                     .page = {.database = everywhere ? 0 : self->database,
+                              .everywhere = everywhere,
+                              .pattern = options.pattern,
+                              .wanted = (size_t) MIN (options.count, LIMIT_KEYS_COUNT),
+                              .partitions = service->cluster.partitions,
+                              .cursor = cursor}};
+    service->listings++;
+    return s_next_page (self, walk);
+}
+
+static void s_show (job_t *self, bytes_t key)
+{
+    self->sum++;
+    if (self->action.verb->variant <= KEYS)
+        resp_bulk (&self->action.reply, key);
+}
+
+/*  Its reply is not empty if the key exists, and has the type of any second argument. */
+static void s_probe (action_t *self, key_copy_t *key)
+{
+    if (key->type != KEY_NONE &&
+        (self->count == 2 || resp_is (self->words[2], key_copy_type_name (key->type))))
+        resp_null (&self->reply);
+}
+
+static void s_delete (action_t *self, key_copy_t *key)
+{
+    (void) self;
+    key_copy_delete (key);
+}
+
+/*  Shows a key, or starts a child for it. */
+static void s_visit (job_t *self, const walk_t *walk, bytes_t stored)
+{
+    static const verb_t probing = {.run = s_probe}, deleting = {.run = s_delete};
+    bool flushes = self->action.verb->variant >= FLUSHDB;
+    bytes_t arguments[2] = {[1] = walk->type ? *walk->type : (bytes_t){0}};
+    layout_read_key (stored, &self->caller->database, &arguments[0]);
+    if (flushes || walk->type || rounds_know (self, arguments[0]))
+        rounds_start_job (
+            job_new_child (self, flushes ? &deleting : &probing, arguments, walk->type ? 2 : 1));
+    else
+        s_show (self, arguments[0]);
+    self->caller->database = self->database;
+}
+
+static void s_answer (job_t *self, uint64_t cursor)
+{
+    uint8_t room[RESP_DIGITS_BYTES];
+    int variant = self->action.verb->variant;
+    resp_t *reply = &self->action.reply, keys = *reply;
+    buffer_init (&reply->buffer, keys.buffer.maximum);
+    if (variant == SCAN) {
+        resp_array (reply, 2);
+        resp_bulk (reply, resp_digits (room, (int64_t) cursor));
+    }
+    if (variant <= KEYS)
+        resp_array (reply, (size_t) self->sum);
+    else if (variant == DBSIZE)
+        resp_integer (reply, self->sum);
+    else
+        resp_status (reply, "OK");
+    resp_append (reply, &keys);
+    buffer_clear (&keys.buffer);
+}
+
+static bool s_advance (job_t *self)
+{
+    walk_t *walk = self->state;
+    if (!walk)
+        return s_begin (self);
+    for (job_t *child = TAILQ_FIRST (&self->children); child; child = TAILQ_NEXT (child, sibling))
+        if (child->action.reply.buffer.size > 0)
+            s_show (self, child->action.words[1]);
+    job_drop_children (self);
+    if (self->caller->service->ends)
+        job_fail (self, FATE_AGAIN, "the gateway is stopping");
+    bool good = self->fate == FATE_GOOD && !self->action.reply.buffer.overflowed;
+    while (good && self->step < walk->page.count && self->running <= CHILDREN_COUNT)
+        s_visit (self, walk, walk->page.keys[self->step++]);
+    if (!TAILQ_EMPTY (&self->children))
+        return false;
+    scan_page_clear (&walk->page);
+    if (good && walk->page.cursor != 0 && self->action.verb->variant != SCAN)
+        return s_next_page (self, walk);
+    s_answer (self, walk->page.cursor);
+    self->caller->service->listings--;
+    return true;
+}
+
+#define WALK(kind) .variant = kind, .advance = s_advance, .keys = KEYS_ANY, .stepwise = true
+
+const verb_t on_keyspace[] = {
+    {"scan", -2, WALK (SCAN)},
+    {"keys", 2, WALK (KEYS)},
+    {"dbsize", 1, WALK (DBSIZE)},
+    {"flushdb", -1, WALK (FLUSHDB), .flushes = true},
+    {"flushall", -1, WALK (FLUSHALL), .flushes = true},
+    {0},
+};

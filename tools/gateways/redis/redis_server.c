@@ -1,0 +1,298 @@
+/*  redis_server.c - see redis_server.h. */
+#include "redis_server.h"
+
+#include <errno.h>
+#include <event2/listener.h>
+#include <unistd.h>
+
+#include "connection.h"
+#include "messages/memory.h"
+#include "redis_report.h"
+#include "rounds.h"
+#include "tools/cli/interrupt.h"
+#include "tools/gateways/shared/auth.h"
+
+#define LOOK_MS 500      /* between two ticks */
+#define SURVEY_MS 500    /* the wait for the first survey */
+#define FINISH_MS 10000u /* for slow clients at shutdown */
+#define BACKLOG_COUNT 4096
+
+/*  An item of the multiplexer's poll, as libevent knows it. */
+typedef struct {
+    struct event *event; /* NULL: none */
+    struct pollfd item;
+    uint64_t connection;
+} watch_t;
+
+enum { ON_SIGNAL, ON_WORKERS, ON_TICK, ON_DUE, ON_METRICS, EVENTS_COUNT };
+
+typedef struct {
+    service_t service;
+    connections_t connections;
+    listener_t listener;
+    struct evconnlistener *acceptor;
+    http_server_t metrics;
+    survey_t survey;
+    multiplexer_t *multiplexer;
+    struct event *events[EVENTS_COUNT];
+    struct pollfd items[MULTIPLEXER_POLL_COUNT];
+    watch_t watches[MULTIPLEXER_POLL_COUNT];
+    uint64_t until_ms; /* when the server ends without its slow clients */
+} redis_server_t;
+
+/* ---- events ---- */
+
+static void s_on_accept (struct evconnlistener *acceptor, int socket, struct sockaddr *address,
+                         int size, void *argument)
+{
+    (void) acceptor, (void) address, (void) size;
+    connections_accept (argument, socket);
+}
+
+/*  Without a free descriptor the listener stays readable, so it rests until the next tick. */
+static void s_on_accept_error (struct evconnlistener *acceptor, void *argument)
+{
+    (void) argument;
+    evconnlistener_disable (acceptor);
+}
+
+static void s_stop_accepting (redis_server_t *self)
+{
+    if (self->acceptor)
+        evconnlistener_free (self->acceptor);
+    self->acceptor = NULL;
+}
+
+static void s_on_signal (int signals, short what, void *argument)
+{
+    (void) what;
+    redis_server_t *self = argument;
+    if (!interrupt_take (signals))
+        return;
+    s_stop_accepting (self);
+    connections_close (&self->connections, self->service.ends);
+    self->service.ends = true;
+    self->until_ms = clock_now_ms () + FINISH_MS;
+}
+
+static bool s_only_users (const service_t *service)
+{
+    return service->logins && !service->password;
+}
+
+/*  A gateway without credentials of its own borrows those of a user. */
+static void s_survey (redis_server_t *self)
+{
+    service_t *service = &self->service;
+    login_t *login = s_only_users (service) ? logins_newest (service->logins) : NULL;
+    if (!service->ends && (login || !s_only_users (service)))
+        survey_tend (&self->survey, service->workers, login);
+}
+
+static void s_on_workers (int descriptor, short what, void *argument)
+{
+    (void) descriptor, (void) what;
+    service_t *service = &((redis_server_t *) argument)->service;
+    workers_collect (service->workers);
+    s_survey (argument);
+    if (service->cluster.reach != REACH_UNKNOWN)
+        job_resume_all (&service->pings);
+}
+
+static void s_on_tick (int descriptor, short what, void *argument)
+{
+    (void) descriptor, (void) what;
+    redis_server_t *self = argument;
+    if (self->metrics.daemon)
+        http_server_run (&self->metrics);
+    if (!self->service.ends) {
+        evconnlistener_enable (self->acceptor);
+        s_survey (self);
+    } else if (clock_now_ms () >= self->until_ms)
+        connections_close (&self->connections, true);
+}
+
+/*  Also of the multiplexer's timer, which only ends the wait. */
+static void s_on_node (int descriptor, short what, void *item)
+{
+    if (descriptor >= 0)
+        ((struct pollfd *) item)->revents =
+            (short) ((what & EV_READ ? POLLIN : 0) | (what & EV_WRITE ? POLLOUT : 0));
+}
+
+static struct event *s_watch (redis_server_t *self, int descriptor, int what,
+                              event_callback_fn callback, void *argument)
+{
+    struct event *event = event_new (self->connections.base, descriptor,
+                                     (short) (what | EV_PERSIST), callback, argument);
+    event_add (event, descriptor < 0 ? &(struct timeval){.tv_usec = LOOK_MS * 1000} : NULL);
+    return event;
+}
+
+static void s_unwatch (struct event **event)
+{
+    if (*event)
+        event_free (*event);
+    *event = NULL;
+}
+
+/*  All old events go first, because a new socket may have the number of another link's old one. */
+static void s_watch_nodes (redis_server_t *self)
+{
+    size_t count = multiplexer_poll (self->multiplexer, self->items);
+    for (size_t i = 0; i < count; i++) {
+        watch_t *watch = &self->watches[i];
+        uint64_t connection = multiplexer_connection (self->multiplexer, i);
+        if (connection == 0 || connection != watch->connection ||
+            self->items[i].events != watch->item.events)
+            s_unwatch (&watch->event);
+        *watch = (watch_t){watch->event, self->items[i], connection};
+    }
+    for (size_t i = 0; i < count; i++) {
+        struct pollfd *item = &self->items[i];
+        if (!self->watches[i].event && item->fd >= 0)
+            self->watches[i].event = s_watch (
+                self, item->fd, EV_READ | (item->events & POLLOUT ? EV_WRITE : 0), s_on_node, item);
+    }
+}
+
+static void s_serve (redis_server_t *self, int signals)
+{
+    service_t *service = &self->service;
+    struct event **events = self->events;
+    struct pollfd workers = {.fd = workers_descriptor (service->workers), .events = POLLIN};
+    s_survey (self);
+    poll (&workers, 1, s_only_users (service) ? 0 : SURVEY_MS);
+    events[ON_SIGNAL] = s_watch (self, signals, EV_READ, s_on_signal, self);
+    events[ON_WORKERS] = s_watch (self, workers.fd, EV_READ, s_on_workers, self);
+    events[ON_TICK] = s_watch (self, -1, 0, s_on_tick, self);
+    events[ON_DUE] = evtimer_new (self->connections.base, s_on_node, NULL);
+    if (self->metrics.daemon)
+        events[ON_METRICS] =
+            s_watch (self, http_server_descriptor (&self->metrics), EV_READ, s_on_tick, self);
+    while (!service->ends || service->figures.connections > 0) {
+        s_watch_nodes (self);
+        long wait_ms =
+            multiplexer_wait_ms (self->multiplexer, rounds_wait_ms (service->rounds, LOOK_MS));
+        if (wait_ms < LOOK_MS)
+            event_add (events[ON_DUE], &(struct timeval){.tv_usec = wait_ms * 1000});
+        event_base_loop (self->connections.base, EVLOOP_ONCE);
+        multiplexer_cork (self->multiplexer, true);
+        multiplexer_work (self->multiplexer, self->items);
+        do { /* A round without a read may end at once. */
+            connections_work (&self->connections);
+            rounds_send (service->rounds);
+        } while (!STAILQ_EMPTY (&service->woken));
+        multiplexer_cork (self->multiplexer, false);
+    }
+}
+
+/* ---- start and stop ---- */
+
+static command_exit_t s_begin_tls (redis_server_t *self, const options_t *options)
+{
+    command_exit_t result = listener_read_tls (&self->listener, options);
+    if (result != COMMAND_DONE || !self->listener.certificate)
+        return result;
+    SSL_CTX *tls = self->connections.tls = SSL_CTX_new (TLS_server_method ());
+    if (!tls)
+        return listener_fail_tls ();
+    SSL_CTX_set_min_proto_version (tls, TLS1_2_VERSION);
+    SSL_CTX_set_options (tls, SSL_OP_NO_RENEGOTIATION);
+    SSL_CTX_set_default_passwd_cb_userdata (tls, ""); /* or OpenSSL asks on the terminal */
+    if (!SSL_CTX_use_certificate_chain_file (tls, options_text (options, "--tls-certificate")) ||
+        !SSL_CTX_use_PrivateKey_file (tls, options_text (options, "--tls-key"), SSL_FILETYPE_PEM) ||
+        !SSL_CTX_check_private_key (tls))
+        return listener_fail_tls ();
+    return COMMAND_DONE;
+}
+
+static command_exit_t s_listen (redis_server_t *self, const options_t *options)
+{
+    static const secret_t password = {"password", "CARTWHEEL_REDIS_PASSWORD", false};
+    listener_t *listener = &self->listener;
+    command_exit_t result = listener_resolve (listener, "--listen",
+                                              options_text (options, "--listen"), "127.0.0.1:6379");
+    if (result == COMMAND_DONE)
+        result = s_begin_tls (self, options);
+    if (result != COMMAND_DONE)
+        return result;
+    if (auth_read_secret (&password, options_text (options, "--password"),
+                          options_given (options, "--users") ? NULL : listener,
+                          &self->service.password))
+        return COMMAND_USAGE;
+    self->service.port = listener->endpoint.port;
+    self->connections.most = listener_make_room (LIMIT_REDIS_CONNECTIONS_COUNT);
+    self->connections.base = event_base_new ();
+    self->acceptor = evconnlistener_new_bind (
+        self->connections.base, s_on_accept, &self->connections,
+        LEV_OPT_CLOSE_ON_FREE | LEV_OPT_CLOSE_ON_EXEC | LEV_OPT_REUSEABLE, BACKLOG_COUNT,
+        (struct sockaddr *) &listener->address, sizeof listener->address);
+    if (!self->acceptor)
+        return listener_fail (listener, errno);
+    evconnlistener_set_error_cb (self->acceptor, s_on_accept_error);
+    return options_given (options, "--metrics")
+               ? redis_report_serve (&self->service, &self->metrics)
+               : COMMAND_DONE;
+}
+
+static command_exit_t s_begin (redis_server_t *self, const options_t *options)
+{
+    service_t *service = self->connections.service = &self->service;
+    *service = (service_t){
+        .options = options, .began_ms = clock_now_ms (), .cluster.value_bytes = LIMIT_VALUE_BYTES};
+    STAILQ_INIT (&service->woken);
+    TAILQ_INIT (&service->pings);
+    self->survey.facts = &service->cluster;
+    command_exit_t result = s_listen (self, options);
+    if (result != COMMAND_DONE)
+        return result;
+    service->workers = workers_new (options, LIMIT_REDIS_THREADS_COUNT);
+    if (!service->workers)
+        return COMMAND_REFUSED;
+    service->logins = logins_new (options, service->workers);
+    service->guarded = service->password || options_given (options, "--users");
+    self->multiplexer = multiplexer_new (options, s_only_users (service));
+    service->rounds = rounds_new (service, self->multiplexer);
+    command_say ("%s://%s serves the keys of %s until Ctrl-C%s",
+                 self->connections.tls ? "rediss" : "redis", self->listener.text,
+                 options->endpoints,
+                 service->logins     ? "; clients need a token"
+                 : service->password ? "; clients need the password"
+                                     : "");
+    return COMMAND_DONE;
+}
+
+static void s_end (redis_server_t *self)
+{
+    for (size_t i = 0; i < EVENTS_COUNT; i++)
+        s_unwatch (&self->events[i]);
+    for (size_t i = 0; i < MULTIPLEXER_POLL_COUNT; i++)
+        s_unwatch (&self->watches[i].event);
+    s_stop_accepting (self);
+    if (self->connections.base)
+        event_base_free (self->connections.base);
+    SSL_CTX_free (self->connections.tls);
+    http_server_end (&self->metrics);
+    rounds_destroy (&self->service.rounds);
+    multiplexer_destroy (&self->multiplexer);
+    workers_destroy (&self->service.workers);
+    logins_destroy (&self->service.logins);
+    free (self->service.key_count);
+    script_cache_clear (&self->service.scripts);
+    listener_clear (&self->listener);
+    free (self->service.password);
+}
+
+command_exit_t redis_server_run (const options_t *options)
+{
+    int signals = interrupt_open_for_server (); /* before there are other threads */
+    redis_server_t *self = memory_new (1, sizeof *self);
+    command_exit_t result = s_begin (self, options);
+    if (result == COMMAND_DONE)
+        s_serve (self, signals);
+    s_end (self);
+    free (self);
+    close (signals);
+    return result;
+}

@@ -1,0 +1,596 @@
+/*  rounds.c - see rounds.h. The jobs of one root that follow each other are a *unit*. */
+#include "rounds.h"
+
+#include <czmq.h>
+#include <sys/param.h>
+
+#include "client/prior_read.h"
+#include "client/value_limit.h"
+#include "tools/common/layout.h"
+#include "messages/memory.h"
+#include "round_table.h"
+#include "sandbox.h"
+#include "shortcut.h"
+
+#define RUN_MS 10u       /* After this time, a round takes no further command or EXEC. */
+#define UNIT_CPU_MS 250u /* a round that computes longer is refused, as it holds up all clients */
+#define CHECK_COUNT 16u  /* jobs between two checks of UNIT_CPU_MS */
+#define REPEATS_COUNT 8u /* of a round whose write another writer has overtaken */
+#define PLAIN_DEFEATS_COUNT 2u /* After so many defeats by plain writes, send `merge`. */
+#define OLD_NODE                                                                             \
+    "conditional commands need 0.6.0 on all nodes; upgrade them, or start the gateway with " \
+    "--relaxed GLOB for keys that are no locks"
+
+/*  A round that is under way. */
+typedef struct {
+    order_t order;
+    round_t *round;
+    request_t request;
+    size_t early; /* how many jobs were waiting before the read */
+    bool decided; /* One of those jobs needs a decided read. */
+    uint64_t began_ms, read_ms, deadline_ms;
+    bytes_t frame;
+    get_reply_t read;
+    key_details_t details;
+    bool detailed;
+    shortcut_t shortcut;
+    bool wide;      /* Read the whole key, as a narrow read was refused or not enough. */
+    uint32_t old_r; /* the r that stands in for `wait_for` at an older node; else 0 */
+    key_copy_t copy;
+    job_list_t taken; /* the jobs that have run */
+    uint8_t put_id[CW_PUT_ID_BYTES];
+} flight_t;
+
+/* ---- reading one's own writes ---- */
+
+/*  Returns the `wait_for` that lets a later get see this write. A floor cannot reveal a missing
+ *  delete or renewal, so after those the get must wait for all owners. */
+static const char *s_wait_for (const request_t *write)
+{
+    for (size_t i = 0; i < write->changes.count; i++)
+        if (!bytes_equal (write->changes.items[i].op, bytes_text ("delete")))
+            return "increments";
+    return "owners";
+}
+
+static void s_remember (flight_t *self, const write_reply_t *written)
+{
+    round_t *round = self->round;
+    const service_t *service = round->rounds->service;
+    uint32_t r = service->options->r ? service->options->r : service->cluster.r;
+    bool fits = round->rounds->floor_bytes < LIMIT_REDIS_FLOORS_BYTES;
+    round->wait_for = r + written->acks <= service->cluster.n ? s_wait_for (&self->request) : NULL;
+    if (written->context.size > 0)
+        round_set_floor (round, bytes_copy (written->context.data, written->context.size));
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
+        if (job->changed)
+            round_use (&job->caller->floors[job->caller->floors_count++ % LIMIT_REDIS_FLOORS_COUNT],
+                       fits ? round : NULL);
+}
+
+/* ---- the jobs of a round ---- */
+
+/*  A client that does not read gets only the reply that it needs next. */
+static bool s_may_run (const job_t *job)
+{
+    caller_t *caller = job->caller;
+    if (job->round->holder || job->holds)
+        return !job->round->holder || job->round->holder == job->parent;
+    bool first = job->root == TAILQ_FIRST (&caller->jobs);
+    bool over = caller_is_over (caller, caller->unsent_bytes + (first ? 0 : caller->reply_bytes));
+    caller->passed_over |= over;
+    return !over;
+}
+
+/*  Returns true if the round has used UNIT_CPU_MS since the first call, which sets `began_ms`. */
+static bool s_is_overlong (uint64_t *began_ms)
+{
+    uint64_t now_ms = 1 + sandbox_cpu_ms ();
+    *began_ms = *began_ms > 0 ? *began_ms : now_ms;
+    return now_ms - *began_ms > UNIT_CPU_MS;
+}
+
+/*  Takes the jobs for this round, and runs them unless `copy` is NULL. Once a job is passed over,
+ *  so are the later ones of its connection, because the sums of replies only grow here. Returns
+ *  whether all taken jobs have run. */
+static bool s_take (flight_t *self, key_copy_t *copy)
+{
+    round_t *round = self->round;
+    const job_t *root = NULL;
+    size_t units = 0, reply_bytes = 0;
+    uint64_t until_ms = self->early > 1 && copy ? clock_now_ms () + RUN_MS : UINT64_MAX;
+    uint64_t began_ms = 0;
+    bool runs = false;
+    job_t *next = TAILQ_FIRST (&round->waiting);
+    for (size_t i = 0; i < self->early; i++) {
+        job_t *job = next;
+        next = TAILQ_NEXT (job, waiting);
+        if (job->root != root) {
+            if (units == round->units || caller_is_over (job->caller, reply_bytes) ||
+                (units > 0 && (job->holds || clock_now_ms () > until_ms)) ||
+                (copy && copy->changes > 0 && job->action.verb->takes_tag))
+                break;
+            root = job->root;
+            runs = s_may_run (job);
+            units += runs;
+        }
+        if (!runs)
+            continue;
+        TAILQ_REMOVE (&round->waiting, job, waiting);
+        TAILQ_INSERT_TAIL (&self->taken, job, waiting);
+        if (job->holds)
+            round->holder = job->parent;
+        if (copy && job != root && ((i + 1) % CHECK_COUNT == 0 || job->script.size > 0) &&
+            s_is_overlong (&began_ms))
+            copy = NULL;
+        if (copy)
+            job_run (job, copy);
+        reply_bytes += job->reply_bytes;
+    }
+    return copy != NULL;
+}
+
+/*  Lets the taken jobs wait again, before all others. Returns the number of their units. */
+static size_t s_put_back (flight_t *self)
+{
+    size_t units = 0;
+    const job_t *root = NULL;
+    for (job_t *job; (job = TAILQ_LAST (&self->taken, job_list)); root = job->root) {
+        units += job->root != root;
+        job_forget_run (job);
+        job->root->aborted = false;
+        TAILQ_REMOVE (&self->taken, job, waiting);
+        TAILQ_INSERT_HEAD (&self->round->waiting, job, waiting);
+    }
+    return units;
+}
+
+static bool s_has_several_units (const flight_t *self)
+{
+    return TAILQ_FIRST (&self->taken)->root != TAILQ_LAST (&self->taken, job_list)->root;
+}
+
+/*  Finishes the taken jobs up to the unit of `root`; NULL: all. */
+static void s_finish (flight_t *self, const job_t *root)
+{
+    for (job_t *job; (job = TAILQ_FIRST (&self->taken)) && job->root != root;) {
+        TAILQ_REMOVE (&self->taken, job, waiting);
+        job->round = NULL;
+        self->early--;
+        job_finish (job);
+    }
+}
+
+static void s_clear_request (flight_t *self)
+{
+    if (self->request.changes.count > 0 || HAS (request, &self->request, only))
+        codec_clear (&request_schema, &self->request);
+    self->request = (request_t){0};
+}
+
+static void s_clear_read (flight_t *self)
+{
+    key_copy_clear (&self->copy);
+    codec_clear (&get_reply_schema, &self->read);
+    bytes_clear (&self->frame);
+}
+
+static void s_land (flight_t *self)
+{
+    round_t *round = self->round;
+    s_clear_request (self);
+    s_clear_read (self);
+    if (!TAILQ_EMPTY (&self->taken)) {
+        round->repeats = 0;
+        round->defeated_ms = 0;
+        round->plain_defeats = 0;
+        round->folds = false;
+        round->units = MIN (2 * round->units, UNITS_COUNT);
+    }
+    s_finish (self, NULL);
+    free (self);
+    round->rounds->flights--;
+    round->busy = false;
+    round_tend (round);
+}
+
+static void s_fail (flight_t *self, fate_t fate, const char *why)
+{
+    if (TAILQ_EMPTY (&self->taken))
+        s_take (self, NULL);
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting)) {
+        if (fate == FATE_UNKNOWN && !job->changed)
+            job_fail (job, FATE_AGAIN, "an earlier write of this key got no answer");
+        else
+            job_fail (job, fate, why);
+        job_forget_run (job);
+    }
+    s_land (self);
+}
+
+/*  Fails the jobs that need a decision, after nothing was stored. The others run again, plainly. */
+static void s_fail_decided (flight_t *self, fate_t fate, const char *why)
+{
+    round_t *round = self->round;
+    s_put_back (self);
+    job_t *next = TAILQ_FIRST (&round->waiting);
+    for (size_t i = 0; i < self->early; i++) {
+        job_t *job = next;
+        next = TAILQ_NEXT (job, waiting);
+        if (!job->root->decided)
+            continue;
+        TAILQ_REMOVE (&round->waiting, job, waiting);
+        TAILQ_INSERT_TAIL (&self->taken, job, waiting);
+        job_fail (job, fate, why);
+    }
+    round->plainly = true;
+    s_land (self);
+}
+
+/* ---- requests ---- */
+
+static void s_send (flight_t *self, cw_op_t op, int timeout_ms, void (*done) (order_t *))
+{
+    rounds_t *rounds = self->round->rounds;
+    GIVE (request, &self->request, key, self->round->key);
+    if (rounds->service->options->strict)
+        GIVE (request, &self->request, strict, true);
+    self->order.call =
+        (cw_call_t){.op = op, .options = {.timeout_ms = timeout_ms, .put_id = self->put_id}};
+    self->order.request = &self->request;
+    self->order.done = done;
+    self->order.login = self->round->login;
+    multiplexer_start (rounds->multiplexer, &self->order);
+}
+
+static void s_note_size (const flight_t *self, size_t bytes)
+{
+    rounds_t *rounds = self->round->rounds;
+    rounds->mean_bytes = (15 * rounds->mean_bytes + bytes) / 16;
+}
+
+/*  Sends the request again if the nodes have shed it. */
+static bool s_insist (flight_t *self)
+{
+    if (self->order.call.status != CW_OVERLOADED || clock_now_ms () >= self->deadline_ms)
+        return false;
+    multiplexer_start (self->round->rounds->multiplexer, &self->order);
+    return true;
+}
+
+static void s_note_win (const flight_t *self)
+{
+    contest_t *contest = round_contest (self->round);
+    uint64_t now_ms = clock_now_ms (), cluster_ms = self->read.now + (now_ms - self->read_ms);
+    contest->resume_ms =
+        now_ms + fairness_note_win (&contest->fairness, cluster_ms, now_ms - self->began_ms);
+}
+
+/*  Another writer came between the read and the write. The jobs run again until the time-out. */
+static void s_on_defeat (flight_t *self)
+{
+    round_t *round = self->round;
+    service_t *service = round->rounds->service;
+    service->figures.conflicts++;
+    fairness_note_defeat (&round_contest (round)->fairness);
+    round->plain_defeats += round->defeated_ms > 0 && round->revision == self->read.revision;
+    round->revision = self->read.revision;
+    round->defeated_ms = round->defeated_ms > 0 ? round->defeated_ms : self->began_ms;
+    if (clock_now_ms () >= round->defeated_ms + (uint64_t) service->options->timeout_ms) {
+        s_fail_decided (self, FATE_AGAIN, "other writers kept changing the key until the time-out");
+        return;
+    }
+    s_put_back (self);
+    s_land (self);
+}
+
+/*  A write without a read was not enough, so its jobs get an ordinary round. */
+static void s_on_miss (flight_t *self, bool stored)
+{
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting)) {
+        job->missed = true;
+        job->stored = stored && job->changed;
+    }
+    s_put_back (self);
+    s_land (self);
+}
+
+static void s_checked (order_t *order)
+{
+    bool covered = order->decoded && order->decoded->reply.got.covered;
+    data_conclude (order->decoded, NULL, NULL);
+    if (covered)
+        s_land ((flight_t *) order);
+    else
+        s_on_miss ((flight_t *) order, true);
+}
+
+static void s_written (order_t *order)
+{
+    flight_t *self = (flight_t *) order;
+    round_t *round = self->round;
+    cw_status_t status = order->call.status;
+    if (status == CW_OK)
+        s_remember (self, &order->decoded->reply.written);
+    bool missed = shortcut_has_missed (round, self->shortcut, order);
+    data_conclude (order->decoded, NULL, NULL);
+    if (missed && status == CW_OK) {
+        s_clear_request (self);
+        self->request = shortcut_make_check (round);
+        s_send (self, CW_GET, round->rounds->service->options->timeout_ms, s_checked);
+    } else if (missed)
+        s_on_miss (self, order->job.doubtful);
+    if (missed || s_insist (self))
+        return;
+    fate_t fate = job_fate (status, true);
+    bool conditional = HAS (request, &self->request, if_unchanged);
+    if (conditional && status == CW_OK)
+        s_note_win (self);
+    else if (conditional && fate == FATE_AGAIN) {
+        if (status == CW_CHANGED || status == CW_NOT_FOUND)
+            s_on_defeat (self);
+        else
+            s_fail_decided (self, fate, order->why);
+        return;
+    }
+    bool overtaken = status == CW_NOT_FOUND || status == CW_TOO_MANY_SIBLINGS;
+    if (fate == FATE_REFUSED && s_has_several_units (self)) /* Isolate the unit over a limit. */
+        round->units = s_put_back (self) / 2;
+    else if (overtaken && round->repeats++ < REPEATS_COUNT)
+        s_put_back (self);
+    else if (status == CW_TOO_LARGE && !round->folds && counter_needs_ticket (&self->request)) {
+        round->folds = true;
+        s_put_back (self);
+    }
+    if (status == CW_OK || TAILQ_EMPTY (&self->taken))
+        s_land (self);
+    else if (status == CW_TOO_MANY_SIBLINGS)
+        s_fail (self, fate,
+                "the key is full: its values have 4 times limits/value, or other writers have "
+                "reached limits/siblings");
+    else
+        s_fail (self, fate, overtaken ? "the owners of this key do not agree yet" : order->why);
+}
+
+/*  Returns true if plain writes keep defeating the round, and no WATCH must notice them. Merging is
+ *  safe then: the commands all arrived before the read, so those writes are concurrent with
+ *  them. */
+static bool s_merges (const flight_t *self)
+{
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
+        if (job->root->watches)
+            return false;
+    return self->round->plain_defeats >= PLAIN_DEFEATS_COUNT;
+}
+
+static void s_write (flight_t *self)
+{
+    rounds_t *rounds = self->round->rounds;
+    const options_t *options = rounds->service->options;
+    const job_t *writer = TAILQ_FIRST (&self->taken);
+    while (writer && !writer->changed)
+        writer = TAILQ_NEXT (writer, waiting);
+    s_clear_request (self);
+    if (writer)
+        self->copy.tail = layout_tail (writer->database, *action_key (&writer->action, 0));
+    if (!writer || !key_copy_write (&self->copy, options->timeout_ms, &self->request)) {
+        s_land (self);
+        return;
+    }
+    bool conditional = HAS (request, &self->request, if_unchanged);
+    if (conditional && s_merges (self)) {
+        GIVE (request, &self->request, merge, true);
+        GIVE (request, &self->request, context, bytes_lend (self->read.context));
+    } else if (self->frame.size >= BYTES_SHARED_LEAST) {
+        /* Free the large reply now, because the write needs only its context or tag. */
+        bytes_t *base = conditional ? &self->request.if_unchanged : &self->request.context;
+        bytes_t copy = bytes_copy (base->data, base->size);
+        bytes_clear (&self->frame);
+        self->frame = copy;
+        *base = bytes_lend (copy);
+    }
+    s_finish (self, writer->root); /* earlier replies do not depend on the write */
+    bytes_write_number (rounds->put_id + 8, bytes_read_number (rounds->put_id + 8, 8) + 1, 8);
+    memcpy (self->put_id, rounds->put_id, sizeof self->put_id);
+    GIVE (request, &self->request, put_id, bytes_view (self->put_id, sizeof self->put_id));
+    if (self->shortcut == SHORTCUT_REPLACE)
+        GIVE (request, &self->request, replace, true);
+    if (options->w)
+        GIVE (request, &self->request, w, options->w);
+    s_note_size (self, value_limit_bytes (&self->request));
+    rounds->service->figures.writes++;
+    s_send (self, self->request.changes.count > 0 || conditional ? CW_WRITE : CW_EXPIRE,
+            options->timeout_ms, s_written);
+}
+
+static void s_read (flight_t *self);
+
+/*  Returns the cluster's time from the read. This machine's clock is the last resort, because a
+ *  fast clock would put an expiry time in the past, and so delete the key. */
+static int64_t s_now_ms (const flight_t *self)
+{
+    return self->read.now > 0 && self->read.now < INT64_MAX / 2 ? (int64_t) self->read.now
+                                                                : zclock_time ();
+}
+
+/*  Returns true if only fallbacks have answered, and the copy is not a string. A newer string hides
+ *  all that the read has missed, but a hash, a set or a delete does not. */
+static bool s_is_refused (const flight_t *self)
+{
+    const prior_read_t read = {.purpose = self->copy.type == KEY_STRING ? PRIOR_FOR_PUT
+                                                                        : PRIOR_FOR_REWRITE};
+    bool no_owner = prior_read_lacks_owner (&self->read, self->round->floor.size > 0);
+    return prior_read_judge (read, CW_OK, no_owner) == PRIOR_REFUSE;
+}
+
+/*  Returns true if a job that needs a decided read has changed the copy. Otherwise the write is
+ *  unconditional, so that no other writer can make it fail. */
+static bool s_needs_condition (const flight_t *self)
+{
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
+        if (job->changed && job->root->decided)
+            return true;
+    return false;
+}
+
+static void s_run (flight_t *self)
+{
+    key_copy_init (&self->copy, &self->read, self->details, s_now_ms (self));
+    bool narrow = HAS (request, &self->request, only) || !self->request.times;
+    if (narrow && !self->detailed && key_copy_needs_details (&self->copy)) {
+        s_clear_read (self);
+        self->wide = true;
+        s_read (self);
+        return;
+    }
+    if (s_is_refused (self)) {
+        s_fail (self, FATE_AGAIN, PRIOR_READ_NO_OWNER);
+        return;
+    }
+    const job_t *first = TAILQ_FIRST (&self->round->waiting);
+    /* A stale read may lack the job's earlier write, which would then stay as a sibling. */
+    if (self->read.stale && first && first->stored) {
+        s_fail (self, FATE_AGAIN, "the nodes that stored an earlier try do not answer");
+        return;
+    }
+    self->copy.folds = self->round->folds;
+    bool ran = s_take (self, &self->copy);
+    if (!ran || s_is_refused (self)) {
+        if (s_has_several_units (self)) { /* Halve the round, so that only one unit fails. */
+            self->round->units = s_put_back (self) / 2;
+            s_land (self);
+        } else if (ran)
+            s_fail (self, FATE_AGAIN, PRIOR_READ_NO_OWNER);
+        else
+            s_fail (
+                self, FATE_REFUSED,
+                "the commands for one key need over 250 ms of CPU time; send fewer in one MULTI");
+        return;
+    }
+    if (self->decided && s_needs_condition (self))
+        key_copy_make_conditional (&self->copy);
+    if (self->detailed || !key_copy_needs_details (&self->copy)) {
+        s_write (self);
+        return;
+    }
+    s_put_back (self);
+    key_copy_clear (&self->copy);
+    self->detailed = true;
+    s_read (self);
+}
+
+/*  Repeats a failed get in a form that nodes before 0.6.0 accept, or returns false. `only` becomes
+ *  a read of the whole key. `wait_for` becomes r = n, and each further failure lowers r by one. */
+static bool s_read_older (flight_t *self)
+{
+    const service_t *service = self->round->rounds->service;
+    bool refused = self->order.call.status == CW_BAD_REQUEST;
+    if (refused && HAS (request, &self->request, only)) {
+        shortcut_note_old_node (self->round->rounds);
+        self->wide = true;
+    } else if (refused && HAS (request, &self->request, wait_for))
+        self->old_r = service->cluster.n;
+    else if (self->old_r > (service->options->r ? service->options->r : service->cluster.r))
+        self->old_r--;
+    else
+        return false;
+    s_read (self);
+    return true;
+}
+
+static void s_got (order_t *order)
+{
+    flight_t *self = (flight_t *) order;
+    data_request_t *got = order->decoded;
+    s_note_size (self, got ? got->call.frame.size : 0);
+    if (got && self->detailed) {
+        self->details = key_copy_details (got->reply.got.object, s_now_ms (self));
+        data_conclude (got, NULL, NULL);
+    } else if (got) {
+        self->read = got->reply.got;
+        self->frame = got->call.frame;
+        self->read_ms = self->decided ? clock_now_ms () : 0;
+    }
+    if (got)
+        s_run (self);
+    else if (s_insist (self) || s_read_older (self))
+        return;
+    else if (self->decided)
+        s_fail_decided (self, job_fate (order->call.status, false),
+                        order->call.status == CW_BAD_REQUEST && strstr (order->why, "decided")
+                            ? OLD_NODE
+                            : order->why);
+    else
+        s_fail (self, job_fate (order->call.status, false), order->why);
+}
+
+static void s_read (flight_t *self)
+{
+    const round_t *round = self->round;
+    const options_t *options = round->rounds->service->options;
+    request_t *request = &self->request;
+    s_clear_request (self);
+    GIVE (request, request, op, bytes_text ("get"));
+    if (self->detailed || self->wide || !shortcut_narrow (round, self->early, request))
+        GIVE (request, request, fields, true);
+    self->order.whole = self->detailed;
+    if (!self->detailed) {
+        if (self->wide || shortcut_needs_times (round, self->early))
+            GIVE (request, request, times, true);
+        GIVE (request, request, newest, true);
+    }
+    if (self->decided && !self->detailed)
+        GIVE (request, request, decided, true);
+    else if (round->floor.size > 0)
+        GIVE (request, request, floor, bytes_lend (round->floor));
+    if (round->wait_for && !self->old_r && !request->decided)
+        GIVE (request, request, wait_for, bytes_text (round->wait_for));
+    if (self->old_r || options->r)
+        GIVE (request, request, r, self->old_r ? self->old_r : options->r);
+    s_send (self, CW_GET, options->timeout_ms, s_got);
+}
+
+static void s_begin (flight_t *self)
+{
+    self->shortcut = shortcut_choose (self->round, self->early);
+    if (self->shortcut == SHORTCUT_NONE) {
+        s_read (self);
+        return;
+    }
+    self->read.has_value = true;
+    self->read.context = bytes_lend (self->round->floor);
+    s_run (self);
+}
+
+void rounds_send (rounds_t *self)
+{
+    round_t *round;
+    size_t most = MIN (1 + FLYING_BYTES / (1 + self->mean_bytes), LIMIT_REDIS_ROUNDS_COUNT);
+    round_table_wake (self);
+    while (self->flights < most && (round = TAILQ_FIRST (&self->due))) {
+        size_t early = 0;
+        bool decided = false;
+        TAILQ_REMOVE (&self->due, round, due);
+        round->busy = false;
+        for (job_t *job = TAILQ_FIRST (&round->waiting); job; job = TAILQ_NEXT (job, waiting)) {
+            if (job->root->decided && round->plainly && round->busy && !decided)
+                break;
+            decided |= job->root->decided;
+            round->busy = round->busy || s_may_run (job);
+            early++;
+        }
+        round->plainly = false;
+        if (!round->busy || (decided && round_rests (round)))
+            continue;
+        flight_t *flight = memory_new (1, sizeof *flight);
+        flight->round = round;
+        flight->early = early;
+        flight->decided = decided;
+        flight->began_ms = clock_now_ms ();
+        flight->deadline_ms = flight->began_ms + (uint64_t) self->service->options->timeout_ms;
+        TAILQ_INIT (&flight->taken);
+        self->flights++;
+        self->service->figures.rounds++;
+        s_begin (flight);
+    }
+}

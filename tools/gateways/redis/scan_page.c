@@ -1,0 +1,136 @@
+/*  scan_page.c - see scan_page.h. */
+#include "scan_page.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "client/key_pager.h"
+#include "core/hash.h"
+#include "core/sealed_key.h"
+#include "tools/common/layout.h"
+#include "messages/memory.h"
+#include "pattern.h"
+
+#define DROPPED_BITS 12u
+#define PAGE_MS 30u       /* After this time, a page sends no further request. */
+#define ASKED_COUNT 1000u /* keys of one request */
+
+static uint64_t s_cursor (const void *key, size_t size)
+{
+    return hash_bytes (bytes_view (key, size)) >> DROPPED_BITS;
+}
+
+static bool s_ends_at (const scan_page_t *self, uint64_t cursor)
+{
+    uint8_t room[LIMIT_KEY_BYTES];
+    unsigned database;
+    bytes_t key;
+    if (self->count == 0 || !layout_read_key (self->keys[self->count - 1], &database, &key))
+        return false;
+    key = layout_key (room, database, key);
+    return s_cursor (key.data, key.size) == cursor;
+}
+
+/*  Returns a long key with its tail, as a view of `room`. If the tail is missing, the stored name
+ *  serves, since it leads to the same key. */
+static bytes_t s_complete (scan_page_t *self, cw_client_t *client, bytes_t stored, uint8_t *room)
+{
+    const cw_get_options_t with = {
+        sizeof with, {LAYOUT_TAIL_FIELD, strlen (LAYOUT_TAIL_FIELD)}, .newest = true};
+    cw_result_t tail = {0};
+    bytes_t head = layout_head (stored);
+    cw_status_t status = cw_get_with (client, stored.data, stored.size, NULL, &with, &tail);
+    self->status = status == CW_NOT_FOUND ? CW_OK : status;
+    if (tail.count > 0 && tail.values[0].size > 0 && tail.values[0].size <= LAYOUT_TAIL_BYTES) {
+        uint8_t other[LIMIT_KEY_BYTES];
+        bytes_t whole = bytes_view (room, head.size + tail.values[0].size), name;
+        memcpy (room, head.data, head.size);
+        memcpy (room + head.size, tail.values[0].data, tail.values[0].size);
+        layout_read_key (whole, &(unsigned){0}, &name);
+        stored = bytes_equal (layout_key (other, self->database, name), stored) ? whole : stored;
+    }
+    cw_result_clear (&tail);
+    return stored;
+}
+
+/*  Takes the keys that match. Returns whether the page has ended; the cursor is set then. */
+static bool s_take (scan_page_t *self, cw_client_t *client, pattern_t *pattern,
+                    const cw_page_t *listed, uint64_t until_ms)
+{
+    bool late = false;
+    for (const cw_bytes_t *key = listed->keys; key < listed->keys + listed->count; key++) {
+        uint8_t room[LIMIT_KEY_BYTES + LAYOUT_TAIL_BYTES];
+        unsigned database;
+        bytes_t whole = bytes_view (key->data, key->size), name;
+        if (!layout_read_key (whole, &database, &name) ||
+            (database != self->database && !self->everywhere))
+            continue;
+        bool lacks_tail = !self->everywhere && layout_head (whole).size > 0;
+        if (!lacks_tail && !pattern_test (pattern, name))
+            continue;
+        if ((late || self->count >= self->wanted) &&
+            !s_ends_at (self, s_cursor (key->data, key->size))) {
+            self->cursor = s_cursor (key->data, key->size);
+            return true;
+        }
+        if (lacks_tail) {
+            whole = s_complete (self, client, whole, room);
+            late = clock_now_ms () >= until_ms;
+            if (self->status != CW_OK)
+                return true;
+            if (!layout_read_key (whole, &database, &name) || !pattern_test (pattern, name))
+                continue;
+        }
+        self->keys = memory_grow (self->keys, self->count, sizeof (bytes_t));
+        self->keys[self->count++] = bytes_copy (whole.data, whole.size);
+    }
+    return false;
+}
+
+static void s_walk (scan_page_t *self, cw_client_t *client)
+{
+    uint8_t room[LIMIT_KEY_BYTES];
+    bytes_t prefix = layout_prefix (room, self->database, pattern_prefix (self->pattern));
+    uint64_t width = SCAN_PAGE_CURSORS_COUNT / self->partitions, first = self->cursor;
+    uint64_t until_ms = clock_now_ms () + PAGE_MS;
+    key_pager_t pager = {prefix, first << DROPPED_BITS, .partition = (uint32_t) (first / width)};
+    cw_page_t listed = {0};
+    pattern_t pattern;
+    pattern_init (&pattern, self->pattern);
+    while (self->cursor < SCAN_PAGE_CURSORS_COUNT &&
+           (self->cursor == first || clock_now_ms () < until_ms)) {
+        pager.limit =
+            listed.next.size ? ASKED_COUNT : (unsigned) MIN (self->wanted + 1, ASKED_COUNT);
+        self->status = key_pager_next (&pager, client, &listed);
+        if (self->status != CW_OK || s_take (self, client, &pattern, &listed, until_ms))
+            break;
+        self->cursor = listed.next.size ? MAX (first, sealed_key_hash (pager.after) >> DROPPED_BITS)
+                                        : pager.partition * width;
+    }
+    pattern_clear (&pattern);
+    bytes_clear (&pager.after);
+    cw_page_clear (&listed);
+    while (s_ends_at (self, self->cursor)) /* the next page has it */
+        bytes_clear (&self->keys[--self->count]);
+    if (self->cursor >= SCAN_PAGE_CURSORS_COUNT)
+        self->cursor = 0;
+}
+
+void scan_page_fill (scan_page_t *self, cw_client_t *client)
+{
+    self->status = key_pager_count (client, &self->partitions);
+    if (self->partitions)
+        s_walk (self, client);
+    else if (self->status == CW_OK)
+        self->status = CW_UNAVAILABLE;
+    snprintf (self->why, sizeof self->why, "the keys cannot be listed: %s", cw_error (client));
+}
+
+void scan_page_clear (scan_page_t *self)
+{
+    while (self->count > 0)
+        bytes_clear (&self->keys[--self->count]);
+    free (self->keys);
+    self->keys = NULL;
+}

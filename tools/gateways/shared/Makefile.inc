@@ -1,0 +1,11 @@
+##  Makefile.inc - what `cartwheel http`, `redis` and `web` share
+
+libtools_a_SOURCES += \
+	%D%/auth.c %D%/auth.h \
+	%D%/http_server.c %D%/http_server.h \
+	%D%/listener.c %D%/listener.h \
+	%D%/login.c %D%/login.h \
+	%D%/logins.c %D%/logins.h \
+	%D%/multiplexer.c %D%/multiplexer.h \
+	%D%/seat.h \
+	%D%/workers.c %D%/workers.h

@@ -1,0 +1,69 @@
+/*  http_server.h - the shared part of the HTTP servers of `cartwheel web` and `cartwheel http`.
+ *
+ *  It has the address, TLS, the event loop's helpers, and the origin checks. A page of another site
+ *  must not send requests through an authorised user's browser. So a request must not be
+ *  cross-site, and must name the server by an IP address, `localhost` or the name in --listen. The
+ *  second rule defeats DNS rebinding.
+ *
+ *  A full server closes idle connections. New ones wait in spare places, so a connection that has
+ *  passed the access checks is closed only to make room for another that has passed them.
+ */
+#ifndef CARTWHEEL_HTTP_SERVER_H
+#define CARTWHEEL_HTTP_SERVER_H
+
+#include <microhttpd.h>
+
+#include "listener.h"
+#include "seat.h"
+
+/*  The request handlers, and the server's limits. */
+typedef struct {
+    MHD_AccessHandlerCallback handle;
+    MHD_RequestCompletedCallback completed;
+    void *argument; /* of both */
+    unsigned connections;
+    size_t connection_bytes; /* a request with its headers, and what is being sent */
+    unsigned idle_s;
+} http_server_options_t;
+
+typedef struct {
+    struct MHD_Daemon *daemon; /* NULL: it does not run */
+    listener_t listener;
+    unsigned hurried; /* polls in a row without a wait */
+    http_server_options_t options;
+    seats_t strangers;  /* connections on which no request has passed the access checks */
+    seats_t busy, idle; /* the others, during a request and between requests */
+    seats_t closing;
+    bool freed; /* a connection has left the full server */
+} http_server_t;
+
+/*  Resolves `listen`, which is ADDRESS:PORT like `example`, and reads the files for TLS. Returns
+ *  COMMAND_DONE, or prints the error and returns the exit status. Always call http_server_end. */
+command_exit_t http_server_resolve (http_server_t *self, const char *listen, const char *example,
+                                    const options_t *options);
+/*  Starts listening; returns like http_server_resolve. `handle` gets paths and parameters
+ *  undecoded. */
+command_exit_t http_server_begin (http_server_t *self, const http_server_options_t *options);
+void http_server_end (http_server_t *self);
+
+/*  "http" or "https". */
+const char *http_server_scheme (const http_server_t *self);
+
+/*  The descriptor to poll for input, and the poll's time-out, at most `most_ms`. */
+int http_server_descriptor (const http_server_t *self);
+long http_server_timeout_ms (http_server_t *self, long most_ms);
+/*  Serves the connections, after that poll. */
+void http_server_run (http_server_t *self);
+/*  Notes that the connection's request has passed the access checks. */
+void http_server_admit (http_server_t *self, struct MHD_Connection *connection);
+
+/*  Whether the header Host is an IP address, `localhost` or the name in --listen. A name from a DNS
+ *  rebinding attack is none of these. No browser omits the header, so `host` may be NULL. With TLS
+ *  any name passes: the browser has compared it with the certificate. */
+bool http_server_is_own_host (const http_server_t *self, const char *host);
+/*  Whether the header Sec-Fetch-Site marks a request from another site's page. */
+bool http_server_is_cross_site (const char *fetch_site);
+/*  Whether there is a header Origin that names another server than the header Host. */
+bool http_server_is_other_origin (const char *origin, const char *host);
+
+#endif

@@ -1,0 +1,56 @@
+##  Makefile.inc - `cartwheel web`
+
+libtools_a_SOURCES += \
+	%D%/cmd_web.c \
+	%D%/events.c %D%/events.h \
+	%D%/feed.c %D%/feed.h \
+	%D%/files.h \
+	%D%/inspection.c %D%/inspection.h \
+	%D%/members.c %D%/members.h \
+	%D%/metrics.c \
+	%D%/poller.c %D%/poller.h \
+	%D%/proxy.c %D%/proxy.h \
+	%D%/rebalance.c %D%/rebalance.h \
+	%D%/server.c %D%/server.h \
+	%D%/status_report.c %D%/status_report.h \
+	%D%/time_series.c %D%/time_series.h \
+	%D%/ttl_lookup.c %D%/ttl_lookup.h
+page_files = \
+	%D%/page/access.js \
+	%D%/page/bytes.js \
+	%D%/page/charts.js \
+	%D%/page/cluster.css \
+	%D%/page/dom.js \
+	%D%/page/editor.js \
+	%D%/page/entry.js \
+	%D%/page/events.js \
+	%D%/page/format.js \
+	%D%/page/health.js \
+	%D%/page/hotkeys.js \
+	%D%/page/keys.js \
+	%D%/page/members.js \
+	%D%/page/nodes.js \
+	%D%/page/operate.css \
+	%D%/page/page.css \
+	%D%/page/page.html \
+	%D%/page/page.js \
+	%D%/page/replicas.js \
+	%D%/page/request.js \
+	%D%/page/ring.js \
+	%D%/page/store.js \
+	%D%/page/transfers.js \
+	%D%/page/value.js
+EXTRA_DIST += %D%/README.md %D%/page/api.d.ts %D%/page/tsconfig.json $(page_files)
+
+# The files of the page as arrays, so that the program is all there is.
+nodist_libtools_a_SOURCES += %D%/files.c
+CLEANFILES += %D%/files.c %D%/files.c.new
+%D%/files.c: Makefile $(page_files:%=$(srcdir)/%)
+	@$(MKDIR_P) %D%
+	$(AM_V_GEN){ echo '#include "%D%/files.h"'; n=0; list=; \
+	    for file in $(page_files); do \
+	        echo "static const unsigned char s_file_$$n[] = {"; \
+	        od -An -v -tx1 $(srcdir)/$$file | sed 's/ \(..\)/0x\1,/g'; echo '};'; \
+	        list="$$list{\"$${file##*/}\", s_file_$$n, sizeof s_file_$$n},"; n=$$((n + 1)); \
+	    done; \
+	    echo "const file_t files[] = {$$list}; const size_t files_count = $$n;"; } >$@.new && mv -f $@.new $@

@@ -1,0 +1,541 @@
+/*  poller.c - see poller.h. */
+#include "poller.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "messages/memory.h"
+#include "tools/commands/status/legacy_availability.h"
+#include "tools/common/print.h"
+#include "tools/cli/regions.h"
+#include "tools/commands/status/stream.h"
+
+#define POLLER_ROUND_MS 1000  /* between two requests for a node's status */
+#define POLLER_ANSWER_MS 3000 /* time-out of a request */
+/*  A plan of a large ring is costly. The next one waits this multiple of its duration, at most
+ *  POLLER_PLAN_MS. */
+#define POLLER_PLAN_PAUSE 20
+#define POLLER_PLAN_MS 8000
+
+/* ---- nodes ---- */
+
+static target_t *s_find (const poller_t *self, const char *endpoint)
+{
+    for (size_t i = 0; i < self->count; i++)
+        if (!strcmp (self->targets[i]->contact.endpoint, endpoint))
+            return self->targets[i];
+    return NULL;
+}
+
+/*  Finds or adds the node at the endpoint. Returns NULL if it is invalid, or there are too many. */
+static target_t *s_meet (poller_t *self, const char *endpoint, const uint8_t *key)
+{
+    target_t *target = s_find (self, endpoint);
+    if (target && self->options->certificate && key &&
+        memcmp (target->contact.key.public_key, key, CW_KEY_BYTES) != 0) {
+        contact_close (&target->contact); /* the node has another certificate now */
+        contact_open (&target->contact, self->options, endpoint, key);
+        target->pinged = 0;
+    }
+    if (target || self->count == LIMIT_WEB_NODES_COUNT)
+        return target;
+    target = memory_new (1, sizeof *target);
+    if (!contact_open (&target->contact, self->options, endpoint, key)) {
+        contact_close (&target->contact);
+        free (target);
+        return NULL;
+    }
+    target->reads = target->writes = target->errors = target->waits = target->hit_percent = -1;
+    self->targets = memory_grow (self->targets, self->count, sizeof *self->targets);
+    self->targets[self->count++] = target;
+    return target;
+}
+
+static void s_rename (target_t *target, const char *name)
+{
+    if (target->name && !strcmp (target->name, name))
+        return;
+    free (target->name);
+    target->name = memory_string (name);
+}
+
+static void s_destroy (target_t *target)
+{
+    contact_close (&target->contact);
+    contact_close (&target->detour);
+    json_decref (target->status);
+    json_decref (target->stats);
+    json_decref (target->pong);
+    free (target->sentence);
+    free (target->summary);
+    free (target->stream);
+    free (target->name);
+    free (target);
+}
+
+int poller_begin (poller_t *self, const options_t *options)
+{
+    *self = (poller_t){.options = options};
+    char *list = memory_string (options->endpoints);
+    char *state = NULL;
+    size_t number = 0;
+    int rc = 0;
+    for (char *word = strtok_r (list, " ", &state); word && !rc;
+         word = strtok_r (NULL, " ", &state)) {
+        const uint8_t *key =
+            options->certificate ? options->server_keys[number++].public_key : NULL;
+        target_t *target = s_meet (self, word, key);
+        if (target)
+            target->given = true;
+        else
+            rc = -1;
+    }
+    free (list);
+    return self->count ? rc : -1;
+}
+
+void poller_end (poller_t *self)
+{
+    for (size_t i = 0; i < self->count; i++)
+        s_destroy (self->targets[i]);
+    free (self->targets);
+    json_decref (self->ring);
+    answer_clear (&self->ring_answer);
+    *self = (poller_t){0};
+}
+
+/* ---- members ---- */
+
+json_t *poller_member (const json_t *view, const char *name)
+{
+    size_t i;
+    json_t *member;
+    json_array_foreach (json_object_get (view, "members"), i, member)
+    {
+        const char *other = json_string_value (json_object_get (member, "name"));
+        if (name && other && !strcmp (other, name))
+            return member;
+    }
+    return NULL;
+}
+
+bool poller_answers (const target_t *target)
+{
+    return target->answered_ms && clock_now_ms () < target->answered_ms + POLLER_ANSWER_MS;
+}
+
+/*  Whether a former member is silent, and no responding node lists it. A node from the command line
+ *  is still polled, since it may join again. */
+static bool s_is_gone (const target_t *target)
+{
+    return target->name && !target->listed && !poller_answers (target);
+}
+
+bool poller_shows (const poller_t *self, const target_t *target)
+{
+    bool before = true;
+    if (s_is_gone (target))
+        return false;
+    for (size_t i = 0; target->name && i < self->count; i++) {
+        const target_t *other = self->targets[i];
+        if (other == target)
+            before = false;
+        else if (other->name && !strcmp (other->name, target->name) && !s_is_gone (other) &&
+                 (poller_answers (other) > poller_answers (target) ||
+                  (before && poller_answers (other) == poller_answers (target))))
+            return false;
+    }
+    return true;
+}
+
+const target_t *poller_view_source (const poller_t *self)
+{
+    const target_t *source = NULL;
+    for (size_t i = 0; i < self->count; i++) {
+        const target_t *target = self->targets[i];
+        if (!poller_answers (target) || target->indirect)
+            continue;
+        if (json_is_true (json_object_get (target->status, "ready")))
+            return target;
+        source = source ? source : target;
+    }
+    return source;
+}
+
+/*  Among nodes of one health, one that keeps expired values is worse: only it can tell of them. */
+static unsigned s_severity (const target_t *target)
+{
+    return 2 * target->health +
+           (json_string_length (json_object_get (target->status, "expiry_waits")) > 0);
+}
+
+const target_t *poller_worst (const poller_t *self)
+{
+    const target_t *worst = NULL;
+    for (size_t i = 0; i < self->count; i++) {
+        const target_t *target = self->targets[i];
+        if (poller_answers (target) && (!worst || s_severity (target) > s_severity (worst)))
+            worst = target;
+    }
+    return worst;
+}
+
+void poller_note_event (poller_t *self, const char *name)
+{
+    for (size_t i = 0; i < self->count; i++)
+        if (self->targets[i]->name && !strcmp (self->targets[i]->name, name))
+            self->targets[i]->heard_ms = clock_now_ms ();
+}
+
+/* ---- replies ---- */
+
+static json_int_t s_number (const json_t *map, const char *name)
+{
+    return json_integer_value (json_object_get (map, name));
+}
+
+/*  A counter's increase per second between two replies. Negative if unknown, as after a restart. */
+static double s_rate (const json_t *before, const json_t *after, const char *name)
+{
+    json_int_t took_ms = s_number (after, "time") - s_number (before, "time");
+    json_int_t rise = s_number (after, name) - s_number (before, name);
+    return before && took_ms > 0 && rise >= 0 ? (double) rise * 1000 / (double) took_ms : -1;
+}
+
+/*  The keys of that slot that had moved in the earlier reply; 0 if its transfer began later. */
+static json_int_t s_done_before (const json_t *before, const json_t *transfer)
+{
+    size_t i;
+    json_t *then;
+    json_array_foreach (json_object_get (before, "transfers"), i, then)
+    {
+        if (s_number (transfer, "partition") == s_number (then, "partition") &&
+            s_number (transfer, "slot") == s_number (then, "slot"))
+            return s_number (then, "done");
+    }
+    return 0;
+}
+
+/*  Gives each transfer its keys per second since the previous reply. Most transfers end within that
+ *  time. */
+static void s_rate_transfers (const json_t *before, json_t *after, uint64_t took_ms)
+{
+    size_t i;
+    json_t *transfer;
+    json_array_foreach (json_object_get (after, "transfers"), i, transfer)
+    {
+        json_int_t rise = s_number (transfer, "done") - s_done_before (before, transfer);
+        if (before && took_ms && rise >= 0)
+            json_object_set_new (transfer, "rate",
+                                 json_real ((double) rise * 1000 / (double) took_ms));
+    }
+}
+
+/*  A member's client endpoint, or NULL for a former member. */
+static const char *s_client (const json_t *member)
+{
+    const char *state = json_string_value (json_object_get (member, "state"));
+    bool over = !state || !strcmp (state, "left") || !strcmp (state, "removed");
+    return over ? NULL : json_string_value (json_object_get (member, "client"));
+}
+
+/*  Starts polling new members. */
+static void s_meet_members (poller_t *self, const json_t *status)
+{
+    size_t i;
+    json_t *member;
+    json_array_foreach (json_object_get (status, "members"), i, member)
+    {
+        const char *name = json_string_value (json_object_get (member, "name"));
+        const char *client = s_client (member);
+        const char *text = json_string_value (json_object_get (member, "key"));
+        uint8_t key[CW_KEY_BYTES] = {0};
+        bool known = connect_member_key (self->options, bytes_text (text ? text : ""), key);
+        target_t *target = name && client && known ? s_meet (self, client, key) : NULL;
+        if (target)
+            s_rename (target, name);
+    }
+}
+
+static void s_take_status (poller_t *self, target_t *target, contact_t *contact)
+{
+    status_reply_t *condition = &contact->answer.status;
+    target->indirect = contact == &target->detour;
+    uint64_t now_ms = clock_now_ms ();
+    json_t *status = print_json (contact->answer.frame);
+    regions_mark (status, condition);
+    s_rate_transfers (target->status, status, now_ms - target->answered_ms);
+    json_decref (target->status);
+    target->status = status;
+    free (target->sentence);
+    free (target->summary);
+    if (self->ring)
+        legacy_availability_fill (condition, &self->ring_answer.ring);
+    target->summary = health_summary (condition);
+    target->health = health_judge (condition, &target->sentence);
+    target->answered_ms = now_ms;
+    free (target->stream);
+    target->stream = stream_endpoint (target->contact.endpoint, condition->monitor);
+    const char *name = json_string_value (json_object_get (status, "node"));
+    if (name)
+        s_rename (target, name);
+    s_meet_members (self, status);
+}
+
+/*  A latency of 0 means an interval without requests. */
+static void s_note_latency (target_t *target, history_series_t series, const char *name)
+{
+    json_int_t latency_us = s_number (target->stats, name);
+    if (latency_us > 0)
+        history_add (&target->history, clock_now_ms (), series, (double) latency_us);
+}
+
+/*  Takes ownership of the reply, and adds the sum of its errors as `failed`. */
+static void s_take_stats (target_t *target, json_t *stats)
+{
+    json_t *errors = json_object_get (stats, "errors");
+    json_int_t failed = 0;
+    for (void *at = json_object_iter (errors); at; at = json_object_iter_next (errors, at))
+        failed += json_integer_value (json_object_iter_value (at));
+    json_object_set_new (stats, "failed", json_integer (failed));
+    target->errors = s_rate (target->stats, stats, "failed");
+    if (target->errors >= 0)
+        history_add (&target->history, clock_now_ms (), HISTORY_ERRORS,
+                     (double) (failed - s_number (target->stats, "failed")));
+    history_add (&target->history, clock_now_ms (), HISTORY_HINTS,
+                 (double) s_number (stats, "hints"));
+    double puts = s_rate (target->stats, stats, "puts");
+    double deletes = s_rate (target->stats, stats, "deletes");
+    double adds = s_rate (target->stats, stats, "adds"); /* 0.3.0 has none */
+    target->reads = s_rate (target->stats, stats, "gets");
+    target->writes = puts < 0 || deletes < 0 ? -1 : puts + deletes + (adds > 0 ? adds : 0);
+    double hits = s_rate (target->stats, stats, "cache_hits");
+    double misses = s_rate (target->stats, stats, "cache_misses");
+    target->hit_percent =
+        hits < 0 || misses < 0 || hits + misses == 0 ? -1 : 100 * hits / (hits + misses);
+    target->waits = json_object_get (stats, "disk_waits") /* 0.4.0 has none */
+                        ? s_rate (target->stats, stats, "disk_waits")
+                        : -1;
+    json_decref (target->stats);
+    target->stats = stats;
+    if (target->reads >= 0)
+        history_add (&target->history, clock_now_ms (), HISTORY_READS, target->reads);
+    if (target->writes >= 0)
+        history_add (&target->history, clock_now_ms (), HISTORY_WRITES, target->writes);
+    s_note_latency (target, HISTORY_READ, "get_p99");
+    s_note_latency (target, HISTORY_WRITE, "put_p99");
+}
+
+static void s_take_plan (poller_t *self, const target_t *target)
+{
+    const contact_t *contact = &target->contact;
+    self->moves = contact->answer.plan.moves;
+    self->planned = s_number (target->status, "version");
+    uint64_t pause_ms = POLLER_PLAN_PAUSE * (contact->answered_us - contact->asked_us) / 1000;
+    self->plan_due_ms = clock_now_ms () + (pause_ms < POLLER_PLAN_MS ? pause_ms : POLLER_PLAN_MS);
+}
+
+static void s_take (poller_t *self, target_t *target)
+{
+    answer_t *answer = &target->contact.answer;
+    if (target->ask == ASK_STATUS)
+        s_take_status (self, target, &target->contact);
+    else if (target->ask == ASK_STATS)
+        s_take_stats (target, print_json (answer->frame));
+    else if (target->ask == ASK_PLAN)
+        s_take_plan (self, target);
+    else if (target->ask == ASK_PING) {
+        json_decref (target->pong);
+        target->pong = print_json (answer->frame);
+        target->pinged = call_connection (target->contact.client, target->contact.job.link);
+    } else {
+        json_decref (self->ring);
+        self->ring = print_json (answer->frame);
+        answer_move (&self->ring_answer, answer);
+    }
+}
+
+/* ---- transfers ---- */
+
+/*  Adds a node's transfers to `found`, a map by slot. Both source and target report a transfer; the
+ *  report with a count of keys wins. */
+static void s_add_transfers (json_t *found, const json_t *transfers)
+{
+    size_t i;
+    json_t *transfer;
+    json_array_foreach (transfers, i, transfer)
+    {
+        char slot[48];
+        snprintf (slot, sizeof slot, "%" JSON_INTEGER_FORMAT "/%" JSON_INTEGER_FORMAT,
+                  json_integer_value (json_object_get (transfer, "partition")),
+                  json_integer_value (json_object_get (transfer, "slot")));
+        const json_t *other = json_object_get (found, slot);
+        if (!other || json_integer_value (json_object_get (other, "total")) <
+                          json_integer_value (json_object_get (transfer, "total")))
+            json_object_set (found, slot, transfer);
+    }
+}
+
+static json_t *s_values (json_t *map)
+{
+    const char *name;
+    json_t *value;
+    json_t *values = json_array ();
+    json_object_foreach (map, name, value)
+    {
+        json_array_append (values, value);
+    }
+    json_decref (map);
+    return values;
+}
+
+json_t *poller_transfers (const poller_t *self)
+{
+    json_t *found = json_object ();
+    for (size_t i = 0; i < self->count; i++)
+        if (poller_answers (self->targets[i]) && poller_shows (self, self->targets[i]))
+            s_add_transfers (found, json_object_get (self->targets[i]->status, "transfers"));
+    return s_values (found);
+}
+
+/* ---- requests ---- */
+
+/*  Whether the displayed ring differs from that of the node whose view is shown. */
+static bool s_ring_old (const poller_t *self, const target_t *target)
+{
+    json_int_t version = s_number (target->status, "version");
+    return target == poller_view_source (self) &&
+           (!self->ring || s_number (self->ring, "version") != version);
+}
+
+static bool s_plan_old (const poller_t *self, const target_t *target)
+{
+    json_int_t version = s_number (target->status, "version"); /* 0: it has no ring */
+    return target == poller_view_source (self) && version && version != self->planned &&
+           clock_now_ms () >= self->plan_due_ms;
+}
+
+/*  Whether the reply to the node's next request is already known. */
+static bool s_is_known (const poller_t *self, target_t *target)
+{
+    if (target->ask == ASK_PING)
+        return target->pong &&
+               target->pinged == call_connection (target->contact.client, target->contact.job.link);
+    if (target->ask == ASK_RING)
+        return !s_ring_old (self, target);
+    return target->ask == ASK_PLAN && !s_plan_old (self, target);
+}
+
+static void s_next (poller_t *self, target_t *target)
+{
+    do
+        target->ask++;
+    while (s_is_known (self, target));
+    if (target->ask == ASK_NOTHING) {
+        target->ask = ASK_STATUS;
+        target->due_ms = clock_now_ms () + POLLER_ROUND_MS;
+    }
+}
+
+static void s_work (poller_t *self, target_t *target)
+{
+    static const char *const ops[ASK_NOTHING] = {"status", "stats", "ping", "ring", "plan"};
+    contact_t *contact = &target->contact;
+    for (;;) {
+        if (!contact->busy && clock_now_ms () >= target->due_ms)
+            contact_ask (contact, ops[target->ask], NULL, POLLER_ANSWER_MS);
+        if (!contact_work (contact))
+            return;
+        if (contact->status == CW_OK)
+            s_take (self, target);
+        if (contact->status != CW_OK && clock_now_ms () >= contact->job.deadline_ms)
+            target->ask = ASK_STATUS; /* after a time-out, the requests start over */
+        else
+            s_next (self, target);
+    }
+}
+
+/*  Returns true if the node whose view is shown reaches the target, and is in another region. */
+static bool s_is_remote (const poller_t *self, const target_t *target)
+{
+    const target_t *source = poller_view_source (self);
+    const json_t *its = source ? poller_member (source->status, target->name) : NULL;
+    const json_t *region = json_object_get (its, "region");
+    return region && json_is_true (json_object_get (its, "reachable")) &&
+           !json_equal (region,
+                        json_object_get (poller_member (source->status, source->name), "region"));
+}
+
+/*  Asks a silent remote member through another node, because a firewall may close the client ports
+ *  of its region. The detour's socket is not polled, so its reply waits for the next pass. */
+static void s_work_detour (poller_t *self, target_t *target)
+{
+    contact_t *detour = &target->detour;
+    uint64_t now_ms = clock_now_ms ();
+    bool answered = contact_work (detour) && detour->status == CW_OK;
+    if (detour->busy || (poller_answers (target) && !target->indirect))
+        return;
+    if (answered && target->detour_stats)
+        s_take_stats (target, print_json (detour->answer.frame));
+    else if (answered)
+        s_take_status (self, target, detour);
+    target->detour_stats = answered && !target->detour_stats;
+    if ((now_ms < target->detour_ms && !target->detour_stats) || !s_is_remote (self, target))
+        return;
+    contact_ask_through (detour, self->options, target->name,
+                         target->detour_stats ? "stats" : "status", POLLER_ANSWER_MS);
+    contact_work (detour);
+    target->detour_ms = now_ms + POLLER_ROUND_MS;
+}
+
+/*  Drops the nodes that no member lists, provided that some member responds. */
+static void s_forget (poller_t *self)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < self->count; i++)
+        self->targets[i]->listed = false;
+    for (size_t i = 0; i < self->count; i++) {
+        size_t j;
+        json_t *member;
+        if (poller_answers (self->targets[i]))
+            json_array_foreach (json_object_get (self->targets[i]->status, "members"), j, member)
+            {
+                const char *client = s_client (member);
+                target_t *target = client ? s_find (self, client) : NULL;
+                if (target)
+                    target->listed = true;
+            }
+    }
+    for (size_t i = 0; i < self->count; i++)
+        if (self->targets[i]->listed || self->targets[i]->given)
+            self->targets[kept++] = self->targets[i];
+        else
+            s_destroy (self->targets[i]);
+    self->count = kept;
+}
+
+void poller_work (poller_t *self)
+{
+    /* New nodes are appended, and are polled in the same pass. */
+    for (size_t i = 0; i < self->count; i++) {
+        s_work (self, self->targets[i]);
+        s_work_detour (self, self->targets[i]);
+    }
+    uint64_t now_ms = clock_now_ms ();
+    const target_t *source = poller_view_source (self);
+    if (now_ms > self->swept_ms + POLLER_ROUND_MS && source) {
+        json_t *transfers = poller_transfers (self);
+        rebalance_note (&self->progress, now_ms, self->moves, source->status, transfers);
+        json_decref (transfers);
+        s_forget (self);
+        self->swept_ms = now_ms;
+    }
+}
+
+size_t poller_poll (const poller_t *self, struct pollfd *items)
+{
+    for (size_t i = 0; i < self->count; i++)
+        items[i] = contact_poll (&self->targets[i]->contact);
+    return self->count;
+}

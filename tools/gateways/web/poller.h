@@ -1,0 +1,91 @@
+/*  poller.h - polls the status of each node of a cluster once a second.
+ *
+ *  It starts with the given nodes, and discovers the others in their member lists. No function
+ *  blocks: poll the items of poller_poll, then call poller_work.
+ */
+#ifndef CARTWHEEL_POLLER_H
+#define CARTWHEEL_POLLER_H
+
+#include <jansson.h>
+#include <poll.h>
+
+#include "time_series.h"
+#include "rebalance.h"
+#include "tools/cli/contact.h"
+#include "tools/commands/status/health.h"
+#include "tools/cli/options.h"
+
+typedef enum { ASK_STATUS, ASK_STATS, ASK_PING, ASK_RING, ASK_PLAN, ASK_NOTHING } ask_t;
+
+/*  A node, or an endpoint at which there should be one. */
+typedef struct {
+    contact_t contact;
+    contact_t detour;   /* asks a remote member through another node while `contact` is silent */
+    uint64_t detour_ms; /* when `detour` asks next */
+    bool detour_stats;  /* `detour` has asked for `stats`, not `status`. */
+    bool indirect;      /* The last status came through `detour`. */
+    char *name;         /* NULL: unknown */
+    char *stream;       /* where its monitor stream should be; NULL: it has not answered yet */
+    bool given;         /* named on the command line, so it is polled even if it is no member */
+    bool listed;        /* a responding node lists it as a member */
+    ask_t ask;          /* the pending or the next request */
+    uint64_t due_ms;
+    uint64_t answered_ms; /* 0: never */
+    uint64_t heard_ms;    /* time of its last monitor event; 0: never */
+    health_t health;
+    char *sentence; /* of health.h */
+    char *summary;
+    json_t *status; /* its last replies; NULL: none */
+    json_t *stats;
+    json_t *pong;
+    uint64_t pinged; /* the connection of that reply; a new process has a new one */
+    double reads;    /* per second; negative: unknown */
+    double writes;
+    double errors;
+    double waits;       /* for the disk */
+    double hit_percent; /* of the cache; negative also if no page was needed */
+    history_t history;
+} target_t;
+
+typedef struct {
+    const options_t *options;
+    target_t **targets;
+    size_t count;
+    json_t *ring;         /* the reply to `ring` of one of them; NULL: none yet */
+    answer_t ring_answer; /* the same, decoded */
+    uint64_t swept_ms;    /* when departed nodes were last dropped */
+    uint64_t moves;       /* slots that have yet to move, by the reply to an empty `plan` */
+    json_int_t planned;   /* the version of the ring of that reply */
+    uint64_t plan_due_ms; /* no plan is asked for earlier */
+    rebalance_t progress;
+} poller_t;
+
+/*  Starts with the nodes of the command line. Returns -1 with errno if an endpoint is invalid, or
+ *  if there are too many. */
+int poller_begin (poller_t *self, const options_t *options);
+void poller_end (poller_t *self);
+
+/*  Returns the entry of the named member in a reply to `status`, or NULL. */
+json_t *poller_member (const json_t *view, const char *name);
+
+/*  Writes a poll item for each node, and returns their number: LIMIT_WEB_NODES_COUNT at most. */
+size_t poller_poll (const poller_t *self, struct pollfd *items);
+void poller_work (poller_t *self);
+
+/*  Whether it has answered within the last seconds. */
+bool poller_answers (const target_t *target);
+/*  Whether to show this entry among those with its name. A node may be given by an endpoint other
+ *  than the one that it announces. */
+bool poller_shows (const poller_t *self, const target_t *target);
+/*  The node whose view of members and ring is shown; NULL: none answers. */
+const target_t *poller_view_source (const poller_t *self);
+/*  The node that reports the worst health; NULL: none answers. */
+const target_t *poller_worst (const poller_t *self);
+
+/*  The slots that move or are rebuilt, each once: a new array. */
+json_t *poller_transfers (const poller_t *self);
+
+/*  Records that the named node's monitor stream is alive. */
+void poller_note_event (poller_t *self, const char *name);
+
+#endif

@@ -1,0 +1,228 @@
+/*  proxy.c - see proxy.h. */
+#include "proxy.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "ttl_lookup.h"
+#include "members.h"
+#include "messages/memory.h"
+#include "tools/gateways/shared/auth.h"
+#include "tools/common/print.h"
+#include "tools/commands/status/key_ranking.h"
+
+#define PROXY_THREADS_COUNT 4u
+#define PROXY_LOOK_MS 20
+
+/* ---- the nodes that are asked ---- */
+
+/*  Lists the endpoints and keys of the responding members. The caller frees the string. */
+static char *s_list_members (const poller_t *poller, cw_certificate_t *keys, size_t *count)
+{
+    char *list = memory_string ("");
+    *count = 0;
+    for (size_t i = 0; i < poller->count; i++) {
+        const target_t *target = poller->targets[i];
+        if (!poller_answers (target) || target->indirect || target->health == HEALTH_LEFT ||
+            !json_integer_value (json_object_get (target->status, "version")))
+            continue;
+        char *longer = print_format ("%s%s%s", list, *list ? " " : "", target->contact.endpoint);
+        free (list);
+        list = longer;
+        keys[(*count)++] =
+            poller->options->spare > 0 ? *poller->options->server_keys : target->contact.key;
+    }
+    return list;
+}
+
+bool proxy_connect (proxy_t *self)
+{
+    if (self->gateway.asleep)
+        return true;
+    size_t count;
+    cw_certificate_t keys[LIMIT_WEB_NODES_COUNT] = {0};
+    char *list = s_list_members (self->poller, keys, &count);
+    if (!count || (self->gateway.multiplexer && !strcmp (list, self->options.endpoints) &&
+                   !memcmp (keys, self->keys, sizeof keys))) {
+        free (list);
+        return self->gateway.multiplexer;
+    }
+    gateway_disconnect (&self->gateway);
+    free (self->options.endpoints);
+    self->options.endpoints = list;
+    self->options.server_keys_count = count;
+    memcpy (self->keys, keys, sizeof keys);
+    return !gateway_connect (&self->gateway, PROXY_THREADS_COUNT);
+}
+
+/* ---- guards; each responds with an error if it fails ---- */
+
+/*  Whether a reverse proxy seems to have forwarded the request. nginx adds no header by default,
+ *  but uses HTTP/1.0, which no browser does. */
+static bool s_is_forwarded (const exchange_t *exchange)
+{
+    static const char *const headers[] = {"Forwarded", "Via", "X-Forwarded-For", "X-Real-IP"};
+    for (size_t i = 0; i < sizeof headers / sizeof *headers; i++)
+        if (exchange_header (exchange, headers[i]))
+            return true;
+    return exchange->http_1_0;
+}
+
+/*  The gateway has checked the token, if there is one. Without a token, only local users may read
+ *  keys, and only if they could ask the nodes directly. */
+static bool s_may_read (exchange_t *exchange)
+{
+    const gateway_t *gateway = exchange->gateway;
+    if (gateway->token || (gateway->http.listener.local && !gateway->options->certificate &&
+                           !s_is_forwarded (exchange)))
+        return true;
+    exchange_refuse (exchange, MHD_HTTP_FORBIDDEN, "no_token",
+                     "keys and values need a token here: start cartwheel web with --token FILE");
+    return false;
+}
+
+static bool s_admits (exchange_t *exchange, bool changes)
+{
+    if (changes && !((const proxy_t *) exchange->gateway)->operate)
+        exchange_refuse (
+            exchange, MHD_HTTP_FORBIDDEN, "not_operating",
+            "this server is read-only: start cartwheel web with --operate --token FILE");
+    else if (s_may_read (exchange) && !proxy_connect ((proxy_t *) exchange->gateway))
+        exchange_fail (exchange, CW_NO_NODE, "no member answers");
+    return !exchange->code;
+}
+
+/*  The key is a parameter, since browsers take the keys `.` and `..` out of a path. */
+static bool s_has_key (exchange_t *exchange)
+{
+    bytes_t key = input_bytes (&exchange->input, "key");
+    exchange->key = bytes_copy (key.data, key.size);
+    if (!key.size)
+        input_refuse (&exchange->input, "the parameter key is missing");
+    return !exchange_is_refused (exchange);
+}
+
+/* ---- paths ---- */
+
+static void s_access (exchange_t *exchange)
+{
+    if (s_may_read (exchange))
+        exchange_answer_json (exchange, MHD_HTTP_OK,
+                              json_pack ("{s:b,s:b}", "operate",
+                                         ((const proxy_t *) exchange->gateway)->operate, "curve",
+                                         exchange->gateway->options->certificate != NULL));
+}
+
+static void s_hot_keys (exchange_t *exchange)
+{
+    const poller_t *poller = ((const proxy_t *) exchange->gateway)->poller;
+    if (!s_may_read (exchange))
+        return;
+    json_t *replies = json_object ();
+    for (size_t i = 0; i < poller->count; i++)
+        if (poller_answers (poller->targets[i]))
+            json_object_set (replies, poller->targets[i]->name, poller->targets[i]->stats);
+    exchange_answer_json (exchange, MHD_HTTP_OK, key_ranking_merge (replies, KEY_RANKING_COUNT));
+    json_decref (replies);
+}
+
+static void s_list (exchange_t *exchange)
+{
+    if (s_admits (exchange, false))
+        listing_begin (exchange);
+}
+
+static void s_object (exchange_t *exchange)
+{
+    if (s_admits (exchange, exchange->writes) && s_has_key (exchange))
+        object_begin (exchange);
+}
+
+static void s_add (exchange_t *exchange)
+{
+    if (s_admits (exchange, true) && s_has_key (exchange))
+        count_begin (exchange);
+}
+
+static void s_expiry (exchange_t *exchange)
+{
+    if (s_admits (exchange, false) && s_has_key (exchange))
+        expiry_begin (exchange);
+}
+
+static void s_ttl (exchange_t *exchange)
+{
+    if (s_admits (exchange, exchange->writes) && s_has_key (exchange))
+        ttl_begin (exchange);
+}
+
+static void s_plan (exchange_t *exchange)
+{
+    if (s_admits (exchange, true))
+        members_begin (exchange, false);
+}
+
+static void s_change (exchange_t *exchange)
+{
+    if (s_admits (exchange, true))
+        members_begin (exchange, true);
+}
+
+static const gateway_route_t s_routes[] = {
+    {"/api/access", "GET", s_access, ON_INFO},
+    {"/api/hotkeys", "GET", s_hot_keys, ON_INFO},
+    {"/api/keys", "GET", s_list, ON_LIST},
+    {"/api/key", "GET", s_object, ON_GET | ON_NAMED},
+    {"/api/key", "PUT", s_object, ON_PUT | ON_NAMED},
+    {"/api/key", "DELETE", s_object, ON_DELETE | ON_NAMED},
+    {"/api/key", "POST", s_add, ON_ADD | ON_NAMED},
+    {"/api/expiry", "GET", s_expiry, ON_EXPIRY | ON_NAMED},
+    {"/api/ttl", "PUT", s_ttl, ON_EXPIRE | ON_NAMED},
+    {"/api/ttl", "DELETE", s_ttl, ON_PERSIST | ON_NAMED},
+    {"/api/plan", "POST", s_plan, ON_MEMBERS},
+    {"/api/members", "POST", s_change, ON_MEMBERS},
+    {0},
+};
+
+bool proxy_serves (const char *path)
+{
+    for (const gateway_route_t *route = s_routes; route->path; route++)
+        if (!strcmp (path, route->path))
+            return true;
+    return false;
+}
+
+/* ---- start and stop ---- */
+
+int proxy_begin (proxy_t *self, const options_t *options, proxy_access_t access,
+                 const poller_t *poller)
+{
+    self->poller = poller;
+    self->operate = access.operate;
+    self->options = *options;
+    self->options.endpoints = NULL;
+    self->options.server_keys = self->keys;
+    self->gateway.options = &self->options;
+    self->gateway.routes = s_routes;
+    /* The variable alone may be meant for `cartwheel http`. */
+    if ((access.token_file || access.operate) &&
+        auth_read_secret (&auth_token, access.token_file, NULL, &self->gateway.token))
+        return -1;
+    if (!access.operate || self->gateway.token)
+        return 0;
+    command_say ("--operate needs a token: run `openssl rand -hex 32 >token; chmod 600 token`, "
+                 "then add --token token");
+    return -1;
+}
+
+void proxy_end (proxy_t *self)
+{
+    struct pollfd items[GATEWAY_POLL_COUNT];
+    while (self->gateway.asleep) {
+        poll (items, gateway_poll (&self->gateway, items), PROXY_LOOK_MS);
+        gateway_work (&self->gateway, items);
+    }
+    gateway_end (&self->gateway);
+    free (self->options.endpoints);
+    self->options.endpoints = NULL;
+}

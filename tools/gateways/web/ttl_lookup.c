@@ -1,0 +1,63 @@
+/*  ttl_lookup.c - see ttl_lookup.h. */
+#include "ttl_lookup.h"
+
+#include "client/dispatcher.h"
+#include "core/key/key_end.h"
+#include "tools/common/print.h"
+#include "tools/common/timestamp.h"
+
+static json_t *s_list (const object_t *object, uint64_t now_ms)
+{
+    json_t *list = json_array ();
+    if (object_ends (object) == UINT64_MAX && key_end_first (object) == UINT64_MAX)
+        return list;
+    key_expiries_t ends;
+    key_end_collect (object, &ends);
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *sibling = &object->siblings.items[i];
+        bool is_value = !(sibling->flags & ~(SIBLING_LATEST | SIBLING_RENEWED));
+        uint64_t ends_ms = is_value ? key_end_expiry (&ends, sibling) : 0;
+        if (ends_ms <= now_ms)
+            continue;
+        json_t *ttl = ends_ms < UINT64_MAX
+                          ? json_integer ((json_int_t) ((ends_ms - now_ms + 999) / 1000))
+                          : NULL;
+        json_array_append_new (list, json_pack ("{s:o,s:o,s:o?}", "field",
+                                                print_json_bytes (sibling->field), "value",
+                                                print_json_bytes (sibling->value), "ttl", ttl));
+    }
+    return list;
+}
+
+/*  Runs in a worker thread. */
+static void s_run (task_t *task, cw_client_t *client)
+{
+    exchange_t *exchange = (exchange_t *) task;
+    cw_call_t *call = &exchange->order.call;
+    data_request_t prepared;
+    data_request_init (&prepared, call);
+    GIVE (request, &prepared.call.request, whole, true);
+    prepared.call.check = NULL; /* the reply has no values */
+    call->status = dispatcher_call (client, &prepared.call);
+    if (call->status == CW_OK || call->status == CW_NOT_FOUND) {
+        object_t object;
+        if (object_decode (prepared.reply.got.object, &object))
+            call->status = call_fail (client, CW_INTERNAL, "the key's state is malformed");
+        else {
+            call->status = CW_OK;
+            uint64_t now_ms = prepared.reply.got.now; /* Nodes before 0.6.0 leave it 0. */
+            exchange_write_json (exchange, s_list (&object, now_ms ? now_ms : timestamp_now_ms ()));
+            object_clear (&object);
+        }
+        data_deliver (&prepared, NULL);
+    }
+    snprintf (exchange->order.why, sizeof exchange->order.why, "%s", cw_error (client));
+}
+
+void expiry_begin (exchange_t *exchange)
+{
+    exchange_fill_order (exchange);
+    exchange->order.call.op = CW_GET;
+    exchange->order.task = (task_t){.run = s_run, .done = exchange_show_text};
+    workers_submit (exchange->gateway->workers, &exchange->order.task);
+}

@@ -1,6 +1,0 @@
-##  Makefile.inc - `cartwheel simulate`
-
-cartwheel_SOURCES += \
-	%D%/cmd_simulate.c \
-	%D%/config_folder.c %D%/config_folder.h \
-	%D%/simulate_report.c %D%/simulate_report.h
