@@ -14,7 +14,6 @@ libcore_a_SOURCES += \
 	%D%/histogram.c %D%/histogram.h \
 	%D%/hlc.c %D%/hlc.h \
 	%D%/in_flight.c %D%/in_flight.h \
-	%D%/key_change.c %D%/key_change.h \
 	%D%/memory_share.h \
 	%D%/merkle.c %D%/merkle.h \
 	%D%/quorum_rule.c %D%/quorum_rule.h \
@@ -30,6 +29,7 @@ libcore_a_SOURCES += \
 	%D%/row.c %D%/row.h \
 	%D%/rtt.c %D%/rtt.h \
 	%D%/sealed_key.c %D%/sealed_key.h \
+	%D%/secret_change.c %D%/secret_change.h \
 	%D%/settings.h \
 	%D%/user_table.c %D%/user_table.h \
 	%D%/wall_clocks.c %D%/wall_clocks.h

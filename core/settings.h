@@ -48,10 +48,11 @@ typedef struct {
     uint64_t hints_bytes;
     uint32_t in_flight_count;
     uint64_t grace_s;
-    uint32_t idle_count;    /* 0: LIMIT_IDLE_COUNT; only tests set another value */
-    uint32_t large_bytes;   /* 0: LIMIT_LARGE_STATE_BYTES; only tests set another value */
-    uint32_t expire_ms;     /* 0: EXPIRY_PERIOD_MS of actors/replica/expiry.h; likewise */
-    uint32_t shares_count;  /* 0: n + FOLD_SPARE_COUNT of core/key/fold.h; likewise */
+    uint32_t idle_count;  /* 0: LIMIT_IDLE_COUNT; only tests set another value */
+    uint32_t large_bytes; /* 0: LIMIT_LARGE_STATE_BYTES; only tests set another value */
+    uint32_t expire_ms;   /* 0: EXPIRY_PERIOD_MS of actors/replica/expiry.h; likewise */
+    uint32_t
+        shares_count; /* 0: n + COUNTER_FOLD_SPARE_COUNT of core/key/counter_fold.h; likewise */
     uint32_t summary_bytes; /* 0: the rest between rounds of actors/replica/summary.c; likewise */
     uint32_t repair_s;
     uint32_t scrub_s;      /* store/scrub; 0: it is not repeated */

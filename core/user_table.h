@@ -62,7 +62,7 @@ key_stage_t user_rows_stage (const user_row_list_t *stored, bytes_t row_key);
 
 const char *user_role_name (user_role_t role);
 /*  Returns true if a user with these prefixes may access the key. An empty list allows all keys. An
- *  empty prefix stands for Redis database 0 (tools/common/layout.h). */
+ *  empty prefix stands for Redis database 0 (tools/common/redis_layout.h). */
 bool user_prefixes_cover (const key_name_list_t *prefixes, bytes_t key);
 
 #endif

@@ -110,7 +110,7 @@
 #define FIELDS_purge_entry(F, L, R)                                                         \
     F (BIN, key, 1, LIMIT_KEY_BYTES)                                                        \
     F (U64, hash, 0, UINT64_MAX)                                                            \
-    /* Those entries, sorted by actor; the hash is then 0 (actors/replica/compaction.h). */ \
+    /* Those entries, sorted by actor; the hash is then 0 (actors/replica/pruning.h). */ \
     L (dot, idle, LIMIT_IDLE_DOTS) \
  F (U8, aim, 0, PURGE_AIM_COUNT - 1) \
  F (U64, actor, 0, UINT64_MAX) /* of a fold: a fresh one */ \

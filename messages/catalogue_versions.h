@@ -28,7 +28,7 @@
 #define TAIL_sibling(F, L, R)                                  \
     F (U64, ends, 0, UINT64_MAX) /* ms since 1970; 0: never */ \
     F (BIN, field, 0, LIMIT_FIELD_BYTES) /* that it is a value of; empty: the key's own */ \
-    F (U64, note, 0, UINT64_MAX) /* about the key's expiry time (core/key/key_end.h); 0: none */
+    F (U64, note, 0, UINT64_MAX) /* about the key's expiry time (core/key/key_expiry.h); 0: none */
 #define FIELDS_sibling(F, L, R)                                                            \
     R (dot, dot)                                                                           \
     F (BIN, put_id, 0, LIMIT_PUT_ID_BYTES) /* 16 bytes, or empty */                        \

@@ -1,7 +1,7 @@
 /*  secret_operator.c - see secret_operator.h. */
 #include "secret_operator.h"
 
-#include "core/key_change.h"
+#include "core/secret_change.h"
 #include "faults.h"
 #include "messages/request.h"
 #include "sim_keys.h"
@@ -78,11 +78,11 @@ static bool s_await (sim_t *sim, const key_step_t *step)
     for (uint64_t until_us = sim->now_us + step->wait_ms * 1000ull;;) {
         status_reply_t status;
         if (step->wait_ms > 0)
-            sim_pass (sim, sim->now_us + KEY_CHANGE_RECONNECT_MS * 1000ull, false);
+            sim_pass (sim, sim->now_us + SECRET_CHANGE_RECONNECT_MS * 1000ull, false);
         if (!s_ask (sim, step->member, OWN_BYTES, NULL) ||
             codec_decode (&status_reply_schema, sim->answer, &status, NULL) != 0)
             return false;
-        bool whole = key_change_find_absent (&status) == NULL;
+        bool whole = secret_change_find_absent (&status) == NULL;
         codec_clear (&status_reply_schema, &status);
         if (whole || sim->now_us >= until_us)
             return whole;
@@ -94,9 +94,9 @@ static bool s_finish (sim_t *sim, unsigned *switched)
 {
     key_step_t step;
     bool force = s_one_in (sim, 2);
-    for (size_t i = 0; key_change_step (i, sim->plan.nodes_count, force, &step); i++) {
+    for (size_t i = 0; secret_change_step (i, sim->plan.nodes_count, force, &step); i++) {
         node_t *node = &sim->nodes[step.member];
-        if (!step.spare && !key_change_binds_new (sim->tokens->nodes[step.member].stage))
+        if (!step.spare && !secret_change_binds_new (sim->tokens->nodes[step.member].stage))
             return false;
         if (step.action && !s_ask (sim, step.member, OWN_BYTES, step.action))
             return false;

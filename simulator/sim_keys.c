@@ -4,7 +4,7 @@
 #include <sys/param.h>
 
 #include "actors/replica/metadata_store.h"
-#include "core/key_change.h"
+#include "core/secret_change.h"
 
 #define OPERATOR_KEY "operator"
 #define NODE_KEY "0123456789012345678901234567890123456789"
@@ -32,8 +32,9 @@ message_t *sim_keys_read (const sim_t *sim, const node_t *node)
 static bool s_reaches (const sim_t *sim, size_t caller, size_t port)
 {
     key_stage_t stage = sim->tokens->nodes[caller].stage;
-    return key_change_binds_new (sim->tokens->nodes[port].stage) ? stage != KEYS_NONE
-                                                                 : key_change_tries_former (stage);
+    return secret_change_binds_new (sim->tokens->nodes[port].stage)
+               ? stage != KEYS_NONE
+               : secret_change_tries_former (stage);
 }
 
 /*  Gives the node's sockets the keys of this `access`, which may be NULL. */
@@ -49,7 +50,7 @@ static void s_rekey (sim_t *sim, size_t node, const message_t *message)
         if (!s_reaches (sim, node, i) || !s_reaches (sim, i, node))
             sim_fail (sim, "secret", "node%zu in stage %d and node%zu in stage %d cannot connect",
                       node + 1, (int) *stage, i + 1, (int) sim->tokens->nodes[i].stage);
-        if (key_change_binds_new (*stage) == key_change_binds_new (before))
+        if (secret_change_binds_new (*stage) == secret_change_binds_new (before))
             continue;
         uint64_t until_us = sim->now_us + rng_below (&sim->tokens->rng, REBIND_US);
         link_t *in = &sim->links[i][node], *out = &sim->links[node][i];
@@ -64,7 +65,7 @@ message_t *sim_keys_start (sim_t *sim, const node_t *node)
     user_row_list_t rows;
     metadata_store_users (node->store, &rows);
     if (message)
-        key_change_resume (&message->access.keyring, &rows);
+        secret_change_resume (&message->access.keyring, &rows);
     user_rows_shift (&rows, rows.count);
     s_rekey (sim, node->index, message);
     tokens_start (sim, node);

@@ -1,7 +1,7 @@
 /*  sim_keys.h - the nodes' files of secrets, and the keys of their connections.
  *
  *  Nothing is encrypted. A frame passes if the node that connects has the key of the other one's
- *  port, by the rules of core/key_change.h. A node that binds its ports again loses frames for a
+ *  port, by the rules of core/secret_change.h. A node that binds its ports again loses frames for a
  *  moment. The checker `secret` fails if two running members have no key in common.
  *
  *  A run needs sim->tokens for this. Without plan.secrets, the secret is offered throughout.

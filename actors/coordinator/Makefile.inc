@@ -3,13 +3,11 @@
 libcore_a_SOURCES += \
 	%D%/add.c %D%/add.h \
 	%D%/admission.c %D%/admission.h \
-	%D%/adoption.c %D%/adoption.h \
 	%D%/attempts.c %D%/attempts.h \
 	%D%/background.c %D%/background.h \
-	%D%/blind_write.c %D%/blind_write.h \
+	%D%/capability_gate.c %D%/capability_gate.h \
 	%D%/coordinator.c \
 	%D%/coordinator_state.h \
-	%D%/counters.c %D%/counters.h \
 	%D%/crossing.c %D%/crossing.h \
 	%D%/dating.c %D%/dating.h \
 	%D%/delegate.c %D%/delegate.h \
@@ -28,6 +26,7 @@ libcore_a_SOURCES += \
 	%D%/lookup.c %D%/lookup.h \
 	%D%/memory_budget.c %D%/memory_budget.h \
 	%D%/operation.c %D%/operation.h \
+	%D%/overwrite.c %D%/overwrite.h \
 	%D%/paths.c %D%/paths.h \
 	%D%/peer_health.c %D%/peer_health.h \
 	%D%/permission.c %D%/permission.h \
@@ -44,6 +43,7 @@ libcore_a_SOURCES += \
 	%D%/restore.c %D%/restore.h \
 	%D%/ring_updates.c %D%/ring_updates.h \
 	%D%/selection.c %D%/selection.h \
+	%D%/statistics.c %D%/statistics.h \
 	%D%/throttle.c %D%/throttle.h \
 	%D%/top_keys.c %D%/top_keys.h \
 	%D%/votes.c %D%/votes.h \

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "core/capabilities.h"
-#include "core/key/ticket.h"
+#include "core/key/counter_ticket.h"
 #include "fence.h"
 #include "reply.h"
 
@@ -15,10 +15,10 @@ bool add_open (coordinator_t *self, operation_t *operation, const request_t *req
     operation->needs |= CAPABILITY_TYPES;
     operation->add.amount =
         HAS (request, request, amount) && !operation->write.several ? request->amount : 1;
-    self->counters.adds += operation->add.amount != 0;
+    self->statistics.adds += operation->add.amount != 0;
     if (!HAS (request, request, ticket) || operation->add.amount == 0)
         return true;
-    if (ticket_open (request->ticket, operation->hash, &ticket) != 0) {
+    if (counter_ticket_open (request->ticket, operation->hash, &ticket) != 0) {
         reply_failure (self, operation, effects, STATUS_BAD_CONTEXT,
                        "ticket: it is damaged, or belongs to another key; nothing was counted");
         return false;
@@ -51,7 +51,7 @@ bool add_find_home (coordinator_t *self, operation_t *operation, uint64_t now_us
         return true;
     const attempt_state_t *home = s_attempt (operation, operation->add.home);
     uint64_t nonce = ring_stamp (self->ring, operation->add.home, now_us, &age_ms).nonce;
-    ticket_open (operation->add.ticket, operation->hash, &ticket);
+    counter_ticket_open (operation->add.ticket, operation->hash, &ticket);
     if (home == NULL || (nonce != 0 && nonce != ticket.nonce)) {
         operation->add.is_void = true;
         operation->add.home = 0;
@@ -86,9 +86,9 @@ void add_note (operation_t *operation, const attempt_state_t *home, mint_reply_t
     bytes_clear (&operation->add.next_ticket);
     ticket_t ticket;
     if (operation_is_minted (operation) && quorum_is_far (&operation->quorum, home->slot) &&
-        ticket_open (reply->ticket, operation->hash, &ticket) == 0) {
+        counter_ticket_open (reply->ticket, operation->hash, &ticket) == 0) {
         ticket.nonce++; /* void, so that the client's next add gets a home in this region */
-        operation->add.next_ticket = ticket_seal (&ticket);
+        operation->add.next_ticket = counter_ticket_seal (&ticket);
     } else
         operation->add.next_ticket = bytes_copy (reply->ticket.data, reply->ticket.size);
 }

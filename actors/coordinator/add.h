@@ -1,9 +1,9 @@
-/*  add.h - adds to a count (core/key/share.h): a put that only the home that gave the ticket may
- *  mint.
+/*  add.h - adds to a count (core/key/counter_share.h): a put that only the home that gave the
+ *  ticket may mint.
  *
  *  An add without a ticket first gets one from any home. That home counts the add once, however
- *  often it is asked (core/key/ticket.h), and put.c sends the result to the other slots. The home
- *  has no fallback, because no other node knows which adds it has counted.
+ *  often it is asked (core/key/counter_ticket.h), and put.c sends the result to the other slots.
+ *  The home has no fallback, because no other node knows which adds it has counted.
  *
  *  Only a coordinator that has not asked the home may reply that nothing was counted. A ticket is
  *  void if its home has restarted or does not hold the key. If the coordinator sees that, its reply

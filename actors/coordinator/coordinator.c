@@ -51,7 +51,7 @@ static void *coordinator_create (const setup_t *setup)
     self->generation = rng_next (&self->rng);
     self->rule = quorum_rule_least (NULL, &self->settings);
     self->next_due_us = UINT64_MAX;
-    counters_init (&self->counters);
+    statistics_init (&self->statistics);
     admission_init (&self->admission, self->settings.in_flight_count);
     background_init (self, 0);
     return self;
@@ -180,7 +180,7 @@ static void s_take_write (const coordinator_t *self, operation_t *operation,
     write_part_t *write = &operation->write;
     bool latest = self->settings.policy == POLICY_LAST_WRITE_WINS;
     write->several = edits_are_needed (operation->asked, request);
-    write->blind.wanted = request->replace;
+    write->overwrite.wanted = request->replace;
     write->repeats.again = request->again;
     if (HAS (request, request, value) && !write->several)
         write->value = bytes_share_part (frame, request->value);
@@ -311,7 +311,7 @@ static void s_request (coordinator_t *self, const event_t *event, effects_t *eff
     char why[LIMIT_SENTENCE_BYTES];
     request_t request;
     const user_row_t *user;
-    self->counters.bytes_in += event->frame.size;
+    self->statistics.bytes_in += event->frame.size;
     op_t op = request_decode (event->frame, &request, why, sizeof why);
     if (op == OP_COUNT)
         reply_refusal (self, event->client, request.id, effects, STATUS_BAD_REQUEST, "%s", why);

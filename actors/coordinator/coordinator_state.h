@@ -24,7 +24,7 @@
 #include "core/role.h"
 #include "throttle.h"
 #include "peer_health.h"
-#include "counters.h"
+#include "statistics.h"
 #include "top_keys.h"
 
 /*  The rows that were last sent to gossip. */
@@ -91,8 +91,8 @@ typedef struct {
     uint64_t stepped_us;   /* the same on the steady clock */
     uint64_t started_us;
     uint64_t joined_us; /* the time of the first ring: soon after the start, or after joining */
-    counters_t counters;
-    uint64_t turned_us; /* the last counters_turn */
+    statistics_t statistics;
+    uint64_t turned_us; /* the last statistics_turn */
     host_stats_t host;
     store_stats_reply_t store_stats; /* the replica's latest */
     uint64_t stats_came_us;          /* when it came; 0: there is none */

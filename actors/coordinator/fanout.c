@@ -3,7 +3,7 @@
 #include "attempts.h"
 
 #include "messages/memory.h"
-#include "blind_write.h"
+#include "overwrite.h"
 #include "crossing.h"
 #include "memory_budget.h"
 #include "fence.h"
@@ -18,7 +18,7 @@ static message_t *s_message (const coordinator_t *self, const operation_t *opera
         attempts_replicate (self, operation, node, slot, operation->write.state, now_us);
     replicate_t *replicate = &message->replicate;
     replicate->hint = hint;
-    replicate->checks = operation->write.blind.leased;
+    replicate->checks = operation->write.overwrite.leased;
     if (!hint)
         fence_fill (self, operation, &replicate->versions);
     return message;
@@ -256,7 +256,7 @@ bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *
     attempt->status = (status_t) reply->status;
     if (stored) {
         attempt->result = attempt->hint ? RESULT_HINTED : RESULT_STORED;
-        blind_write_note (operation, attempt, reply->covered);
+        overwrite_note (operation, attempt, reply->covered);
         peer_health_answer (&self->peer_health, attempt->node, PEER_HEALTH_FLUSH, attempt->took_us);
     } else if (attempt->status != STATUS_UNAVAILABLE ||
                fence_is_elsewhere (self, operation, attempt))

@@ -6,20 +6,20 @@
 
 #include "messages/memory.h"
 #include "background.h"
-#include "blind_write.h"
+#include "overwrite.h"
 #include "digests.h"
 #include "repeats.h"
 #include "reply.h"
 #include "memory_budget.h"
 #include "fence.h"
 #include "selection.h"
-#include "core/key/values.h"
+#include "core/key/view.h"
 #include "warmup.h"
 #include "core/hash.h"
 #include "core/capabilities.h"
 #include "core/key/lifetime.h"
 #include "core/key/expired_part.h"
-#include "core/key/mark.h"
+#include "core/key/counter_mark.h"
 #include "core/key/short_context.h"
 #include "core/key/witness.h"
 
@@ -132,7 +132,7 @@ seen_times_t get_seen (const coordinator_t *self, const operation_t *operation,
     seen_times_t seen = {.hlc = object_hlc (object),
                          .fields = operation->field.size > 0 ||
                                    lifetime_has_fields (object, NULL, time_ms)};
-    if (key_end_any (object)) {
+    if (key_expiry_any (object)) {
         seen.over =
             lifetime_is_void (object, time_ms, ring_supports (self->ring, CAPABILITY_LIFETIMES));
         seen.lifetime = lifetime_view (object, time_ms);
@@ -152,7 +152,7 @@ static bytes_t s_context (const coordinator_t *self, const operation_t *operatio
     context_t shown = object->context;
     if (!whole)
         context_restrict (&object->context, operation->field, &shown);
-    seen.shares = mark_carry (object, whole ? NULL : &operation->field);
+    seen.shares = counter_mark_carry (object, whole ? NULL : &operation->field);
     bytes_t blob = context_seal (&shown, operation->hash, seen);
     bytes_clear (&seen.shares);
     if (!whole)
@@ -182,7 +182,7 @@ static bool s_show (const coordinator_t *self, const operation_t *operation, con
                           .times = operation->get.times,
                           .hidden = operation->seen.hidden};
     uint64_t ends_ms =
-        view.times ? key_end_last (object, operation->get.fields ? NULL : &operation->field) : 0;
+        view.times ? key_expiry_last (object, operation->get.fields ? NULL : &operation->field) : 0;
     if (ends_ms > view.wall_ms && ends_ms < UINT64_MAX) {
         GIVE (get_reply, got, ends, ends_ms);
         GIVE (get_reply, got, ttl_ms, ends_ms - view.wall_ms);
@@ -192,7 +192,7 @@ static bool s_show (const coordinator_t *self, const operation_t *operation, con
     if (view.times || operation->get.whole)
         GIVE (get_reply, got, now, view.wall_ms);
     field_values_t own;
-    values_view (object, operation->field, &view, &own);
+    view_field (object, operation->field, &view, &own);
     got->values = own.values;
     if (view.times)
         GIVE (get_reply, got, times, own.times);
@@ -200,10 +200,10 @@ static bool s_show (const coordinator_t *self, const operation_t *operation, con
         GIVE (get_reply, got, count, own.count);
     bool omits = operation->get.only && selection_show (operation->request, object, &view, got);
     if (operation->get.only && operation->get.has_floor &&
-        blind_write_covers (&operation->get.floor, object))
+        overwrite_covers (&operation->get.floor, object))
         GIVE (get_reply, got, covered, true);
     if (operation->get.fields && !operation->get.only)
-        values_view_fields (object, &view, &got->fields);
+        view_fields (object, &view, &got->fields);
     if (operation->get.whole)
         expired_part_split (object, view.wall_ms, got);
     else
@@ -214,7 +214,7 @@ static bool s_show (const coordinator_t *self, const operation_t *operation, con
         s_shorten (operation, object, &got->context);
     bool found = omits || got->values.count + got->fields.count > 0 || HAS (get_reply, got, count);
     if (!found && operation->field.size == 0 && object_has_fields (object) &&
-        !values_none (object, NULL, view.wall_ms))
+        !view_is_empty (object, NULL, view.wall_ms))
         GIVE (get_reply, got, has_fields, true);
     return found;
 }
@@ -245,8 +245,8 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
         bytes_clear (&stored);
     }
     status_t status = found ? STATUS_OK : STATUS_NOT_FOUND;
-    self->counters.conflicts += got.values.count > 1;
-    self->counters.not_found += !found;
+    self->statistics.conflicts += got.values.count > 1;
+    self->statistics.not_found += !found;
     if (stale)
         GIVE (get_reply, &got, stale, true);
     if (quorum_count (&operation->quorum, QUORUM_READ, true) == 0)
@@ -257,7 +257,7 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
     REPLY (self, operation, get_reply, &got, status, effects);
     codec_clear (&get_reply_schema, &got);
     uint64_t took_us = now_us - operation->began_us;
-    histogram_add (&self->counters.filling.get, took_us);
+    histogram_add (&self->statistics.filling.get, took_us);
     throttle_note (&self->throttle, FOREGROUND_READ, took_us);
     if (operation->paxos == NULL)
         hedge_note (&self->hedge, took_us);
@@ -311,7 +311,7 @@ void get_repair (coordinator_t *self, operation_t *operation, uint64_t now_us, e
             attempts_replicate (self, operation, attempt->node, attempt->slot, merged, now_us);
         attempts_send (self, attempt->node, &message, effects);
     }
-    self->counters.read_repairs += differ;
+    self->statistics.read_repairs += differ;
     object_clear (&object);
     bytes_clear (&merged);
 }
@@ -446,7 +446,7 @@ static void s_try_answer (coordinator_t *self, operation_t *operation, uint64_t 
     stale = stale || (operation->get.fields && quorum_count (quorum, QUORUM_READ, true) == 0);
     /* `not_found` needs r owners, because a fallback has only its hints. */
     const bytes_t *field = operation->get.fields ? NULL : &operation->field;
-    bool unconfirmed = values_none (&object, field, s_time_ms (self, operation)) &&
+    bool unconfirmed = view_is_empty (&object, field, s_time_ms (self, operation)) &&
                        quorum_count (quorum, QUORUM_READ, true) < operation->need;
     unconfirmed = unconfirmed || !s_knows_enough (operation); /* a state could not be read */
     bool waits = stale || operation->get.awaits_owners;
@@ -515,7 +515,7 @@ static bool s_join_group (coordinator_t *self, const operation_t *operation)
 
 bool get_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
-    self->counters.gets++;
+    self->statistics.gets++;
     if (!attempts_open (self, operation, effects))
         return true;
     s_ask_enough (self, operation, now_us, effects);

@@ -3,7 +3,7 @@
 
 #include "add.h"
 #include "attempts.h"
-#include "blind_write.h"
+#include "overwrite.h"
 #include "fence.h"
 #include "lookup.h"
 #include "repeats.h"
@@ -72,7 +72,7 @@ void home_ask (coordinator_t *self, operation_t *operation, attempt_state_t *hom
     if (!home->hint)
         fence_fill (self, operation, &mint->versions);
     repeats_describe (self, operation, home, !home_minted_nothing (operation), mint);
-    blind_write_describe (self, operation, home->node, now_us, mint);
+    overwrite_describe (self, operation, home->node, now_us, mint);
     home->minting = true;
     home->mints++;
     attempts_ask (self, operation, home, &message, now_us, effects);

@@ -11,8 +11,8 @@
 #include "fence.h"
 #include "get.h"
 #include "core/hash.h"
-#include "core/key/key_end.h"
-#include "core/key/share.h"
+#include "core/key/key_expiry.h"
+#include "core/key/counter_share.h"
 
 #define RAW_BYTES 16u
 
@@ -55,13 +55,13 @@ static void s_tell (replica_status_t *replica, bytes_t state)
     replica->tombstone = s_bool (state.size > 0 && object_live (&object) == 0);
     if (object_ends (&object) < UINT64_MAX)
         GIVE (replica_status, replica, ends, object_ends (&object));
-    if (key_end_time (&object) < UINT64_MAX)
-        GIVE (replica_status, replica, key_ends, key_end_time (&object));
+    if (key_expiry_time (&object) < UINT64_MAX)
+        GIVE (replica_status, replica, key_ends, key_expiry_time (&object));
     size_t most;
     if (object_has_fields (&object))
         GIVE (replica_status, replica, fields, (uint32_t) object_fields (&object, &most));
     int64_t count;
-    if (share_sum (&object, bytes_view (NULL, 0), &count))
+    if (counter_share_sum (&object, bytes_view (NULL, 0), &count))
         GIVE (replica_status, replica, count, count);
     object_clear (&object);
 }

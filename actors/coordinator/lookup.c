@@ -3,7 +3,7 @@
 
 #include "core/key/changes.h"
 #include "core/hash.h"
-#include "core/key/key_end.h"
+#include "core/key/key_expiry.h"
 #include "attempts.h"
 #include "fence.h"
 #include "memory_budget.h"
@@ -55,7 +55,7 @@ bool lookup_is_vain (const operation_t *operation)
     if ((operation->asked != OP_EXPIRE && operation->asked != OP_PERSIST) ||
         !lookup_is_quorum (operation) || object_decode (operation->write.lookup.found, &found) != 0)
         return false;
-    bool vain = key_end_last (&found, NULL) <= operation->write.lookup.done_ms &&
+    bool vain = key_expiry_last (&found, NULL) <= operation->write.lookup.done_ms &&
                 !changes_are_in (&(changes_t){.ends = UINT64_MAX}, &found, operation->write.put_id);
     object_clear (&found);
     return vain;

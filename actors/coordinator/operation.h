@@ -42,13 +42,13 @@ typedef struct {
     bool added;        /* The state has witnesses that its home has not minted. */
 } repeats_t;
 
-/*  A write with `replace` (blind_write.h). */
+/*  A write with `replace` (overwrite.h). */
 typedef struct {
     bool wanted;      /* The request has `replace`. */
     bool leased;      /* Homes may use their own context. */
     bool doubted;     /* A home did not use its context, or an owner had unseen versions. */
     uint16_t covered; /* a bit for each local slot whose owner had no unseen version */
-} blind_t;
+} overwrite_t;
 
 /*  An operation waits in one of these phases. put.h and proposer.h show their order. */
 typedef enum {
@@ -117,7 +117,7 @@ typedef struct {
     bytes_t patch;     /* Owners can make that state from it (replica/patches.h); or empty. */
     lookup_t lookup;
     repeats_t repeats;
-    blind_t blind;
+    overwrite_t overwrite;
 } write_part_t;
 
 /*  The part of a write that increments counters. It is zero in other writes. */

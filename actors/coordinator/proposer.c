@@ -7,7 +7,7 @@
 #include "attempts.h"
 #include "core/key/changes.h"
 #include "core/hash.h"
-#include "core/key/mark.h"
+#include "core/key/counter_mark.h"
 #include "fence.h"
 #include "get.h"
 #include "home.h"
@@ -190,7 +190,7 @@ static void s_choose_context (const coordinator_t *self, operation_t *operation,
         context_open (operation->paxos->context, operation->hash, &operation->write.context, &seen);
     else {
         seen = get_seen (self, operation, base, self->time_ms);
-        seen.shares = mark_carry (base, NULL);
+        seen.shares = counter_mark_carry (base, NULL);
         codec_copy (&context_schema, &base->context, &operation->write.context);
     }
     seen.fields |= operation->seen.fields;
@@ -443,9 +443,9 @@ static bool s_run (coordinator_t *self, operation_t *operation, uint64_t now_us,
 bool proposer_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
                      effects_t *effects)
 {
-    self->counters.gets += operation->op == OP_GET;
-    self->counters.puts += operation->op == OP_PUT;
-    self->counters.deletes += operation->op == OP_DELETE;
+    self->statistics.gets += operation->op == OP_GET;
+    self->statistics.puts += operation->op == OP_PUT;
+    self->statistics.deletes += operation->op == OP_DELETE;
     operation->phase = PHASE_QUEUED;
     if (operation->op == OP_GET)
         s_look (self, operation);

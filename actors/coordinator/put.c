@@ -4,7 +4,7 @@
 
 #include "add.h"
 #include "attempts.h"
-#include "blind_write.h"
+#include "overwrite.h"
 #include "crossing.h"
 #include "fanout.h"
 #include "fence.h"
@@ -45,7 +45,7 @@ static void s_answer (coordinator_t *self, operation_t *operation, size_t acks, 
     }
     if (operation->paxos != NULL)
         REPLY_TAG (write_reply, &written, operation->paxos->tag);
-    if (blind_write_has_replaced (self, operation))
+    if (overwrite_has_replaced (self, operation))
         GIVE (write_reply, &written, replaced, true);
     GIVE (write_reply, &written, acks, (uint32_t) acks);
     if (operation->explain)
@@ -54,7 +54,7 @@ static void s_answer (coordinator_t *self, operation_t *operation, size_t acks, 
     REPLY (self, operation, write_reply, &written, STATUS_OK, effects);
     codec_clear (&write_reply_schema, &written);
     if (operation->op == OP_PUT)
-        histogram_add (&self->counters.filling.put, now_us - operation->began_us);
+        histogram_add (&self->statistics.filling.put, now_us - operation->began_us);
 }
 
 /*  Names the fields that a client must repeat to retry a write with an unknown outcome. */
@@ -106,15 +106,15 @@ bool put_replicate (coordinator_t *self, operation_t *operation, uint64_t now_us
 bool put_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
     if (operation->op == OP_PUT)
-        self->counters.puts++;
+        self->statistics.puts++;
     else if (operation->op == OP_DELETE)
-        self->counters.deletes++;
+        self->statistics.deletes++;
     if (!attempts_open (self, operation, effects) ||
         !add_find_home (self, operation, now_us, effects))
         return true;
     if (operation->asked == OP_RESTORE)
         return put_replicate (self, operation, now_us, effects);
-    if (!blind_write_open (self, operation)) {
+    if (!overwrite_open (self, operation)) {
         reply_unminted (self, operation, STATUS_CHANGED, effects);
         return true;
     }
@@ -263,8 +263,8 @@ static void s_keep_minted (coordinator_t *self, operation_t *operation, const at
     if (operation->op == OP_ADD)
         add_note (operation, home, reply);
     home_keep_context (operation, reply);
-    write->blind.doubted |= !reply->replaced;
-    blind_write_note (operation, home, reply->replaced);
+    write->overwrite.doubted |= !reply->replaced;
+    overwrite_note (operation, home, reply->replaced);
     if (!memory_budget_has_room (self, operation, reply->state.size))
         bytes_clear (&reply->state); /* Anti-entropy will bring it to the other slots. */
     bytes_t state = message_keep (message, &reply->state);
@@ -343,7 +343,7 @@ static bool s_count_acks (coordinator_t *self, operation_t *operation, uint64_t 
     const quorum_t *quorum = &operation->quorum;
     size_t acks = s_acks (self, operation);
     if (acks >= operation->need && !s_awaits_extra (self, operation, acks) &&
-        !blind_write_waits (self, operation, now_us))
+        !overwrite_waits (self, operation, now_us))
         s_answer (self, operation, acks, now_us, effects);
     else if (acks < operation->need &&
              quorum_count (quorum, QUORUM_STORED | QUORUM_PENDING, operation->strict) <= acks)
@@ -415,7 +415,7 @@ static bool s_settle (coordinator_t *self, operation_t *operation, uint64_t now_
     if (!fanout_done (operation) || s_awaits_twin (operation))
         return false;
     if (s_is_at_all_owners (operation))
-        histogram_add (&self->counters.filling.settle, now_us - operation->began_us);
+        histogram_add (&self->statistics.filling.settle, now_us - operation->began_us);
     return true;
 }
 
@@ -490,13 +490,13 @@ static bool s_on_deadline (coordinator_t *self, operation_t *operation, uint64_t
     if (operation->phase == PHASE_SETTLE)
         return true;
     size_t acks = s_acks (self, operation);
-    /* The write has its quorum, and only waited for an opening slot or for blind_write_waits. */
+    /* The write has its quorum, and only waited for an opening slot or for overwrite_waits. */
     if (acks >= operation->need) {
-        if (blind_write_is_early (operation, now_us))
+        if (overwrite_is_early (operation, now_us))
             reply_failure (self, operation, effects, STATUS_UNKNOWN,
                            "an earlier try of this write may still replace the key; send it again "
                            "with a time-out of over %u ms",
-                           BLIND_WAIT_MS);
+                           OVERWRITE_WAIT_MS);
         else
             s_answer (self, operation, acks, now_us, effects);
         return true;

@@ -42,8 +42,8 @@ static void s_send (coordinator_t *self, bytes_t client, const bytes_t *read_id,
         codec_encode (&error_reply_schema, &failure, &buffer);
     }
     bytes_t frame = buffer_take (&buffer);
-    self->counters.bytes_out += frame.size;
-    self->counters.errors[status]++;
+    self->statistics.bytes_out += frame.size;
+    self->statistics.errors[status]++;
     bytes_t instead = bytes_view (NULL, 0);
     if (read_id && frame.size > LIMIT_SMALL_REPLY_BYTES)
         instead = s_instead (*read_id);

@@ -475,7 +475,7 @@ static void s_peers (const coordinator_t *self, stats_t *stats)
 
 static void s_gather (const coordinator_t *self, stats_t *stats)
 {
-    counters_report (&self->counters, stats);
+    statistics_report (&self->statistics, stats);
     stats->node = bytes_text (self->settings.name);
     stats->time = self->wall_ms;
     stats->hints = self->store_stats.hints;
@@ -529,7 +529,7 @@ static void s_stats (coordinator_t *self, operation_t *operation, effects_t *eff
     GIVE (keyed_stats, &stats_reply, stats, s_event (&stats));
     GIVE (keyed_stats, &stats_reply, interval, self->settings.monitor_ms);
     latency_histogram_list_t spreads;
-    counters_durations (&self->counters, &spreads);
+    statistics_durations (&self->statistics, &spreads);
     GIVE (keyed_stats, &stats_reply, spreads, spreads);
     if (operation->user == NULL)
         GIVE (keyed_stats, &stats_reply, top_keys, top_keys_list (&self->top_keys));
@@ -561,7 +561,7 @@ bool report_reply (coordinator_t *self, operation_t *operation, uint64_t now_us,
         if (now_us < self->turned_us + interval_us / 2) /* the last event was late, and is enough */
             return true;
         self->turned_us = now_us;
-        counters_turn (&self->counters);
+        statistics_turn (&self->statistics);
         stats_t stats;
         s_gather (self, &stats);
         effects_publish (effects, "stats", &stats_schema, &stats);

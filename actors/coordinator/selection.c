@@ -6,7 +6,7 @@
 #include "messages/memory.h"
 #include "messages/request.h"
 #include "core/bytes_map.h"
-#include "core/key/key_end.h"
+#include "core/key/key_expiry.h"
 
 #define NAMED (1u << 31) /* This bit in a field's sibling count means that `only` names it. */
 
@@ -32,7 +32,7 @@ static sibling_list_t s_omit_simple (selection_t *self, const object_t *object, 
     sibling_list_t rest = {0};
     uint32_t **counts = (uint32_t **) memory_new (all->count, sizeof *counts);
     key_expiries_t ends;
-    key_end_collect (object, &ends);
+    key_expiry_collect (object, &ends);
     for (size_t i = 0; i < all->count; i++)
         if (all->items[i].field.size > 0) {
             counts[i] = bytes_map_add (&self->fields, all->items[i].field, 0);
@@ -41,7 +41,7 @@ static sibling_list_t s_omit_simple (selection_t *self, const object_t *object, 
     for (size_t i = 0; i < all->count; i++) {
         const sibling_t *sibling = &all->items[i];
         if (counts[i] != NULL && *counts[i] == 1 && sibling->flags == 0 &&
-            key_end_expiry (&ends, sibling) > wall_ms)
+            key_expiry_visible_until (&ends, sibling) > wall_ms)
             s_omit (self, sibling->field);
         else {
             rest.items = memory_grow (rest.items, rest.count, sizeof *rest.items);
@@ -76,7 +76,7 @@ bool selection_show (bytes_t frame, const object_t *object, reader_view_t *view,
         s_omit_value (got);
 
     object_t rest = {.siblings = s_omit_simple (&self, object, view->wall_ms)};
-    values_view_fields (&rest, view, &got->fields);
+    view_fields (&rest, view, &got->fields);
     for (size_t i = 0; i < got->fields.count; i++) {
         field_values_t *field = &got->fields.items[i];
         if (*bytes_map_add (&self.fields, field->name, 0) >= NAMED)

@@ -2,7 +2,7 @@
 #ifndef CARTWHEEL_SELECTION_H
 #define CARTWHEEL_SELECTION_H
 
-#include "core/key/values.h"
+#include "core/key/view.h"
 
 /*  Fills `fields` and `omitted` of `got` for the checked request in `frame`. The fields borrow from
  *  the object. Removes the key's own value from `got`, unless `only` has an empty name. Returns

@@ -1,7 +1,7 @@
 /*  waiting.c - see waiting.h. */
 #include "waiting.h"
 
-#include "adoption.h"
+#include "capability_gate.h"
 #include "dating.h"
 #include "delegate.h"
 #include "fence.h"
@@ -131,11 +131,11 @@ bool waiting_begin (coordinator_t *self, operation_t *operation, uint64_t now_us
     if (!operation_reads (operation) && !operation_writes (operation))
         return s_begin (self, operation, now_us, effects);
     fence_need (self, operation);
-    if (adoption_refuses (self, operation, patient, now_us, effects))
+    if (capability_gate_refuses (self, operation, patient, now_us, effects))
         return true;
     if (warmup_awaits_owner (self, operation, now_us) ||
         warmup_awaits_slots (self, operation, now_us) ||
-        adoption_waits (self, operation, effects)) {
+        capability_gate_waits (self, operation, effects)) {
         warmup_postpone (self, operation, now_us);
         return false;
     }

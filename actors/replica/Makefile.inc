@@ -31,10 +31,10 @@ libcore_a_SOURCES += \
 	%D%/own_context.c %D%/own_context.h \
 	%D%/parking.c %D%/parking.h \
 	%D%/patches.c %D%/patches.h \
+	%D%/pruning.c %D%/pruning.h \
 	%D%/read_answer.c %D%/read_answer.h \
 	%D%/reads.c %D%/reads.h \
 	%D%/recent_replies.c %D%/recent_replies.h \
-	%D%/reclaim.c %D%/reclaim.h \
 	%D%/records.c %D%/records.h \
 	%D%/relay.c %D%/relay.h \
 	%D%/repair_source.c %D%/repair_source.h \

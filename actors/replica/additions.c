@@ -6,14 +6,14 @@
 #include "messages/memory.h"
 #include "core/key/changes.h"
 #include "core/key/field_index.h"
-#include "core/key/share.h"
-#include "core/key/ticket.h"
+#include "core/key/counter_share.h"
+#include "core/key/counter_ticket.h"
 
 status_t additions_open (const replica_t *self, place_t place, const mint_t *mint,
                          addition_ticket_t *ticket)
 {
     ticket_t record;
-    if (ticket_open (mint->ticket, place.hash, &record) != 0)
+    if (counter_ticket_open (mint->ticket, place.hash, &record) != 0)
         return STATUS_BAD_CONTEXT;
     ticket_fate_t fate = tickets_fate (&self->tickets, record.number);
     if (record.nonce != self->nonce || fate == TICKET_FORGOTTEN)
@@ -29,11 +29,11 @@ static sibling_list_t s_live_shares (const object_t *object, uint64_t time_ms)
 {
     key_expiries_t ends;
     sibling_list_t list = {.items = memory_new (object->siblings.count, sizeof (sibling_t))};
-    key_end_collect (object, &ends);
+    key_expiry_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
         if ((sibling->flags & SIBLING_MARK) ||
-            ((sibling->flags & SIBLING_SHARE) && key_end_of (&ends, sibling) > time_ms))
+            ((sibling->flags & SIBLING_SHARE) && key_expiry_of (&ends, sibling) > time_ms))
             list.items[list.count++] = *sibling;
     }
     return list;
@@ -49,26 +49,26 @@ void additions_answer (replica_t *self, const minting_t *minting, const object_t
                      .nonce = self->nonce,
                      .actor = minter_actor (&self->minter, place.partition),
                      .number = tickets_give (&self->tickets)};
-    reply->ticket = ticket_seal (&next);
+    reply->ticket = counter_ticket_seal (&next);
     object_t counting = {0};
     /* The sum includes this increment, even if the write's own expiry time has passed. */
     const key_writer_t *writer = minting->writer;
     uint64_t time_ms = writer != NULL ? writer->time_ms : minting->time_ms;
     uint64_t ends_ms = writer != NULL ? writer->note : minting->changes.ends;
-    if (key_end_any (object)) {
+    if (key_expiry_any (object)) {
         counting.siblings =
             s_live_shares (object, ends_ms > 0 && ends_ms <= time_ms ? ends_ms - 1 : time_ms);
         object = &counting;
     }
-    share_sum (object, minting->mint->field, &reply->sum);
+    counter_share_sum (object, minting->mint->field, &reply->sum);
     count_list_t *counts = &reply->counts;
     if (edits->count > 0 && minting->mint->ticket.size > 0)
         counts->items = memory_new (edits->count, sizeof *counts->items);
     field_index_t index = {.object = object};
     for (size_t i = 0; counts->items != NULL && i < edits->count; i++)
         if (edits->items[i].kind == EDIT_ADD)
-            share_sum (field_index_narrow (&index, edits->items[i].field), edits->items[i].field,
-                       &counts->items[counts->count++].count);
+            counter_share_sum (field_index_narrow (&index, edits->items[i].field),
+                               edits->items[i].field, &counts->items[counts->count++].count);
     field_index_clear (&index);
     free (counting.siblings.items);
 }

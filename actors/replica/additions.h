@@ -1,4 +1,4 @@
-/*  additions.h - adds to a count, each once (core/key/share.h, core/key/ticket.h).
+/*  additions.h - adds to a count, each once (core/key/counter_share.h, core/key/counter_ticket.h).
  *
  *  The replica that gave a ticket is the only one that counts its add. It marks the ticket as taken
  *  in the step that writes the share to the open batch. A crash before the commit loses the share,

@@ -1,130 +1,153 @@
 /*  compaction.c - see compaction.h. */
 #include "compaction.h"
 
-#include <stdlib.h>
+#include <stdio.h>
+#include <string.h>
 
-#include "messages/memory.h"
+#include "disk_space.h"
 
-#define DOTS_MOST (1u << 20) /* in memory, of all keys: 16 MB */
-#define KEPT_US 3600000000u  /* a client's context is seldom older */
-#define SETTLED_US 40000000u /* by then every owner has dropped them, or will not */
+#define LOOK_US 2000000u        /* between two looks at the size of the records */
+#define SLOW_SHARE 16u          /* deletes have slowed down if a look finds less than this gone */
+#define WASTE_BYTES (16u << 20) /* less is not worth a compaction ... */
+#define FULL_BYTES (1u << 20)   /* ... unless the disk is full */
 
-static entries_t *s_bucket (entries_t **table, place_t place)
+static uint64_t s_live_bytes (const replica_t *self, store_database_t database)
 {
-    if (*table == NULL)
-        *table = memory_new (COMPACTION_BUCKETS, sizeof **table);
-    return &(*table)[place.hash % COMPACTION_BUCKETS];
+    const records_t *records = &self->records;
+    if (database == STORE_HINTS)
+        return self->hints.bytes;
+    return records->bytes + records->key_bytes +
+           (records->keys + records->tombstones) * RECORD_KEY_PREFIX_BYTES;
 }
 
-static void s_forget (compaction_t *self, entries_t *entries)
+static uint64_t s_file_bytes (const replica_t *self)
 {
-    self->dots -= entries->dots.count;
-    bytes_clear (&entries->key);
-    free (entries->dots.items);
-    *entries = (entries_t){.since_us = 0};
+    return store_size (self->store, STORE_DATA) + store_size (self->store, STORE_HINTS);
 }
 
-void compaction_clear (compaction_t *self)
+static bool s_is_counted (const replica_t *self)
 {
-    for (size_t i = 0; i < COMPACTION_BUCKETS; i++) {
-        if (self->idle != NULL)
-            s_forget (self, &self->idle[i]);
-        if (self->dropped != NULL)
-            s_forget (self, &self->dropped[i]);
+    return self->records.counted && self->hints.counted;
+}
+
+static bool s_is_running (const compaction_t *compaction)
+{
+    return compaction->working || compaction->wanted[STORE_DATA] || compaction->wanted[STORE_HINTS];
+}
+
+static void s_want (replica_t *self, store_database_t database)
+{
+    compaction_t *compaction = &self->compaction;
+    if (!s_is_running (compaction)) {
+        compaction->before_bytes = s_file_bytes (self);
+        compaction->began_us = self->now_us;
+        compaction->job = (store_compaction_t){.status = STATUS_OK};
     }
-    free (self->idle);
-    free (self->dropped);
-    *self = (compaction_t){.dots = 0};
+    compaction->wanted[database] = true;
 }
 
-/*  Takes the list, unless there is no room. */
-static void s_note (compaction_t *self, entries_t *entries, place_t place, dot_list_t *dots,
-                    uint64_t now_us)
+void compaction_consider (replica_t *self)
 {
-    s_forget (self, entries);
-    if (dots->count == 0 || self->dots + dots->count > DOTS_MOST)
+    compaction_t *compaction = &self->compaction;
+    for (store_database_t i = STORE_DATA; i <= STORE_HINTS; i++)
+        if (s_live_bytes (self, i) > compaction->peak_bytes[i])
+            compaction->peak_bytes[i] = s_live_bytes (self, i);
+    if (self->now_us < compaction->look_us || !s_is_counted (self))
         return;
-    self->dots += dots->count;
-    *entries = (entries_t){
-        .key = bytes_copy (place.key.data, place.key.size), .dots = *dots, .since_us = now_us};
-    *dots = (dot_list_t){.count = 0};
-}
-
-/*  The entries that the object does not need: all, or those of `among` that are unchanged. The
- *  caller owns the list. */
-static dot_list_t s_idle (const object_t *object, const dot_list_t *among)
-{
-    const dot_list_t *from = among != NULL ? among : &object->context.vv;
-    dot_list_t idle = {.items = memory_new (from->count, sizeof (dot_t))};
-    for (size_t i = 0; i < from->count && idle.count < LIMIT_IDLE_DOTS; i++) {
-        dot_t dot = from->items[i];
-        if (context_counter (&object->context, dot.actor) == dot.counter &&
-            object_outlives (object, dot))
-            idle.items[idle.count++] = dot;
+    bool first = compaction->look_us == 0, running = s_is_running (compaction);
+    compaction->look_us = self->now_us + LOOK_US;
+    for (store_database_t i = STORE_DATA; i <= STORE_HINTS; i++) {
+        uint64_t live = s_live_bytes (self, i), file = store_size (self->store, i);
+        uint64_t *peak = &compaction->peak_bytes[i];
+        bool slow = live + live / SLOW_SHARE >= compaction->live_bytes[i];
+        compaction->live_bytes[i] = live;
+        if (first && file / 2 > *peak) /* an earlier process has deleted much */
+            *peak = file / 2;
+        bool halved = live < *peak / 2 && file >= 2 * live + WASTE_BYTES;
+        bool needed = self->read_only && file > live && *peak - live >= FULL_BYTES;
+        if (slow && !running && (halved || needed))
+            s_want (self, i);
     }
-    return idle;
 }
 
-uint64_t compaction_look (compaction_t *self, place_t place, const object_t *object,
-                          uint64_t grace_us, uint64_t now_us, dot_list_t *ripe)
+/*  The share of the work that is done. Hints are few, and count as nothing. */
+static uint8_t s_percent (const compaction_t *compaction)
 {
-    entries_t *entries = s_bucket (&self->idle, place);
-    uint64_t age_us = now_us - entries->since_us;
-    bool known = bytes_equal (entries->key, place.key);
-    *ripe = (dot_list_t){.count = 0};
-    if (known && age_us < grace_us)
-        return age_us;
-    /* Another key keeps the bucket until it has gone unvisited for long; it is then not wide. */
-    if (!known && entries->key.size > 0 && age_us < 2 * grace_us + KEPT_US)
+    const store_compaction_t *job = &compaction->job;
+    if (!s_is_running (compaction))
+        return 100;
+    if (compaction->wanted[STORE_DATA] || job->database != STORE_DATA)
         return 0;
-    if (known) {
-        *ripe = s_idle (object, &entries->dots);
-        if (ripe->count > 0)
-            return age_us;
-        free (ripe->items);
-        ripe->items = NULL;
+    uint64_t percent = job->done_bytes * 100 / (job->live_bytes + 1);
+    return percent < 99 ? (uint8_t) percent : 99;
+}
+
+void compaction_delegated (replica_t *self, const message_t *message, effects_t *effects)
+{
+    compaction_t *compaction = &self->compaction;
+    if (!message->delegated.watch && !(compaction->asked && s_is_running (compaction))) {
+        s_want (self, STORE_DATA);
+        s_want (self, STORE_HINTS);
+        compaction->asked = true;
     }
-    dot_list_t idle = s_idle (object, NULL);
-    s_note (self, entries, place, &idle, now_us);
-    free (idle.items);
-    return 0;
-}
-
-void compaction_drop (compaction_t *self, place_t place, const dot_list_t *dots, uint64_t now_us)
-{
-    dot_list_t copy = {.items = memory_new (dots->count, sizeof (dot_t)), .count = dots->count};
-    for (size_t i = 0; i < dots->count; i++)
-        copy.items[i] = dots->items[i];
-    s_note (self, s_bucket (&self->dropped, place), place, &copy, now_us);
-    free (copy.items);
-}
-
-/*  Returns true if the object's context, or one of its scopes, has any of the pruned `dots`. */
-static bool s_has (const object_t *object, const dot_list_t *dots)
-{
-    context_t trimmed;
-    codec_copy (&context_schema, &object->context, &trimmed);
-    object_forget (object, dots, &trimmed);
-    bool has = !codec_equal (&context_schema, &trimmed, &object->context);
-    context_clear (&trimmed);
-    return has;
-}
-
-void compaction_trim (compaction_t *self, place_t place, bool merged, uint64_t now_us,
-                      object_t *object, context_t *reply)
-{
-    if (self->dropped == NULL)
-        return;
-    entries_t *entries = s_bucket (&self->dropped, place);
-    if (entries->key.size == 0 || !bytes_equal (entries->key, place.key))
-        return;
-    uint64_t age_us = now_us - entries->since_us;
-    bool kept = merged && age_us > SETTLED_US && s_has (object, &entries->dots);
-    if (kept || age_us > KEPT_US) {
-        s_forget (self, entries);
-        return;
+    message_t *answer = message_new (MESSAGE_delegated_reply);
+    delegated_reply_t *reply = &answer->delegated_reply;
+    const char *why = "";
+    reply->request = message->delegated.request;
+    reply->bytes = s_file_bytes (self);
+    reply->before = compaction->before_bytes;
+    reply->percent = s_percent (compaction);
+    if (!compaction->asked) {
+        reply->status = STATUS_BAD_REQUEST;
+        why = "no compaction was requested since this node started; start one with `compact`";
+    } else if (!s_is_running (compaction)) {
+        reply->status = (uint8_t) compaction->job.status;
+        why = compaction->job.why;
     }
-    if (reply != NULL)
-        object_forget (object, &entries->dots, reply);
-    object_forget (object, &entries->dots, &object->context);
+    reply->message = bytes_copy (why, strlen (why));
+    effects_send (effects, message->from, &answer);
+}
+
+uint64_t compaction_due_us (const replica_t *self)
+{
+    return s_is_running (&self->compaction) && s_is_counted (self) ? self->compaction.due_us
+                                                                   : UINT64_MAX;
+}
+
+static void s_tell_end (const replica_t *self, uint64_t wall_ms, effects_t *effects)
+{
+    const compaction_t *compaction = &self->compaction;
+    bool done = compaction->job.status == STATUS_OK;
+    char text[LIMIT_SENTENCE_BYTES];
+    if (done)
+        snprintf (text, sizeof text,
+                  "the databases are compacted from %llu MB to %llu MB; it took %llu ms",
+                  (unsigned long long) (compaction->before_bytes >> 20),
+                  (unsigned long long) (s_file_bytes (self) >> 20),
+                  (unsigned long long) ((self->now_us - compaction->began_us) / 1000));
+    else
+        snprintf (text, sizeof text, "the compaction is incomplete: %.900s", compaction->job.why);
+    disk_space_announce (self, done ? LEVEL_NOTICE : LEVEL_WARNING, "compaction", text, wall_ms,
+                         effects);
+}
+
+int compaction_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
+{
+    compaction_t *compaction = &self->compaction;
+    store_compaction_t *job = &compaction->job;
+    if (!compaction
+             ->working) { /* hints first: their space may be needed for the copy of the data */
+        job->database = compaction->wanted[STORE_HINTS] ? STORE_HINTS : STORE_DATA;
+        job->live_bytes = compaction->peak_bytes[job->database] =
+            s_live_bytes (self, job->database);
+        job->done_bytes = 0;
+        compaction->wanted[job->database] = false;
+    }
+    int rc = store_compact (self->store, job);
+    compaction->working = !job->ended;
+    compaction->due_us = self->now_us + job->pause_us;
+    budget_spend (&self->budget, ACCOUNT_COMPACTION, job->took_us, self->now_us);
+    if (rc == STORE_OK && !s_is_running (compaction))
+        s_tell_end (self, wall_ms, effects);
+    return rc;
 }

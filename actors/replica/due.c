@@ -43,7 +43,7 @@ uint32_t due_time_of (due_kind_t kind, const stored_t *header)
     }
     if (kind == DUE_MARKS)
         return header->flags & RECORD_STABLE ? DUE_AT_ONCE : DUE_NEVER;
-    /* If a WIDE record keeps changing, its grace begins when a search sees it (compaction.h). */
+    /* If a WIDE record keeps changing, its grace begins when a search sees it (pruning.h). */
     if (header->flags & RECORD_WIDE)
         return DUE_AT_ONCE;
     return header->live == 0 ? due_time (header->seen_ms) : DUE_NEVER;

@@ -1,6 +1,6 @@
 /*  expiry.h - removes values that have ended, with no message between nodes.
  *
- *  A coordinator hides values that have ended by its own clock (core/key/values.h). The owners
+ *  A coordinator hides values that have ended by its own clock (core/key/view.h). The owners
  *  remove them by the slowest clock of all members. Otherwise one node whose clock is an hour ahead
  *  would end all sessions early. The context stays, so all owners make the same delete, and an
  *  ordinary tombstone remains. They remove values at each full ten minutes of that clock, so their

@@ -2,7 +2,7 @@
 #include "folding.h"
 
 #include "core/capabilities.h"
-#include "core/key/fold.h"
+#include "core/key/counter_fold.h"
 #include "core/wall_clocks.h"
 
 static bool s_is_adopted (const replica_t *self)
@@ -16,7 +16,7 @@ bool folding_look (replica_t *self, const object_t *object, uint64_t wall_ms, pu
     uint64_t grace_ms = self->settings.grace_s * 1000;
     bool asked;
     *wait_ms = grace_ms;
-    if (!fold_is_wanted (object, self->records.shares_most) ||
+    if (!counter_fold_is_wanted (object, self->records.shares_most) ||
         ring_lacking (self->ring, CAPABILITY_CHANGES, &asked) != NULL)
         return false;
     if (!s_is_adopted (self)) {
@@ -25,7 +25,7 @@ bool folding_look (replica_t *self, const object_t *object, uint64_t wall_ms, pu
         return false;
     }
     uint64_t median_ms = wall_clocks_time_ms (&self->clocks, wall_ms, self->now_us);
-    *wait_ms = fold_wait_ms (object, median_ms, grace_ms);
+    *wait_ms = counter_fold_wait_ms (object, median_ms, grace_ms);
     if (*wait_ms > 0)
         return false;
     *wait_ms = grace_ms; /* the purge may find nothing to do */
@@ -43,13 +43,13 @@ int folding_step (replica_t *self, purge_task_t *task, bool *held)
             *held || purge->actors.items[i].hash == minter_actor (&self->minter, purge->partition);
     if (!*held || purge->step == PURGE_LOOK)
         return STORE_OK;
-    fold_step_t step = {.present = purge->actors,
-                        .actor = task->entry->actor,
-                        .wall_ms = task->entry->wall_ms,
-                        .grace_ms = self->settings.grace_s * 1000};
+    counter_fold_step_t step = {.present = purge->actors,
+                                .actor = task->entry->actor,
+                                .wall_ms = task->entry->wall_ms,
+                                .grace_ms = self->settings.grace_s * 1000};
     object_t next;
     int rc = STORE_OK;
-    task->digest = fold_advance (&task->object, &step, &next);
+    task->digest = counter_fold_advance (&task->object, &step, &next);
     *held =
         task->digest != 0 && (purge->step == PURGE_PREPARE || task->digest == task->entry->hash);
     if (*held && purge->step == PURGE_REMOVE) {

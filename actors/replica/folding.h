@@ -1,4 +1,4 @@
-/*  folding.h - the replica's part in folds of counts (core/key/fold.h).
+/*  folding.h - the replica's part in folds of counts (core/key/counter_fold.h).
  *
  *  Each step of a fold is one purge (purge.h). At LOOK the owners name their actors, so all others
  *  are past. At PREPARE and CLEAR they have equal shares and marks of past actors, and no member

@@ -5,7 +5,7 @@
 
 #include "core/key/changes.h"
 #include "core/key/field_index.h"
-#include "core/key/key_end.h"
+#include "core/key/key_expiry.h"
 #include "core/wall_clocks.h"
 
 #define SPARED_COUNT 4u /* If a field has this many versions, a put replaces all equal ones. */
@@ -114,7 +114,7 @@ static void s_prune (replica_t *self, object_t *object, uint64_t wall_ms)
 static void s_alive (const object_t *object, uint64_t time_ms, object_t *result)
 {
     object_t left;
-    key_end_expire (object, time_ms, &left);
+    key_expiry_expire (object, time_ms, &left);
     object_expire (&left, time_ms, result);
     object_clear (&left);
 }

@@ -7,7 +7,7 @@
 #include "core/capabilities.h"
 #include "core/key/changes.h"
 #include "core/hlc.h"
-#include "core/key/mark.h"
+#include "core/key/counter_mark.h"
 #include "key_limits.h"
 
 /*  Decodes the changes. Returns false if they are malformed, or do not fit the mint. */
@@ -107,8 +107,8 @@ static status_t s_go_on (replica_t *self, minting_t *minting, object_t *left,
                          const context_t *context, bytes_t shares)
 {
     write_t write = {.context = context};
-    mark_leave (left, &(marking_t){shares, object_is_replaced, &write, s_dots (self, minting),
-                                   s_next_hlc (minting)});
+    counter_mark_leave (left, &(marking_t){shares, object_is_replaced, &write,
+                                           s_dots (self, minting), s_next_hlc (minting)});
     bytes_t state = object_fits (left) ? object_encode (left) : bytes_view (NULL, 0);
     object_clear (left);
     return state.size > 0 ? minting_rebase (minting, state) : STATUS_TOO_LARGE;
@@ -121,7 +121,7 @@ static status_t s_remove_read (replica_t *self, minting_t *minting)
     object_t left;
     if (!mint->over)
         return STATUS_OK;
-    key_end_remove (&minting->local, &mint->context, &left);
+    key_expiry_remove (&minting->local, &mint->context, &left);
     return s_go_on (self, minting, &left, &mint->context, mint->shares);
 }
 
@@ -146,9 +146,9 @@ static status_t s_remove (replica_t *self, minting_t *minting, object_goes_fn *g
     if (gone.count == 0)
         return STATUS_OK;
     object_t left;
-    bytes_t shares = mark_carry (&(object_t){.siblings = gone}, NULL);
+    bytes_t shares = counter_mark_carry (&(object_t){.siblings = gone}, NULL);
     free (gone.items);
-    key_end_drop (&minting->local, goes, argument, &left);
+    key_expiry_drop (&minting->local, goes, argument, &left);
     status_t status = s_go_on (self, minting, &left, &minting->local.context, shares);
     bytes_clear (&shares);
     return status;
@@ -240,7 +240,7 @@ status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *write
     const object_t *local = &minting->local;
     bool first = s_is_first_write (minting);
     s_use_extents (self, minting, effects);
-    if (!mint->over && mint->key_ends == 0 && minting->changes.ends == 0 && !key_end_any (local))
+    if (!mint->over && mint->key_ends == 0 && minting->changes.ends == 0 && !key_expiry_any (local))
         return STATUS_OK;
     if (!ring_supports (self->ring, CAPABILITY_LIFETIMES))
         return first ? s_begin_beside_older (self, minting, reply) : STATUS_OK;
@@ -254,10 +254,10 @@ status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *write
         if (mint->key_since != LIFETIME_EXPIRED && mint->key_ends > writer->time_ms)
             s_view (minting, writer); /* As after a delete, the client's expiry time applies. */
     }
-    key_end_collect (local, &writer->ends);
+    key_expiry_collect (local, &writer->ends);
     if (status == STATUS_OK && !minting->again && minting->changes.ends > 0) {
         status = s_remove (self, minting, lifetime_is_outlived, writer);
-        key_end_collect (local, &writer->ends);
+        key_expiry_collect (local, &writer->ends);
     }
     minting->writer = writer;
     return status;
@@ -266,23 +266,23 @@ status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *write
 /*  Returns the expiry time for the reply. A repeated write keeps that of its first try. */
 static uint64_t s_noted_ms (const minting_t *minting)
 {
-    const sibling_t *end = minting->changes.ends > 0 ? key_end_find (&minting->result) : NULL;
+    const sibling_t *end = minting->changes.ends > 0 ? key_expiry_find (&minting->result) : NULL;
     bool own = end != NULL && changes_made (end, minting->mint->put_id);
-    return own && key_end_read (end) < minting->writer->note ? key_end_read (end)
-                                                             : minting->writer->note;
+    return own && key_expiry_read (end) < minting->writer->note ? key_expiry_read (end)
+                                                                : minting->writer->note;
 }
 
 void minting_finish (minting_t *minting, mint_reply_t *reply)
 {
     const key_writer_t *writer = minting->writer;
     object_t *result = &minting->result;
-    reply->shares = mark_carry_on (minting->mint->shares, result, &reply->context);
+    reply->shares = counter_mark_carry_on (minting->mint->shares, result, &reply->context);
     if (reply->replaced && reply->shares.size == 0) /* The coordinator lacks the mint's shares. */
         reply->shares = bytes_copy (minting->mint->shares.data, minting->mint->shares.size);
     if (writer == NULL)
         return;
     lifetime_hand_down (writer, minting->changes.ends > 0, result);
-    if (writer->note == 0 || key_end_last (result, NULL) <= writer->time_ms)
+    if (writer->note == 0 || key_expiry_last (result, NULL) <= writer->time_ms)
         return;
     reply->key_ends = s_noted_ms (minting);
     reply->key_since = writer->seen.since < reply->hlc ? writer->seen.since : reply->hlc;
@@ -297,7 +297,7 @@ void minting_mark (replica_t *self, minting_t *minting, const write_t *write)
         return;
     marking_t marking = {shares, object_is_replaced, write, s_dots (self, minting),
                          s_next_hlc (minting)};
-    minting->changed = mark_leave (&minting->result, &marking) || minting->changed;
+    minting->changed = counter_mark_leave (&minting->result, &marking) || minting->changed;
 }
 
 status_t minting_change (replica_t *self, minting_t *minting, bool done, mint_reply_t *reply)
@@ -306,7 +306,8 @@ status_t minting_change (replica_t *self, minting_t *minting, bool done, mint_re
     bool latest = self->settings.policy == POLICY_LAST_WRITE_WINS;
     if (done)
         object_merge (&minting->local, &(object_t){0}, &minting->result);
-    else if (s_only_renews (minting) && key_end_last (&minting->local, NULL) <= s_time_ms (minting))
+    else if (s_only_renews (minting) &&
+             key_expiry_last (&minting->local, NULL) <= s_time_ms (minting))
         return STATUS_NOT_FOUND;
     else {
         changer_t changer = {.context = &mint->context,

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "core/key/changes.h"
-#include "core/key/mark.h"
+#include "core/key/counter_mark.h"
 #include "core/key/witness.h"
 #include "gathering.h"
 
@@ -32,11 +32,11 @@ status_t own_context_take (const replica_t *self, minting_t *minting, mint_t *co
     if (!s_is_allowed (self, minting))
         return mint->insists ? STATUS_OK : STATUS_CHANGED;
     lifetime_t seen =
-        key_end_any (local) ? lifetime_view (local, minting->time_ms) : (lifetime_t){0};
+        key_expiry_any (local) ? lifetime_view (local, minting->time_ms) : (lifetime_t){0};
     *copy = *mint;
     copy->context = (context_t){0};
     codec_copy (&context_schema, &local->context, &copy->context);
-    copy->shares = mark_carry (local, NULL);
+    copy->shares = counter_mark_carry (local, NULL);
     copy->over = lifetime_is_void (local, minting->time_ms, true);
     copy->key_ends = seen.ends_ms;
     copy->key_since = seen.since;

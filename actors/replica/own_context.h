@@ -1,4 +1,4 @@
-/*  own_context.h - the replicas' part of a write with `replace` (coordinator/blind_write.h).
+/*  own_context.h - the replicas' part of a write with `replace` (coordinator/overwrite.h).
  *
  *  The home mints as if the client had just read the key from it. The other owners say whether
  *  that read would have missed something of theirs.

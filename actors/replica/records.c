@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "messages/memory.h"
-#include "core/key/fold.h"
+#include "core/key/counter_fold.h"
 #include "core/hash.h"
-#include "core/key/key_end.h"
+#include "core/key/key_expiry.h"
 #include "core/key/object_codec.h"
 #include "core/ring.h"
 #include "store/walk.h"
@@ -95,7 +95,7 @@ bool records_is_wide (const records_t *self, const object_t *object)
 void records_set_time (stored_t *record, const object_t *object, uint64_t seen_ms)
 {
     uint64_t key_ms =
-        record->live > 0 && (record->flags & RECORD_TYPED) ? key_end_first (object) : UINT64_MAX;
+        record->live > 0 && (record->flags & RECORD_TYPED) ? key_expiry_first (object) : UINT64_MAX;
     if (key_ms < UINT64_MAX && key_ms <= object_ends (object)) {
         record->flags |= RECORD_ENDS | RECORD_KEY_ENDS;
         record->seen_ms = key_ms;
@@ -112,7 +112,8 @@ int records_save (records_t *self, place_t place, const object_t *object, const 
     stored_t record;
     if (records_encode (object, &self->buffer, &record) != 0)
         return STORE_FAILED;
-    bool folds = (record.flags & RECORD_TYPED) && fold_is_wanted (object, self->shares_most);
+    bool folds =
+        (record.flags & RECORD_TYPED) && counter_fold_is_wanted (object, self->shares_most);
     if (record.live > 0 && (folds || records_is_wide (self, object)))
         record.flags |= RECORD_WIDE;
     /* The grace period starts with this exact state, so any change restarts it. */
@@ -350,7 +351,7 @@ static int s_unlist_ended (records_t *self, bytes_t *name, uint64_t wall_ms)
     int rc = records_load (self, place_of (self->merkle.partitions, *name), &record);
     if (rc != STORE_OK || object_decode (record.object, &object) != 0)
         return rc == STORE_FAILED ? rc : STORE_OK;
-    if (key_end_last (&object, NULL) <= wall_ms)
+    if (key_expiry_last (&object, NULL) <= wall_ms)
         bytes_clear (name);
     object_clear (&object);
     return STORE_OK;

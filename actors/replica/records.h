@@ -52,7 +52,7 @@ typedef struct {
     due_t due;          /* of the records that it covers */
     census_t *census;   /* by partition; owned */
     size_t idle_most;   /* a context with more unneeded entries is WIDE */
-    size_t shares_most; /* so is a count with more shares (core/key/fold.h) */
+    size_t shares_most; /* so is a count with more shares (core/key/counter_fold.h) */
     change_log_t changes;
 } records_t;
 

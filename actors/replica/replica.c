@@ -11,14 +11,14 @@
 #include "census.h"
 #include "dual_writes.h"
 #include "discard.h"
-#include "core/key/fold.h"
+#include "core/key/counter_fold.h"
 #include "audit.h"
 #include "jobs.h"
 #include "listing.h"
 #include "metadata.h"
 #include "read_answer.h"
 #include "reads.h"
-#include "reclaim.h"
+#include "compaction.h"
 #include "disk_space.h"
 #include "relay.h"
 #include "repair_source.h"
@@ -45,7 +45,7 @@ static void *replica_create (const setup_t *setup)
         self->records.idle_most = setup->settings->idle_count;
     self->records.shares_most = self->settings.shares_count > 0
                                     ? self->settings.shares_count
-                                    : self->settings.n + FOLD_SPARE_COUNT;
+                                    : self->settings.n + COUNTER_FOLD_SPARE_COUNT;
     hints_init (&self->hints, setup->store, setup->settings->hints_bytes);
     return self;
 }
@@ -63,7 +63,7 @@ static void replica_destroy (void **core_p)
     damage_clear (&self->damage);
     tombstones_clear (&self->tombstones);
     sweep_end (&self->expiry.sweep);
-    compaction_clear (&self->compaction);
+    pruning_clear (&self->pruning);
     summary_close (&self->summary);
     records_clear (&self->records);
     minter_clear (&self->minter);
@@ -217,7 +217,7 @@ static void s_drained (replica_t *self, uint64_t now_us, effects_t *effects)
     s_send_held (&self->commits, COMMIT_QUEUE_NOT_COMMITTED, effects);
     s_release (self, effects);
     s_ask_flush (self, now_us, effects);
-    reclaim_consider (self);
+    compaction_consider (self);
 }
 
 static void s_synced (replica_t *self, uint64_t sequence, effects_t *effects)
@@ -267,7 +267,7 @@ static void s_message (replica_t *self, const event_t *event, effects_t *effects
         else if (message->delegated.op == OP_CHANGES)
             change_log_answer (&self->records.changes, message, self->nonce, self->now_us, effects);
         else
-            reclaim_delegated (self, message, effects);
+            compaction_delegated (self, message, effects);
         break;
     case MESSAGE_synced:    s_synced (self, message->synced.sequence, effects); break;
     default: break; /* a misdirected message is harmless */

@@ -18,7 +18,7 @@
 
 #include "backlog.h"
 #include "budget.h"
-#include "compaction.h"
+#include "pruning.h"
 #include "damage.h"
 #include "commit_queue.h"
 #include "hints.h"
@@ -97,7 +97,7 @@ typedef struct {
     uint64_t awaited;  /* a member that is away, and keeps ended values here; 0: none */
 } expiry_t;
 
-/*  The state of reclaim.h. The arrays are for STORE_DATA and STORE_HINTS. */
+/*  The state of compaction.h. The arrays are for STORE_DATA and STORE_HINTS. */
 typedef struct {
     uint64_t look_us;       /* the next look at the records; 0: there was none */
     uint64_t live_bytes[2]; /* of the records, at the last look */
@@ -109,7 +109,7 @@ typedef struct {
     uint64_t due_us;       /* of the next slice */
     uint64_t began_us;     /* of the last compaction */
     uint64_t before_bytes; /* of the files, then */
-} reclaim_t;
+} compaction_t;
 
 /*  The progress of audit.h. */
 typedef struct {
@@ -142,8 +142,8 @@ typedef struct replica {
     damage_t damage;
     tombstones_t tombstones;
     expiry_t expiry;
-    reclaim_t reclaim;
     compaction_t compaction;
+    pruning_t pruning;
     recent_replies_t recent_replies;
     bool headers_first;     /* The last read that accepted a digest got one (read_answer.h). */
     uint64_t probed_digest; /* the hash that read_answer_probe found for the next read, or 0 */

@@ -1,5 +1,5 @@
-/*  tickets.h - the tickets that this replica has given out (core/key/ticket.h), and which of them
- *  were taken.
+/*  tickets.h - the tickets that this replica has given out (core/key/counter_ticket.h), and which
+ *  of them were taken.
  *
  *  Tickets are numbered from 1 on. Of the last LIMIT_TICKETS_COUNT it is known whether they were
  *  taken: a bit each, in memory alone, since a ticket ends with its process.

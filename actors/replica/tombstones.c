@@ -96,7 +96,7 @@ static int s_clear (replica_t *self, place_t place, int slot, bool *clear)
     return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
 }
 
-/*  A step for context entries (compaction.h): checks that none of their events can return, or drops
+/*  A step for context entries (pruning.h): checks that none of their events can return, or drops
  *  them. Returns as s_take_step. */
 static int s_compact_step (replica_t *self, purge_step_t step, place_t place, int slot,
                            const dot_list_t *idle, bool *held, effects_t *effects)
@@ -111,8 +111,8 @@ static int s_compact_step (replica_t *self, purge_step_t step, place_t place, in
         *held = *held && object_outlives (&object, idle->items[i]);
     if (step == PURGE_REMOVE) {
         size_t entries = object.context.vv.count;
-        compaction_drop (&self->compaction, place, idle, self->now_us);
-        compaction_trim (&self->compaction, place, false, self->now_us, &object, NULL);
+        pruning_drop (&self->pruning, place, idle, self->now_us);
+        pruning_trim (&self->pruning, place, false, self->now_us, &object, NULL);
         if (object.context.vv.count < entries)
             rc = records_save (&self->records, place, &object, &record, 0, NULL);
     }
@@ -319,9 +319,8 @@ static bool s_look_at_changing (search_t *search, place_t place, const object_t 
         *since_ms = 0; /* it is left to the next search */
         return false;
     }
-    uint64_t age_us =
-        compaction_look (&self->compaction, place, object, self->settings.grace_s * 1000000,
-                         self->now_us, &entry->idle);
+    uint64_t age_us = pruning_look (&self->pruning, place, object, self->settings.grace_s * 1000000,
+                                    self->now_us, &entry->idle);
     s_lower (search, since_ms, age_us / 1000);
     search->dots += entry->idle.count;
     return entry->idle.count > 0;

@@ -13,7 +13,7 @@
 #include "core/key/changes.h"
 #include "core/hash.h"
 #include "core/hlc.h"
-#include "core/key/share.h"
+#include "core/key/counter_share.h"
 #include "core/key/witness.h"
 #include "own_context.h"
 #include "messages/patch.h"
@@ -200,8 +200,8 @@ static status_t s_finish (replica_t *self, const message_t *message, minting_t *
         witness_settle (&minting->result);
     minting_finish (minting, &reply->mint_reply);
     status_t status = key_limits_check (self, minting);
-    compaction_trim (&self->compaction, minting->place, false, self->now_us, &minting->result,
-                     &reply->mint_reply.context);
+    pruning_trim (&self->pruning, minting->place, false, self->now_us, &minting->result,
+                  &reply->mint_reply.context);
     if (status != STATUS_OK || !object_fits (&minting->result))
         return status != STATUS_OK ? status : STATUS_TOO_LARGE;
     key_limits_warn (self, minting, effects);
@@ -265,7 +265,7 @@ static status_t s_count (replica_t *self, minting_t *minting, bool counted, mint
                                .field = mint->field,
                                .amount = mint->amount,
                                .writer = minting->writer};
-        if (!share_add (&minting->local, &addition, result))
+        if (!counter_share_add (&minting->local, &addition, result))
             return STATUS_TOO_LARGE;
         minting->changed = true;
         minting_mark (self, minting, NULL);
@@ -520,7 +520,7 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
             confirms && context_includes (&theirs.context, &local.context);
         object_t merged;
         object_merge (&local, &theirs, &merged);
-        compaction_trim (&self->compaction, place, true, self->now_us, &merged, NULL);
+        pruning_trim (&self->pruning, place, true, self->now_us, &merged, NULL);
         bool same = codec_equal (&object_schema, &merged, &local);
         if (same && replicate->state.size > 0)
             s_name_unchanged (self, place, replicate->hint, &record);

@@ -28,13 +28,13 @@ libactors_a_SOURCES = \
 	%D%/poll.c %D%/poll.h \
 	%D%/preflight.c %D%/preflight.h \
 	%D%/recovery_report.c %D%/recovery_report.h \
-	%D%/renewal.c %D%/renewal.h \
 	%D%/roles.c %D%/roles.h \
 	%D%/salvage_copy.c %D%/salvage_copy.h \
 	%D%/scheduling.c %D%/scheduling.h \
 	%D%/security.c %D%/security.h \
 	%D%/send_window.c %D%/send_window.h \
 	%D%/socket.c %D%/socket.h \
+	%D%/store_replacement.c %D%/store_replacement.h \
 	%D%/syncer.c \
 	%D%/systemd.c %D%/systemd.h \
 	%D%/transport.c %D%/transport.h \

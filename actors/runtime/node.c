@@ -13,7 +13,7 @@
 #include "host.h"
 #include "former_members.h"
 #include "recovery_report.h"
-#include "renewal.h"
+#include "store_replacement.h"
 #include "roles.h"
 #include "security.h"
 
@@ -80,7 +80,7 @@ static int s_take_folder (node_t *self, char *why)
     if (config->engine == ENGINE_MEMORY)
         return 0;
     self->lock = folder_lock (config->data, why);
-    if (self->lock < 0 || renewal_resume (config, &self->log, why) != 0)
+    if (self->lock < 0 || store_replacement_resume (config, &self->log, why) != 0)
         return -1;
     return unclean_stop_begin (config->data, config->settings.durability, &self->unclean, why);
 }
@@ -123,8 +123,8 @@ static int s_replace_store (node_t *self, char *why)
     const config_t *config = self->config;
     if (config->engine == ENGINE_MEMORY)
         return 0;
-    int result = self->aside ? renewal_outdated (config, &self->log, self->cutoff_ms, why)
-                             : renewal_salvage (config, &self->log, false, why);
+    int result = self->aside ? store_replacement_outdated (config, &self->log, self->cutoff_ms, why)
+                             : store_replacement_salvage (config, &self->log, false, why);
     if (result != 0)
         return -1;
     return unclean_stop_begin (config->data, config->settings.durability, &self->unclean, why);
@@ -390,7 +390,7 @@ int node_salvage (const config_t *config, char *why)
     int lock = folder_lock (config->data, why);
     if (lock < 0)
         return -1;
-    int result = renewal_resume (config, &log, why);
+    int result = store_replacement_resume (config, &log, why);
     if (result == 0 && !salvage_has_store (config->data)) {
         snprintf (why, LIMIT_SENTENCE_BYTES, "node/data: %.512s holds no node's data",
                   config->data);
@@ -398,7 +398,7 @@ int node_salvage (const config_t *config, char *why)
     }
     if (result == 0) {
         snprintf (why, LIMIT_SENTENCE_BYTES, "--salvage was given");
-        result = renewal_salvage (config, &log, true, why);
+        result = store_replacement_salvage (config, &log, true, why);
     }
     close (lock);
     return result;

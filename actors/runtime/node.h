@@ -2,7 +2,7 @@
  *
  *  Nodes share nothing, so a process may run several. If a role halts, the whole node fails: the
  *  cluster copes better with a missing node than with half of one. If the store is damaged or an
- *  older copy, the node replaces it and goes on (renewal.h).
+ *  older copy, the node replaces it and goes on (store_replacement.h).
  */
 #ifndef CARTWHEEL_NODE_H
 #define CARTWHEEL_NODE_H

@@ -4,7 +4,7 @@
 #include <sodium.h>
 
 #include "actors/replica/metadata_store.h"
-#include "core/key_change.h"
+#include "core/secret_change.h"
 #include "messages/memory.h"
 
 /*  The actors use at most the former and the current keys, so a third entry is always free. */
@@ -173,7 +173,7 @@ int security_resume (security_t *self, store_t *store, char *why)
     user_row_list_t rows;
     metadata_store_users (store, &rows); /* the replica meets the same error, and halts */
     if (self->access) {
-        key_change_resume (&self->access->access.keyring, &rows);
+        secret_change_resume (&self->access->access.keyring, &rows);
         zap_tell (&self->access->access);
     }
     bool was_secure = user_rows_stage (&rows, bytes_view (NULL, 0)) > KEYS_OFFERED;

@@ -3,7 +3,7 @@
 
 #include <inttypes.h>
 
-#include "core/key_change.h"
+#include "core/secret_change.h"
 #include "core/memory_share.h"
 #include "messages/memory.h"
 #include "store/file_limit.h"
@@ -27,7 +27,7 @@ const curve_t *socket_new_keys (const keyring_t *keyring)
 const curve_t *socket_port_keys (const keyring_t *keyring)
 {
     const curve_t *curve = socket_new_keys (keyring);
-    return key_change_binds_new (keyring->stage) ? curve : curve->former;
+    return secret_change_binds_new (keyring->stage) ? curve : curve->former;
 }
 
 static void s_give_up (void)

@@ -1,7 +1,7 @@
 /*  transport.c - see transport.h. */
 #include "transport.h"
 
-#include "core/key_change.h"
+#include "core/secret_change.h"
 #include "core/capabilities.h"
 #include "core/memory_share.h"
 #include "messages/memory.h"
@@ -173,7 +173,7 @@ void transport_trust (transport_t *self, const allowed_keys_t *allowed_keys)
 int transport_rekey (transport_t *self, const keyring_t *keyring, char *why)
 {
     peer_sockets_rekey (self->dealers, socket_new_keys (keyring),
-                        key_change_tries_former (keyring->stage));
+                        secret_change_tries_former (keyring->stage));
     if (!self->router || self->options.peers.curve == socket_port_keys (keyring))
         return 0;
     connection_limit_destroy (&self->limit);

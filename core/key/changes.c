@@ -6,7 +6,7 @@
 #include "messages/memory.h"
 #include "core/bytes_map.h"
 #include "core/hlc.h"
-#include "mark.h"
+#include "counter_mark.h"
 
 #define SCOPES_DOTS_MOST (1u << 22) /* in the scopes of one write, before they are trimmed */
 
@@ -198,13 +198,14 @@ static void s_keep_ends (applying_t *self, const object_t *local)
     key_expiries_t ends;
     lifetime_t present = lifetime_view (local, self->changer->wall_ms);
     uint64_t key_ms = present.since == LIFETIME_EXPIRED ? UINT64_MAX : present.ends_ms;
-    key_end_collect (local, &ends);
+    key_expiry_collect (local, &ends);
     for (size_t i = 0; i < local->siblings.count; i++) {
         const sibling_t *sibling = &local->siblings.items[i];
         step_t *put = s_find (self, sibling->field, EDIT_PUT);
         uint64_t ends_ms = sibling->ends > 0 ? sibling->ends : UINT64_MAX;
         if (put != NULL && !(sibling->flags & (SIBLING_DELETED | SIBLING_SHARE)) &&
-            key_end_expiry (&ends, sibling) > self->changer->wall_ms && ends_ms > put->present_ms)
+            key_expiry_visible_until (&ends, sibling) > self->changer->wall_ms &&
+            ends_ms > put->present_ms)
             put->present_ms = ends_ms;
     }
     for (step_t *step = self->steps; step < self->steps + self->count; step++)
@@ -239,8 +240,8 @@ static void s_take_shares (applying_t *self, sibling_list_t *siblings)
             continue;
         add->met = true;
         if (lifetime_continues (self->changer->writer, share) &&
-            share_take (share, &add->edit.amount)) {
-            add->origin = share_origin (share);
+            counter_share_take (share, &add->edit.amount)) {
+            add->origin = counter_share_origin (share);
             share->dot.counter = 0;
         }
     }
@@ -263,7 +264,7 @@ static bool s_make (const applying_t *self, const step_t *step, sibling_list_t *
         addition_t total = {s_dot (self), self->changer->hlc, edit->field, edit->amount,
                             self->changer->writer};
         siblings->items[siblings->count++] =
-            share_make (&total, step->origin.actor != 0 ? step->origin : total.dot);
+            counter_share_make (&total, step->origin.actor != 0 ? step->origin : total.dot);
         return total.amount <= LIMIT_COUNT_MOST && total.amount >= -LIMIT_COUNT_MOST;
     }
     write_t write = s_write (self, edit);
@@ -303,7 +304,7 @@ bool changes_apply (const changes_t *changes, const changer_t *changer, const ob
     for (size_t i = 0; i < self.count && fits; i++)
         fits = s_make (&self, &self.steps[i], siblings);
     if (self.ends > 0) {
-        sibling_t end = key_end_make (s_dot (&self), s_expiry_hlc (&self), self.ends);
+        sibling_t end = key_expiry_make (s_dot (&self), s_expiry_hlc (&self), self.ends);
         if (changer->writer != NULL)
             end.note =
                 changer->writer->seen.since < end.hlc ? changer->writer->seen.since : end.hlc;
@@ -313,7 +314,8 @@ bool changes_apply (const changes_t *changes, const changer_t *changer, const ob
     if (siblings->count > kept)
         context_add (&result->context, siblings->items[siblings->count - 1].dot);
     object_sort (siblings);
-    mark_leave (result, &(marking_t){changer->shares, s_goes, &self, changer->dots, changer->hlc});
+    counter_mark_leave (result,
+                        &(marking_t){changer->shares, s_goes, &self, changer->dots, changer->hlc});
     free (self.steps);
     return fits;
 }

@@ -1,8 +1,8 @@
 /*  changes.h - one write with several changes of a key: puts, deletes, adds and the key's end.
  *
  *  The changes make one new state. Replicas exchange whole states, so a reader sees all of them or
- *  none. Each *edit* follows the rule of its single write (object.h, share.h), but the state is
- *  passed over once for all of them. The key's own value always counts as a field.
+ *  none. Each *edit* follows the rule of its single write (object.h, counter_share.h), but the
+ *  state is passed over once for all of them. The key's own value always counts as a field.
  */
 #ifndef CARTWHEEL_CHANGES_H
 #define CARTWHEEL_CHANGES_H
@@ -29,7 +29,7 @@ bool changes_are_in (const changes_t *self, const object_t *object, bytes_t put_
 /*  How a home carries changes out. */
 typedef struct {
     const context_t *context; /* the versions that the client has seen */
-    bytes_t shares;           /* that its context carries (mark.h) */
+    bytes_t shares;           /* that its context carries (counter_mark.h) */
     bytes_t put_id;           /* 16 bytes */
     uint64_t spared_hlc;      /* as in write_t */
     dot_source_t dots;

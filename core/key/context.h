@@ -87,7 +87,7 @@ typedef struct {
     uint64_t hlc;    /* the newest hybrid clock */
     uint64_t hidden; /* the latest expiry of values hidden from the client; ms since 1970 */
     bool fields;     /* the key has fields */
-    bytes_t shares;  /* that were read (mark.h); a view into the blob */
+    bytes_t shares;  /* that were read (counter_mark.h); a view into the blob */
     bool over;       /* lifetime_is_void held, so a write removes all that is covered. */
     uint64_t ends;   /* of what a get with `times` has shown; 0: none */
     lifetime_t lifetime;

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "key_end.h"
+#include "key_expiry.h"
 #include "messages/memory.h"
 
 typedef struct {
@@ -17,21 +17,21 @@ static bool s_has_expired (const sibling_t *sibling, const void *argument)
 {
     const splitting_t *self = argument;
     if (sibling->flags & SIBLING_END)
-        return key_end_read (self->ends.items[0]) <= self->wall_ms;
+        return key_expiry_read (self->ends.items[0]) <= self->wall_ms;
     return !(sibling->flags & SIBLING_DELETED) &&
-           key_end_of (&self->ends, sibling) <= self->wall_ms;
+           key_expiry_of (&self->ends, sibling) <= self->wall_ms;
 }
 
 void expired_part_split (const object_t *object, uint64_t wall_ms, get_reply_t *got)
 {
-    if (!key_end_any (object) || key_end_is_single (object)) {
+    if (!key_expiry_any (object) || key_expiry_is_single (object)) {
         GIVE (get_reply, got, object, object_encode (object));
         return;
     }
     splitting_t self = {.wall_ms = wall_ms};
     object_t left, ended = {.context = object->context};
-    key_end_collect (object, &self.ends);
-    key_end_drop (object, s_has_expired, &self, &left);
+    key_expiry_collect (object, &self.ends);
+    key_expiry_drop (object, s_has_expired, &self, &left);
     ended.siblings.items = memory_new (object->siblings.count, sizeof (sibling_t));
     for (size_t i = 0; i < object->siblings.count; i++)
         if (s_has_expired (&object->siblings.items[i], &self))

@@ -1,7 +1,7 @@
 /*  import_fold.c - see import_fold.h. */
 #include "import_fold.h"
 
-#include "fold.h"
+#include "counter_fold.h"
 
 #define FOLDED (SIBLING_FOLD | SIBLING_SHARE)
 #define OF_A_COUNT (SIBLING_FOLD | SIBLING_SHARE | SIBLING_MARK)
@@ -20,7 +20,7 @@ const sibling_t *import_fold_find (const object_t *field, const sibling_t *fold)
 static bool s_names (const sibling_t *fold, uint64_t actor)
 {
     dot_t part;
-    for (size_t i = 0; fold_part (fold, i, &part); i++)
+    for (size_t i = 0; counter_fold_part (fold, i, &part); i++)
         if (part.actor == actor)
             return true;
     return false;
@@ -31,8 +31,8 @@ static bool s_has_origin (const object_t *side, unsigned flags, const sibling_t 
 {
     for (size_t i = 0; i < side->siblings.count; i++)
         if (side->siblings.items[i].flags == flags &&
-            context_compare_dots (share_origin (&side->siblings.items[i]), share_origin (share)) ==
-                0)
+            context_compare_dots (counter_share_origin (&side->siblings.items[i]),
+                                  counter_share_origin (share)) == 0)
             return true;
     return false;
 }
@@ -88,7 +88,7 @@ static bool s_may_hold (const object_t *present, const object_t *filed, const si
         const sibling_t *share = &present->siblings.items[i];
         if (share->flags != SIBLING_SHARE || object_covers (&filed->context, share))
             continue;
-        dot_t origin = share_origin (share);
+        dot_t origin = counter_share_origin (share);
         bool separate = s_has_origin (filed, SIBLING_SHARE, share);
         if (!separate && (share->hlc < fold->hlc || s_names (fold, origin.actor) ||
                           (origin.counter > 0 && context_covers (&filed->context, origin))))
@@ -123,20 +123,20 @@ static bool s_settle (const object_t *present, object_t *filed)
     return lost;
 }
 
-void import_fold_settle (const draft_t *present, object_t *filed, import_fold_lost_fn *lost,
+void import_fold_settle (const state_draft_t *present, object_t *filed, import_fold_lost_fn *lost,
                          void *argument)
 {
     if (!object_has (filed, SIBLING_SHARE) ||
         (!object_has (present->base, SIBLING_FOLD) && !object_has (filed, SIBLING_FOLD)))
         return;
-    draft_t sorted;
-    draft_init (&sorted, filed, present->limits, 0);
+    state_draft_t sorted;
+    state_draft_init (&sorted, filed, present->limits, 0);
     filed->siblings.count = 0;
     for (size_t i = 0; i < sorted.sorted.count;) {
         bytes_t name = sorted.sorted.items[i].field;
         object_t here = {.context = present->base->context,
-                         .siblings = draft_field (present, name).siblings};
-        sibling_list_t versions = draft_field (&sorted, name).siblings;
+                         .siblings = state_draft_field (present, name).siblings};
+        sibling_list_t versions = state_draft_field (&sorted, name).siblings;
         object_t there = {
             .context = filed->context,
             .siblings = {filed->siblings.items + filed->siblings.count, versions.count}};
@@ -150,6 +150,6 @@ void import_fold_settle (const draft_t *present, object_t *filed, import_fold_lo
                 filed->siblings.items[filed->siblings.count++] = there.siblings.items[k];
         i += versions.count;
     }
-    draft_clear (&sorted);
+    state_draft_clear (&sorted);
     object_sort (&filed->siblings);
 }

@@ -3,14 +3,14 @@
 
 #include <stdlib.h>
 
-#include "values.h"
+#include "view.h"
 #include "core/hlc.h"
-#include "key_end.h"
-#include "mark.h"
-#include "import_end.h"
+#include "key_expiry.h"
+#include "counter_mark.h"
+#include "import_expiry.h"
 #include "import_fold.h"
 #include "messages/memory.h"
-#include "span.h"
+#include "counter_span.h"
 
 #define VALUE_FLAGS (SIBLING_LATEST | SIBLING_RENEWED) /* a version with any other is no value */
 #define TAG_STEP (1ull << 32) /* between the actors of a field's restored shares */
@@ -36,9 +36,9 @@ static const char s_unclear[] =
 typedef struct {
     import_rules_t rules;
     bool versioned; /* the file has versions */
-    draft_t present;
-    draft_t filed;
-    draft_t next;                           /* begins as the merge of the two */
+    state_draft_t present;
+    state_draft_t filed;
+    state_draft_t next;                     /* begins as the merge of the two */
     uint64_t present_ms, filed_ms, next_ms; /* the end of the key in each */
     import_plan_t *plan;
 } planner_t;
@@ -56,7 +56,7 @@ void import_plan_clear (import_plan_t *self)
     for (size_t i = 0; i < self->losses_count; i++)
         bytes_clear (&self->losses[i].field);
     free (self->losses);
-    draft_parts_clear (&self->parts);
+    state_draft_parts_clear (&self->parts);
     *self = (import_plan_t){0};
 }
 
@@ -74,7 +74,7 @@ static void s_lose (import_plan_t *self, bytes_t field, status_t status, const c
 /*  Whether the cluster's limits allow one more version. If not, notes the loss. */
 static bool s_has_room (planner_t *self, bytes_t field, size_t siblings, uint64_t bytes)
 {
-    status_t status = draft_check (&self->next, field, siblings, bytes);
+    status_t status = state_draft_check (&self->next, field, siblings, bytes);
     if (status != STATUS_OK)
         s_lose (self->plan, field, status, status == STATUS_TOO_LARGE ? s_wide : s_crowded);
     return status == STATUS_OK;
@@ -131,7 +131,7 @@ static bool s_add_value (planner_t *self, sides_t *field, const sibling_t *filed
 {
     const sibling_t *latest = s_find_latest (&field->merged);
     object_t rival = {.siblings = {.items = (sibling_t *) latest, .count = latest != NULL}};
-    if (!extended && !values_none (&rival, NULL, self->rules.wall_ms)) {
+    if (!extended && !view_is_empty (&rival, NULL, self->rules.wall_ms)) {
         self->plan->newer = true;
         return false;
     }
@@ -151,9 +151,9 @@ static bool s_add_value (planner_t *self, sides_t *field, const sibling_t *filed
         version.ends = 0;
     if (latest) { /* the least time that wins, so that a client's write meanwhile stays */
         version.hlc = hlc_next (0, latest->hlc);
-        draft_drop (&self->next, latest);
+        state_draft_drop (&self->next, latest);
     }
-    draft_add (&self->next, version);
+    state_draft_add (&self->next, version);
     field->siblings++;
     return true;
 }
@@ -161,7 +161,7 @@ static bool s_add_value (planner_t *self, sides_t *field, const sibling_t *filed
 /*  When a side's value ends, by its own end or the key's. */
 static uint64_t s_end (const object_t *side, bytes_t field, bytes_t value, uint64_t key_ms)
 {
-    uint64_t end_ms = values_end (side, field, value);
+    uint64_t end_ms = view_value_expiry (side, field, value);
     return end_ms < key_ms ? end_ms : key_ms;
 }
 
@@ -192,7 +192,7 @@ static void s_plan_value (planner_t *self, sides_t *field, bytes_t value)
 static bool s_has_origin (const sibling_t *version, dot_t origin)
 {
     return version->flags == SIBLING_SHARE &&
-           context_compare_dots (share_origin (version), origin) == 0;
+           context_compare_dots (counter_share_origin (version), origin) == 0;
 }
 
 /*  Whether the field has this share, under whatever dot. */
@@ -200,7 +200,7 @@ static bool s_has_share (const object_t *field, const sibling_t *share)
 {
     for (size_t i = 0; i < field->siblings.count; i++)
         if (field->siblings.items[i].hlc == share->hlc &&
-            s_has_origin (&field->siblings.items[i], share_origin (share)))
+            s_has_origin (&field->siblings.items[i], counter_share_origin (share)))
             return true;
     return false;
 }
@@ -209,7 +209,7 @@ static bool s_has_share (const object_t *field, const sibling_t *share)
  *  same origin. If a side holds two of them, the later one began after the other's delete. */
 static bool s_overlap (const sides_t *field, const sibling_t *share, const sibling_t *other)
 {
-    dot_t origin = share_origin (share);
+    dot_t origin = counter_share_origin (share);
     if (!s_has_origin (other, origin))
         return false;
     return origin.counter > 0 || share->hlc == other->hlc ||
@@ -234,76 +234,78 @@ static const sibling_t *s_find_share (const sides_t *field, const object_t *side
 static bool s_is_unclear (const sibling_t *share, const sibling_t *later)
 {
     int64_t before = 0, after = 0;
-    share_take (share, &before);
-    share_take (later, &after);
-    return share_origin (share).counter == 0 && later->hlc > share->hlc &&
+    counter_share_take (share, &before);
+    counter_share_take (later, &after);
+    return counter_share_origin (share).counter == 0 && later->hlc > share->hlc &&
            (before > 0 ? after < before : before < 0 && after > before);
 }
 
 /*  The spans that one side has of a share's adds. */
-static spans_t s_spans (const sides_t *field, const object_t *side, const sibling_t *share)
+static counter_spans_t s_spans (const sides_t *field, const object_t *side, const sibling_t *share)
 {
-    spans_t spans = {0};
+    counter_spans_t spans = {0};
     const sibling_t *latest = s_find_share (field, side, share);
     for (size_t i = 0; latest && i < side->siblings.count; i++) {
         const sibling_t *other = &side->siblings.items[i];
         if (!s_overlap (field, latest, other))
             continue;
-        span_t span = span_of (side, other);
-        span.growing = side == &field->merged && other->dot.actor == share_origin (share).actor;
-        spans_add (&spans, span);
+        counter_span_t span = counter_span_of (side, other);
+        span.growing =
+            side == &field->merged && other->dot.actor == counter_share_origin (share).actor;
+        counter_spans_add (&spans, span);
     }
     return spans;
 }
 
 /*  Adds the spans that have an add in common with `others`; NULL: all. */
-static void s_want (spans_t *wanted, const spans_t *spans, const spans_t *others)
+static void s_want (counter_spans_t *wanted, const counter_spans_t *spans,
+                    const counter_spans_t *others)
 {
     for (size_t i = 0; i < spans->count; i++)
-        if (!others || spans_meet (others, &spans->items[i]))
-            spans_add (wanted, spans->items[i]);
+        if (!others || counter_spans_meet (others, &spans->items[i]))
+            counter_spans_add (wanted, spans->items[i]);
 }
 
-static void s_add_span (planner_t *self, sides_t *field, const span_t *span)
+static void s_add_span (planner_t *self, sides_t *field, const counter_span_t *span)
 {
-    dot_t origin = share_origin (span->share);
+    dot_t origin = counter_share_origin (span->share);
     uint64_t tag = origin.actor + ++field->restored * TAG_STEP;
     addition_t total = {.dot = {tag, origin.counter > 0 ? span->to.at : 0},
                         .hlc = span->share->hlc,
                         .field = field->name,
                         .amount = (int64_t) (span->to.sum - span->from.sum)};
-    sibling_t share = share_make (&total, origin);
+    sibling_t share = counter_share_make (&total, origin);
     share.note = span->share->note;
-    draft_add (&self->next, share);
+    state_draft_add (&self->next, share);
     read_share_t before = {
         .dot = {tag, span->from.at}, .sum = (int64_t) span->from.sum, .field = field->name};
     if (span->from.at > 0)
-        draft_add (&self->next, mark_make (&before, (dot_t){0}, total.hlc));
+        state_draft_add (&self->next, counter_mark_make (&before, (dot_t){0}, total.hlc));
 }
 
 /*  Changes the shares of the merge into the wanted ones. */
-static void s_set_spans (planner_t *self, sides_t *field, const spans_t *merged,
-                         const spans_t *wanted)
+static void s_set_spans (planner_t *self, sides_t *field, const counter_spans_t *merged,
+                         const counter_spans_t *wanted)
 {
     for (size_t i = 0; i < merged->count; i++) {
-        const span_t *span = &merged->items[i];
-        if (spans_find (wanted, span) && spans_find (merged, span) == span)
+        const counter_span_t *span = &merged->items[i];
+        if (counter_spans_find (wanted, span) && counter_spans_find (merged, span) == span)
             continue;
-        draft_drop (&self->next, span->share);
+        state_draft_drop (&self->next, span->share);
         if (span->note)
-            draft_drop (&self->next, span->note);
+            state_draft_drop (&self->next, span->note);
     }
     for (size_t i = 0; i < wanted->count; i++)
-        if (!spans_find (merged, &wanted->items[i]))
+        if (!counter_spans_find (merged, &wanted->items[i]))
             s_add_span (self, field, &wanted->items[i]);
 }
 
 /*  Decides on the file's shares that overlap with this one. Returns whether the count gains. */
 static bool s_plan_share (planner_t *self, sides_t *field, const sibling_t *share)
 {
-    spans_t present = s_spans (field, &field->present, share);
-    spans_t filed = s_spans (field, &field->filed, share);
-    spans_t merged = s_spans (field, &field->merged, share), wanted = {0};
+    counter_spans_t present = s_spans (field, &field->present, share);
+    counter_spans_t filed = s_spans (field, &field->filed, share);
+    counter_spans_t merged = s_spans (field, &field->merged, share), wanted = {0};
     bool revive = self->rules.revive, gains = false;
     s_want (&wanted, &merged, NULL);
     if (revive || merged.count == 0)
@@ -313,12 +315,12 @@ static bool s_plan_share (planner_t *self, sides_t *field, const sibling_t *shar
     else if (revive && s_is_unclear (share, merged.items[0].share))
         s_lose (self->plan, field->name, STATUS_OK, s_unclear);
     /* A share that was restored under a new dot may meet the original, or another such copy. */
-    spans_trim (&wanted);
-    self->plan->newer |= !spans_cover (&wanted, &filed);
+    counter_spans_trim (&wanted);
+    self->plan->newer |= !counter_spans_cover (&wanted, &filed);
     /* Only the number of fields limits an add. */
     if (wanted.count > 0 && s_has_room (self, field->name, 0, 0)) {
         s_set_spans (self, field, &merged, &wanted);
-        gains = !spans_cover (&present, &wanted);
+        gains = !counter_spans_cover (&present, &wanted);
     }
     free (present.items);
     free (filed.items);
@@ -335,7 +337,7 @@ static bool s_plan_fold (planner_t *self, const sides_t *field, const sibling_t 
     for (size_t i = 0; merged && i < field->merged.siblings.count; i++) {
         const sibling_t *copy = &field->merged.siblings.items[i];
         if (copy != merged && copy->flags == fold->flags && bytes_equal (copy->value, fold->value))
-            draft_drop (&self->next, copy);
+            state_draft_drop (&self->next, copy);
     }
     if (merged)
         return !present;
@@ -344,7 +346,7 @@ static bool s_plan_fold (planner_t *self, const sides_t *field, const sibling_t 
         return false;
     sibling_t version = object_lend (fold);
     version.dot = (dot_t){0};
-    draft_add (&self->next, version);
+    state_draft_add (&self->next, version);
     return !present;
 }
 
@@ -373,12 +375,12 @@ static void s_plan_fields (planner_t *self)
     for (size_t i = 0; i < self->filed.sorted.count;) {
         bytes_t name = self->filed.sorted.items[i].field;
         sides_t field = {.name = name,
-                         .present = draft_field (&self->present, name),
-                         .filed = draft_field (&self->filed, name),
-                         .merged = draft_field (&self->next, name)};
+                         .present = state_draft_field (&self->present, name),
+                         .filed = state_draft_field (&self->filed, name),
+                         .merged = state_draft_field (&self->next, name)};
         field.siblings = object_versions (&field.merged, name);
         value_list_t values = {0};
-        values_show (&field.filed, name, self->rules.wall_ms, &values);
+        view_values (&field.filed, name, self->rules.wall_ms, &values);
         for (size_t k = 0; k < values.count; k++)
             s_plan_value (self, &field, values.items[k].bytes);
         free (values.items);
@@ -396,7 +398,7 @@ static void s_leave_out_large (planner_t *self, const object_t *present, object_
     object_t whole; /* `ends` points into this copy, because the loop overwrites `filed`. */
     key_expiries_t ends;
     object_merge (filed, &(object_t){0}, &whole);
-    key_end_collect (&whole, &ends);
+    key_expiry_collect (&whole, &ends);
     for (size_t i = 0; i < filed->siblings.count; i++) {
         sibling_t version = filed->siblings.items[i];
         if (version.value.size <= self->rules.limits.value_bytes || !self->versioned ||
@@ -404,7 +406,7 @@ static void s_leave_out_large (planner_t *self, const object_t *present, object_
             filed->siblings.items[kept++] = version;
             continue;
         }
-        if (key_end_expiry (&ends, &version) <= self->rules.wall_ms)
+        if (key_expiry_visible_until (&ends, &version) <= self->rules.wall_ms)
             continue;
         s_lose (self->plan, version.field, STATUS_TOO_LARGE, s_large);
         context_except_in (&filed->context, version.field, version.dot);
@@ -424,16 +426,16 @@ static bool s_is_obsolete (const planner_t *self, const sibling_t *version)
 {
     const object_t *filed = self->filed.base;
     if (version->flags & SIBLING_DAMAGED)
-        return !values_none (filed, NULL, self->rules.wall_ms);
+        return !view_is_empty (filed, NULL, self->rules.wall_ms);
     if (version->flags & ~VALUE_FLAGS)
         return false;
-    object_t field = draft_field (&self->filed, version->field);
-    object_t present = draft_field (&self->present, version->field);
+    object_t field = state_draft_field (&self->filed, version->field);
+    object_t present = state_draft_field (&self->present, version->field);
     dot_t named = context_id_as_dot (version->put_id);
     if (version->flags & SIBLING_LATEST)
         return named.counter > 0 && context_covers_in (&filed->context, version->field, named) &&
                !s_find_dot (&field, named) &&
-               values_end (&field, version->field, version->value) <= self->rules.wall_ms;
+               view_value_expiry (&field, version->field, version->value) <= self->rules.wall_ms;
     /* If the extended version is gone already, the file may be older than the extension. */
     for (size_t i = 0; version && i < present.siblings.count; i++) {
         if (context_covers_in (&filed->context, version->field, version->dot))
@@ -469,27 +471,27 @@ static void s_adapt (const object_t *present, object_t *filed)
     }
 }
 
-static void s_begin (const planner_t *self, draft_t *draft, const object_t *base)
+static void s_begin (const planner_t *self, state_draft_t *draft, const object_t *base)
 {
-    draft_init (draft, base, self->rules.limits, self->rules.wall_ms);
+    state_draft_init (draft, base, self->rules.limits, self->rules.wall_ms);
 }
 
 static void s_plan (planner_t *self, const object_t *present, object_t *filed)
 {
     uint64_t wall_ms = self->rules.wall_ms;
     object_t settled_present, settled_filed, merged, base;
-    import_end_t sides;
+    import_expiry_t sides;
     s_adapt (present, filed);
     s_leave_out_large (self, present, filed);
-    import_end_init (&sides, present, filed, self->rules.lifetimes, wall_ms);
-    import_end_settle (&sides, &sides.present, &settled_present);
-    import_end_settle (&sides, &sides.filed, &settled_filed);
+    import_expiry_init (&sides, present, filed, self->rules.lifetimes, wall_ms);
+    import_expiry_settle (&sides, &sides.present, &settled_present);
+    import_expiry_settle (&sides, &sides.filed, &settled_filed);
     s_begin (self, &self->present, &settled_present);
     import_fold_settle (&self->present, &settled_filed, s_lose_folded, self->plan);
     s_begin (self, &self->filed, &settled_filed);
     s_merge (self, &merged);
     s_begin (self, &self->next, &merged);
-    const import_side_t *chosen = import_end_choose (&sides, &merged, self->rules.revive);
+    const import_side_t *chosen = import_expiry_choose (&sides, &merged, self->rules.revive);
     self->present_ms = sides.present.expiry_ms;
     self->filed_ms = sides.filed.expiry_ms;
     self->next_ms = chosen->expiry_ms;
@@ -498,17 +500,17 @@ static void s_plan (planner_t *self, const object_t *present, object_t *filed)
     if (sides.filed.uneven && !sides.notes)
         s_lose (self->plan, bytes_view (NULL, 0), STATUS_OK, s_uneven);
     self->plan->deletes = self->present_ms > 0 && self->next.added.count == 0 &&
-                          !import_end_has_content (&merged, NULL, wall_ms);
-    import_end_finish (&sides, chosen, &self->next, &base);
-    if (draft_finish (&self->next, present, &self->plan->parts) != 0) {
+                          !import_expiry_has_content (&merged, NULL, wall_ms);
+    import_expiry_finish (&sides, chosen, &self->next, &base);
+    if (state_draft_finish (&self->next, present, &self->plan->parts) != 0) {
         s_lose (self->plan, bytes_view (NULL, 0), STATUS_TOO_LARGE, s_huge);
         self->plan->gained = 0;
     }
-    draft_clear (&self->next);
-    draft_clear (&self->filed);
-    draft_clear (&self->present);
+    state_draft_clear (&self->next);
+    state_draft_clear (&self->filed);
+    state_draft_clear (&self->present);
     object_clear (&base);
-    import_end_clear (&sides);
+    import_expiry_clear (&sides);
     object_clear (&merged);
     object_clear (&settled_filed);
     object_clear (&settled_present);
@@ -538,7 +540,7 @@ int import_plan_make (bytes_t state, const value_list_t *values, bytes_t present
         self.rules.revive = rules.revive || now.context.vv.count == 0;
     }
     if (rc == 0 && !rules.changes &&
-        (object_has (&filed, SIBLINGS_OF_CHANGES) || key_end_any (&filed)))
+        (object_has (&filed, SIBLINGS_OF_CHANGES) || key_expiry_any (&filed)))
         s_lose (result, bytes_view (NULL, 0), STATUS_UNAVAILABLE, s_old);
     else if (rc == 0)
         s_plan (&self, &now, &filed);

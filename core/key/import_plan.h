@@ -3,7 +3,8 @@
  *
  *  The two states are merged as replicas merge them. The merge may drop a value or count of the
  *  file. That one gets a new version with `revive`, and in any case if both sides hold it.
- *  span.h tells which adds of a count are missing, and import_end.h decides on the key's end.
+ *  counter_span.h tells which adds of a count are missing, and import_expiry.h decides on the key's
+ *  end.
  *
  *  A version that only gives a value its later end is an *extension*. Its put_id is the dot of the
  *  version that it extends. It goes when an import removes that one, so the files of
@@ -12,14 +13,14 @@
 #ifndef CARTWHEEL_IMPORT_PLAN_H
 #define CARTWHEEL_IMPORT_PLAN_H
 
-#include "draft.h"
+#include "state_draft.h"
 
 typedef struct {
     bool revive;    /* replaced and deleted values come back */
     bool changes;   /* all members know ends and marks; one of 0.4.0 would drop them */
-    bool lifetimes; /* All members are known to store `sibling_t.note` (core/key/key_end.h). */
+    bool lifetimes; /* All members are known to store `sibling_t.note` (core/key/key_expiry.h). */
     uint64_t wall_ms;
-    draft_limits_t limits;
+    state_draft_limits_t limits;
 } import_rules_t;
 
 /*  A value or count of the file that cannot be restored. */
@@ -30,7 +31,7 @@ typedef struct {
 } import_loss_t;
 
 typedef struct {
-    draft_parts_t parts;
+    state_draft_parts_t parts;
     import_loss_t *losses; /* owned */
     size_t losses_count;
     uint64_t gained; /* values and counts that are new, or last longer */

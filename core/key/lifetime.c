@@ -8,13 +8,13 @@ lifetime_t lifetime_view (const object_t *object, uint64_t time_ms)
     key_expiries_t ends;
     lifetime_t alive = {.since = LIFETIME_EXPIRED},
                ended = {.ends_ms = 1, .since = LIFETIME_EXPIRED};
-    key_end_collect (object, &ends);
+    key_expiry_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
         bool is_expiry = sibling->flags & SIBLING_END;
         if (!is_expiry && (sibling->flags & SIBLING_DELETED))
             continue;
-        uint64_t its_ms = is_expiry ? key_end_read (sibling) : key_end_of (&ends, sibling);
+        uint64_t its_ms = is_expiry ? key_expiry_read (sibling) : key_expiry_of (&ends, sibling);
         if (its_ms <= time_ms)
             ended.ends_ms = its_ms > ended.ends_ms ? its_ms : ended.ends_ms;
         else if (!is_expiry && (sibling->ends == 0 || sibling->ends > time_ms)) {
@@ -23,7 +23,7 @@ lifetime_t lifetime_view (const object_t *object, uint64_t time_ms)
         }
     }
     /* A new expiry time replaces those that have not passed, so it inherits their `since`. */
-    for (size_t i = 0; i < ends.count && key_end_read (ends.items[i]) > time_ms; i++)
+    for (size_t i = 0; i < ends.count && key_expiry_read (ends.items[i]) > time_ms; i++)
         alive.since = ends.items[i]->note < alive.since ? ends.items[i]->note : alive.since;
     return alive.ends_ms > 0 ? alive : ended;
 }
@@ -31,8 +31,8 @@ lifetime_t lifetime_view (const object_t *object, uint64_t time_ms)
 /*  Returns the time of the newest expiry version, or UINT64_MAX. */
 static uint64_t s_newest_ms (const object_t *object)
 {
-    const sibling_t *newest = key_end_find (object);
-    return newest != NULL ? key_end_read (newest) : UINT64_MAX;
+    const sibling_t *newest = key_expiry_find (object);
+    return newest != NULL ? key_expiry_read (newest) : UINT64_MAX;
 }
 
 bool lifetime_is_void (const object_t *object, uint64_t time_ms, bool capable)
@@ -40,7 +40,7 @@ bool lifetime_is_void (const object_t *object, uint64_t time_ms, bool capable)
     uint64_t newest_ms = s_newest_ms (object);
     if (newest_ms <= time_ms)
         return !capable;
-    return newest_ms < UINT64_MAX && key_end_last (object, NULL) <= time_ms;
+    return newest_ms < UINT64_MAX && key_expiry_last (object, NULL) <= time_ms;
 }
 
 bool lifetime_has_fields (const object_t *object, const context_t *seen, uint64_t time_ms)
@@ -50,12 +50,12 @@ bool lifetime_has_fields (const object_t *object, const context_t *seen, uint64_
     uint64_t newest_ms = s_newest_ms (object);
     bool running = newest_ms > time_ms && newest_ms < UINT64_MAX;
     key_expiries_t ends;
-    key_end_collect (object, &ends);
+    key_expiry_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
         if (sibling->field.size > 0 && !(sibling->flags & SIBLING_DELETED) &&
             (seen == NULL || !object_covers (seen, sibling)) &&
-            (!running || key_end_of (&ends, sibling) > time_ms))
+            (!running || key_expiry_of (&ends, sibling) > time_ms))
             return true;
     }
     return false;
@@ -67,7 +67,7 @@ static bool s_knows_expiries (const object_t *local, const context_t *context)
 {
     key_expiries_t ends;
     bool known = context->vv.count + context->scopes.count > 0;
-    key_end_collect (local, &ends);
+    key_expiry_collect (local, &ends);
     for (size_t i = 0; i < ends.count && known; i++)
         known = context_reach (context, ends.items[i]->dot.actor) >= ends.items[i]->dot.counter;
     return known;
@@ -92,7 +92,7 @@ bool lifetime_includes (const key_writer_t *writer, const sibling_t *version)
 {
     lifetime_t seen = writer->seen;
     uint64_t since = seen.since == LIFETIME_EXPIRED ? hlc_at (seen.ends_ms, 0) : seen.since;
-    return version->hlc >= since && key_end_of (&writer->ends, version) > writer->time_ms;
+    return version->hlc >= since && key_expiry_of (&writer->ends, version) > writer->time_ms;
 }
 
 bool lifetime_continues (const key_writer_t *writer, const sibling_t *share)
@@ -103,7 +103,7 @@ bool lifetime_continues (const key_writer_t *writer, const sibling_t *share)
 
 bool lifetime_replaces (const key_writer_t *writer, const sibling_t *end)
 {
-    return writer == NULL || key_end_read (end) > writer->time_ms ||
+    return writer == NULL || key_expiry_read (end) > writer->time_ms ||
            (writer->ends.count == KEY_EXPIRIES_COUNT &&
             end->hlc <= writer->ends.items[KEY_EXPIRIES_COUNT - 1]->hlc);
 }
@@ -114,13 +114,13 @@ bool lifetime_is_outlived (const sibling_t *sibling, const void *writer)
     if (self->ends.count == 0)
         return false;
     const sibling_t *newest = self->ends.items[0];
-    uint64_t newest_ms = key_end_read (newest);
+    uint64_t newest_ms = key_expiry_read (newest);
     /* If the writer has seen older versions alive, the home has missed a renewal. */
     if (newest_ms > self->time_ms || newest_ms > self->seen.since >> 16)
         return false;
     if (sibling->flags & SIBLING_END)
         return context_compare_dots (sibling->dot, newest->dot) != 0;
-    uint64_t its_ms = key_end_of (&self->ends, sibling);
+    uint64_t its_ms = key_expiry_of (&self->ends, sibling);
     return !(sibling->flags & SIBLING_DELETED) && sibling->hlc < newest->note &&
            its_ms <= newest->hlc >> 16 && its_ms <= self->time_ms;
 }
@@ -128,15 +128,15 @@ bool lifetime_is_outlived (const sibling_t *sibling, const void *writer)
 void lifetime_hand_down (const key_writer_t *writer, bool renews, object_t *result)
 {
     key_expiries_t left;
-    key_end_collect (result, &left);
+    key_expiry_collect (result, &left);
     for (size_t i = 0; writer->ends.count > 0 && i < result->siblings.count; i++) {
         sibling_t *version = &result->siblings.items[i];
         if ((version->flags & SIBLING_DELETED) || version->hlc > writer->ends.items[0]->hlc)
             continue;
-        uint64_t before_ms = key_end_of (&writer->ends, version);
+        uint64_t before_ms = key_expiry_of (&writer->ends, version);
         /* A note can only be raised, because a merge prefers the greater one. */
         if (before_ms > version->note && !(renews && before_ms > writer->time_ms) &&
-            before_ms != key_end_of (&left, version))
+            before_ms != key_expiry_of (&left, version))
             version->note = before_ms;
     }
 }

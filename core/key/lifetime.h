@@ -1,5 +1,5 @@
-/*  lifetime.h - how a write treats the expiry time of its key. key_end.h has the reader's part, and
- *  docs/algorithms.md the rules and their reasons.
+/*  lifetime.h - how a write treats the expiry time of its key. key_expiry.h has the reader's part,
+ *  and docs/algorithms.md the rules and their reasons.
  *
  *  A writer acts on the key's lifetime as it has seen it (lifetime_t). That view comes from the
  *  client's context, or else from the home's state. Either may have missed a renewal. So a write to
@@ -10,7 +10,7 @@
 #ifndef CARTWHEEL_LIFETIME_H
 #define CARTWHEEL_LIFETIME_H
 
-#include "key_end.h"
+#include "key_expiry.h"
 
 /*  Returns the lifetime that a reader of the state sees at `time_ms`. */
 lifetime_t lifetime_view (const object_t *object, uint64_t time_ms);

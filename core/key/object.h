@@ -64,18 +64,19 @@ static inline const sibling_t *object_at (const object_t *object, dot_t dot)
 }
 
 /*  sibling_t.flags */
-#define SIBLING_LATEST 1u   /* of all siblings with this flag only the newest stays */
-#define SIBLING_DELETED 2u  /* no value: a delete under that policy, or an expired value */
-#define SIBLING_DAMAGED 4u  /* stands for an unreadable record (object_make_damaged) */
-#define SIBLING_SHARE 8u    /* one actor's part of a count (share.h) */
-#define SHARE_BYTES 8u      /* of its value: a signed integer, big-endian */
-#define SIBLING_MARK 16u    /* with DELETED: the part of a share that was removed (mark.h) */
-#define MARK_BYTES 24u      /* of its value: the share's sum, actor and counter */
-#define SIBLING_END 32u     /* with DELETED: the end of the whole key (key_end.h) */
-#define END_BYTES 8u        /* of its value: ms since 1970, or UINT64_MAX for never */
+#define SIBLING_LATEST 1u  /* of all siblings with this flag only the newest stays */
+#define SIBLING_DELETED 2u /* no value: a delete under that policy, or an expired value */
+#define SIBLING_DAMAGED 4u /* stands for an unreadable record (object_make_damaged) */
+#define SIBLING_SHARE 8u   /* one actor's part of a count (counter_share.h) */
+#define SHARE_BYTES 8u     /* of its value: a signed integer, big-endian */
+#define SIBLING_MARK 16u   /* with DELETED: the part of a share that was removed (counter_mark.h) */
+#define MARK_BYTES 24u     /* of its value: the share's sum, actor and counter */
+#define SIBLING_END 32u    /* with DELETED: the end of the whole key (key_expiry.h) */
+#define END_BYTES 8u       /* of its value: ms since 1970, or UINT64_MAX for never */
 #define SIBLING_RENEWED 64u /* the key's end has replaced the value's own */
-#define SIBLING_FOLD 128u   /* with SHARE: several shares in one; with DELETED: its plan (fold.h) */
-#define FOLD_BYTES 16u      /* of its sum and time, and of each dot after them */
+#define SIBLING_FOLD \
+    128u /* with SHARE: several shares in one; with DELETED: its plan (counter_fold.h) */
+#define FOLD_BYTES 16u /* of its sum and time, and of each dot after them */
 /*  The flags that need CAPABILITY_CHANGES. */
 #define SIBLINGS_OF_CHANGES (SIBLING_MARK | SIBLING_END | SIBLING_RENEWED | SIBLING_FOLD)
 
@@ -149,7 +150,7 @@ typedef struct {
     uint64_t hlc;  /* later than all that the client and this state have seen */
     uint8_t flags; /* of the new sibling */
     uint64_t ends; /* likewise: ms since 1970, or 0 */
-    uint64_t note; /* likewise (key_end.h) */
+    uint64_t note; /* likewise (key_expiry.h) */
     bytes_t field; /* likewise; empty: the key's own value */
     bool fields;   /* the client has seen that the key has fields */
     /* A put replaces unseen equal values only if they are older than this. 0 sets no limit. */

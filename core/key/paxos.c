@@ -2,7 +2,7 @@
 #include "paxos.h"
 
 #include "core/hash.h"
-#include "key_end.h"
+#include "key_expiry.h"
 
 static uint64_t s_digest (uint64_t digest, dot_t dot, uint64_t expires_ms)
 {
@@ -18,13 +18,13 @@ revision_tag_t paxos_tag (const object_t *object, uint64_t key_hash, uint64_t ti
     uint64_t versions = key_hash, marks = 0;
     bool has_counter = false;
     key_expiries_t ends;
-    key_end_collect (object, &ends);
+    key_expiry_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
         if (sibling->flags & SIBLING_MARK) /* A mark changes the value of a counter. */
             marks = s_digest (marks, sibling->dot, 0);
         uint64_t expires_ms =
-            sibling->flags & SIBLING_DELETED ? 0 : key_end_expiry (&ends, sibling);
+            sibling->flags & SIBLING_DELETED ? 0 : key_expiry_visible_until (&ends, sibling);
         if (expires_ms <= time_ms)
             continue;
         versions = s_digest (versions, sibling->dot, expires_ms);

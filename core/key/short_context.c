@@ -1,7 +1,7 @@
 /*  short_context.c - see short_context.h. */
 #include "short_context.h"
 
-#include "mark.h"
+#include "counter_mark.h"
 
 bytes_t short_context_trim (const short_context_t *self)
 {
@@ -21,7 +21,8 @@ bytes_t short_context_trim (const short_context_t *self)
 bytes_t short_context_restore (const short_context_t *self, const object_t *state)
 {
     seen_times_t times = self->times;
-    times.shares = mark_carry (state, NULL); /* A write marks only the shares that it covers. */
+    times.shares =
+        counter_mark_carry (state, NULL); /* A write marks only the shares that it covers. */
     bytes_t sealed = context_seal (&self->context, self->key_hash, times);
     bytes_clear (&times.shares);
     return sealed;

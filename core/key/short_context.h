@@ -8,7 +8,8 @@
 
 #include "object.h"
 
-/*  This placeholder replaces shares (mark.h) that were left out. A write reads it as no shares. */
+/*  This placeholder replaces shares (counter_mark.h) that were left out. A write reads it as no
+ *  shares. */
 #define SHORT_CONTEXT_NO_SHARES "?"
 
 /*  A client's context as context_open gives it. The caller owns the results of all functions. */

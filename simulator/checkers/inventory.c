@@ -5,7 +5,7 @@
 
 #include "core/hash.h"
 #include "core/ring.h"
-#include "core/key/share.h"
+#include "core/key/counter_share.h"
 #include "messages/memory.h"
 #include "store/record.h"
 #include "simulator/names.h"
@@ -21,7 +21,7 @@ static void s_note (const sim_t *sim, inventory_t *self, uint32_t key, const obj
                     bool owned)
 {
     int64_t count;
-    if (share_sum (object, (bytes_t){0}, &count))
+    if (counter_share_sum (object, (bytes_t){0}, &count))
         self->adds[key] |= (uint64_t) count;
     for (size_t i = 0; i < object->siblings.count; i++) {
         uint32_t put = history_put (&sim->history, object->siblings.items[i].value);

@@ -7,7 +7,8 @@
  *  Checker `silence`: if only links fail, the reply says since when a region is out of reach. That
  *  time is no later than its last frame, since `remove` calls the writes from then on unknown.
  *
- *  As in tools/cli/regions.h, a member that knows no replicas of a region makes its lag unknown.
+ *  As in tools/cli/region_report.h, a member that knows no replicas of a region makes its lag
+ *  unknown.
  */
 #ifndef CARTWHEEL_SIM_LAGS_H
 #define CARTWHEEL_SIM_LAGS_H

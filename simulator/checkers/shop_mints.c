@@ -3,7 +3,7 @@
 
 #include "core/key/changes.h"
 #include "core/hash.h"
-#include "core/key/share.h"
+#include "core/key/counter_share.h"
 #include "blind_writes.h"
 #include "excuses.h"
 #include "inventory.h"
@@ -15,8 +15,8 @@ static bool s_has_expired (bytes_t state, uint64_t time_ms)
 {
     object_t object;
     object_decode (state, &object);
-    const sibling_t *expiry = key_end_find (&object);
-    bool expired = expiry != NULL && key_end_read (expiry) <= time_ms;
+    const sibling_t *expiry = key_expiry_find (&object);
+    bool expired = expiry != NULL && key_expiry_read (expiry) <= time_ms;
     object_clear (&object);
     return expired;
 }
@@ -47,12 +47,12 @@ static size_t s_unseen (const sim_t *sim, const node_t *node, const mint_t *mint
         return 0;
     bytes_t all = inventory_merge (sim, names_key_number (sim, mint->key), 1u << node->index);
     object_decode (all, &object);
-    key_end_collect (&object, &expiries);
+    key_expiry_collect (&object, &expiries);
     for (size_t i = 0; i < object.siblings.count; i++) {
         const sibling_t *one = &object.siblings.items[i];
         count += !(one->flags & (SIBLING_DELETED | SIBLING_DAMAGED | SIBLING_LATEST)) &&
                  !bytes_equal (one->put_id, mint->put_id) &&
-                 key_end_expiry (&expiries, one) >= from_ms;
+                 key_expiry_visible_until (&expiries, one) >= from_ms;
     }
     object_clear (&object);
     bytes_clear (&all);
@@ -150,7 +150,7 @@ static void s_check_counts (sim_t *sim, uint32_t key)
     object_decode (all, &object);
     for (uint8_t field = 0; field < NAMES_FIELDS; field++) {
         int64_t count;
-        share_sum (&object, names_field (field), &count);
+        counter_share_sum (&object, names_field (field), &count);
         shop_replies_count (sim, key, field, count);
     }
     object_clear (&object);
@@ -184,7 +184,7 @@ static bool s_times_disagree (const sim_t *sim, const node_t *node, const mint_t
     if (!shop_history_is_skewed (sim, &sim->shop[write->id[0]]) ||
         object_decode (inventory_state (sim, node, mint), &object) != 0)
         return false;
-    bool ahead = key_end_any (&object) && object_hlc (&object) >> 16 > wall_ms;
+    bool ahead = key_expiry_any (&object) && object_hlc (&object) >> 16 > wall_ms;
     object_clear (&object);
     return ahead || (write->key_end.ttl_ms > 0 && write->key_end.at_ms <= wall_ms);
 }
@@ -208,8 +208,8 @@ static bool s_missed_expiry (bytes_t state, const mint_t *mint, uint64_t wall_ms
 {
     object_t object;
     object_decode (state, &object);
-    const sibling_t *expiry = key_end_find (&object);
-    bool missed = expiry != NULL && key_end_read (expiry) <= wall_ms &&
+    const sibling_t *expiry = key_expiry_find (&object);
+    bool missed = expiry != NULL && key_expiry_read (expiry) <= wall_ms &&
                   context_reach (&mint->context, expiry->dot.actor) < expiry->dot.counter;
     object_clear (&object);
     return missed;
@@ -224,14 +224,14 @@ static void s_check_endless (sim_t *sim, uint32_t number)
     key_expiries_t expiries;
     bool persists = false;
     object_decode (all, &object);
-    key_end_collect (&object, &expiries);
+    key_expiry_collect (&object, &expiries);
     for (size_t i = 0; i < expiries.count; i++)
-        persists |= key_end_read (expiries.items[i]) == SHOP_NEVER;
+        persists |= key_expiry_read (expiries.items[i]) == SHOP_NEVER;
     for (size_t i = 0; i < object.siblings.count && !persists; i++) {
         const sibling_t *value = &object.siblings.items[i];
         if (value->flags == 0 && value->field.size > 0 && value->note != SHOP_NEVER &&
             sim->shop[number].writes[value->value.data[1] % SHOP_WRITES_MOST].keeps_expiry &&
-            key_end_of (&expiries, value) == SHOP_NEVER)
+            key_expiry_of (&expiries, value) == SHOP_NEVER)
             sim_fail (sim, "endless",
                       "write %u of key-%u has no end, although its writer had seen one",
                       value->value.data[1], number);

@@ -2,8 +2,8 @@
 #include "shop_space.h"
 
 #include "actors/replica/replica_state.h"
-#include "core/key/key_end.h"
-#include "core/key/fold.h"
+#include "core/key/key_expiry.h"
+#include "core/key/counter_fold.h"
 #include "inventory.h"
 #include "membership.h"
 #include "simulator/shop_history.h"
@@ -38,7 +38,7 @@ static bool s_has_grown (const object_t *states, size_t count, bytes_t field, do
         for (size_t i = 0; i < state->siblings.count; i++) {
             const sibling_t *share = &state->siblings.items[i];
             if ((share->flags & SIBLING_SHARE) && bytes_equal (share->field, field) &&
-                share_continues (share, part))
+                counter_share_continues (share, part))
                 return true;
         }
     return false;
@@ -57,7 +57,7 @@ static void s_watch (sim_t *sim, uint32_t key)
             count += object_decode (inventory_state (sim, node, &about), &states[count]) == 0;
     for (const object_t *state = states; state < states + count; state++)
         for (size_t i = 0; i < state->siblings.count; i++)
-            for (size_t k = 0; fold_part (&state->siblings.items[i], k, &part); k++) {
+            for (size_t k = 0; counter_fold_part (&state->siblings.items[i], k, &part); k++) {
                 if (sim->shop[key].planned_us == 0)
                     sim->shop[key].planned_us = sim->now_us;
                 if (!s_is_past (sim, partition, part.actor) ||
@@ -93,7 +93,7 @@ static const char *s_unfolded (const search_t *search, uint32_t partition, const
                 return "a plan";
             if ((sibling->flags & (SIBLING_SHARE | SIBLING_MARK)) &&
                 bytes_equal (sibling->field, names_field (field)) &&
-                s_is_past (search->sim, partition, share_read (sibling).dot.actor))
+                s_is_past (search->sim, partition, counter_share_read (sibling).dot.actor))
                 ++*(sibling->flags & SIBLING_MARK ? &marks : &shares);
         }
         if (shares > search->records->shares_most)
@@ -112,7 +112,7 @@ static bool s_look (void *argument, bytes_t key, bytes_t value)
     if (record_decode (value, &record, NULL) != 0 || record.live == 0 ||
         object_decode (record.object, &object) != 0)
         return true;
-    bool ended = key_end_first (&object) <= search->ended_ms;
+    bool ended = key_expiry_first (&object) <= search->ended_ms;
     search->what = ended ? "values after its end"
                          : s_unfolded (search, (uint32_t) bytes_read_number (key.data, 2), &object);
     search->checker = ended ? "space" : "folded";

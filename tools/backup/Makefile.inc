@@ -3,7 +3,6 @@
 libtools_a_SOURCES += \
 	%D%/backup_folder.c %D%/backup_folder.h \
 	%D%/backup_writer.c %D%/backup_writer.h \
-	%D%/batch.c %D%/batch.h \
 	%D%/cluster_time.c %D%/cluster_time.h \
 	%D%/cmd_export.c \
 	%D%/cmd_import.c \
@@ -11,6 +10,9 @@ libtools_a_SOURCES += \
 	%D%/contents.c %D%/contents.h \
 	%D%/csv_reader.c %D%/csv_reader.h \
 	%D%/entry.c %D%/entry.h \
+	%D%/entry_batch.c %D%/entry_batch.h \
+	%D%/entry_loader.c %D%/entry_loader.h \
+	%D%/entry_spool.c %D%/entry_spool.h \
 	%D%/follow_export.c %D%/follow_export.h \
 	%D%/follower.c %D%/follower.h \
 	%D%/import_limits.c %D%/import_limits.h \
@@ -18,13 +20,11 @@ libtools_a_SOURCES += \
 	%D%/json_reader.c %D%/json_reader.h \
 	%D%/key_table.c %D%/key_table.h \
 	%D%/line_reader.c %D%/line_reader.h \
-	%D%/loader.c %D%/loader.h \
 	%D%/member_poll.c %D%/member_poll.h \
 	%D%/moment_import.c %D%/moment_import.h \
 	%D%/redis_import.c %D%/redis_import.h \
 	%D%/redis_source.c %D%/redis_source.h \
 	%D%/rollback.c %D%/rollback.h \
-	%D%/spool.c %D%/spool.h \
 	%D%/text_export.c %D%/text_export.h \
 	%D%/text_import.c %D%/text_import.h \
 	%D%/thinning.c %D%/thinning.h \

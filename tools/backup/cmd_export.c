@@ -17,9 +17,9 @@
 #include "tools/common/progress_bar.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/print.h"
-#include "tools/cli/regions.h"
+#include "tools/cli/region_report.h"
 #include "core/key/expired_part.h"
-#include "core/key/key_end.h"
+#include "core/key/key_expiry.h"
 #include "cluster_time.h"
 #include "text_export.h"
 #include "follow_export.h"
@@ -105,8 +105,8 @@ static int s_write (export_t *self, bytes_t key, get_reply_t *got)
     int rc = 0;
     uint64_t now_ms = cluster_time_ms (&self->time);
     object_t left;
-    key_end_expire (&object, now_ms, &left);
-    size_t live = key_end_is_over (&object, now_ms) ? 0 : object_live (&left);
+    key_expiry_expire (&object, now_ms, &left);
+    size_t live = key_expiry_is_over (&object, now_ms) ? 0 : object_live (&left);
     object_clear (&left);
     if (self->text.file)
         rc = text_export_add (&self->text, key, &object, now_ms);
@@ -318,9 +318,9 @@ static void s_warn_of_regions (cw_client_t *client)
     bool known = answer_ask (&answer, client, "status", NULL) == CW_OK;
     for (size_t i = 0; known && i < answer.status.regions.count; i++) {
         const region_status_t *region = &answer.status.regions.items[i];
-        if (region->n == 0 || !regions_is_away (region))
+        if (region->n == 0 || !region_report_is_away (region))
             continue;
-        char *silence = regions_silence (region);
+        char *silence = region_report_silence (region);
         command_say ("warning: %s; the export may lack its writes since then, and those within "
                      "its lag",
                      silence);

@@ -201,7 +201,7 @@ static command_exit_t s_take (import_t *self, const completion_t *completion)
 {
     job_t *job = &self->jobs[completion->place];
     status_t status = completion->status;
-    draft_limits_learn (&self->rules.limits, status, completion->message);
+    state_draft_limits_learn (&self->rules.limits, status, completion->message);
     if (status == STATUS_TOO_MANY_SIBLINGS &&
         self->rules.limits.siblings_count < job->siblings_limit) {
         s_get (self, completion->place);

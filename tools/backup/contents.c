@@ -7,7 +7,7 @@
 #include "core/key/expired_part.h"
 #include "core/hash.h"
 #include "core/hlc.h"
-#include "core/key/mark.h"
+#include "core/key/counter_mark.h"
 #include "messages/memory.h"
 
 #define ORDER(a, b) (((a) > (b)) - ((a) < (b)))
@@ -93,28 +93,28 @@ static contents_t s_list (const object_t *object, uint64_t now_ms)
 {
     contents_t self = {.items = memory_new (object->siblings.count, sizeof *self.items)};
     key_expiries_t expiries;
-    key_end_collect (object, &expiries);
-    draft_t index; /* The index finds a share's marks without a search through all fields. */
-    draft_init (&index, object, (draft_limits_t){0}, 0);
+    key_expiry_collect (object, &expiries);
+    state_draft_t index; /* The index finds a share's marks without a search through all fields. */
+    state_draft_init (&index, object, (state_draft_limits_t){0}, 0);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *version = &object->siblings.items[i];
         if ((version->flags & (SIBLING_DELETED | SIBLING_DAMAGED)) ||
-            key_end_expiry (&expiries, version) <= now_ms)
+            key_expiry_visible_until (&expiries, version) <= now_ms)
             continue;
         content_t item = {.field = bytes_lend (version->field),
                           .is_counter = version->flags & SIBLING_SHARE,
                           .own_ms = version->ends > 0 ? version->ends : UINT64_MAX,
-                          .key_ms = key_end_of (&expiries, version)};
+                          .key_ms = key_expiry_of (&expiries, version)};
         if (item.is_counter) {
-            const object_t field = draft_field (&index, version->field);
-            item.sum = share_net (&field, version);
+            const object_t field = state_draft_field (&index, version->field);
+            item.sum = counter_share_net (&field, version);
         } else {
             item.value = bytes_lend (version->value);
             item.hlc = version->hlc;
         }
         self.items[self.count++] = item;
     }
-    draft_clear (&index);
+    state_draft_clear (&index);
     s_combine (&self);
     return self;
 }
@@ -150,7 +150,7 @@ static bool s_always (const sibling_t *sibling, const void *argument)
 }
 
 /*  Returns the state after a delete of all that `present` has. It leaves marks for the `shares`
- *  (mark_carry), or else one concurrent increment would bring back a whole share. */
+ *  (counter_mark_carry), or else one concurrent increment would bring back a whole share. */
 static object_t s_delete (const object_t *present, bytes_t shares, uint64_t hlc)
 {
     object_t result = {0};
@@ -158,15 +158,16 @@ static object_t s_delete (const object_t *present, bytes_t shares, uint64_t hlc)
     uint64_t actor = hash_bytes (shares) ^ hlc, counter = 0;
     while (actor == 0 || context_reach (&result.context, actor) > 0)
         actor++;
-    mark_leave (&result, &(marking_t){shares, s_always, NULL, {actor, &counter}, hlc});
+    counter_mark_leave (&result, &(marking_t){shares, s_always, NULL, {actor, &counter}, hlc});
     return result;
 }
 
 static sibling_t s_version (const content_t *item, uint64_t hlc)
 {
     if (item->is_counter)
-        return share_make (&(addition_t){.hlc = hlc, .field = item->field, .amount = item->sum},
-                           (dot_t){.actor = hlc, .counter = 1});
+        return counter_share_make (
+            &(addition_t){.hlc = hlc, .field = item->field, .amount = item->sum},
+            (dot_t){.actor = hlc, .counter = 1});
     return (sibling_t){.hlc = hlc,
                        .field = item->field,
                        .value = item->value,
@@ -174,7 +175,7 @@ static sibling_t s_version (const content_t *item, uint64_t hlc)
 }
 
 /*  Adds the contents as versions after `hlc`. Returns -1 if the cluster cannot store them. */
-static int s_add (draft_t *draft, contents_t list, uint64_t hlc, bool lifetimes)
+static int s_add (state_draft_t *draft, contents_t list, uint64_t hlc, bool lifetimes)
 {
     uint64_t first_ms = UINT64_MAX, last_ms = 0;
     for (size_t i = 0; i < list.count; i++) {
@@ -183,38 +184,39 @@ static int s_add (draft_t *draft, contents_t list, uint64_t hlc, bool lifetimes)
             return -1;
         sibling_t version = s_version (item, hlc + 1 + i);
         version.note = lifetimes && item->key_ms < UINT64_MAX ? item->key_ms : 0;
-        draft_add (draft, version);
+        state_draft_add (draft, version);
         first_ms = MIN (first_ms, item->key_ms);
         last_ms = MAX (last_ms, item->key_ms);
     }
-    if (first_ms < last_ms) /* Different expiry times need `note` (core/key/key_end.h). */
+    if (first_ms < last_ms) /* Different expiry times need `note` (core/key/key_expiry.h). */
         return lifetimes ? 0 : -1;
     if (first_ms < UINT64_MAX) {
-        sibling_t expiry = key_end_make ((dot_t){0}, hlc + 1 + list.count, first_ms);
+        sibling_t expiry = key_expiry_make ((dot_t){0}, hlc + 1 + list.count, first_ms);
         expiry.note = lifetimes ? hlc : 0;
-        draft_add (draft, expiry);
+        state_draft_add (draft, expiry);
     }
     return 0;
 }
 
 int contents_replace (const object_t *present, const object_t *wanted,
-                      const import_limits_t *limits, uint64_t now_ms, draft_parts_t *parts)
+                      const import_limits_t *limits, uint64_t now_ms, state_draft_parts_t *parts)
 {
     uint64_t written = MIN (object_hlc (wanted), hlc_at (now_ms, 0));
     uint64_t hlc = hlc_next (0, MAX (object_hlc (present), written));
-    bytes_t shares = limits->changes ? mark_carry (present, NULL) : bytes_view (NULL, 0);
+    bytes_t shares = limits->changes ? counter_mark_carry (present, NULL) : bytes_view (NULL, 0);
     object_t base = s_delete (present, shares, hlc);
     contents_t list = s_list (wanted, now_ms);
-    draft_t draft;
-    draft_init (&draft, &base, limits->draft, now_ms);
+    state_draft_t draft;
+    state_draft_init (&draft, &base, limits->draft, now_ms);
     /* Under last-write-wins, a delete is a version. The node drops it if a value follows. */
     if (object_has (present, SIBLING_LATEST))
-        draft_add (&draft, (sibling_t){.hlc = hlc, .flags = SIBLING_LATEST | SIBLING_DELETED});
-    *parts = (draft_parts_t){0};
+        state_draft_add (&draft,
+                         (sibling_t){.hlc = hlc, .flags = SIBLING_LATEST | SIBLING_DELETED});
+    *parts = (state_draft_parts_t){0};
     int rc = s_add (&draft, list, hlc, limits->lifetimes);
     if (rc == 0)
-        rc = draft_finish (&draft, present, parts);
-    draft_clear (&draft);
+        rc = state_draft_finish (&draft, present, parts);
+    state_draft_clear (&draft);
     free (list.items);
     object_clear (&base);
     bytes_clear (&shares);

@@ -31,6 +31,6 @@ size_t contents_count (const object_t *object, uint64_t now_ms);
  *  write that `present` lacks survives them. The new versions follow from the two states, so two
  *  concurrent restores write nothing twice. Returns -1 if the contents exceed the limits. */
 int contents_replace (const object_t *present, const object_t *wanted,
-                      const import_limits_t *limits, uint64_t now_ms, draft_parts_t *parts);
+                      const import_limits_t *limits, uint64_t now_ms, state_draft_parts_t *parts);
 
 #endif

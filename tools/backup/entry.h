@@ -16,7 +16,7 @@ typedef struct {
     uint32_t ttl_s;      /* from the moment of the write */
 } entry_end_t;
 
-/*  Whether an entry is written with others (batch.h), and how far that is. */
+/*  Whether an entry is written with others (entry_batch.h), and how far that is. */
 typedef enum { ENTRY_SINGLE, ENTRY_DUE, ENTRY_SENT, ENTRY_WRITTEN } entry_batch_t;
 
 typedef struct {

@@ -15,7 +15,7 @@
 #include "tools/cli/interrupt.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
-#include "tools/cli/argument.h"
+#include "tools/cli/quantity.h"
 
 #define THINNING_MS 60000u /* between two runs of the thinning */
 #define LATE_MS 10000u     /* A round that is overdue by this much follows a gap. */
@@ -59,8 +59,8 @@ const char *follow_export_check (const options_t *options)
         return "--follow cannot be used with FILE, --prefix or a text format";
     if (!strcmp (options_text (options, "--quorum"), "each"))
         return "--follow reads one region, so it cannot be used with --quorum each";
-    return argument_ttl (options_text (options, "--keep")) > 0 ? NULL
-                                                               : "--keep needs " ARGUMENT_TTL;
+    return quantity_ttl (options_text (options, "--keep")) > 0 ? NULL
+                                                               : "--keep needs " QUANTITY_TTL;
 }
 
 /* ---- thinning ---- */
@@ -240,7 +240,7 @@ command_exit_t follow_export_run (const options_t *options)
     follower_t *follower = &self->follower;
     const char *metrics = options_text (options, "--metrics");
     self->options = options;
-    self->keep_ms = UINT64_C (1000) * argument_ttl (options_text (options, "--keep"));
+    self->keep_ms = UINT64_C (1000) * quantity_ttl (options_text (options, "--keep"));
     self->writer.path = options_text (options, "--follow");
     *follower = (follower_t){.every_ms = options_number (options, "--every") * 1000,
                              .changed = s_take_change,

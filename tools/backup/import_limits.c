@@ -26,8 +26,10 @@ command_exit_t import_limits_ask (import_limits_t *self, cw_client_t *client)
     command_exit_t result = command_ask (&answer, client, "ping", NULL);
     if (result != COMMAND_DONE)
         return result;
-    *self = (import_limits_t){
-        .draft = draft_limits (&answer.ping), .types = true, .changes = true, .lifetimes = true};
+    *self = (import_limits_t){.draft = state_draft_limits (&answer.ping),
+                              .types = true,
+                              .changes = true,
+                              .lifetimes = true};
     s_note_version (self, answer.ping.node, answer.ping.version);
     answer_clear (&answer);
     result = command_ask (&answer, client, "ring", NULL);

@@ -3,10 +3,10 @@
 #define CARTWHEEL_IMPORT_LIMITS_H
 
 #include "cluster_time.h"
-#include "core/key/draft.h"
+#include "core/key/state_draft.h"
 
 typedef struct {
-    draft_limits_t draft;
+    state_draft_limits_t draft;
     cluster_time_t time;
     bool types;                          /* all members have expiry, fields and counts */
     bool changes;                        /* all have the op `write`, ends of keys and marks */

@@ -5,7 +5,7 @@
 #include <signal.h>
 #include <stdlib.h>
 
-#include "batch.h"
+#include "entry_batch.h"
 #include "import_limits.h"
 #include "messages/memory.h"
 #include "tools/cli/key.h"
@@ -73,9 +73,9 @@ static void s_begin (redis_import_t *self, job_t *job)
 /*  False if all of the key is written. Each write has the end, which may pass between two. */
 static bool s_write (redis_import_t *self, job_t *job)
 {
-    change_list_t changes =
-        batch_next (&job->key->entries, self->limits.draft.value_bytes + BATCH_SPARE_BYTES,
-                    cluster_time_ms (&self->limits.time));
+    change_list_t changes = entry_batch_next (
+        &job->key->entries, self->limits.draft.value_bytes + ENTRY_BATCH_SPARE_BYTES,
+        cluster_time_ms (&self->limits.time));
     if (changes.count == 0)
         return false;
     request_t request = {0};

@@ -9,7 +9,7 @@
 #include "messages/memory.h"
 #include "tools/cli/key.h"
 #include "tools/common/print.h"
-#include "tools/common/layout.h"
+#include "tools/common/redis_layout.h"
 
 #define PAGE_KEYS 128
 #define ANY_REPLY 0
@@ -17,11 +17,11 @@
 static const struct redis_source_type {
     const char *name, *measure, *read;
     const char *part; /* what it consists of; NULL for a string */
-    layout_kind_t kind;
+    redis_layout_kind_t kind;
 } s_types[] = {
-    {"string", "STRLEN", "GET", NULL, LAYOUT_FOREIGN},
-    {"hash", "HLEN", "HGETALL", "field", LAYOUT_HASH},
-    {"set", "SCARD", "SMEMBERS", "member", LAYOUT_SET},
+    {"string", "STRLEN", "GET", NULL, REDIS_LAYOUT_FOREIGN},
+    {"hash", "HLEN", "HGETALL", "field", REDIS_LAYOUT_HASH},
+    {"set", "SCARD", "SMEMBERS", "member", REDIS_LAYOUT_SET},
 };
 
 struct redis_source {
@@ -133,9 +133,9 @@ static void s_take_type (redis_source_t *self, redis_source_key_t *key)
         char *name = print_text (s_bytes (reply), false);
         s_drop (key, print_format ("the type %.40s is not supported", name));
         free (name);
-    } else if (self->page.database >= LAYOUT_DATABASES_COUNT)
-        s_drop (key, print_format ("the last database is %u", LAYOUT_DATABASES_COUNT - 1));
-    else if (layout_key (room, self->page.database, key->name).size == 0)
+    } else if (self->page.database >= REDIS_LAYOUT_DATABASES_COUNT)
+        s_drop (key, print_format ("the last database is %u", REDIS_LAYOUT_DATABASES_COUNT - 1));
+    else if (redis_layout_key (room, self->page.database, key->name).size == 0)
         s_drop (key, print_format ("its name has %zu bytes; a stored key has 1 to %u",
                                    key->name.size, LIMIT_KEY_BYTES));
 }
@@ -162,21 +162,22 @@ static void s_add (const redis_source_t *self, redis_source_key_t *key, bytes_t 
                    bytes_t value)
 {
     uint8_t room[LIMIT_KEY_BYTES];
-    entries_add (&key->entries, &(entry_t){.key = layout_key (room, self->page.database, key->name),
-                                           .field = field,
-                                           .value = value,
-                                           .batch = ENTRY_DUE});
+    entries_add (&key->entries,
+                 &(entry_t){.key = redis_layout_key (room, self->page.database, key->name),
+                            .field = field,
+                            .value = value,
+                            .batch = ENTRY_DUE});
     s_check_value (self, key, value.size);
 }
 
 static void s_take_parts (const redis_source_t *self, redis_source_key_t *key,
                           const redisReply *reply)
 {
-    size_t step = key->type->kind == LAYOUT_HASH ? 2 : 1;
+    size_t step = key->type->kind == REDIS_LAYOUT_HASH ? 2 : 1;
     uint64_t bytes = 0;
     for (size_t i = 0; key->type && i + step <= reply->elements; i += step) {
         uint8_t room[LIMIT_FIELD_BYTES];
-        bytes_t field = layout_field (room, key->type->kind, s_bytes (reply->element[i]));
+        bytes_t field = redis_layout_field (room, key->type->kind, s_bytes (reply->element[i]));
         bytes_t value = step == 2 ? s_bytes (reply->element[i + 1]) : bytes_view (NULL, 0);
         bytes += value.size;
         if (field.size > 0)
@@ -216,7 +217,7 @@ static void s_take_content (redis_source_t *self, redis_source_key_t *key)
 
 static bool s_is_hash (const redis_source_key_t *key)
 {
-    return key->type && key->type->kind == LAYOUT_HASH && key->entries.count > 0;
+    return key->type && key->type->kind == REDIS_LAYOUT_HASH && key->entries.count > 0;
 }
 
 static void s_ask_field_expiry (redis_source_t *self, const redis_source_key_t *key)
@@ -231,7 +232,7 @@ static void s_ask_field_expiry (redis_source_t *self, const redis_source_key_t *
     for (size_t i = 0; i < count; i++) {
         bytes_t word = i < HEAD_COUNT ? head[i] : (bytes_t){0};
         if (i >= HEAD_COUNT)
-            layout_read_field (key->entries.items[i - HEAD_COUNT].field, &word);
+            redis_layout_read_field (key->entries.items[i - HEAD_COUNT].field, &word);
         words[i] = word.size ? (const char *) word.data : "";
         sizes[i] = word.size;
     }
@@ -319,10 +320,10 @@ static void s_scan (redis_source_t *self)
 
 static void s_add_tail (const redis_source_t *self, redis_source_key_t *key)
 {
-    bytes_t tail = layout_tail (self->page.database, key->name);
+    bytes_t tail = redis_layout_tail (self->page.database, key->name);
     if (tail.size == 0)
         return;
-    s_add (self, key, bytes_text (LAYOUT_TAIL_FIELD), tail);
+    s_add (self, key, bytes_text (REDIS_LAYOUT_TAIL_FIELD), tail);
     if (key->entries.count > 0)
         key->entries.items[key->entries.count - 1].key_end = key->entries.items[0].key_end;
 }

@@ -26,7 +26,7 @@ typedef struct {
 /*  A key has `entries` or a `refusal`. With neither, it has gone since the scan. */
 typedef struct {
     bytes_t name;      /* in Redis */
-    entries_t entries; /* under the names of tools/common/layout.h, each with the key's end */
+    entries_t entries; /* under the names of tools/common/redis_layout.h, each with the key's end */
     char *refusal;     /* why the cluster cannot store it */
     const struct redis_source_type *type; /* while it is being read */
 } redis_source_key_t;

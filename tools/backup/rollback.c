@@ -17,7 +17,7 @@
 
 typedef struct rollback_key {
     bytes_t key, state; /* owned */
-    draft_parts_t parts;
+    state_draft_parts_t parts;
     size_t part;       /* the index of the next part to send */
     uint64_t *outcome; /* the field of `counts` that a successful change raises */
 } rollback_key_t;
@@ -104,7 +104,7 @@ static void s_refuse (rollback_t *self, rollback_key_t *item, bytes_t why)
     progress_bar_break (&self->progress);
     command_say ("the key %.1024s was skipped: %.*s", name, (int) why.size, why.data);
     free (name);
-    draft_parts_clear (&item->parts);
+    state_draft_parts_clear (&item->parts);
     self->counts.refused++;
 }
 
@@ -210,7 +210,7 @@ static void s_clear_batch (rollback_t *self)
     for (size_t i = 0; i < self->count; i++) {
         bytes_clear (&self->batch[i].key);
         bytes_clear (&self->batch[i].state);
-        draft_parts_clear (&self->batch[i].parts);
+        state_draft_parts_clear (&self->batch[i].parts);
     }
     self->count = self->bytes = 0;
 }

@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "core/key/values.h"
+#include "core/key/view.h"
 #include "core/key/lifetime.h"
-#include "core/key/draft.h"
+#include "core/key/state_draft.h"
 #include "entry.h"
 #include "line_reader.h"
 #include "messages/memory.h"
@@ -93,9 +93,9 @@ static void s_set_end (json_t *json, const char *name, uint64_t end_ms)
 
 /*  Adds the members of a field, or of the key's own value. `state` is NULL if nothing expires. */
 static void s_describe (const text_export_t *self, json_t *json, const field_values_t *field,
-                        const draft_t *state)
+                        const state_draft_t *state)
 {
-    const object_t versions = state ? draft_field (state, field->name) : (object_t){0};
+    const object_t versions = state ? state_draft_field (state, field->name) : (object_t){0};
     if (field->name.size > 0)
         s_set_bytes (self, json, "field", "field_base64", field->name,
                      s_may_show (self, field->name));
@@ -106,7 +106,7 @@ static void s_describe (const text_export_t *self, json_t *json, const field_val
         json_t *sibling = field->values.count > 1 ? json_object () : json;
         s_set_bytes (self, sibling, "value", "base64", value, true);
         if (state)
-            s_set_end (sibling, "expires", values_end (&versions, field->name, value));
+            s_set_end (sibling, "expires", view_value_expiry (&versions, field->name, value));
         if (sibling != json)
             json_array_append_new (json_object_get (json, "siblings"), sibling);
     }
@@ -127,7 +127,7 @@ static void s_write_cell (const text_export_t *self, bytes_t cell)
 
 /*  One row, for a field with one value or only a count. */
 static void s_write_row (const text_export_t *self, json_t *key, const field_values_t *field,
-                         const draft_t *state)
+                         const state_draft_t *state)
 {
     json_t *row = json_copy (key);
     s_describe (self, row, field, state);
@@ -143,7 +143,7 @@ static void s_write_row (const text_export_t *self, json_t *key, const field_val
 }
 
 static void s_write_rows (const text_export_t *self, json_t *key, field_values_t field,
-                          const draft_t *state)
+                          const state_draft_t *state)
 {
     for (size_t i = 0; i < field.values.count; i++) {
         const field_values_t one = {.name = field.name,
@@ -156,7 +156,7 @@ static void s_write_rows (const text_export_t *self, json_t *key, field_values_t
 }
 
 static void s_write_line (const text_export_t *self, json_t *line, const field_values_t *own,
-                          field_values_list_t fields, const draft_t *state)
+                          field_values_list_t fields, const state_draft_t *state)
 {
     s_describe (self, line, own, state);
     if (fields.count > 0)
@@ -188,7 +188,7 @@ static json_t *s_begin_line (const text_export_t *self, bytes_t key)
 }
 
 static int s_write (text_export_t *self, bytes_t key, const field_values_t *own,
-                    field_values_list_t fields, const draft_t *state)
+                    field_values_list_t fields, const state_draft_t *state)
 {
     size_t values = s_count_values (own);
     for (size_t i = 0; i < fields.count; i++)
@@ -199,7 +199,7 @@ static int s_write (text_export_t *self, bytes_t key, const field_values_t *own,
     self->values += values;
     json_t *json = s_begin_line (self, key);
     if (state)
-        s_set_end (json, "key_expires", key_end_time (state->base));
+        s_set_end (json, "key_expires", key_expiry_time (state->base));
     if (self->csv) {
         s_write_rows (self, json, *own, state);
         for (size_t i = 0; i < fields.count; i++)
@@ -226,10 +226,10 @@ static sibling_list_t s_level (text_export_t *self, const object_t *object, uint
     sibling_list_t live = {.items = memory_new (object->siblings.count, sizeof (sibling_t))};
     uint64_t key_ms = lifetime_view (object, now_ms).ends_ms;
     key_expiries_t ends;
-    key_end_collect (object, &ends);
+    key_expiry_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {
         sibling_t version = object_lend (&object->siblings.items[i]);
-        uint64_t its_ms = key_end_expiry (&ends, &version);
+        uint64_t its_ms = key_expiry_visible_until (&ends, &version);
         if ((version.flags & SIBLING_DELETED) || its_ms <= now_ms)
             continue;
         if (its_ms < key_ms && (version.flags & SIBLING_SHARE))
@@ -246,18 +246,18 @@ int text_export_add (text_export_t *self, bytes_t key, const object_t *object, u
 {
     field_values_t own = {0};
     get_reply_t got = {0};
-    values_view (object, own.name, &(reader_view_t){.wall_ms = now_ms}, &own);
-    values_show_fields (object, now_ms, &got.fields);
+    view_field (object, own.name, &(reader_view_t){.wall_ms = now_ms}, &own);
+    view_plain_fields (object, now_ms, &got.fields);
     /* A draft has the versions sorted by field, so no field's end needs a search through all. */
-    draft_t state = {0};
-    bool expires = object_ends (object) < UINT64_MAX || key_end_any (object);
+    state_draft_t state = {0};
+    bool expires = object_ends (object) < UINT64_MAX || key_expiry_any (object);
     object_t live = {0};
     if (expires) {
         live.siblings = s_level (self, object, now_ms);
-        draft_init (&state, &live, (draft_limits_t){0}, now_ms);
+        state_draft_init (&state, &live, (state_draft_limits_t){0}, now_ms);
     }
     int rc = s_write (self, key, &own, got.fields, expires ? &state : NULL);
-    draft_clear (&state);
+    state_draft_clear (&state);
     free (live.siblings.items);
     codec_clear (&field_values_schema, &own);
     codec_clear (&get_reply_schema, &got);

@@ -8,7 +8,7 @@
 #include "csv_reader.h"
 #include "json_pairs.h"
 #include "json_reader.h"
-#include "loader.h"
+#include "entry_loader.h"
 #include "messages/memory.h"
 #include "tools/cli/key.h"
 #include "tools/common/json_text.h"
@@ -28,7 +28,7 @@ typedef struct {
     const char *name;
     key_selection_t selection;
     line_reader_t lines;
-    spool_t *spool;
+    entry_spool_t *spool;
     import_limits_t limits;
     uint64_t bad_lines;
     size_t record_bytes; /* the limit of a line, a row or an item */
@@ -121,12 +121,12 @@ static bool s_take (text_import_t *self, const text_record_t *record, uint64_t l
     for (size_t i = 0; wanted && !error && i < entries.count; i++)
         error = s_check_limits (self, &entries.items[i]);
     for (size_t i = 0; wanted && !error && i < entries.count; i++)
-        spool_add (self->spool, &entries.items[i]);
+        entry_spool_add (self->spool, &entries.items[i]);
     if (error)
         s_reject (self, record, last, error);
     free (error);
     entries_clear (&entries);
-    return !spool_error (self->spool) && (!record->too_long || self->how->skip_bad);
+    return !entry_spool_error (self->spool) && (!record->too_long || self->how->skip_bad);
 }
 
 static void s_take_pairs (text_import_t *self, const text_record_t *object)
@@ -198,20 +198,20 @@ static command_exit_t s_write (text_import_t *self)
 {
     command_exit_t result = COMMAND_REFUSED;
     char *bad = print_count (self->bad_lines, "bad line");
-    size_t keys = spool_sort (self->spool);
+    size_t keys = entry_spool_sort (self->spool);
     if (self->bad_lines && (!self->how->skip_bad || keys == 0))
         command_say ("%s; nothing was imported%s", bad,
                      keys ? "; --skip-bad imports the others" : "");
-    else if (!spool_error (self->spool)) {
-        result = loader_run (self->options, self->name, self->spool, keys, self->limits);
+    else if (!entry_spool_error (self->spool)) {
+        result = entry_loader_run (self->options, self->name, self->spool, keys, self->limits);
         if (self->bad_lines)
             command_say ("%s skipped", bad);
     }
     free (bad);
-    if (spool_error (self->spool)) {
+    if (entry_spool_error (self->spool)) {
         command_say (
             "the temporary copy of the input failed: %s; set TMPDIR to a folder with room for it",
-            strerror (spool_error (self->spool)));
+            strerror (entry_spool_error (self->spool)));
         return COMMAND_REFUSED;
     }
     if (result == COMMAND_DONE && !key_selection_check (&self->selection, self->name)) {
@@ -231,12 +231,12 @@ command_exit_t text_import (const options_t *options, const text_import_options_
                           .name = name,
                           .selection = key_selection_new (options, how->prefix),
                           .ignored = json_object (),
-                          .spool = spool_new ()};
+                          .spool = entry_spool_new ()};
     command_exit_t result = import_limits_ask (&self.limits, client);
     self.record_bytes = RECORD_VALUES * self.limits.draft.value_bytes + RECORD_SPARE_BYTES;
     if (result == COMMAND_DONE)
         result = s_read (&self, file) ? s_write (&self) : COMMAND_REFUSED;
-    spool_destroy (&self.spool);
+    entry_spool_destroy (&self.spool);
     key_selection_clear (&self.selection);
     json_decref (self.ignored);
     return result;

@@ -1,7 +1,6 @@
 ##  Makefile.inc - what all commands of `cartwheel` share, and the shell
 
 libtools_a_SOURCES += \
-	%D%/argument.c %D%/argument.h \
 	%D%/cmd_shell.c \
 	%D%/command.c %D%/command.h \
 	%D%/connect.c %D%/connect.h \
@@ -15,7 +14,8 @@ libtools_a_SOURCES += \
 	%D%/local_secret.c %D%/local_secret.h \
 	%D%/options.c %D%/options.h \
 	%D%/pipeline.c %D%/pipeline.h \
-	%D%/regions.c %D%/regions.h \
+	%D%/quantity.c %D%/quantity.h \
+	%D%/region_report.c %D%/region_report.h \
 	%D%/roll_call.c %D%/roll_call.h \
 	%D%/shell_line.c %D%/shell_line.h
 cartwheel_SOURCES = %D%/main.c

@@ -6,7 +6,7 @@
 #include <sys/param.h>
 
 #include "messages/memory.h"
-#include "regions.h"
+#include "region_report.h"
 #include "tools/common/print.h"
 
 #define POLL_MS 20
@@ -45,7 +45,7 @@ static callee_t *s_recall (roll_call_t *self, const member_status_t *member)
 
 void roll_call_update (roll_call_t *self, const status_reply_t *view, bool skips_down)
 {
-    bytes_t region = regions_own (view);
+    bytes_t region = region_report_own (view);
     callee_t **members = memory_new (view->members.count, sizeof (callee_t *));
     for (size_t i = 0; i < view->members.count; i++) {
         members[i] = s_recall (self, &view->members.items[i]);

@@ -7,7 +7,7 @@ libtools_a_SOURCES += \
 	%D%/descriptors.c %D%/descriptors.h \
 	%D%/host_address.c %D%/host_address.h \
 	%D%/json_text.c %D%/json_text.h \
-	%D%/layout.c %D%/layout.h \
 	%D%/print.c %D%/print.h \
 	%D%/progress_bar.c %D%/progress_bar.h \
+	%D%/redis_layout.c %D%/redis_layout.h \
 	%D%/timestamp.c %D%/timestamp.h

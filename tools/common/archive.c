@@ -5,7 +5,7 @@
 #include <xxhash.h>
 
 #include "core/bytes_map.h"
-#include "core/key/key_end.h"
+#include "core/key/key_expiry.h"
 #include "messages/memory.h"
 
 #define VERSION 1u
@@ -177,7 +177,7 @@ int archive_add (archive_t *self, bytes_t key, const object_t *object)
     /* Release 0.4.0 refuses a record with this field, but would not notice it in `erased`. */
     bool changes = object_has (object, SIBLINGS_OF_CHANGES);
     record.has |= changes ? CODEC_BIT (export_record, ends_and_marks) : 0;
-    if (!key_end_is_single (object)) /* The field makes 0.5.0 refuse what it would misread. */
+    if (!key_expiry_is_single (object)) /* The field makes 0.5.0 refuse what it would misread. */
         GIVE (export_record, &record, lifetimes, true);
     self->keys += record.values.count > 0;
     bool alone = record.values.count > 0 || changes || self->erased.count == LIMIT_ERASED_COUNT;

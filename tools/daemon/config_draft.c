@@ -129,13 +129,13 @@ typedef struct {
     unsigned line;     /* 0: the text lacks the name */
     bool section;      /* the text has its section */
     size_t begin, end; /* the bytes of the line; else both are where it belongs */
-} span_t;
+} counter_span_t;
 
-static span_t s_find (bytes_t text, const char *name, char value[CONFIG_DRAFT_VALUE_BYTES])
+static counter_span_t s_find (bytes_t text, const char *name, char value[CONFIG_DRAFT_VALUE_BYTES])
 {
     zpl_t zpl;
     zpl_line_t line;
-    span_t span = {.begin = text.size, .end = text.size};
+    counter_span_t span = {.begin = text.size, .end = text.size};
     size_t slash = strcspn (name, "/");
     bool inside = false;
     value[0] = '\0';
@@ -157,7 +157,7 @@ static span_t s_find (bytes_t text, const char *name, char value[CONFIG_DRAFT_VA
     return span;
 }
 
-static void s_replace (config_draft_t *self, span_t span, const char *lines)
+static void s_replace (config_draft_t *self, counter_span_t span, const char *lines)
 {
     if (self->text.size == 0)
         return;
@@ -182,7 +182,7 @@ void config_draft_set (config_draft_t *self, const char *name, const char *value
                        const char *origin)
 {
     char old[CONFIG_DRAFT_VALUE_BYTES], text[2 * CONFIG_DRAFT_VALUE_BYTES] = "";
-    span_t span = s_find (self->text, name, old);
+    counter_span_t span = s_find (self->text, name, old);
     if (value && origin) {
         snprintf (text, sizeof text, "%s=%s", name, value);
         s_insert (self, self->edits++, text, origin);
@@ -217,7 +217,7 @@ bool config_draft_has_comment (const config_draft_t *self, const char *line)
 void config_draft_comment (config_draft_t *self, const char *line)
 {
     if (!config_draft_has_comment (self, line))
-        s_replace (self, (span_t){0}, line);
+        s_replace (self, (counter_span_t){0}, line);
 }
 
 /* ---- the result ---- */

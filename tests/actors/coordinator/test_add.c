@@ -1,6 +1,6 @@
 /*  test_add.c - the choice of the home that counts an add, and the ticket in the reply. */
 #include "core/capabilities.h"
-#include "core/key/ticket.h"
+#include "core/key/counter_ticket.h"
 #include "fence_rig.h"
 
 #define NONCE 1002u /* of node 2, as set by rig_peers */
@@ -21,7 +21,7 @@ static bytes_t s_ticket (uint64_t nonce)
 {
     ticket_t ticket = {
         .key_hash = hash_bytes (bytes_text (KEY)), .node = 2, .nonce = nonce, .number = 1};
-    return ticket_seal (&ticket);
+    return counter_ticket_seal (&ticket);
 }
 
 static void s_add (rig_t *rig, int64_t amount, bytes_t ticket)

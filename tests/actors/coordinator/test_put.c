@@ -398,7 +398,7 @@ Test (put, a_context_of_another_key_or_damaged_is_refused)
 
 static uint64_t s_settled (rig_t *rig)
 {
-    return ((coordinator_t *) rig->drive.core)->counters.filling.settle.count;
+    return ((coordinator_t *) rig->drive.core)->statistics.filling.settle.count;
 }
 
 Test (put, it_has_settled_when_each_slots_owner_has_stored_it)
@@ -416,7 +416,7 @@ Test (put, it_has_settled_when_each_slots_owner_has_stored_it)
     rig.drive.now_us += 5 * MS;
     rig_stored (&rig, 3, STATUS_OK);
     cr_assert_eq (s_settled (&rig), 1);
-    cr_assert_eq (((coordinator_t *) rig.drive.core)->counters.filling.settle.max_us, 12 * MS,
+    cr_assert_eq (((coordinator_t *) rig.drive.core)->statistics.filling.settle.max_us, 12 * MS,
                   "from its arrival on");
     rig_close (&rig);
 }

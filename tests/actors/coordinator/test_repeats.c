@@ -1,5 +1,5 @@
 /*  test_repeats.c - which puts get a witness, and when their home counts. */
-#include "actors/coordinator/blind_write.h"
+#include "actors/coordinator/overwrite.h"
 #include "core/capabilities.h"
 #include "core/key/witness.h"
 #include "put_rig.h"
@@ -124,8 +124,8 @@ Test (repeats, the_context_of_a_repeated_write_covers_its_twin)
     object_t found = {.context.vv = {&twin.dot, 1}, .siblings = {&twin, 1}};
     context_t floor = {0};
     context_add (&floor, (dot_t){10, 1});
-    cr_assert_not (blind_write_covers (&floor, &found));
+    cr_assert_not (overwrite_covers (&floor, &found));
     context_add (&floor, witness_dot (PUT_ID, bytes_text ("")));
-    cr_assert (blind_write_covers (&floor, &found));
+    cr_assert (overwrite_covers (&floor, &found));
     context_clear (&floor);
 }

@@ -11,7 +11,6 @@ unit_tests += %D%/unit
 	%D%/test_budget.c \
 	%D%/test_change_log.c \
 	%D%/test_commit_queue.c \
-	%D%/test_compaction.c \
 	%D%/test_damaged_record.c \
 	%D%/test_discard.c \
 	%D%/test_disk_space.c \
@@ -30,6 +29,7 @@ unit_tests += %D%/unit
 	%D%/test_metadata_store.c \
 	%D%/test_minter.c \
 	%D%/test_parking.c \
+	%D%/test_pruning.c \
 	%D%/test_recent_replies.c \
 	%D%/test_records.c \
 	%D%/test_repair_source.c \

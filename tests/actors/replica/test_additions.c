@@ -2,7 +2,7 @@
  */
 #include "replica_rig.h"
 
-#include "core/key/share.h"
+#include "core/key/counter_share.h"
 
 static message_t *s_add (rig_t *rig, int64_t amount, bytes_t ticket)
 {
@@ -36,7 +36,7 @@ static int64_t s_added (rig_t *rig, message_t *add)
     object_t object;
     int64_t sum;
     cr_assert_eq (object_decode (reply->state, &object), 0);
-    cr_assert (share_sum (&object, bytes_view (NULL, 0), &sum));
+    cr_assert (counter_share_sum (&object, bytes_view (NULL, 0), &sum));
     cr_assert_eq (sum, reply->sum);
     cr_assert_gt (reply->ticket.size, 0);
     object_clear (&object);

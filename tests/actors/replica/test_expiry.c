@@ -3,7 +3,7 @@
 #include "purge_rig.h"
 
 #include "actors/replica/expiry.h"
-#include "core/key/key_end.h"
+#include "core/key/key_expiry.h"
 
 #define AWAY 3u
 #define HOUR_MS 3600000u
@@ -77,7 +77,8 @@ Test (expiry, a_damaged_record_is_reported_when_its_value_is_to_go)
 /*  Merges the state of another owner: a value, and an end with this counter. */
 static void s_end_key (rig_t *rig, uint64_t counter, uint64_t ends_ms)
 {
-    sibling_t siblings[] = {{.dot = {7, 1}}, key_end_make ((dot_t){7, counter}, counter, ends_ms)};
+    sibling_t siblings[] = {{.dot = {7, 1}},
+                            key_expiry_make ((dot_t){7, counter}, counter, ends_ms)};
     object_t object = {.context.vv = {&siblings[1].dot, 1}, .siblings = {siblings, 2}};
     message_t *message = message_new (MESSAGE_replicate);
     message->replicate.key = bytes_copy (KEY, strlen (KEY));
@@ -142,7 +143,7 @@ Test (expiry, a_listing_leaves_out_what_has_ended)
         records_t records;
         store_t *store = memory_store_new (DURABILITY_NONE);
         records_init (&records, store, 1);
-        sibling_t siblings[3], end = key_end_make ((dot_t){1, 3}, 0, cases[i].key_ends);
+        sibling_t siblings[3], end = key_expiry_make ((dot_t){1, 3}, 0, cases[i].key_ends);
         object_t object = {.context.vv = {&end.dot, 1}, .siblings = {siblings, cases[i].values}};
         for (size_t k = 0; k < cases[i].values; k++)
             siblings[k] = (sibling_t){.dot = {1, k + 1}, .ends = cases[i].ends[k]};

@@ -4,7 +4,7 @@
 #include "core/capabilities.h"
 #include "core/key/changes.h"
 #include "core/hlc.h"
-#include "core/key/share.h"
+#include "core/key/counter_share.h"
 
 #define WINDOW_MS 100u
 #define UNREAD ((lifetime_t){0})
@@ -123,7 +123,7 @@ Test (lifetimes, an_outlived_share_of_another_home_leaves_a_mark)
     addition_t other = {.dot = {77, 1}, .amount = 5};
     s_open (&rig);
     other.hlc = hlc_at (rig.drive.wall_ms, 0);
-    cr_assert (share_add (&(object_t){0}, &other, &state));
+    cr_assert (counter_share_add (&(object_t){0}, &other, &state));
     message_t *copy = rig_replicate (&other.dot.actor, 1, "");
     bytes_clear (&copy->replicate.state);
     copy->replicate.state = object_encode (&state);
@@ -147,8 +147,8 @@ Test (lifetimes, an_outlived_share_of_another_home_leaves_a_mark)
 Test (lifetimes, the_present_one_does_not_reach_back_over_a_passed_end)
 {
     sibling_t all[] = {{.dot = {1, 1}, .hlc = hlc_at (10, 0)},
-                       key_end_make ((dot_t){1, 2}, hlc_at (20, 0), 1000),
-                       key_end_make ((dot_t){2, 1}, hlc_at (30, 0), 40),
+                       key_expiry_make ((dot_t){1, 2}, hlc_at (20, 0), 1000),
+                       key_expiry_make ((dot_t){2, 1}, hlc_at (30, 0), 40),
                        {.dot = {2, 2}, .hlc = hlc_at (50, 0)}};
     cr_assert_eq (lifetime_view (&(object_t){.siblings = {all, 4}}, 60).since, all[3].hlc);
     bytes_clear (&all[1].value);

@@ -4,13 +4,13 @@ unit_tests += %D%/unit
 %C%_unit_SOURCES = \
 	%D%/test_changes.c \
 	%D%/test_context.c \
+	%D%/test_counter_share.c \
+	%D%/test_counter_ticket.c \
 	%D%/test_fields.c \
 	%D%/test_model.c \
 	%D%/test_object.c \
 	%D%/test_object_codec.c \
 	%D%/test_object_expiry.c \
 	%D%/test_paxos.c \
-	%D%/test_share.c \
-	%D%/test_ticket.c \
-	%D%/test_values.c \
+	%D%/test_view.c \
 	%D%/test_witness.c

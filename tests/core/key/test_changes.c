@@ -3,8 +3,8 @@
 
 #include "messages/memory.h"
 #include "core/key/changes.h"
-#include "core/key/key_end.h"
-#include "core/key/mark.h"
+#include "core/key/key_expiry.h"
+#include "core/key/counter_mark.h"
 #include "core/rng.h"
 
 #define STEPS 50u
@@ -45,7 +45,7 @@ static void s_write (home_t *home, changes_t changes, bytes_t read)
     object_t local = s_open (home->state), seen = s_open (read), result;
     changer_t changer = {
         .context = &seen.context,
-        .shares = mark_carry (&seen, NULL),
+        .shares = counter_mark_carry (&seen, NULL),
         .put_id = context_dot_as_id ((dot_t){home->last.counter + 1000, home->last.actor}),
         .dots = {home->last.actor, &home->last.counter},
         .hlc = object_hlc (&local) + object_hlc (&seen) + 1};
@@ -61,7 +61,7 @@ static int64_t s_count (bytes_t state, bytes_t field)
 {
     object_t object = s_open (state);
     int64_t sum;
-    share_sum (&object, field, &sum);
+    counter_share_sum (&object, field, &sum);
     object_clear (&object);
     return sum;
 }
@@ -116,7 +116,7 @@ static uint64_t s_last_of_both (bytes_t a, bytes_t b)
 {
     object_t one = s_open (a), other = s_open (b), both;
     object_merge (&one, &other, &both);
-    uint64_t last_ms = key_end_last (&both, NULL);
+    uint64_t last_ms = key_expiry_last (&both, NULL);
     object_clear (&both);
     object_clear (&one);
     object_clear (&other);
@@ -148,7 +148,7 @@ Test (changes, the_largest_states_of_all_homes_merge)
 {
     bytes_t all = {0}, field = bytes_text ("views");
     sibling_t *shares = memory_new (LIMIT_VERSIONS_COUNT, sizeof *shares);
-    sibling_t one = share_make (&(addition_t){.field = field, .amount = 1}, (dot_t){0});
+    sibling_t one = counter_share_make (&(addition_t){.field = field, .amount = 1}, (dot_t){0});
     for (uint64_t actor = 1; actor <= LIMIT_REPLICAS; actor++) {
         dot_t last = {.actor = actor};
         for (size_t i = 0; i < LIMIT_VERSIONS_COUNT; i++) {

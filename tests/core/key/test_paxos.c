@@ -1,7 +1,7 @@
 /*  test_paxos.c - ballots merge, plain code keeps them, and a resent write finds its outcome. */
 #include "tests/core/drive.h"
 
-#include "core/key/key_end.h"
+#include "core/key/key_expiry.h"
 #include "core/key/paxos.h"
 
 /*  Makes `count` revisions, numbered from 1. Revision i is of the write 100 + i. */
@@ -83,7 +83,7 @@ Test (paxos, plain_changes_keep_the_ballots)
     object_delete_field (&local, &none, bytes_text ("field"), &made[2], &replies[2]);
     object_expire (&local, 1, &made[3]);
     object_compact (&local, &made[4]);
-    key_end_expire (&local, 1, &made[5]);
+    key_expiry_expire (&local, 1, &made[5]);
     for (size_t i = 0; i < sizeof made / sizeof *made; i++) {
         object_t kept = ballot_keep (&made[i]);
         cr_assert (codec_equal (&object_schema, &kept, &local), "change %zu", i);

@@ -2,5 +2,5 @@
 
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
-	%D%/test_layout.c
+	%D%/test_redis_layout.c
 %C%_unit_LDADD = $(tools_test_libraries)

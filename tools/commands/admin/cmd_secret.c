@@ -1,11 +1,11 @@
 /*  cmd_secret.c - `cartwheel secret`: shows or makes a secret, and finishes its change.
- *  core/key_change.h has the steps of `finish`.
+ *  core/secret_change.h has the steps of `finish`.
  */
 #include <poll.h>
 #include <stdlib.h>
 
 #include "client/clock.h"
-#include "core/key_change.h"
+#include "core/secret_change.h"
 #include "messages/endpoint.h"
 #include "tools/cli/command.h"
 #include "tools/cli/connect.h"
@@ -43,7 +43,7 @@ static command_exit_t s_await (const options_t *options, const member_status_t *
 {
     for (uint64_t until_ms = clock_now_ms () + wait_ms;;) {
         answer_t answer = {.status = {0}};
-        poll (NULL, 0, wait_ms > 0 ? KEY_CHANGE_RECONNECT_MS : 0);
+        poll (NULL, 0, wait_ms > 0 ? SECRET_CHANGE_RECONNECT_MS : 0);
         command_exit_t result = s_ask (options, member, spare, NULL, &answer);
         if (result != COMMAND_DONE)
             return result;
@@ -55,7 +55,7 @@ static command_exit_t s_await (const options_t *options, const member_status_t *
             answer_clear (&answer);
             return COMMAND_REFUSED;
         }
-        const member_status_t *away = key_change_find_absent (&answer.status);
+        const member_status_t *away = secret_change_find_absent (&answer.status);
         bool whole = away == NULL, late = clock_now_ms () >= until_ms;
         if (!whole && late)
             command_say (
@@ -91,7 +91,7 @@ static command_exit_t s_finish (const options_t *options, cw_client_t *client)
     key_step_t step;
     bool force = options_given (options, "--force");
     for (size_t i = 0;
-         result == COMMAND_DONE && key_change_step (i, status->members.count, force, &step); i++)
+         result == COMMAND_DONE && secret_change_step (i, status->members.count, force, &step); i++)
         result = s_step (options, status, &step);
     answer_clear (&answer);
     if (options->json)

@@ -8,7 +8,7 @@
 #include "messages/credentials.h"
 #include "tools/cli/command.h"
 #include "tools/common/print.h"
-#include "tools/common/layout.h"
+#include "tools/common/redis_layout.h"
 
 #define NODES_COUNT 3u /* in a token; clients learn the other members */
 
@@ -195,8 +195,8 @@ static command_exit_t s_add (const options_t *options, cw_client_t *client, requ
         prefixes.count = 1;
     for (size_t i = 0; i < prefixes.count; i++) {
         const char *prefix = options_nth (options, "--prefix", i);
-        items[i].bytes = layout_prefix (room[i], options_number (options, "--database"),
-                                        bytes_text (prefix ? prefix : ""));
+        items[i].bytes = redis_layout_prefix (room[i], options_number (options, "--database"),
+                                              bytes_text (prefix ? prefix : ""));
     }
     const char *role = options_given (options, "--operator")    ? "operator"
                        : options_given (options, "--monitor")   ? "monitor"
@@ -230,7 +230,7 @@ static const option_t s_options[] = {
     {"--prefix", "PREFIX", .help = "allow only keys that begin with it; may be repeated",
      .filled = true},
     {"--database", "N", .help = "allow only this Redis database; prefixes are within it",
-     .most = LAYOUT_DATABASES_COUNT - 1, .once = true},
+     .most = REDIS_LAYOUT_DATABASES_COUNT - 1, .once = true},
     {"--read-only", .help = "allow no writes"},
     {"--monitor", .help = "allow statistics and events, but no keys"},
     {"--operator", .help = "allow everything"},

@@ -6,7 +6,7 @@
 #include "client/call.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
-#include "tools/cli/regions.h"
+#include "tools/cli/region_report.h"
 #include "tools/cli/roll_call.h"
 
 static bool s_is_named (const options_t *options, bytes_t region)
@@ -24,7 +24,7 @@ static cw_status_t s_look (const options_t *options, cw_client_t *client, answer
     const char *name;
     cw_status_t status = answer_ask (view, client, "status", NULL);
     for (size_t i = 0; status == CW_OK && (name = options_nth (options, "--region", i)); i++)
-        if (!regions_find (&view->status, bytes_text (name)))
+        if (!region_report_find (&view->status, bytes_text (name)))
             status = call_fail (
                 client, CW_BAD_REQUEST,
                 "no member has node/region = %s; `cartwheel status` lists the members", name);

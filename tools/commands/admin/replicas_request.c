@@ -8,7 +8,7 @@
 #include "client/call.h"
 #include "core/region.h"
 #include "messages/memory.h"
-#include "tools/cli/regions.h"
+#include "tools/cli/region_report.h"
 
 #define LOOK_MS 200
 /*  A region whose nodes have just started looks unreachable, so the check is repeated. */
@@ -65,7 +65,7 @@ static const region_status_t *s_away (const request_t *self, const status_reply_
         for (size_t k = 0; k < self->regions.count; k++)
             empties |= self->regions.items[k].n == 0 &&
                        bytes_equal (self->regions.items[k].name, region->name);
-        if (regions_is_away (region) && !empties)
+        if (region_report_is_away (region) && !empties)
             return region;
     }
     return NULL;
@@ -114,7 +114,7 @@ bool replicas_request_holds (const request_t *self, const status_reply_t *status
             status->regions.items[i].replicas == 0 || status->regions.items[i].replicas == self->n;
     for (size_t i = 0; i < self->regions.count; i++) {
         const region_replicas_t *wanted = &self->regions.items[i];
-        const region_status_t *region = regions_find (status, wanted->name);
+        const region_status_t *region = region_report_find (status, wanted->name);
         bool only = status->regions.count == 0 && region_id (wanted->name) == 0;
         holds &= wanted->n == (region ? region->replicas : only ? status->replicas : 0);
     }

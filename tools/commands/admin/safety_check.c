@@ -12,7 +12,7 @@
 #include "room_check.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
-#include "tools/cli/regions.h"
+#include "tools/cli/region_report.h"
 #include "tools/cli/roll_call.h"
 
 #define LOOK_MS 200
@@ -52,7 +52,7 @@ static const region_status_t *s_region (const safety_check_t *self, const status
 {
     for (size_t i = 0; i < condition->members.count && condition->regions.count > 1; i++)
         if (bytes_equal (condition->members.items[i].name, bytes_text (self->name)))
-            return regions_find (condition, condition->members.items[i].region);
+            return region_report_find (condition, condition->members.items[i].region);
     return NULL;
 }
 
@@ -62,12 +62,12 @@ static void s_note_region (safety_check_t *self, const status_reply_t *condition
 {
     self->region = print_text (region->name, false);
     self->w = region->n == condition->n ? condition->w : region->n / 2 + 1;
-    if (region->replicas == 0 || regions_is_away (region))
+    if (region->replicas == 0 || region_report_is_away (region))
         self->w = 0; /* no write depends on it */
-    if (!regions_is_away (region))
+    if (!region_report_is_away (region))
         return;
     if (region->n > 0 || region->replicas > 0)
-        self->silence = regions_silence (region);
+        self->silence = region_report_silence (region);
     json_t *replies = roll_call (self->options, condition, "status");
     self->cut = json_object_get (replies, self->name) != NULL;
     json_decref (replies);

@@ -11,7 +11,7 @@
 #include "messages/memory.h"
 #include "tools/common/print.h"
 #include "replicas_request.h"
-#include "tools/cli/regions.h"
+#include "tools/cli/region_report.h"
 #include "tools/cli/roll_call.h"
 
 #define LOOK_MS 200
@@ -63,7 +63,7 @@ static void s_add_steps (const request_t *wanted, outlook_t *outlook,
         outlook->reading.slots = condition->steps;
     /* An unreachable region may have accepted a conflicting change of n. */
     for (size_t i = 0; i < condition->regions.count; i++)
-        outlook->over &= !regions_is_away (&condition->regions.items[i]);
+        outlook->over &= !region_report_is_away (&condition->regions.items[i]);
     for (size_t i = 0; i < condition->paused.count; i++)
         if (bytes_equal (condition->paused.items[i].name, bytes_text ("transfers")))
             s_obstruct (outlook, condition->node,
@@ -137,7 +137,7 @@ static void s_miss (outlook_t *outlook, bytes_t name)
 static uint64_t s_lacking (const status_reply_t *condition, uint64_t slots)
 {
     double all = 0, weights = 0, own = 0;
-    bytes_t region = regions_own (condition);
+    bytes_t region = region_report_own (condition);
     for (size_t i = 0; i < condition->members.count; i++) {
         const member_status_t *fellow = &condition->members.items[i];
         if (!bytes_equal (fellow->region, region))

@@ -2,7 +2,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "tools/cli/argument.h"
+#include "tools/cli/quantity.h"
 #include "tools/cli/key.h"
 #include "tools/common/print.h"
 
@@ -24,14 +24,14 @@ static void s_note_value (const options_t *options, cw_client_t *client, bytes_t
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     int64_t amount = 1, count;
-    if (options->count > 1 && argument_amount (options->arguments[1], &amount) != 0)
+    if (options->count > 1 && quantity_amount (options->arguments[1], &amount) != 0)
         return COMMAND_USAGE;
     bytes_t key = key_find (client, options->arguments[0]);
     cw_options_t with = {.w = options->w, .strict = options->strict};
     key_field_t field;
     const cw_add_options_t more = {.size = sizeof more,
                                    .field = key_field (options, client, key, &field),
-                                   .ttl = argument_ttl (options_text (options, "--ttl"))};
+                                   .ttl = quantity_ttl (options_text (options, "--ttl"))};
     cw_status_t status = cw_add_with (client, key.data, key.size, amount, &with, &more, &count);
     if (status == CW_OK)
         s_note_value (options, client, key, more.field);
@@ -67,6 +67,6 @@ const command_t command_add = {
     .least = 1,
     .most = 2,
     .json = true,
-    .check = argument_check_ttl,
+    .check = quantity_check_ttl,
     .run = s_run,
 };

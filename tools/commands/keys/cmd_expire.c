@@ -1,7 +1,7 @@
 /*  cmd_expire.c - `cartwheel expire KEY TIME`, `cartwheel persist KEY` and `cartwheel ttl KEY`. */
 #include <stdio.h>
 
-#include "tools/cli/argument.h"
+#include "tools/cli/quantity.h"
 #include "tools/cli/key.h"
 #include "tools/common/print.h"
 
@@ -17,7 +17,7 @@ static command_exit_t s_exit (const options_t *options, const cw_client_t *clien
 
 static const char *s_check (const options_t *options)
 {
-    return argument_ttl (options->arguments[1]) ? NULL : "TIME must be " ARGUMENT_TTL;
+    return quantity_ttl (options->arguments[1]) ? NULL : "TIME must be " QUANTITY_TTL;
 }
 
 static command_exit_t s_set (const options_t *options, cw_client_t *client)
@@ -26,7 +26,7 @@ static command_exit_t s_set (const options_t *options, cw_client_t *client)
     const cw_options_t with = {.w = options->w, .strict = options->strict};
     cw_status_t status =
         options->count > 1
-            ? cw_expire (client, key.data, key.size, argument_ttl (options->arguments[1]), &with)
+            ? cw_expire (client, key.data, key.size, quantity_ttl (options->arguments[1]), &with)
             : cw_persist (client, key.data, key.size, &with);
     bytes_clear (&key);
     return s_exit (options, client, status, false);

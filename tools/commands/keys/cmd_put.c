@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tools/cli/argument.h"
+#include "tools/cli/quantity.h"
 #include "client/single.h"
 #include "tools/cli/decided.h"
 #include "tools/cli/key.h"
@@ -33,7 +33,7 @@ static cw_status_t s_replace (const options_t *options, cw_client_t *client, byt
     key_field_t room;
     decided_tag_t tag;
     const cw_put_options_t more = {.size = sizeof more,
-                                   .ttl = argument_ttl (options_text (options, "--ttl")),
+                                   .ttl = quantity_ttl (options_text (options, "--ttl")),
                                    .field = key_field (options, client, key, &room),
                                    .keep_ttl = options_given (options, "--keep-ttl"),
                                    .if_unchanged = decided_option (options, &tag)};
@@ -68,7 +68,7 @@ static const char *s_check (const options_t *options)
         return "missing VALUE; it is optional only with --field";
     if (options_given (options, "--if-absent") && options_given (options, "--if-unchanged"))
         return "--if-absent cannot be used with --if-unchanged";
-    return decided_check (options) ? decided_check (options) : argument_check_ttl (options);
+    return decided_check (options) ? decided_check (options) : quantity_check_ttl (options);
 }
 
 static command_exit_t s_put (const options_t *options, cw_client_t *client, cw_result_t *result)

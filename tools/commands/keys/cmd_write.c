@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tools/cli/argument.h"
+#include "tools/cli/quantity.h"
 #include "messages/memory.h"
 #include "tools/cli/decided.h"
 #include "tools/cli/key.h"
@@ -32,7 +32,7 @@ static size_t s_read_change (const char *const *words, size_t left, cw_change_t 
                             .field = s_bytes (words[1])};
     if (puts)
         change->value = s_bytes (words[2]);
-    return adds && argument_amount (words[2], &change->amount) != 0 ? 0 : count;
+    return adds && quantity_amount (words[2], &change->amount) != 0 ? 0 : count;
 }
 
 /*  Returns the number of changes; 0 after an error. */
@@ -79,7 +79,7 @@ static command_exit_t s_write (const options_t *options, cw_client_t *client, cw
     const cw_options_t with = {.r = options->r, .w = options->w, .strict = options->strict};
     decided_tag_t tag;
     const cw_write_options_t more = {.size = sizeof more,
-                                     .ttl = argument_ttl (options_text (options, "--ttl")),
+                                     .ttl = quantity_ttl (options_text (options, "--ttl")),
                                      .persist = options_given (options, "--persist"),
                                      .keep_ttl = options_given (options, "--keep-ttl"),
                                      .if_unchanged = decided_option (options, &tag)};
@@ -102,7 +102,7 @@ static const char *s_check (const options_t *options)
         return "use only one of --ttl, --persist and --keep-ttl";
     if (options->count == 1 && !options_given (options, "--value"))
         return "missing CHANGE; expected " FORMS;
-    return decided_check (options) ? decided_check (options) : argument_check_ttl (options);
+    return decided_check (options) ? decided_check (options) : quantity_check_ttl (options);
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)

@@ -10,7 +10,7 @@
 #include "health.h"
 #include "legacy_availability.h"
 #include "messages/memory.h"
-#include "tools/cli/regions.h"
+#include "tools/cli/region_report.h"
 #include "tools/cli/roll_call.h"
 #include "tools/common/print.h"
 
@@ -107,7 +107,7 @@ static void s_print (status_reply_t *status, const char *health, const json_t *r
     free (hints);
     free (transfers);
     if (status->regions.count > 1) {
-        regions_print (regions);
+        region_report_print (regions);
         putchar ('\n');
     }
     s_print_members (status);
@@ -143,9 +143,9 @@ static void s_show_regions (const options_t *options, status_reply_t *status, by
 {
     json_t *view = print_json (reply);
     json_t *replies = status->regions.count > 1 ? roll_call (options, status, "status") : NULL;
-    regions_mark (view, status);
-    json_t *regions = regions_merge (view, replies);
-    char *lags = regions_lags (regions), *line = print_format ("%s%s", health, lags);
+    region_report_mark (view, status);
+    json_t *regions = region_report_merge (view, replies);
+    char *lags = region_report_lags (regions), *line = print_format ("%s%s", health, lags);
     json_object_del (view, "id");
     json_object_set_new (view, "regions", regions);
     json_object_set_new (view, "health", json_string (line));

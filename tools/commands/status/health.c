@@ -8,7 +8,7 @@
 
 #include "messages/memory.h"
 #include "tools/common/print.h"
-#include "tools/cli/regions.h"
+#include "tools/cli/region_report.h"
 
 #define HEADLINE_CHARS 100u
 #define NAMES_COUNT 5u /* names in one list; further nodes are only counted */
@@ -58,7 +58,7 @@ static view_t s_view (const status_reply_t *status)
         view.joining += s_is (member, "joining");
         view.leaving += s_is (member, "leaving");
     }
-    const region_status_t *own = regions_find (status, regions_own (status));
+    const region_status_t *own = region_report_find (status, region_report_own (status));
     view.near = own && own->n > 0 ? own->nodes : view.members;
     view.near_reached = own && own->n > 0 ? own->reachable : view.reached;
     qsort (view.sorted, view.members, sizeof *view.sorted, s_by_name);
@@ -264,7 +264,7 @@ void health_note_replicas (FILE *out, const status_reply_t *status)
     view_t view = s_view (status);
     size_t staying = view.members - view.leaving, safer = staying < SAFE_N ? staying : SAFE_N;
     if (status->regions.count > 1)
-        regions_note (out, status);
+        region_report_note (out, status);
     else if (status->steps > 0)
         fprintf (out, "; n is changing to %" PRIu32 " (%" PRIu64 " slot%s to go)", status->replicas,
                  status->steps, status->steps == 1 ? "" : "s");

@@ -4,7 +4,7 @@
 #include "client/dispatcher.h"
 #include "core/key/expired_part.h"
 #include "core/hash.h"
-#include "core/key/share.h"
+#include "core/key/counter_share.h"
 #include "core/key/short_context.h"
 #include "tag.h"
 
@@ -106,7 +106,7 @@ static bool s_has_grown (const seen_t *self, const sibling_t *sibling)
 {
     if (!(sibling->flags & SIBLING_SHARE) || object_covers (&self->given.context, sibling))
         return false;
-    dot_t origin = share_origin (sibling);
+    dot_t origin = counter_share_origin (sibling);
     return !origin.counter || context_covers_in (&self->given.context, sibling->field, origin);
 }
 

@@ -10,7 +10,7 @@
 #include "messages/bytes.h"
 
 /*  Like tag_make and tag_hash. If the context is too long for a tag, the shares of counts are left
- *  out (core/key/mark.h), and then the end that `times` has added. */
+ *  out (core/key/counter_mark.h), and then the end that `times` has added. */
 char *seen_tag (cw_bytes_t key, cw_bytes_t context, uint64_t digest);
 uint64_t seen_hash (cw_bytes_t key, cw_bytes_t context);
 

@@ -116,7 +116,7 @@ static bool s_note (multi_t *multi, job_t *job)
         multi->reads |= !action->verb->blind || action_is_conditional (action);
     multi->strict |= !refusal_is_relaxed (job->caller->service->options, action);
     if (resp_is (action->words[0], "select") && resp_read_integer (action->words[1], &database) &&
-        (uint64_t) database < LAYOUT_DATABASES_COUNT)
+        (uint64_t) database < REDIS_LAYOUT_DATABASES_COUNT)
         multi->database = (unsigned) database;
     multi->count++;
     const char *obstacle = s_find_obstacle (multi, job);

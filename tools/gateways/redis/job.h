@@ -9,7 +9,7 @@
 
 #include <sys/queue.h>
 
-#include "tools/common/layout.h"
+#include "tools/common/redis_layout.h"
 #include "refusal_log.h"
 #include "resp_parser.h"
 #include "script_cache.h"
@@ -34,8 +34,8 @@ typedef struct {
     workers_t *workers;
     size_t listings; /* that the workers have */
     struct rounds *rounds;
-    struct key_count *key_count;           /* owned; NULL until INFO needs it */
-    uint64_t keys[LAYOUT_DATABASES_COUNT]; /* keys in each database, as last counted */
+    struct key_count *key_count;                 /* owned; NULL until INFO needs it */
+    uint64_t keys[REDIS_LAYOUT_DATABASES_COUNT]; /* keys in each database, as last counted */
     script_cache_t scripts;
     refusal_log_t refusals;
     STAILQ_HEAD (, caller) woken; /* connections that have something to do */

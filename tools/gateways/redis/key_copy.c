@@ -3,8 +3,8 @@
 
 #include <stdlib.h>
 
-#include "core/key/key_end.h"
-#include "tools/common/layout.h"
+#include "core/key/key_expiry.h"
+#include "tools/common/redis_layout.h"
 #include "messages/memory.h"
 
 /*  An add this close to the key's end repeats the end. If it arrived after the end, it would
@@ -21,17 +21,17 @@ const char *key_copy_type_name (key_type_t type)
 
 static key_type_t s_read_name (bytes_t stored, bytes_t *name)
 {
-    layout_kind_t kind = layout_read_field (stored, name);
+    redis_layout_kind_t kind = redis_layout_read_field (stored, name);
     if (stored.size == 0)
         return KEY_STRING;
-    return kind == LAYOUT_HASH ? KEY_HASH : kind == LAYOUT_SET ? KEY_SET : KEY_NONE;
+    return kind == REDIS_LAYOUT_HASH ? KEY_HASH : kind == REDIS_LAYOUT_SET ? KEY_SET : KEY_NONE;
 }
 
 static bytes_t s_stored_name (uint8_t room[LIMIT_FIELD_BYTES], key_type_t type, bytes_t name)
 {
     if (type == KEY_STRING)
         return (bytes_t){0};
-    return layout_field (room, type == KEY_SET ? LAYOUT_SET : LAYOUT_HASH, name);
+    return redis_layout_field (room, type == KEY_SET ? REDIS_LAYOUT_SET : REDIS_LAYOUT_HASH, name);
 }
 
 bool key_copy_name_fits (key_type_t type, bytes_t name)
@@ -126,9 +126,9 @@ static void s_load_omitted (key_copy_t *self, const count_list_t *omitted)
 {
     if (omitted->count == 0 || omitted->items[0].count <= 0)
         return;
-    layout_kind_t kind = layout_read_counts (omitted);
-    key_type_t type = kind == LAYOUT_SET ? KEY_SET : KEY_HASH;
-    self->mixed |= kind == LAYOUT_FOREIGN || (self->type != KEY_NONE && self->type != type);
+    redis_layout_kind_t kind = redis_layout_read_counts (omitted);
+    key_type_t type = kind == REDIS_LAYOUT_SET ? KEY_SET : KEY_HASH;
+    self->mixed |= kind == REDIS_LAYOUT_FOREIGN || (self->type != KEY_NONE && self->type != type);
     self->type = type;
     self->omitted = (size_t) omitted->items[0].count;
 }
@@ -149,8 +149,8 @@ void key_copy_init (key_copy_t *self, const get_reply_t *read, key_details_t det
         s_load (self, field->name, &field->values, field->count);
     }
     s_load_omitted (self, &read->omitted);
-    /* If the key has only foreign fields (layout.h), the next write deletes them. A key that reads
-     * as empty gets no delete, because it may have a renewal that this read has missed. */
+    /* If the key has only foreign fields (redis_layout.h), the next write deletes them. A key that
+     * reads as empty gets no delete, because it may have a renewal that this read has missed. */
     self->wiped = self->type == KEY_NONE && read->fields.count > 0;
     if (self->type != KEY_NONE && read->ttl_ms > 0 && read->ttl_ms < read->ends &&
         read->ends < INT64_MAX) {
@@ -216,17 +216,17 @@ key_details_t key_copy_details (bytes_t state, int64_t now_ms)
     if (object_decode (state, &object))
         return details;
     key_expiries_t ends;
-    key_end_collect (&object, &ends);
+    key_expiry_collect (&object, &ends);
     for (size_t i = 0; i < object.siblings.count; i++) { /* in the order of their dots */
         const sibling_t *sibling = &object.siblings.items[i];
         key_type_t type = s_read_name (sibling->field, &(bytes_t){0});
         if (type == KEY_NONE || (sibling->flags & SIBLING_DELETED) || sibling->hlc < newest_hlc ||
-            key_end_expiry (&ends, sibling) <= (uint64_t) now_ms)
+            key_expiry_visible_until (&ends, sibling) <= (uint64_t) now_ms)
             continue;
         newest_hlc = sibling->hlc;
         details.newest = type;
     }
-    details.value_ends = key_end_time (&object) == UINT64_MAX;
+    details.value_ends = key_expiry_time (&object) == UINT64_MAX;
     object_clear (&object);
     return details;
 }
@@ -384,7 +384,7 @@ static void s_write_tail (const key_copy_t *self, request_t *request)
 {
     bool kept = !self->wiped && self->read->fields.count > 0;
     if (self->tail.size > 0 && self->type != KEY_NONE && !kept) {
-        change_t *put = s_change (request, "put", bytes_text (LAYOUT_TAIL_FIELD));
+        change_t *put = s_change (request, "put", bytes_text (REDIS_LAYOUT_TAIL_FIELD));
         GIVE (change, put, value, self->tail);
     }
 }

@@ -18,7 +18,7 @@ typedef struct key_count {
     uint64_t due_ms;          /* It is UINT64_MAX while the count runs. */
     uint64_t began_ms;
     scan_page_t page;
-    uint64_t keys[LAYOUT_DATABASES_COUNT];
+    uint64_t keys[REDIS_LAYOUT_DATABASES_COUNT];
 } key_count_t;
 
 static void s_run (task_t *task, cw_client_t *client)
@@ -31,7 +31,7 @@ static void s_run (task_t *task, cw_client_t *client)
         page->wanted = SAMPLE_COUNT - listed;
         scan_page_fill (page, client);
         for (size_t i = 0; i < page->count; i++)
-            if (layout_read_key (page->keys[i], &database, &(bytes_t){0}))
+            if (redis_layout_read_key (page->keys[i], &database, &(bytes_t){0}))
                 self->keys[database]++;
         listed += page->count;
         scan_page_clear (page);
@@ -56,7 +56,7 @@ static void s_done (task_t *task)
     key_count_t *self = (key_count_t *) task;
     uint64_t now_ms = clock_now_ms (), cursor = self->page.cursor;
     double scale = cursor == 0 ? 1 : (double) SCAN_PAGE_CURSORS_COUNT / (double) cursor;
-    for (size_t i = 0; i < LAYOUT_DATABASES_COUNT && self->page.status == CW_OK; i++)
+    for (size_t i = 0; i < REDIS_LAYOUT_DATABASES_COUNT && self->page.status == CW_OK; i++)
         self->service->keys[i] = (uint64_t) ((double) self->keys[i] * scale);
     job_resume_all (&self->served);
     self->due_ms = now_ms + REST_FACTOR * (1 + MIN (now_ms - self->began_ms, SAMPLE_MS));

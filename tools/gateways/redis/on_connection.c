@@ -1,7 +1,7 @@
 /*  on_connection.c - the commands that concern no key. */
 #include <sodium.h>
 
-#include "tools/common/layout.h"
+#include "tools/common/redis_layout.h"
 #include "messages/memory.h"
 #include "pattern.h"
 #include "redis_report.h"
@@ -61,7 +61,7 @@ static bool s_select (job_t *self)
     int64_t database;
     if (!action_read_integer (&self->action, 1, &database))
         return true;
-    if ((uint64_t) database >= LAYOUT_DATABASES_COUNT)
+    if ((uint64_t) database >= REDIS_LAYOUT_DATABASES_COUNT)
         return s_fail (self, "ERR DB index is out of range");
     self->caller->database = (unsigned) database;
     return s_ok (self);

@@ -5,7 +5,7 @@
  */
 #include <sys/param.h>
 
-#include "tools/common/layout.h"
+#include "tools/common/redis_layout.h"
 #include "messages/memory.h"
 #include "rounds.h"
 #include "scan_page.h"
@@ -108,7 +108,7 @@ static void s_visit (job_t *self, const walk_t *walk, bytes_t stored)
     static const verb_t probing = {.run = s_probe}, deleting = {.run = s_delete};
     bool flushes = self->action.verb->variant >= FLUSHDB;
     bytes_t arguments[2] = {[1] = walk->type ? *walk->type : (bytes_t){0}};
-    layout_read_key (stored, &self->caller->database, &arguments[0]);
+    redis_layout_read_key (stored, &self->caller->database, &arguments[0]);
     if (flushes || walk->type || rounds_know (self, arguments[0]))
         rounds_start_job (
             job_new_child (self, flushes ? &deleting : &probing, arguments, walk->type ? 2 : 1));

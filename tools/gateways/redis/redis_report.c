@@ -87,7 +87,7 @@ static void s_write_lists (const service_t *service, const char *section, buffer
     for (size_t i = 0; i < service->refusals.count && !strcmp (section, "refusals"); i++)
         buffer_print (text, "refused_command_%s:%" PRIu64 "\r\n", refused[i].name,
                       refused[i].count);
-    for (unsigned i = 0; i < LAYOUT_DATABASES_COUNT && !strcmp (section, "keyspace"); i++)
+    for (unsigned i = 0; i < REDIS_LAYOUT_DATABASES_COUNT && !strcmp (section, "keyspace"); i++)
         if (service->keys[i] > 0)
             buffer_print (text, "db%u:keys=%" PRIu64 ",expires=0,avg_ttl=0\r\n", i,
                           service->keys[i]);

@@ -27,7 +27,7 @@ static round_t *s_open (const job_t *job, bytes_t name)
 {
     uint8_t room[LIMIT_KEY_BYTES];
     rounds_t *self = job->caller->service->rounds;
-    bytes_t key = layout_key (room, job->database, name);
+    bytes_t key = redis_layout_key (room, job->database, name);
     round_t *round = s_find (job->caller, key);
     if (round)
         return round;
@@ -65,7 +65,7 @@ void round_tend (round_t *round)
 bool rounds_know (const job_t *job, bytes_t key)
 {
     uint8_t room[LIMIT_KEY_BYTES];
-    return s_find (job->caller, layout_key (room, job->database, key)) != NULL;
+    return s_find (job->caller, redis_layout_key (room, job->database, key)) != NULL;
 }
 
 void round_use (round_t **place, round_t *round)

@@ -6,7 +6,7 @@
 
 #include "client/prior_read.h"
 #include "client/value_limit.h"
-#include "tools/common/layout.h"
+#include "tools/common/redis_layout.h"
 #include "messages/memory.h"
 #include "round_table.h"
 #include "sandbox.h"
@@ -372,7 +372,7 @@ static void s_write (flight_t *self)
         writer = TAILQ_NEXT (writer, waiting);
     s_clear_request (self);
     if (writer)
-        self->copy.tail = layout_tail (writer->database, *action_key (&writer->action, 0));
+        self->copy.tail = redis_layout_tail (writer->database, *action_key (&writer->action, 0));
     if (!writer || !key_copy_write (&self->copy, options->timeout_ms, &self->request)) {
         s_land (self);
         return;

@@ -8,7 +8,7 @@
 #include "client/key_pager.h"
 #include "core/hash.h"
 #include "core/sealed_key.h"
-#include "tools/common/layout.h"
+#include "tools/common/redis_layout.h"
 #include "messages/memory.h"
 #include "pattern.h"
 
@@ -26,9 +26,9 @@ static bool s_ends_at (const scan_page_t *self, uint64_t cursor)
     uint8_t room[LIMIT_KEY_BYTES];
     unsigned database;
     bytes_t key;
-    if (self->count == 0 || !layout_read_key (self->keys[self->count - 1], &database, &key))
+    if (self->count == 0 || !redis_layout_read_key (self->keys[self->count - 1], &database, &key))
         return false;
-    key = layout_key (room, database, key);
+    key = redis_layout_key (room, database, key);
     return s_cursor (key.data, key.size) == cursor;
 }
 
@@ -37,18 +37,20 @@ static bool s_ends_at (const scan_page_t *self, uint64_t cursor)
 static bytes_t s_complete (scan_page_t *self, cw_client_t *client, bytes_t stored, uint8_t *room)
 {
     const cw_get_options_t with = {
-        sizeof with, {LAYOUT_TAIL_FIELD, strlen (LAYOUT_TAIL_FIELD)}, .newest = true};
+        sizeof with, {REDIS_LAYOUT_TAIL_FIELD, strlen (REDIS_LAYOUT_TAIL_FIELD)}, .newest = true};
     cw_result_t tail = {0};
-    bytes_t head = layout_head (stored);
+    bytes_t head = redis_layout_head (stored);
     cw_status_t status = cw_get_with (client, stored.data, stored.size, NULL, &with, &tail);
     self->status = status == CW_NOT_FOUND ? CW_OK : status;
-    if (tail.count > 0 && tail.values[0].size > 0 && tail.values[0].size <= LAYOUT_TAIL_BYTES) {
+    if (tail.count > 0 && tail.values[0].size > 0 &&
+        tail.values[0].size <= REDIS_LAYOUT_TAIL_BYTES) {
         uint8_t other[LIMIT_KEY_BYTES];
         bytes_t whole = bytes_view (room, head.size + tail.values[0].size), name;
         memcpy (room, head.data, head.size);
         memcpy (room + head.size, tail.values[0].data, tail.values[0].size);
-        layout_read_key (whole, &(unsigned){0}, &name);
-        stored = bytes_equal (layout_key (other, self->database, name), stored) ? whole : stored;
+        redis_layout_read_key (whole, &(unsigned){0}, &name);
+        stored =
+            bytes_equal (redis_layout_key (other, self->database, name), stored) ? whole : stored;
     }
     cw_result_clear (&tail);
     return stored;
@@ -60,13 +62,13 @@ static bool s_take (scan_page_t *self, cw_client_t *client, pattern_t *pattern,
 {
     bool late = false;
     for (const cw_bytes_t *key = listed->keys; key < listed->keys + listed->count; key++) {
-        uint8_t room[LIMIT_KEY_BYTES + LAYOUT_TAIL_BYTES];
+        uint8_t room[LIMIT_KEY_BYTES + REDIS_LAYOUT_TAIL_BYTES];
         unsigned database;
         bytes_t whole = bytes_view (key->data, key->size), name;
-        if (!layout_read_key (whole, &database, &name) ||
+        if (!redis_layout_read_key (whole, &database, &name) ||
             (database != self->database && !self->everywhere))
             continue;
-        bool lacks_tail = !self->everywhere && layout_head (whole).size > 0;
+        bool lacks_tail = !self->everywhere && redis_layout_head (whole).size > 0;
         if (!lacks_tail && !pattern_test (pattern, name))
             continue;
         if ((late || self->count >= self->wanted) &&
@@ -79,7 +81,7 @@ static bool s_take (scan_page_t *self, cw_client_t *client, pattern_t *pattern,
             late = clock_now_ms () >= until_ms;
             if (self->status != CW_OK)
                 return true;
-            if (!layout_read_key (whole, &database, &name) || !pattern_test (pattern, name))
+            if (!redis_layout_read_key (whole, &database, &name) || !pattern_test (pattern, name))
                 continue;
         }
         self->keys = memory_grow (self->keys, self->count, sizeof (bytes_t));
@@ -91,7 +93,7 @@ static bool s_take (scan_page_t *self, cw_client_t *client, pattern_t *pattern,
 static void s_walk (scan_page_t *self, cw_client_t *client)
 {
     uint8_t room[LIMIT_KEY_BYTES];
-    bytes_t prefix = layout_prefix (room, self->database, pattern_prefix (self->pattern));
+    bytes_t prefix = redis_layout_prefix (room, self->database, pattern_prefix (self->pattern));
     uint64_t width = SCAN_PAGE_CURSORS_COUNT / self->partitions, first = self->cursor;
     uint64_t until_ms = clock_now_ms () + PAGE_MS;
     key_pager_t pager = {prefix, first << DROPPED_BITS, .partition = (uint32_t) (first / width)};

@@ -20,7 +20,8 @@ typedef struct {
     uint32_t partitions; /* 0: not known */
     uint64_t cursor;     /* in and out; 0 is the beginning and the end */
     /* Results: */
-    bytes_t *keys; /* stored names; long ones have their tails (layout.h), unless `everywhere` */
+    bytes_t
+        *keys; /* stored names; long ones have their tails (redis_layout.h), unless `everywhere` */
     size_t count;
     cw_status_t status;
     char why[512];

@@ -11,7 +11,7 @@
 #define TIMEOUT_MIN_MS 1000
 #define NAMES_COUNT 1024u /* of one get */
 
-/*  The longest keys have a field for their tail (layout.h), which a round has to see. */
+/*  The longest keys have a field for their tail (redis_layout.h), which a round has to see. */
 static bool s_may_have_tail (const round_t *round)
 {
     return round->key.size == LIMIT_KEY_BYTES;
@@ -113,11 +113,11 @@ static verb_needs_t s_needs (const action_t *action)
 static void s_add_names (const action_t *action, key_name_list_t *names)
 {
     verb_needs_t needs = action->verb->needs;
-    layout_kind_t kind = action->verb->type == KEY_SET ? LAYOUT_SET : LAYOUT_HASH;
+    redis_layout_kind_t kind = action->verb->type == KEY_SET ? REDIS_LAYOUT_SET : REDIS_LAYOUT_HASH;
     for (size_t i = 2; needs != NEEDS_HEAD && i < action->count;
          i += needs == NEEDS_PAIRS ? 2 : 1) {
         uint8_t room[LIMIT_FIELD_BYTES];
-        bytes_t name = layout_field (room, kind, action->words[i]);
+        bytes_t name = redis_layout_field (room, kind, action->words[i]);
         if (name.size == 0) /* The name is too long to be stored. */
             continue;
         names->items = memory_grow (names->items, names->count, sizeof *names->items);
@@ -150,6 +150,6 @@ bool shortcut_narrow (const round_t *round, size_t count, request_t *get)
     for (job = first; count-- > 0; job = TAILQ_NEXT (job, waiting))
         s_add_names (&job->action, &names);
     GIVE (request, get, only, names);
-    GIVE (request, get, prefixes, layout_prefixes ());
+    GIVE (request, get, prefixes, redis_layout_prefixes ());
     return true;
 }

@@ -8,7 +8,7 @@
 #include "messages/memory.h"
 #include "tools/commands/status/legacy_availability.h"
 #include "tools/common/print.h"
-#include "tools/cli/regions.h"
+#include "tools/cli/region_report.h"
 #include "tools/commands/status/stream.h"
 
 #define POLLER_ROUND_MS 1000  /* between two requests for a node's status */
@@ -264,7 +264,7 @@ static void s_take_status (poller_t *self, target_t *target, contact_t *contact)
     target->indirect = contact == &target->detour;
     uint64_t now_ms = clock_now_ms ();
     json_t *status = print_json (contact->answer.frame);
-    regions_mark (status, condition);
+    region_report_mark (status, condition);
     s_rate_transfers (target->status, status, now_ms - target->answered_ms);
     json_decref (target->status);
     target->status = status;

@@ -8,7 +8,7 @@
 #include "messages/memory.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
-#include "tools/cli/regions.h"
+#include "tools/cli/region_report.h"
 
 static const char *s_health_name (health_t health)
 {
@@ -84,7 +84,7 @@ json_t *report_regions (const poller_t *poller)
     for (size_t i = 0; i < poller->count; i++)
         if (poller_answers (poller->targets[i]))
             json_object_set (replies, poller->targets[i]->name, poller->targets[i]->status);
-    json_t *regions = regions_merge (source->status, replies);
+    json_t *regions = region_report_merge (source->status, replies);
     json_decref (replies);
     return regions;
 }

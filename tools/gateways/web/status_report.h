@@ -20,7 +20,8 @@ char *report_metrics (const poller_t *poller);
 /*  The largest `clock_offset` that a responding node reports for that member, borrowed; or NULL. */
 json_t *report_clock_offset (const poller_t *poller, const char *name);
 
-/*  The named node's region, and the result of regions_merge. NULL in a cluster without regions. */
+/*  The named node's region, and the result of region_report_merge. NULL in a cluster without
+ *  regions. */
 const char *report_region (const poller_t *poller, const char *name);
 json_t *report_regions (const poller_t *poller);
 

@@ -2,21 +2,21 @@
 #include "ttl_lookup.h"
 
 #include "client/dispatcher.h"
-#include "core/key/key_end.h"
+#include "core/key/key_expiry.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
 
 static json_t *s_list (const object_t *object, uint64_t now_ms)
 {
     json_t *list = json_array ();
-    if (object_ends (object) == UINT64_MAX && key_end_first (object) == UINT64_MAX)
+    if (object_ends (object) == UINT64_MAX && key_expiry_first (object) == UINT64_MAX)
         return list;
     key_expiries_t ends;
-    key_end_collect (object, &ends);
+    key_expiry_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
         bool is_value = !(sibling->flags & ~(SIBLING_LATEST | SIBLING_RENEWED));
-        uint64_t ends_ms = is_value ? key_end_expiry (&ends, sibling) : 0;
+        uint64_t ends_ms = is_value ? key_expiry_visible_until (&ends, sibling) : 0;
         if (ends_ms <= now_ms)
             continue;
         json_t *ttl = ends_ms < UINT64_MAX

@@ -1,0 +1,51 @@
+/*  capability_gate.c - see capability_gate.h. */
+#include "capability_gate.h"
+
+#include "core/capabilities.h"
+#include "reply.h"
+#include "warmup.h"
+
+/*  The capabilities that the operation needs, and that are not in use yet. Shares in a context
+ *  leave marks. */
+static uint32_t s_needs (const coordinator_t *self, const operation_t *operation)
+{
+    uint32_t needs = operation->needs | (operation->seen.shares.size > 0 ? CAPABILITY_CHANGES : 0);
+    if (operation->paxos != NULL)
+        needs |= CAPABILITY_TYPES | CAPABILITY_CHANGES | CAPABILITY_LIFETIMES | CAPABILITY_PAXOS;
+    return needs == 0 ? 0 : needs & ~ring_identity (self->ring)->used;
+}
+
+bool capability_gate_refuses (coordinator_t *self, operation_t *operation, bool patient,
+                              uint64_t now_us, effects_t *effects)
+{
+    bool asked = false;
+    if (!s_needs (self, operation))
+        return false;
+    if (!(operation->needs & CAPABILITY_CHANGES) &&
+        ring_lacking (self->ring, CAPABILITY_CHANGES, &asked) != NULL && !asked)
+        bytes_clear (&operation->seen.shares); /* a count is deleted as the older release does it */
+    const member_t *older = ring_lacking (self->ring, s_needs (self, operation), &asked);
+    if (older == NULL || asked || (patient && warmup_is_awaited (self, older->node, now_us)))
+        return false;
+    reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
+                   "%s need support on all members, and %.*s has not confirmed "
+                   "it: start or upgrade that node; nothing was stored",
+                   operation->paxos != NULL ? "decided gets and conditional writes"
+                   : operation->needs & CAPABILITY_LARGE_KEYS ? "writes with over 4096 changes"
+                   : operation->needs & CAPABILITY_CHANGES
+                       ? "the end of a key and writes with several changes"
+                       : "ttl, fields and counts",
+                   (int) older->name.size, (const char *) older->name.data);
+    return true;
+}
+
+bool capability_gate_waits (const coordinator_t *self, const operation_t *operation,
+                            effects_t *effects)
+{
+    if (!s_needs (self, operation))
+        return false;
+    message_t *message = message_new (MESSAGE_use_capabilities);
+    message->use_capabilities.capabilities = s_needs (self, operation);
+    effects_send_here (effects, ROLE_GOSSIP, &message);
+    return true;
+}

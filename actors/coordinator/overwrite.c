@@ -1,0 +1,140 @@
+/*  overwrite.c - see overwrite.h. */
+#include "overwrite.h"
+
+#include "attempts.h"
+#include "core/capabilities.h"
+#include "core/key/changes.h"
+#include "core/key/witness.h"
+
+/*  Returns how many local owners must confirm the write: a read quorum, and a majority. */
+static size_t s_need (const coordinator_t *self, const operation_t *operation)
+{
+    quorum_rule_t rule = quorum_rule (self->ring, &self->settings, operation->partition);
+    return rule.r > rule.n / 2u ? rule.r : rule.n / 2u + 1;
+}
+
+/*  Counts the distinct owners that have confirmed the write, or, with `awaited`, still may. */
+static size_t s_count (const coordinator_t *self, const operation_t *operation, bool awaited)
+{
+    const quorum_t *quorum = &operation->quorum;
+    uint64_t nodes[LIMIT_ATTEMPTS_COUNT];
+    size_t count = 0;
+    for (size_t i = 0; i < quorum->count; i++) {
+        const attempt_state_t *owner = &quorum->items[i];
+        bool counts = !owner->hint && !owner->unready && !quorum_is_far (quorum, owner->slot) &&
+                      ((operation->write.overwrite.covered >> owner->slot & 1) ||
+                       (awaited && attempts_counts_on (self, owner)));
+        for (size_t k = 0; k < count && counts; k++)
+            counts = nodes[k] != owner->node;
+        if (counts)
+            nodes[count++] = owner->node;
+    }
+    return count;
+}
+
+/*  Returns true if a read of the key would ask only local owners, and no slot opens or closes. */
+static bool s_reads_locally (const coordinator_t *self, const operation_t *operation)
+{
+    for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++) {
+        slot_stage_t stage = row_stage (ring_slot (self->ring, operation->partition, slot));
+        if (stage == STAGE_OPENING || stage == STAGE_CLOSING)
+            return false;
+    }
+    return !(operation->each && ring_has_regions (self->ring));
+}
+
+bool overwrite_open (const coordinator_t *self, operation_t *operation)
+{
+    overwrite_t *overwrite = &operation->write.overwrite;
+    if (!overwrite->wanted)
+        return true;
+    size_t need = s_need (self, operation);
+    overwrite->leased = ring_supports (self->ring, CAPABILITY_DELTAS);
+    return operation->write.repeats.again ||
+           (overwrite->leased && s_reads_locally (self, operation) && operation->need >= need &&
+            s_count (self, operation, true) >= need);
+}
+
+/*  Returns the end of the lease on this node's clock. */
+static int64_t s_lease_ms (const operation_t *operation)
+{
+    int64_t timeout_ms = (int64_t) (operation->deadline_us - operation->began_us) / 1000;
+    uint64_t until_ms = operation->deadline_us / 1000;
+    if (operation->until_ms > 0 && operation->until_ms < until_ms)
+        until_ms = operation->until_ms;
+    return (int64_t) until_ms -
+           (timeout_ms > OVERWRITE_LEASE_MS ? timeout_ms - OVERWRITE_LEASE_MS : 0);
+}
+
+void overwrite_describe (const coordinator_t *self, const operation_t *operation, uint64_t node,
+                         uint64_t now_us, mint_t *mint)
+{
+    if (!operation->write.overwrite.leased)
+        return;
+    int64_t left_ms = s_lease_ms (operation) - (int64_t) (now_us / 1000);
+    uint32_t age_ms = 0;
+    /* The home's clock shows at least its stamp plus the stamp's age. */
+    uint64_t clock_ms = node == ring_self (self->ring)
+                            ? now_us / 1000
+                            : ring_stamp (self->ring, node, now_us, &age_ms).clock_ms;
+    mint->lease_ms = left_ms > 0 ? clock_ms + age_ms + (uint64_t) left_ms : 1;
+    mint->insists = operation->write.repeats.again;
+}
+
+void overwrite_note (operation_t *operation, const attempt_state_t *attempt, bool covered)
+{
+    overwrite_t *overwrite = &operation->write.overwrite;
+    if (!overwrite->leased || attempt->hint || attempt->unready ||
+        quorum_is_far (&operation->quorum, attempt->slot))
+        return;
+    overwrite->covered |= (uint16_t) (covered << attempt->slot);
+    /* The home's own acknowledgement follows its `replaced`, and does not repeat it. */
+    overwrite->doubted |= !(overwrite->covered >> attempt->slot & 1);
+}
+
+static bool s_may_confirm (const operation_t *operation)
+{
+    const write_part_t *write = &operation->write;
+    return write->overwrite.leased && !write->overwrite.doubted && !write->repeats.again &&
+           operation->edition == 0;
+}
+
+bool overwrite_is_early (operation_t *operation, uint64_t now_us)
+{
+    uint64_t safe_us = operation->began_us + OVERWRITE_WAIT_MS * (uint64_t) 1000;
+    if (!operation->write.overwrite.wanted || !operation->write.repeats.again || now_us >= safe_us)
+        return false;
+    operation_wake (operation, safe_us);
+    return true;
+}
+
+bool overwrite_waits (const coordinator_t *self, operation_t *operation, uint64_t now_us)
+{
+    if (!s_may_confirm (operation))
+        return overwrite_is_early (operation, now_us);
+    size_t need = s_need (self, operation);
+    return s_count (self, operation, false) < need && s_count (self, operation, true) >= need;
+}
+
+bool overwrite_has_replaced (const coordinator_t *self, const operation_t *operation)
+{
+    return s_may_confirm (operation) &&
+           s_count (self, operation, false) >= s_need (self, operation);
+}
+
+bool overwrite_covers (const context_t *floor, const object_t *object)
+{
+    const sibling_t *items = object->siblings.items, *twin = NULL;
+    size_t count = object->siblings.count;
+    for (size_t i = 0; i < count && twin == NULL; i++)
+        if (witness_applies (&items[i]) && !object_covers (floor, &items[i])) {
+            twin = &items[i];
+            if (!context_covers_in (floor, twin->field, witness_dot (twin->put_id, twin->field)))
+                return false;
+        }
+    for (size_t i = 0; i < count; i++)
+        if (!object_covers (floor, &items[i]) &&
+            (twin == NULL || !changes_made (&items[i], twin->put_id)))
+            return false;
+    return true;
+}

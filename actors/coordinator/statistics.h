@@ -1,0 +1,59 @@
+/*  statistics.h - the figures of a coordinator, and the `stats` event that it makes of them
+ *  (docs/protocol.md, The monitor stream).
+ *
+ *  Counters start at 0 with the process. Latencies are those of the last whole interval: one set of
+ *  histograms fills while the other is read. The durations of all requests since the start are
+ *  counted too, in a few steps, so that a scraper with a long interval misses none.
+ */
+#ifndef CARTWHEEL_STATISTICS_H
+#define CARTWHEEL_STATISTICS_H
+
+#include "messages/codec.h"
+#include "core/histogram.h"
+
+typedef struct {
+    histogram_t get;
+    histogram_t put;
+    histogram_t settle;
+} latencies_t;
+
+#define STATISTICS_STEPS 15u
+
+/*  The durations of requests since the process started. */
+typedef struct {
+    uint64_t below[STATISTICS_STEPS]; /* number of requests up to the step's bound */
+    uint64_t count;
+    uint64_t sum_us;
+} durations_t;
+
+typedef struct {
+    uint64_t gets;
+    uint64_t puts;
+    uint64_t deletes;
+    uint64_t adds;
+    uint64_t not_found;
+    uint64_t conflicts;
+    uint64_t read_repairs;
+    uint64_t bytes_in;
+    uint64_t bytes_out;
+    uint64_t errors[STATUS_COUNT];
+    latencies_t filling;
+    latencies_t last; /* the last whole interval */
+    durations_t get;  /* up to the end of that interval */
+    durations_t put;
+    durations_t settle;
+} statistics_t;
+
+void statistics_init (statistics_t *self);
+
+/*  An interval has ended: the histograms that were filled are now `last`. */
+void statistics_turn (statistics_t *self);
+
+/*  Fills the counters and latencies of `stats`. All fields count as given; the caller sets the
+ *  gauges, which are 0 here. */
+void statistics_report (const statistics_t *self, stats_t *stats);
+/*  The durations of requests from the start of the process to the last interval's end. The caller
+ *  owns the list's items. */
+void statistics_durations (const statistics_t *self, latency_histogram_list_t *spreads);
+
+#endif

@@ -1,0 +1,278 @@
+/*  counter_fold.c - see counter_fold.h. */
+#include "counter_fold.h"
+
+#include <stdlib.h>
+
+#include "messages/memory.h"
+#include "core/bytes_map.h"
+#include "core/hash.h"
+#include "core/hlc.h"
+#include "key_expiry.h"
+
+#define PLAN (SIBLING_FOLD | SIBLING_DELETED)
+#define PARTS_COUNT 60u /* of one plan, which then fits the least limits/value */
+
+typedef struct {
+    const counter_fold_step_t *step;
+    object_t *result;
+    key_expiries_t ends;
+    uint64_t expires_ms; /* the latest expiry time among the shares of the current counter */
+    uint64_t counter;    /* of the last new plan */
+    uint64_t digest;
+    bool changed;
+} folder_t;
+
+static bool s_is_share (const sibling_t *sibling)
+{
+    return (sibling->flags & ~SIBLING_FOLD) == SIBLING_SHARE;
+}
+
+bool counter_fold_is_wanted (const object_t *object, size_t most)
+{
+    size_t marks = 0, actors = 0;
+    uint64_t last = 0;
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *sibling = &object->siblings.items[i];
+        if (sibling->flags == PLAN || ((sibling->flags & SIBLING_MARK) && ++marks > most))
+            return true;
+        if (s_is_share (sibling) && sibling->dot.actor != last) {
+            last = sibling->dot.actor;
+            actors++;
+        }
+    }
+    if (actors <= most)
+        return false;
+    bytes_map_t shares;
+    bool crowded = false;
+    bytes_map_init (&shares, object->siblings.count);
+    for (size_t i = 0; i < object->siblings.count && !crowded; i++)
+        if (s_is_share (&object->siblings.items[i]))
+            crowded = ++*bytes_map_add (&shares, object->siblings.items[i].field, 0) > most;
+    bytes_map_clear (&shares);
+    return crowded;
+}
+
+/*  A plan that is dated far ahead is ripe too. Otherwise a wrong clock would stop folds for
+ *  long. */
+static uint64_t s_wait_ms (const sibling_t *plan, uint64_t wall_ms, uint64_t grace_ms)
+{
+    uint64_t made_ms = bytes_read_number (plan->value.data + SHARE_BYTES, 8);
+    if (made_ms > wall_ms)
+        return made_ms - wall_ms > grace_ms ? 0 : grace_ms;
+    return wall_ms - made_ms < grace_ms ? grace_ms - (wall_ms - made_ms) : 0;
+}
+
+uint64_t counter_fold_wait_ms (const object_t *object, uint64_t wall_ms, uint64_t grace_ms)
+{
+    uint64_t first_ms = UINT64_MAX;
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *sibling = &object->siblings.items[i];
+        uint64_t its_ms =
+            sibling->flags == PLAN ? s_wait_ms (sibling, wall_ms, grace_ms) : UINT64_MAX;
+        first_ms = its_ms < first_ms ? its_ms : first_ms;
+    }
+    return first_ms < UINT64_MAX ? first_ms : 0;
+}
+
+bool counter_fold_part (const sibling_t *fold, size_t index, dot_t *dot)
+{
+    size_t at = (index + 1) * FOLD_BYTES;
+    if (!(fold->flags & SIBLING_FOLD) || at >= fold->value.size)
+        return false;
+    *dot = context_id_as_dot (bytes_view (fold->value.data + at, FOLD_BYTES));
+    return true;
+}
+
+/* ---- one count ----
+ *
+ * `count` has the plans, shares and marks of past actors of one field, in the order of s_by_field.
+ * One that goes gets the flags 0. */
+
+/*  By field, and by the share that it is or marks, the latest first. */
+static int s_by_field (const void *a, const void *b)
+{
+    read_share_t one = counter_share_read (a), other = counter_share_read (b);
+    int order = bytes_compare (one.field, other.field);
+    return order != 0 ? order : context_compare_dots (other.dot, one.dot);
+}
+
+/*  Returns true if the sibling expires at another time than the counter's last share. A fold has
+ *  one expiry time, so it leaves such shares to a purge. */
+static bool s_expires_apart (const folder_t *self, const sibling_t *sibling)
+{
+    return !(sibling->flags & SIBLING_MARK) &&
+           key_expiry_of (&self->ends, sibling) != self->expires_ms;
+}
+
+/*  Each delete makes a mark again, so its own dot and its copies do not count. */
+static void s_digest (folder_t *self, const object_t *count)
+{
+    for (size_t i = 0; i < count->siblings.count; i++) {
+        const sibling_t *sibling = &count->siblings.items[i];
+        if (i > 0 && s_by_field (sibling - 1, sibling) == 0 && sibling[-1].flags == sibling->flags)
+            continue;
+        read_share_t read = counter_share_read (sibling);
+        uint64_t numbers[] = {read.dot.actor, read.dot.counter, (uint64_t) read.sum,
+                              sibling->flags};
+        uint8_t data[sizeof numbers];
+        for (size_t k = 0; k < sizeof numbers / 8; k++)
+            bytes_write_number (data + 8 * k, numbers[k], 8);
+        self->digest += hash_bytes (bytes_view (data, sizeof data))
+                        << s_expires_apart (self, sibling);
+    }
+}
+
+/*  Adds the part of the share that counts, unless the sum would overflow. */
+static bool s_add (const object_t *count, const sibling_t *share, int64_t *sum)
+{
+    int64_t both;
+    if (__builtin_add_overflow (*sum, counter_share_net (count, share), &both) || both == INT64_MIN)
+        return false;
+    *sum = both;
+    return true;
+}
+
+static void s_plan (folder_t *self, const object_t *count)
+{
+    uint8_t value[(PARTS_COUNT + 1) * FOLD_BYTES];
+    size_t parts = 0;
+    int64_t sum = 0;
+    const sibling_t *newest = NULL;
+    for (size_t i = 0; i < count->siblings.count && parts < PARTS_COUNT; i++) {
+        const sibling_t *share = &count->siblings.items[i];
+        if (!s_is_share (share) || s_expires_apart (self, share) || !s_add (count, share, &sum))
+            continue;
+        uint8_t *part = value + ++parts * FOLD_BYTES;
+        bytes_write_number (part, share->dot.actor, 8);
+        bytes_write_number (part + 8, share->dot.counter, 8);
+        newest = newest == NULL || share->hlc > newest->hlc ? share : newest;
+    }
+    if (parts < 2)
+        return;
+    bytes_write_number (value, (uint64_t) sum, SHARE_BYTES);
+    bytes_write_number (value + SHARE_BYTES, self->step->wall_ms, 8);
+    sibling_list_t *siblings = &self->result->siblings;
+    siblings->items[siblings->count++] =
+        (sibling_t){.dot = {self->step->actor, ++self->counter},
+                    .hlc = hlc_next (0, newest->hlc),
+                    .note = newest->note,
+                    .flags = PLAN,
+                    .value = bytes_copy (value, (parts + 1) * FOLD_BYTES),
+                    .field = count->siblings.items[0].field};
+    self->changed = true;
+}
+
+/*  Turns the plan into a share, with the origin of an earlier fold or of the oldest part. Returns
+ *  false if a write has removed something of a part, or the parts' expiry times differ. */
+static bool s_carry_out (const folder_t *self, object_t *count, sibling_t *plan)
+{
+    sibling_t *parts[PARTS_COUNT], *oldest = NULL;
+    size_t found = 0;
+    int64_t sum = 0;
+    dot_t next;
+    for (size_t i = 0;
+         i < count->siblings.count && found < PARTS_COUNT && counter_fold_part (plan, found, &next);
+         i++) {
+        sibling_t *share = &count->siblings.items[i];
+        if (!s_is_share (share) || context_compare_dots (share->dot, next) != 0 ||
+            s_expires_apart (self, share) || !s_add (count, share, &sum))
+            continue;
+        parts[found++] = share;
+        if (oldest == NULL || share->flags > oldest->flags ||
+            (share->flags == oldest->flags && share->hlc < oldest->hlc))
+            oldest = share;
+    }
+    if (oldest == NULL || s_expires_apart (self, plan) || counter_fold_part (plan, found, &next) ||
+        sum != counter_share_read (plan).sum)
+        return false;
+    plan->flags = SIBLING_FOLD | SIBLING_SHARE;
+    plan->put_id = context_dot_as_id (counter_share_origin (oldest));
+    for (size_t i = 0; i < found; i++)
+        parts[i]->flags = 0;
+    return true;
+}
+
+/*  Moves those that stay to the result. */
+static void s_keep (folder_t *self, const object_t *count)
+{
+    const sibling_t *share = NULL;
+    for (size_t i = 0; i < count->siblings.count; i++) {
+        const sibling_t *sibling = &count->siblings.items[i];
+        share = s_is_share (sibling) ? sibling : share;
+        bool useless =
+            (sibling->flags & SIBLING_MARK) &&
+            (share == NULL || share->dot.actor != counter_share_read (sibling).dot.actor);
+        if (sibling->flags == 0 || useless)
+            self->changed = true;
+        else
+            self->result->siblings.items[self->result->siblings.count++] = *sibling;
+    }
+}
+
+/*  Rival plans may name the same share, so they all go. */
+static void s_advance (folder_t *self, object_t *count)
+{
+    size_t plans = 0;
+    self->expires_ms = 0;
+    for (size_t i = 0; i < count->siblings.count; i++) {
+        const sibling_t *sibling = &count->siblings.items[i];
+        uint64_t expires_ms = s_is_share (sibling) ? key_expiry_of (&self->ends, sibling) : 0;
+        self->expires_ms = expires_ms > self->expires_ms ? expires_ms : self->expires_ms;
+        plans += sibling->flags == PLAN;
+    }
+    s_digest (self, count);
+    if (plans == 0)
+        s_plan (self, count);
+    for (size_t i = 0; i < count->siblings.count; i++) {
+        sibling_t *plan = &count->siblings.items[i];
+        if (plan->flags != PLAN)
+            continue;
+        bool ripe = s_wait_ms (plan, self->step->wall_ms, self->step->grace_ms) == 0;
+        if (plans > 1 || (ripe && !s_carry_out (self, count, plan)))
+            plan->flags = 0;
+    }
+    s_keep (self, count);
+}
+
+/* ---- the key ---- */
+
+static bool s_is_past (const sibling_t *sibling, const hash_list_t *present)
+{
+    if (!s_is_share (sibling) && !(sibling->flags & (SIBLING_MARK | SIBLING_FOLD)))
+        return false;
+    uint64_t actor = counter_share_read (sibling).dot.actor;
+    for (size_t i = 0; i < present->count; i++)
+        if (present->items[i].hash == actor)
+            return false;
+    return true;
+}
+
+uint64_t counter_fold_advance (const object_t *object, const counter_fold_step_t *step,
+                               object_t *result)
+{
+    folder_t self = {.step = step, .result = result};
+    size_t all = object->siblings.count;
+    *result = ballot_keep (object);
+    if (all == 0 || object->proposal.size > 0 || context_reach (&object->context, step->actor) > 0)
+        return 0;
+    key_expiry_collect (object, &self.ends);
+    sibling_list_t past = {.items = memory_new (all, sizeof (sibling_t))};
+    result->siblings.items = memory_new (all + all / 2, sizeof (sibling_t));
+    for (size_t i = 0; i < all; i++) {
+        const sibling_t *sibling = &object->siblings.items[i];
+        sibling_list_t *list = s_is_past (sibling, &step->present) ? &past : &result->siblings;
+        list->items[list->count++] = object_lend (sibling);
+    }
+    qsort (past.items, past.count, sizeof *past.items, s_by_field);
+    for (size_t first = 0, end = 0; first < past.count; first = end) {
+        while (end < past.count && bytes_equal (past.items[end].field, past.items[first].field))
+            end++;
+        s_advance (&self, &(object_t){.siblings = {past.items + first, end - first}});
+    }
+    free (past.items);
+    object_sort (&result->siblings);
+    codec_copy (&context_schema, &object->context, &result->context);
+    if (self.counter > 0)
+        context_add (&result->context, (dot_t){step->actor, self.counter});
+    return self.changed && object_fits (result) ? self.digest | 1 : 0;
+}

@@ -1,0 +1,43 @@
+/*  counter_fold.h - makes one share of the shares of past processes, in two steps.
+ *
+ *  The first step adds a *plan*: a version without a value, which names some shares of one count
+ *  and their sum. After `delete/grace` the second step turns the plan into a share, and removes
+ *  those that it names. Replicas exchange whole states, so a context that covers the plan has seen
+ *  all these shares. A delete that has read the plan therefore removes the same adds in either
+ *  form, and no delete removes an unseen one. The share depends on the plan alone, so all owners
+ *  make the same, and object_merge prefers it.
+ *
+ *  Each step needs a purge's evidence (actors/replica/folding.h). docs/algorithms.md has the rules.
+ */
+#ifndef CARTWHEEL_COUNTER_FOLD_H
+#define CARTWHEEL_COUNTER_FOLD_H
+
+#include "counter_share.h"
+
+/*  A count is folded when it has so many more shares than owners. */
+#define COUNTER_FOLD_SPARE_COUNT 8u
+
+/*  Whether the object has a plan, over `most` shares of one count, or over `most` marks. */
+bool counter_fold_is_wanted (const object_t *object, size_t most);
+/*  The time until its first plan is ripe; 0 if it has none. */
+uint64_t counter_fold_wait_ms (const object_t *object, uint64_t wall_ms, uint64_t grace_ms);
+
+/*  The dot of a share that a sibling with SIBLING_FOLD names. False: it names fewer. */
+bool counter_fold_part (const sibling_t *fold, size_t index, dot_t *dot);
+
+/*  One step, for all counts of a key. */
+typedef struct {
+    hash_list_t present; /* the owners' actors; all others are past */
+    uint64_t actor;      /* of new plans; fresh, and the same on all owners */
+    uint64_t wall_ms;    /* their time, likewise */
+    uint64_t grace_ms;
+} counter_fold_step_t;
+
+/*  Takes the step, and drops the marks of past actors that have no share. The caller clears the
+ *  result, which borrows from the object. Returns 0 if nothing changes, or a proposal is open.
+ *  Otherwise it returns a digest of all that the step depends on, which new increments and values
+ *  do not change. */
+uint64_t counter_fold_advance (const object_t *object, const counter_fold_step_t *step,
+                               object_t *result);
+
+#endif

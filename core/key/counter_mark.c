@@ -1,0 +1,212 @@
+/*  counter_mark.c - see counter_mark.h. */
+#include "counter_mark.h"
+
+#include <stdlib.h>
+
+#include "messages/memory.h"
+#include "counter_fold.h"
+
+#define READ_SHARE_BYTES 32u /* at most, of an encoded one without its field */
+
+/*  A share or a mark of the object, or one that the client has read. */
+typedef struct {
+    read_share_t read;
+    sibling_t *sibling; /* NULL: it is the client's */
+} item_t;
+
+/*  Appends those of the object. Returns their number. */
+static size_t s_collect (const object_t *object, const bytes_t *field, item_t *items)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        sibling_t *sibling = &object->siblings.items[i];
+        if ((sibling->flags & (SIBLING_SHARE | SIBLING_MARK)) &&
+            !(sibling->flags & SIBLING_DAMAGED) &&
+            (field == NULL || bytes_equal (sibling->field, *field)))
+            items[count++] = (item_t){counter_share_read (sibling), sibling};
+    }
+    return count;
+}
+
+static int s_newest_first (const void *a, const void *b)
+{
+    const sibling_t *one = ((const item_t *) a)->sibling, *other = ((const item_t *) b)->sibling;
+    if (one->hlc != other->hlc)
+        return one->hlc > other->hlc ? -1 : 1;
+    return context_compare_dots (one->dot, other->dot);
+}
+
+bytes_t counter_mark_carry (const object_t *object, const bytes_t *field)
+{
+    if (!object_has (object, SIBLING_SHARE | SIBLING_MARK))
+        return bytes_view (NULL, 0);
+    item_t *items = memory_new (object->siblings.count, sizeof *items);
+    size_t count = s_collect (object, field, items), bytes = READ_SHARE_BYTES;
+    read_shares_t carried = {.list.items = memory_new (count, sizeof (read_share_t))};
+    qsort (items, count, sizeof *items, s_newest_first);
+    for (size_t i = 0; i < count; i++) {
+        bytes += READ_SHARE_BYTES + items[i].read.field.size;
+        if (bytes <= LIMIT_READ_SHARES_BYTES && items[i].read.dot.counter > 0)
+            carried.list.items[carried.list.count++] = items[i].read;
+    }
+    buffer_t buffer;
+    buffer_init (&buffer, SIZE_MAX);
+    if (carried.list.count > 0)
+        codec_encode (&read_shares_schema, &carried, &buffer);
+    free (carried.list.items);
+    free (items);
+    return buffer_take (&buffer);
+}
+
+/*  By field and actor, and then the latest first. Of equal marks the newest stays, and the
+ *  client's is the newest. By any other order, homes could drop each mark in favour of another. */
+static int s_latest_first (const void *a, const void *b)
+{
+    const item_t *one = a, *other = b;
+    int order = bytes_compare (one->read.field, other->read.field);
+    if (order == 0)
+        order = context_compare_dots (other->read.dot, one->read.dot);
+    if (order != 0)
+        return order;
+    if (one->sibling == NULL || other->sibling == NULL)
+        return (other->sibling == NULL) - (one->sibling == NULL);
+    return s_newest_first (a, b);
+}
+
+static bool s_is_same_share (const item_t *one, const item_t *other)
+{
+    return one->read.dot.actor == other->read.dot.actor &&
+           bytes_equal (one->read.field, other->read.field);
+}
+
+/*  If a mark of the result is the latest item of its share, it replaces the carried ones. */
+bytes_t counter_mark_carry_on (bytes_t carried, const object_t *result, const context_t *reply)
+{
+    if (!object_has (result, SIBLING_MARK))
+        return bytes_view (NULL, 0);
+    read_shares_t all = {0};
+    if (carried.size > 0)
+        codec_decode (&read_shares_schema, carried, &all, NULL);
+    item_t *items = memory_new (all.list.count + result->siblings.count, sizeof *items);
+    size_t count = 0, collected = s_collect (result, NULL, items);
+    for (const item_t *item = items; item < items + collected; item++)
+        if ((item->sibling->flags & SIBLING_MARK) && item->read.dot.counter > 0 &&
+            context_covers_in (reply, item->read.field, item->read.dot))
+            items[count++] = *item;
+    while (all.list.count > 0)
+        items[count++] = (item_t){.read = all.list.items[--all.list.count]};
+    qsort (items, count, sizeof *items, s_latest_first);
+    all.list.items = memory_resize (all.list.items, count + 1, sizeof *all.list.items);
+    bool changed = false;
+    for (const item_t *item = items, *latest = items; item < items + count; item++) {
+        latest = s_is_same_share (latest, item) ? latest : item;
+        changed |= latest->sibling != NULL;
+        if (item == latest || (latest->sibling == NULL && item->sibling == NULL))
+            all.list.items[all.list.count++] = item->read;
+    }
+    buffer_t buffer;
+    buffer_init (&buffer, LIMIT_READ_SHARES_BYTES);
+    if (changed && codec_encode (&read_shares_schema, &all, &buffer) != 0)
+        buffer_clear (&buffer);
+    free (all.list.items);
+    free (items);
+    return buffer_take (&buffer);
+}
+
+sibling_t counter_mark_make (const read_share_t *read, dot_t dot, uint64_t hlc)
+{
+    uint8_t value[MARK_BYTES];
+    bytes_write_number (value, (uint64_t) read->sum, 8);
+    bytes_write_number (value + 8, read->dot.actor, 8);
+    bytes_write_number (value + 16, read->dot.counter, 8);
+    return (sibling_t){.dot = dot,
+                       .hlc = hlc,
+                       .flags = SIBLING_MARK | SIBLING_DELETED,
+                       .value = bytes_copy (value, sizeof value),
+                       .field = bytes_lend (read->field)};
+}
+
+/*  Leaves at most one mark for each field and actor. New ones are appended, and dropped ones are
+ *  cleared. Returns whether there are any. */
+static bool s_choose (object_t *object, const item_t *items, size_t count, const marking_t *marking)
+{
+    const sibling_t *share = NULL;
+    bool outdated = false, changed = false;
+    for (size_t i = 0; i < count; i++) {
+        const item_t *item = &items[i];
+        if (i > 0 && !s_is_same_share (item - 1, item)) {
+            share = NULL;
+            outdated = false;
+        }
+        if (item->sibling != NULL && (item->sibling->flags & SIBLING_SHARE)) {
+            share = item->sibling;
+            continue;
+        }
+        bool own = item->read.dot.actor == marking->dots.actor;
+        bool needed = !outdated &&
+                      (!own || (share != NULL && counter_share_continues (share, item->read.dot)));
+        outdated = true;
+        if (needed == (item->sibling != NULL))
+            continue;
+        changed = true;
+        if (needed) {
+            dot_t dot = {marking->dots.actor, ++*marking->dots.counter};
+            object->siblings.items[object->siblings.count++] =
+                counter_mark_make (&item->read, dot, marking->hlc);
+        } else
+            codec_clear (&sibling_schema, item->sibling);
+    }
+    return changed;
+}
+
+/*  Clears the folds of which the write removes every part. Its context may be older than their
+ *  plans. Returns whether there are any. */
+static bool s_drop_folds (object_t *object, const item_t *items, size_t count)
+{
+    bool changed = false;
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        sibling_t *fold = &object->siblings.items[i];
+        item_t part = {.read.field = fold->field};
+        bool removed = fold->flags & SIBLING_FOLD;
+        for (size_t k = 0; removed && counter_fold_part (fold, k, &part.read.dot); k++)
+            removed = bsearch (&part, items, count, sizeof part, s_latest_first) != NULL;
+        if (removed)
+            codec_clear (&sibling_schema, fold);
+        changed = changed || removed;
+    }
+    return changed;
+}
+
+bool counter_mark_leave (object_t *object, const marking_t *marking)
+{
+    sibling_list_t *siblings = &object->siblings;
+    read_shares_t carried = {0};
+    if (marking->carried.size > 0)
+        codec_decode (&read_shares_schema, marking->carried, &carried, NULL);
+    size_t before = siblings->count, most = before + carried.list.count + 1, kept = 0;
+    siblings->items = memory_resize (siblings->items, most, sizeof *siblings->items);
+    item_t *items = memory_new (most, sizeof *items);
+    size_t count = 0;
+    for (size_t i = 0; i < carried.list.count; i++) {
+        read_share_t read = carried.list.items[i];
+        sibling_t share = {.dot = read.dot, .flags = SIBLING_SHARE, .field = read.field};
+        if (marking->removes (&share, marking->argument))
+            items[count++].read = read;
+    }
+    qsort (items, count, sizeof *items, s_latest_first);
+    bool changed = count > 0 && s_drop_folds (object, items, count);
+    count += s_collect (object, NULL, items + count);
+    qsort (items, count, sizeof *items, s_latest_first);
+    changed = s_choose (object, items, count, marking) || changed;
+    if (siblings->count > before)
+        context_add (&object->context, siblings->items[siblings->count - 1].dot);
+    for (size_t i = 0; i < siblings->count; i++)
+        if (siblings->items[i].dot.counter > 0)
+            siblings->items[kept++] = siblings->items[i];
+    siblings->count = kept;
+    if (changed)
+        object_sort (siblings);
+    free (items);
+    codec_clear (&read_shares_schema, &carried);
+    return changed;
+}

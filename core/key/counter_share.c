@@ -1,0 +1,147 @@
+/*  counter_share.c - see counter_share.h. */
+#include "counter_share.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "messages/memory.h"
+
+static bool s_is_share (const sibling_t *sibling)
+{
+    return (sibling->flags & (SIBLING_SHARE | SIBLING_DAMAGED)) == SIBLING_SHARE;
+}
+
+static bool s_is_of (const sibling_t *sibling, bytes_t field)
+{
+    return s_is_share (sibling) && bytes_equal (sibling->field, field);
+}
+
+/*  A saturating sum. */
+static int64_t s_plus (int64_t a, int64_t b)
+{
+    int64_t sum;
+    if (!__builtin_add_overflow (a, b, &sum) && sum >= -INT64_MAX)
+        return sum;
+    return a < 0 ? -INT64_MAX : INT64_MAX;
+}
+
+bool counter_share_take (const sibling_t *sibling, int64_t *sum)
+{
+    if (!s_is_share (sibling))
+        return false;
+    *sum = s_plus (*sum, (int64_t) bytes_read_number (sibling->value.data, SHARE_BYTES));
+    return true;
+}
+
+bool counter_share_continues (const sibling_t *share, dot_t read)
+{
+    dot_t origin = counter_share_origin (share);
+    return read.actor == share->dot.actor && read.counter < share->dot.counter &&
+           origin.actor == read.actor && origin.counter <= read.counter;
+}
+
+read_share_t counter_share_read (const sibling_t *sibling)
+{
+    const uint8_t *value = sibling->value.data;
+    read_share_t read = {.dot = sibling->dot,
+                         .sum = s_plus ((int64_t) bytes_read_number (value, SHARE_BYTES), 0),
+                         .field = bytes_lend (sibling->field)};
+    if (sibling->flags & SIBLING_MARK)
+        read.dot = context_id_as_dot (bytes_view (value + SHARE_BYTES, LIMIT_PUT_ID_BYTES));
+    return read;
+}
+
+int64_t counter_share_net (const object_t *object, const sibling_t *share)
+{
+    read_share_t latest = {.sum = 0};
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *mark = &object->siblings.items[i];
+        if (!(mark->flags & SIBLING_MARK) || !bytes_equal (mark->field, share->field))
+            continue;
+        read_share_t read = counter_share_read (mark);
+        if (counter_share_continues (share, read.dot) && read.dot.counter > latest.dot.counter)
+            latest = read;
+    }
+    return s_plus (counter_share_read (share).sum, -latest.sum);
+}
+
+/*  The marks of one field, which borrow from the object. The caller frees the list. */
+static sibling_list_t s_marks (const object_t *object, bytes_t field)
+{
+    sibling_list_t marks = {0};
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *sibling = &object->siblings.items[i];
+        if (!(sibling->flags & SIBLING_MARK) || !bytes_equal (sibling->field, field))
+            continue;
+        marks.items = memory_resize (marks.items, marks.count + 1, sizeof *marks.items);
+        marks.items[marks.count++] = *sibling;
+    }
+    return marks;
+}
+
+bool counter_share_sum (const object_t *object, bytes_t field, int64_t *sum)
+{
+    bool counted = false;
+    object_t marks = {.siblings = s_marks (object, field)};
+    *sum = 0;
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *share = &object->siblings.items[i];
+        if (!s_is_of (share, field))
+            continue;
+        *sum = s_plus (*sum, counter_share_net (&marks, share));
+        counted = true;
+    }
+    free (marks.siblings.items);
+    return counted;
+}
+
+/*  Returns the share that the increment replaces, or NULL. */
+static const sibling_t *s_replaced (const object_t *local, const addition_t *addition)
+{
+    for (size_t i = local->siblings.count; i-- > 0;) {
+        const sibling_t *share = &local->siblings.items[i];
+        if (share->dot.actor == addition->dot.actor && s_is_of (share, addition->field))
+            return lifetime_continues (addition->writer, share) ? share : NULL;
+    }
+    return NULL;
+}
+
+sibling_t counter_share_make (const addition_t *addition, dot_t origin)
+{
+    uint8_t value[SHARE_BYTES];
+    bytes_write_number (value, (uint64_t) addition->amount, sizeof value);
+    return (sibling_t){.dot = addition->dot,
+                       .put_id = context_dot_as_id (origin),
+                       .hlc = addition->hlc,
+                       .flags = SIBLING_SHARE,
+                       .value = bytes_copy (value, sizeof value),
+                       .field = bytes_lend (addition->field),
+                       .note = addition->writer != NULL ? addition->writer->note : 0};
+}
+
+dot_t counter_share_origin (const sibling_t *share)
+{
+    return share->put_id.size > 0 ? context_id_as_dot (share->put_id)
+                                  : (dot_t){.actor = share->dot.actor};
+}
+
+bool counter_share_add (const object_t *local, const addition_t *addition, object_t *result)
+{
+    addition_t total = *addition;
+    const sibling_t *replaced = s_replaced (local, addition);
+    dot_t origin = replaced != NULL ? counter_share_origin (replaced) : addition->dot;
+    *result = ballot_keep (local);
+    if (replaced != NULL)
+        counter_share_take (replaced, &total.amount);
+    if (total.amount > LIMIT_COUNT_MOST || total.amount < -LIMIT_COUNT_MOST)
+        return false;
+    sibling_list_t *siblings = &result->siblings;
+    siblings->items = memory_new (local->siblings.count + 1, sizeof *siblings->items);
+    for (size_t i = 0; i < local->siblings.count; i++)
+        if (&local->siblings.items[i] != replaced)
+            siblings->items[siblings->count++] = object_lend (&local->siblings.items[i]);
+    object_insert (siblings, counter_share_make (&total, origin));
+    codec_copy (&context_schema, &local->context, &result->context);
+    context_add (&result->context, addition->dot);
+    return true;
+}

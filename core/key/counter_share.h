@@ -1,0 +1,57 @@
+/*  counter_share.h - counts: a count is the sum of its shares.
+ *
+ *  A share is a sibling with SIBLING_SHARE. Its value is the sum of all that one actor has added. A
+ *  replica replaces the share of its own actor, whose every event it remembers, and no other one.
+ *  So shares merge like all siblings do: of two shares of one actor the later covers the earlier,
+ *  and nothing is added twice. This is a PN-counter (Shapiro et al. 2011) whose entries are dotted
+ *  versions.
+ *
+ *  A share's put_id is its *origin*: the dot of its first add. After a delete, the actor's next
+ *  share has another origin. So an import can tell a share that has grown from one that has begun
+ *  again, and knows a share that it has restored under a new dot.
+ *
+ *  A *mark* says how much of a share a write has removed (counter_mark.h).
+ */
+#ifndef CARTWHEEL_COUNTER_SHARE_H
+#define CARTWHEEL_COUNTER_SHARE_H
+
+#include "lifetime.h"
+
+typedef struct {
+    dot_t dot; /* fresh: never used before */
+    uint64_t hlc;
+    bytes_t field; /* of the count; empty: the key's own */
+    int64_t amount;
+    const key_writer_t *writer; /* NULL: the key has no expiry time */
+} addition_t;
+
+/*  Adds to the newest share of the dot's actor, or begins a share if that one has expired. The
+ *  result borrows from both arguments. Returns false, with an empty result, if the share would be
+ *  beyond LIMIT_COUNT_MOST. */
+bool counter_share_add (const object_t *local, const addition_t *addition, object_t *result);
+
+/*  A share with the dot, time and field of `addition`, and its amount as the whole sum. It owns its
+ *  value and its put_id. */
+sibling_t counter_share_make (const addition_t *addition, dot_t origin);
+
+/*  The share's origin. Release 0.4.0 records none: the counter is then 0. */
+dot_t counter_share_origin (const sibling_t *share);
+
+/*  Whether the mark of the share `read` applies to this share of the same field: that is a later
+ *  sum of the same adds. */
+bool counter_share_continues (const sibling_t *share, dot_t read);
+/*  The dot, sum and field of a share, or of the share that a mark is of. It borrows the field. */
+read_share_t counter_share_read (const sibling_t *sibling);
+
+/*  The count of a field, or the key's own, less its marks. Returns whether anything was counted
+ *  there. */
+bool counter_share_sum (const object_t *object, bytes_t field, int64_t *sum);
+
+/*  The part of a share that counts: its sum, less its mark in the object. */
+int64_t counter_share_net (const object_t *object, const sibling_t *share);
+
+/*  If the sibling is a readable share, adds it to the sum and returns true. The sum saturates,
+ *  because the shares of a state from outside may overflow it. */
+bool counter_share_take (const sibling_t *sibling, int64_t *sum);
+
+#endif

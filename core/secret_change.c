@@ -1,0 +1,43 @@
+/*  secret_change.c - see secret_change.h. */
+#include "secret_change.h"
+
+#define HEAL_MS 30000u
+
+bool secret_change_binds_new (key_stage_t stage)
+{
+    return stage >= KEYS_SWITCHED;
+}
+
+bool secret_change_tries_former (key_stage_t stage)
+{
+    return stage < KEYS_FINISHED;
+}
+
+void secret_change_resume (keyring_t *keyring, const user_row_list_t *stored)
+{
+    key_stage_t stage = user_rows_stage (stored, keyring->row_key);
+    if (stage > keyring->stage)
+        keyring->stage = (uint8_t) stage;
+}
+
+bool secret_change_step (size_t number, size_t members, bool force, key_step_t *step)
+{
+    const key_step_t passes[] = {
+        {.action = force ? NULL : "check", .spare = true, .awaits = true},
+        {.action = "switch", .spare = true, .awaits = true, .wait_ms = HEAL_MS},
+        {.action = "close"}, /* It uses the usual port, which stays open for the reply. */
+    };
+    if (number >= members * (sizeof passes / sizeof *passes))
+        return false;
+    *step = passes[number / members];
+    step->member = number % members;
+    return true;
+}
+
+const member_status_t *secret_change_find_absent (const status_reply_t *status)
+{
+    for (size_t i = 0; i < status->members.count; i++)
+        if (!status->members.items[i].reachable)
+            return &status->members.items[i];
+    return NULL;
+}

@@ -1,0 +1,278 @@
+/*  test_counter_share.c - counts as sums of shares, which merge in any order and as often as they come. */
+#include <criterion/criterion.h>
+
+#include "core/key/counter_fold.h"
+#include "core/key/counter_mark.h"
+#include "core/rng.h"
+#include "core/key/counter_share.h"
+
+#define ACTORS 3u
+
+static int64_t s_count (const object_t *object, const char *field)
+{
+    int64_t sum;
+    counter_share_sum (object, bytes_text (field), &sum);
+    return sum;
+}
+
+/*  Replaces `state`, which is encoded, by itself and an addition. */
+static void s_add (bytes_t *state, dot_t dot, const char *field, int64_t amount)
+{
+    object_t local, result;
+    cr_assert_eq (object_decode (*state, &local), 0);
+    addition_t addition = {
+        .dot = dot, .hlc = dot.counter, .field = bytes_text (field), .amount = amount};
+    cr_assert (counter_share_add (&local, &addition, &result));
+    bytes_t next = object_encode (&result);
+    object_clear (&result);
+    object_clear (&local);
+    bytes_clear (state);
+    *state = next;
+}
+
+static void s_merge (bytes_t *state, bytes_t other)
+{
+    object_t a, b, both;
+    cr_assert_eq (object_decode (*state, &a), 0);
+    cr_assert_eq (object_decode (other, &b), 0);
+    object_merge (&a, &b, &both);
+    bytes_t next = object_encode (&both);
+    object_clear (&both);
+    object_clear (&a);
+    object_clear (&b);
+    bytes_clear (state);
+    *state = next;
+}
+
+/*  Each actor adds to its own replica, and replicas are merged at random. */
+Test (counter_share, each_addition_is_in_the_sum_once)
+{
+    rng_t rng;
+    rng_seed (&rng, 1);
+    for (int round = 0; round < 200; round++) {
+        bytes_t states[ACTORS] = {{0}};
+        uint64_t counters[ACTORS] = {0};
+        int64_t own = 0, milk = 0;
+        for (int step = 0; step < 40; step++) {
+            uint64_t who = rng_below (&rng, ACTORS), other = rng_below (&rng, ACTORS);
+            int64_t amount = (int64_t) rng_below (&rng, 2000) - 1000;
+            bool field = rng_below (&rng, 2);
+            if (rng_below (&rng, 2)) {
+                s_merge (&states[who], states[other]);
+                continue;
+            }
+            s_add (&states[who], (dot_t){.actor = who + 7, .counter = ++counters[who]},
+                   field ? "milk" : "", amount);
+            *(field ? &milk : &own) += amount;
+        }
+        for (size_t i = 1; i < ACTORS; i++)
+            s_merge (&states[0], states[i]);
+        object_t object;
+        cr_assert_eq (object_decode (states[0], &object), 0);
+        cr_assert_eq (s_count (&object, ""), own);
+        cr_assert_eq (s_count (&object, "milk"), milk);
+        cr_assert_eq (s_count (&object, "eggs"), 0);
+        cr_assert_leq (object.siblings.count, 2 * ACTORS);
+        object_clear (&object);
+        for (size_t i = 0; i < ACTORS; i++)
+            bytes_clear (&states[i]);
+    }
+}
+
+Test (counter_share, stays_within_its_limit)
+{
+    object_t empty = {.siblings = {NULL, 0}}, full, result;
+    addition_t most = {.dot = {.actor = 1, .counter = 1}, .amount = LIMIT_COUNT_MOST};
+    cr_assert (counter_share_add (&empty, &most, &full));
+    addition_t one = {.dot = {.actor = 1, .counter = 2}, .amount = 1};
+    cr_assert_not (counter_share_add (&full, &one, &result));
+    cr_assert_eq (result.siblings.count, 0);
+    one.amount = -2 * LIMIT_COUNT_MOST;
+    cr_assert (counter_share_add (&full, &one, &result));
+    cr_assert_eq (s_count (&result, ""), -LIMIT_COUNT_MOST);
+    object_clear (&result);
+    one.dot.actor = 2; /* has a share of its own */
+    one.amount = 1;
+    cr_assert (counter_share_add (&full, &one, &result));
+    cr_assert_eq (s_count (&result, ""), LIMIT_COUNT_MOST + 1);
+    object_clear (&result);
+    object_clear (&full);
+}
+
+/*  As it may come from a socket or a disk. */
+Test (counter_share, of_another_size_is_no_sound_state)
+{
+    dot_t dot = {.actor = 1, .counter = 1};
+    sibling_t sibling = {.dot = dot, .flags = SIBLING_SHARE, .value = bytes_text ("7 bytes")};
+    object_t object = {.context = {.vv = {&dot, 1}}, .siblings = {&sibling, 1}}, decoded;
+    bytes_t state = object_encode (&object);
+    cr_assert_eq (object_decode (state, &decoded), -1);
+    bytes_clear (&state);
+}
+
+/*  Else an import could not tell whether the share still has the adds of an older one. */
+Test (counter_share, keeps_its_origin_until_it_is_deleted)
+{
+    bytes_t state = {0};
+    object_t object;
+    for (uint64_t counter = 3; counter <= 5; counter++)
+        s_add (&state, (dot_t){7, counter}, "", 1);
+    cr_assert_eq (object_decode (state, &object), 0);
+    cr_assert_eq (
+        context_compare_dots (counter_share_origin (object.siblings.items), (dot_t){7, 3}), 0);
+    bytes_t tombstone = object_encode (&(object_t){.context = object.context});
+    object_clear (&object);
+    s_merge (&state, tombstone);
+    s_add (&state, (dot_t){7, 6}, "", 1);
+    cr_assert_eq (object_decode (state, &object), 0);
+    cr_assert_eq (
+        context_compare_dots (counter_share_origin (object.siblings.items), (dot_t){7, 6}), 0);
+    object_clear (&object);
+    bytes_clear (&tombstone);
+    bytes_clear (&state);
+}
+
+/* ---- folds ---- */
+
+#define GRACE_MS 1000u
+#define PRESENT 9u /* the actor that is not past */
+
+/*  One step of a fold. Returns its digest. */
+static uint64_t s_fold (bytes_t *state, uint64_t actor, uint64_t wall_ms)
+{
+    object_t local, result;
+    counter_fold_step_t step = {{&(hash_t){PRESENT}, 1}, actor, wall_ms, GRACE_MS};
+    cr_assert_eq (object_decode (*state, &local), 0);
+    uint64_t digest = counter_fold_advance (&local, &step, &result);
+    bytes_t next = object_encode (digest != 0 ? &result : &local);
+    object_clear (&result);
+    object_clear (&local);
+    bytes_clear (state);
+    *state = next;
+    return digest;
+}
+
+/*  The delete of a client that has read the state `read`. */
+static void s_reset (bytes_t *state, bytes_t read)
+{
+    static uint64_t counter = 100;
+    object_t local, seen, result;
+    context_t reply;
+    cr_assert (object_decode (*state, &local) == 0 && object_decode (read, &seen) == 0);
+    bytes_t shares = counter_mark_carry (&seen, NULL);
+    write_t write = {.context = &seen.context};
+    object_delete (&local, &seen.context, &result, &reply);
+    counter_mark_leave (&result,
+                        &(marking_t){shares, object_is_replaced, &write, {PRESENT, &counter}, 0});
+    bytes_t next = object_encode (&result);
+    context_clear (&reply);
+    object_clear (&result);
+    object_clear (&seen);
+    object_clear (&local);
+    bytes_clear (&shares);
+    bytes_clear (state);
+    *state = next;
+}
+
+/*  Checks the count, and returns the number of siblings. */
+static size_t s_shows (bytes_t state, int64_t count)
+{
+    object_t object;
+    cr_assert_eq (object_decode (state, &object), 0);
+    cr_assert_eq (s_count (&object, ""), count);
+    size_t siblings = object.siblings.count;
+    object_clear (&object);
+    return siblings;
+}
+
+Test (counter_share, the_reply_to_a_write_carries_the_marks_of_its_home)
+{
+    bytes_t read = {0}, home = {0}, stale = {0};
+    s_add (&read, (dot_t){1, 5}, "", 1);
+    s_merge (&home, read);
+    s_add (&home, (dot_t){1, 6}, "", 10);
+    s_reset (&home, read);
+    s_merge (&stale, home);
+    s_reset (&home, read); /* its mark replaces the one that `stale` has */
+    object_t written, local, result;
+    cr_assert (object_decode (home, &written) == 0 && object_decode (stale, &local) == 0);
+    context_t seen = {0}, reply;
+    codec_copy (&context_schema, &written.context, &seen);
+    for (size_t i = 0; i < written.siblings.count; i++)
+        context_except (&seen, written.siblings.items[i].dot);
+    bytes_t shares = counter_mark_carry_on ((bytes_t){0}, &written, &seen);
+    cr_assert_eq (counter_mark_carry_on (shares, &written, &seen).size, 0, "these suffice");
+    object_delete (&local, &seen, &result, &reply);
+    cr_assert_eq (s_count (&result, ""), 11);
+    uint64_t counter = 0;
+    write_t write = {.context = &seen};
+    counter_mark_leave (&result,
+                        &(marking_t){shares, object_is_replaced, &write, {77, &counter}, 0});
+    cr_assert_eq (s_count (&result, ""), 10);
+    context_clear (&reply);
+    context_clear (&seen);
+    object_clear (&result);
+    object_clear (&local);
+    object_clear (&written);
+    bytes_clear (&shares);
+    bytes_clear (&stale);
+    bytes_clear (&home);
+    bytes_clear (&read);
+}
+
+/*  The states of one count, each after the one before, and a spare one. */
+enum { ONE, ALL, PLANNED, FOLDED, OWN, STATES };
+static bytes_t s_states[STATES];
+
+static bytes_t *s_copy (unsigned to, unsigned from)
+{
+    bytes_clear (&s_states[to]);
+    s_merge (&s_states[to], s_states[from]);
+    return &s_states[to];
+}
+
+static void s_make_states (void)
+{
+    s_add (&s_states[ONE], (dot_t){1, 5}, "", 1);
+    s_add (s_copy (ALL, ONE), (dot_t){1, 6}, "", 10);
+    s_add (&s_states[ALL], (dot_t){2, 1}, "", 100);
+    s_add (&s_states[ALL], (dot_t){PRESENT, 1}, "", 1000);
+    cr_assert (s_fold (s_copy (PLANNED, ALL), 20, 0));
+    cr_assert_not (s_fold (s_copy (FOLDED, PLANNED), 21, GRACE_MS - 1));
+    cr_assert (s_fold (&s_states[FOLDED], 21, GRACE_MS));
+}
+
+Test (counter_share, a_fold_wins_each_merge_and_ignores_new_adds, .init = s_make_states)
+{
+    cr_assert (s_shows (s_states[PLANNED], 1111) == 4 && s_shows (s_states[FOLDED], 1111) == 2);
+    for (unsigned i = ONE; i <= FOLDED; i++) {
+        s_merge (s_copy (OWN, i), s_states[FOLDED]);
+        s_merge (&s_states[OWN], s_states[i]);
+        cr_assert (bytes_equal (s_states[OWN], s_states[FOLDED]));
+    }
+    s_add (s_copy (OWN, ALL), (dot_t){PRESENT, 2}, "", 1);
+    cr_assert_eq (s_fold (&s_states[OWN], 20, 0), s_fold (&s_states[ALL], 20, 0));
+}
+
+Test (counter_share, a_delete_removes_a_fold_only_if_it_has_read_all_parts, .init = s_make_states)
+{
+    for (unsigned read = ONE; read <= FOLDED; read++)
+        for (unsigned home = PLANNED; home <= FOLDED; home++) {
+            s_reset (s_copy (OWN, home), s_states[read]);
+            s_merge (&s_states[OWN], s_states[FOLDED]);
+            s_fold (&s_states[OWN], 22, GRACE_MS);
+            cr_assert_eq (s_shows (s_states[OWN], read == ONE ? 1111 : 0), read == ONE ? 2 : 0);
+        }
+}
+
+Test (counter_share, an_outdated_or_rival_plan_is_made_again, .init = s_make_states)
+{
+    s_fold (&s_states[ALL], 30, 0);
+    s_merge (&s_states[ALL], s_states[PLANNED]);
+    s_reset (&s_states[PLANNED], s_states[ONE]);
+    for (uint64_t step = 1; step <= 3; step++) {
+        cr_assert (s_fold (&s_states[ALL], 30 + step, step * GRACE_MS));
+        cr_assert (s_fold (&s_states[PLANNED], 30 + step, step * GRACE_MS));
+    }
+    cr_assert (s_shows (s_states[ALL], 1111) == 2 && s_shows (s_states[PLANNED], 1110) == 2);
+}

@@ -1,0 +1,154 @@
+/*  entry_batch.c - see entry_batch.h. */
+#include "entry_batch.h"
+
+#include <stdlib.h>
+
+#include "core/hlc.h"
+#include "core/key/counter_share.h"
+#include "messages/memory.h"
+
+#define CHANGE_BYTES 48u /* at most, beside its value and its field */
+/*  A batch stays within the limit of 0.5.0, and leaves room for one delete by the caller. */
+#define CHANGES_COUNT (LIMIT_OLDER_CHANGES_COUNT - 1)
+
+/*  The entries of the field that begins at `first`. */
+static entries_t s_field (const entries_t *entries, size_t first)
+{
+    entries_t field = {.items = entries->items + first, .count = 1};
+    while (first + field.count < entries->count &&
+           bytes_equal (field.items[field.count].field, field.items[0].field))
+        field.count++;
+    return field;
+}
+
+bool entry_batch_is_large (int64_t count)
+{
+    return count > LIMIT_COUNT_MOST || count < -LIMIT_COUNT_MOST;
+}
+
+/*  `count` is the field's present one. */
+static void s_plan_field (entries_t field, int64_t count, uint64_t now_ms)
+{
+    entry_t *last = NULL;
+    for (entry_t *entry = field.items; entry < field.items + field.count; entry++) {
+        if (entry_has_expired (entry, now_ms))
+            continue;
+        entry->batch = entry->is_count ? ENTRY_WRITTEN : ENTRY_DUE;
+        if (entry->is_count)
+            last = entry; /* of several counts the last one stays */
+        else
+            count = 0; /* a put replaces it */
+    }
+    if (!last)
+        return;
+    bool large = entry_batch_is_large (count) || entry_batch_is_large (last->count) ||
+                 entry_batch_is_large (last->count - count);
+    last->batch = large ? ENTRY_SINGLE : ENTRY_DUE;
+    last->amount = large ? 0 : last->count - count;
+}
+
+void entry_batch_plan (entries_t *entries, const get_reply_t *got, uint64_t now_ms)
+{
+    const field_values_list_t *present = &got->fields;
+    size_t fields = present->count, at = 0;
+    for (size_t i = 0; i < entries->count; i += s_field (entries, i).count) {
+        bytes_t name = entries->items[i].field;
+        int64_t count = name.size == 0 ? got->count : 0;
+        while (at < present->count && bytes_compare (present->items[at].name, name) < 0)
+            at++;
+        if (at < present->count && bytes_equal (present->items[at].name, name))
+            count = present->items[at].count;
+        else if (name.size > 0 && ++fields > LIMIT_FIELDS_COUNT)
+            continue;
+        s_plan_field (s_field (entries, i), count, now_ms);
+    }
+}
+
+static change_t s_change (const entry_t *entry, uint64_t now_ms)
+{
+    change_t change = {0};
+    uint32_t ttl_s = entry_ttl_s (entry, now_ms);
+    GIVE (change, &change, op, bytes_text (entry->is_count ? "add" : "put"));
+    if (entry->field.size > 0)
+        GIVE (change, &change, field, bytes_lend (entry->field));
+    if (entry->is_count)
+        GIVE (change, &change, amount, entry->amount);
+    else
+        GIVE (change, &change, value, bytes_lend (entry->value));
+    if (ttl_s > 0)
+        GIVE (change, &change, ttl, ttl_s);
+    return change;
+}
+
+change_list_t entry_batch_next (entries_t *entries, size_t room_bytes, uint64_t now_ms)
+{
+    change_list_t changes = {0};
+    const entry_t *last = NULL;
+    size_t bytes = 0;
+    for (entry_t *entry = entries->items; entry < entries->items + entries->count; entry++) {
+        if (entry->batch == ENTRY_SENT)
+            entry->batch = ENTRY_WRITTEN;
+        if (entry->batch != ENTRY_DUE ||
+            (last && !entry->is_count && bytes_equal (last->field, entry->field)))
+            continue;
+        bytes += entry->field.size + entry->value.size + CHANGE_BYTES;
+        if (last && (bytes > room_bytes || changes.count == CHANGES_COUNT))
+            continue;
+        changes.items = memory_grow (changes.items, changes.count, sizeof *changes.items);
+        changes.items[changes.count++] = s_change (entry, now_ms);
+        entry->batch = ENTRY_SENT;
+        last = entry;
+    }
+    return changes;
+}
+
+void entry_batch_cancel (entries_t *entries)
+{
+    for (size_t i = 0; i < entries->count;) {
+        entries_t field = s_field (entries, i);
+        bool open = false;
+        for (size_t k = 0; k < field.count; k++)
+            open = open || field.items[k].batch == ENTRY_DUE || field.items[k].batch == ENTRY_SENT;
+        for (size_t k = 0; k < field.count && open; k++)
+            field.items[k].batch = ENTRY_SINGLE;
+        i += field.count;
+    }
+}
+
+int entry_batch_set_large (const entry_t *entry, bytes_t present, state_draft_limits_t limits,
+                           uint64_t now_ms, state_draft_parts_t *parts)
+{
+    object_t object;
+    state_draft_t draft;
+    if (object_decode (present, &object) != 0)
+        return -1;
+    state_draft_init (&draft, &object, limits, 0);
+    object_t field = state_draft_field (&draft, entry->field);
+    addition_t rest = {.hlc = hlc_next (now_ms, object_hlc (&object)),
+                       .field = entry->field,
+                       .amount = entry->count};
+    key_expiries_t ends;
+    key_expiry_collect (&object, &ends);
+    uint64_t note = 0;
+    /* The shares of replicas stay, because a replica that adds meanwhile brings its share back. */
+    for (size_t i = 0; i < field.siblings.count; i++) {
+        const sibling_t *share = &field.siblings.items[i];
+        int64_t less;
+        if (!(share->flags & SIBLING_SHARE) || key_expiry_of (&ends, share) <= now_ms)
+            continue;
+        note = share->note > 0 ? key_expiry_of (&ends, share) : note;
+        if (counter_share_origin (share).actor == share->dot.actor &&
+            !__builtin_sub_overflow (rest.amount, counter_share_net (&field, share), &less) &&
+            less >= -INT64_MAX)
+            rest.amount = less;
+        else
+            state_draft_drop (&draft, share);
+    }
+    sibling_t made = counter_share_make (&rest, (dot_t){.actor = rest.hlc, .counter = 1});
+    made.note = note;
+    state_draft_add (&draft, made);
+    int rc = state_draft_finish (&draft, &object, parts);
+    state_draft_clear (&draft);
+    object_clear (&object);
+    return rc;
+}
