@@ -86,6 +86,12 @@ class Checkers(harness.Case):
         for word in (*new, "FAIL: ShellCheck", "FAIL: ESLint", "FAIL: mypy"):
             self.assertIn(word, said)
 
+    def test_a_link_to_a_function_needs_its_definition(self):
+        self.write("core/put.c", "static bool s_moved (int a);\n\nstatic char *put_begin (int a,\n    int b)\n{\n    s_moved (a);\n}\n")
+        for text, found in ("`put_begin` in put.c", True), ("`put_begin` in get.c", False), ("`s_moved` in put.c", False), ("`begin` in put.c", False):
+            self.write("page.md", "[%s](core/put.c)\n" % text)
+            self.assertEqual(self.said(0, "-c", "python3 '%s/tests/tidy/links.py' page.md" % SOURCE) == "", found, text)
+
     def test_clang_tidy_reads_all_since_the_last_release(self):
         def commit(files):
             for name, text in files.items():

@@ -1,5 +1,8 @@
 #!/usr/bin/python3
-"""links.py PAGE ... - prints each link in these Markdown pages that leads to no file or heading."""
+"""links.py PAGE ... - prints each link in these Markdown pages that leads to no file or heading.
+
+A link such as [`put_begin` in put.c](actors/coordinator/put.c) must also lead to that function.
+"""
 import functools
 import re
 import sys
@@ -17,8 +20,19 @@ def anchors(page: Path) -> set[str]:
     return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
 
+def defines(file: Path, function: str) -> bool:
+    """In this project's format, only the head of a definition is followed by `{` in column 1."""
+    head = rf"(?m)^\w[^(\n]*\b{function} \([^;{{]*^\{{"
+    return file.is_file() and re.search(head, file.read_text(encoding="utf-8")) is not None
+
+
 def main() -> None:
     for page in map(Path, sys.argv[1:]):
+        for function, name, path in re.findall(r"\[`(\w+)`\s+in\s+(\S+\.c)\]\(([^)\s]+)", prose(page)):
+            if Path(path).name != name:
+                print(f"{page}: a link to {path} names {name}")
+            elif not defines(page.parent / path, function):
+                print(f"{page}: {path} does not define {function}")
         for link in re.findall(r"\]\((?!https?:)([^)\s]+)", prose(page)):
             path, _, anchor = link.partition("#")
             target = page.parent / path if path else page
