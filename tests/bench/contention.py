@@ -13,8 +13,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../cluster"))
 from cluster import Cluster  # noqa: E402
-from redis_gateway import RedisGateway  # noqa: E402
-from test_redis_conditions import INCREMENT, delay  # noqa: E402
+from redis_gateway import INCREMENT, RedisGateway, delay  # noqa: E402
 
 RUN_SECONDS = float(os.environ.get("RUN_SECONDS", 10))
 CLIENTS = int(os.environ.get("CLIENTS", 4))

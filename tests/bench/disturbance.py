@@ -25,11 +25,11 @@ import subprocess
 import tempfile
 import time
 
-import pump
 import harness
+import pump
 from cluster import Cluster, ask
-from test_monitor import Subscriber
-from test_wipe import wipe
+from data_folders import wipe
+from subscriber import Subscriber
 
 KEYS = int(os.environ.get("KEYS", 100000))
 SIZE = int(os.environ.get("SIZE", 1000))

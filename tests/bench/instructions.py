@@ -11,8 +11,8 @@ import sys
 from pathlib import Path
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../cluster"))
+import certificates  # noqa: E402
 import harness  # noqa: E402
-import test_curve  # noqa: E402
 from secure import SECONDS, Secure, TokenClient, new_secret  # noqa: E402
 
 REQUESTS, DEPTH = int(os.environ.get("REQUESTS", 10000)), 50
@@ -27,10 +27,10 @@ def connect(cluster, way):
     if way == "open":
         cluster.up()
         return harness.Client(node.client_endpoint)
-    test_curve.set_up(folder)
+    certificates.set_up(folder)
     node.settings["security/curve"] = "yes"
     node.launch()
-    return test_curve.Client(node.client_endpoint, str(folder / "shop.cert"), str(folder / "node1.cert"))
+    return certificates.Client(node.client_endpoint, str(folder / "shop.cert"), str(folder / "node1.cert"))
 
 
 def count(node, client, request):

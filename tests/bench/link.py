@@ -17,8 +17,8 @@ import time
 import harness
 import network
 from cluster import Cluster, ask
-from test_cli import Ran
-from test_web import Web, parse_metrics
+from commands import Ran
+from web_gateway import Web, parse_metrics
 
 LOADS = [int(word) for word in os.environ.get("LOADS", "10 40 70").split()]
 FAULT = os.environ.get("FAULT", "cut")

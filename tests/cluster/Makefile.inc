@@ -1,7 +1,6 @@
 ##  Makefile.inc - tests with real nodes
 
 cluster_tests = \
-	%D%/following.py \
 	%D%/test_applications.py \
 	%D%/test_backup.py \
 	%D%/test_bench.py \
@@ -123,15 +122,28 @@ EXTRA_DIST += $(cluster_tests) %D%/recipes %D%/words \
 	%D%/breaker.py \
 	%D%/bundles.py \
 	%D%/callers.py \
+	%D%/certificates.py \
+	%D%/clock_shift.py \
 	%D%/cluster.py \
+	%D%/commands.py \
+	%D%/data_folders.py \
+	%D%/direct_caller.py \
 	%D%/disk.py \
+	%D%/export_files.py \
 	%D%/fakes.py \
+	%D%/following.py \
 	%D%/harness.py \
+	%D%/homes.py \
 	%D%/hostile.py \
+	%D%/http_gateway.py \
+	%D%/key_changes.py \
+	%D%/key_states.py \
 	%D%/load.py \
 	%D%/machine.py \
+	%D%/name_server.py \
 	%D%/network.py \
 	%D%/outcomes.py \
+	%D%/pages.py \
 	%D%/processors.py \
 	%D%/real_redis.py \
 	%D%/redis_commands.py \
@@ -140,7 +152,10 @@ EXTRA_DIST += $(cluster_tests) %D%/recipes %D%/words \
 	%D%/releases.py \
 	%D%/samples.py \
 	%D%/secure.py \
+	%D%/sources.py \
+	%D%/subscriber.py \
 	%D%/ways.py \
+	%D%/web_gateway.py \
 	%D%/writers.py
 
 # Real processes on loopback.

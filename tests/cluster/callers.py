@@ -22,8 +22,8 @@ import tempfile
 import time
 
 import harness
+from sources import SOURCE
 
-SOURCE = os.path.abspath(os.environ.get("CARTWHEEL_SOURCE", os.path.join(os.path.dirname(__file__), "..", "..")))
 BUILD = os.environ.get("CARTWHEEL_BUILD", ".")
 PYTHON_CLIENT = os.path.join(SOURCE, "client", "python")
 NODE_CLIENT = os.path.join(SOURCE, "client", "node")

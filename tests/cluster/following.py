@@ -7,7 +7,7 @@ import tempfile
 import time
 
 import harness
-from test_cli import PROGRAM
+from commands import PROGRAM
 
 
 def stamp(seconds):

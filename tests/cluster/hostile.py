@@ -5,6 +5,7 @@ An Attack is the bytes of one request body, the statuses that may answer it, the
 """
 import collections
 import random
+import struct
 
 import msgpack
 
@@ -257,3 +258,17 @@ def mutations(target, number=600):
 
 
 TABLES = (not_messagepack, cut_short, nested, giant_lengths, wrong_types, fields, sizes, contexts, mutations)
+
+GREETING = b"\xff" + bytes(8) + b"\x7f" + b"\3\0" + b"NULL".ljust(20, b"\0") + b"\0" + bytes(31)
+
+
+def command(name, **properties):
+    """A ZMTP command frame."""
+    body = bytes([len(name)]) + name
+    for key, value in properties.items():
+        text = key.replace("_", "-").encode()
+        body += bytes([len(text)]) + text + struct.pack(">I", len(value)) + value
+    return b"\4" + bytes([len(body)]) + body if len(body) < 256 else b"\6" + struct.pack(">Q", len(body)) + body
+
+
+READY = command(b"READY", Socket_Type=b"DEALER", Identity=b"")

@@ -9,7 +9,9 @@ import os
 import sys
 import unittest
 
-KNOWN_FAILURES = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "known-failures")
+from sources import SOURCE
+
+KNOWN_FAILURES = os.path.join(SOURCE, "tests/known-failures")
 FILE = os.path.splitext(os.path.basename(sys.argv[0]))[0]
 
 

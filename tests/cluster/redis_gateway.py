@@ -1,11 +1,16 @@
 """redis_gateway.py - `cartwheel redis` for a test."""
+import contextlib
+import select
+import socket
+import threading
+import time
 import types
 
 import zmq
 
 import harness
+from commands import DONE, start
 from real_redis import SECONDS, Wire, encode, plain
-from test_cli import DONE, start
 
 LOOSE = ("--relaxed", "*", "--allow-flush")
 
@@ -70,3 +75,29 @@ class TappedGateway:
                 self.replies += reply
             self.relay.send_multipart([*envelope, reply])
         return plain(self.wire.receive())
+
+
+INCREMENT = "return redis.call('INCR', KEYS[1])"
+DISTANCE_S = 0.005
+
+
+def delay(case, node, lost=None):
+    """Returns an address of the node at which each message takes DISTANCE_S longer. Those with the bytes `lost` never arrive."""
+    [endpoint] = harness.free_endpoints(1)
+    listener = case.enterContext(socket.create_server(harness.host_port(endpoint)))
+
+    def carry(near):
+        with contextlib.suppress(OSError), near, socket.create_connection(harness.host_port(node.client_endpoint)) as far:
+            while data := (source := select.select([near, far], [], [])[0][0]).recv(65536):
+                time.sleep(DISTANCE_S)
+                if lost and lost in data:
+                    return
+                (far if source is near else near).sendall(data)
+
+    def accept():
+        with contextlib.suppress(OSError):
+            while True:
+                threading.Thread(target=carry, args=listener.accept()[:1], daemon=True).start()
+
+    threading.Thread(target=accept, daemon=True).start()
+    return types.SimpleNamespace(client_endpoint=endpoint)

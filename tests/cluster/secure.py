@@ -11,8 +11,8 @@ from zmq.utils import z85
 
 import harness
 from cluster import Cluster
+from commands import DONE, Ran, environment
 from harness import wait_for
-from test_cli import DONE, Ran, environment
 
 SECONDS = 90
 

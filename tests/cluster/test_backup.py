@@ -7,28 +7,13 @@ import shutil
 import subprocess
 import tempfile
 
-import msgpack
-
 import harness
 from cluster import Cluster, ask
-from test_cli import REFUSED, Ran
+from commands import REFUSED, Ran
+from data_folders import verify
+from export_files import archive
 
 KEYS = 3000
-
-
-def archive(path):
-    """What an export holds, by key; the end of the file says how many there are."""
-    with open(path, "rb") as file:
-        records = [harness.unpack(one) for one in msgpack.Unpacker(file, raw=False, max_buffer_size=0) if isinstance(one, bytes)]
-    found = {record["key"]: record["values"] for record in records[1:-1]}
-    assert records[0]["version"] == 1 and records[-1]["keys"] == len(records) - 2 == len(found), records[-1]
-    return found
-
-
-def verify(folder):
-    """The exit status of the check, and what it says."""
-    status, out, _ = harness.run("--verify", folder)
-    return status, out
 
 
 class Unprivileged:

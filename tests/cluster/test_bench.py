@@ -16,11 +16,11 @@ import tempfile
 import xml.dom.minidom
 
 import harness
+from sources import SOURCE
 
 BUILD = os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(harness.program())
 LOADS = r"^(echo|store|one|one curve|three): (put|mix|get 64 KiB), (1 client|64 clients|. x 32)$"
 OPERATIONS = 300
-SOURCE = os.environ.get("CARTWHEEL_SOURCE") or os.path.join(os.path.dirname(os.path.abspath(__file__)), "../..")
 # For the commands of the page: which loads run, and how small everything is.
 FEW = {"BENCH_LOADS": "^(one|three|three redis|memcached): put, 64 clients", "BENCH_BUDGETS": "one node, get p50|idle", "BENCH_SIZE": "10 64"}
 SMALL = {"BENCH_ROUNDS": "1", "BENCH_SECONDS": "0.05", "BENCH_REQUESTS": "1000", "BENCH_KEYS": "1000", "BENCH_OPERATIONS": "1000",

@@ -10,7 +10,7 @@ import subprocess
 import tempfile
 
 import harness
-from test_guides import SOURCE
+from sources import SOURCE
 
 BAD_SHELL = "#!/bin/sh\ncd $1\n"
 BAD_JAVASCRIPT = "export const one = () => missing;\n"

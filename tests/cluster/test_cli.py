@@ -19,38 +19,12 @@ import msgpack
 import zmq
 
 import harness
+from commands import ABSENT, DONE, LATE, PROGRAM, REFUSED, RUN_SECONDS, USAGE, Ran, environment, start
 from harness import free_endpoints, wait_for
 
-PROGRAM = os.path.join(os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(harness.program()), "cartwheel")
-RUN_SECONDS = 180
 COMMANDS = "get put add delete keys watch user secret inspect status ring plan join leave remove pause resume rate monitor " \
            "timeline top hotkeys bench export import backup compact scrub web http keygen simulate tour ping shell " \
            "write expire persist ttl replicas redis".split()
-DONE, ABSENT, USAGE, REFUSED, LATE = range(5)
-
-
-def environment(**more):
-    clean = {name: value for name, value in os.environ.items()
-             if name not in ("CARTWHEEL_NODE", "CARTWHEEL_MONITOR")}
-    return {**clean, **more}
-
-
-def start(*arguments, **options):
-    """Starts the program; it dies with this process."""
-    defaults = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "env": environment()}
-    return subprocess.Popen([PROGRAM, *arguments], **{"preexec_fn": harness._follow_parent, **defaults, **options})
-
-
-class Ran:
-    """What one run of the program gave."""
-
-    def __init__(self, *arguments, stdin=b"", env=None):
-        done = subprocess.run([PROGRAM, *arguments], input=stdin, capture_output=True, timeout=RUN_SECONDS,
-                              env=env or environment(), preexec_fn=harness._follow_parent)
-        self.status, self.out, self.err = done.returncode, done.stdout, done.stderr.decode("utf-8", "replace")
-
-    def __repr__(self):
-        return "status %d, out %r, err %r" % (self.status, self.out[:500], self.err[:500])
 
 
 class Commands(harness.Case):

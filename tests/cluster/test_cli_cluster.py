@@ -11,8 +11,8 @@ import time
 
 import harness
 from cluster import ClusterCase, seeds_all
+from commands import DONE, PROGRAM, REFUSED, Ran, start
 from harness import free_endpoints, wait_for
-from test_cli import DONE, PROGRAM, REFUSED, Ran, start
 
 EVENT_SECONDS = 30
 

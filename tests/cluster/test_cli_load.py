@@ -23,8 +23,9 @@ import zmq
 
 import harness
 from cluster import ClusterCase
+from commands import DONE, PROGRAM, REFUSED, RUN_SECONDS, USAGE, Ran, environment, start
 from harness import wait_for
-from test_cli import COMMANDS, DONE, PROGRAM, REFUSED, RUN_SECONDS, USAGE, Ran, environment, start
+from test_cli import COMMANDS
 
 PERCENTILES = "p50 p90 p99 p999 p9999 max".split()
 

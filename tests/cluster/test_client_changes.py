@@ -11,7 +11,7 @@ import harness
 from breaker import Proxy
 from cluster import ClusterCase
 from fakes import OLDER, FakeNode
-from test_key_end import HOUR, change
+from key_changes import HOUR, change
 
 CALL_MS = 30000
 HOT = 250

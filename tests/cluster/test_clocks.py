@@ -8,9 +8,9 @@ import tempfile
 
 import harness
 from cluster import ClusterCase, ask, seeds_all
+from commands import DONE, Ran
 from harness import wait_for
-from test_cli import DONE, Ran
-from test_web import Web, parse_metrics
+from web_gateway import Web, parse_metrics
 
 SHIFT = """
 #include <sys/syscall.h>

@@ -14,9 +14,9 @@ import unittest
 
 import harness
 from cluster import ClusterCase, ask, seeds_first
+from commands import DONE, Ran
 from harness import wait_for
-from test_cli import DONE, Ran
-from test_monitor import Subscriber
+from subscriber import Subscriber
 
 LIBRARY = os.environ.get("FAILDISK_LIB")
 SEED = int(os.environ.get("SEED", random.randrange(1 << 30)))

@@ -14,13 +14,14 @@ from concurrent.futures import ThreadPoolExecutor
 import callers
 import harness
 from cluster import ClusterCase
-from test_cli import ABSENT, DONE, PROGRAM, USAGE, Ran
-from test_guides import pattern
-from test_http import JSON, Gateway
+from commands import ABSENT, DONE, PROGRAM, USAGE, Ran
+from http_gateway import JSON, Gateway
+from pages import pattern
 
 sys.path[:0] = [callers.PYTHON_CLIENT, os.path.join(callers.PYTHON_CLIENT, "examples")]
-from cartwheel import Client, Delete, Get, Put  # noqa: E402
 from stock import sell  # noqa: E402
+
+from cartwheel import Client, Delete, Get, Put  # noqa: E402
 
 CALL_MS = 50000
 ROUNDS, RIVALS = 10, 6

@@ -14,14 +14,14 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import callers
+import clock_shift
 import disk
 import harness
 import releases
-import test_export_clocks
 from cluster import ClusterCase, ask
+from commands import DONE, Ran
 from harness import Node, wait_for
-from test_cli import DONE, Ran
-from test_http import Gateway
+from http_gateway import Gateway
 
 sys.path.insert(0, callers.PYTHON_CLIENT)
 from cartwheel import CartwheelError, Client  # noqa: E402
@@ -171,7 +171,7 @@ class Faults(ClusterCase):
 
     def test_wrong_clocks_end_no_lock_and_lower_no_token(self):
         library = os.path.join(self.enterContext(tempfile.TemporaryDirectory(prefix="cartwheel-")), "shift.so")
-        subprocess.run(["cc", "-shared", "-fPIC", "-o", library, "-xc", "-"], input=test_export_clocks.SHIFT, text=True, check=True)
+        subprocess.run(["cc", "-shared", "-fPIC", "-o", library, "-xc", "-"], input=clock_shift.SHIFT, text=True, check=True)
         cluster = self.new_cluster(3)
         for node, seconds in zip(cluster.nodes[1:], ("7200", "-7200")):
             node.environment = {"LD_PRELOAD": library, "SHIFT_SECONDS": seconds}

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """test_containers.py - the commands, names, environment and probes of config/containers/, without a container engine.
 
-A container is a host of network.py with a host name of its own, and its volume is a folder. The name server is that of test_names.py.
+A container is a host of network.py with a host name of its own, and its volume is a folder. The name server is that of name_server.py.
 """
 import json
 import os
@@ -13,11 +13,11 @@ import socket
 import yaml
 
 import harness
+import homes
+import name_server
 import network
-import test_join
-import test_names
 from harness import wait_for
-from test_guides import SOURCE
+from sources import SOURCE
 
 SECRET = {"CARTWHEEL_SECRET": "cws1_" + "A" * 43}
 CLONE_NEWUTS = 0x04000000
@@ -25,7 +25,7 @@ FOLDER = pathlib.Path(SOURCE, "config/containers")
 IMAGE = dict(re.findall(r"^(ENV|VOLUME|CMD) (.*)", (FOLDER / "Containerfile").read_text(), re.MULTILINE))
 
 
-class Container(test_join.Machine):
+class Container(homes.Machine):
     def __init__(self, case, host, name, command, environment):
         super().__init__(case, host)
         self.name, self.words, self.volume = name, command, self.home / "volume"
@@ -40,21 +40,21 @@ class Container(test_join.Machine):
         socket.sethostname(self.name)
 
 
-class Containers(test_join.Machines):
+class Containers(homes.Machines):
     @classmethod
     def setUpClass(cls):
-        test_names.Names.setUpClass()
+        cls.server = name_server.start()
 
     def up(self, started, containers, probe):
         for container in started:
-            test_names.Names.server.names[container.name] = container.host.address
+            self.server.names[container.name] = container.host.address
         for container in started:
             container.launch(*container.words)
         for container in started:
             container.says("serving clients")
         for container in containers:
             container.healthy(3)
-            wait_for(lambda: container.run(*probe).returncode == 0, "the probe", test_join.SECONDS, pause=0.2)
+            wait_for(lambda: container.run(*probe).returncode == 0, "the probe", homes.SECONDS, pause=0.2)
 
     def live(self, containers, probe):
         one, two, three = containers
@@ -96,10 +96,10 @@ class Containers(test_join.Machines):
             containers.append(Container(self, machine.host, name + "." + service, node["command"], environment))
         self.live(containers, node["readinessProbe"]["exec"]["command"])
         for probe in "startupProbe", "livenessProbe":
-            socket.create_connection((machine.address, node[probe]["tcpSocket"]["port"]), test_join.SECONDS).close()
+            socket.create_connection((machine.address, node[probe]["tcpSocket"]["port"]), homes.SECONDS).close()
 
 
 if __name__ == "__main__":
-    test_names.SERVER = network.HUB  # each host has a loopback of its own
-    test_join.no_network = test_names.no_names = test_names.enter()
+    name_server.SERVER = network.HUB  # each host has a loopback of its own
+    homes.no_network = name_server.no_names = name_server.enter()
     harness.main()

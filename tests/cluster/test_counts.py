@@ -13,8 +13,8 @@ from collections import Counter
 
 import harness
 from cluster import Cluster, ask, seeds_all
-from test_cli import ABSENT, DONE, USAGE, Ran
-from test_wipe import wipe
+from commands import ABSENT, DONE, USAGE, Ran
+from data_folders import wipe
 
 sys.path.insert(0, os.path.join(os.environ.get("CARTWHEEL_SOURCE", "."), "client", "python"))
 import cartwheel  # noqa: E402

@@ -6,32 +6,29 @@ Environment: CARTWHEEL_BUILD is the folder of the programs, CARTWHEEL_SOURCE tha
 """
 import json
 import os
-import re
 import shutil
 import signal
 import subprocess
 import tempfile
-import time
 import urllib.parse
 import urllib.request
 from unittest import mock
 
 import zmq
 import zmq.auth
-from zmq.utils.monitor import recv_monitor_message
 
 import callers
 import harness
+from certificates import KNOCK_SECONDS, Client, keys, set_up
 from cluster import Cluster
+from commands import DONE, PROGRAM, REFUSED, USAGE, Ran, environment, start
+from direct_caller import Caller
 from harness import NoReply, wait_for
-from test_direct import Caller
-from test_cli import DONE, PROGRAM, REFUSED, USAGE, Ran, environment, start
-from test_script import SCRIPT, SOURCE
-from test_web import TOKEN, Web, token_file
+from sources import SCRIPT
+from web_gateway import TOKEN, Web, token_file
 
 FOLDERS = ("nodes", "clients", "operators")
 SOCKETS = ("client_endpoint", "peer", "gossip", "monitor")
-KNOCK_SECONDS = 20  # until a connection is let in or closed; a stranger knocks again and again, a client without a key once
 
 
 def keygen(folder, name):
@@ -44,55 +41,6 @@ def keygen(folder, name):
         os.chdir(here)
     assert ran.status == DONE, ran
     return os.path.join(folder, name + ".cert")
-
-
-def set_up(folder):
-    """Makes the certificates as docs/security.md does."""
-    with open(os.path.join(SOURCE, "docs", "security.md")) as file:
-        commands = re.search(r"```sh\n(cartwheel keygen .*?)```", file.read(), re.DOTALL).group(1)
-    subprocess.run(["bash", "-ec", commands], cwd=folder, check=True, stdout=subprocess.DEVNULL,
-                   env=environment(PATH=os.path.dirname(PROGRAM) + ":" + os.environ["PATH"]))
-
-
-def keys(path):
-    return zmq.auth.load_certificate(path + "_secret")
-
-
-class Client(harness.Client):
-    """One with a certificate (`own`), that takes the node to be the one of `server`. Both are paths; None: in the clear."""
-
-    def __init__(self, endpoint, own, server, socket_type=zmq.DEALER):
-        self.own, self.server = own, server
-        super().__init__(endpoint, socket_type)
-
-    def open(self):
-        self.close()
-        self.socket = zmq.Context.instance().socket(self.socket_type)
-        self.socket.linger = 0
-        if self.own:
-            self.socket.curve_publickey, self.socket.curve_secretkey = keys(self.own)
-            self.socket.curve_serverkey = keys(self.server)[0]
-        self.watch = self.socket.get_monitor_socket(zmq.EVENT_HANDSHAKE_SUCCEEDED | zmq.EVENT_DISCONNECTED)
-        self.socket.connect(self.endpoint)
-
-    def close(self):
-        if self.socket is not None:
-            self.socket.disable_monitor()
-            self.watch.close()
-        super().close()
-
-    def enters(self, seconds):
-        """Whether it gets a connection within this time."""
-        limit = time.monotonic() + seconds
-        while self.watch.poll(max(0, int((limit - time.monotonic()) * 1000))):
-            if recv_monitor_message(self.watch)["event"] == zmq.EVENT_HANDSHAKE_SUCCEEDED:
-                return True
-        return False
-
-    def refused(self, times=1):
-        """Whether the node closes its connection so often, and never lets it in."""
-        return all(self.watch.poll(KNOCK_SECONDS * 1000) and
-                   recv_monitor_message(self.watch)["event"] == zmq.EVENT_DISCONNECTED for _ in range(times))
 
 
 class Curve(harness.Case):

@@ -14,8 +14,8 @@ import time
 
 import harness
 from cluster import ClusterCase, ask, seeds_all
-from harness import FINE, Node, NoReply, wait_for
-from test_backup import archive
+from export_files import archive
+from harness import FINE, NoReply, Node, wait_for
 
 ROUNDS = int(os.environ.get("ROUNDS", 4))
 PAGE = 4096

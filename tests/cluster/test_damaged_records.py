@@ -6,25 +6,13 @@ no export, no move to another node, no leave.
 Environment: CARTWHEEL_BUILD is the folder of the programs.
 """
 import os
-import subprocess
 
 import harness
 from cluster import ClusterCase, ask, seeds_all
+from commands import REFUSED, Ran
+from data_folders import verify, wound
+from export_files import archive, record, write_export
 from harness import Node, wait_for
-from test_backup import archive, verify
-from test_cli import PROGRAM, REFUSED, Ran
-from test_exports import write_export
-from test_import import record
-
-WOUND = os.path.join(os.path.dirname(PROGRAM), "tests", "durability", "wound")
-
-
-def wound(node, database, key=None):
-    """Stops the node, and damages its records, or those of a key. How many that are."""
-    node.stop()
-    done = subprocess.run([WOUND, node.data, database, *([key] if key else [])], capture_output=True, text=True, timeout=60)
-    assert done.returncode == 0, done.stderr
-    return int(done.stdout)
 
 
 class Alone(harness.Case):

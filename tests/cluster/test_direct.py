@@ -6,37 +6,15 @@ Environment: CARTWHEEL_BUILD is the folder that holds `tests/client/caller`.
 import threading
 import time
 
-import callers
 import harness
 from cluster import ClusterCase, ask
+from direct_caller import Caller
 from harness import wait_for
 
 PARTITIONS = 32
 KEYS = 60
-CALL_MS = 8000
 NOTICE_SECONDS = 40  # the ring is asked for after 10 s at the latest, by a client that is never idle
 PROMPT_MS = 4000     # the longest that a call may take while a home is gone, on a slow machine
-
-
-class Caller(callers.Caller):
-    """libcartwheel in a process of its own, with one client."""
-
-    def __init__(self, nodes, way, certificates=()):
-        super().__init__(callers.libcartwheel())
-        curve = {"certificate": certificates[0], "server_keys": certificates[1:]} if certificates else {}
-        self.connect([node.client_endpoint for node in nodes], direct=way == "direct", timeout=CALL_MS, **curve)
-        self.longest_ms = 0
-
-    def status(self, do, key, value=""):
-        """The status of a get or put."""
-        answer = self.call(do, key=key.encode(), value=value.encode())
-        self.longest_ms = max(self.longest_ms, answer["took"])
-        assert answer["status"] in harness.FINE, "%s %s: %s" % (do, key, answer)
-        harness.count["checks"] += 1
-        return answer["status"]
-
-    def traffic(self):
-        return self.call("traffic")
 
 
 def served(node):

@@ -21,8 +21,8 @@ import harness
 from cluster import Cluster
 from fakes import pack, proper
 from harness import wait_for
+from http_gateway import Gateway
 from redis_gateway import RedisGateway
-from test_http import Gateway
 
 sys.path.insert(0, callers.PYTHON_CLIENT)
 from cartwheel import Client  # noqa: E402

@@ -14,10 +14,10 @@ import zmq
 
 import harness
 from cluster import ClusterCase, ask, seeds_all
+from commands import DONE, REFUSED, Ran
 from disk import MB, SMALL_CACHE, Disk, enter
 from harness import Node, pack, unpack, wait_for
-from test_cli import DONE, REFUSED, Ran
-from test_monitor import Subscriber
+from subscriber import Subscriber
 
 RESERVE = 64 * MB  # of messages/limits.h
 PARTITIONS = 16

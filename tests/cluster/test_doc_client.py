@@ -8,8 +8,9 @@ import sys
 import textwrap
 
 import harness
+from sources import SOURCE
 
-DOCS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "docs")
+DOCS = os.path.join(SOURCE, "docs")
 SECONDS = 30
 REQUEST = re.compile(r'\w: (?P<op>\w+) \w+(?: "(?P<value>.*?)")?(?P<options>(?: +\w+(?:=\w+)?)*) +→ (?P<status>\w+)'
                      r'(?:, values (?P<values>\[.*?\]))?(?:, count (?P<count>\d+))?(?:, ttl (?P<ttl>\d+|none))?'

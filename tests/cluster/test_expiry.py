@@ -9,8 +9,8 @@ import time
 
 import harness
 from cluster import Cluster, ask
+from commands import ABSENT, DONE, USAGE, Ran
 from harness import wait_for
-from test_cli import ABSENT, DONE, USAGE, Ran
 
 sys.path.insert(0, os.path.join(os.environ.get("CARTWHEEL_SOURCE", "."), "client", "python"))
 import cartwheel  # noqa: E402

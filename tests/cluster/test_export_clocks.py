@@ -12,46 +12,14 @@ import unittest
 
 import harness
 import releases
+from clock_shift import SHIFT
 from cluster import ClusterCase, ask, seeds_all
+from commands import DONE, REFUSED, Ran, environment
 from harness import Node, wait_for
 from redis_gateway import LOOSE, RedisGateway
-from test_cli import DONE, REFUSED, Ran, environment
 from test_redis_import import ReplayedRedis
-from test_web import Web
+from web_gateway import Web
 
-SHIFT = """
-#include <stdlib.h>
-#include <sys/syscall.h>
-#include <time.h>
-#include <unistd.h>
-int clock_gettime (clockid_t clock, struct timespec *time)
-{
-    const char *seconds = clock == CLOCK_REALTIME ? getenv ("SHIFT_SECONDS") : NULL;
-    char link[32] = ""; /* The target of this link is a shift that a test can change. */
-    if (clock == CLOCK_REALTIME && getenv ("SHIFT_LINK") && readlink (getenv ("SHIFT_LINK"), link, sizeof link - 1) > 0)
-        seconds = link;
-    int result = (int) syscall (SYS_clock_gettime, clock, time);
-    time->tv_sec += seconds ? atoi (seconds) : 0;
-    return result;
-}
-time_t time (time_t *result)
-{
-    struct timespec now;
-    clock_gettime (CLOCK_REALTIME, &now);
-    return result ? *result = now.tv_sec : now.tv_sec;
-}
-int gettimeofday (struct timeval *result, void *zone)
-{
-    struct timespec now;
-    clock_gettime (CLOCK_REALTIME, &now);
-    *result = (struct timeval){now.tv_sec, now.tv_nsec / 1000};
-    return 0;
-}
-int timespec_get (struct timespec *time, int base)
-{
-    return clock_gettime (CLOCK_REALTIME, time) == 0 ? base : 0;
-}
-"""
 FORMS = (), ("--json-lines",), ("--csv",)
 TTL, WRONG, SECONDS = 3600, 7200, 60
 

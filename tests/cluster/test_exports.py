@@ -11,24 +11,12 @@ import stat
 import subprocess
 import threading
 
-import msgpack
-import xxhash
-
 import harness
 from cluster import Cluster
+from commands import DONE, REFUSED, RUN_SECONDS, Ran, start
+from data_folders import verify
+from export_files import archive, write_export
 from harness import Node, wait_for
-from test_backup import archive, verify
-from test_cli import DONE, REFUSED, RUN_SECONDS, Ran, start
-
-
-def write_export(path, *records):
-    """A file as docs/protocol.md describes it, with these records between the first and the last."""
-    checksum = 0
-    with open(path, "wb") as file:
-        for record in ({"version": 1, "cluster": "test", "time": 1}, *records, {"keys": len(records)}):
-            body = msgpack.packb(record)
-            checksum = xxhash.xxh3_64_intdigest(body, seed=checksum)
-            file.write(b"\xc6" + len(body).to_bytes(4, "big") + body + b"\xcf" + checksum.to_bytes(8, "big"))
 
 
 class One(harness.Case):

@@ -14,10 +14,10 @@ import unittest
 import zmq
 
 import harness
-from harness import FINE, Node, NoReply, pack, unpack
-from test_backup import archive
+from data_folders import FAILDISK
+from export_files import archive
+from harness import FINE, NoReply, Node, pack, unpack
 
-LIBRARY = os.environ.get("FAILDISK_LIB")
 BEFORE = 300  # puts that are answered before the disk fails
 WINDOW = 32
 END_SECONDS = 20
@@ -33,7 +33,7 @@ def value_of(number):
     return (b"value %d;" % number).ljust(1000, b".")
 
 
-@unittest.skipUnless(LIBRARY, "FAILDISK_LIB does not name the library of faildisk.c")
+@unittest.skipUnless(FAILDISK, "FAILDISK_LIB does not name the library of faildisk.c")
 class FailDisk(harness.Case):
     options = None
 
@@ -42,7 +42,7 @@ class FailDisk(harness.Case):
                     start=False)
         self.addCleanup(node.close)
         self.order = os.path.join(node.folder, "order")
-        node.environment = {"LD_PRELOAD": os.path.abspath(LIBRARY), "CARTWHEEL_FAILDISK_FOLDER": node.data,
+        node.environment = {"LD_PRELOAD": os.path.abspath(FAILDISK), "CARTWHEEL_FAILDISK_FOLDER": node.data,
                             "CARTWHEEL_FAILDISK_ORDER": self.order}
         return node
 

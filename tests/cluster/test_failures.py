@@ -16,7 +16,7 @@ import network
 from cluster import ClusterCase, ask
 from harness import wait_for
 from load import Load
-from test_monitor import Subscriber
+from subscriber import Subscriber
 
 RATE = int(os.environ.get("RATE", 100))
 SECONDS = float(os.environ.get("SECONDS", 2))

@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 import callers
 import harness
 from cluster import Cluster, ask
-from test_cli import ABSENT, DONE, USAGE, Ran
+from commands import ABSENT, DONE, USAGE, Ran
 
 EXAMPLES = {
     "cart_fields": "cart: bread=1 milk=1\n"

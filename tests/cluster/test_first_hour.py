@@ -11,19 +11,20 @@ import subprocess
 
 import harness
 import test_guides
+from sources import SOURCE
 
 SECONDS = 840  # the tour on a busy machine
 
 
 class FirstHour(test_guides.Reader):
     def make_clone(self):
-        if not os.path.exists(os.path.join(test_guides.SOURCE, ".git")):
+        if not os.path.exists(os.path.join(SOURCE, ".git")):
             self.skipTest("these sources are an archive, and nothing to clone")
         home = {**os.environ, "HOME": self.folder}
         # Where another user checked the sources out, git wants to be told that they are to be trusted.
         subprocess.run(["git", "config", "--global", "safe.directory", "*"], env=home, check=True)
-        subprocess.run(["git", "clone", "--quiet", test_guides.SOURCE, self.clone], env=home, check=True)
-        shutil.copy(os.path.join(test_guides.SOURCE, "configure"), self.clone)
+        subprocess.run(["git", "clone", "--quiet", SOURCE, self.clone], env=home, check=True)
+        shutil.copy(os.path.join(SOURCE, "configure"), self.clone)
         os.symlink(os.path.dirname(harness.program()), os.path.join(self.clone, "build"))
 
     def moved(self, text: str) -> str:

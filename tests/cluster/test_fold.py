@@ -12,9 +12,9 @@ import msgpack
 
 import harness
 from cluster import ClusterCase, ask
+from commands import Ran
 from following import Follower
 from harness import wait_for
-from test_cli import Ran
 
 FOLDED_SECONDS = 400
 SHARE, PLAN, FOLD = 8, 130, 136

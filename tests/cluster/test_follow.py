@@ -13,11 +13,11 @@ import time
 
 import harness
 from cluster import ClusterCase
+from commands import DONE, PROGRAM, REFUSED, Ran, environment
+from data_folders import wipe
 from following import Follower, stamp
 from harness import Node, wait_for
 from real_redis import listens
-from test_cli import DONE, PROGRAM, REFUSED, Ran, environment
-from test_wipe import wipe
 
 
 class Case(ClusterCase):

@@ -17,13 +17,13 @@ import types
 import disk
 import harness
 import test_follow
+from clock_shift import SHIFT
 from cluster import ask
+from commands import REFUSED, USAGE, Ran
+from data_folders import wound
 from following import Follower, stamp
 from harness import wait_for
 from secure import SECONDS, Secure, new_secret
-from test_cli import REFUSED, USAGE, Ran
-from test_damaged_records import wound
-from test_export_clocks import SHIFT
 
 DAY = 86400
 FIRST = "000000000001-000000000001"

@@ -14,11 +14,11 @@ import msgpack
 import harness
 import samples
 from cluster import Cluster, ClusterCase
+from commands import Ran
 from harness import wait_for
-from test_cli import Ran
+from sources import SOURCE
 from test_fold import FOLD, FOLDED_SECONDS, PLAN
 
-SOURCE = os.environ.get("CARTWHEEL_SOURCE") or os.path.join(os.path.dirname(os.path.abspath(__file__)), "../..")
 GRACE = {"delete/grace": 10**9}  # no tombstone is too old
 PLAIN = {"nodes": dict.fromkeys(("node1", "node2", "node3"), "default"), "first_n": 3, "copies": 3}
 # By subfolder: the nodes with their regions, the founder's n, the copies of a key in the end, and the changes that lead there.

@@ -11,11 +11,10 @@ import unittest
 
 import harness
 from cluster import ClusterCase, seeds_all
+from commands import DONE, LATE, REFUSED, Ran, start
+from data_folders import FAILDISK, wipe
 from harness import wait_for
-from test_cli import DONE, LATE, REFUSED, Ran, start
-from test_faildisk import LIBRARY
-from test_web import Web, parse_metrics
-from test_wipe import wipe
+from web_gateway import Web, parse_metrics
 
 PARTITIONS = 16
 KEYS = 200
@@ -157,12 +156,12 @@ class Judgement(ClusterCase):
         cluster.wait_ready()
         self.assertIn("node2 serves clients", second.errors())
 
-    @unittest.skipUnless(LIBRARY, "FAILDISK_LIB does not name the library of faildisk.c")
+    @unittest.skipUnless(FAILDISK, "FAILDISK_LIB does not name the library of faildisk.c")
     def test_a_stalled_disk(self):
         cluster = self.new_cluster(3, partitions=PARTITIONS, durability="batch")
         first, _, third = cluster.nodes
         order = os.path.join(third.folder, "order")
-        third.environment = {"LD_PRELOAD": os.path.abspath(LIBRARY), "CARTWHEEL_FAILDISK_FOLDER": third.data,
+        third.environment = {"LD_PRELOAD": os.path.abspath(FAILDISK), "CARTWHEEL_FAILDISK_FOLDER": third.data,
                              "CARTWHEEL_FAILDISK_ORDER": order}
         cluster.start()
         with open(order, "w") as file:

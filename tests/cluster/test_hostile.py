@@ -15,6 +15,7 @@ import zmq
 import harness
 import hostile
 from harness import check_reply, host_port, memory, pack
+from hostile import GREETING, READY, command
 
 MB = 1024 * 1024
 RSS_LIMIT = int(os.environ.get("RSS_LIMIT_MB", 20)) * MB
@@ -193,21 +194,6 @@ class Frames(Served):
             client.socket.disable_monitor()
             monitor.close()
             self.check_serves("a message of 4 MB")
-
-
-GREETING = b"\xff" + bytes(8) + b"\x7f" + b"\3\0" + b"NULL".ljust(20, b"\0") + b"\0" + bytes(31)
-
-
-def command(name, **properties):
-    """A ZMTP command frame."""
-    body = bytes([len(name)]) + name
-    for key, value in properties.items():
-        text = key.replace("_", "-").encode()
-        body += bytes([len(text)]) + text + struct.pack(">I", len(value)) + value
-    return b"\4" + bytes([len(body)]) + body if len(body) < 256 else b"\6" + struct.pack(">Q", len(body)) + body
-
-
-READY = command(b"READY", Socket_Type=b"DEALER", Identity=b"")
 
 
 class Sockets(Served):

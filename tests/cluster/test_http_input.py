@@ -14,7 +14,8 @@ import resource
 
 import harness
 from fakes import pack, proper
-from test_http import JSON, TOKEN, Gateway, Told
+from http_gateway import JSON, Gateway
+from test_http import TOKEN, Told
 
 
 class GatewayCase(harness.Case):

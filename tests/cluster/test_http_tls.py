@@ -16,22 +16,15 @@ import tempfile
 import unittest
 
 import harness
+from certificates import make_pair
+from commands import DONE, REFUSED, USAGE, Ran, environment, start
 from harness import address, wait_for
-from test_cli import DONE, REFUSED, USAGE, Ran, environment, start
-from test_guides import SOURCE
-from test_http import JSON, SECONDS, Gateway, quoted
-from test_web import TOKEN, absent_node, free_port, token_file
+from http_gateway import JSON, SECONDS, Gateway, quoted
+from sources import SOURCE
+from web_gateway import TOKEN, absent_node, free_port, token_file
 
 NGINX = shutil.which("nginx", path=os.environ["PATH"] + ":/usr/sbin")
 BEARER = {"Authorization": "Bearer " + TOKEN}
-
-
-def make_pair(folder, *names):
-    certificate, key = (os.path.join(folder, name) for name in names)
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
-                    "-nodes", "-subj", "/CN=test", "-addext", "subjectAltName=IP:" + address(),
-                    "-out", certificate, "-keyout", key], check=True, capture_output=True)
-    return certificate, key
 
 
 class Tls(harness.Case):

@@ -11,8 +11,8 @@ import unittest
 import disk
 import harness
 from cluster import Cluster, ClusterCase, ask, seeds_all
+from commands import Ran
 from harness import Node, wait_for
-from test_cli import Ran
 from test_salvage import asides
 from test_wipe import copy_of, restore
 

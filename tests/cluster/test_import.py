@@ -8,20 +8,13 @@ import msgpack
 import zmq
 
 import harness
+from commands import DONE, REFUSED, Ran, start
+from export_files import record, write_export
 from harness import Node, wait_for
-from test_cli import DONE, REFUSED, Ran, start
-from test_exports import write_export
-from test_import_model import DELETED, END, SHARE, read_file, read_state, shown
+from key_states import DELETED, END, read_state, shown
+from test_import_model import read_file
 
 POLICIES = "siblings", "last-write-wins"
-
-
-def record(key, *versions):
-    """A key of an export. Each version is (field, value); a number is a share of 0.4.0. Each has an actor of its own."""
-    values = [value.to_bytes(8, "big", signed=True) if isinstance(value, int) else value for _, value in versions]
-    return {"key": key, "values": values, "context": [[[i + 1, 1] for i in range(len(versions))], []],
-            "versions": [[[i + 1, 1], b"", 5, SHARE * isinstance(value, int), i, *([0, field] if field else [])]
-                         for i, (field, value) in enumerate(versions)]}
 
 
 class Case(harness.Case):

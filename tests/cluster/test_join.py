@@ -3,109 +3,23 @@
 
 Each machine is a host of network.py, so the nodes have their default ports. Skipped with a notice where that cannot be had.
 """
-import json
 import os
 import pathlib
 import re
 import select
 import shutil
-import subprocess
-import tempfile
-import unittest
 
 import zmq
 
 import harness
+import homes
 import network
+from commands import PROGRAM
 from harness import wait_for
-from test_cli import PROGRAM
-from test_guides import SOURCE
+from homes import SECONDS, Machine, Machines
+from sources import SOURCE
 
-SECONDS = 120
 SMALL = ("--set", "cluster/partitions=8")
-
-no_network = "it was not tried"
-
-
-class Machine:
-    """A host with a home, and at most one node that runs."""
-
-    def __init__(self, case, host):
-        self.host, self.address = host, host.address
-        self.home = pathlib.Path(tempfile.mkdtemp(prefix="cartwheel-"))
-        self.file = self.home / "cartwheel/node1.cfg"
-        self.environment = {"XDG_DATA_HOME": str(self.home)}
-        self.process = None
-        case.addCleanup(shutil.rmtree, self.home)
-        case.addCleanup(self.kill)
-
-    def enter(self):
-        harness._follow_parent()
-        self.host.enter()
-
-    def run(self, *words):
-        return subprocess.run(words, env=self.environment, cwd=self.home, stdin=subprocess.DEVNULL, capture_output=True, text=True,
-                              timeout=SECONDS, preexec_fn=self.enter, check=False)
-
-    def launch(self, *words, stdin=subprocess.DEVNULL):
-        with open(self.home / "log", "w") as log:
-            self.process = subprocess.Popen(words, env=self.environment, cwd=self.home, stdin=stdin, stderr=log,
-                                            preexec_fn=self.enter, start_new_session=stdin != subprocess.DEVNULL)
-
-    def log(self):
-        return (self.home / "log").read_text()
-
-    def says(self, words):
-        wait_for(lambda: self.process.poll() is not None or words in self.log(), words, SECONDS)
-        assert words in self.log(), self.log()
-
-    def start(self, *arguments, until="Ctrl-C ends it"):
-        self.launch(harness.program(), *arguments)
-        self.says(until)
-
-    def stop(self):
-        self.process.terminate()
-        assert self.process.wait(SECONDS) == 0, self.log()
-
-    def kill(self):
-        if self.process:
-            self.process.kill()
-            self.process.wait()
-
-    def command(self, *words):
-        done = self.run(PROGRAM, "--timeout", "60000", *words)
-        assert done.returncode == 0, done.stderr + self.log()
-        return done.stdout
-
-    def healthy(self, count):
-        """Waits for so many members, and returns their client endpoints by name."""
-        def found():
-            line = self.run(PROGRAM, "status").stdout.partition("\n")[0]
-            return line.startswith("healthy") and "%d of %d" % (count, count) in line
-        wait_for(found, "%d healthy members" % count, SECONDS, pause=0.2)
-        return {member["name"]: member["client"] for member in self.status()["members"]}
-
-    def status(self):
-        return json.loads(self.command("status", "--json"))
-
-
-class Machines(harness.Case):
-    options = None
-
-    def machines(self, count):
-        if no_network is not None:
-            raise unittest.SkipTest(no_network)
-        hosts = network.Network(count)
-        self.addCleanup(hosts.close)
-        return [Machine(self, host) for host in hosts.hosts]
-
-    def refused(self, machine, status, words, *arguments):
-        """The start ends, and leaves the file as it was."""
-        before = machine.file.exists() and machine.file.read_text()
-        done = machine.run(harness.program(), *arguments)
-        self.assertEqual(done.returncode, status, done.stderr)
-        self.assertIn(words, done.stdout + done.stderr)
-        self.assertEqual(machine.file.exists() and machine.file.read_text(), before)
 
 
 class Join(Machines):
@@ -341,5 +255,5 @@ class Environment(Machines):
 
 
 if __name__ == "__main__":
-    no_network = network.enter()
+    homes.no_network = network.enter()
     harness.main()

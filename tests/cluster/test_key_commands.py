@@ -11,7 +11,7 @@ import subprocess
 import harness
 from callers import BUILD
 from cluster import Cluster, ask, seeds_all
-from test_cli import ABSENT, DONE, REFUSED, USAGE, Ran, environment, start
+from commands import ABSENT, DONE, REFUSED, USAGE, Ran, environment, start
 
 SCENES = os.path.join(BUILD, "tests/client/scenes")
 TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ"

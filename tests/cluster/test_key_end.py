@@ -5,39 +5,11 @@ import random
 import time
 
 import harness
-from cluster import ClusterCase
 from harness import wait_for
+from key_changes import HOUR, Case, change
 from redis_gateway import LOOSE, RedisGateway
-from test_import_model import read_state
 
-HOUR = 3600
 PAST = 1  # an end, in ms since 1970
-
-
-def change(op, field=b"", **more):
-    return {"op": op, **({"field": field} if field else {}), **more}
-
-
-class Case(ClusterCase):
-    def ask(self, op, key, **fields):
-        if fields.get("field") == b"":
-            del fields["field"]
-        reply = self.client.op(op, key=key, timeout=10000, **fields)
-        self.assertIn(reply["status"], harness.FINE, reply)
-        return reply
-
-    def seen(self, key):
-        return self.ask("get", key, fields=True)["context"]
-
-    def shown(self, key, **fields):
-        """The values and the counts, by field."""
-        reply = self.ask("get", key, fields=True, **fields)
-        every = [{**reply, "name": b""}, *reply["fields"]]
-        return ({one["name"]: sorted(one["values"]) for one in every if one["values"]},
-                {one["name"]: one["count"] for one in every if "count" in one})
-
-    def versions(self, key):
-        return len(read_state(self.ask("get", key, whole=True)).versions)
 
 
 class Rules(Case):

@@ -14,9 +14,9 @@ import harness
 import releases
 import samples
 from cluster import ClusterCase, ask
+from commands import ABSENT, DONE, environment
 from harness import wait_for
 from load import Load
-from test_cli import ABSENT, DONE, environment
 
 OLD, NEW = releases.LAST, harness.program()
 SECONDS = 120

@@ -8,11 +8,11 @@ import threading
 import zmq
 
 import harness
+from commands import DONE, LATE, Ran
 from fakes import pack
 from harness import free_endpoints
-from test_cli import DONE, LATE, Ran
-from test_http import Gateway
-from test_web import TOKEN, Web, token_file
+from http_gateway import Gateway
+from web_gateway import TOKEN, Web, token_file
 
 WRITES = ("put", "delete", "add", "restore")
 

@@ -3,46 +3,14 @@
 import os
 import time
 
-import zmq
-
 import harness
-from harness import unpack
+from subscriber import Subscriber
 from test_contract import COUNTERS, GAUGES, LATENCIES
 
 INTERVAL_MS = 200
-EVENT_SECONDS = 20
 LEVELS = {"error", "warning", "notice"}
 MB = 1024 * 1024
 CHECKPOINT_MB = 400  # written at most until a checkpoint must have come
-
-
-class Subscriber:
-    """A SUB socket; it may connect before the node is there."""
-
-    def __init__(self, node, topics=(b"",)):
-        self.socket = zmq.Context.instance().socket(zmq.SUB)
-        self.socket.linger = 0
-        self.socket.reconnect_ivl = 1
-        self.socket.rcvhwm = 0
-        for topic in topics:
-            self.socket.subscribe(topic)
-        self.socket.connect(node.monitor)
-
-    def close(self):
-        self.socket.close()
-
-    def event(self, seconds=EVENT_SECONDS):
-        """The next event: its topic and its map."""
-        if not self.socket.poll(int(seconds * 1000)):
-            raise AssertionError("no event within %g s" % seconds)
-        frames = self.socket.recv_multipart()
-        assert len(frames) == 2, "an event is two frames: %d" % len(frames)
-        return frames[0].decode("utf-8"), unpack(frames[1])
-
-    def pending(self):
-        """All events that are here already."""
-        while self.socket.poll(0):
-            yield self.event()
 
 
 class Stream(harness.Case):

@@ -15,7 +15,7 @@ import harness
 from cluster import ClusterCase, ask
 from harness import wait_for
 from load import Load, Target
-from test_monitor import Subscriber
+from subscriber import Subscriber
 
 KEYS = int(os.environ.get("KEYS", 3000))
 RATE = int(os.environ.get("RATE", 120))

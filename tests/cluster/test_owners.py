@@ -14,10 +14,10 @@ import callers
 import harness
 from bundles import bundle, exchange, unbundle
 from cluster import ClusterCase
+from commands import DONE, Ran, environment
 from harness import pack, unpack, wait_for
 from redis_gateway import RedisGateway
 from secure import Secure, TokenClient, new_secret
-from test_cli import DONE, Ran, environment
 from test_direct import NOTICE_SECONDS, served
 
 del os.environ["CARTWHEEL_DISCOVERY"]

@@ -18,8 +18,8 @@ import releases
 from cluster import Cluster
 from load import Load
 from releases import BUILD
+from sources import SOURCE
 
-SOURCE = os.environ.get("CARTWHEEL_SOURCE") or os.path.join(os.path.dirname(__file__), "../..")
 NEEDED = ("dpkg-deb", "dpkg-shlibdeps", "systemd-analyze", "systemd-sysusers", "systemd-tmpfiles", "cc", "pkg-config")
 
 

@@ -10,8 +10,8 @@ import sys
 
 import harness
 from cluster import ClusterCase, ask, seeds_all
+from commands import DONE, PROGRAM, REFUSED, USAGE, Ran
 from harness import wait_for
-from test_cli import DONE, PROGRAM, REFUSED, USAGE, Ran
 
 FIELDS = {"status", "moves", "bytes", "seconds", "load", "below_r", "below_w", "lost", "warnings"}
 PARTITIONS = 32

@@ -14,8 +14,8 @@ import time
 import unittest
 
 import harness
+from commands import PROGRAM, RUN_SECONDS, environment
 from real_redis import REDIS, RealRedis
-from test_cli import PROGRAM, RUN_SECONDS, environment
 from test_text_formats import PAGE, TextCase
 
 RECORDED = os.path.join(os.path.dirname(os.path.abspath(__file__)), "recipes")

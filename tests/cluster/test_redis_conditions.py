@@ -1,49 +1,19 @@
 #!/usr/bin/python3
 """test_redis_conditions.py - SET NX, WATCH and scripts are atomic through several gateways."""
 import concurrent.futures
-import contextlib
 import itertools
-import select
-import socket
 import threading
-import time
-import types
 
 import harness
 from cluster import ClusterCase, ask
 from real_redis import SECONDS, plain
-from redis_gateway import RedisGateway
+from redis_gateway import INCREMENT, RedisGateway, delay
 from test_redis_races import race
-
-INCREMENT = "return redis.call('INCR', KEYS[1])"
-DISTANCE_S = 0.005
 
 
 def run(wire, lines):
     """Returns the reply to the last command."""
     return wire.pipeline([line.split() for line in lines.split(";")])[-1]
-
-
-def delay(case, node, lost=None):
-    """Returns an address of the node at which each message takes DISTANCE_S longer. Those with the bytes `lost` never arrive."""
-    [endpoint] = harness.free_endpoints(1)
-    listener = case.enterContext(socket.create_server(harness.host_port(endpoint)))
-
-    def carry(near):
-        with contextlib.suppress(OSError), near, socket.create_connection(harness.host_port(node.client_endpoint)) as far:
-            while data := (source := select.select([near, far], [], [])[0][0]).recv(65536):
-                time.sleep(DISTANCE_S)
-                if lost and lost in data:
-                    return
-                (far if source is near else near).sendall(data)
-
-    def accept():
-        with contextlib.suppress(OSError):
-            while True:
-                threading.Thread(target=carry, args=listener.accept()[:1], daemon=True).start()
-
-    threading.Thread(target=accept, daemon=True).start()
-    return types.SimpleNamespace(client_endpoint=endpoint)
 
 
 class Conditions(ClusterCase):

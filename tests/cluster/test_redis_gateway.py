@@ -15,14 +15,14 @@ import urllib.request
 from http.client import HTTPConnection
 
 import harness
+from certificates import make_pair
+from commands import REFUSED, USAGE, Ran, environment
 from harness import wait_for
+from http_gateway import Gateway
 from real_redis import SECONDS, encode, plain
 from redis_gateway import LOOSE, RedisGateway
-from test_cli import REFUSED, USAGE, Ran, environment
-from test_guides import SOURCE
-from test_http import Gateway
-from test_http_tls import make_pair
-from test_web import TOKEN, Web, absent_node, free_port, token_file
+from sources import SOURCE
+from web_gateway import TOKEN, Web, absent_node, free_port, token_file
 
 MIB = 1 << 20
 

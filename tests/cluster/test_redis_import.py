@@ -9,8 +9,8 @@ import time
 import unittest
 
 import harness
+from commands import ABSENT, DONE, REFUSED, USAGE, Ran, start
 from real_redis import REDIS, SECONDS, RealRedis, Wire, encode
-from test_cli import ABSENT, DONE, REFUSED, USAGE, Ran, start
 
 MIB = 1 << 20
 

@@ -10,10 +10,10 @@ import unittest
 
 import harness
 from cluster import ClusterCase
+from commands import DONE, Ran
 from real_redis import REDIS, RealRedis, Wire
 from redis_commands import APART_S, Commands, StrictCommands
 from redis_gateway import LOOSE, RedisGateway
-from test_cli import DONE, Ran
 
 SEEDS, PIPELINES = 25, 80
 

@@ -4,8 +4,8 @@ import os
 
 import harness
 from harness import wait_for
+from key_changes import Case, change
 from redis_gateway import RedisGateway, TappedGateway
-from test_key_end import Case, change
 
 SET = {"replace": True, "changes": [change("delete"), change("put", value=b"5")], "persist": True}
 

@@ -13,8 +13,8 @@ import zmq
 import harness
 import ways
 from cluster import Cluster, ask
+from http_gateway import Gateway
 from redis_gateway import RedisGateway
-from test_http import Gateway
 
 CHANGES = [{"op": "put", "field": b"f", "value": b"v"}, {"op": "add", "field": b"n", "amount": 1}]
 CALLS = {"set": {"value": b"v"}, "get": {}, "get_all": {}, "update": {"value": b"w"},

@@ -12,10 +12,10 @@ import disk
 import harness
 import network
 from cluster import ClusterCase, ask
+from commands import Ran, answer
 from harness import wait_for
-from test_cli import Ran
-from test_remove import answer
-from test_web import SOURCE, TOKEN, Web, parse_metrics, token_file
+from sources import SOURCE
+from web_gateway import TOKEN, Web, parse_metrics, token_file
 
 SECONDS = 120
 

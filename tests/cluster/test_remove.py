@@ -6,43 +6,23 @@ Environment: KEYS (400).
 """
 import json
 import os
-import pty
 import subprocess
 import threading
 
 import harness
 from cluster import ClusterCase, ask
+from commands import PROGRAM, RUN_SECONDS, answer
 from harness import wait_for
 
 KEYS = int(os.environ.get("KEYS", 400))
 PARTITIONS = 32
 END_SECONDS = 30
-RUN_SECONDS = 120
-PROGRAM = os.path.join(os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(harness.program()), "cartwheel")
 
 
 def remove(node, name, *options):
     """The command `cartwheel remove`, which follows the rebuild to its end."""
     return subprocess.run([PROGRAM, "--node", node.client_endpoint, *options, "remove", name],
                           stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=RUN_SECONDS, check=False)
-
-
-def answer(node, word, *arguments):
-    """A command at a terminal, where somebody answers its question with this word: its exit status, and all that it said."""
-    master, slave = pty.openpty()
-    with subprocess.Popen([PROGRAM, "--node", node.client_endpoint, *arguments], stdin=slave, stdout=slave, stderr=slave) as process:
-        os.close(slave)
-        said = b""
-        try:
-            while piece := os.read(master, 4096):
-                said += piece
-                if piece.rstrip().endswith(b"[y/N]"):
-                    os.write(master, word.encode() + b"\n")
-        except OSError:  # its end
-            pass
-        status = process.wait(RUN_SECONDS)
-    os.close(master)
-    return status, said.decode()
 
 
 class Reader(threading.Thread):

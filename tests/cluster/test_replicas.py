@@ -15,14 +15,15 @@ import releases
 import samples
 import test_formats
 from cluster import ClusterCase, ask, seeds_all
+from commands import DONE, REFUSED, USAGE, Ran, start
+from data_folders import wipe
 from harness import wait_for
-from test_cli import DONE, REFUSED, USAGE, Ran, start
+from sources import SOURCE
 from test_damage import PAGE, data, overwrite
 from test_salvage import asides, key_of, place_of, value_of
-from test_wipe import wipe
 
-sys.path.insert(0, os.path.join(test_formats.SOURCE, "client/python"))
-import cartwheel
+sys.path.insert(0, os.path.join(SOURCE, "client/python"))
+import cartwheel  # noqa: E402
 
 KEYS = 300
 SECONDS = 120
@@ -255,7 +256,7 @@ class Replicas(ClusterCase):
             self.assertIn("n = 1, r = 1, w = 1", self.run_on(node, "replicas"))
 
     def test_folders_of_former_versions(self):
-        for folder in sorted(glob.glob(os.path.join(test_formats.SOURCE, "tests/formats/0.[34].0"))):
+        for folder in sorted(glob.glob(os.path.join(SOURCE, "tests/formats/0.[34].0"))):
             cluster = test_formats.extracted(self, folder)
             cluster[0].launch()
             cluster[1].launch()

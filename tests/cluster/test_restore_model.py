@@ -11,8 +11,8 @@ import random
 
 import harness
 import test_import_model as imports
+from commands import DONE, Ran
 from following import Follower
-from test_cli import DONE, Ran
 
 MOMENTS = int(os.environ.get("MOMENTS", 4))
 

@@ -13,9 +13,9 @@ from typing import Any
 
 import harness
 import releases
+from commands import DONE, RUN_SECONDS, Ran
 from harness import Node, wait_for
-from test_cli import DONE, RUN_SECONDS, Ran
-from test_import_model import read_state
+from key_states import read_state
 
 KEYS_COUNT = int(os.environ.get("KEYS", 150))
 TEXTS = b"a", b"b", b" ", b"=1+1", b"'x", b'"q",;\r\n', b"\xff\0", "ü€".encode(), b"-5", b'{"base64":"AA=="}', b"null"

@@ -10,9 +10,9 @@ import subprocess
 
 import harness
 from cluster import ClusterCase, ask, seeds_all
+from commands import REFUSED, Ran
+from export_files import archive
 from harness import Node, wait_for
-from test_backup import archive
-from test_cli import REFUSED, Ran
 from test_damage import PAGE, change, data, overwrite, read
 
 KEYS = 600

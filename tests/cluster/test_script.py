@@ -15,9 +15,8 @@ import unittest
 
 import harness
 from harness import wait_for
+from sources import SCRIPT, SOURCE
 
-SOURCE = os.environ.get("CARTWHEEL_SOURCE") or os.path.join(os.path.dirname(os.path.abspath(__file__)), "../..")
-SCRIPT = os.path.join(SOURCE, "tools", "cluster")
 RUN_SECONDS = 150
 DONE, FAILED, USAGE = range(3)
 

@@ -4,8 +4,8 @@ import os
 
 import harness
 from cluster import ask
+from commands import REFUSED, Ran
 from harness import Node, wait_for
-from test_cli import REFUSED, Ran
 from test_damage import change, data, read
 from test_salvage import asides
 

@@ -7,11 +7,11 @@ import unittest
 
 import harness
 import releases
+from commands import DONE, REFUSED, USAGE, Ran, environment
 from harness import wait_for
 from redis_gateway import RedisGateway
 from secure import SECONDS, Secure, TokenClient, new_secret
-from test_cli import DONE, REFUSED, USAGE, Ran, environment
-from test_web import TOKEN, Web, token_file
+from web_gateway import TOKEN, Web, token_file
 
 BEARER = {"Authorization": "Bearer " + TOKEN}
 

@@ -10,7 +10,7 @@ import subprocess
 import tempfile
 
 import harness
-from test_guides import SOURCE
+from sources import SOURCE
 
 
 class Elsewhere(harness.Case):

@@ -11,8 +11,8 @@ import subprocess
 import termios
 
 import harness
+from commands import ABSENT, DONE, PROGRAM, REFUSED, RUN_SECONDS, USAGE, Ran, environment, start
 from harness import wait_for
-from test_cli import ABSENT, DONE, PROGRAM, REFUSED, RUN_SECONDS, USAGE, Ran, environment, start
 
 # What is typed as a value, and what is stored. None: the line is refused.
 TYPED = {

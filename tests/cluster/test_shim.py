@@ -11,8 +11,8 @@ import sys
 import tempfile
 
 import harness
-from test_guides import SOURCE
-from test_hostile import GREETING, READY
+from hostile import GREETING, READY
+from sources import SOURCE
 
 # Waits for an eventfd as the node does, signals it, and prints the kernel's view of it.
 SIGNAL = """

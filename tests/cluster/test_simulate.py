@@ -9,11 +9,11 @@ import shutil
 import tempfile
 
 import harness
+from commands import ABSENT, DONE, USAGE, Ran
 from harness import config_text
-from test_cli import ABSENT, DONE, USAGE, Ran
+from sources import SOURCE
 
-CONFIG = os.path.join(os.environ.get("CARTWHEEL_SOURCE") or
-                      os.path.join(os.path.dirname(os.path.abspath(__file__)), "../.."), "config")
+CONFIG = os.path.join(SOURCE, "config")
 GOOD = "Clients saw no error, and nothing that was acknowledged is lost."
 
 

@@ -4,8 +4,8 @@ import os
 import shutil
 
 import harness
+from data_folders import verify
 from harness import Node, wait_for
-from test_backup import verify
 
 KEYS = 600
 FROM_SUMMARY = "the folder's summary has %d keys"

@@ -15,9 +15,9 @@ import harness
 import machine
 import network
 from harness import wait_for
+from pages import pattern
 from releases import BUILD
-from test_guides import pattern
-from test_package import SOURCE
+from sources import SOURCE
 
 NODE = "cartwheel@node1"
 MACHINES = {}  # by name

@@ -10,10 +10,10 @@ import resource
 import time
 
 import harness
-from test_cli import ABSENT, DONE, REFUSED, USAGE, Ran, environment
-from test_remove import answer
+from commands import ABSENT, DONE, REFUSED, USAGE, Ran, answer, environment
+from sources import SOURCE
 
-PAGE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/import-export.md")
+PAGE = os.path.join(SOURCE, "docs/import-export.md")
 
 
 def json_lines(*records):

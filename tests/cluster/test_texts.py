@@ -8,7 +8,7 @@ import json
 import os
 
 import harness
-from test_cli import ABSENT, DONE, REFUSED, Ran
+from commands import ABSENT, DONE, REFUSED, Ran
 
 KEYS = ["müller".encode(), "買い物/👩‍👩‍👧".encode(), b"plain", b"a b\\c", b"\\x41", b"a\\x5cx41", b"\\", b"\\x", b"\xff\xfe", b"\x00", b"line\nbreak\r",
         "a\u202eb".encode(), "\u009b31m".encode(), b"\xc3", b"\xed\xa0\x80", b"\xc0\xaf", b"x" * 1024, bytes(range(256))]

@@ -8,8 +8,8 @@ import time
 
 import harness
 from cluster import Cluster, ask
+from commands import DONE, USAGE, Ran
 from harness import wait_for
-from test_cli import DONE, USAGE, Ran
 
 
 def events(node, **fields):

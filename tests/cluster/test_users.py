@@ -20,17 +20,18 @@ from pathlib import Path
 import zmq
 
 import callers
+import certificates
 import harness
 import test_curve
 from bundles import exchange
+from commands import DONE, REFUSED, USAGE, Ran, environment, start
 from harness import wait_for
 from redis_gateway import RedisGateway
 from secure import SECONDS, Secure, TokenClient, altered, new_secret
-from test_cli import DONE, REFUSED, USAGE, Ran, environment, start
-from test_script import SOURCE
+from sources import SOURCE
 
 sys.path.insert(0, os.path.join(SOURCE, "client", "python"))
-import cartwheel
+import cartwheel  # noqa: E402
 
 SEED = int(os.environ.get("SEED", 1))
 # By name: the options of `user add`, the role, and a pattern of its keys.
@@ -370,7 +371,7 @@ class Life(harness.Case):
     def test_a_secret_replaces_certificates(self):
         cluster = self.enterContext(Secure(3))
         folder = Path(cluster[0].folder)
-        test_curve.set_up(folder)
+        certificates.set_up(folder)
         for node in cluster.nodes:
             node.settings |= {"security/curve": "yes", "security/certificate": "%s/%s.cert" % (folder, node.name),
                               **{"security/" + name: str(folder / name) for name in test_curve.FOLDERS}}

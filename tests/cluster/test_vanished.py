@@ -21,9 +21,9 @@ import callers
 import harness
 import network
 from cluster import ClusterCase
+from commands import environment, start
 from harness import wait_for
-from test_cli import environment, start
-from test_web import Web
+from web_gateway import Web
 
 NOTICE_SECONDS = 30
 CALL_MS = 3000

@@ -26,10 +26,10 @@ from datetime import datetime
 import harness
 import ways
 from cluster import Cluster, ClusterCase
+from commands import DONE
+from http_gateway import Gateway
 from redis_gateway import RedisGateway
 from reference import BRIEF, NEVER, OWN, Reference, Unpromised
-from test_cli import DONE
-from test_http import Gateway
 
 SEEDS = (8, 11, 18, 20, 32, 52, 72)  # chosen so that `newest` and each of ENDS change outcomes
 STEPS = 50

@@ -11,9 +11,9 @@ import zmq
 import harness
 import network
 from cluster import ClusterCase, ask
+from commands import USAGE, Ran, environment
 from harness import wait_for
-from test_cli import USAGE, Ran, environment
-from test_web import TOKEN, Web, absent_node, free_port, parse_metrics, token_file
+from web_gateway import TOKEN, Web, absent_node, free_port, parse_metrics, token_file
 
 BEARER = {"Authorization": "Bearer " + TOKEN}
 READS = [("GET", "/api/" + path) for path in ("access", "keys", "key?key=k", "expiry?key=k")]

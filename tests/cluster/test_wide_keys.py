@@ -8,10 +8,10 @@ import unittest
 import harness
 import releases
 from cluster import ClusterCase, ask
+from commands import DONE, Ran, environment
 from harness import wait_for
+from http_gateway import Gateway
 from redis_gateway import RedisGateway
-from test_cli import DONE, Ran, environment
-from test_http import Gateway
 
 ITEMS = 10000
 PATIENT = {"request/timeout": 20000}

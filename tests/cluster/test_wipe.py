@@ -11,6 +11,7 @@ import time
 
 import harness
 from cluster import ClusterCase, ask, seeds_all
+from data_folders import wipe
 from harness import FINE, Node, wait_for
 
 KEYS = int(os.environ.get("KEYS", 400))
@@ -19,13 +20,6 @@ REBUILD_SECONDS = 60
 REPAIR_SECONDS = 2  # repair/interval
 END_SECONDS = 30
 PROBE_ROUNDS_SECONDS = 2.5  # a node asks its store each second, and tells the others each second
-
-
-def wipe(node):
-    """All that is in the data folder is gone."""
-    for name in os.listdir(node.data):
-        path = os.path.join(node.data, name)
-        shutil.rmtree(path) if os.path.isdir(path) else os.remove(path)
 
 
 def copy_of(node):

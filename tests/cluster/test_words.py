@@ -14,9 +14,9 @@ import subprocess
 from pathlib import Path
 
 import harness
+from sources import SOURCE
 
 FOLDER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "words")
-SOURCE = os.environ.get("CARTWHEEL_SOURCE") or os.path.join(os.path.dirname(os.path.abspath(__file__)), "../..")
 BUILD = os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(harness.program())
 RUN_SECONDS = 60
 
@@ -66,7 +66,6 @@ class Words(harness.Case):
 
 TEXT = r'"(?:[^"\\\n]|\\.)*"'
 LOGGED = re.compile(r'\b(effects_log|effects_halt|effects_aside|gossip_halt|node_log|LOSS) \(((?:%s|[^";])*?)\)(?:;| +\\)' % TEXT)
-
 
 COMPLAINTS = re.compile(r'\b(command_say|command_fail_reply|tour_complain|print_format) \(((?:%s|[^";])*?)\);' % TEXT)
 

@@ -11,8 +11,8 @@ import re
 import urllib.parse
 
 import callers
-from test_cli import ABSENT, DONE, REFUSED, USAGE, Ran
-from test_http import JSON, quoted, text
+from commands import ABSENT, DONE, REFUSED, USAGE, Ran
+from http_gateway import JSON, quoted, text
 
 CALL_MS = 20000
 HIDDEN = object()  # a member of an answer that this way does not show

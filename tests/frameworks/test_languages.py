@@ -9,10 +9,10 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "cluster"))
 
-import harness
-from cluster import ClusterCase, ask
-from redis_gateway import RedisGateway
-from test_http import Gateway
+import harness  # noqa: E402
+from cluster import ClusterCase, ask  # noqa: E402
+from http_gateway import Gateway  # noqa: E402
+from redis_gateway import RedisGateway  # noqa: E402
 
 del os.environ["CARTWHEEL_DISCOVERY"]
 DEBIAN_GO = {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode"}

@@ -12,8 +12,8 @@ import subprocess
 import callers
 import real_redis
 import ways
+from commands import ABSENT, DONE as EXIT_DONE, LATE, REFUSED as EXIT_REFUSED, USAGE, environment
 from history import DONE, LIMIT, REFUSED, UNKNOWN, adds_in
-from test_cli import ABSENT, DONE as EXIT_DONE, LATE, REFUSED as EXIT_REFUSED, USAGE, environment
 
 CALL_MS = 4000
 # On an overloaded machine, Node.js alone may need over a minute to start.

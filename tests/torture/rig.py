@@ -20,9 +20,9 @@ import network
 from checker import Finding
 from clients import CALL_MS, node_options
 from cluster import Cluster
+from commands import environment
 from history import OLD_RELEASE
 from real_redis import listens
-from test_cli import environment
 
 PARTITIONS = 16
 DISK_BYTES = 512 * disk.MB

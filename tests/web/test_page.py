@@ -14,10 +14,10 @@ import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../cluster"))
 # pylint: disable=wrong-import-position
-import harness
-from cluster import Cluster, ClusterCase, ask
-from test_cli import start
-from test_web import TOKEN, Web, token_file
+import harness  # noqa: E402
+from cluster import Cluster, ClusterCase, ask  # noqa: E402
+from commands import start  # noqa: E402
+from web_gateway import TOKEN, Web, token_file  # noqa: E402
 
 PICTURES = os.path.abspath(os.environ.get("PICTURES", "."))
 BULK = 6000
