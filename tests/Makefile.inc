@@ -4,6 +4,7 @@ EXTRA_DIST += %D%/plain \
 	%D%/README.md \
 	%D%/fake_names.h \
 	%D%/known-failures \
+	%D%/list \
 	%D%/loopback.h \
 	%D%/lsan.supp \
 	%D%/one \
@@ -11,6 +12,8 @@ EXTRA_DIST += %D%/plain \
 	%D%/run \
 	%D%/tsan.supp \
 	%D%/watch
+list_tests = $(SHELL_FOR_TESTS) $(srcdir)/%D%/list
+EXTRA_DIST += $(shell $(list_tests))
 
 check_PROGRAMS = $(test_programs)
 if HAVE_CRITERION
@@ -43,7 +46,8 @@ POWERCUT_LIB = $(abs_builddir)/%D%/durability/powercut.so
 FAILDISK_LIB = $(abs_builddir)/%D%/durability/faildisk.so
 endif
 environment = CARTWHEEL_BUILD='$(abs_builddir)' CARTWHEEL_SOURCE='$(abs_srcdir)' CARTWHEEL='$(abs_builddir)/cartwheeld' \
-	POWERCUT_LIB='$(POWERCUT_LIB)' FAILDISK_LIB='$(FAILDISK_LIB)' PYTHON3='$(PYTHON3)'
+	POWERCUT_LIB='$(POWERCUT_LIB)' FAILDISK_LIB='$(FAILDISK_LIB)' PYTHON3='$(PYTHON3)' \
+	PYTHONPATH='$(abs_srcdir)/%D%/cluster/lib:$(abs_srcdir)/client/python'
 watch = $(environment) WATCH_SECONDS=86400 $(SHELL_FOR_TESTS) $(srcdir)/%D%/watch
 
 # With optimisation, Criterion's macros take six times as long to compile. All other files have the
@@ -94,4 +98,3 @@ include %D%/tidy/Makefile.inc
 include %D%/tools/Makefile.inc
 include %D%/torture/Makefile.inc
 include %D%/types/Makefile.inc
-include %D%/web/Makefile.inc

@@ -1,6 +1,6 @@
 /*  loopback.h - endpoints for tests and benchmarks, on a loopback address that no other process
  *  uses. On 127.0.0.1, another process may take a port that was free a moment ago. The Python tests
- *  use 127.64.0.0/10 (cluster/harness.py); these addresses are above that range.
+ *  use 127.64.0.0/10 (cluster/lib/harness.py); these addresses are above that range.
  */
 #ifndef CARTWHEEL_TEST_LOOPBACK_H
 #define CARTWHEEL_TEST_LOOPBACK_H

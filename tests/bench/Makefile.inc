@@ -140,7 +140,7 @@ BENCH_LIBRARY =
 bench-client: all %D%/client_load$(EXEEXT)
 	test -z '$(BENCH_LIBRARY)' || $(CC) $(CFLAGS) -o %D%/client_before$(EXEEXT) \
 		%D%/client_load.$(OBJEXT) '$(BENCH_LIBRARY)' $(client_libraries:%.a=)
-	$(environment) PYTHONPATH='$(abs_srcdir)/client/python' $(PYTHON3) -B $(srcdir)/%D%/client.py \
+	$(environment) $(PYTHON3) -B $(srcdir)/%D%/client.py \
 		%D%/client_load$(EXEEXT) $$(test -z '$(BENCH_LIBRARY)' || echo %D%/client_before$(EXEEXT))
 .PHONY: bench-client
 
@@ -159,7 +159,7 @@ bench-antientropy bench-disturbance bench-overload: all %D%/pump$(EXEEXT) %D%/sl
 # A node with far more data than memory, beside fio and RocksDB (`tools/install large`). Needs root.
 # large.py explains KEYS, SIZE, LATENCY, MEMORY, CACHE, SECONDS and PHASES.
 bench-large: all %D%/pump$(EXEEXT) %D%/slow_disk$(EXEEXT) %D%/clock_shift.so
-	$(environment) BENCH_BEFORE='$(BENCH_BEFORE)' PYTHONPATH='$(abs_srcdir)/client/python' \
+	$(environment) BENCH_BEFORE='$(BENCH_BEFORE)' \
 		$(PYTHON3) -B $(srcdir)/%D%/large.py
 .PHONY: bench-large
 
@@ -204,11 +204,11 @@ bench-idle: %D%/idle$(EXEEXT)
 
 # How replicas behind a narrow link catch up. link.py explains LOADS, FAULT and LABEL.
 bench-link: all
-	$(environment) PYTHONPATH='$(abs_srcdir)/tests/cluster' $(PYTHON3) -B $(srcdir)/%D%/link.py
+	$(environment) $(PYTHON3) -B $(srcdir)/%D%/link.py
 .PHONY: bench-link
 
 # The cost of a real node in clusters of 10, 40 and 100. scale.py explains CLUSTERS, RING, KEYS and
 # SECONDS. The time of a join and a leave: moves.py explains RINGS and LOADS.
 bench-scale bench-moves: all
-	$(environment) PYTHONPATH='$(abs_srcdir)/client/python' $(PYTHON3) -B $(srcdir)/%D%/$(@:bench-%=%).py
+	$(environment) $(PYTHON3) -B $(srcdir)/%D%/$(@:bench-%=%).py
 .PHONY: bench bench-antientropy bench-budgets bench-calls bench-coordination bench-disturbance bench-fields bench-follow bench-gossip bench-moves bench-overload bench-peers bench-scale

@@ -7,13 +7,11 @@ Environment: RUN_SECONDS (10), CLIENTS of each gateway (4).
 """
 import concurrent.futures
 import os
-import sys
 import time
 import unittest
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../cluster"))
-from cluster import Cluster  # noqa: E402
-from redis_gateway import INCREMENT, RedisGateway, delay  # noqa: E402
+from cluster import Cluster
+from redis_gateway import INCREMENT, RedisGateway, delay
 
 RUN_SECONDS = float(os.environ.get("RUN_SECONDS", 10))
 CLIENTS = int(os.environ.get("CLIENTS", 4))

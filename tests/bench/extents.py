@@ -11,10 +11,10 @@ import random
 import statistics
 from typing import Callable, Dict, Tuple
 
-from fields import cpu_us  # It also sets the path for the next imports.
+import releases
 from cartwheel import Client
 from cluster import Cluster
-import releases
+from fields import cpu_us
 
 ROUNDS = int(os.environ.get("ROUNDS", 31))
 REQUESTS = int(os.environ.get("REQUESTS", 20))

@@ -11,13 +11,10 @@ import contextlib
 import glob
 import os
 import statistics
-import sys
 from typing import Dict, List, Optional, Sequence, Tuple
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path[:0] = [os.path.join(HERE, "../cluster"), os.path.join(HERE, "../../client/python")]
-from cartwheel import Client  # noqa: E402
-from cluster import Cluster, ask  # noqa: E402
+from cartwheel import Client
+from cluster import Cluster, ask
 
 NODES = [int(word) for word in os.environ.get("NODES", "1 3").split()]
 SIZE = int(os.environ.get("SIZE", 10))

@@ -18,12 +18,11 @@ import subprocess
 import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../cluster"))
-import harness  # noqa: E402
-from cluster import Cluster, ask  # noqa: E402
-from commands import PROGRAM  # noqa: E402
-from fields import cpu_us  # noqa: E402
-from following import Follower  # noqa: E402
+import harness
+from cluster import Cluster, ask
+from commands import PROGRAM
+from fields import cpu_us
+from following import Follower
 
 RATE, SECONDS = os.environ.get("RATE", "2000"), os.environ.get("RUN_SECONDS", "30")
 ROUNDS = int(os.environ.get("ROUNDS", 5))

@@ -7,13 +7,11 @@ It needs valgrind. The last column needs --disable-lto, so that the functions of
 import os
 import re
 import subprocess
-import sys
 from pathlib import Path
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../cluster"))
-import certificates  # noqa: E402
-import harness  # noqa: E402
-from secure import SECONDS, Secure, TokenClient, new_secret  # noqa: E402
+import certificates
+import harness
+from secure import SECONDS, Secure, TokenClient, new_secret
 
 REQUESTS, DEPTH = int(os.environ.get("REQUESTS", 10000)), 50
 

@@ -15,9 +15,8 @@ import sys
 import time
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).parent.parent / "cluster"))
-import harness  # noqa: E402
-from cluster import Cluster  # noqa: E402
+import harness
+from cluster import Cluster
 
 SIZES = [int(word) for word in os.environ.get("CLUSTERS", "3 12").split()]
 ROUNDS = int(os.environ.get("ROUNDS", "5"))

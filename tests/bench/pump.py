@@ -8,8 +8,6 @@ import subprocess
 import sys
 from typing import Any, Optional, Sequence
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "cluster"))
-
 FAILED = 2 ** 63  # beside how long it took
 SHED = 2 ** 62  # with it: the answer was `overloaded`
 LOST = 2 ** 64 - 1  # failed, and nothing came

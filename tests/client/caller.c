@@ -1,6 +1,6 @@
 /*  caller.c - lets the client tests drive libcartwheel, with one line of JSON for each request.
  *
- *  tests/cluster/callers.py defines the requests. The callers for other languages in this folder
+ *  tests/cluster/lib/callers.py defines the requests. The callers for other languages in this folder
  *  take the same ones. Bytes are hexadecimal, and times are milliseconds.
  */
 #include <errno.h>

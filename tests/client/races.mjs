@@ -1,4 +1,4 @@
-/*  races.mjs ROUNDS - the races of tests/cluster/test_example_races.py, with the Node.js examples. */
+/*  races.mjs ROUNDS - the races of tests/client/test_example_races.py, with the Node.js examples. */
 import assert from "node:assert/strict";
 import { sell, thisHour } from "../../client/node/examples/best_seller.js";
 import { choose, contents } from "../../client/node/examples/cart_fields.js";

@@ -1,4 +1,4 @@
-/*  scenes.c - `scenes NAME` uses the C client on real nodes, for tests/cluster/test_key_commands.py.
+/*  scenes.c - `scenes NAME` uses the C client on real nodes, for tests/tools/commands/keys/test_key_commands.py.
  *
  *  A scene's name is its key too. A wrong outcome ends the program with status 1.
  */

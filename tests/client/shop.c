@@ -2,7 +2,7 @@
  *
  *  `cart` fills carts from several devices at once, `sessions` keeps the sessions of a threaded
  *  server, and `import` sends many puts at once. shop.py has the details.
- *  tests/cluster/test_applications.py checks the output.
+ *  tests/client/test_applications.py checks the output.
  */
 #include <math.h>
 #include <poll.h>

@@ -1,7 +1,7 @@
 /*  shop.mjs - typical applications on the Node client: shop.mjs KIND NAME SEED ENDPOINT ...
  *
  *  `cart` fills carts from several devices at once, `sessions` keeps the sessions of a server, and
- *  `import` sends many puts at once. shop.py has the details. tests/cluster/test_applications.py
+ *  `import` sends many puts at once. shop.py has the details. tests/client/test_applications.py
  *  checks the output.
  */
 import { randomBytes } from "node:crypto";

@@ -7,7 +7,7 @@
 
 A program runs until its standard input ends. It prints a line for each call: operation, key, value,
 outcome, start, end, and the time that its thread waited for a processor, in ms.
-tests/cluster/test_applications.py checks these lines, and those of shop.c and shop.mjs.
+tests/client/test_applications.py checks these lines, and those of shop.c and shop.mjs.
 """
 import asyncio
 import contextlib

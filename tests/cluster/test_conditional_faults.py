@@ -7,24 +7,20 @@ import contextlib
 import itertools
 import os
 import subprocess
-import sys
 import tempfile
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-import callers
 import clock_shift
 import disk
 import harness
 import releases
+from cartwheel import CartwheelError, Client
 from cluster import ClusterCase, ask
 from commands import DONE, Ran
 from harness import Node, wait_for
 from http_gateway import Gateway
-
-sys.path.insert(0, callers.PYTHON_CLIENT)
-from cartwheel import CartwheelError, Client  # noqa: E402
 
 SECONDS = 60
 WRITERS, WRITES = 4, 20

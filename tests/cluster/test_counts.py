@@ -6,18 +6,15 @@ Environment: COUNT_SECONDS (0), the least time for which clients add; CARTWHEEL,
 import json
 import os
 import random
-import sys
 import threading
 import time
 from collections import Counter
 
+import cartwheel
 import harness
 from cluster import Cluster, ask, seeds_all
 from commands import ABSENT, DONE, USAGE, Ran
 from data_folders import wipe
-
-sys.path.insert(0, os.path.join(os.environ.get("CARTWHEEL_SOURCE", "."), "client", "python"))
-import cartwheel  # noqa: E402
 
 SECONDS = float(os.environ.get("COUNT_SECONDS", 0))
 CLIENTS = 20

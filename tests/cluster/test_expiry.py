@@ -4,16 +4,13 @@
 Environment: CARTWHEEL names the node's program; CARTWHEEL_BUILD the folder that holds `cartwheel`.
 """
 import os
-import sys
 import time
 
+import cartwheel
 import harness
 from cluster import Cluster, ask
 from commands import ABSENT, DONE, USAGE, Ran
 from harness import wait_for
-
-sys.path.insert(0, os.path.join(os.environ.get("CARTWHEEL_SOURCE", "."), "client", "python"))
-import cartwheel  # noqa: E402
 
 
 class Expiry(harness.Case):

@@ -8,13 +8,13 @@ which those rounds are skipped.
 """
 import os
 import random
-import sys
 import time
 import unittest
 
 import zmq
 
 import harness
+import powercut
 from cluster import ClusterCase
 from harness import Node, pack, unpack
 
@@ -259,8 +259,6 @@ class PowerCut(OneNode):
 
     @unittest.skipUnless(os.environ.get("POWERCUT_LIB"), "POWERCUT_LIB does not name the library of powercut.c")
     def test_power_cut(self):
-        sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "durability"))
-        import powercut
         with Node(settings={"store/engine": "bdb"}, start=False) as node:
             images = [os.path.join(node.folder, "shadow0")]
 

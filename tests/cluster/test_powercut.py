@@ -9,18 +9,15 @@ tests/durability/powercut.c, without which all is skipped.
 """
 import os
 import shutil
-import sys
 import time
 import unittest
 
 import harness
+import powercut
 import test_kill_all
 from cluster import seeds_all
 from harness import Client, Node
 from test_kill_all import PARTITIONS
-
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "durability"))
-import powercut  # noqa: E402
 
 LIBRARY = os.environ.get("POWERCUT_LIB")
 REST_SECONDS = 1.0  # far more than store/sync: the promise is one of time

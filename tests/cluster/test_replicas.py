@@ -6,10 +6,10 @@ One test needs a cartwheeld of 0.4.0: `make release-0.4.0` builds it, or CARTWHE
 import glob
 import json
 import os
-import sys
 import tempfile
 import threading
 
+import cartwheel
 import harness
 import releases
 import samples
@@ -21,9 +21,6 @@ from harness import wait_for
 from sources import SOURCE
 from test_damage import PAGE, data, overwrite
 from test_salvage import asides, key_of, place_of, value_of
-
-sys.path.insert(0, os.path.join(SOURCE, "client/python"))
-import cartwheel  # noqa: E402
 
 KEYS = 300
 SECONDS = 120

@@ -12,7 +12,6 @@ import random
 import re
 import shutil
 import subprocess
-import sys
 import threading
 import urllib.parse
 from pathlib import Path
@@ -20,6 +19,7 @@ from pathlib import Path
 import zmq
 
 import callers
+import cartwheel
 import certificates
 import harness
 import test_curve
@@ -29,9 +29,6 @@ from harness import wait_for
 from redis_gateway import RedisGateway
 from secure import SECONDS, Secure, TokenClient, altered, new_secret
 from sources import SOURCE
-
-sys.path.insert(0, os.path.join(SOURCE, "client", "python"))
-import cartwheel  # noqa: E402
 
 SEED = int(os.environ.get("SEED", 1))
 # By name: the options of `user add`, the role, and a pattern of its keys.

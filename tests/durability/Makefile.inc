@@ -11,7 +11,6 @@ test_programs += %D%/fail_points %D%/kill_store %D%/wound
 check_DATA = %D%/powercut.so %D%/faildisk.so
 CLEANFILES += $(check_DATA)
 EXTRA_DIST += %D%/powercut.c %D%/faildisk.c \
-	%D%/powercut.py \
 	%D%/run_store.py
 %D%/powercut.so: $(srcdir)/%D%/powercut.c
 	@$(MKDIR_P) %D%

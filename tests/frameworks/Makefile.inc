@@ -1,6 +1,8 @@
 ##  Makefile.inc - the recipes of docs/redis.md, in real frameworks, and those of docs/go-java.md
 
 EXTRA_DIST += \
+	%D%/check_frameworks.py \
+	%D%/check_languages.py \
 	%D%/django_shop.py.in \
 	%D%/express.mjs.in \
 	%D%/flask_limits.py.in \
@@ -8,9 +10,7 @@ EXTRA_DIST += \
 	%D%/limits.mjs.in \
 	%D%/limits.php.in \
 	%D%/rails_shop.rb.in \
-	%D%/shop.php.in \
-	%D%/test_frameworks.py \
-	%D%/test_languages.py
+	%D%/shop.php.in
 
 # Express comes from npm, into the build folder; node-redis needs Node.js 20.
 check-frameworks: all
@@ -21,6 +21,6 @@ check-frameworks: all
 	    npm install --silent --no-audit --no-fund --ignore-scripts --prefix frameworks \
 	        express@5 express-session@1.19 connect-redis@9 redis@6 ioredis@5 express-rate-limit@8 \
 	        rate-limit-redis@6 rate-limiter-flexible@11 redlock@4
-	NODE_PATH='$(abs_builddir)/frameworks/node_modules' $(watch) $(PYTHON3) -B $(srcdir)/%D%/test_frameworks.py
-	$(watch) $(PYTHON3) -B $(srcdir)/%D%/test_languages.py
+	NODE_PATH='$(abs_builddir)/frameworks/node_modules' $(watch) $(PYTHON3) -B $(srcdir)/%D%/check_frameworks.py
+	$(watch) $(PYTHON3) -B $(srcdir)/%D%/check_languages.py
 .PHONY: check-frameworks

@@ -9,5 +9,5 @@ export default [
     js.configs.recommended,
     { ignores: [page], languageOptions: { globals: globals.node } },
     // Tests of the page hand functions to the browser.
-    { files: [`${page}/*.js`, 'tests/web/**/*.js'], languageOptions: { globals: globals.browser } },
+    { files: [`${page}/*.js`, 'tests/tools/gateways/web/*.js'], languageOptions: { globals: globals.browser } },
 ];

@@ -28,7 +28,7 @@ function skip(text) {
 /Synthesis: Tested: / { passed += after("Passing:"); failed += after("Failing:") }
 /^\[SKIP\] / { skip(substr($0, 8)) }
 
-# tests/cluster/outcomes.py and the torture. Their skipped tests have lines of their own.
+# tests/cluster/lib/outcomes.py and the torture. Their skipped tests have lines of their own.
 /^([a-z0-9_]+: )?[0-9]+ passed, [0-9]+ failed(, [0-9]+ skipped)?$/ {
     sub(/^.*: /, "")
     passed += $1

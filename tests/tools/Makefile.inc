@@ -2,7 +2,8 @@
 
 tools_test_libraries = $(tools_libraries) $(CRITERION_LIBS)
 EXTRA_DIST += %D%/broken \
-	%D%/broken.sh
+	%D%/broken.sh \
+	%D%/words
 
 # The tests of imports and backups must catch each deliberate mistake in broken/; BROKEN: those alone.
 broken-import: cartwheel$(EXEEXT) cartwheeld$(EXEEXT) %D%/backup/unit$(EXEEXT) tests/actors/replica/unit$(EXEEXT)
@@ -17,3 +18,4 @@ include %D%/backup/Makefile.inc
 include %D%/common/Makefile.inc
 include %D%/daemon/Makefile.inc
 include %D%/gateways/redis/Makefile.inc
+include %D%/gateways/web/Makefile.inc

@@ -27,9 +27,10 @@ for name in "$@"; do
     source=$(sed -n 's|^+++ b/||p' "$file")
     read -r test method < <(sed -n 's/^Test: //p' "$file")
     patch --silent --output="$work/broken.c" "$root/$source" "$file"
-    if [[ $test == cluster/* ]]; then
+    script=$root/tests/${test%/*}/test_${test##*/}.py
+    if [ -f "$script" ]; then
         s_link "$COMMAND"
-        CARTWHEEL_BUILD=$work SEED=1 "$PYTHON3" "$root/tests/cluster/test_${test#*/}.py" \
+        CARTWHEEL_BUILD=$work SEED=1 "$PYTHON3" "$script" \
             --failfast -k "${method:-test}" >"$work/log" 2>&1 || true
     else
         if [[ $test == tools/backup/* ]]; then s_link "$BACKUP"; else s_link "$REPLICA"; fi

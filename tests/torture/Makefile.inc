@@ -13,7 +13,6 @@ EXTRA_DIST += \
 	%D%/plan.py \
 	%D%/rig.py \
 	%D%/run \
-	%D%/test_checker.py \
 	%D%/users.py \
 	%D%/wrong_folders.py
 

@@ -12,13 +12,12 @@ import tempfile
 import time
 import traceback
 
-sys.path.insert(1, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "cluster"))
-import callers  # noqa: E402
-import harness  # noqa: E402
-import one_round  # noqa: E402
-import outcomes  # noqa: E402
-import plan  # noqa: E402
-from checker import Finding  # noqa: E402
+import callers
+import harness
+import one_round
+import outcomes
+import plan
+from checker import Finding
 
 MAX_ROUND_SECONDS = 150
 TRIES_TO_STRIKE = 5  # a fault that has not struck in so many tries is a fault of the test

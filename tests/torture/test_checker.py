@@ -1,16 +1,12 @@
 #!/usr/bin/python3
 """test_checker.py - the checker on made-up histories, and the rules of the plan."""
-import os
-import sys
 import unittest
 
-sys.path.insert(1, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "cluster"))
-import checker  # noqa: E402
-import faults  # noqa: E402
-import plan  # noqa: E402
-import wrong_folders  # noqa: E402
-from history import (BASE, BREAK, DONE, FAST_CLOCK, FIRST_PAGE, LIMIT, OLD_RELEASE, MAX_ADDS, READ, REFUSED, REMOVE,  # noqa: E402
-                     UNKNOWN, WRITE, Mark, Operation, adds_in)
+import checker
+import faults
+import plan
+import wrong_folders
+from history import BASE, BREAK, DONE, FAST_CLOCK, FIRST_PAGE, LIMIT, MAX_ADDS, OLD_RELEASE, READ, REFUSED, REMOVE, UNKNOWN, WRITE, Mark, Operation, adds_in
 
 SINCE = 100
 

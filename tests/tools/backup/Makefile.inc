@@ -6,3 +6,4 @@ unit_tests += %D%/unit
 	%D%/test_contents.c \
 	%D%/test_tracker.c
 %C%_unit_LDADD = $(tools_test_libraries)
+EXTRA_DIST += %D%/recipes

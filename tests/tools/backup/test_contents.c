@@ -1,4 +1,4 @@
-/*  test_contents.c - a restore beside other writes. cluster/test_restore_model.py has the rest. */
+/*  test_contents.c - a restore beside other writes. tools/backup/test_restore_model.py has the rest. */
 #include <criterion/criterion.h>
 
 #include "core/key/counter_share.h"

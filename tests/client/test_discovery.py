@@ -1,0 +1,233 @@
+#!/usr/bin/python3
+"""test_discovery.py - clients and gateways that are given one node go on through the others (client/README.md).
+
+A Member is a fake that answers each get with its name, so that a test sees who has served.
+"""
+import contextlib
+import os
+import select
+import socket
+import tempfile
+import threading
+from typing import Any, Optional
+from unittest import mock
+
+import zmq
+from zmq.auth import create_certificates, load_certificate
+
+import callers
+import harness
+from cartwheel import Client
+from cluster import Cluster
+from fakes import pack, proper
+from harness import wait_for
+from http_gateway import Gateway
+from redis_gateway import RedisGateway
+
+del os.environ["CARTWHEEL_DISCOVERY"]
+SECONDS = 50
+LONG_MS = 30000  # of a call that must succeed
+SHORT_MS = 1000  # of one that may fail
+
+
+class Member(threading.Thread):
+    def __init__(self, name: str, endpoint: str, status: dict[str, Any], certificate: Optional[str]) -> None:
+        super().__init__(name=name)
+        self.endpoint, self.status = endpoint, status
+        self.mode = "serves"  # or: stops, silent, paused, ended
+        self.ops: list[str] = []
+        self.socket = zmq.Context().socket(zmq.ROUTER)
+        if certificate:
+            self.socket.curve_publickey, self.socket.curve_secretkey = load_certificate(certificate + "_secret")
+            self.socket.curve_server = True
+        self.socket.bind(endpoint)
+        self.start()
+
+    def run(self) -> None:
+        while self.mode != "ended":
+            if not self.socket.poll(20):
+                continue
+            *route, body = self.socket.recv_multipart()
+            wait_for(lambda: self.mode != "paused", "the end of the pause", SECONDS)
+            request = harness.unpack(body)
+            reply = {**proper(request), "clock": 1, "values": [self.name.encode()]}
+            if request["op"] == "status":
+                reply.update(self.status, node=self.name)
+            elif self.mode == "stops":
+                reply.update(status="unavailable", message="this node is stopping; ask another one")
+            if self.mode != "silent":
+                self.socket.send_multipart([*route, pack(reply)])
+            self.ops.append(request["op"])
+        self.socket.context.destroy(linger=1000)
+
+    def close(self) -> None:
+        self.mode = "ended"
+        self.join()
+
+
+class Case(harness.Case):
+    options = None
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.callers = {language: callers.Caller(command) for language, command in callers.commands().items()}
+        for caller in cls.callers.values():
+            cls.addClassCleanup(caller.close)
+
+    def each(self, do: str = "get", **fields: Any) -> set[str]:
+        """The values that all clients get, or else the statuses."""
+        for caller in self.callers.values():
+            caller.send(do, key=b"key-0", **fields)
+        self.answers = {language: caller.receive() for language, caller in self.callers.items()}
+        return {value.decode() for one in self.answers.values()
+                for value in one["status"] == "ok" and one.get("values") or [one["status"].encode()]}
+
+    def expect(self, wanted: str, do: str = "get", **fields: Any) -> None:
+        self.assertEqual(self.each(do, **fields), {wanted}, self.answers)
+
+    def until(self, wanted: str) -> None:
+        wait_for(lambda: self.each() == {wanted}, "all to be served by " + wanted, SECONDS, pause=0.1)
+
+
+class Faked(Case):
+    def setUp(self) -> None:
+        self.endpoints = dict(zip(("given", "near", "far"), harness.free_endpoints(3)))
+        self.files: dict[str, str] = {}
+
+    def start(self, name: str, cluster: str = "ours") -> Member:
+        members = [{"name": one, "state": "up", "reachable": True, "client": endpoint, "region": "us" if one == "far" else "eu",
+                    **({"key": load_certificate(self.files[one])[0].decode()} if self.files else {})}
+                   for one, endpoint in self.endpoints.items()]
+        member = Member(name, self.endpoints[name], {"cluster_id": cluster, "members": members}, self.files.get(name))
+        self.addCleanup(member.close)
+        return member
+
+    def learn(self, timeout: int, **options: Any) -> Member:
+        given = self.start("given")
+        for caller in self.callers.values():
+            caller.connect([given.endpoint], timeout=timeout, **options)
+        self.until("given")
+        self.until("given")  # these replies come behind those to `status`
+        return given
+
+    def test_there_and_back(self) -> None:
+        near, given = self.start("near"), self.learn(LONG_MS)
+        given.close()
+        self.expect("near", "many", count=20)
+        self.expect("near")
+        self.start("far")
+        near.close()
+        self.expect("far")
+        self.start("given")
+        self.until("given")
+
+    def test_a_node_that_stops_with_curve(self) -> None:
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        self.files = {name: create_certificates(folder, name)[0] for name in (*self.endpoints, "own")}
+        os.chmod(self.files["own"] + "_secret", 0o600)
+        self.start("near")
+        given = self.learn(LONG_MS, certificate=self.files["own"], server_keys=[self.files["given"]])
+        given.mode = "stops"
+        self.until("near")
+        given.mode = "serves"
+        self.until("given")
+
+    def test_a_silent_node(self) -> None:
+        given = self.learn(SHORT_MS)
+        self.start("near")
+        given.mode = "silent"
+        self.until("near")
+        given.mode = "serves"
+        self.until("given")
+
+    def test_a_late_reply_ends_a_silence(self) -> None:
+        self.callers = {"C": self.callers["C"]}
+        given = self.learn(100)
+        self.start("near")
+
+        def stays() -> bool:
+            self.until("given")
+            given.mode = "paused"
+            failed, count = self.each(), len(given.ops)
+            given.mode = "serves"
+            wait_for(lambda: len(given.ops) > count or failed != {"timeout"}, "the late reply", SECONDS)
+            return (failed, self.each()) == ({"timeout"}, {"given"})
+        wait_for(stays, "a call to stay with its node", SECONDS)
+
+    def test_slow_members_get_more_time_before_all_were_tried(self) -> None:
+        self.callers = {"C": self.callers["C"]}
+        mute = [self.enterContext(socket.create_server(("127.0.0.1", 0))) for _ in range(12)]
+        self.endpoints = {"given": self.endpoints["given"], **{str(one.fileno()): "tcp://%s:%d" % one.getsockname() for one in mute}}
+        self.learn(4000).close()
+        self.assertLessEqual(self.each(), {"no_node", "timeout"})
+        self.assertIn(len(select.select(mute, [], [], 0)[0]), (1, 2, 3))
+
+    def test_another_cluster_takes_the_address(self) -> None:
+        self.learn(SHORT_MS).close()
+        near = self.start("near")
+        self.until("near")
+        self.expect("no_node", "ping")  # it is about the given node
+        self.until("near")
+        near.close()
+        stranger = self.start("near", "theirs")
+        for do in "put", "many":
+            self.assertNotIn("ok", self.each(do, value=b"v", **({"count": 2} if do == "many" else {})))
+        wait_for(lambda: stranger.ops or not self.each(), "a question to the other cluster", SECONDS)
+        self.assertEqual(set(stranger.ops), {"status"})
+
+    def test_turned_off(self) -> None:
+        near, given = self.start("near"), self.learn(SHORT_MS, discovery=False)
+        with Gateway(given.endpoint, arguments=["--no-discovery", "--timeout", "500"]) as gateway:
+            wait_for(lambda: gateway.ask("GET", "/ping")[0] == 200, "the gateway", SECONDS)
+            given.close()
+            self.assertIn(gateway.ask("GET", "/keys/k")[0], (503, 504))
+        self.assertLessEqual(self.each(), {"no_node", "timeout"})
+        self.assertEqual((near.ops, "status" in given.ops), ([], False))
+
+    def test_python_learns_in_its_first_call(self) -> None:
+        self.start("near")
+        given = self.start("given")
+        with mock.patch("cartwheel.discovery.FIRST", SECONDS), Client(given.endpoint, timeout=SECONDS) as client:
+            client.get("k")
+            given.close()
+            self.assertEqual(client.get("k").value, b"near")
+
+    def test_python_waits_for_no_name_server(self) -> None:
+        host, port = harness.host_port(self.start("given").endpoint)
+        over, look_up = threading.Event(), socket.getaddrinfo
+        self.addCleanup(over.set)
+
+        def answer(name: str, *arguments: Any, **options: Any) -> Any:
+            if name == "silent.invalid":
+                over.wait()
+            return look_up(host, *arguments, **options)
+        names = ["tcp://%s.invalid:%d" % (name, port) for name in ("silent", "known")]
+        with mock.patch("socket.getaddrinfo", answer), Client(*names, timeout=SECONDS) as client:
+            self.assertEqual(client.get("k").value, b"given")
+
+
+class Real(Case):
+    def test_the_given_node_is_killed(self) -> None:
+        with Cluster(3, partitions=4) as cluster, contextlib.ExitStack() as stack:
+            given = cluster[0]
+            http = stack.enter_context(Gateway(given.client_endpoint, arguments=["--timeout", str(LONG_MS)]))
+            redis = RedisGateway(self, [given]).connect()
+            self.assertEqual(http.ask("PUT", "/keys/key-0?w=3", b"milk")[0], 201)
+            for caller in self.callers.values():
+                caller.connect([given.client_endpoint], timeout=LONG_MS)
+            for _ in range(3):
+                self.expect("milk")
+                self.assertEqual(redis("GET", "key-0"), b"milk")
+            cluster.wait_ready()  # its `status` comes behind those of the clients
+            given.kill()
+            self.expect("milk")
+            cluster.wait_ready()
+            self.expect("ok", "put", value=b"milk")
+            self.assertEqual(redis("GET", "key-0"), b"milk")
+            for path in "/keys/key-0", "/keys", "/ping":  # each has clients of its own
+                self.assertEqual(http.ask("GET", path)[0], 200, path)
+            self.assertEqual(http.ask("PUT", "/keys/large", b"x" * 1000000)[0], 201)
+
+
+if __name__ == "__main__":
+    harness.main()

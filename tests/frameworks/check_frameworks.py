@@ -1,0 +1,152 @@
+#!/usr/bin/python3
+"""check_frameworks.py - runs the recipes of docs/redis.md as the page has them, with only another address.
+
+Each NAME.in is a web application, in which the recipe replaces the line RECIPE. A request adds 1 to the session's visits and
+prints them; /look only prints, /login changes the session's id if the framework can, and /logout ends the session.
+
+The applications named `limits` have no recipe. A path below /limit/ lets 5 requests pass, and one below /lock/ prints the
+next number of a counter that needs mutual exclusion.
+"""
+import concurrent.futures
+import os
+import re
+import shlex
+import subprocess
+import sys
+import tempfile
+import urllib.error
+import urllib.request
+
+import harness
+from cluster import ClusterCase
+from real_redis import SECONDS, listens
+from redis_gateway import RedisGateway
+
+HERE = os.path.dirname(os.path.abspath(__file__))
+
+
+def read(path):
+    with open(os.path.join(HERE, path), encoding="utf-8") as file:
+        return file.read()
+
+
+class Frameworks(ClusterCase):
+    shape = None
+
+    def start(self, title, nodes, name, command):
+        """Returns the gateway, and the address of the application."""
+        options, recipe = re.search(r"### %s\n.*?```sh\ncartwheel redis(.*?)```\n```\w+\n(.*?)```" % title,
+                                    read("../../docs/redis.md"), re.S).groups()
+        gateway = RedisGateway(self, nodes, *shlex.split(options))
+        self.assertIn("127.0.0.1:6379", recipe)
+        recipe = recipe.replace("127.0.0.1:6379", "%s:%d" % gateway.address)
+        return gateway, self.launch(gateway, nodes, name, command, recipe)
+
+    def launch(self, gateway, nodes, name, command, recipe=""):
+        folder = tempfile.mkdtemp(dir=nodes[0].folder)
+        os.symlink(os.environ["NODE_PATH"], os.path.join(folder, "node_modules"))
+        for path, text in (name, read(name + ".in").replace("RECIPE\n", recipe)), ("recipe", recipe):
+            with open(os.path.join(folder, path), "w") as file:
+                file.write(text)
+        return self.serve(gateway, folder, "%s %s" % (command, name))
+
+    def serve(self, gateway, folder, command):
+        address = host, port = harness.host_port(harness.free_endpoints(1)[0])
+        server = subprocess.Popen("exec " + command, shell=True, cwd=folder, preexec_fn=harness._follow_parent,
+                                  env={**os.environ, "HOST": host, "PORT": str(port), "SECRET": "s" * 64,
+                                       "REDIS_URL": "redis://%s:%d" % gateway.address})
+        self.addCleanup(server.wait)
+        self.addCleanup(server.kill)
+        harness.wait_for(lambda: server.poll() is not None or listens(address), "the application", seconds=SECONDS)
+        return address
+
+    def follow(self, title, name, command):
+        cluster = self.new_cluster(3, partitions=4)
+        cluster.start()
+        gateway, address = self.start(title, cluster.nodes, name, command)
+        browsers = [urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPCookieProcessor())
+                    for _ in range(5)]
+
+        def visit(path, visits):
+            for browser in browsers:
+                with browser.open("http://%s:%d%s" % (*address, path), timeout=SECONDS) as reply:
+                    self.assertEqual(reply.read(), b"%d" % visits, path)
+        visit("/", 1)
+        self.assertEqual([end > 0 for _, end in gateway.connect().dump().values()], [True] * len(browsers))
+        visit("/login", 2)
+        cluster[0].kill()
+        visit("/look", 2)
+        visit("/", 3)
+        visit("/logout", 0)
+        cluster[0].start()
+        cluster.wait_ready()
+        cluster[1].kill()
+        visit("/", 1)
+
+    def contend(self, name, command, *paths):
+        """Two copies of the application have a gateway each."""
+        cluster = self.new_cluster(3, partitions=4)
+        cluster.start()
+        gateways = [RedisGateway(self, nodes) for nodes in (cluster.nodes, cluster.nodes[::-1])]
+        addresses = [self.launch(gateway, cluster.nodes, name, command) for gateway in gateways]
+
+        def visit(url):
+            try:
+                with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, timeout=SECONDS) as reply:
+                    return int(reply.read() or reply.status)
+            except urllib.error.HTTPError as error:
+                return error.code
+
+        def check(stage):
+            for path in paths:
+                # Laravel's RateLimiter reads and then increments, so with Redis too it is exact only in sequence.
+                with concurrent.futures.ThreadPoolExecutor(1 if "login" in path else 6) as pool:
+                    replies = sorted(pool.map(visit, ["http://%s:%d%s/%s" % (*one, path, stage) for one in addresses * 10]))
+                self.assertEqual(replies, [200] * 5 + [429] * 15 if "limit" in path else list(range(1, 21)), path)
+        check("whole")
+        cluster[0].kill()
+        check("degraded")
+        self.assertEqual([gateway.figure("refused_commands") for gateway in gateways], [0, 0])
+
+    def test_limits_in_node(self):
+        self.contend("limits.mjs", "node", "/limit/express", "/limit/flexible", "/lock/redlock")
+
+    def test_limits_in_python(self):
+        self.contend("flask_limits.py", sys.executable, "/limit/flask", "/lock/redis-py", "/lock/watch", "/lock/django")
+
+    def test_limits_in_php(self):
+        self.contend("limits.php", 'php -q -S "$HOST:$PORT"', "/limit/throttle", "/limit/login", "/lock/add", "/lock/laravel",
+                     "/lock/session")
+
+    def test_redis_exporter(self):
+        cluster = self.new_cluster(1, partitions=4)
+        cluster.start()
+        gateway = RedisGateway(self, cluster.nodes)
+        gateway.connect()("MSET", "a", 1, "b", 2, "c", 3)
+        address = self.serve(gateway, cluster[0].folder,
+                             'prometheus-redis-exporter -redis.addr "$REDIS_URL" -web.listen-address "$HOST:$PORT"')
+
+        def scrape():
+            with urllib.request.build_opener(urllib.request.ProxyHandler({})).open("http://%s:%d/metrics" % address) as reply:
+                return set(reply.read().decode().splitlines())
+        harness.wait_for(lambda: {"redis_up 1", 'redis_db_keys{db="db0"} 3'} <= scrape(), "the keys")
+        self.assertEqual(gateway.figure("refused_commands"), 0, gateway.connect()("INFO", "refusals"))
+
+    def test_express(self):
+        self.follow("Express", "express.mjs", "node")
+
+    def test_django(self):
+        self.follow("Django", "django_shop.py", sys.executable)
+
+    def test_rails(self):
+        self.follow("Rails", "rails_shop.rb", "ruby")
+
+    def test_flask(self):
+        self.follow("Flask", "flask_shop.py", sys.executable)
+
+    def test_php(self):
+        self.follow("PHP", "shop.php", 'php -q -c recipe -S "$HOST:$PORT"')
+
+
+if __name__ == "__main__":
+    harness.main()

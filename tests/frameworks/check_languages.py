@@ -1,0 +1,55 @@
+#!/usr/bin/python3
+"""check_languages.py - runs the programs of docs/go-java.md as the page has them, with only another address."""
+import os
+import re
+import subprocess
+from pathlib import Path
+
+import harness
+from cluster import ClusterCase, ask
+from http_gateway import Gateway
+from redis_gateway import RedisGateway
+
+HERE = Path(__file__).resolve().parent
+del os.environ["CARTWHEEL_DISCOVERY"]
+DEBIAN_GO = {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode"}
+
+
+class Languages(ClusterCase):
+    shape = None
+
+    def follow(self, title: str, *command: str) -> None:
+        cluster = self.new_cluster(3, partitions=4)
+        cluster.start()
+        program = re.findall(r"## %s\n.*?```\w+\n(.*?)```" % title, (HERE / "../../docs/go-java.md").read_text(), re.S)[0]
+        redis = RedisGateway(self, cluster.nodes[:1])
+        http = self.enterContext(Gateway(cluster[0].client_endpoint, arguments=["--timeout", "20000"]))
+        Path(cluster[0].folder, command[-1]).write_text(
+            program.replace("http://127.0.0.1:7190", http.url).replace("127.0.0.1:6379", "%s:%d" % redis.address))
+
+        def add(item: str) -> list[str]:
+            return re.findall(r"\w+", subprocess.check_output([*command, item], cwd=cluster[0].folder, text=True, timeout=300,
+                                                              env={**os.environ, **DEBIAN_GO}))
+        self.assertEqual(add("milk"), ["milk"])
+        if "HTTP" in title:
+            self.assertEqual(ask(cluster[1], op="put", key=b"cart", value=b"milk\ntea", w=3)["status"], "ok")  # a sibling
+        else:
+            add("tea")
+        cluster[0].kill()
+        self.assertCountEqual(add("eggs"), ["eggs", "milk", "tea"])
+        self.assertCountEqual(add("milk"), ["eggs", "milk", "tea"])
+        if "HTTP" in title:
+            self.assertEqual(ask(cluster[1], op="get", key=b"cart")["values"], [b"eggs\nmilk\ntea"])
+
+    def test_go_over_http(self) -> None:
+        self.follow("Go over HTTP", "go", "run", "cart.go")
+
+    def test_go_over_redis(self) -> None:
+        self.follow("Go over the Redis protocol", "go", "run", "cart.go")
+
+    def test_java(self) -> None:
+        self.follow("Java over HTTP", "java", "Cart.java")
+
+
+if __name__ == "__main__":
+    harness.main()

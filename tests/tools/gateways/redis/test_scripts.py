@@ -1,0 +1,61 @@
+#!/usr/bin/python3
+"""test_scripts.py - the sandbox and the cache of scripts. test_replies.py compares their replies."""
+import harness
+from test_gateway import MIB, Base
+
+SPARSE = "local t = {%s} " % ", ".join("[%d] = 1" % 2 ** i for i in range(30))
+
+
+class Scripts(Base):
+    def test_a_refused_script_stores_nothing(self):
+        wire = self.serve("--relaxed", "*")
+        for reason, source in (
+                ("CPU time", "while true do end"),
+                ("CPU time|memory", "while true do redis.pcall('GET', KEYS[1]) end"),
+                ("CPU time", "local s, t = ('\\0'):rep(1e5), {} for i = 1, 1e4 do t[i] = s end table.sort(t)"),
+                ("CPU time|memory", "local s = 'x' while true do s = s .. s end"),
+                ("CPU time|memory", "return ('x'):rep(2^30)"),
+                ("CPU time|memory", "local t = {} for i = 1, 60 do t = {t, t} end return t"),
+                ("levels", "local t = {} t[1] = t return t"),
+                ("items", "table.insert({}, -2^31, 1)"),
+                ("items", "unpack({}, 0, 2^31 - 1)"),
+                ("items", SPARSE + "table.remove(t, 1)"),
+                ("'find'", "return ('a'):find('a')"),
+                ("'dump'", "return string.dump"),
+                ("'loadstring'", "loadstring('')"),
+                ("'cjson'", "return cjson.encode(1)"),
+                ("'setresp'", "redis.setresp(3)"),
+                ("RESP3", "return {double = 1}"),
+                ("'ZADD'", "redis.pcall('ZADD', KEYS[1], 1, 1)"),
+                ("'EVAL'", "redis.pcall('EVAL', '', 0)"),
+                ("'RENAME'", "redis.pcall('RENAME', KEYS[1], KEYS[1])"),
+                ("declared", "redis.pcall('DEL', KEYS[1], 'other')"),
+                (r"2\^53", "redis.call('DEL', KEYS[1]) redis.pcall('INCRBY', KEYS[1], 2^54)")):
+            script = ["EVAL", "redis.call('APPEND', KEYS[1], '!') " + source, 1, "k"]
+            replies = wire.pipeline([["SET", "k", "a"], ["APPEND", "k", "b"], script, ["APPEND", "k", "c"]])
+            self.assertRegex(str(replies[2]), "NOPERM .*(%s)" % reason, source)
+            self.assertEqual(wire("GET", "k"), b"abc", source)
+
+    def test_what_no_script_gets(self):
+        wire = self.serve()
+        for name in "os", "io", "debug", "require", "package", "dofile", "print", "getfenv", "newproxy":
+            self.fails("^ERR .*nonexistent global variable", ["EVAL", "return " + name, 0])
+        self.fails("^NOPERM .*bytecode", ["EVAL", "\x1bLuaQ", 0])
+        self.fails("^NOPERM .*flags", ["SCRIPT", "LOAD", "#!lua\nreturn 1"])
+        self.fails("^NOPERM .*1 MiB", ["EVAL", " " * (MIB + 1), 0])
+        self.fails("^NOPERM .*CPU time", ["SCRIPT", "LOAD", "local a if a then " + "elseif a then " * 70000 + "end"])
+        self.fails("^NOPERM .*declared", ["EVAL", "redis.call('GET', 'k')", 0])
+        self.assertEqual(wire("EVAL", "math.floor = nil return (''):rep(2^31 - 1)", 0), b"")
+        self.assertEqual(wire("EVAL", "return math.floor(1.5)", 0), 1)
+
+    def test_the_cache_keeps_what_is_used(self):
+        wire = self.serve()
+        for count, size in (1024, 0), (17, MIB - 20):
+            used, unused = (wire("SCRIPT", "LOAD", "return %d" % number) for number in (1, 2))
+            for number in range(count):
+                self.assertEqual(wire.pipeline([["EVAL", "--%d" % number + " " * size, 0], ["EVALSHA", used, 0]])[1], (":", 1))
+            self.fails("^NOSCRIPT", ["EVALSHA", unused, 0])
+
+
+if __name__ == "__main__":
+    harness.main()

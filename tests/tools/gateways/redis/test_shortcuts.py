@@ -1,0 +1,118 @@
+#!/usr/bin/python3
+"""test_shortcuts.py - writes with `replace` and gets with `only`, in the protocol and from `cartwheel redis`."""
+import os
+
+import harness
+from harness import wait_for
+from key_changes import Case, change
+from redis_gateway import RedisGateway, TappedGateway
+
+SET = {"replace": True, "changes": [change("delete"), change("put", value=b"5")], "persist": True}
+
+
+class Shortcuts(Case):
+    shape = {"number": 3, "engine": "memory"}
+
+    def test_only(self):
+        key = self.new_key()
+        self.assertEqual(self.ask("get", key, only=[])["status"], "not_found")
+        self.ask("write", key, ttl=900, changes=[change("put", name, value=b"v") for name in (b"", b"a", b"ab", b"b")])
+        self.ask("put", key, field=b"ab", value=b"sibling")
+        for name in b"ac", b"ad":
+            self.ask("add", key, field=name)
+        self.ask("delete", key, field=b"ad", context=self.seen(key))
+        got = self.ask("get", key, only=[b"a", b"absent", b"a"], prefixes=[b"a", b"z"], times=True)
+        self.assertEqual(([one["name"] for one in got["fields"]], got["values"], got["has_value"], got["omitted"]),
+                         ([b"a"], [], True, [3, 2, 0]))
+        self.assertIn("ends", got)
+        self.assertEqual(self.ask("get", key, only=[b""])["values"], [b"v"])
+        self.ask("delete", key, context=got["context"])
+        self.assertEqual(self.shown(key), ({}, {}))
+
+    def test_refusals(self):
+        for op, fields, name in (("get", {"only": [], "whole": True}, "only"), ("get", {"only": [1]}, "only"),
+                                 ("get", {"prefixes": []}, "prefixes"),
+                                 ("write", {**SET, "persist": False, "keep_ttl": True}, "replace"),
+                                 ("write", {**SET, "changes": [change("add")]}, "replace")):
+            reply = self.client.op(op, key=b"refused", **fields)
+            self.assertEqual((reply["status"], reply["message"].split(":")[0]), ("bad_request", name))
+        self.assertEqual(self.client.op("write", key=b"refused", w=1, **SET)["status"], "changed")
+        late = {"timeout": 20000, "until": self.client.op("ping")["clock"] + 19000}
+        self.assertEqual(self.client.op("write", key=b"refused", **late, **SET)["status"], "changed")
+        self.assertEqual(self.shown(b"refused", r=3), ({}, {}))
+
+    def test_a_resend_outlasts_the_lease_of_the_first_try(self):
+        before = self.client.op("ping")["clock"]
+        reply = self.ask("write", self.new_key(), again=True, put_id=os.urandom(16), **SET)
+        self.assertNotIn("replaced", reply)
+        self.assertGreaterEqual(reply["clock"], before + 200)
+
+    def test_a_read_shows_whether_a_resend_has_missed_anything(self):
+        key = self.new_key()
+        floor = self.ask("write", key, again=True, put_id=os.urandom(16), **{**SET, "persist": False, "ttl": 900})["context"]
+        self.assertTrue(self.ask("get", key, only=[], floor=floor)["covered"])
+        self.ask("add", key)
+        self.assertNotIn("covered", self.ask("get", key, only=[], floor=floor))
+
+    def test_a_resent_set_makes_no_second_write(self):
+        """A delete would remove only one of two put_ids."""
+        ask = TappedGateway(self, self.cluster[0])
+        ask.added = {"write": {"again": True}}
+
+        def is_blind():
+            self.assertEqual(ask("SET %s 1 EX 900" % os.urandom(8).hex()), b"OK")
+            return "replace" in ask.requests[0]
+
+        wait_for(is_blind, "a SET without a read")
+        self.assertEqual([request["op"] for request in ask.requests], ["write", "get"])
+
+    def test_a_set_removes_what_its_home_has_missed(self):
+        cluster = self.new_cluster(3, durability="none")
+        cluster.start()
+        home, other = cluster[0], RedisGateway(self, [cluster[1]]).connect()
+        for node in cluster.nodes[1:]:
+            self.client_of(node).op("background", work="all", state="pause")
+        cluster.stop([home])
+        cluster.wait_down(home)
+        other.pipeline([["INCR", "count"], ["HSET", "hash", "a", 1]])
+        home.start()
+        cluster.wait_ready()
+        for key in "count", "hash":
+            self.assertEqual(TappedGateway(self, home)("SET %s 5" % key), b"OK")
+            self.assertEqual(other("GET", key), b"5")
+            self.assertEqual(self.client_of(home).op("get", key=key, fields=True, r=3)["fields"], [])
+
+    def test_commands_fetch_nothing_else(self):
+        ask = TappedGateway(self, self.cluster[0])
+
+        def ops(command):
+            ask(command)
+            return [request["op"] for request in ask.requests]
+
+        wait_for(lambda: ops("SET s other EX 900") == ["write"], "a SET without a read")
+        self.assertEqual(ops("EXPIRE s 800"), ["expire"])
+        ask("HSET h a 1 other other")
+        ask("SADD m a other")
+        for command, reply in (("TYPE s", b"string"), ("TYPE h", b"hash"), ("TYPE m", b"set"), ("EXISTS s h m", 3),
+                               ("TTL h", -1), ("PERSIST s", 1), ("SET s 1 NX", None), ("EXPIRE none 9", 0),
+                               ("HGET h a", b"1"), ("HSET h a 2 b 2", 1), ("HINCRBY h a 1", 3), ("HDEL h a b", 2),
+                               ("HLEN h", 1), ("SADD m a b", 1), ("SISMEMBER m b", 1), ("SREM m a b", 2), ("SCARD m", 1),
+                               ("DEL s h m", 3), ("EXISTS s h m", 0)):
+            self.assertEqual(ask(command), reply, command)
+            self.assertNotIn(b"other", ask.replies, command)
+
+    def test_an_older_node_gets_ordinary_rounds(self):
+        for field, command, reply in ("replace", "SET old 1", b"OK"), ("only", "EXISTS old", 1):
+            ask = TappedGateway(self, self.cluster[0])
+            ask.unknown = ("replace", "only")
+
+            def is_tried():
+                self.assertEqual(ask(command), reply)
+                return any(field in request for request in ask.requests)
+
+            wait_for(is_tried, "a request with " + field, 30)
+            wait_for(lambda: not is_tried(), "a request without it")
+
+
+if __name__ == "__main__":
+    harness.main()

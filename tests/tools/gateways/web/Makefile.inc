@@ -1,0 +1,27 @@
+##  Makefile.inc - the tests of tools/gateways/web/, also in a browser
+
+EXTRA_DIST += \
+	%D%/alerts.yml \
+	%D%/check_page.py \
+	%D%/look.js
+
+# Prometheus and promtool, for test_web.py. They are unpacked from Debian's package, because
+# installing it would start a service. Since Debian 13, promtool has a package of its own.
+web-browser/usr/bin/prometheus:
+	$(MKDIR_P) web-browser
+	cd web-browser && apt-get -qq download prometheus $$(apt-cache pkgnames promtool) && \
+	    for package in prom*.deb; do dpkg-deb --fsys-tarfile $$package | tar xm ./usr/bin || exit; done
+	rm web-browser/prom*.deb
+
+# A browser looks at `cartwheel web`. playwright-core comes from npm, into the build folder.
+check-web: all web-browser/usr/bin/prometheus
+	@command -v chromium >/dev/null && command -v npm >/dev/null || \
+	    { echo 'make check-web needs a browser: bash tools/install web' >&2; exit 1; }
+	@[ -d web-browser/node_modules/playwright-core ] || \
+	    npm install --silent --no-audit --no-fund --prefix web-browser playwright-core@1
+	PATH="$$PATH:$(abs_builddir)/web-browser/usr/bin" $(watch) $(PYTHON3) $(srcdir)/%D%/test_web.py
+	@$(MKDIR_P) web-pictures
+	CHROMIUM="$$(command -v chromium)" NODE_PATH='$(abs_builddir)/web-browser/node_modules' PICTURES='$(abs_builddir)/web-pictures' \
+	    $(watch) $(PYTHON3) $(srcdir)/%D%/check_page.py
+	@echo 'pictures are in $(abs_builddir)/web-pictures'
+.PHONY: check-web

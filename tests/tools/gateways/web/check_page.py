@@ -1,0 +1,284 @@
+#!/usr/bin/python3
+"""check_page.py - `make check-web`: a browser views `cartwheel web` while its cluster is healthy,
+grows, loses a node, and is gone.
+
+Each look saves screenshots in the folder PICTURES. The environment is that of
+tests/tools/gateways/web/test_web.py. In addition, NODE and CHROMIUM name the programs, and NODE_PATH the
+folder with playwright-core.
+"""
+import json
+import os
+import re
+import subprocess
+
+import harness
+from cluster import Cluster, ClusterCase, ask
+from commands import start
+from web_gateway import TOKEN, Web, token_file
+
+PICTURES = os.path.abspath(os.environ.get("PICTURES", "."))
+BULK = 6000
+# A node counts a slot's progress once a second, and an idle cluster moves a slot in much less time; repair/rate is only a floor.
+# So this script puts the figures of a half-moved slot into the status that the page reads.
+HALFWAY = """{
+    const {fetch} = window;
+    window.fetch = async path => {
+        const reply = await fetch(path);
+        if (path !== '/api/status')
+            return reply;
+        const status = await reply.json();
+        Object.assign(status.transfers[0], {done: 40, total: 94, rate: 200});
+        status.progress.seconds_left = 12;
+        status.nodes.forEach(node => node.paused = []);
+        return Response.json(status);
+    };
+    null;
+}"""
+
+
+class Browser:
+    def __init__(self, url):
+        self.url = url
+        self.tops = set()
+        self.process = subprocess.Popen([os.environ.get("NODE", "node"), os.path.join(os.path.dirname(__file__), "look.js")],
+                                        stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
+                                        preexec_fn=harness._follow_parent)
+
+    def close(self):
+        self.process.communicate()
+
+    def look(self, picture=None, **wish):
+        """Returns the page's content. Checks for errors, foreign requests, excess width, and a header that moves the rest."""
+        wish = {"url": self.url, **wish}
+        if picture:
+            wish["picture"] = os.path.join(PICTURES, picture)
+        self.process.stdin.write(json.dumps(wish) + "\n")
+        self.process.stdin.flush()
+        answer = json.loads(self.process.stdout.readline())
+        assert "failed" not in answer, answer["failed"]
+        assert not answer["errors"] and not answer["wide"], answer
+        self.tops.add(tuple(answer["tops"]))
+        assert len(self.tops - {()}) <= 1, "the header has changed its height: %s" % self.tops
+        return answer
+
+    def do(self, *steps, picture=None, **wish):
+        """Each step is a selector to click, or a method of Playwright's page with its arguments."""
+        steps = [["click", step] if isinstance(step, str) else step for step in steps]
+        return self.look(picture, again=True, steps=steps, **wish)["texts"]
+
+
+class Page(harness.Case):
+    """One story, in the order in which it happens."""
+    options = None
+
+    def test_story(self):
+        cluster = Cluster(3, interval=500, settings={"cluster/partitions": 64})
+        self.addCleanup(cluster.close)
+        for _ in cluster.bulk(cluster[0], ({"op": "put", "key": b"key%d" % number, "value": os.urandom(4000)}
+                                           for number in range(BULK))):
+            pass
+        web = Web(*cluster.nodes)
+        self.addCleanup(web.process.communicate)
+        self.addCleanup(web.process.kill)
+        browser = Browser("http://%s:%d/" % (harness.address(), web.port))
+        self.addCleanup(browser.close)
+        self.healthy(browser)
+        load = start("bench", "--node", cluster[0].client_endpoint, "--clients", "1", "--keys", "64", "--rate", "50", "--seconds", "3600",
+                     stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)  # for the charts
+        self.addCleanup(load.wait)
+        self.addCleanup(load.kill)
+        self.pointing(browser)
+        self.growing(browser, cluster)
+        self.losing(browser, cluster)
+        cluster.kill()
+        seen = browser.look("all-gone", until={"#health": "Unreachable No node answers.", "#node-rows tr:last-child .state": "no answer"},
+                            texts=["#node-rows .state"])
+        self.assertTrue(all(state.startswith("no answer") for state in seen["texts"]["#node-rows .state"]), seen)
+        web.process.kill()
+        seen = browser.look("page-alone", again=True, until={"#health": "No answer This page cannot reach"})
+        self.assertIn("no answer", seen["title"])
+
+    def healthy(self, browser):
+        ready = {"#health": "Healthy", "#plots figure": "Reads per second", "#wheel": "", "#node-rows tr:nth-child(3)": "node3"}
+        ready["#cache-rows tr:nth-child(3) [data-label='Waiting now']"] = "0"
+        seen = browser.look(until=ready, texts=["#node-rows th", "#legend button", "#plots figcaption"])
+        self.assertEqual(seen["texts"]["#node-rows th"], ["node1", "node2", "node3"])
+        self.assertEqual(seen["texts"]["#legend button"], ["node1", "node2", "node3"])
+        self.assertEqual(len(seen["texts"]["#plots figcaption"]), 6)
+        light = seen["ground"]
+        # Uses only the keyboard. Typed input must appear as plain text everywhere.
+        browser.look(again=True, tab="#key", type="key7", then={"#key-note": "Partition"}, texts=["#key-rows tr"])
+        seen = browser.look(again=True, texts=["#key-rows tr", "#key-note", "#partition"])
+        self.assertIn("3 owners, they agree", seen["texts"]["#key-note"][0])
+        self.assertEqual(len(seen["texts"]["#key-rows tr"]), 3)
+        self.assertRegex(seen["texts"]["#partition"][0], r"^Partition \d+: ")
+        seen = browser.look(scheme="dark", until=ready)
+        brightness = [sum(map(int, re.findall(r"\d+", ground)[:3])) for ground in (light, seen["ground"])]
+        self.assertTrue(brightness[0] > 600 > 150 > brightness[1], brightness)
+
+    def pointing(self, browser):
+        seen = browser.look(steps=[["hover", ".plot"]], then={".tip .tag": "node1"}, texts=[".tip time"])
+        middle = seen["texts"][".tip time"][0]
+        seen = browser.look("healthy", tab=".plot", texts=[".tip time", ".tip b", ".release"],
+                            steps=[["waitForSelector", ".tip b:text-matches('^[1-9]')"]])
+        self.assertNotEqual(seen["texts"][".tip time"][0], middle)
+        self.assertEqual(len(seen["texts"][".tip b"]), 4)
+        self.assertRegex(seen["texts"][".release"][0], r"^\d+\.\d+")
+        seen = browser.look(again=True, steps=[["click", "#keys-tab"], ["click", "#key-list a"]],
+                            then={"#entry pre": "0000 "}, texts=[".operator:visible"])
+        self.assertEqual(seen["texts"][".operator:visible"], [])
+        browser.do(["goBack"], then={"#entry-title": "No key is open"})
+
+    def growing(self, browser, cluster):
+        """Two nodes join while the page is open. Their transfers are paused until the page has shown them."""
+        browser.look(until={"#health": "Healthy"})
+        new = [cluster.add(interval=500, settings={"cluster/join": "manual"}) for _ in range(2)]
+        cluster.set_seeds()
+        for node in new:
+            node.launch()
+            ask(node, 30, op="background", work="transfers", state="pause")
+            harness.wait_for(lambda node=node: (ask(node, op="join") or {}).get("status") == "ok", "the node to join", 60)
+        seen = browser.look(again=True, until={"#health": "Moving", "#progress-left": "transfers are paused on node4, node5",
+                                               "#transfer-rows tr": ""}, texts=["#marks"])
+        self.assertIn("being moved", seen["texts"]["#marks"][0])
+        seen = browser.do(["evaluate", HALFWAY], picture="rebalancing", texts=["#transfer-rows tr", "#transfers-note"],
+                          then={"#progress-left": "about", "#transfer-rows progress[value='40'][max='94']": ""})
+        self.assertIn("40 of 94", seen["#transfer-rows tr"][0])
+        self.assertIn("200 keys per second", seen["#transfers-note"][0])
+        browser.do(["reload"])
+        for node in new:
+            ask(node, 30, op="background", work="transfers", state="run")
+        browser.look(again=True, until={"#health": "Healthy", "#transfers-note": "No data"})
+
+    def losing(self, browser, cluster):
+        cluster[1].kill()
+        seen = browser.look("one-dead", until={"#health": "Degraded node2 is down. One more failure can stop reads.",
+                                               "#marks .warn": "", "#node-rows .silent .state": "down", "#legend .silent": "node2"},
+                            texts=["#detail", "#events li", "#node-rows .silent .whole"])
+        self.assertRegex(seen["texts"]["#node-rows .silent .whole"][0], r"^No answer at tcp://\S+ for \d+ s$")
+        self.assertIn("not node2", seen["texts"]["#detail"][0])
+        self.assertTrue(any("node2 does not answer" in event for event in seen["texts"]["#events li"]), seen)
+        ask(cluster[0], 30, op="get", key=b"key1", r=99)
+        browser.do(["waitForSelector", "figure:has-text('Errors') strong.bad"])
+        browser.do(["setViewportSize", {"width": 360, "height": 640}],
+                   ["waitForFunction", "document.querySelector('#node-rows .silent').getBoundingClientRect().bottom < 400"])
+        seen = browser.do("#members-tab", picture="members", then={"#member-rows .silent": "node2down"}, texts=["#member-rows th"])
+        self.assertEqual(sorted(seen["#member-rows th"]), ["node%d" % number for number in range(1, 6)])
+
+
+class Picture(harness.Case):
+    """Takes page.png, the picture for docs/: four nodes under load, of which one has been killed."""
+    options = None
+
+    def test_picture(self):
+        cluster = Cluster(4, interval=1000, settings={"cluster/name": "shop", "cluster/partitions": 64})
+        self.addCleanup(cluster.close)
+        for node, rate in zip(cluster.nodes, ("400", "300", "200", "100")):
+            load = start("bench", "--node", node.client_endpoint, "--clients", "2", "--keys", "500", "--rate", rate,
+                         "--seconds", "3600", stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+            self.addCleanup(load.wait)
+            self.addCleanup(load.kill)
+        harness.wait_for(lambda: all(ask(node, 30, op="stats")["gets"] for node in cluster.nodes), "the keys to be written", 120)
+        web = self.enterContext(Web(*cluster.nodes))
+        browser = Browser("http://%s:%d/" % (web.host, web.port))
+        self.addCleanup(browser.close)
+
+        def wait_steps(count):
+            harness.wait_for(lambda: web.json("/api/history")["nodes"].get("node1", {}).get("hints", [None] * count)[-count] is not None,
+                             "the charts to fill", 120)
+        wait_steps(6)
+        cluster[1].kill()
+        wait_steps(11)
+        browser.look(until={"#health": "Degraded node2 is down. One more failure", "#plots strong": ""})
+        browser.do(["setViewportSize", {"width": 1280, "height": 916}], ["screenshot", {"path": os.path.join(PICTURES, "page.png")}])
+
+
+class Operating(ClusterCase):
+    shape = None
+
+    def unlock(self, node, view):
+        web = self.enterContext(Web(node, more=("--operate", "--token", token_file(self))))
+        browser = Browser("http://%s:%d/" % (web.host, web.port))
+        self.addCleanup(browser.close)
+        browser.look(until={"#health": "Healthy"})
+        browser.do("#%s-tab" % view, ("fill", "#token", "wrong"), "#token-form button",
+                   then={"#access-note": "That is not"})
+        browser.do(("fill", "#token", TOKEN), "#token-form button", then={"#lock": "Lock"})
+        return browser.do
+
+    def test_keys(self):
+        node = self.new_cluster(1).start()[0]
+        self.client = self.client_of(node)
+        for number in range(60):
+            self.put(b"cart/%d" % number, b"<b>milk</b>")
+        for item in (b"eggs", b"tea"):
+            self.put(b"cart", b'{"id":12345678901234567891,"items":["milk","%s"]}' % item, ttl=9000)
+        self.put(b"cart", b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR", field=b"icon")
+        self.ok("add", key=b"cart", field=b"views", amount=2 ** 53)
+        do = self.unlock(node, "keys")
+        closed = ("waitForSelector", "#editor", {"state": "hidden"})
+
+        def fields():
+            return {one["name"]: one.get("count", one["values"])
+                    for one in self.ok("get", key=b"cart", fields=True)["fields"]}
+        do(("fill", "#prefix", "cart/"), "#prefix-form .primary", then={"#keys-note": "Page 1: 50"})
+        do("#keys-next", then={"#keys-note": "Page 2: 10 keys"})
+        do("#keys-back", "#key-list a", then={"#entry pre": "<b>milk</b>"})
+        seen = do(("fill", "#prefix", "cart"), "#keys-open", picture="siblings", texts=["mark"],
+                  then={".count": "9,007,199,254,740,992", "#entry .badge.busy": "expires in 2 h",
+                        "#entry pre": '{\n  "id": 12345678901234567891,'})
+        self.assertCountEqual([line.strip() for line in seen["mark"]], ['"eggs"', '"tea"'])
+        before = fields()
+        ends = self.ok("get", key=b"cart", times=True)["ends"]
+        do("#entry .primary", "#edit-siblings figure:last-child button", picture="merge")
+        do(("selectOption", "#edit-form", "json"), ("fill", "#edit-value", "["), "#edit-save",
+           then={"#edit-note.bad": ""})
+        do(("fill", "#edit-value", '["all"]'), "#edit-save", closed, then={"#entry .badge": "expires"})
+        do("article:has-text('icon') >> text=Edit", "#edit-save", closed)
+        self.assertEqual((self.get(b"cart")["values"], fields()), ([b'["all"]'], before))
+        self.assertEqual(self.ok("get", key=b"cart", times=True)["ends"], ends)
+        do("#entry-actions >> text=Expire", ("fill", "#expire-ttl", "80h"), "#expire-save", picture="expiring",
+           then={"#entry-note": "2 fields. The key expires in 3 days", "#entry time": "written "})
+        do("#entry-actions >> text=Persist", ("waitForSelector", "#entry .badge.busy", {"state": "detached"}),
+           then={"#entry-note": "2 fields"})
+        self.assertNotIn("ends", self.ok("ttl", key=b"cart"))
+        do("article >> text=Add", ("fill", "#edit-amount", "-2"), "#edit-save", closed,
+           "article:has-text('icon') >> text=Delete", then={"#entry-note": "1 field"})
+        self.assertEqual(fields(), {b"views": 2 ** 53 - 2})
+        do("text=Delete key", then={"#entry-note": "This key has no value"})
+        do("#keys-new", ("fill", "#edit-key", "cart/1"), ("fill", "#edit-value", "new"),
+           "#edit-save", then={"#edit-note": "the key already has a value"})
+        do(("fill", "#edit-key", r"\xff?"), "#edit-save", closed)
+        self.assertEqual(self.get(b"\xff?")["values"], [b"new"])
+        self.put(b"a/b #1 50% \xc3\xbc", b"linked")
+        do(("fill", "#prefix", "a/"), "#prefix-form .primary", "#key-list a:has-text('50%')", then={"#entry pre": "linked"})
+        do(("reload",), ("fill", "#token", TOKEN), "#token-form button",
+           then={"#entry-title": "a/b #1 50% \u00fc", "#entry pre": "linked"})
+
+    def test_members(self):
+        cluster = self.new_cluster(2, n=1, r=1, w=1)
+        old, new = cluster.nodes
+        new.settings["cluster/join"] = "manual"
+        new.launch()
+        old.start()
+        list(cluster.bulk(old, ({"op": "put", "key": b"%d" % key, "value": b"v" * 9000}
+                                for key in range(99))))
+        do = self.unlock(old, "members")
+        ask(new, 30, op="background", work="transfers", state="pause")
+        do(("fill", "#join-name", "node2"), "#plan-send", then={"dd": "8"}, picture="plan-join")
+        do(("fill", "#join-endpoint", new.client_endpoint), "#order-send",
+           then={"#progress-left": "transfers are paused on node2"})
+        ask(new, 30, op="background", work="transfers", state="run")
+        cluster.wait_ready()
+        do(("selectOption", "#change", "leave"), ("selectOption", "#member", "node2"), "#plan-send",
+           then={"#order-send": "Retire node2"})
+        cluster.kill([new])
+        cluster.wait_down(new)
+        do(("selectOption", "#change", "remove"), "#plan-send", "#order-send", picture="plan-loss",
+           then={"#plan-cautions": "without node2 the data", "#order-note": "Nothing was changed"})
+        do(("fill", "#consent", "node2"), "#order-send",
+           then={"#order-note": "node2 is removed", "#health": "Healthy"})
+
+
+if __name__ == "__main__":
+    harness.main()
