@@ -4,6 +4,7 @@ nodes that misbehave as they are told; each goes straight to a key's home when a
 Environment: CARTWHEEL_BUILD is the folder that holds `tests/client/caller`; CARTWHEEL_SOURCE that of the sources.
 """
 import hashlib
+import contextlib
 import json
 import os
 import re
@@ -15,6 +16,7 @@ import unittest
 import zmq
 from cartwheel.ring import Ring
 from zmq.auth import create_certificates, load_certificate
+from zmq.utils.monitor import recv_monitor_message
 
 import callers
 import harness
@@ -31,7 +33,8 @@ the store keeps 2 carts
 whoever looks next unites them: apples, bread, eggs
 """
 SECONDS = 20
-TRIES = 3
+PLAYS = 3
+CASE_MS = 3000
 KEYS = 40
 ROUNDS = 10
 MANY = 1000
@@ -275,40 +278,86 @@ class FirstMoment(Clients):
                 self.expect(caller.receive(), {"do": "put"}, language)
 
 
+class Handshakes:
+    """Measures how long the connections to fake nodes take. They are made when a try begins."""
+
+    def __init__(self, nodes):
+        events = zmq.EVENT_ACCEPTED | zmq.EVENT_HANDSHAKE_SUCCEEDED
+        self.sockets = [node.socket for node in nodes if node.socket is not None]
+        self.begun = {socket.get_monitor_socket(events): [] for socket in self.sockets}
+        self.looked = time.monotonic()
+        self.longest = 0
+
+    def look(self):
+        """A connection that is new has begun after the last look. So a stall of the test counts too."""
+        before, self.looked = self.looked, time.monotonic()
+        for monitor, begun in self.begun.items():
+            while monitor.poll(0):
+                if recv_monitor_message(monitor)["event"] == zmq.EVENT_ACCEPTED:
+                    begun.append(before)
+                else:
+                    self.longest = max(self.longest, time.monotonic() - begun.pop(0))
+
+    def close(self):
+        """Returns the seconds of the slowest connection, finished or not."""
+        self.look()
+        for socket, monitor in zip(self.sockets, self.begun):
+            socket.disable_monitor()
+            monitor.close()
+        return max([self.longest, *(self.looked - began for begun in self.begun.values() for began in begun)])
+
+
 class Faked(Clients):
     """Nodes that misbehave."""
 
-    def carry_out(self, case, ring=None):
-        chosen = CALLERS
-        nodes = {language: [FakeNode(script, ring) for script in case["nodes"]] for language in chosen}
-        order = {language: [] for language in chosen}
-        try:
-            for language, caller in chosen.items():
-                caller.connect([node.endpoint for node in nodes[language]], ring is not None, case.get("timeout", 3000))
-            for step in case["calls"]:
-                fields = {name: value.encode() if name in ("value", "floor", "context", "put_id", "if_unchanged") else value for name, value in step.items()
-                          if name not in ("expect", "within")}
-                for caller in chosen.values():
-                    caller.send(key=b"key", **fields)
-                for language, answer in self.serve(chosen, nodes, order).items():
-                    self.expect(answer, step, language)
-                    if step["do"] == "many" and "value" not in step:
-                        self.assertEqual(answer["values"], [b"key-%d" % number for number in range(step["count"])])
-            for language in chosen:
-                self.assertEqual(order[language], case.get("asked", order[language]), language)
-                writes = [request for node in nodes[language] for request in node.requests if request["op"] in ("put", "delete")]
-                if "again" in case:
-                    self.assertEqual([one.get("again", False) for one in writes], case["again"], language)
-                tries = {(one["key"], one["put_id"], one.get("context")) for one in writes}
-                if "over" in case:
-                    self.assertEqual({context for _, _, context in tries}, {case["over"].encode()}, language)
-                else:
-                    self.assertEqual(len(tries), len({one["key"] for one in writes}), language)
-        finally:
+    def play(self, case, ring):
+        """Runs the case, and judges nothing. Returns the answers to each call, the nodes, who was asked, and the slowest connection."""
+        nodes = {language: [FakeNode(script, ring) for script in case["nodes"]] for language in CALLERS}
+        order = {language: [] for language in CALLERS}
+        answers = []
+        with contextlib.ExitStack() as stack:
             for node in sum(nodes.values(), []):
-                node.close()
+                stack.callback(node.close)
+            handshakes = Handshakes(sum(nodes.values(), []))
+            try:
+                for language, caller in CALLERS.items():
+                    caller.connect([node.endpoint for node in nodes[language]], ring is not None, case.get("timeout", CASE_MS))
+                for step in case["calls"]:
+                    fields = {name: value.encode() if name in ("value", "floor", "context", "put_id", "if_unchanged") else value
+                              for name, value in step.items() if name not in ("expect", "within")}
+                    handshakes.look()
+                    for caller in CALLERS.values():
+                        caller.send(key=b"key", **fields)
+                    answers.append(self.serve(CALLERS, nodes, order, handshakes.look))
+            finally:
+                slowest = handshakes.close()
+        return answers, nodes, order, slowest
 
-    def serve(self, chosen, nodes, order):
+    def carry_out(self, case, ring=None):
+        """If a connection takes most of a try, the client rightly asks the next node. Only then is the case played again, and
+        before anything is asserted. A try has a quarter of the time-out or more."""
+        for _ in range(PLAYS):
+            answers, nodes, order, slowest = self.play(case, ring)
+            if slowest < case.get("timeout", CASE_MS) / 1000 / 8:
+                break
+            print("a connection took %d ms" % (1000 * slowest), flush=True)
+        for step, found in zip(case["calls"], answers):
+            for language, answer in found.items():
+                self.expect(answer, step, language)
+                if step["do"] == "many" and "value" not in step:
+                    self.assertEqual(answer["values"], [b"key-%d" % number for number in range(step["count"])])
+        for language in CALLERS:
+            self.assertEqual(order[language], case.get("asked", order[language]), language)
+            writes = [request for node in nodes[language] for request in node.requests if request["op"] in ("put", "delete")]
+            if "again" in case:
+                self.assertEqual([one.get("again", False) for one in writes], case["again"], language)
+            tries = {(one["key"], one["put_id"], one.get("context")) for one in writes}
+            if "over" in case:
+                self.assertEqual({context for _, _, context in tries}, {case["over"].encode()}, language)
+            else:
+                self.assertEqual(len(tries), len({one["key"] for one in writes}), language)
+
+    def serve(self, chosen, nodes, order, meanwhile=lambda: None):
         """Has the nodes answer until each client has ended its call. Notes who was asked."""
         poller, answers = zmq.Poller(), {}
         sockets = {node.socket: (language, number) for language in chosen for number, node in enumerate(nodes[language])
@@ -319,7 +368,8 @@ class Faked(Clients):
         limit = time.monotonic() + SECONDS
         while len(answers) < len(chosen):
             self.assertLess(time.monotonic(), limit, "only these answered: %s" % answers)
-            for source, _ in poller.poll(1000):
+            meanwhile()
+            for source, _ in poller.poll(10):
                 if source in sockets:
                     language, number = sockets[source]
                     if nodes[language][number].serve():
@@ -328,20 +378,11 @@ class Faked(Clients):
                     answers[streams[source]] = chosen[streams[source]].receive()
         return answers
 
-    def patiently(self, *arguments):
-        """On a machine under load a connection may take longer than a client waits for it, and the next node is asked."""
-        for _ in range(TRIES - 1):
-            try:
-                return self.carry_out(*arguments)
-            except AssertionError as error:
-                print("once more: %s" % error, flush=True)
-        return self.carry_out(*arguments)
-
     def test_on_nodes_that_misbehave(self):
         for case in CASES["nodes"]:
             with self.subTest(case["name"]):
                 for change in case.get("rings", [None]):
-                    self.patiently(case, None if change is None else {**case["ring"], **change})
+                    self.carry_out(case, None if change is None else {**case["ring"], **change})
 
     def check_prior_read(self, language, call, given, row):
         read = {"status": row["status"], **({row["says"]: True} if "says" in row else {}),
@@ -377,7 +418,7 @@ class Faked(Clients):
 
     def test_counters(self):
         """At least: on a busy machine more is tried again."""
-        self.patiently({"nodes": [["unavailable", "ok"], ["ok"]], "calls": [{"do": "get"}, {"do": "set", "value": "milk"}]})
+        self.carry_out({"nodes": [["unavailable", "ok"], ["ok"]], "calls": [{"do": "get"}, {"do": "set", "value": "milk"}]})
         for language, caller in CALLERS.items():
             counted = caller.call("traffic")
             self.assertEqual(counted["requests"], 3, language)
