@@ -93,6 +93,7 @@ include %D%/messages/Makefile.inc
 include %D%/releases/Makefile.inc
 include %D%/runner/Makefile.inc
 include %D%/sim/Makefile.inc
+include %D%/simulator/Makefile.inc
 include %D%/store/Makefile.inc
 include %D%/tidy/Makefile.inc
 include %D%/tools/Makefile.inc

@@ -7,6 +7,7 @@ EXTRA_DIST += \
 	%D%/lib/certificates.py \
 	%D%/lib/clock_shift.py \
 	%D%/lib/cluster.py \
+	%D%/lib/command_case.py \
 	%D%/lib/commands.py \
 	%D%/lib/data_folders.py \
 	%D%/lib/direct_caller.py \

@@ -4,9 +4,6 @@ test_programs += %D%/sim
 %C%_sim_SOURCES = %D%/main.c
 %C%_sim_CPPFLAGS = $(AM_CPPFLAGS) -DKNOWN_FAILURES='"$(abs_srcdir)/tests/known-failures"'
 %C%_sim_LDADD = libsimulator.a $(node_libraries)
-unit_tests += %D%/unit
-%C%_unit_SOURCES = %D%/test_bottleneck.c %D%/test_stories.c
-%C%_unit_LDADD = libsimulator.a $(LDADD)
 EXTRA_DIST += %D%/broken \
 	%D%/README.md \
 	%D%/broken.sh \

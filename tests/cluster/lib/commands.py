@@ -8,6 +8,9 @@ import harness
 PROGRAM = os.path.join(os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(harness.program()), "cartwheel")
 RUN_SECONDS = 180
 DONE, ABSENT, USAGE, REFUSED, LATE = range(5)
+COMMANDS = "get put add delete keys watch user secret inspect status ring plan join leave remove pause resume rate monitor " \
+           "timeline top hotkeys bench export import backup compact scrub web http keygen simulate tour ping shell " \
+           "write expire persist ttl replicas redis".split()
 
 
 def environment(**more):

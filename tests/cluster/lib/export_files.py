@@ -31,3 +31,12 @@ def record(key, *versions):
     return {"key": key, "values": values, "context": [[[i + 1, 1] for i in range(len(versions))], []],
             "versions": [[[i + 1, 1], b"", 5, SHARE * isinstance(value, int), i, *([0, field] if field else [])]
                          for i, (field, value) in enumerate(versions)]}
+
+
+def read_export(path):
+    """As docs/protocol.md says that it can be read: {key: sorted values}."""
+    with open(path, "rb") as file:
+        items = msgpack.Unpacker(file)
+        records = [msgpack.unpackb(record) for record, checksum in zip(items, items)]
+    assert records[0]["version"] == 1 and records[-1] == {"keys": len(records) - 2}, (records[0], records[-1])
+    return {record["key"]: sorted(record["values"]) for record in records[1:-1]}

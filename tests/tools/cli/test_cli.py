@@ -19,12 +19,8 @@ import msgpack
 import zmq
 
 import harness
-from commands import ABSENT, DONE, LATE, PROGRAM, REFUSED, RUN_SECONDS, USAGE, Ran, environment, start
+from commands import ABSENT, COMMANDS, DONE, LATE, PROGRAM, REFUSED, RUN_SECONDS, USAGE, Ran, environment, start
 from harness import free_endpoints, wait_for
-
-COMMANDS = "get put add delete keys watch user secret inspect status ring plan join leave remove pause resume rate monitor " \
-           "timeline top hotkeys bench export import backup compact scrub web http keygen simulate tour ping shell " \
-           "write expire persist ttl replicas redis".split()
 
 
 class Commands(harness.Case):

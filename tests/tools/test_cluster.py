@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_script.py - tools/cluster starts, stops and kills the nodes of a folder, and config/three and config/five are such folders.
+"""test_cluster.py - tools/cluster starts, stops and kills the nodes of a folder, and config/three and config/five are such folders.
 
 The sample files run as they are but for their address, which is one that only this process uses.
 Environment: CARTWHEEL names the node's program, `cartwheel` stands beside it; CARTWHEEL_SOURCE the sources.
@@ -320,5 +320,5 @@ class Script(harness.Case):
 
 if __name__ == "__main__":
     if not os.access(os.path.join(os.path.dirname(harness.program()), "cartwheel"), os.X_OK):
-        sys.exit("test_script.py: there is no cartwheel beside " + harness.program())
+        sys.exit("test_cluster.py: there is no cartwheel beside " + harness.program())
     harness.main()

@@ -1,0 +1,7 @@
+##  Makefile.inc - the unit tests of simulator/
+
+unit_tests += %D%/unit
+%C%_unit_SOURCES = \
+	%D%/test_bottleneck.c \
+	%D%/test_stories.c
+%C%_unit_LDADD = libsimulator.a $(LDADD)
