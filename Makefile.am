@@ -66,7 +66,7 @@ else
 	@echo 'make coverage needs a build that was configured with --enable-coverage' >&2; exit 1
 endif
 
-check-all: check
+check-all: check check-scripts
 	$(MAKE) $(AM_MAKEFLAGS) sim
 	$(MAKE) $(AM_MAKEFLAGS) broken broken-import
 	$(MAKE) $(AM_MAKEFLAGS) check-cluster

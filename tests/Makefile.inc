@@ -59,9 +59,13 @@ $(unit_objects): override CFLAGS += -O0
 test: need-criterion
 	@$(environment) MAKE='$(MAKE)' $(SHELL_FOR_TESTS) $(srcdir)/%D%/one $(OF)
 
+# The tests in Python and JavaScript that need no node.
+check-scripts:
+	@$(environment) $(SHELL_FOR_TESTS) $(srcdir)/%D%/one $$($(list_tests) plain)
+
 # The checks of what has changed: since the commit SINCE, or in FILES.
 quick:
-	@MAKE='$(MAKE)' CLANG_FORMAT='$(CLANG_FORMAT)' FILES='$(FILES)' SINCE='$(SINCE)' \
+	@$(environment) MAKE='$(MAKE)' CLANG_FORMAT='$(CLANG_FORMAT)' FILES='$(FILES)' SINCE='$(SINCE)' \
 	    $(SHELL_FOR_TESTS) $(srcdir)/%D%/quick
 
 need-criterion:
@@ -71,7 +75,7 @@ if !HAVE_CRITERION
 	@exit 1
 endif
 check-am: need-criterion
-.PHONY: need-criterion quick test test-programs
+.PHONY: check-scripts need-criterion quick test test-programs
 
 include %D%/actors/antientropy/Makefile.inc
 include %D%/actors/coordinator/Makefile.inc

@@ -25,6 +25,7 @@ EXTRA_DIST += \
 	%D%/lib/machine.py \
 	%D%/lib/name_server.py \
 	%D%/lib/network.py \
+	%D%/lib/node_packages.py \
 	%D%/lib/outcomes.py \
 	%D%/lib/pages.py \
 	%D%/lib/powercut.py \

@@ -29,11 +29,17 @@ function skip(text) {
 /^\[SKIP\] / { skip(substr($0, 8)) }
 
 # tests/cluster/lib/outcomes.py and the torture. Their skipped tests have lines of their own.
-/^([a-z0-9_]+: )?[0-9]+ passed, [0-9]+ failed(, [0-9]+ skipped)?$/ {
+/^([a-z0-9_\/]+: )?[0-9]+ passed, [0-9]+ failed(, [0-9]+ skipped)?$/ {
     sub(/^.*: /, "")
     passed += $1
     failed += $3
 }
+
+# unittest with --verbose, and node:test, for the tests that need no node.
+/ \.\.\. ok$/ { passed++ }
+/ \.\.\. skipped / || /^ *ok [0-9]+ - .* # (SKIP|TODO)/ { skip($0) }
+/^# pass [0-9]+$/ { passed += $3 }
+/^# fail [0-9]+$/ { failed += $3 }
 
 # The shell tests of automake, and the broken builds.
 /^PASS: [^ ]*\.sh$/ || /^caught / { passed++ }

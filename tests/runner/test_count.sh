@@ -19,6 +19,11 @@ s_expect 'a crash fails once' 1 \
     '[====] Synthesis: Tested: 3 | Passing: \033[0;32m1\033[0m | Failing: 2 | Crashing: 1' '1 2 0 0'
 s_expect 'shell tests and broken builds count' 1 \
     'PASS: a.sh\nFAIL: b.sh\nPASS: tests/core/unit\ncaught c by lag\nFAILED d: missed' '2 2 0 0'
+s_expect 'a summary may name a folder' 0 'tools/test_a: 2 passed, 0 failed' '2 0 0 0'
+s_expect 'unittest counts' 0 'test_a (A) ... ok\ntest_b (A) ... skipped no IPv6' \
+    '1 0 1 0\nSKIP: test_b (A) ... skipped no IPv6'
+s_expect 'node:test counts' 1 'ok 1 - a # SKIP no IPv6\n# pass 3\n# fail 2' \
+    '3 2 1 0\nSKIP: ok 1 - a # SKIP no IPv6'
 s_expect 'a skipped test has not passed' 0 \
     'Ran 2 tests in 1s\nOK (skipped=1)\nSKIP: a.B.c: no IPv6\ntest_a: 1 passed, 0 failed' \
     '1 0 1 0\nSKIP: a.B.c: no IPv6'

@@ -10,7 +10,6 @@ All do `expire` (`seconds`), `persist`, `ttl` and `write` (`changes`). C answers
 `sums` of its adds, and also does `overwrite`, which reads first. A `create` of a key that
 exists answers `changed`.
 """
-import fcntl
 import json
 import os
 import re
@@ -22,12 +21,11 @@ import tempfile
 import time
 
 import harness
+from node_packages import NODE_CLIENT, install
 from sources import SOURCE
 
 BUILD = os.environ.get("CARTWHEEL_BUILD", ".")
 PYTHON_CLIENT = os.path.join(SOURCE, "client", "python")
-NODE_CLIENT = os.path.join(SOURCE, "client", "node")
-INSTALL_SECONDS = 300
 CALL_MS = 8000
 ANSWER_SECONDS = 60
 
@@ -105,18 +103,6 @@ def has_node():
         return True
     print("SKIP: the Node client: there is no npm: tools/install node", flush=True)
     return False
-
-
-def install():
-    """Fetches the Node client's packages if they are missing or older than their list. Tests run
-    side by side, so only one of them may do this at a time."""
-    wanted, there = (os.path.join(NODE_CLIENT, name) for name in ("package-lock.json", "node_modules/.package-lock.json"))
-    with open(wanted, "rb") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        if not os.path.exists(there) or os.path.getmtime(there) < os.path.getmtime(wanted):
-            subprocess.run(["npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund"], check=True,
-                           cwd=NODE_CLIENT, stdin=subprocess.DEVNULL, timeout=INSTALL_SECONDS)
-            os.utime(there)
 
 
 class Protocol:

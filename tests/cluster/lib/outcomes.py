@@ -12,7 +12,9 @@ import unittest
 from sources import SOURCE
 
 KNOWN_FAILURES = os.path.join(SOURCE, "tests/known-failures")
-FILE = os.path.splitext(os.path.basename(sys.argv[0]))[0]
+# The path from tests/, since two folders may have files of one name.
+_PATH = os.path.relpath(os.path.realpath(sys.argv[0]), os.path.realpath(os.path.join(SOURCE, "tests")))
+FILE = os.path.splitext(os.path.basename(_PATH) if _PATH.startswith("..") else _PATH)[0]
 
 
 def known_failures(suite, path=KNOWN_FAILURES):
