@@ -2,11 +2,12 @@
 """test_checkers.py - `make test`, `make quick` and the linters fail when they should.
 
 Their scripts run in a small tree without git. Its `make` and its unit tests only print their
-arguments. ESLint needs npm and its registry.
+arguments. The tests of its clients are real. ESLint needs npm and its registry.
 """
 import os
 import shutil
 import subprocess
+import sys
 import tempfile
 
 import harness
@@ -15,6 +16,19 @@ from sources import SOURCE
 BAD_SHELL = "#!/bin/sh\ncd $1\n"
 BAD_JAVASCRIPT = "export const one = () => missing;\n"
 UNTYPED = "def one():\n    return 1\n"
+PYTHON_TEST = """import unittest
+from cartwheel.step import down
+class Step(unittest.TestCase):
+    def test_down(self):
+        self.assertEqual(down(2), 1)
+"""
+NODE_TEST = """import assert from "node:assert";
+import { test } from "node:test";
+import { down } from "../../../client/node/step.mjs";
+test("down", () => assert.equal(down(2), 1));
+"""
+WITH_NODES = "import harness, signal, sys\n"
+REDIS = "tools/gateways/redis"
 
 
 class Checkers(harness.Case):
@@ -23,9 +37,10 @@ class Checkers(harness.Case):
     def setUp(self):
         self.folder = self.enterContext(tempfile.TemporaryDirectory(prefix="cartwheel-"))
         shutil.copytree(os.path.join(SOURCE, "tests/lint"), os.path.join(self.folder, "tests/lint"))
-        for name in ("one", "quick", "watch"):
+        for name in ("list", "one", "quick", "watch"):
             shutil.copy(os.path.join(SOURCE, "tests", name), os.path.join(self.folder, "tests"))
-        self.write("tests/tidy/run", "")
+        for name in ("tests/tidy/run", "tests/runner/times", "tests/cluster/lib/node_packages.py", "tests/cluster/lib/harness.py"):
+            self.write(name, "")
         self.write("tests/store/test_store.c", "    Test (store_bdb, name)\nTest (store_memory, put)\n")
         self.unit(tested=2)
 
@@ -36,12 +51,12 @@ class Checkers(harness.Case):
             file.write(text)
         os.chmod(path, 0o755)
 
-    def unit(self, tested, status=0):
-        self.write("tests/store/unit", '#!/bin/sh\necho "$CRITERION_TEST_PATTERN Tested: %d"\nexit %d\n' % (tested, status))
+    def unit(self, tested, status=0, folder="store"):
+        self.write("tests/%s/unit" % folder, '#!/bin/sh\necho "$CRITERION_TEST_PATTERN Tested: %d"\nexit %d\n' % (tested, status))
 
     def said(self, status, *command, **more):
-        done = subprocess.run(["bash", *command], cwd=self.folder, env={**os.environ, "MAKE": "echo", **more}, text=True,
-                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=600)
+        done = subprocess.run(["bash", *command], cwd=self.folder, env={**os.environ, "MAKE": "echo", "PYTHON3": sys.executable, **more},
+                              text=True, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=600)
         self.assertEqual(done.returncode, status, done.stdout)
         return done.stdout
 
@@ -61,19 +76,76 @@ class Checkers(harness.Case):
         self.unit(tested=2, status=1)
         self.said(1, "tests/one", "store/store")
 
+    def test_a_script_without_tests_fails(self):
+        self.write("tests/client/python/test_step.py", "")
+        self.write("tests/client/node/test_step.mjs", "")
+        self.assertRegex(self.said(1, "tests/one", "client/node/step"), "no test ran")
+        self.assertRegex(self.said(1, "tests/one", "client/python/step"), "no test ran")
+
+    def quick(self, status, files, **more):
+        self.write("tests/lint/run", "")
+        for name in files.split():
+            if not os.path.exists(os.path.join(self.folder, name)):
+                self.write(name, "")
+        return self.said(status, "tests/quick", FILES=files, **{"QUICK_SECONDS": "9999", **more})
+
     def test_quick_chooses_by_the_change(self):
-        for name in ("store/store.c", "store/page.h", "tools/cli/print.c", "README.md"):
-            self.write(name, "")
         self.write("tests/store/test_cache.c", "")
         self.write("tests/store/test_verify.c", "page_size ();\n")
-        said = self.said(0, "tests/quick", FILES="store/store.c store/page.h", START_SECONDS="9999")
-        self.assertRegex(said, r"(?s)sim SEEDS=10.*OF=tests/store/test_store.c.*test_verify.c.*test_cache.c")
-        said = self.said(0, "tests/quick", FILES="store/page.h", START_SECONDS="0")
-        self.assertRegex(said, r"OF=tests/store/test_verify.c\n.*no time was left for: make test OF='store/cache.c store/store.c'")
-        self.assertIn("check-words", self.said(0, "tests/quick", FILES="tools/cli/print.c"))
-        self.assertNotIn("--silent", self.said(0, "tests/quick", FILES="README.md"))
-        self.assertIn("failed: ten seeds; tests/store/test_store.c", self.said(1, "tests/quick", FILES="store/store.c", MAKE="false"))
+        said = self.quick(0, "store/page.h store/store.c")
+        self.assertRegex(said, r"(?s)== tests/store/test_store.c.*test_verify.c.*test_cache.c.*sim SEEDS=10.*house rules.*linters")
+        said = self.quick(0, "store/page.h", QUICK_SECONDS="0")
+        self.assertRegex(said, r"(?s)== tests/store/test_verify.c\n.*left for: make test OF='tests/store/test_cache.c tests/store/test_store.c'")
+        self.assertNotIn("--silent", self.quick(0, "README.md"))
+        self.assertIn("failed: the build of tests/store/unit", self.quick(1, "store/store.c", MAKE="false"))
         self.assertIn("no file store/stor.c", self.said(1, "tests/quick", FILES="store/stor.c"))
+
+    def test_quick_fails_for_a_source_without_tests(self):
+        for name in (REDIS + "/on_strings.c", "client/python/cartwheel/ring.py", "client/node/link.js", "tools/setup",
+                     "tools/gateways/web/page/ring.js", "simulator/checkers/lags.h"):
+            self.assertIn(name + " has no tests", self.quick(1, "store/store.c " + name))
+
+    def test_quick_ends_at_a_failed_unit_test_of_the_folder(self):
+        self.write("tests/%s/test_commands.c" % REDIS, "")
+        self.write("tests/%s/test_replies.py" % REDIS, WITH_NODES)
+        self.unit(tested=1, folder=REDIS)
+        self.assertRegex(self.quick(0, REDIS + "/on_strings.c"), r"(?s)test_commands.c.*test_replies.py.*check-words")
+        self.unit(tested=1, status=1, folder=REDIS)
+        said = self.quick(1, REDIS + "/on_strings.c")
+        self.assertIn("failed: tests/%s/test_commands.c" % REDIS, said)
+        self.assertNotRegex(said, "test_replies|check-words|house rules|linters")
+
+    def test_quick_finds_a_mistake_in_each_client(self):
+        self.write("tests/client/python/test_sums.py", PYTHON_TEST)
+        self.write("tests/client/node/test_sums.mjs", NODE_TEST)
+        self.write("client/python/cartwheel/__init__.py", "")
+        for name, text in (("client/python/cartwheel/step.py", "def down(n):\n    return n %s 1\n"),
+                           ("client/node/step.mjs", "export const down = (n) => n %s 1;\n")):
+            self.write(name, text % "-")
+            self.quick(0, name)
+            self.write(name, text % "+")
+            self.assertRegex(self.quick(1, name), r"failed: tests/client/\w+/test_sums")
+
+    def test_quick_gives_tests_with_nodes_the_time_that_is_left(self):
+        self.write("tests/runner/times", "  1 1 processes %s/test_short\n 99 1 processes %s/test_long\n" % (REDIS, REDIS))
+        self.write("tests/%s/test_short.py" % REDIS, WITH_NODES)
+        self.write("tests/%s/test_long.py" % REDIS, WITH_NODES + "signal.pause()\n")
+        for seconds in "0", "3":
+            said = self.quick(0, REDIS + "/job.c", QUICK_SECONDS=seconds)
+            self.assertRegex(said, r"(?s)== tests/%s/test_short.py.*left for: make test OF='tests/%s/test_long.py'" % (REDIS, REDIS))
+        self.write("tests/%s/test_long.py" % REDIS, WITH_NODES + "sys.exit('a wrong reply')\n")
+        self.assertRegex(self.quick(1, REDIS + "/job.c"), "a wrong reply\n.*failed: tests/%s/test_long.py" % REDIS)
+        self.write("tests/%s/test_long.py" % REDIS, WITH_NODES + "sys.exit('a wrong job')\n")
+        self.assertIn("a wrong job", self.quick(1, REDIS + "/job.c", QUICK_SECONDS="0"), "it names the module, so it is first")
+
+    def test_each_folder_of_the_real_sources_has_tests(self):
+        for top in ("actors", "client", "core", "messages", "simulator", "store", "tools"):
+            for folder, below, names in os.walk(os.path.join(SOURCE, top)):
+                below[:] = [name for name in below if name != "node_modules"]
+                for name in {os.path.splitext(name)[1]: name for name in names if name.endswith((".c", ".py", ".js"))}.values():
+                    path = os.path.relpath(os.path.join(folder, name), SOURCE)
+                    with self.subTest(path):
+                        self.assertIn(" tests/", self.said(0, os.path.join(SOURCE, "tests/list"), "of", path))
 
     def test_each_file_is_linted(self):
         self.said(0, "tests/lint/run", "tests/one")
