@@ -163,7 +163,7 @@ bench-large: all %D%/pump$(EXEEXT) %D%/slow_disk$(EXEEXT) %D%/clock_shift.so
 		$(PYTHON3) -B $(srcdir)/%D%/large.py
 .PHONY: bench-large
 
-# Small changes to large keys on one node, beside the last release.
+# Small changes to large keys on one node, beside release 0.5.0.
 bench-extents: all
 	$(environment) $(PYTHON3) $(srcdir)/%D%/extents.py
 .PHONY: bench-extents

@@ -132,18 +132,13 @@ class Faults(ClusterCase):
         self.assertEqual(attempt(client.create, "lock", "anna"), "unavailable")
         client.put("cart", "milk")
 
-    def test_a_member_of_the_last_release_prevents_them(self):
+    def test_beside_members_of_the_last_release(self):
         if not releases.LAST:
             self.skipTest("there is no build of the last release")
-        cluster = self.new_cluster(2)
-        cluster[1].program = releases.LAST
-        new, old = map(self.connect, cluster.start().nodes)
-        for client, said in ((new, "unavailable: .*node2"), (old, "bad_request: (decided|if_unchanged)")):
-            self.assertRaisesRegex(CartwheelError, said, client.create, "lock", "anna")
-            self.assertRaisesRegex(CartwheelError, said, client.put, "lock", "anna", if_unchanged=bytes(16))
-        cluster[1].program = None
-        cluster[1].restart()
-        self.assertTrue(self.serving(cluster[0]).create("lock", "anna"))
+        cluster = self.new_cluster(3, durability="none")
+        cluster[1].program = cluster[2].program = releases.LAST
+        with self.appending(cluster.start().nodes):
+            cluster[2].kill()  # Each majority now has both versions.
 
     def test_full_disks(self):
         if NO_DISKS:

@@ -28,8 +28,6 @@ def version(program):
 
 @unittest.skipUnless(OLD, "the last release is not built: make last-release")
 class LastRelease(ClusterCase):
-    upgraded = False  # All members are known to run this version, so the end of a key would close the way back.
-
     def begin(self, *programs, **options):
         self.assertNotEqual(version(OLD), version(NEW))
         self.nodes = self.new_cluster(len(programs), settings={"request/timeout": 20000}, **options)
@@ -40,7 +38,7 @@ class LastRelease(ClusterCase):
 
     def fill(self, node, note):
         self.made.client = self.client_of(node)
-        self.made.fill(note, ends=not self.upgraded)
+        self.made.fill(note)
 
     def expect(self, nodes=None):
         """The replicas have equal bytes, and each node runs its program and serves all that was written."""
@@ -54,8 +52,7 @@ class LastRelease(ClusterCase):
 
     def command(self, program, node, *arguments, status=DONE):
         """Runs the `cartwheel` that belongs to this cartwheeld."""
-        folder = releases.BUILD if program == NEW else os.path.dirname(program)
-        done = subprocess.run([os.path.join(folder, "cartwheel"), "--node", node.client_endpoint, "--timeout", "20000", *arguments],
+        done = subprocess.run([releases.command_of(program), "--node", node.client_endpoint, "--timeout", "20000", *arguments],
                               stdin=subprocess.DEVNULL, capture_output=True, text=True, env=environment(), timeout=SECONDS)
         self.assertEqual(done.returncode, status, done)
         return done.stdout
@@ -99,7 +96,6 @@ class LastRelease(ClusterCase):
                 self.assertGreater(cluster.hints(), 0)
             load.phase("%s to %s" % (node.name, version(program)))
             releases.restart(self, cluster, node, program, load, write_hints)
-            self.upgraded = all(one.program == NEW for one in cluster.nodes)
             self.fill(node, "mixed%d" % step)
             self.expect([node, other])
         releases.expect_unharmed(self, cluster, load)

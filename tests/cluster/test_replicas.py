@@ -1,8 +1,5 @@
 #!/usr/bin/python3
-"""test_replicas.py - `cartwheel replicas` raises and lowers n while clients go on, and through failures.
-
-One test needs a cartwheeld of 0.4.0: `make release-0.4.0` builds it, or CARTWHEEL_040 names it.
-"""
+"""test_replicas.py - `cartwheel replicas` raises and lowers n while clients go on, and through failures."""
 import glob
 import json
 import os
@@ -11,7 +8,6 @@ import threading
 
 import cartwheel
 import harness
-import releases
 import samples
 import test_formats
 from cluster import ClusterCase, ask, seeds_all
@@ -242,15 +238,6 @@ class Replicas(ClusterCase):
         wait_for(ended, "the node to end", SECONDS, pause=0.2)
         self.assertIn("knows of no other copy", owner.errors())
         self.assertEqual(asides(owner), [])
-
-    def test_a_running_member_of_040(self):
-        cluster = self.new_cluster(2, n=1, r=1, w=1)
-        cluster[1].program = releases.OF_040
-        if not cluster[1].program:
-            self.skipTest("release 0.4.0 is not built: make release-0.4.0")
-        for node in cluster.start().nodes:
-            self.assertIn("release 0.5.0 on all members, and node2 ", self.run_on(node, "replicas", "2", status=REFUSED))
-            self.assertIn("n = 1, r = 1, w = 1", self.run_on(node, "replicas"))
 
     def test_folders_of_former_versions(self):
         for folder in sorted(glob.glob(os.path.join(SOURCE, "tests/formats/0.[34].0"))):

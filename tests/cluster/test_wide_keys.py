@@ -112,25 +112,20 @@ class WideKeys(ClusterCase):
         new, old = cluster.nodes
         old.program = releases.LAST
         cluster.start()
-        self.client = self.client_of(new)
-        self.assertIn("over 4096 changes", self.client.op("write", key=b"k", changes=puts(range(4097)))["message"])
-        for first in range(0, ITEMS, 2500):  # If the new node is slow, the old one mints, and refuses.
-            wait_for(lambda: self.client.op("write", key=b"k", changes=puts(range(first, first + 2500)))["status"] == "ok", "a write", 60)
-        for program in releases.LAST, harness.program():
-            cluster.stop()
-            new.program = old.program = program
-            cluster.start()
-            shown = subprocess.run([os.path.join(os.path.dirname(releases.LAST), "cartwheel"), "--node", new.client_endpoint,
-                                    "--timeout", "20000", "get", "k", "--fields"], env=environment(), check=True, capture_output=True)
+        for node, first in (new, 0), (old, ITEMS // 2):
+            self.client = self.client_of(node)
+            self.ok("write", key=b"k", changes=puts(range(first, first + ITEMS // 2)))
+        for _ in range(2):  # In the second turn, each version has the extents of the other.
+            self.wait_for_small_writes(new)
+            self.wait_for_small_writes(old)
+            shown = subprocess.run([releases.command_of(releases.LAST), "--node", new.client_endpoint, "--timeout", "20000",
+                                    "get", "k", "--fields"], env=environment(), check=True, capture_output=True)
             self.assertEqual(shown.stdout.count(b"page:"), ITEMS)
-        self.client = self.client_of(new)
-        self.wait_for_small_writes(new)
-        cluster.stop()
-        new.program = releases.LAST
-        new.launch()
-        new.wait_end()
-        self.assertIn("the format of a newer release", new.errors())
-        subprocess.run([harness.program(), "--verify", new.data], check=True, capture_output=True)
+            cluster.stop()
+            for node in cluster.nodes:
+                subprocess.run([harness.program(), "--verify", node.data], check=True, capture_output=True)
+            new.program, old.program = old.program, new.program
+            cluster.start()
 
 
 if __name__ == "__main__":

@@ -75,8 +75,6 @@ class Backup:
 
     def judge(self, rng):
         """Call it when all replicas are equal."""
-        if all(node.program != self.rig.cartwheeld for node in self.rig.members):
-            return  # No member has been upgraded.
         now = time.time()
         self.rig.need(lambda: self.follower.complete() >= now, "backup-lags", self.follower.log.read_text)
         self.follower.kill()

@@ -14,7 +14,7 @@ import dataclasses
 import itertools
 import math
 
-from history import BREAK, DONE, FAST_CLOCK, FIRST_PAGE, LIMIT, OLD_RELEASE, READ, REFUSED, REMOVE, WRITE
+from history import BREAK, DONE, FAST_CLOCK, FIRST_PAGE, LIMIT, READ, REFUSED, REMOVE, WRITE
 
 # No client and no node waits less for an answer before it sends a write again.
 RESEND_SECONDS = 0.02
@@ -48,12 +48,6 @@ def _why_undone(write, marks):
     return _damage(write, marks)
 
 
-def _may_return(write, marks):
-    """A resend gets a witness only if its client and all members know them."""
-    return _why_undone(write, marks) == AFTER_RESEND and \
-        any(mark.meets(write) for mark in _marked(marks, OLD_RELEASE))
-
-
 def _why_lost(write, operations, marks):
     """A node whose clock is fast takes a key for expired, and its next write begins a new one."""
     later = [one for one in operations if one.verb == WRITE and one.outcome != REFUSED
@@ -62,12 +56,6 @@ def _why_lost(write, operations, marks):
             any(mark.meets(one) for mark in _marked(marks, FAST_CLOCK) for one in later):
         return "-by-fast-clock"
     return _damage(write, marks)
-
-
-def _may_be_lost(write, operations, marks):
-    """A node of 0.5.0 goes by its own clock."""
-    fast = [mark for mark in _marked(marks, FAST_CLOCK) if any(old.meets(mark) for old in _marked(marks, OLD_RELEASE))]
-    return _why_lost(write, operations, fast) != ""
 
 
 def judge_any(read, operations):
@@ -94,10 +82,10 @@ def judge_complete(read, since, operations, marks):
         sure = [one for one in removes
                 if one.outcome == DONE and write.ended <= one.began and one.ended <= since]
         written = "%s acknowledged at %.2f s" % (write.way, write.ended)
-        if write.item not in read.seen and not removes and not _may_be_lost(write, operations, marks):
+        if write.item not in read.seen and not removes:
             yield Finding(LOST[read.kind] + _why_lost(write, operations, marks),
                           "%s lacks %s, which %s" % (read.key, write.item, written), read.key)
-        elif write.item in read.seen and sure and not _may_return(write, marks):
+        elif write.item in read.seen and sure:
             yield Finding(UNDONE[read.kind] + _why_undone(write, marks),
                           "%s has %s again, which %s, and %s removed at %.2f s" % (
                               read.key, write.item, written, sure[0].way, sure[0].ended), read.key)

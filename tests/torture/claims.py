@@ -125,11 +125,10 @@ class Claims:
         """The claim of another node while one fault lasts, if it is not taken back."""
         near = [node for node in self.rig.free() if node is not fault.node
                 and getattr(fault.node, "region", node.region) == node.region]
-        tested = [node for node in near if node.program == self.rig.cartwheeld]
-        if not tested:
-            self.rig.history.tell("only nodes of the last release could be asked")
+        if not near:
+            self.rig.history.tell("no other node of that region could be asked")
             return
-        witness = rng.choice(tested)
+        witness = rng.choice(near)
         if not self.rig.until(lambda: not self.said(witness), NOTICE_SECONDS) and (said := self.said(witness)):
             self.take(witness, said, rng, fault)
         else:

@@ -412,7 +412,6 @@ class NewRegion(Replicas):
 class Upgrade(Stop):
     """One node of the last release, and one gateway, are replaced by the programs under test."""
     name = "upgrade"
-    HEARD_SECONDS = 5  # until all nodes have heard the capabilities of the last one
 
     def take(self):
         return super().take([node for node in self.rig.members if node.program != self.rig.cartwheeld])
@@ -428,6 +427,4 @@ class Upgrade(Stop):
         return "%s; it and %s start with the new programs" % (text, gateway.name)
 
     def end(self):
-        if all(node.program == self.rig.cartwheeld for node in self.rig.members):
-            self.rig.mixed.ended = self.rig.history.now() + self.HEARD_SECONDS
         self.release()

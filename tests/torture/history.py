@@ -19,7 +19,6 @@ DONE, REFUSED, UNKNOWN = "done", "refused", "unknown"
 BREAK = "connections break"
 FAST_CLOCK = "a clock is ahead by more than the keys live"
 FIRST_PAGE = "the first page of a file is damaged"
-OLD_RELEASE = "a node or gateway runs 0.5.0"
 
 LIMIT = 12  # items that the users admit to a key of the kind `limit`
 BASE = 4

@@ -76,7 +76,6 @@ def draw(seed, seconds):
             chosen = [next(grave), *dict.fromkeys((*chosen, next(decks[kind])))]
         episodes.append(Episode(kind, chosen, rng.random()))
         seconds -= USUAL_SECONDS[kind]
-    first = FIRST_SWAP + SWAP_PERIOD * story.upgrade  # the last release admits wrong folders
-    for turn, place in enumerate(range(first, len(episodes), SWAP_PERIOD), seed):
+    for turn, place in enumerate(range(FIRST_SWAP, len(episodes), SWAP_PERIOD), seed):
         episodes.insert(place, Episode("swap", [wrong_folders.ALL[turn % len(wrong_folders.ALL)]], turn))
     return episodes

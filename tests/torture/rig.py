@@ -21,7 +21,6 @@ from checker import Finding
 from clients import CALL_MS, node_options
 from cluster import Cluster
 from commands import environment
-from history import OLD_RELEASE
 from real_redis import listens
 
 PARTITIONS = 16
@@ -94,7 +93,6 @@ class Rig:
         self.nodes = self.cluster.nodes
         self.first, self.members = self.nodes[:-1], self.nodes[:-1]
         self.replicas = {story.regions[0]: 3}
-        self.mixed = history.mark(OLD_RELEASE) if story.upgrade else None
         first = old if story.upgrade else self.cartwheeld
         for node, region in zip(self.nodes, (*story.regions, story.regions[0])):
             self.equip(stack, node, region, first if node in self.first else self.cartwheeld)

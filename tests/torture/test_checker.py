@@ -6,7 +6,7 @@ import checker
 import faults
 import plan
 import wrong_folders
-from history import BASE, BREAK, DONE, FAST_CLOCK, FIRST_PAGE, LIMIT, MAX_ADDS, OLD_RELEASE, READ, REFUSED, REMOVE, UNKNOWN, WRITE, Mark, Operation, adds_in
+from history import BASE, BREAK, DONE, FAST_CLOCK, FIRST_PAGE, LIMIT, MAX_ADDS, READ, REFUSED, REMOVE, UNKNOWN, WRITE, Mark, Operation, adds_in
 
 SINCE = 100
 
@@ -100,9 +100,6 @@ class Deletes(unittest.TestCase):
         self.assertEqual(found(0.5), ["undone-logout-after-resend"])
         self.assertEqual(found(0.01, Mark(BREAK, 1.005, 1.1)), ["undone-logout-after-resend"])
         self.assertEqual(found(0.01, Mark(BREAK, 1.5, 3), Mark(FAST_CLOCK, 0, 3)), ["undone-logout"])
-        self.assertEqual(found(0.5, Mark(OLD_RELEASE, 0, 1.2)), [])
-        self.assertEqual(found(0.5, Mark(OLD_RELEASE, 0, 0.9)), ["undone-logout-after-resend"])
-        self.assertEqual(found(0.01, Mark(OLD_RELEASE, 0, 3)), ["undone-logout"])
 
     def test_a_known_name_hides_no_other(self):
         self.assertEqual(names("cart", write("a", 1, took=0.5), write("b", 1), write("c", 1), remove("a", 2),
@@ -130,11 +127,6 @@ class Counts(unittest.TestCase):
         self.assertEqual(found(Mark(FAST_CLOCK, 4, 6)), ["lost-add-by-fast-clock"])
         self.assertEqual(found(Mark(FAST_CLOCK, 4, 6), expires=False), ["lost-add"])
         self.assertEqual(found(Mark(FAST_CLOCK, 6, 8)), ["lost-add"])
-
-    def test_a_fast_clock_is_excused_only_beside_the_last_release(self):
-        for until, found in (5, []), (3.5, ["lost-add-by-fast-clock"]):
-            marks = [Mark(FAST_CLOCK, 4, 6), Mark(OLD_RELEASE, 0, until)]
-            self.assertEqual(names("count", write("1", 3, expires=True), write("4", 5), read("4"), marks=marks), found)
 
     def test_damage_explains_only_earlier_writes(self):
         self.assertEqual(names("count", write("1", 1), write("4", 5), read(), marks=[Mark(FIRST_PAGE, 3, 3)]),

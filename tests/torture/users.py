@@ -18,7 +18,7 @@ import threading
 
 import clients
 from checker import Finding
-from history import BASE, DONE, LIMIT, MAX_ADDS, OLD_RELEASE, READ, REMOVE, RENEW, WRITE
+from history import BASE, DONE, LIMIT, MAX_ADDS, READ, REMOVE, RENEW, WRITE
 
 TTL_SECONDS = 3600  # longer than a round
 PAUSE_SECONDS = 0.2  # between two visits of a user, on average
@@ -152,9 +152,6 @@ class User:
 
     def decide(self, key):
         """The items of a decided read, or None. The answer has the tag."""
-        history = self.shop.history
-        if any(mark.what == OLD_RELEASE and mark.ended > history.now() for mark in history.marks):
-            return None
         read = self.do(READ, key, "", "get", decided=True)
         self.shop.stopping.wait(self.rng.uniform(0, THINK_SECONDS))
         return read.seen if read.outcome == DONE else None

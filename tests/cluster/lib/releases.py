@@ -7,14 +7,18 @@ from cluster import READY_SECONDS
 BUILD = os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(harness.program())
 
 
-def _built(variable, target):
-    """The cartwheeld that the variable names, or else that of `make TARGET`, or None. Its `cartwheel` is beside it."""
+def built(target):
+    """The cartwheeld of `make TARGET`, or None."""
     path = os.path.join(BUILD, target, "cartwheeld")
-    return os.environ.get(variable) or (path if os.path.exists(path) else None)
+    return path if os.path.exists(path) else None
 
 
-LAST = _built("CARTWHEEL_OLD", "last-release")
-OF_040 = _built("CARTWHEEL_040", "release-0.4.0")
+LAST = os.environ.get("CARTWHEEL_OLD") or built("last-release")
+
+
+def command_of(program):
+    """The `cartwheel` that belongs to this cartwheeld."""
+    return os.path.join(BUILD if program == harness.program() else os.path.dirname(program), "cartwheel")
 
 
 def restart(case, cluster, node, program, load, meanwhile=None):

@@ -122,9 +122,8 @@ class ExportClocks(ClusterCase):
     @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
     def test_a_wrong_node_of_the_last_release(self) -> None:
         right, _, fast = self.with_a_fast_last(3, releases.LAST)
-        self.check_newer_stays(right, fast, 0)
-        self.assertIn("the clock of node3 is ahead", self.run_on(fast, "export", "-", status=REFUSED).err)
-        self.assertIn("wrong clock", self.run_on(fast, "import", "--csv", stdin=b"key,value,ttl\nk,v,60", status=REFUSED).err)
+        self.check_newer_stays(right, fast, WRONG)
+        self.check_round_trips(right, fast, WRONG)
 
 
 if __name__ == "__main__":

@@ -6,14 +6,13 @@ Each key gets a random history. The file goes into an empty cluster, and into th
 import math
 import os
 import random
-import subprocess
 import time
 import unittest
 from typing import Any
 
 import harness
 import releases
-from commands import DONE, RUN_SECONDS, Ran
+from commands import DONE, Ran
 from harness import Node, wait_for
 from key_states import read_state
 
@@ -94,7 +93,7 @@ class RoundTrip(harness.Case):
             self.write(source, key)
         wanted = {key: self.read(source, key) for key in keys}
         uneven = [key for key in keys if read_state(self.ask(source, "get", key, whole=True)).is_uneven()]
-        if uneven:  # text and 0.5.0 have one end for a key's counts
+        if uneven:  # text has one end for a key's counts
             self.check_import(self.new_node(), (), self.run_on(source, "export", "-"), wanted)
         for key in uneven:
             self.ask(source, "expire", key, ttl=DAY)
@@ -116,19 +115,6 @@ class RoundTrip(harness.Case):
     @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
     def test_from_the_last_release(self) -> None:
         self.check("siblings", writer=releases.LAST)
-
-    @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
-    def test_the_last_release_exports_a_key_that_was_written_again(self) -> None:
-        self.policy = "siblings"
-        source, ttls = self.new_node(), {b"lasts": None, b"ends": DAY}
-        for key, ttl in ttls.items():
-            self.ask(source, "add", key, amount=500)
-            self.ask(source, "expire", key, ends=1)
-            self.ask(source, "add", key, ttl=ttl)
-        old = os.path.join(os.path.dirname(releases.LAST), "cartwheel")
-        file = subprocess.run([old, "--node", source.client_endpoint, "--timeout", "20000", "export", "-"], capture_output=True,
-                              check=True, timeout=RUN_SECONDS).stdout
-        self.check_import(self.new_node(), (), file, {key: self.read(source, key) for key in ttls})
 
 
 if __name__ == "__main__":

@@ -137,23 +137,16 @@ class Secret(harness.Case):
         self.assertEqual(json.loads(cluster.must("status", "--json"))["secret"], "offered")
 
     @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
-    def test_a_member_of_the_last_release_holds_the_change_up(self):
+    def test_a_member_of_the_last_release_takes_part(self):
         cluster = self.enterContext(Secure(2))
         cluster[1].program = releases.LAST
         cluster.up()
         cluster.give("open", new_secret())
-        cluster[0].stop()
-        cluster[0].launch()
-        wait_for(lambda: cluster.is_whole(0), "the restart", SECONDS, pause=0.3)
-        added = json.loads(cluster.must("user", "add", "app", "--json"))
-        self.assertEqual(added["pending"], ["node2"])
-        self.assertIn("stopped at node2", cluster.run("secret", "finish", "--force", timeout=5000).err)
-        cluster.must("put", "cart", "milk", "--w", "2", token=added["token"])
-        cluster[1].stop()
-        cluster[1].program = harness.program()
-        cluster.up()
+        tokens = [cluster.must("user", "add", "app%d" % node, node=node) for node in (0, 1)]
         cluster.must("secret", "finish", "--force")
-        self.assertEqual(cluster.must("get", "cart", node=1, token=added["token"]), "milk")
+        for node, token in zip((1, 0), tokens):
+            cluster.must("put", "cart", str(node), "--w", "2", node=node, token=token)
+            self.assertEqual(cluster.must("get", "cart", node=1 - node, token=token), str(node))
 
 
 if __name__ == "__main__":
