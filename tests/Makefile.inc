@@ -28,6 +28,8 @@ preloaded = $(AM_V_CCLD)$(CC) -std=c11 -D_GNU_SOURCE -O1 -g $(WARNINGS) -shared 
 
 TESTS = $(unit_tests) %D%/core/symbols.sh %D%/runner/test_count.sh %D%/sim/exemptions.sh
 TEST_EXTENSIONS = .sh
+# Cancels make's own rule, which would put a copy of broken.sh in the place of the folder broken/.
+%: %.sh
 LOG_COMPILER = $(SHELL_FOR_TESTS) $(srcdir)/%D%/watch
 SH_LOG_COMPILER = $(SHELL_FOR_TESTS)
 SHELL_FOR_TESTS = bash
