@@ -33,7 +33,7 @@
     R (dot, dot)                                                                           \
     F (BIN, put_id, 0, LIMIT_PUT_ID_BYTES) /* 16 bytes, or empty */                        \
     F (U64, hlc, 0, UINT64_MAX)            /* hybrid clock: ms since 1970 << 16 | count */ \
-    F (U8, flags, 0, UINT8_MAX)            /* SIBLING_ of core/key/object.h */                 \
+    F (U8, flags, 0, UINT8_MAX)            /* its kind: core/key/sibling.h */                 \
     F (BIN, value, 0, LIMIT_VALUE_BYTES)                                                   \
     TAIL_sibling (F, L, R)
 

@@ -167,11 +167,9 @@ static bool s_is_twin (const operation_t *operation, field_index_t *ours, const 
     if (!changes_made (sibling, operation->write.put_id) ||
         (!operation->write.several && !bytes_equal (sibling->field, operation->field)))
         return false;
-    if (operation->write.repeats.wanted && !(sibling->flags & SIBLING_END))
+    if (operation->write.repeats.wanted && !sibling_is (sibling, KIND_EXPIRY))
         return false; /* The twin is removed together with its witness. */
-    uint8_t flags = sibling->flags & SIBLING_END ? sibling->flags : 0;
-    const sibling_t *held = object_find_put (field_index_narrow (ours, sibling->field),
-                                             sibling->field, sibling->put_id, flags);
+    const sibling_t *held = object_find_twin (field_index_narrow (ours, sibling->field), sibling);
     int order = held != NULL ? context_compare_dots (sibling->dot, held->dot) : 0;
     bool there = order > 0 && object_at (kept, held->dot) != NULL;
     return order != 0 && (operation->write.own_id || there);

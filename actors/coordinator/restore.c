@@ -69,7 +69,7 @@ bool restore_take (coordinator_t *self, operation_t *operation, const request_t 
         operation->write.hlc = object_hlc (&whole);
         if (object_ends (&whole) < UINT64_MAX || object_typed (&whole))
             operation->needs = CAPABILITY_TYPES;
-        if (object_has (&whole, SIBLINGS_OF_CHANGES))
+        if (object_needs_changes (&whole))
             operation->needs |= CAPABILITY_CHANGES;
         for (size_t i = 0; i < whole.siblings.count; i++)
             if (whole.siblings.items[i].note > 0)

@@ -40,7 +40,7 @@ static sibling_list_t s_omit_simple (selection_t *self, const object_t *object, 
         }
     for (size_t i = 0; i < all->count; i++) {
         const sibling_t *sibling = &all->items[i];
-        if (counts[i] != NULL && *counts[i] == 1 && sibling->flags == 0 &&
+        if (counts[i] != NULL && *counts[i] == 1 && sibling_is (sibling, KIND_VALUE) &&
             key_expiry_visible_until (&ends, sibling) > wall_ms)
             s_omit (self, sibling->field);
         else {

@@ -32,8 +32,8 @@ static sibling_list_t s_live_shares (const object_t *object, uint64_t time_ms)
     key_expiry_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
-        if ((sibling->flags & SIBLING_MARK) ||
-            ((sibling->flags & SIBLING_SHARE) && key_expiry_of (&ends, sibling) > time_ms))
+        if (sibling_is (sibling, KIND_MARK) ||
+            (sibling_is (sibling, KINDS_COUNTED) && key_expiry_of (&ends, sibling) > time_ms))
             list.items[list.count++] = *sibling;
     }
     return list;

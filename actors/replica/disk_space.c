@@ -93,7 +93,7 @@ static bool s_needs_no_room (const object_t *local, const object_t *merged)
         return true;
     for (size_t i = 0; i < merged->siblings.count; i++) {
         const sibling_t *sibling = &merged->siblings.items[i];
-        if (!(sibling->flags & SIBLING_DELETED) &&
+        if (sibling_is (sibling, KINDS_LIVE) &&
             !context_covers_in (&local->context, sibling->field, sibling->dot))
             return false;
     }

@@ -92,7 +92,7 @@ static void s_prune (replica_t *self, object_t *object, uint64_t wall_ms)
     uint64_t until_ms = 0;
     size_t kept = 0, expired = 0;
     for (size_t i = 0; i < siblings->count; i++)
-        expired += siblings->items[i].flags == SIBLING_DELETED;
+        expired += sibling_is (&siblings->items[i], KIND_EXPIRED);
     bool piled = expired >= self->settings.siblings_count;
     if (object_ends (object) <= wall_ms)
         until_ms = wall_clocks_slowest_ms (self->ring, wall_ms, self->now_us, &slow);
@@ -102,7 +102,7 @@ static void s_prune (replica_t *self, object_t *object, uint64_t wall_ms)
         sibling_t *sibling = &siblings->items[i];
         bool ended = sibling->field.size > 0 && sibling->ends > 0 && sibling->ends <= until_ms;
         self->expiry.removed += ended;
-        if (ended || (piled && sibling->flags == SIBLING_DELETED))
+        if (ended || (piled && sibling_is (sibling, KIND_EXPIRED)))
             codec_clear (&sibling_schema, sibling);
         else
             siblings->items[kept++] = *sibling;

@@ -186,7 +186,7 @@ bool minting_has_fields (const minting_t *minting)
     /* A field that the client has not seen also keeps the key's expiry time. If its context covers
      * a field and `fields` is unset, that field was deleted. */
     return minting->mint->fields ||
-           (object_has (&minting->local, SIBLING_END) &&
+           (object_has (&minting->local, KIND_EXPIRY) &&
             lifetime_has_fields (&minting->local, &minting->mint->context, s_time_ms (minting)));
 }
 
@@ -293,7 +293,7 @@ void minting_finish (minting_t *minting, mint_reply_t *reply)
 void minting_mark (replica_t *self, minting_t *minting, const write_t *write)
 {
     bytes_t shares = write != NULL ? minting->mint->shares : bytes_view (NULL, 0);
-    if (shares.size == 0 && !object_has (&minting->result, SIBLING_MARK))
+    if (shares.size == 0 && !object_has (&minting->result, KIND_MARK))
         return;
     marking_t marking = {shares, object_is_replaced, write, s_dots (self, minting),
                          s_next_hlc (minting)};
@@ -340,7 +340,7 @@ uint8_t minting_flags (const replica_t *self, const mint_t *mint)
 {
     if (self->settings.policy != POLICY_LAST_WRITE_WINS || mint->field.size > 0)
         return 0;
-    return mint->remove ? SIBLING_LATEST | SIBLING_DELETED : SIBLING_LATEST;
+    return sibling_latest_flags (mint->remove);
 }
 
 void minting_apply (replica_t *self, minting_t *minting, mint_reply_t *reply)

@@ -2,7 +2,7 @@
 #include "older_copy.h"
 
 #include "core/hlc.h"
-#include "core/key/witness.h"
+#include "core/key/object.h"
 #include "messages/memory.h"
 #include "records.h"
 
@@ -15,7 +15,7 @@ static void s_forget (const object_t *object, uint64_t cutoff_ms, object_t *resu
     result->siblings.items = memory_new (object->siblings.count, sizeof (sibling_t));
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
-        if (sibling->hlc < hlc_at (cutoff_ms, 0) && !witness_is (sibling->dot))
+        if (sibling->hlc < hlc_at (cutoff_ms, 0) && !sibling_is (sibling, KIND_WITNESS))
             context_except_in (&result->context, sibling->field, sibling->dot);
         else
             result->siblings.items[result->siblings.count++] = object_lend (sibling);

@@ -22,6 +22,7 @@ libcore_a_SOURCES += \
 	%D%/paxos.c %D%/paxos.h \
 	%D%/revisions.c %D%/revisions.h \
 	%D%/short_context.c %D%/short_context.h \
+	%D%/sibling.c %D%/sibling.h \
 	%D%/state_draft.c %D%/state_draft.h \
 	%D%/view.c %D%/view.h \
 	%D%/witness.c %D%/witness.h \

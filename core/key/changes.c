@@ -86,9 +86,9 @@ static dot_t s_end_id (bytes_t put_id)
 
 bool changes_made (const sibling_t *sibling, bytes_t put_id)
 {
-    if (sibling->flags & SIBLING_END)
+    if (sibling_is (sibling, KIND_EXPIRY))
         return context_compare_dots (context_id_as_dot (sibling->put_id), s_end_id (put_id)) == 0;
-    return put_id.size > 0 && sibling->flags != SIBLING_DELETED &&
+    return put_id.size > 0 && !sibling_is (sibling, KIND_EXPIRED) &&
            bytes_equal (sibling->put_id, put_id);
 }
 
@@ -110,8 +110,8 @@ bool changes_are_in (const changes_t *self, const object_t *object, bytes_t put_
     for (size_t i = 0; i < object->siblings.count && !found; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
         found = changes_made (sibling, put_id) &&
-                (sibling->flags & SIBLING_END ? self->ends > 0
-                                              : s_names (self, &names, sibling->field));
+                (sibling_is (sibling, KIND_EXPIRY) ? self->ends > 0
+                                                   : s_names (self, &names, sibling->field));
     }
     bytes_map_clear (&names);
     return found;
@@ -156,9 +156,10 @@ static bool s_replaces (const applying_t *self, const step_t *step, const siblin
 static bool s_goes (const sibling_t *sibling, const void *argument)
 {
     const applying_t *self = argument;
-    if (((sibling->flags & SIBLING_END) && self->ends > 0 && sibling->hlc < s_expiry_hlc (self) &&
+    if ((sibling_is (sibling, KIND_EXPIRY) && self->ends > 0 &&
+         sibling->hlc < s_expiry_hlc (self) &&
          lifetime_replaces (self->changer->writer, sibling)) ||
-        ((sibling->flags & SIBLING_DAMAGED) && self->count > 0))
+        (sibling_is (sibling, KIND_DAMAGE) && self->count > 0))
         return true;
     const step_t *removal = self->whole ? self->steps : s_find (self, sibling->field, EDIT_DELETE);
     return s_replaces (self, removal, sibling) ||
@@ -203,7 +204,7 @@ static void s_keep_ends (applying_t *self, const object_t *local)
         const sibling_t *sibling = &local->siblings.items[i];
         step_t *put = s_find (self, sibling->field, EDIT_PUT);
         uint64_t ends_ms = sibling->ends > 0 ? sibling->ends : UINT64_MAX;
-        if (put != NULL && !(sibling->flags & (SIBLING_DELETED | SIBLING_SHARE)) &&
+        if (put != NULL && sibling_is (sibling, KIND_VALUE | KIND_DAMAGE) &&
             key_expiry_visible_until (&ends, sibling) > self->changer->wall_ms &&
             ends_ms > put->present_ms)
             put->present_ms = ends_ms;
@@ -234,7 +235,8 @@ static void s_take_shares (applying_t *self, sibling_list_t *siblings)
     size_t kept = 0;
     for (size_t i = siblings->count; i-- > 0;) {
         sibling_t *share = &siblings->items[i];
-        bool own = share->dot.actor == self->changer->dots.actor && (share->flags & SIBLING_SHARE);
+        bool own =
+            share->dot.actor == self->changer->dots.actor && sibling_is (share, KINDS_COUNTED);
         step_t *add = own ? s_find (self, share->field, EDIT_ADD) : NULL;
         if (add == NULL || add->met)
             continue;

@@ -287,7 +287,8 @@ static void s_drop_witnesses (dot_list_t *dots, bytes_t field)
 {
     size_t kept = 0;
     for (size_t i = 0; i < dots->count; i++)
-        if (!witness_is (dots->items[i]) || dots->items[i].counter == witness_counter (field))
+        if (!sibling_is_witness_dot (dots->items[i]) ||
+            dots->items[i].counter == witness_counter (field))
             dots->items[kept++] = dots->items[i];
     dots->count = kept;
 }

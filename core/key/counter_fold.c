@@ -9,7 +9,6 @@
 #include "core/hlc.h"
 #include "key_expiry.h"
 
-#define PLAN (SIBLING_FOLD | SIBLING_DELETED)
 #define PARTS_COUNT 60u /* of one plan, which then fits the least limits/value */
 
 typedef struct {
@@ -22,20 +21,16 @@ typedef struct {
     bool changed;
 } folder_t;
 
-static bool s_is_share (const sibling_t *sibling)
-{
-    return (sibling->flags & ~SIBLING_FOLD) == SIBLING_SHARE;
-}
-
 bool counter_fold_is_wanted (const object_t *object, size_t most)
 {
     size_t marks = 0, actors = 0;
     uint64_t last = 0;
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
-        if (sibling->flags == PLAN || ((sibling->flags & SIBLING_MARK) && ++marks > most))
+        if (sibling_is (sibling, KIND_FOLD_PLAN) ||
+            (sibling_is (sibling, KIND_MARK) && ++marks > most))
             return true;
-        if (s_is_share (sibling) && sibling->dot.actor != last) {
+        if (sibling_is (sibling, KINDS_COUNTED) && sibling->dot.actor != last) {
             last = sibling->dot.actor;
             actors++;
         }
@@ -46,7 +41,7 @@ bool counter_fold_is_wanted (const object_t *object, size_t most)
     bool crowded = false;
     bytes_map_init (&shares, object->siblings.count);
     for (size_t i = 0; i < object->siblings.count && !crowded; i++)
-        if (s_is_share (&object->siblings.items[i]))
+        if (sibling_is (&object->siblings.items[i], KINDS_COUNTED))
             crowded = ++*bytes_map_add (&shares, object->siblings.items[i].field, 0) > most;
     bytes_map_clear (&shares);
     return crowded;
@@ -67,8 +62,9 @@ uint64_t counter_fold_wait_ms (const object_t *object, uint64_t wall_ms, uint64_
     uint64_t first_ms = UINT64_MAX;
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
-        uint64_t its_ms =
-            sibling->flags == PLAN ? s_wait_ms (sibling, wall_ms, grace_ms) : UINT64_MAX;
+        uint64_t its_ms = sibling_is (sibling, KIND_FOLD_PLAN)
+                              ? s_wait_ms (sibling, wall_ms, grace_ms)
+                              : UINT64_MAX;
         first_ms = its_ms < first_ms ? its_ms : first_ms;
     }
     return first_ms < UINT64_MAX ? first_ms : 0;
@@ -77,7 +73,7 @@ uint64_t counter_fold_wait_ms (const object_t *object, uint64_t wall_ms, uint64_
 bool counter_fold_part (const sibling_t *fold, size_t index, dot_t *dot)
 {
     size_t at = (index + 1) * FOLD_BYTES;
-    if (!(fold->flags & SIBLING_FOLD) || at >= fold->value.size)
+    if (!sibling_is (fold, KIND_FOLD | KIND_FOLD_PLAN) || at >= fold->value.size)
         return false;
     *dot = context_id_as_dot (bytes_view (fold->value.data + at, FOLD_BYTES));
     return true;
@@ -100,7 +96,7 @@ static int s_by_field (const void *a, const void *b)
  *  one expiry time, so it leaves such shares to a purge. */
 static bool s_expires_apart (const folder_t *self, const sibling_t *sibling)
 {
-    return !(sibling->flags & SIBLING_MARK) &&
+    return !sibling_is (sibling, KIND_MARK) &&
            key_expiry_of (&self->ends, sibling) != self->expires_ms;
 }
 
@@ -140,7 +136,8 @@ static void s_plan (folder_t *self, const object_t *count)
     const sibling_t *newest = NULL;
     for (size_t i = 0; i < count->siblings.count && parts < PARTS_COUNT; i++) {
         const sibling_t *share = &count->siblings.items[i];
-        if (!s_is_share (share) || s_expires_apart (self, share) || !s_add (count, share, &sum))
+        if (!sibling_is (share, KINDS_COUNTED) || s_expires_apart (self, share) ||
+            !s_add (count, share, &sum))
             continue;
         uint8_t *part = value + ++parts * FOLD_BYTES;
         bytes_write_number (part, share->dot.actor, 8);
@@ -156,7 +153,7 @@ static void s_plan (folder_t *self, const object_t *count)
         (sibling_t){.dot = {self->step->actor, ++self->counter},
                     .hlc = hlc_next (0, newest->hlc),
                     .note = newest->note,
-                    .flags = PLAN,
+                    .flags = SIBLING_FOLD | SIBLING_DELETED,
                     .value = bytes_copy (value, (parts + 1) * FOLD_BYTES),
                     .field = count->siblings.items[0].field};
     self->changed = true;
@@ -174,7 +171,7 @@ static bool s_carry_out (const folder_t *self, object_t *count, sibling_t *plan)
          i < count->siblings.count && found < PARTS_COUNT && counter_fold_part (plan, found, &next);
          i++) {
         sibling_t *share = &count->siblings.items[i];
-        if (!s_is_share (share) || context_compare_dots (share->dot, next) != 0 ||
+        if (!sibling_is (share, KINDS_COUNTED) || context_compare_dots (share->dot, next) != 0 ||
             s_expires_apart (self, share) || !s_add (count, share, &sum))
             continue;
         parts[found++] = share;
@@ -198,9 +195,9 @@ static void s_keep (folder_t *self, const object_t *count)
     const sibling_t *share = NULL;
     for (size_t i = 0; i < count->siblings.count; i++) {
         const sibling_t *sibling = &count->siblings.items[i];
-        share = s_is_share (sibling) ? sibling : share;
+        share = sibling_is (sibling, KINDS_COUNTED) ? sibling : share;
         bool useless =
-            (sibling->flags & SIBLING_MARK) &&
+            sibling_is (sibling, KIND_MARK) &&
             (share == NULL || share->dot.actor != counter_share_read (sibling).dot.actor);
         if (sibling->flags == 0 || useless)
             self->changed = true;
@@ -216,16 +213,17 @@ static void s_advance (folder_t *self, object_t *count)
     self->expires_ms = 0;
     for (size_t i = 0; i < count->siblings.count; i++) {
         const sibling_t *sibling = &count->siblings.items[i];
-        uint64_t expires_ms = s_is_share (sibling) ? key_expiry_of (&self->ends, sibling) : 0;
+        uint64_t expires_ms =
+            sibling_is (sibling, KINDS_COUNTED) ? key_expiry_of (&self->ends, sibling) : 0;
         self->expires_ms = expires_ms > self->expires_ms ? expires_ms : self->expires_ms;
-        plans += sibling->flags == PLAN;
+        plans += sibling_is (sibling, KIND_FOLD_PLAN);
     }
     s_digest (self, count);
     if (plans == 0)
         s_plan (self, count);
     for (size_t i = 0; i < count->siblings.count; i++) {
         sibling_t *plan = &count->siblings.items[i];
-        if (plan->flags != PLAN)
+        if (!sibling_is (plan, KIND_FOLD_PLAN))
             continue;
         bool ripe = s_wait_ms (plan, self->step->wall_ms, self->step->grace_ms) == 0;
         if (plans > 1 || (ripe && !s_carry_out (self, count, plan)))
@@ -238,7 +236,7 @@ static void s_advance (folder_t *self, object_t *count)
 
 static bool s_is_past (const sibling_t *sibling, const hash_list_t *present)
 {
-    if (!s_is_share (sibling) && !(sibling->flags & (SIBLING_MARK | SIBLING_FOLD)))
+    if (!sibling_is (sibling, KINDS_OF_COUNTERS))
         return false;
     uint64_t actor = counter_share_read (sibling).dot.actor;
     for (size_t i = 0; i < present->count; i++)

@@ -22,7 +22,7 @@ bool counter_fold_is_wanted (const object_t *object, size_t most);
 /*  The time until its first plan is ripe; 0 if it has none. */
 uint64_t counter_fold_wait_ms (const object_t *object, uint64_t wall_ms, uint64_t grace_ms);
 
-/*  The dot of a share that a sibling with SIBLING_FOLD names. False: it names fewer. */
+/*  The dot of a share that a fold or its plan names. False: it names fewer. */
 bool counter_fold_part (const sibling_t *fold, size_t index, dot_t *dot);
 
 /*  One step, for all counts of a key. */

@@ -20,8 +20,7 @@ static size_t s_collect (const object_t *object, const bytes_t *field, item_t *i
     size_t count = 0;
     for (size_t i = 0; i < object->siblings.count; i++) {
         sibling_t *sibling = &object->siblings.items[i];
-        if ((sibling->flags & (SIBLING_SHARE | SIBLING_MARK)) &&
-            !(sibling->flags & SIBLING_DAMAGED) &&
+        if (sibling_is (sibling, KINDS_COUNTED | KIND_MARK) &&
             (field == NULL || bytes_equal (sibling->field, *field)))
             items[count++] = (item_t){counter_share_read (sibling), sibling};
     }
@@ -38,7 +37,7 @@ static int s_newest_first (const void *a, const void *b)
 
 bytes_t counter_mark_carry (const object_t *object, const bytes_t *field)
 {
-    if (!object_has (object, SIBLING_SHARE | SIBLING_MARK))
+    if (!object_has (object, KINDS_COUNTED | KIND_MARK))
         return bytes_view (NULL, 0);
     item_t *items = memory_new (object->siblings.count, sizeof *items);
     size_t count = s_collect (object, field, items), bytes = READ_SHARE_BYTES;
@@ -82,7 +81,7 @@ static bool s_is_same_share (const item_t *one, const item_t *other)
 /*  If a mark of the result is the latest item of its share, it replaces the carried ones. */
 bytes_t counter_mark_carry_on (bytes_t carried, const object_t *result, const context_t *reply)
 {
-    if (!object_has (result, SIBLING_MARK))
+    if (!object_has (result, KIND_MARK))
         return bytes_view (NULL, 0);
     read_shares_t all = {0};
     if (carried.size > 0)
@@ -90,7 +89,7 @@ bytes_t counter_mark_carry_on (bytes_t carried, const object_t *result, const co
     item_t *items = memory_new (all.list.count + result->siblings.count, sizeof *items);
     size_t count = 0, collected = s_collect (result, NULL, items);
     for (const item_t *item = items; item < items + collected; item++)
-        if ((item->sibling->flags & SIBLING_MARK) && item->read.dot.counter > 0 &&
+        if (sibling_is (item->sibling, KIND_MARK) && item->read.dot.counter > 0 &&
             context_covers_in (reply, item->read.field, item->read.dot))
             items[count++] = *item;
     while (all.list.count > 0)
@@ -138,7 +137,7 @@ static bool s_choose (object_t *object, const item_t *items, size_t count, const
             share = NULL;
             outdated = false;
         }
-        if (item->sibling != NULL && (item->sibling->flags & SIBLING_SHARE)) {
+        if (item->sibling != NULL && sibling_is (item->sibling, KINDS_COUNTED)) {
             share = item->sibling;
             continue;
         }
@@ -167,7 +166,7 @@ static bool s_drop_folds (object_t *object, const item_t *items, size_t count)
     for (size_t i = 0; i < object->siblings.count; i++) {
         sibling_t *fold = &object->siblings.items[i];
         item_t part = {.read.field = fold->field};
-        bool removed = fold->flags & SIBLING_FOLD;
+        bool removed = sibling_is (fold, KIND_FOLD | KIND_FOLD_PLAN);
         for (size_t k = 0; removed && counter_fold_part (fold, k, &part.read.dot); k++)
             removed = bsearch (&part, items, count, sizeof part, s_latest_first) != NULL;
         if (removed)

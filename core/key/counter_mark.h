@@ -2,7 +2,7 @@
  *
  *  An add replaces its actor's share by a larger one, which the client's context does not cover. So
  *  the context also carries the dot and sum of each share that was read, and the write leaves them
- *  as a *mark*: a sibling with SIBLING_MARK. A reader subtracts it from a later form of that share
+ *  as a *mark*: a sibling of KIND_MARK. A reader subtracts it from a later form of that share
  *  (counter_share_net). A context covers the marks that were read too, so it carries them likewise.
  *
  *  This is an observed-reset counter (Weidner and Almeida 2022). docs/algorithms.md has the rules.

@@ -6,14 +6,9 @@
 
 #include "messages/memory.h"
 
-static bool s_is_share (const sibling_t *sibling)
-{
-    return (sibling->flags & (SIBLING_SHARE | SIBLING_DAMAGED)) == SIBLING_SHARE;
-}
-
 static bool s_is_of (const sibling_t *sibling, bytes_t field)
 {
-    return s_is_share (sibling) && bytes_equal (sibling->field, field);
+    return sibling_is (sibling, KINDS_COUNTED) && bytes_equal (sibling->field, field);
 }
 
 /*  A saturating sum. */
@@ -27,7 +22,7 @@ static int64_t s_plus (int64_t a, int64_t b)
 
 bool counter_share_take (const sibling_t *sibling, int64_t *sum)
 {
-    if (!s_is_share (sibling))
+    if (!sibling_is (sibling, KINDS_COUNTED))
         return false;
     *sum = s_plus (*sum, (int64_t) bytes_read_number (sibling->value.data, SHARE_BYTES));
     return true;
@@ -46,7 +41,7 @@ read_share_t counter_share_read (const sibling_t *sibling)
     read_share_t read = {.dot = sibling->dot,
                          .sum = s_plus ((int64_t) bytes_read_number (value, SHARE_BYTES), 0),
                          .field = bytes_lend (sibling->field)};
-    if (sibling->flags & SIBLING_MARK)
+    if (sibling_is (sibling, KIND_MARK))
         read.dot = context_id_as_dot (bytes_view (value + SHARE_BYTES, LIMIT_PUT_ID_BYTES));
     return read;
 }
@@ -56,7 +51,7 @@ int64_t counter_share_net (const object_t *object, const sibling_t *share)
     read_share_t latest = {.sum = 0};
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *mark = &object->siblings.items[i];
-        if (!(mark->flags & SIBLING_MARK) || !bytes_equal (mark->field, share->field))
+        if (!sibling_is (mark, KIND_MARK) || !bytes_equal (mark->field, share->field))
             continue;
         read_share_t read = counter_share_read (mark);
         if (counter_share_continues (share, read.dot) && read.dot.counter > latest.dot.counter)
@@ -71,7 +66,7 @@ static sibling_list_t s_marks (const object_t *object, bytes_t field)
     sibling_list_t marks = {0};
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
-        if (!(sibling->flags & SIBLING_MARK) || !bytes_equal (sibling->field, field))
+        if (!sibling_is (sibling, KIND_MARK) || !bytes_equal (sibling->field, field))
             continue;
         marks.items = memory_resize (marks.items, marks.count + 1, sizeof *marks.items);
         marks.items[marks.count++] = *sibling;

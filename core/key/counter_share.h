@@ -1,6 +1,6 @@
 /*  counter_share.h - counts: a count is the sum of its shares.
  *
- *  A share is a sibling with SIBLING_SHARE. Its value is the sum of all that one actor has added. A
+ *  A share is a sibling of KIND_SHARE. Its value is the sum of all that one actor has added. A
  *  replica replaces the share of its own actor, whose every event it remembers, and no other one.
  *  So shares merge like all siblings do: of two shares of one actor the later covers the earlier,
  *  and nothing is added twice. This is a PN-counter (Shapiro et al. 2011) whose entries are dotted

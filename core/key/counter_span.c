@@ -11,7 +11,7 @@ counter_span_t counter_span_of (const object_t *field, const sibling_t *share)
         span.to.at = share->hlc > 0 ? share->hlc : 1;
     for (size_t i = 0; i < field->siblings.count && origin.counter > 0; i++) {
         const sibling_t *mark = &field->siblings.items[i];
-        if (!(mark->flags & SIBLING_MARK))
+        if (!sibling_is (mark, KIND_MARK))
             continue;
         read_share_t read = counter_share_read (mark);
         uint64_t at = read.dot.counter;

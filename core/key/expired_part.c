@@ -16,9 +16,9 @@ typedef struct {
 static bool s_has_expired (const sibling_t *sibling, const void *argument)
 {
     const splitting_t *self = argument;
-    if (sibling->flags & SIBLING_END)
+    if (sibling_is (sibling, KIND_EXPIRY))
         return key_expiry_read (self->ends.items[0]) <= self->wall_ms;
-    return !(sibling->flags & SIBLING_DELETED) &&
+    return sibling_is (sibling, KINDS_LIVE) &&
            key_expiry_of (&self->ends, sibling) <= self->wall_ms;
 }
 
@@ -53,11 +53,11 @@ int expired_part_join (get_reply_t *got)
     int rc = object_decode (got->object, &left);
     if (rc == 0) {
         sibling_list_t *all = &whole.siblings;
-        unsigned emptied = object_has (&whole, SIBLING_LATEST) ? SIBLING_LATEST : 0;
+        bool emptied = object_has_latest (&whole);
         all->items =
             memory_resize (all->items, all->count + left.siblings.count + 1, sizeof (sibling_t));
         for (size_t i = 0; i < left.siblings.count; i++)
-            if (!(left.siblings.items[i].flags & emptied))
+            if (!emptied || !sibling_is_latest (&left.siblings.items[i]))
                 all->items[all->count++] = object_lend (&left.siblings.items[i]);
         object_sort (all);
         rc = object_fits (&whole) ? 0 : -1;

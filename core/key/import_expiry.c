@@ -11,7 +11,7 @@
 /*  Returns true if the version is a value or a share whose own expiry time has not passed. */
 static bool s_is_content (const sibling_t *version, uint64_t wall_ms)
 {
-    return !(version->flags & SIBLING_DELETED) && (version->ends == 0 || version->ends > wall_ms);
+    return sibling_is (version, KINDS_LIVE) && (version->ends == 0 || version->ends > wall_ms);
 }
 
 /* ---- the sides ---- */
@@ -69,8 +69,7 @@ static bool s_renews (const import_side_t *other, const import_side_t *side, uin
 
 static bool s_has_expired (const import_side_t *side, const sibling_t *version, uint64_t wall_ms)
 {
-    return !(version->flags & SIBLING_DELETED) &&
-           key_expiry_of (&side->expiries, version) <= wall_ms;
+    return sibling_is (version, KINDS_LIVE) && key_expiry_of (&side->expiries, version) <= wall_ms;
 }
 
 /*  Returns true if `other` has the same version, and it is live there. */
@@ -94,22 +93,22 @@ void import_expiry_settle (const import_expiry_t *self, const import_side_t *sid
         sibling_t version = result->siblings.items[i];
         uint64_t its_ms = UINT64_MAX;
         bool stays = true;
-        if (version.flags & SIBLING_END)
+        if (sibling_is (&version, KIND_EXPIRY))
             stays = side->running && key_expiry_read (&version) > wall_ms &&
                     (side->expiry_ms > 0 || object_covers (&other->state->context, &version));
         else if (s_has_expired (side, &version, wall_ms)) {
             const sibling_t *merged = object_at (&self->plain, version.dot);
-            stays = merged && !(merged->flags & SIBLING_DELETED) &&
+            stays = merged && sibling_is (merged, KINDS_LIVE) &&
                     key_expiry_of (&both, merged) > wall_ms &&
                     (renews || s_shows (self, other, &version));
-        } else if (version.flags == (SIBLING_FOLD | SIBLING_DELETED))
+        } else if (sibling_is (&version, KIND_FOLD_PLAN))
             stays = side->expiry_ms > 0 || renews;
-        else if (!side->running && !(version.flags & SIBLING_DELETED))
+        else if (!side->running && sibling_is (&version, KINDS_LIVE))
             its_ms = key_expiry_of (&side->expiries, &version);
         version.note = its_ms < UINT64_MAX ? its_ms : 0;
-        if (!stays && (version.flags & SIBLING_LATEST))
+        if (!stays && sibling_is_latest (&version))
             key_expiry_empty (&version);
-        if (stays || (version.flags & SIBLING_LATEST))
+        if (stays || sibling_is_latest (&version))
             result->siblings.items[kept++] = version;
     }
     result->siblings.count = kept;
@@ -122,10 +121,9 @@ bool import_expiry_has_content (const object_t *merged, const context_t *seen, u
     for (size_t i = 0; i < merged->siblings.count; i++) {
         const sibling_t *version = &merged->siblings.items[i];
         dot_t named = context_id_as_dot (version->put_id);
-        bool extends = !(version->flags & SIBLING_SHARE) && named.counter > 0 &&
+        bool extends = !sibling_is (version, KINDS_COUNTED) && named.counter > 0 &&
                        context_covers_in (&merged->context, version->field, named);
-        if (!(version->flags & SIBLING_DELETED) &&
-            (version->ends == 0 || version->ends > wall_ms) &&
+        if (sibling_is (version, KINDS_LIVE) && (version->ends == 0 || version->ends > wall_ms) &&
             (!seen || !(extends || object_covers (seen, version))))
             return true;
     }
@@ -221,7 +219,7 @@ static void s_choose_expiries (expiry_plan_t *self, const sibling_t *chosen)
 static bool s_stays_hidden (const expiry_plan_t *self, const sibling_t *version)
 {
     const import_expiry_t *sides = self->sides;
-    if (!version || (version->flags & SIBLING_DELETED) ||
+    if (!version || !sibling_is (version, KINDS_LIVE) ||
         key_expiry_of (&self->expiries, version) > sides->wall_ms)
         return false;
     return sides->notes || (self->expiries.count > 0 &&
@@ -236,18 +234,19 @@ static void s_gather (const expiry_plan_t *self, sibling_list_t *all)
     for (size_t i = 0; i < next->sorted.count; i++) {
         const sibling_t *version = &next->sorted.items[i],
                         *stored = object_at (plain, version->dot);
-        bool emptied = stored && (version->flags & ~stored->flags & SIBLING_DELETED);
-        if (next->dropped[i] || (version->flags & SIBLING_END))
+        bool emptied =
+            stored && sibling_is (stored, KINDS_LIVE) && !sibling_is (version, KINDS_LIVE);
+        if (next->dropped[i] || sibling_is (version, KIND_EXPIRY))
             continue;
         all->items[all->count++] = !emptied ? s_unsettle (self->sides, *version)
                                    : s_stays_hidden (self, stored) ? *stored
                                                                    : *version;
     }
     /* An expired share must go, or after a renewal it would count beside its restored copy. */
-    bool restores = object_has (&(object_t){.siblings = next->added}, SIBLING_SHARE);
+    bool restores = object_has (&(object_t){.siblings = next->added}, KINDS_COUNTED);
     for (size_t i = 0; i < plain->siblings.count; i++) {
         const sibling_t *version = &plain->siblings.items[i];
-        if (!(version->flags & (SIBLING_LATEST | (restores ? SIBLING_SHARE : 0))) &&
+        if (!sibling_is_latest (version) && !(restores && sibling_is (version, KINDS_COUNTED)) &&
             s_stays_hidden (self, version) && !object_at (next->base, version->dot) &&
             object_covers (&next->base->context, version))
             all->items[all->count++] = *version;
@@ -270,7 +269,7 @@ void import_expiry_finish (const import_expiry_t *self, const import_side_t *cho
         sibling_t *version = &next->added.items[i];
         if (!plan.uneven || version->note == 0 || version->note > plan.expiry_ms)
             version->note = plan.expiry_ms;
-        if (!self->notes || version->note == UINT64_MAX || (version->flags & SIBLING_DELETED))
+        if (!self->notes || version->note == UINT64_MAX || !sibling_is (version, KINDS_LIVE))
             version->note = 0;
     }
     s_choose_expiries (&plan, chosen->running);

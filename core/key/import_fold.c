@@ -3,15 +3,12 @@
 
 #include "counter_fold.h"
 
-#define FOLDED (SIBLING_FOLD | SIBLING_SHARE)
-#define OF_A_COUNT (SIBLING_FOLD | SIBLING_SHARE | SIBLING_MARK)
-
 /*  In these functions, a side is the versions of one field with the context of its key. */
 
 const sibling_t *import_fold_find (const object_t *field, const sibling_t *fold)
 {
     for (size_t i = 0; i < field->siblings.count; i++)
-        if (field->siblings.items[i].flags == FOLDED &&
+        if (sibling_is (&field->siblings.items[i], KIND_FOLD) &&
             bytes_equal (field->siblings.items[i].value, fold->value))
             return &field->siblings.items[i];
     return NULL;
@@ -26,11 +23,11 @@ static bool s_names (const sibling_t *fold, uint64_t actor)
     return false;
 }
 
-/*  Whether a share with these flags has the origin of that one. */
-static bool s_has_origin (const object_t *side, unsigned flags, const sibling_t *share)
+/*  Whether a share of this kind has the origin of that one. */
+static bool s_has_origin (const object_t *side, sibling_kind_t kind, const sibling_t *share)
 {
     for (size_t i = 0; i < side->siblings.count; i++)
-        if (side->siblings.items[i].flags == flags &&
+        if (sibling_is (&side->siblings.items[i], kind) &&
             context_compare_dots (counter_share_origin (&side->siblings.items[i]),
                                   counter_share_origin (share)) == 0)
             return true;
@@ -42,15 +39,14 @@ static void s_catch_up (const object_t *present, object_t *filed)
 {
     sibling_t *first = filed->siblings.items, *end = first + filed->siblings.count;
     for (sibling_t *plan = first; plan < end; plan++) {
-        const sibling_t *fold = plan->flags == (SIBLING_FOLD | SIBLING_DELETED)
-                                    ? import_fold_find (present, plan)
-                                    : NULL;
+        const sibling_t *fold =
+            sibling_is (plan, KIND_FOLD_PLAN) ? import_fold_find (present, plan) : NULL;
         if (fold == NULL)
             continue;
-        plan->flags = FOLDED;
+        plan->flags = fold->flags;
         plan->put_id = bytes_lend (fold->put_id);
         for (sibling_t *part = first; part < end; part++)
-            if ((part->flags & SIBLING_SHARE) && s_names (fold, part->dot.actor))
+            if (sibling_is (part, KINDS_COUNTED) && s_names (fold, part->dot.actor))
                 *part = (sibling_t){0};
     }
 }
@@ -60,7 +56,7 @@ static const sibling_t *s_unknown_fold (const object_t *present, const object_t 
 {
     for (size_t i = 0; i < present->siblings.count; i++) {
         const sibling_t *fold = &present->siblings.items[i];
-        if (fold->flags == FOLDED && !object_covers (&filed->context, fold) &&
+        if (sibling_is (fold, KIND_FOLD) && !object_covers (&filed->context, fold) &&
             !import_fold_find (filed, fold))
             return fold;
     }
@@ -72,24 +68,24 @@ static bool s_is_earlier (const object_t *present, const object_t *filed, const 
 {
     for (size_t i = 0; i < filed->siblings.count; i++) {
         const sibling_t *share = &filed->siblings.items[i];
-        if ((share->flags & SIBLING_SHARE) && !object_covers (&present->context, share) &&
+        if (sibling_is (share, KINDS_COUNTED) && !object_covers (&present->context, share) &&
             share->hlc >= fold->hlc)
             return false;
     }
-    return s_has_origin (filed, SIBLING_SHARE, fold) || s_has_origin (filed, FOLDED, fold);
+    return s_has_origin (filed, KIND_SHARE, fold) || s_has_origin (filed, KIND_FOLD, fold);
 }
 
 /*  Whether a fold of the file may hold a share of the cluster that the merge keeps. */
 static bool s_may_hold (const object_t *present, const object_t *filed, const sibling_t *fold)
 {
-    if (fold->flags != FOLDED || import_fold_find (present, fold))
+    if (!sibling_is (fold, KIND_FOLD) || import_fold_find (present, fold))
         return false;
     for (size_t i = 0; i < present->siblings.count; i++) {
         const sibling_t *share = &present->siblings.items[i];
-        if (share->flags != SIBLING_SHARE || object_covers (&filed->context, share))
+        if (!sibling_is (share, KIND_SHARE) || object_covers (&filed->context, share))
             continue;
         dot_t origin = counter_share_origin (share);
-        bool separate = s_has_origin (filed, SIBLING_SHARE, share);
+        bool separate = s_has_origin (filed, KIND_SHARE, share);
         if (!separate && (share->hlc < fold->hlc || s_names (fold, origin.actor) ||
                           (origin.counter > 0 && context_covers (&filed->context, origin))))
             return true;
@@ -100,7 +96,7 @@ static bool s_may_hold (const object_t *present, const object_t *filed, const si
 static void s_except (const object_t *side, context_t *context)
 {
     for (size_t i = 0; i < side->siblings.count; i++)
-        if (side->siblings.items[i].flags & OF_A_COUNT)
+        if (sibling_is (&side->siblings.items[i], KINDS_OF_COUNTERS))
             context_except_in (context, side->siblings.items[i].field, side->siblings.items[i].dot);
 }
 
@@ -118,7 +114,7 @@ static bool s_settle (const object_t *present, object_t *filed)
     if (lost)
         s_except (filed, &filed->context);
     for (size_t i = 0; i < filed->siblings.count; i++)
-        if (filed->siblings.items[i].flags & OF_A_COUNT)
+        if (sibling_is (&filed->siblings.items[i], KINDS_OF_COUNTERS))
             filed->siblings.items[i] = (sibling_t){0};
     return lost;
 }
@@ -126,8 +122,9 @@ static bool s_settle (const object_t *present, object_t *filed)
 void import_fold_settle (const state_draft_t *present, object_t *filed, import_fold_lost_fn *lost,
                          void *argument)
 {
-    if (!object_has (filed, SIBLING_SHARE) ||
-        (!object_has (present->base, SIBLING_FOLD) && !object_has (filed, SIBLING_FOLD)))
+    if (!object_has (filed, KINDS_COUNTED) ||
+        (!object_has (present->base, KIND_FOLD | KIND_FOLD_PLAN) &&
+         !object_has (filed, KIND_FOLD | KIND_FOLD_PLAN)))
         return;
     state_draft_t sorted;
     state_draft_init (&sorted, filed, present->limits, 0);
@@ -142,7 +139,7 @@ void import_fold_settle (const state_draft_t *present, object_t *filed, import_f
             .siblings = {filed->siblings.items + filed->siblings.count, versions.count}};
         for (size_t k = 0; k < versions.count; k++)
             there.siblings.items[k] = versions.items[k];
-        if (object_has (&there, SIBLING_SHARE) && s_settle (&here, &there))
+        if (object_has (&there, KINDS_COUNTED) && s_settle (&here, &there))
             lost (argument, name);
         filed->context = there.context;
         for (size_t k = 0; k < versions.count; k++)

@@ -12,7 +12,6 @@
 #include "messages/memory.h"
 #include "counter_span.h"
 
-#define VALUE_FLAGS (SIBLING_LATEST | SIBLING_RENEWED) /* a version with any other is no value */
 #define TAG_STEP (1ull << 32) /* between the actors of a field's restored shares */
 
 static const char s_large[] = "a value is larger than limits/value; raise that, and import again";
@@ -88,7 +87,7 @@ static const sibling_t *s_find_value (const object_t *field, bytes_t value)
     const sibling_t *found = NULL;
     for (size_t i = 0; i < field->siblings.count && (!found || found->ends > 0); i++) {
         const sibling_t *sibling = &field->siblings.items[i];
-        if (!(sibling->flags & ~VALUE_FLAGS) && bytes_equal (sibling->value, value) &&
+        if (sibling_is (sibling, KIND_VALUE) && bytes_equal (sibling->value, value) &&
             (!found || sibling->ends == 0 || sibling->ends > found->ends))
             found = sibling;
     }
@@ -107,7 +106,7 @@ static const sibling_t *s_find_dot (const object_t *field, dot_t dot)
 static const sibling_t *s_find_latest (const object_t *field)
 {
     for (size_t i = 0; i < field->siblings.count; i++)
-        if (field->siblings.items[i].flags & SIBLING_LATEST)
+        if (sibling_is_latest (&field->siblings.items[i]))
             return &field->siblings.items[i];
     return NULL;
 }
@@ -117,7 +116,7 @@ static const sibling_t *s_find_latest (const object_t *field)
 static bytes_t s_extend (planner_t *self, const sibling_t *version)
 {
     dot_t named = context_id_as_dot (version->put_id);
-    bool inherits = (version->flags & SIBLING_LATEST) && named.counter > 0 &&
+    bool inherits = sibling_is_latest (version) && named.counter > 0 &&
                     context_covers_in (&self->next.base->context, version->field, named);
     /* Another cluster may keep an equal extension after this one has dropped its own. */
     self->next.salt = self->rules.wall_ms;
@@ -191,7 +190,7 @@ static void s_plan_value (planner_t *self, sides_t *field, bytes_t value)
 
 static bool s_has_origin (const sibling_t *version, dot_t origin)
 {
-    return version->flags == SIBLING_SHARE &&
+    return sibling_is (version, KIND_SHARE) &&
            context_compare_dots (counter_share_origin (version), origin) == 0;
 }
 
@@ -360,9 +359,10 @@ static void s_plan_count (planner_t *self, sides_t *field)
     bool gains = false;
     for (size_t i = 0; i < field->filed.siblings.count; i++) {
         const sibling_t *share = &field->filed.siblings.items[i];
-        if ((share->flags & SIBLING_SHARE) && s_find_share (field, &field->filed, share) == share)
+        if (sibling_is (share, KINDS_COUNTED) &&
+            s_find_share (field, &field->filed, share) == share)
             gains = s_plan_share (self, field, share) || gains;
-        else if (share->flags == (SIBLING_SHARE | SIBLING_FOLD))
+        else if (sibling_is (share, KIND_FOLD))
             gains = s_plan_fold (self, field, share) || gains;
     }
     self->plan->gained += gains;
@@ -413,7 +413,7 @@ static void s_leave_out_large (planner_t *self, const object_t *present, object_
         sibling_list_t stay = present->siblings;
         for (size_t k = 0; k < stay.count; k++)
             if (bytes_equal (stay.items[k].field, version.field) &&
-                !(stay.items[k].flags & (SIBLING_SHARE | SIBLING_MARK | SIBLING_END)))
+                !sibling_is (&stay.items[k], KINDS_COUNTED | KIND_MARK | KIND_EXPIRY))
                 context_except_in (&filed->context, version.field, stay.items[k].dot);
     }
     filed->siblings.count = kept;
@@ -425,14 +425,14 @@ static void s_leave_out_large (planner_t *self, const object_t *present, object_
 static bool s_is_obsolete (const planner_t *self, const sibling_t *version)
 {
     const object_t *filed = self->filed.base;
-    if (version->flags & SIBLING_DAMAGED)
+    if (sibling_is (version, KIND_DAMAGE))
         return !view_is_empty (filed, NULL, self->rules.wall_ms);
-    if (version->flags & ~VALUE_FLAGS)
+    if (!sibling_is (version, KIND_VALUE))
         return false;
     object_t field = state_draft_field (&self->filed, version->field);
     object_t present = state_draft_field (&self->present, version->field);
     dot_t named = context_id_as_dot (version->put_id);
-    if (version->flags & SIBLING_LATEST)
+    if (sibling_is_latest (version))
         return named.counter > 0 && context_covers_in (&filed->context, version->field, named) &&
                !s_find_dot (&field, named) &&
                view_value_expiry (&field, version->field, version->value) <= self->rules.wall_ms;
@@ -463,9 +463,8 @@ static void s_adapt (const object_t *present, object_t *filed)
 {
     for (size_t i = 0; i < present->siblings.count; i++) {
         const sibling_t *version = &present->siblings.items[i];
-        if (version->field.size == 0 &&
-            (!(version->flags & ~VALUE_FLAGS) || (version->flags & SIBLING_LATEST))) {
-            object_adapt (filed, version->flags & SIBLING_LATEST);
+        if (version->field.size == 0 && sibling_is (version, KIND_VALUE | KIND_DELETE)) {
+            object_adapt (filed, sibling_is_latest (version));
             return;
         }
     }
@@ -539,8 +538,7 @@ int import_plan_make (bytes_t state, const value_list_t *values, bytes_t present
         /* The cluster cannot have replaced them if it knows nothing of the key. */
         self.rules.revive = rules.revive || now.context.vv.count == 0;
     }
-    if (rc == 0 && !rules.changes &&
-        (object_has (&filed, SIBLINGS_OF_CHANGES) || key_expiry_any (&filed)))
+    if (rc == 0 && !rules.changes && (object_needs_changes (&filed) || key_expiry_any (&filed)))
         s_lose (result, bytes_view (NULL, 0), STATUS_UNAVAILABLE, s_old);
     else if (rc == 0)
         s_plan (&self, &now, &filed);

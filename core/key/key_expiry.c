@@ -8,7 +8,7 @@ void key_expiry_collect (const object_t *object, key_expiries_t *ends)
     ends->count = 0;
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *end = &object->siblings.items[i];
-        if (!(end->flags & SIBLING_END))
+        if (!sibling_is (end, KIND_EXPIRY))
             continue;
         size_t at = ends->count;
         ends->count += ends->count < KEY_EXPIRIES_COUNT;
@@ -49,7 +49,8 @@ uint64_t key_expiry_visible_until (const key_expiries_t *ends, const sibling_t *
 bool key_expiry_any (const object_t *object)
 {
     for (size_t i = 0; i < object->siblings.count; i++)
-        if ((object->siblings.items[i].flags & SIBLING_END) || object->siblings.items[i].note > 0)
+        if (sibling_is (&object->siblings.items[i], KIND_EXPIRY) ||
+            object->siblings.items[i].note > 0)
             return true;
     return false;
 }
@@ -69,7 +70,7 @@ static void s_span (const object_t *object, uint64_t *first_ms, uint64_t *last_m
     *first_ms = UINT64_MAX;
     *last_ms = 0;
     for (size_t i = 0; i < object->siblings.count; i++) {
-        if (object->siblings.items[i].flags & SIBLING_DELETED)
+        if (!sibling_is (&object->siblings.items[i], KINDS_LIVE))
             continue;
         uint64_t its_ms = key_expiry_of (&ends, &object->siblings.items[i]);
         *first_ms = its_ms < *first_ms ? its_ms : *first_ms;
@@ -112,8 +113,8 @@ uint64_t key_expiry_last (const object_t *object, const bytes_t *field)
     for (size_t i = 0; i < object->siblings.count && last_ms < UINT64_MAX; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
         bool meant = field == NULL || bytes_equal (sibling->field, *field) ||
-                     (sibling->flags & SIBLING_DAMAGED);
-        uint64_t ends_ms = meant && !(sibling->flags & SIBLING_DELETED)
+                     sibling_is (sibling, KIND_DAMAGE);
+        uint64_t ends_ms = meant && sibling_is (sibling, KINDS_LIVE)
                                ? key_expiry_visible_until (&ends, sibling)
                                : 0;
         last_ms = ends_ms > last_ms ? ends_ms : last_ms;
@@ -156,7 +157,7 @@ void key_expiry_drop (const object_t *object, object_goes_fn *goes, const void *
         bool gone = goes (&sibling, argument);
         if (gone)
             key_expiry_empty (&sibling);
-        if (!gone || (sibling.flags & SIBLING_LATEST))
+        if (!gone || sibling_is_latest (&sibling))
             result->siblings.items[result->siblings.count++] = sibling;
     }
 }
@@ -182,7 +183,7 @@ typedef struct {
 static bool s_has_expired (const sibling_t *sibling, const void *argument)
 {
     const expiring_t *self = argument;
-    return self->all || (!(sibling->flags & SIBLING_DELETED) &&
+    return self->all || (sibling_is (sibling, KINDS_LIVE) &&
                          key_expiry_of (&self->ends, sibling) <= self->wall_ms);
 }
 

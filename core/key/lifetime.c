@@ -11,8 +11,8 @@ lifetime_t lifetime_view (const object_t *object, uint64_t time_ms)
     key_expiry_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
-        bool is_expiry = sibling->flags & SIBLING_END;
-        if (!is_expiry && (sibling->flags & SIBLING_DELETED))
+        bool is_expiry = sibling_is (sibling, KIND_EXPIRY);
+        if (!is_expiry && !sibling_is (sibling, KINDS_LIVE))
             continue;
         uint64_t its_ms = is_expiry ? key_expiry_read (sibling) : key_expiry_of (&ends, sibling);
         if (its_ms <= time_ms)
@@ -53,7 +53,7 @@ bool lifetime_has_fields (const object_t *object, const context_t *seen, uint64_
     key_expiry_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
-        if (sibling->field.size > 0 && !(sibling->flags & SIBLING_DELETED) &&
+        if (sibling->field.size > 0 && sibling_is (sibling, KINDS_LIVE) &&
             (seen == NULL || !object_covers (seen, sibling)) &&
             (!running || key_expiry_of (&ends, sibling) > time_ms))
             return true;
@@ -118,10 +118,10 @@ bool lifetime_is_outlived (const sibling_t *sibling, const void *writer)
     /* If the writer has seen older versions alive, the home has missed a renewal. */
     if (newest_ms > self->time_ms || newest_ms > self->seen.since >> 16)
         return false;
-    if (sibling->flags & SIBLING_END)
+    if (sibling_is (sibling, KIND_EXPIRY))
         return context_compare_dots (sibling->dot, newest->dot) != 0;
     uint64_t its_ms = key_expiry_of (&self->ends, sibling);
-    return !(sibling->flags & SIBLING_DELETED) && sibling->hlc < newest->note &&
+    return sibling_is (sibling, KINDS_LIVE) && sibling->hlc < newest->note &&
            its_ms <= newest->hlc >> 16 && its_ms <= self->time_ms;
 }
 
@@ -131,7 +131,7 @@ void lifetime_hand_down (const key_writer_t *writer, bool renews, object_t *resu
     key_expiry_collect (result, &left);
     for (size_t i = 0; writer->ends.count > 0 && i < result->siblings.count; i++) {
         sibling_t *version = &result->siblings.items[i];
-        if ((version->flags & SIBLING_DELETED) || version->hlc > writer->ends.items[0]->hlc)
+        if (!sibling_is (version, KINDS_LIVE) || version->hlc > writer->ends.items[0]->hlc)
             continue;
         uint64_t before_ms = key_expiry_of (&writer->ends, version);
         /* A note can only be raised, because a merge prefers the greater one. */

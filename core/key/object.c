@@ -10,35 +10,6 @@
 #include "core/bytes_map.h"
 #include "witness.h"
 
-/*  Replaces the put_id, which otherwise has 16 bytes or none. So a program that does not know
- *  SIBLING_DAMAGED refuses the state, and does not return its bytes as a value. */
-static const char s_damaged_id[] = "damaged";
-
-/*  Of a fold, a mark or an end. */
-static bool s_sound_form (const sibling_t *sibling)
-{
-    if (sibling->flags == (SIBLING_FOLD | SIBLING_DELETED) ||
-        sibling->flags == (SIBLING_FOLD | SIBLING_SHARE))
-        return sibling->value.size > FOLD_BYTES && sibling->value.size % FOLD_BYTES == 0 &&
-               sibling->ends == 0;
-    if (sibling->flags == (SIBLING_MARK | SIBLING_DELETED))
-        return sibling->value.size == MARK_BYTES && sibling->ends == 0;
-    return sibling->flags == (SIBLING_END | SIBLING_DELETED) && sibling->value.size == END_BYTES &&
-           sibling->ends == 0 && sibling->field.size == 0;
-}
-
-static bool s_sound_id (const sibling_t *sibling)
-{
-    if (sibling->flags & (SIBLING_FOLD | SIBLING_MARK | SIBLING_END) && !s_sound_form (sibling))
-        return false;
-    if (sibling->flags & SIBLING_DAMAGED)
-        return bytes_equal (sibling->put_id, bytes_text (s_damaged_id));
-    if ((sibling->flags & (SIBLING_SHARE | SIBLING_FOLD)) == SIBLING_SHARE &&
-        sibling->value.size != SHARE_BYTES)
-        return false;
-    return sibling->put_id.size == 0 || sibling->put_id.size == LIMIT_PUT_ID_BYTES;
-}
-
 static bool s_sound (const object_t *object)
 {
     const sibling_list_t *siblings = &object->siblings;
@@ -54,8 +25,8 @@ static bool s_sound (const object_t *object)
                        siblings->items[i + 1].dot.actor == sibling->dot.actor;
         if (!implied && !context_covers (&object->context, sibling->dot))
             return false;
-        latest += sibling->flags & SIBLING_LATEST;
-        if (!s_sound_id (sibling))
+        latest += sibling_is_latest (sibling);
+        if (!sibling_is_sound (sibling))
             return false;
     }
     return latest <= 1;
@@ -123,21 +94,22 @@ sibling_t object_lend (const sibling_t *sibling)
 
 bool object_covers (const context_t *context, const sibling_t *sibling)
 {
-    return sibling->flags & SIBLING_END ? context_covers (context, sibling->dot)
-                                        : context_covers_in (context, sibling->field, sibling->dot);
+    return sibling_is (sibling, KIND_EXPIRY)
+               ? context_covers (context, sibling->dot)
+               : context_covers_in (context, sibling->field, sibling->dot);
 }
 
-/*  Keeps only the newest of the siblings with SIBLING_LATEST. */
+/*  Keeps only the newest of the siblings of last-write-wins. */
 static void s_keep_latest (sibling_list_t *siblings)
 {
     size_t newest = siblings->count, kept = 0;
     for (size_t i = 0; i < siblings->count; i++)
         /* They are sorted by dot, so of equal clocks the later dot wins. */
-        if ((siblings->items[i].flags & SIBLING_LATEST) &&
+        if (sibling_is_latest (&siblings->items[i]) &&
             (newest == siblings->count || siblings->items[i].hlc >= siblings->items[newest].hlc))
             newest = i;
     for (size_t i = 0; i < siblings->count; i++)
-        if (i == newest || !(siblings->items[i].flags & SIBLING_LATEST))
+        if (i == newest || !sibling_is_latest (&siblings->items[i]))
             siblings->items[kept++] = siblings->items[i];
     siblings->count = kept;
 }
@@ -203,30 +175,19 @@ void object_make_damaged (bytes_t record, dot_t dot, object_t *result)
     context_add (&result->context, dot);
     result->siblings.items = memory_new (1, sizeof (sibling_t));
     result->siblings.count = 1;
-    bytes_t kept = bytes_lend (record);
-    if (kept.size > LIMIT_VALUE_BYTES)
-        kept.size = LIMIT_VALUE_BYTES;
-    result->siblings.items[0] = (sibling_t){
-        .dot = dot, .put_id = bytes_text (s_damaged_id), .flags = SIBLING_DAMAGED, .value = kept};
+    result->siblings.items[0] = sibling_make_damage (record, dot);
 }
 
 bool object_is_damaged (const object_t *object)
 {
-    bool damaged = false;
-    for (size_t i = 0; i < object->siblings.count; i++) {
-        uint8_t flags = object->siblings.items[i].flags;
-        if ((flags & (SIBLING_DAMAGED | SIBLING_DELETED)) == 0)
-            return false;
-        damaged = damaged || (flags & SIBLING_DAMAGED);
-    }
-    return damaged;
+    return !object_has (object, KIND_VALUE | KINDS_COUNTED) && object_has (object, KIND_DAMAGE);
 }
 
 size_t object_live (const object_t *object)
 {
     size_t count = 0;
     for (size_t i = 0; i < object->siblings.count; i++)
-        count += !(object->siblings.items[i].flags & SIBLING_DELETED);
+        count += sibling_is (&object->siblings.items[i], KINDS_LIVE);
     return count;
 }
 
@@ -247,6 +208,17 @@ uint64_t object_hlc (const object_t *object)
     return newest;
 }
 
+#define FLAGS_OF_CHANGES (SIBLING_MARK | SIBLING_END | SIBLING_RENEWED | SIBLING_FOLD)
+
+static bool s_has_flags (const object_t *object, unsigned flags)
+{
+    for (size_t i = 0; i < object->siblings.count; i++)
+        if ((object->siblings.items[i].flags & flags) &&
+            !sibling_is (&object->siblings.items[i], KIND_WITNESS))
+            return true;
+    return false;
+}
+
 bool object_typed (const object_t *object)
 {
     if (object->context.scopes.count > 0 || ballot_any (object))
@@ -254,22 +226,31 @@ bool object_typed (const object_t *object)
     for (size_t i = 0; i < object->siblings.count; i++)
         if (object->siblings.items[i].field.size > 0 || object->siblings.items[i].note > 0)
             return true;
-    return object_has (object, SIBLING_SHARE | SIBLINGS_OF_CHANGES);
+    return s_has_flags (object, SIBLING_SHARE | FLAGS_OF_CHANGES);
 }
 
-bool object_has (const object_t *object, unsigned flags)
+bool object_has (const object_t *object, unsigned kinds)
 {
     for (size_t i = 0; i < object->siblings.count; i++)
-        if ((object->siblings.items[i].flags & flags) &&
-            !witness_is (object->siblings.items[i].dot))
+        if (sibling_is (&object->siblings.items[i], kinds))
             return true;
     return false;
+}
+
+bool object_has_latest (const object_t *object)
+{
+    return s_has_flags (object, SIBLING_LATEST);
+}
+
+bool object_needs_changes (const object_t *object)
+{
+    return s_has_flags (object, FLAGS_OF_CHANGES);
 }
 
 /*  Whether it is a value or a share of a field. */
 static bool s_in_field (const sibling_t *sibling)
 {
-    return sibling->field.size > 0 && !(sibling->flags & SIBLING_DELETED);
+    return sibling->field.size > 0 && sibling_is (sibling, KINDS_LIVE);
 }
 
 bool object_has_fields (const object_t *object)
@@ -285,7 +266,7 @@ size_t object_versions (const object_t *object, bytes_t field)
     size_t count = 0;
     for (size_t i = 0; i < object->siblings.count; i++)
         count += bytes_equal (object->siblings.items[i].field, field) &&
-                 !(object->siblings.items[i].flags & SIBLING_DELETED);
+                 sibling_is (&object->siblings.items[i], KINDS_LIVE);
     return count;
 }
 
@@ -330,6 +311,12 @@ const sibling_t *object_find_put (const object_t *object, bytes_t field, bytes_t
     return NULL;
 }
 
+const sibling_t *object_find_twin (const object_t *object, const sibling_t *sibling)
+{
+    uint8_t flags = sibling_is (sibling, KIND_EXPIRY) ? sibling->flags : 0;
+    return object_find_put (object, sibling->field, sibling->put_id, flags);
+}
+
 /*  Whether a write applies its context to its field alone. A delete without a field applies to all
  *  fields. */
 static bool s_is_scoped (const write_t *write)
@@ -349,13 +336,13 @@ static bool s_is_renewed (const sibling_t *sibling, const write_t *write)
 bool object_is_replaced (const sibling_t *sibling, const void *argument)
 {
     const write_t *write = argument;
-    if (sibling->flags & SIBLING_DAMAGED)
+    if (sibling_is (sibling, KIND_DAMAGE))
         return true;
-    if (sibling->flags & SIBLING_END)
+    if (sibling_is (sibling, KIND_EXPIRY))
         return !s_is_scoped (write) && object_covers (write->context, sibling);
     if (s_is_scoped (write) && !bytes_equal (sibling->field, write->field))
         return false;
-    if ((write->flags & SIBLING_LATEST) && (sibling->flags & SIBLING_LATEST))
+    if ((write->flags & SIBLING_LATEST) && sibling_is_latest (sibling))
         return true;
     return context_covers_in (write->context, sibling->field, sibling->dot) ||
            (write->field.size > 0 && s_is_renewed (sibling, write));
@@ -378,7 +365,7 @@ static void s_drop_twins (const object_t *local, sibling_list_t *kept)
         const sibling_t *sibling = &local->siblings.items[i];
         if (next < kept->count && context_compare_dots (kept->items[next].dot, sibling->dot) == 0)
             next++;
-        else if (sibling->put_id.size > 0 && !(sibling->flags & SIBLING_SHARE))
+        else if (sibling->put_id.size > 0 && !sibling_is (sibling, KINDS_COUNTED))
             gone[dropped++] = *sibling;
     }
     qsort (gone, dropped, sizeof *gone, s_by_put);
@@ -577,12 +564,10 @@ void object_adapt (object_t *object, bool latest)
     size_t kept = 0;
     for (size_t i = 0; i < object->siblings.count; i++) {
         sibling_t sibling = object->siblings.items[i];
-        if ((sibling.flags & SIBLING_DAMAGED) ||
-            (!latest && (sibling.flags & SIBLING_DELETED) && (sibling.flags & SIBLING_LATEST)))
+        if (sibling_is (&sibling, latest ? KIND_DAMAGE : KIND_DAMAGE | KIND_DELETE))
             continue;
-        bool is_value = !(sibling.flags & (SIBLING_SHARE | SIBLING_DELETED));
         bool wins =
-            latest && sibling.field.size == 0 && (is_value || (sibling.flags & SIBLING_LATEST));
+            latest && sibling.field.size == 0 && sibling_is (&sibling, KIND_VALUE | KIND_DELETE);
         sibling.flags =
             (uint8_t) (wins ? sibling.flags | SIBLING_LATEST : sibling.flags & ~SIBLING_LATEST);
         object->siblings.items[kept++] = sibling;

@@ -5,7 +5,7 @@
  *  equal bytes and equal hashes. A state without live siblings is a tombstone. A missing state (no
  *  bytes) merges as the empty state.
  *
- *  With `conflict/policy = last-write-wins` versions carry SIBLING_LATEST, and a merge keeps only
+ *  With `conflict/policy = last-write-wins` versions are *latest* (sibling.h). A merge keeps only
  *  the newest of them by (hlc, dot). The contexts join as usual, so dropped versions count as
  *  replaced. The merge is associative because a write is later than every version that its context
  *  or its minter's state covers. A delete is a version without a value, so it has a time too.
@@ -18,6 +18,7 @@
 
 #include "ballot.h"
 #include "context.h"
+#include "sibling.h"
 
 /*  A sibling is a version of the key's own value, or of the field that it names. All siblings share
  *  one context, so a removed field leaves nothing behind.
@@ -31,7 +32,7 @@
 
 /*  Decodes a state; no bytes give the empty object. Returns 0, or -1 if the state is incomplete or
  *  invalid. A valid state has sorted lists, a context that covers its siblings, and at most one
- *  SIBLING_LATEST. */
+ *  sibling of last-write-wins. */
 int object_decode (bytes_t state, object_t *object);
 
 /*  Whether the object is within the limits of a record (limits.h). Check the result of a merge
@@ -63,23 +64,6 @@ static inline const sibling_t *object_at (const object_t *object, dot_t dot)
     return NULL;
 }
 
-/*  sibling_t.flags */
-#define SIBLING_LATEST 1u  /* of all siblings with this flag only the newest stays */
-#define SIBLING_DELETED 2u /* no value: a delete under that policy, or an expired value */
-#define SIBLING_DAMAGED 4u /* stands for an unreadable record (object_make_damaged) */
-#define SIBLING_SHARE 8u   /* one actor's part of a count (counter_share.h) */
-#define SHARE_BYTES 8u     /* of its value: a signed integer, big-endian */
-#define SIBLING_MARK 16u   /* with DELETED: the part of a share that was removed (counter_mark.h) */
-#define MARK_BYTES 24u     /* of its value: the share's sum, actor and counter */
-#define SIBLING_END 32u    /* with DELETED: the end of the whole key (key_expiry.h) */
-#define END_BYTES 8u       /* of its value: ms since 1970, or UINT64_MAX for never */
-#define SIBLING_RENEWED 64u /* the key's end has replaced the value's own */
-#define SIBLING_FOLD \
-    128u /* with SHARE: several shares in one; with DELETED: its plan (counter_fold.h) */
-#define FOLD_BYTES 16u /* of its sum and time, and of each dot after them */
-/*  The flags that need CAPABILITY_CHANGES. */
-#define SIBLINGS_OF_CHANGES (SIBLING_MARK | SIBLING_END | SIBLING_RENEWED | SIBLING_FOLD)
-
 /*  Whether the context covers the sibling. The end of a key belongs to no field. */
 bool object_covers (const context_t *context, const sibling_t *sibling);
 
@@ -95,11 +79,8 @@ bytes_t object_merge_states (bytes_t a, bytes_t b);
  *  the marks of damaged records. */
 void object_adapt (object_t *object, bool latest);
 
-/*  Makes the substitute for an unreadable record that has no other copy. Its one sibling has
- *  SIBLING_DAMAGED and holds the record's bytes, up to the size of a value. It counts neither as a
- *  value nor as an absence. It is replicated and merged like any state, and every put or delete
- *  replaces it, whatever the context. Programs that do not know the flag refuse the whole state.
- *  `dot` is fresh. `result` borrows the bytes. */
+/*  Makes a state whose one sibling is of KIND_DAMAGE. It is replicated and merged like any state.
+ *  `dot` is fresh. `result` borrows the record's bytes. */
 void object_make_damaged (bytes_t record, dot_t dot, object_t *result);
 /*  Whether it has such a sibling, and no value beside it. */
 bool object_is_damaged (const object_t *object);
@@ -112,8 +93,12 @@ uint64_t object_value_bytes (const object_t *object);
 uint64_t object_hlc (const object_t *object);
 /*  Returns true if the state has fields, counters or ballots, which 0.3.0 would lose. */
 bool object_typed (const object_t *object);
-/*  Returns true if a sibling other than a witness has one of these flags. */
-bool object_has (const object_t *object, unsigned flags);
+/*  Returns true if a sibling has one of these kinds. */
+bool object_has (const object_t *object, unsigned kinds);
+/*  Returns true if a sibling was written under last-write-wins. */
+bool object_has_latest (const object_t *object);
+/*  Returns true if the state has a renewed value, or a kind that needs CAPABILITY_CHANGES. */
+bool object_needs_changes (const object_t *object);
 /*  Whether a value or a share belongs to a field. */
 bool object_has_fields (const object_t *object);
 /*  The number of values and shares of that field. */
@@ -140,6 +125,8 @@ void object_compact (const object_t *object, object_t *result);
 /*  The sibling of that field with this put_id (16 bytes) and these flags, or NULL. */
 const sibling_t *object_find_put (const object_t *object, bytes_t field, bytes_t put_id,
                                   uint8_t flags);
+/*  The value or expiry version that has the put_id and the field of `sibling`, or NULL. */
+const sibling_t *object_find_twin (const object_t *object, const sibling_t *sibling);
 
 /*  A client's write as a replica carries it out. */
 typedef struct {

@@ -21,14 +21,14 @@ revision_tag_t paxos_tag (const object_t *object, uint64_t key_hash, uint64_t ti
     key_expiry_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
-        if (sibling->flags & SIBLING_MARK) /* A mark changes the value of a counter. */
+        if (sibling_is (sibling, KIND_MARK)) /* A mark changes the value of a counter. */
             marks = s_digest (marks, sibling->dot, 0);
         uint64_t expires_ms =
-            sibling->flags & SIBLING_DELETED ? 0 : key_expiry_visible_until (&ends, sibling);
+            !sibling_is (sibling, KINDS_LIVE) ? 0 : key_expiry_visible_until (&ends, sibling);
         if (expires_ms <= time_ms)
             continue;
         versions = s_digest (versions, sibling->dot, expires_ms);
-        has_counter = has_counter || (sibling->flags & SIBLING_SHARE);
+        has_counter = has_counter || sibling_is (sibling, KINDS_COUNTED);
     }
     return (revision_tag_t){revisions_last (object->revisions),
                             has_counter ? versions ^ marks : versions};

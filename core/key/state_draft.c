@@ -142,7 +142,7 @@ static void s_mint (sibling_list_t *added, uint64_t salt, context_t *context)
     sibling_t *end = added->items + added->count;
     uint64_t counter = 0;
     for (sibling_t *version = added->items; version < end; version++) {
-        bool share = version->flags & SIBLING_SHARE;
+        bool share = sibling_is (version, KINDS_COUNTED);
         if (!share || version->dot.counter == 0)
             version->dot = (dot_t){.counter = ++counter};
         salt = share ? 0 : salt;
@@ -156,7 +156,7 @@ static void s_mint (sibling_list_t *added, uint64_t salt, context_t *context)
     for (sibling_t *version = added->items; version < end; version++) {
         version->dot.actor += actor;
         context_add (context, version->dot);
-        if (!(version->flags & SIBLING_MARK))
+        if (!sibling_is (version, KIND_MARK))
             continue;
         read_share_t read = counter_share_read (version);
         read.dot.actor += actor;
@@ -177,7 +177,7 @@ static sibling_list_t s_take_part (const state_draft_t *self, sibling_list_t *le
             continue; /* the cluster has it from the time of a higher limit */
         bool same = part.count > 0 && bytes_equal (part.items[part.count - 1].field, sibling.field);
         uint64_t size = sibling.value.size + sibling.field.size + SIBLING_BYTES;
-        bool counts = !(sibling.flags & (SIBLING_MARK | SIBLING_END)); /* for limits/siblings */
+        bool counts = !sibling_is (&sibling, KIND_MARK | KIND_EXPIRY); /* for limits/siblings */
         bool full =
             same ? counts && crowd >= self->limits.siblings_count : fields >= LIMIT_FIELDS_COUNT;
         if (full || size > room) {

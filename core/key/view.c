@@ -9,11 +9,6 @@
 #include "key_expiry.h"
 #include "counter_share.h"
 
-static bool s_is_value (const sibling_t *sibling)
-{
-    return !(sibling->flags & (SIBLING_DELETED | SIBLING_DAMAGED | SIBLING_SHARE));
-}
-
 /*  The values of one field that the reader gets, collected so far. */
 typedef struct {
     reader_view_t *view;
@@ -55,7 +50,7 @@ static void s_note_puts (sibling_list_t group, const shown_t *shown, bytes_map_t
 {
     for (size_t i = 0; i < group.count; i++) {
         const sibling_t *sibling = &group.items[i];
-        if (sibling->put_id.size == 0 || sibling->flags == SIBLING_DELETED ||
+        if (sibling->put_id.size == 0 || sibling_is (sibling, KIND_EXPIRED) ||
             key_expiry_of (shown->ends, sibling) <= shown->view->wall_ms) /* it has expired */
             continue;
         uint32_t *first = bytes_map_add (puts, sibling->put_id, i);
@@ -79,7 +74,7 @@ static void s_choose (sibling_list_t group, shown_t *shown)
     for (size_t i = 0; i < group.count; i++) {
         const sibling_t *sibling = &group.items[i];
         bool twin = sibling->put_id.size > 0 && *bytes_map_add (&puts, sibling->put_id, i) != i;
-        uint64_t ends_ms = twin || !s_is_value (sibling) ? 0 : s_ends (shown, sibling);
+        uint64_t ends_ms = twin || !sibling_is (sibling, KIND_VALUE) ? 0 : s_ends (shown, sibling);
         if (ends_ms == 0)
             continue;
         size_t index = *bytes_map_add (&seen, sibling->value, field->values.count);
@@ -107,7 +102,7 @@ static void s_count (sibling_list_t group, shown_t *shown)
     bytes_t name = group.items[0].field;
     object_t alive = {.siblings.items = group.items};
     for (size_t i = 0; i < group.count; i++)
-        if (!(group.items[i].flags & SIBLING_SHARE) || s_ends (shown, &group.items[i]) > 0)
+        if (!sibling_is (&group.items[i], KINDS_COUNTED) || s_ends (shown, &group.items[i]) > 0)
             group.items[alive.siblings.count++] = group.items[i];
     if (counter_share_sum (&alive, name, &shown->field->count))
         shown->field->has |= CODEC_BIT (field_values, count);
@@ -124,7 +119,7 @@ static void s_show (sibling_list_t group, shown_t shown)
     field->values.items = memory_new (group.count, sizeof (value_t));
     if (shown.view->times)
         field->times.items = memory_new (group.count, sizeof (value_times_t));
-    if (group.count == 1 && s_is_value (group.items)) {
+    if (group.count == 1 && sibling_is (group.items, KIND_VALUE)) {
         uint64_t ends_ms = s_ends (&shown, group.items);
         if (ends_ms > 0)
             s_add (&shown, group.items, 0, ends_ms);
@@ -213,8 +208,8 @@ uint64_t view_value_expiry (const object_t *object, bytes_t field, bytes_t value
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
         uint64_t end_ms = sibling->ends > 0 ? sibling->ends : UINT64_MAX;
-        if (end_ms > last_ms && s_is_value (sibling) && bytes_equal (sibling->field, field) &&
-            bytes_equal (sibling->value, value))
+        if (end_ms > last_ms && sibling_is (sibling, KIND_VALUE) &&
+            bytes_equal (sibling->field, field) && bytes_equal (sibling->value, value))
             last_ms = end_ms;
     }
     return last_ms;

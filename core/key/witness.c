@@ -25,14 +25,14 @@ dot_t witness_dot (bytes_t put_id, bytes_t field)
 bool witness_applies (const sibling_t *sibling)
 {
     return sibling->put_id.size == LIMIT_PUT_ID_BYTES &&
-           !(sibling->flags & ~(SIBLING_DELETED | SIBLING_RENEWED));
+           sibling_is (sibling, KIND_VALUE | KIND_EXPIRED) && !sibling_is_latest (sibling);
 }
 
 static bool s_covers_own (const context_t *part, bytes_t put_id)
 {
     for (size_t i = 0; i < part->vv.count; i++) {
         dot_t dot = part->vv.items[i];
-        if (witness_is (dot) && dot.actor == s_actor (put_id, dot.counter) &&
+        if (sibling_is_witness_dot (dot) && dot.actor == s_actor (put_id, dot.counter) &&
             context_covers (part, dot))
             return true;
     }
@@ -55,7 +55,7 @@ bool witness_next_id (const context_t *context, uint8_t put_id[LIMIT_PUT_ID_BYTE
 static bool s_has_any (const dot_list_t *dots)
 {
     for (size_t i = 0; i < dots->count; i++)
-        if (witness_is (dots->items[i]))
+        if (sibling_is_witness_dot (dots->items[i]))
             return true;
     return false;
 }
@@ -66,7 +66,7 @@ static void s_filter (object_t *object, bool sweeps)
     sibling_list_t *siblings = &object->siblings;
     bool *goes = memory_new (siblings->count, sizeof *goes);
     for (size_t i = 0; i < siblings->count; i++)
-        goes[i] = sweeps && witness_is (siblings->items[i].dot);
+        goes[i] = sweeps && sibling_is_witness_dot (siblings->items[i].dot);
     for (size_t i = 0; i < siblings->count; i++) {
         const sibling_t *value = &siblings->items[i];
         if (value->put_id.size != LIMIT_PUT_ID_BYTES)

@@ -18,15 +18,8 @@
 #include "object.h"
 
 #define WITNESS_FLAGS (SIBLING_DELETED | SIBLING_RENEWED)
-#define WITNESS_COUNTER_BITS 62u    /* This bit is set only in the counter of a witness. */
 #define WITNESS_IDS_COUNT 32u       /* A put tries at most this many put_ids (witness_next_id). */
 #define WITNESS_ENTRIES_COUNT 2048u /* No witness is added to a context beyond this size. */
-
-/*  Returns true if a dot, or an entry of a context, is that of a witness. */
-static inline bool witness_is (dot_t dot)
-{
-    return dot.counter >> WITNESS_COUNTER_BITS == 1;
-}
 
 /*  Returns the dot counter that all witnesses of a field share. */
 static inline uint64_t witness_counter (bytes_t field)

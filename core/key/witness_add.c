@@ -60,7 +60,7 @@ static void s_strip (dot_list_t *dots)
 {
     size_t kept = 0;
     for (size_t i = 0; i < dots->count; i++)
-        if (!witness_is (dots->items[i]))
+        if (!sibling_is_witness_dot (dots->items[i]))
             dots->items[kept++] = dots->items[i];
     dots->count = kept;
 }

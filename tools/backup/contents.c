@@ -98,11 +98,11 @@ static contents_t s_list (const object_t *object, uint64_t now_ms)
     state_draft_init (&index, object, (state_draft_limits_t){0}, 0);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *version = &object->siblings.items[i];
-        if ((version->flags & (SIBLING_DELETED | SIBLING_DAMAGED)) ||
+        if (!sibling_is (version, KIND_VALUE | KINDS_COUNTED) ||
             key_expiry_visible_until (&expiries, version) <= now_ms)
             continue;
         content_t item = {.field = bytes_lend (version->field),
-                          .is_counter = version->flags & SIBLING_SHARE,
+                          .is_counter = sibling_is (version, KINDS_COUNTED),
                           .own_ms = version->ends > 0 ? version->ends : UINT64_MAX,
                           .key_ms = key_expiry_of (&expiries, version)};
         if (item.is_counter) {
@@ -209,9 +209,8 @@ int contents_replace (const object_t *present, const object_t *wanted,
     state_draft_t draft;
     state_draft_init (&draft, &base, limits->draft, now_ms);
     /* Under last-write-wins, a delete is a version. The node drops it if a value follows. */
-    if (object_has (present, SIBLING_LATEST))
-        state_draft_add (&draft,
-                         (sibling_t){.hlc = hlc, .flags = SIBLING_LATEST | SIBLING_DELETED});
+    if (object_has_latest (present))
+        state_draft_add (&draft, (sibling_t){.hlc = hlc, .flags = sibling_latest_flags (true)});
     *parts = (state_draft_parts_t){0};
     int rc = s_add (&draft, list, hlc, limits->lifetimes);
     if (rc == 0)

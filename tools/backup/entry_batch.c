@@ -134,7 +134,7 @@ int entry_batch_set_large (const entry_t *entry, bytes_t present, state_draft_li
     for (size_t i = 0; i < field.siblings.count; i++) {
         const sibling_t *share = &field.siblings.items[i];
         int64_t less;
-        if (!(share->flags & SIBLING_SHARE) || key_expiry_of (&ends, share) <= now_ms)
+        if (!sibling_is (share, KINDS_COUNTED) || key_expiry_of (&ends, share) <= now_ms)
             continue;
         note = share->note > 0 ? key_expiry_of (&ends, share) : note;
         if (counter_share_origin (share).actor == share->dot.actor &&

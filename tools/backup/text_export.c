@@ -230,9 +230,9 @@ static sibling_list_t s_level (text_export_t *self, const object_t *object, uint
     for (size_t i = 0; i < object->siblings.count; i++) {
         sibling_t version = object_lend (&object->siblings.items[i]);
         uint64_t its_ms = key_expiry_visible_until (&ends, &version);
-        if ((version.flags & SIBLING_DELETED) || its_ms <= now_ms)
+        if (!sibling_is (&version, KINDS_LIVE) || its_ms <= now_ms)
             continue;
-        if (its_ms < key_ms && (version.flags & SIBLING_SHARE))
+        if (its_ms < key_ms && sibling_is (&version, KINDS_COUNTED))
             self->prolonged = true;
         else if (its_ms < key_ms)
             version.ends = its_ms;

@@ -17,12 +17,6 @@
 #define CHECK_CODE 0xcf
 #define CHUNK_BYTES 65536u /* memory grows with the bytes read, not with the claimed length */
 
-/*  Whether the value of such a version is in `ends_and_marks`. */
-static bool s_is_apart (unsigned flags)
-{
-    return (flags & SIBLING_DELETED) && (flags & (SIBLING_END | SIBLING_MARK | SIBLING_FOLD));
-}
-
 static void s_forget_erased (archive_t *self)
 {
     for (size_t i = 0; i < self->erased.count; i++)
@@ -119,12 +113,12 @@ static void s_take_apart (const object_t *object, export_record_t *record)
     bytes_map_init (&fields, count);
     for (size_t i = 0; i < count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
-        if (sibling->flags & SIBLING_DAMAGED)
+        if (sibling_is (sibling, KIND_DAMAGE))
             continue;
-        bool deleted = sibling->flags & SIBLING_DELETED;
+        bool deleted = !sibling_is (sibling, KINDS_LIVE);
         uint32_t *last = bytes_map_add (&fields, sibling->field, 0);
         uint32_t place = deleted ? 0 : s_place (values, before, last, sibling->value);
-        if (s_is_apart (sibling->flags)) {
+        if (sibling_is (sibling, KINDS_METADATA)) {
             place = (uint32_t) others->count;
             others->items = memory_grow (others->items, others->count++, sizeof *others->items);
             others->items[place].bytes = bytes_lend (sibling->value);
@@ -175,7 +169,7 @@ int archive_add (archive_t *self, bytes_t key, const object_t *object)
     GIVE (export_record, &record, context, object->context);
     s_take_apart (object, &record);
     /* Release 0.4.0 refuses a record with this field, but would not notice it in `erased`. */
-    bool changes = object_has (object, SIBLINGS_OF_CHANGES);
+    bool changes = object_needs_changes (object);
     record.has |= changes ? CODEC_BIT (export_record, ends_and_marks) : 0;
     if (!key_expiry_is_single (object)) /* The field makes 0.5.0 refuse what it would misread. */
         GIVE (export_record, &record, lifetimes, true);
@@ -321,25 +315,26 @@ static int s_put_together (const export_record_t *record, archived_t *archived)
     bool sound = context_valid (&object.context);
     for (size_t i = 0; i < versions->count && sound; i++) {
         const exported_version_t *descent = &versions->items[i];
-        bool apart = s_is_apart (descent->flags);
+        sibling_t version = {.dot = descent->dot,
+                             .put_id = bytes_lend (descent->put_id),
+                             .hlc = descent->hlc,
+                             .flags = descent->flags,
+                             .ends = descent->ends,
+                             .note = descent->note,
+                             .field = bytes_lend (descent->field)};
+        bool apart = sibling_is (&version, KINDS_METADATA);
         if (apart && !HAS (export_record, record, ends_and_marks)) {
             context_except_in (&object.context, descent->field, descent->dot);
             archived->lacks_ends = true;
             continue;
         }
-        bool deleted = (descent->flags & SIBLING_DELETED) && !apart;
         const value_list_t *values = apart ? &record->ends_and_marks : &record->values;
-        sound = deleted || descent->value < values->count;
-        object.siblings.items[object.siblings.count++] = (sibling_t){
-            .dot = descent->dot,
-            .put_id = bytes_lend (descent->put_id),
-            .hlc = descent->hlc,
-            .flags = descent->flags,
-            .ends = descent->ends,
-            .note = descent->note,
-            .field = bytes_lend (descent->field),
-            .value = !sound || deleted ? bytes_view (NULL, 0)
-                                       : bytes_lend (values->items[descent->value].bytes)};
+        if (apart || sibling_is (&version, KINDS_LIVE)) {
+            sound = descent->value < values->count;
+            if (sound)
+                version.value = bytes_lend (values->items[descent->value].bytes);
+        }
+        object.siblings.items[object.siblings.count++] = version;
     }
     sound = sound && object_fits (&object);
     if (sound)

@@ -137,7 +137,7 @@ Test (lifetimes, an_outlived_share_of_another_home_leaves_a_mark)
     bytes_t frame;
     rig_state (&rig, &state, &frame);
     cr_assert_null (object_at (&state, other.dot));
-    cr_assert (object_has (&state, SIBLING_MARK));
+    cr_assert (object_has (&state, KIND_MARK));
     object_clear (&state);
     bytes_clear (&frame);
     rig_close (&rig);

@@ -104,7 +104,7 @@ bool seen_lacks_shares (const cw_call_t *write)
 /*  Whether the sibling is a later sum of a share that the client may have read. */
 static bool s_has_grown (const seen_t *self, const sibling_t *sibling)
 {
-    if (!(sibling->flags & SIBLING_SHARE) || object_covers (&self->given.context, sibling))
+    if (!sibling_is (sibling, KINDS_COUNTED) || object_covers (&self->given.context, sibling))
         return false;
     dot_t origin = counter_share_origin (sibling);
     return !origin.counter || context_covers_in (&self->given.context, sibling->field, origin);
@@ -183,7 +183,7 @@ seen_verdict_t seen_judge (const cw_call_t *call, cw_bytes_t field)
             continue;
         if (bytes_equal (sibling->put_id, bytes_view (call->options.put_id, CW_PUT_ID_BYTES)))
             verdict = SEEN_STORED;
-        else if ((sibling->flags & SIBLING_LATEST) && !object_covers (&self.given.context, sibling))
+        else if (sibling_is_latest (sibling) && !object_covers (&self.given.context, sibling))
             verdict = SEEN_OVERTAKEN;
     }
     s_clear (&self);

@@ -220,7 +220,7 @@ key_details_t key_copy_details (bytes_t state, int64_t now_ms)
     for (size_t i = 0; i < object.siblings.count; i++) { /* in the order of their dots */
         const sibling_t *sibling = &object.siblings.items[i];
         key_type_t type = s_read_name (sibling->field, &(bytes_t){0});
-        if (type == KEY_NONE || (sibling->flags & SIBLING_DELETED) || sibling->hlc < newest_hlc ||
+        if (type == KEY_NONE || !sibling_is (sibling, KINDS_LIVE) || sibling->hlc < newest_hlc ||
             key_expiry_visible_until (&ends, sibling) <= (uint64_t) now_ms)
             continue;
         newest_hlc = sibling->hlc;

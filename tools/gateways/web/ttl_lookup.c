@@ -15,7 +15,7 @@ static json_t *s_list (const object_t *object, uint64_t now_ms)
     key_expiry_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
-        bool is_value = !(sibling->flags & ~(SIBLING_LATEST | SIBLING_RENEWED));
+        bool is_value = sibling_is (sibling, KIND_VALUE);
         uint64_t ends_ms = is_value ? key_expiry_visible_until (&ends, sibling) : 0;
         if (ends_ms <= now_ms)
             continue;
