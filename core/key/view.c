@@ -6,6 +6,7 @@
 
 #include "messages/memory.h"
 #include "core/bytes_map.h"
+#include "field_index.h"
 #include "key_expiry.h"
 #include "counter_share.h"
 
@@ -151,38 +152,37 @@ void view_field (const object_t *object, bytes_t name, reader_view_t *view, fiel
         free (group.items);
 }
 
-static int s_by_field (const void *a, const void *b)
+/*  Returns the group that begins at `index` of a list from field_index_sort. */
+static sibling_list_t s_group_at (sibling_list_t sorted, size_t index)
 {
-    const sibling_t *one = a, *other = b;
-    int order = bytes_compare (one->field, other->field);
-    return order != 0 ? order : context_compare_dots (one->dot, other->dot);
+    sibling_list_t group = {sorted.items + index, 1};
+    while (index + group.count < sorted.count &&
+           bytes_equal (group.items[group.count].field, group.items[0].field))
+        group.count++;
+    return group;
 }
 
 void view_fields (const object_t *object, reader_view_t *view, field_values_list_t *fields)
 {
-    const sibling_list_t *siblings = &object->siblings;
-    sibling_list_t all = {.items = memory_new (siblings->count, sizeof *all.items)};
+    sibling_list_t sorted = field_index_sort (object);
     key_expiries_t ends;
     key_expiry_collect (object, &ends);
-    for (size_t i = 0; i < siblings->count; i++)
-        if (siblings->items[i].field.size > 0)
-            all.items[all.count++] = siblings->items[i];
-    if (all.count > 1)
-        qsort (all.items, all.count, sizeof *all.items, s_by_field);
-    fields->items = memory_new (all.count, sizeof *fields->items);
-    for (size_t i = 0, next; i < all.count; i = next) {
-        bytes_t name = all.items[i].field;
-        for (next = i + 1; next < all.count && bytes_equal (all.items[next].field, name);)
-            next++;
+    fields->items = memory_new (sorted.count, sizeof *fields->items);
+    for (size_t i = 0; i < sorted.count;) {
+        sibling_list_t group = s_group_at (sorted, i);
+        bytes_t name = group.items[0].field;
+        i += group.count;
+        if (name.size == 0)
+            continue;
         field_values_t *field = &fields->items[fields->count];
-        s_show ((sibling_list_t){all.items + i, next - i}, (shown_t){view, &ends, field});
+        s_show (group, (shown_t){view, &ends, field});
         GIVE (field_values, field, name, bytes_lend (name));
         if (field->values.count > 0 || HAS (field_values, field, count))
             fields->count++;
         else
             codec_clear (&field_values_schema, field);
     }
-    free (all.items);
+    free (sorted.items);
 }
 
 void view_values (const object_t *object, bytes_t field, uint64_t wall_ms, value_list_t *values)
@@ -190,11 +190,6 @@ void view_values (const object_t *object, bytes_t field, uint64_t wall_ms, value
     field_values_t shown;
     view_field (object, field, &(reader_view_t){.wall_ms = wall_ms}, &shown);
     *values = shown.values;
-}
-
-void view_plain_fields (const object_t *object, uint64_t wall_ms, field_values_list_t *fields)
-{
-    view_fields (object, &(reader_view_t){.wall_ms = wall_ms}, fields);
 }
 
 bool view_is_empty (const object_t *object, const bytes_t *field, uint64_t wall_ms)
@@ -213,4 +208,126 @@ uint64_t view_value_expiry (const object_t *object, bytes_t field, bytes_t value
             last_ms = end_ms;
     }
     return last_ms;
+}
+
+/* ---- items ---- */
+
+#define ORDER(a, b) (((a) > (b)) - ((a) < (b)))
+
+bool view_item_is_newer (const view_item_t *one, const view_item_t *other)
+{
+    return one->hlc != other->hlc ? one->hlc > other->hlc
+                                  : context_compare_dots (one->dot, other->dot) > 0;
+}
+
+static int s_by_content (const void *a, const void *b)
+{
+    const view_item_t *one = a, *other = b;
+    int order = ORDER (one->is_counter, other->is_counter);
+    order = order ? order : bytes_compare (one->value, other->value);
+    order = order ? order : ORDER (one->own_ms, other->own_ms);
+    return order ? order : ORDER (one->key_ms, other->key_ms);
+}
+
+static int s_by_age (const void *a, const void *b)
+{
+    const view_item_t *one = a, *other = b;
+    int order = ORDER (other->is_counter, one->is_counter);
+    order = order || one->is_counter ? order : ORDER (one->hlc, other->hlc);
+    return order ? order : s_by_content (a, b);
+}
+
+/*  Merges the equal values of one field, and sums its shares. Returns how many items are left. */
+static size_t s_combine (view_item_t *items, size_t count)
+{
+    size_t kept = 0;
+    if (count <= 1)
+        return count;
+    qsort (items, count, sizeof *items, s_by_content);
+    for (size_t i = 0; i < count; i++) {
+        view_item_t item = items[i], *last = kept > 0 ? &items[kept - 1] : NULL;
+        int64_t sum;
+        if (last && s_by_content (last, &item) == 0 &&
+            !__builtin_add_overflow (last->sum, item.sum, &sum)) {
+            *last = view_item_is_newer (&item, last) ? item : *last;
+            last->sum = sum;
+        } else
+            items[kept++] = item;
+    }
+    qsort (items, kept, sizeof *items, s_by_age);
+    return kept;
+}
+
+/*  Returns true if another version of the same put hides this value for good. A resend that came
+ *  after the key's expiry outlasts its twin, and is an item of its own. */
+static bool s_is_outlasted (sibling_list_t group, size_t index, const key_expiries_t *ends,
+                            bytes_map_t *puts)
+{
+    const sibling_t *value = &group.items[index];
+    size_t first = value->put_id.size > 0 ? *bytes_map_add (puts, value->put_id, index) : index;
+    return first != index &&
+           key_expiry_of (ends, &group.items[first]) >= key_expiry_of (ends, value);
+}
+
+/*  Writes the items of a group, as s_show takes it, and returns their number. */
+static size_t s_list (sibling_list_t group, shown_t *shown, view_item_t *items)
+{
+    bytes_map_t puts;
+    size_t count = 0;
+    if (group.count > 1) {
+        bytes_map_init (&puts, group.count);
+        s_note_puts (group, shown, &puts);
+    }
+    for (size_t i = 0; i < group.count; i++) {
+        const sibling_t *version = &group.items[i];
+        if (!sibling_is (version, KIND_VALUE | KINDS_COUNTED) || s_ends (shown, version) == 0)
+            continue;
+        view_item_t item = {.field = bytes_lend (version->field),
+                            .is_counter = sibling_is (version, KINDS_COUNTED),
+                            .own_ms = version->ends > 0 ? version->ends : UINT64_MAX,
+                            .key_ms = key_expiry_of (shown->ends, version),
+                            .hlc = version->hlc,
+                            .dot = version->dot};
+        if (item.is_counter)
+            item.sum = counter_share_net (&(object_t){.siblings = group}, version);
+        else if (group.count > 1 && s_is_outlasted (group, i, shown->ends, &puts))
+            continue;
+        else
+            item.value = bytes_lend (version->value);
+        items[count++] = item;
+    }
+    if (group.count > 1)
+        bytes_map_clear (&puts);
+    return s_combine (items, count);
+}
+
+view_items_t view_items (const object_t *object, uint64_t wall_ms)
+{
+    sibling_list_t sorted = field_index_sort (object);
+    view_items_t list = {.items = memory_new (sorted.count, sizeof *list.items)};
+    key_expiries_t ends;
+    key_expiry_collect (object, &ends);
+    shown_t shown = {.view = &(reader_view_t){.wall_ms = wall_ms}, .ends = &ends};
+    for (size_t i = 0; i < sorted.count;) {
+        sibling_list_t group = s_group_at (sorted, i);
+        list.count += s_list (group, &shown, list.items + list.count);
+        i += group.count;
+    }
+    free (sorted.items);
+    return list;
+}
+
+view_items_t view_items_of (view_items_t all, bytes_t field)
+{
+    size_t first = 0, count = 0;
+    for (size_t end = all.count; first < end;) {
+        size_t middle = (first + end) / 2;
+        if (bytes_compare (all.items[middle].field, field) < 0)
+            first = middle + 1;
+        else
+            end = middle;
+    }
+    while (first + count < all.count && bytes_equal (all.items[first + count].field, field))
+        count++;
+    return (view_items_t){all.items + first, count};
 }

@@ -1,16 +1,19 @@
-/*  view.h - selects the siblings that a reader sees: each put once, each value once, and none
- *  that has ended.
+/*  view.h - what a reader sees of a key: each put once, each value once, and nothing that has
+ *  expired.
  *
  *  A repeated put may have made a version at each of two homes; the earliest one is the value. The
- *  marks of a delete and of a damaged record are no values. Only the coordinator reads the clock.
- *  If replicas hid values by their own clocks, they would differ and repair each other without end.
+ *  caller gives the time. Replicas never hide values by their own clocks, or they would differ and
+ *  repair each other without end.
  *
- *  Each field is shown separately. The key's own value is the field without a name.
+ *  The view has two forms. A get replies with *fields*. Exports, backups and gateways also need to
+ *  know why a value expires, so they list *items*. The key's own value is the field without a name.
  */
 #ifndef CARTWHEEL_VIEW_H
 #define CARTWHEEL_VIEW_H
 
 #include "object.h"
+
+/* ---- fields ---- */
 
 /*  How a reader looks at a key. */
 typedef struct {
@@ -26,9 +29,8 @@ void view_field (const object_t *object, bytes_t name, reader_view_t *view, fiel
 /*  Likewise all fields that have a value or a count, into an empty list, by their names. */
 void view_fields (const object_t *object, reader_view_t *view, field_values_list_t *fields);
 
-/*  The same for a reader that wants all values at `wall_ms`, and no times. */
+/*  Returns the values of a field for a reader that wants all of them, and no times. */
 void view_values (const object_t *object, bytes_t field, uint64_t wall_ms, value_list_t *values);
-void view_plain_fields (const object_t *object, uint64_t wall_ms, field_values_list_t *fields);
 
 /*  When the last version of the field with this value ends, in ms since 1970. UINT64_MAX: never.
  *  0: there is none. */
@@ -37,5 +39,38 @@ uint64_t view_value_expiry (const object_t *object, bytes_t field, bytes_t value
 /*  Whether the field has neither a value nor a mark of damage at `wall_ms`. NULL: all fields, and
  *  the key's own value. */
 bool view_is_empty (const object_t *object, const bytes_t *field, uint64_t wall_ms);
+
+/* ---- items ---- */
+
+/*  One value, or the increments of a counter that expire together. The bytes are views. Equal
+ *  values are separate items only if their expiry times differ. */
+typedef struct {
+    bytes_t field, value;
+    bool is_counter;
+    int64_t sum;             /* of a counter's increments */
+    uint64_t own_ms, key_ms; /* expiry times: its own, and that from the key; UINT64_MAX: never */
+    uint64_t hlc;            /* of its newest version */
+    dot_t dot;               /* likewise */
+} view_item_t;
+
+typedef struct {
+    view_item_t *items;
+    size_t count;
+} view_items_t;
+
+/*  Returns what is visible at `wall_ms`, sorted by field. In a field the counter comes first, and
+ *  then the values from the oldest on. The caller frees `items`, which borrow from the object. */
+view_items_t view_items (const object_t *object, uint64_t wall_ms);
+/*  Returns the items of one field, as a view into the list. */
+view_items_t view_items_of (view_items_t all, bytes_t field);
+
+/*  Returns when readers stop seeing the item. */
+static inline uint64_t view_item_until (const view_item_t *item)
+{
+    return item->own_ms < item->key_ms ? item->own_ms : item->key_ms;
+}
+
+/*  Returns true if `one` was written after `other`. Of equal clocks, the later dot wins. */
+bool view_item_is_newer (const view_item_t *one, const view_item_t *other);
 
 #endif

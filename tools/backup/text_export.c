@@ -7,8 +7,7 @@
 #include <unistd.h>
 
 #include "core/key/view.h"
-#include "core/key/lifetime.h"
-#include "core/key/state_draft.h"
+#include "core/key/key_expiry.h"
 #include "entry.h"
 #include "line_reader.h"
 #include "messages/memory.h"
@@ -91,11 +90,31 @@ static void s_set_end (json_t *json, const char *name, uint64_t end_ms)
     free (text);
 }
 
-/*  Adds the members of a field, or of the key's own value. `state` is NULL if nothing expires. */
-static void s_describe (const text_export_t *self, json_t *json, const field_values_t *field,
-                        const state_draft_t *state)
+/*  A text file has one expiry time for a key: the latest among its items. */
+typedef struct {
+    view_items_t all;
+    uint64_t key_ms;
+} expiries_t;
+
+/*  Returns a value's own expiry time. A value for which the key expires earlier gets that time. */
+static uint64_t s_value_expiry (const expiries_t *expiries, bytes_t field, bytes_t value)
 {
-    const object_t versions = state ? state_draft_field (state, field->name) : (object_t){0};
+    view_items_t list = view_items_of (expiries->all, field);
+    uint64_t last_ms = 0;
+    for (const view_item_t *item = list.items; item < list.items + list.count; item++) {
+        uint64_t until_ms = view_item_until (item);
+        uint64_t own_ms = until_ms < expiries->key_ms ? until_ms : item->own_ms;
+        if (!item->is_counter && own_ms > last_ms && bytes_equal (item->value, value))
+            last_ms = own_ms;
+    }
+    return last_ms;
+}
+
+/*  Adds the members of a field, or of the key's own value. `expiries` is NULL if nothing
+ *  expires. */
+static void s_describe (const text_export_t *self, json_t *json, const field_values_t *field,
+                        const expiries_t *expiries)
+{
     if (field->name.size > 0)
         s_set_bytes (self, json, "field", "field_base64", field->name,
                      s_may_show (self, field->name));
@@ -105,8 +124,8 @@ static void s_describe (const text_export_t *self, json_t *json, const field_val
         bytes_t value = field->values.items[i].bytes;
         json_t *sibling = field->values.count > 1 ? json_object () : json;
         s_set_bytes (self, sibling, "value", "base64", value, true);
-        if (state)
-            s_set_end (sibling, "expires", view_value_expiry (&versions, field->name, value));
+        if (expiries)
+            s_set_end (sibling, "expires", s_value_expiry (expiries, field->name, value));
         if (sibling != json)
             json_array_append_new (json_object_get (json, "siblings"), sibling);
     }
@@ -127,10 +146,10 @@ static void s_write_cell (const text_export_t *self, bytes_t cell)
 
 /*  One row, for a field with one value or only a count. */
 static void s_write_row (const text_export_t *self, json_t *key, const field_values_t *field,
-                         const state_draft_t *state)
+                         const expiries_t *expiries)
 {
     json_t *row = json_copy (key);
-    s_describe (self, row, field, state);
+    s_describe (self, row, field, expiries);
     for (size_t i = 0; i < ENTRY_EXPORTED_COLUMNS; i++) {
         const json_t *cell = json_object_get (row, entry_columns[i]);
         if (json_is_integer (cell))
@@ -143,12 +162,12 @@ static void s_write_row (const text_export_t *self, json_t *key, const field_val
 }
 
 static void s_write_rows (const text_export_t *self, json_t *key, field_values_t field,
-                          const state_draft_t *state)
+                          const expiries_t *expiries)
 {
     for (size_t i = 0; i < field.values.count; i++) {
         const field_values_t one = {.name = field.name,
                                     .values = {.items = &field.values.items[i], .count = 1}};
-        s_write_row (self, key, &one, state);
+        s_write_row (self, key, &one, expiries);
     }
     field.values.count = 0;
     if (HAS (field_values, &field, count))
@@ -156,14 +175,14 @@ static void s_write_rows (const text_export_t *self, json_t *key, field_values_t
 }
 
 static void s_write_line (const text_export_t *self, json_t *line, const field_values_t *own,
-                          field_values_list_t fields, const state_draft_t *state)
+                          field_values_list_t fields, const expiries_t *expiries)
 {
-    s_describe (self, line, own, state);
+    s_describe (self, line, own, expiries);
     if (fields.count > 0)
         json_object_set_new (line, "fields", json_array ());
     for (size_t i = 0; i < fields.count; i++) {
         json_t *field = json_object ();
-        s_describe (self, field, &fields.items[i], state);
+        s_describe (self, field, &fields.items[i], expiries);
         /* Without a `ttl` of 0, an import would give the field the line's expiry time. */
         if (json_object_get (line, "expires") && !json_object_get (field, "expires"))
             json_object_set_new (field, "ttl", json_integer (0));
@@ -188,7 +207,7 @@ static json_t *s_begin_line (const text_export_t *self, bytes_t key)
 }
 
 static int s_write (text_export_t *self, bytes_t key, const field_values_t *own,
-                    field_values_list_t fields, const state_draft_t *state)
+                    field_values_list_t fields, const expiries_t *expiries)
 {
     size_t values = s_count_values (own);
     for (size_t i = 0; i < fields.count; i++)
@@ -198,14 +217,14 @@ static int s_write (text_export_t *self, bytes_t key, const field_values_t *own,
     self->keys++;
     self->values += values;
     json_t *json = s_begin_line (self, key);
-    if (state)
-        s_set_end (json, "key_expires", key_expiry_time (state->base));
+    if (expiries)
+        s_set_end (json, "key_expires", expiries->key_ms);
     if (self->csv) {
-        s_write_rows (self, json, *own, state);
+        s_write_rows (self, json, *own, expiries);
         for (size_t i = 0; i < fields.count; i++)
-            s_write_rows (self, json, fields.items[i], state);
+            s_write_rows (self, json, fields.items[i], expiries);
     } else
-        s_write_line (self, json, own, fields, state);
+        s_write_line (self, json, own, fields, expiries);
     json_decref (json);
     return ferror (self->file) ? -1 : 0;
 }
@@ -219,46 +238,29 @@ int text_export_begin (text_export_t *self, FILE *file, bool csv, bool raw)
     return ferror (file) ? -1 : 0;
 }
 
-/*  Returns the live versions, each with the key's expiry time as its note. A value for which the
- *  key expires earlier gets that time as its own expiry time. The caller frees the list. */
-static sibling_list_t s_level (text_export_t *self, const object_t *object, uint64_t now_ms)
+/*  Also notes a counter that the file prolongs, since a counter has no expiry time of its own. */
+static expiries_t s_find_expiries (text_export_t *self, const object_t *object, uint64_t now_ms)
 {
-    sibling_list_t live = {.items = memory_new (object->siblings.count, sizeof (sibling_t))};
-    uint64_t key_ms = lifetime_view (object, now_ms).ends_ms;
-    key_expiries_t ends;
-    key_expiry_collect (object, &ends);
-    for (size_t i = 0; i < object->siblings.count; i++) {
-        sibling_t version = object_lend (&object->siblings.items[i]);
-        uint64_t its_ms = key_expiry_visible_until (&ends, &version);
-        if (!sibling_is (&version, KINDS_LIVE) || its_ms <= now_ms)
-            continue;
-        if (its_ms < key_ms && sibling_is (&version, KINDS_COUNTED))
-            self->prolonged = true;
-        else if (its_ms < key_ms)
-            version.ends = its_ms;
-        version.note = key_ms;
-        live.items[live.count++] = version;
-    }
-    return live;
+    expiries_t found = {.all = view_items (object, now_ms)};
+    const view_item_t *end = found.all.items + found.all.count;
+    for (const view_item_t *item = found.all.items; item < end; item++)
+        found.key_ms = item->key_ms > found.key_ms ? item->key_ms : found.key_ms;
+    for (const view_item_t *item = found.all.items; item < end; item++)
+        self->prolonged |= item->is_counter && view_item_until (item) < found.key_ms;
+    return found;
 }
 
 int text_export_add (text_export_t *self, bytes_t key, const object_t *object, uint64_t now_ms)
 {
+    reader_view_t view = {.wall_ms = now_ms};
     field_values_t own = {0};
     get_reply_t got = {0};
-    view_field (object, own.name, &(reader_view_t){.wall_ms = now_ms}, &own);
-    view_plain_fields (object, now_ms, &got.fields);
-    /* A draft has the versions sorted by field, so no field's end needs a search through all. */
-    state_draft_t state = {0};
+    view_field (object, own.name, &view, &own);
+    view_fields (object, &view, &got.fields);
     bool expires = object_ends (object) < UINT64_MAX || key_expiry_any (object);
-    object_t live = {0};
-    if (expires) {
-        live.siblings = s_level (self, object, now_ms);
-        state_draft_init (&state, &live, (state_draft_limits_t){0}, now_ms);
-    }
-    int rc = s_write (self, key, &own, got.fields, expires ? &state : NULL);
-    state_draft_clear (&state);
-    free (live.siblings.items);
+    expiries_t expiries = expires ? s_find_expiries (self, object, now_ms) : (expiries_t){0};
+    int rc = s_write (self, key, &own, got.fields, expires ? &expiries : NULL);
+    free (expiries.all.items);
     codec_clear (&field_values_schema, &own);
     codec_clear (&get_reply_schema, &got);
     return rc;

@@ -128,7 +128,7 @@ Test (view, a_damaged_share_is_in_no_count)
     siblings[0].field = siblings[1].field = bytes_text ("sold");
     object_t object = {.siblings = {siblings, 2}};
     field_values_list_t fields = {0};
-    view_plain_fields (&object, 0, &fields);
+    view_fields (&object, &(reader_view_t){0}, &fields);
     int64_t count;
     cr_assert (counter_share_sum (&object, bytes_text ("sold"), &count));
     cr_assert_eq (fields.count, 1);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "core/key/key_expiry.h"
+#include "core/key/view.h"
 #include "tools/common/redis_layout.h"
 #include "messages/memory.h"
 
@@ -212,20 +213,18 @@ key_details_t key_copy_details (bytes_t state, int64_t now_ms)
 {
     object_t object;
     key_details_t details = {0};
-    uint64_t newest_hlc = 0;
     if (object_decode (state, &object))
         return details;
-    key_expiries_t ends;
-    key_expiry_collect (&object, &ends);
-    for (size_t i = 0; i < object.siblings.count; i++) { /* in the order of their dots */
-        const sibling_t *sibling = &object.siblings.items[i];
-        key_type_t type = s_read_name (sibling->field, &(bytes_t){0});
-        if (type == KEY_NONE || !sibling_is (sibling, KINDS_LIVE) || sibling->hlc < newest_hlc ||
-            key_expiry_visible_until (&ends, sibling) <= (uint64_t) now_ms)
+    view_items_t all = view_items (&object, (uint64_t) now_ms);
+    const view_item_t *newest = NULL;
+    for (const view_item_t *item = all.items; item < all.items + all.count; item++) {
+        key_type_t type = s_read_name (item->field, &(bytes_t){0});
+        if (type == KEY_NONE || (newest && !view_item_is_newer (item, newest)))
             continue;
-        newest_hlc = sibling->hlc;
+        newest = item;
         details.newest = type;
     }
+    free (all.items);
     details.value_ends = key_expiry_time (&object) == UINT64_MAX;
     object_clear (&object);
     return details;

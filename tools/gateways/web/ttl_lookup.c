@@ -1,8 +1,11 @@
 /*  ttl_lookup.c - see ttl_lookup.h. */
 #include "ttl_lookup.h"
 
+#include <stdlib.h>
+
 #include "client/dispatcher.h"
 #include "core/key/key_expiry.h"
+#include "core/key/view.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
 
@@ -11,21 +14,19 @@ static json_t *s_list (const object_t *object, uint64_t now_ms)
     json_t *list = json_array ();
     if (object_ends (object) == UINT64_MAX && key_expiry_first (object) == UINT64_MAX)
         return list;
-    key_expiries_t ends;
-    key_expiry_collect (object, &ends);
-    for (size_t i = 0; i < object->siblings.count; i++) {
-        const sibling_t *sibling = &object->siblings.items[i];
-        bool is_value = sibling_is (sibling, KIND_VALUE);
-        uint64_t ends_ms = is_value ? key_expiry_visible_until (&ends, sibling) : 0;
-        if (ends_ms <= now_ms)
+    view_items_t all = view_items (object, now_ms);
+    for (const view_item_t *item = all.items; item < all.items + all.count; item++) {
+        uint64_t until_ms = view_item_until (item);
+        if (item->is_counter)
             continue;
-        json_t *ttl = ends_ms < UINT64_MAX
-                          ? json_integer ((json_int_t) ((ends_ms - now_ms + 999) / 1000))
+        json_t *ttl = until_ms < UINT64_MAX
+                          ? json_integer ((json_int_t) ((until_ms - now_ms + 999) / 1000))
                           : NULL;
-        json_array_append_new (list, json_pack ("{s:o,s:o,s:o?}", "field",
-                                                print_json_bytes (sibling->field), "value",
-                                                print_json_bytes (sibling->value), "ttl", ttl));
+        json_array_append_new (list,
+                               json_pack ("{s:o,s:o,s:o?}", "field", print_json_bytes (item->field),
+                                          "value", print_json_bytes (item->value), "ttl", ttl));
     }
+    free (all.items);
     return list;
 }
 
