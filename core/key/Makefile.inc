@@ -3,6 +3,7 @@
 libcore_a_SOURCES += \
 	%D%/ballot.c %D%/ballot.h \
 	%D%/changes.c %D%/changes.h \
+	%D%/contents.c %D%/contents.h \
 	%D%/context.c %D%/context.h \
 	%D%/counter_fold.c %D%/counter_fold.h \
 	%D%/counter_mark.c %D%/counter_mark.h \

@@ -7,7 +7,6 @@ libtools_a_SOURCES += \
 	%D%/cmd_export.c \
 	%D%/cmd_import.c \
 	%D%/cmd_watch.c \
-	%D%/contents.c %D%/contents.h \
 	%D%/csv_reader.c %D%/csv_reader.h \
 	%D%/entry.c %D%/entry.h \
 	%D%/entry_batch.c %D%/entry_batch.h \
@@ -29,6 +28,7 @@ libtools_a_SOURCES += \
 	%D%/text_import.c %D%/text_import.h \
 	%D%/thinning.c %D%/thinning.h \
 	%D%/tracker.c %D%/tracker.h \
-	%D%/watcher.c %D%/watcher.h
+	%D%/watcher.c %D%/watcher.h \
+	%D%/whole_key.c %D%/whole_key.h
 tools_libraries += $(CSV_LIBS) $(HIREDIS_LIBS)
 EXTRA_DIST += %D%/README.md

@@ -9,7 +9,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-#include "contents.h"
+#include "core/key/contents.h"
 #include "core/hash.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"

@@ -363,8 +363,7 @@ static command_exit_t s_import_from (const options_t *options, cw_client_t *clie
     import_limits_t limits = {0};
     command_exit_t result = import_limits_ask (&limits, client);
     self->time = limits.time;
-    self->rules = (import_rules_t){
-        .limits = limits.draft, .changes = limits.changes, .lifetimes = limits.lifetimes};
+    self->rules = import_limits_rules (&limits);
     if (result == COMMAND_DONE)
         result = s_begin (self, file);
     if (result == COMMAND_DONE) {

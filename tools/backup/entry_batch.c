@@ -3,8 +3,6 @@
 
 #include <stdlib.h>
 
-#include "core/hlc.h"
-#include "core/key/counter_share.h"
 #include "messages/memory.h"
 
 #define CHANGE_BYTES 48u /* at most, beside its value and its field */
@@ -113,42 +111,4 @@ void entry_batch_cancel (entries_t *entries)
             field.items[k].batch = ENTRY_SINGLE;
         i += field.count;
     }
-}
-
-int entry_batch_set_large (const entry_t *entry, bytes_t present, state_draft_limits_t limits,
-                           uint64_t now_ms, state_draft_parts_t *parts)
-{
-    object_t object;
-    state_draft_t draft;
-    if (object_decode (present, &object) != 0)
-        return -1;
-    state_draft_init (&draft, &object, limits, 0);
-    object_t field = state_draft_field (&draft, entry->field);
-    addition_t rest = {.hlc = hlc_next (now_ms, object_hlc (&object)),
-                       .field = entry->field,
-                       .amount = entry->count};
-    key_expiries_t ends;
-    key_expiry_collect (&object, &ends);
-    uint64_t note = 0;
-    /* The shares of replicas stay, because a replica that adds meanwhile brings its share back. */
-    for (size_t i = 0; i < field.siblings.count; i++) {
-        const sibling_t *share = &field.siblings.items[i];
-        int64_t less;
-        if (!sibling_is (share, KINDS_COUNTED) || key_expiry_of (&ends, share) <= now_ms)
-            continue;
-        note = share->note > 0 ? key_expiry_of (&ends, share) : note;
-        if (counter_share_origin (share).actor == share->dot.actor &&
-            !__builtin_sub_overflow (rest.amount, counter_share_net (&field, share), &less) &&
-            less >= -INT64_MAX)
-            rest.amount = less;
-        else
-            state_draft_drop (&draft, share);
-    }
-    sibling_t made = counter_share_make (&rest, (dot_t){.actor = rest.hlc, .counter = 1});
-    made.note = note;
-    state_draft_add (&draft, made);
-    int rc = state_draft_finish (&draft, &object, parts);
-    state_draft_clear (&draft);
-    object_clear (&object);
-    return rc;
 }

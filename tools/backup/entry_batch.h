@@ -9,7 +9,7 @@
 #define CARTWHEEL_ENTRY_BATCH_H
 
 #include "entry.h"
-#include "core/key/state_draft.h"
+#include "messages/codec.h"
 
 /*  Of a write's changes, beside limits/value and its context (docs/protocol.md, Transport). */
 #define ENTRY_BATCH_SPARE_BYTES (256u * 1024)
@@ -27,9 +27,5 @@ void entry_batch_cancel (entries_t *entries);
 
 /*  Whether a count is more than the adds at one node can reach or undo. */
 bool entry_batch_is_large (int64_t count);
-/*  Makes the requests that restore such a count as a share of its own. `present` is the key's state
- *  from `get`. Returns -1 if that is malformed or too large. */
-int entry_batch_set_large (const entry_t *entry, bytes_t present, state_draft_limits_t limits,
-                           uint64_t now_ms, state_draft_parts_t *parts);
 
 #endif

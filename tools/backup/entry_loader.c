@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "entry_batch.h"
+#include "core/key/contents.h"
 #include "core/key/expired_part.h"
 #include "messages/memory.h"
 #include "tools/cli/pipeline.h"
@@ -329,8 +330,8 @@ static command_exit_t s_take_large (loader_t *self, job_t *job, const completion
     job->part = 0;
     int rc = expired_part_join (&got);
     if (rc == 0)
-        rc = entry_batch_set_large (s_entry (job), got.object, self->limits.draft, s_now_ms (self),
-                                    &job->parts);
+        rc = contents_set_count (got.object, s_entry (job)->field, s_entry (job)->count,
+                                 self->limits.draft, s_now_ms (self), &job->parts);
     codec_clear (&get_reply_schema, &got);
     return rc == 0 ? COMMAND_DONE : command_fail_reply ("a key's state cannot be decoded");
 }

@@ -9,6 +9,7 @@
 
 #include "backup_folder.h"
 #include "backup_writer.h"
+#include "cluster_time.h"
 #include "follower.h"
 #include "messages/memory.h"
 #include "thinning.h"

@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "tools/cli/key.h"
+#include "core/key/contents.h"
 
 #define POLL_US 5000000u    /* Polls at this interval keep the change logs from overflowing. */
 #define ROUND_US 20000000u  /* After this time, a round leaves its unread keys to the next one. */
@@ -159,12 +160,12 @@ static bool s_take_read (follower_t *self, bytes_t key, const completion_t *comp
     }
     whole_key_t read = {0};
     bool good = (completion->status == STATUS_OK || completion->status == STATUS_NOT_FOUND) &&
-                contents_decode (completion->reply, &read) == 0;
+                whole_key_decode (completion->reply, &read) == 0;
     uint64_t contents = contents_hash (&read.object, self->hides_expired ? read.reply.now : 0);
     if (good && tracker_take_read (&self->tracker, key, read.digest, contents) &&
         (!self->prefix || key_begins (key, self->prefix)))
         self->stopped = self->changed (self->argument, key, &read) != 0;
-    contents_clear (&read);
+    whole_key_clear (&read);
     return good;
 }
 

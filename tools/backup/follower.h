@@ -6,7 +6,7 @@
 #ifndef CARTWHEEL_FOLLOWER_H
 #define CARTWHEEL_FOLLOWER_H
 
-#include "contents.h"
+#include "whole_key.h"
 #include "member_poll.h"
 #include "tools/cli/key_scan.h"
 

@@ -38,3 +38,11 @@ command_exit_t import_limits_ask (import_limits_t *self, cw_client_t *client)
     answer_clear (&answer);
     return result == COMMAND_DONE ? cluster_time_ask (&self->time, client) : result;
 }
+
+import_rules_t import_limits_rules (const import_limits_t *self)
+{
+    return (import_rules_t){.limits = self->draft,
+                            .changes = self->changes,
+                            .lifetimes = self->lifetimes,
+                            .wall_ms = cluster_time_ms (&self->time)};
+}

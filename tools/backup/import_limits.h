@@ -3,7 +3,7 @@
 #define CARTWHEEL_IMPORT_LIMITS_H
 
 #include "cluster_time.h"
-#include "core/key/state_draft.h"
+#include "core/key/import_plan.h"
 
 typedef struct {
     state_draft_limits_t draft;
@@ -16,5 +16,7 @@ typedef struct {
 
 /*  Reports a failure on standard error. */
 command_exit_t import_limits_ask (import_limits_t *self, cw_client_t *client);
+/*  Returns the rules for an import under these limits, at the cluster's current time. */
+import_rules_t import_limits_rules (const import_limits_t *self);
 
 #endif

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "contents.h"
+#include "whole_key.h"
 #include "messages/memory.h"
 #include "tools/cli/connect.h"
 
@@ -206,7 +206,7 @@ static cw_status_t s_ask_changes (member_poll_t *self, tracker_t *tracker, bytes
 static void s_connect (member_poll_t *self)
 {
     options_t *readers = &self->readers;
-    readers->r = contents_read_quorum (&self->view.status, self->options->r);
+    readers->r = whole_key_read_quorum (&self->view.status, self->options->r);
     buffer_t list;
     size_t count = 0;
     buffer_init (&list, SIZE_MAX);

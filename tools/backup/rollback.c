@@ -9,6 +9,7 @@
 #include "tools/cli/key.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
+#include "whole_key.h"
 
 #define DEPTH 16u
 #define PLACES (ROLLBACK_CONNECTIONS * DEPTH)
@@ -113,8 +114,9 @@ static int s_plan (rollback_t *self, rollback_key_t *item, const object_t *prese
                    const object_t *wanted)
 {
     rollback_counts_t *counts = &self->counts;
-    uint64_t now_ms = cluster_time_ms (&self->limits.time);
-    uint64_t before = contents_hash (present, now_ms), after = contents_hash (wanted, now_ms);
+    import_rules_t rules = import_limits_rules (&self->limits);
+    uint64_t before = contents_hash (present, rules.wall_ms);
+    uint64_t after = contents_hash (wanted, rules.wall_ms);
     counts->present += before != 0;
     item->outcome = before == 0  ? &counts->created
                     : after == 0 ? &counts->deleted
@@ -123,7 +125,7 @@ static int s_plan (rollback_t *self, rollback_key_t *item, const object_t *prese
         return 0;
     if (before != 0 && !self->dry && !self->undo.path)
         s_refuse (self, item, bytes_text ("it was written meanwhile; add --undo to replace it"));
-    else if (contents_replace (present, wanted, &self->limits, now_ms, &item->parts) != 0)
+    else if (contents_replace (present, wanted, rules, &item->parts) != 0)
         s_refuse (self, item, bytes_text ("it exceeds limits/value, or needs newer nodes"));
     else if (self->dry)
         ++*item->outcome;
@@ -144,13 +146,13 @@ static command_exit_t s_take_read (rollback_t *self, rollback_key_t *item,
         s_refuse (self, item, completion->message);
     else if (!damaged && completion->status != STATUS_OK && completion->status != STATUS_NOT_FOUND)
         result = pipeline_fail (completion);
-    else if ((!damaged && contents_decode (completion->reply, &present) != 0) ||
+    else if ((!damaged && whole_key_decode (completion->reply, &present) != 0) ||
              object_decode (item->state, &wanted) != 0)
         result = command_fail_reply ("a key's state cannot be decoded");
     else if (s_plan (self, item, &present.object, &wanted) != 0)
         result = s_fail_undo (self);
     object_clear (&wanted);
-    contents_clear (&present);
+    whole_key_clear (&present);
     return result;
 }
 
@@ -256,7 +258,7 @@ command_exit_t rollback_open (rollback_t *self, const options_t *options, cw_cli
     if (result != COMMAND_DONE)
         return result;
     self->partitions = answer.status.partitions;
-    self->options.r = contents_read_quorum (&answer.status, options->r);
+    self->options.r = whole_key_read_quorum (&answer.status, options->r);
     if (answer.status.siblings_limit > 0)
         self->limits.draft.siblings_count = answer.status.siblings_limit;
     answer_clear (&answer);

@@ -10,7 +10,8 @@
 #define CARTWHEEL_ROLLBACK_H
 
 #include "backup_writer.h"
-#include "contents.h"
+#include "core/key/contents.h"
+#include "import_limits.h"
 #include "tools/cli/pipeline.h"
 #include "tools/common/progress_bar.h"
 

@@ -3,6 +3,7 @@
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
 	%D%/test_changes.c \
+	%D%/test_contents.c \
 	%D%/test_context.c \
 	%D%/test_counter_share.c \
 	%D%/test_counter_ticket.c \

@@ -7,20 +7,7 @@
 #ifndef CARTWHEEL_CONTENTS_H
 #define CARTWHEEL_CONTENTS_H
 
-#include "import_limits.h"
-
-/*  This is the decoded reply to a get with `whole`. It points into the reply's frame. */
-typedef struct {
-    get_reply_t reply;
-    object_t object;
-    uint64_t digest; /* as in the ops `keys` and `changes` */
-} whole_key_t;
-
-/*  Returns the `given` r, raised if needed so that r + w > n. 0 stands for the cluster's r. */
-unsigned contents_read_quorum (const status_reply_t *view, unsigned given);
-/*  Returns -1 if the frame is malformed. The caller clears the result in any case. */
-int contents_decode (bytes_t frame, whole_key_t *result);
-void contents_clear (whole_key_t *self);
+#include "import_plan.h"
 
 /*  Returns a hash of the contents, which is 0 if there are none. */
 uint64_t contents_hash (const object_t *object, uint64_t now_ms);
@@ -30,7 +17,13 @@ size_t contents_count (const object_t *object, uint64_t now_ms);
 /*  Makes the requests that change a key from the state `present` to the contents of `wanted`. A
  *  write that `present` lacks survives them. The new versions follow from the two states, so two
  *  concurrent restores write nothing twice. Returns -1 if the contents exceed the limits. */
-int contents_replace (const object_t *present, const object_t *wanted,
-                      const import_limits_t *limits, uint64_t now_ms, state_draft_parts_t *parts);
+int contents_replace (const object_t *present, const object_t *wanted, import_rules_t rules,
+                      state_draft_parts_t *parts);
+
+/*  Makes the requests that give a field this count, by a share of its own. That serves counts which
+ *  increments cannot reach. `present` is the key's encoded state. Returns -1 if that is malformed
+ *  or too large. */
+int contents_set_count (bytes_t present, bytes_t name, int64_t count, state_draft_limits_t limits,
+                        uint64_t now_ms, state_draft_parts_t *parts);
 
 #endif

@@ -2,37 +2,11 @@
 #include "contents.h"
 
 #include <stdlib.h>
-#include <sys/param.h>
 
-#include "core/key/expired_part.h"
 #include "core/hash.h"
 #include "core/hlc.h"
-#include "core/key/counter_mark.h"
-#include "core/key/view.h"
-
-unsigned contents_read_quorum (const status_reply_t *view, unsigned given)
-{
-    unsigned r = given > 0 ? given : view->r;
-    return view->w > 0 && r + view->w <= view->n ? view->n - view->w + 1 : given;
-}
-
-int contents_decode (bytes_t frame, whole_key_t *result)
-{
-    *result = (whole_key_t){0};
-    get_reply_t *got = &result->reply;
-    if (codec_decode (&get_reply_schema, frame, got, NULL) != 0 || !HAS (get_reply, got, object) ||
-        expired_part_join (got) != 0 || object_decode (got->object, &result->object) != 0)
-        return -1;
-    if (object_live (&result->object) > 0)
-        result->digest = HAS (get_reply, got, digest) ? got->digest : hash_bytes (got->object);
-    return 0;
-}
-
-void contents_clear (whole_key_t *self)
-{
-    object_clear (&self->object);
-    codec_clear (&get_reply_schema, &self->reply);
-}
+#include "counter_mark.h"
+#include "view.h"
 
 uint64_t contents_hash (const object_t *object, uint64_t now_ms)
 {
@@ -100,10 +74,10 @@ static int s_add (state_draft_t *draft, view_items_t list, uint64_t hlc, bool li
         sibling_t version = s_version (item, hlc + 1 + i);
         version.note = lifetimes && item->key_ms < UINT64_MAX ? item->key_ms : 0;
         state_draft_add (draft, version);
-        first_ms = MIN (first_ms, item->key_ms);
-        last_ms = MAX (last_ms, item->key_ms);
+        first_ms = item->key_ms < first_ms ? item->key_ms : first_ms;
+        last_ms = item->key_ms > last_ms ? item->key_ms : last_ms;
     }
-    if (first_ms < last_ms) /* Different expiry times need `note` (core/key/key_expiry.h). */
+    if (first_ms < last_ms) /* Different expiry times need `note` (key_expiry.h). */
         return lifetimes ? 0 : -1;
     if (first_ms < UINT64_MAX) {
         sibling_t expiry = key_expiry_make ((dot_t){0}, hlc + 1 + list.count, first_ms);
@@ -113,26 +87,65 @@ static int s_add (state_draft_t *draft, view_items_t list, uint64_t hlc, bool li
     return 0;
 }
 
-int contents_replace (const object_t *present, const object_t *wanted,
-                      const import_limits_t *limits, uint64_t now_ms, state_draft_parts_t *parts)
+int contents_replace (const object_t *present, const object_t *wanted, import_rules_t rules,
+                      state_draft_parts_t *parts)
 {
-    uint64_t written = MIN (object_hlc (wanted), hlc_at (now_ms, 0));
-    uint64_t hlc = hlc_next (0, MAX (object_hlc (present), written));
-    bytes_t shares = limits->changes ? counter_mark_carry (present, NULL) : bytes_view (NULL, 0);
+    uint64_t now_ms = rules.wall_ms;
+    uint64_t written = object_hlc (wanted), newest = object_hlc (present);
+    written = written < hlc_at (now_ms, 0) ? written : hlc_at (now_ms, 0);
+    uint64_t hlc = hlc_next (0, newest > written ? newest : written);
+    bytes_t shares = rules.changes ? counter_mark_carry (present, NULL) : bytes_view (NULL, 0);
     object_t base = s_delete (present, shares, hlc);
     view_items_t list = view_items (wanted, now_ms);
     state_draft_t draft;
-    state_draft_init (&draft, &base, limits->draft, now_ms);
+    state_draft_init (&draft, &base, rules.limits, now_ms);
     /* Under last-write-wins, a delete is a version. The node drops it if a value follows. */
     if (object_has_latest (present))
         state_draft_add (&draft, (sibling_t){.hlc = hlc, .flags = sibling_latest_flags (true)});
     *parts = (state_draft_parts_t){0};
-    int rc = s_add (&draft, list, hlc, limits->lifetimes);
+    int rc = s_add (&draft, list, hlc, rules.lifetimes);
     if (rc == 0)
         rc = state_draft_finish (&draft, present, parts);
     state_draft_clear (&draft);
     free (list.items);
     object_clear (&base);
     bytes_clear (&shares);
+    return rc;
+}
+
+int contents_set_count (bytes_t present, bytes_t name, int64_t count, state_draft_limits_t limits,
+                        uint64_t now_ms, state_draft_parts_t *parts)
+{
+    object_t object;
+    state_draft_t draft;
+    if (object_decode (present, &object) != 0)
+        return -1;
+    state_draft_init (&draft, &object, limits, 0);
+    object_t field = state_draft_field (&draft, name);
+    addition_t rest = {
+        .hlc = hlc_next (now_ms, object_hlc (&object)), .field = name, .amount = count};
+    key_expiries_t ends;
+    key_expiry_collect (&object, &ends);
+    uint64_t note = 0;
+    /* The shares of replicas stay, because a replica that adds meanwhile brings its share back. */
+    for (size_t i = 0; i < field.siblings.count; i++) {
+        const sibling_t *share = &field.siblings.items[i];
+        int64_t less;
+        if (!sibling_is (share, KINDS_COUNTED) || key_expiry_of (&ends, share) <= now_ms)
+            continue;
+        note = share->note > 0 ? key_expiry_of (&ends, share) : note;
+        if (counter_share_origin (share).actor == share->dot.actor &&
+            !__builtin_sub_overflow (rest.amount, counter_share_net (&field, share), &less) &&
+            less >= -INT64_MAX)
+            rest.amount = less;
+        else
+            state_draft_drop (&draft, share);
+    }
+    sibling_t made = counter_share_make (&rest, (dot_t){.actor = rest.hlc, .counter = 1});
+    made.note = note;
+    state_draft_add (&draft, made);
+    int rc = state_draft_finish (&draft, &object, parts);
+    state_draft_clear (&draft);
+    object_clear (&object);
     return rc;
 }

@@ -2,12 +2,12 @@
 #include <criterion/criterion.h>
 
 #include "core/key/counter_share.h"
-#include "tools/backup/contents.h"
+#include "core/key/contents.h"
 
 Test (contents, a_concurrent_increment_counts_once_and_a_concurrent_restore_not_at_all)
 {
     static const int64_t amounts[] = {10, 5000, 1};
-    const import_limits_t limits = {.draft = {1024, 8}, .changes = true, .lifetimes = true};
+    import_rules_t rules = {.limits = {1024, 8}, .changes = true, .lifetimes = true};
     object_t states[6] = {0}, restored[2];
     state_draft_parts_t parts[2];
     for (size_t i = 0; i < 3; i++)
@@ -15,7 +15,8 @@ Test (contents, a_concurrent_increment_counts_once_and_a_concurrent_restore_not_
                            &states[i + 1]);
     for (size_t i = 0; i < 2; i++) {
         int64_t sum;
-        cr_assert_eq (contents_replace (&states[2], &states[1], &limits, 1000 + i, &parts[i]), 0);
+        rules.wall_ms = 1000 + i;
+        cr_assert_eq (contents_replace (&states[2], &states[1], rules, &parts[i]), 0);
         cr_assert_eq (object_decode (parts[i].items[0], &restored[i]), 0);
         object_merge (&states[3 + i], &restored[i], &states[4 + i]);
         cr_assert (counter_share_sum (&states[4 + i], bytes_view (NULL, 0), &sum));
