@@ -1,5 +1,6 @@
 /*  test_view.c - the siblings of a key that a reader sees. */
 #include <criterion/criterion.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 
@@ -143,4 +144,58 @@ Test (view, an_expired_version_hides_no_later_put_with_its_id)
     sibling_t siblings[] = {{.put_id = id, .hlc = 1, .flags = SIBLING_DELETED},
                             {.put_id = id, .hlc = 2, .value = bytes_text ("new")}};
     s_expect (siblings, 2, "new ");
+}
+
+/*  Returns the items as "field=value@own/key" or "field#sum@own/key", with 0 for never. */
+static const char *s_items (sibling_t *siblings, size_t count, uint64_t wall_ms, char text[200])
+{
+    view_items_t all = view_items (&(object_t){.siblings = {siblings, count}}, wall_ms);
+    int size = 0;
+    text[0] = 0;
+    for (const view_item_t *item = all.items; item < all.items + all.count; item++) {
+        cr_assert_geq (item - view_items_of (all, item->field).items, 0);
+        size += snprintf (text + size, 20, "%c", item->field.size ? item->field.data[0] : '.');
+        size += item->is_counter ? snprintf (text + size, 20, "#%d", (int) item->sum)
+                                 : snprintf (text + size, 20, "=%c", item->value.data[0]);
+        size += snprintf (text + size, 30, "@%u/%u ",
+                          item->own_ms < UINT64_MAX ? (unsigned) item->own_ms : 0,
+                          item->key_ms < UINT64_MAX ? (unsigned) item->key_ms : 0);
+    }
+    cr_assert_eq (view_items_of (all, bytes_text ("absent")).count, 0);
+    free (all.items);
+    return text;
+}
+
+Test (view, items_are_sorted_by_field_and_age_and_have_both_expiry_times)
+{
+    char text[200];
+    sibling_t siblings[] = {
+        s_sibling (1, "", 9, "z"),
+        s_sibling (2, "", 7, "y"),
+        s_sibling (3, "", 8, "z"),
+        s_sibling (4, "", 1, "x"),
+        counter_share_make (&(addition_t){.dot = {2, 1}, .hlc = 20, .amount = 5}, (dot_t){2, 1}),
+        counter_share_make (&(addition_t){.dot = {3, 1}, .hlc = 21, .amount = -2}, (dot_t){3, 1}),
+        sibling_make_damage (bytes_text ("rot"), (dot_t){4, 1}),
+        key_expiry_make ((dot_t){5, 1}, 30, 900)};
+    siblings[1].ends = 500;
+    siblings[3].field = bytes_text ("a");
+    cr_assert_str_eq (s_items (siblings, 7, 499, text), ".#3@0/0 .=y@500/0 .=z@0/0 a=x@0/0 ");
+    cr_assert_str_eq (s_items (siblings, 8, 500, text), ".#3@0/900 .=z@0/900 a=x@0/900 ");
+    cr_assert_str_eq (s_items (siblings, 8, 900, text), "");
+    for (size_t i = 4; i < 8; i++)
+        codec_clear (&sibling_schema, &siblings[i]);
+}
+
+Test (view, a_twin_is_an_item_only_if_the_key_expires_later_for_it)
+{
+    char text[200];
+    sibling_t siblings[] = {s_sibling (1, "once", 7, "v"), s_sibling (2, "once", 9, "v")};
+    siblings[0].ends = 500;
+    siblings[1].ends = 600;
+    cr_assert_str_eq (s_items (siblings, 2, 0, text), ".=v@500/0 ");
+    cr_assert_str_eq (s_items (siblings, 2, 550, text), "");
+    siblings[0].note = 300;
+    cr_assert_str_eq (s_items (siblings, 2, 0, text), ".=v@500/300 .=v@600/0 ");
+    cr_assert_str_eq (s_items (siblings, 2, 550, text), ".=v@600/0 ");
 }
