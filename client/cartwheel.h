@@ -158,7 +158,7 @@ void cw_set_discovery (cw_client_t *self, bool discovery);
 /*  In a cluster with regions, the regions in which a request needs its r or w replicas. */
 typedef enum {
     CW_QUORUM_LOCAL, /* that of the node which serves it; the default */
-    CW_QUORUM_EACH   /* all; fails while one is cut off. Nodes before 0.5.0 refuse it */
+    CW_QUORUM_EACH   /* all; fails while one is cut off */
 } cw_quorum_t;
 
 /*  Sets the quorum of the following reads, writes and listings. */
@@ -253,14 +253,13 @@ typedef struct {
     uint32_t ttl;     /* seconds until the value expires: 1 .. 315360000; 0: never */
     cw_bytes_t field; /* the field to write: 1 .. 255 bytes; empty: the key's own value */
     /* Instead of a ttl: the value ends when the key would have. The context should be of a get with
-     * `times`, as in cw_set_with and cw_update_with. Needs release 0.5.0 (see cw_expire). */
+     * `times`, as in cw_set_with and cw_update_with. */
     bool keep_ttl;
     cw_bytes_t if_unchanged; /* from cw_tag, in place of a context: a conditional write */
     bool again; /* This repeats a conditional write that ended as CW_UNKNOWN in another client. */
 } cw_put_options_t;
 
-/*  Like cw_put; `with` may be NULL. A node of release 0.3.0 answers a ttl or a field with
- *  CW_BAD_REQUEST. Other nodes of a cluster with such a member answer CW_UNAVAILABLE. */
+/*  Like cw_put; `with` may be NULL. */
 cw_status_t cw_put_with (cw_client_t *self, const void *key, size_t key_size, const void *value,
                          size_t value_size, const cw_options_t *options,
                          const cw_put_options_t *with, cw_result_t *result);
@@ -275,9 +274,7 @@ cw_status_t cw_delete (cw_client_t *self, const void *key, size_t key_size,
  *    receives the new count as one node knows it.
  *  - CW_UNKNOWN: the amount was counted once or not at all. There is no way to find out, so do not
  *    add it again.
- *  - Any other status: nothing was counted.
- *  A node of release 0.3.0 answers CW_BAD_REQUEST. Other nodes of a cluster with such a member
- *  answer CW_UNAVAILABLE. */
+ *  - Any other status: nothing was counted. */
 cw_status_t cw_add (cw_client_t *self, const void *key, size_t key_size, int64_t amount,
                     const cw_options_t *options, int64_t *count);
 
@@ -326,8 +323,7 @@ typedef struct {
 } cw_get_options_t;
 
 /*  Like cw_get; `with` may be NULL. The result's context covers the part that was read: one field,
- *  or the whole key. If no owner answers a get of all fields, the result is `stale`. A node before
- *  release 0.5.0 answers `times` and `newest` with CW_BAD_REQUEST. */
+ *  or the whole key. If no owner answers a get of all fields, the result is `stale`. */
 cw_status_t cw_get_with (cw_client_t *self, const void *key, size_t key_size,
                          const cw_options_t *options, const cw_get_options_t *with,
                          cw_result_t *result);
@@ -405,8 +401,7 @@ void cw_put_id (uint8_t put_id[CW_PUT_ID_BYTES]);
 
 /*  Makes a key end in `seconds` (1 .. 315360000), with its values, fields and counts. No value is
  *  written, so nothing that was deleted comes back. Returns CW_NOT_FOUND if the key has nothing.
- *  Options and retries are those of a put, without a context. A node before release 0.5.0 answers
- *  CW_BAD_REQUEST. Other nodes of a cluster with such a member answer CW_UNAVAILABLE. */
+ *  Options and retries are those of a put, without a context. */
 cw_status_t cw_expire (cw_client_t *self, const void *key, size_t key_size, uint32_t seconds,
                        const cw_options_t *options);
 /*  Like cw_expire, but removes the key's end. Fields with a ttl of their own keep it. */
@@ -443,7 +438,7 @@ typedef struct {
 /*  Makes 1 .. 32768 changes, of which a reader sees all or none. Puts and deletes remove what
  *  options->context covers; then the values and amounts are added. A field may have one change of
  *  each kind. All must fit one message (2 MiB by default). `with` and `result` may be NULL. With an
- *  add, the statuses are those of cw_add; else of cw_put. Needs release 0.5.0 (see cw_expire). */
+ *  add, the statuses are those of cw_add; else of cw_put. */
 cw_status_t cw_write (cw_client_t *self, const void *key, size_t key_size,
                       const cw_change_t *changes, size_t count, const cw_options_t *options,
                       const cw_write_options_t *with, cw_result_t *result);
@@ -454,7 +449,7 @@ cw_status_t cw_set_fields (cw_client_t *self, const void *key, size_t key_size,
 /*  Copies the new counts of a write's adds, in their order and `room` at most. Returns how many. */
 size_t cw_counts (const cw_result_t *result, int64_t *counts, size_t room);
 
-/* ---- conditional writes (docs/conditional-writes.md; nodes of 0.6.0) ---- */
+/* ---- conditional writes (docs/conditional-writes.md) ---- */
 
 /*  Returns the tag of a decided get, also after CW_NOT_FOUND, or of a conditional write. The result
  *  owns the tag. A write that passes it as `if_unchanged` returns CW_CHANGED if the key has changed

@@ -79,8 +79,7 @@ cw_status_t cw_leave (cw_client_t *self, cw_reply_t *reply);
 cw_status_t cw_remove (cw_client_t *self, const char *node, cw_reply_t *reply);
 
 /*  Like cw_remove, but returns CW_UNAVAILABLE if the member holds the last replica of any data.
- *  That check includes concurrent removals of other members. A node of release 0.3.0 answers
- *  CW_BAD_REQUEST. */
+ *  That check includes concurrent removals of other members. */
 cw_status_t cw_remove_replicated (cw_client_t *self, const char *node, cw_reply_t *reply);
 
 /* ---- backup ---- */
@@ -97,7 +96,7 @@ cw_status_t cw_backup (cw_client_t *self, const char *folder, cw_reply_t *reply)
 
 /*  Tells the node to give the space of deleted keys back to its file system, and returns at once.
  *  With `watch` it begins nothing. The reply's `percent` is 100 when the node is done. Use a client
- *  with one endpoint. A node before release 0.5.0 answers CW_BAD_REQUEST. */
+ *  with one endpoint. */
 cw_status_t cw_compact (cw_client_t *self, bool watch, cw_reply_t *reply);
 
 /* ---- background work ---- */
@@ -107,7 +106,7 @@ cw_status_t cw_compact (cw_client_t *self, bool watch, cw_reply_t *reply);
 cw_status_t cw_background (cw_client_t *self, const char *work, bool run, cw_reply_t *reply);
 
 /*  Sets the node's repair/rate in bytes a second, from 1 to 2^40, until the node restarts. Use a
- *  client with one endpoint. A node before release 0.5.0 answers CW_BAD_REQUEST. */
+ *  client with one endpoint. */
 cw_status_t cw_repair_rate (cw_client_t *self, uint64_t rate, cw_reply_t *reply);
 
 #endif

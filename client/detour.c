@@ -130,7 +130,7 @@ static bool s_tend_given (cw_client_t *client, link_t *link, bool busy, uint64_t
     uint64_t number = link_number (link);
     if (number != 0 && !s_is_useless (link)) {
         self->looked_ms = self->down_ms = 0;
-        /* A node whose replies have no clock is too old to name its cluster's id. */
+        /* Only a gateway asks before a reply about a key has brought the node's clock. */
         if (now_ms >= client->learn_ms && (client->gateway || link->timed == number))
             s_ask (client, link, now_ms);
         return true;

@@ -131,15 +131,13 @@ void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, u
     job->try_ms = brief ? MIN (job->share_ms, FIRST_TRY_MS) : job->share_ms;
 }
 
-/*  Nodes before 0.5.0 refuse `until` in a restore, and only a greeting tells them apart. */
 bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request, uint64_t now_ms,
                       uint64_t until_ms, buffer_t *buffer)
 {
     link_t *link = &client->links[job->link];
-    bool restores = job->write && dispatch_restores (request);
     bool large = value_limit_bytes (request) >= VALUE_LIMIT_LEAST_BYTES;
-    if (restores || large ? !greeting_is_answered (link)
-                          : job->write && client->greets && greeting_is_due (link)) {
+    bool timed = job->write && (client->greets || dispatch_restores (request));
+    if (large ? !greeting_is_answered (link) : timed && greeting_is_due (link)) {
         greeting_send (link);
         return false;
     }
@@ -147,7 +145,7 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request, 
     envelope_id (client, request, id);
     envelope_quorum (client, request);
     resend_set_again (&job->resend, client, request, job->doubtful);
-    envelope_limit (request, restores ? link->times_restores : job->write, link, now_ms, until_ms);
+    envelope_limit (request, job->write, link, now_ms, until_ms);
     buffer_trim (buffer);
     char message[CALL_MESSAGE_CHARS];
     if (large && value_limit_refuses (request, link->value_bytes, message))
@@ -276,8 +274,7 @@ cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,
 {
     link_t *link = &client->links[job->link];
     bool served = job->status == CW_OK || job->status == CW_NOT_FOUND;
-    bool doubt = job->doubtful && (job->resend.conditional ? !served && job->status != CW_CHANGED
-                                                           : call_leaves_doubt (job->status));
+    bool doubt = job->doubtful && resend_leaves_doubt (&job->resend, job->status);
     message[0] = 0;
     if (!served)
         s_explain (job, link, doubt, message);

@@ -242,8 +242,7 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
     if (!self->blocks) /* In a blocking call, `prepared` still holds the request. */
         s_prepare (self, job);
     cw_status_t status = call_read (&self->prepared->call, head, reply, self->message);
-    if (resend_is_refused (&job->resend, status, self->message) ||
-        counter_take (&job->counter, self->client, job->link, self->prepared, status, head->ticket,
+    if (counter_take (&job->counter, self->client, job->link, self->prepared, status, head->ticket,
                       job->doubtful)) {
         s_go_on (self, job);
         return false;

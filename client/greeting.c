@@ -32,7 +32,6 @@ bool greeting_take (link_t *link, bytes_t frame)
     if (answers) {
         link->measured = link_number (link);
         link->value_bytes = HAS (ping_reply, &pong, value_limit) ? pong.value_limit : UINT64_MAX;
-        link->times_restores = HAS (ping_reply, &pong, clock) && HAS (ping_reply, &pong, version);
         link->bundle_count = pong.bundles;
         link->name = route_digest (pong.node);
         link->cluster = route_digest (pong.cluster_id);

@@ -2,9 +2,8 @@
  *  node's clock, for `until`, and its limit on values. It also names the node and its cluster, and
  *  says whether the node takes bundles.
  *
- *  The answer holds for one connection, since a restart may change these facts. Nodes before 0.5.0
- *  have no clock in it. Any answer ends the greeting, so a write to such a node goes without
- *  `until`.
+ *  The answer holds for one connection, since a restart may change these facts. Any answer ends the
+ *  greeting. If it has no clock, a write goes without `until`.
  */
 #ifndef CARTWHEEL_CLIENT_GREETING_H
 #define CARTWHEEL_CLIENT_GREETING_H

@@ -88,7 +88,7 @@ bool homes_admits (const cw_client_t *client, link_t *link)
     uint64_t cluster = client->homes->route.cluster_id;
     if (link_number (link) == 0)
         return false;
-    if (cluster == 0 || (greeting_is_answered (link) && link->cluster == cluster))
+    if (greeting_is_answered (link) && link->cluster == cluster)
         return true;
     greeting_send (link);
     return false;
@@ -216,8 +216,7 @@ static void s_consider (cw_client_t *client, route_t *route, size_t fixed)
 {
     homes_t *self = client->homes;
     const route_t *ours = &self->route;
-    bool ring =
-        ours->partitions > 0 && (route->cluster_id == 0 || route->cluster_id == ours->cluster_id);
+    bool ring = ours->partitions > 0 && route->cluster_id == ours->cluster_id;
     bool same = ring && !strcmp (route->cluster, ours->cluster);
     if (same && route->version == ours->version) {
         self->confirmed_ms = self->asked_ms;

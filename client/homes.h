@@ -9,7 +9,7 @@
  *  after a failure. Each early refresh that finds no change doubles the next delay, up to the age.
  *
  *  An address of the ring may lead to another cluster by now. So a node that was not given must
- *  name the ring's cluster id in a greeting, on each connection. Rings before 0.6.0 have no id.
+ *  name the ring's cluster id in a greeting, on each connection.
  */
 #ifndef CARTWHEEL_HOMES_H
 #define CARTWHEEL_HOMES_H

@@ -27,16 +27,9 @@ request_t key_pager_request (const key_pager_t *self)
         GIVE (request, &request, after, bytes_lend (self->after));
     if (self->limit)
         GIVE (request, &request, limit, self->limit);
-    if (self->prefix.size && !self->unfiltered)
+    if (self->prefix.size)
         GIVE (request, &request, prefix, bytes_lend (self->prefix));
     return request;
-}
-
-bool key_pager_adapts (key_pager_t *self, cw_status_t status)
-{
-    bool adapts = status == CW_BAD_REQUEST && self->prefix.size && !self->unfiltered;
-    self->unfiltered |= adapts;
-    return adapts;
 }
 
 int key_pager_take (key_pager_t *self, bytes_t reply, cw_page_t *page)
@@ -53,8 +46,7 @@ int key_pager_take (key_pager_t *self, bytes_t reply, cw_page_t *page)
     page->keys = memory_new (listed.keys.count, sizeof *page->keys);
     for (size_t i = 0; i < listed.keys.count; i++) {
         bytes_t key = listed.keys.items[i].bytes;
-        if (bytes_begin (key, self->prefix))
-            page->keys[page->count++] = (cw_bytes_t){key.data, key.size};
+        page->keys[page->count++] = (cw_bytes_t){key.data, key.size};
     }
     page->next = (cw_bytes_t){next.bytes.data, next.bytes.size};
     bytes_clear (&self->after);
@@ -79,11 +71,8 @@ cw_status_t key_pager_next (key_pager_t *self, cw_client_t *client, cw_page_t *p
 {
     cw_page_t next = {0};
     cw_reply_t reply = {0};
-    cw_status_t status;
-    do {
-        const request_t request = key_pager_request (self);
-        status = admin_ask (client, "keys", &request, &reply);
-    } while (key_pager_adapts (self, status));
+    const request_t request = key_pager_request (self);
+    cw_status_t status = admin_ask (client, "keys", &request, &reply);
     if (status == CW_OK && key_pager_take (self, bytes_view (reply.data, reply.size), &next)) {
         status = call_fail (client, CW_INTERNAL, "the reply is malformed: it is no list of keys");
         cw_reply_clear (&reply);

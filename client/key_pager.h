@@ -11,7 +11,6 @@ typedef struct {
     unsigned limit;
     uint32_t partition; /* advances after each partition's last page */
     bytes_t after;      /* the cursor, which the caller frees after the listing */
-    bool unfiltered;    /* a node of 0.3.0 has refused the prefix, so only the pager applies it */
 } key_pager_t;
 
 /*  Asks for the number of partitions, unless `partitions` has it already. */
@@ -19,11 +18,9 @@ cw_status_t key_pager_count (cw_client_t *client, uint32_t *partitions);
 /*  Waits for the next page, which replaces `page`. */
 cw_status_t key_pager_next (key_pager_t *self, cw_client_t *client, cw_page_t *page);
 
-/*  Returns the request for the next page. This function and the two below are the steps of
+/*  Returns the request for the next page. This function and the next one are the steps of
  *  key_pager_next, for a caller that sends the request itself. */
 request_t key_pager_request (const key_pager_t *self);
-/*  Returns true if the node may have refused the prefix. The caller then sends a new request. */
-bool key_pager_adapts (key_pager_t *self, cw_status_t status);
 /*  Fills an empty page with views of the reply, and advances the cursor. Returns -1 if the reply is
  *  malformed. */
 int key_pager_take (key_pager_t *self, bytes_t reply, cw_page_t *page);

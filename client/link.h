@@ -64,7 +64,6 @@ typedef struct {
     uint64_t greeted_ms;    /* when it was sent */
     uint64_t measured;      /* number of the connection on which the node answered one */
     uint64_t value_bytes;   /* its limit on values */
-    bool times_restores;    /* it takes `until` in a `restore`, as nodes do since 0.5.0 */
     uint32_t bundle_count;  /* the node's max number of requests in a bundle; 0: no bundles */
     bool provisional;       /* The node was starting or overloaded, so its answer lacks facts. */
     uint64_t name, cluster; /* route_digest of its name, and of its cluster's id */

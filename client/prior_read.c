@@ -8,8 +8,6 @@ prior_verdict_t prior_read_judge (prior_read_t read, cw_status_t status, bool no
             return PRIOR_REFUSE;
         return status == CW_OK || read.purpose != PRIOR_FOR_DELETE ? PRIOR_WRITE : PRIOR_NOTHING;
     }
-    if (status == CW_BAD_REQUEST && read.optional_fields)
-        return PRIOR_AGAIN_WITHOUT_FIELDS;
     if (status == CW_INTERNAL && read.over_damage)
         return PRIOR_WRITE_BLIND;
     if ((status != CW_UNAVAILABLE && status != CW_TIMEOUT) || !read.best_effort)

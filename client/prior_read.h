@@ -23,27 +23,25 @@ typedef enum {
 
 typedef struct {
     prior_purpose_t purpose;
-    bool optional_fields; /* The read asks for all fields, which a node of 0.3.0 refuses. */
-    bool over_damage;     /* The write goes ahead even if the key is too damaged to be read. */
-    bool best_effort;     /* the user has chosen no quorum, and prefers siblings to a failure */
-    bool lowered;         /* The read is the repeat with r = 1. */
+    bool over_damage; /* The write goes ahead even if the key is too damaged to be read. */
+    bool best_effort; /* the user has chosen no quorum, and prefers siblings to a failure */
+    bool lowered;     /* The read is the repeat with r = 1. */
 } prior_read_t;
 
 typedef enum {
-    PRIOR_FAIL,        /* Fail with the read's status. */
-    PRIOR_REFUSE,      /* Fail with `unavailable` and PRIOR_READ_REFUSAL. */
-    PRIOR_NOTHING,     /* There is nothing to delete; the status is `not_found`. */
-    PRIOR_WRITE,       /* Write with the read's context. */
-    PRIOR_WRITE_BLIND, /* Write with an empty context. */
-    PRIOR_AGAIN_WITHOUT_FIELDS,
+    PRIOR_FAIL,           /* Fail with the read's status. */
+    PRIOR_REFUSE,         /* Fail with `unavailable` and PRIOR_READ_REFUSAL. */
+    PRIOR_NOTHING,        /* There is nothing to delete; the status is `not_found`. */
+    PRIOR_WRITE,          /* Write with the read's context. */
+    PRIOR_WRITE_BLIND,    /* Write with an empty context. */
     PRIOR_AGAIN_WITH_ONE, /* Read again with r = 1. */
 } prior_verdict_t;
 
 /*  Returns what follows a read with this status. `no_owner` says that only fallbacks answered. */
 prior_verdict_t prior_read_judge (prior_read_t read, cw_status_t status, bool no_owner);
 
-/*  Returns true if only fallbacks have answered. A node before 0.6.0 reports that as `stale`, and
- *  only for a get of all fields. With a floor, `stale` is ignored: it may mean an unmet floor. */
+/*  Returns true if only fallbacks have answered. Without a floor, `stale` means that too. With a
+ *  floor it is ignored: it may mean an unmet floor. */
 bool prior_read_lacks_owner (const get_reply_t *reply, bool has_floor);
 prior_purpose_t prior_read_purpose (cw_op_t op, const cw_call_options_t *with);
 

@@ -10,7 +10,6 @@ void replace_init (replace_t *self, const cw_call_t *write, const cw_call_option
     self->times = with->keep_ttl;
     self->fields = write->op != CW_PUT && !with->field.size && self->condition != REPLACE_SAME;
     self->read.purpose = prior_read_purpose (write->op, with);
-    self->read.optional_fields = self->fields && write->op == CW_DELETE;
     /* A condition cannot be checked without a complete read. */
     if (self->condition != REPLACE_ANY)
         self->read.over_damage = self->read.best_effort = false;
@@ -63,14 +62,12 @@ static bool s_take_read (replace_t *self, cw_status_t *status, const get_reply_t
         snprintf (message, CALL_MESSAGE_CHARS, PRIOR_READ_REFUSAL);
         return false;
     }
-    if (verdict == PRIOR_AGAIN_WITHOUT_FIELDS)
-        self->fields = self->read.optional_fields = false;
-    else if (verdict == PRIOR_AGAIN_WITH_ONE)
+    if (verdict == PRIOR_AGAIN_WITH_ONE)
         self->read.lowered = true;
     else if (got && !s_meets_condition (self)) {
         /* The caller's hash may come from a get of all fields, so that read is tried too. */
         if (self->condition == REPLACE_SAME && !self->widened)
-            self->fields = self->read.optional_fields = self->widened = true;
+            self->fields = self->widened = true;
         else
             self->phase = REPLACE_UNMET;
     } else if (verdict == PRIOR_WRITE || verdict == PRIOR_WRITE_BLIND)

@@ -10,8 +10,6 @@
 #define WAYS_COUNT 16u             /* put_ids in a bucket, the newest first */
 #define SPREAD 0x9e3779b97f4a7c15u /* spreads sequential put_ids over the buckets */
 
-static const char s_refusal[] = "again: ";
-
 static uint64_t *s_bucket (const resend_t *self, const cw_client_t *client)
 {
     return client->doubts + (self->id >> (64 - BUCKETS_BITS)) * WAYS_COUNT;
@@ -35,22 +33,21 @@ bool resend_prepare (resend_t *self, const cw_client_t *client, const request_t 
     return self->conditional && (request->again || s_is_known (self, client));
 }
 
-void resend_set_again (resend_t *self, const cw_client_t *client, request_t *request, bool doubtful)
+void resend_set_again (const resend_t *self, const cw_client_t *client, request_t *request,
+                       bool doubtful)
 {
     if (!HAS (request, request, put_id))
         return;
-    self->has_again = !self->refused && (doubtful || s_is_known (self, client));
     request->has &= ~CODEC_BIT (request, again);
-    if (self->has_again)
+    if (doubtful || s_is_known (self, client))
         GIVE (request, request, again, true);
 }
 
-bool resend_is_refused (resend_t *self, cw_status_t status, const char *message)
+bool resend_leaves_doubt (const resend_t *self, cw_status_t status)
 {
-    bool refused = self->has_again && !self->conditional && status == CW_BAD_REQUEST &&
-                   strncmp (message, s_refusal, sizeof s_refusal - 1) == 0;
-    self->refused |= refused;
-    return refused;
+    if (self->conditional)
+        return status != CW_OK && status != CW_NOT_FOUND && status != CW_CHANGED;
+    return call_leaves_doubt (status) || (status == CW_BAD_REQUEST && self->id != 0);
 }
 
 cw_status_t resend_conclude (const resend_t *self, cw_client_t *client, cw_status_t status)

@@ -2,9 +2,8 @@
  *  (docs/consistency.md, Retries).
  *
  *  A client remembers the put_ids of its last calls with an unknown outcome, so a resend by its
- *  caller gets the field too. Nodes before 0.6.0 refuse the field, and get the write again without
- *  it. A conditional write keeps it: only then does `changed` prove that no earlier try took
- *  effect.
+ *  caller gets the field too. Only with the field does `changed` prove that no earlier try of a
+ *  conditional write took effect.
  */
 #ifndef CARTWHEEL_CLIENT_RESEND_H
 #define CARTWHEEL_CLIENT_RESEND_H
@@ -13,9 +12,7 @@
 
 /*  The state of one call, which begins as all zeros. */
 typedef struct {
-    uint64_t id;    /* a digest of its put_id; 0: it has none */
-    bool has_again; /* The last try had `again`. */
-    bool refused;   /* A node has refused `again`. */
+    uint64_t id; /* a digest of its put_id; 0: it has none */
     bool conditional;
 } resend_t;
 
@@ -24,11 +21,12 @@ typedef struct {
 bool resend_prepare (resend_t *self, const cw_client_t *client, const request_t *request);
 
 /*  Sets or removes `again` before a try. `doubtful` says that an earlier try is in doubt. */
-void resend_set_again (resend_t *self, const cw_client_t *client, request_t *request,
+void resend_set_again (const resend_t *self, const cw_client_t *client, request_t *request,
                        bool doubtful);
 
-/*  Returns true if the reply refuses `again`. The next try then goes without it. */
-bool resend_is_refused (resend_t *self, cw_status_t status, const char *message);
+/*  Returns true if an earlier try stays in doubt after a later one ends with this status. It does
+ *  after `bad_request`, because the node may have refused only `again`. */
+bool resend_leaves_doubt (const resend_t *self, cw_status_t status);
 
 /*  Remembers the call's put_id if `status` leaves its outcome unknown. Returns `status`. */
 cw_status_t resend_conclude (const resend_t *self, cw_client_t *client, cw_status_t status);

@@ -114,7 +114,8 @@ static const char *s_validate (const ring_reply_t *ring)
     if (!bytes_equal (ring->status, bytes_text ("ok")))
         return "the node has no ring yet";
     if (!HAS (ring_reply, ring, cluster) || !HAS (ring_reply, ring, version) ||
-        !HAS (ring_reply, ring, nodes) || !HAS (ring_reply, ring, owners))
+        !HAS (ring_reply, ring, nodes) || !HAS (ring_reply, ring, owners) ||
+        ring->cluster_id.size == 0)
         return "a field is missing";
     if (!bytes_equal (ring->hash, bytes_text (ROUTE_HASH)))
         return "the keys are spread by a hash that is not known here";

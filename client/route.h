@@ -11,7 +11,7 @@
 
 typedef struct {
     char *cluster;
-    uint64_t cluster_id; /* the route_digest of the id; 0 from a node before 0.6.0 */
+    uint64_t cluster_id; /* the route_digest of the id */
     uint64_t version;
     uint32_t partitions; /* a power of two; 0: there is no table */
     uint32_t n;

@@ -62,8 +62,6 @@ static cw_status_t s_exists (cw_client_t *self, const void *key, size_t key_size
     const cw_call_options_t more = {.field = field, .fields = field.size ? NULL : &fields};
     cw_status_t status = single_run (self, call, more, NULL);
     cw_fields_clear (&fields);
-    if (status == CW_BAD_REQUEST && more.fields) /* a node of 0.3.0 has no fields */
-        status = single_run (self, call, (cw_call_options_t){0}, NULL);
     return status;
 }
 

@@ -179,7 +179,7 @@ function request (op, key, options, named) {
     found[field] = check(name, given);
   }
   const { quorum } = options;
-  if (quorum === "each") found.quorum = quorum; // nodes before 0.5.0 would refuse "local"
+  if (quorum === "each") found.quorum = quorum; // "local" is the default
   else if (isGiven(quorum) && quorum !== "local") refuse("quorum", '"local" or "each"', quorum);
   if (named.includes("putId")) found.put_id ??= randomBytes(PUT_ID_BYTES);
   return Object.assign(found, conditionOf(options));

@@ -85,7 +85,7 @@ export class Discovery {
   #note (link, reply) {
     link.refusesUntil = sendsAway(reply) ? now() + HOLD_MS : 0;
     if (link.once) delete reply.region; // The caller would take it for the given node's region.
-    if (reply.clock === undefined || now() < this.#learnAt) return; // A node without `clock` has no cluster id.
+    if (reply.clock === undefined || now() < this.#learnAt) return; // Replies about a key have a clock.
     this.#learnAt = now() + AGE_MS;
     const until = now() + (link.once ? ANSWER_MS : AGE_MS); // A busy spare cannot be replaced, so it gets less time.
     link.exchange({ op: "status" }, 0, until).then((answer) => this.#take(answer.reply, !link.once));

@@ -1,7 +1,5 @@
 /*  error.js - the error that a call rejects with. */
 
-/*  Words of a node's refusal while a member runs an older release. */
-export const UNSUPPORTED = "need support on all members";
 /*  Words of the client's own refusal of a `write`. */
 export const OVERSIZED = "one message holds only";
 

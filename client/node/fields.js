@@ -2,13 +2,13 @@
 // @ts-check
 import { randomBytes } from "node:crypto";
 import { bytesOf, PUT_ID_BYTES, refuse, valueOf, writeRequest } from "./arguments.js";
-import { CartwheelError, OVERSIZED, UNSUPPORTED } from "./error.js";
+import { CartwheelError, OVERSIZED } from "./error.js";
 
 /** @typedef {import("./index.js").Bytes} Bytes */
 /** @typedef {import("./index.js").Change} Change */
 
 const NAME_BYTES = 255;
-const CHANGES = 4096; // A node of 0.5.0 accepts no more changes in one write.
+const CHANGES = 4096; // in one write; the manual of `setFields` names this number
 
 /** Checks a field's name. Returns it with a character for each byte, so that a Map finds it.
  *  @type {(name: unknown) => string} */
@@ -50,8 +50,8 @@ export const deletesOf = (ids, { fields }) =>
   [...fields.keys()].filter((name) => ids.has(idOf(name))).map((field) => ({ op: "delete", field }));
 
 /** Sends the changes as one `write`, and removes them from the array as they are stored. They take
- *  several requests if one message cannot hold them, or if a member runs 0.4.0. `putIds` has the
- *  put id of each part that was sent, so that its repeat counts as a resend.
+ *  several requests if one message cannot hold them. `putIds` has the put id of each part that was
+ *  sent, so that its repeat counts as a resend.
  *  @type {(key: Bytes, changes: Change[], options: object,
  *    send: (request: object) => Promise<unknown>, putIds?: Map<string, Buffer>) => Promise<void>} */
 export async function drain (key, changes, options, send, putIds = new Map()) {
@@ -66,9 +66,8 @@ export async function drain (key, changes, options, send, putIds = new Map()) {
       changes.splice(0, most);
     } catch (error) {
       const { message } = /** @type {Error} */ (error);
-      const older = message.includes(UNSUPPORTED) || message.startsWith("op: ");
-      if (part.length === 1 || !(older || message.includes(OVERSIZED))) throw error;
-      most = older ? 1 : Math.ceil(part.length / 2);
+      if (part.length === 1 || !message.includes(OVERSIZED)) throw error;
+      most = Math.ceil(part.length / 2);
     }
   }
 }

@@ -45,7 +45,7 @@ export interface Reply<Count = number> {
   ends?: number;
   /** For a plain get that found nothing: true if the key has fields. */
   hasFields?: boolean;
-  /** For a get: only fallbacks have answered. Nodes say so from 0.6.0 on. */
+  /** For a get: only fallbacks have answered. */
   noOwner?: boolean;
   /** With the option `explain`: what each replica did. */
   explain?: Array<Record<string, unknown>>;
@@ -263,8 +263,8 @@ export class Client {
     options?: Options & { r?: Numeric; newest?: boolean }): Promise<Map<string | Buffer, Buffer>>;
 
   /** Like `set` for each entry of a Map or an object; other fields are unchanged. `ttl` is that of
-   *  each field. The entries are one write, unless there are over 4096, one message cannot hold
-   *  them, or a member runs 0.4.0. Then an error may leave some of them stored: call again.
+   *  each field. The entries are one write, unless there are over 4096, or one message cannot
+   *  hold them. Then an error may leave some of them stored: call again.
    *  `timeout` applies to each request. */
   setFields (key: Bytes, fields: ReadonlyMap<Bytes, Bytes> | Record<string, Bytes>,
     options?: Omit<SetOptions, "field" | "keepTtl">): Promise<void>;

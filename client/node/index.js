@@ -12,7 +12,7 @@ import {
 } from "./arguments.js";
 import { change } from "./atomic.js";
 import { nodesOf } from "./cluster.js";
-import { CartwheelError, UNSUPPORTED } from "./error.js";
+import { CartwheelError } from "./error.js";
 import { deletesOf, drain, idsOf, mapOf, putsOfMap, putsOfSet } from "./fields.js";
 import { now, pause, WRITES } from "./link.js";
 import { Nodes } from "./nodes.js";
@@ -38,7 +38,7 @@ const UNCHANGED = 5; // after so many further refusals with the same context, a 
 const SETTLED = new Set(["bad_request", "bad_context", "too_large", "too_many_siblings", "forbidden", "changed"]);
 const STATUSES = new Set([...SETTLED, "ok", "not_found", "unavailable", "timeout", "unknown", "overloaded", "read_only", "internal"]);
 // Statuses that end a call regardless of earlier tries.
-const FINAL = new Set(["bad_request", "bad_context", "too_large", "internal"]);
+const FINAL = new Set(["bad_context", "too_large", "internal"]);
 
 const VOID = Symbol("void"); // marks the error of an add whose ticket no node will count
 const KEEP = Symbol("keep"); // marks a request whose reply has the ticket for the next add
@@ -87,7 +87,6 @@ class Call {
   #message = "";
   #sent = false;
   #doubtful = false;
-  #usesAgain = true; // a resend has `again`, until a node before 0.6.0 refuses that
   #unanswered = 0; // consecutive tries at this node
   #inconclusive = 0; // replies in this round of the nodes that were not final
   #shed = 0; // how many of them were `overloaded`
@@ -123,11 +122,6 @@ class Call {
       if (reply) this.#nodes.askRing(link);
       this.#sent ||= sent || silent;
       deadline += heldUp;
-      if (request.again && reply?.status === "bad_request" && typeof reply.message === "string" &&
-        reply.message.startsWith("again: ") && !request.if_unchanged) {
-        this.#usesAgain = false;
-        continue;
-      }
       // A node that starts holds a request for most of the try. The call then goes on.
       const held = 2 * now() > time + until && now() < deadline - LEFT_MS;
       if (reply && this.#take(reply, link, brief, held)) return reply;
@@ -150,7 +144,7 @@ class Call {
   /*  Returns the request of the next try, with `again` if an earlier try may have been stored. */
   #nextRequest () {
     const putId = this.#request.put_id;
-    const again = putId && this.#usesAgain && (this.#doubtful || this.#nodes.isInDoubt(putId));
+    const again = putId && (this.#doubtful || this.#nodes.isInDoubt(putId));
     return again ? { ...this.#request, again: true } : this.#request;
   }
 
@@ -188,7 +182,6 @@ class Call {
     if (this.#write && (this.#status === "unknown" || this.#status === "internal")) this.#doubtful = true;
     if (this.#write && this.#status === "unavailable" && reply.ticket) throw Object.assign(this.#error(link), { [VOID]: true });
     if (SETTLED.has(this.#status) || (this.#write && this.#status === "internal")) throw this.#error(link);
-    if (this.#request.op === "write" && this.#message.includes(UNSUPPORTED)) throw this.#error(link);
     if (this.#status === "overloaded") {
       this.#shed++;
       this.#turns.shed();
@@ -212,10 +205,11 @@ class Call {
 
   #error (link) {
     if (this.#doubtful && this.#request.put_id) this.#nodes.doubtWrite(this.#request.put_id);
-    const final = this.#request.if_unchanged ? this.#status === "changed" : FINAL.has(this.#status);
+    // With a put_id, the node may have refused only the resend's `again`.
+    const malformed = this.#status === "bad_request" && !this.#request.put_id;
+    const final = this.#request.if_unchanged ? this.#status === "changed" : malformed || FINAL.has(this.#status);
     if (this.#doubtful && !final) {
-      const silence = link.mayRefuse(this.#request)
-        ? `no answer came, and a value of ${this.#request.value.length} bytes may be over the node's limits/value` : "no answer came in time";
+      const silence = "no answer came in time";
       if (this.#request.if_unchanged) { // The node's advice is dropped: it ignores earlier tries.
         return new CartwheelError("unknown", "the write takes effect once or never, perhaps later: " +
           `${this.#message.split(";")[0] || silence}; see the key by a decided get`);
@@ -243,7 +237,6 @@ export class Client {
   #nodes;
   #timeout;
   #turns = new Turns();
-  #filters = true; // nodes filter keys by prefix; false after one has refused to
 
   constructor (endpoints, options = {}, ...surplus) {
     checkClientOptions(options, surplus);
@@ -308,14 +301,8 @@ export class Client {
   }
 
   /*  Reads the whole key with its fields, or only the field in the options. */
-  async #look (key, options) {
-    const one = options.field !== undefined && options.field !== null;
-    try {
-      return await this.#get(key, { ...options, fields: !one });
-    } catch (error) {
-      if (one || error.status !== "bad_request") throw error;
-      return this.#get(key, { ...options, fields: false }); // a node of 0.3.0 knows no fields
-    }
+  #look (key, options) {
+    return this.#get(key, { ...options, fields: options.field === undefined || options.field === null });
   }
 
   async exists (key, options = {}, ...surplus) {
@@ -398,21 +385,10 @@ export class Client {
     for (let partition = 0; partition < partitions; partition++) {
       let after;
       do {
-        const page = await this.#page({ partition, after, timeout }, start);
-        yield* page.keys.map(toBuffer).filter((key) => key.subarray(0, start.length).equals(start));
+        const page = await this.ask("keys", { partition, after, timeout, ...start.length > 0 && { prefix: start } });
+        yield* page.keys.map(toBuffer);
         after = page.next ?? undefined;
       } while (after !== undefined);
-    }
-  }
-
-  async #page (fields, prefix) {
-    if (prefix.length === 0 || !this.#filters) return this.ask("keys", fields);
-    try {
-      return await this.ask("keys", { ...fields, prefix });
-    } catch (error) {
-      if (error.status !== "bad_request") throw error;
-      this.#filters = false; // a node without this feature lists all keys
-      return this.ask("keys", fields);
     }
   }
 

@@ -89,7 +89,6 @@ export class Link {
   // Limit of requests in flight. A broken connection sets it to half of the requests lost, and each
   // reply adds one.
   #window = Infinity;
-  #hidesLimit = false; // a node before 0.4.0 does not report its limit on values
   #aheadMs = null; // upper bound of the node's clock minus ours; null: unknown
   #limit = null; // promise of the node's limit on values, for this connection
   // For the next add, by key. They end with the connection, because its node may have ended.
@@ -116,9 +115,6 @@ export class Link {
   get isOpen () { return this.openedAt > 0; }
   get connected () { return this.#connection?.isReady ?? false; }
   get busy () { return this.#sent.size > 0; }
-
-  /*  Whether the value's size may be the reason for a missing reply. */
-  mayRefuse ({ value }) { return this.#hidesLimit && value?.length >= LARGE_BYTES; }
 
   /*  Starts connecting, unless that is needless or too early. An invalid endpoint behaves like an
    *  absent node. */
@@ -248,9 +244,7 @@ export class Link {
         if (this.#limit === asked) this.#limit = null;
         return answer && { sent: false, silent: true };
       }
-      const most = answer.reply.value_limit ?? Infinity;
-      this.#hidesLimit = most === Infinity;
-      const message = excessOf(request.op, size, most);
+      const message = excessOf(request.op, size, answer.reply.value_limit ?? Infinity);
       if (message) return { sent: false, reply: { status: "too_large", message } };
     }
     return this.#send(request, until);

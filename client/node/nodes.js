@@ -26,10 +26,10 @@ const SLOTS = 7;
 
 /*  Parses the reply to `ring`. Returns null if any part of it is invalid. */
 export function readRing (reply) {
-  const { status, hash, version, cluster, partitions, nodes, owners } = reply ?? {};
+  const { status, hash, version, cluster, cluster_id: id, partitions, nodes, owners } = reply ?? {};
   if (status !== "ok" || hash !== "xxh3-64" || !Number.isInteger(version) || !Array.isArray(nodes) || nodes.length > NODES ||
       !Array.isArray(owners) || owners.length !== partitions || partitions < 1 || partitions > PARTITIONS ||
-      (partitions & (partitions - 1)) !== 0) {
+      (partitions & (partitions - 1)) !== 0 || typeof id !== "string" || id === "") {
     return null;
   }
   const endpoints = nodes.map((node) => (isTcp(node?.client) ? node.client : null));
@@ -42,7 +42,7 @@ export function readRing (reply) {
   // Maps each endpoint to the node's public key, if the cluster uses CURVE.
   const keys = nodes.map(keyOf);
   const known = endpoints.map((endpoint, index) => [endpoint, keys[index]]).filter(([endpoint]) => endpoint !== null);
-  return { cluster, id: reply.cluster_id ?? null, version, homes, endpoints: new Map(known) };
+  return { cluster, id, version, homes, endpoints: new Map(known) };
 }
 
 /*  Returns the endpoints of the homes of a key with this hash (16 hexadecimal digits). The hash
@@ -187,7 +187,7 @@ export class Nodes {
 
   #consider (ring) {
     // A ring with another cluster id is always adopted: only a given node can have sent it.
-    const ours = ring.id === null || ring.id === this.#ring?.id ? this.#ring : null;
+    const ours = ring.id === this.#ring?.id ? this.#ring : null;
     const time = now();
     const same = ours?.cluster === ring.cluster;
     if (same && ours.version === ring.version) {

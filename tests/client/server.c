@@ -122,12 +122,17 @@ static bool s_tell_ring (server_t *self, bytes_t client, const request_t *reques
 static bool s_tell_limit (server_t *self, bytes_t client, const request_t *request)
 {
     unsigned limit = atomic_load (&self->value_limit);
-    if (limit == 0 || !bytes_equal (request->op, bytes_text ("ping")))
+    bool greets = bytes_begin (request->id, bytes_text ("\xc4\x08\xff\xff\xff\xff"));
+    const ring_reply_t *ring = greets ? atomic_load (&self->ring) : NULL;
+    if ((limit == 0 && !ring) || !bytes_equal (request->op, bytes_text ("ping")))
         return false;
     ping_reply_t pong = {0};
     GIVE (ping_reply, &pong, status, bytes_text ("ok"));
     GIVE (ping_reply, &pong, id, request->id);
-    GIVE (ping_reply, &pong, value_limit, limit);
+    if (limit > 0)
+        GIVE (ping_reply, &pong, value_limit, limit);
+    if (ring)
+        GIVE (ping_reply, &pong, cluster_id, bytes_lend (ring->cluster_id));
     bytes_t reply = s_encode (&ping_reply_schema, &pong);
     s_send (self, client, reply);
     bytes_clear (&reply);

@@ -1,8 +1,8 @@
 /*  server.h - a mock node with scripted faults, for tests of the client library.
  *
  *  It is a thread with a ROUTER. The nth step decides the reply to the nth request; later requests
- *  get STEP_OK. A server that was given a ring answers `ring` with it, which does not count as a
- *  request. The received requests can be inspected after server_stop.
+ *  get STEP_OK. A server that was given a ring answers `ring` with it, and a greeting with its
+ *  cluster id. Neither counts as a request. The received requests can be inspected after server_stop.
  */
 #ifndef CARTWHEEL_TESTS_SERVER_H
 #define CARTWHEEL_TESTS_SERVER_H

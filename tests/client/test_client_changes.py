@@ -10,7 +10,7 @@ import callers
 import harness
 from breaker import Proxy
 from cluster import ClusterCase
-from fakes import OLDER, FakeNode
+from fakes import FakeNode
 from key_changes import HOUR, change
 
 CALL_MS = 30000
@@ -127,10 +127,9 @@ class OneNode(Case):
         return [request["op"] for request in node.requests]
 
     @each
-    def test_older_members_get_a_put_for_each_field(self):
-        for release in OLDER:
-            self.assertEqual(self.faked([release], "add_members", names=[b"a", b"b"]), ["write", "put", "put"])
-            self.assertEqual(len(self.put_ids), 3)
+    def test_a_write_that_an_older_member_hinders_is_not_split(self):
+        self.assertEqual(self.faked(["0.4.0"], "add_members", "bad_request", names=[b"a", b"b"]), ["write"])
+        self.assertEqual(self.faked(["mixed"], "add_members", "unavailable", names=[b"a", b"b"]), ["write"])
 
     @each
     def test_a_refused_set_reads_again(self):

@@ -397,16 +397,16 @@ class Faked(Clients):
         later = [one.get("fields", False) if one["op"] == "get" else one["context"] for one in node.requests[1:]]
         self.assertEqual((answer["status"], later), {
             "write": ("ok", [b"c"]), "nothing": ("not_found", []), "refuse": ("unavailable", []),
-            "fail": (row["status"], []), "again without fields": ("ok", [False, b"c"])}[row["verdict"]])
+            "fail": (row["status"], [])}[row["verdict"]])
 
     def test_prior_reads(self):
         def calls(row, language):
             if "with" in row:
-                return [("remove", {})] if row["with"] == ["optional_fields"] else []
+                return []
             if row["for"] == "put":
                 return [("set", {"value": b"v"})]
             if row["for"] == "delete":
-                return [("remove", {"field": b"f"})] + ([] if row["status"] == "bad_request" else [("remove", {})])
+                return [("remove", {"field": b"f"}), ("remove", {})]
             if language == "C":
                 return [("overwrite", {"changes": [{"op": "delete", "field": b"f"}]})]
             return [] if row["status"] == "not_found" else [("remove_fields", {"names": [b"f"]})]
@@ -430,8 +430,9 @@ class Faked(Clients):
             mine, first, second = (create_certificates(folder, name)[0] for name in ("client", "first", "second"))
             os.chmod(mine + "_secret", 0o600)
             for language in CALLERS:
-                home = FakeNode(["ok"], certificate=second)
-                node = FakeNode(["ok"], {"status": "ok", "hash": "xxh3-64", "cluster": "c", "version": 1, "partitions": 1, "n": 1, "owners": [[0]],
+                home = FakeNode([{"cluster_id": "1d"}], certificate=second)
+                node = FakeNode(["ok"], {"status": "ok", "hash": "xxh3-64", "cluster": "c", "cluster_id": "1d", "version": 1,
+                                         "partitions": 1, "n": 1, "owners": [[0]],
                                          "nodes": [{"client": home.endpoint, "key": load_certificate(second)[0].decode()}]}, first)
                 nodes, order, chosen = {language: [node, home]}, {language: []}, {language: CALLERS[language]}
 
@@ -444,7 +445,8 @@ class Faked(Clients):
                     return self.serve(chosen, nodes, order)[language]["status"]
                 self.assertEqual(get_through(second, 300), "no_node", language)
                 self.assertEqual(get_through(first, 5000), "ok", language)
-                wait_for(lambda: again() == "ok" and home.requests, "%s to go straight home" % language)
+                wait_for(lambda: again() == "ok" and any(one["op"] == "get" for one in home.requests),
+                         "%s to go straight home" % language)
                 node.close()
                 home.close()
 

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "client/greeting.h"
 #include "client/homes.h"
 #include "messages/pack.h"
 #include "server.h"
@@ -43,6 +44,7 @@ static void s_show_init (shown_t *self, uint64_t version, server_t *const *homes
     ring_reply_t *ring = &self->ring_reply;
     GIVE (ring_reply, ring, status, bytes_text ("ok"));
     GIVE (ring_reply, ring, cluster, bytes_text ("test"));
+    GIVE (ring_reply, ring, cluster_id, bytes_text ("1d"));
     GIVE (ring_reply, ring, version, version);
     GIVE (ring_reply, ring, partitions, 1);
     GIVE (ring_reply, ring, n, HOMES);
@@ -212,9 +214,11 @@ Test (homes, a_slow_home_comes_after_a_quick_one_for_a_while)
     cw_client_t *client = self.client;
     cr_assert_eq (client->count, 1 + HOMES);
     time_t began = time (NULL);
-    while (!link_connected (&client->links[1]) || !link_connected (&client->links[2]))
-        cr_assert_lt (time (NULL), began + PATIENCE_S);
     bytes_t key = bytes_text ("key");
+    while (!greeting_is_answered (&client->links[1]) || !greeting_is_answered (&client->links[2])) {
+        cr_assert_lt (time (NULL), began + PATIENCE_S);
+        homes_first (client, key, false, 0, clock_now_ms ());
+    }
     uint64_t now_ms = clock_now_ms ();
     s_give_times (&self, 0, 0, 0);
     size_t first = homes_first (client, key, false, 0, now_ms);

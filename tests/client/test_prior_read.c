@@ -28,7 +28,6 @@ static prior_verdict_t s_judge (const json_t *row)
     const prior_read_t read = {.purpose = s_is (row, "for", "put")      ? PRIOR_FOR_PUT
                                           : s_is (row, "for", "delete") ? PRIOR_FOR_DELETE
                                                                         : PRIOR_FOR_REWRITE,
-                               .optional_fields = s_has (row, "optional_fields"),
                                .over_damage = s_has (row, "over_damage"),
                                .best_effort = s_has (row, "best_effort"),
                                .lowered = s_has (row, "lowered")};
@@ -42,9 +41,8 @@ static prior_verdict_t s_judge (const json_t *row)
 
 Test (prior_read, follows_the_table)
 {
-    static const char *const verdicts[] = {"fail",          "refuse",      "nothing",
-                                           "write",         "write blind", "again without fields",
-                                           "again with one"};
+    static const char *const verdicts[] = {"fail",  "refuse",      "nothing",
+                                           "write", "write blind", "again with one"};
     char path[PATH_MAX];
     const char *source = getenv ("CARTWHEEL_SOURCE");
     snprintf (path, sizeof path, "%s/tests/client/cases.json", source ? source : "..");

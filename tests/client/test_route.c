@@ -39,6 +39,7 @@ static void s_begin (fixture_t *self)
     ring_reply_t *ring = &self->ring_reply;
     GIVE (ring_reply, ring, status, bytes_text ("ok"));
     GIVE (ring_reply, ring, cluster, bytes_text ("test"));
+    GIVE (ring_reply, ring, cluster_id, bytes_text ("1d"));
     GIVE (ring_reply, ring, version, 7);
     GIVE (ring_reply, ring, partitions, 16);
     GIVE (ring_reply, ring, n, 3);
@@ -193,6 +194,8 @@ Test (route, refuses_what_the_contract_does_not_allow)
     GIVE (ring_reply, &self.ring_reply, n, 2);
     s_refused (&self, "three owners where n is 2");
     self.ring_reply.has &= ~CODEC_BIT (ring_reply, owners);
+    s_refused (&self, "no owners");
+    self.ring_reply.has &= ~CODEC_BIT (ring_reply, cluster_id);
     s_refused (&self, "no owners");
     self.ring_reply.nodes.count = 2;
     s_refused (&self, "the index of a node that is not there");

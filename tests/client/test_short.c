@@ -106,18 +106,17 @@ Test (short, where_nothing_is_nothing_is_removed)
     server_destroy (&server);
 }
 
-Test (short, a_remove_takes_the_fields_too_where_the_node_knows_them)
+Test (short, a_remove_takes_the_fields_too_or_nothing)
 {
-    server_t *server = server_new (STEPS (STEP_OK, STEP_OK, STEP_BAD_REQUEST, STEP_OK, STEP_OK));
+    server_t *server = server_new (STEPS (STEP_OK, STEP_OK, STEP_BAD_REQUEST));
     cw_client_t *client = cw_new (server->endpoint, PATIENCE_MS);
     cr_expect_eq (cw_remove_key (client, "key", 3), CW_OK);
-    cr_expect_eq (cw_remove_key (client, "key", 3), CW_OK);
+    cr_expect_eq (cw_remove_key (client, "key", 3), CW_BAD_REQUEST);
     cw_destroy (&client);
     server_stop (server);
-    cr_assert_eq (server->count, 5);
+    cr_assert_eq (server->count, 3);
     cr_expect (server->requests[0].fields && server->requests[2].fields);
-    cr_expect_not (server->requests[3].fields);
-    cr_expect (s_is (server, 1, "delete") && s_is (server, 4, "delete"));
+    cr_expect (s_is (server, 1, "delete"));
     server_destroy (&server);
 }
 
@@ -154,21 +153,21 @@ Test (short, the_one_value)
     server_destroy (&server);
 }
 
-/*  The server lists all keys, as a node of 0.3.0 does after it has refused the field. */
-Test (short, lists_by_prefix_with_nodes_that_know_none)
+Test (short, a_refused_prefix_is_not_left_out)
 {
     server_t *server = server_new (STEPS (STEP_BAD_REQUEST, STEP_OK));
     cw_client_t *client = cw_new (server->endpoint, PATIENCE_MS);
     cw_page_t page = {0};
-    cw_bytes_t prefix = {"k1", 2};
+    cw_bytes_t prefix = {"k", 1};
+    cr_assert_eq (cw_keys_with_prefix (client, 7, prefix, (cw_bytes_t){0}, 5, &page),
+                  CW_BAD_REQUEST);
     cr_assert_eq (cw_keys_with_prefix (client, 7, prefix, (cw_bytes_t){0}, 5, &page), CW_OK);
-    cr_assert_eq (page.count, 1);
-    cr_expect (!memcmp (page.keys[0].data, "k1", 2));
+    cr_assert_gt (page.count, 0);
     cr_assert_eq (cw_keys_with_prefix (client, 7, prefix, page.next, 5, &page), CW_OK);
-    cr_expect (page.count == 0 && page.next.size == 0);
+    cr_expect_eq (page.next.size, 0);
     server_stop (server);
-    cr_expect (bytes_equal (server->requests[0].prefix, bytes_text ("k1")));
-    cr_expect_eq (server->requests[1].prefix.size, 0);
+    for (size_t i = 0; i < 3; i++)
+        cr_expect (bytes_equal (server->requests[i].prefix, bytes_text ("k")));
     cr_expect (bytes_equal (server->requests[2].after, bytes_view ("k\0", 2)));
     cw_page_clear (&page);
     cw_destroy (&client);

@@ -102,8 +102,7 @@ bool key_scan_take (key_scan_t *self, const completion_t *completion, command_ex
     self->flying[completion->place / stride] = NULL;
     if (completion->status == STATUS_OK)
         *result = s_take_page (self, part, completion->reply);
-    else if ((part->digests && completion->status == STATUS_BAD_REQUEST) ||
-             key_pager_adapts (&part->pager, (cw_status_t) completion->status)) {
+    else if (part->digests && completion->status == STATUS_BAD_REQUEST) {
         part->digests = false;
         STAILQ_INSERT_HEAD (&self->waiting, part, queue);
     } else if (s_may_retry (self, completion->status)) {

@@ -88,7 +88,7 @@ def _only_bool(value: bool, name: str) -> Optional[bool]:
 
 
 def _quorum(quorum: Quorum) -> Optional[str]:
-    """None for the default, which nodes before 0.5.0 would refuse."""
+    """None for the default, which a request leaves out."""
     if quorum not in ("local", "each"):
         raise ValueError('quorum: "local" or "each" is wanted, not %.40r' % (quorum,))
     return None if quorum == "local" else quorum

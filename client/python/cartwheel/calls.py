@@ -36,9 +36,10 @@ ROUNDS = 4           # maximum puts of one update; the next update merges remain
 
 SETTLED = frozenset(("bad_request", "bad_context", "too_large", "too_many_siblings", "forbidden",
                      "changed"))
+# Statuses that end a call regardless of earlier tries.
+FINAL = frozenset(("bad_context", "too_large", "internal"))
 # Statuses of an add after which a retry can help.
 OPEN = frozenset(("unknown", "unavailable", "overloaded", "read_only"))
-UNSUPPORTED = "need support on all members"  # in a refusal while a member runs an older release
 OVERSIZED = "one message holds only"         # in the client's own refusal of a `write`
 STATUSES = SETTLED | {"ok", "not_found", "unavailable", "timeout", "unknown", "overloaded", "read_only", "internal"}
 
@@ -111,7 +112,7 @@ class Reply:
     times: Sequence[Times] = ()
     ends: Optional[int] = None
     has_fields: bool = False     # for a plain get that found nothing: the key has fields
-    no_owner: bool = False       # for a get: only fallbacks have answered (nodes from 0.6.0 on)
+    no_owner: bool = False       # for a get: only fallbacks have answered
     # For a decided get or a conditional write: the next `if_unchanged`, and the fencing token.
     tag: bytes = b""
     revision: int = 0
@@ -191,8 +192,6 @@ class Call:
         self.conditional = "if_unchanged" in request
         self.doubtful = self.conditional and (
             "again" in request or request.get("put_id") in nodes.doubts)
-        self.uses_again = "put_id" in request  # a resend has `again`, until a node refuses that
-        self.unmeasured = False  # the value is large, and the node (before 0.4.0) reports no limit
         # Unanswered tries at this node, and replies in this round that were not final.
         self.unanswered = self.inconclusive = 0
         self.shed = 0                            # how many were `overloaded`
@@ -220,9 +219,6 @@ class Call:
             if self.size < LARGE or (yield from self.fits(Try(link, {"op": "ping"}, min(until, now + patience), until, weight=self.size))):
                 one = Try(link, self.next_request(), min(until, time.monotonic() + patience), until, weight=self.size)
                 answer = yield from self.nodes.discovery.exchange(one, suits(self.request))
-            if self.drops_again(answer):
-                now = time.monotonic()
-                continue
             self.sent |= answer.sent
             self.doubtful |= self.write and answer.sent and answer.reply is None
             # A node that starts holds a request for most of the try. The call then goes on.
@@ -254,24 +250,15 @@ class Call:
 
     def next_request(self) -> Map:
         """Returns the next try's request, with `again` if an earlier try may have been stored."""
-        if self.uses_again and (self.doubtful or bytes(self.request["put_id"]) in self.nodes.doubts):
+        if "put_id" in self.request and (self.doubtful or bytes(self.request["put_id"]) in self.nodes.doubts):
             return {**self.request, "again": True}
         return dict(self.request)
-
-    def drops_again(self, answer: Answer) -> bool:
-        """Returns True if a node before 0.6.0 has refused `again`. The next try goes without it."""
-        if not self.uses_again or answer.reply is None or answer.reply.get("status") != "bad_request":
-            return False
-        self.uses_again = self.conditional or not str(answer.reply.get("message")).startswith("again: ")
-        return not self.uses_again
 
     def fits(self, ping: Try) -> Steps[bool]:
         """Returns whether the node is there to accept the value. Raises if it is too large."""
         answer = yield from self.nodes.discovery.exchange(ping, True)
         self.sent |= answer.sent
         most = value_limit(answer.reply)
-        if answer.reply is not None:
-            self.unmeasured = most is None
         if most is not None and self.request["op"] == "write":
             most += max(most, 1 << 20)  # docs/protocol.md, Transport
         if most is not None and self.size > most:
@@ -302,8 +289,7 @@ class Call:
         self.status, self.message = status, _sentence(message)
         self.doubtful |= self.write and status in ("unknown", "internal")
         self.void = self.write and status == "unavailable" and "ticket" in reply
-        unsupported = self.request["op"] == "write" and UNSUPPORTED in self.message
-        if status in SETTLED or self.void or unsupported or (self.write and status == "internal"):
+        if status in SETTLED or self.void or (self.write and status == "internal"):
             raise self.error(link)
         # A time-out of a brief try does not count, so that the node gets a try of full length.
         self.inconclusive += not (brief and status in ("timeout", "unknown") or held and status == "unavailable")
@@ -325,15 +311,14 @@ class Call:
     def error(self, link: Link) -> CartwheelError:
         if self.doubtful and "put_id" in self.request:
             self.nodes.doubt_write(bytes(self.request["put_id"]))
-        final = self.status in (("changed",) if self.conditional else
-                                ("bad_request", "bad_context", "too_large", "internal"))
+        final = self.status in (("changed",) if self.conditional else FINAL)
+        if self.status == "bad_request" and "put_id" not in self.request:
+            final = True  # With a put_id, the node may have refused only the resend's `again`.
         if self.doubtful and not final:
             silence = "no answer came in time"
             if self.conditional:  # The node's advice is dropped: it ignores earlier tries.
                 return CartwheelError("unknown", "the write takes effect once or never, perhaps later: %s; "
                                       "see the key by a decided get" % (self.message.partition(";")[0] or silence))
-            if self.unmeasured:
-                silence = "no answer came, and a value of %d bytes may be over the node's limits/value" % self.size
             return CartwheelError("unknown", "the write may or may not have been stored: %s; read the key, or send it again "
                                   "with the same put_id" % (self.message or silence))
         if self.status != "no_node":

@@ -125,9 +125,9 @@ class Client(Base):
                    timeout: Optional[float] = None, quorum: Quorum = "local") -> None:
         """Like `set` for each entry of a mapping; other fields are unchanged.
 
-        `ttl` is that of each field. The entries are one write, unless there are over 4096, one
-        message cannot hold them, or a member runs 0.4.0. Then an error may leave some of them
-        stored: call again. `timeout` applies to each request."""
+        `ttl` is that of each field. The entries are one write, unless there are over 4096, or one
+        message cannot hold them. Then an error may leave some of them stored: call again.
+        `timeout` applies to each request."""
         get = Get(key, None, r, strict, quorum=quorum)
         put = Put(key, b"", w=w, strict=strict, ttl=ttl, quorum=quorum)
         steps = write_mapping(self._nodes, get, put, fields, self._seconds(timeout))

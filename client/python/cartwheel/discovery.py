@@ -93,7 +93,7 @@ class Discovery:
         link.refuses_until = now + HOLD if _sends_away(reply) else 0.0
         if link.once:
             reply.pop("region", None)  # The caller would take it for the given node's region.
-        if "clock" in reply and now >= self._learn_at:  # A node without `clock` has no cluster id.
+        if "clock" in reply and now >= self._learn_at:  # Replies about a key have a clock.
             self.awaited_until = 0.0 if self._learn_at else now + FIRST
             self._learn_at = now + AGE
             # A busy spare cannot be replaced, so it gets less time.

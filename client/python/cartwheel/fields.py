@@ -1,8 +1,7 @@
 """fields.py - the fields of a key as a mapping or a set.
 
-Several fields change in one `write`. They take several requests if one message cannot hold them,
-or if a member runs 0.4.0. All arguments are checked before the first request, and the time-out is
-for each one.
+Several fields change in one `write`. They take several requests if one message cannot hold them.
+All arguments are checked before the first request, and the time-out is for each one.
 """
 from __future__ import annotations
 
@@ -11,13 +10,13 @@ from dataclasses import replace
 from typing import Dict, Iterable, List, Mapping, Optional, Set, Tuple, Union
 
 from .arguments import Bytes, Change, Get, Put, to_bytes
-from .calls import OVERSIZED, UNSUPPORTED, CartwheelError, Reply, Steps, about_key
+from .calls import OVERSIZED, CartwheelError, Reply, Steps, about_key
 from .link import Map
 from .nodes import Nodes
 from .short import overwrite, require_owner
 
 NAME_BYTES = 255
-CHANGES = 4096  # A node of 0.5.0 accepts no more changes in one write.
+CHANGES = 4096  # in one write; the manual of `set_fields` names this number
 
 FieldMapping = Union[Mapping[str, Bytes], Mapping[bytes, Bytes], Mapping[Bytes, Bytes]]
 
@@ -60,11 +59,9 @@ class _Writer:
                 yield from self._send({**request, "put_id": put_id}, context)
                 del changes[:most]
             except CartwheelError as error:
-                why = error.args[0]
-                older = UNSUPPORTED in why or why.startswith("op: ")
-                if len(part) == 1 or not (older or OVERSIZED in why):
+                if len(part) == 1 or OVERSIZED not in error.args[0]:
                     raise
-                most = 1 if older else (len(part) + 1) // 2
+                most = (len(part) + 1) // 2
 
 
 def _read_all(nodes: Nodes, get: Get, timeout: float) -> Steps[Reply]:

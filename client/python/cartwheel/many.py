@@ -136,7 +136,6 @@ class Many:
             if most is not None and call.size > most:
                 self._settle(index, call.too_large(most))
                 continue
-            call.unmeasured = most is None and call.size >= LARGE
             first = self.turns[index] == 0 and call.size < LARGE and call.homes
             link = self.nodes.first(call.homes, time.monotonic()) if first else self.link
             self.turns[index] = self.turn
@@ -158,10 +157,6 @@ class Many:
         del self.flying[index]
         self.news = True
         call = self.calls[index]
-        if call.drops_again(answer):
-            self.turns[index] -= 1
-            self.waiting.appendleft(index)
-            return
         call.sent |= answer.sent
         if answer.reply is None:
             self.slow |= link.silent  # a broken connection does not mean a slow node

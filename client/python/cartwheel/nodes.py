@@ -47,7 +47,6 @@ class Nodes:
         self.direct = direct
         self.closed = False
         self.traffic = Traffic()
-        self.filters = True  # nodes filter keys by prefix; False after one has refused to
         self.doubts: Dict[bytes, None] = {}  # the put_ids of the last calls that ended in doubt
         self.heard = 0.0  # when any node last replied to a call
         self.insist = False  # calls are concurrent, so a call that all nodes shed is retried
@@ -166,7 +165,7 @@ class Nodes:
             return
         ours = self._ring
         # A ring with another cluster id is always adopted: only a given node can have sent it.
-        if ours is not None and ring.cluster_id in (None, ours.cluster_id):
+        if ours is not None and ring.cluster_id == ours.cluster_id:
             same = ring.cluster == ours.cluster
             if same and ring.version == ours.version:
                 self._confirmed = now

@@ -36,7 +36,9 @@ class Ring:
         # Maps each endpoint to the node's public key, if the cluster uses CURVE.
         self.endpoints = {endpoint: key_of(node) for node, endpoint in zip(nodes, endpoints) if endpoint is not None}
         self.cluster: object = reply.get("cluster")
-        self.cluster_id: object = reply.get("cluster_id")  # None before 0.6.0
+        self.cluster_id: object = reply.get("cluster_id")
+        if not isinstance(self.cluster_id, str) or not self.cluster_id:
+            raise ValueError("a ring has the id of its cluster")
         version = reply.get("version")
         if not isinstance(version, int):
             raise ValueError("a ring has a version")

@@ -72,13 +72,7 @@ def require_owner(seen: Reply) -> Reply:
 
 def _look(nodes: Nodes, get: Map, left: Callable[[], float]) -> Steps[Reply]:
     """Reads one field or the whole key."""
-    try:
-        seen = yield from about_key(nodes, {**get, "fields": get["field"] is None or None}, left())
-    except CartwheelError as error:
-        if error.status != "bad_request" or get["field"] is not None:
-            raise
-        seen = yield from about_key(nodes, get, left())  # a node of 0.3.0 knows no fields
-    return seen
+    return about_key(nodes, {**get, "fields": get["field"] is None or None}, left())
 
 
 def exists(nodes: Nodes, get: Map, timeout: float, began: float) -> Steps[bool]:
@@ -112,12 +106,6 @@ def partitions(nodes: Nodes, timeout: float) -> Steps[int]:
 
 def page(nodes: Nodes, partition: int, prefix: bytes, after: Optional[bytes], timeout: float) -> Steps[Tuple[List[bytes], Optional[bytes]]]:
     """Returns a partition's next keys with the prefix, and a cursor that is None at the end."""
-    request = {"op": "keys", "partition": partition, "after": after or None}
-    try:
-        found = yield from ask(nodes, {**request, "prefix": prefix if prefix and nodes.filters else None}, timeout)
-    except CartwheelError as error:
-        if error.status != "bad_request" or not (prefix and nodes.filters):
-            raise
-        nodes.filters = False  # a node without this feature lists all keys
-        found = yield from ask(nodes, request, timeout)
-    return [key for key in found["keys"] if key.startswith(prefix)], found["next"]
+    request = {"op": "keys", "partition": partition, "after": after or None, "prefix": prefix or None}
+    found = yield from ask(nodes, request, timeout)
+    return found["keys"], found["next"]

@@ -194,10 +194,6 @@ class Python(harness.Case):
             self.assertEqual([client.exists(name), client.remove(name), client.exists(name)], [True, True, False], name)
             self.assertEqual(asyncio.run(run(name, make)), [True, True, False], name)
 
-    def test_a_node_that_knows_no_fields(self):
-        """One of 0.3.0 refuses `fields`, and has none."""
-        self.assertTrue(self.beside(["bad_request", "ok", "ok"], 10, lambda client: client.remove("cart")))
-
     def test_the_log_names_a_node_that_failed(self):
         [nowhere] = harness.free_endpoints(1)
         with Client(nowhere, self.node.client_endpoint, timeout=10) as client, self.assertLogs("cartwheel", "WARNING") as log:

@@ -19,7 +19,7 @@ def pack(fields):
 
 def proper(request):
     """What a node answers when all is well. A get answers the key as its value."""
-    reply = {"status": "ok", "id": request["id"], "context": b"c"}
+    reply = {"status": "ok", "id": request.get("id"), "context": b"c"}
     if "decided" in request or "if_unchanged" in request:
         reply.update(tag=bytes(16), revision=7)
     return {**reply, "values": [request["key"]]} if request["op"] == "get" else {**reply, "acks": 1}
