@@ -1,34 +1,43 @@
 #!/usr/bin/python3
-"""test_formats.py - the folders and exports of former versions are opened by this one, and serve what they held.
+"""test_formats.py - this version opens the folders, exports and backups of former ones, and serves what they held.
 
 tests/formats/README.md describes the recorded files. `make formats` makes them for a new version, by this program with
 RECORD=FOLDER. CONTRIBUTING.md says what to do when a test here fails.
 """
+import copy
 import glob
 import json
 import os
+import pathlib
 import tarfile
-
-import msgpack
+import tempfile
 
 import harness
 import samples
 from cluster import Cluster, ClusterCase
-from commands import Ran
+from commands import REFUSED, Ran
+from following import Follower
 from harness import wait_for
+from redis_gateway import RedisGateway
+from secure import Secure, TokenClient, new_secret
 from sources import SOURCE
 from test_fold import FOLD, FOLDED_SECONDS, PLAN
 
 GRACE = {"delete/grace": 10**9}  # no tombstone is too old
 PLAIN = {"nodes": dict.fromkeys(("node1", "node2", "node3"), "default"), "first_n": 3, "copies": 3}
 # By subfolder: the nodes with their regions, the founder's n, the copies of a key in the end, and the changes that lead there.
+# The last node is `killed`, or a whole region, so that the other one has outboxes.
 LAYOUTS = {
     "": PLAIN,
     "replicas": {**PLAIN, "first_n": 1, "copies": 2, "changes": ["3", "2"]},
     "regions": {"nodes": {name: name[:2] for name in ("eu1", "eu2", "eu3", "us1", "us2")}, "first_n": 3, "copies": 4,
-                "changes": ["eu=3 us=2", "eu=2 us=2"]},
+                "changes": ["eu=3 us=2", "eu=2 us=2"], "killed": 2},
 }
 EXPORTS = {".export": (), ".jsonl": ("--json-lines",), ".csv": ("--csv",)}
+EXTENTS_TAG, EVENT_TAG = bytes.fromhex("c1657874"), b"CWev"
+USERS = {"shop": (), "carts": ("--prefix", "secure-c", "--read-only"), "removed": ()}
+UNDONE = "undone"  # The keys of this note are in the backup. Then a delete saves them in an undo folder.
+SECONDS = 60
 
 
 def new_cluster(layout):
@@ -48,6 +57,30 @@ def command(node, *arguments):
     return ran.out
 
 
+def new_secure():
+    return Secure(2, durability="batch", settings={**GRACE, "conflict/policy": "last-write-wins"})
+
+
+def write_archive(path, folders):
+    """`folders`: the path of each, by its name in the archive."""
+    with tarfile.open(path, "w:xz") as archive:
+        for name, folder in folders.items():
+            archive.add(folder, name)
+
+
+def write_nodes(path, cluster):
+    """The data folders of a stopped cluster, without the events that name a path of this machine."""
+    for node in cluster.nodes:
+        for file in pathlib.Path(node.data, "timeline").iterdir():
+            events = file.read_bytes().split(EVENT_TAG)
+            file.write_bytes(EVENT_TAG.join(event for event in events if node.folder.encode() not in event))
+    write_archive(path, {node.name: node.data for node in cluster.nodes})
+
+
+def write_json(path, description):
+    pathlib.Path(path).write_text(json.dumps(description, indent=1) + "\n", encoding="utf-8")
+
+
 def record_folds(cluster, made):
     """A folded count, and one with the plan of a fold. This takes three purges, a minute apart."""
     def add_shares(key, flags, settings):
@@ -58,8 +91,7 @@ def record_folds(cluster, made):
             for node in cluster.nodes:
                 node.settings.update(settings)
             cluster.start()
-        wait_for(lambda: flags in [version[3] for version in msgpack.unpackb(made.do("get", key, whole=True)["object"])[1]],
-                 "flags %d of %s" % (flags, key), FOLDED_SECONDS, 0.5)
+        wait_for(lambda: flags in made.flags(key), "flags %d of %s" % (flags, key), FOLDED_SECONDS, 0.5)
         made.held["counts"][key] = 4 * len(cluster.nodes)
 
     for node in cluster.nodes:
@@ -68,8 +100,58 @@ def record_folds(cluster, made):
     add_shares("planned", PLAN, GRACE)
 
 
+def record_backup(folder, cluster, made):
+    """A continuous backup with a merged file, a gap and two moments after it; and an undo folder."""
+    def note_moment():
+        moments.append({"at": follower.moment(), **copy.deepcopy(made.held)})
+
+    moments = []
+    with Follower(cluster.nodes, "--keep", "2s") as follower:
+        wait_for(lambda: any(int(path.name.split("-")[1]) > 1 for path in follower.path.glob("*0001-*[0-9]")), "a merged file", SECONDS)
+        follower.kill()
+        follower.words = [word for word in follower.words if word not in ("--keep", "2s")]
+        follower.launch()
+        note_moment()
+        made.change("first")
+        made.fill(UNDONE)
+        note_moment()
+        follower.kill()
+        undo = follower.new_folder()
+        command(cluster[0], "delete", "--prefix", UNDONE, "--yes", "--undo", undo)
+        made.held.update(samples.select(made.held, lambda key: not key.startswith(UNDONE)))
+        write_archive(os.path.join(folder, "backup.tar.xz"), {"backup": follower.path, "undo": undo})
+        verified = json.loads(command(cluster[0], "import", str(follower.path), "--verify", "--json"))
+    write_json(os.path.join(folder, "backup.json"), {"verified": verified, "moments": moments})
+
+
+def record_redis(cluster, made):
+    case = harness.Case()
+    try:
+        made.redis(RedisGateway(case, cluster.nodes).connect())
+    finally:
+        assert case.doCleanups()
+
+
+def record_secure(folder):
+    """Two nodes with a secret and last-write-wins. One user has two tokens, and one was removed."""
+    with new_secure() as cluster:
+        cluster.give(new_secret())
+        cluster.up()
+        tokens = {name: cluster.must("user", "add", name, *options) for name, options in USERS.items()}
+        tokens["rotated"] = cluster.must("user", "rotate", "shop")
+        cluster.must("user", "remove", "removed")
+        made = samples.Samples(TokenClient(cluster[0].client_endpoint, tokens["shop"]), latest=True)
+        for part in made.values, made.fields, made.counts, made.ends:
+            part("secure-")
+        made.client.close()
+        users = json.loads(cluster.must("user", "list", "--json"))
+        cluster.stop()
+        write_nodes(os.path.join(folder, "secure.tar.xz"), cluster)
+    write_json(os.path.join(folder, "secure.json"), {"secret": cluster.secret, "tokens": tokens, "users": users, **made.held})
+
+
 def record(folder, layout):
-    """Writes what this build's nodes leave behind. The last node is killed before the second half of the keys."""
+    """Writes what this build's nodes leave behind. The last keys are written after a kill, and leave hints."""
     os.makedirs(folder, exist_ok=True)
     with new_cluster(layout).start() as cluster:
         first = cluster[0]
@@ -78,6 +160,11 @@ def record(folder, layout):
         if layout is PLAIN:
             record_folds(cluster, made)
         made.fill("first")
+        if layout is PLAIN:
+            made.wide("over-1000", 1001)
+            record_redis(cluster, made)
+            record_backup(folder, cluster, made)
+            command(first, "scrub")
         for change in layout.get("changes", ()):
             command(first, "replicas", *change.split())
         made.fill("all")
@@ -86,9 +173,11 @@ def record(folder, layout):
         made.do("add", "read")
         made.held["counts"]["read"] = 1001
         cluster.wait_equal(samples.keys(made.held))
-        cluster.kill([cluster[-1]])
-        cluster.wait_down(cluster[-1])
-        made.fill("hinted")
+        killed = cluster[-layout.get("killed", 1):]
+        cluster.kill(killed)
+        for node in killed:
+            cluster.wait_down(node)
+        made.fill("hinted", majority=False)
         for ending, options in EXPORTS.items():
             if layout is PLAIN or not options:
                 command(first, "export", *options, os.path.join(folder, "cluster" + ending))
@@ -98,12 +187,9 @@ def record(folder, layout):
         if layout is PLAIN:  # a node of the others lacks keys
             exported = harness.run("--export", os.path.join(folder, "node.export"), "--config", first.config)
             assert exported[0] == 0, exported
-        with tarfile.open(os.path.join(folder, "data.tar.xz"), "w:xz") as archive:
-            for node in cluster.nodes:
-                archive.add(node.data, node.name)
-    with open(os.path.join(folder, "data.json"), "w", encoding="utf-8") as file:
-        json.dump({"layout": layout, "replicas": replicas, "hints": hints, "summary": True, **made.held}, file, indent=1)
-        file.write("\n")
+        assert EXTENTS_TAG in pathlib.Path(first.data, "data.db").read_bytes()
+        write_nodes(os.path.join(folder, "data.tar.xz"), cluster)
+    write_json(os.path.join(folder, "data.json"), {"layout": layout, "replicas": replicas, "hints": hints, "summary": True, **made.held})
 
 
 def recorded(name):
@@ -113,28 +199,59 @@ def recorded(name):
     return found
 
 
+def read_json(folder, name):
+    return json.loads(pathlib.Path(folder, name).read_text(encoding="utf-8"))
+
+
 def described(folder):
-    with open(os.path.join(folder, "data.json"), encoding="utf-8") as file:
-        return {"layout": PLAIN, **json.load(file)}
+    return {"layout": PLAIN, **read_json(folder, "data.json")}
+
+
+def extract(path, folders):
+    """Undoes write_archive."""
+    with tarfile.open(path) as archive:
+        for member in archive.getmembers():
+            name, _, member.name = member.name.partition("/")
+            if member.name and name in folders:
+                archive.extract(member, folders[name])
 
 
 def extracted(case, folder):
     """A cluster with the recorded data folders, not started."""
     cluster = new_cluster(described(folder)["layout"])
     case.addCleanup(cluster.close)
-    with tarfile.open(os.path.join(folder, "data.tar.xz")) as archive:
-        for node in cluster.nodes:
-            for member in archive.getmembers():
-                if member.name.startswith(node.name + "/"):
-                    member.name = member.name[len(node.name) + 1:]
-                    archive.extract(member, node.data)
+    extract(os.path.join(folder, "data.tar.xz"), {node.name: node.data for node in cluster.nodes})
     return cluster
 
 
 class Formats(ClusterCase):
+    def expect(self, node, held):
+        self.client = self.client_of(node)
+        samples.expect(self, held)
+        if "redis" in held:
+            samples.expect_redis(self, held, RedisGateway(self, [node]).connect())
+
+    def check_earlier_requests(self, held):
+        """Clients go on with the contexts, put_ids and tags that the former version knew."""
+        for key, context in held.get("contexts", {}).items():  # a client had read the count before its last add
+            self.delete(key, bytes.fromhex(context))
+            self.assertEqual(self.ok("get", key=key)["count"], 1)
+        for key, put in held.get("resent", {}).items():
+            self.put(key, b"anna", again=True, **{**put, "put_id": bytes.fromhex(put["put_id"])})
+        samples.expect(self, samples.select(held, lambda key: key in held.get("resent", {})))
+        samples.expect_revisions(self, held)
+        for key, last in held.get("decided", {}).items():
+            reply = self.ok("put", key=key, value=b"next", if_unchanged=bytes.fromhex(last["tag"]))
+            self.assertGreater(reply["revision"], last["revision"])
+
     def check(self, folder):
-        held = described(folder)
-        cluster = extracted(self, folder).start()
+        """The whole stopped cluster starts one node after another, serves what it held, and takes each kind of write."""
+        held, cluster = described(folder), extracted(self, folder)
+        for node in cluster.nodes:
+            node.launch()
+            if "changes" not in held["layout"]:  # This takes seconds for each node, so once for each version is enough.
+                wait_for(lambda: all(cluster.reach(node).get(one.name) for one in cluster.live()), node.name + " to start", SECONDS)
+        cluster.wait_ready()
         cluster.wait_drained()
         cluster.wait_equal(samples.keys(held))
         clients = [self.client_of(node) for node in cluster.nodes]
@@ -155,9 +272,11 @@ class Formats(ClusterCase):
         if "replicas" in held:
             found = json.loads(command(cluster[0], "replicas", "--json"))
             self.assertEqual({name: found.get(name) for name in held["replicas"]}, held["replicas"])
-        for key, context in held.get("contexts", {}).items():  # a client had read the count before its last add
-            self.delete(key, bytes.fromhex(context))
-            self.assertEqual(self.ok("get", key=key)["count"], 1)
+        self.expect(cluster[0], held)
+        self.check_earlier_requests(held)
+        made = samples.Samples(self.client)
+        made.fill("upgraded")
+        self.expect(cluster[-1], made.held)
         cluster.stop()
 
     def test_folders_of_former_versions(self):
@@ -170,13 +289,69 @@ class Formats(ClusterCase):
             for file in recorded("*" + ending):
                 with self.subTest(file=file), harness.Node() as node:
                     command(node, "import", *options, file)
-                    self.client = node.client
-                    samples.expect(self, described(os.path.dirname(file)))
+                    self.expect(node, described(os.path.dirname(file)))
+
+    def test_secure_clusters_of_former_versions(self):
+        for archive in recorded("secure.tar.xz"):
+            with self.subTest(archive=archive), new_secure() as cluster:
+                held = read_json(os.path.dirname(archive), "secure.json")
+                tokens = held["tokens"]
+                extract(archive, {node.name: node.data for node in cluster.nodes})
+                cluster.give(held["secret"])
+                cluster.up()
+                self.assertEqual(json.loads(cluster.must("user", "list", "--json")), held["users"])
+                for node, name in zip(cluster.nodes, ("shop", "rotated")):
+                    self.client = TokenClient(node.client_endpoint, tokens[name])
+                    self.addCleanup(self.client.close)
+                    samples.expect(self, held)
+                self.put("secure-two", b"latest")
+                self.expect_values("secure-two", b"latest")
+                self.assertEqual(cluster.must("get", "secure-count", token=tokens["carts"]), str(held["counts"]["secure-count"]))
+                for name, *words in ("carts", "get", "secure-one"), ("carts", "add", "secure-count"), ("removed", "get", "secure-one"):
+                    ran = cluster.run(*words, token=tokens[name])
+                    self.assertEqual(ran.status, REFUSED, ran)
+
+    def restore(self, node, backup, at, held, *others):
+        """Imports a moment. The keys that only the `others` describe must be absent then."""
+        undo = os.path.join(tempfile.mkdtemp(dir=node.folder), "undo")
+        command(node, "import", str(backup), "--at", at, "--undo", undo)
+        self.expect(node, held)
+        samples.expect_absent(self, {key for other in others for key in samples.keys(other)} - set(samples.keys(held)))
+
+    def test_continuous_backups_of_former_versions(self):
+        for archive in recorded("backup.tar.xz"):
+            with self.subTest(archive=archive), harness.Node() as node:
+                description = read_json(os.path.dirname(archive), "backup.json")
+                backup, undo = (os.path.join(node.folder, name) for name in ("backup", "undo"))
+                extract(archive, {"backup": backup, "undo": undo})
+                verified = json.loads(command(node, "import", backup, "--verify", "--json"))
+                self.assertEqual({name: verified.get(name) for name in description["verified"]}, description["verified"])
+                early, late = description["moments"]
+                self.restore(node, undo, "end", samples.select(late, lambda key: key.startswith(UNDONE)), late)
+                self.restore(node, backup, early["at"], early, late)
+                self.restore(node, backup, late["at"], late)
+
+    def test_a_follower_resumes_in_the_backup_of_a_former_version(self):
+        """Its cluster has deleted some keys and written others since the last round."""
+        for archive in recorded("backup.tar.xz"):
+            with self.subTest(archive=archive), harness.Node() as node:
+                folder = os.path.dirname(archive)
+                cluster = extracted(self, folder).start()
+                cluster.wait_drained()
+                with Follower(cluster.nodes, start=False) as follower:
+                    extract(archive, {"backup": follower.path})
+                    follower.launch()
+                    follower.catch_up()
+                    follower.kill()
+                    cluster.stop()
+                    command(node, "import", str(follower.path), "--verify")
+                    self.restore(node, follower.path, "end", described(folder), *read_json(folder, "backup.json")["moments"])
 
 
 if __name__ == "__main__":
     if os.environ.get("RECORD"):
         for subfolder in LAYOUTS:
             record(os.path.join(os.environ["RECORD"], subfolder), LAYOUTS[subfolder])
+        record_secure(os.environ["RECORD"])
     else:
         harness.main()

@@ -143,14 +143,15 @@ int main (void)
     static const schema_t *const records[] = {
         /* on disk, and as a context in a client's hands */
         &object_schema, &identity_schema, &member_schema, &slot_schema, &context_token_schema,
-        &read_shares_schema, &ticket_schema,
+        &read_shares_schema, &ticket_schema, &user_row_schema, &user_token_schema,
         /* inside a message */
-        &changes_schema,
+        &changes_schema, &keyed_stats_schema,
         /* of clients */
         &request_schema, &error_reply_schema, &ping_reply_schema, &get_reply_schema,
         &write_reply_schema, &keys_reply_schema, &inspect_reply_schema, &ring_reply_schema,
         &status_reply_schema, &plan_reply_schema, &events_reply_schema, &backup_reply_schema,
         &stats_reply_schema, &export_record_schema, &add_reply_schema, &compact_reply_schema,
+        &changes_reply_schema, &scrub_reply_schema, &user_reply_schema,
         /* of the monitor stream */
         &stats_schema, &member_event_schema, &peer_event_schema, &handoff_event_schema,
         &repair_event_schema, &transfer_event_schema, &store_event_schema, &log_event_schema};

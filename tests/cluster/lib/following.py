@@ -17,13 +17,14 @@ def stamp(seconds):
 class Follower:
     """Its backup is in `path`. As a context manager, it ends the process and removes all files."""
 
-    def __init__(self, nodes, *options, program=PROGRAM, environment=None):
+    def __init__(self, nodes, *options, program=PROGRAM, environment=None, start=True):
         self.temporary = tempfile.TemporaryDirectory(prefix="cartwheel-")
         self.path, self.metrics, self.log = (pathlib.Path(self.temporary.name, name) for name in ("backup", "metrics", "log"))
         self.words = ["export", "--follow", str(self.path), "--every", "1", "--metrics", str(self.metrics), *options,
                       *(word for node in nodes for word in ("--node", node.client_endpoint))]
         self.program, self.environment = program, environment
-        self.launch()
+        if start:
+            self.launch()
 
     def __enter__(self):
         return self
