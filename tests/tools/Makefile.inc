@@ -3,6 +3,7 @@
 tools_test_libraries = $(tools_libraries) $(CRITERION_LIBS)
 EXTRA_DIST += %D%/broken \
 	%D%/broken.sh \
+	%D%/cases.h \
 	%D%/words
 
 # The tests of imports and backups must catch each deliberate mistake in broken/; BROKEN: those alone.

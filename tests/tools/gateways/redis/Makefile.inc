@@ -2,5 +2,16 @@
 
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
-	%D%/test_fairness.c
+	%D%/redis_rig.c %D%/redis_rig.h \
+	%D%/test_fairness.c \
+	%D%/test_key_copy.c \
+	%D%/test_on_expiry.c \
+	%D%/test_on_fields.c \
+	%D%/test_on_several.c \
+	%D%/test_on_strings.c \
+	%D%/test_pattern.c \
+	%D%/test_resp.c \
+	%D%/test_resp_parser.c \
+	%D%/test_script.c \
+	%D%/test_verb.c
 %C%_unit_LDADD = $(tools_test_libraries)

@@ -1,0 +1,39 @@
+/*  redis_rig.h - runs a command line on the copy of a key, and shows its reply and its write.
+ *
+ *  The key is a list of words:
+ *
+ *      =10  =10+5  +5    a string: a value, a value with a count, only a count
+ *      a=1  a=1+5  a+5   a field of a hash
+ *      #a                a member of a set
+ *      @5000             the key expires in so many ms; it is now RIG_NOW_MS
+ *
+ *  The reply is RESP2 with a blank for each CRLF. The replies in the tables are those of Redis 7.0,
+ *  except for NOPERM and the differences in docs/redis.md. The write lists its changes, and then
+ *  `for MS`, `until MS`, `persist` or `keep_ttl`. It is empty if nothing would be stored.
+ */
+#ifndef CARTWHEEL_REDIS_RIG_H
+#define CARTWHEEL_REDIS_RIG_H
+
+#include "tests/tools/cases.h"
+#include "tools/gateways/redis/verb.h"
+
+#define RIG_NOW_MS INT64_C (4000000000000)
+#define RIG_VALUE_BYTES 24u /* the setting limits/value */
+
+#define WRONG_TYPE "-WRONGTYPE Operation against a key holding the wrong kind of value"
+#define NO_INTEGER "-ERR value is not an integer or out of range"
+#define SYNTAX "-ERR syntax error"
+#define REFUSED "-NOPERM ..."
+
+typedef struct {
+    const char *key;
+    const char *commands; /* inline commands of one round, with a LF between them */
+    const char *replies;
+    const char *write;
+} redis_case_t;
+
+/*  `adjust` is NULL, or is called with the copy before its write is made. */
+void redis_rig_run (const redis_case_t *cases, size_t count, void (*adjust) (key_copy_t *key));
+#define REDIS_RIG_RUN(table) redis_rig_run (table, COUNT_OF (table), NULL)
+
+#endif

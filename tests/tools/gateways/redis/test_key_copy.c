@@ -1,0 +1,50 @@
+/*  test_key_copy.c - the one write that stores what several commands have done to a key. */
+#include "redis_rig.h"
+
+Test (key_copy, a_round_is_one_write)
+{
+    static const redis_case_t cases[] = {
+        {"", "SET k 10\nINCR k", "+OK :11", "delete, put 10, add 1 persist"},
+        {"", "INCR k\nEXPIRE k 60", ":1 :1", "add 1 for 60000"},
+        {"+5", "INCR k\nDEL k\nINCR k", ":6 :1 :1", "delete, add 1"},
+        {"=v", "DEL k\nSADD k a", ":1 :1", "delete, put #a"},
+        {"a=1 b=2", "HDEL k a\nHSET k a 3", ":1 :1", "put a 3"},
+        {"a=1 b=2", "HDEL k a\nHINCRBY k a 3", ":1 :3", "delete a, add a 3"},
+        {"a=1 @5000", "HSET k b 2\nPERSIST k", ":1 :1", "put b 2 persist"},
+        {"+9007199254740992", "INCR k", ":9007199254740993", "put 9007199254740992, add 1"},
+    };
+    REDIS_RIG_RUN (cases);
+}
+
+/*  A write that arrives after the expiry time must not begin a key that never expires. */
+Test (key_copy, a_write_near_the_expiry_time_keeps_it)
+{
+    static const redis_case_t cases[] = {
+        {"+1 @999", "INCR k", ":2", "add 1 until 4000000000999"},
+        {"+1 @1000", "INCR k", ":2", "add 1"},
+        {"a=1 @1999", "HSET k a 2", ":0", "put a 2 keep_ttl"},
+        {"a=1 @2000", "HSET k a 2", ":0", "put a 2"},
+    };
+    REDIS_RIG_RUN (cases);
+}
+
+Test (key_copy, a_conditional_write_puts_its_sums)
+{
+    static const redis_case_t cases[] = {
+        {"=10+5", "DECR k", ":14", "put 14 if tag"},
+        {"a+1 b+1", "HINCRBY k b 2", ":3", "put b 3 if tag"},
+        {"=v @5000", "PERSIST k", ":1", " persist if tag"},
+    };
+    redis_rig_run (cases, COUNT_OF (cases), key_copy_make_conditional);
+}
+
+/*  Concurrent writes can leave several types. With no details, the first one counts here. */
+Test (key_copy, a_write_removes_the_other_types_and_foreign_fields)
+{
+    static const redis_case_t cases[] = {
+        {"a=1 #b", "HLEN k\nHSET k c 3", ":1 :1", "delete #b, put c 3"},
+        {"=1 a=1", "INCR k", ":2", "delete a, add 1"},
+        {"\xffx=1", "TYPE k\nSADD k a", "+none :1", "delete, put #a"},
+    };
+    REDIS_RIG_RUN (cases);
+}
