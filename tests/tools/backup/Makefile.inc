@@ -3,6 +3,15 @@
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
 	%D%/test_backup_folder.c \
+	%D%/test_csv_reader.c \
+	%D%/test_entry.c \
+	%D%/test_entry_batch.c \
+	%D%/test_entry_spool.c \
+	%D%/test_json_pairs.c \
+	%D%/test_json_reader.c \
+	%D%/test_key_table.c \
+	%D%/test_line_reader.c \
+	%D%/test_text_export.c \
 	%D%/test_tracker.c
 %C%_unit_LDADD = $(tools_test_libraries)
 EXTRA_DIST += %D%/recipes
