@@ -16,6 +16,7 @@ broken-import: cartwheel$(EXEEXT) cartwheeld$(EXEEXT) %D%/backup/unit$(EXEEXT) t
 .PHONY: broken-import
 
 include %D%/backup/Makefile.inc
+include %D%/commands/status/Makefile.inc
 include %D%/common/Makefile.inc
 include %D%/daemon/Makefile.inc
 include %D%/gateways/redis/Makefile.inc

@@ -1,0 +1,8 @@
+##  Makefile.inc - the tests of tools/commands/status/
+
+unit_tests += %D%/unit
+%C%_unit_SOURCES = \
+	%D%/test_event_text.c \
+	%D%/test_health.c \
+	%D%/test_key_ranking.c
+%C%_unit_LDADD = $(tools_test_libraries)
