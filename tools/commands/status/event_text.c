@@ -110,8 +110,8 @@ static int s_ago (const char *text, uint64_t now_ms, uint64_t *time_ms)
     errno = 0;
     unsigned long number = strtoul (text, &end, 10);
     const char *unit = *end ? strchr (units, *end) : NULL;
-    if (errno || !unit || end[1] || strspn (text, "0123456789") != strlen (text) - 1 ||
-        number > 100000000)
+    if (errno || end == text || !unit || end[1] ||
+        strspn (text, "0123456789") != strlen (text) - 1 || number > 100000000)
         return -1;
     uint64_t ago_ms = number * unit_ms[unit - units];
     *time_ms = now_ms > ago_ms ? now_ms - ago_ms : 0;
@@ -134,8 +134,9 @@ int event_time (const char *text, uint64_t now_ms, uint64_t *time_ms)
             ms = (unsigned) strtoul (rest + 1, NULL, 10);
             rest += 4;
         }
+        int day = parts.tm_mday; /* timegm moves a day that does not exist into the next month */
         time_t seconds = timegm (&parts);
-        if (!rest || (*rest && strcmp (rest, "Z") != 0) || seconds < 0)
+        if (!rest || (*rest && strcmp (rest, "Z") != 0) || seconds < 0 || parts.tm_mday != day)
             continue;
         *time_ms = (uint64_t) seconds * 1000 + ms;
         return 0;
