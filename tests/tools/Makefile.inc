@@ -19,5 +19,7 @@ include %D%/backup/Makefile.inc
 include %D%/commands/status/Makefile.inc
 include %D%/common/Makefile.inc
 include %D%/daemon/Makefile.inc
+include %D%/gateways/http/Makefile.inc
 include %D%/gateways/redis/Makefile.inc
+include %D%/gateways/shared/Makefile.inc
 include %D%/gateways/web/Makefile.inc

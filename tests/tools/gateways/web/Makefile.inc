@@ -1,5 +1,12 @@
 ##  Makefile.inc - the tests of tools/gateways/web/, also in a browser
 
+unit_tests += %D%/unit
+%C%_unit_SOURCES = \
+	%D%/test_metrics.c \
+	%D%/test_rebalance.c \
+	%D%/test_time_series.c
+%C%_unit_LDADD = $(tools_test_libraries)
+
 EXTRA_DIST += \
 	%D%/alerts.yml \
 	%D%/check_page.py \

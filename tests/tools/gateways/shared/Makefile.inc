@@ -1,0 +1,7 @@
+##  Makefile.inc - the tests of tools/gateways/shared/
+
+unit_tests += %D%/unit
+%C%_unit_SOURCES = \
+	%D%/test_auth.c \
+	%D%/test_listener.c
+%C%_unit_LDADD = $(tools_test_libraries)

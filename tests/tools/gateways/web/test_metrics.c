@@ -1,0 +1,31 @@
+/*  test_metrics.c - the polled replies as the samples of docs/metrics.md. */
+#include "client/clock.h"
+#include "tests/tools/cases.h"
+#include "tools/gateways/web/status_report.h"
+
+Test (metrics, have_base_units_and_end_with_their_node)
+{
+    static const char *const lines[] = {
+        "cartwheel_node_up{node=\"a\"} 1",
+        "cartwheel_node_up{node=\"b\\\"\"} 0",
+        "cartwheel_node_ready{node=\"a\"} 1",
+        "cartwheel_partitions_unreadable{node=\"a\"} 12",
+        "cartwheel_expiry_blocked{node=\"a\"} 1",
+        "cartwheel_clock_offset_seconds{node=\"a\"} -1.5",
+        "# TYPE cartwheel_gets_total counter\ncartwheel_gets_total{node=\"a\"} 7\n#",
+        "# TYPE cartwheel_hints gauge\ncartwheel_hints{node=\"a\"} 3\n#",
+        "cartwheel_disk_full{node=\"a\"} 0",
+    };
+    static target_t up, down;
+    up = (target_t){.name = (char[]){"a"}, .listed = true, .answered_ms = clock_now_ms ()};
+    up.status = cases_load ("{'node':'a','ready':true,'unreadable':12,'expiry_waits':'b','members':"
+                            "[{'name':'a','reachable':true,'clock_offset':-1500}]}");
+    up.stats = cases_load ("{'gets':7,'hints':3,'disk_full':false}");
+    down = (target_t){.name = (char[]){"b\""}, .listed = true, .stats = up.stats};
+    char *text = report_metrics (&(poller_t){.targets = (target_t *[]){&up, &down}, .count = 2});
+    EACH_ROW (line, lines)
+        cr_expect (strstr (text, *line), "%s is missing", *line);
+    free (text);
+    json_decref (up.status);
+    json_decref (up.stats);
+}

@@ -1,0 +1,39 @@
+/*  test_time_series.c - what a step of the history shows, and when it is forgotten. */
+#include "tests/tools/cases.h"
+#include "tools/gateways/web/time_series.h"
+
+#define BEGIN_MS 1000000u
+
+Test (time_series, a_step_has_the_mean_the_sum_or_the_largest)
+{
+    static const struct {
+        unsigned after_ms;
+        const char *name, *wanted;
+    } cases[] = {
+        {4999, "reads", "[...,null,null]"}, /* the step is not complete */
+        {5000, "reads", "[null,...,null,20]"},
+        {5000, "writes", "[...,20]"},
+        {5000, "errors", "[...,60]"},
+        {5000, "read_p99", "[...,30]"},
+        {5000, "write_p99", "[...,30]"},
+        {5000, "hints", "[...,30]"},
+        {10000, "reads", "[...,null,20,null]"},
+        {595000, "reads", "[20,null,...]"},
+        {600000, "reads", "[null,null,...,null]"},
+        {605000, "reads", "[null,...,null]"},
+    };
+    static const double values[] = {10, 30, 20};
+    static history_t history;
+    for (history_series_t series = 0; series < HISTORY_COUNT; series++)
+        for (unsigned i = 0; i < COUNT_OF (values); i++)
+            history_add (&history, BEGIN_MS + 2000 * i, series, values[i]);
+    EACH_ROW (row, cases) {
+        json_t *all = history_json (&history, BEGIN_MS + row->after_ms);
+        cases_take_json (json_incref (json_object_get (all, row->name)));
+        cases_expect (row->name, row->wanted);
+        json_decref (all);
+    }
+    history_add (&history, BEGIN_MS + 600000, HISTORY_READS, 4);
+    cases_take_json (history_json (&history, BEGIN_MS + 605000));
+    cases_expect ("ten minutes later", "{'reads':[null,...,null,4],...");
+}
