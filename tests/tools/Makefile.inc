@@ -4,6 +4,7 @@ tools_test_libraries = $(tools_libraries) $(CRITERION_LIBS)
 EXTRA_DIST += %D%/broken \
 	%D%/broken.sh \
 	%D%/cases.h \
+	%D%/command_line.h \
 	%D%/words
 
 # The tests of imports and backups must catch each deliberate mistake in broken/; BROKEN: those alone.
@@ -16,6 +17,7 @@ broken-import: cartwheel$(EXEEXT) cartwheeld$(EXEEXT) %D%/backup/unit$(EXEEXT) t
 .PHONY: broken-import
 
 include %D%/backup/Makefile.inc
+include %D%/cli/Makefile.inc
 include %D%/commands/status/Makefile.inc
 include %D%/common/Makefile.inc
 include %D%/daemon/Makefile.inc
