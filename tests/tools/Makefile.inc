@@ -18,7 +18,12 @@ broken-import: cartwheel$(EXEEXT) cartwheeld$(EXEEXT) %D%/backup/unit$(EXEEXT) t
 
 include %D%/backup/Makefile.inc
 include %D%/cli/Makefile.inc
+include %D%/commands/admin/Makefile.inc
+include %D%/commands/bench/Makefile.inc
+include %D%/commands/keys/Makefile.inc
+include %D%/commands/simulate/Makefile.inc
 include %D%/commands/status/Makefile.inc
+include %D%/commands/tour/Makefile.inc
 include %D%/common/Makefile.inc
 include %D%/daemon/Makefile.inc
 include %D%/gateways/http/Makefile.inc

@@ -1,9 +1,15 @@
-##  Makefile.inc - the tests of tools/daemon/
+##  Makefile.inc - the tests of tools/daemon/, whose modules are in no library
 
-if SYSCALL_SHIM
 unit_tests += %D%/unit
-endif
 %C%_unit_SOURCES = \
+	%D%/test_config_draft.c \
+	%D%/test_listen_option.c \
+	tools/common/host_address.c \
+	tools/daemon/config_draft.c \
+	tools/daemon/listen_option.c
+if SYSCALL_SHIM
+%C%_unit_SOURCES += \
 	%D%/test_syscall_shim.c \
 	tools/daemon/input_budget.c \
 	tools/daemon/syscall_shim.c
+endif

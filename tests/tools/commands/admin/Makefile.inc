@@ -1,0 +1,6 @@
+##  Makefile.inc - the tests of tools/commands/admin/
+
+unit_tests += %D%/unit
+%C%_unit_SOURCES = \
+	%D%/test_replicas_request.c
+%C%_unit_LDADD = $(tools_test_libraries)

@@ -1,0 +1,6 @@
+##  Makefile.inc - the tests of tools/commands/simulate/
+
+unit_tests += %D%/unit
+%C%_unit_SOURCES = \
+	%D%/test_config_folder.c
+%C%_unit_LDADD = $(tools_test_libraries)
