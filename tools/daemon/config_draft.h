@@ -42,7 +42,7 @@ unsigned config_draft_get (const config_draft_t *self, const char *name,
 /*  Writes that line, or deletes it if `value` is NULL. `origin` is an option, or NULL. */
 void config_draft_set (config_draft_t *self, const char *name, const char *value,
                        const char *origin);
-/*  Sets r and w to the majorities of n. */
+/*  Sets w to a majority of n, and r to the least number for which r + w > n. */
 void config_draft_majorities (config_draft_t *self, unsigned n);
 /*  Whether the text has this line, with its newline; and adds it at the top. */
 bool config_draft_has_comment (const config_draft_t *self, const char *line);
