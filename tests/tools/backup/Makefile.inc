@@ -12,6 +12,7 @@ unit_tests += %D%/unit
 	%D%/test_key_table.c \
 	%D%/test_line_reader.c \
 	%D%/test_text_export.c \
-	%D%/test_tracker.c
+	%D%/test_tracker.c \
+	%D%/test_usage.c
 %C%_unit_LDADD = $(tools_test_libraries)
 EXTRA_DIST += %D%/recipes

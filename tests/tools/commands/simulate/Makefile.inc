@@ -2,5 +2,6 @@
 
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
-	%D%/test_config_folder.c
+	%D%/test_config_folder.c \
+	%D%/test_simulate_report.c
 %C%_unit_LDADD = $(tools_test_libraries)

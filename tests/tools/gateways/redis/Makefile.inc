@@ -10,8 +10,11 @@ unit_tests += %D%/unit
 	%D%/test_on_several.c \
 	%D%/test_on_strings.c \
 	%D%/test_pattern.c \
+	%D%/test_refusal.c \
 	%D%/test_resp.c \
 	%D%/test_resp_parser.c \
 	%D%/test_script.c \
+	%D%/test_script_cache.c \
+	%D%/test_shortcut.c \
 	%D%/test_verb.c
 %C%_unit_LDADD = $(tools_test_libraries)

@@ -4,6 +4,7 @@ unit_tests += %D%/unit
 %C%_unit_SOURCES = \
 	%D%/test_metrics.c \
 	%D%/test_rebalance.c \
+	%D%/test_status_report.c \
 	%D%/test_time_series.c
 %C%_unit_LDADD = $(tools_test_libraries)
 

@@ -1,0 +1,58 @@
+/*  test_refusal.c - what the gateway refuses, and what --relaxed and --allow-flush change. */
+#include "tests/tools/command_line.h"
+#include "tools/gateways/redis/refusal.h"
+
+/*  Notes the refusal of a command, or `relaxed` or `strict`. */
+static void s_judge (const options_t *options, const char *text)
+{
+    bytes_t words[8];
+    action_t action = {.words = words};
+    for (; *text; text += words[action.count++].size, text += *text == ' ')
+        words[action.count] = bytes_view (text, strcspn (text, " "));
+    const verb_t *const rows[] = {verb_find_for_data (words[0]), verb_find (on_keyspace, words[0]),
+                                  verb_find (on_scripts, words[0])};
+    EACH_ROW (row, rows)
+        action.verb = *row ? *row : action.verb;
+    buffer_init (&action.reply.buffer, 1024);
+    if (!action.verb)
+        refusal_explain (&action, false);
+    else if (refusal_check (options, &action))
+        cases_note ("%s", refusal_is_relaxed (options, &action) ? "relaxed" : "strict");
+    cases_note ("%.*s", SHOWN (action.reply.buffer));
+    buffer_clear (&action.reply.buffer);
+}
+
+Test (refusal, depends_on_the_command_and_the_options)
+{
+    static const struct {
+        const char *gateway, *command, *wanted;
+    } cases[] = {
+        {"redis", "LPUSH k 1", "-NOPERM ...'LPUSH'...lists..."},
+        {"redis", "zadd k 1 a", "-NOPERM ...sorted sets..."},
+        {"redis", "psubscribe *", "-NOPERM ...pub/sub..."},
+        {"redis", "xadd k", "-NOPERM ...streams..."},
+        {"redis", "hincrbyfloat k a 1", "-NOPERM ...floats..."},
+        {"redis", "json.get k", "-NOPERM ..."},
+        {"redis", "cluster slots", "-ERR unknown command ..."},
+        {"redis", "slowlog get", "-ERR unknown command ..."},
+        {"redis", "flushdb", "-NOPERM ...--allow-flush..."},
+        {"redis --relaxed *", "flushall", "-NOPERM ...--allow-flush..."},
+        {"redis --allow-flush", "flushall", "strict"},
+        {"redis", "rename a b", "-NOPERM ...--relaxed..."},
+        {"redis --relaxed a*", "rename a b", "-NOPERM ...--relaxed..."},
+        {"redis --relaxed a* --relaxed b*", "rename a b", "relaxed"},
+        {"redis --relaxed s:*", "setnx s:1 v", "relaxed"},
+        {"redis --relaxed s:*", "setnx lock s:1", "strict"},
+        {"redis --relaxed s:*", "keys s:*", "strict"},
+        {"redis --relaxed *", "keys s:*", "relaxed"},
+        {"redis", "eval s 1 a b", "strict"},
+        {"redis --relaxed *", "eval s 2 a b", "-NOPERM ...one key..."},
+    };
+    EACH_ROW (row, cases) {
+        command_line_t line;
+        if (command_line_parse (&line, row->gateway))
+            s_judge (&line.options, row->command);
+        cases_expect (row->command, row->wanted);
+        command_line_clear (&line);
+    }
+}

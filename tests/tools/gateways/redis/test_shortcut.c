@@ -1,0 +1,77 @@
+/*  test_shortcut.c - how much of its key a round reads. */
+#include "tests/tools/cases.h"
+#include "tools/gateways/redis/shortcut.h"
+
+/*  The commands have a semicolon between them. The cluster has n = 3 and r = w = 2. */
+static void s_choose_with (const char *text, const options_t *options)
+{
+    static service_t service = {.cluster = {.n = 3, .r = 2, .w = 2}};
+    static rounds_t rounds = {.service = &service};
+    service.options = options;
+    round_t round = {.rounds = &rounds, .key = bytes_text ("k")};
+    TAILQ_INIT (&round.waiting);
+    job_t jobs[4];
+    bytes_t words[16], *word = words;
+    size_t count = 0;
+    for (; *text; text += *text == ';', count++) {
+        job_t *job = &jobs[count];
+        *job = (job_t){.action.words = word, .root = job};
+        for (; *text && *text != ';';
+             text += word++->size, text += *text == ' ', job->action.count++)
+            *word = bytes_view (text, strcspn (text, " ;"));
+        job->action.verb = verb_find_for_data (job->action.words[0]);
+        TAILQ_INSERT_TAIL (&round.waiting, job, waiting);
+    }
+    request_t get = {0};
+    shortcut_t shortcut = shortcut_choose (&round, count);
+    if (shortcut != SHORTCUT_NONE)
+        cases_note ("%s", shortcut == SHORTCUT_REPLACE ? "replace" : "expire");
+    else if (shortcut_narrow (&round, count, &get))
+        cases_note ("head");
+    else
+        cases_note ("%s", shortcut_needs_times (&round, count) ? "all" : "all but times");
+    for (size_t i = 0; i < get.only.count; i++)
+        cases_note (" %.*s", SHOWN (get.only.items[i].bytes));
+    codec_clear (&request_schema, &get);
+}
+
+static void s_choose (const char *text)
+{
+    s_choose_with (text, &(options_t){.timeout_ms = 3000});
+}
+
+Test (shortcut, reads_only_what_the_commands_need)
+{
+    static const case_t cases[] = {
+        {"set k v;set k v px 5;setex k 5 v", "replace"},
+        {"expire k 5;pexpire k 5", "expire"},
+        {"set k v;expire k 5", "head"},
+        {"set k v nx", "head"},
+        {"set k v keepttl", "head"},
+        {"set k v exat 5", "head"},
+        {"expire k 0", "head"},
+        {"expire k 5 gt", "head"},
+        {"expireat k 5", "head"},
+        {"ttl k;hlen k", "head"},
+        {"hset k a 1 b 2;hmget k c d", "head a b c d"},
+        {"hincrby k a 1", "head a"},
+        {"sadd k a", "head \xffsa"},
+        {"set k v get", "all"},
+        {"ttl k;incr k", "all"},
+        {"get k;hgetall k", "all but times"},
+        {"get k;ttl k", "all"},
+    };
+    CASES_RUN (cases, s_choose);
+}
+
+Test (shortcut, other_quorums_need_a_read)
+{
+    static const options_t cases[] = {{.timeout_ms = 3000, .w = 1},
+                                      {.timeout_ms = 3000, .r = 3},
+                                      {.timeout_ms = 3000, .quorum = CW_QUORUM_EACH},
+                                      {.timeout_ms = 999}};
+    EACH_ROW (row, cases) {
+        s_choose_with ("set k v", row);
+        cases_expect ("a SET", "head");
+    }
+}
