@@ -115,6 +115,11 @@ class Checkers(harness.Case):
         self.assertIn("failed: tests/%s/test_commands.c" % REDIS, said)
         self.assertNotRegex(said, "test_replies|check-words|house rules|linters")
 
+    def test_quick_fails_if_a_unit_test_hangs(self):
+        self.write("tests/%s/test_job.c" % REDIS, "")
+        self.write("tests/%s/unit" % REDIS, "#!/bin/sh\nexec tail -f /dev/null\n")
+        self.assertIn("failed: tests/%s/test_job.c" % REDIS, self.quick(1, REDIS + "/job.c", HANG_SECONDS="1"))
+
     def test_quick_finds_a_mistake_in_each_client(self):
         self.write("tests/client/python/test_sums.py", PYTHON_TEST)
         self.write("tests/client/node/test_sums.mjs", NODE_TEST)
