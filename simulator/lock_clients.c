@@ -151,8 +151,9 @@ static void s_try (sim_t *sim, unsigned client, unsigned key, unsigned number)
         GIVE (request, &request, if_unchanged, bytes_view (write->basis.tag, LIMIT_TAG_BYTES));
     else
         s_use_majority (sim, &request, true);
-    if (write->tries++ > 0)
+    if (write->tries > 0)
         GIVE (request, &request, again, true);
+    linearizable_tried (sim, key, number);
     lock_call_t call = {
         .kind = CALL_WRITE, .client = client, .key = key, .number = number, .tries = write->tries};
     s_send (sim, call, op, &request);
@@ -299,6 +300,8 @@ void lock_clients_answer (sim_t *sim, bytes_t connection, bytes_t frame)
                  status_name (status));
     call->status = status;
     sim->score.statuses[status]++;
+    if (call->kind == CALL_WRITE)
+        linearizable_answered (sim, call->key, call->number);
     if (s_succeeded (call) && call->kind != CALL_INSPECT)
         s_learn (sim, call, &got);
     else if (status == STATUS_CHANGED &&

@@ -141,7 +141,8 @@ typedef struct {
     bool proposed;          /* This operation has proposed its write under some ballot. */
     bool minted;            /* It has done so under the current ballot. */
     unsigned defeats;       /* how often a higher ballot has won; each doubles the backoff */
-    uint64_t floor;         /* the highest revision in the first answers */
+    ballot_t awaited;       /* A get waits until this promise of its first look is closed, ... */
+    uint64_t floor;         /* ... or a revision from this one on is committed; 0: no look yet. */
     ballot_t ballot;
     ballot_t rival;      /* The request waits for the commit of this ballot, ... */
     uint64_t rival_us;   /* ... since then. */

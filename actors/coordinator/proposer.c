@@ -65,8 +65,6 @@ operation_t *proposer_new_recovery (coordinator_t *self, bytes_t key)
     operation->began_us = operation->due_us = self->stepped_us;
     operation->deadline_us = self->stepped_us + RECOVERY_US;
     proposer_take (self, operation, &(request_t){.decided = true});
-    /* With this floor, the get also commits a proposal that adds no revision. */
-    operation->paxos->floor = UINT64_MAX;
     return operation;
 }
 
@@ -153,21 +151,24 @@ static void s_yield (coordinator_t *self, operation_t *operation)
     paxos->defeats += paxos->defeats < BACKOFF_DOUBLINGS_MAX;
 }
 
+/*  `is_new`: the value has a revision that is not known to be committed. */
 static void s_propose (coordinator_t *self, operation_t *operation, const object_t *value,
-                       effects_t *effects)
+                       bool is_new, effects_t *effects)
 {
     paxos_part_t *paxos = operation->paxos;
     bytes_t encoded = object_fits (value) ? object_encode (value) : bytes_view (NULL, 0);
     memory_budget_drop (self, operation, &paxos->value);
     memory_budget_keep (self, operation, &paxos->value, &encoded);
-    if (paxos->value.size == 0 || paxos->value.size > PROPOSAL_MAX_BYTES) {
+    if (paxos->value.size == 0 || (is_new && paxos->value.size > PROPOSAL_MAX_BYTES)) {
         s_give_up (self, operation, STATUS_TOO_LARGE, "the key is too large", effects);
         return;
     }
     /* If a later look finds this proposal open, it must not wait for another request's commit. */
     paxos->rival = paxos->ballot;
     paxos->rival_us = 0;
-    s_begin_vote (self, operation, PHASE_PROPOSE, paxos_propose (paxos->ballot, paxos->value));
+    s_begin_vote (self, operation, PHASE_PROPOSE,
+                  is_new ? paxos_propose (paxos->ballot, paxos->value)
+                         : paxos_confirm (paxos->ballot, paxos->value));
 }
 
 /*  Adds a revision to `value`. Its old list of revisions must be borrowed, as it is not freed. */
@@ -245,17 +246,28 @@ static paxos_verdict_t s_judge (const coordinator_t *self, const operation_t *op
                         paxos_tag (state, operation->hash, self->time_ms));
 }
 
+/*  Returns true if each write that was proposed before the get began is committed, or never will
+ *  be. Such a write has left its promise at a majority, so the first look shows that promise or a
+ *  higher one. The get need not wait for later ballots. */
+static bool s_may_read (paxos_part_t *paxos, const object_t *seen, const object_t *base)
+{
+    if (paxos->floor == 0) {
+        uint64_t next = revisions_last (base->revisions) + 1;
+        paxos->awaited = ballot_promised (seen);
+        paxos->floor = next > paxos->awaited.us ? next : paxos->awaited.us;
+    }
+    return paxos_is_closed (seen, paxos->awaited) ||
+           revisions_last (seen->revisions) >= paxos->floor;
+}
+
 /*  Returns true if the committed data decides the request, whatever becomes of an open proposal. */
 static bool s_settles (coordinator_t *self, operation_t *operation, const object_t *seen,
                        const object_t *base, effects_t *effects)
 {
     paxos_part_t *paxos = operation->paxos;
-    /* Any revision that a client saw before this request began is in the first answers. So a get
-     * need not wait for later ones. */
-    if (paxos->floor == 0)
-        paxos->floor = revisions_last (base->revisions);
-    uint64_t wanted = operation->op == OP_GET ? paxos->floor : paxos->write.tag.revision;
-    if (seen->proposal.size > 0 && revisions_last (seen->revisions) < wanted)
+    bool lags =
+        seen->proposal.size > 0 && revisions_last (seen->revisions) < paxos->write.tag.revision;
+    if (operation->op == OP_GET ? !s_may_read (paxos, seen, base) : lags)
         return false;
     key_queue_outdate (self, operation, seen->revisions);
     if (operation->op == OP_GET)
@@ -268,9 +280,6 @@ static bool s_settles (coordinator_t *self, operation_t *operation, const object
         case PAXOS_APPLY:
         case PAXOS_OVERRULE: return false;
         }
-    /* No commit follows, so the owners that were not asked need the promise to stay equal. */
-    if (operation->phase == PHASE_PROMISE)
-        votes_tell (self, operation, paxos->sent, self->stepped_us, effects);
     /* Without repair, a plain write that only a minority has gives each quorum a different tag. */
     if (seen->proposal.size == 0)
         get_repair (self, operation, self->stepped_us, effects);
@@ -281,20 +290,25 @@ static void s_on_look (coordinator_t *self, operation_t *operation, const object
 {
     paxos_part_t *paxos = operation->paxos;
     uint64_t now_us = self->stepped_us, round_trip_us = now_us - paxos->entered_us;
-    if (ballot_compare (ballot_accepted (seen), paxos->rival) != 0) {
-        paxos->rival = ballot_accepted (seen);
+    /* Any commit serves a get, so each new promise gets time to finish. */
+    bool reads = operation->op == OP_GET;
+    ballot_t rival = reads ? ballot_promised (seen) : ballot_accepted (seen);
+    if (ballot_compare (rival, paxos->rival) != 0) {
+        paxos->rival = rival;
         paxos->rival_us = now_us;
     }
     uint64_t waited_us = now_us - paxos->rival_us;
-    if (seen->proposal.size > 0 && waited_us < PATIENCE_US + PATIENCE_ROUND_TRIPS * round_trip_us &&
-        4 * waited_us < operation->deadline_us - operation->began_us)
+    uint64_t spent_us = reads ? now_us - operation->began_us : waited_us;
+    if ((reads || seen->proposal.size > 0) &&
+        waited_us < PATIENCE_US + PATIENCE_ROUND_TRIPS * round_trip_us &&
+        4 * spent_us < operation->deadline_us - operation->began_us)
         s_back_off (self, operation, waited_us / 4);
     else
         s_promise (self, operation, seen);
 }
 
-static void s_on_promise (coordinator_t *self, operation_t *operation, object_t *base,
-                          effects_t *effects)
+static void s_on_promise (coordinator_t *self, operation_t *operation, const object_t *seen,
+                          object_t *base, effects_t *effects)
 {
     paxos_verdict_t verdict =
         operation->op == OP_GET ? PAXOS_DONE : s_judge (self, operation, base);
@@ -307,7 +321,7 @@ static void s_on_promise (coordinator_t *self, operation_t *operation, object_t 
     if (verdict == PAXOS_OVERRULE &&
         revisions_last (base->revisions) <= operation->paxos->write.tag.revision)
         s_revise (self, operation, base, 0);
-    s_propose (self, operation, base, effects);
+    s_propose (self, operation, base, !bytes_equal (base->revisions, seen->revisions), effects);
 }
 
 static void s_on_chosen (coordinator_t *self, operation_t *operation, effects_t *effects)
@@ -348,11 +362,11 @@ static void s_on_vote_end (coordinator_t *self, operation_t *operation, const ob
     object_t base;
     paxos_base (seen, &base);
     operation->paxos->minted = false;
-    if (!s_settles (self, operation, seen, &base, effects)) {
+    if (operation->phase == PHASE_PROMISE && granted)
+        s_on_promise (self, operation, seen, &base, effects);
+    else if (!s_settles (self, operation, seen, &base, effects)) {
         if (operation->phase == PHASE_LOOK)
             s_on_look (self, operation, seen);
-        else if (granted)
-            s_on_promise (self, operation, &base, effects);
         else
             s_yield (self, operation);
     }
@@ -372,7 +386,7 @@ static void s_on_dry_mint (coordinator_t *self, operation_t *operation, mint_rep
     }
     home_keep_context (operation, reply);
     s_revise (self, operation, &value, paxos->write.id);
-    s_propose (self, operation, &value, effects);
+    s_propose (self, operation, &value, true, effects);
     paxos->minted = paxos->proposed = paxos->write.doubtful = true;
     object_clear (&value);
 }

@@ -7,15 +7,16 @@
  *  rivals begins with its promise. The replica here applies the write, by the rules of a plain one.
  *  The commit of a write is a strict plain write, so it leaves hints for owners that are down.
  *
- *  A request that finds another one's open proposal waits for its commit. If none comes, the
- *  request proposes that state again under its own ballot. A change of any slot ends a ballot.
- *
- *  Each function that returns a bool says whether the operation is over and may be destroyed.
+ *  A request that finds an open proposal waits for its commit, and so does a get that finds only a
+ *  promise. If none comes, the request proposes the base under its own ballot. So even a refused
+ *  write commits the ballot that it was promised. A change of any slot ends a ballot.
  */
 #ifndef CARTWHEEL_PROPOSER_H
 #define CARTWHEEL_PROPOSER_H
 
 #include "coordinator_state.h"
+
+/*  Each function that returns a bool says whether the operation is over and may be destroyed. */
 
 /*  Gives a new operation its `paxos`, if the request has `decided` or `if_unchanged`. */
 void proposer_take (coordinator_t *self, operation_t *operation, const request_t *request);

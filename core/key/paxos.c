@@ -81,13 +81,30 @@ bytes_t paxos_propose (ballot_t ballot, bytes_t value)
     return s_accepted (ballot, (object_t){0}, value);
 }
 
-bytes_t paxos_commit (ballot_t ballot, bytes_t value)
+static bytes_t s_accepted_data (ballot_t ballot, bytes_t value, bytes_t proposal)
 {
     object_t data;
     object_decode (value, &data);
-    bytes_t state = s_accepted (ballot, data, bytes_view (NULL, 0));
+    bytes_t state = s_accepted (ballot, data, proposal);
     object_clear (&data);
     return state;
+}
+
+bytes_t paxos_commit (ballot_t ballot, bytes_t value)
+{
+    return s_accepted_data (ballot, value, bytes_view (NULL, 0));
+}
+
+bytes_t paxos_confirm (ballot_t ballot, bytes_t value)
+{
+    bytes_t empty = object_encode (&(object_t){0}), state = s_accepted_data (ballot, value, empty);
+    bytes_clear (&empty);
+    return state;
+}
+
+bool paxos_is_closed (const object_t *seen, ballot_t ballot)
+{
+    return seen->proposal.size == 0 && ballot_compare (ballot_accepted (seen), ballot) >= 0;
 }
 
 paxos_verdict_t paxos_judge (const paxos_write_t *write, bytes_t revisions, revision_tag_t tag)

@@ -30,6 +30,13 @@ ballot_t paxos_next_ballot (const object_t *seen, uint64_t time_us, uint64_t id)
 bytes_t paxos_promise (ballot_t ballot);
 bytes_t paxos_propose (ballot_t ballot, bytes_t value);
 bytes_t paxos_commit (ballot_t ballot, bytes_t value);
+/*  Works as paxos_propose, for a value that has no revision but committed ones. The value travels
+ *  as data beside an empty proposal, so an owner does not store it twice. */
+bytes_t paxos_confirm (ballot_t ballot, bytes_t value);
+
+/*  Returns true if `seen` shows the commit of this ballot, or of a higher one. No proposal of a
+ *  lower ballot can be chosen any more. */
+bool paxos_is_closed (const object_t *seen, ballot_t ballot);
 
 typedef struct {
     revision_tag_t tag; /* The client has read this one. */

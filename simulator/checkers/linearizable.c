@@ -64,6 +64,8 @@ static void s_check_effect (sim_t *sim, unsigned key, unsigned number)
         return;
     if (write->refused_us > 0)
         s_fail (sim, "once", key, number, "was answered `changed`, and has taken effect");
+    if (write->missed)
+        s_fail (sim, "late-write", key, number, "has taken effect after a decided get missed it");
     uint64_t basis = write->basis.revision;
     if (!s_may_follow (self, basis, write->floor))
         s_fail (sim, "linearizable", key, number, "has taken effect with an outdated tag");
@@ -80,6 +82,15 @@ static void s_check_effect (sim_t *sim, unsigned key, unsigned number)
     }
 }
 
+/*  Notes the writes that had ended before a decided get, and whose revision it does not show. */
+static void s_note_missed (lock_key_t *self, const lock_view_t *view)
+{
+    for (lock_write_t *write = self->writes; write < self->writes + self->count; write++)
+        write->missed |= write->answers == write->tries && write->ended_us < view->sent_us &&
+                         view->revision == write->basis.revision &&
+                         (view->revision > 0 || self->purged == 0);
+}
+
 void linearizable_read (sim_t *sim, unsigned key, const lock_view_t *view, bool decided)
 {
     lock_key_t *self = &sim->locks->keys[key];
@@ -94,7 +105,23 @@ void linearizable_read (sim_t *sim, unsigned key, const lock_view_t *view, bool 
     if (decided && !self->forfeit && !s_may_follow (self, view->revision, view->floor))
         sim_fail (sim, "linearizable", "a decided get of lock-%u is older than an earlier reply",
                   key);
+    if (decided)
+        s_note_missed (self, view);
     self->reported = view->revision > self->reported ? view->revision : self->reported;
+}
+
+void linearizable_tried (sim_t *sim, unsigned key, unsigned number)
+{
+    lock_write_t *write = &sim->locks->keys[key].writes[number];
+    write->tries++;
+    write->missed = false;
+}
+
+void linearizable_answered (sim_t *sim, unsigned key, unsigned number)
+{
+    lock_write_t *write = &sim->locks->keys[key].writes[number];
+    write->answers++;
+    write->ended_us = sim->now_us;
 }
 
 void linearizable_acked (sim_t *sim, unsigned key, unsigned number, uint64_t revision)

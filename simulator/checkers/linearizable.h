@@ -5,6 +5,8 @@
  *      linearizable   No reply is older than one that came before its request. Each write takes
  *                     effect on the revision of its tag, and no other write does.
  *      once           A write takes effect at most once, and never if it was answered `changed`.
+ *      late-write     Once each try of a write is answered, a decided get settles it. If the get
+ *                     does not see it, only a new try lets it take effect.
  *      condition      A condition fails if an acknowledged plain write has changed the key, and
  *                     holds if no other write was under way.
  *      decided-value  A read shows each acknowledged value that no write has seen and removed, and
@@ -47,7 +49,9 @@ typedef struct {
     uint64_t acked_us;
     uint64_t refused_us; /* when the last try was answered `changed` */
     uint64_t revision;   /* of its `ok` */
-    unsigned tries;
+    uint64_t ended_us;   /* when its last open try was answered */
+    unsigned tries, answers;
+    bool missed;    /* A decided get that was sent after `ended_us` has not seen it. */
     bool merges;    /* It has `merge`, so plain writes since its read do not count. */
     bool effective; /* It was acknowledged, or a read has shown it. */
 } lock_write_t;
@@ -72,6 +76,9 @@ void linearizable_open_key (sim_t *sim);
 
 /*  Checks the reply to a read. A read that is not `decided` is strict, and has no revision. */
 void linearizable_read (sim_t *sim, unsigned key, const lock_view_t *view, bool decided);
+/*  Call when a try of a write is sent, and when it gets any answer. */
+void linearizable_tried (sim_t *sim, unsigned key, unsigned number);
+void linearizable_answered (sim_t *sim, unsigned key, unsigned number);
 /*  Call when a try of a write is answered `ok`. */
 void linearizable_acked (sim_t *sim, unsigned key, unsigned number, uint64_t revision);
 /*  Call when the last try of a write is answered `changed`. */

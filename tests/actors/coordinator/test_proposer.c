@@ -1,4 +1,4 @@
-/*  test_proposer.c - the votes that count, and the order of conditional writes on one key. */
+/*  test_proposer.c - the votes that count, the order of writes on one key, and abandoned ballots. */
 #include "coordinator_rig.h"
 
 #include "core/capabilities.h"
@@ -124,34 +124,228 @@ Test (proposer, a_vote_asks_a_majority_and_avoids_a_late_owner)
     rig_close (&rig);
 }
 
+/* ---- abandoned ballots ---- */
+
+#define TICKS_MAX 200u
+
+/*  Three owners that merge what they get. */
+typedef struct {
+    rig_t rig;
+    bytes_t states[3];
+    uint8_t silent;        /* This slot gets no message. */
+    unsigned stores;       /* how many messages have brought a state */
+    size_t proposal_bytes; /* of the largest proposal in them */
+} owners_t;
+
+static void s_open (owners_t *self)
+{
+    *self = (owners_t){.silent = 2};
+    rig_open (&self->rig, 3, 2, 2);
+    s_learn (&self->rig);
+}
+
+static void s_close (owners_t *self)
+{
+    for (size_t slot = 0; slot < 3; slot++)
+        bytes_clear (&self->states[slot]);
+    rig_close (&self->rig);
+}
+
+/*  Merges a state into an owner's, and takes it. */
+static void s_store (owners_t *self, uint8_t slot, bytes_t state)
+{
+    bytes_t merged = object_merge_states (self->states[slot], state);
+    bytes_clear (&state);
+    if (merged.size == 0)
+        return;
+    bytes_clear (&self->states[slot]);
+    self->states[slot] = merged;
+}
+
+/*  Delivers the states of the last step. Sets the request of each slot that has to answer. */
+static void s_deliver (owners_t *self, uint64_t requests[3])
+{
+    const effect_t *sent;
+    for (size_t i = 0; (sent = drive_sent (&self->rig.drive, MESSAGE_replicate, i)); i++) {
+        const replicate_t *replicate = &sent->message->replicate;
+        object_t object;
+        if (replicate->slot == self->silent)
+            continue;
+        if (replicate->vote)
+            requests[replicate->slot] = replicate->request;
+        if (replicate->state.size == 0)
+            continue;
+        cr_assert_eq (object_decode (replicate->state, &object), 0);
+        if (object.proposal.size > self->proposal_bytes)
+            self->proposal_bytes = object.proposal.size;
+        object_clear (&object);
+        self->stores++;
+        s_store (self, replicate->slot, bytes_copy (replicate->state.data, replicate->state.size));
+    }
+}
+
+/*  Plays the owners until the client has a reply, or for so many ticks. Returns true if it has. */
+static bool s_play (owners_t *self, unsigned ticks)
+{
+    uint64_t requests[3] = {0};
+    for (s_deliver (self, requests); !rig_answered (&self->rig); s_deliver (self, requests)) {
+        uint8_t slot = requests[0] ? 0 : requests[1] ? 1 : 2;
+        self->rig.request = requests[slot];
+        requests[slot] = 0;
+        if (self->rig.request != 0)
+            s_vote (&self->rig, slot, self->states[slot], STATUS_OK);
+        else if (ticks-- > 0)
+            rig_tick (&self->rig);
+        else
+            return false;
+    }
+    return true;
+}
+
+static void s_ask_decided (owners_t *self)
+{
+    request_t request = rig_about ("get");
+    GIVE (request, &request, decided, true);
+    rig_ask (&self->rig, &request);
+}
+
+static void s_expect (owners_t *self, const char *status)
+{
+    get_reply_t reply;
+    cr_assert (s_play (self, TICKS_MAX));
+    rig_reply (&self->rig, &get_reply_schema, &reply, status);
+    codec_clear (&get_reply_schema, &reply);
+}
+
+/*  Returns a state with a value and a revision, which the caller owns. */
+static bytes_t s_lock (bytes_t value)
+{
+    bytes_t plain = drive_state ((uint64_t[]){7}, 1, value);
+    object_t object;
+    cr_assert_eq (object_decode (plain, &object), 0);
+    object.revisions = revisions_add (object.revisions, (revision_tag_t){.revision = 5}, 9);
+    bytes_t state = object_encode (&object);
+    object_clear (&object);
+    bytes_clear (&plain);
+    return state;
+}
+
+/*  Slots 1 and 2 have promised a ballot, and only slot 2 has its proposal. */
+static void s_hide_lock (owners_t *self, ballot_t ballot)
+{
+    bytes_t lock = s_lock (bytes_text ("mine"));
+    s_store (self, 1, paxos_promise (ballot));
+    s_store (self, 2, paxos_propose (ballot, lock));
+    bytes_clear (&lock);
+}
+
+static void s_expect_absent_for_good (owners_t *self)
+{
+    s_ask_decided (self);
+    s_expect (self, "not_found");
+    self->silent = 0;
+    s_ask_decided (self);
+    s_expect (self, "not_found");
+}
+
+Test (proposer, a_write_that_a_get_has_missed_never_appears_whatever_the_time_of_its_ballot)
+{
+    const uint64_t times_us[] = {5, INT64_MAX / 2};
+    for (size_t i = 0; i < 2; i++) {
+        owners_t owners;
+        s_open (&owners);
+        s_hide_lock (&owners, (ballot_t){times_us[i], 1});
+        s_expect_absent_for_good (&owners);
+        s_close (&owners);
+    }
+}
+
+Test (proposer, a_get_does_not_rely_on_a_closing_proposal_that_is_not_chosen)
+{
+    owners_t owners;
+    s_open (&owners);
+    s_hide_lock (&owners, (ballot_t){5, 1});
+    bytes_t empty = object_encode (&(object_t){0});
+    s_store (&owners, 0, paxos_confirm ((ballot_t){6, 1}, empty));
+    s_store (&owners, 1, paxos_promise ((ballot_t){6, 1}));
+    s_expect_absent_for_good (&owners);
+    bytes_clear (&empty);
+    s_close (&owners);
+}
+
+Test (proposer, a_get_waits_for_a_running_ballot_and_not_for_the_next_one)
+{
+    owners_t owners;
+    s_open (&owners);
+    s_hide_lock (&owners, (ballot_t){5, 1});
+    s_ask_decided (&owners);
+    cr_assert_not (s_play (&owners, 3));
+    bytes_t lock = s_lock (bytes_text ("mine"));
+    s_store (&owners, 1, paxos_commit ((ballot_t){5, 1}, lock));
+    s_store (&owners, 1, paxos_promise ((ballot_t){6, 1}));
+    s_expect (&owners, "ok");
+    cr_assert_eq (owners.proposal_bytes, 0);
+    bytes_clear (&lock);
+    s_close (&owners);
+}
+
+Test (proposer, a_get_ends_although_promises_without_a_commit_keep_coming)
+{
+    owners_t owners;
+    s_open (&owners);
+    uint64_t us = 1;
+    s_store (&owners, 1, paxos_promise ((ballot_t){us, 1}));
+    s_ask_decided (&owners);
+    while (!s_play (&owners, 1))
+        s_store (&owners, 1, paxos_promise ((ballot_t){++us, 1}));
+    get_reply_t reply;
+    rig_reply (&owners.rig, &get_reply_schema, &reply, "not_found");
+    codec_clear (&get_reply_schema, &reply);
+    s_close (&owners);
+}
+
+Test (proposer, a_get_of_an_absent_key_stores_nothing)
+{
+    owners_t owners;
+    s_open (&owners);
+    s_expect_absent_for_good (&owners);
+    cr_assert_eq (owners.stores, 0);
+    s_close (&owners);
+}
+
+Test (proposer, a_refused_write_closes_its_ballot_without_a_second_copy_of_the_value)
+{
+    static const uint8_t large[1000];
+    owners_t owners;
+    s_open (&owners);
+    bytes_t lock = s_lock (bytes_view (large, sizeof large));
+    for (uint8_t slot = 0; slot < 3; slot++)
+        s_store (&owners, slot, paxos_commit ((ballot_t){5, 1}, lock));
+    bytes_t promise = s_create (&owners.rig);
+    s_expect (&owners, "changed");
+    cr_assert_lt (owners.proposal_bytes, sizeof large);
+    owners.stores = 0;
+    s_ask_decided (&owners);
+    s_expect (&owners, "ok");
+    cr_assert_eq (owners.stores, 0);
+    bytes_clear (&promise);
+    bytes_clear (&lock);
+    s_close (&owners);
+}
+
 Test (proposer, an_abandoned_proposal_is_committed_without_a_client)
 {
-    rig_t rig;
-    rig_open (&rig, 3, 2, 2);
-    s_learn (&rig);
-    bytes_t value = object_encode (&(object_t){0}), state = paxos_propose ((ballot_t){1, 1}, value);
+    owners_t owners;
+    s_open (&owners);
+    bytes_t value = object_encode (&(object_t){0});
+    s_store (&owners, 0, paxos_propose ((ballot_t){1, 1}, value));
     message_t *message = message_new (MESSAGE_decide);
     message->decide.key = rig_put ("").key;
-    drive_message (&rig.drive, 0, ROLE_REPLICA, message);
-    for (unsigned step = 0; step < 100; step++) {
-        const effect_t *sent = drive_sent (&rig.drive, MESSAGE_replicate, 0);
-        if (sent == NULL) {
-            rig_tick (&rig);
-            continue;
-        }
-        bytes_t merged = object_merge_states (state, sent->message->replicate.state);
-        if (merged.size > 0) {
-            bytes_clear (&state);
-            state = merged;
-        }
-        rig.request = sent->message->replicate.request;
-        s_vote (&rig, 0, state, STATUS_OK);
-        s_vote (&rig, 1, state, STATUS_OK);
-    }
+    drive_message (&owners.rig.drive, 0, ROLE_REPLICA, message);
+    cr_assert_not (s_play (&owners, 100));
     object_t object;
-    cr_assert (object_decode (state, &object) == 0 && object.proposal.size == 0);
+    cr_assert (object_decode (owners.states[0], &object) == 0 && object.proposal.size == 0);
     object_clear (&object);
-    bytes_clear (&state);
     bytes_clear (&value);
-    rig_close (&rig);
+    s_close (&owners);
 }
