@@ -17,12 +17,14 @@ VALUES = ["nil", "true", "false", "3.99", "-2.5", "2^53", "'a\\0b'", "{}", "{1, 
           "#redis.call('TIME')", "redis.pcall()", "redis.pcall('GET', {})", "redis.pcall('GET')", "redis.replicate_commands()"]
 SOURCES = ["return " + value for value in VALUES] + ["", "leak = 1", "local t = {3, 1, 2} table.sort(t) return {unpack(t, 2)}"]
 UNORDERED = ("HGETALL", "HKEYS", "HVALS", "SMEMBERS", "HSCAN", "SSCAN")
+READS = UNORDERED + tuple("""GET STRLEN GETRANGE MGET HGET HMGET HEXISTS HLEN HSTRLEN SISMEMBER SMISMEMBER SCARD
+    TTL PTTL EXPIRETIME PEXPIRETIME EXISTS TYPE KEYS""".split())
 
 # A word in lower case is a method of Commands. With `+` it comes once or more, with `*` perhaps not at all.
 FORMS = {
     "strings": """GET key; SET key value; SET key value set_option+; SETEX key seconds value; PSETEX key ms value;
         GETEX key end_option*; STRLEN key; GETRANGE key index index; SETNX key value; GETSET key value; GETDEL key;
-        APPEND key value; MGET key+; MSET key_value+""",
+        APPEND key value; MGET key+; MSET key_value+; MSETNX one_key_values""",
     "counts": """INCR key; DECR key; INCRBY key amount; DECRBY key amount; GET key; SET key amount KEEPTTL""",
     "hashes": """HSET key name_value+; HMSET key name_value+; HSETNX key name_value; HGET key name; HMGET key name+;
         HGETALL key; HDEL key name+; HEXISTS key name; HLEN key; HKEYS key; HVALS key; HSTRLEN key name;
@@ -33,7 +35,7 @@ FORMS = {
         PEXPIREAT key at_ms condition*; PERSIST key; TTL key; PTTL key; EXPIRETIME key; PEXPIRETIME key""",
     "keys": """DEL key+; UNLINK key+; EXISTS key+; TYPE key; RENAME key key; KEYS pattern""",
     "scripts": """EVAL script; EVAL script; EVAL script; EVAL script; EVAL script; EVAL source key_count key value*;
-        EVAL source 1 key value*; EVALSHA digest 1 key; SCRIPT LOAD source; SCRIPT EXISTS digest+; SCRIPT FLUSH flush_option*""",
+        EVAL source 2 key_twice value*; EVAL source 1 key value*; EVALSHA digest 1 key; SCRIPT LOAD source; SCRIPT EXISTS digest+; SCRIPT FLUSH flush_option*""",
     "others": """PING value*; ECHO value; SELECT database; SELECT database; HELLO version; HELLO version SETNAME name;
         CLIENT SETNAME name; CLIENT GETNAME; CLIENT NONE; AUTH name+; CONFIG GET d?tabases; NONE key; EXEC; DISCARD; MULTI;
         FLUSHDB flush_option*; FLUSHALL flush_option*; SCAN X; SCAN 0 COUNT 0; SCAN 0 COUNT""",
@@ -67,6 +69,13 @@ class Commands:
 
     def key_value(self):
         return self.key() + self.value()
+
+    def one_key_values(self):
+        key = self.key()
+        return [word for _ in range(self.draw.choice((1, 1, 2))) for word in key + self.value()]
+
+    def key_twice(self):
+        return self.key() * 2
 
     def name_value(self):
         return self.name() + self.value()
@@ -131,7 +140,7 @@ class Commands:
     def call(self, key):
         """Returns a Lua expression for a random command on the key."""
         group = self.draw.choice(("strings", "counts", "hashes", "sets", "ends", "keys"))
-        form = self.draw.choice([form.split() for form in FORMS[group].split(";") if form.split()[0] not in ("RENAME", "KEYS")])
+        form = self.draw.choice([form.split() for form in FORMS[group].split(";") if form.split()[0] != "KEYS"])
         keys, self.keys = self.keys, [key]
         words, self.keys = self.fill(form), keys
         arguments = ", ".join(str(word) if isinstance(word, int) else
@@ -178,9 +187,24 @@ class StrictCommands(Commands):
     def __init__(self, draw):
         super().__init__(draw)
         self.keys = self.keys[:1]
-        self.forms = [form for form in self.forms if form[0] not in ("RENAME", "KEYS", "SCAN", "SELECT", "FLUSHDB", "FLUSHALL")]
+        self.forms = [form for form in self.forms if form[0] not in ("KEYS", "SCAN", "SELECT", "FLUSHDB", "FLUSHALL")]
         self.forms += [form.split() for form in FORMS["scripts"].split(";")] * 2
 
     def command(self):
         words = super().command()
         return self.command() if words[-1] == "x" else words  # That word may be a second key.
+
+
+class ReadingCommands(Commands):
+    """These need no --relaxed: they have several keys, but a transaction only reads."""
+
+    def __init__(self, draw):
+        super().__init__(draw)
+        self.keys = draw.sample(KEYS, 3)
+        self.forms = [form for form in self.forms if form[0] not in ("RENAME", "MULTI")]
+        self.reads = [form.split() for group in FORMS.values() for form in group.split(";") if form.split()[0] in READS]
+        self.reads += [["GETEX", "key"], ["RENAME", "key_twice"], ["DBSIZE"], ["SELECT", "database"]]
+
+    def pipeline(self):
+        reads = [self.fill(self.draw.choice(self.reads)) for _ in range(self.draw.randrange(8))]
+        return [*(self.command() for _ in range(3)), ["MULTI"], *reads, ["EXEC"]]

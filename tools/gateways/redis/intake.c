@@ -28,6 +28,7 @@ typedef struct {
     bool several;        /* it has more than one key */
     bool strict;         /* one of them matches no --relaxed */
     bool reads;          /* A command on a key is not `blind`. */
+    bool writes;         /* A command may change a key. */
     bool guarded;        /* The transaction runs only if the watched key is unchanged. */
     bool spoiled;        /* a command was refused */
     const char *refusal; /* This text says why the commands cannot be one transaction. */
@@ -67,29 +68,38 @@ static const verb_t s_transaction[] = {
     {0},
 };
 
+static bool s_uses_keys (const action_t *action)
+{
+    return action_key (action, 0) || action->verb->keys == KEYS_ANY;
+}
+
 /*  Returns true if the command may be in a MULTI after WATCH. A command without a key runs before
  *  the watched key's tag is compared, so it must have no effect. */
 static bool s_can_be_guarded (const action_t *action)
 {
     bytes_t name = action->words[0];
-    return action_key (action, 0)
-               ? !action->verb->stepwise
-               : resp_is (name, "ping") || resp_is (name, "echo") || resp_is (name, "time") ||
-                     resp_is (name, "unwatch") || action->verb->keys == KEYS_COUNTED;
+    return s_uses_keys (action) || resp_is (name, "ping") || resp_is (name, "echo") ||
+           resp_is (name, "time") || resp_is (name, "unwatch") ||
+           action->verb->keys == KEYS_COUNTED;
+}
+
+static bool s_uses_unwatched_keys (const multi_t *multi, const caller_t *caller)
+{
+    return multi->several ||
+           (multi->key && !watched_key_is (&caller->watched, multi->key_database, *multi->key));
 }
 
 /*  Returns why the commands up to this one cannot be one transaction, or NULL. */
 static const char *s_find_obstacle (const multi_t *multi, const job_t *job)
 {
-    const watched_key_t *watched = &job->caller->watched;
-    if (multi->guarded &&
-        (multi->several || !s_can_be_guarded (&job->action) ||
-         (multi->key && !watched_key_is (watched, multi->key_database, *multi->key))))
-        return "after WATCH, a MULTI can have only commands on the watched key; keep the data in "
-               "the fields of one hash";
-    if (multi->several && multi->strict && multi->reads)
-        return "MULTI over several keys is not atomic, so it may only set, delete and expire; use "
-               "a pipeline without MULTI, or start the gateway with --relaxed GLOB for these keys";
+    if (multi->guarded && (!s_can_be_guarded (&job->action) ||
+                           (multi->writes && s_uses_unwatched_keys (multi, job->caller))))
+        return "after WATCH, a MULTI can have only commands on the watched key, or only reads; "
+               "keep the data in the fields of one hash";
+    if (multi->several && multi->strict && multi->reads && multi->writes)
+        return "MULTI over several keys is not atomic, so it may either only read, or only set, "
+               "delete and expire; use a pipeline without MULTI, or start the gateway with "
+               "--relaxed GLOB for these keys";
     return multi->bytes > LIMIT_REDIS_REQUEST_BYTES ? "the commands of a MULTI take at most 32 MiB"
                                                     : NULL;
 }
@@ -112,8 +122,10 @@ static bool s_note (multi_t *multi, job_t *job)
         multi->bytes += action->verb->advance ? sizeof *job : 0;
     }
     multi->several |= action->verb->keys == KEYS_ANY;
-    if (action_key (action, 0) || action->verb->keys == KEYS_ANY)
+    if (s_uses_keys (action)) {
         multi->reads |= !action->verb->blind || action_is_conditional (action);
+        multi->writes |= !action_only_reads (action);
+    }
     multi->strict |= !refusal_is_relaxed (job->caller->service->options, action);
     if (resp_is (action->words[0], "select") && resp_read_integer (action->words[1], &database) &&
         (uint64_t) database < REDIS_LAYOUT_DATABASES_COUNT)
@@ -182,7 +194,7 @@ static job_t *s_end_multi (caller_t *caller, job_t *job, bool executes)
     else {
         collected->exclusive |= multi->several;
         if (multi->guarded)
-            watched_key_guard (&caller->watched, collected);
+            watched_key_guard (&caller->watched, collected, s_uses_unwatched_keys (multi, caller));
         job_destroy (&job);
         job = collected;
         collected = NULL;
@@ -215,6 +227,8 @@ static bool s_find_verb (job_t *job)
     }
     if (!verb_takes (action->verb, action->count) && verb != &s_transaction[EXEC])
         return resp_error (&action->reply, RESP_ARITY, verb->name);
+    if (action->verb->on_one_key && !action_has_several_keys (action))
+        action->verb = action->verb->on_one_key;
     return refusal_check (caller->service->options, action);
 }
 

@@ -164,9 +164,9 @@ static bool s_advance (job_t *self)
 #define WALK(kind) .variant = kind, .advance = s_advance, .keys = KEYS_ANY, .stepwise = true
 
 const verb_t on_keyspace[] = {
-    {"scan", -2, WALK (SCAN)},
-    {"keys", 2, WALK (KEYS)},
-    {"dbsize", 1, WALK (DBSIZE)},
+    {"scan", -2, WALK (SCAN), .only_reads = true},
+    {"keys", 2, WALK (KEYS), .only_reads = true},
+    {"dbsize", 1, WALK (DBSIZE), .only_reads = true},
     {"flushdb", -1, WALK (FLUSHDB), .flushes = true},
     {"flushall", -1, WALK (FLUSHALL), .flushes = true},
     {0},

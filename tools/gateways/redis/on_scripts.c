@@ -102,7 +102,8 @@ static const verb_t s_script[] = {
     {0},
 };
 
-#define EVAL .run = s_run, .prepare = s_prepare, .keys = KEYS_COUNTED, .conditional = true
+#define EVAL \
+    .run = s_run, .prepare = s_prepare, .keys = KEYS_COUNTED, .conditional = true, .one_key = true
 
 const verb_t on_scripts[] = {
     {"eval", -3, EVAL},

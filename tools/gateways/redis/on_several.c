@@ -72,6 +72,15 @@ static bool s_each (job_t *self)
     return true;
 }
 
+/*  Runs SET or SETNX on the last pair, whose value stays if all pairs name one key. */
+static void s_run_last_pair (action_t *self, const char *name, key_copy_t *key)
+{
+    const verb_t *verb = verb_find (on_strings, bytes_text (name));
+    action_t last = {verb, self->words + self->count - 3, 3, self->value_bytes, self->reply};
+    action_run (&last, key);
+    self->reply = last.reply;
+}
+
 /*  Runs a multi-key command inside a script, where each key argument names the script's one key. */
 static void s_each_in_script (action_t *self, key_copy_t *key)
 {
@@ -85,11 +94,14 @@ static void s_each_in_script (action_t *self, key_copy_t *key)
         resp_array (&self->reply, count);
         while (count-- > 0)
             s_get (self, key);
-    } else if (s_check_pairs (self)) { /* The last value stays. */
-        action_t last = {&s_parts[SET], self->words + count - 2, 3, self->value_bytes, self->reply};
-        s_set (&last, key);
-        self->reply = last.reply;
-    }
+    } else if (s_check_pairs (self))
+        s_run_last_pair (self, "set", key);
+}
+
+static void s_msetnx (action_t *self, key_copy_t *key)
+{
+    if (s_check_pairs (self))
+        s_run_last_pair (self, "setnx", key);
 }
 
 /* ---- RENAME ---- */
@@ -148,6 +160,14 @@ static bool s_hold (job_t *self, const verb_t *verb, bytes_t key, bytes_t dump)
     return false;
 }
 
+static void s_reply_renamed (action_t *self, bool found)
+{
+    if (found)
+        resp_status (&self->reply, "OK");
+    else
+        resp_error (&self->reply, "ERR no such key");
+}
+
 /*  It holds both keys against this gateway's other jobs. It takes the lower one first, so that no
  *  two wait for each other. */
 static bool s_rename (job_t *self)
@@ -161,27 +181,35 @@ static bool s_rename (job_t *self)
     if (step == DUMP)
         return s_hold (self, &dumping, from, last);
     last = buffer_view (&TAILQ_LAST (&self->children, job_list)->action.reply.buffer);
-    if (step == RESTORE && last.size > 0 && !bytes_equal (from, to))
+    if (step == RESTORE && last.size > 0)
         return s_hold (self, &restoring, to, last);
     if (step == REMOVE)
         return s_hold (self, &s_parts[DELETE], from, last);
     rounds_release (self, from);
     rounds_release (self, to);
-    if (last.size > 0)
-        resp_status (&self->action.reply, "OK");
-    else
-        resp_error (&self->action.reply, "ERR no such key");
+    s_reply_renamed (&self->action, last.size > 0);
     return true;
 }
+
+static void s_rename_to_itself (action_t *self, key_copy_t *key)
+{
+    s_reply_renamed (self, key->type != KEY_NONE);
+}
+
+static const verb_t s_same_name = {
+    "rename", 3, s_rename_to_itself, .keys = KEYS_EACH, .needs = NEEDS_HEAD, .only_reads = true};
 
 #define EACH .advance = s_each, .run = s_each_in_script
 
 const verb_t on_several[] = {
     {"del", -2, EACH, .keys = KEYS_EACH, .variant = DELETE, .blind = true},
     {"unlink", -2, EACH, .keys = KEYS_EACH, .variant = DELETE, .blind = true},
-    {"exists", -2, EACH, .keys = KEYS_EACH, .variant = EXISTS},
-    {"mget", -2, EACH, .keys = KEYS_EACH, .variant = GET},
+    {"exists", -2, EACH, .keys = KEYS_EACH, .variant = EXISTS, .only_reads = true},
+    {"mget", -2, EACH, .keys = KEYS_EACH, .variant = GET, .only_reads = true},
     {"mset", -3, EACH, .keys = KEYS_PAIRS, .variant = SET, .blind = true},
-    {"rename", 3, .advance = s_rename, .keys = KEYS_EACH, .relaxed = true, .stepwise = true},
+    {"msetnx", -3, s_msetnx, .keys = KEYS_PAIRS, .conditional = true, .one_key = true,
+     .needs = NEEDS_HEAD},
+    {"rename", 3, .advance = s_rename, .keys = KEYS_EACH, .relaxed = true, .stepwise = true,
+     .on_one_key = &s_same_name},
     {0},
 };

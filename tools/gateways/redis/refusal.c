@@ -11,12 +11,14 @@
 #define NOT_SERVED \
     "the gateway serves strings, counters, hashes and sets; `man cartwheel` lists the commands"
 
+#define ONE_CONDITION "a condition holds for one key only; use SET NX, or the fields of a hash"
+
 /*  These commands of Redis and its modules are refused. The first matching row gives the reason. */
 static const struct {
     const char *patterns;
     const char *reason;
 } s_reasons[] = {
-    {"msetnx renamenx", "a condition holds for one key only; use SET NX, or the fields of a hash"},
+    {"renamenx", ONE_CONDITION},
     {"eval_ro evalsha_ro script fcall fcall_ro function",
      "scripts run only by EVAL and EVALSHA, and end by themselves"},
     {"*subscribe publish spublish pubsub",
@@ -104,9 +106,12 @@ bool refusal_check (const options_t *options, action_t *action)
                                         "it half done; if that does no harm to these keys, "
                                         "start the gateway with --relaxed GLOB",
                            RESP_QUOTE (action->words[0]));
-    if (verb->keys == KEYS_COUNTED && action_key (action, 1))
+    if (!verb->one_key || !action_has_several_keys (action))
+        return true;
+    if (verb->keys == KEYS_COUNTED)
         return resp_error (&action->reply,
                            RESP_REFUSED "scripts are atomic on one key only; keep the data in the "
                                         "fields of one hash, or keep this script in Redis");
-    return true;
+    return resp_error (&action->reply, RESP_REFUSED "%.*s names several keys, but " ONE_CONDITION,
+                       RESP_QUOTE (action->words[0]));
 }

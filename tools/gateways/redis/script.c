@@ -123,6 +123,8 @@ static void s_dispatch (lua_State *lua, script_t *self, action_t *call)
     const bytes_t *name;
     bool is_time = resp_is (call->words[0], "time");
     call->verb = verb_find_for_data (call->words[0]);
+    if (call->verb && call->verb->on_one_key) /* Another key is refused below. */
+        call->verb = call->verb->on_one_key;
     if (!is_time && !(call->verb && call->verb->run))
         sandbox_refuse (lua,
                         "a script cannot call '%.*s', but only TIME and the commands for a string, "
@@ -280,7 +282,9 @@ static int s_evaluate (lua_State *lua)
                                      {"replicate_commands", s_replicate_commands},
                                      {0}};
     action_t *action = s_script (lua)->action;
-    size_t keys = s_script (lua)->key != NULL;
+    size_t keys = 0; /* They all name one key. */
+    while (s_script (lua)->key && action_key (action, keys))
+        keys++;
     s_set_list (lua, "KEYS", action->words + 3, keys);
     s_set_list (lua, "ARGV", action->words + 3 + keys, action->count - 3 - keys);
     luaL_register (lua, "redis", redis);

@@ -46,7 +46,21 @@ const bytes_t *action_key (const action_t *self, size_t i)
     }
     size_t word = 1 + (keys == KEYS_PAIRS ? 2 * i : i);
     bool has = keys == KEYS_FIRST ? i == 0 : keys == KEYS_EACH || keys == KEYS_PAIRS;
-    return has && word < self->count ? &self->words[word] : NULL;
+    return has && word + (keys == KEYS_PAIRS) < self->count ? &self->words[word] : NULL;
+}
+
+bool action_has_several_keys (const action_t *self)
+{
+    const bytes_t *first = action_key (self, 0), *key;
+    for (size_t i = 1; first && (key = action_key (self, i)); i++)
+        if (!bytes_equal (*first, *key))
+            return true;
+    return false;
+}
+
+bool action_only_reads (const action_t *self)
+{
+    return self->verb->only_reads || (self->count == 2 && resp_is (self->words[0], "getex"));
 }
 
 bool action_is_conditional (const action_t *self)

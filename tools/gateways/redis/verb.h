@@ -43,6 +43,8 @@ typedef struct verb {
     int variant;      /* tells apart the commands of one function */
     bool conditional; /* It needs a decided round, unless its key matches a --relaxed. */
     bool blind;       /* It only sets, deletes or expires. */
+    bool only_reads;  /* It changes no key. */
+    bool one_key;     /* It is refused if it names different keys. */
     bool takes_tag;   /* It notes the stored key's tag, so it runs only on an unchanged copy. */
     bool relaxed;     /* it needs --relaxed */
     bool flushes;     /* it needs --allow-flush */
@@ -52,7 +54,8 @@ typedef struct verb {
     shortcut_t shortcut;
     bool (*prepare) (struct job *job); /* runs before the round; false: the reply is complete */
     bool (*advance) (struct job *job); /* in place of `run`: see job.h */
-    bool stepwise;                     /* it needs several rounds, one after another */
+    bool stepwise;                     /* In an EXEC it runs alone, after the earlier commands. */
+    const struct verb *on_one_key;     /* This row takes its place if all its keys are equal. */
     const struct verb *subcommands;    /* a table for the second word */
 } verb_t;
 
@@ -69,6 +72,10 @@ bool verb_takes (const verb_t *self, size_t words);
 void action_run (action_t *self, key_copy_t *key);
 /*  The i-th key among the words, or NULL. */
 const bytes_t *action_key (const action_t *self, size_t i);
+/*  Returns true if it names two different keys. */
+bool action_has_several_keys (const action_t *self);
+/*  Returns whether its verb `only_reads`, or it is a GETEX without options. */
+bool action_only_reads (const action_t *self);
 /*  Returns whether its verb is `conditional`, or it is a SET with NX, XX or GET. */
 bool action_is_conditional (const action_t *self);
 /*  Replies with what the item shows, or with null. */

@@ -27,21 +27,25 @@ static bool s_enter_database (job_t *job)
     return true;
 }
 
-void watched_key_guard (const watched_key_t *self, job_t *exec)
+void watched_key_guard (const watched_key_t *self, job_t *exec, bool last)
 {
-    static const verb_t comparing = {
-        .run = s_compare, .prepare = s_enter_database, .needs = NEEDS_HEAD};
+    static const verb_t comparing[] = {
+        {.run = s_compare, .prepare = s_enter_database, .needs = NEEDS_HEAD},
+        {.run = s_compare, .prepare = s_enter_database, .needs = NEEDS_HEAD, .stepwise = true}};
     size_t size = self->name.size;
     uint8_t *copy = memory_new (1, size + sizeof self->tag);
     const bytes_t arguments[] = {
         bytes_view (memcpy (copy, self->name.data, size), size),
         bytes_view (memcpy (copy + size, self->tag, sizeof self->tag), sizeof self->tag)};
-    job_t *guard = job_new_child (exec, &comparing, arguments, 2);
+    job_t *guard = job_new_child (exec, &comparing[last], arguments, 2);
     guard->state = copy;
     guard->step = self->database;
+    exec->decided = exec->watches = true;
+    exec->exclusive |= last;
+    if (last)
+        return;
     TAILQ_REMOVE (&exec->children, guard, sibling);
     TAILQ_INSERT_HEAD (&exec->children, guard, sibling);
-    exec->decided = exec->watches = true;
 }
 
 static bool s_prepare (job_t *job)

@@ -1,4 +1,4 @@
-/*  watched_key.h - WATCH and UNWATCH. A connection keeps the tag of one key, and the first child
+/*  watched_key.h - WATCH and UNWATCH. A connection keeps the tag of one key, and a child
  *  of its EXEC compares that. The round's conditional write then keeps other gateways out.
  */
 #ifndef CARTWHEEL_WATCHED_KEY_H
@@ -17,7 +17,9 @@ extern const verb_t watched_key_verbs[];
 
 bool watched_key_is (const watched_key_t *self, unsigned database, bytes_t name);
 void watched_key_clear (watched_key_t *self);
-/*  Gives an EXEC a first child, without a reply, that sets `aborted` if the key has changed. */
-void watched_key_guard (const watched_key_t *self, struct job *exec);
+/*  Gives an EXEC a child, without a reply, that sets `aborted` if the key has changed. It runs
+ *  first, or with `last` after all others have ended. Use `last` for an EXEC that reads other keys:
+ *  the watched key was then unchanged during all those reads. */
+void watched_key_guard (const watched_key_t *self, struct job *exec, bool last);
 
 #endif

@@ -73,8 +73,19 @@ class Conditions(ClusterCase):
             self.assertEqual(run(wire, before + "; MULTI; SET w 3; EXEC"), reply, before)
         self.assertEqual(run(wire, "WATCH w; DEL w; MULTI; EXEC"), aborted)
         self.assertEqual(run(wire, "WATCH w; SELECT 1; MULTI; WATCH w; EXEC"), ("*", []))
-        for commands in "WATCH w v", "WATCH w; WATCH v", "WATCH w; MULTI; SET v 1", "WATCH w; MULTI; SELECT 2":
+        for commands in "WATCH w v", "WATCH w; WATCH v", "WATCH w; MULTI; SET v 1", "WATCH w; MULTI; SELECT 2", \
+                "WATCH w; MULTI; GET v; SET w 1", "WATCH w; MULTI; SET w 1; GET v":
             self.assertRegex(run(wire, "DISCARD; UNWATCH;" + commands)[1], b"^NOPERM .*WATCH")
+
+    def test_watch_guards_reads_of_other_keys(self):
+        wire, other = self.wires[:2]
+        for reads, values in ("GET x", [b"1"]), ("GET x; GET seal; EXISTS x y", [b"1", b"0", 1]):
+            run(wire, "SET x 1; SET seal 0; WATCH seal")
+            replies = wire.pipeline([command.split() for command in ("MULTI; %s; EXEC; SET seal 0" % reads).split(";")])
+            self.assertEqual([value for _, value in replies[-2][1]], values)
+            wire("WATCH", "seal")
+            other("SET", "seal", 1)
+            self.assertEqual(run(wire, "MULTI; %s; EXEC" % reads), ("*", None))
 
     def test_a_distant_gateway_does_not_starve(self):
         distant, stop = RedisGateway(self, [delay(self, self.cluster[2])]).connect(), threading.Event()

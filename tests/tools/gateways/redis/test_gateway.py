@@ -45,7 +45,7 @@ class Base(harness.Case):
 class Refusals(Base):
     def test_always(self):
         wire = self.serve(*LOOSE)
-        for command, reason in {"MSETNX a 1": "one key", "EVAL x 2 a b": "scripts", "FUNCTION LOAD x": "scripts",
+        for command, reason in {"MSETNX a 1 b 2": "one key", "EVAL x 2 a b": "scripts", "FUNCTION LOAD x": "scripts",
                                 "SUBSCRIBE a": "pub/sub", "BLPOP a 0": "lists", "ZADD a 1 b": "sorted sets",
                                 "XADD a * b c": "streams", "SETBIT a 1 1": "bits", "INCRBYFLOAT a 1": "floats",
                                 "CONFIG SET save 1": "settings", "SHUTDOWN": "man"}.items():
@@ -65,6 +65,8 @@ class Refusals(Base):
         self.assertEqual(plain(replies[-1]), [b"OK", 1, 1, 2])
         for other in (["SET s:2 1 NX"], ["INCR s:1"], ["SELECT 1", "GET lock"], ["DBSIZE"]):
             self.fails("^EXECABORT .*--relaxed", "MULTI", "SET lock 1", *other, "EXEC")
+        for write in "SET b 1", "GETEX b PERSIST", "GETDEL b", "EVAL return 1 b":
+            self.fails("^EXECABORT .*--relaxed", "MULTI", "GET a", "GET b", write, "EXEC")
         self.fails("^NOPERM .*--allow-flush", "FLUSHDB")
         self.fails("^NOPERM .*--allow-flush", "FLUSHALL ASYNC")
         replies = wire.pipeline([["MULTI"], ["INCR", "s:1"], ["RENAME", "s:1", "t2"], ["MGET", "s:1", "t2"], ["EXEC"]])

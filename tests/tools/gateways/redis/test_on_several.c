@@ -14,6 +14,9 @@ Test (on_several, one_key)
         {"#a @5000", "MSET k 1 k 2", "+OK", "delete, put 2 persist"},
         {"", "MSET k 1 k", "-ERR wrong number of arguments for 'mset' command", ""},
         {"", "MSET k 1 k 1234567890123456789012345", REFUSED, ""},
+        {"", "MSETNX k 1 k 2\nGET k", ":1 $1 2", "delete, put 2 persist"},
+        {"#a", "MSETNX k 1", ":0", ""},
+        {"", "MSETNX k 1 k", "-ERR wrong number of arguments for 'msetnx' command", ""},
     };
     REDIS_RIG_RUN (cases);
 }

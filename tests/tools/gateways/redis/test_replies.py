@@ -12,7 +12,7 @@ import harness
 from cluster import ClusterCase
 from commands import DONE, Ran
 from real_redis import REDIS, RealRedis, Wire
-from redis_commands import APART_S, Commands, StrictCommands
+from redis_commands import APART_S, Commands, ReadingCommands, StrictCommands
 from redis_gateway import LOOSE, RedisGateway
 
 SEEDS, PIPELINES = 25, 80
@@ -122,6 +122,10 @@ class Replies(ClusterCase):
     def test_conditional_rounds(self):
         self.serve(3, ["--allow-flush"])
         self.compare(StrictCommands, SEEDS // 3)
+
+    def test_transactions_that_only_read(self):
+        self.serve(3, ["--allow-flush"])
+        self.compare(ReadingCommands, SEEDS // 8)
 
     def compare(self, kind, seeds):
         first = seed = self.first_seed()

@@ -28,7 +28,8 @@ class Scripts(Base):
                 ("RESP3", "return {double = 1}"),
                 ("'ZADD'", "redis.pcall('ZADD', KEYS[1], 1, 1)"),
                 ("'EVAL'", "redis.pcall('EVAL', '', 0)"),
-                ("'RENAME'", "redis.pcall('RENAME', KEYS[1], KEYS[1])"),
+                ("declared", "redis.pcall('RENAME', KEYS[1], 'other')"),
+                ("declared", "redis.pcall('MSETNX', KEYS[1], 1, 'other', 2)"),
                 ("declared", "redis.pcall('DEL', KEYS[1], 'other')"),
                 (r"2\^53", "redis.call('DEL', KEYS[1]) redis.pcall('INCRBY', KEYS[1], 2^54)")):
             script = ["EVAL", "redis.call('APPEND', KEYS[1], '!') " + source, 1, "k"]
