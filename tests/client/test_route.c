@@ -256,3 +256,11 @@ Test (route, any_bytes_make_a_table_or_none)
     cr_expect_gt (taken, 100);
     s_end (&self);
 }
+
+Test (route, a_digest_tells_texts_apart)
+{
+    cr_assert_eq (route_digest (bytes_text ("")), 0);
+    cr_assert_neq (route_digest (bytes_text ("a")), 0);
+    cr_assert_eq (route_digest (bytes_text ("a")), route_digest (bytes_text ("a")));
+    cr_assert_neq (route_digest (bytes_text ("a")), route_digest (bytes_text ("b")));
+}
