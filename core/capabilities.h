@@ -24,12 +24,15 @@
 #define CAPABILITY_DELTAS 4096u  /* messages carry less than whole states; never `used` */
 /*  Records in extents (store/extents.h), and writes beyond LIMIT_OLDER_CHANGES_COUNT. */
 #define CAPABILITY_LARGE_KEYS 32768u
+/*  A relay serves bypasses, and zones order the fallbacks; never `used`. */
+#define CAPABILITY_BYPASSES 262144u
 
 /*  The capabilities of this program. */
 #define CAPABILITIES_KNOWN                                                                 \
     (CAPABILITY_TYPES | CAPABILITY_BUNDLES | CAPABILITY_HEARTBEATS | CAPABILITY_CHANGES |  \
      CAPABILITY_REPLICAS | CAPABILITY_REGIONS | CAPABILITY_LIFETIMES | CAPABILITY_OUTBOX | \
-     CAPABILITY_PAXOS | CAPABILITY_USERS | CAPABILITY_DELTAS | CAPABILITY_LARGE_KEYS)
+     CAPABILITY_PAXOS | CAPABILITY_USERS | CAPABILITY_DELTAS | CAPABILITY_LARGE_KEYS |     \
+     CAPABILITY_BYPASSES)
 
 #define CAPABILITIES_SAY(known, used) ((uint64_t) (used) << 32 | (known))
 #define CAPABILITIES_USED(said) ((uint32_t) ((said) >> 32))

@@ -95,10 +95,12 @@ stamp_t ring_stamp (const ring_t *self, uint64_t node, uint64_t now_us, uint32_t
 
 /*  A member's rank in the rendezvous order of a partition, lowest first. Equal on all nodes. */
 uint64_t ring_score (uint32_t partition, uint64_t node);
-/*  The region's members that own no slot of the partition, in rendezvous order, so that a dead
- *  node's load spreads over all (Dynamo 4.6). Returns their number, at most `most`. */
-size_t ring_fallbacks (const ring_t *self, uint32_t partition, uint32_t region, uint64_t *nodes,
-                       size_t most);
+/*  The region's members that own no slot of the partition, in the order in which they stand in
+ *  for `slot`. Members that share a zone with the owner of another slot come last, once all have
+ *  CAPABILITY_BYPASSES. Otherwise the order is by rendezvous, so that a dead node's load spreads
+ *  (Dynamo 4.6). Returns their number, at most `most`. */
+size_t ring_fallbacks (const ring_t *self, uint32_t partition, uint8_t slot, uint32_t region,
+                       uint64_t *nodes, size_t most);
 
 /*  Whether every slot that can have an owner has the owner that the claim names. */
 bool ring_settled (const ring_t *self);

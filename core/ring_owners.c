@@ -4,9 +4,11 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "capabilities.h"
 #include "hash.h"
 
 typedef struct {
+    bool shares_zone;
     uint64_t score;
     uint64_t node;
 } candidate_node_t;
@@ -22,14 +24,31 @@ uint64_t ring_score (uint32_t partition, uint64_t node)
 static int s_by_score (const void *a, const void *b)
 {
     const candidate_node_t *one = a, *other = b;
+    if (one->shares_zone != other->shares_zone)
+        return one->shares_zone ? 1 : -1;
     if (one->score != other->score)
         return one->score < other->score ? -1 : 1;
     return (one->node > other->node) - (one->node < other->node);
 }
 
-size_t ring_fallbacks (const ring_t *self, uint32_t partition, uint32_t region, uint64_t *nodes,
-                       size_t most)
+/*  Returns true if the member is in the zone of the owner of another slot than `slot`. It does not
+ *  matter which owners this node reaches, so a read asks the fallback that a write has used. */
+static bool s_shares_zone (const ring_t *self, uint32_t partition, uint8_t slot,
+                           const member_t *member)
 {
+    for (uint8_t other = 0; other < ring_identity (self)->n; other++) {
+        const member_t *owner = ring_member (self, ring_slot (self, partition, other)->owner);
+        if (other != slot && owner != NULL && bytes_equal (owner->zone, member->zone) &&
+            bytes_equal (owner->region, member->region))
+            return true;
+    }
+    return false;
+}
+
+size_t ring_fallbacks (const ring_t *self, uint32_t partition, uint8_t slot, uint32_t region,
+                       uint64_t *nodes, size_t most)
+{
+    bool by_zone = ring_supports (self, CAPABILITY_BYPASSES);
     size_t known;
     const member_t *members = ring_members (self, &known);
     size_t count = 0;
@@ -39,8 +58,10 @@ size_t ring_fallbacks (const ring_t *self, uint32_t partition, uint32_t region, 
         if (member->state > MEMBER_UP || region_id (member->region) != region ||
             ring_slot_of (self, partition, member->node) >= 0)
             continue;
-        candidates[count++] =
-            (candidate_node_t){.score = ring_score (partition, member->node), .node = member->node};
+        candidates[count++] = (candidate_node_t){
+            .shares_zone = by_zone && s_shares_zone (self, partition, slot, member),
+            .score = ring_score (partition, member->node),
+            .node = member->node};
     }
     qsort (candidates, count, sizeof *candidates, s_by_score);
     if (count > most)

@@ -50,7 +50,8 @@
 
 #define TAIL_read(F, L, R)                                                   \
     F (BOOL, bulk, 0, 1)   /* of an export or import: it yields to others */ \
-    F (BOOL, digest, 0, 1) /* For a large state, the reply may have only its hash. */
+    F (BOOL, digest, 0, 1) /* For a large state, the reply may have only its hash. */ \
+    F (U64, coordinator, 0, UINT64_MAX) /* if it comes by a bypass: for that node */
 #define FIELDS_read(F, L, R) /* coordinator -> replica: the state of a key */  \
     F (U64, request, 0, UINT64_MAX)                                            \
     F (U8, slot, 0, LIMIT_N - 1)                                               \
@@ -62,7 +63,8 @@
 
 #define TAIL_read_reply(F, L, R) \
     F (BOOL, beyond, 0, 1) /* the state has more than the slot's record */ \
-    F (U64, digest, 0, UINT64_MAX) /* the hash of the state, if that is left out; else 0 */
+    F (U64, digest, 0, UINT64_MAX) /* the hash of the state, if that is left out; else 0 */ \
+    F (U64, coordinator, 0, UINT64_MAX) /* as in the request */
 #define FIELDS_read_reply(F, L, R)                                                       \
     F (U64, request, 0, UINT64_MAX)                                                      \
     F (U8, slot, 0, LIMIT_N - 1)                                                         \
@@ -136,7 +138,8 @@
     F (BOOL, outbox, 0, 1) /* The reply is for that node's handoff. */           \
     F (BOOL, vote, 0, 1)   /* a step of Paxos: the reply has the result */      \
     F (U64, patched, 0, UINT64_MAX) /* Unless 0, `state` is a patch whose result has this hash. */ \
-    F (BOOL, checks, 0, 1) /* The replica must set `covered` in its reply. */
+    F (BOOL, checks, 0, 1) /* The replica must set `covered` in its reply. */ \
+    F (BOOL, bypass, 0, 1) /* It comes by a bypass, for `coordinator`. */
 #define FIELDS_replicate(F, L, R) /* -> replica: merge this state into slot `slot` of the key */ \
     F (U64, request, 0, UINT64_MAX)                                                              \
     F (U8, slot, 0, LIMIT_N - 1)                                                                 \
@@ -152,7 +155,8 @@
     F (U64, node, 0, UINT64_MAX)        /* from a relay: the node that has answered */ \
     F (BOOL, outbox, 0, 1) /* as in the request */                                     \
     F (BIN, state, 0, LIMIT_STATE_BYTES) /* of a vote (replica/acceptor.h) */ \
-    F (BOOL, covered, 0, 1) /* the state covers all that a read would have found here */
+    F (BOOL, covered, 0, 1) /* the state covers all that a read would have found here */ \
+    F (BOOL, bypass, 0, 1)  /* as in the request */
 #define FIELDS_replicate_reply(F, L, R) /* it is as durable as the cluster promises, or refused */ \
     F (U64, request, 0, UINT64_MAX)                                                                \
     F (U8, slot, 0, LIMIT_N - 1)                                                                   \
@@ -194,6 +198,15 @@
     F (U64, node, 0, UINT64_MAX)          /* the sender; the replica sets it */    \
     F (BOOL, stats, 0, 1)                 /* it asks for `stats`, not `status` */  \
     F (BIN, reply, 0, LIMIT_CLIENT_BYTES) /* as for a client; empty in a request */
+
+/*  Coordinator -> a relay's replica: a `read` or `replicate` for an owner. Back: the owner's reply
+ *  (coordinator/bypass.h). */
+#define FIELDS_bypass(F, L, R)                                   \
+    F (U64, request, 0, UINT64_MAX)                              \
+    F (U8, slot, 0, LIMIT_N - 1)                                 \
+    F (U64, owner, 1, UINT64_MAX)                                \
+    F (U8, type, 0, UINT8_MAX) /* the message_type_t of `body` */ \
+    F (BIN, body, 0, LIMIT_PEER_FRAME_BYTES) /* empty: the relay does not reach the owner */
 
 /* ---- between roles of one node ---- */
 
@@ -518,6 +531,7 @@
     MESSAGE (purge_reply, ARRAY)           \
     MESSAGE (user_rows, ARRAY) \
     MESSAGE (forwarded, ARRAY)             \
+    MESSAGE (bypass, ARRAY)                \
     MESSAGE (list_tombstones, ARRAY)       \
     MESSAGE (list_tombstones_reply, ARRAY) \
     MESSAGE (store_stats, ARRAY)           \
@@ -558,6 +572,6 @@
     MESSAGE (no_cluster, ARRAY)
 
 /*  The last of those that travel between nodes. */
-#define MESSAGE_TRAVELS_LAST MESSAGE_forwarded
+#define MESSAGE_TRAVELS_LAST MESSAGE_bypass
 
 #endif

@@ -225,3 +225,38 @@ message_t *message_decode (bytes_t *frame, role_id_t *to, const char **why)
         message_destroy (&self);
     return self;
 }
+
+/* ---- bypasses ---- */
+
+message_t *message_wrap (const message_t *inner, uint64_t request, uint8_t slot, uint64_t owner)
+{
+    message_t *self = message_new (MESSAGE_bypass);
+    self->bypass = (bypass_t){.request = request, .slot = slot, .owner = owner};
+    buffer_t buffer;
+    buffer_init (&buffer, LIMIT_PEER_FRAME_BYTES);
+    /* All records begin at the same address in the union. */
+    if (inner != NULL && codec_encode (message_schema (inner->type), &inner->read, &buffer) == 0) {
+        self->bypass.type = (uint8_t) inner->type;
+        self->bypass.body = buffer_take (&buffer);
+    }
+    buffer_clear (&buffer);
+    return self;
+}
+
+message_t *message_unwrap (const bypass_t *bypass, message_type_t type)
+{
+    if (bypass->body.size == 0 || bypass->type != type)
+        return NULL;
+    message_t *view = message_new (type), *self = NULL;
+    if (codec_decode (message_schema (type), bypass->body, message_record (view), NULL) == 0)
+        self = message_copy (view);
+    message_destroy (&view);
+    return self;
+}
+
+uint64_t message_bypass_origin (const message_t *self)
+{
+    if (self->type == MESSAGE_replicate_reply && self->replicate_reply.bypass)
+        return self->replicate_reply.coordinator;
+    return self->type == MESSAGE_read_reply ? self->read_reply.coordinator : 0;
+}

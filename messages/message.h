@@ -87,6 +87,13 @@ message_t *message_share_slots (message_t *self);
 /*  A view with the ownership of those shared items, for bytes_share; empty if there are none. */
 bytes_t message_shared_slots (const message_t *self);
 
+/*  Returns a new MESSAGE_bypass with the record of `inner`, or without one if that is NULL. */
+message_t *message_wrap (const message_t *inner, uint64_t request, uint8_t slot, uint64_t owner);
+/*  Returns a new message with the record in the bypass, or NULL unless that is of this type. */
+message_t *message_unwrap (const bypass_t *bypass, message_type_t type);
+/*  Returns the node whose bypass a read_reply or replicate_reply answers; otherwise 0. */
+uint64_t message_bypass_origin (const message_t *self);
+
 /*  The head of a frame. */
 typedef struct {
     message_type_t type;

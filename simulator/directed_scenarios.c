@@ -54,6 +54,21 @@ bool directed_split_brain (scenario_t *self)
     return true;
 }
 
+bool directed_bridged (scenario_t *self)
+{
+    rng_t rng;
+    rng_seed (&rng, self->seed ^ 0x627269646765);
+    self->bridged = true;
+    scenario_drop_faults (self);
+    self->nodes_count = self->first_count = (uint32_t) scenario_between (&rng, 4, 6);
+    self->reconfigs_count = 0;
+    s_keep_three (self);
+    self->settings.timeout_ms = 2000;
+    self->cold_share = 0;
+    scenario_set_fault (self, FAULT_CUT_OFF, 500000, 12000000);
+    return true;
+}
+
 bool directed_duplicate_name (scenario_t *self)
 {
     rng_t rng;

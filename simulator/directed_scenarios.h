@@ -45,4 +45,8 @@ bool directed_lost_giver (scenario_t *self);
 /*  Disks are lost one at a time, and no operator accepts a loss. wrong_folders_play follows. */
 bool directed_wrong_folders (scenario_t *self);
 
+/*  One node at a time loses some of its links, but never all. So each node reaches a majority of a
+ *  key's owners, at least through another node. */
+bool directed_bridged (scenario_t *self);
+
 #endif

@@ -8,6 +8,8 @@
 #include "stub_roles.h"
 #include "network.h"
 
+#define RECOVERY_US 6000000u /* By then all nodes have noticed that a link works again. */
+
 static void s_schedule (sim_t *sim, fault_t fault)
 {
     sim_after (sim, scenario_wait (&sim->rng_faults, sim->plan.mean_us[fault]),
@@ -38,6 +40,23 @@ static void s_cut_off (sim_t *sim, size_t node, uint64_t until_us)
         if (kind == 0 && rng_below (&sim->rng_faults, 2))
             sim->links[i][node].dead_until_us = 0;
     }
+}
+
+/*  Cuts some links of a node, but not all. Does nothing until gossip has seen the last cut end,
+ *  or while the node coordinates a request, whose relay could be cut after it has answered. */
+static void s_cut_some (sim_t *sim, size_t node, uint64_t until_us)
+{
+    size_t count = sim->plan.nodes_count;
+    const actor_t *coordinator = &sim->nodes[node].actors[ROLE_COORDINATOR];
+    if (coordinator->role->busy (coordinator->core))
+        return;
+    for (size_t i = 0; i < count * count; i++)
+        if (sim->now_us < sim->links[i / count][i % count].dead_until_us + RECOVERY_US)
+            return;
+    size_t kept = (node + 1 + rng_below (&sim->rng_faults, count - 1)) % count;
+    for (size_t i = 0; i < count; i++)
+        if (i != node && i != kept && rng_below (&sim->rng_faults, 4) != 0)
+            sim->links[node][i].dead_until_us = sim->links[i][node].dead_until_us = until_us;
 }
 
 void faults_cut_region (sim_t *sim, const node_t *node, uint64_t until_us)
@@ -164,7 +183,9 @@ void faults_strike (sim_t *sim, fault_t fault, uint64_t fault_epoch)
             node->paused_until_us = node->resumed_us = until_us;
         break;
     case FAULT_SLOW_DISK: node->slow_until_us = until_us; break;
-    case FAULT_CUT_OFF: s_cut_off (sim, node->index, until_us); break;
+    case FAULT_CUT_OFF:
+        (sim->plan.bridged ? s_cut_some : s_cut_off) (sim, node->index, until_us);
+        break;
     case FAULT_PARTITION:
         if (sim->plan.regions_count > 0 &&
             (sim->plan.plot == PLOT_CUTS || rng_below (&sim->rng_faults, 4)))

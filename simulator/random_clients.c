@@ -375,9 +375,9 @@ static request_spec_t s_draw_request (sim_t *sim, uint32_t client)
     client_t *self = &sim->clients[client];
     request_spec_t spec = {.op = OP_GET, .client = client, .change = NO_CHANGE};
     spec.key = (uint32_t) rng_below (&self->rng, sim->plan.keys_count);
-    spec.timeout_ms = scenario_calm (&sim->plan) ? 0 : timeouts[rng_below (&self->rng, 6)];
+    spec.timeout_ms = scenario_patient (&sim->plan) ? 0 : timeouts[rng_below (&self->rng, 6)];
     spec.strict = rng_below (&self->rng, 2) == 0 || sim->plan.expires;
-    spec.explain = rng_below (&self->rng, 4) == 0;
+    spec.explain = rng_below (&self->rng, 4) == 0 || sim->plan.bridged;
     const knowledge_t *basis = history_recall (&sim->history, &self->rng, spec.key, client);
     uint64_t dice = rng_below (&self->rng, 100);
     if (dice < 45) {

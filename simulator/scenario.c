@@ -507,3 +507,8 @@ bool scenario_calm (const scenario_t *self)
             return false;
     return true;
 }
+
+bool scenario_patient (const scenario_t *self)
+{
+    return self->bridged || scenario_calm (self);
+}

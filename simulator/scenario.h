@@ -121,6 +121,7 @@ typedef struct {
     bool split_brain; /* split_brain.h */
     bool duplicate_name; /* duplicate_name.h */
     bool double_removal; /* double_removal.h */
+    bool bridged;        /* CUT_OFF strikes one node at a time, and leaves it some links. */
     bool wrong_folders;  /* wrong_folders.h */
     /* The longest commit or flush on disks that are always slow; 0: they are not. */
     uint32_t sluggish_us;
@@ -200,6 +201,8 @@ bool scenario_merges (const scenario_t *self);
 bool scenario_compares (const scenario_t *self);
 /*  Whether this seed has no faults. */
 bool scenario_calm (const scenario_t *self);
+/*  Whether all requests have the time-out of the settings. */
+bool scenario_patient (const scenario_t *self);
 
 /*  Prints the plan as one line. */
 void scenario_print (const scenario_t *self);

@@ -262,7 +262,8 @@ static bool s_lost_ballots (scenario_t *plan)
 
 /*  The turns add up to a prime, so each story meets each trait of scenario.c. */
 static const story_t s_stories[] = {
-    {"plain", 7, s_plain},
+    {"plain", 6, s_plain},
+    {"bridged", 1, directed_bridged},
     {"secret", 1, secret_operator_direct},
     {"deltas", 1, s_deltas},
     {"users", 1, user_operator_direct},

@@ -192,6 +192,21 @@ stamp_t attempts_stamp (const coordinator_t *self, const operation_t *operation,
     return stamp;
 }
 
+message_t *attempts_read (const coordinator_t *self, const operation_t *operation,
+                          const attempt_state_t *attempt)
+{
+    message_t *message = message_new (MESSAGE_read);
+    message->read.request = operation->id;
+    message->read.slot = attempt->slot;
+    message->read.hint = attempt->hint;
+    message->read.key = bytes_copy (operation->key.data, operation->key.size);
+    message->read.whole = operation->op == OP_GET; /* `inspect` tells slots apart */
+    message->read.bulk = operation->get.whole;
+    if (!attempt->hint)
+        fence_fill (self, operation, &message->read.versions);
+    return message;
+}
+
 message_t *attempts_replicate (const coordinator_t *self, const operation_t *operation,
                                uint64_t node, uint8_t slot, bytes_t state, uint64_t now_us)
 {
@@ -218,6 +233,13 @@ attempt_state_t *attempts_find (const coordinator_t *self, operation_t *operatio
 {
     uint64_t node = message->from.node == 0 ? ring_self (self->ring) : message->from.node;
     return operation_attempt (operation, node, slot, now_us);
+}
+
+void attempts_learn (coordinator_t *self, const attempt_state_t *attempt, peer_health_kind_t kind,
+                     const message_t *reply)
+{
+    if (!attempt->bypassed || message_bypass_origin (reply) == 0)
+        peer_health_answer (&self->peer_health, attempt->node, kind, attempt->took_us);
 }
 
 void attempts_hear (coordinator_t *self, uint64_t node, uint64_t request)

@@ -42,6 +42,9 @@ bool attempts_counts_on (const coordinator_t *self, const attempt_state_t *attem
 stamp_t attempts_stamp (const coordinator_t *self, const operation_t *operation, uint64_t node,
                         uint64_t now_us, uint32_t *patience_ms);
 
+/*  Returns a new `read` of the key, or of its hint, for the attempt's slot. */
+message_t *attempts_read (const coordinator_t *self, const operation_t *operation,
+                          const attempt_state_t *attempt);
 /*  Returns a new `replicate` of the key for `node`, with a stamp and without a fence. */
 message_t *attempts_replicate (const coordinator_t *self, const operation_t *operation,
                                uint64_t node, uint8_t slot, bytes_t state, uint64_t now_us);
@@ -49,6 +52,10 @@ message_t *attempts_replicate (const coordinator_t *self, const operation_t *ope
 /*  The attempt to which a reply about `slot` belongs, or NULL. */
 attempt_state_t *attempts_find (const coordinator_t *self, operation_t *operation,
                                 const message_t *message, uint8_t slot, uint64_t now_us);
+
+/*  Learns the time of an answer, unless it has come by a bypass (bypass.h). */
+void attempts_learn (coordinator_t *self, const attempt_state_t *attempt, peer_health_kind_t kind,
+                     const message_t *reply);
 
 /*  A node has answered a request, whose operation may be over. */
 void attempts_hear (coordinator_t *self, uint64_t node, uint64_t request);

@@ -15,6 +15,7 @@
 #include "memory_budget.h"
 #include "delegate.h"
 #include "dating.h"
+#include "bypass.h"
 #include "edits.h"
 #include "get.h"
 #include "core/capabilities.h"
@@ -380,6 +381,22 @@ static void s_answered (coordinator_t *self, uint64_t id, const event_t *event, 
         s_note_due (self, operation->due_us);
 }
 
+/*  The owner has answered another node, so its reply proves no path from here. */
+static void s_bypassed (coordinator_t *self, const event_t *event, effects_t *effects)
+{
+    operation_t *operation = s_find (self, event->message->bypass.request);
+    message_t *reply = bypass_take (self, operation, &event->message->bypass, event->now_us);
+    bool over =
+        reply != NULL &&
+        (operation->op == OP_GET ? get_on_reply (self, operation, reply, event->now_us, effects)
+                                 : put_reply (self, operation, reply, event->now_us, effects));
+    message_destroy (&reply);
+    if (over)
+        s_leave (self, operation);
+    else if (operation != NULL)
+        s_note_due (self, operation->due_us);
+}
+
 /*  Starts a report without a client: for another member, or else for the `stats` event. */
 static void s_report (coordinator_t *self, const forwarded_t *ask, uint64_t ms, effects_t *effects)
 {
@@ -433,6 +450,7 @@ static void s_message (coordinator_t *self, const event_t *event, effects_t *eff
         break;
     case MESSAGE_admin_reply:     s_answered (self, message->admin_reply.request, event, effects); break;
     case MESSAGE_delegated_reply:    s_answered (self, message->delegated_reply.request, event, effects); break;
+    case MESSAGE_bypass:          s_bypassed (self, event, effects); break;
     case MESSAGE_forwarded:       s_forwarded (self, message, effects); break;
     case MESSAGE_snapshot:
     case MESSAGE_peers:           ring_updates_take (self, event, effects); paths_take (self, message, effects); break;

@@ -6,7 +6,7 @@
  *          delegated_reply (monitor, checkpointer); allowed_keys (main).
  *  Emits   replies to clients; read, mint, replicate, scan to owners and fallbacks; store_stats,
  *          snapshot_ack, suspect, use_capabilities, rows, admin, delegated, allowance; the `stats`
- *          and `repair` events.
+ *          and `repair` events; `bypass`, which a relay answers with another.
  *
  *  Each request is an operation_t in the table. coordinator.c has the table, the checks and the
  *  timers. Each op's state machine has a file: get.c, put.c with fanout.c, keys.c, inspect.c,

@@ -11,8 +11,8 @@
 #include "core/key/changes.h"
 #include "core/key/field_index.h"
 
-static message_t *s_message (const coordinator_t *self, const operation_t *operation, uint8_t slot,
-                             uint64_t node, bool hint, uint64_t now_us)
+message_t *fanout_message (const coordinator_t *self, const operation_t *operation, uint8_t slot,
+                           uint64_t node, bool hint, uint64_t now_us)
 {
     message_t *message =
         attempts_replicate (self, operation, node, slot, operation->write.state, now_us);
@@ -82,7 +82,7 @@ static void s_send (coordinator_t *self, operation_t *operation, attempt_state_t
                     uint64_t now_us, effects_t *effects)
 {
     message_t *message =
-        s_message (self, operation, attempt->slot, attempt->node, attempt->hint, now_us);
+        fanout_message (self, operation, attempt->slot, attempt->node, attempt->hint, now_us);
     if (operation->write.patch.size > 0)
         s_use_patch (self, operation, attempt, &message->replicate);
     if (!attempt->asked && !attempt->hint && operation->quorum.far != 0)
@@ -212,7 +212,7 @@ void fanout_twin (coordinator_t *self, operation_t *operation, bytes_t state, ui
         if (!attempt->asked || attempt->result == RESULT_DOWN || attempt->result == RESULT_REFUSED)
             continue;
         message_t *message =
-            s_message (self, operation, attempt->slot, attempt->node, attempt->hint, now_us);
+            fanout_message (self, operation, attempt->slot, attempt->node, attempt->hint, now_us);
         attempts_send (self, attempt->node, &message, effects);
     }
 }
@@ -255,7 +255,7 @@ bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *
     if (stored) {
         attempt->result = attempt->hint ? RESULT_HINTED : RESULT_STORED;
         overwrite_note (operation, attempt, reply->covered);
-        peer_health_answer (&self->peer_health, attempt->node, PEER_HEALTH_FLUSH, attempt->took_us);
+        attempts_learn (self, attempt, PEER_HEALTH_FLUSH, message);
     } else if (attempt->status != STATUS_UNAVAILABLE ||
                fence_is_elsewhere (self, operation, attempt))
         attempt->result = RESULT_REFUSED;
@@ -277,7 +277,8 @@ void fanout_end (coordinator_t *self, operation_t *operation, uint64_t now_us, e
             (here != NULL && !here->minting) || (kept >> slot & 1))
             continue;
         kept |= ring_outbox_slots (self->ring, operation->partition, slot) & operation->quorum.far;
-        message_t *message = s_message (self, operation, slot, own, owner->node != own, now_us);
+        message_t *message =
+            fanout_message (self, operation, slot, own, owner->node != own, now_us);
         attempts_send (self, own, &message, effects);
     }
 }

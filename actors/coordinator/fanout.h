@@ -3,8 +3,7 @@
  *
  *  In the end, each slot's owner has acknowledged the state, or a hint keeps it. If an owner is
  *  down, refused or is suspected, a fallback is asked at once. A second fallback is asked when the
- *  first one's whole time-out is over: if fallbacks counted earlier, reads with r + w > n could be
- *  stale without any failure.
+ *  first one's whole time-out is over. bypass.h says when their acknowledgements count.
  *
  *  If no fallback is left, this node keeps the hint. It counts only if the node has not counted
  *  yet. It always keeps those for other regions, which never count. crossing.h has the rules for
@@ -14,6 +13,10 @@
 #define CARTWHEEL_FANOUT_H
 
 #include "coordinator_state.h"
+
+/*  Returns a new `replicate` with the state for a slot or its hint, and with a stamp of `node`. */
+message_t *fanout_message (const coordinator_t *self, const operation_t *operation, uint8_t slot,
+                           uint64_t node, bool hint, uint64_t now_us);
 
 /*  Sends the state to the owners that need it for the first time or again, and to fallbacks. Does
  *  nothing if there is no state to send. */

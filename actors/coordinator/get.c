@@ -7,6 +7,7 @@
 #include "messages/memory.h"
 #include "background.h"
 #include "overwrite.h"
+#include "bypass.h"
 #include "digests.h"
 #include "repeats.h"
 #include "reply.h"
@@ -34,16 +35,8 @@
 void get_ask (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
               uint64_t now_us, effects_t *effects)
 {
-    message_t *message = message_new (MESSAGE_read);
-    message->read.request = operation->id;
-    message->read.slot = attempt->slot;
-    message->read.hint = attempt->hint;
-    message->read.key = bytes_copy (operation->key.data, operation->key.size);
-    message->read.whole = operation->op == OP_GET; /* `inspect` tells slots apart */
-    message->read.bulk = operation->get.whole;
+    message_t *message = attempts_read (self, operation, attempt);
     message->read.digest = digests_ask (operation, attempt);
-    if (!attempt->hint)
-        fence_fill (self, operation, &message->read.versions);
     attempts_ask (self, operation, attempt, &message, now_us, effects);
 }
 
@@ -54,7 +47,7 @@ bool get_take (coordinator_t *self, operation_t *operation, message_t *message, 
     attempt_state_t *attempt = attempts_find (self, operation, message, reply->slot, now_us);
     if (attempt == NULL || (reply->digest != 0 && !attempt->partial))
         return false;
-    peer_health_answer (&self->peer_health, attempt->node, PEER_HEALTH_QUICK, attempt->took_us);
+    attempts_learn (self, attempt, PEER_HEALTH_QUICK, message);
     if (reply->result == RESULT_REFUSED &&
         fence_still_opens (operation, attempt, reply->status, &reply->rows))
         reply->result = RESULT_ABSENT;
@@ -431,13 +424,11 @@ static bool s_knows_enough (const operation_t *operation)
     return quorum_count (&operation->quorum, QUORUM_READ, operation->strict) >= operation->need;
 }
 
-/*  Answers if enough is known. */
+/*  The get has r answers. Replies unless they are insufficient. */
 static void s_try_answer (coordinator_t *self, operation_t *operation, uint64_t now_us,
                           effects_t *effects)
 {
     const quorum_t *quorum = &operation->quorum;
-    if (!s_knows_enough (operation))
-        return;
     object_t object;
     bytes_t merged;
     get_merge (self, operation, &object, &merged);
@@ -473,8 +464,11 @@ static bool s_advance (coordinator_t *self, operation_t *operation, uint64_t now
     attempt_state_t *differing;
     while (operation->get.has_digests && (differing = digests_resolve (self, operation)) != NULL)
         get_ask (self, operation, differing, now_us, effects);
-    if (!operation->answered)
+    if (!operation->answered && s_knows_enough (operation)) {
+        if (bypass_awaits_owners (self, operation, now_us, effects))
+            return false;
         s_try_answer (self, operation, now_us, effects);
+    }
     if (!operation->answered) {
         fence_add_owners (self, operation);
         s_ask_enough (self, operation, now_us, effects);

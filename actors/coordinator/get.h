@@ -3,7 +3,8 @@
  *  One read in ten goes to all owners, as does each read whose answers are insufficient. After a
  *  time-out the next owner is asked, or the same one again. Unless the request is strict, fallbacks
  *  answer from their hints for owners that are down, refuse or stay silent. Fallbacks count toward
- *  r, but `not_found` needs r owners. Only one owner sends a large state (digests.h).
+ *  r as bypass.h says, but `not_found` needs r owners. Only one owner sends a large state
+ *  (digests.h).
  *
  *  After the reply, the operation briefly waits for the other answers. It then sends the merged
  *  state to each owner that differs, within a budget (read repair, Dynamo 4.7). It compares whole

@@ -66,8 +66,10 @@ peer_entry_t *peer_health_reached (peer_health_t *self, uint64_t node)
 peer_entry_t *peer_health_heard (peer_health_t *self, uint64_t node)
 {
     peer_entry_t *peer = peer_health_reached (self, node);
-    if (peer != NULL)
+    if (peer != NULL) {
         peer->misses = 0;
+        peer->silent_us = 0;
+    }
     return peer;
 }
 

@@ -55,6 +55,7 @@ typedef struct {
     uint64_t suspected_us; /* when gossip was last asked to check */
     uint64_t back_us;      /* when gossip last reached it again; 0: it was never away */
     uint64_t repaired;     /* keys repaired there since the last `repair` event */
+    uint64_t silent_us;    /* Until then, or its next answer, no bypass to it is awaited. */
     unanswered_t link;
 } peer_entry_t;
 

@@ -6,6 +6,7 @@
 #include "attempts.h"
 #include "overwrite.h"
 #include "crossing.h"
+#include "bypass.h"
 #include "fanout.h"
 #include "fence.h"
 #include "home.h"
@@ -342,8 +343,8 @@ static bool s_count_acks (coordinator_t *self, operation_t *operation, uint64_t 
         return s_settle (self, operation, now_us, effects);
     const quorum_t *quorum = &operation->quorum;
     size_t acks = s_acks (self, operation);
-    if (acks >= operation->need && !s_awaits_extra (self, operation, acks) &&
-        !overwrite_waits (self, operation, now_us))
+    if (acks >= operation->need && !bypass_awaits_owners (self, operation, now_us, effects) &&
+        !s_awaits_extra (self, operation, acks) && !overwrite_waits (self, operation, now_us))
         s_answer (self, operation, acks, now_us, effects);
     else if (acks < operation->need &&
              quorum_count (quorum, QUORUM_STORED | QUORUM_PENDING, operation->strict) <= acks)
@@ -490,7 +491,7 @@ static bool s_on_deadline (coordinator_t *self, operation_t *operation, uint64_t
     if (operation->phase == PHASE_SETTLE)
         return true;
     size_t acks = s_acks (self, operation);
-    /* The write has its quorum, and only waited for an opening slot or for overwrite_waits. */
+    /* The write has its quorum, and only waited for more owners or for overwrite_waits. */
     if (acks >= operation->need) {
         if (overwrite_is_early (operation, now_us))
             reply_failure (self, operation, effects, STATUS_UNKNOWN,

@@ -6,8 +6,6 @@
 
 #include "messages/memory.h"
 
-#define QUORUM_GOOD (QUORUM_READ | QUORUM_STORED)
-
 void quorum_init (quorum_t *self, const ring_t *ring, uint32_t partition, uint64_t turn)
 {
     self->partition = partition;
@@ -80,14 +78,14 @@ static bool s_used (const quorum_t *self, uint64_t node)
     return false;
 }
 
-/*  How many reachable fallbacks are left; `first` is the next in order. */
-static size_t s_unused (const quorum_t *self, const ring_t *ring, uint64_t *first)
+/*  How many reachable fallbacks are left; `first` is the next one for the slot. */
+static size_t s_unused (const quorum_t *self, const ring_t *ring, uint8_t slot, uint64_t *first)
 {
     size_t members, unused = 0;
     ring_members (ring, &members);
     uint64_t *nodes = memory_new (members, sizeof *nodes);
-    size_t count = ring_fallbacks (ring, self->partition, ring_local_region (ring, self->partition),
-                                   nodes, members);
+    size_t count = ring_fallbacks (ring, self->partition, slot,
+                                   ring_local_region (ring, self->partition), nodes, members);
     for (size_t i = count; i > 0; i--) {
         if (!ring_reachable (ring, nodes[i - 1]) || s_used (self, nodes[i - 1]))
             continue;
@@ -103,7 +101,7 @@ attempt_state_t *quorum_add_fallback (quorum_t *self, const ring_t *ring, uint8_
     uint64_t node;
     /* The last places are for hints at this node itself. */
     if (quorum_is_far (self, slot) || self->count >= LIMIT_ATTEMPTS_COUNT - LIMIT_N ||
-        s_unused (self, ring, &node) == 0)
+        s_unused (self, ring, slot, &node) == 0)
         return NULL;
     return quorum_add (self, slot, node, true);
 }
@@ -144,7 +142,7 @@ static size_t s_distinct_in (const quorum_t *self, uint32_t set, unsigned among)
     return count;
 }
 
-static size_t s_distinct (const quorum_t *self, uint32_t set)
+size_t quorum_count_set (const quorum_t *self, uint32_t set)
 {
     size_t sum = 0;
     for (size_t i = 0; i < self->parts_count; i++) {
@@ -162,7 +160,7 @@ size_t quorum_count (const quorum_t *self, unsigned results, bool owners_only)
         if ((QUORUM_RESULT (attempt->result) & results) && !(owners_only && attempt->hint))
             set |= (uint32_t) 1 << i;
     }
-    return s_distinct (self, set);
+    return quorum_count_set (self, set);
 }
 
 size_t quorum_expected (const quorum_t *self, bool owners_only)
@@ -175,7 +173,7 @@ size_t quorum_expected (const quorum_t *self, bool owners_only)
         if ((waiting || read) && !(owners_only && attempt->hint))
             set |= (uint32_t) 1 << i;
     }
-    return s_distinct (self, set);
+    return quorum_count_set (self, set);
 }
 
 size_t quorum_available (const quorum_t *self, const ring_t *ring, bool owners_only)
@@ -189,7 +187,7 @@ size_t quorum_available (const quorum_t *self, const ring_t *ring, bool owners_o
     if (owners_only || lacking == 0)
         return count;
     uint64_t first;
-    size_t unused = s_unused (self, ring, &first);
+    size_t unused = s_unused (self, ring, 0, &first);
     if (self->parts_count > 0) { /* the first part is the local one */
         uint32_t set = 0;
         for (size_t i = 0; i < self->count; i++)

@@ -3,7 +3,8 @@
  *
  *  A quorum counts slots on distinct nodes: neither a slot nor a node counts twice. Besides a
  *  slot's owner, a fallback may be asked to read or keep a hint for the slot (sloppy quorum).
- *  Fallbacks are taken in rendezvous order, each for one slot.
+ *  Fallbacks are taken in the order of ring_fallbacks, each for one slot. bypass.h says when they
+ *  count.
  *
  *  Fallbacks stand in for slots of the local region only. If a quorum has parts, each counts up to
  *  its own need, so the sum of the needs is reached only when all are met.
@@ -26,6 +27,7 @@ typedef struct {
     bool source;     /* Digests wait for its state (digests.h). */
     bool late;       /* it has timed out or is suspected, so a fallback may be asked */
     bool queued;     /* Its last message is large, or is queued behind a large one. */
+    bool bypassed;   /* It was asked through another node too (bypass.h). */
     uint8_t carrier; /* the message_type_t of that message */
     result_t result; /* PENDING until it answered; DOWN when it is not reachable */
     status_t status; /* why it refused */
@@ -40,6 +42,7 @@ typedef struct {
     uint64_t digest;     /* the hash of its state; 0: not known */
     uint64_t carried_us; /* since when its last message may be in transit (crossing.h), or 0 */
     uint64_t relay;      /* the node that passes that message on; 0: none */
+    uint64_t bypass_us;  /* The answer to its bypass is awaited until then; 0: it is not. */
 } attempt_state_t;
 
 /*  A region's part of a quorum that needs several. */
@@ -86,8 +89,12 @@ attempt_state_t *quorum_add_fallback (quorum_t *self, const ring_t *ring, uint8_
 #define QUORUM_RESULT(result) (1u << (result))
 #define QUORUM_READ (QUORUM_RESULT (RESULT_FOUND) | QUORUM_RESULT (RESULT_ABSENT))
 #define QUORUM_STORED (QUORUM_RESULT (RESULT_STORED) | QUORUM_RESULT (RESULT_HINTED))
+#define QUORUM_GOOD (QUORUM_READ | QUORUM_STORED)
 #define QUORUM_PENDING QUORUM_RESULT (RESULT_PENDING)
 size_t quorum_count (const quorum_t *self, unsigned results, bool owners_only);
+
+/*  Likewise for the attempts in `set`, which has a bit for each. */
+size_t quorum_count_set (const quorum_t *self, uint32_t set);
 
 /*  Likewise for attempts that have read, or were asked and are within their time-out. */
 size_t quorum_expected (const quorum_t *self, bool owners_only);

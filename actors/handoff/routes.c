@@ -83,8 +83,8 @@ static hint_route_t s_to_owner (const ring_t *ring, receivers_t *receivers, slot
 static hint_route_t s_to_fallback (const ring_t *ring, receivers_t *receivers, slot_id_t id)
 {
     uint64_t nodes[FALLBACKS_COUNT];
-    size_t count = ring_fallbacks (ring, id.partition, ring_local_region (ring, id.partition),
-                                   nodes, FALLBACKS_COUNT);
+    size_t count = ring_fallbacks (ring, id.partition, id.slot,
+                                   ring_local_region (ring, id.partition), nodes, FALLBACKS_COUNT);
     for (size_t i = 0; i < count; i++)
         if (s_can_receive (ring, receivers, nodes[i]))
             return s_to (nodes[i], id.slot, true);

@@ -65,6 +65,7 @@ void read_answer_send (replica_t *self, const message_t *message, effects_t *eff
     message_t *reply = message_new (MESSAGE_read_reply);
     reply->read_reply.request = read->request;
     reply->read_reply.slot = read->slot;
+    reply->read_reply.coordinator = read->coordinator;
     reply->read_reply.result = RESULT_REFUSED;
     reply->read_reply.status = STATUS_UNAVAILABLE;
     if (s_answer (self, read, &reply->read_reply, effects)) {

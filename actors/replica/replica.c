@@ -247,8 +247,10 @@ static void s_message (replica_t *self, const event_t *event, effects_t *effects
     case MESSAGE_mint:      writes_mint (self, event, effects); break;
     case MESSAGE_dry_mint: acceptor_dry_mint (self, event, effects); break;
     case MESSAGE_replicate: writes_replicate (self, event, effects); break;
+    case MESSAGE_bypass:    relay_bypass (self->ring, message, event->now_us, effects); break;
+    case MESSAGE_read_reply: relay_return (message, effects); break;
     case MESSAGE_replicate_reply:
-        if (!relay_answer (message, effects))
+        if (!relay_return (message, effects) && !relay_answer (message, effects))
             dual_writes_answer (self, message);
         break;
     case MESSAGE_store_stats:    s_store_stats (self, event, effects); break;

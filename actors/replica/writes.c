@@ -559,6 +559,7 @@ void writes_replicate (replica_t *self, const event_t *event, effects_t *effects
     reply->replicate_reply.request = replicate->request;
     reply->replicate_reply.coordinator = replicate->coordinator;
     reply->replicate_reply.outbox = replicate->outbox;
+    reply->replicate_reply.bypass = replicate->bypass;
     reply->replicate_reply.slot = replicate->slot;
     reply->replicate_reply.result = RESULT_STORED;
     reply->replicate_reply.hash =

@@ -79,6 +79,7 @@ static uint64_t s_values_bytes (const message_t *message)
     case MESSAGE_mint_reply:      return message->mint_reply.state.size;
     case MESSAGE_replicate:       return message->replicate.state.size;
     case MESSAGE_replicate_reply: return message->replicate_reply.state.size;
+    case MESSAGE_bypass:          return message->bypass.body.size;
     case MESSAGE_dry_mint:
         return message->dry_mint.mint.value.size + message->dry_mint.mint.found.size;
     case MESSAGE_scan_reply:      return message->scan_reply.keys.count * 2 * sizeof (key_name_t);

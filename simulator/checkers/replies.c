@@ -319,6 +319,17 @@ static uint32_t s_explained (const sim_t *sim, const attempt_list_t *attempts, c
     return count;
 }
 
+/*  In the story `bridged` only one of the three owners is ever faulty, and each node reaches the
+ *  others at least by a bypass. So a quorum of a majority or more has two owners. */
+static void s_judge_owners (sim_t *sim, uint32_t index, uint32_t owners, uint32_t need)
+{
+    if (sim->plan.bridged && need >= 2 && owners < 2)
+        sim_fail (sim, "owners-first",
+                  "attempt %u needs %u answers, and has only %u of owners, although another node "
+                  "reaches them",
+                  index + 1, need, owners);
+}
+
 /*  Checks the `explain` of a reply, if the request asked for it. */
 static void s_judge_explained (sim_t *sim, uint32_t index, status_t status, const get_reply_t *got)
 {
@@ -331,6 +342,7 @@ static void s_judge_explained (sim_t *sim, uint32_t index, status_t status, cons
     }
     uint32_t owners = s_explained (sim, &got->explain, "found", "absent", true);
     uint32_t all = s_explained (sim, &got->explain, "found", "absent", attempt->strict);
+    s_judge_owners (sim, index, owners, attempt->r);
     if (status == STATUS_NOT_FOUND && owners < attempt->r)
         sim_fail (sim, "not-found",
                   "attempt %u, a get with r=%u, was answered not_found, and %u owners said so",
@@ -431,6 +443,9 @@ static void s_judge_write (sim_t *sim, uint32_t index, status_t status, bytes_t 
                   "stored it",
                   index + 1, acks,
                   s_explained (sim, &written.explain, "stored", "hinted", change->strict));
+    if (status == STATUS_OK && attempt->explain)
+        s_judge_owners (sim, index, s_explained (sim, &written.explain, "stored", "stored", true),
+                        change->w);
     if (status == STATUS_OK && change->acked_us == 0) {
         change->acked_us = sim->now_us;
         change->acked_w = change->w;

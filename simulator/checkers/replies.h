@@ -10,6 +10,7 @@
  *  - `first-moment`: a node that starts refuses a request instead of waiting.
  *  - `remembered`: a write is refused for lack of a capability, which all nodes have.
  *  - `no-double-count`: a reply that counts a node twice.
+ *  - `owners-first`: a fallback counts, although a majority of the owners can answer.
  *  - `whole-cart`: a get of all fields that no owner has answered, and that is not marked stale.
  */
 #ifndef CARTWHEEL_SIM_REPLIES_H

@@ -352,6 +352,26 @@ class Cut(Failing):
             return [(node, lonely) for node in rest]
         self.through(3, "one of three cut off", fail, lambda cluster: net.heal(), network=net)
 
+    def test_a_fourth_node_does_not_weaken_a_quorum(self):
+        """The first node reaches only the last. Through it, two owners still take part in each request."""
+        net = self.hosts(4)
+        cluster = self.new_cluster(4, partitions=PARTITIONS, network=net)
+        cluster.start()
+        lonely, *far, _ = cluster.nodes
+        net.split([lonely.host], [node.host for node in far])
+        for node in far:
+            cluster.wait_down(node, by=[lonely])
+        for number in range(20):
+            key = self.new_key(str(number))
+            written = ask(lonely, op="put", key=key, value=key, explain=True, timeout=10000)
+            read = ask(lonely, op="get", key=key, explain=True, timeout=10000)
+            self.assertEqual(read["values"], [key])
+            for reply in written, read:
+                owners = [one for one in reply["explain"] if one["role"] == "owner" and one["result"] in ("stored", "found", "absent")]
+                self.assertGreaterEqual(len(owners), 2, reply)
+        net.heal()
+        cluster.stop()
+
     def test_both_sides_write(self):
         """A minority with w = 1 keeps writing, the majority too; after the heal everything is everywhere."""
         net = self.hosts(3)

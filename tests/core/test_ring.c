@@ -1,6 +1,7 @@
 /*  test_ring.c - the partition of a hash, the table of slots, and invalid rings. */
 #include "drive.h"
 
+#include "core/capabilities.h"
 #include "core/rng.h"
 
 Test (ring, a_partition_is_the_share_of_the_hash)
@@ -350,14 +351,14 @@ Test (ring, fallbacks_are_the_others_in_an_order_of_the_partitions_own)
     size_t first_of[8] = {0};
     for (uint32_t p = 0; p < 64; p++) {
         uint64_t nodes[7];
-        cr_assert_eq (ring_fallbacks (ring, p, 0, nodes, 7), 4);
+        cr_assert_eq (ring_fallbacks (ring, p, 0, 0, nodes, 7), 4);
         for (size_t i = 0; i < 4; i++) {
             cr_assert_lt (ring_slot_of (ring, p, nodes[i]), 0, "an owner is no fallback");
             for (size_t k = 0; k < i; k++)
                 cr_assert_neq (nodes[i], nodes[k]);
         }
         uint64_t again[2];
-        cr_assert_eq (ring_fallbacks (ring, p, 0, again, 2), 2);
+        cr_assert_eq (ring_fallbacks (ring, p, 0, 0, again, 2), 2);
         cr_assert_eq (again[0], nodes[0]);
         cr_assert_eq (again[1], nodes[1]);
         first_of[nodes[0]]++;
@@ -365,6 +366,35 @@ Test (ring, fallbacks_are_the_others_in_an_order_of_the_partitions_own)
     for (size_t node = 1; node <= 7; node++)
         cr_assert_gt (first_of[node], 0, "node %zu is never the first", node);
     ring_destroy (&ring);
+}
+
+/*  Returns the first fallback of a slot. Nodes 1 to 3 are the owners, and 4 to 6 share their zones. */
+static uint64_t s_first_fallback (uint8_t slot, uint32_t capabilities)
+{
+    static const char *const zones[] = {"a", "b", "c"};
+    settings_t settings = drive_settings (1, 3, 2, 2);
+    message_t *message = drive_snapshot (&settings, 6);
+    for (size_t i = 0; i < 6; i++) {
+        member_t *member = &message->snapshot.members.items[i];
+        bytes_clear (&member->zone);
+        member->zone = bytes_text (zones[i % 3]);
+        member->capabilities = capabilities;
+    }
+    ring_t *ring = ring_new (&message->snapshot);
+    uint64_t nodes[6];
+    cr_assert_eq (ring_fallbacks (ring, 0, slot, 0, nodes, 6), 3);
+    ring_destroy (&ring);
+    message_destroy (&message);
+    return nodes[0];
+}
+
+Test (ring, a_fallback_in_the_zone_of_another_owner_comes_last)
+{
+    uint32_t older = CAPABILITIES_KNOWN & ~CAPABILITY_BYPASSES;
+    for (uint8_t slot = 0; slot < 3; slot++) {
+        cr_assert_eq (s_first_fallback (slot, CAPABILITIES_KNOWN), 4u + slot);
+        cr_assert_eq (s_first_fallback (slot, older), s_first_fallback (0, older), "as in 0.6.0");
+    }
 }
 
 Test (ring, states_have_names)

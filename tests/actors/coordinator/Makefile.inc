@@ -8,6 +8,7 @@ unit_tests += %D%/unit
 	%D%/test_add.c \
 	%D%/test_admission.c \
 	%D%/test_background.c \
+	%D%/test_bypass.c \
 	%D%/test_coordinator.c \
 	%D%/test_crossing.c \
 	%D%/test_degraded.c \

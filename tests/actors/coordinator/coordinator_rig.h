@@ -72,7 +72,8 @@ static inline void rig_learn (rig_t *rig, size_t members)
 }
 
 /*  Delivers gossip's view of `members` nodes at its time `clock_ms`. No node has restarted. */
-static inline void rig_peers (rig_t *rig, size_t members, unsigned unreachable, uint64_t clock_ms)
+static inline void rig_peers_with (rig_t *rig, size_t members, unsigned unreachable,
+                                   uint64_t clock_ms, uint32_t capabilities)
 {
     message_t *message = message_new (MESSAGE_peers);
     peer_status_list_t *peers = &message->peers.peers;
@@ -81,8 +82,14 @@ static inline void rig_peers (rig_t *rig, size_t members, unsigned unreachable, 
         peers->items[peers->count++] =
             (peer_status_t){.node = node,
                             .reachable = !(unreachable >> node & 1),
-                            .stamp = {.nonce = 1000 + node, .clock_ms = clock_ms}};
+                            .stamp = {.nonce = 1000 + node, .clock_ms = clock_ms},
+                            .capabilities = capabilities};
     drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
+}
+
+static inline void rig_peers (rig_t *rig, size_t members, unsigned unreachable, uint64_t clock_ms)
+{
+    rig_peers_with (rig, members, unreachable, clock_ms, 0);
 }
 
 /*  Delivers gossip's word that the node is in no cluster. */
@@ -389,7 +396,7 @@ static inline void rig_fallbacks (const rig_t *rig, size_t members, uint64_t *no
 {
     message_t *snapshot = drive_snapshot (&rig->settings, members);
     ring_t *ring = ring_new (&snapshot->snapshot);
-    cr_assert_eq (ring_fallbacks (ring, 0, 0, nodes, members), members - rig->settings.n);
+    cr_assert_eq (ring_fallbacks (ring, 0, 0, 0, nodes, members), members - rig->settings.n);
     ring_destroy (&ring);
     message_destroy (&snapshot);
 }

@@ -141,7 +141,7 @@ Test (quorum, fallbacks_come_in_rendezvous_order_each_for_one_slot)
 {
     ring_t *ring = s_ring (3, 7, 1u << 2 | 1u << 3);
     uint64_t nodes[7];
-    cr_assert_eq (ring_fallbacks (ring, 0, 0, nodes, 7), 4);
+    cr_assert_eq (ring_fallbacks (ring, 0, 0, 0, nodes, 7), 4);
     quorum_t quorum = {0};
     quorum_init (&quorum, ring, 0, 0);
     for (size_t i = 0; i < 4; i++) {

@@ -89,7 +89,7 @@ Test (repeats, a_delete_after_a_sloppy_read_of_the_first_try_removes_the_twin)
     rig_t rig;
     uint64_t fallbacks[2];
     rig_open_five (&rig, NODE (2) | NODE (3), fallbacks);
-    s_peers (&rig, 5, NODE (2) | NODE (3), CAPABILITIES_KNOWN);
+    s_peers (&rig, 5, NODE (2) | NODE (3), CAPABILITIES_KNOWN & ~CAPABILITY_BYPASSES);
     sibling_t value = {.dot = {10, 1}, .put_id = PUT_ID};
     object_t one = {.context.vv = {&value.dot, 1}, .siblings = {&value, 1}}, twin, deleted, merged;
     rig_get (&rig);

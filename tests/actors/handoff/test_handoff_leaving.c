@@ -20,7 +20,7 @@ static void s_six (rig_t *rig, member_state_t state, uint64_t *first, uint64_t *
     snapshot->snapshot.version = ring_sum (&snapshot->snapshot);
     ring_t *ring = ring_new (&snapshot->snapshot);
     uint64_t nodes[4];
-    size_t count = ring_fallbacks (ring, 1, 0, nodes, 4);
+    size_t count = ring_fallbacks (ring, 1, 0, 0, nodes, 4);
     cr_assert_eq (count, state == MEMBER_UP ? 3 : 2, "who leaves is none");
     *first = nodes[0];
     *second = nodes[1];

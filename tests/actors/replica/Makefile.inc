@@ -32,6 +32,7 @@ unit_tests += %D%/unit
 	%D%/test_pruning.c \
 	%D%/test_recent_replies.c \
 	%D%/test_records.c \
+	%D%/test_relay.c \
 	%D%/test_repair_source.c \
 	%D%/test_replica.c \
 	%D%/test_summary.c \

@@ -1,0 +1,151 @@
+/*  bypass.c - see bypass.h. */
+#include "bypass.h"
+
+#include "attempts.h"
+#include "core/capabilities.h"
+#include "fanout.h"
+
+#define BYPASS_US 200000u  /* A bypass has this time in addition to the owner's own time-out. */
+#define SILENT_US 5000000u /* Gossip finds a frozen owner down within this time. */
+
+/*  Returns the other node of the region that has last answered this operation, or 0. Its link from
+ *  here is the most likely to work. */
+static uint64_t s_relay (const coordinator_t *self, const quorum_t *quorum)
+{
+    uint64_t relay = 0, latest_us = 0;
+    for (size_t i = 0; i < quorum->count; i++) {
+        const attempt_state_t *other = &quorum->items[i];
+        if (!(QUORUM_RESULT (other->result) & QUORUM_GOOD) || quorum_is_far (quorum, other->slot) ||
+            other->bypassed || other->node == ring_self (self->ring) ||
+            other->asked_us + other->took_us < latest_us)
+            continue;
+        relay = other->node;
+        latest_us = other->asked_us + other->took_us;
+    }
+    return relay;
+}
+
+static void s_send (const coordinator_t *self, const operation_t *operation,
+                    const attempt_state_t *owner, uint64_t relay, effects_t *effects)
+{
+    message_t *inner;
+    if (operation->op == OP_GET)
+        inner = attempts_read (self, operation, owner);
+    else {
+        inner = fanout_message (self, operation, owner->slot, relay, false, self->stepped_us);
+        inner->replicate.bypass = true;
+    }
+    message_t *message = message_wrap (inner, operation->id, owner->slot, owner->node);
+    message_destroy (&inner);
+    attempts_send (self, relay, &message, effects);
+}
+
+/*  Starts the bypass to an owner. This node's own replica only gets the time of one. */
+static void s_begin (coordinator_t *self, const operation_t *operation, attempt_state_t *owner,
+                     uint64_t now_us, effects_t *effects)
+{
+    owner->bypassed = true;
+    if (owner->node != ring_self (self->ring)) {
+        uint64_t relay = s_relay (self, &operation->quorum);
+        if (relay == 0 || !ring_supports (self->ring, CAPABILITY_BYPASSES))
+            return;
+        s_send (self, operation, owner, relay, effects);
+        if (!owner->asked)
+            owner->asked_us = now_us;
+        owner->asked = true;
+        owner->edition = operation->edition;
+    }
+    const peer_entry_t *peer = peer_health_find (&self->peer_health, owner->node);
+    if (peer != NULL && now_us < peer->silent_us)
+        return;
+    peer_health_kind_t kind = operation->op == OP_GET ? PEER_HEALTH_QUICK : PEER_HEALTH_FLUSH;
+    owner->bypass_us =
+        now_us + BYPASS_US + peer_health_timeout (&self->peer_health, owner->node, kind, 0);
+}
+
+/*  Ends the wait for a bypass that is overdue, or would end after `last_us`. */
+static void s_note_overdue (coordinator_t *self, attempt_state_t *owner, uint64_t last_us,
+                            uint64_t now_us)
+{
+    if (owner->bypass_us == 0 || (now_us < owner->bypass_us && now_us < last_us))
+        return;
+    owner->bypass_us = 0;
+    peer_entry_t *peer = peer_health_entry (&self->peer_health, owner->node);
+    if (peer != NULL)
+        peer->silent_us = now_us + SILENT_US;
+}
+
+/*  Returns the owners that have answered, or may do so within a time-out, as a bit for each
+ *  attempt. `untried` gets the local owners that only a bypass can still reach. */
+static uint32_t s_expected (const quorum_t *quorum, uint32_t *untried)
+{
+    uint32_t expected = 0;
+    *untried = 0;
+    for (size_t i = 0; i < quorum->count; i++) {
+        const attempt_state_t *owner = &quorum->items[i];
+        bool timely =
+            owner->result == RESULT_PENDING && !owner->late && owner->due_us != UINT64_MAX;
+        if (owner->hint || owner->result == RESULT_REFUSED)
+            continue;
+        if ((QUORUM_RESULT (owner->result) & QUORUM_GOOD) || timely || owner->bypass_us != 0)
+            expected |= (uint32_t) 1 << i;
+        else if (!owner->bypassed && !quorum_is_far (quorum, owner->slot))
+            *untried |= (uint32_t) 1 << i;
+    }
+    return expected;
+}
+
+static bool s_has_fallback (const quorum_t *quorum)
+{
+    for (size_t i = 0; i < quorum->count; i++)
+        if (quorum->items[i].hint)
+            return true;
+    return false;
+}
+
+bool bypass_awaits_owners (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                           effects_t *effects)
+{
+    quorum_t *quorum = &operation->quorum;
+    if (!s_has_fallback (quorum) || quorum_count (quorum, QUORUM_GOOD, true) >= operation->need)
+        return false;
+    uint64_t last_us = (operation->began_us + operation->deadline_us) / 2;
+    for (size_t i = 0; i < quorum->count; i++)
+        s_note_overdue (self, &quorum->items[i], last_us, now_us);
+    if (now_us >= last_us || (operation->op != OP_GET && operation->write.state.size == 0))
+        return false;
+    uint32_t untried, expected = s_expected (quorum, &untried);
+    if (quorum_count_set (quorum, expected) < operation->need &&
+        quorum_count_set (quorum, expected | untried) >= operation->need) {
+        for (size_t i = 0; i < quorum->count; i++)
+            if (untried >> i & 1)
+                s_begin (self, operation, &quorum->items[i], now_us, effects);
+        expected = s_expected (quorum, &untried);
+    }
+    if (quorum_count_set (quorum, expected) < operation->need)
+        return false;
+    operation_wake (operation, last_us);
+    for (size_t i = 0; i < quorum->count; i++)
+        if (quorum->items[i].bypass_us != 0)
+            operation_wake (operation, quorum->items[i].bypass_us);
+    return true;
+}
+
+message_t *bypass_take (coordinator_t *self, operation_t *operation, const bypass_t *bypass,
+                        uint64_t now_us)
+{
+    peer_entry_t *peer = peer_health_find (&self->peer_health, bypass->owner);
+    if (peer != NULL && bypass->body.size > 0)
+        peer->silent_us = 0;
+    attempt_state_t *owner =
+        operation != NULL ? quorum_find (&operation->quorum, bypass->slot, bypass->owner) : NULL;
+    if (owner == NULL || !owner->bypassed)
+        return NULL;
+    owner->bypass_us = 0;
+    operation_wake (operation, now_us); /* A reply that does not count also ends the wait. */
+    message_t *reply = message_unwrap (bypass, operation->op == OP_GET ? MESSAGE_read_reply
+                                                                       : MESSAGE_replicate_reply);
+    if (reply != NULL)
+        reply->from = (address_t){.node = bypass->owner, .role = ROLE_REPLICA};
+    return reply;
+}
