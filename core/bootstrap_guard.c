@@ -10,17 +10,12 @@
 
 #define QUIET_US 3000000u /* three questions, of which two may be lost */
 
-#define LOOKS_MS 10000u /* longer than version 0.3.0 takes to check its folder */
-
 outlook_t bootstrap_guard_outlook (const hello_t *hello)
 {
     if (hello->cluster != 0)
         return OUTLOOK_MEMBER;
-    if (hello->outlook != OUTLOOK_UNSAID)
-        return hello->outlook < OUTLOOK_UNSURE ? (outlook_t) hello->outlook : OUTLOOK_UNSURE;
-    /* A folder that was opened before may hold a cluster, and its node checks that first. */
-    bool looks = !hello->founding && hello->boots > 1 && hello->uptime_ms < LOOKS_MS;
-    return looks ? OUTLOOK_UNSURE : OUTLOOK_NONE;
+    bool known = hello->outlook >= OUTLOOK_NONE && hello->outlook < OUTLOOK_UNSURE;
+    return known ? (outlook_t) hello->outlook : OUTLOOK_UNSURE;
 }
 
 void bootstrap_guard_clear (bootstrap_guard_t *self)

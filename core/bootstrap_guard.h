@@ -19,13 +19,12 @@
 
 /*  The relation of a hello's sender to a cluster. The numbers are on the wire. */
 typedef enum {
-    OUTLOOK_UNSAID, /* version 0.3.0 reports only whether it is in a cluster */
-    OUTLOOK_NONE,   /* in no cluster, and without witnesses */
-    OUTLOOK_TOLD,   /* in no cluster, but it has witnesses, perhaps from a folder it lost */
-    OUTLOOK_UNSURE, /* about to be in one: it checks its folder, or writes the first rows */
-    OUTLOOK_MEMBER  /* in a cluster, which `cluster` names */
+    OUTLOOK_NONE = 1, /* in no cluster, and without witnesses */
+    OUTLOOK_TOLD,     /* in no cluster, but it has witnesses, perhaps from a folder it lost */
+    OUTLOOK_UNSURE,   /* about to be in one: it checks its folder, or writes the first rows */
+    OUTLOOK_MEMBER    /* in a cluster, which `cluster` names */
 } outlook_t;
-/*  Never returns OUTLOOK_UNSAID: the other fields of the hello decide then. */
+/*  An unknown number counts as OUTLOOK_UNSURE. */
 outlook_t bootstrap_guard_outlook (const hello_t *hello);
 
 typedef struct {

@@ -5,6 +5,10 @@
  *  is stored only after every member has reported the capability. From its first use the capability
  *  is `used` for good, and a node without it cannot join. One number carries both sets: the known
  *  bits in the low half, the used bits in the high half.
+ *
+ *  A node without CAPABILITIES_REQUIRED is refused (actors/gossip/old_release.h), so no code asks
+ *  whether a member has one of those. They are still reported and recorded as used: nodes of 0.6.0
+ *  read them, and they keep older programs away from a folder that those would misread.
  */
 #ifndef CARTWHEEL_CAPABILITIES_H
 #define CARTWHEEL_CAPABILITIES_H
@@ -24,15 +28,18 @@
 #define CAPABILITY_DELTAS 4096u  /* messages carry less than whole states; never `used` */
 /*  Records in extents (store/extents.h), and writes beyond LIMIT_OLDER_CHANGES_COUNT. */
 #define CAPABILITY_LARGE_KEYS 32768u
+#define CAPABILITY_REFUSES_OLD 65536u /* it refuses releases before 0.6.0; never `used` */
 /*  A relay serves bypasses, and zones order the fallbacks; never `used`. */
 #define CAPABILITY_BYPASSES 262144u
 
-/*  The capabilities of this program. */
-#define CAPABILITIES_KNOWN                                                                 \
+/*  The capabilities of 0.6.0, the oldest release with which this program forms a cluster. */
+#define CAPABILITIES_REQUIRED                                                              \
     (CAPABILITY_TYPES | CAPABILITY_BUNDLES | CAPABILITY_HEARTBEATS | CAPABILITY_CHANGES |  \
      CAPABILITY_REPLICAS | CAPABILITY_REGIONS | CAPABILITY_LIFETIMES | CAPABILITY_OUTBOX | \
-     CAPABILITY_PAXOS | CAPABILITY_USERS | CAPABILITY_DELTAS | CAPABILITY_LARGE_KEYS |     \
-     CAPABILITY_BYPASSES)
+     CAPABILITY_PAXOS | CAPABILITY_USERS | CAPABILITY_DELTAS | CAPABILITY_LARGE_KEYS)
+
+/*  The capabilities of this program. */
+#define CAPABILITIES_KNOWN (CAPABILITIES_REQUIRED | CAPABILITY_REFUSES_OLD | CAPABILITY_BYPASSES)
 
 #define CAPABILITIES_SAY(known, used) ((uint64_t) (used) << 32 | (known))
 #define CAPABILITIES_USED(said) ((uint32_t) ((said) >> 32))

@@ -286,7 +286,7 @@ const member_t *ring_lacking (const ring_t *self, uint32_t capabilities, bool *a
         bool heard = peer->stamp.nonce != 0 || peer->capabilities != 0;
         uint64_t known = heard ? peer->capabilities : member->capabilities;
         if (member->node == ring_self (self) || member->state > MEMBER_LEAVING ||
-            CAPABILITIES_LACKING (known, capabilities) == 0)
+            CAPABILITIES_LACKING (known | CAPABILITIES_REQUIRED, capabilities) == 0)
             continue;
         *asked = !heard && member->reachable;
         return member;

@@ -76,13 +76,13 @@ uint32_t ring_release (const ring_t *self, uint64_t node);
 uint64_t ring_distance_us (const ring_t *self, uint64_t node);
 /*  Returns true if the node is in another region, or its round trip is long. */
 bool ring_is_distant (const ring_t *self, uint64_t node);
-/*  The first returns true if a peer has CAPABILITY_OUTBOX, the second if it takes hints. */
-bool ring_relays (const ring_t *self, uint64_t node);
+/*  Returns true if the node takes hints. */
 bool ring_keeps_hints (const ring_t *self, uint64_t node);
 /*  The REFUSES_ bits of this node, from the store_stats of its replica. */
 uint8_t ring_refused (const store_stats_reply_t *stats);
 /*  A member that has not reported all these CAPABILITY_ bits, or NULL. Until it reports to this
- *  process its row counts, and `asked` is set if it is reachable. This node itself has all. */
+ *  process its row counts, and `asked` is set if it is reachable. This node itself has all, and
+ *  no member lacks CAPABILITIES_REQUIRED. */
 const member_t *ring_lacking (const ring_t *self, uint32_t capabilities, bool *asked);
 /*  Returns true if the capabilities are in use, or no member lacks them. So the result is true even
  *  if this node is cut off, and has not heard of their first use. */

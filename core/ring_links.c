@@ -1,8 +1,6 @@
 /*  ring_links.c - the part of ring.h about distant nodes and remote slots. */
 #include "ring.h"
 
-#include "capabilities.h"
-
 #define DISTANT_US 10000u
 
 bool ring_is_distant (const ring_t *self, uint64_t node)
@@ -11,11 +9,6 @@ bool ring_is_distant (const ring_t *self, uint64_t node)
         return true;
     const member_t *member = ring_has_regions (self) ? ring_member (self, node) : NULL;
     return member != NULL && region_id (member->region) != ring_region (self);
-}
-
-bool ring_relays (const ring_t *self, uint64_t node)
-{
-    return (ring_peer (self, node)->capabilities & CAPABILITY_OUTBOX) != 0;
 }
 
 bool ring_keeps_hints (const ring_t *self, uint64_t node)

@@ -2,9 +2,8 @@
  *
  *  Each ZeroMQ message costs memory, a queue's entry and often a wake on both sides. A bundle is
  *  [0xc2], and then for each frame [its size, 2, big-endian][its bytes]. No frame begins with 0xc2,
- *  which is MessagePack's `false`. A single frame travels as it is. Only members with
- *  CAPABILITY_BUNDLES get bundles: 0.3.0 drops them. A client sends them only to a node whose
- *  `ping` has `bundles`.
+ *  which is MessagePack's `false`. A single frame travels as it is. Gossip gets no bundles. A
+ *  client sends them only to a node whose `ping` has `bundles`.
  */
 #ifndef CARTWHEEL_BUNDLE_H
 #define CARTWHEEL_BUNDLE_H

@@ -322,7 +322,8 @@
     F (U64, near_limit, 0, UINT64_MAX) /* writes that have grown a key near a limit */ \
     F (U64, scrubbed, 0, UINT64_MAX) /* the end of the last scrub, in s since 1970; 0: none */ \
     F (TEXT, secret, 0, LIMIT_NAME_BYTES) /* the stage of a change, while it has two lines */   \
-    F (U16, spare, 0, UINT16_MAX) /* security/spare, while that port is open */
+    F (U16, spare, 0, UINT16_MAX) /* security/spare, while that port is open */ \
+    F (TEXT, obstacle, 0, LIMIT_SENTENCE_BYTES) /* why it waits for a node of an old release */
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
 

@@ -6,6 +6,7 @@
 
 #include "core/rate_limit.h"
 #include "core/ring.h"
+#include "simulator/checkers/old_peers.h"
 #include "sim_keys.h"
 
 #define SLOWER 32u /* While SLOW_LINK strikes, a wire's bandwidth is divided by this. */
@@ -127,7 +128,8 @@ static void s_dispatch (sim_t *sim, node_t *from, node_t *to, role_id_t role, by
 
 static bool s_is_cut (sim_t *sim, const node_t *from, const node_t *to)
 {
-    bool cut = sim->links[from->index][to->index].dead_until_us > sim->now_us && !sim->healed;
+    bool cut = sim->links[from->index][to->index].dead_until_us > sim->now_us && !sim->healed &&
+               !old_peers_is_old (from) && !old_peers_is_old (to);
     sim->score.faults[FAULT_CUT_OFF] += cut;
     return cut;
 }

@@ -161,8 +161,7 @@ static void s_ask_lags (sim_t *sim)
 {
     if (!lags_are_open (sim) || (sim->plan.purges && sim->now_us / STEP_US % 16 != 0))
         return;
-    bool forwards =
-        sim->plan.plot == PLOT_CUTS && scenario_calm (&sim->plan) && !sim->plan.upgrades;
+    bool forwards = sim->plan.plot == PLOT_CUTS && scenario_calm (&sim->plan);
     for (const node_t *node = sim->nodes; node < sim->nodes + sim->plan.nodes_count; node++)
         if (membership_has (node) || node->standing == STANDING_LEAVING)
             s_send (

@@ -110,7 +110,7 @@ static void s_check_sent (sim_t *sim, node_t *self, role_id_t from, const node_t
     ownership_said (sim, self, from, to, message);
     stages_sent (sim, self, message);
     far_links_sent (sim, self, to, message);
-    old_peers_sent (sim, self, to, effect->message);
+    old_peers_sent (sim, self, effect->message);
     if (from == ROLE_REPLICA)
         slot_acks_said (sim, self, effect->to, message);
     if (message->type == MESSAGE_purge && message->purge.step == PURGE_REMOVE) {
@@ -334,6 +334,7 @@ void sim_node_start (sim_t *sim, node_t *self)
     memset (self->channel_us, 0, sizeof self->channel_us);
     trace_say (&sim->trace, sim->now_us, "node%zu starts for the %dth time", self->index + 1,
                (int) self->life);
+    old_peers_start (sim, self);
     summaries_check (sim, self);
     for (size_t i = 0; i < ROLES_COUNT; i++) {
         const role_t *role = s_roles[i];

@@ -162,6 +162,7 @@ struct node {
     bool broken;              /* The disk has failed, or will at the next commit or flush. */
     bool clone;
     bool foreign; /* The node runs on a wrong folder, and only wrong_folders.h checks it. */
+    uint64_t old_until_us; /* The process runs an old release (old_peers.h); 0: this one. */
     uint64_t lost_us;
     bool asked;        /* a request for the roots of its trees is open */
     unsigned disputes; /* replies with roots that differed from its store */

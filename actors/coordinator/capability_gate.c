@@ -21,20 +21,12 @@ bool capability_gate_refuses (coordinator_t *self, operation_t *operation, bool 
     bool asked = false;
     if (!s_needs (self, operation))
         return false;
-    if (!(operation->needs & CAPABILITY_CHANGES) &&
-        ring_lacking (self->ring, CAPABILITY_CHANGES, &asked) != NULL && !asked)
-        bytes_clear (&operation->seen.shares); /* a count is deleted as the older release does it */
     const member_t *older = ring_lacking (self->ring, s_needs (self, operation), &asked);
     if (older == NULL || asked || (patient && warmup_is_awaited (self, older->node, now_us)))
         return false;
     reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                   "%s need support on all members, and %.*s has not confirmed "
-                   "it: start or upgrade that node; nothing was stored",
-                   operation->paxos != NULL ? "decided gets and conditional writes"
-                   : operation->needs & CAPABILITY_LARGE_KEYS ? "writes with over 4096 changes"
-                   : operation->needs & CAPABILITY_CHANGES
-                       ? "the end of a key and writes with several changes"
-                       : "ttl, fields and counts",
+                   "this request needs support on all members, and %.*s has not confirmed it: "
+                   "start or upgrade that node; nothing was stored",
                    (int) older->name.size, (const char *) older->name.data);
     return true;
 }

@@ -457,7 +457,7 @@ static void s_message (coordinator_t *self, const event_t *event, effects_t *eff
     case MESSAGE_roots_reply:     crossing_take_ping (self, message); paths_take (self, message, effects); break;
     case MESSAGE_path_report:
     case MESSAGE_roots:           paths_take (self, message, effects); break;
-    case MESSAGE_no_cluster:         self->outside = true; self->enters = message->no_cluster.enters; break;
+    case MESSAGE_no_cluster:         waiting_no_cluster (self, &message->no_cluster); break;
     case MESSAGE_host_stats:            self->host = message->host_stats; break;
     case MESSAGE_allowed_keys:          permission_learn (self, &message->allowed_keys); break;
     case MESSAGE_access:          permission_learn_access (self, &message->access); break;

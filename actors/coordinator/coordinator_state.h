@@ -99,12 +99,13 @@ typedef struct {
     store_stats_reply_t last_stats;  /* as they were at the last background tick */
     bool stats_since;                /* a newer one has arrived since */
     bool stopping;
-    bool outside;                /* gossip has said that the folder has no cluster, ... */
-    bool enters;                 /* ... and that the node may be in one soon */
-    bool guarded;                /* clients have certificates */
-    allowed_keys_t allowed_keys; /* the accepted ones */
-    access_t access;             /* the secret and the tokens */
-    uint64_t former_us;          /* when a client last asked that the new secret will shut out */
+    bool outside;                        /* gossip has said that the folder has no cluster, ... */
+    bool enters;                         /* ... and that the node may be in one soon */
+    char obstacle[LIMIT_SENTENCE_BYTES]; /* the old release that keeps it out; may be empty */
+    bool guarded;                        /* clients have certificates */
+    allowed_keys_t allowed_keys;         /* the accepted ones */
+    access_t access;                     /* the secret and the tokens */
+    uint64_t former_us; /* when a client last asked that the new secret will shut out */
     peer_health_t peer_health;
     admission_t admission;
     hedge_t hedge;

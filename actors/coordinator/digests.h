@@ -4,8 +4,8 @@
  *  is no answer until a state with that hash has arrived. It then counts as if its owner had sent
  *  that state. If no such state can be expected any more, the owner is asked for its own.
  *
- *  Owners send small states whole, so small keys never need a second round trip. Fallbacks and
- *  nodes of 0.5.0 send all states whole.
+ *  Owners send small states whole, so small keys never need a second round trip. Fallbacks send
+ *  all states whole.
  */
 #ifndef CARTWHEEL_DIGESTS_H
 #define CARTWHEEL_DIGESTS_H

@@ -18,7 +18,7 @@ message_t *fanout_message (const coordinator_t *self, const operation_t *operati
         attempts_replicate (self, operation, node, slot, operation->write.state, now_us);
     replicate_t *replicate = &message->replicate;
     replicate->hint = hint;
-    replicate->checks = operation->write.overwrite.leased;
+    replicate->checks = operation->write.overwrite.wanted;
     if (!hint)
         fence_fill (self, operation, &replicate->versions);
     return message;
@@ -34,8 +34,7 @@ static attempt_state_t *s_relayed (const coordinator_t *self, quorum_t *quorum,
         return NULL;
     if (owner->result == RESULT_PENDING)
         return owner;
-    bool keeps =
-        ring_relays (self->ring, first->node) && ring_keeps_hints (self->ring, first->node);
+    bool keeps = ring_keeps_hints (self->ring, first->node);
     if (!keeps || !quorum_lacks (quorum, slot) || quorum_find (quorum, slot, first->node) != NULL ||
         quorum->count >= LIMIT_ATTEMPTS_COUNT - LIMIT_N)
         return NULL;

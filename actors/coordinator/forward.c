@@ -24,10 +24,9 @@ bool forward_begin (coordinator_t *self, operation_t *operation, bytes_t name, e
     if (node == 0)
         reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
                        "node: no member has this name; `status` lists them");
-    else if (!ring_reachable (self->ring, node) || !ring_relays (self->ring, node))
-        reply_failure (
-            self, operation, effects, STATUS_NOT_FOUND,
-            "that member is unreachable, or runs a release before 0.6.0; ask it directly");
+    else if (!ring_reachable (self->ring, node))
+        reply_failure (self, operation, effects, STATUS_NOT_FOUND,
+                       "that member is unreachable; ask it directly");
     else {
         operation->forward.to = node;
         message_t *message = message_new (MESSAGE_forwarded);

@@ -17,7 +17,6 @@
 #include "core/key/view.h"
 #include "warmup.h"
 #include "core/hash.h"
-#include "core/capabilities.h"
 #include "core/key/lifetime.h"
 #include "core/key/expired_part.h"
 #include "core/key/counter_mark.h"
@@ -119,15 +118,13 @@ static uint64_t s_time_ms (const coordinator_t *self, const operation_t *operati
     return operation->seen.hidden > self->time_ms ? operation->seen.hidden : self->time_ms;
 }
 
-seen_times_t get_seen (const coordinator_t *self, const operation_t *operation,
-                       const object_t *object, uint64_t time_ms)
+seen_times_t get_seen (const operation_t *operation, const object_t *object, uint64_t time_ms)
 {
     seen_times_t seen = {.hlc = object_hlc (object),
                          .fields = operation->field.size > 0 ||
                                    lifetime_has_fields (object, NULL, time_ms)};
     if (key_expiry_any (object)) {
-        seen.over =
-            lifetime_is_void (object, time_ms, ring_supports (self->ring, CAPABILITY_LIFETIMES));
+        seen.over = lifetime_is_void (object, time_ms);
         seen.lifetime = lifetime_view (object, time_ms);
     }
     return seen;
@@ -135,10 +132,10 @@ seen_times_t get_seen (const coordinator_t *self, const operation_t *operation,
 
 /*  The context of the reply, which covers the values shown. Without fields, or if the key is over,
  *  that is the whole key. */
-static bytes_t s_context (const coordinator_t *self, const operation_t *operation,
-                          const object_t *object, const reader_view_t *view, uint64_t ends_ms)
+static bytes_t s_context (const operation_t *operation, const object_t *object,
+                          const reader_view_t *view, uint64_t ends_ms)
 {
-    seen_times_t seen = get_seen (self, operation, object, view->wall_ms);
+    seen_times_t seen = get_seen (operation, object, view->wall_ms);
     seen.hidden = view->hidden;
     seen.ends = ends_ms;
     bool whole = !seen.fields || operation->get.fields || seen.over || operation->get.shorten > 0;
@@ -202,7 +199,7 @@ static bool s_show (const coordinator_t *self, const operation_t *operation, con
     else
         got->has |= CODEC_BIT (get_reply, values) |
                     (operation->get.fields ? CODEC_BIT (get_reply, fields) : 0);
-    GIVE (get_reply, got, context, s_context (self, operation, object, &view, got->ends));
+    GIVE (get_reply, got, context, s_context (operation, object, &view, got->ends));
     if (operation->get.shorten > 0)
         s_shorten (operation, object, &got->context);
     bool found = omits || got->values.count + got->fields.count > 0 || HAS (get_reply, got, count);
@@ -223,7 +220,7 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
     }
     get_reply_t got = {0};
     object_t data = ballot_strip (object);
-    bool presumes = repeats_may_be_hidden (self, operation, object);
+    bool presumes = repeats_may_be_hidden (operation, object);
     if (presumes)
         witness_presume (object, &data.context);
     bool found = s_show (self, operation, &data, &got);

@@ -37,8 +37,7 @@ void get_merge (coordinator_t *self, operation_t *operation, object_t *object, b
 void get_repair (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
 
 /*  Returns what the context of a read at `time_ms` says about the key, without its shares. */
-seen_times_t get_seen (const coordinator_t *self, const operation_t *operation,
-                       const object_t *object, uint64_t time_ms);
+seen_times_t get_seen (const operation_t *operation, const object_t *object, uint64_t time_ms);
 /*  Sends the client its reply, with the values of `object`. */
 void get_answer (coordinator_t *self, operation_t *operation, const object_t *object,
                  uint64_t now_us, effects_t *effects);

@@ -71,20 +71,13 @@ bool keys_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, e
     return false;
 }
 
-/*  Replicas of 0.3.0 ignore `prefix`, and those of 0.4.0 still ignore `start`. */
-static bool s_wanted (const operation_t *operation, bytes_t key)
-{
-    return bytes_begin (key, operation->keys.prefix) && hash_bytes (key) >= operation->keys.start &&
-           permission_shows (operation, key);
-}
-
 /*  The smallest wanted key from the positions `at` of the pages on; NULL at the end of all. */
 static const bytes_t *s_head (const operation_t *operation, size_t *at)
 {
     const bytes_t *least = NULL;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         const key_name_list_t *keys = &operation->pages[i].keys;
-        while (at[i] < keys->count && !s_wanted (operation, keys->items[at[i]].bytes))
+        while (at[i] < keys->count && !permission_shows (operation, keys->items[at[i]].bytes))
             at[i]++;
         if (at[i] == keys->count)
             continue;

@@ -124,8 +124,7 @@ bool lookup_advance (coordinator_t *self, operation_t *operation, uint64_t now_u
             operation_wake (operation, due_us);
     }
     if (enough || (!operation->strict && (!awaited || late))) {
-        if (lookup->required)
-            hedge_note (&self->hedge, now_us - operation->began_us);
+        hedge_note (&self->hedge, now_us - operation->began_us);
         lookup->done_ms =
             operation->seen.hidden > self->time_ms ? operation->seen.hidden : self->time_ms;
         return true;

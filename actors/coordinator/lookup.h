@@ -1,13 +1,12 @@
 /*  lookup.h - reads a key before a write that depends on the key's expiry time.
  *
  *  One home may have missed the key or its renewal. So `expire`, `persist` and `keep_ttl` first
- *  read r owners. Without CAPABILITY_LIFETIMES, so does a write whose home finds the key expired
- *  (core/key/lifetime.h). The mint carries the merged state, and the home judges by that and its
- *  own. As in a get, one owner sends a large state, and the others send its hash (digests.h).
+ *  read r owners. The mint carries the merged state, and the home judges by that and its own. As in
+ *  a get, one owner sends a large state, and the others send its hash (digests.h).
  *  Owners beyond the first r are asked after the delay of hedge.h.
  *
  *  Unless the write is strict, it goes on with the owners that are reachable, or that have answered
- *  in half of its time. With fewer than r, it can renew a key, but not remove an expired one.
+ *  in half of its time.
  */
 #ifndef CARTWHEEL_LOOKUP_H
 #define CARTWHEEL_LOOKUP_H

@@ -45,7 +45,6 @@ typedef struct {
 /*  A write with `replace` (overwrite.h). */
 typedef struct {
     bool wanted;      /* The request has `replace`. */
-    bool leased;      /* Homes may use their own context. */
     bool doubted;     /* A home did not use its context, or an owner had unseen versions. */
     uint16_t covered; /* a bit for each local slot whose owner had no unseen version */
 } overwrite_t;

@@ -2,7 +2,6 @@
 #include "overwrite.h"
 
 #include "attempts.h"
-#include "core/capabilities.h"
 #include "core/key/changes.h"
 #include "core/key/witness.h"
 
@@ -49,9 +48,8 @@ bool overwrite_open (const coordinator_t *self, operation_t *operation)
     if (!overwrite->wanted)
         return true;
     size_t need = s_need (self, operation);
-    overwrite->leased = ring_supports (self->ring, CAPABILITY_DELTAS);
     return operation->write.repeats.again ||
-           (overwrite->leased && s_reads_locally (self, operation) && operation->need >= need &&
+           (s_reads_locally (self, operation) && operation->need >= need &&
             s_count (self, operation, true) >= need);
 }
 
@@ -69,7 +67,7 @@ static int64_t s_lease_ms (const operation_t *operation)
 void overwrite_describe (const coordinator_t *self, const operation_t *operation, uint64_t node,
                          uint64_t now_us, mint_t *mint)
 {
-    if (!operation->write.overwrite.leased)
+    if (!operation->write.overwrite.wanted)
         return;
     int64_t left_ms = s_lease_ms (operation) - (int64_t) (now_us / 1000);
     uint32_t age_ms = 0;
@@ -84,7 +82,7 @@ void overwrite_describe (const coordinator_t *self, const operation_t *operation
 void overwrite_note (operation_t *operation, const attempt_state_t *attempt, bool covered)
 {
     overwrite_t *overwrite = &operation->write.overwrite;
-    if (!overwrite->leased || attempt->hint || attempt->unready ||
+    if (!overwrite->wanted || attempt->hint || attempt->unready ||
         quorum_is_far (&operation->quorum, attempt->slot))
         return;
     overwrite->covered |= (uint16_t) (covered << attempt->slot);
@@ -95,7 +93,7 @@ void overwrite_note (operation_t *operation, const attempt_state_t *attempt, boo
 static bool s_may_confirm (const operation_t *operation)
 {
     const write_part_t *write = &operation->write;
-    return write->overwrite.leased && !write->overwrite.doubted && !write->repeats.again &&
+    return write->overwrite.wanted && !write->overwrite.doubted && !write->repeats.again &&
            operation->edition == 0;
 }
 

@@ -1,7 +1,6 @@
 /*  paths.c - see paths.h. */
 #include "paths.h"
 
-#include "core/capabilities.h"
 #include "reply.h"
 
 #define PING_TICKS 2u
@@ -60,12 +59,6 @@ static bool s_is_mesh (const ring_t *ring)
         if (++peers == LIMIT_MESH_COUNT)
             return false;
     return true;
-}
-
-/*  Returns true if all members send pings and reports. Release 0.5.0 does not. */
-static bool s_all_report (const coordinator_t *self)
-{
-    return ring_supports (self->ring, CAPABILITY_LIFETIMES);
 }
 
 /* ---- this node's checks ---- */
@@ -143,8 +136,7 @@ static void s_check_join (coordinator_t *self, effects_t *effects)
     const member_t *own = ring_member (self->ring, ring_self (self->ring));
     if (paths->checked || own == NULL)
         return;
-    paths->checked = own->state != MEMBER_JOINING ||
-                     (paths->answered && (paths->pinged || !s_all_report (self)));
+    paths->checked = own->state != MEMBER_JOINING || (paths->answered && paths->pinged);
     if (paths->checked && own->state <= MEMBER_LEAVING && self->settings.seeds_count > 0)
         effects_log (effects, LEVEL_NOTICE, "%s serves clients at %s", self->settings.name,
                      self->settings.client);
@@ -213,7 +205,7 @@ static const member_t *s_disputed (const coordinator_t *self, uint64_t node)
 static void s_compare (coordinator_t *self)
 {
     uint32_t own = self->paths.report.missed_count;
-    bool agreed = true, heard = s_next (self->ring, NULL) == NULL, exact = s_all_report (self);
+    bool agreed = true, heard = s_next (self->ring, NULL) == NULL;
     for (const member_t *member = NULL; (member = s_next (self->ring, member)) != NULL;) {
         peer_entry_t *peer = peer_health_entry (&self->peer_health, member->node);
         if (peer == NULL)
@@ -222,7 +214,7 @@ static void s_compare (coordinator_t *self)
         bool counts = peer->path.lost_ticks == 0;
         bool dissents = counts && (its > own || s_disputed (self, member->node) != NULL);
         peer->path.dissent_ticks = dissents ? peer->path.dissent_ticks + 1 : 0;
-        agreed = agreed && !dissents && !(counts && exact && its < own);
+        agreed = agreed && !dissents && !(counts && its < own);
         heard = heard || counts;
     }
     self->paths.agreed_ticks = agreed && heard ? self->paths.agreed_ticks + 1 : 0;

@@ -145,35 +145,17 @@ static bool s_lookup (coordinator_t *self, operation_t *operation, uint64_t now_
     return true;
 }
 
-/*  The home has found the key expired, and is asked again after a lookup. It still counts as
- *  minting: it does not remember this refusal, so a late copy of the mint may succeed. */
-static bool s_on_expired (coordinator_t *self, operation_t *operation, attempt_state_t *home,
-                          uint64_t now_us, effects_t *effects)
-{
-    if (operation_is_minted (operation) || operation->write.lookup.done_ms > 0)
-        return false;
-    home->due_us = UINT64_MAX;
-    return s_lookup (self, operation, now_us, effects);
-}
-
 /* ---- PHASE_TICKET ---- */
 
-/*  Asks a home for a ticket if the write needs one, and otherwise for the mint. A home that has
- *  demanded a lookup comes first. */
+/*  Asks a home for a ticket if the write needs one, and otherwise for the mint. */
 static bool s_ask_home (coordinator_t *self, operation_t *operation, uint64_t now_us,
                         effects_t *effects)
 {
     bool needs_ticket = operation->op == OP_ADD && operation->add.home == 0;
     operation->phase = needs_ticket ? PHASE_TICKET : PHASE_MINT;
     bool asked = false;
-    for (size_t i = 0; i < operation->quorum.count; i++) {
-        attempt_state_t *home = &operation->quorum.items[i];
-        asked = asked || home->mints > 0;
-        if (home->minting && home->result == RESULT_PENDING && home->due_us == UINT64_MAX) {
-            home_ask (self, operation, home, now_us, effects);
-            return false;
-        }
-    }
+    for (size_t i = 0; i < operation->quorum.count; i++)
+        asked = asked || operation->quorum.items[i].mints > 0;
     if (home_ask_next (self, operation, now_us, effects) || operation->op != OP_ADD || asked)
         return false;
     reply_unminted (self, operation, STATUS_UNAVAILABLE, effects);
@@ -443,8 +425,10 @@ static bool s_on_mint_reply (coordinator_t *self, operation_t *operation, messag
     attempt_state_t *home = attempts_find (self, operation, message, reply->slot, now_us);
     if (home == NULL || !home->minting)
         return false;
-    if (reply->over && operation->phase != PHASE_TICKET)
-        return s_on_expired (self, operation, home, now_us, effects);
+    /* A home of 0.6.0 refuses so until gossip has told it to leave an old member out. It does not
+     * remember the refusal, so the mint counts as unanswered, and is repeated. */
+    if (reply->over)
+        return false;
     if (reply->status != STATUS_OK) {
         bool fenced =
             fence_refused (self, operation, home, reply->status, &reply->rows, now_us, effects);

@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "core/capabilities.h"
 #include "core/key/witness.h"
 #include "memory_budget.h"
 
@@ -17,7 +16,7 @@ void repeats_describe (const coordinator_t *self, operation_t *operation,
         repeats->begun_ms = self->time_ms;
     repeats->again |= doubt && (home->mints == 0 || mint->stamp.nonce != repeats->nonce);
     repeats->nonce = mint->stamp.nonce;
-    repeats->wanted |= repeats->again && ring_supports (self->ring, CAPABILITY_LIFETIMES);
+    repeats->wanted |= repeats->again;
     mint->state_wanted |= repeats->wanted;
     /* The time of a repeated put's first try is not known, so it gets the earliest time, 1. */
     if (mint->several || mint->field.size > 0)
@@ -45,13 +44,11 @@ bool repeats_witness (coordinator_t *self, operation_t *operation)
     return true;
 }
 
-bool repeats_may_be_hidden (const coordinator_t *self, const operation_t *operation,
-                            const object_t *object)
+bool repeats_may_be_hidden (const operation_t *operation, const object_t *object)
 {
     const get_part_t *get = &operation->get;
     if (operation->paxos != NULL || get->whole || get->shorten > 0)
         return false;
     bool sloppy = quorum_count (&operation->quorum, QUORUM_READ, true) < operation->need;
-    return (sloppy || (get->has_floor && !context_includes (&object->context, &get->floor))) &&
-           ring_supports (self->ring, CAPABILITY_LIFETIMES);
+    return sloppy || (get->has_floor && !context_includes (&object->context, &get->floor));
 }

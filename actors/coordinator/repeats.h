@@ -5,7 +5,6 @@
  *  does a write with an increment, which only the home of its ticket mints.
  *
  *  The coordinator adds the witnesses, because the first home may still be the one that answers.
- *  They need all members to know CAPABILITY_LIFETIMES, but do not bring it into use.
  */
 #ifndef CARTWHEEL_COORDINATOR_REPEATS_H
 #define CARTWHEEL_COORDINATOR_REPEATS_H
@@ -23,7 +22,6 @@ bool repeats_witness (coordinator_t *self, operation_t *operation);
 
 /*  Returns true if a get may show a twin without its witness: fallbacks have made up its quorum, or
  *  the object lacks a part of its floor. */
-bool repeats_may_be_hidden (const coordinator_t *self, const operation_t *operation,
-                            const object_t *object);
+bool repeats_may_be_hidden (const operation_t *operation, const object_t *object);
 
 #endif

@@ -189,11 +189,10 @@ void reply_unminted (coordinator_t *self, operation_t *operation, status_t statu
     else if (status == STATUS_TOO_LARGE && operation->op == OP_ADD)
         text = "the count is at its limit, or the key has no room for it; nothing was counted";
     else if (status == STATUS_TOO_LARGE)
-        text = fields
-                   ? "the key has 10000 fields (1000 on a node of 0.5.0), or has reached its size "
-                     "limit: remove some fields, or use another key"
-                   : "the key's values and contexts together exceed the size limit of a record: "
-                     "get it, merge its values, and put the result with the context of that get";
+        text = fields ? "the key has 10000 fields, or has reached its size "
+                        "limit: remove some fields, or use another key"
+                      : "the key's values and contexts together exceed the size limit of a record: "
+                        "get it, merge its values, and put the result with the context of that get";
     else if (status == STATUS_CHANGED)
         text = "replace: the owners cannot do without a read now, and nothing was stored; get the "
                "key, and write with the context of that reply";

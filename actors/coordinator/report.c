@@ -448,6 +448,8 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
     GIVE (status_reply, &status, scrubbed, self->store_stats.scrubbed);
     GIVE (status_reply, &status, expiry_waits,
           reply_node_name (self, self->store_stats.expiry_waits));
+    if (self->ring == NULL && self->obstacle[0] != '\0')
+        GIVE (status_reply, &status, obstacle, bytes_text (self->obstacle));
     permission_report (self, &status);
     if (self->settings.monitor[0])
         GIVE (status_reply, &status, monitor, bytes_text (self->settings.monitor));

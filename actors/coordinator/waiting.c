@@ -1,6 +1,8 @@
 /*  waiting.c - see waiting.h. */
 #include "waiting.h"
 
+#include <stdio.h>
+
 #include "capability_gate.h"
 #include "dating.h"
 #include "delegate.h"
@@ -140,4 +142,12 @@ bool waiting_begin (coordinator_t *self, operation_t *operation, uint64_t now_us
         return false;
     }
     return s_begin (self, operation, now_us, effects);
+}
+
+void waiting_no_cluster (coordinator_t *self, const no_cluster_t *news)
+{
+    self->outside = true;
+    self->enters = news->enters;
+    snprintf (self->obstacle, sizeof self->obstacle, "%.*s", (int) news->obstacle.size,
+              news->obstacle.size > 0 ? (const char *) news->obstacle.data : "");
 }

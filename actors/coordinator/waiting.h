@@ -17,4 +17,7 @@
 bool waiting_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
                     effects_t *effects);
 
+/*  Takes gossip's report that this node is in no cluster. */
+void waiting_no_cluster (coordinator_t *self, const no_cluster_t *news);
+
 #endif

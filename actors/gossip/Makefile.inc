@@ -21,6 +21,8 @@ libcore_a_SOURCES += \
 	%D%/last_copy.c %D%/last_copy.h \
 	%D%/merge.c %D%/merge.h \
 	%D%/neighbours.c %D%/neighbours.h \
+	%D%/old_release.c %D%/old_release.h \
+	%D%/old_wait.c %D%/old_wait.h \
 	%D%/placement.c %D%/placement.h \
 	%D%/placement_apply.c %D%/placement_apply.h \
 	%D%/probe.c %D%/probe.h \

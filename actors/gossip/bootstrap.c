@@ -179,11 +179,14 @@ void bootstrap_persisted (gossip_t *self, effects_t *effects)
 void bootstrap_announce (const gossip_t *self, effects_t *effects)
 {
     bool seeks = bootstrap_seeks (self);
-    if (!seeks && self->phase != GOSSIP_IDLE)
+    const char *obstacle = old_wait_obstacle (self);
+    bool waited = self->phase == GOSSIP_LOOKING && self->old.why[0] != '\0';
+    if (!seeks && self->phase != GOSSIP_IDLE && !waited)
         return;
     message_t *message = message_new (MESSAGE_no_cluster);
     message->no_cluster.enters =
         seeks && !self->bootstrap.refused && self->now_us - self->bootstrap.since_us < LONELY_US;
+    message->no_cluster.obstacle = bytes_copy (obstacle, strlen (obstacle));
     effects_send_here (effects, ROLE_COORDINATOR, &message);
 }
 
@@ -240,6 +243,7 @@ static void s_resume (gossip_t *self, const load_rows_reply_t *loaded, effects_t
             cluster_state_load_slot (&self->table, &loaded->slots.items[i]);
     if (removal_ends (self, effects))
         return;
+    old_wait_resume (self);
     incarnation_renew (self);
     if (self->doubt.unclean)
         slot_phase_turn (self, SLOT_DOUBT);
@@ -333,6 +337,7 @@ void bootstrap_ask (gossip_t *self, bytes_t endpoint, effects_t *effects)
 {
     message_t *message = message_new (MESSAGE_ask_join);
     hello_fill (self, &message->ask_join.hello);
+    old_wait_demand (&message->ask_join.hello);
     s_introduce (self, &message->ask_join.member);
     salvaged_flag (self, &message->ask_join);
     effects_send_endpoint (effects, endpoint, &message);

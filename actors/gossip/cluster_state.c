@@ -416,16 +416,6 @@ void cluster_state_queue_member (cluster_state_t *self, uint64_t node)
         s_queue (self, &s_entry (self, node)->queued);
 }
 
-void cluster_state_know (cluster_state_t *self, uint64_t node, uint64_t nonce, uint32_t known)
-{
-    const entry_t *found = cluster_state_find (self, node);
-    if (found == NULL || found->newest.nonce != nonce || found->newest.capabilities == known)
-        return;
-    entry_t *entry = s_entry (self, node);
-    entry->newest.capabilities = known;
-    s_queue (self, &entry->queued);
-}
-
 member_list_t cluster_state_members (const cluster_state_t *self)
 {
     member_list_t list = {.items = memory_new (self->members_count, sizeof (member_t))};

@@ -75,10 +75,6 @@ void cluster_state_excluded (const cluster_state_t *self, size_t most, member_li
 /*  Queues the member's newest row, also if it is on disk already. */
 void cluster_state_queue_member (cluster_state_t *self, uint64_t node);
 
-/*  Enters the capabilities of the process `nonce` in its member's row, and queues the row if they
- *  are news. The version stays: only the member raises it. */
-void cluster_state_know (cluster_state_t *self, uint64_t node, uint64_t nonce, uint32_t known);
-
 /*  Queues an identity with the number of times that the folder was opened, and whether it is
  *  adopted. */
 void cluster_state_set_identity (cluster_state_t *self, uint64_t boots, bool adopted);

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/capabilities.h"
 #include "core/ring.h"
 #include "messages/memory.h"
 #include "probe_budget.h"
@@ -48,14 +47,8 @@ bool failure_detector_large (const failure_detector_t *self)
     return self->count >= LIMIT_MESH_COUNT;
 }
 
-/*  Whether the peer is probed only for a reason. An older release sends no heartbeats. */
-static bool s_on_demand (const failure_detector_t *self, const watched_peer_t *peer)
-{
-    return failure_detector_large (self) &&
-           (!peer->reachable || (peer->capabilities & CAPABILITY_HEARTBEATS) != 0);
-}
-
-/*  When there is such a reason. `probe_us` is the earliest time that pause and budget allow. */
+/*  In a large cluster a peer is probed only for a reason. Returns when there is one.
+ *  `probe_us` is the earliest time that pause and budget allow. */
 static uint64_t s_demand_us (const failure_detector_t *self, const watched_peer_t *peer)
 {
     uint64_t due_us = probe_budget_reason_us (self, peer);
@@ -65,7 +58,7 @@ static uint64_t s_demand_us (const failure_detector_t *self, const watched_peer_
 /*  Enters in the timers when the peer is due: call it after each change of the peer. */
 static void s_appoint (failure_detector_t *self, const watched_peer_t *peer)
 {
-    bool on_demand = s_on_demand (self, peer);
+    bool on_demand = failure_detector_large (self);
     uint64_t due_us = on_demand ? s_demand_us (self, peer) : peer->probe_us;
     if (peer->suspect_us != 0 && peer->suspect_us < due_us)
         due_us = peer->suspect_us;
@@ -207,8 +200,6 @@ bool failure_detector_know (failure_detector_t *self, const heartbeat_t *beat, u
         return false;
     bool changed = peer->capabilities != beat->capabilities;
     peer->capabilities = beat->capabilities;
-    if (changed)
-        s_appoint (self, peer);
     return s_note_clock (peer, beat, now_us) || changed;
 }
 
@@ -314,7 +305,7 @@ bool failure_detector_relayed (failure_detector_t *self, uint64_t node, stamp_t 
                                uint64_t now_us)
 {
     watched_peer_t *peer = s_find (self, node);
-    if (peer == NULL || said.nonce == 0 || !s_on_demand (self, peer))
+    if (peer == NULL || said.nonce == 0 || !failure_detector_large (self))
         return false;
     s_sign (self, peer, said, now_us);
     return said.nonce == peer->stamp.nonce &&
@@ -351,7 +342,7 @@ bool failure_detector_hear (failure_detector_t *self, uint64_t node, const origi
     watched_peer_t *peer = s_find (self, node);
     if (peer == NULL)
         return false;
-    if (s_on_demand (self, peer)) {
+    if (failure_detector_large (self)) {
         if (origin->nonce != peer->stamp.nonce && origin->nonce != peer->stranger) {
             peer->stranger = origin->nonce;
             peer->tries = 0;
@@ -497,8 +488,8 @@ bool failure_detector_ask_overdue (failure_detector_t *self, uint64_t now_us, co
         watched_peer_t *peer = &self->items[i];
         bool pauses = (!peer->reachable || peer->tries >= PROBE_BUDGET_TRIES) &&
                       now_us - peer->probed_us < PROBE_BUDGET_PAUSE_MOST_US;
-        if (s_on_demand (self, peer) && probe_budget_reason_us (self, peer) <= now_us && !pauses &&
-            (chosen == NULL || peer->since_us < chosen->since_us))
+        if (failure_detector_large (self) && probe_budget_reason_us (self, peer) <= now_us &&
+            !pauses && (chosen == NULL || peer->since_us < chosen->since_us))
             chosen = peer;
     }
     if (chosen == NULL)
@@ -535,7 +526,7 @@ static void s_visit (failure_detector_t *self, watched_peer_t *peer, uint64_t no
         else
             s_probe (peer, now_us, said, effects);
     }
-    if (s_on_demand (self, peer)) {
+    if (failure_detector_large (self)) {
         if (now_us >= s_demand_us (self, peer))
             s_demand (self, peer, now_us, said, effects);
         s_appoint (self, peer);

@@ -10,6 +10,7 @@
 #include "merge.h"
 #include "join_reply.h"
 #include "admin_reply.h"
+#include "old_release.h"
 #include "upgrade.h"
 #include "core/capabilities.h"
 #include "core/release.h"
@@ -235,6 +236,8 @@ static void s_from_peer (gossip_t *self, const message_t *message, effects_t *ef
 
 static void s_message (gossip_t *self, const message_t *message, effects_t *effects)
 {
+    if (!s_from_here (message) && old_release_refuses (self, message, effects))
+        return;
     switch ((int) message->type) {
     case MESSAGE_load_rows_reply:
         if (self->phase == GOSSIP_LOADING)
@@ -338,6 +341,7 @@ static void s_beat (gossip_t *self, effects_t *effects)
     gossip_ask_stats (self, effects);
     announce_peers (self, effects);
     backpressure_beat (&self->backpressure);
+    old_release_beat (self);
     probe_beat (self, effects);
     push_beat (self, effects);
     transfers_beat (self, effects);

@@ -26,6 +26,7 @@
 #include "incarnation.h"
 #include "join.h"
 #include "join_merge.h"
+#include "old_wait.h"
 #include "placement_apply.h"
 #include "removal_drain.h"
 #include "removal_vote.h"
@@ -101,6 +102,7 @@ struct gossip {
     incarnation_t incarnation;
     join_t join;
     join_merge_t merge;
+    old_wait_t old;
     admin_request_t admin;
     removal_vote_t vote;
     removal_drain_t drain;

@@ -158,12 +158,17 @@ static void s_send_refusal (const gossip_t *self, const hello_t *hello, bool fin
     effects_send_endpoint (effects, hello->gossip, &message);
 }
 
-void hello_refuse (gossip_t *self, const hello_t *hello, bool final, const char *why,
-                   effects_t *effects)
+void hello_log_refusal (gossip_t *self, const hello_t *hello, const char *why, effects_t *effects)
 {
     if (gossip_may_complain (self, hello->gossip))
         effects_log (effects, LEVEL_WARNING, "refused %.*s (%.*s): %s", HELLO_TEXT (hello->name),
                      HELLO_TEXT (hello->gossip), why);
+}
+
+void hello_refuse (gossip_t *self, const hello_t *hello, bool final, const char *why,
+                   effects_t *effects)
+{
+    hello_log_refusal (self, hello, why, effects);
     s_send_refusal (self, hello, final, why, effects);
 }
 

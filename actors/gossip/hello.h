@@ -36,6 +36,8 @@ void hello_answer (const gossip_t *self, const hello_t *hello, effects_t *effect
  *  the sender has to end. */
 void hello_refuse (gossip_t *self, const hello_t *hello, bool final, const char *why,
                    effects_t *effects);
+/*  Does only the log's part of hello_refuse. */
+void hello_log_refusal (gossip_t *self, const hello_t *hello, const char *why, effects_t *effects);
 /*  The sender says that it is a member, and the table does not have it: it has to ask to be
  *  entered. */
 void hello_unknown (const gossip_t *self, const hello_t *hello, effects_t *effects);

@@ -267,7 +267,7 @@ void incarnation_look (gossip_t *self, uint64_t found, effects_t *effects)
 static void s_look (gossip_t *self, effects_t *effects)
 {
     incarnation_t *incarnation = &self->incarnation;
-    bool asked = self->now_us >= incarnation->until_us;
+    bool asked = self->now_us >= incarnation->until_us && !old_wait_lasts (self);
     if (asked && (incarnation->rival.size == 0 || self->now_us >= incarnation->rival_us)) {
         s_conclude (self, effects);
         return;
@@ -413,7 +413,9 @@ void incarnation_shown (gossip_t *self, const message_t *greeting, effects_t *ef
         return;
     }
     self->incarnation.answered = true;
-    self->incarnation.until_us = self->incarnation.next_us = self->now_us;
+    self->incarnation.until_us = self->now_us;
+    if (!old_wait_lasts (self)) /* or each answer would cause the next greeting at once */
+        self->incarnation.next_us = self->now_us;
     incarnation_tick (self, effects);
 }
 

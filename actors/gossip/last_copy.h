@@ -8,7 +8,7 @@
  *  owner must also have shown its table since the node began to ask.
  *
  *  The admitting member counts the last copies. The joining node decides, because only it knows of
- *  --lose-data. Releases before 0.6.0 do neither.
+ *  --lose-data.
  */
 #ifndef CARTWHEEL_LAST_COPY_H
 #define CARTWHEEL_LAST_COPY_H

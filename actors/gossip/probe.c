@@ -4,8 +4,6 @@
 #include <stdlib.h>
 
 #include "upgrade.h"
-#include "core/capabilities.h"
-#include "core/release.h"
 #include "messages/memory.h"
 #include "neighbours.h"
 #include "probe_budget.h"
@@ -83,7 +81,7 @@ static heartbeat_list_t s_heartbeats (const failure_detector_t *detector)
     return list;
 }
 
-/*  Probes up to `most` random neighbours that exchange heartbeats (`up`), or peers that are down.
+/*  Probes up to `most` random neighbours that are `up`, or peers that are down.
  *  Returns how many. */
 static size_t s_ask_some (gossip_t *self, size_t most, bool up, const probe_t *said,
                           effects_t *effects)
@@ -92,8 +90,7 @@ static size_t s_ask_some (gossip_t *self, size_t most, bool up, const probe_t *s
     size_t count = 0;
     for (size_t i = 0; i < self->detector.count; i++) {
         const watched_peer_t *peer = &self->detector.items[i];
-        bool fits = up ? (peer->capabilities & CAPABILITY_HEARTBEATS) != 0
-                       : peer->settled && !probe_budget_tardy (peer, self->now_us);
+        bool fits = up || (peer->settled && !probe_budget_tardy (peer, self->now_us));
         if (peer->reachable == up && fits)
             nodes[count++] = peer->node;
     }
@@ -177,15 +174,10 @@ static void s_note_relayed (gossip_t *self, const heartbeat_list_t *list)
                     .capabilities = (body)->capabilities,   \
                     .wall_ms = (body)->wall_ms})
 
-static void s_note_release (gossip_t *self, uint64_t node, uint64_t capabilities, uint32_t release)
-{
-    failure_detector_set_release (&self->detector, node, capabilities ? release : RELEASE_0_3_0);
-}
-
 void probe_take (gossip_t *self, const message_t *message, effects_t *effects)
 {
     const probe_t *probe = &message->probe;
-    s_note_release (self, message->from.node, probe->capabilities, probe->release);
+    failure_detector_set_release (&self->detector, message->from.node, probe->release);
     if (!s_note (self, SENDER (message, probe)))
         return;
     const probe_t said = s_said (self);
@@ -210,7 +202,7 @@ void probe_answered (gossip_t *self, const message_t *message, effects_t *effect
 {
     const probe_reply_t *reply = &message->probe_reply;
     uint64_t node = message->from.node;
-    s_note_release (self, node, reply->capabilities, reply->release);
+    failure_detector_set_release (&self->detector, node, reply->release);
     if (!s_note (self, SENDER (message, reply)))
         return;
     s_note_relayed (self, &reply->heartbeats);

@@ -250,10 +250,10 @@ static row_id_t s_told (const row_id_list_t *list, uint64_t node)
     return (row_id_t){0};
 }
 
-/*  Whether the sender of the digest has other exclusions in this row. Nodes of 0.3.0 have none. */
-static bool s_excludes_others (const digest_t *digest, const row_id_t *told, const member_t *row)
+/*  Whether the sender of the digest has other exclusions in this row. */
+static bool s_excludes_others (const row_id_t *told, const member_t *row)
 {
-    return digest->excludes && told->exclusions != removal_conflicts_hash (&row->exclusions);
+    return told->exclusions != removal_conflicts_hash (&row->exclusions);
 }
 
 /*  Whether the digest has a row that this node lacks, or has an older version of. */
@@ -262,11 +262,9 @@ static bool s_lacking (const gossip_t *self, const digest_t *digest)
     for (size_t i = 0; i < digest->members.count; i++) {
         const row_id_t *told = &digest->members.items[i];
         const entry_t *entry = cluster_state_find (&self->table, told->node);
-        if (entry == NULL || entry->now.node == 0 || s_excludes_others (digest, told, &entry->now))
+        if (entry == NULL || entry->now.node == 0 || s_excludes_others (told, &entry->now))
             return true;
-        /* Nodes of 0.3.0 never undo a removal. */
-        bool restored = entry->now.exclusions.count > 0 && entry->now.state != MEMBER_REMOVED;
-        if (cluster_state_revision (&entry->now) < told->version && (digest->excludes || !restored))
+        if (cluster_state_revision (&entry->now) < told->version)
             return true;
     }
     return false;
@@ -281,7 +279,7 @@ static bool s_wanted (const digest_t *digest, uint64_t nonce, const member_t *ro
                 (row->nonce != nonce || !bytes_equal (row->gossip, digest->hello.gossip));
     uint64_t revision = cluster_state_revision (row);
     return revision > told.version || (twin && revision == told.version) ||
-           s_excludes_others (digest, &told, row);
+           s_excludes_others (&told, row);
 }
 
 /*  While many slots move, each digest makes both sides send most of their tables, and the more so

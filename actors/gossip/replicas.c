@@ -74,19 +74,12 @@ static bool s_lacks_members (const gossip_t *self, const admin_t *admin,
  *  LIMIT_SENTENCE_BYTES. */
 static bool s_refuses (const gossip_t *self, const admin_t *admin, replication_t *wanted, char *why)
 {
-    const member_t *older = upgrade_lacking (self, CAPABILITY_REPLICAS);
     member_list_t members = cluster_state_members (&self->table);
     const char *wrong = replication_change (wanted, admin->n, &admin->regions, &members);
     free (members.items);
-    if (older != NULL)
-        snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "a change of n needs release 0.5.0 on all members, and %.*s has not confirmed "
-                  "it: start or upgrade that node; nothing was changed",
-                  HELLO_TEXT (older->name));
-    else if (wrong != NULL)
-        snprintf (why, LIMIT_SENTENCE_BYTES, "%s; nothing was changed", wrong);
-    else
+    if (wrong == NULL)
         return s_lacks_members (self, admin, wanted, why);
+    snprintf (why, LIMIT_SENTENCE_BYTES, "%s; nothing was changed", wrong);
     return true;
 }
 
@@ -112,7 +105,6 @@ void replicas_ask (gossip_t *self, const admin_t *admin, effects_t *effects)
         admin_reply (admin->request, STATUS_BAD_REQUEST, why, effects);
         return;
     }
-    /* If nothing has ever changed, older releases may still join. */
     if (known.time == 0 && replication_compare (&known, &wanted) == 0) {
         admin_reply (admin->request, STATUS_OK, "", effects);
         return;

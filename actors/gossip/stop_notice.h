@@ -2,8 +2,7 @@
  *
  *  Only the process that gave a ticket knows whether its add was counted
  *  (core/key/counter_ticket.h). So an add that is sent to an ended process stays unknown. A peer
- *  with the notice sends none, and can tell its client that nothing was counted. Release 0.4.0
- *  ignores the notice.
+ *  with the notice sends none, and can tell its client that nothing was counted.
  *
  *  Gossip stops after the coordinator and before the replica, which serves throughout the phases
  *  below. A cluster that can have no counts (CAPABILITY_TYPES) skips them.

@@ -21,7 +21,6 @@ bool upgrade_hear (gossip_t *self, const heartbeat_t *beat)
     uint64_t capabilities = beat->capabilities;
     if (failure_detector_know (&self->detector, beat, self->now_us))
         self->announce.peers_late = true;
-    cluster_state_know (&self->table, beat->node, beat->nonce, (uint32_t) capabilities);
     upgrade_use (self, CAPABILITIES_USED (capabilities) & CAPABILITIES_KNOWN);
     return CAPABILITIES_LACKING (capabilities, self->used) == 0;
 }
@@ -35,36 +34,16 @@ static const member_t *s_lacking (const gossip_t *self, uint32_t capabilities, u
         const member_t *row = cluster_state_member (&self->table, peer->node);
         bool silent = peer->wall_us == 0 && self->now_us >= peer->since_us + silence_us;
         uint64_t known = silent && row != NULL ? row->capabilities : peer->capabilities;
-        if (CAPABILITIES_LACKING (known, capabilities) != 0)
+        if (CAPABILITIES_LACKING (known | CAPABILITIES_REQUIRED, capabilities) != 0)
             return row;
     }
     return NULL;
-}
-
-const member_t *upgrade_lacking (const gossip_t *self, uint32_t capabilities)
-{
-    return s_lacking (self, capabilities & ~self->used, 0);
 }
 
 void upgrade_adopt (gossip_t *self, uint32_t wanted)
 {
     if (gossip_cluster (self) != 0 && s_lacking (self, wanted, ANSWER_US) == NULL)
         upgrade_use (self, wanted & CAPABILITIES_KNOWN);
-}
-
-static const char *s_feature (uint32_t capabilities)
-{
-    if (capabilities & CAPABILITY_PAXOS)
-        return "conditional writes";
-    if (capabilities & CAPABILITY_LARGE_KEYS)
-        return "large keys in the format of 0.6.0";
-    if (capabilities == CAPABILITY_LIFETIMES)
-        return "keys that expire by the rules of 0.6.0";
-    if (capabilities & CAPABILITY_REGIONS)
-        return "regions";
-    if (capabilities == CAPABILITY_REPLICAS)
-        return "slots in the format of 0.5.0";
-    return capabilities & CAPABILITY_TYPES ? "values that expire" : "keys in the format of 0.5.0";
 }
 
 bool upgrade_refuse (gossip_t *self, const hello_t *hello, effects_t *effects)
@@ -74,15 +53,13 @@ bool upgrade_refuse (gossip_t *self, const hello_t *hello, effects_t *effects)
     const member_t *older = used != 0 ? s_lacking (self, used, 0) : NULL;
     if (CAPABILITIES_LACKING (hello->capabilities, self->used) != 0)
         snprintf (why, sizeof why,
-                  "this cluster has %s, but %.*s runs a release that does not "
-                  "support them: upgrade it",
-                  s_feature (CAPABILITIES_LACKING (hello->capabilities, self->used)),
+                  "this cluster has data that the release of %.*s does not support: upgrade it",
                   HELLO_TEXT (hello->name));
     else if (older != NULL)
         snprintf (why, sizeof why,
-                  "%.*s has %s, but the member %.*s runs a release that does not "
-                  "support them: upgrade that member first",
-                  HELLO_TEXT (hello->name), s_feature (used), HELLO_TEXT (older->name));
+                  "%.*s has data that the release of the member %.*s does not support: upgrade "
+                  "that member first",
+                  HELLO_TEXT (hello->name), HELLO_TEXT (older->name));
     else
         return false;
     hello_refuse (self, hello, true, why, effects);

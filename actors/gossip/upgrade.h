@@ -5,8 +5,8 @@
  *  it.
  *
  *  A member that this process has not heard knows what its row says. Each process writes that into
- *  its own row; for a process of 0.4.0 the other members do. A process of 0.3.0 writes a row
- *  without it. If a member goes back to that release unseen, it is left out when it is heard.
+ *  its own row. If a member goes back to an older release unseen, it is left out when it is heard.
+ *  Every member counts as knowing CAPABILITIES_REQUIRED, because it must be upgraded to take part.
  */
 #ifndef CARTWHEEL_UPGRADE_H
 #define CARTWHEEL_UPGRADE_H
@@ -18,8 +18,6 @@
  *  then, so it counts as down. */
 bool upgrade_hear (gossip_t *self, const heartbeat_t *beat);
 
-/*  A member that is not known to have these capabilities, unless they are in use; or NULL. */
-const member_t *upgrade_lacking (const gossip_t *self, uint32_t capabilities);
 /*  The capabilities are in use from now on. */
 void upgrade_use (gossip_t *self, uint32_t capabilities);
 

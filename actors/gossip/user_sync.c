@@ -3,7 +3,6 @@
 
 #include <stdlib.h>
 
-#include "core/capabilities.h"
 #include "gossip_state.h"
 #include "messages/certificate.h"
 #include "messages/memory.h"
@@ -140,11 +139,6 @@ static bool s_is_on (const gossip_t *self)
     return self->users.keyring.stage != KEYS_NONE && gossip_cluster (self) != 0;
 }
 
-static bool s_listens (const watched_peer_t *peer)
-{
-    return peer->reachable && (peer->capabilities & CAPABILITY_USERS);
-}
-
 static void s_send (gossip_t *self, uint64_t node, user_rows_t said, effects_t *effects)
 {
     message_t *message = message_new (MESSAGE_user_rows);
@@ -203,7 +197,7 @@ void user_sync_spread (gossip_t *self, effects_t *effects)
     self->users.pause_us = PAUSE_MIN_US;
     self->users.ask_us = self->now_us + PAUSE_MIN_US;
     for (size_t i = 0; i < self->detector.count; i++)
-        if (s_listens (&self->detector.items[i]))
+        if (self->detector.items[i].reachable)
             s_push (self, self->detector.items[i].node, effects);
 }
 
@@ -213,7 +207,7 @@ static void s_ask (gossip_t *self, bool urgent, effects_t *effects)
     size_t count = 0;
     for (size_t i = 0; i < self->detector.count; i++) {
         const watched_peer_t *peer = &self->detector.items[i];
-        if (s_listens (peer) && !(urgent && user_sync_agrees (self, peer->node)))
+        if (peer->reachable && !(urgent && user_sync_agrees (self, peer->node)))
             nodes[count++] = peer->node;
     }
     if (!urgent)

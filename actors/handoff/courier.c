@@ -244,23 +244,15 @@ static address_t s_replica (const courier_t *self, uint64_t node)
     return (address_t){.node = node == ring_self (self->ring) ? 0 : node, .role = ROLE_REPLICA};
 }
 
-/*  Adds the route's other stops to the message as relays, or else sends each of them a copy. */
-static void s_spread (const courier_t *self, message_t *message, effects_t *effects)
+/*  Adds the route's other stops to the message as relays. */
+static void s_spread (const courier_t *self, message_t *message)
 {
     relay_list_t *relays = &message->replicate.relays;
     for (size_t i = 1; i < self->route.count; i++) {
         const route_stop_t *stop = &self->route.stops[i];
-        if (self->route.relayed) {
-            relays->items = memory_grow (relays->items, relays->count, sizeof *relays->items);
-            relays->items[relays->count++] =
-                (relay_t){.slot = stop->slot, .node = stop->node, .stamp = self->stamps[i]};
-            continue;
-        }
-        message_t *copy = message_copy (message);
-        copy->replicate.slot = stop->slot;
-        copy->replicate.hint = stop->hint;
-        copy->replicate.stamp = self->stamps[i];
-        effects_send (effects, s_replica (self, stop->node), &copy);
+        relays->items = memory_grow (relays->items, relays->count, sizeof *relays->items);
+        relays->items[relays->count++] =
+            (relay_t){.slot = stop->slot, .node = stop->node, .stamp = self->stamps[i]};
     }
 }
 
@@ -295,7 +287,7 @@ static void s_send (courier_t *self, hint_t *hint, uint64_t now_us, effects_t *e
     rate_limit_spend (limit, state.state.size + RATE_LIMIT_DELETE_BYTES, now_us);
     message_t *message =
         in_flight_enter (&self->in_flight, (uint64_t) (sent - self->sent), &state, now_us);
-    s_spread (self, message, effects);
+    s_spread (self, message);
     effects_send (effects, s_replica (self, first->node), &message);
 }
 
@@ -359,7 +351,7 @@ static void s_settle (courier_t *self, const in_flight_entry_t *ended, uint64_t 
     sent_hint_t *sent = &self->sent[ended->owner];
     bool delivered = sent->stored == (1u << sent->route.count) - 1;
     /* If the relay has not answered, the stops behind it are not blamed. */
-    size_t judged = sent->route.relayed && (sent->awaited & 1) ? 1 : sent->route.count;
+    size_t judged = sent->awaited & 1 ? 1 : sent->route.count;
     for (size_t i = 0; i < judged; i++) {
         receiver_t *receiver = routes_receiver (&self->receivers, sent->route.stops[i].node);
         if (delivered) {

@@ -118,7 +118,7 @@ static fitness_t s_fitness (const ring_t *ring, receivers_t *receivers, uint64_t
  *  Equally fit owners take turns, by partition and by walk. */
 static hint_route_t s_to_region (const ring_t *ring, receivers_t *receivers, slot_id_t id)
 {
-    hint_route_t route = {.relayed = true};
+    hint_route_t route = {0};
     fitness_t best = OWNER_AWAY;
     unsigned slots = ring_outbox_slots (ring, id.partition, id.slot);
     for (unsigned i = 0; i < LIMIT_REGION_REPLICAS; i++) {
@@ -140,7 +140,6 @@ static hint_route_t s_to_region (const ring_t *ring, receivers_t *receivers, slo
         stop->hint = fitness == OWNER_AWAY || (fitness == OWNER_FAILS && best == OWNER_KEEPS_HINTS);
         if (stop->hint)
             stop->node = route.stops[0].node;
-        route.relayed = route.relayed && ring_relays (ring, stop->node);
     }
     return best == OWNER_AWAY ? (hint_route_t){0} : route;
 }
@@ -156,7 +155,7 @@ hint_route_t routes_find (const ring_t *ring, receivers_t *receivers, slot_id_t 
 
 bool routes_equal (const hint_route_t *one, const hint_route_t *other)
 {
-    bool equal = one->count == other->count && one->relayed == other->relayed;
+    bool equal = one->count == other->count;
     for (size_t i = 0; equal && i < one->count; i++)
         equal = one->stops[i].node == other->stops[i].node &&
                 one->stops[i].slot == other->stops[i].slot &&

@@ -5,7 +5,7 @@
  *
  *  The hints for the slots of another region are that region's *outbox*. Each entry is for all
  *  owners there. It crosses the link to one of them, which passes it on (replica/relay.h), and
- *  keeps a hint for each owner that is away or fails. Nodes of release 0.5.0 get a copy each.
+ *  keeps a hint for each owner that is away or fails.
  */
 #ifndef CARTWHEEL_ROUTES_H
 #define CARTWHEEL_ROUTES_H
@@ -23,9 +23,8 @@ typedef struct {
 } route_stop_t;
 
 typedef struct {
-    route_stop_t stops[LIMIT_REGION_REPLICAS]; /* of distinct slots */
+    route_stop_t stops[LIMIT_REGION_REPLICAS]; /* of distinct slots; the first is the relay */
     size_t count;                              /* 0: the hints have to wait */
-    bool relayed;                              /* the first node passes the state on */
 } hint_route_t;
 
 /*  A node's results in one walk. */

@@ -38,7 +38,7 @@ static status_t s_mint (replica_t *self, minting_t *minting, key_writer_t *write
     if (self->ring == NULL || object_decode (mint->found, &minting->local) != 0)
         return STATUS_UNAVAILABLE;
     minting->actor = minter_proposer (&self->minter, &minting->local.context, &self->rng);
-    status = minting_begin (self, minting, writer, reply, effects);
+    status = minting_begin (self, minting, writer, effects);
     if (status == STATUS_OK && mint->several)
         status = minting_change (self, minting, false, reply);
     else if (status == STATUS_OK)

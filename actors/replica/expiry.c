@@ -75,9 +75,7 @@ int expiry_end_key (replica_t *self, const purge_task_t *task, bool *held)
     if (!*held || task->purge->step != PURGE_REMOVE)
         return STORE_OK;
     object_t left;
-    uint64_t until_ms = task->entry->wall_ms; /* A node of 0.5.0 sends 0. */
-    key_expiry_expire (&task->object,
-                       until_ms > 0 ? until_ms : expiry_keys_until_ms (self, task->wall_ms), &left);
+    key_expiry_expire (&task->object, task->entry->wall_ms, &left);
     store_afford (self->store, task->record.bytes); /* paces it, and refuses nothing */
     int rc = records_save (&self->records, task->place, &left, &task->record, task->wall_ms, NULL);
     self->expiry.removed += task->record.live - object_live (&left);

@@ -14,10 +14,8 @@ bool folding_look (replica_t *self, const object_t *object, uint64_t wall_ms, pu
                    uint64_t *wait_ms, effects_t *effects)
 {
     uint64_t grace_ms = self->settings.grace_s * 1000;
-    bool asked;
     *wait_ms = grace_ms;
-    if (!counter_fold_is_wanted (object, self->records.shares_most) ||
-        ring_lacking (self->ring, CAPABILITY_CHANGES, &asked) != NULL)
+    if (!counter_fold_is_wanted (object, self->records.shares_most))
         return false;
     if (!s_is_adopted (self)) {
         replica_use (self, CAPABILITY_TYPES | CAPABILITY_CHANGES, effects);

@@ -162,25 +162,6 @@ static bool s_is_first_write (const minting_t *minting)
     return !minting->again && !s_only_renews (minting) && !(mint->add && mint->ticket.size == 0);
 }
 
-/*  Removes an expired key before the write. A member of 0.5.0 applies the newest expiry time to all
- *  versions, so it cannot keep two lifetimes apart. */
-static status_t s_begin_beside_older (replica_t *self, minting_t *minting, mint_reply_t *reply)
-{
-    const mint_t *mint = minting->mint;
-    const object_t *local = &minting->local;
-    status_t status = STATUS_OK;
-    if (lifetime_is_void (local, s_time_ms (minting), false) &&
-        !(mint->over && context_includes (&mint->context, &local->context))) {
-        reply->over = mint->looked_ms == 0;
-        if (reply->over)
-            return STATUS_UNAVAILABLE;
-        if (!mint->confirmed && object_live (local) > 0)
-            return STATUS_NOT_FOUND;
-        status = s_remove (self, minting, s_any, NULL);
-    }
-    return status == STATUS_OK ? s_remove_read (self, minting) : status;
-}
-
 bool minting_has_fields (const minting_t *minting)
 {
     /* A field that the client has not seen also keeps the key's expiry time. If its context covers
@@ -224,17 +205,16 @@ static void s_view (minting_t *minting, key_writer_t *writer)
         changes->ends = 0;
 }
 
-/*  Enables extents only when a write gains from them, because 0.5.0 cannot read them. */
+/*  Enables extents only when a write gains from them, because 0.5.0 cannot open the folder then. */
 static void s_use_extents (const replica_t *self, const minting_t *minting, effects_t *effects)
 {
     if (minting->record.bytes > STORE_EXTENTS_MIN_BYTES &&
-        ((minting->record.flags & RECORD_TYPED) || minting->changes.ends > 0) &&
-        ring_supports (self->ring, CAPABILITY_LARGE_KEYS))
+        ((minting->record.flags & RECORD_TYPED) || minting->changes.ends > 0))
         replica_use (self, CAPABILITY_LARGE_KEYS, effects);
 }
 
 status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *writer,
-                        mint_reply_t *reply, effects_t *effects)
+                        effects_t *effects)
 {
     const mint_t *mint = minting->mint;
     const object_t *local = &minting->local;
@@ -242,14 +222,12 @@ status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *write
     s_use_extents (self, minting, effects);
     if (!mint->over && mint->key_ends == 0 && minting->changes.ends == 0 && !key_expiry_any (local))
         return STATUS_OK;
-    if (!ring_supports (self->ring, CAPABILITY_LIFETIMES))
-        return first ? s_begin_beside_older (self, minting, reply) : STATUS_OK;
     replica_use (self, CAPABILITY_LIFETIMES, effects);
     status_t status = first ? s_remove_read (self, minting) : STATUS_OK;
     s_view (minting, writer);
     /* An empty key begins anew. A hint cannot prove that, since it may lack the key's values. */
     if (status == STATUS_OK && first && !mint->hint && writer->seen.since == LIFETIME_EXPIRED &&
-        lifetime_is_void (local, writer->time_ms, true)) {
+        lifetime_is_void (local, writer->time_ms)) {
         status = s_remove (self, minting, s_any, NULL);
         if (mint->key_since != LIFETIME_EXPIRED && mint->key_ends > writer->time_ms)
             s_view (minting, writer); /* As after a delete, the client's expiry time applies. */

@@ -36,12 +36,9 @@ dot_t minting_dot (replica_t *self, const minting_t *minting);
  *  STATUS_INTERNAL. */
 status_t minting_rebase (minting_t *minting, bytes_t state);
 
-/*  Fills `writer` if the key has or gets an expiry time (core/key/lifetime.h). Without
- *  CAPABILITY_LIFETIMES it removes an expired key instead, but only after the coordinator has read
- *  the key. Until then it refuses the mint with `over` in the reply, or with STATUS_NOT_FOUND if
- *  that read has not reached r owners. */
+/*  Fills `writer` if the key has or gets an expiry time (core/key/lifetime.h). */
 status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *writer,
-                        mint_reply_t *reply, effects_t *effects);
+                        effects_t *effects);
 /*  Updates the notes in the result (lifetime_hand_down), and the reply's lifetime and marks. */
 void minting_finish (minting_t *minting, mint_reply_t *reply);
 

@@ -37,7 +37,7 @@ status_t own_context_take (const replica_t *self, minting_t *minting, mint_t *co
     copy->context = (context_t){0};
     codec_copy (&context_schema, &local->context, &copy->context);
     copy->shares = counter_mark_carry (local, NULL);
-    copy->over = lifetime_is_void (local, minting->time_ms, true);
+    copy->over = lifetime_is_void (local, minting->time_ms);
     copy->key_ends = seen.ends_ms;
     copy->key_since = seen.since;
     if (object_hlc (local) > minting->hlc)

@@ -1,7 +1,6 @@
 /*  patches.c - see patches.h. */
 #include "patches.h"
 
-#include "core/capabilities.h"
 #include "core/hash.h"
 #include "messages/patch.h"
 
@@ -10,7 +9,7 @@ bytes_t patches_base (const replica_t *self, const minting_t *minting)
     const mint_t *mint = minting->mint;
     bytes_t base = minting->whole.size > 0 ? minting->whole : minting->record.object;
     bool pays = replica_is_large (self, base.size) && mint->state_wanted && !mint->hint &&
-                2 * mint->value.size < base.size && ring_supports (self->ring, CAPABILITY_DELTAS);
+                2 * mint->value.size < base.size;
     return pays ? bytes_share (base) : bytes_view (NULL, 0);
 }
 

@@ -370,7 +370,7 @@ static status_t s_try_mint (replica_t *self, const event_t *event, place_t place
         status = own_context_take (self, &minting, &own, &reply->mint_reply);
     bool replaces = minting.mint == &own;
     if (status == STATUS_OK)
-        status = minting_begin (self, &minting, &writer, &reply->mint_reply, effects);
+        status = minting_begin (self, &minting, &writer, effects);
     mint_t copy;
     uint8_t id[LIMIT_PUT_ID_BYTES];
     if (status == STATUS_OK)
@@ -440,7 +440,7 @@ void writes_mint (replica_t *self, const event_t *event, effects_t *effects)
         status = (status_t) taken->status; /* a client may have been told that nothing was stored */
     else if (s_timely (self, message, &mint->stamp, patience_ms)) {
         status = s_try_mint (self, event, place, made, reply, effects);
-        if (!made && !reply->mint_reply.over) /* that mint comes again, with the key's state */
+        if (!made)
             s_take (self, message, status);
     } else if (mint->ticket.size > 0)
         status = STATUS_UNKNOWN; /* the process before this one may have counted another copy */

@@ -139,7 +139,7 @@ static void s_tell_transport (shell_t *self, const message_t *message)
     if (message->type == MESSAGE_snapshot)
         transport_learn (self->transport, &message->snapshot);
     if (message->type == MESSAGE_peers)
-        transport_note_peers (self->transport, &message->peers);
+        transport_close_idle (self->transport);
     if (message->type == MESSAGE_access)
         s_rekey (self, &message->access.keyring);
 }

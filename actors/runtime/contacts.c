@@ -59,7 +59,6 @@ void contacts_learn (contacts_t *self, const snapshot_t *snapshot)
         peer->endpoints[ROLE_REPLICA] = bytes_copy (member->peer.data, member->peer.size);
         peer->endpoints[ROLE_GOSSIP] = bytes_copy (member->gossip.data, member->gossip.size);
         contact_t *before = contacts_find (self, member->node);
-        peer->takes_bundles = before && before->takes_bundles;
         for (int role = 0; before && role < ROLE_COUNT; role++) {
             peer->routes[role] = bytes_take (&before->routes[role]);
             before->routes[role] = bytes_view (NULL, 0);

@@ -15,9 +15,8 @@ typedef struct {
     peer_socket_t *dealers[ROLE_COUNT]; /* to there, not owned; NULL until needed */
     bytes_t routes[ROLE_COUNT];         /* routing id, at our ROUTER, of the role's newest frame */
     send_window_t *windows[ROLE_COUNT]; /* what is out to there; NULL until needed */
-    bool takes_bundles;
-    bundle_t bundle;       /* frames that wait for the end of the turn, ... */
-    role_id_t bundled_for; /* ... all for this role */
+    bundle_t bundle;                    /* frames that wait for the end of the turn, ... */
+    role_id_t bundled_for;              /* ... all for this role */
 } contact_t;
 
 /*  Zeroed: none. */
@@ -27,7 +26,7 @@ typedef struct {
 } contacts_t;
 
 void contacts_clear (contacts_t *self);
-/*  Takes the other members of a snapshot. Routes, windows and `takes_bundles` of known ones stay;
+/*  Takes the other members of a snapshot. Routes and windows of known ones stay;
  *  dealers and bundles do not. Pointers to contacts are invalid afterwards. */
 void contacts_learn (contacts_t *self, const snapshot_t *snapshot);
 /*  NULL if the node is no member. */

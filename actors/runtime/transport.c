@@ -2,7 +2,6 @@
 #include "transport.h"
 
 #include "core/secret_change.h"
-#include "core/capabilities.h"
 #include "core/memory_share.h"
 #include "messages/memory.h"
 #include "contacts.h"
@@ -152,14 +151,8 @@ void transport_learn (transport_t *self, const snapshot_t *snapshot)
         s_dealer (self, &peers[i], eager);
 }
 
-void transport_note_peers (transport_t *self, const peers_t *peers)
+void transport_close_idle (transport_t *self)
 {
-    for (size_t i = 0; i < peers->peers.count; i++) {
-        const peer_status_t *peer_status = &peers->peers.items[i];
-        contact_t *peer = contacts_find (&self->contacts, peer_status->node);
-        if (peer)
-            peer->takes_bundles = (peer_status->capabilities & CAPABILITY_BUNDLES) != 0;
-    }
     bool requests = self->options.role == ROLE_COORDINATOR;
     if (s_is_lazy (self))
         peer_sockets_suspend (self->dealers, requests ? LIMIT_IDLE_REQUESTS_US : LIMIT_IDLE_US);
@@ -287,8 +280,7 @@ static bool s_bundle (transport_t *self, contact_t *peer, role_id_t role)
     if (peer->bundled_for != role)
         s_send_bundle (self, peer);
     peer->bundled_for = role;
-    bool added = peer->takes_bundles && role != ROLE_GOSSIP &&
-                 bundle_add (&peer->bundle, buffer_view (&self->buffer));
+    bool added = role != ROLE_GOSSIP && bundle_add (&peer->bundle, buffer_view (&self->buffer));
     if (!added)
         s_send_bundle (self, peer);
     self->bundled |= added;

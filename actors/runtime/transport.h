@@ -46,8 +46,8 @@ connection_limit_t *transport_limit (transport_t *self);
 /*  Takes this node's id, and the members with their endpoints, from a ring snapshot. */
 void transport_learn (transport_t *self, const snapshot_t *snapshot);
 
-/*  Notes which members take bundles (bundle.h). */
-void transport_note_peers (transport_t *self, const peers_t *peers);
+/*  In a large cluster, closes the connections that have been idle. Call it about once a second. */
+void transport_close_idle (transport_t *self);
 
 /*  Takes the keys of all nodes that have certificates. An unknown endpoint has one of these. */
 void transport_trust (transport_t *self, const allowed_keys_t *allowed_keys);

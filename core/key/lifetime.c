@@ -35,12 +35,11 @@ static uint64_t s_newest_ms (const object_t *object)
     return newest != NULL ? key_expiry_read (newest) : UINT64_MAX;
 }
 
-bool lifetime_is_void (const object_t *object, uint64_t time_ms, bool capable)
+bool lifetime_is_void (const object_t *object, uint64_t time_ms)
 {
     uint64_t newest_ms = s_newest_ms (object);
-    if (newest_ms <= time_ms)
-        return !capable;
-    return newest_ms < UINT64_MAX && key_expiry_last (object, NULL) <= time_ms;
+    return newest_ms > time_ms && newest_ms < UINT64_MAX &&
+           key_expiry_last (object, NULL) <= time_ms;
 }
 
 bool lifetime_has_fields (const object_t *object, const context_t *seen, uint64_t time_ms)

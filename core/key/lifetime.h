@@ -5,7 +5,7 @@
  *  client's context, or else from the home's state. Either may have missed a renewal. So a write to
  *  an expired key begins a new lifetime beside the old one, and removes nothing.
  *
- *  These rules need CAPABILITY_LIFETIMES. Without it a write removes an expired key, as in 0.5.0.
+ *  The first write under these rules brings CAPABILITY_LIFETIMES into use.
  */
 #ifndef CARTWHEEL_LIFETIME_H
 #define CARTWHEEL_LIFETIME_H
@@ -16,8 +16,8 @@
 lifetime_t lifetime_view (const object_t *object, uint64_t time_ms);
 
 /*  Returns true if the next write removes the whole state: the key is empty, and its newest expiry
- *  time has yet to pass. Without CAPABILITY_LIFETIMES (`capable`), an expired key also counts. */
-bool lifetime_is_void (const object_t *object, uint64_t time_ms, bool capable);
+ *  time has yet to pass. */
+bool lifetime_is_void (const object_t *object, uint64_t time_ms);
 
 /*  Returns true if the key has fields. A put of its own value then keeps them and the expiry time.
  *  Fields that `seen` covers are ignored; `seen` may be NULL. While an expiry time has yet to pass,

@@ -1,15 +1,23 @@
-/*  old_peers.h - with `upgrades`, members seem to run release 0.5.0, and are upgraded one by one
- *  during the load. Only their CAPABILITY_OUTBOX is hidden: they run the code of this build.
+/*  old_peers.h - with `upgrades`, a member sometimes comes back with release 0.5.0 by mistake.
  *
- *  Checker `old-peer`: such a member gets nothing that 0.5.0 would misread. That release sends the
- *  answers of a relay to no outbox, and takes a hint that it should keep for a write to its slot.
+ *  That process runs the code of this build, but its messages report the capabilities of 0.5.0. Its
+ *  links count as cut for the other checkers, yet they carry its frames. It ends after a while.
+ *
+ *  Checker `old-peer`: no member has a stamp of such a process, and the process has no stamp of a
+ *  member. A replica takes no write without a stamp, so no state passes between them.
  */
 #ifndef CARTWHEEL_SIM_OLD_PEERS_H
 #define CARTWHEEL_SIM_OLD_PEERS_H
 
 #include "simulator/sim_state.h"
 
-/*  Call for each message that a role sends. It changes gossip's reports of the peers. */
-void old_peers_sent (sim_t *sim, const node_t *self, const node_t *to, message_t *message);
+/*  Call when a process of the node starts. It may become an old one. */
+void old_peers_start (sim_t *sim, node_t *self);
+
+/*  Returns true if the node's process runs the old release. */
+bool old_peers_is_old (const node_t *node);
+
+/*  Call for each message that a role sends. It changes those of an old process. */
+void old_peers_sent (sim_t *sim, node_t *self, message_t *message);
 
 #endif

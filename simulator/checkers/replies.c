@@ -12,7 +12,6 @@
 
 #include "actors/coordinator/coordinator_state.h"
 #include "actors/replica/parking.h"
-#include "core/capabilities.h"
 #include "simulator/faults.h"
 #include "messages/memory.h"
 #include "simulator/names.h"
@@ -74,19 +73,8 @@ static unsigned s_permitted (const sim_t *sim, const call_t *attempt)
     return permitted;
 }
 
-/*  Returns the capability that the request needs, or 0. */
-static uint32_t s_capability (const sim_t *sim, const call_t *attempt)
-{
-    if (attempt->op == OP_WRITE || attempt->op == OP_EXPIRE || attempt->op == OP_PERSIST)
-        return CAPABILITY_CHANGES;
-    const past_write_t *change =
-        attempt->change != NO_CHANGE ? &sim->history.changes[attempt->change] : NULL;
-    bool typed = attempt->op == OP_ADD || (change && (change->ttl_s > 0 || change->field > 0));
-    return typed ? CAPABILITY_TYPES : 0;
-}
-
 /*  Checks that a node has not answered `unavailable` only because it has just started, and still
- *  lacks its ring or the capabilities of a member. */
+ *  lacks its ring. */
 static void s_judge_start (sim_t *sim, uint32_t index)
 {
     const call_t *attempt = &sim->history.attempts[index];
@@ -95,12 +83,6 @@ static void s_judge_start (sim_t *sim, uint32_t index)
     bool soon = sim->now_us - attempt->sent_us < sim->plan.settings.timeout_ms * 1000ull / 2;
     if (!ring && !coordinator->outside && attempt->usual && soon)
         sim_fail (sim, "first-moment", "attempt %u, a %s, did not wait for the start of node%u",
-                  index + 1, op_name (attempt->op), attempt->node + 1);
-    uint32_t needs = ring ? s_capability (sim, attempt) & ~ring_identity (ring)->used : 0;
-    bool asked = false;
-    if (needs != 0 && ring_lacking (ring, needs, &asked) && !asked)
-        sim_fail (sim, "remembered",
-                  "attempt %u, a %s, was refused by node%u, which does not know a member's release",
                   index + 1, op_name (attempt->op), attempt->node + 1);
 }
 

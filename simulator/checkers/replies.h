@@ -8,7 +8,6 @@
  *  - `not-found`: that status from fewer than r owners, or despite a write that they must have.
  *  - `available`: a slow or needlessly refused request, long after the last change of faults.
  *  - `first-moment`: a node that starts refuses a request instead of waiting.
- *  - `remembered`: a write is refused for lack of a capability, which all nodes have.
  *  - `no-double-count`: a reply that counts a node twice.
  *  - `owners-first`: a fallback counts, although a majority of the owners can answer.
  *  - `whole-cart`: a get of all fields that no owner has answered, and that is not marked stale.

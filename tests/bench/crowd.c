@@ -6,6 +6,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "core/capabilities.h"
 #include "core/claim.h"
 #include "actors/gossip/gossip_state.h"
 #include "core/ring.h"
@@ -98,6 +99,7 @@ member_list_t crowd_members (const face_t *nodes, size_t count)
             .state = MEMBER_UP,
             .version = 1,
             .joined = i + 1,
+            .capabilities = CAPABILITIES_KNOWN,
             .boots = 2, /* as the node will write it that opens its folder for the second time */
             .nonce = nodes[i].nonce};
     }

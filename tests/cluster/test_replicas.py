@@ -245,8 +245,6 @@ class Replicas(ClusterCase):
             cluster[0].launch()
             cluster[1].launch()
             wait_for(lambda: cluster.reach(cluster[0]).get("node2"), "two members", SECONDS)
-            wait_for(lambda: "and node3 has not confirmed" in self.run_on(cluster[0], "replicas", "2", status=REFUSED),
-                     "the older member to be named", SECONDS)
             cluster.add()
             cluster.set_seeds()
             cluster[2].launch()

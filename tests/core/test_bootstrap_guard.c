@@ -236,19 +236,13 @@ Test (bootstrap_guard, who_was_no_member_any_more_inherits_nothing)
     cr_assert_eq (guard.count, 0);
 }
 
-Test (bootstrap_guard, what_an_older_node_does_not_say_is_concluded)
+Test (bootstrap_guard, an_unknown_outlook_counts_as_unsure)
 {
     hello_t hello = {.cluster = 7, .outlook = OUTLOOK_NONE};
     cr_assert_eq (bootstrap_guard_outlook (&hello), OUTLOOK_MEMBER);
     hello = (hello_t){.outlook = UINT8_MAX};
     cr_assert_eq (bootstrap_guard_outlook (&hello), OUTLOOK_UNSURE,
                   "a later version knows more words");
-    hello = (hello_t){.boots = 1, .uptime_ms = 100};
-    cr_assert_eq (bootstrap_guard_outlook (&hello), OUTLOOK_NONE, "its folder is new");
-    hello.boots = 2;
-    cr_assert_eq (bootstrap_guard_outlook (&hello), OUTLOOK_UNSURE, "it may look at its folder");
-    hello.founding = true;
-    cr_assert_eq (bootstrap_guard_outlook (&hello), OUTLOOK_NONE);
-    hello = (hello_t){.boots = 2, .uptime_ms = 60000};
-    cr_assert_eq (bootstrap_guard_outlook (&hello), OUTLOOK_NONE, "it has looked for long enough");
+    hello = (hello_t){0};
+    cr_assert_eq (bootstrap_guard_outlook (&hello), OUTLOOK_UNSURE, "0.3.0 reports none");
 }

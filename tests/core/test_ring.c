@@ -404,3 +404,17 @@ Test (ring, states_have_names)
     cr_assert_str_eq (member_state_name (MEMBER_LEFT), "left");
     cr_assert_str_eq (member_state_name (200), "removed");
 }
+
+Test (ring, a_member_lacks_only_capabilities_beyond_the_required_ones)
+{
+    settings_t settings = drive_settings (8, 3, 2, 2);
+    for (unsigned knows = 0; knows < 2; knows++) {
+        message_t *message = drive_snapshot (&settings, 2);
+        message->snapshot.members.items[1].capabilities = knows ? CAPABILITIES_KNOWN : 0;
+        ring_t *ring = ring_new (&message->snapshot);
+        message_destroy (&message);
+        cr_assert (ring_supports (ring, CAPABILITIES_REQUIRED));
+        cr_assert_eq (ring_supports (ring, CAPABILITIES_KNOWN), knows, "its row counts");
+        ring_destroy (&ring);
+    }
+}

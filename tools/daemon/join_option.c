@@ -11,6 +11,7 @@
 #include "actors/runtime/log.h"
 #include "actors/runtime/preflight.h"
 #include "core/region.h"
+#include "core/release.h"
 #include "listen_option.h"
 #include "member_query.h"
 #include "store/control_file.h"
@@ -124,19 +125,11 @@ static void s_choose_name (joiner_t *self)
 
 /* ---- the cluster ---- */
 
-/*  Releases before 0.5.0 report no id. Then both sides must know each other's name. */
 static bool s_same_cluster (const joiner_t *self)
 {
     char id[LIMIT_SENTENCE_BYTES];
-    const identity_t *identity = &self->rows.identity;
-    if (self->status.cluster_id.size > 0)
-        return strtoull (hello_clean (self->status.cluster_id, id), NULL, 16) == identity->cluster;
-    for (size_t i = 0; i < self->rows.members.count; i++) {
-        const member_t *member = &self->rows.members.items[i];
-        if (member->node != identity->node && bytes_equal (member->name, self->status.node))
-            return s_named (self, identity->node_name) != NULL;
-    }
-    return false;
+    return strtoull (hello_clean (self->status.cluster_id, id), NULL, 16) ==
+           self->rows.identity.cluster;
 }
 
 /*  Unless the user names a region: that of the folder, of the replaced member, or of the host. */
@@ -175,16 +168,6 @@ static void s_take_settings (joiner_t *self)
     }
 }
 
-/*  Releases before 0.5.0 report no gossip endpoint. It is known if the four ports are in a row. */
-static void s_infer_seed (const joiner_t *self, char seed[ENDPOINT_TEXT_BYTES])
-{
-    endpoint_t client, monitor;
-    const member_status_t *host = s_named (self, self->status.node);
-    if (host && s_parse (host->client, &client) && s_parse (self->status.monitor, &monitor) &&
-        monitor.port == client.port + 3)
-        endpoint_write (seed, bytes_text (client.host), (uint16_t) (client.port + 2));
-}
-
 static int s_take_seeds (joiner_t *self, char *why)
 {
     char seeds[CONFIG_DRAFT_VALUE_BYTES] = "";
@@ -199,13 +182,10 @@ static int s_take_seeds (joiner_t *self, char *why)
         size += (size_t) snprintf (seeds + size, sizeof seeds - size, "%s%.*s", count++ ? " " : "",
                                    HELLO_TEXT (member->gossip));
     }
-    if (count == 0)
-        s_infer_seed (self, seeds);
     if (!*(given ? given : seeds)) {
         snprintf (why, LIMIT_SENTENCE_BYTES, "--join %s: %s", self->option->host,
                   given ? "cluster/seeds is set to nothing; leave it out"
-                        : "that node runs an older release, which does not report its gossip "
-                          "endpoint; add --set cluster/seeds=ENDPOINT, or upgrade it");
+                        : "that node reaches no member; name another");
         return -1;
     }
     s_text (self, "cluster/seeds", bytes_text (given ? given : seeds));
@@ -215,6 +195,14 @@ static int s_take_seeds (joiner_t *self, char *why)
 static int s_configure (joiner_t *self, char *why)
 {
     bool member = self->rows.identity.cluster != 0;
+    char old[LIMIT_SENTENCE_BYTES], clean[LIMIT_SENTENCE_BYTES];
+    if (release_find_old (&self->status, old)) {
+        if (member && !self->draft->fresh)
+            return 0; /* It starts with its file, and gossip decides whether it waits. */
+        snprintf (why, LIMIT_SENTENCE_BYTES, "--join %s: %.750s", self->option->host,
+                  hello_clean (bytes_text (old), clean));
+        return -1;
+    }
     if (member && !s_same_cluster (self)) {
         snprintf (
             why, LIMIT_SENTENCE_BYTES,
@@ -225,13 +213,6 @@ static int s_configure (joiner_t *self, char *why)
     }
     if (member && !self->draft->fresh && !self->draft->borrowed)
         return s_take_seeds (self, why);
-    if (self->status.partitions == 0) {
-        snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "--join %s: that node runs an older release, which does not report its settings; "
-                  "use --config FILE, or upgrade it",
-                  self->option->host);
-        return -1;
-    }
     if (s_place (self, why) != 0)
         return -1;
     if (member)

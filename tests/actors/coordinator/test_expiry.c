@@ -26,25 +26,6 @@ static void s_hear (rig_t *rig, uint64_t capabilities)
     drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
 }
 
-Test (expiry, an_older_member_is_named)
-{
-    rig_t rig;
-    rig_open (&rig, 2, 1, 1);
-    s_hear (&rig, 0);
-    s_put (&rig);
-    error_reply_t failure;
-    rig_reply (&rig, &error_reply_schema, &failure, "unavailable");
-    char *why = memory_text (failure.message.data, failure.message.size);
-    cr_assert_not_null (strstr (why, "node2"), "%s", why);
-    free (why);
-    codec_clear (&error_reply_schema, &failure);
-    cr_assert_eq (rig_asked (&rig, MESSAGE_mint), 0);
-    request_t plain = rig_put ("milk");
-    rig_ask (&rig, &plain);
-    cr_assert_eq (put_mint (&rig, 1)->ends, 0, "what needs nothing new goes on");
-    rig_close (&rig);
-}
-
 Test (expiry, the_first_one_waits_until_it_is_written_down)
 {
     rig_t rig;

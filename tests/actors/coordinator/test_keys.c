@@ -168,8 +168,7 @@ Test (keys, a_merged_page_ends_where_the_first_of_its_pages_ends)
     rig_close (&rig);
 }
 
-/*  A replica of 0.3.0 knows no prefix: its page has all keys. */
-Test (keys, a_prefix_goes_to_the_owners_and_holds_for_all_pages)
+Test (keys, a_prefix_goes_to_the_owners)
 {
     names_t names;
     s_names (&names);
@@ -189,32 +188,22 @@ Test (keys, a_prefix_goes_to_the_owners_and_holds_for_all_pages)
             with |= 1u << i;
             last = i;
         }
-    s_page (&rig, 1, &names, (1u << COUNT) - 1, -1);
-    s_page (&rig, 2, &names, with, -1);
+    s_page (&rig, 1, &names, with, last);
+    s_page (&rig, 2, &names, with, last);
     s_listed (&rig, &names, with, last);
     rig_close (&rig);
 }
 
-/*  A replica of 0.4.0 knows no start: its page may even end before it. */
-Test (keys, a_start_goes_to_the_owners_and_holds_for_all_pages)
+Test (keys, a_start_goes_to_the_owners)
 {
-    names_t names;
-    s_names (&names);
-    for (int end = 2; end < 8; end++) {
-        rig_t rig;
-        rig_open (&rig, 2, 2, 2);
-        request_t request = rig_request ("keys");
-        GIVE (request, &request, partition, 0);
-        GIVE (request, &request, start, hash_bytes (names.keys[4]));
-        rig_ask (&rig, &request);
-        cr_assert_eq (drive_sent (&rig.drive, MESSAGE_scan, 0)->message->scan.start,
-                      hash_bytes (names.keys[4]));
-        unsigned old = (2u << end) - 1;
-        s_page (&rig, 1, &names, old, end);
-        s_page (&rig, 2, &names, 0xff0, -1);
-        s_listed (&rig, &names, old & 0xff0, end);
-        rig_close (&rig);
-    }
+    rig_t rig;
+    rig_open (&rig, 2, 2, 2);
+    request_t request = rig_request ("keys");
+    GIVE (request, &request, partition, 0);
+    GIVE (request, &request, start, 77);
+    rig_ask (&rig, &request);
+    cr_assert_eq (drive_sent (&rig.drive, MESSAGE_scan, 0)->message->scan.start, 77);
+    rig_close (&rig);
 }
 
 Test (keys, next_is_taken_up_again)

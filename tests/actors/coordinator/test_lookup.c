@@ -19,16 +19,12 @@ static bytes_t s_state (void)
     return object_encode (&(object_t){.context = {.vv = {&made, 1}}, .siblings = {&sibling, 1}});
 }
 
-/*  A put whose home finds the key over. */
-static void s_put_on_ended_key (rig_t *rig)
+/*  Begins a `persist`. Node 1 lacks the key, and the others have not answered. */
+static void s_begin_lookup (rig_t *rig)
 {
     s_open (rig, CAPABILITY_TYPES | CAPABILITY_CHANGES);
-    put_ask (rig, 1);
-    cr_assert_eq (put_mint (rig, 1)->looked_ms, 0);
-    message_t *message = message_new (MESSAGE_mint_reply);
-    message->mint_reply =
-        (mint_reply_t){.request = rig->request, .status = STATUS_UNAVAILABLE, .over = true};
-    rig_from (rig, 1, message);
+    request_t request = rig_about ("persist");
+    rig_ask (rig, &request);
     cr_assert_eq (rig_asked (rig, MESSAGE_read), NODE (1) | NODE (2));
     cr_assert_leq (put_until (rig, MESSAGE_read), 5 * MS);
     cr_assert_eq (rig_asked (rig, MESSAGE_read), NODE (3));
@@ -36,11 +32,28 @@ static void s_put_on_ended_key (rig_t *rig)
     cr_assert_eq (rig_asked (rig, MESSAGE_mint), 0);
 }
 
-Test (lookup, the_same_home_gets_the_state_of_r_owners)
+Test (lookup, a_home_of_0_6_0_that_finds_the_key_expired_is_asked_again)
+{
+    rig_t rig;
+    s_open (&rig, CAPABILITY_TYPES | CAPABILITY_CHANGES);
+    put_ask (&rig, 1);
+    put_mint (&rig, 1);
+    message_t *message = message_new (MESSAGE_mint_reply);
+    message->mint_reply =
+        (mint_reply_t){.request = rig.request, .status = STATUS_UNAVAILABLE, .over = true};
+    rig_from (&rig, 1, message);
+    while (!(rig_asked (&rig, MESSAGE_mint) & NODE (1))) {
+        cr_assert_not (rig_answered (&rig));
+        rig_tick (&rig);
+    }
+    rig_close (&rig);
+}
+
+Test (lookup, the_home_gets_the_state_of_r_owners)
 {
     rig_t rig;
     bytes_t state = s_state ();
-    s_put_on_ended_key (&rig);
+    s_begin_lookup (&rig);
     rig_found (&rig, 3, s_state ());
     cr_assert (bytes_equal (put_mint (&rig, 1)->found, state));
     bytes_clear (&state);
@@ -50,7 +63,7 @@ Test (lookup, the_same_home_gets_the_state_of_r_owners)
 Test (lookup, the_home_learns_that_owners_were_silent)
 {
     rig_t rig;
-    s_put_on_ended_key (&rig);
+    s_begin_lookup (&rig);
     while (rig_asked (&rig, MESSAGE_mint) == 0) {
         cr_assert_not (rig_answered (&rig));
         rig_tick (&rig);
@@ -72,23 +85,5 @@ Test (lookup, a_renewal_of_a_missing_key_waits_for_no_home)
     rig_absent (&rig, 3);
     cr_assert_eq (rig_asked (&rig, MESSAGE_mint), 0);
     cr_assert (rig_answered (&rig));
-    rig_close (&rig);
-}
-
-Test (lookup, an_older_member_stops_an_end_but_no_delete_of_a_count)
-{
-    rig_t rig;
-    s_open (&rig, CAPABILITY_TYPES);
-    request_t request = rig_about ("persist");
-    rig_ask (&rig, &request);
-    error_reply_t failure = rig_failure (&rig, "unavailable");
-    codec_clear (&error_reply_schema, &failure);
-    request = rig_about ("delete");
-    seen_times_t seen = {.shares = bytes_text ("shares")};
-    GIVE (request, &request, context,
-          context_seal (&(context_t){0}, hash_bytes (bytes_text (KEY)), seen));
-    rig_ask (&rig, &request);
-    cr_assert_eq (put_mint (&rig, 1)->shares.size, 0);
-    bytes_clear (&request.context);
     rig_close (&rig);
 }

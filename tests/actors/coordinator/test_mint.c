@@ -131,22 +131,21 @@ static void s_minted_as (rig_t *rig, uint64_t node, uint64_t actor, bytes_t put_
     s_minted_for (rig, node, (uint8_t) (node - 1), actor, put_id);
 }
 
-/*  The actors of the siblings that were sent last, in order; 0: there are no more. */
-static void s_expect_siblings (rig_t *rig, uint64_t first, uint64_t second)
+/*  The state that was sent last has both versions, and the witness that removes them together. */
+static void s_expect_twins (rig_t *rig)
 {
     object_t object;
     drive_t *drive = &rig->drive;
     cr_assert_eq (object_decode (drive_sent (drive, STATES, 0)->message->replicate.state, &object),
                   0);
-    cr_assert_eq (object.siblings.count, second ? 2 : 1);
-    cr_assert_eq (object.siblings.items[0].dot.actor, first);
-    cr_assert (second == 0 || object.siblings.items[1].dot.actor == second);
-    cr_assert (context_covers (&object.context, (dot_t){.actor = 10, .counter = 1}));
-    cr_assert (context_covers (&object.context, (dot_t){.actor = 11, .counter = 1}));
+    cr_assert_eq (object.siblings.count, 3);
+    cr_assert (object_has (&object, KIND_WITNESS));
+    cr_assert_not_null (object_at (&object, (dot_t){.actor = 10, .counter = 1}));
+    cr_assert_not_null (object_at (&object, (dot_t){.actor = 11, .counter = 1}));
     object_clear (&object);
 }
 
-Test (mint, the_later_of_two_versions_of_one_put_is_taken_out)
+Test (mint, two_versions_of_one_put_share_a_witness)
 {
     /* Node 2 replies first, so the client sees only that version, and may delete it at once. */
     for (int own = 0; own < 2; own++)
@@ -155,17 +154,15 @@ Test (mint, the_later_of_two_versions_of_one_put_is_taken_out)
             bytes_t id = s_ask (&rig, own);
             s_until_another (&rig);
             s_minted_as (&rig, 2, quicker, id);
+            /* The put has a witness, so the home must store the coordinator's state too. */
+            rig.hash = hash_bytes (drive_sent (&rig.drive, STATES, 0)->message->replicate.state);
             rig_stored (&rig, 2, STATUS_OK);
             rig_stored (&rig, 3, STATUS_OK);
             write_reply_t written;
             rig_reply (&rig, &write_reply_schema, &written, "ok");
             codec_clear (&write_reply_schema, &written);
             s_minted_as (&rig, 1, 21 - quicker, id);
-            /* With a client's id, another node may hold the later version, so both are kept. */
-            if (own && quicker == 11)
-                s_expect_siblings (&rig, 10, 11);
-            else
-                s_expect_siblings (&rig, quicker, 0);
+            s_expect_twins (&rig);
             bytes_clear (&id);
             rig_close (&rig);
         }
@@ -177,7 +174,7 @@ static uint64_t s_node (unsigned mask)
     return (uint64_t) __builtin_ctz (mask);
 }
 
-Test (mint, a_version_is_taken_out_also_when_all_slots_had_the_other_one)
+Test (mint, a_late_home_gets_the_witness_also_when_all_slots_had_the_other_version)
 {
     rig_t rig;
     char key[6];
@@ -200,7 +197,7 @@ Test (mint, a_version_is_taken_out_also_when_all_slots_had_the_other_one)
             rig_stored_for (&rig, node, (uint8_t) (node - 2), STATUS_OK);
     rig_stored_for (&rig, fallback, (uint8_t) (s_node (late) - 2), STATUS_OK);
     s_minted_for (&rig, s_node (late), (uint8_t) (s_node (late) - 2), 11, id);
-    s_expect_siblings (&rig, 10, 0);
+    s_expect_twins (&rig);
     cr_assert (rig_asked (&rig, STATES) & late, "who deletes the value does not know of its own");
     bytes_clear (&id);
     rig_close (&rig);

@@ -60,13 +60,11 @@ static bool s_finish (rig_t *rig)
     return resent;
 }
 
-Test (repeats, a_resend_gets_a_witness_if_all_members_know_them)
+Test (repeats, a_resend_gets_a_witness)
 {
     rig_t rig;
     s_put (&rig, CAPABILITIES_KNOWN, true);
     cr_assert (s_finish (&rig));
-    s_put (&rig, CAPABILITIES_KNOWN & ~CAPABILITY_LIFETIMES, true);
-    cr_assert_not (s_finish (&rig));
 }
 
 Test (repeats, a_first_try_gets_one_only_if_a_second_home_was_asked)

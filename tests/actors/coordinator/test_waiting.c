@@ -186,7 +186,7 @@ Test (waiting, a_read_that_began_on_outdated_rows_waits_too)
     }
 }
 
-Test (waiting, a_first_ttl_counts_on_the_row_of_a_silent_member)
+Test (waiting, a_first_ttl_is_not_held_back_by_the_old_row_of_a_silent_member)
 {
     for (int known = 0; known < 2; known++) {
         rig_t rig;
@@ -201,10 +201,7 @@ Test (waiting, a_first_ttl_counts_on_the_row_of_a_silent_member)
         GIVE (request, &request, ttl, 60);
         s_ask_in_vain (&rig, request);
         s_pass (&rig, 5000);
-        if (known)
-            cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_use_capabilities), 1);
-        else
-            s_check_refused (&rig, "node3 has not confirmed it");
+        cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_use_capabilities), 1);
         rig_close (&rig);
     }
 }

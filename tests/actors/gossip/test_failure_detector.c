@@ -116,12 +116,6 @@ Test (failure_detector, another_process_has_to_answer_itself)
     cr_assert_eq (s_peer (1)->stamp.nonce, other.nonce);
 }
 
-Test (failure_detector, an_older_release_is_probed_each_second)
-{
-    failure_detector_know (&s_detector, &(heartbeat_t){.node = 1}, s_now_us);
-    cr_assert_eq (s_pass (3000, 1), 3);
-}
-
 Test (failure_detector, late_answers_cost_less_than_a_cluster_of_ten)
 {
     size_t probes = 0;

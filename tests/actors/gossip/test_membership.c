@@ -3,6 +3,7 @@
  */
 #include <math.h>
 
+#include "core/capabilities.h"
 #include "mesh.h"
 
 static void s_cluster (mesh_t *mesh, size_t count)
@@ -436,7 +437,8 @@ Test (membership, who_is_refused_again_and_again_asks_once_a_second)
     size_t letters = mesh.letters_count;
     for (unsigned i = 0; i < 50; i++) {
         message_t *refusal = message_new (MESSAGE_refusal);
-        refusal->refusal.hello = (hello_t){.cluster = mesh_ring (&mesh, 0)->identity.cluster,
+        refusal->refusal.hello = (hello_t){.capabilities = CAPABILITIES_KNOWN,
+                                           .cluster = mesh_ring (&mesh, 0)->identity.cluster,
                                            .node = mesh_id (&mesh, 1),
                                            .name = bytes_copy ("node2", 5),
                                            .gossip = bytes_copy ("tcp://n2:3", 10)};
@@ -454,7 +456,8 @@ Test (membership, digests_that_do_not_fit_are_passed_over)
     for (int which = 0; which < 3; which++) {
         message_t *message = message_new (MESSAGE_digest);
         digest_t *digest = &message->digest;
-        digest->hello = (hello_t){.cluster = mesh_ring (&mesh, 0)->identity.cluster,
+        digest->hello = (hello_t){.capabilities = CAPABILITIES_KNOWN,
+                                  .cluster = mesh_ring (&mesh, 0)->identity.cluster,
                                   .node = mesh_id (&mesh, 1),
                                   .name = bytes_copy ("node2", 5),
                                   .gossip = bytes_copy ("tcp://n2:3", 10)};

@@ -1,44 +1,20 @@
 /*  test_upgrade.c - a capability is used once all members know it. Older nodes are refused
- *  from then on.
+ *  from then on. CAPABILITY_REFUSES_OLD stands for a feature that the last release lacks.
  */
 #include "core/capabilities.h"
-#include "mesh.h"
+#include "release_rig.h"
 
-/*  Changes a message to the form that release 0.4.0 sends: its rows have no capabilities. */
-static void s_age_rows (message_t *message)
-{
-    member_list_t *rows = message->type == MESSAGE_rows      ? &message->rows.members
-                          : message->type == MESSAGE_welcome ? &message->welcome.members
-                                                             : NULL;
-    for (size_t i = 0; rows != NULL && i < rows->count; i++)
-        rows->items[i].capabilities = 0;
-    if (message->type == MESSAGE_ask_join)
-        message->ask_join.member.capabilities = 0;
-}
+#define NEWER CAPABILITY_REFUSES_OLD
 
-/*  Changes a message to the form that release 0.3.0 sends. */
 static void s_age (message_t *message)
 {
-    s_age_rows (message);
-    hello_t *hello = message->type == MESSAGE_greet      ? &message->greet.hello
-                     : message->type == MESSAGE_greeting ? &message->greeting.hello
-                     : message->type == MESSAGE_refusal  ? &message->refusal.hello
-                     : message->type == MESSAGE_ask_join ? &message->ask_join.hello
-                     : message->type == MESSAGE_welcome  ? &message->welcome.hello
-                     : message->type == MESSAGE_digest   ? &message->digest.hello
-                                                         : NULL;
-    if (hello != NULL)
-        hello->capabilities = 0;
-    else if (message->type == MESSAGE_probe)
-        message->probe.capabilities = message->probe.wall_ms = 0;
-    else if (message->type == MESSAGE_probe_reply)
-        message->probe_reply.capabilities = message->probe_reply.wall_ms = 0;
+    release_rig_age (message, CAPABILITIES_REQUIRED);
 }
 
 static void s_adopt (mesh_t *mesh, size_t node)
 {
     message_t *message = message_new (MESSAGE_use_capabilities);
-    message->use_capabilities.capabilities = CAPABILITY_TYPES;
+    message->use_capabilities.capabilities = NEWER;
     mesh_tell (mesh, node, ROLE_COORDINATOR, message);
     mesh_run (mesh, 3 * SECOND);
 }
@@ -55,10 +31,10 @@ Test (upgrade, all_members_follow_and_keep_it)
     mesh_run (&mesh, 3 * SECOND);
     cr_assert_eq (s_used (&mesh, 0), 0);
     s_adopt (&mesh, 1);
-    cr_assert_eq (s_used (&mesh, 0), CAPABILITY_TYPES);
-    cr_assert_eq (s_used (&mesh, 1), CAPABILITY_TYPES);
+    cr_assert_eq (s_used (&mesh, 0), NEWER);
+    cr_assert_eq (s_used (&mesh, 1), NEWER);
     for (size_t i = 0; i < 2; i++)
-        cr_assert_eq (mesh.nodes[i].folder.identity.used, CAPABILITY_TYPES);
+        cr_assert_eq (mesh.nodes[i].folder.identity.used, NEWER);
     mesh_close (&mesh);
 }
 
@@ -78,7 +54,7 @@ Test (upgrade, nothing_is_used_that_a_member_does_not_know)
     mesh_start (&mesh, 1);
     mesh_run (&mesh, 3 * SECOND);
     s_adopt (&mesh, 0);
-    cr_assert_eq (s_used (&mesh, 0), CAPABILITY_TYPES);
+    cr_assert_eq (s_used (&mesh, 0), NEWER);
     mesh_close (&mesh);
 }
 
@@ -95,9 +71,9 @@ Test (upgrade, a_member_that_goes_back_to_an_older_release_is_named_and_left_out
     mesh_run (&mesh, 20 * SECOND);
     cr_assert_not (mesh_reaches (&mesh, 0, 1));
     cr_assert_eq (mesh_ring (&mesh, 0)->members.count, 2);
-    cr_assert (mesh_said (&mesh, 0, "node2 runs a release that does not support them"), "%s",
+    cr_assert (mesh_said (&mesh, 0, "the release of node2 does not support"), "%s",
                mesh.nodes[0].log);
-    cr_assert (mesh_said (&mesh, 0, "node3 runs a release that does not support them"), "%s",
+    cr_assert (mesh_said (&mesh, 0, "the release of node3 does not support"), "%s",
                mesh.nodes[0].log);
     mesh_close (&mesh);
 }
@@ -125,12 +101,12 @@ static uint32_t s_used_by_two (mesh_t *mesh)
 
 Test (upgrade, those_of_an_absent_member_are_remembered_over_a_restart)
 {
-    void (*const releases[]) (message_t *) = {NULL, s_age_rows, s_age};
-    for (size_t i = 0; i < 3; i++) {
+    void (*const releases[]) (message_t *) = {NULL, s_age};
+    for (size_t i = 0; i < 2; i++) {
         mesh_t mesh;
         mesh_open_cluster (&mesh, 3, 3);
         s_replace_third (&mesh, releases[i]);
-        cr_assert_eq (s_used_by_two (&mesh), releases[i] == s_age ? 0 : CAPABILITY_TYPES, "%zu", i);
+        cr_assert_eq (s_used_by_two (&mesh), releases[i] == s_age ? 0 : NEWER, "%zu", i);
         mesh_close (&mesh);
     }
 }
@@ -166,10 +142,10 @@ Test (upgrade, a_member_that_went_back_unseen_is_left_out)
 {
     mesh_t mesh;
     mesh_open_cluster (&mesh, 3, 3);
-    cr_assert_eq (s_used_by_two (&mesh), CAPABILITY_TYPES);
+    cr_assert_eq (s_used_by_two (&mesh), NEWER);
     s_replace_third (&mesh, s_age);
     mesh_run (&mesh, 10 * SECOND);
     cr_assert_not (mesh_reaches (&mesh, 0, 2) || mesh_reaches (&mesh, 2, 0));
-    cr_assert (mesh_said (&mesh, 0, "node3 runs a release that does not support them"));
+    cr_assert (mesh_said (&mesh, 0, "the release of node3 does not support"));
     mesh_close (&mesh);
 }

@@ -2,7 +2,6 @@
 #include "transport_rig.h"
 
 #include "actors/runtime/fragments.h"
-#include "core/capabilities.h"
 
 /*  Node 1's coordinator, and node 2's replica with its ROUTER. */
 typedef struct {
@@ -68,7 +67,7 @@ static void s_clear (rig_t *rig)
 static void s_ask (rig_t *rig, uint64_t request)
 {
     message_t *message = transport_rig_scan (request);
-    transport_send (rig->coordinator, (address_t){2, ROLE_REPLICA}, &message);
+    transport_rig_post (rig->coordinator, (address_t){2, ROLE_REPLICA}, &message);
     cr_assert_null (message);
 }
 
@@ -102,7 +101,7 @@ static void s_reply (rig_t *rig, const message_t *to)
 {
     message_t *reply = message_new (MESSAGE_scan_reply);
     reply->scan_reply.request = to->scan.request;
-    transport_send (rig->replica, to->from, &reply);
+    transport_rig_post (rig->replica, to->from, &reply);
 }
 
 Test (transport, there_and_back)
@@ -139,7 +138,7 @@ Test (transport, an_own_address_is_inproc_and_both_names_of_it_are_one)
     s_init (&rig);
     for (uint64_t node = 0; node <= 2; node += 2) {
         message_t *message = toys_sync (node);
-        transport_send (rig.replica, (address_t){node, ROLE_REPLICA}, &message);
+        transport_rig_post (rig.replica, (address_t){node, ROLE_REPLICA}, &message);
         cr_assert_null (message);
     }
     cr_assert_null (transport_rig_poll (rig.replica, 0), "nothing leaves before the flush");
@@ -161,11 +160,11 @@ Test (transport, a_message_to_nobody_is_lost)
     rig_t rig;
     s_init (&rig);
     message_t *message = transport_rig_scan (1);
-    transport_send (rig.coordinator, (address_t){3, ROLE_REPLICA}, &message);
+    transport_rig_post (rig.coordinator, (address_t){3, ROLE_REPLICA}, &message);
     cr_assert_null (message);
     message = transport_rig_scan (
         1); /* node 1's coordinator never wrote to it, so there is no way back */
-    transport_send (rig.replica, (address_t){1, ROLE_COORDINATOR}, &message);
+    transport_rig_post (rig.replica, (address_t){1, ROLE_COORDINATOR}, &message);
     cr_assert_eq (rig.drops[0].count[DROP_ADDRESS], 1);
     cr_assert_eq (rig.drops[1].count[DROP_ADDRESS], 1);
     s_clear (&rig);
@@ -333,12 +332,12 @@ Test (transport, a_large_state_travels_in_fragments)
     static const size_t sizes[] = {LIMIT_FRAGMENT_BYTES - 100, LIMIT_FRAGMENT_BYTES, 40u << 20};
     for (size_t i = 0; i < sizeof sizes / sizeof *sizes; i++) {
         message_t *message = s_state (MESSAGE_replicate, sizes[i]);
-        transport_send (rig.coordinator, (address_t){2, ROLE_REPLICA}, &message);
+        transport_rig_post (rig.coordinator, (address_t){2, ROLE_REPLICA}, &message);
         message_t *heard = NULL;
         AWAIT ((heard = transport_rig_poll (rig.replica, 10)));
         s_expect_state (heard, MESSAGE_replicate, sizes[i]);
         message = s_state (MESSAGE_read_reply, sizes[i]); /* and back, through the ROUTER */
-        transport_send (rig.replica, (address_t){1, ROLE_COORDINATOR}, &message);
+        transport_rig_post (rig.replica, (address_t){1, ROLE_COORDINATOR}, &message);
         AWAIT ((heard = transport_rig_poll (rig.coordinator, 10)));
         s_expect_state (heard, MESSAGE_read_reply, sizes[i]);
     }
@@ -352,14 +351,14 @@ Test (transport, what_came_in_a_large_frame_may_outlast_it)
     s_init (&rig);
     s_connect (&rig);
     message_t *message = s_state (MESSAGE_replicate, 65536), *heard = NULL;
-    transport_send (rig.coordinator, (address_t){2, ROLE_REPLICA}, &message);
+    transport_rig_post (rig.coordinator, (address_t){2, ROLE_REPLICA}, &message);
     AWAIT ((heard = transport_rig_poll (rig.replica, 10)));
     const uint8_t *place = heard->replicate.state.data;
     message = message_new (MESSAGE_read_reply); /* which goes back without a copy of it */
     message->read_reply.state = message_keep (heard, &heard->replicate.state);
     cr_assert_eq (message->read_reply.state.data, place);
     message_destroy (&heard);
-    transport_send (rig.replica, (address_t){1, ROLE_COORDINATOR}, &message);
+    transport_rig_post (rig.replica, (address_t){1, ROLE_COORDINATOR}, &message);
     AWAIT ((heard = transport_rig_poll (rig.coordinator, 10)));
     s_expect_state (heard, MESSAGE_read_reply, 65536);
     s_clear (&rig);
@@ -373,9 +372,9 @@ Test (transport, a_peer_that_does_not_read_costs_no_more_than_the_bound)
     size_t before = host_rss ();
     for (size_t i = 0; i < 400; i++) { /* the replica's transport is not polled from here on */
         message_t *message = s_state (MESSAGE_replicate, 1u << 20);
-        transport_send (rig.coordinator, (address_t){2, ROLE_REPLICA}, &message);
+        transport_rig_post (rig.coordinator, (address_t){2, ROLE_REPLICA}, &message);
         message = s_state (MESSAGE_read_reply, 1u << 20);
-        transport_send (rig.replica, (address_t){1, ROLE_COORDINATOR}, &message);
+        transport_rig_post (rig.replica, (address_t){1, ROLE_COORDINATOR}, &message);
     }
     size_t most = 2 * (LIMIT_PEER_BYTES + LIMIT_ARRIVED_BYTES) + (64u << 20);
     size_t grown = host_rss () - before;
@@ -561,26 +560,29 @@ Test (transport, a_taken_port_is_explained)
     s_clear (&rig);
 }
 
+static void s_ask_in_bundle (rig_t *rig, uint64_t request)
+{
+    message_t *message = transport_rig_scan (request);
+    transport_send (rig->coordinator, (address_t){2, ROLE_REPLICA}, &message);
+}
+
 Test (transport, bundles_keep_the_order_and_the_way_back)
 {
     enum { MESSAGES_COUNT = 3000 }; /* of several bundles */
     rig_t rig;
     s_init (&rig);
     s_connect (&rig);
-    peer_status_t items[] = {{.node = 1, .capabilities = CAPABILITY_BUNDLES},
-                             {.node = 2, .capabilities = CAPABILITY_BUNDLES}};
-    const peers_t peers = {.peers = {.items = items, .count = 2}};
-    transport_note_peers (rig.coordinator, &peers);
-    transport_note_peers (rig.replica, &peers);
-    s_ask (&rig, 0);
+    s_ask_in_bundle (&rig, 0);
     cr_assert_null (transport_rig_poll (rig.replica, 20), "it waits for the end of the turn");
     for (uint64_t i = 1; i < MESSAGES_COUNT; i++)
-        s_ask (&rig, i);
+        s_ask_in_bundle (&rig, i);
     s_learn (&rig, 2); /* a new ring loses none */
     for (uint64_t i = 0; i < MESSAGES_COUNT; i++) {
         message_t *heard = transport_rig_poll (rig.replica, PATIENCE_US / 1000);
         cr_assert (heard != NULL && heard->scan.request == i);
-        s_reply (&rig, heard);
+        message_t *reply = message_new (MESSAGE_scan_reply);
+        reply->scan_reply.request = i;
+        transport_send (rig.replica, heard->from, &reply);
         message_destroy (&heard);
     }
     transport_flush (rig.replica);

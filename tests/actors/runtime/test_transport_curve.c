@@ -105,7 +105,7 @@ static void s_carry (transport_t *from, transport_t *to, address_t target, messa
     message_t *heard = NULL;
     AWAIT (({
         message_t *message = s_state (type, size);
-        transport_send (from, target, &message);
+        transport_rig_post (from, target, &message);
         cr_assert_null (transport_rig_poll (from, 0));
         (heard = transport_rig_poll (to, 1000)) != NULL;
     }));
@@ -166,7 +166,7 @@ Test (transport_curve, a_node_of_0_3_0_takes_what_it_is_sent)
     size_t got = 0;
     AWAIT (({ /* all parts of one state, behind each other */
               message_t *message = s_state (MESSAGE_replicate, size);
-              transport_send (rig.coordinator, (address_t){2, ROLE_REPLICA}, &message);
+              transport_rig_post (rig.coordinator, (address_t){2, ROLE_REPLICA}, &message);
               cr_assert_null (transport_rig_poll (rig.coordinator, 0));
               got = 0;
               for (size_t fragment; got < size && (fragment = s_read (router)) > 0;)

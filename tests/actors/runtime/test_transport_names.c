@@ -84,7 +84,7 @@ static void s_reach (rig_t *rig, uint64_t node, transport_t *replica)
     bool heard = false;
     AWAIT (({
         message_t *message = transport_rig_scan (request);
-        transport_send (rig->coordinator, (address_t){node, ROLE_REPLICA}, &message);
+        transport_rig_post (rig->coordinator, (address_t){node, ROLE_REPLICA}, &message);
         cr_assert_null (transport_rig_poll (rig->coordinator, 5));
         while ((message = transport_rig_poll (replica, 5))) {
             heard = heard || message->scan.request == request;
@@ -117,7 +117,7 @@ Test (transport_names, the_first_frame_waits_for_the_address)
     cr_assert_not_null (rig.replica = s_replica (&rig, rig.here));
     s_learn (&rig);
     message_t *message = transport_rig_scan (1), *heard = NULL;
-    transport_send (rig.coordinator, (address_t){2, ROLE_REPLICA}, &message);
+    transport_rig_post (rig.coordinator, (address_t){2, ROLE_REPLICA}, &message);
     AWAIT (({
         cr_assert_null (transport_rig_poll (rig.coordinator, 5));
         (heard = transport_rig_poll (rig.replica, 5)) != NULL;

@@ -26,6 +26,13 @@ static inline message_t *transport_rig_poll (transport_t *transport, uint32_t ti
     }
 }
 
+/*  Sends the message, and ends the turn, so that it waits in no bundle. */
+static inline void transport_rig_post (transport_t *transport, address_t to, message_t **message_p)
+{
+    transport_send (transport, to, message_p);
+    transport_flush_peers (transport);
+}
+
 static inline message_t *transport_rig_scan (uint64_t request)
 {
     message_t *message = message_new (MESSAGE_scan);

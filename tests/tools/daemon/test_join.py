@@ -194,11 +194,13 @@ class Join(Machines):
                 *envelope, body = old.recv_multipart()
                 old.send_multipart([*envelope, harness.pack({**reply, "id": harness.unpack(body)["id"]})])
             return words in one.log()
-        for more, words in ({}, "add --set cluster/seeds"), ({"monitor": "tcp://10.77.0.254:7204"}, "Ctrl-C"):
+        for version in "0.3.0", "0.5.0":
+            if version != "0.3.0":  # That release reports none.
+                status["members"][0]["version"] = version
             one.kill()
             one.launch(harness.program(), "--join", "10.77.0.254:7201")
-            wait_for(lambda: answered({**status, **more}, words), words, SECONDS)
-        self.assertIn("seeds = tcp://10.77.0.254:7203\n", one.file.read_text())
+            words = "old runs %s, which forms no cluster with releases after 0.6.0: upgrade it to 0.6.0 first" % version
+            wait_for(lambda: answered(status, words), words, SECONDS)
 
     def test_refusals(self):
         one, = self.machines(1)

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/release.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
 #include "tools/cli/region_report.h"
@@ -77,6 +78,10 @@ static const member_status_t *s_member (const status_reply_t *status, bytes_t na
 static bool s_is_missing (const member_status_t *member)
 {
     return !member->reachable;
+}
+static bool s_is_old (const member_status_t *member)
+{
+    return release_is_old_version (member->version);
 }
 static bool s_has_stalled_disk (const member_status_t *member)
 {
@@ -299,10 +304,27 @@ static void s_note_paths (FILE *out, const view_t *view)
         fputs (": check the peer and gossip ports between them", out);
 }
 
+/*  Names the first member that runs a release before 0.6.0, with the way to upgrade. */
+static void s_note_releases (FILE *out, const view_t *view)
+{
+    char why[LIMIT_SENTENCE_BYTES] = "";
+    size_t count = 0;
+    for (size_t i = 0; i < view->members; i++)
+        if (s_is_old (view->sorted[i]) && count++ == 0)
+            release_explain (view->sorted[i]->name, view->sorted[i]->version, why);
+    if (count > 0 || release_find_old (view->status_reply, why)) {
+        fputs ("; ", out);
+        print_escaped (out, bytes_text (why), false);
+    }
+    if (count > 1)
+        s_name (out, view, "; releases before 0.6.0 run on ", s_is_old);
+}
+
 /*  Writes the problems other than unreachable members, each after "; ". */
 static void s_note (FILE *out, const view_t *view)
 {
     const status_reply_t *status = view->status_reply;
+    s_note_releases (out, view);
     s_note_paths (out, view);
     if (s_name (out, view, "; the disk is full on ", s_has_full_disk) > 0)
         fputs (", so writes are refused there: free some space", out);
@@ -357,6 +379,11 @@ static health_t s_unready (FILE *out, const view_t *view, const char *node, cons
     const status_reply_t *status = view->status_reply;
     const member_status_t *self = s_member (status, status->node);
     fputs ("not ready: ", out);
+    if (status->obstacle.size > 0) {
+        fprintf (out, "%s waits, because ", node);
+        print_escaped (out, status->obstacle, false);
+        return HEALTH_NOT_READY;
+    }
     if (!view->members) {
         fprintf (out,
                  "%s has not joined cluster %s yet: it waits for one of its cluster/seeds to "

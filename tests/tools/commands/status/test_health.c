@@ -160,3 +160,18 @@ Test (health, a_long_line_is_cut_after_the_missing_members)
     };
     CASES_RUN (cases, s_headline);
 }
+
+Test (health, an_old_release_is_named_with_the_way_to_upgrade)
+{
+    static const health_case_t cases[] = {
+        {HEALTH_DEGRADED,
+         "degraded: ...not node2; node2 runs 0.5.0, ...upgrade it to 0.6.0 first...",
+         "node2 is down. ...", .members[1] = {.state = TEXT ("up"), .version = TEXT ("0.5.0")}},
+        {HEALTH_FINE, "healthy: cluster three, 3 of 3 nodes reachable", CALM,
+         .members[1] = UP (.version = TEXT ("0.6.0"))},
+        {HEALTH_NOT_READY, "not ready: node1 waits, because node2 runs 0.5.0", "...",
+         .status.obstacle = TEXT ("node2 runs 0.5.0"), .unready = true},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++)
+        s_check (&cases[i]);
+}

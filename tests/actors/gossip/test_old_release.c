@@ -1,0 +1,136 @@
+/*  test_old_release.c - running nodes before 0.6.0 are refused by name, and their rows are not. */
+#include "release_rig.h"
+
+#define OF_0_4_0 (CAPABILITY_TYPES | CAPABILITY_BUNDLES | CAPABILITY_HEARTBEATS)
+#define OF_0_5_0 (OF_0_4_0 | CAPABILITY_CHANGES | CAPABILITY_REPLICAS | CAPABILITY_REGIONS)
+
+static void s_as_0_3_0 (message_t *message)
+{
+    release_rig_age (message, 0);
+}
+
+static void s_as_0_4_0 (message_t *message)
+{
+    release_rig_age (message, OF_0_4_0);
+}
+
+static void s_as_0_5_0 (message_t *message)
+{
+    release_rig_age (message, OF_0_5_0);
+}
+
+static void s_as_0_6_0 (message_t *message)
+{
+    release_rig_age (message, CAPABILITIES_REQUIRED);
+}
+
+static void s_start (mesh_t *mesh, size_t node, void (*alter) (message_t *))
+{
+    mesh->nodes[node].alter = alter;
+    mesh_start (mesh, node);
+}
+
+static bool s_serves (const mesh_t *mesh, size_t node)
+{
+    return gossip_cluster (mesh->nodes[node].drive.core) != 0;
+}
+
+/*  Three stopped members, whose folders were last used by 0.5.0. */
+static void s_open_stopped (mesh_t *mesh)
+{
+    mesh_open_cluster (mesh, 3, 3);
+    for (size_t i = 0; i < 3; i++) {
+        mesh_stop (mesh, i);
+        member_list_t *rows = &mesh->nodes[i].folder.members;
+        for (size_t k = 0; k < rows->count; k++)
+            rows->items[k].capabilities = OF_0_5_0;
+    }
+}
+
+Test (old_release, a_member_that_comes_back_with_one_is_named_and_left_out)
+{
+    void (*const releases[]) (message_t *) = {s_as_0_3_0, s_as_0_4_0, s_as_0_5_0};
+    const char *const said[] = {"node3 runs 0.3.0", "node3 runs 0.4.0", "node3 runs 0.5.0"};
+    for (size_t i = 0; i < 3; i++) {
+        mesh_t mesh;
+        mesh_open_cluster (&mesh, 3, 3);
+        mesh_stop (&mesh, 2);
+        s_start (&mesh, 2, releases[i]);
+        mesh_run (&mesh, 10 * SECOND);
+        cr_assert_not (mesh_reaches (&mesh, 0, 2) || mesh_reaches (&mesh, 2, 0));
+        cr_assert (mesh_said (&mesh, 0, said[i]) && mesh_said (&mesh, 2, said[i]));
+        cr_assert_eq (mesh.nodes[0].folder.identity.used, 0, "the cluster may still go back");
+        mesh_stop (&mesh, 1);
+        mesh_start (&mesh, 1);
+        mesh_run (&mesh, 500 * MS);
+        cr_assert (mesh_reaches (&mesh, 1, 0), "it stops no other member");
+        mesh_stop (&mesh, 2);
+        s_start (&mesh, 2, NULL);
+        cr_assert (mesh_settle (&mesh, 0, 3, 15 * SECOND));
+        mesh_close (&mesh);
+    }
+}
+
+Test (old_release, nodes_that_are_started_too_early_wait_and_write_nothing)
+{
+    mesh_t mesh;
+    s_open_stopped (&mesh);
+    uint64_t boots = mesh.nodes[0].folder.identity.boots;
+    s_start (&mesh, 2, s_as_0_5_0);
+    mesh_start (&mesh, 0);
+    mesh_start (&mesh, 1);
+    mesh_run (&mesh, 20 * SECOND);
+    cr_assert_not (s_serves (&mesh, 0) || s_serves (&mesh, 1));
+    cr_assert_eq (mesh.nodes[0].folder.identity.boots, boots);
+    cr_assert (mesh_said (&mesh, 0, "this node waits, and serves no requests: node3 runs 0.5.0"));
+    mesh_stop (&mesh, 2);
+    mesh_run (&mesh, 5 * SECOND);
+    cr_assert (mesh_reaches (&mesh, 0, 1) && mesh_reaches (&mesh, 1, 0));
+    mesh_close (&mesh);
+}
+
+Test (old_release, a_stopped_cluster_starts_while_a_member_is_down_or_old)
+{
+    mesh_t mesh;
+    s_open_stopped (&mesh);
+    mesh_start (&mesh, 0);
+    mesh_run (&mesh, 4 * SECOND);
+    cr_assert (s_serves (&mesh, 0));
+    s_start (&mesh, 2, s_as_0_5_0);
+    mesh_start (&mesh, 1);
+    mesh_run (&mesh, 2 * SECOND);
+    cr_assert (mesh_reaches (&mesh, 1, 0), "it follows a member that serves");
+    message_t *message = message_new (MESSAGE_use_capabilities);
+    message->use_capabilities.capabilities = CAPABILITIES_REQUIRED;
+    mesh_tell (&mesh, 0, ROLE_COORDINATOR, message);
+    mesh_run (&mesh, 100 * MS);
+    cr_assert_eq (mesh.nodes[0].folder.identity.used, CAPABILITIES_REQUIRED);
+    mesh_close (&mesh);
+}
+
+Test (old_release, members_of_0_6_0_are_made_to_leave_an_old_one_out)
+{
+    mesh_t mesh;
+    s_open_stopped (&mesh);
+    mesh_start (&mesh, 0);
+    s_start (&mesh, 1, s_as_0_6_0);
+    mesh_run (&mesh, 4 * SECOND);
+    cr_assert_eq (mesh.nodes[0].folder.identity.used, CAPABILITY_LIFETIMES);
+    mesh_close (&mesh);
+}
+
+Test (old_release, neither_joins_the_cluster_of_the_other)
+{
+    for (size_t old = 0; old < 2; old++) {
+        mesh_t mesh;
+        mesh_open (&mesh, 2, 16, 3);
+        mesh_seed_first (&mesh);
+        for (size_t i = 0; i < 2; i++)
+            s_start (&mesh, i, i == old ? s_as_0_5_0 : NULL);
+        mesh_run (&mesh, 30 * SECOND);
+        cr_assert_eq (mesh_ring (&mesh, 0)->members.count, 1);
+        cr_assert_eq (mesh.nodes[1].folder.identity.cluster, 0);
+        cr_assert (mesh_said (&mesh, 1, "runs 0.5.0, which forms no cluster"));
+        mesh_close (&mesh);
+    }
+}
