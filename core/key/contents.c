@@ -64,7 +64,7 @@ static sibling_t s_version (const view_item_t *item, uint64_t hlc)
 }
 
 /*  Adds the contents as versions after `hlc`. Returns -1 if the cluster cannot store them. */
-static int s_add (state_draft_t *draft, view_items_t list, uint64_t hlc, bool lifetimes)
+static int s_add (state_draft_t *draft, view_items_t list, uint64_t hlc)
 {
     uint64_t first_ms = UINT64_MAX, last_ms = 0;
     for (size_t i = 0; i < list.count; i++) {
@@ -72,16 +72,16 @@ static int s_add (state_draft_t *draft, view_items_t list, uint64_t hlc, bool li
         if (item->value.size > draft->limits.value_bytes)
             return -1;
         sibling_t version = s_version (item, hlc + 1 + i);
-        version.note = lifetimes && item->key_ms < UINT64_MAX ? item->key_ms : 0;
+        version.note = item->key_ms < UINT64_MAX ? item->key_ms : 0;
         state_draft_add (draft, version);
         first_ms = item->key_ms < first_ms ? item->key_ms : first_ms;
         last_ms = item->key_ms > last_ms ? item->key_ms : last_ms;
     }
     if (first_ms < last_ms) /* Different expiry times need `note` (key_expiry.h). */
-        return lifetimes ? 0 : -1;
+        return 0;
     if (first_ms < UINT64_MAX) {
         sibling_t expiry = key_expiry_make ((dot_t){0}, hlc + 1 + list.count, first_ms);
-        expiry.note = lifetimes ? hlc : 0;
+        expiry.note = hlc;
         state_draft_add (draft, expiry);
     }
     return 0;
@@ -94,7 +94,7 @@ int contents_replace (const object_t *present, const object_t *wanted, import_ru
     uint64_t written = object_hlc (wanted), newest = object_hlc (present);
     written = written < hlc_at (now_ms, 0) ? written : hlc_at (now_ms, 0);
     uint64_t hlc = hlc_next (0, newest > written ? newest : written);
-    bytes_t shares = rules.changes ? counter_mark_carry (present, NULL) : bytes_view (NULL, 0);
+    bytes_t shares = counter_mark_carry (present, NULL);
     object_t base = s_delete (present, shares, hlc);
     view_items_t list = view_items (wanted, now_ms);
     state_draft_t draft;
@@ -103,7 +103,7 @@ int contents_replace (const object_t *present, const object_t *wanted, import_ru
     if (object_has_latest (present))
         state_draft_add (&draft, (sibling_t){.hlc = hlc, .flags = sibling_latest_flags (true)});
     *parts = (state_draft_parts_t){0};
-    int rc = s_add (&draft, list, hlc, rules.lifetimes);
+    int rc = s_add (&draft, list, hlc);
     if (rc == 0)
         rc = state_draft_finish (&draft, present, parts);
     state_draft_clear (&draft);

@@ -38,14 +38,12 @@ static void s_init_side (import_side_t *side, const object_t *state, uint64_t wa
 }
 
 void import_expiry_init (import_expiry_t *self, const object_t *present, const object_t *filed,
-                         bool lifetimes, uint64_t wall_ms)
+                         uint64_t wall_ms)
 {
-    *self = (import_expiry_t){.wall_ms = wall_ms, .notes = lifetimes};
+    *self = (import_expiry_t){.wall_ms = wall_ms};
     s_init_side (&self->present, present, wall_ms);
     s_init_side (&self->filed, filed, wall_ms);
     object_merge (present, filed, &self->plain);
-    for (size_t i = 0; i < present->siblings.count; i++)
-        self->notes |= present->siblings.items[i].note > 0;
 }
 
 void import_expiry_clear (import_expiry_t *self)
@@ -165,7 +163,7 @@ typedef struct {
 static sibling_t s_unsettle (const import_expiry_t *self, sibling_t version)
 {
     const sibling_t *stored = object_at (&self->plain, version.dot);
-    version.note = !self->notes ? 0 : stored ? stored->note : version.note;
+    version.note = stored ? stored->note : version.note;
     return version;
 }
 
@@ -200,9 +198,7 @@ static void s_choose_expiries (expiry_plan_t *self, const sibling_t *chosen)
     uint64_t since;
     key_expiry_collect (&sides->plain, &self->expiries);
     bool fits = s_fits (self, &since);
-    if (since == UINT64_MAX ||
-        (fits && (sides->notes || self->expiries.count == 0 ||
-                  key_expiry_read (self->expiries.items[0]) == self->expiry_ms)))
+    if (since == UINT64_MAX || fits)
         return;
     self->expiries.items[0] = chosen ? object_at (&sides->plain, chosen->dot) : NULL;
     self->expiries.count = self->expiries.items[0] != NULL;
@@ -211,19 +207,15 @@ static void s_choose_expiries (expiry_plan_t *self, const sibling_t *chosen)
     /* The new version keeps the old clock, so that a client's concurrent renewal wins. */
     self->made = key_expiry_make ((dot_t){0}, chosen ? chosen->hlc : UNDATED_HLC, self->expiry_ms);
     since = since < self->made.hlc ? since : self->made.hlc;
-    self->made.note = sides->notes ? since : 0;
+    self->made.note = since;
     self->expiries = (key_expiries_t){.count = 1, .items = {&self->made}};
 }
 
 /*  Returns true if a version of the plain merge counts as expired in the next state. */
 static bool s_stays_hidden (const expiry_plan_t *self, const sibling_t *version)
 {
-    const import_expiry_t *sides = self->sides;
-    if (!version || !sibling_is (version, KINDS_LIVE) ||
-        key_expiry_of (&self->expiries, version) > sides->wall_ms)
-        return false;
-    return sides->notes || (self->expiries.count > 0 &&
-                            key_expiry_read (self->expiries.items[0]) <= sides->wall_ms);
+    return version && sibling_is (version, KINDS_LIVE) &&
+           key_expiry_of (&self->expiries, version) <= self->sides->wall_ms;
 }
 
 static void s_gather (const expiry_plan_t *self, sibling_list_t *all)
@@ -253,8 +245,6 @@ static void s_gather (const expiry_plan_t *self, sibling_list_t *all)
     }
     for (size_t i = 0; i < self->expiries.count && !self->made.flags; i++)
         all->items[all->count++] = *self->expiries.items[i];
-    for (size_t i = 0; i < all->count && !self->sides->notes; i++)
-        all->items[i].note = 0;
     object_sort (all);
 }
 
@@ -269,7 +259,7 @@ void import_expiry_finish (const import_expiry_t *self, const import_side_t *cho
         sibling_t *version = &next->added.items[i];
         if (!plan.uneven || version->note == 0 || version->note > plan.expiry_ms)
             version->note = plan.expiry_ms;
-        if (!self->notes || version->note == UINT64_MAX || !sibling_is (version, KINDS_LIVE))
+        if (version->note == UINT64_MAX || !sibling_is (version, KINDS_LIVE))
             version->note = 0;
     }
     s_choose_expiries (&plan, chosen->running);

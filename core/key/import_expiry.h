@@ -27,15 +27,11 @@ typedef struct {
     import_side_t present, filed;
     object_t plain; /* their merge, as a replica makes it */
     uint64_t wall_ms;
-    /* The cluster stores `sibling_t.note`. If not, the newest expiry time applies to all
-     * versions. */
-    bool notes;
 } import_expiry_t;
 
-/*  Borrows both states, until import_expiry_clear. `lifetimes`: all members have that
- *  capability. */
+/*  Borrows both states, until import_expiry_clear. */
 void import_expiry_init (import_expiry_t *self, const object_t *present, const object_t *filed,
-                         bool lifetimes, uint64_t wall_ms);
+                         uint64_t wall_ms);
 void import_expiry_clear (import_expiry_t *self);
 
 /*  Sets `result` to the side without its expired versions, except those that the other side has

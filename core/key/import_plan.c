@@ -20,10 +20,6 @@ static const char s_crowded[] = "another sibling would exceed limits/siblings, o
                                 "limits/value in all; merge or delete some, and import again";
 static const char s_huge[] =
     "its version history is too large to store; delete the key, and import again";
-static const char s_old[] = "the end of a key and a reset count need support on all members; "
-                            "upgrade them, and import again";
-static const char s_uneven[] = "its parts expire at different times, which needs support on all "
-                               "members; they now expire together with the last";
 static const char s_folded[] =
     "the count was folded, so it is unknown which adds the cluster and the file have in common; to "
     "restore the file's count, delete the key's count and import again";
@@ -482,7 +478,7 @@ static void s_plan (planner_t *self, const object_t *present, object_t *filed)
     import_expiry_t sides;
     s_adapt (present, filed);
     s_leave_out_large (self, present, filed);
-    import_expiry_init (&sides, present, filed, self->rules.lifetimes, wall_ms);
+    import_expiry_init (&sides, present, filed, wall_ms);
     import_expiry_settle (&sides, &sides.present, &settled_present);
     import_expiry_settle (&sides, &sides.filed, &settled_filed);
     s_begin (self, &self->present, &settled_present);
@@ -496,8 +492,6 @@ static void s_plan (planner_t *self, const object_t *present, object_t *filed)
     self->next_ms = chosen->expiry_ms;
     if (self->filed_ms > 0)
         s_plan_fields (self);
-    if (sides.filed.uneven && !sides.notes)
-        s_lose (self->plan, bytes_view (NULL, 0), STATUS_OK, s_uneven);
     self->plan->deletes = self->present_ms > 0 && self->next.added.count == 0 &&
                           !import_expiry_has_content (&merged, NULL, wall_ms);
     import_expiry_finish (&sides, chosen, &self->next, &base);
@@ -538,9 +532,7 @@ int import_plan_make (bytes_t state, const value_list_t *values, bytes_t present
         /* The cluster cannot have replaced them if it knows nothing of the key. */
         self.rules.revive = rules.revive || now.context.vv.count == 0;
     }
-    if (rc == 0 && !rules.changes && (object_needs_changes (&filed) || key_expiry_any (&filed)))
-        s_lose (result, bytes_view (NULL, 0), STATUS_UNAVAILABLE, s_old);
-    else if (rc == 0)
+    if (rc == 0)
         s_plan (&self, &now, &filed);
     object_clear (&filed);
     object_clear (&now);

@@ -16,9 +16,7 @@
 #include "state_draft.h"
 
 typedef struct {
-    bool revive;    /* replaced and deleted values come back */
-    bool changes;   /* all members know ends and marks; one of 0.4.0 would drop them */
-    bool lifetimes; /* All members are known to store `sibling_t.note` (core/key/key_expiry.h). */
+    bool revive; /* replaced and deleted values come back */
     uint64_t wall_ms;
     state_draft_limits_t limits;
 } import_rules_t;

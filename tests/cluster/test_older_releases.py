@@ -1,29 +1,34 @@
 #!/usr/bin/python3
-"""test_older_releases.py - real builds of releases before the last one: their commands work with this version.
+"""test_older_releases.py - real builds of releases before the last one: their commands and their stopped clusters work
+with this version, and their running nodes are refused.
 
 `make release-0.4.0 release-0.5.0` builds them. test_formats.py opens their folders.
 """
 import os
+import re
 import subprocess
+import unittest
 
 import harness
 import releases
 import samples
-from cluster import ClusterCase
-from commands import DONE, RUN_SECONDS, environment
-from harness import Node
+from cluster import ClusterCase, ask
+from commands import DONE, REFUSED, RUN_SECONDS, environment
+from harness import Node, wait_for
+
+SECONDS = 60
 
 
 class OlderReleases(ClusterCase):
     def program(self, version):
         return releases.built("release-" + version) or self.skipTest("release %s is not built: make release-%s" % (version, version))
 
-    def command(self, program, node, *arguments):
+    def command(self, program, node, *arguments, status=DONE):
         """Runs the `cartwheel` that belongs to this cartwheeld."""
         done = subprocess.run([releases.command_of(program), "--node", node.client_endpoint, "--timeout", "20000", *arguments],
                               stdin=subprocess.DEVNULL, capture_output=True, text=True, env=environment(), timeout=RUN_SECONDS)
-        self.assertEqual(done.returncode, DONE, done)
-        return done.stdout
+        self.assertEqual(done.returncode, status, done)
+        return done.stdout if status == DONE else done.stderr
 
     def test_their_commands(self):
         node = self.new_cluster(2).start()[0]
@@ -57,6 +62,114 @@ class OlderReleases(ClusterCase):
         self.client = target.client
         made.held["count_ends"].pop("survivor")  # That command loses its expiry time, as NEWS.md says.
         samples.expect(self, made.held)
+
+    def begin(self, *programs):
+        cluster = self.new_cluster(len(programs), settings={"request/timeout": 20000})
+        for node, program in zip(cluster.nodes, programs):
+            node.program = program
+        return cluster.start()
+
+    def launch(self, node, program):
+        if node.alive():
+            node.stop()
+        node.program = program
+        node.launch()
+
+    def write(self, node, key, **fields):
+        reply = ask(node, SECONDS, op="put", key=key, value=key, **fields)
+        self.assertEqual(reply["status"], "ok", reply)
+
+    def expect_everywhere(self, cluster, *keys):
+        cluster.wait_ready().wait_drained()
+        cluster.wait_equal(keys, SECONDS)
+        for node in cluster.nodes:
+            self.assertEqual([ask(node, op="get", key=key).get("values") for key in keys], [[key] for key in keys])
+            self.assertNotIn("aside", " ".join(os.listdir(node.data)))
+
+    def expect_named(self, node, version, by):
+        """The log and the status of `by` name the old node, and the way."""
+        said = "%s runs %s, which forms no cluster with releases after 0.6.0: upgrade it to 0.6.0 first" % (node, version)
+        wait_for(lambda: re.search(said, by.errors()), "the refusal in the log", SECONDS)
+        wait_for(lambda: re.search(said, self.command(harness.program(), by, "status")), "the refusal in the status", SECONDS)
+
+    def test_a_node_that_is_upgraded_too_early_waits_and_can_go_back(self):
+        old = self.program("0.5.0")
+        cluster = self.begin(old, old, old)
+        self.write(cluster[0], b"before", ttl=3600)
+        self.launch(cluster[2], None)
+        self.expect_named("node[12]", "0.5.0", by=cluster[2])
+        self.assertEqual(ask(cluster[2], op="put", key=b"never", value=b"v", ttl=3600)["status"], "unavailable")
+        self.write(cluster[0], b"meanwhile")
+        wait_for(lambda: "refused by node3" in cluster[0].errors(), "the refusal in the old node's log", SECONDS)
+        self.assertIn("node1 runs 0.5.0", self.command(harness.program(), cluster[0], "status"))
+        export = os.path.join(cluster[0].folder, "export")
+        self.assertIn("runs 0.5.0", self.command(harness.program(), cluster[0], "export", export, status=REFUSED))
+        self.launch(cluster[2], old)
+        self.expect_everywhere(cluster, b"before", b"meanwhile")
+
+    def test_a_stopped_cluster_starts_with_this_version(self):
+        """node3 is down throughout, and then comes back with the old program."""
+        for version in "0.4.0", "0.5.0":
+            with self.subTest(version=version):
+                old = self.program(version)
+                cluster = self.new_cluster(4, settings={"request/timeout": 20000})
+                for node in cluster.nodes:
+                    node.program = old
+                cluster.start()
+                late, others = cluster[2], cluster[:2] + cluster[3:]
+                late.stop()
+                cluster.wait_down(late)
+                keys = [b"hinted%d" % number for number in range(12)]
+                for key in keys:
+                    self.write(cluster[0], key)
+                wait_for(lambda: cluster.hints(others), "a hint", SECONDS)
+                cluster.stop()
+                for node in others:
+                    self.launch(node, None)
+                cluster.wait_ready(others)
+                self.write(cluster[0], b"expires", ttl=3600)
+                self.command(harness.program(), cluster[1], "add", "count", "5")
+                self.launch(late, old)
+                self.expect_named("node3", version, by=cluster[0])
+                self.write(cluster[1], b"meanwhile")
+                self.assertEqual((cluster.reach(cluster[0])["node3"], cluster.reach(late).get("node1", False)), (False, False))
+                self.launch(late, None)
+                self.expect_everywhere(cluster, b"expires", b"meanwhile", *keys)
+
+    def test_neither_joins_the_cluster_of_the_other(self):
+        old = self.program("0.5.0")
+        for first, second in (old, None), (None, old):
+            cluster = self.begin(first)
+            joiner = cluster.add()
+            cluster.set_seeds()
+            self.launch(joiner, second)
+            if first:
+                self.expect_named("node1", "0.5.0", by=joiner)
+            else:
+                wait_for(lambda: "node2 runs 0.5.0" in joiner.errors(), "the refusal", SECONDS)
+            self.assertEqual(list(cluster.reach(cluster[0])), ["node1"])
+
+    @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
+    def test_beside_0_6_0_an_old_member_keeps_this_version_out_or_is_left_out(self):
+        old = self.program("0.5.0")
+        cluster = self.begin(releases.LAST, releases.LAST, old)
+        joiner = cluster.add()
+        cluster.set_seeds()
+        joiner.launch()
+        self.assertEqual(joiner.wait_end(SECONDS), 1)
+        self.assertIn("the member node3 runs a release", joiner.errors())
+        cluster.nodes.remove(joiner)
+        self.launch(cluster[1], None)
+        self.expect_named("node3", "0.5.0", by=cluster[1])
+        self.assertFalse(ask(cluster[1], op="status")["ready"])
+        cluster[2].stop()
+        cluster.wait_ready(cluster[:2])
+        for node in cluster[1], cluster[0]:
+            self.write(node, node.name.encode(), ttl=3600)
+        self.launch(cluster[2], old)
+        wait_for(lambda: "refused node3" in cluster[0].errors(), "the refusal by 0.6.0", SECONDS)
+        self.launch(cluster[2], None)
+        self.expect_everywhere(cluster, b"node1", b"node2")
 
 
 if __name__ == "__main__":

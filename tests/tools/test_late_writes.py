@@ -19,11 +19,11 @@ WRITES = ("put", "delete", "add", "restore")
 
 class Relay(threading.Thread):
     """Passes requests to a node, one at a time, and notes the writes. It keeps back the first
-    `holds` of them. With `release` it answers as a node of that release does."""
+    `holds` of them."""
 
-    def __init__(self, test, holds=0, release=None):
+    def __init__(self, test, holds=0):
         super().__init__()
-        self.node, self.holds, self.release = test.node, holds, release
+        self.node, self.holds = test.node, holds
         [self.client_endpoint] = free_endpoints(1)
         self.socket = zmq.Context.instance().socket(zmq.ROUTER)
         self.socket.bind(self.client_endpoint)
@@ -47,14 +47,12 @@ class Relay(threading.Thread):
                 if len(self.writes) <= self.holds:
                     continue
             client.send_frames(b"", body)
-            self.socket.send_multipart([*route, pack(self.adapt(request, client.receive()))])
+            self.socket.send_multipart([*route, pack(self.adapt(client.receive()))])
         client.close()
         self.socket.close(0)
 
-    def adapt(self, request, reply):
+    def adapt(self, reply):
         reply.pop("bundles", None)
-        if self.release == "0.3.0" or (self.release and request["op"] == "ping"):
-            reply.pop("clock", None)
         for member in reply.get("members", []):
             member["client"] = self.client_endpoint
         return reply
@@ -139,15 +137,6 @@ class LateWrites(harness.Case):
     def test_a_silent_node_is_a_time_out(self):
         self.put(b"stays/1", b"v")
         self.cartwheel(Relay(self, holds=99), "--timeout", "900", "delete", "--prefix", "stays/", "--yes", status=LATE)
-
-    def test_older_nodes_get_no_until_that_they_refuse(self):
-        relay = Relay(self, release="0.4.0")
-        self.cartwheel(relay, "import", self.export(), "--merge")
-        self.assertEqual({(write["op"], "until" in write) for write in relay.writes}, {("restore", False)})
-        relay = Relay(self, release="0.3.0")
-        self.cartwheel(relay, "put", "old/1", "v")
-        self.cartwheel(relay, "delete", "--prefix", "old/", "--yes")
-        self.assertEqual([(write["op"], "until" in write) for write in relay.writes], [("put", False), ("delete", False)])
 
 
 if __name__ == "__main__":

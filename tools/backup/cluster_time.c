@@ -30,8 +30,8 @@ static bool s_agree (uint64_t one_ms, uint64_t other_ms, int64_t within_ms)
 }
 
 /*  Rewrites each member's `clock_offset` as an offset from this machine's monotonic clock, and
- *  returns that offset for the median. Nodes before 0.5.0 report no offsets, so with them only the
- *  clock in `reading` is known. */
+ *  returns that offset for the median. If the node of `reading` has no offset, only its own clock
+ *  is known. */
 static uint64_t s_relate (member_status_list_t members, const reading_t *reading)
 {
     member_status_t *read = NULL;
@@ -77,20 +77,12 @@ static bool s_choose (cluster_time_t *self, member_status_list_t members, const 
     return false;
 }
 
-/*  Returns true if the member judges expiry by its own clock. From 0.6.0 on a node uses the median
- *  of the members' clocks, but with only two members that is its own clock. */
-static bool s_goes_alone (const member_status_t *member, size_t members)
-{
-    return members <= 2 || bytes_equal (member->version, bytes_text ("0.4.0")) ||
-           bytes_equal (member->version, bytes_text ("0.5.0"));
-}
-
 /*  Sets `fast` and `slow`. If all requests go to one node, `only` names it; else it is empty. */
 static void s_name_wrong (cluster_time_t *self, member_status_list_t members, bytes_t only)
 {
     for (size_t i = 0; i < members.count; i++) {
         const member_status_t *member = &members.items[i];
-        if (!HAS (member_status, member, clock_offset) || !s_goes_alone (member, members.count) ||
+        if (!HAS (member_status, member, clock_offset) || members.count > 2 ||
             s_shows (member, self->ahead_ms, AGREE_MS) ||
             (only.size > 0 && !bytes_equal (only, member->name)))
             continue;

@@ -10,8 +10,9 @@
 #include "messages/limits.h"
 #include "tools/cli/command.h"
 
-/*  Up to 0.5.0, a node lists keys and counts a `ttl` by its own clock. `fast` and `slow` name such
- *  a node that has a wrong clock and may get the command's requests, or are empty. */
+/*  A node judges expiry by the median of the members' clocks, but with only two members that is its
+ *  own clock. `fast` and `slow` name such a node that has a wrong clock and may get the command's
+ *  requests, or are empty. */
 typedef struct {
     uint64_t ahead_ms; /* the cluster's time minus this machine's monotonic clock */
     char fast[LIMIT_NAME_BYTES + 1];

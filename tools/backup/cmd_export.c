@@ -42,7 +42,6 @@ typedef struct {
     bytes_t reading[CONNECTIONS * DEPTH]; /* the key of each place; owned */
     uint64_t values;
     uint64_t missing; /* keys that cannot be read */
-    bool plain;       /* a node of an older release returns values without versions */
 } export_t;
 
 /* ---- requests ---- */
@@ -63,8 +62,7 @@ static bool s_note_key (void *argument, bytes_t key)
 static void s_get (export_t *self, size_t place, bool strict)
 {
     request_t request = {0};
-    if (!self->plain)
-        GIVE (request, &request, whole, true);
+    GIVE (request, &request, whole, true);
     if (strict)
         GIVE (request, &request, strict, true);
     pipeline_send (self->pipeline, place, "get", self->reading[place], &request);
@@ -89,17 +87,13 @@ static uint64_t s_written_keys (const export_t *self)
     return self->text.file ? self->text.keys : self->archive.keys;
 }
 
-/*  Writes a key with its versions, or only its values if the node is older. Skips a key that has
- *  gone after the listing. Returns -1 for a write error, and -2 for a malformed state. */
+/*  Writes a key with its versions. Skips a key that has gone after the listing. Returns -1 for a
+ *  write error, and -2 for a malformed state. */
 static int s_write (export_t *self, bytes_t key, get_reply_t *got)
 {
     object_t object;
-    if (!HAS (get_reply, got, object)) {
-        if (self->text.file)
-            return text_export_add_values (&self->text, key, got->values);
-        self->values += got->values.count;
-        return got->values.count ? archive_add_values (&self->archive, key, got->values) : 0;
-    }
+    if (!HAS (get_reply, got, object))
+        return got->values.count > 0 ? -2 : 0;
     if (expired_part_join (got) != 0 || object_decode (got->object, &object) != 0)
         return -2;
     int rc = 0;
@@ -140,18 +134,6 @@ static command_exit_t s_take_values (export_t *self, const completion_t *complet
     return COMMAND_REFUSED;
 }
 
-/*  Reads the key again without versions, for a node of an older release. */
-static void s_read_plain (export_t *self, size_t place)
-{
-    if (!self->plain && !self->text.file) {
-        progress_bar_break (&self->progress);
-        command_say ("a node runs an older release, so this export does not record which values "
-                     "are newer; upgrade all nodes, and export again");
-    }
-    self->plain = true;
-    s_get (self, place, false);
-}
-
 /*  Skips a key that no node can read, so that the other keys are still exported. */
 static void s_pass_over (export_t *self, size_t place)
 {
@@ -176,9 +158,6 @@ static command_exit_t s_export (export_t *self)
             continue;
         if (completion.status == STATUS_INTERNAL)
             s_pass_over (self, completion.place);
-        else if (completion.status == STATUS_BAD_REQUEST &&
-                 bytes_begin (completion.message, bytes_text ("whole:")))
-            s_read_plain (self, completion.place);
         else if (completion.status != STATUS_OK && completion.status != STATUS_NOT_FOUND)
             result = pipeline_fail (&completion);
         else
@@ -207,7 +186,9 @@ static size_t s_estimate (const export_t *self, cw_client_t *client)
 
 static command_exit_t s_ask_time (export_t *self, cw_client_t *client)
 {
-    command_exit_t result = cluster_time_ask (&self->time, client);
+    command_exit_t result = command_check_release (client);
+    if (result == COMMAND_DONE)
+        result = cluster_time_ask (&self->time, client);
     if (result != COMMAND_DONE || !*self->time.fast)
         return result;
     command_say ("the clock of %s is ahead, so it would leave out keys that have not expired; set "

@@ -184,9 +184,6 @@ static command_exit_t s_refuse (import_t *self, const completion_t *completion)
     char *why = memory_text (completion->message.data, completion->message.size);
     s_name (self, job->archived.record.key, bytes_view (NULL, 0), status, why);
     free (why);
-    if (status == STATUS_BAD_REQUEST && !job->read)
-        command_say ("a node is too old for this import; upgrade it, choose other nodes with "
-                     "--node, or use the `cartwheel` of its release");
     bool alone = status == STATUS_TOO_LARGE || status == STATUS_TOO_MANY_SIBLINGS ||
                  status == (job->read ? STATUS_BAD_REQUEST : STATUS_INTERNAL);
     if (!alone)

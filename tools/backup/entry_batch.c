@@ -6,7 +6,7 @@
 #include "messages/memory.h"
 
 #define CHANGE_BYTES 48u /* at most, beside its value and its field */
-/*  A batch stays within the limit of 0.5.0, and leaves room for one delete by the caller. */
+/*  A batch needs no CAPABILITY_LARGE_KEYS, and leaves room for one delete by the caller. */
 #define CHANGES_COUNT (LIMIT_OLDER_CHANGES_COUNT - 1)
 
 /*  The entries of the field that begins at `first`. */

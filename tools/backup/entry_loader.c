@@ -224,8 +224,7 @@ static bool s_next_key (loader_t *self, job_t *job)
             !entry_has_expired (entry, s_now_ms (self)) &&
             (!job->ending || entry->order > job->ending->order))
             job->ending = entry;
-    job->batching =
-        self->limits.changes && (job->ending || !bytes_equal (first->field, last->field));
+    job->batching = job->ending || !bytes_equal (first->field, last->field);
     return true;
 }
 

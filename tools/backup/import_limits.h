@@ -8,13 +8,9 @@
 typedef struct {
     state_draft_limits_t draft;
     cluster_time_t time;
-    bool types;                          /* all members have expiry, fields and counts */
-    bool changes;                        /* all have the op `write`, ends of keys and marks */
-    char old_node[LIMIT_NAME_BYTES + 1]; /* if not, the member that has least */
-    bool lifetimes;                      /* All members are known to store `sibling_t.note`. */
 } import_limits_t;
 
-/*  Reports a failure on standard error. */
+/*  Reports a failure on standard error. A running member before 0.6.0 is a failure. */
 command_exit_t import_limits_ask (import_limits_t *self, cw_client_t *client);
 /*  Returns the rules for an import under these limits, at the cluster's current time. */
 import_rules_t import_limits_rules (const import_limits_t *self);

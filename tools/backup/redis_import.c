@@ -206,11 +206,6 @@ command_exit_t redis_import (const options_t *options, cw_client_t *client,
     command_exit_t result = import_limits_ask (&self.limits, client);
     if (result != COMMAND_DONE)
         return result;
-    if (!self.limits.changes) {
-        command_say ("%s runs a release that cannot store the keys of Redis; upgrade it",
-                     self.limits.old_node);
-        return COMMAND_REFUSED;
-    }
     signal (SIGPIPE, SIG_IGN); /* hiredis writes without MSG_NOSIGNAL */
     return s_import (&self, from);
 }

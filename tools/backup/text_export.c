@@ -274,8 +274,3 @@ int text_export_add_deleted (text_export_t *self, bytes_t key)
     json_decref (json);
     return ferror (self->file) ? -1 : 0;
 }
-
-int text_export_add_values (text_export_t *self, bytes_t key, value_list_t values)
-{
-    return s_write (self, key, &(field_values_t){.values = values}, (field_values_list_t){0}, NULL);
-}

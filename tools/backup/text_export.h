@@ -27,7 +27,5 @@ int text_export_begin (text_export_t *self, FILE *file, bool csv, bool raw);
 int text_export_add (text_export_t *self, bytes_t key, const object_t *object, uint64_t now_ms);
 /*  Writes the line of `watch` for a deleted key. */
 int text_export_add_deleted (text_export_t *self, bytes_t key);
-/*  For a node of 0.3.0, which answers values without their state. */
-int text_export_add_values (text_export_t *self, bytes_t key, value_list_t values);
 
 #endif

@@ -41,13 +41,6 @@ static char *s_check_limits (const text_import_t *self, const entry_t *entry)
     if (entry->value.size > self->limits.draft.value_bytes)
         return print_format ("the value has %zu bytes, but the setting limits/value is %" PRIu64,
                              entry->value.size, self->limits.draft.value_bytes);
-    if (!self->limits.types &&
-        (entry->is_count || entry->field.size || entry->end.ttl_s || entry->end.expires_ms))
-        return print_format ("%s runs 0.3.0, which has no expiry, fields or counts; upgrade it",
-                             self->limits.old_node);
-    if (!self->limits.changes && (entry->key_end.ttl_s || entry->key_end.expires_ms))
-        return print_format ("%s runs a release in which a whole key cannot expire; upgrade it",
-                             self->limits.old_node);
     const cluster_time_t *time = &self->limits.time;
     if ((*time->fast || *time->slow) &&
         (entry->end.ttl_s || entry->end.expires_ms || entry->key_end.ttl_s))

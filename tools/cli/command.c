@@ -7,6 +7,7 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "core/release.h"
 #include "messages/limits.h"
 #include "tools/common/print.h"
 
@@ -106,6 +107,27 @@ command_exit_t command_ask (answer_t *answer, cw_client_t *client, const char *o
 {
     cw_status_t status = answer_ask (answer, client, op, request);
     return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
+}
+
+command_exit_t command_refuse_old (const status_reply_t *status)
+{
+    char why[LIMIT_SENTENCE_BYTES];
+    if (!release_find_old (status, why))
+        return COMMAND_DONE;
+    char *text = print_text (bytes_text (why), false);
+    command_say ("%s. Until then, use the `cartwheel` of that release for this command", text);
+    free (text);
+    return COMMAND_REFUSED;
+}
+
+command_exit_t command_check_release (cw_client_t *client)
+{
+    answer_t answer;
+    command_exit_t result = command_ask (&answer, client, "status", NULL);
+    if (result == COMMAND_DONE)
+        result = command_refuse_old (&answer.status);
+    answer_clear (&answer);
+    return result;
 }
 
 command_exit_t command_fail_reply (const char *why)

@@ -14,7 +14,6 @@
 typedef struct part {
     key_pager_t pager;
     uint64_t due_us; /* when a failed listing is retried; else 0 */
-    bool digests;    /* Digests are requested, until a node before 0.6.0 refuses that. */
     STAILQ_ENTRY (part) queue;
 } part_t;
 
@@ -26,7 +25,6 @@ void key_scan_begin (key_scan_t *self)
     STAILQ_INIT (&self->waiting);
     for (uint32_t i = 0; i < self->partitions; i++) {
         self->parts[i].pager = (key_pager_t){bytes_lend (self->filter), .partition = i};
-        self->parts[i].digests = self->digests;
         STAILQ_INSERT_TAIL (&self->waiting, &self->parts[i], queue);
     }
 }
@@ -49,9 +47,9 @@ void key_scan_send (key_scan_t *self)
             continue;
         STAILQ_REMOVE_HEAD (&self->waiting, queue);
         request_t request = key_pager_request (&part->pager);
-        if (part->digests)
+        if (self->digests)
             GIVE (request, &request, digests, true);
-        if (part->digests && self->r > 0)
+        if (self->digests && self->r > 0)
             GIVE (request, &request, r, self->r);
         pipeline_start (self->pipeline, i * stride, &request);
         self->flying[i] = part;
@@ -64,7 +62,7 @@ static command_exit_t s_take_page (key_scan_t *self, part_t *part, bytes_t reply
     if (key_pager_take (&part->pager, reply, &page))
         return command_fail_reply ("`keys` is not a list of keys");
     keys_reply_t listed = {0};
-    if (part->digests)
+    if (self->digests)
         codec_decode (&keys_reply_schema, reply, &listed, NULL);
     for (size_t i = 0; i < page.count && !self->stopped; i++) {
         bytes_t key = bytes_view (page.keys[i].data, page.keys[i].size);
@@ -102,10 +100,7 @@ bool key_scan_take (key_scan_t *self, const completion_t *completion, command_ex
     self->flying[completion->place / stride] = NULL;
     if (completion->status == STATUS_OK)
         *result = s_take_page (self, part, completion->reply);
-    else if (part->digests && completion->status == STATUS_BAD_REQUEST) {
-        part->digests = false;
-        STAILQ_INSERT_HEAD (&self->waiting, part, queue);
-    } else if (s_may_retry (self, completion->status)) {
+    else if (s_may_retry (self, completion->status)) {
         part->due_us = clock_now_us () + AGAIN_US;
         STAILQ_INSERT_TAIL (&self->waiting, part, queue);
     } else

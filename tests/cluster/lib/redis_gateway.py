@@ -49,6 +49,7 @@ class TappedGateway:
 
     def __init__(self, case, node, *options):
         [endpoint], self.node, self.unknown = harness.free_endpoints(1), case.client_of(node), ()
+        self.version = None  # that the node seems to run
         self.added = {}  # by op: further fields for the node
         self.relay = zmq.Context.instance().socket(zmq.ROUTER)
         case.addCleanup(self.relay.close, 0)
@@ -69,7 +70,7 @@ class TappedGateway:
             self.node.send_frames(b"", body)
             reply = self.node.receive_body(SECONDS)
             if request["op"] == "ping":
-                reply = harness.pack({**harness.unpack(reply), "bundles": 0})
+                reply = harness.pack({**harness.unpack(reply), "bundles": 0, **({"version": self.version} if self.version else {})})
             if "key" in request:
                 self.requests.append(request)
                 self.replies += reply

@@ -39,8 +39,6 @@ static void s_import_case (const import_case_t *row, size_t number)
     history_write (&filed, row->filed);
     history_write (&present, row->present);
     import_rules_t rules = {.revive = !(row->flags & MERGE),
-                            .changes = true,
-                            .lifetimes = true,
                             .wall_ms = IMPORT_MS,
                             .limits = {.value_bytes = 64, .siblings_count = 3}};
     for (int again = 0; again < 2; again++) { /* A second import changes nothing. */

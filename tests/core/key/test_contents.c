@@ -10,7 +10,7 @@
 Test (contents, a_concurrent_increment_counts_once_and_a_concurrent_restore_not_at_all)
 {
     static const int64_t amounts[] = {10, 5000, 1};
-    import_rules_t rules = {.limits = {1024, 8}, .changes = true, .lifetimes = true};
+    import_rules_t rules = {.limits = {1024, 8}};
     object_t states[6] = {0}, restored[2];
     state_draft_parts_t parts[2];
     for (size_t i = 0; i < 3; i++)
@@ -54,7 +54,7 @@ Test (contents, a_restore_shows_what_was_wanted_and_spares_a_write_that_it_has_n
         {"=milk", "=eggs", "", true, false, "=milk"},
         {"", "=eggs", "", true, false, ""},
     };
-    import_rules_t rules = {.changes = true, .lifetimes = true, .wall_ms = 1000, .limits = {64, 3}};
+    import_rules_t rules = {.wall_ms = 1000, .limits = {64, 3}};
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         char text[HISTORY_TEXT_BYTES];
         object_t wanted, present;

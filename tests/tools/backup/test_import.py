@@ -396,19 +396,16 @@ class Relayed(Case):
         self.relay(fallback, "import", self.path)
         self.assertEqual(list(self.holds(b"cart")), [b"milk", b"salt"])
 
-    def test_a_node_of_0_4_0_gets_no_end_and_no_write(self):
+    def test_a_cluster_with_an_old_member_is_refused(self):
         def old(request):
-            self.assertNotEqual(request["op"], "write")
-            return {"version": "0.4.0"} if request["op"] == "ping" else {}
+            self.assertNotIn(request["op"], ("write", "restore", "put"))
+            return {"members": [{"name": "node7", "reachable": True, "version": "0.5.0"}]} if request["op"] == "status" else {}
         self.begin()
         self.ok("add", key=b"ends", ttl=3600)
-        self.ok("write", key=b"plain", changes=[{"op": "add", "field": field} for field in (b"a", b"b")])
         binary, text = self.export("all"), self.path
         self.run_on("export", "--csv", text)
-        for arguments, status in ([binary], REFUSED), (["--csv", "--skip-bad", text], DONE):
-            self.begin()
-            self.assertIn("upgrade", self.relay(old, "import", *arguments, status=status))
-            self.assertEqual((self.holds(b"ends"), self.holds(b"plain")), ({}, {b"a": [1], b"b": [1]}))
+        for arguments in ["import", binary], ["import", "--csv", text], ["export", text + "2"]:
+            self.assertIn("node7 runs 0.5.0", self.relay(old, *arguments, status=REFUSED))
 
 
 class Costs(Case):

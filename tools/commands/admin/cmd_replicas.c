@@ -6,7 +6,6 @@
 #include "client/answer.h"
 #include "tools/common/print.h"
 #include "tools/commands/status/health.h"
-#include "tools/commands/status/legacy_availability.h"
 #include "replicas_request.h"
 #include "room_check.h"
 #include "transfer_wait.h"
@@ -51,10 +50,10 @@ static command_exit_t s_show (const options_t *options, cw_client_t *client)
 {
     answer_t answer;
     command_exit_t result = command_ask (&answer, client, "status", NULL);
-    if (result == COMMAND_DONE) {
-        legacy_availability_fetch (&answer.status, client);
+    if (result == COMMAND_DONE)
+        result = command_refuse_old (&answer.status);
+    if (result == COMMAND_DONE)
         s_print (options, &answer.status);
-    }
     answer_clear (&answer);
     return result;
 }
@@ -106,7 +105,7 @@ const command_t command_replicas = {
         "If nodes set node/region, REGION=N gives a region 1 to 3 copies, or 0 to empty it. "
         "Other regions keep theirs. A plain N is for each region that has copies.\n\n"
         "The exit status is 3 if there are fewer than N members, a disk is too small, a region is "
-        "cut off, a member runs a release before 0.5.0, or another operator's number has won.",
+        "cut off, a member runs a release before 0.6.0, or another operator's number has won.",
     .example = "  cartwheel replicas 3\n",
     .options = s_options,
     .most = LIMIT_REGIONS,

@@ -6,6 +6,7 @@
 
 #include "client/answer.h"
 #include "client/call.h"
+#include "core/release.h"
 #include "core/region.h"
 #include "messages/memory.h"
 #include "tools/cli/region_report.h"
@@ -78,12 +79,9 @@ static cw_status_t s_admit (cw_client_t *client, const request_t *self, bool act
     if (status == CW_OK) {
         const region_status_t *away = acts ? s_away (self, &answer.status) : NULL;
         *cut = away != NULL;
-        if (answer.status.members.count > 0 && !HAS (status_reply, &answer.status, replicas))
-            status =
-                call_fail (client, CW_BAD_REQUEST,
-                           "a change of n needs release 0.5.0 on all members, and %.*s runs "
-                           "an older one: upgrade that node; nothing was changed",
-                           (int) answer.status.node.size, (const char *) answer.status.node.data);
+        char why[LIMIT_SENTENCE_BYTES];
+        if (release_find_old (&answer.status, why))
+            status = call_fail (client, CW_BAD_REQUEST, "%s; nothing was changed", why);
         else if (away != NULL)
             status =
                 call_fail (client, CW_BAD_REQUEST,

@@ -38,7 +38,7 @@ cw_status_t safety_check_assess (const options_t *options, cw_client_t *client, 
 void safety_check_clear (risk_t *risk);
 
 /*  Sends `remove`. Unless `loses` is set, the nodes refuse a removal that loses data, even together
- *  with a concurrent one. Nodes of 0.3.0 cannot check that. */
+ *  with a concurrent one. */
 cw_status_t safety_check_remove (cw_client_t *client, const char *name, bool loses,
                                  cw_reply_t *reply);
 

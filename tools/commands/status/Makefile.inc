@@ -11,6 +11,5 @@ libtools_a_SOURCES += \
 	%D%/event_text.c %D%/event_text.h \
 	%D%/health.c %D%/health.h \
 	%D%/key_ranking.c %D%/key_ranking.h \
-	%D%/legacy_availability.c %D%/legacy_availability.h \
 	%D%/screen.c %D%/screen.h \
 	%D%/stream.c %D%/stream.h

@@ -8,7 +8,6 @@
 #include "client/clock.h"
 #include "tools/cli/command.h"
 #include "health.h"
-#include "legacy_availability.h"
 #include "messages/memory.h"
 #include "tools/cli/region_report.h"
 #include "tools/cli/roll_call.h"
@@ -159,15 +158,11 @@ static void s_show_regions (const options_t *options, status_reply_t *status, by
     json_decref (view);
 }
 
-/*  Returns true if the status passes --check, and --ready if that is given. A node of 0.5.0 does
- *  not report whether the other members reach it, so it must reach all of them instead. */
+/*  Returns true if the status passes --check, and --ready if that is given. */
 static bool s_passes (const options_t *options, const status_reply_t *status)
 {
-    bool older = !HAS (status_reply, status, confirmed), confirmed = older || status->confirmed;
-    for (size_t i = 0; older && i < status->members.count; i++)
-        confirmed = confirmed && status->members.items[i].reachable;
     return health_serves (status) &&
-           (!options_given (options, "--ready") || (status->ready && confirmed));
+           (!options_given (options, "--ready") || (status->ready && status->confirmed));
 }
 
 /*  Prints a node's status. Returns the result of s_passes. */
@@ -209,8 +204,6 @@ static command_exit_t s_wait (const options_t *options, cw_client_t *client)
     for (;;) {
         answer_t answer;
         bool told = answer_ask (&answer, client, "status", NULL) == CW_OK;
-        if (told)
-            legacy_availability_fetch (&answer.status, client);
         bool served = told && s_passes (options, &answer.status);
         bool over = options_given (options, "--timeout") && clock_now_ms () >= end_ms;
         if (!served && !over)
@@ -232,12 +225,9 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         return s_wait (options, client);
     answer_t answer;
     command_exit_t result = command_ask (&answer, client, "status", NULL);
-    if (result == COMMAND_DONE) {
-        legacy_availability_fetch (&answer.status, client);
-        if (!s_show (options, client, &answer.status, answer.frame) &&
-            (options_given (options, "--check") || options_given (options, "--ready")))
-            result = COMMAND_REFUSED;
-    }
+    if (result == COMMAND_DONE && !s_show (options, client, &answer.status, answer.frame) &&
+        (options_given (options, "--check") || options_given (options, "--ready")))
+        result = COMMAND_REFUSED;
     answer_clear (&answer);
     return result;
 }

@@ -16,7 +16,6 @@
 #include "tools/cli/command.h"
 #include "health.h"
 #include "key_ranking.h"
-#include "legacy_availability.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
 #include "messages/utf8.h"
@@ -33,7 +32,7 @@ typedef struct {
     stats_reply_t last; /* a view of the contact's answer */
     double gets;        /* per second */
     double puts;
-    double waits;       /* for the disk; NAN: not known, as from a node of 0.4.0 */
+    double waits;       /* for the disk; NAN: not known */
     double hit_percent; /* of the cache; NAN also if no page was needed */
 } node_t;
 
@@ -160,7 +159,6 @@ static command_exit_t s_look (top_t *self, cw_client_t *client)
     command_exit_t result = status == CW_OK ? COMMAND_DONE : command_fail (asked, status);
     if (result != COMMAND_DONE)
         return result;
-    legacy_availability_fetch (&answer.status, asked);
     s_take (self, &answer.status);
     answer_clear (&answer);
     if (!self->client)

@@ -3,8 +3,7 @@
  *  `status`, `top` and `cartwheel web` share this judgement. It has two texts. Scripts parse the
  *  line: the state and a colon, the effect on clients, the reachable nodes, and each fault. People
  *  read the summary: the main fault, and what another failure would do. The node computes the
- *  availability of the partitions (core/availability.h); for a node of 0.3.0,
- *  legacy_availability.h does.
+ *  availability of the partitions (core/availability.h).
  */
 #ifndef CARTWHEEL_HEALTH_H
 #define CARTWHEEL_HEALTH_H

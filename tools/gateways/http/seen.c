@@ -160,12 +160,8 @@ bytes_t seen_shorten (cw_client_t *client, const cw_call_t *write, cw_bytes_t fi
     if (status == CW_OK || status == CW_NOT_FOUND) {
         sealed = bytes_copy (get.reply.got.context.data, get.reply.got.context.size);
         data_deliver (&get, NULL);
-    } else {
-        /* A node before 0.6.0 refuses `shorten`, so the gateway reads the state itself. */
-        bool read = status == CW_BAD_REQUEST && !s_read_state (&self, client, write);
-        sealed = short_context_make (&self.given, read ? &self.state : NULL, self.got.context,
-                                     s_view (field));
-    }
+    } else
+        sealed = short_context_make (&self.given, NULL, self.got.context, s_view (field));
     s_clear (&self);
     return sealed.size ? sealed : bytes_copy (written.data, written.size);
 }

@@ -47,9 +47,8 @@ struct rounds {
     size_t flights;
     size_t mean_bytes; /* of the recent reads and writes */
     size_t floor_bytes;
-    uint64_t old_node_ms; /* when a node last refused a shortcut that it does not know; 0: never */
-    unsigned pause;       /* So many further rounds of SETs read first. */
-    uint64_t seed;        /* of the table, since strangers may choose keys */
+    unsigned pause;                  /* So many further rounds of SETs read first. */
+    uint64_t seed;                   /* of the table, since strangers may choose keys */
     uint8_t put_id[CW_PUT_ID_BYTES]; /* random; its second half counts */
     contest_t contests[CONTESTS_COUNT];
     LIST_HEAD (, round) buckets[BUCKETS_COUNT];

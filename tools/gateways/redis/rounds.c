@@ -17,9 +17,8 @@
 #define CHECK_COUNT 16u  /* jobs between two checks of UNIT_CPU_MS */
 #define REPEATS_COUNT 8u /* of a round whose write another writer has overtaken */
 #define PLAIN_DEFEATS_COUNT 2u /* After so many defeats by plain writes, send `merge`. */
-#define OLD_NODE                                                                             \
-    "conditional commands need 0.6.0 on all nodes; upgrade them, or start the gateway with " \
-    "--relaxed GLOB for keys that are no locks"
+#define OLD_NODE \
+    "a node runs a release before 0.6.0; upgrade it, or run the gateway of that release"
 
 /*  A round that is under way. */
 typedef struct {
@@ -34,8 +33,7 @@ typedef struct {
     key_details_t details;
     bool detailed;
     shortcut_t shortcut;
-    bool wide;      /* Read the whole key, as a narrow read was refused or not enough. */
-    uint32_t old_r; /* the r that stands in for `wait_for` at an older node; else 0 */
+    bool wide; /* Read the whole key, as a narrow read was refused or not enough. */
     key_copy_t copy;
     job_list_t taken; /* the jobs that have run */
     uint8_t put_id[CW_PUT_ID_BYTES];
@@ -479,25 +477,6 @@ static void s_run (flight_t *self)
     s_read (self);
 }
 
-/*  Repeats a failed get in a form that nodes before 0.6.0 accept, or returns false. `only` becomes
- *  a read of the whole key. `wait_for` becomes r = n, and each further failure lowers r by one. */
-static bool s_read_older (flight_t *self)
-{
-    const service_t *service = self->round->rounds->service;
-    bool refused = self->order.call.status == CW_BAD_REQUEST;
-    if (refused && HAS (request, &self->request, only)) {
-        shortcut_note_old_node (self->round->rounds);
-        self->wide = true;
-    } else if (refused && HAS (request, &self->request, wait_for))
-        self->old_r = service->cluster.n;
-    else if (self->old_r > (service->options->r ? service->options->r : service->cluster.r))
-        self->old_r--;
-    else
-        return false;
-    s_read (self);
-    return true;
-}
-
 static void s_got (order_t *order)
 {
     flight_t *self = (flight_t *) order;
@@ -513,13 +492,12 @@ static void s_got (order_t *order)
     }
     if (got)
         s_run (self);
-    else if (s_insist (self) || s_read_older (self))
+    else if (s_insist (self))
         return;
+    else if (order->call.status == CW_BAD_REQUEST && self->round->rounds->service->cluster.old)
+        s_fail (self, FATE_REFUSED, OLD_NODE);
     else if (self->decided)
-        s_fail_decided (self, job_fate (order->call.status, false),
-                        order->call.status == CW_BAD_REQUEST && strstr (order->why, "decided")
-                            ? OLD_NODE
-                            : order->why);
+        s_fail_decided (self, job_fate (order->call.status, false), order->why);
     else
         s_fail (self, job_fate (order->call.status, false), order->why);
 }
@@ -543,10 +521,10 @@ static void s_read (flight_t *self)
         GIVE (request, request, decided, true);
     else if (round->floor.size > 0)
         GIVE (request, request, floor, bytes_lend (round->floor));
-    if (round->wait_for && !self->old_r && !request->decided)
+    if (round->wait_for && !request->decided)
         GIVE (request, request, wait_for, bytes_text (round->wait_for));
-    if (self->old_r || options->r)
-        GIVE (request, request, r, self->old_r ? self->old_r : options->r);
+    if (options->r)
+        GIVE (request, request, r, options->r);
     s_send (self, CW_GET, options->timeout_ms, s_got);
 }
 

@@ -3,7 +3,6 @@
 
 #include "messages/memory.h"
 
-#define OLD_NODE_MS 10000u
 /*  A missed `replace` costs further requests, so this many rounds read first after it. */
 #define PAUSE_COUNT 8u
 /*  With a shorter time-out, `replace` is not used. Its resend takes at least 200 ms, and each try
@@ -15,16 +14,6 @@
 static bool s_may_have_tail (const round_t *round)
 {
     return round->key.size == LIMIT_KEY_BYTES;
-}
-
-static bool s_has_old_node (const rounds_t *rounds)
-{
-    return rounds->old_node_ms > 0 && clock_now_ms () < rounds->old_node_ms + OLD_NODE_MS;
-}
-
-void shortcut_note_old_node (rounds_t *rounds)
-{
-    rounds->old_node_ms = clock_now_ms ();
 }
 
 /* ---- no read ---- */
@@ -55,8 +44,7 @@ static bool s_may_replace (rounds_t *rounds)
         rounds->pause--;
         return false;
     }
-    return 2 * w > cluster->n && w >= cluster->r && options->timeout_ms >= TIMEOUT_MIN_MS &&
-           !s_has_old_node (rounds);
+    return 2 * w > cluster->n && w >= cluster->r && options->timeout_ms >= TIMEOUT_MIN_MS;
 }
 
 shortcut_t shortcut_choose (round_t *round, size_t count)
@@ -82,9 +70,7 @@ bool shortcut_has_missed (round_t *round, shortcut_t shortcut, const order_t *or
     if (shortcut == SHORTCUT_NONE || (status == CW_OK && (shortcut == SHORTCUT_EXPIRE ||
                                                           order->decoded->reply.written.replaced)))
         return false;
-    if (shortcut == SHORTCUT_REPLACE && status == CW_BAD_REQUEST)
-        shortcut_note_old_node (round->rounds);
-    else if (shortcut == SHORTCUT_REPLACE)
+    if (shortcut == SHORTCUT_REPLACE)
         round->rounds->pause = PAUSE_COUNT;
     /* After a read, the jobs may need no write, or one that is within the limits. */
     return status == CW_OK || status == CW_CHANGED || status == CW_NOT_FOUND ||
@@ -144,7 +130,7 @@ bool shortcut_narrow (const round_t *round, size_t count, request_t *get)
         if (needs == NEEDS_ALL || needs == NEEDS_ITEMS || words > NAMES_COUNT)
             return false;
     }
-    if (s_may_have_tail (round) || s_has_old_node (round->rounds))
+    if (s_may_have_tail (round))
         return false;
     key_name_list_t names = {0};
     for (job = first; count-- > 0; job = TAILQ_NEXT (job, waiting))

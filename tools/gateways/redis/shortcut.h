@@ -25,7 +25,5 @@ bool shortcut_needs_times (const round_t *round, size_t count);
 /*  Gives a get `only` and `prefixes`, which codec_clear frees. Returns false, and gives it nothing,
  *  if the jobs need the whole key. */
 bool shortcut_narrow (const round_t *round, size_t count, request_t *get);
-/*  Notes that a node before 0.6.0 has refused `replace` or `only`. Neither is sent for a while. */
-void shortcut_note_old_node (rounds_t *rounds);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include "client/answer.h"
 #include "client/clock.h"
+#include "core/release.h"
 
 #define PING_MS 1000u
 #define RING_MS 10000u
@@ -18,13 +19,16 @@ static void s_run (task_t *task, cw_client_t *client)
         status == CW_OK || status == CW_OVERLOADED || (task->login && status == CW_FORBIDDEN)
             ? REACH_NODE
             : REACH_NONE;
-    if (status == CW_OK)
+    if (status == CW_OK) {
         found->value_bytes = answer.ping.value_limit ? answer.ping.value_limit : LIMIT_VALUE_BYTES;
+        found->old = release_is_old_version (answer.ping.version);
+    }
     answer_clear (&answer);
     if (status == CW_OK && clock_now_ms () >= self->ring_due_ms &&
         answer_ask (&answer, client, "ring", NULL) == CW_OK && answer.ring.partitions > 0) {
         *found = (cluster_facts_t){found->value_bytes, answer.ring.partitions, answer.ring.n,
-                                   answer.ring.r,      answer.ring.w,          REACH_NODE};
+                                   answer.ring.r,      answer.ring.w,          REACH_NODE,
+                                   found->old};
         self->ring_due_ms = clock_now_ms () + RING_MS;
     }
     answer_clear (&answer);

@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "messages/memory.h"
-#include "tools/commands/status/legacy_availability.h"
 #include "tools/common/print.h"
 #include "tools/cli/region_report.h"
 #include "tools/commands/status/stream.h"
@@ -101,7 +100,6 @@ void poller_end (poller_t *self)
         s_destroy (self->targets[i]);
     free (self->targets);
     json_decref (self->ring);
-    answer_clear (&self->ring_answer);
     *self = (poller_t){0};
 }
 
@@ -270,8 +268,6 @@ static void s_take_status (poller_t *self, target_t *target, contact_t *contact)
     target->status = status;
     free (target->sentence);
     free (target->summary);
-    if (self->ring)
-        legacy_availability_fill (condition, &self->ring_answer.ring);
     target->summary = health_summary (condition);
     target->health = health_judge (condition, &target->sentence);
     target->answered_ms = now_ms;
@@ -307,16 +303,14 @@ static void s_take_stats (target_t *target, json_t *stats)
                  (double) s_number (stats, "hints"));
     double puts = s_rate (target->stats, stats, "puts");
     double deletes = s_rate (target->stats, stats, "deletes");
-    double adds = s_rate (target->stats, stats, "adds"); /* 0.3.0 has none */
+    double adds = s_rate (target->stats, stats, "adds");
     target->reads = s_rate (target->stats, stats, "gets");
-    target->writes = puts < 0 || deletes < 0 ? -1 : puts + deletes + (adds > 0 ? adds : 0);
+    target->writes = puts < 0 || deletes < 0 || adds < 0 ? -1 : puts + deletes + adds;
     double hits = s_rate (target->stats, stats, "cache_hits");
     double misses = s_rate (target->stats, stats, "cache_misses");
     target->hit_percent =
         hits < 0 || misses < 0 || hits + misses == 0 ? -1 : 100 * hits / (hits + misses);
-    target->waits = json_object_get (stats, "disk_waits") /* 0.4.0 has none */
-                        ? s_rate (target->stats, stats, "disk_waits")
-                        : -1;
+    target->waits = s_rate (target->stats, stats, "disk_waits");
     json_decref (target->stats);
     target->stats = stats;
     if (target->reads >= 0)
@@ -352,7 +346,6 @@ static void s_take (poller_t *self, target_t *target)
     } else {
         json_decref (self->ring);
         self->ring = print_json (answer->frame);
-        answer_move (&self->ring_answer, answer);
     }
 }
 

@@ -52,7 +52,6 @@ typedef struct {
     target_t **targets;
     size_t count;
     json_t *ring;         /* the reply to `ring` of one of them; NULL: none yet */
-    answer_t ring_answer; /* the same, decoded */
     uint64_t swept_ms;    /* when departed nodes were last dropped */
     uint64_t moves;       /* slots that have yet to move, by the reply to an empty `plan` */
     json_int_t planned;   /* the version of the ring of that reply */

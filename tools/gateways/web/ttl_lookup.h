@@ -1,6 +1,6 @@
 /*  ttl_lookup.h - /api/expiry: the remaining life of each value of a key.
  *
- *  It reads the key's whole state, which nodes of 0.4.0 give too. */
+ *  It reads the key's whole state. */
 #ifndef CARTWHEEL_TTL_LOOKUP_H
 #define CARTWHEEL_TTL_LOOKUP_H
 

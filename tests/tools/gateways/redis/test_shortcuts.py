@@ -101,17 +101,18 @@ class Shortcuts(Case):
             self.assertEqual(ask(command), reply, command)
             self.assertNotIn(b"other", ask.replies, command)
 
-    def test_an_older_node_gets_ordinary_rounds(self):
-        for field, command, reply in ("replace", "SET old 1", b"OK"), ("only", "EXISTS old", 1):
-            ask = TappedGateway(self, self.cluster[0])
-            ask.unknown = ("replace", "only")
+    def test_a_node_before_0_6_0_is_named_as_the_cause_of_its_refusal(self):
+        ask = TappedGateway(self, self.cluster[0])
+        ask.unknown, ask.version = ("replace", "only"), "0.5.0"
 
-            def is_tried():
-                self.assertEqual(ask(command), reply)
-                return any(field in request for request in ask.requests)
+        def is_named(command):
+            """The gateway learns the version by its next ping."""
+            with self.assertRaises(AssertionError) as refusal:
+                ask(command)
+            return "a release before 0.6.0" in str(refusal.exception)
 
-            wait_for(is_tried, "a request with " + field, 30)
-            wait_for(lambda: not is_tried(), "a request without it")
+        for command in "SET old 1", "EXISTS old":
+            wait_for(lambda: is_named(command), "the refusal of " + command, 30)
 
 
 if __name__ == "__main__":

@@ -93,10 +93,8 @@ function endButtons ({key, ends})
 }
 
 /** @param {Entry} entry */
-function endNote ({ends, timed})
+function endNote ({ends})
 {
-    if (!timed)
-        return 'This node is too old to tell when values expire. An edit removes their end. ';
     return ends < Infinity ? `The key expires in ${until(ends)}, on ${date(ends)}. ` : '';
 }
 
@@ -111,7 +109,7 @@ function show (entry)
             (conflict ? 'Concurrent writes left siblings. Their differences are marked.' : ''));
     $('entry-actions').append(button(found ? 'New field' : 'Create',
         () => edit(entry, null, changed), {class: 'operator'}),
-    ...entry.timed ? endButtons(entry) : [], found ? deleteButton(entry, '') : '');
+    ...found ? endButtons(entry) : [], found ? deleteButton(entry, '') : '');
     $('entry-fields').replaceChildren(...entry.fields.map(field => showField(entry, field)));
 }
 

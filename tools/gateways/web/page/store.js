@@ -3,11 +3,10 @@ import {encode, fromJson, toName} from './bytes.js';
 import {refused, send} from './request.js';
 
 /**
- * Times are ms since 1970. `ends` is by the browser's clock, or Infinity. Nodes before 0.5.0 tell
- * no times: a key is then not `timed`.
+ * Times are ms since 1970. `ends` is by the browser's clock, or Infinity.
  * @typedef {{bytes: Bytes, written?: number, ends: number}} Value
  * @typedef {{name: string, values: Value[], count: bigint | null}} Field no name: the key's own
- * @typedef {{key: string, tag: string, fields: Field[], ends: number, timed?: boolean}} Entry
+ * @typedef {{key: string, tag: string, fields: Field[], ends: number}} Entry
  */
 
 /** @param {string} key @param {string} field */
@@ -48,13 +47,11 @@ async function get (key, query)
     /** @type {JsonKey} */
     const json = JSON.parse(await reply.text(), revive);
     const ends = (json.ends ?? Infinity) + ahead;
-    return {key, tag, fields: fieldsOf(json, ahead), ends, timed: 'times' in json};
+    return {key, tag, fields: fieldsOf(json, ahead), ends};
 }
 
-/** Nodes of 0.4.0 refuse `times`, and those of 0.3.0 `fields`. @param {string} key */
+/** @param {string} key */
 export const read = key => get(key, '&fields=1&times=1')
-    .catch(error => refused(error, 400) ? get(key, '&fields=1') : Promise.reject(error))
-    .catch(error => refused(error, 400) ? get(key, '') : Promise.reject(error))
     .catch(error => refused(error, 404) ? {key, tag: '', fields: [], ends: Infinity}
         : Promise.reject(error));
 
@@ -62,17 +59,14 @@ export const read = key => get(key, '&fields=1&times=1')
  * Replaces the values that the tag stands for. Without a tag it writes only where nothing is.
  * @param {string} key @param {string} field @param {string} tag @param {Bytes} body
  * @param {{ttl: number, keep: boolean}} life seconds, or 0 for ever. With `keep` the present end
- *     stays instead, if all members can do that.
+ *     stays instead.
  */
 export function write (key, field, tag, body, {ttl, keep})
 {
     /** @param {string} query */
     const put = query => send(path(key, field) + query,
         {method: 'PUT', body, headers: tag ? {'If-Match': tag} : {'If-None-Match': '*'}});
-    const plain = () => put(ttl ? `&ttl=${ttl}` : '');
-    return !keep ? plain() : put('&keep_ttl=1').catch(error =>
-        refused(error, 400) || error.message.includes('need support on all members')
-            ? plain() : Promise.reject(error));
+    return put(keep ? '&keep_ttl=1' : ttl ? `&ttl=${ttl}` : '');
 }
 
 /** @param {string} key @param {number} ttl seconds */
