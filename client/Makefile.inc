@@ -30,6 +30,7 @@ libclient_a_SOURCES = \
 	%D%/owners.c %D%/owners.h \
 	%D%/prior_read.c %D%/prior_read.h \
 	%D%/process.c %D%/process.h \
+	%D%/refusal_reason.c %D%/refusal_reason.h \
 	%D%/replace.c %D%/replace.h \
 	%D%/resend.c %D%/resend.h \
 	%D%/result.c \
@@ -69,6 +70,7 @@ EXTRA_DIST += \
 	%D%/node/package-lock.json \
 	%D%/node/package.json \
 	%D%/node/prepare.js \
+	%D%/node/reasons.js \
 	%D%/node/reply.js \
 	%D%/node/token.js \
 	%D%/node/turns.js \
@@ -93,6 +95,7 @@ EXTRA_DIST += \
 	%D%/python/cartwheel/names.py \
 	%D%/python/cartwheel/nodes.py \
 	%D%/python/cartwheel/py.typed \
+	%D%/python/cartwheel/reasons.py \
 	%D%/python/cartwheel/ring.py \
 	%D%/python/cartwheel/short.py \
 	%D%/python/cartwheel/tokens.py \
@@ -127,7 +130,7 @@ lib_LTLIBRARIES = libcartwheel.la
 libcartwheel_la_SOURCES = $(libclient_a_SOURCES) $(libresolver_a_SOURCES) $(libmessages_a_SOURCES)
 libcartwheel_la_CFLAGS = $(AM_CFLAGS)
 libcartwheel_la_LIBADD = $(SODIUM_LIBS) $(MSGPACK_LIBS) $(XXHASH_LIBS)
-libcartwheel_la_LDFLAGS = -pthread $(INSTRUMENT) -version-info 3:1:3 -export-symbols-regex '^cw_'
+libcartwheel_la_LDFLAGS = -pthread $(INSTRUMENT) -version-info 4:0:4 -export-symbols-regex '^cw_'
 
 # What a program that uses the library is built with: pkg-config's file, and its manual page under
 # the name of each function.

@@ -18,7 +18,18 @@ cw_status_t call_fail (cw_client_t *client, cw_status_t status, const char *form
     va_start (arguments, format);
     vsnprintf (client->error, sizeof client->error, format, arguments);
     va_end (arguments);
+    client->reason = REASON_NONE;
     return status;
+}
+
+void call_set_reason (cw_client_t *client, reason_t reason)
+{
+    client->reason = reason;
+}
+
+reason_t call_reason (const cw_client_t *client)
+{
+    return client->error[0] ? client->reason : REASON_NONE;
 }
 
 /*  Copies a node's message so that it is safe to log: one line, no control bytes. */
@@ -78,6 +89,16 @@ uint64_t call_connection (const cw_client_t *client, size_t link)
 const char *call_connection_failure (const cw_client_t *client, size_t link)
 {
     return link_failure (&client->links[link]);
+}
+
+bool call_meets_other_key (const cw_client_t *client, size_t link)
+{
+    return link_meets_other_key (&client->links[link]);
+}
+
+bool call_has_only (const cw_client_t *client, const char *endpoint)
+{
+    return client->given == 1 && strcmp (client->links[0].endpoint, endpoint) == 0;
 }
 
 static cw_status_t s_read_refusal (call_t *call, const write_reply_t *head,

@@ -23,7 +23,7 @@ typedef struct call {
 #define CALL_MESSAGE_CHARS (LIMIT_SENTENCE_BYTES + 1)
 
 /*  Returns the status of a reply, whose common fields are in `head`. A good reply is copied and
- *  decoded, if the call has a schema. Otherwise `message` gets the reason. */
+ *  decoded, if the call has a schema. Otherwise `message` says why. */
 cw_status_t call_read (call_t *call, const write_reply_t *head, bytes_t reply,
                        char message[CALL_MESSAGE_CHARS]);
 /*  Whether this status applies only to its own try, so that an earlier try stays in doubt. */
@@ -46,9 +46,16 @@ size_t call_count_links (const cw_client_t *client);
 uint64_t call_connection (const cw_client_t *client, size_t link);
 /*  Returns why the link could not connect, as the end of a sentence. The text may be empty. */
 const char *call_connection_failure (const cw_client_t *client, size_t link);
+/*  Whether that failure suggests that the node has another key than the client expects. */
+bool call_meets_other_key (const cw_client_t *client, size_t link);
+/*  Whether this is the only endpoint that the client was given. */
+bool call_has_only (const cw_client_t *client, const char *endpoint);
 
-/*  Sets the client's error and returns the status. */
+/*  Sets the client's error, without a reason, and returns the status. */
 cw_status_t call_fail (cw_client_t *client, cw_status_t status, const char *format, ...)
     __attribute__ ((format (printf, 3, 4)));
+/*  These set and return the reason of that error. */
+void call_set_reason (cw_client_t *client, reason_t reason);
+reason_t call_reason (const cw_client_t *client);
 
 #endif

@@ -172,6 +172,8 @@ void cw_destroy (cw_client_t **self_p);
  *  string, which is valid until the next request. Control bytes from a node are replaced by
  *  spaces. */
 const char *cw_error (const cw_client_t *self);
+/*  That failure's fixed word for programs (docs/protocol.md, Reasons), or else an empty string. */
+const char *cw_reason (const cw_client_t *self);
 
 /*  The client's counters since cw_new. */
 typedef struct {

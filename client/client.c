@@ -191,6 +191,12 @@ const char *cw_error (const cw_client_t *self)
     return self->error;
 }
 
+const char *cw_reason (const cw_client_t *self)
+{
+    assert (self);
+    return reason_name (call_reason (self));
+}
+
 void cw_traffic (const cw_client_t *self, cw_traffic_t *traffic)
 {
     assert (self && traffic);

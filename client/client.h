@@ -34,6 +34,7 @@ struct cw_client {
     cw_log_t *log; /* may be NULL */
     void *log_argument;
     char error[LIMIT_SENTENCE_BYTES + 512];
+    reason_t reason; /* of that error; void while the error is empty */
 };
 
 #endif

@@ -99,7 +99,7 @@ static void s_lead (cw_client_t *client, link_t *link, const directory_entry_t *
     link->detour.since_ms = link->detour.looked_ms = now_ms;
 }
 
-/*  Returns true if the connected node has left a try unanswered, or has replied "ask another". */
+/*  Returns true if the connected node has left a try unanswered, or has replied `ask_another`. */
 static bool s_is_useless (const link_t *link)
 {
     uint64_t number = link_number (link);
@@ -197,9 +197,9 @@ void detour_end (cw_client_t *client, link_t *link, uint64_t now_ms)
         s_lead (client, link, NULL, now_ms);
 }
 
-bool detour_excuses (cw_client_t *client, link_t *link, cw_status_t status, const char *message)
+bool detour_excuses (cw_client_t *client, link_t *link, reason_t reason)
 {
-    if (!s_is_on (client) || status != CW_UNAVAILABLE || !strstr (message, "ask another"))
+    if (!s_is_on (client) || reason != REASON_ASK_ANOTHER)
         return false;
     link->detour.refused = link_number (link);
     return link->detour.turn < directory_find (client->directory, 0, NULL);

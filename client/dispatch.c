@@ -31,9 +31,10 @@ bool dispatch_restores (const request_t *request)
     return bytes_equal (request->op, bytes_text ("restore"));
 }
 
-void dispatch_refuse (dispatch_t *job, cw_status_t status, const char *message)
+void dispatch_refuse (dispatch_t *job, cw_status_t status, reason_t reason, const char *message)
 {
     job->status = status;
+    job->reason = reason;
     free (job->message);
     job->message = memory_string (message[0] ? message : cw_status_name (status));
 }
@@ -149,9 +150,12 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request, 
     buffer_trim (buffer);
     char message[CALL_MESSAGE_CHARS];
     if (large && value_limit_refuses (request, link->value_bytes, message))
-        dispatch_refuse (job, CW_TOO_LARGE, message);
+        dispatch_refuse (job, CW_TOO_LARGE,
+                         request->changes.count > 0 ? REASON_OVERSIZED_WRITE : REASON_NONE,
+                         message);
     else if (codec_encode (&request_schema, request, buffer))
-        dispatch_refuse (job, CW_BAD_REQUEST, "a field of the request is out of range");
+        dispatch_refuse (job, CW_BAD_REQUEST, REASON_NONE,
+                         "a field of the request is out of range");
     return true;
 }
 
@@ -198,7 +202,7 @@ dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, ui
     bool slow = 2 * now_ms > job->began_ms + job->until_ms || (late && job->try_ms < job->share_ms);
     bool in_doubt = job->write && job->status == CW_UNKNOWN;
     bool excused = !job->pinned && !job->owner_ms &&
-                   detour_excuses (client, &client->links[job->link], job->status, job->message);
+                   detour_excuses (client, &client->links[job->link], job->reason);
     /* An `unknown` and its repeat at the same node count as one refusal. */
     job->refusals += !excused && !slow && (!in_doubt || job->repeats);
     /* A job that persists gives up early only if each node reports a damaged key (`internal`), or
@@ -217,7 +221,7 @@ dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool 
         bytes_clear (&job->counter.ticket);
     /* A new token may not have reached this node yet, so the other nodes are tried too. */
     if (!sent && link_is_denied (link)) {
-        dispatch_refuse (job, CW_FORBIDDEN, CREDENTIALS_UNKNOWN);
+        dispatch_refuse (job, CW_FORBIDDEN, REASON_UNKNOWN_TOKEN, CREDENTIALS_UNKNOWN);
         return dispatch_after_refusal (job, client, now_ms);
     }
     if (silent)
@@ -276,7 +280,9 @@ cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,
     bool served = job->status == CW_OK || job->status == CW_NOT_FOUND;
     bool doubt = job->doubtful && resend_leaves_doubt (&job->resend, job->status);
     message[0] = 0;
-    if (!served)
+    if (served)
+        job->reason = REASON_NONE;
+    else
         s_explain (job, link, doubt, message);
     /* No code runs between two blocking calls, so a due `status` or `ring` is sent now. */
     if (job->share_ms > 0 && served && !job->pinned)

@@ -35,6 +35,7 @@ typedef struct dispatch {
     uint64_t until_ms; /* when the try times out, or the job's pause ends */
     uint64_t asked;    /* a bit for each node that has failed in this round */
     char *message;     /* of the last refusal; owned */
+    reason_t reason;   /* likewise */
     counter_t counter;
     resend_t resend;
     uint32_t bytes;     /* of the request and its expected reply */
@@ -60,7 +61,7 @@ request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_
 bool dispatch_restores (const request_t *request);
 
 /*  Records a failure as the job's latest. `message` is copied, and may be empty. */
-void dispatch_refuse (dispatch_t *job, cw_status_t status, const char *message);
+void dispatch_refuse (dispatch_t *job, cw_status_t status, reason_t reason, const char *message);
 
 /*  Returns the default of `try_ms`. */
 uint32_t dispatch_try_ms (size_t nodes, uint32_t timeout_ms);
@@ -88,7 +89,7 @@ dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, ui
 dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool sent, bool silent,
                                      uint64_t now_ms);
 
-/*  Returns the status of a job that has ended, writes the reason of a failure, and frees what the
+/*  Returns the status of a job that has ended, writes the message of a failure, and frees what the
  *  job owns. */
 cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,
                                char message[CALL_MESSAGE_CHARS]);

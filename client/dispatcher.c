@@ -22,6 +22,7 @@
 #include "node_order.h"
 #include "owners.h"
 #include "process.h"
+#include "refusal_reason.h"
 #include "ticket_cache.h"
 #include "value_limit.h"
 
@@ -261,9 +262,9 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
         self->window += self->window < BATCH_COUNT;
         self->pause_ms = PAUSE_MS;
     } else if (status == CW_UNKNOWN && job->counter.needed && !job->write)
-        dispatch_refuse (job, CW_UNAVAILABLE, COUNTER_NO_TICKET);
+        dispatch_refuse (job, CW_UNAVAILABLE, REASON_NONE, COUNTER_NO_TICKET);
     else
-        dispatch_refuse (job, job->status, self->message);
+        dispatch_refuse (job, job->status, refusal_reason (reply, NULL), self->message);
     if (call_settles (job->status, job->write) || self->prepared->call.is_void)
         s_note_progress (self, now_ms);
     else {
@@ -400,6 +401,7 @@ static bool s_conclude (dispatcher_t *self, dispatch_t *job, dispatch_outcome_t 
                                                 self->message)
                                 : -1;
     if (pause_ms < 0) {
+        outcome->reason = reason_for (job->reason, (status_t) outcome->status);
         self->pending--;
         return true;
     }
@@ -575,6 +577,7 @@ cw_status_t dispatcher_call (cw_client_t *client, call_t *call)
     }
     buffer_clear (&self.buffer);
     call->frame = outcome.decoded ? outcome.decoded->call.frame : (bytes_t){0};
+    client->reason = outcome.reason;
     if (outcome.status == CW_NOT_FOUND)
         data_say_missing (client, false);
     return outcome.status;

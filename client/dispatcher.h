@@ -49,6 +49,7 @@ typedef struct {
 /*  How a job ended. All of it is valid until the next dispatcher_next or dispatcher_wake. */
 typedef struct {
     cw_status_t status;
+    reason_t reason;
     const char *message; /* empty after CW_OK and CW_NOT_FOUND */
     bytes_t reply;       /* the reply that ended the job, a well-formed map; else empty */
     bytes_t context;     /* of that reply, if it has one */

@@ -50,6 +50,11 @@ const char *link_failure (const link_t *self)
     return self->zmtp && !self->detour.away ? zmtp_failure (self->zmtp) : "";
 }
 
+bool link_meets_other_key (const link_t *self)
+{
+    return self->zmtp && !self->detour.away && zmtp_meets_other_key (self->zmtp);
+}
+
 bool link_is_denied (const link_t *self)
 {
     return self->zmtp && zmtp_is_denied (self->zmtp);

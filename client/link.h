@@ -27,7 +27,7 @@ typedef struct {
     bool away;           /* The link leads to a learned member, not to its given node. */
     uint64_t asked;      /* number of the connection that carried the last `status` */
     uint64_t proven;     /* the same, once a member has named our cluster on it; else 0 */
-    uint64_t refused;    /* number of the connection whose node said "ask another"; else 0 */
+    uint64_t refused;    /* number of the connection that brought `ask_another`; else 0 */
     uint64_t since_ms;   /* when the link began to connect to this address */
     uint64_t looked_ms;  /* when the link last tried to connect */
     uint64_t connect_ms; /* the time limit for connecting, if it is over CONNECT_MS */
@@ -85,6 +85,8 @@ void link_init (link_t *self, const char *endpoint, const cw_certificate_t *own,
 int link_open (link_t *self);
 /*  The cause of the last connection failure, as the end of a sentence; may be empty. */
 const char *link_failure (const link_t *self);
+/*  As zmtp_meets_other_key. */
+bool link_meets_other_key (const link_t *self);
 /*  Returns true if the node has just refused the token. */
 bool link_is_denied (const link_t *self);
 /*  Ends the connection; link_open may follow. */

@@ -22,10 +22,11 @@ typedef struct {
     cw_call_t *calls;
     const cw_call_options_t *with;    /* NULL, or one for each call: see s_more */
     state_t *states;                  /* of each call */
-    char **reasons;                   /* NULL, or one for each call */
+    many_failure_t *failures;         /* NULL, or one for each call */
     size_t failed;                    /* calls */
     cw_status_t status;               /* of the last of them */
-    char message[CALL_MESSAGE_CHARS]; /* its reason */
+    reason_t reason;                  /* likewise */
+    char message[CALL_MESSAGE_CHARS]; /* likewise */
 } many_t;
 
 /*  The size of cw_call_options_t in the first release that has it. */
@@ -63,10 +64,11 @@ static void s_conclude (many_t *self, size_t index, const dispatch_outcome_t *ou
         call->options.put_id = NULL;
     if (outcome->decoded)
         return;
-    if (self->reasons)
-        self->reasons[index] = memory_string (outcome->message);
+    if (self->failures)
+        self->failures[index] = (many_failure_t){memory_string (outcome->message), outcome->reason};
     self->failed++;
     self->status = outcome->status;
+    self->reason = outcome->reason;
     snprintf (self->message, sizeof self->message, "%s", outcome->message);
 }
 
@@ -138,10 +140,10 @@ size_t cw_many_with (cw_client_t *self, cw_call_t *calls, const cw_call_options_
 }
 
 size_t many_run (cw_client_t *self, cw_call_t *calls, const cw_call_options_t *with, size_t count,
-                 char **reasons, replace_t **replaces)
+                 many_failure_t *failures, replace_t **replaces)
 {
     assert (self && (calls || count == 0));
-    many_t many = {.client = self, .calls = calls, .with = with, .reasons = reasons};
+    many_t many = {.client = self, .calls = calls, .with = with, .failures = failures};
     many.states = memory_new (count, sizeof *many.states);
     /* Before the time-out starts: checking a million calls takes long on a busy machine. */
     for (size_t i = 0; i < count; i++)
@@ -155,5 +157,6 @@ size_t many_run (cw_client_t *self, cw_call_t *calls, const cw_call_options_t *w
         call_fail (self, many.status, "%zu of %zu calls failed, the last one as %s%s%s",
                    many.failed, count, cw_status_name (many.status), many.message[0] ? ": " : "",
                    many.message);
+    self->reason = many.reason;
     return many.failed;
 }

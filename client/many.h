@@ -4,10 +4,14 @@
 
 #include "replace.h"
 
-/*  Like cw_many_with. `reasons` is NULL, or has one element for each call. That of a failed call
- *  receives its message, which the caller frees. The others are unchanged. `replaces` is NULL, or
- *  has the `replace` of each job. */
+typedef struct {
+    char *message; /* The caller frees it. */
+    reason_t reason;
+} many_failure_t;
+
+/*  Like cw_many_with. `failures` is NULL, or has one element for each call. That of a failed call
+ *  is set, and the others are unchanged. `replaces` is NULL, or has the `replace` of each job. */
 size_t many_run (cw_client_t *self, cw_call_t *calls, const cw_call_options_t *with, size_t count,
-                 char **reasons, replace_t **replaces);
+                 many_failure_t *failures, replace_t **replaces);
 
 #endif

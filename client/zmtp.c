@@ -47,6 +47,7 @@ struct zmtp {
     bool odd;                        /* the current message has an unexpected shape */
     bool told;                       /* the cause of this connection's failure is recorded */
     bool denied;                     /* The last handshake ended with 400: an unknown token. */
+    bool other_key;                  /* `failure` is a close in place of the WELCOME. */
     uint8_t topic[ZMTP_TOPIC_BYTES]; /* of the last message */
     size_t topic_size;
     char failure[256];
@@ -114,8 +115,14 @@ const char *zmtp_failure (const zmtp_t *self)
     return failure[0] ? failure : self->failure;
 }
 
+bool zmtp_meets_other_key (const zmtp_t *self)
+{
+    return self->other_key && self->failure[0] && !channel_failure (self->channel)[0];
+}
+
 static void s_hang_up (zmtp_t *self, const char *why)
 {
+    self->other_key = false;
     snprintf (self->failure, sizeof self->failure, "%s", why);
     self->told = true;
     channel_close (self->channel, "");
@@ -304,7 +311,7 @@ static const char *s_guess_cause (const zmtp_t *self)
                "yes), or a token?";
     if (self->phase == WELCOME)
         return "it refuses this client: is the node's certificate the right one, "
-               "or " ZMTP_OTHER_KEY;
+               "or is the token or secret of another cluster?";
     return "it refuses this client: is its certificate in the node's security/clients or "
            "security/operators? A node that starts refuses tokens for up to 10 s";
 }
@@ -318,8 +325,10 @@ bool zmtp_ready (zmtp_t *self)
     s_advance_handshake (self);
     if (channel_number (self->channel) == 0 && (self->told || self->phase == INCOMPATIBLE))
         channel_close (self->channel, ""); /* this layer has the more precise cause */
-    else if (channel_number (self->channel) == 0)
+    else if (channel_number (self->channel) == 0) {
         s_hang_up (self, s_guess_cause (self));
+        self->other_key = self->own && self->phase == WELCOME;
+    }
     return zmtp_number (self) != 0;
 }
 

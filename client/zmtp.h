@@ -18,8 +18,6 @@
 
 /*  The longest topic of a message that a SUB takes. */
 #define ZMTP_TOPIC_BYTES 32u
-/*  zmtp_failure ends with this text if the node's key is not the one that the client expects. */
-#define ZMTP_OTHER_KEY "is the token or secret of another cluster?"
 
 typedef struct zmtp zmtp_t;
 
@@ -46,6 +44,8 @@ void zmtp_resume (zmtp_t *self);
 uint64_t zmtp_number (const zmtp_t *self);
 /*  The cause of the last connection failure, as the end of a sentence; may be empty. */
 const char *zmtp_failure (const zmtp_t *self);
+/*  Whether in that failure the node hung up as it does if the client expects another key. */
+bool zmtp_meets_other_key (const zmtp_t *self);
 /*  Waits at most `most_ms` for activity on the connection. */
 void zmtp_wait (zmtp_t *self, uint64_t most_ms);
 /*  The same, if a message is expected. Call zmtp_receive next: a poll would not see it. */

@@ -377,7 +377,8 @@
     F (U64, request, 0, UINT64_MAX)     \
     F (U8, status, 0, STATUS_COUNT - 1) \
     F (TEXT, message, 0, LIMIT_SENTENCE_BYTES) \
-    F (BIN, users, 0, SIZE_MAX) /* an encoded user_reply, or empty */
+    F (BIN, users, 0, SIZE_MAX) /* an encoded user_reply, or empty */ \
+    F (U8, reason, 0, REASON_COUNT - 1)
 
 #define FIELDS_public_key(F, L, R) F (TEXT, key, 40, 40) /* a public key, in Z85 */
 

@@ -104,7 +104,9 @@
     L (attempt, explain, 64)                                                \
     F (U64, clock, 0, UINT64_MAX) /* ms since the node's machine started */ \
     F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* of an add, whose own is void */ \
-    F (TEXT, region, 0, LIMIT_NAME_BYTES) /* as in get_reply */
+    F (TEXT, region, 0, LIMIT_NAME_BYTES) /* as in get_reply */             \
+    F (TEXT, reason, 0, LIMIT_NAME_BYTES) /* reason.h */                    \
+    F (U64, limit, 0, UINT64_MAX) /* the one that the reason names */
 
 #define FIELDS_ping_reply(F, L, R)                  \
     FIELDS_HEAD (F)                                 \

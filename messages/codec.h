@@ -9,6 +9,7 @@
 #define CARTWHEEL_CODEC_H
 
 #include "catalogue.h"
+#include "reason.h"
 #include "status.h"
 
 /* ---- what the rows expand to: NAME_t, NAME_list_t, FIELD_NAME_FIELD, NAME_schema ---- */

@@ -9,7 +9,8 @@
 #define PREFIX "tcp://"
 #define HOST_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._"
 #define DIGITS "0123456789"
-#define MALFORMED "is not of the form tcp://HOST:PORT"
+
+const char endpoint_malformed[] = "is not of the form tcp://HOST:PORT";
 
 /*  The IPv4 address inside an IPv6 one (::ffff:a.b.c.d), or NULL. */
 static const uint8_t *s_mapped (const uint8_t *address)
@@ -26,11 +27,11 @@ static const char *s_divide (bytes_t text, bytes_t *host, bytes_t *port)
     while (colon > head && text.data[colon - 1] != ':')
         colon--;
     if (colon <= head || memcmp (text.data, PREFIX, head) != 0)
-        return MALFORMED;
+        return endpoint_malformed;
     *host = bytes_view (text.data + head, colon - 1 - head);
     *port = bytes_view (text.data + colon, text.size - colon);
     bool opens = host->size > 0 && host->data[0] == '[';
-    return opens && host->data[host->size - 1] != ']' ? MALFORMED : NULL;
+    return opens && host->data[host->size - 1] != ']' ? endpoint_malformed : NULL;
 }
 
 static bool s_bracketed (bytes_t host)
@@ -74,9 +75,9 @@ const char *endpoint_split (bytes_t text, bytes_t *host, uint16_t *port)
     *host = s_unbracket (*host);
     for (size_t i = 0; i < host->size; i++) /* libzmq would read these as several places */
         if (host->data[i] <= ' ' || host->data[i] > '~' || strchr ("*/;[]", host->data[i]))
-            return MALFORMED;
+            return endpoint_malformed;
     if (host->size == 0 || bracketed != (memchr (host->data, ':', host->size) != NULL))
-        return MALFORMED;
+        return endpoint_malformed;
     return s_read_port (digits, port);
 }
 
@@ -107,7 +108,7 @@ static const char *s_parse_host (endpoint_t *self)
     if (strchr (host, ':'))
         return "has an IPv6 address without brackets, or two ports";
     if (host[0] == '\0' || host[strspn (host, HOST_CHARACTERS)] != '\0')
-        return MALFORMED;
+        return endpoint_malformed;
     size_t end = s_name_size (host), last = end;
     while (last > 0 && host[last - 1] != '.')
         last--;

@@ -35,6 +35,9 @@ void endpoint_write (char text[ENDPOINT_TEXT_BYTES], bytes_t host, uint16_t port
 /*  Writes the endpoint with `ports` added to its port. Returns false if the result is invalid. */
 bool endpoint_shift (bytes_t endpoint, uint16_t ports, char text[ENDPOINT_TEXT_BYTES]);
 
+/*  The fault that is returned, by this address, for a text that has not the form at all. */
+extern const char endpoint_malformed[];
+
 /*  As endpoint_split. Refuses `*` as host or port, and port 0. */
 const char *endpoint_parse (const char *text, endpoint_t *self);
 

@@ -24,10 +24,10 @@ bool capability_gate_refuses (coordinator_t *self, operation_t *operation, bool 
     const member_t *older = ring_lacking (self->ring, s_needs (self, operation), &asked);
     if (older == NULL || asked || (patient && warmup_is_awaited (self, older->node, now_us)))
         return false;
-    reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                   "this request needs support on all members, and %.*s has not confirmed it: "
-                   "start or upgrade that node; nothing was stored",
-                   (int) older->name.size, (const char *) older->name.data);
+    reply_failure_for (self, operation, effects, REASON_OLDER_MEMBER,
+                       "such requests need support on all members, and %.*s has not confirmed it: "
+                       "start or upgrade that node; nothing was stored",
+                       (int) older->name.size, (const char *) older->name.data);
     return true;
 }
 

@@ -274,8 +274,8 @@ static void s_start (coordinator_t *self, op_t op, const request_t *request, con
                      const user_row_t *user, effects_t *effects)
 {
     if (self->stopping && (HAS (request, request, key) || op == OP_KEYS)) {
-        reply_refusal (self, event->client, request->id, effects, STATUS_UNAVAILABLE,
-                       "this node is stopping; ask another one");
+        reply_refusal_for (self, event->client, request->id, effects, REASON_ASK_ANOTHER,
+                           "this node is stopping; ask another one");
         return;
     }
     operation_t *operation = s_operation (self, op, request, event);

@@ -42,7 +42,10 @@ bool delegate_change_reply (coordinator_t *self, operation_t *operation, const m
             codec_decode (&user_reply_schema, reply->users, &done, NULL);
         REPLY (self, operation, user_reply, &done, STATUS_OK, effects);
         codec_clear (&user_reply_schema, &done);
-    } else
+    } else if (reply->reason != REASON_NONE)
+        reply_failure_for (self, operation, effects, (reason_t) reply->reason, "%.*s",
+                           (int) reply->message.size, (const char *) reply->message.data);
+    else
         reply_failure (self, operation, effects, (status_t) reply->status, "%.*s",
                        (int) reply->message.size, (const char *) reply->message.data);
     return true;

@@ -22,8 +22,8 @@ bool forward_begin (coordinator_t *self, operation_t *operation, bytes_t name, e
             (node == 0 || members[i].reachable))
             node = members[i].node;
     if (node == 0)
-        reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
-                       "node: no member has this name; `status` lists them");
+        reply_failure_for (self, operation, effects, REASON_NO_SUCH_MEMBER,
+                           "node: no member has this name; `status` lists them");
     else if (!ring_reachable (self->ring, node))
         reply_failure (self, operation, effects, STATUS_NOT_FOUND,
                        "that member is unreachable; ask it directly");

@@ -113,9 +113,12 @@ bool permission_given (coordinator_t *self, op_t op, const request_t *request, c
                                         key_list_has (&self->allowed_keys.operators, event->key)
                                   : event->key.size == 0);
     const char *why = NULL, *lack = user != NULL ? s_lack (user, s_rules[op], request->key) : NULL;
-    if (!known && !certified)
-        why = CREDENTIALS_UNKNOWN;
-    else if (known && event->guessable)
+    if (!known && !certified) {
+        reply_refusal_for (self, event->client, request->id, effects, REASON_UNKNOWN_TOKEN,
+                           CREDENTIALS_UNKNOWN);
+        return false;
+    }
+    if (known && event->guessable)
         why = "with a token, set ZMQ_ROUTING_ID to 16 or more random bytes; otherwise another "
               "client could take this one's replies";
     else if (offered && lack == NULL)

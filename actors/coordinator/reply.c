@@ -88,14 +88,20 @@ void reply_send (coordinator_t *self, operation_t *operation, status_t status,
     s_done (self, operation);
 }
 
+/*  `operation` is NULL if the request never became one. */
 static void s_refuse (coordinator_t *self, bytes_t client, bytes_t id, effects_t *effects,
-                      status_t status, const operation_t *operation, const char *text)
+                      status_t status, reason_t reason, const operation_t *operation,
+                      const char *text)
 {
     error_reply_t failure = {0};
     GIVE (error_reply, &failure, status, bytes_text (status_name (status)));
     if (id.size > 0)
         GIVE (error_reply, &failure, id, bytes_lend (id));
     GIVE (error_reply, &failure, message, bytes_text (text));
+    if (reason != REASON_NONE)
+        GIVE (error_reply, &failure, reason, bytes_text (reason_name (reason)));
+    if (reason == REASON_SIBLINGS_LIMIT)
+        GIVE (error_reply, &failure, limit, self->settings.siblings_count);
     if (status == STATUS_TIMEOUT || status == STATUS_UNKNOWN)
         GIVE (error_reply, &failure, acks,
               (uint32_t) quorum_count (&operation->quorum, QUORUM_READ | QUORUM_STORED,
@@ -110,6 +116,15 @@ static void s_refuse (coordinator_t *self, bytes_t client, bytes_t id, effects_t
     codec_clear (&error_reply_schema, &failure);
 }
 
+static void s_fail (coordinator_t *self, operation_t *operation, effects_t *effects,
+                    status_t status, reason_t reason, const char *text)
+{
+    if (operation->client.size > 0)
+        s_refuse (self, operation->client, operation->reply_id, effects, status, reason, operation,
+                  text);
+    s_done (self, operation);
+}
+
 void reply_failure (coordinator_t *self, operation_t *operation, effects_t *effects,
                     status_t status, const char *format, ...)
 {
@@ -118,9 +133,18 @@ void reply_failure (coordinator_t *self, operation_t *operation, effects_t *effe
     va_start (arguments, format);
     vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
-    if (operation->client.size > 0)
-        s_refuse (self, operation->client, operation->reply_id, effects, status, operation, text);
-    s_done (self, operation);
+    s_fail (self, operation, effects, status, REASON_NONE, text);
+}
+
+void reply_failure_for (coordinator_t *self, operation_t *operation, effects_t *effects,
+                        reason_t reason, const char *format, ...)
+{
+    char text[LIMIT_SENTENCE_BYTES];
+    va_list arguments;
+    va_start (arguments, format);
+    vsnprintf (text, sizeof text, format, arguments);
+    va_end (arguments);
+    s_fail (self, operation, effects, reason_status (reason), reason, text);
 }
 
 void reply_refusal (coordinator_t *self, bytes_t client, bytes_t id, effects_t *effects,
@@ -132,7 +156,13 @@ void reply_refusal (coordinator_t *self, bytes_t client, bytes_t id, effects_t *
     vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
     assert (status != STATUS_TIMEOUT && status != STATUS_UNKNOWN);
-    s_refuse (self, client, id, effects, status, NULL, text);
+    s_refuse (self, client, id, effects, status, REASON_NONE, NULL, text);
+}
+
+void reply_refusal_for (coordinator_t *self, bytes_t client, bytes_t id, effects_t *effects,
+                        reason_t reason, const char *text)
+{
+    s_refuse (self, client, id, effects, reason_status (reason), reason, NULL, text);
 }
 
 bytes_t reply_node_name (const coordinator_t *self, uint64_t node)

@@ -18,6 +18,13 @@ void reply_refusal (coordinator_t *self, bytes_t client, bytes_t id, effects_t *
                     status_t status, const char *format, ...)
     __attribute__ ((format (printf, 6, 7)));
 
+/*  Like the two above, with a reason and its status. */
+void reply_failure_for (coordinator_t *self, operation_t *operation, effects_t *effects,
+                        reason_t reason, const char *format, ...)
+    __attribute__ ((format (printf, 5, 6)));
+void reply_refusal_for (coordinator_t *self, bytes_t client, bytes_t id, effects_t *effects,
+                        reason_t reason, const char *text);
+
 /*  Sends a reply with the op's own record. REPLY fills its `status` and `id` first: REPLY (self,
  *  operation, got, &reply, STATUS_OK, effects). */
 #define REPLY(self, operation, record, reply, outcome, effects)                  \

@@ -31,8 +31,8 @@ static bool s_is_allowed (coordinator_t *self, operation_t *operation, const obj
         return false;
     }
     if (crowd > self->settings.siblings_count) {
-        reply_failure (
-            self, operation, effects, STATUS_TOO_MANY_SIBLINGS,
+        reply_failure_for (
+            self, operation, effects, REASON_SIBLINGS_LIMIT,
             "object: it has %zu siblings, but the setting limits/siblings allows only %u", crowd,
             self->settings.siblings_count);
         return false;

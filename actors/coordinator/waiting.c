@@ -75,26 +75,37 @@ static bool s_begin (coordinator_t *self, operation_t *operation, uint64_t now_u
     }
 }
 
-/*  Returns why an operation cannot begin after its wait, or NULL. Gossip handles changes of members
- *  even outside a cluster. If the text has "ask another", clients try the members they know. */
-static const char *s_obstacle (const coordinator_t *self, const operation_t *operation,
-                               uint64_t now_us)
+/*  Returns why another node has to serve the operation, or NULL. Gossip handles changes of members
+ *  even outside a cluster. Clients up to 0.6.0 look for the words "ask another". */
+static const char *s_obstacle (const coordinator_t *self, const operation_t *operation)
 {
-    op_t op = operation->op;
-    if (op == OP_STATUS)
-        return NULL;
     if (operation->phase == PHASE_WAITING && self->stopping)
         return "this node is stopping; ask another one";
     if (s_is_starting (self))
         return "this node is starting, and has not checked its data folder yet; nothing was done; "
                "try again, or ask another";
-    if (!s_is_member (self) && !op_reconfigures (op))
+    if (!s_is_member (self) && !op_reconfigures (operation->op))
         return "this node is not a member of a cluster; try again, or ask another";
-    bool late = operation->until_ms != 0 && now_us / 1000 > operation->until_ms;
-    if (operation->phase == PHASE_WAITING && (late || now_us >= operation->deadline_us))
-        return "this node has just started, and has not reached the key's owners yet; nothing was "
-               "done; try again";
     return NULL;
+}
+
+/*  Whether the operation cannot begin after its wait. The client then has its reply. */
+static bool s_refuses_to_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                                effects_t *effects)
+{
+    if (operation->op == OP_STATUS)
+        return false;
+    const char *obstacle = s_obstacle (self, operation);
+    bool late = operation->until_ms != 0 && now_us / 1000 > operation->until_ms;
+    if (obstacle != NULL)
+        reply_failure_for (self, operation, effects, REASON_ASK_ANOTHER, "%s", obstacle);
+    else if (operation->phase == PHASE_WAITING && (late || now_us >= operation->deadline_us))
+        reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
+                       "this node has just started, and has not reached the key's owners yet; "
+                       "nothing was done; try again");
+    else
+        return false;
+    return true;
 }
 
 /*  Whether the request's own r or w exceeds n. The client then has its reply. */
@@ -123,13 +134,9 @@ bool waiting_begin (coordinator_t *self, operation_t *operation, uint64_t now_us
         warmup_postpone (self, operation, now_us);
         return false;
     }
-    if (s_refuses_quorum (self, operation, effects))
+    if (s_refuses_quorum (self, operation, effects) ||
+        s_refuses_to_begin (self, operation, now_us, effects))
         return true;
-    const char *obstacle = s_obstacle (self, operation, now_us);
-    if (obstacle != NULL) {
-        reply_failure (self, operation, effects, STATUS_UNAVAILABLE, "%s", obstacle);
-        return true;
-    }
     if (!operation_reads (operation) && !operation_writes (operation))
         return s_begin (self, operation, now_us, effects);
     fence_need (self, operation);

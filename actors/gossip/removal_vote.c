@@ -333,10 +333,12 @@ void removal_vote_ask (gossip_t *self, const admin_t *admin, effects_t *effects)
     status_t status = STATUS_BAD_REQUEST;
     if (gossip_cluster (self) == 0 || !cluster_state_active (&self->table, self->node))
         snprintf (why, sizeof why, "this node is not a member");
-    else if (member == NULL)
+    else if (member == NULL) {
         snprintf (why, sizeof why, "there is no member named %.255s",
                   hello_clean (admin->node, name));
-    else if (member->node == self->node)
+        admin_reply_for (admin->request, REASON_NO_SUCH_MEMBER, why, effects);
+        return;
+    } else if (member->node == self->node)
         snprintf (why, sizeof why, "a node cannot remove itself; use `cartwheel leave`");
     else if (self->vote.count == REMOVAL_VOTE_REQUESTS) {
         status = STATUS_OVERLOADED;

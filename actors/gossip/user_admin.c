@@ -238,8 +238,8 @@ void user_admin_take (gossip_t *self, const admin_t *admin, effects_t *effects)
             "this node has no secret, so it has no users; security.md says how to secure a cluster",
             effects);
     else if (!self->users.confirmed || gossip_cluster (self) == 0 || gossip_has_left (self))
-        admin_reply (
-            admin->request, STATUS_UNAVAILABLE,
+        admin_reply_for (
+            admin->request, REASON_ASK_ANOTHER,
             "this node has not compared its users with a member; try again, or ask another",
             effects);
     else if (admin->op == OP_USER && s_asks (&request, "list"))

@@ -5,6 +5,7 @@
  *  has the rules.
  */
 import { isTcp, keyOf, Link, now, pause } from "./link.js";
+import { reasonOf } from "./reasons.js";
 
 /** @typedef {Record<string, any>} Fields */
 /** @typedef {{ reply?: Fields, sent: boolean, silent?: boolean, heldUp: number }} Answer */
@@ -27,8 +28,7 @@ const suits = ({ op, key, partition }) => key !== undefined || partition !== und
 const fails = (link) => (link.connected ? link.silent || now() < link.refusesUntil : now() > link.missedAt + CONNECT_MS);
 
 /** @type {(reply: Fields) => boolean} */
-const sendsAway = ({ status, message }) =>
-  status === "unavailable" && typeof message === "string" && message.includes("ask another");
+const sendsAway = (reply) => reasonOf(reply) === "ask_another";
 
 export class Discovery {
   #given;

@@ -2,7 +2,7 @@
 // @ts-check
 import { randomBytes } from "node:crypto";
 import { bytesOf, PUT_ID_BYTES, refuse, valueOf, writeRequest } from "./arguments.js";
-import { CartwheelError, OVERSIZED } from "./error.js";
+import { CartwheelError } from "./error.js";
 
 /** @typedef {import("./index.js").Bytes} Bytes */
 /** @typedef {import("./index.js").Change} Change */
@@ -65,8 +65,8 @@ export async function drain (key, changes, options, send, putIds = new Map()) {
       await send(part.length > 1 ? { ...common, changes: part } : { ...common, ...part[0] });
       changes.splice(0, most);
     } catch (error) {
-      const { message } = /** @type {Error} */ (error);
-      if (part.length === 1 || !message.includes(OVERSIZED)) throw error;
+      const { reason } = /** @type {CartwheelError} */ (error);
+      if (part.length === 1 || reason !== "oversized_write") throw error;
       most = Math.ceil(part.length / 2);
     }
   }

@@ -208,8 +208,11 @@ export const version: string;
  *  `unknown`, a write may or may not be stored: either read first, or repeat it with the same
  *  `putId` and context. */
 export class CartwheelError extends Error {
-  constructor (status: string, message: string);
+  constructor (status: string, message: string, reason?: string);
   status: string;
+  /** A fixed word that tells refusals of one status apart (docs/protocol.md, Reasons). Most errors
+   *  have none. The words of `message` may change. */
+  reason?: string;
 }
 
 /** A client of the nodes at `endpoints`. Any node serves any key, so give each client all

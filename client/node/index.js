@@ -16,6 +16,7 @@ import { CartwheelError } from "./error.js";
 import { deletesOf, drain, idsOf, mapOf, putsOfMap, putsOfSet } from "./fields.js";
 import { now, pause, WRITES } from "./link.js";
 import { Nodes } from "./nodes.js";
+import { reasonOf } from "./reasons.js";
 import { answerOf, replyOf, requireOwner, toBuffer } from "./reply.js";
 import { Turns } from "./turns.js";
 
@@ -84,6 +85,7 @@ class Call {
   #write;
   #homes;
   #status = "no_node";
+  #reason;
   #message = "";
   #sent = false;
   #doubtful = false;
@@ -127,6 +129,7 @@ class Call {
       if (reply && this.#take(reply, link, brief, held)) return reply;
       if (denied) { // A new token may not have reached this node yet, so the others are tried.
         this.#status = "forbidden";
+        this.#reason = "unknown_token";
         this.#message = denied;
         this.#inconclusive++;
       }
@@ -162,6 +165,7 @@ class Call {
   #take (reply, link, brief, held) {
     this.#turns.heard();
     this.#status = reply.status;
+    this.#reason = reasonOf(reply);
     // Control characters are replaced, so that the message is safe to log.
     this.#message = typeof reply.message === "string" ? reply.message.replace(/\p{C}/gu, " ").slice(0, 1000) : "";
     if (!STATUSES.has(reply.status)) {
@@ -217,7 +221,7 @@ class Call {
       return new CartwheelError("unknown", "the write may or may not have been stored: " +
         `${this.#message || silence}; read the key, or send it again with the same putId`);
     }
-    if (this.#status !== "no_node") return new CartwheelError(this.#status, this.#message || this.#status);
+    if (this.#status !== "no_node") return new CartwheelError(this.#status, this.#message || this.#status, this.#reason);
     if (this.#sent) {
       return new CartwheelError("timeout",
         `${link.endpoint} did not answer within ${this.#timeout} ms; try again, or with a longer timeout`);

@@ -10,7 +10,6 @@ import { setImmediate as turnOfTheLoop } from "node:timers/promises";
 import { decode, encode } from "@msgpack/msgpack";
 import { addressesOf } from "./address.js";
 import { hasCiphers, loadCiphers } from "./curve.js";
-import { OVERSIZED } from "./error.js";
 import { Connection, DENIED } from "./zmtp.js";
 
 const MARGIN_MS = 10; // the node's time-out is this much shorter, so that its "timeout" arrives
@@ -53,14 +52,15 @@ function withExactCounts (reply, frame) {
   return { ...reply, count: exact.count, counts: exact.counts };
 }
 
-/*  Says why a request of this size is too large for a node's limits/value, if it is. */
-function excessOf (op, size, limit) {
+/*  Returns the refusal of a request that is too large for a node's limits/value, or else null. */
+export function excessOf (op, size, limit) {
   // docs/protocol.md, Transport
   const most = op === "write" ? limit + Math.max(limit, 2 ** 20) : limit;
   if (size <= most) return null;
-  return op === "write"
-    ? `the write has ${size} bytes, but ${OVERSIZED} ${most}; make several writes, or raise limits/value`
-    : `the value has ${size} bytes, but the setting limits/value allows only ${most}`;
+  const status = "too_large";
+  if (op !== "write") return { status, message: `the value has ${size} bytes, but the setting limits/value allows only ${most}` };
+  const message = `the write has ${size} bytes, but one message holds only ${most}; make several writes, or raise limits/value`;
+  return { status, message, reason: "oversized_write" };
 }
 
 /*  Decodes a frame. Returns null unless it is a map. */
@@ -100,7 +100,7 @@ export class Link {
     this.once = once;
     this.cluster = null; // the cluster id that the node must name before it gets a request, if any
     this.missedAt = Infinity; // since when calls have found the link without a connection
-    this.refusesUntil = 0; // After it says "ask another", the node counts as failed until then.
+    this.refusesUntil = 0; // After `ask_another`, the node counts as failed until then.
     this.endpoint = endpoint;
     this.own = own;
     this.key = key;
@@ -244,8 +244,8 @@ export class Link {
         if (this.#limit === asked) this.#limit = null;
         return answer && { sent: false, silent: true };
       }
-      const message = excessOf(request.op, size, answer.reply.value_limit ?? Infinity);
-      if (message) return { sent: false, reply: { status: "too_large", message } };
+      const reply = excessOf(request.op, size, answer.reply.value_limit ?? Infinity);
+      if (reply) return { sent: false, reply };
     }
     return this.#send(request, until);
   }

@@ -22,14 +22,9 @@ state_draft_limits_t state_draft_limits (const ping_reply_t *pong)
                                   .siblings_count = SIZE_MAX};
 }
 
-void state_draft_limits_learn (state_draft_limits_t *self, status_t status, bytes_t message)
+void state_draft_limits_learn (state_draft_limits_t *self, uint64_t limit)
 {
-    size_t limit = 0; /* the number at the message's end */
-    for (size_t i = 0; i < message.size; i++) {
-        unsigned digit = message.data[i] - (unsigned) '0';
-        limit = digit <= 9 ? limit * 10 + digit : 0;
-    }
-    if (status == STATUS_TOO_MANY_SIBLINGS && limit > 0 && limit < self->siblings_count)
+    if (limit > 0 && limit < self->siblings_count)
         self->siblings_count = limit;
 }
 

@@ -21,9 +21,9 @@ typedef struct {
 
 /*  The limits that a reply to `ping` reports. */
 state_draft_limits_t state_draft_limits (const ping_reply_t *pong);
-/*  Lowers `siblings_count` to the limit that a node's refusal of a `restore` names. A draft that
- *  was made for a higher one is then to be made again. */
-void state_draft_limits_learn (state_draft_limits_t *self, status_t status, bytes_t message);
+/*  Lowers `siblings_count` to the `limit` of a node's refusal of a `restore`; 0 means none. A draft
+ *  that was made for a higher one is then to be made again. */
+void state_draft_limits_learn (state_draft_limits_t *self, uint64_t limit);
 
 /*  Encoded states, to be restored in this order. Only the last one removes versions. */
 typedef struct {

@@ -10,6 +10,7 @@ unit_tests += %D%/unit
 	%D%/test_node_order.c \
 	%D%/test_prior_read.c \
 	%D%/test_process.c \
+	%D%/test_refusal_reason.c \
 	%D%/test_route.c \
 	%D%/test_short.c \
 	%D%/test_update.c \

@@ -404,6 +404,7 @@ static json_t *s_do (cw_client_t **client_p, const json_t *request)
                      : strcmp (what, "value") == 0 ? s_value (*client_p, request)
                      : strcmp (what, "keys") == 0  ? s_keys (*client_p, request)
                                                    : s_call (*client_p, what, request);
+    json_object_set_new (answer, "reason", json_string (cw_reason (*client_p)));
     json_object_set_new (answer, "took", json_integer ((json_int_t) (s_now_ms () - began_ms)));
     return answer;
 }

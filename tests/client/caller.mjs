@@ -84,7 +84,7 @@ for await (const line of createInterface({ input: process.stdin })) {
   const began = performance.now();
   const answer = await carryOut(JSON.parse(line)).catch((error) => {
     if (!(error instanceof CartwheelError)) throw error;
-    return { status: error.status, message: error.message };
+    return { status: error.status, message: error.message, reason: error.reason ?? "" };
   });
   console.log(JSON.stringify({ ...answer, took: Math.round(performance.now() - began) }));
 }

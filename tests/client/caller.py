@@ -109,7 +109,7 @@ async def run(kind):
             else:
                 found = answer(await finish(call(client, request)), request["do"])
         except CartwheelError as error:
-            found = {"status": error.status, "message": error.args[0]}
+            found = {"status": error.status, "message": error.args[0], "reason": error.reason or ""}
         except (TypeError, ValueError) as error:
             found = {"status": "bad_request", "message": str(error)}
         found["took"] = int(1000 * (time.monotonic() - began))

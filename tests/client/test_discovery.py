@@ -54,7 +54,7 @@ class Member(threading.Thread):
             if request["op"] == "status":
                 reply.update(self.status, node=self.name)
             elif self.mode == "stops":
-                reply.update(status="unavailable", message="this node is stopping; ask another one")
+                reply.update(status="unavailable", message="any words", reason="ask_another")
             if self.mode != "silent":
                 self.socket.send_multipart([*route, pack(reply)])
             self.ops.append(request["op"])

@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "client/refusal_reason.h"
 #include "tools/common/archive.h"
 #include "tools/cli/command.h"
 #include "tools/cli/pipeline.h"
@@ -198,7 +199,10 @@ static command_exit_t s_take (import_t *self, const completion_t *completion)
 {
     job_t *job = &self->jobs[completion->place];
     status_t status = completion->status;
-    state_draft_limits_learn (&self->rules.limits, status, completion->message);
+    uint64_t limit = 0;
+    if (completion->reason == REASON_SIBLINGS_LIMIT)
+        refusal_reason (completion->reply, &limit);
+    state_draft_limits_learn (&self->rules.limits, limit);
     if (status == STATUS_TOO_MANY_SIBLINGS &&
         self->rules.limits.siblings_count < job->siblings_limit) {
         s_get (self, completion->place);

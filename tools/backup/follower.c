@@ -176,6 +176,7 @@ static void s_take (follower_t *self, pacing_t *pacing, const completion_t *comp
     if (completion->message.size > 0)
         snprintf (self->members.why, sizeof self->members.why, "%.*s",
                   (int) completion->message.size, (const char *) completion->message.data);
+    self->members.reason = completion->reason;
     if (completion->status == STATUS_FORBIDDEN)
         s_note (self, CW_FORBIDDEN);
     else if (completion->place % MEMBER_POLL_DEPTH != 0)

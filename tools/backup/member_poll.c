@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "whole_key.h"
+#include "client/call.h"
 #include "messages/memory.h"
 #include "tools/cli/connect.h"
 
@@ -18,6 +19,15 @@
 static cw_status_t s_fail (member_poll_t *self, cw_status_t status, const char *why)
 {
     snprintf (self->why, sizeof self->why, "%s", why);
+    self->reason = REASON_NONE;
+    return status;
+}
+
+/*  Like s_fail, with the client's error. */
+static cw_status_t s_fail_as (member_poll_t *self, cw_status_t status, const cw_client_t *client)
+{
+    s_fail (self, status, cw_error (client));
+    self->reason = call_reason (client);
     return status;
 }
 
@@ -89,7 +99,7 @@ static cw_status_t s_ask_given_nodes (member_poll_t *self)
     answer_t answer;
     cw_status_t status = answer_ask (&answer, self->client, "status", NULL);
     if (status != CW_OK)
-        return s_fail (self, status == CW_FORBIDDEN ? status : CW_OK, cw_error (self->client));
+        return s_fail_as (self, status == CW_FORBIDDEN ? status : CW_OK, self->client);
     if (s_is_ours (self, &answer.status)) {
         roll_call_clear (&self->calls);
         s_take_view (self, &answer);
@@ -187,7 +197,7 @@ static cw_status_t s_ask_changes (member_poll_t *self, tracker_t *tracker, bytes
         for (size_t i = 0; i < self->calls.count; i++) {
             callee_t *member = members[i];
             if (!member->skipped && member->contact.status == CW_FORBIDDEN)
-                return s_fail (self, CW_FORBIDDEN, cw_error (member->contact.client));
+                return s_fail_as (self, CW_FORBIDDEN, member->contact.client);
             if (self->needs_all_keys && member->answered && member->contact.answer.changes.filtered)
                 return s_fail (self, CW_FORBIDDEN,
                                "a backup has to read all keys; use a token without prefixes");
@@ -276,7 +286,7 @@ cw_status_t member_poll_open (member_poll_t *self, const options_t *options)
     answer_t answer;
     cw_status_t status = answer_ask (&answer, self->client, "status", NULL);
     if (status != CW_OK)
-        return s_fail (self, status, cw_error (self->client));
+        return s_fail_as (self, status, self->client);
     const status_reply_t *view = &answer.status;
     if (!s_own_row (view) || view->cluster_id.size == 0 || view->partitions == 0)
         status = s_fail (self, CW_UNAVAILABLE,

@@ -7,6 +7,7 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "client/call.h"
 #include "core/release.h"
 #include "messages/limits.h"
 #include "tools/common/print.h"
@@ -96,7 +97,7 @@ static command_exit_t s_exit (cw_status_t status)
 command_exit_t command_fail (const cw_client_t *client, cw_status_t status)
 {
     command_say ("%s: %s", cw_status_name (status), cw_error (client));
-    if (status == CW_NO_NODE && strstr (cw_error (client), "at " OPTIONS_NODE " within"))
+    if (status == CW_NO_NODE && call_has_only (client, OPTIONS_NODE))
         command_say (
             "start a node there with `cartwheeld`, or choose another node with --node HOST:PORT");
     return s_exit (status);

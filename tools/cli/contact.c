@@ -79,6 +79,7 @@ bool contact_work (contact_t *self)
     self->busy = false;
     self->answered_us = clock_now_us ();
     self->status = call_fail (self->client, outcome.status, "%s", outcome.message);
+    call_set_reason (self->client, outcome.reason);
     if (outcome.decoded)
         self->answer.frame = outcome.decoded->call.frame;
     return true;

@@ -17,7 +17,7 @@ typedef struct {
     call_t call;
     bool busy;
     uint64_t asked_us, answered_us;
-    cw_status_t status; /* of the last request; cw_error has the reason of a failure */
+    cw_status_t status; /* of the last request; cw_error describes a failure */
     answer_t answer;
 } contact_t;
 

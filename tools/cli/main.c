@@ -11,6 +11,7 @@
 #include "actors/runtime/config_table.h"
 #include "connect.h"
 #include "help.h"
+#include "client/call.h"
 #include "messages/credentials.h"
 #include "tools/common/descriptors.h"
 #include "tools/common/print.h"
@@ -85,7 +86,7 @@ static bool s_lacks_right (const command_t *command, const options_t *options)
     GIVE (request, &request, action, bytes_text ("list"));
     cw_client_t *client = connect_cluster (options);
     bool lacks = client && answer_ask (NULL, client, "user", &request) == CW_FORBIDDEN;
-    if (lacks && strstr (cw_error (client), CREDENTIALS_UNKNOWN))
+    if (lacks && call_reason (client) == REASON_UNKNOWN_TOKEN)
         command_fail (client, CW_FORBIDDEN);
     else if (lacks)
         command_say ("forbidden: %s is for operators; use the cluster's secret, or a token made "

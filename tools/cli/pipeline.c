@@ -219,6 +219,7 @@ bool pipeline_next (pipeline_t *self, completion_t *completion, uint64_t until_u
     *completion = (completion_t){.place = (size_t) (place - self->places),
                                  .status = outcome.status == CW_NO_NODE ? STATUS_TIMEOUT
                                                                         : (status_t) outcome.status,
+                                 .reason = outcome.reason,
                                  .message = bytes_text (outcome.message),
                                  .context = outcome.context,
                                  .reply = outcome.reply,

@@ -19,7 +19,8 @@ typedef struct pipeline pipeline_t;
 /*  A completed request. The bytes are valid until the next pipeline_next. */
 typedef struct {
     size_t place;
-    status_t status;  /* STATUS_TIMEOUT also if no node was reached */
+    status_t status; /* STATUS_TIMEOUT also if no node was reached */
+    reason_t reason;
     bytes_t message;  /* the node's error message, or ours */
     bytes_t context;  /* of the reply, if it has one */
     bytes_t reply;    /* the whole MessagePack map, well-formed; empty if the time ran out */

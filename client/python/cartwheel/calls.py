@@ -21,6 +21,7 @@ from .arguments import Bytes, given, to_bytes
 from .discovery import suits
 from .link import WRITES, Answer, Link, Map, Try, lacks_descriptors
 from .nodes import Nodes
+from .reasons import reason_of
 from .tokens import UNKNOWN
 
 LEFT = 0.5           # the least time for which a call goes on waiting for a node's start
@@ -40,7 +41,6 @@ SETTLED = frozenset(("bad_request", "bad_context", "too_large", "too_many_siblin
 FINAL = frozenset(("bad_context", "too_large", "internal"))
 # Statuses of an add after which a retry can help.
 OPEN = frozenset(("unknown", "unavailable", "overloaded", "read_only"))
-OVERSIZED = "one message holds only"         # in the client's own refusal of a `write`
 STATUSES = SETTLED | {"ok", "not_found", "unavailable", "timeout", "unknown", "overloaded", "read_only", "internal"}
 
 Merge = Callable[[List[bytes]], Optional[Bytes]]
@@ -57,11 +57,14 @@ class CartwheelError(Exception):
     - `conflict`: the program read `Reply.value`, and there are several values.
 
     After `unknown`, a write may or may not be stored: either read first, or repeat it with the
-    same put_id."""
+    same put_id.
 
-    def __init__(self, status: str, message: str) -> None:
+    `reason` is None, or a fixed word that tells refusals of one status apart (docs/protocol.md,
+    Reasons). The words of the message may change."""
+
+    def __init__(self, status: str, message: str, reason: Optional[str] = None) -> None:
         super().__init__(message)
-        self.status = status
+        self.status, self.reason = status, reason
 
     def __reduce__(self) -> Tuple[Any, ...]:
         """Supports pickling, so that the error can leave a worker process."""
@@ -188,6 +191,7 @@ class Call:
         self.server: Optional[Link] = None  # the node whose reply completed the call
         self.homes = nodes.homes(request.get("key"))
         self.status, self.message = "no_node", ""
+        self.reason: Optional[str] = None
         self.sent = False
         self.conditional = "if_unchanged" in request
         self.doubtful = self.conditional and (
@@ -232,7 +236,7 @@ class Call:
                 continue
             self.unanswered = 0
             if reach > 1:
-                self.nodes.failed(link, now, self.reason(answer))
+                self.nodes.failed(link, now, self.describe(answer))
                 link = self.nodes.next(link, asked, self.homes, now)
             if self.inconclusive >= reach + self.doubtful:
                 until = now + pause * random.uniform(0.5, 1)  # jitter spreads the retries
@@ -245,7 +249,7 @@ class Call:
 
     def deny(self) -> None:
         """Records that a node has refused the token. Another node may know a new one already."""
-        self.status, self.message = "forbidden", UNKNOWN
+        self.status, self.reason, self.message = "forbidden", "unknown_token", UNKNOWN
         self.inconclusive += 1
 
     def next_request(self) -> Map:
@@ -267,8 +271,8 @@ class Call:
 
     def too_large(self, most: int) -> CartwheelError:
         if self.request["op"] == "write":
-            return CartwheelError("too_large", "the write has %d bytes, but %s %d; make several "
-                                  "writes, or raise limits/value" % (self.size, OVERSIZED, most))
+            return CartwheelError("too_large", "the write has %d bytes, but one message holds only %d; make several "
+                                  "writes, or raise limits/value" % (self.size, most), "oversized_write")
         return CartwheelError("too_large", "the value has %d bytes, but the setting limits/value allows only %d"
                               % (self.size, most))
 
@@ -286,7 +290,7 @@ class Call:
                 self.nodes.served(link, reply.get("region"))
                 return True
             status, message = "internal", "the reply lacks what it should have"
-        self.status, self.message = status, _sentence(message)
+        self.status, self.reason, self.message = status, reason_of(reply), _sentence(message)
         self.doubtful |= self.write and status in ("unknown", "internal")
         self.void = self.write and status == "unavailable" and "ticket" in reply
         if status in SETTLED or self.void or (self.write and status == "internal"):
@@ -302,7 +306,7 @@ class Call:
         self.unanswered += in_doubt
         return self.write and in_doubt and self.unanswered == 1
 
-    def reason(self, answer: Answer) -> str:
+    def describe(self, answer: Answer) -> str:
         """Describes the node's failure for the log."""
         if answer.reply is not None:
             return "%s: %s" % (self.status, self.message)
@@ -322,7 +326,7 @@ class Call:
             return CartwheelError("unknown", "the write may or may not have been stored: %s; read the key, or send it again "
                                   "with the same put_id" % (self.message or silence))
         if self.status != "no_node":
-            return CartwheelError(self.status, self.message or self.status)
+            return CartwheelError(self.status, self.message or self.status, self.reason)
         if self.sent:
             return CartwheelError("timeout", "%s did not answer within %g s; try again, or with a longer timeout" % (
                 link.endpoint, self.timeout))

@@ -12,6 +12,7 @@ import time
 from typing import Any, Callable, Generator, List, Optional, Tuple
 
 from .link import Answer, Link, Map, Try
+from .reasons import reason_of
 from .ring import endpoint_of, key_of
 
 CONNECT = 0.25  # seconds to connect; the time doubles after each pass over the members ...
@@ -38,7 +39,7 @@ def _fails(link: Link, now: float) -> bool:
 
 
 def _sends_away(reply: Map) -> bool:
-    return reply.get("status") == "unavailable" and "ask another" in str(reply.get("message"))
+    return reason_of(reply) == "ask_another"
 
 
 def _errand(one: Try, take: Callable[[Optional[Map]], object]) -> Errand:

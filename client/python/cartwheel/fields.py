@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import Dict, Iterable, List, Mapping, Optional, Set, Tuple, Union
 
 from .arguments import Bytes, Change, Get, Put, to_bytes
-from .calls import OVERSIZED, CartwheelError, Reply, Steps, about_key
+from .calls import CartwheelError, Reply, Steps, about_key
 from .link import Map
 from .nodes import Nodes
 from .short import overwrite, require_owner
@@ -59,7 +59,7 @@ class _Writer:
                 yield from self._send({**request, "put_id": put_id}, context)
                 del changes[:most]
             except CartwheelError as error:
-                if len(part) == 1 or OVERSIZED not in error.args[0]:
+                if len(part) == 1 or error.reason != "oversized_write":
                     raise
                 most = (len(part) + 1) // 2
 

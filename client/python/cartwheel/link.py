@@ -118,7 +118,7 @@ class Link:
     ahead_ms: Optional[int] = None  # upper bound of the node's clock minus ours; None: unknown
     address: str = ""      # the endpoint that the socket connects to
     missed: float = math.inf  # since when calls have found the link without a connection
-    refuses_until: float = 0.0  # After "ask another", the node counts as failed until then.
+    refuses_until: float = 0.0  # After `ask_another`, the node counts as failed until then.
     error: int = 0         # the errno of the last attempt to make a socket
     failures: int = 0  # consecutive
     region: str = ""  # from its replies; empty: none, or not known

@@ -28,9 +28,10 @@ static void s_ask_in_vain (rig_t *rig, request_t request)
     cr_assert_eq (rig_asked (rig, MESSAGE_read) | rig_asked (rig, MESSAGE_mint), 0);
 }
 
-static void s_check_refused (rig_t *rig, const char *words)
+static void s_check_refused (rig_t *rig, const char *words, const char *reason)
 {
     error_reply_t failure = rig_failure (rig, "unavailable");
+    cr_assert (bytes_equal (failure.reason, bytes_text (reason)), "not the reason `%s`", reason);
     char *why = memory_text (failure.message.data, failure.message.size);
     cr_assert_not_null (strstr (why, words), "%s", why);
     free (why);
@@ -74,7 +75,8 @@ Test (waiting, the_refusal_comes_in_time_and_says_what_is_so)
         s_ask_in_vain (&rig, rig_put ("milk"));
         uint64_t took_ms = rig_wait (&rig, began_us) / MS;
         cr_assert (took_ms > TIMEOUT_MS * 3 / 4 && took_ms < TIMEOUT_MS);
-        s_check_refused (&rig, outside ? "not a member of a cluster" : "is starting");
+        s_check_refused (&rig, outside ? "not a member of a cluster" : "is starting",
+                         "ask_another");
         rig_close (&rig);
     }
 }
@@ -99,7 +101,7 @@ Test (waiting, a_stop_ends_it)
     s_ask_in_vain (&rig, rig_about ("get"));
     drive_kind (&rig.drive, EVENT_STOP);
     s_pass (&rig, 10);
-    s_check_refused (&rig, "is stopping");
+    s_check_refused (&rig, "is stopping", "ask_another");
     rig_close (&rig);
 }
 
@@ -124,7 +126,7 @@ Test (waiting, a_write_does_not_begin_after_its_until)
     s_ask_in_vain (&rig, request);
     rig_ring (&rig, 3, 0);
     s_pass (&rig, 10);
-    s_check_refused (&rig, "has just started");
+    s_check_refused (&rig, "has just started", "");
     rig_close (&rig);
 }
 
@@ -158,7 +160,7 @@ Test (waiting, a_read_waits_for_slots_in_doubt_only_at_the_start)
     rig_change (&rig, 0, 1, SLOT_DOUBT);
     rig_learn (&rig, 3);
     rig_get (&rig);
-    s_check_refused (&rig, "not being rebuilt");
+    s_check_refused (&rig, "not being rebuilt", "");
     rig_close (&rig);
 }
 

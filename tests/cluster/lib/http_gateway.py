@@ -70,7 +70,7 @@ class Gateway:
         harness.count["checks"] += 1
         if answer.status >= 400 and method != "HEAD":
             error = json.loads(found)
-            assert set(error) == {"status", "message"} and len(error["message"].split()) > 2, error
+            assert set(error) - {"reason"} == {"status", "message"} and len(error["message"].split()) > 2, error
         assert answer.status != 503 or int(answer.headers["Retry-After"]) > 0
         return answer.status, answer.headers, found
 

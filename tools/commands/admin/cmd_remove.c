@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "safety_check.h"
+#include "client/call.h"
 #include "tools/cli/command.h"
 #include "transfer_wait.h"
 #include "tools/common/print.h"
@@ -37,7 +38,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     cw_reply_clear (&reply);
     if (status != CW_OK) {
         result = command_fail (client, status);
-        if (strstr (cw_error (client), "no member named"))
+        if (call_reason (client) == REASON_NO_SUCH_MEMBER)
             command_say ("`remove` is for nodes; to delete a key, use `cartwheel delete KEY`");
         return result;
     }

@@ -42,23 +42,19 @@ static void s_read_item (tagged_call_t *item, json_t *json, const exchange_t *re
 
 /* ---- the results ---- */
 
-static json_t *s_refusal (const char *status, const char *sentence)
-{
-    return json_pack ("{s:s,s:s}", "status", status, "message", sentence);
-}
-
 static json_t *s_describe (const tagged_call_t *item, cw_client_t *client)
 {
     const cw_call_t *call = &item->call;
     const cw_result_t *result = &call->result;
     if (item->input.wrong)
-        return s_refusal ("bad_request", item->input.wrong);
+        return exchange_describe_refusal ("bad_request", REASON_NONE, item->input.wrong);
     if (item->changed)
-        return s_refusal ("precondition_failed", TAG_CHANGED);
+        return exchange_describe_refusal ("precondition_failed", REASON_NONE, TAG_CHANGED);
     if (call->status != CW_OK) {
         char *sentence =
             exchange_explain (call->status, item->why ? item->why : "", call, &item->with);
-        json_t *refusal = s_refusal (cw_status_name (call->status), sentence);
+        json_t *refusal =
+            exchange_describe_refusal (cw_status_name (call->status), item->reason, sentence);
         free (sentence);
         return refusal;
     }
@@ -109,9 +105,10 @@ static void s_run (task_t *task, cw_client_t *client)
         if (bytes < LIMIT_HTTP_BULK_BYTES)
             bytes += s_do_slice (self, client, calls, i, answers);
         else
-            json_array_append_new (
-                answers, s_refusal ("too_large", "the response is full, so this call was not run; "
-                                                 "send it again in a smaller batch"));
+            json_array_append_new (answers, exchange_describe_refusal (
+                                                "too_large", REASON_NONE,
+                                                "the response is full, so this call was not run; "
+                                                "send it again in a smaller batch"));
     json_decref (calls);
     self->order.call.status = CW_OK;
     exchange_write_json (self, answers);

@@ -16,7 +16,7 @@ static void s_run (task_t *task, cw_client_t *client)
         .size = sizeof with, .field = self->order.with.field, .ttl = self->order.with.ttl};
     self->order.call.status = cw_add_with (client, self->key.data, self->key.size, amount,
                                            &self->order.call.options, &with, &count);
-    snprintf (self->order.why, sizeof self->order.why, "%s", cw_error (client));
+    multiplexer_keep_error (&self->order, client);
     if (self->order.call.status == CW_OK)
         exchange_write_json (self, json_pack ("{s:I}", "count", (json_int_t) count));
 }

@@ -72,9 +72,15 @@ void exchange_answer_json (exchange_t *self, unsigned code, json_t *json)
     exchange_answer (self, code, "application/json", self->text, strlen (self->text));
 }
 
+json_t *exchange_describe_refusal (const char *word, reason_t reason, const char *sentence)
+{
+    return json_pack ("{s:s,s:s,s:s*}", "status", word, "message", sentence, "reason",
+                      reason != REASON_NONE ? reason_name (reason) : NULL);
+}
+
 void exchange_refuse (exchange_t *self, unsigned code, const char *word, const char *sentence)
 {
-    exchange_answer_json (self, code, json_pack ("{s:s,s:s}", "status", word, "message", sentence));
+    exchange_answer_json (self, code, exchange_describe_refusal (word, REASON_NONE, sentence));
 }
 
 void exchange_refuse_condition (exchange_t *self, const char *sentence)
@@ -185,14 +191,16 @@ void exchange_refuse_token (exchange_t *self, const char *sentence)
 
 void exchange_fail (exchange_t *self, cw_status_t status, const char *why)
 {
-    if (status == CW_FORBIDDEN && self->order.login && strstr (why, CREDENTIALS_UNKNOWN)) {
+    reason_t reason = reason_for (self->order.reason, (status_t) status);
+    if (reason == REASON_UNKNOWN_TOKEN && self->order.login) {
         self->order.login->proven = false;
         exchange_refuse_token (self, CREDENTIALS_UNKNOWN);
         return;
     }
     outcome_t outcome = s_outcome (status);
     char *sentence = exchange_explain (status, why, &self->order.call, &self->order.with);
-    exchange_refuse (self, outcome.code, cw_status_name (status), sentence);
+    exchange_answer_json (self, outcome.code,
+                          exchange_describe_refusal (cw_status_name (status), reason, sentence));
     free (sentence);
     if (outcome.code == MHD_HTTP_SERVICE_UNAVAILABLE)
         exchange_add_header (self, MHD_HTTP_HEADER_RETRY_AFTER, "1");

@@ -77,6 +77,8 @@ void exchange_write_json (exchange_t *self, json_t *json);
 void exchange_answer_json (exchange_t *self, unsigned code, json_t *json);
 /*  Responds with an error: a word for programs, and a sentence with the remedy. */
 void exchange_refuse (exchange_t *self, unsigned code, const char *word, const char *sentence);
+/*  Returns the JSON of a refusal, which the caller owns. */
+json_t *exchange_describe_refusal (const char *word, reason_t reason, const char *sentence);
 /*  Responds with 412. */
 void exchange_refuse_condition (exchange_t *self, const char *sentence);
 /*  Responds to a PUT or DELETE that is done. */

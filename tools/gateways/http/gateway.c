@@ -37,7 +37,7 @@ static void s_run_ping (task_t *task, cw_client_t *client)
     exchange_t *self = (exchange_t *) task;
     cw_reply_t reply = {0};
     self->order.call.status = cw_ping (client, &reply);
-    snprintf (self->order.why, sizeof self->order.why, "%s", cw_error (client));
+    multiplexer_keep_error (&self->order, client);
     if (self->order.call.status == CW_OK) {
         json_t *json = print_json (bytes_view (reply.data, reply.size));
         json_object_del (json, "id");

@@ -74,7 +74,7 @@ static void s_run (task_t *task, cw_client_t *client)
     exchange_write_json (exchange, json_pack ("{s:o,s:s?}", "keys", keys, "next", next));
     free (next);
     exchange->order.call.status = status;
-    snprintf (exchange->order.why, sizeof exchange->order.why, "%s", cw_error (client));
+    multiplexer_keep_error (&exchange->order, client);
 }
 
 void listing_begin (exchange_t *self)

@@ -68,6 +68,7 @@ static void s_run (task_t *task, cw_client_t *client)
     tagged_call_run (client, item, 1);
     self->order.call.status = item->call.status;
     snprintf (self->order.why, sizeof self->order.why, "%s", item->why ? item->why : "");
+    self->order.reason = item->reason;
     if (item->changed || item->call.status != CW_OK)
         return;
     exchange_write_json (self, s_describe (self->patch));

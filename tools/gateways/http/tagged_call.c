@@ -38,7 +38,7 @@ static void s_carry_out (cw_client_t *client, tagged_call_t *items, size_t count
     cw_call_options_t with[TAGGED_CALL_COUNT];
     replace_t *replaces[TAGGED_CALL_COUNT];
     tagged_call_t *chosen[TAGGED_CALL_COUNT];
-    char *reasons[TAGGED_CALL_COUNT] = {0};
+    many_failure_t failures[TAGGED_CALL_COUNT] = {0};
     size_t due = 0;
     for (tagged_call_t *item = items; item < items + count; item++) {
         replace_t *replace = s_is_over (item) ? &item->replace : NULL;
@@ -53,10 +53,11 @@ static void s_carry_out (cw_client_t *client, tagged_call_t *items, size_t count
         chosen[due++] = item;
     }
     if (due > 0)
-        many_run (client, calls, with, due, reasons, replaces);
+        many_run (client, calls, with, due, failures, replaces);
     for (size_t i = 0; i < due; i++) {
         free (chosen[i]->why);
-        chosen[i]->why = reasons[i];
+        chosen[i]->why = failures[i].message;
+        chosen[i]->reason = failures[i].reason;
         chosen[i]->call = calls[i];
         chosen[i]->changed =
             chosen[i]->replace.phase == REPLACE_UNMET || calls[i].status == CW_CHANGED;

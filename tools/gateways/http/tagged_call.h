@@ -18,8 +18,9 @@ typedef struct {
     cw_fields_t fields; /* of a get with all fields */
     input_t input;      /* if it is refused, the call is not run */
     tag_t tag;
-    bool changed; /* the tag is incomplete, and the key has changed since */
-    char *why;    /* of the last request, if it failed; owned */
+    bool changed;    /* the tag is incomplete, and the key has changed since */
+    char *why;       /* of the last request, if it failed; owned */
+    reason_t reason; /* likewise */
 } tagged_call_t;
 
 /*  Runs TAGGED_CALL_COUNT calls at most. */

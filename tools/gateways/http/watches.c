@@ -133,6 +133,7 @@ static void s_respond (watch_t *self)
         exchange_add_header (exchange, "X-Accel-Buffering", "no"); /* for nginx */
         return;
     }
+    exchange->order.reason = self->watcher.follower.members.reason;
     if (self->status == CW_OK)
         exchange_fail (exchange, CW_OVERLOADED, "");
     else

@@ -78,7 +78,7 @@ command_exit_t listener_resolve (listener_t *self, const char *option, const cha
     free (text);
     if (wrong) {
         command_say ("%s must be ADDRESS:PORT, such as %s; \"%s\" %s", option, example, listen,
-                     strstr (wrong, "tcp://") ? "is not" : wrong);
+                     wrong == endpoint_malformed ? "is not" : wrong);
         return COMMAND_USAGE;
     }
     struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE};

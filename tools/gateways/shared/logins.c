@@ -7,7 +7,6 @@
 
 #include "client/answer.h"
 #include "client/call.h"
-#include "client/zmtp.h"
 #include "messages/memory.h"
 #include "tools/cli/local_secret.h"
 
@@ -76,7 +75,7 @@ static void s_check (task_t *task, cw_client_t *client)
     cw_status_t status = answer_ask (NULL, client, "ping", NULL);
     bool wrong = status == CW_FORBIDDEN;
     for (size_t i = 0; status == CW_NO_NODE && i < call_count_links (client); i++)
-        wrong |= strstr (call_connection_failure (client, i), ZMTP_OTHER_KEY) != NULL;
+        wrong |= call_meets_other_key (client, i);
     ((entry_t *) task)->verdict = wrong                                        ? LOGIN_WRONG
                                   : status == CW_OK || status == CW_OVERLOADED ? LOGIN_GOOD
                                                                                : LOGIN_LATER;

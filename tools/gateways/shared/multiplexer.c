@@ -162,6 +162,12 @@ long multiplexer_wait_ms (const multiplexer_t *self, long most_ms)
     return most_ms;
 }
 
+void multiplexer_keep_error (order_t *order, const cw_client_t *client)
+{
+    snprintf (order->why, sizeof order->why, "%s", cw_error (client));
+    order->reason = call_reason (client);
+}
+
 void multiplexer_work (multiplexer_t *self, const struct pollfd *items)
 {
     dispatch_outcome_t outcome;
@@ -172,6 +178,7 @@ void multiplexer_work (multiplexer_t *self, const struct pollfd *items)
         for (dispatch_t *job; (job = dispatcher_next (path->dispatcher, &outcome));) {
             order_t *order = s_order (job);
             order->call.status = outcome.status;
+            order->reason = outcome.reason;
             order->why[0] = 0;
             if (outcome.message[0])
                 snprintf (order->why, sizeof order->why, "%s", outcome.message);

@@ -26,10 +26,14 @@ typedef struct order {
     void (*done) (struct order *self);
     /* Set before `done` is called: */
     char why[512]; /* the error message; empty after CW_OK */
+    reason_t reason;
     /* With `request`, in place of call.result: as in dispatch_outcome_t. */
     data_request_t *decoded;
     dispatch_t job; /* set by multiplexer_start */
 } order_t;
+
+/*  Sets `why` and `reason` of an order that a worker has carried out with this client. */
+void multiplexer_keep_error (order_t *order, const cw_client_t *client);
 
 /*  With `lazy`, the gateway's own credentials are not used until an order needs them. */
 multiplexer_t *multiplexer_new (const options_t *options, bool lazy);

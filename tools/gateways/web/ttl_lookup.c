@@ -52,7 +52,7 @@ static void s_run (task_t *task, cw_client_t *client)
         }
         data_deliver (&prepared, NULL);
     }
-    snprintf (exchange->order.why, sizeof exchange->order.why, "%s", cw_error (client));
+    multiplexer_keep_error (&exchange->order, client);
 }
 
 void expiry_begin (exchange_t *exchange)

@@ -1,0 +1,118 @@
+#!/usr/bin/python3
+"""test_reasons.py - real nodes send each reason, and those of 0.6.0 send the sentences that the clients translate.
+
+`older_member` needs a member of an older release, so tests/actors/coordinator/test_waiting.c checks it.
+"""
+import json
+import re
+import subprocess
+import unittest
+from pathlib import Path
+
+import callers
+import harness
+import releases
+from cartwheel.reasons import STATUS_OF, reason_of
+from cluster import ask
+from commands import REFUSED, Ran
+from harness import Node, wait_for
+from secure import SECONDS, Secure, TokenClient, new_secret
+from sources import SOURCE
+
+SENTENCES = json.loads(Path(SOURCE, "tests/client/cases.json").read_text(encoding="utf-8"))["refusals of 0.6.0"]
+
+
+class ThisRelease(unittest.TestCase):
+    program = harness.program()
+
+    def start(self, **options):
+        node = Node(start=False, **options)
+        self.addCleanup(node.close)
+        node.program = self.program
+        node.launch()
+        wait_for(lambda: ask(node, op="ping"), "the client port", SECONDS)
+        return node
+
+    def served(self, node, **request):
+        return wait_for(lambda: next((one for one in [ask(node, **request)] if one and one["status"] == "ok"), None), request, SECONDS)
+
+    def expect(self, reply, reason, limit=None):
+        self.assertEqual((reply["status"], reply.get("reason"), reply.get("limit")), (STATUS_OF[reason], reason, limit), reply)
+        words = {name: reply[name] for name in ("status", "message")}
+        self.assertEqual(reason_of(words), reason, "released clients look for the words that this message had")
+
+    def expect_of_clients(self, node, reason, call, **fields):
+        for language, command in callers.commands().items():
+            caller = callers.Caller(command)
+            self.addCleanup(caller.close)
+            caller.connect([node.client_endpoint], timeout=SECONDS * 1000)
+            answer = caller.call(call, key=b"key", **fields)
+            self.assertEqual((answer["status"], answer["reason"]), (STATUS_OF[reason], reason), language)
+
+    def test_a_node_outside_a_cluster_sends_clients_away(self):
+        node = self.start(settings={"cluster/seeds": harness.free_endpoints(1)[0], "request/timeout": 50})
+        wait_for(lambda: "not a member" in ask(node, op="get", key=b"key", timeout=50)["message"], "the end of the start", SECONDS)
+        self.expect(ask(node, op="get", key=b"key", timeout=50), "ask_another")
+
+    def test_a_name_that_is_no_member(self):
+        node = self.start()
+        self.served(node, op="ring")
+        client = harness.Client(node.client_endpoint)
+        self.addCleanup(client.close)
+        for op in "remove", "status", "stats":
+            self.expect(client.op(op, node="node9"), "no_such_member")
+        ran = Ran("--node", node.client_endpoint, "remove", "node9", "--lose-data")
+        self.assertEqual(ran.status, REFUSED)
+        self.assertIn("to delete a key", ran.err)
+
+    def test_a_state_with_too_many_siblings(self):
+        wide, narrow = self.start(), self.start(siblings=3)
+        for number in range(4):
+            self.served(wide, op="put", key=b"key", value=b"%d" % number)
+        self.served(narrow, op="ring")
+        state = self.served(wide, op="get", key=b"key", whole=True)["object"]
+        self.expect(ask(narrow, op="restore", key=b"key", object=state), "siblings_limit", 3)
+
+    def test_a_write_that_no_message_holds(self):
+        node = self.start(value=1024)
+        self.served(node, op="ring")
+        changes = [{"op": "put", "field": b"%d" % number, "value": bytes(600000)} for number in range(2)]
+        self.expect_of_clients(node, "oversized_write", "write", changes=changes)
+
+    def test_a_token_that_was_removed(self):
+        with Secure(1, n=1, r=1, w=1) as cluster:
+            cluster[0].program = self.program
+            cluster.give(new_secret())
+            cluster.up()
+            client = TokenClient(cluster[0].client_endpoint, cluster.must("user", "add", "shop"))
+            self.addCleanup(client.close)
+            self.assertEqual(client.op("ping")["status"], "ok")
+            cluster.must("user", "remove", "shop")
+            self.expect(client.op("get", key=b"key"), "unknown_token")
+
+
+@unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
+class LastRelease(ThisRelease):
+    program = releases.LAST
+
+    def expect(self, reply, reason, limit=None):
+        self.assertNotIn("reason", reply, "the last release sends reasons, so the clients' tables of sentences can go")
+        self.assertEqual(reason_of(reply), reason, reply)
+        self.assertIn(re.sub(r"\d+", "", reply["message"]), [re.sub(r"\d+", "", row["reply"]["message"]) for row in SENTENCES])
+
+    def test_its_program_has_each_sentence_of_the_table(self):
+        program = Path(self.program).read_bytes()
+        for row in SENTENCES:
+            for part in re.split(r"node9|writes with over 4096 changes|\d+", row["reply"]["message"]):
+                self.assertTrue(part.encode() in program, part)
+
+    def test_its_command_reads_a_refusal_with_a_reason(self):
+        with Node() as node:
+            done = subprocess.run([releases.command_of(self.program), "--node", node.client_endpoint, "remove", "node9", "--lose-data"],
+                                  capture_output=True, text=True, timeout=SECONDS, check=False)
+        self.assertEqual(done.returncode, REFUSED)
+        self.assertRegex(done.stderr, "bad_request: there is no member named node9\n.*to delete a key")
+
+
+if __name__ == "__main__":
+    harness.main()
