@@ -19,8 +19,10 @@ EXTRA_DIST += \
 	%D%/caller.mjs \
 	%D%/caller.py \
 	%D%/cases.json \
+	%D%/node/scripted.mjs \
 	%D%/node_client.mjs \
 	%D%/node_life.mjs \
+	%D%/python/scripted.py \
 	%D%/races.mjs \
 	%D%/shop.mjs \
 	%D%/shop.py \

@@ -1,0 +1,114 @@
+/*  test_index.mjs - the tries of each call, also those of atomic.js, and what the replies mean. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { bytes, found, refusal, run, SILENT, STORED } from "./scripted.mjs";
+
+const [UNAVAILABLE, UNKNOWN, FULL] = ["unavailable", "unknown", "too_many_siblings"].map((status) => refusal(status));
+const [FIRST, SECOND] = ["1", "2"].map((sign) => ({ tag: bytes(sign.repeat(16)), revision: 1 }));
+const get = (client) => client.get("k");
+const put = (client) => client.put("k", "v");
+const conditional = (client) => client.put("k", "v", { ifUnchanged: FIRST.tag });
+const counted = (count, ticket) => ({ status: "ok", count, ticket: bytes(ticket) });
+
+test("tries at two nodes", async () => {
+  for (const [call, replies, asked, status] of [
+    [get, [found(["v"])], [0], "ok"],
+    [get, [SILENT, found()], [0, 1], "ok"],
+    [get, [UNAVAILABLE, refusal("read_only")], [0, 1], "read_only"],
+    [get, [{ status: "ok" }, found()], [0, 1], "ok"],
+    [get, [refusal("forbidden")], [0], "forbidden"],
+    [put, [UNAVAILABLE, STORED], [0, 1], "ok"],
+    [put, [SILENT, SILENT, STORED], [0, 0, 1], "ok"],
+    [put, [{ status: "ok" }], [0], "internal"],
+    [put, [refusal("bad_request")], [0], "bad_request"],
+    [put, [UNKNOWN, refusal("bad_request")], [0, 0], "unknown"],
+    [put, [UNKNOWN, FULL], [0, 0], "unknown"],
+    [put, [UNKNOWN, refusal("too_large")], [0, 0], "too_large"],
+    [conditional, [UNKNOWN, refusal("too_large")], [0, 0], "unknown"],
+    [conditional, [UNKNOWN, refusal("changed")], [0, 0], "changed"],
+  ]) {
+    const done = await run(call, replies, 2);
+    assert.deepEqual([done.asked, done.status], [asked, status], JSON.stringify(replies));
+  }
+});
+
+test("a resend has the same put_id, and says again", async () => {
+  const { sent } = await run(put, [UNAVAILABLE, SILENT, STORED], 2);
+  assert.deepEqual([sent("again"), new Set(sent("put_id")).size], [[null, null, true], 1]);
+});
+
+test("an error has the reason of the last refusal", async () => {
+  const denied = refusal("forbidden", { reason: "unknown_token" });
+  assert.equal((await run(put, [denied])).end.reason, "unknown_token");
+  assert.equal((await run(put, [UNKNOWN, denied])).end.reason, undefined);
+});
+
+test("an add keeps its ticket while in doubt, and else replaces a void one", async () => {
+  const spent = refusal("unavailable", { ticket: bytes("x") });
+  const { end, sent } = await run((client) => client.add("k", -3), [counted(10, "t"), SILENT, counted(7, "u")]);
+  assert.deepEqual([end, sent("amount"), sent("ticket")], [7, [0, -3, -3], [null, "t", "t"]]);
+  const again = await run((client) => client.add("k"), [counted(0, "t"), spent, counted(0, "u"), counted(1, "v")]);
+  assert.deepEqual([again.sent("amount"), again.sent("ticket")], [[0, 1, 0, 1], [null, "t", null, "u"]]);
+  assert.equal((await run((client) => client.add("k"), [counted(0, "t"), SILENT, spent])).status, "unknown");
+});
+
+test("set, remove and exists read first", async () => {
+  const set = (client) => client.set("k", "v");
+  const remove = (client) => client.remove("k");
+  for (const [call, replies, status, contexts] of [
+    [set, [found(["old"]), STORED], "ok", [null, "read"]],
+    [set, [found(), FULL, found(), STORED], "ok", [null, "read", null, "read"]],
+    [remove, [found(["v"]), STORED], "ok", [null, "read"]],
+    [remove, [found()], "ok", [null]],
+    [remove, [found(["v"], { no_owner: true })], "unavailable", [null]],
+    [remove, [refusal("bad_request")], "bad_request", [null]],
+  ]) {
+    const done = await run(call, replies);
+    assert.deepEqual([done.status, done.sent("context")], [status, contexts]);
+  }
+  for (const [field, reply, end, fields] of [[null, found(), false, true], ["f", found(["v"]), true, null]]) {
+    const done = await run((client) => client.exists("k", { field }), [reply]);
+    assert.deepEqual([done.end, done.sent("fields")], [end, [fields]]);
+  }
+});
+
+test("the time left is rounded up", async () => {
+  for (const [more, end] of [[{ ttl_ms: 1 }, 1], [{ ttl_ms: 1000 }, 1], [{ ttl_ms: 1001 }, 2], [{}, Infinity], [{ status: "not_found" }, null]]) {
+    assert.equal((await run((client) => client.ttl("k"), [{ status: "ok", ...more }])).end, end);
+  }
+});
+
+test("keys pages through each partition", async () => {
+  const list = async (client) => {
+    const keys = [];
+    for await (const key of client.keys("p")) keys.push(`${key}`);
+    return keys;
+  };
+  const page = (key, next) => ({ status: "ok", keys: [bytes(key)], next });
+  const ring = { status: "ok", partitions: 2 };
+  const { end, sent } = await run(list, [ring, page("p1", bytes("n")), page("p2", null), page("p3", null)]);
+  assert.deepEqual([end, sent("partition"), sent("after"), sent("prefix")],
+    [["p1", "p2", "p3"], [null, 0, 0, 1], [null, null, "n", null], [null, "p", "p", "p"]]);
+  assert.equal((await run(list, [ring, refusal("bad_request")])).status, "bad_request");
+});
+
+test("an update merges until one value is left", async () => {
+  const two = found(["a", "b"]);
+  for (const [replies, value] of [
+    [[two, STORED, found(["ab"])], "ab"], [[found(["a"])], "a"], [[two, STORED, UNAVAILABLE], "ab"],
+    [[two, STORED, found(["ab", "c"]), STORED, found(["abc"])], "abc"], [Array(4).fill([two, STORED]).flat(), "ab"],
+  ]) assert.equal(`${(await run((client) => client.update("k", Buffer.concat), replies)).end.value}`, value);
+});
+
+test("an atomic update begins again after changed, and not after unknown", async () => {
+  const extend = (client) => client.update("k", ([value]) => `${value}!`, { atomic: true });
+  const { sent } = await run(extend, [found(["a"], FIRST), refusal("changed"), found(["b"], SECOND), { ...STORED, ...SECOND }]);
+  assert.deepEqual([sent("value"), sent("if_unchanged")], [[null, "a!", null, "b!"], [null, `${FIRST.tag}`, null, `${SECOND.tag}`]]);
+  assert.equal((await run(extend, [found(["a"], FIRST), UNKNOWN, UNKNOWN])).status, "unknown");
+});
+
+test("create writes only where nothing is", async () => {
+  const create = (client) => client.create("k", "v");
+  assert.equal(`${(await run(create, [found([], FIRST), { ...STORED, ...SECOND }])).end.value}`, "v");
+  for (const reply of [found(["a"], FIRST), found([], { ...FIRST, has_fields: true })]) assert.ok(!(await run(create, [reply])).end);
+});

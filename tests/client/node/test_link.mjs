@@ -1,0 +1,12 @@
+/*  test_link.mjs - the requests that are too large to be sent. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { excessOf } from "../../../client/node/link.js";
+
+test("a value may fill the limit, and a write the whole message", () => {
+  const MIB = 2 ** 20;
+  for (const [op, limit, most, reason] of [["put", MIB, MIB], ["write", 1024, 1024 + MIB, "oversized_write"], ["write", 4 * MIB, 8 * MIB, "oversized_write"]]) {
+    const refusal = excessOf(op, most + 1, limit);
+    assert.deepEqual([excessOf(op, most, limit), refusal.status, refusal.reason], [null, "too_large", reason]);
+  }
+});

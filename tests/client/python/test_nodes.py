@@ -1,0 +1,42 @@
+"""test_nodes.py - which node a call tries, and which ring the client keeps."""
+import unittest
+
+from scripted import new_nodes
+
+
+def ring(version, host, cluster_id="1d"):
+    return {"status": "ok", "hash": "xxh3-64", "cluster": "c", "cluster_id": cluster_id, "version": version, "partitions": 1,
+            "nodes": [{"client": "tcp://%s:1" % host}], "owners": [[0]]}
+
+
+class Choice(unittest.TestCase):
+    def test_a_failed_node_is_avoided_for_longer_each_time(self):
+        nodes, pauses = new_nodes(2), []
+        first, second = nodes.given
+        for now in range(100, 800, 100):
+            nodes.failed(first, now, "")
+            nodes.failed(first, now + 0.25, "")
+            pauses.append(first.avoided_until - now)
+        self.assertEqual(pauses, [0.5, 1, 2, 4, 8, 16, 16])
+        self.assertEqual([nodes.first([], now) for now in (715.9, 716)], [second, first])
+
+    def test_the_client_stays_with_the_last_node_of_its_region(self):
+        nodes = new_nodes(3)
+        for index, region, stays in (0, "west", 0), (1, "west", 1), (2, "east", 0):
+            nodes.served(nodes.given[index], region)
+            self.assertIs(nodes.first([], 0), nodes.given[stays])
+
+    def test_the_next_node(self):
+        for asked, avoided, wanted in ([1], [], 2), ([1, 2], [], 3), ([1], [2], 3), ([1, 2, 3], [0], 0), ([0, 1, 2, 3], [], 2):
+            nodes = new_nodes(4)
+            for index in avoided:
+                nodes.failed(nodes.given[index], 0, "")
+            self.assertIs(nodes.next(nodes.given[1], [nodes.given[index] for index in asked], [], 0), nodes.given[wanted])
+
+    def test_which_ring_is_kept(self):
+        for reply, now, host in ((ring(6, "new"), 101, "new"), (ring(5, "new"), 200, "old"), (ring(4, "new"), 129, "old"),
+                                 (ring(4, "new"), 130, "new"), (ring(1, "new", "other"), 101, "new"), (None, 101, "old")):
+            nodes = new_nodes(direct=True)
+            nodes.take_ring(ring(5, "old"), 100)
+            nodes.take_ring(reply, now)
+            self.assertEqual(list(nodes.others), ["tcp://%s:1" % host], (reply, now))

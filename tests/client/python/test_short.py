@@ -1,0 +1,45 @@
+"""test_short.py - the requests of set, remove, exists, ttl and keys."""
+import math
+import unittest
+
+from cartwheel import short
+from cartwheel.arguments import Delete, Get, Put
+from scripted import STORED, TIMEOUT, Run, found, new_nodes, refusal, run
+
+GET, PUT, DELETE = Get("k").request(), Put("k", "v").request(), Delete("k", b"").request()
+FULL = refusal("too_many_siblings")
+
+
+class Short(unittest.TestCase):
+    def test_set(self):
+        for replies, status in (([found(b"old"), STORED], "ok"), ([found(), FULL, found(), STORED], "ok"),
+                                (6 * [found(), FULL], "too_many_siblings"), ([refusal("forbidden")], "forbidden")):
+            done = run(short.replace, GET, PUT, replies=replies)
+            self.assertEqual(done.status, status)
+            self.assertEqual(set(done.sent("context")[1::2]) - {b"read"}, set())
+
+    def test_remove(self):
+        for replies, end in ([found(b"v"), STORED], True), ([found()], False):
+            done = run(short.remove, GET, DELETE, replies=replies)
+            self.assertEqual((done.end, done.sent("fields")[0], done.sent("context")[1:]), (end, True, end * [b"read"]))
+        for reply, status in (found(b"v", no_owner=True), "unavailable"), (found(stale=True), "unavailable"), (refusal("bad_request"), "bad_request"):
+            self.assertEqual(run(short.remove, GET, DELETE, replies=[reply]).status, status)
+
+    def test_exists_reads_one_field_or_all(self):
+        for field, reply, end, fields in (None, found(), False, True), ("f", found(b"v"), True, None):
+            done = run(short.exists, Get("k", field=field).request(), replies=[reply])
+            self.assertEqual((done.end, done.sent("fields")), (end, [fields]))
+
+    def test_the_time_left_is_rounded_up(self):
+        for more, end in (({"ttl_ms": 1}, 1), ({"ttl_ms": 1000}, 1), ({"ttl_ms": 1001}, 2), ({}, math.inf), ({"status": "not_found"}, None)):
+            self.assertEqual(run(short.time_left, GET, replies=[{"status": "ok", **more}]).end, end)
+
+    def test_expire_says_whether_the_key_was_there(self):
+        ends = [run(short.set_end, {"op": "expire", "key": b"k"}, replies=[{"status": one}]).end for one in ("ok", "not_found")]
+        self.assertEqual(ends, [True, False])
+
+    def test_a_page_of_keys(self):
+        nodes = new_nodes()
+        done = Run(nodes, short.page(nodes, 3, b"p", b"a", TIMEOUT), [{"status": "ok", "keys": [b"p1"], "next": b"n"}])
+        self.assertEqual((done.end, done.requests), (([b"p1"], b"n"), [{"op": "keys", "partition": 3, "prefix": b"p", "after": b"a"}]))
+        self.assertEqual(Run(nodes, short.page(nodes, 3, b"p", None, TIMEOUT), [refusal("bad_request")]).status, "bad_request")
