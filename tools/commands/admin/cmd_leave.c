@@ -81,10 +81,6 @@ static command_exit_t s_cancel (const options_t *options, cw_client_t *client)
     request_t request = {0};
     GIVE (request, &request, cancel, true);
     cw_status_t status = answer_ask (NULL, client, "leave", &request);
-    if (status == CW_BAD_REQUEST && strstr (cw_error (client), "cancel")) {
-        command_say ("this node cannot call a leave off: upgrade it to release 0.6.0");
-        return COMMAND_REFUSED;
-    }
     if (status != CW_OK)
         return command_fail (client, status);
     if (options->json)

@@ -359,10 +359,5 @@ void safety_check_clear (risk_t *risk)
 cw_status_t safety_check_remove (cw_client_t *client, const char *name, bool loses,
                                  cw_reply_t *reply)
 {
-    if (!loses) {
-        cw_status_t status = cw_remove_replicated (client, name, reply);
-        if (status != CW_BAD_REQUEST || !strstr (cw_error (client), "replicated"))
-            return status;
-    }
-    return cw_remove (client, name, reply);
+    return (loses ? cw_remove : cw_remove_replicated) (client, name, reply);
 }
