@@ -367,8 +367,8 @@ class Http(ClusterCase):
             node.script = ["unavailable", "unavailable", "ok"]  # a write is not refused because a read is
             self.assertEqual(told.ask("PUT", "/keys/k", "v")[0], 204)
             self.assertNotIn("context", node.requests[-1])
-            node.script = ["bad_request", "ok"]  # 0.3.0 knows no fields
-            self.assertEqual(told.ask("DELETE", "/keys/k")[0], 204)
+            node.script = ["bad_request", "ok"]  # a refused read is not repeated without its fields
+            self.assertEqual(told.ask("DELETE", "/keys/k")[0], 400)
             self.large_context(node, told)
 
     def large_context(self, node, told):
@@ -381,8 +381,6 @@ class Http(ClusterCase):
             self.assertEqual(node.requests[-1]["context"], node.context)
         self.assertEqual(told.ask("DELETE", "/keys/k", If_Match=tag)[0], 204)
         node.context = node.context[1:]
-        self.assertEqual(told.ask("PUT", "/keys/k", "v", If_Match=tag)[0], 412)
-        node.script = ["ok", "bad_request", "ok"]
         self.assertEqual(told.ask("PUT", "/keys/k", "v", If_Match=tag)[0], 412)
 
     def test_the_page(self):
