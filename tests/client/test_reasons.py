@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """test_reasons.py - real nodes send each reason, and those of 0.6.0 send the sentences that the clients translate.
 
-`older_member` needs a member of an older release, so tests/actors/coordinator/test_waiting.c checks it.
+`older_member` is left out: each member that may run beside this release has all of its features.
 """
 import json
 import re
