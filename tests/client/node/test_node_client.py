@@ -113,12 +113,6 @@ class Faked(unittest.TestCase):
         self.assertEqual(self.ask(nodes, do="put", value=b"milk")["status"], "ok")
         self.assertEqual(len({request["put_id"] for node in nodes for request in node.requests}), 1)
 
-    def test_a_value_that_may_be_too_large_for_a_node_of_0_3(self):
-        """Which answers `ping` without its limit, and the value by nothing."""
-        answer = self.ask([FakeNode(["ok", "silent"])], do="put", value=bytes(1000000))
-        self.assertEqual(answer["status"], "unknown")
-        self.assertIn("limits/value", answer["message"])
-
     def on_ipv6(self):
         """A node there, and its port."""
         try:

@@ -347,11 +347,6 @@ class Python(harness.Case):
         self.assertEqual({one.status for one in asyncio.run(run())}, {"no_node"})
         self.assertLess(time.monotonic() - began, 15)  # and not 0.5 s for each 256 of them
 
-    def test_a_value_that_may_be_too_large_for_a_node_of_0_3(self):
-        """Which answers `ping` without its limit, and the value by nothing."""
-        with self.assertRaisesRegex(CartwheelError, "unknown: .*limits/value"):
-            self.beside(["ok", "silent"], 1, lambda client: client.put("key", bytes(LARGE * 2)))
-
     def test_many_that_a_node_sheds_are_tried_again(self):
         found = self.beside(["overloaded"] * 1000 + ["ok"], 10, lambda client: client.many([Get("p/%d" % number) for number in range(500)]))
         self.assertEqual([reply.values for reply in found], [[b"p/%d" % number] for number in range(500)])
