@@ -102,7 +102,7 @@ static void s_refuse (coordinator_t *self, bytes_t client, bytes_t id, effects_t
         GIVE (error_reply, &failure, reason, bytes_text (reason_name (reason)));
     if (reason == REASON_SIBLINGS_LIMIT)
         GIVE (error_reply, &failure, limit, self->settings.siblings_count);
-    if (status == STATUS_TIMEOUT || status == STATUS_UNKNOWN)
+    if (operation != NULL && (status == STATUS_TIMEOUT || status == STATUS_UNKNOWN))
         GIVE (error_reply, &failure, acks,
               (uint32_t) quorum_count (&operation->quorum, QUORUM_READ | QUORUM_STORED,
                                        operation->strict));
