@@ -22,8 +22,8 @@ bool seen_lacks_shares (const cw_call_t *write);
 bool seen_restore_shares (cw_client_t *client, cw_call_t *write, const cw_call_options_t *with,
                           bytes_t *owned);
 
-/*  Asks a node to shorten the context in a write's result. If the node is too old or does not
- *  answer, the same rule is applied here. The caller owns the result. It blocks. */
+/*  Asks a node to shorten the context in a write's result. If the node does not answer, the same
+ *  rule is applied here. The caller owns the result. It blocks. */
 bytes_t seen_shorten (cw_client_t *client, const cw_call_t *write, cw_bytes_t field);
 
 typedef enum {

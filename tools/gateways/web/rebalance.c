@@ -30,7 +30,7 @@ void rebalance_note (rebalance_t *self, uint64_t now_ms, uint64_t moves, const j
     {
         left += (uint64_t) json_integer_value (json_object_get (member, "rebuilding"));
     }
-    if (left < json_array_size (transfers)) /* nodes of 0.3.0 do not count their rebuilds */
+    if (left < json_array_size (transfers)) /* They come from other replies than `status`. */
         left = json_array_size (transfers);
     if (!left) {
         *self = (rebalance_t){0};

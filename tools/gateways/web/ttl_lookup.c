@@ -7,7 +7,6 @@
 #include "core/key/key_expiry.h"
 #include "core/key/view.h"
 #include "tools/common/print.h"
-#include "tools/common/timestamp.h"
 
 static json_t *s_list (const object_t *object, uint64_t now_ms)
 {
@@ -46,8 +45,7 @@ static void s_run (task_t *task, cw_client_t *client)
             call->status = call_fail (client, CW_INTERNAL, "the key's state is malformed");
         else {
             call->status = CW_OK;
-            uint64_t now_ms = prepared.reply.got.now; /* Nodes before 0.6.0 leave it 0. */
-            exchange_write_json (exchange, s_list (&object, now_ms ? now_ms : timestamp_now_ms ()));
+            exchange_write_json (exchange, s_list (&object, prepared.reply.got.now));
             object_clear (&object);
         }
         data_deliver (&prepared, NULL);
