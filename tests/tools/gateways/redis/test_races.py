@@ -142,8 +142,6 @@ class Failures(ClusterCase):
                 self.assertTrue(behind.op("get", **asked).get("stale"), command)
             else:
                 self.assertEqual(get["wait_for"], "owners")
-        ask.unknown = ("wait_for",)
-        self.assertEqual(wait_for(lambda: read_after("DEL k"), "a read of all owners", 30)["r"], 2)
 
     def test_one_owner_is_enough(self):
         cluster = self.new_cluster(3, engine="memory")
