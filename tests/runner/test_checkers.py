@@ -189,6 +189,9 @@ class Checkers(harness.Case):
         commit({"core/deep.h": "int deep;\n"})
         self.write("core/unknown.c", "")
         self.assertEqual(chosen(), ["core/a.c", "core/c.c", "core/turn.c", "core/unknown.c"])
+        commit({"tests/releases/commits": "1.1 %s\n" % commit({"core/b.c": "int b;\n" * 9})})
+        self.said(0, "-c", "git mv core/b.c core/moved.c && echo '#include <stdio.h>' >>core/moved.c")
+        self.assertEqual(chosen(), ["core/turn.c"], "a file that has only moved")
 
 
 if __name__ == "__main__":
