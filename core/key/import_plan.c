@@ -216,13 +216,12 @@ static bool s_overlap (const sides_t *field, const sibling_t *share, const sibli
 static const sibling_t *s_find_share (const sides_t *field, const object_t *side,
                                       const sibling_t *share)
 {
-    const sibling_t *found = NULL;
-    for (size_t i = 0; i < side->siblings.count; i++) {
-        const sibling_t *other = &side->siblings.items[i];
-        if ((!found || other->hlc > found->hlc) && s_overlap (field, share, other))
-            found = other;
-    }
-    return found;
+    const sibling_t *all = side->siblings.items;
+    size_t count = side->siblings.count, found = count;
+    for (size_t i = 0; i < count; i++)
+        if ((found == count || all[i].hlc > all[found].hlc) && s_overlap (field, share, &all[i]))
+            found = i;
+    return found < count ? &all[found] : NULL;
 }
 
 /*  Whether `later` may have begun after a delete of `share`, although it has the same origin. */
