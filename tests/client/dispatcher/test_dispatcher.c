@@ -285,6 +285,11 @@ bool zmtp_is_denied (const zmtp_t *self)
     return zmtp_is_refused (self);
 }
 
+bool zmtp_meets_other_key (const zmtp_t *self)
+{
+    return zmtp_is_refused (self);
+}
+
 bool zmtp_is_refused (const zmtp_t *self)
 {
     (void) self;
