@@ -27,8 +27,10 @@ request_t key_pager_request (const key_pager_t *self)
         GIVE (request, &request, after, bytes_lend (self->after));
     if (self->limit)
         GIVE (request, &request, limit, self->limit);
-    if (self->prefix.size)
-        GIVE (request, &request, prefix, bytes_lend (self->prefix));
+    /* A node refuses a prefix that is longer than any key. key_pager_take compares the rest. */
+    size_t size = self->prefix.size < LIMIT_KEY_BYTES ? self->prefix.size : LIMIT_KEY_BYTES;
+    if (size)
+        GIVE (request, &request, prefix, bytes_view (self->prefix.data, size));
     return request;
 }
 
@@ -46,7 +48,8 @@ int key_pager_take (key_pager_t *self, bytes_t reply, cw_page_t *page)
     page->keys = memory_new (listed.keys.count, sizeof *page->keys);
     for (size_t i = 0; i < listed.keys.count; i++) {
         bytes_t key = listed.keys.items[i].bytes;
-        page->keys[page->count++] = (cw_bytes_t){key.data, key.size};
+        if (bytes_begin (key, self->prefix))
+            page->keys[page->count++] = (cw_bytes_t){key.data, key.size};
     }
     page->next = (cw_bytes_t){next.bytes.data, next.bytes.size};
     bytes_clear (&self->after);

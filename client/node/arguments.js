@@ -9,7 +9,7 @@ import { encode } from "@msgpack/msgpack";
 import { CartwheelError } from "./error.js";
 
 const TIMEOUT_MS = 3600000;
-const KEY_BYTES = 1024;
+export const KEY_BYTES = 1024;
 const VALUE_BYTES = 16 * 2 ** 20; // the largest that limits/value may be set to
 const CONTEXT_BYTES = 2 * 2 ** 20;
 export const PUT_ID_BYTES = 16;

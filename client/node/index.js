@@ -8,7 +8,7 @@ import { createRequire } from "node:module";
 import {
   addRequest, bytesOf, checkClientOptions, checkOptions, countTypeOf, deleteRequest, expireRequest,
   flagOf, getRequest, otherRequest, persistRequest, putRequest, switchOf, ticketRequest, timeoutOf,
-  ttlRequest, writeRequest,
+  ttlRequest, writeRequest, KEY_BYTES,
 } from "./arguments.js";
 import { change } from "./atomic.js";
 import { nodesOf } from "./cluster.js";
@@ -385,6 +385,7 @@ export class Client {
     checkOptions("keys", options, surplus);
     const { timeout } = options;
     const start = bytesOf("prefix", prefix);
+    if (start.length > KEY_BYTES) return; // no key has it, and a node would refuse it
     const { partitions } = await this.ask("ring", { timeout });
     for (let partition = 0; partition < partitions; partition++) {
       let after;

@@ -153,6 +153,23 @@ Test (short, the_one_value)
     server_destroy (&server);
 }
 
+Test (short, a_prefix_longer_than_any_key_lists_nothing)
+{
+    static char prefix[LIMIT_KEY_BYTES + 1] = "k";
+    server_t *server = server_new (STEPS (STEP_OK));
+    cw_client_t *client = cw_new (server->endpoint, PATIENCE_MS);
+    cw_page_t page = {0};
+    cr_assert_eq (cw_keys_with_prefix (client, 7, (cw_bytes_t){prefix, sizeof prefix},
+                                       (cw_bytes_t){0}, 5, &page),
+                  CW_OK);
+    cr_expect_eq (page.count, 0);
+    server_stop (server);
+    cr_expect_eq (server->requests[0].prefix.size, LIMIT_KEY_BYTES);
+    cw_page_clear (&page);
+    cw_destroy (&client);
+    server_destroy (&server);
+}
+
 Test (short, a_refused_prefix_is_not_left_out)
 {
     server_t *server = server_new (STEPS (STEP_BAD_REQUEST, STEP_OK));

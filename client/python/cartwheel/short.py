@@ -15,6 +15,8 @@ from .calls import SHED, SHED_MOST, CartwheelError, Reply, Steps, T, about_key, 
 from .link import Map
 from .nodes import Nodes
 
+KEY_BYTES = 1024
+
 CROWDED = ("too_many_siblings", "unknown")
 UNCHANGED = 5  # after so many further refusals with the same context, a key counts as full
 
@@ -106,6 +108,8 @@ def partitions(nodes: Nodes, timeout: float) -> Steps[int]:
 
 def page(nodes: Nodes, partition: int, prefix: bytes, after: Optional[bytes], timeout: float) -> Steps[Tuple[List[bytes], Optional[bytes]]]:
     """Returns a partition's next keys with the prefix, and a cursor that is None at the end."""
+    if len(prefix) > KEY_BYTES:  # no key has it, and a node would refuse it
+        return [], None
     request = {"op": "keys", "partition": partition, "after": after or None, "prefix": prefix or None}
     found = yield from ask(nodes, request, timeout)
     return found["keys"], found["next"]

@@ -90,6 +90,8 @@ test("keys pages through each partition", async () => {
   assert.deepEqual([end, sent("partition"), sent("after"), sent("prefix")],
     [["p1", "p2", "p3"], [null, 0, 0, 1], [null, null, "n", null], [null, "p", "p", "p"]]);
   assert.equal((await run(list, [ring, refusal("bad_request")])).status, "bad_request");
+  const longerThanAnyKey = await run(client => client.keys("p".repeat(1025)).next(), []);
+  assert.equal(longerThanAnyKey.end.done, true);
 });
 
 test("an update merges until one value is left", async () => {

@@ -38,6 +38,11 @@ class Short(unittest.TestCase):
         ends = [run(short.set_end, {"op": "expire", "key": b"k"}, replies=[{"status": one}]).end for one in ("ok", "not_found")]
         self.assertEqual(ends, [True, False])
 
+    def test_a_prefix_longer_than_any_key_lists_nothing(self):
+        nodes = new_nodes()
+        done = Run(nodes, short.page(nodes, 3, b"p" * 1025, None, TIMEOUT), [])
+        self.assertEqual((done.end, done.requests), (([], None), []))
+
     def test_a_page_of_keys(self):
         nodes = new_nodes()
         done = Run(nodes, short.page(nodes, 3, b"p", b"a", TIMEOUT), [{"status": "ok", "keys": [b"p1"], "next": b"n"}])
