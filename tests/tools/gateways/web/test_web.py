@@ -188,7 +188,12 @@ class Cluster3(ClusterCase):
         """A key may hold any bytes."""
         key = self.new_key() + b"\x00\xff\"<&%+ "
         self.put(key, b"value", w=3)
-        found = self.web.json("/api/inspect?key=" + urllib.parse.quote_from_bytes(key, safe=""))
+
+        def without_hints():
+            """An owner that was slow for a moment leaves a hint, until handoff has delivered it."""
+            found = self.web.json("/api/inspect?key=" + urllib.parse.quote_from_bytes(key, safe=""))
+            return all(one["role"] != "fallback" for one in found["replicas"]) and found
+        found = wait_for(without_hints, "the delivery of the put's hints", 60)
         self.assertEqual([(one["role"], one["values"], one["tombstone"]) for one in found["replicas"]],
                          [("owner", 1, False)] * 3)
         self.assertEqual(len({one["digest"] for one in found["replicas"]}), 1)
