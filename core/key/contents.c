@@ -77,9 +77,8 @@ static int s_add (state_draft_t *draft, view_items_t list, uint64_t hlc)
         first_ms = item->key_ms < first_ms ? item->key_ms : first_ms;
         last_ms = item->key_ms > last_ms ? item->key_ms : last_ms;
     }
-    if (first_ms < last_ms) /* Different expiry times need `note` (key_expiry.h). */
-        return 0;
-    if (first_ms < UINT64_MAX) {
+    /* If the items expire at different times, their notes alone say when (key_expiry.h). */
+    if (first_ms == last_ms && first_ms < UINT64_MAX) {
         sibling_t expiry = key_expiry_make ((dot_t){0}, hlc + 1 + list.count, first_ms);
         expiry.note = hlc;
         state_draft_add (draft, expiry);

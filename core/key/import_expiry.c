@@ -121,7 +121,7 @@ bool import_expiry_has_content (const object_t *merged, const context_t *seen, u
         dot_t named = context_id_as_dot (version->put_id);
         bool extends = !sibling_is (version, KINDS_COUNTED) && named.counter > 0 &&
                        context_covers_in (&merged->context, version->field, named);
-        if (sibling_is (version, KINDS_LIVE) && (version->ends == 0 || version->ends > wall_ms) &&
+        if (s_is_content (version, wall_ms) &&
             (!seen || !(extends || object_covers (seen, version))))
             return true;
     }
