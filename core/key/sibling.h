@@ -19,9 +19,9 @@ typedef enum {
      *  is *renewed* once the key's expiry time has replaced its own. */
     KIND_VALUE = 1 << 0,
 
-    /*  What stays of the key's own value after its own expiry time: the dot, without the bytes. An
-     *  owner may have missed a renewal. The renewed form then still wins the merge, which it could
-     *  not if the version had gone. An expired value of a field leaves nothing. */
+    /*  The key's own value after its own expiry time. It keeps the dot, and has no bytes. An owner
+     *  may have missed a renewal. The renewed form then still wins the merge, which it could not
+     *  if the version had gone. An expired value of a field leaves nothing. */
     KIND_EXPIRED = 1 << 1,
 
     /*  A delete under last-write-wins. It has a time and no bytes, so an older value loses against

@@ -20,7 +20,7 @@
     }
 #define CALM "All nodes are up. Reads and writes continue if 1 node fails."
 
-/*  What differs from a ready node1 in a healthy cluster of three, with n = 3 and r = w = 2. */
+/*  The differences from a ready node1 in a healthy cluster of three, with n = 3 and r = w = 2. */
 typedef struct {
     health_t health;
     const char *line, *summary;
