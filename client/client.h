@@ -19,6 +19,7 @@ struct cw_client {
     struct homes *homes;     /* the ring, for direct routing and owners.h; may be NULL */
     bool direct;             /* Blocking calls are routed by the ring too. */
     bool seeks_owners;       /* bulk requests may go to nodes that were not given */
+    bool gathers;            /* Decided requests go to their key's first owner (owners.h). */
     uint64_t bulk_served;    /* the number of bulk requests that have succeeded */
     bool greets;             /* A greeting precedes the first write, to give it `until`. */
     cw_quorum_t quorum;

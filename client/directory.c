@@ -40,6 +40,7 @@ void directory_destroy (directory_t **self_p)
 void directory_lend (directory_t *self, cw_client_t *client)
 {
     client->greets = true;
+    client->gathers = self != NULL;
     client->gateway = client->discovers = client->discovers && self;
     if (client->gateway) {
         directory_destroy (&client->directory);

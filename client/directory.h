@@ -19,8 +19,8 @@ directory_t *directory_new (void);
 void directory_destroy (directory_t **self_p);
 
 /*  Sets up a new client for the `cartwheel` command, so that even its first write has `until`
- *  (greeting.h). A gateway passes the directory that its clients share, which must outlive them. If
- *  `self` is NULL, the client takes no detours. */
+ *  (greeting.h). A gateway passes the directory that its clients share, which must outlive them.
+ *  Other commands pass NULL, and take no detours. */
 void directory_lend (directory_t *self, cw_client_t *client);
 
 /*  Takes a reply to `status`, of a `given` node or a learned one. Returns the number of members, or

@@ -75,6 +75,7 @@ request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_
     job->doubtful |= resend_prepare (&job->resend, client, request);
     job->write = HAS (request, request, put_id) || HAS (request, request, ticket) ||
                  dispatch_restores (request);
+    job->gathers = owners_gathers (client, request);
     return request;
 }
 
@@ -102,10 +103,11 @@ void dispatch_choose (dispatch_t *job, cw_client_t *client, const request_t *req
                     ? job->given
                     : (uint32_t) owners_choose (client, request, job->given, watched, now_ms);
     /* A try at an owner gets a quarter of the time-out at most. So even after a repeat there, half
-     * of the time is left for the given nodes. */
+     * of the time is left for the given nodes. A decision takes several round trips, and keeps its
+     * full try. */
     uint32_t timeout_ms = job->timeout_ms ? job->timeout_ms : (uint32_t) client->timeout_ms;
-    job->owner_ms =
-        job->link == job->given ? 0 : MIN (job->try_ms, dispatch_try_ms (SHARES_COUNT, timeout_ms));
+    uint32_t max_ms = job->gathers ? job->try_ms : dispatch_try_ms (SHARES_COUNT, timeout_ms);
+    job->owner_ms = job->link == job->given ? 0 : MIN (job->try_ms, max_ms);
 }
 
 void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, uint64_t now_ms)
@@ -175,7 +177,8 @@ static dispatch_step_t s_plan (dispatch_t *job, cw_client_t *client, bool in_dou
         node_order_failed (client, job->link, reason, now_ms);
         homes_doubt (client);
     }
-    if (job->owner_ms) { /* A failure at an owner uses up no try at a given node. */
+    /* A failure at an owner uses up no try at another given node. */
+    if (job->owner_ms && (job->link >= job->links || !job->gathers)) {
         job->refusals = 0;
         return DISPATCH_RETRY;
     }

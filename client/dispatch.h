@@ -44,6 +44,7 @@ typedef struct dispatch {
     bool persists;      /* as in dispatcher_options_t */
     bool pinned;        /* Only a given node can answer, so the job takes no detour. */
     bool rerouted;      /* A try has failed, so later tries go to the given nodes. */
+    bool gathers;       /* as owners_gathers says */
     bool write;
     bool sent;
     bool doubtful; /* a try of this write has an unknown outcome */

@@ -11,6 +11,12 @@
 #define LEARN_AFTER_COUNT 16u
 #define CONNECT_MS 1000u /* An owner is given up if connecting fails for this time. */
 
+/*  Without discovery, a gateway needs the ring only to choose among its given nodes. */
+static bool s_needs_ring (const cw_client_t *client)
+{
+    return client->seeks_owners || client->direct || (client->gathers && client->given > 1);
+}
+
 void owners_learn (cw_client_t *client, size_t link, uint64_t now_ms)
 {
     link_t *used = &client->links[link];
@@ -19,7 +25,7 @@ void owners_learn (cw_client_t *client, size_t link, uint64_t now_ms)
     used->bundling = used->measured;
     if (!greeting_is_answered (used) || used->provisional)
         greeting_send (used);
-    else if (used->cluster != 0 && !used->detour.away && (client->seeks_owners || client->direct)) {
+    else if (used->cluster != 0 && !used->detour.away && s_needs_ring (client)) {
         if (!client->homes)
             client->homes = homes_new ();
         homes_ask (client, link, now_ms);
@@ -63,6 +69,11 @@ static size_t s_nearest (const route_t *route, const uint16_t *owners, size_t co
     return 0;
 }
 
+bool owners_gathers (const cw_client_t *client, const request_t *request)
+{
+    return client->gathers && (request->decided || HAS (request, request, if_unchanged));
+}
+
 size_t owners_choose (cw_client_t *client, const request_t *request, size_t given, size_t watched,
                       uint64_t now_ms)
 {
@@ -71,14 +82,22 @@ size_t owners_choose (cw_client_t *client, const request_t *request, size_t give
     if (!homes || !HAS (request, request, key) || !greeting_is_answered (usual) ||
         usual->cluster == 0 || usual->cluster != homes->route.cluster_id)
         return given;
+    bool gathers = owners_gathers (client, request);
+    if (!client->seeks_owners && !client->direct) {
+        if (!gathers)
+            return given;
+        watched = client->given;
+    }
     uint16_t nodes[LIMIT_N];
     size_t count = route_homes (&homes->route, request->key, nodes);
-    for (size_t i = 0; i < count; i++)
+    for (size_t i = 0; i < count && !gathers; i++)
         if (homes->route.names[nodes[i]] == usual->name)
             return given;
-    size_t first = s_nearest (&homes->route, nodes, count, usual->name);
+    size_t first = gathers ? 0 : s_nearest (&homes->route, nodes, count, usual->name);
     for (size_t i = 0; i < count; i++) {
-        size_t link = homes->links[nodes[(first + i) % count]];
+        size_t node = nodes[(first + i) % count], link = homes->links[node];
+        if (homes->route.names[node] == usual->name)
+            return given;
         if (link < watched && !client->links[link].detour.away &&
             s_is_ready (client, link, now_ms)) {
             client->links[link].opened_ms = now_ms;

@@ -34,7 +34,7 @@ uint64_t try_queue_expiry_ms (const try_queue_t *self, const dispatch_t *job, bo
         return MIN (until_ms, job->began_ms + (job->repeats ? CONNECT_AGAIN_MS : CONNECT_MS));
     if (self->heard_sent_ms < until_ms)
         until_ms = MAX (until_ms, self->heard_ms + dispatch_time_ms (job));
-    if (job->owner_ms && !job->write)
+    if (job->owner_ms && !job->write && !job->gathers)
         until_ms = MIN (until_ms, MAX (job->began_ms, self->heard_ms) + OWNER_SILENT_MS);
     return until_ms;
 }

@@ -144,6 +144,23 @@ class Owners(ClusterCase):
             foreign = self.foreign(self.cluster[index])
             self.assertEqual(self.shares(lambda: read(foreign))[index], 0)
 
+    def coordinators(self, wire, key):
+        """The nodes that coordinate a decided get and a conditional write of the key."""
+        shares = self.shares(lambda: self.assertEqual(wire("SET", key, "v", "XX"), b"OK"))
+        return [node for node, share in zip(self.cluster.nodes, shares) if share > 0]
+
+    def test_gateways_send_decisions_to_one_owner(self):
+        nodes = self.cluster.nodes
+        wires = [RedisGateway(self, given, *options).connect() for given, options in
+                 (([nodes[0]], []), (nodes[3:], []), (nodes[::-1], ["--no-discovery"]))]
+        for key in (self.new_key() for _ in range(4)):
+            def agreed():
+                found = [self.coordinators(wire, key) for wire in wires]
+                return len(found[0]) == 1 and found == [found[0]] * len(wires) and found[0][0]
+            wires[0]("SET", key, "v")
+            first = wait_for(agreed, "one coordinator", NOTICE_SECONDS)
+            self.assertIn(first.name, [one["node"] for one in self.ok("inspect", key=key)["replicas"] if one["role"] == "owner"])
+
     def test_a_batch(self):
         self.settle(self.batch(self.cluster[0]))
 

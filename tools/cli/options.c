@@ -368,7 +368,7 @@ int options_resolve (options_t *self)
     self->json = options_given (self, "--json");
     bool gateway = s_find (self->command, "--no-discovery");
     self->no_discovery = gateway && options_given (self, "--no-discovery");
-    if (gateway && !self->no_discovery)
+    if (gateway)
         self->directory = directory_new ();
     const char *value;
     for (size_t i = 0; (value = options_nth (self, "--node", i)); i++)
