@@ -94,6 +94,16 @@ uint64_t cw_revision (const cw_result_t *result)
     return s_decided (result, &(cw_bytes_t){0});
 }
 
+bool cw_has_revision (const cw_result_t *result)
+{
+    get_reply_t got;
+    if (!s_decode (result, &get_reply_schema, &got))
+        return false;
+    bool has = got.has_revision;
+    codec_clear (&get_reply_schema, &got);
+    return has;
+}
+
 bool cw_has_fields (const cw_result_t *result)
 {
     get_reply_t got;

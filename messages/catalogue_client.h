@@ -166,7 +166,8 @@
     F (U64, digest, 0, UINT64_MAX) /* with `whole`: the state's hash, if it has ballots */ \
     FIELDS_DECIDED (F)                                                             \
     F (U64, now, 0, UINT64_MAX) /* the time used for expiry */                                 \
-    F (BIN, ended, 0, LIMIT_STATE_BYTES) /* what `object` leaves out (core/key/expired_part.h) */
+    F (BIN, ended, 0, LIMIT_STATE_BYTES) /* what `object` leaves out (core/key/expired_part.h) */ \
+    F (BOOL, has_revision, 0, 1) /* the key has had a conditional write */
 
 #define FIELDS_write_reply(F, L, R) /* all writes but `add` */ \
     FIELDS_HEAD (F)                                      \

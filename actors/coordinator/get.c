@@ -229,6 +229,8 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
     if (operation->paxos != NULL)
         REPLY_TAG (get_reply, &got,
                    paxos_tag (object, operation->hash, s_time_ms (self, operation)));
+    if (object->revisions.size > 0)
+        GIVE (get_reply, &got, has_revision, true);
     if (operation->get.whole && ballot_any (object)) {
         bytes_t stored = object_encode (object);
         GIVE (get_reply, &got, digest, hash_bytes (stored));

@@ -25,6 +25,17 @@ class Decided(harness.Case):
         self.refused("changed", dict(op="put", key=key, value=b"two", if_unchanged=absent["tag"]))
         self.refused("changed", dict(op="put", key=self.new_key(), value=b"two", if_unchanged=absent["tag"]))
 
+    def test_each_get_reports_a_revision(self):
+        key, gets = self.new_key(), ({}, dict(decided=True), dict(whole=True), dict(field=b"f"), dict(only=[b"f"]), dict(op="ttl"))
+        def reported():
+            return {self.client.op(**dict(dict(op="get", key=key), **get)).get("has_revision") for get in gets}
+        self.put(key, b"plain")
+        self.assertEqual(reported(), {None})
+        self.put(key, b"large" * 1000, if_unchanged=self.tag(key))
+        self.assertEqual(reported(), {True})
+        self.delete(key, self.get(key)["context"])
+        self.assertEqual(reported(), {True})
+
     def test_a_resend_gets_its_first_answer(self):
         key, put_id = self.new_key(), os.urandom(16)
         tag = self.tag(key)
