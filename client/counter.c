@@ -5,7 +5,7 @@
 
 bool counter_needs_ticket (const request_t *request)
 {
-    if (HAS (request, request, ticket))
+    if (HAS (request, request, ticket) || HAS (request, request, if_unchanged))
         return false;
     for (size_t i = 0; i < request->changes.count; i++)
         if (bytes_equal (request->changes.items[i].op, bytes_text ("add")))

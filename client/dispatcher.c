@@ -263,9 +263,14 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
         self->pause_ms = PAUSE_MS;
     } else if (status == CW_UNKNOWN && job->counter.needed && !job->write)
         dispatch_refuse (job, CW_UNAVAILABLE, REASON_NONE, COUNTER_NO_TICKET);
+    else if (status == CW_BAD_REQUEST && refusal_reason_lacks_adds (head->message))
+        dispatch_refuse (job, CW_UNAVAILABLE, REASON_OLDER_MEMBER, COUNTER_OLDER_NODE);
     else
         dispatch_refuse (job, job->status, refusal_reason (reply, NULL), self->message);
-    if (call_settles (job->status, job->write) || self->prepared->call.is_void)
+    /* Each node would refuse this write, and its caller may have another way. */
+    bool futile = job->resend.conditional && job->status == CW_UNAVAILABLE &&
+                  job->reason == REASON_OLDER_MEMBER;
+    if (call_settles (job->status, job->write) || self->prepared->call.is_void || futile)
         s_note_progress (self, now_ms);
     else {
         if (job->status == CW_OVERLOADED && self->options.batch)

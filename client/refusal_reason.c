@@ -65,3 +65,9 @@ reason_t refusal_reason (bytes_t reply, uint64_t *limit)
     codec_clear (&error_reply_schema, &refusal);
     return reason;
 }
+
+bool refusal_reason_lacks_adds (bytes_t message)
+{
+    return bytes_equal (
+        message, bytes_text ("if_unchanged: it cannot be combined with an `add`; put the sum"));
+}

@@ -14,4 +14,8 @@
  *  otherwise 0. */
 reason_t refusal_reason (bytes_t reply, uint64_t *limit);
 
+/*  Returns true if a node of 0.6.0 has refused the increment of a conditional write. Its status is
+ *  `bad_request`, but it means REASON_OLDER_MEMBER. */
+bool refusal_reason_lacks_adds (bytes_t message);
+
 #endif

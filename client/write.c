@@ -45,9 +45,6 @@ cw_status_t write_convert (cw_client_t *client, const cw_call_options_t *more, c
         cw_status_t status = s_check (client, &more->changes[i]);
         if (status != CW_OK)
             return status;
-        if (more->if_unchanged.data && more->changes[i].op == CW_ADD)
-            return call_fail (client, CW_BAD_REQUEST,
-                              "a conditional write has no add; put the sum");
     }
     *list = (change_list_t){.items = memory_new (count, sizeof (change_t)), .count = count};
     for (size_t i = 0; i < count; i++)

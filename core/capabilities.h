@@ -29,6 +29,8 @@
 /*  Records in extents (store/extents.h), and writes beyond LIMIT_OLDER_CHANGES_COUNT. */
 #define CAPABILITY_LARGE_KEYS 32768u
 #define CAPABILITY_REFUSES_OLD 65536u /* it refuses releases before 0.6.0; never `used` */
+/*  Increments in conditional writes. An older owner would fold their share. */
+#define CAPABILITY_DECIDED_ADDS 131072u
 /*  A relay serves bypasses, and zones order the fallbacks; never `used`. */
 #define CAPABILITY_BYPASSES 262144u
 
@@ -39,7 +41,8 @@
      CAPABILITY_PAXOS | CAPABILITY_USERS | CAPABILITY_DELTAS | CAPABILITY_LARGE_KEYS)
 
 /*  The capabilities of this program. */
-#define CAPABILITIES_KNOWN (CAPABILITIES_REQUIRED | CAPABILITY_REFUSES_OLD | CAPABILITY_BYPASSES)
+#define CAPABILITIES_KNOWN \
+    (CAPABILITIES_REQUIRED | CAPABILITY_REFUSES_OLD | CAPABILITY_DECIDED_ADDS | CAPABILITY_BYPASSES)
 
 #define CAPABILITIES_SAY(known, used) ((uint64_t) (used) << 32 | (known))
 #define CAPABILITIES_USED(said) ((uint32_t) ((said) >> 32))

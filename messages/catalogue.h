@@ -223,7 +223,9 @@
 
 /* Coordinator -> replica here: apply this mint to its `found` alone, and store nothing. A
  * mint_reply has the result, which the coordinator proposes. */
-#define FIELDS_dry_mint(F, L, R) R (mint, mint)
+#define FIELDS_dry_mint(F, L, R) \
+    R (mint, mint)               \
+    F (U64, ballot_us, 0, UINT64_MAX)
 
 /* Replica -> coordinator here: an open proposal keeps this key from its purge. It has no reply. */
 #define FIELDS_decide(F, L, R) F (BIN, key, 1, LIMIT_KEY_BYTES)

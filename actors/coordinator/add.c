@@ -4,8 +4,11 @@
 #include <stdlib.h>
 
 #include "core/capabilities.h"
+#include "core/key/changes.h"
 #include "core/key/counter_ticket.h"
+#include "core/key/view.h"
 #include "fence.h"
+#include "messages/memory.h"
 #include "reply.h"
 
 bool add_open (coordinator_t *self, operation_t *operation, const request_t *request,
@@ -91,6 +94,29 @@ void add_note (operation_t *operation, const attempt_state_t *home, mint_reply_t
         operation->add.next_ticket = counter_ticket_seal (&ticket);
     } else
         operation->add.next_ticket = bytes_copy (reply->ticket.data, reply->ticket.size);
+}
+
+count_list_t add_read_counts (const coordinator_t *self, const operation_t *operation)
+{
+    changes_t changes;
+    object_t state;
+    codec_decode (&changes_schema, operation->write.value, &changes, NULL); /* edits.c made it */
+    object_decode (operation->write.state, &state);
+    view_items_t all = view_items (&state, self->time_ms);
+    count_list_t counts = {.items = memory_new (changes.edits.count, sizeof *counts.items)};
+    for (size_t i = 0; i < changes.edits.count; i++) {
+        if (changes.edits.items[i].kind != EDIT_ADD)
+            continue;
+        view_items_t field = view_items_of (all, changes.edits.items[i].field);
+        uint64_t sum = 0;
+        for (size_t k = 0; k < field.count; k++)
+            sum += (uint64_t) field.items[k].sum;
+        counts.items[counts.count++].count = (int64_t) sum > INT64_MIN ? (int64_t) sum : -INT64_MAX;
+    }
+    free (all.items);
+    object_clear (&state);
+    codec_clear (&changes_schema, &changes);
+    return counts;
 }
 
 /*  Answers about tickets and answers to the add must not be taken for each other. */

@@ -37,6 +37,10 @@ bool add_take_ticket (coordinator_t *self, operation_t *operation, const attempt
 /*  Takes the counts and the next ticket for the client. */
 void add_note (operation_t *operation, const attempt_state_t *home, mint_reply_t *reply);
 
+/*  Returns the counts of a conditional write's increments in the state that it commits. The caller
+ *  owns the list. Such a write has no ticket and no home. */
+count_list_t add_read_counts (const coordinator_t *self, const operation_t *operation);
+
 /*  Whether the home was asked to count and became unreachable. The client then has its answer. */
 bool add_is_lost (coordinator_t *self, operation_t *operation, effects_t *effects);
 

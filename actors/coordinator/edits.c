@@ -37,9 +37,10 @@ op_t edits_op (op_t op, const request_t *request)
     bool makes = s_end (op, request, 0) > 0 || request->keep_ttl;
     for (size_t i = 0; i < request->changes.count; i++) {
         edit_kind_t kind = s_kind (request->changes.items[i].op);
-        if (kind == EDIT_ADD)
+        /* A conditional write happens once by its revision, so its increments need no ticket. */
+        if (kind == EDIT_ADD && !HAS (request, request, if_unchanged))
             return OP_ADD;
-        makes = makes || kind == EDIT_PUT;
+        makes = makes || kind != EDIT_DELETE;
     }
     return makes ? OP_PUT : OP_DELETE;
 }
@@ -80,8 +81,8 @@ static const char *s_mistake (const changes_t *changes, const request_t *request
     if (changes_repeated (changes) != NULL)
         return "changes: two of them have the same `op` and `field`";
     bool conditional = HAS (request, request, if_unchanged);
-    if (conditional && changes_has (changes, EDIT_ADD))
-        return "if_unchanged: it cannot be combined with an `add`; put the sum";
+    if (conditional && HAS (request, request, ticket))
+        return "ticket: it cannot be combined with `if_unchanged`";
     if (request->replace && (changes_has (changes, EDIT_ADD) || !changes_has (changes, EDIT_PUT)))
         return "replace: it needs a `put` among the changes, and no `add`";
     if (changes_has (changes, EDIT_DELETE) && !HAS (request, request, context) && !conditional &&
@@ -110,6 +111,9 @@ bool edits_take (coordinator_t *self, operation_t *operation, const request_t *r
         operation->needs = CAPABILITY_TYPES | CAPABILITY_CHANGES;
         if (changes.edits.count > LIMIT_OLDER_CHANGES_COUNT)
             operation->needs |= CAPABILITY_LARGE_KEYS;
+        operation->write.adds = changes_has (&changes, EDIT_ADD);
+        if (operation->write.adds && operation->paxos != NULL)
+            operation->needs |= CAPABILITY_DECIDED_ADDS;
         operation->write.lookup.required = changes.edits.count == 0 || changes.keep_ttl;
         operation->write.edits = (uint32_t) changes.edits.count;
         for (size_t i = 0; i < changes.edits.count; i++)

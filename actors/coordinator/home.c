@@ -38,8 +38,8 @@ void home_describe (const operation_t *operation, mint_t *mint)
     codec_copy (&context_schema, &operation->write.context, &mint->context);
     mint->hlc = operation->write.hlc;
     mint->ends = operation->write.expires_ms;
+    mint->add = operation->op == OP_ADD || operation->write.adds;
     if (operation->op == OP_ADD) {
-        mint->add = true;
         mint->amount = operation->add.amount;
         mint->ticket = bytes_copy (operation->add.ticket.data, operation->add.ticket.size);
     }

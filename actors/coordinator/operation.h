@@ -104,6 +104,7 @@ typedef struct {
 typedef struct {
     bytes_t value;
     bool several;        /* `value` is an encoded `changes` (edits.h). */
+    bool adds;           /* Those changes include an increment. */
     uint32_t edits;      /* the number of changes in `value` */
     bool own_id;         /* put_id was drawn here, so no other coordinator has this write. */
     bool doubtful;       /* The outcome of some mint is unknown, so a version may exist. */

@@ -210,6 +210,7 @@ static void s_dry_mint (coordinator_t *self, operation_t *operation, const objec
     mint_t *mint = &message->dry_mint.mint;
     mint->found = object_encode (base);
     mint->looked_ms = self->time_ms;
+    message->dry_mint.ballot_us = operation->paxos->ballot.us;
     votes_end (self, operation);
     home_describe (operation, mint);
     effects_send_here (effects, ROLE_REPLICA, &message);

@@ -44,6 +44,8 @@ static void s_answer (coordinator_t *self, operation_t *operation, size_t acks, 
         GIVE (write_reply, &written, counts, operation->add.counts);
         operation->add.counts = (count_list_t){0};
     }
+    if (operation->paxos != NULL && operation->write.adds)
+        GIVE (write_reply, &written, counts, add_read_counts (self, operation));
     if (operation->paxos != NULL)
         REPLY_TAG (write_reply, &written, operation->paxos->tag);
     if (overwrite_has_replaced (self, operation))

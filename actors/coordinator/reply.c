@@ -216,7 +216,7 @@ void reply_unminted (coordinator_t *self, operation_t *operation, status_t statu
                "the context of that get";
     else if (status == STATUS_READ_ONLY)
         text = "the node's disk is full or failing: reads still work, but writes need free space";
-    else if (status == STATUS_TOO_LARGE && operation->op == OP_ADD)
+    else if (status == STATUS_TOO_LARGE && (operation->op == OP_ADD || operation->write.adds))
         text = "the count is at its limit, or the key has no room for it; nothing was counted";
     else if (status == STATUS_TOO_LARGE)
         text = fields ? "the key has 10000 fields, or has reached its size "

@@ -1,9 +1,13 @@
 /*  acceptor.c - see acceptor.h. */
 #include "acceptor.h"
 
+#include "core/key/counter_share.h"
 #include "core/key/paxos.h"
+#include "core/hash.h"
 #include "core/key/witness.h"
 #include "key_limits.h"
+
+#define SHARE_COUNTER_MAX (UINT64_C (1) << 60) /* far below the counters of witnesses */
 
 bool acceptor_may_vote (const replica_t *self, uint32_t partition)
 {
@@ -27,17 +31,32 @@ void acceptor_describe (const replica_t *self, const message_t *message, const o
         reply->status = STATUS_READ_ONLY;
 }
 
-static status_t s_mint (replica_t *self, minting_t *minting, key_writer_t *writer,
-                        mint_reply_t *reply, effects_t *effects)
+/*  Returns the dot before the write's first share. It follows the ballot too, because pruning or a
+ *  purge may have taken the actor's entry from the context, while a client still has it. */
+static dot_t s_last_share (const replica_t *self, const minting_t *minting, uint64_t ballot_us)
+{
+    uint64_t actor = counter_share_decider (ring_identity (self->ring)->cluster,
+                                            hash_bytes (minting->mint->key));
+    uint64_t reach = context_reach (&minting->local.context, actor);
+    uint64_t floor = ballot_us % SHARE_COUNTER_MAX;
+    return (dot_t){actor, reach >= floor ? reach : floor - 1};
+}
+
+static status_t s_mint (replica_t *self, const dry_mint_t *dry, minting_t *minting,
+                        key_writer_t *writer, mint_reply_t *reply, effects_t *effects)
 {
     const mint_t *mint = minting->mint;
-    /* An increment needs a home's ticket, and a hint would take its dots from another counter. */
-    status_t status = mint->add || mint->hint ? STATUS_BAD_REQUEST : minting_check (minting);
+    /* A hint would take its dots from another counter. */
+    bool malformed = mint->hint || (mint->add && !mint->several);
+    status_t status = malformed ? STATUS_BAD_REQUEST : minting_check (minting);
     if (status != STATUS_OK)
         return status;
     if (self->ring == NULL || object_decode (mint->found, &minting->local) != 0)
         return STATUS_UNAVAILABLE;
     minting->actor = minter_proposer (&self->minter, &minting->local.context, &self->rng);
+    minting->decided = s_last_share (self, minting, dry->ballot_us);
+    if (mint->add && minting->decided.counter >= 2 * SHARE_COUNTER_MAX)
+        return STATUS_TOO_LARGE; /* Only a forged context reaches so far. */
     status = minting_begin (self, minting, writer, effects);
     if (status == STATUS_OK && mint->several)
         status = minting_change (self, minting, false, reply);
@@ -53,14 +72,15 @@ static status_t s_mint (replica_t *self, minting_t *minting, key_writer_t *write
 
 void acceptor_dry_mint (replica_t *self, const event_t *event, effects_t *effects)
 {
-    const mint_t *mint = &event->message->dry_mint.mint;
+    const dry_mint_t *dry = &event->message->dry_mint;
+    const mint_t *mint = &dry->mint;
     minting_t minting = {
         .mint = mint, .wall_ms = event->wall_ms, .time_ms = mint->looked_ms, .hlc = mint->hlc};
     key_writer_t writer;
     message_t *message = message_new (MESSAGE_mint_reply);
     mint_reply_t *reply = &message->mint_reply;
     reply->request = mint->request;
-    reply->status = (uint8_t) s_mint (self, &minting, &writer, reply, effects);
+    reply->status = (uint8_t) s_mint (self, dry, &minting, &writer, reply, effects);
     if (reply->status == STATUS_OK)
         reply->state = object_encode (&minting.result);
     context_own (&reply->context);

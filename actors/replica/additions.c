@@ -24,7 +24,7 @@ status_t additions_open (const replica_t *self, place_t place, const mint_t *min
     return ticket->counted && !remembered ? STATUS_UNKNOWN : STATUS_OK;
 }
 
-/*  Returns the marks, and the shares that have not expired. The caller frees the list. */
+/*  Returns the marks, the values, and the shares that have not expired. The caller frees the list. */
 static sibling_list_t s_live_shares (const object_t *object, uint64_t time_ms)
 {
     key_expiries_t ends;
@@ -32,7 +32,7 @@ static sibling_list_t s_live_shares (const object_t *object, uint64_t time_ms)
     key_expiry_collect (object, &ends);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
-        if (sibling_is (sibling, KIND_MARK) ||
+        if (sibling_is (sibling, KIND_MARK | KINDS_OF_PUTS) ||
             (sibling_is (sibling, KINDS_COUNTED) && key_expiry_of (&ends, sibling) > time_ms))
             list.items[list.count++] = *sibling;
     }

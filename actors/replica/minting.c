@@ -49,10 +49,11 @@ dot_t minting_dot (replica_t *self, const minting_t *minting)
     return (dot_t){.actor = own->actor, .counter = ++own->counter};
 }
 
-static dot_source_t s_dots (replica_t *self, const minting_t *minting)
+static dot_source_t s_dots (replica_t *self, minting_t *minting)
 {
     const mint_t *mint = minting->mint;
-    dot_source_t dots = {minting_dot (self, minting).actor, &self->minter.counter};
+    dot_source_t dots = {minting_dot (self, minting).actor, &self->minter.counter,
+                         minting->actor != 0 ? &minting->decided : NULL};
     if (mint->hint)
         dots.counter =
             &hints_actor (&self->hints, minting->place, mint->slot, false, &self->rng)->counter;
@@ -159,7 +160,8 @@ static status_t s_remove (replica_t *self, minting_t *minting, object_goes_fn *g
 static bool s_is_first_write (const minting_t *minting)
 {
     const mint_t *mint = minting->mint;
-    return !minting->again && !s_only_renews (minting) && !(mint->add && mint->ticket.size == 0);
+    bool fetches_ticket = mint->add && mint->ticket.size == 0 && minting->actor == 0;
+    return !minting->again && !s_only_renews (minting) && !fetches_ticket;
 }
 
 bool minting_has_fields (const minting_t *minting)

@@ -241,10 +241,7 @@ export function writeRequest (key, changes, options) {
   if (!Array.isArray(changes)) refuse("changes", "an array", changes);
   const named = ["context", "putId", "w", "ttl", "persist", "keepTtl"];
   const found = { ...request("write", key, options, named), changes: Array.from(changes, changeOf) };
-  if (found.if_unchanged && changes.some(({ op }) => op === "add")) {
-    throw new CartwheelError("bad_request", "changes: a conditional write has no add; put the sum");
-  }
-  if (isGiven(options.putId) && changes.some(({ op }) => op === "add")) {
+  if (isGiven(options.putId) && !found.if_unchanged && changes.some(({ op }) => op === "add")) {
     throw new CartwheelError("bad_request", "putId: a write with an add cannot be repeated");
   }
   return found;

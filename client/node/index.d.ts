@@ -81,8 +81,8 @@ export interface Decided<Count = number> extends Answer<Count> {
   revision: number;
 }
 
-/** Makes a put, delete or write conditional. Such a `write` takes no increment, and needs no
- *  changes if it sets the expiry time. */
+/** Makes a put, delete or write conditional. Such a `write` needs no changes if it sets the expiry
+ *  time. */
 export interface Condition {
   /** A reply's `tag`, in place of a context. The call rejects with `changed` if the key has changed
    *  since. */

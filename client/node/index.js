@@ -59,7 +59,8 @@ function isWhole (request, { status, values, context, acks, count, counts, ticke
       (values.length + fields.length > 0 || counted) === (status === "ok");
   }
   if (op === "add") return counted && isBytes(ticket);
-  if (request.ticket && !(isBytes(ticket) && Array.isArray(counts) && counts.every(isCount))) return false;
+  if (request.ticket && !isBytes(ticket)) return false;
+  if (request.changes?.some((one) => one.op === "add") && !(Array.isArray(counts) && counts.every(isCount))) return false;
   return (op !== "put" && op !== "delete" && op !== "write") || (isBytes(context) && Number.isInteger(acks));
 }
 
@@ -428,7 +429,8 @@ export class Client {
     checkOptions("write", options, surplus);
     const request = writeRequest(key, changes, options);
     const toCount = countTypeOf(options);
-    if (!changes.some(({ op }) => op === "add")) return this.#run(request, options.timeout);
+    const needsTicket = !request.if_unchanged && changes.some(({ op }) => op === "add");
+    if (!needsTicket) return this.#run(request, options.timeout, toCount);
     return answerOf(request, await this.#count(request, options.timeout), toCount);
   }
 

@@ -7,6 +7,7 @@
 #include "core/bytes_map.h"
 #include "core/hlc.h"
 #include "counter_mark.h"
+#include "field_index.h"
 
 #define SCOPES_DOTS_MOST (1u << 22) /* in the scopes of one write, before they are trimmed */
 
@@ -229,24 +230,31 @@ static void s_renew (const applying_t *self, sibling_list_t *siblings)
     }
 }
 
-/*  Moves this actor's newest share of each counter into the increment that continues it. */
-static void s_take_shares (applying_t *self, sibling_list_t *siblings)
+/*  Moves this actor's newest share of each counter into the increment that continues it. An
+ *  overruled share goes without its sum. */
+static void s_take_shares (applying_t *self, const object_t *local, sibling_list_t *siblings)
 {
+    const dot_source_t *dots = &self->changer->dots;
+    uint64_t actor = dots->decided != NULL ? dots->decided->actor : dots->actor;
+    field_index_t index = {.object = local};
     size_t kept = 0;
     for (size_t i = siblings->count; i-- > 0;) {
         sibling_t *share = &siblings->items[i];
-        bool own =
-            share->dot.actor == self->changer->dots.actor && sibling_is (share, KINDS_COUNTED);
+        bool own = share->dot.actor == actor && sibling_is (share, KINDS_COUNTED);
         step_t *add = own ? s_find (self, share->field, EDIT_ADD) : NULL;
         if (add == NULL || add->met)
             continue;
         add->met = true;
-        if (lifetime_continues (self->changer->writer, share) &&
-            counter_share_take (share, &add->edit.amount)) {
+        if (dots->decided != NULL &&
+            counter_share_is_overruled (field_index_narrow (&index, share->field), share))
+            share->dot.counter = 0;
+        else if (lifetime_continues (self->changer->writer, share) &&
+                 counter_share_take (share, &add->edit.amount)) {
             add->origin = counter_share_origin (share);
             share->dot.counter = 0;
         }
     }
+    field_index_clear (&index);
     for (size_t i = 0; i < siblings->count; i++)
         if (siblings->items[i].dot.counter > 0)
             siblings->items[kept++] = siblings->items[i];
@@ -258,12 +266,30 @@ static dot_t s_dot (const applying_t *self)
     return (dot_t){self->changer->dots.actor, ++*self->changer->dots.counter};
 }
 
+static dot_t s_share_dot (const applying_t *self)
+{
+    dot_t *decided = self->changer->dots.decided;
+    return decided != NULL ? (dot_t){decided->actor, ++decided->counter} : s_dot (self);
+}
+
+/*  Lets the context cover the last dot of each actor among the siblings from `first` on. */
+static void s_cover (object_t *result, size_t first)
+{
+    dot_t last[2] = {{0}};
+    for (size_t i = first; i < result->siblings.count; i++) {
+        dot_t dot = result->siblings.items[i].dot;
+        last[dot.actor != result->siblings.items[first].dot.actor] = dot;
+    }
+    for (size_t i = 0; i < 2 && last[i].counter > 0; i++)
+        context_add (&result->context, last[i]);
+}
+
 /*  Appends the version of an edit, if it has one. False: a share is over its limit. */
 static bool s_make (const applying_t *self, const step_t *step, sibling_list_t *siblings)
 {
     const edit_t *edit = &step->edit;
     if (edit->kind == EDIT_ADD) {
-        addition_t total = {s_dot (self), self->changer->hlc, edit->field, edit->amount,
+        addition_t total = {s_share_dot (self), self->changer->hlc, edit->field, edit->amount,
                             self->changer->writer};
         siblings->items[siblings->count++] =
             counter_share_make (&total, step->origin.actor != 0 ? step->origin : total.dot);
@@ -300,7 +326,7 @@ bool changes_apply (const changes_t *changes, const changer_t *changer, const ob
     object_keep (local, s_goes, &self, siblings);
     if (changes->ends > 0)
         s_renew (&self, siblings);
-    s_take_shares (&self, siblings);
+    s_take_shares (&self, local, siblings);
     size_t kept = siblings->count;
     siblings->items = memory_resize (siblings->items, kept + self.count + 1, sizeof (sibling_t));
     for (size_t i = 0; i < self.count && fits; i++)
@@ -313,8 +339,7 @@ bool changes_apply (const changes_t *changes, const changer_t *changer, const ob
         end.put_id = context_dot_as_id (s_end_id (changer->put_id));
         siblings->items[siblings->count++] = end;
     }
-    if (siblings->count > kept)
-        context_add (&result->context, siblings->items[siblings->count - 1].dot);
+    s_cover (result, kept);
     object_sort (siblings);
     counter_mark_leave (result,
                         &(marking_t){changer->shares, s_goes, &self, changer->dots, changer->hlc});

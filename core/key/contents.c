@@ -47,7 +47,8 @@ static object_t s_delete (const object_t *present, bytes_t shares, uint64_t hlc)
     uint64_t actor = hash_bytes (shares) ^ hlc, counter = 0;
     while (actor == 0 || context_reach (&result.context, actor) > 0)
         actor++;
-    counter_mark_leave (&result, &(marking_t){shares, s_always, NULL, {actor, &counter}, hlc});
+    counter_mark_leave (&result,
+                        &(marking_t){shares, s_always, NULL, {actor, &counter, NULL}, hlc});
     return result;
 }
 
@@ -130,7 +131,8 @@ int contents_set_count (bytes_t present, bytes_t name, int64_t count, state_draf
     for (size_t i = 0; i < field.siblings.count; i++) {
         const sibling_t *share = &field.siblings.items[i];
         int64_t less;
-        if (!sibling_is (share, KINDS_COUNTED) || key_expiry_of (&ends, share) <= now_ms)
+        if (!sibling_is (share, KINDS_COUNTED) || key_expiry_of (&ends, share) <= now_ms ||
+            counter_share_is_overruled (&field, share))
             continue;
         note = share->note > 0 ? key_expiry_of (&ends, share) : note;
         if (counter_share_origin (share).actor == share->dot.actor &&

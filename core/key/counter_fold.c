@@ -238,11 +238,11 @@ static bool s_is_past (const sibling_t *sibling, const hash_list_t *present)
 {
     if (!sibling_is (sibling, KINDS_OF_COUNTERS))
         return false;
-    uint64_t actor = counter_share_read (sibling).dot.actor;
+    dot_t dot = counter_share_read (sibling).dot;
     for (size_t i = 0; i < present->count; i++)
-        if (present->items[i].hash == actor)
+        if (present->items[i].hash == dot.actor)
             return false;
-    return true;
+    return !counter_share_is_decided (dot);
 }
 
 uint64_t counter_fold_advance (const object_t *object, const counter_fold_step_t *step,

@@ -27,7 +27,7 @@ bool counter_fold_part (const sibling_t *fold, size_t index, dot_t *dot);
 
 /*  One step, for all counts of a key. */
 typedef struct {
-    hash_list_t present; /* the owners' actors; all others are past */
+    hash_list_t present; /* the owners' actors; all others but deciders are past */
     uint64_t actor;      /* of new plans; fresh, and the same on all owners */
     uint64_t wall_ms;    /* their time, likewise */
     uint64_t grace_ms;

@@ -141,7 +141,9 @@ static bool s_choose (object_t *object, const item_t *items, size_t count, const
             share = item->sibling;
             continue;
         }
-        bool own = item->read.dot.actor == marking->dots.actor;
+        const dot_t *decided = marking->dots.decided;
+        bool own = item->read.dot.actor == marking->dots.actor ||
+                   (decided != NULL && item->read.dot.actor == decided->actor);
         bool needed = !outdated &&
                       (!own || (share != NULL && counter_share_continues (share, item->read.dot)));
         outdated = true;

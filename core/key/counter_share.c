@@ -6,6 +6,8 @@
 
 #include "messages/memory.h"
 
+#define DECIDER_MARK 0xdec1ded0u /* the upper half of each actor of decided shares */
+
 static bool s_is_of (const sibling_t *sibling, bytes_t field)
 {
     return sibling_is (sibling, KINDS_COUNTED) && bytes_equal (sibling->field, field);
@@ -60,6 +62,42 @@ int64_t counter_share_net (const object_t *object, const sibling_t *share)
     return s_plus (counter_share_read (share).sum, -latest.sum);
 }
 
+uint64_t counter_share_decider (uint64_t cluster, uint64_t key_hash)
+{
+    return (uint64_t) DECIDER_MARK << 32 | (uint32_t) (cluster ^ key_hash);
+}
+
+bool counter_share_is_decided (dot_t dot)
+{
+    return dot.actor >> 32 == DECIDER_MARK;
+}
+
+/*  Returns the time of a put, which is that of its earliest twin. */
+static uint64_t s_put_hlc (const object_t *object, const sibling_t *value)
+{
+    uint64_t hlc = value->hlc;
+    for (size_t i = 0; i < object->siblings.count && value->put_id.size > 0; i++) {
+        const sibling_t *twin = &object->siblings.items[i];
+        if (twin->hlc < hlc && sibling_is (twin, KINDS_OF_PUTS) &&
+            bytes_equal (twin->put_id, value->put_id) && bytes_equal (twin->field, value->field))
+            hlc = twin->hlc;
+    }
+    return hlc;
+}
+
+bool counter_share_is_overruled (const object_t *object, const sibling_t *share)
+{
+    if (!counter_share_is_decided (share->dot))
+        return false;
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *value = &object->siblings.items[i];
+        if (value->hlc > share->hlc && sibling_is (value, KINDS_OF_PUTS) &&
+            bytes_equal (value->field, share->field) && s_put_hlc (object, value) > share->hlc)
+            return true;
+    }
+    return false;
+}
+
 /*  The marks of one field, which borrow from the object. The caller frees the list. */
 static sibling_list_t s_marks (const object_t *object, bytes_t field)
 {
@@ -81,7 +119,7 @@ bool counter_share_sum (const object_t *object, bytes_t field, int64_t *sum)
     *sum = 0;
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *share = &object->siblings.items[i];
-        if (!s_is_of (share, field))
+        if (!s_is_of (share, field) || counter_share_is_overruled (object, share))
             continue;
         *sum = s_plus (*sum, counter_share_net (&marks, share));
         counted = true;

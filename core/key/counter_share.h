@@ -34,6 +34,16 @@ bool counter_share_add (const object_t *local, const addition_t *addition, objec
  *  value and its put_id. */
 sibling_t counter_share_make (const addition_t *addition, dot_t origin);
 
+/*  Conditional writes of a key take effect one after another, and each sees all earlier ones. So
+ *  their shares have one actor, whichever node proposes them. Such a share is *decided*. Returns
+ *  that actor. Another cluster has another one, because it decides by itself. */
+uint64_t counter_share_decider (uint64_t cluster, uint64_t key_hash);
+/*  Returns true if the dot is of such an actor, in any cluster. */
+bool counter_share_is_decided (dot_t dot);
+/*  A decided share adds to the values that its writer has read. Returns true if the object has a
+ *  newer value in its field. Readers ignore such a share. */
+bool counter_share_is_overruled (const object_t *object, const sibling_t *share);
+
 /*  The share's origin. Release 0.4.0 records none: the counter is then 0. */
 dot_t counter_share_origin (const sibling_t *share);
 

@@ -354,6 +354,8 @@ static void s_plan_count (planner_t *self, sides_t *field)
     bool gains = false;
     for (size_t i = 0; i < field->filed.siblings.count; i++) {
         const sibling_t *share = &field->filed.siblings.items[i];
+        if (counter_share_is_overruled (&field->filed, share))
+            continue; /* It would count again under a new dot. */
         if (sibling_is (share, KINDS_COUNTED) &&
             s_find_share (field, &field->filed, share) == share)
             gains = s_plan_share (self, field, share) || gains;

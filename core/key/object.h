@@ -148,6 +148,7 @@ typedef struct {
 typedef struct {
     uint64_t actor;
     uint64_t *counter;
+    dot_t *decided; /* A conditional write's next share follows this dot. NULL in a plain write. */
 } dot_source_t;
 
 /*  Whether a sibling is to be dropped. */

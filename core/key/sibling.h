@@ -62,6 +62,8 @@ typedef enum {
     KIND_WITNESS = 1 << 9
 } sibling_kind_t;
 
+/*  A value, and the forms in which it stays without its bytes. */
+#define KINDS_OF_PUTS (KIND_VALUE | KIND_EXPIRED | KIND_DELETE)
 /*  The kinds whose sums make a count. */
 #define KINDS_COUNTED (KIND_SHARE | KIND_FOLD)
 /*  All kinds that belong to a counter. */

@@ -280,7 +280,8 @@ static size_t s_list (sibling_list_t group, shown_t *shown, view_item_t *items)
     }
     for (size_t i = 0; i < group.count; i++) {
         const sibling_t *version = &group.items[i];
-        if (!sibling_is (version, KIND_VALUE | KINDS_COUNTED) || s_ends (shown, version) == 0)
+        if (!sibling_is (version, KIND_VALUE | KINDS_COUNTED) || s_ends (shown, version) == 0 ||
+            counter_share_is_overruled (&(object_t){.siblings = group}, version))
             continue;
         view_item_t item = {.field = bytes_lend (version->field),
                             .is_counter = sibling_is (version, KINDS_COUNTED),

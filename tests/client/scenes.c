@@ -105,7 +105,10 @@ static void s_refusals (void)
     CHECK (cw_set_fields (s_client, KEY, changes, 1, NULL, NULL, NULL) == CW_BAD_REQUEST);
     CHECK (cw_expire (s_client, KEY, 0, NULL) == CW_BAD_REQUEST);
     CHECK (cw_get (s_client, KEY, NULL, &s_result) == CW_NOT_FOUND && cw_has_fields (&s_result));
-    CHECK (strstr (cw_error (s_client), "only fields") != NULL);
+    CHECK (strstr (cw_error (s_client), "only fields") != NULL && !cw_has_revision (&s_result));
+    const cw_put_options_t field = {.size = sizeof field, .field = {"new", 3}};
+    CHECK (cw_create (s_client, KEY, "v", 1, NULL, &field, NULL) == CW_OK);
+    CHECK (cw_get (s_client, KEY, NULL, &s_result) == CW_NOT_FOUND && cw_has_revision (&s_result));
 }
 
 /*  A child must not use its parent's ticket, whatever its first call is. */

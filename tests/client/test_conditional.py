@@ -13,6 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import callers
 import harness
+import releases
 from cartwheel import Client, Delete, Get, Put
 from cluster import ClusterCase
 from commands import ABSENT, DONE, PROGRAM, USAGE, Ran
@@ -45,6 +46,27 @@ class Conditional(ClusterCase):
             caller.connect([cls.endpoints[turn % 3]], timeout=CALL_MS)
         cls.gateways = [cls.enterClassContext(Gateway(one, arguments=("--timeout", str(CALL_MS)))) for one in cls.endpoints[:2]]
 
+    def test_each_library_counts_a_resent_increment_once(self):
+        for language, caller in self.callers.items():
+            key = self.new_key()
+            write = dict(key=key, changes=[{"op": "add", "amount": 3}], put_id=os.urandom(16),
+                         if_unchanged=caller.call("get", key=key, decided=True)["tag"])
+            statuses = [caller.call("write", **write, again=again)["status"] for again in (False, True)]
+            self.assertEqual((statuses, caller.call("get", key=key, decided=True)["count"]), (["ok", "ok"], 3), language)
+
+    def test_an_older_member_refuses_increments(self):
+        if not releases.LAST:
+            self.skipTest("there is no build of the last release")
+        cluster = self.new_cluster(2, durability="none")
+        cluster[1].program = releases.LAST
+        with contextlib.closing(callers.Caller(callers.commands()["C"])) as caller:
+            for node in cluster.start().nodes:
+                caller.connect([node.client_endpoint], timeout=CALL_MS)
+                tag = caller.call("get", key=b"k", decided=True)["tag"]
+                refusal = caller.call("write", key=b"k", changes=[{"op": "add", "amount": 1}], if_unchanged=tag)
+                self.assertEqual((refusal["status"], refusal["reason"]), ("unavailable", "older_member"))
+                self.assertEqual(caller.call("get", key=b"k", decided=True)["tag"], tag)
+
     def test_each_library(self):
         def call(status, what, **given):
             answer = caller.call(what, key=key, **given)
@@ -60,7 +82,6 @@ class Conditional(ClusterCase):
             call("changed", "put", value=b"b", if_unchanged=absent)
             call("changed", "delete", if_unchanged=absent)
             call("changed", "create", value=b"b")
-            call("bad_request", "write", changes=[{"op": "add", "amount": 1}], if_unchanged=first["tag"])
             call("bad_request", "update", value=b"b", atomic=True, put_id=os.urandom(16))
             call("ok", "write", changes=[], ttl=600, if_unchanged=first["tag"])
             call("ok", "update", value=b"b", atomic=True, keep_ttl=True)
@@ -168,13 +189,13 @@ class Conditional(ClusterCase):
         ask(400, "PUT", "ben", query="atomic=", If_None_Match="*")
         ask(400, "PUT", "ben", If_None_Match="*", Idempotency_Key="8")
         ask(400, "PATCH", changes, **JSON)
-        ask(400, "PATCH", '[{"op": "add"}]', If_Match=first[0], **JSON)
         ask(400, "POST")
         second = ask(200, "PATCH", changes, If_Match="W/" + first[0], **JSON)
         self.assertEqual(ask(200, "GET", query="atomic=1&fields=1")[:2], second[:2])
         third = ask(204, "PUT", "ben", If_Match="*")
         self.assertEqual(ask(204, "PUT", "anna", If_Match=absent, Idempotency_Key="7")[1], first[1])
-        self.assertGreater(ask(204, "DELETE", If_Match=third[0])[1], third[1])
+        fourth = ask(200, "PATCH", '[{"op": "add"}]', If_Match=third[0], **JSON)
+        self.assertGreater(ask(204, "DELETE", If_Match=fourth[0])[1], fourth[1])
         ask(404, "DELETE")
 
     def test_http_races(self):

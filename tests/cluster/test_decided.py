@@ -73,6 +73,54 @@ class Decided(harness.Case):
         got = self.get(key)
         self.assertEqual((sorted(got["values"]), got["count"]), ([b"mine", b"unseen"], 2))
 
+    def read(self, key, **fields):
+        return self.client.op("get", key=key, fields=True, **fields)
+
+    def decide(self, key, *changes, read=None, **fields):
+        read = read or self.read(key, decided=True)
+        return self.ok("write", key=key, changes=list(changes), if_unchanged=read["tag"], merge=True, context=read["context"], **fields)
+
+    def test_increments_are_counted_once(self):
+        key, put_id = self.new_key(), os.urandom(16)
+        self.ok("add", key=key, amount=100)
+        read = self.read(key, decided=True)
+        changes = dict(op="add", amount=2), dict(op="put", field=b"f", value=b"v"), dict(op="add", field=b"g")
+        first = self.decide(key, *changes, read=read, put_id=put_id)
+        self.assertEqual((first["counts"], self.decide(key, *changes)["counts"]), ([102, 1], [104, 2]))
+        self.assertEqual(self.decide(key, *changes, read=read, put_id=put_id, again=True)["revision"], first["revision"])
+        got = self.read(key)
+        self.assertEqual((got["count"], [field.get("count") for field in got["fields"]]), (104, [None, 2]))
+
+    def test_a_plain_delete_removes_the_increments_that_it_has_read(self):
+        key = self.new_key()
+        self.decide(key, dict(op="add", amount=5))
+        context = self.read(key)["context"]
+        self.decide(key, dict(op="add", amount=2))
+        self.delete(key, context)
+        self.decide(key, dict(op="add"))
+        self.assertEqual(self.read(key)["count"], 3)
+
+    def test_increments_begin_anew_after_a_delete_or_the_expiry(self):
+        key = self.new_key()
+        self.decide(key, dict(op="add", amount=5))
+        self.decide(key, dict(op="delete"))
+        self.decide(key, dict(op="add", amount=2), ttl=600)
+        self.assertEqual(self.read(key)["count"], 2)
+        self.decide(key, dict(op="add"), ttl_ms=50)
+        wait_for(lambda: self.read(key)["status"] == "not_found", "the counter to expire")
+        self.decide(key, dict(op="add", amount=7))
+        got = self.read(key, times=True)
+        self.assertEqual((got["count"], got.get("ends")), (7, None))
+
+    def test_a_newer_value_overrules_decided_increments(self):
+        key = self.new_key()
+        self.decide(key, dict(op="add", amount=5))
+        self.ok("write", key=key, changes=[dict(op="put", value=b"100")])
+        self.assertNotIn("count", self.read(key))
+        self.assertEqual(self.ok("add", key=key, amount=2)["count"], 2)
+        self.decide(key, dict(op="add"))
+        self.assertEqual(self.read(key)["count"], 3)
+
     def test_a_decided_get_does_not_wait_for_all_owners(self):
         self.refused("bad_request", dict(op="get", key=b"k", decided=True, wait_for="owners"))
 
@@ -102,7 +150,7 @@ class Decided(harness.Case):
         write = dict(op="write", key=key, if_unchanged=put["if_unchanged"])
         for field, request in (("if_unchanged", dict(put, if_unchanged=b"short")), ("if_unchanged", dict(put, context=b"")),
                                ("put_id", dict(put, again=True)), ("decided", dict(put, decided=True)),
-                               ("if_unchanged", dict(write, changes=[dict(op="add")])), ("if_unchanged", dict(write, op="add")),
+                               ("ticket", dict(write, changes=[dict(op="add")], ticket=b"t" * 20)), ("if_unchanged", dict(write, op="add")),
                                ("changes", write), ("changes", dict(write, changes=[]))):
             self.refused("bad_request", request, field)
 

@@ -251,10 +251,8 @@ def write_request(key: Bytes, changes: Iterable[Change], context: Optional[bytes
     for one in changes:
         if not isinstance(one, Change):
             raise TypeError("changes: each is a Change, not %s" % type(one).__name__)
-        if put_id is not None and one.request["op"] == "add":
+        if put_id is not None and if_unchanged is None and one.request["op"] == "add":
             raise ValueError("put_id: a write with an add cannot be repeated")
-        if if_unchanged is not None and one.request["op"] == "add":
-            raise ValueError("changes: a conditional write has no add; put the sum")
     return {**_writing("write", key, w, strict, quorum), **_condition(if_unchanged, again),
             "changes": [one.request for one in changes],
             "context": _opaque(context, "context"), "put_id": _opaque(put_id, "put_id"),

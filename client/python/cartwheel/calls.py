@@ -159,8 +159,9 @@ def _is_whole(request: Map, reply: Map) -> bool:
         return isinstance(reply.get("ttl_ms", 0), int)
     if op == "add":
         return isinstance(reply.get("count"), int) and isinstance(reply.get("ticket"), bytes)
-    if "ticket" in request and not (
-            _are(int, reply.get("counts")) and isinstance(reply.get("ticket"), bytes)):
+    adds = any(one["op"] == "add" for one in request.get("changes", ()))
+    if (adds and not _are(int, reply.get("counts"))) or (
+            "ticket" in request and not isinstance(reply.get("ticket"), bytes)):
         return False
     return op not in ("put", "delete", "write") or (
         isinstance(reply.get("context"), bytes) and isinstance(reply.get("acks"), int))
@@ -399,7 +400,8 @@ def about_key(nodes: Nodes, request: Map, timeout: float, began: float = math.in
 def write(nodes: Nodes, request: Map, timeout: float, began: float) -> Steps[Reply]:
     """Several changes. The reply has the new counts where that of a get would."""
     added = [one.get("field") for one in request["changes"] if one["op"] == "add"]
-    found = yield from (_counted if added else ask)(nodes, complete(request), timeout, began)
+    needs_ticket = added and request.get("if_unchanged") is None
+    found = yield from (_counted if needs_ticket else ask)(nodes, complete(request), timeout, began)
     counts = dict(zip(added, found["counts"])) if added else {}
     return Reply([], found["context"], found["acks"], count=counts.pop(None, None), counts=counts,
                  tag=found.get("tag", b""), revision=found.get("revision", 0))

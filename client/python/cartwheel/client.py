@@ -277,11 +277,11 @@ class Client(Base):
 
         Puts and deletes remove what `context` covers; then the values and amounts are added. A
         field may have one change of each kind. `ttl` and `persist` set the end of the whole key.
-        `keep_ttl`, `put_id`, `if_unchanged` and `again` are as in `put`. A conditional write has no
-        increment, and needs no changes if it sets the expiry time.
+        `keep_ttl`, `put_id`, `if_unchanged` and `again` are as in `put`. A conditional write needs
+        no changes if it sets the expiry time.
 
-        With adds, the reply has their results in `count` and `counts`. Such a write takes no
-        `put_id`: do not repeat it after `unknown`."""
+        With adds, the reply has their results in `count` and `counts`. Unless it is conditional,
+        such a write takes no `put_id`: do not repeat it after `unknown`."""
         request = write_request(key, changes, context, ttl, persist, keep_ttl, put_id, w, strict,
                                 quorum, if_unchanged, again)
         return self._run(self._begin(write, request, timeout), timeout)

@@ -270,7 +270,7 @@ Test (writes, an_unsound_context_or_state_is_refused)
     rig_close (&rig);
 }
 
-Test (writes, a_dry_mint_refuses_repeated_edits_increments_and_hints)
+Test (writes, a_dry_mint_refuses_repeated_edits_hidden_increments_and_hints)
 {
     enum { VALID, REPEATED, HIDDEN_INCREMENT, INCREMENT, HINT, CASES };
     rig_t rig;
@@ -290,8 +290,8 @@ Test (writes, a_dry_mint_refuses_repeated_edits_increments_and_hints)
                                       .put_id = context_dot_as_id ((dot_t){1, 1})};
         rig_ask (&rig, dry);
         status_t status = rig_only (&rig, MESSAGE_mint_reply)->mint_reply.status;
-        cr_expect_eq (status, i == VALID ? STATUS_OK : STATUS_BAD_REQUEST, "case %d: %d", i,
-                      status);
+        cr_expect_eq (status, i == VALID || i == INCREMENT ? STATUS_OK : STATUS_BAD_REQUEST,
+                      "case %d: %d", i, status);
     }
     rig_close (&rig);
 }

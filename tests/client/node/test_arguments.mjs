@@ -35,7 +35,7 @@ test("a refusal names the argument", () => {
     ["putId", () => putRequest("k", "v", { putId: Buffer.alloc(15) })], ["ifUnchanged", () => putRequest("k", "v", { ifUnchanged: undefined })],
     ["ifUnchanged", () => putRequest("k", "v", { again: true })], ["context", () => deleteRequest("k", null, {})],
     ["amount", () => addRequest("k", 2 ** 53, {})], ["field", () => writeRequest("k", [{ op: "delete", field: undefined }], {})],
-    ["changes", () => writeRequest("k", [{ op: "add" }], { ifUnchanged: id })], ["putId", () => writeRequest("k", [{ op: "add" }], { putId: id })],
+    ["putId", () => writeRequest("k", [{ op: "add" }], { putId: id })],
     ["id", () => otherRequest("ping", { id: 1 })], ["w", () => checkOptions("get", { w: 1 }, [])], ["arguments", () => checkOptions("get", {}, [1])],
   ]) assert.throws(make, { status, message: new RegExp(`^${name}: `) });
 });

@@ -47,7 +47,6 @@ class Arguments(unittest.TestCase):
                 ("if_unchanged", ValueError, Put("k", "v", again=True).request), ("context", TypeError, Delete("k").request),
                 ("amount", TypeError, Add("k", None).request), ("amount", ValueError, Add("k", 2 ** 64).request),
                 ("amount", ValueError, Add("k", -2 ** 63 - 1).request), ("changes", TypeError, lambda: write([{"op": "put"}])),
-                ("changes", ValueError, lambda: write([Change.add()], if_unchanged=TAG)),
                 ("put_id", ValueError, lambda: write([Change.add()], put_id=TAG)),
                 ("id", TypeError, lambda: checked({"op": "ping", "id": 1})),
                 ("limit", TypeError, lambda: checked({"op": "keys", "limit": object()})),

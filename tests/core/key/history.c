@@ -53,7 +53,7 @@ static void s_change (history_t *self, const object_t *local, char *word, object
     changer_t changer = {.context = word[0] == '+' ? &none : &local->context,
                          .shares = shares,
                          .put_id = put_id,
-                         .dots = {self->actor, &self->counter},
+                         .dots = {self->actor, &self->counter, NULL},
                          .hlc = hlc_next (self->wall_ms, object_hlc (local)),
                          .wall_ms = self->wall_ms,
                          .latest = self->latest,

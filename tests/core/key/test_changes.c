@@ -47,7 +47,7 @@ static void s_write (home_t *home, changes_t changes, bytes_t read)
         .context = &seen.context,
         .shares = counter_mark_carry (&seen, NULL),
         .put_id = context_dot_as_id ((dot_t){home->last.counter + 1000, home->last.actor}),
-        .dots = {home->last.actor, &home->last.counter},
+        .dots = {home->last.actor, &home->last.counter, NULL},
         .hlc = object_hlc (&local) + object_hlc (&seen) + 1};
     cr_assert (changes_apply (&changes, &changer, &local, &result));
     s_store (&home->state, &result);

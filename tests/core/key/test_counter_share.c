@@ -162,8 +162,8 @@ static void s_reset (bytes_t *state, bytes_t read)
     bytes_t shares = counter_mark_carry (&seen, NULL);
     write_t write = {.context = &seen.context};
     object_delete (&local, &seen.context, &result, &reply);
-    counter_mark_leave (&result,
-                        &(marking_t){shares, object_is_replaced, &write, {PRESENT, &counter}, 0});
+    counter_mark_leave (
+        &result, &(marking_t){shares, object_is_replaced, &write, {PRESENT, &counter, NULL}, 0});
     bytes_t next = object_encode (&result);
     context_clear (&reply);
     object_clear (&result);
@@ -207,7 +207,7 @@ Test (counter_share, the_reply_to_a_write_carries_the_marks_of_its_home)
     uint64_t counter = 0;
     write_t write = {.context = &seen};
     counter_mark_leave (&result,
-                        &(marking_t){shares, object_is_replaced, &write, {77, &counter}, 0});
+                        &(marking_t){shares, object_is_replaced, &write, {77, &counter, NULL}, 0});
     cr_assert_eq (s_count (&result, ""), 10);
     context_clear (&reply);
     context_clear (&seen);
