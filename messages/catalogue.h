@@ -225,7 +225,8 @@
  * mint_reply has the result, which the coordinator proposes. */
 #define FIELDS_dry_mint(F, L, R) \
     R (mint, mint)               \
-    F (U64, ballot_us, 0, UINT64_MAX)
+    F (U64, ballot_us, 0, UINT64_MAX) \
+    F (U64, hlc, 0, UINT64_MAX) /* of the new versions (core/key/yielding.h) */
 
 /* Replica -> coordinator here: an open proposal keeps this key from its purge. It has no reply. */
 #define FIELDS_decide(F, L, R) F (BIN, key, 1, LIMIT_KEY_BYTES)

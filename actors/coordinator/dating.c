@@ -2,6 +2,7 @@
 #include "dating.h"
 
 #include "core/hlc.h"
+#include "core/key/yielding.h"
 #include "edits.h"
 #include "memory_budget.h"
 
@@ -63,4 +64,15 @@ bool dating_review (coordinator_t *self, operation_t *operation, effects_t *effe
     bool taken = dating_apply (self, operation, &request, effects);
     request_clear (&request);
     return taken;
+}
+
+uint64_t dating_yield (const coordinator_t *self, const operation_t *operation,
+                       const object_t *base)
+{
+    uint64_t age_ms = (self->stepped_us - operation->began_us) / 1000;
+    yielding_t write = {.context = &operation->write.context,
+                        .read_hlc = operation->seen.hlc,
+                        .asked_ms = self->time_ms > age_ms ? self->time_ms - age_ms : 0,
+                        .time_ms = self->time_ms};
+    return yielding_hlc (&write, base);
 }

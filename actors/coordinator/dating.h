@@ -24,4 +24,9 @@ bool dating_apply (coordinator_t *self, operation_t *operation, const request_t 
 /*  Repeats dating_apply if the cluster's time was corrected while the write waited to begin. */
 bool dating_review (coordinator_t *self, operation_t *operation, effects_t *effects);
 
+/*  Returns the time of the versions that a conditional write adds to `base`. Its context must be
+ *  chosen. */
+uint64_t dating_yield (const coordinator_t *self, const operation_t *operation,
+                       const object_t *base);
+
 #endif

@@ -8,6 +8,7 @@
 #include "core/key/changes.h"
 #include "core/hash.h"
 #include "core/key/counter_mark.h"
+#include "dating.h"
 #include "fence.h"
 #include "get.h"
 #include "home.h"
@@ -211,6 +212,7 @@ static void s_dry_mint (coordinator_t *self, operation_t *operation, const objec
     mint->found = object_encode (base);
     mint->looked_ms = self->time_ms;
     message->dry_mint.ballot_us = operation->paxos->ballot.us;
+    message->dry_mint.hlc = dating_yield (self, operation, base);
     votes_end (self, operation);
     home_describe (operation, mint);
     effects_send_here (effects, ROLE_REPLICA, &message);

@@ -75,7 +75,7 @@ void acceptor_dry_mint (replica_t *self, const event_t *event, effects_t *effect
     const dry_mint_t *dry = &event->message->dry_mint;
     const mint_t *mint = &dry->mint;
     minting_t minting = {
-        .mint = mint, .wall_ms = event->wall_ms, .time_ms = mint->looked_ms, .hlc = mint->hlc};
+        .mint = mint, .wall_ms = event->wall_ms, .time_ms = mint->looked_ms, .hlc = dry->hlc};
     key_writer_t writer;
     message_t *message = message_new (MESSAGE_mint_reply);
     mint_reply_t *reply = &message->mint_reply;

@@ -24,7 +24,8 @@ status_t additions_open (const replica_t *self, place_t place, const mint_t *min
     return ticket->counted && !remembered ? STATUS_UNKNOWN : STATUS_OK;
 }
 
-/*  Returns the marks, the values, and the shares that have not expired. The caller frees the list. */
+/*  Returns the marks and values, and the shares that have not expired. The caller frees the
+ *  list. */
 static sibling_list_t s_live_shares (const object_t *object, uint64_t time_ms)
 {
     key_expiries_t ends;

@@ -78,6 +78,13 @@ static uint64_t s_renewal_hlc (const mint_t *mint)
     return hlc_next (0, newest > mint->hlc ? newest : mint->hlc);
 }
 
+/*  The time of a conditional write's versions (core/key/yielding.h). Under last-write-wins, the
+ *  merge needs a version to be later than those that it replaces. */
+static uint64_t s_decided_hlc (const replica_t *self, const minting_t *minting)
+{
+    return self->settings.policy == POLICY_LAST_WRITE_WINS ? s_next_hlc (minting) : minting->hlc;
+}
+
 /*  The time by which ends are judged: the coordinator's, as in a get, if the mint has it. */
 static uint64_t s_time_ms (const minting_t *minting)
 {
@@ -188,6 +195,7 @@ static void s_view (minting_t *minting, key_writer_t *writer)
     const mint_t *mint = minting->mint;
     changes_t *changes = &minting->changes;
     writer->time_ms = s_time_ms (minting);
+    writer->known = &minting->local.context;
     writer->seen = lifetime_choose (&minting->local, &mint->context,
                                     (lifetime_t){mint->key_ends, mint->key_since}, writer->time_ms);
     uint64_t ends_ms = writer->seen.ends_ms;
@@ -295,8 +303,9 @@ status_t minting_change (replica_t *self, minting_t *minting, bool done, mint_re
                              .put_id = mint->put_id,
                              .spared_hlc = key_limits_spared (self, minting),
                              .dots = s_dots (self, minting),
-                             .hlc = s_only_renews (minting) ? s_renewal_hlc (mint)
-                                                            : s_next_hlc (minting),
+                             .hlc = minting->actor != 0       ? s_decided_hlc (self, minting)
+                                    : s_only_renews (minting) ? s_renewal_hlc (mint)
+                                                              : s_next_hlc (minting),
                              .wall_ms = s_time_ms (minting),
                              .latest = latest,
                              .asked_ms = mint->hlc >> 16,
@@ -337,16 +346,17 @@ void minting_apply (replica_t *self, minting_t *minting, mint_reply_t *reply)
     else if (mint->remove && !flags)
         minting->changed = object_delete (local, &mint->context, result, &reply->context);
     else {
-        uint64_t newest = object_hlc (local);
+        /* Under last-write-wins, the coordinator has set the time. */
+        uint64_t now = flags ? 0 : hlc_at (minting->time_ms, 0), next = s_next_hlc (minting);
         write = (write_t){
             .context = &mint->context,
             .put_id = mint->put_id,
             .value = mint->value,
             .spared_hlc = key_limits_spared (self, minting),
             .dot = minting_dot (self, minting),
-            /* Under last-write-wins, the coordinator has set the time. */
-            .hlc = hlc_next (flags ? 0 : minting->time_ms,
-                             newest > minting->hlc ? newest : minting->hlc),
+            .hlc = minting->actor != 0 ? s_decided_hlc (self, minting)
+                   : now > next        ? now
+                                       : next,
             .flags = flags,
             .ends = mint->ends,
             .field = mint->field,

@@ -14,7 +14,7 @@ typedef struct {
     dot_t decided;              /* Its next share follows this dot (core/key/counter_share.h). */
     uint64_t wall_ms;           /* on this node's clock */
     uint64_t time_ms;           /* the cluster's time (core/wall_clocks.h) */
-    uint64_t hlc;               /* New versions get a later hybrid clock than this. */
+    uint64_t hlc;               /* New versions get a later hybrid clock; a dry mint's get this. */
     const key_writer_t *writer; /* NULL: the write has nothing to do with lifetimes */
     changes_t changes;          /* of a mint with `several`; owned */
     bool again;                 /* it was taken before */

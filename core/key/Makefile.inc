@@ -27,5 +27,6 @@ libcore_a_SOURCES += \
 	%D%/state_draft.c %D%/state_draft.h \
 	%D%/view.c %D%/view.h \
 	%D%/witness.c %D%/witness.h \
-	%D%/witness_add.c
+	%D%/witness_add.c \
+	%D%/yielding.c %D%/yielding.h
 EXTRA_DIST += %D%/README.md

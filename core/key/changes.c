@@ -154,11 +154,18 @@ static bool s_replaces (const applying_t *self, const step_t *step, const siblin
     return object_is_replaced (sibling, &write);
 }
 
+/*  Returns true if the expiry version is older than the new one. A conditional write has the time
+ *  of the newest version that it has read. */
+static bool s_precedes (const applying_t *self, const sibling_t *end)
+{
+    uint64_t hlc = s_expiry_hlc (self);
+    return end->hlc < hlc || (end->hlc == hlc && self->changer->dots.decided != NULL);
+}
+
 static bool s_goes (const sibling_t *sibling, const void *argument)
 {
     const applying_t *self = argument;
-    if ((sibling_is (sibling, KIND_EXPIRY) && self->ends > 0 &&
-         sibling->hlc < s_expiry_hlc (self) &&
+    if ((sibling_is (sibling, KIND_EXPIRY) && self->ends > 0 && s_precedes (self, sibling) &&
          lifetime_replaces (self->changer->writer, sibling)) ||
         (sibling_is (sibling, KIND_DAMAGE) && self->count > 0))
         return true;
@@ -310,6 +317,15 @@ static bool s_make (const applying_t *self, const step_t *step, sibling_list_t *
     return true;
 }
 
+/*  A mark is later than those that it replaces, also if its write yields. */
+static uint64_t s_mark_hlc (const changer_t *changer, const object_t *local)
+{
+    if (changer->dots.decided == NULL)
+        return changer->hlc;
+    uint64_t newest = object_hlc (local);
+    return hlc_next (0, newest > changer->hlc ? newest : changer->hlc);
+}
+
 bool changes_apply (const changes_t *changes, const changer_t *changer, const object_t *local,
                     object_t *result)
 {
@@ -341,8 +357,8 @@ bool changes_apply (const changes_t *changes, const changer_t *changer, const ob
     }
     s_cover (result, kept);
     object_sort (siblings);
-    counter_mark_leave (result,
-                        &(marking_t){changer->shares, s_goes, &self, changer->dots, changer->hlc});
+    counter_mark_leave (result, &(marking_t){changer->shares, s_goes, &self, changer->dots,
+                                             s_mark_hlc (changer, local)});
     free (self.steps);
     return fits;
 }

@@ -33,7 +33,7 @@ typedef struct {
     bytes_t put_id;           /* 16 bytes */
     uint64_t spared_hlc;      /* as in write_t */
     dot_source_t dots;
-    uint64_t hlc;               /* later than all that the client and the state have seen */
+    uint64_t hlc;               /* after all that client and state have seen, or by yielding.h */
     uint64_t wall_ms;           /* values that have ended by then are not renewed */
     bool latest;                /* the last write wins */
     uint64_t asked_ms;          /* when the coordinator took the request */

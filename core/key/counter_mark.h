@@ -36,8 +36,8 @@ typedef struct {
 
 /*  Adds them to the write's result, which then borrows from `carried`. It drops the marks that a
  *  later one outdates, and those of the writer's actors that fit no share: only such an actor could
- *  make that share. It also drops a fold (counter_fold.h) if the write removes all its parts. Returns
- *  whether the object has changed. */
+ *  make that share. It also drops a fold (counter_fold.h) if the write removes all its parts.
+ *  Returns whether the object has changed. */
 bool counter_mark_leave (object_t *object, const marking_t *marking);
 
 #endif

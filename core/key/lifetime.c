@@ -130,7 +130,8 @@ void lifetime_hand_down (const key_writer_t *writer, bool renews, object_t *resu
     key_expiry_collect (result, &left);
     for (size_t i = 0; writer->ends.count > 0 && i < result->siblings.count; i++) {
         sibling_t *version = &result->siblings.items[i];
-        if (!sibling_is (version, KINDS_LIVE) || version->hlc > writer->ends.items[0]->hlc)
+        if (!sibling_is (version, KINDS_LIVE) || version->hlc > writer->ends.items[0]->hlc ||
+            (writer->known != NULL && !context_covers (writer->known, version->dot)))
             continue;
         uint64_t before_ms = key_expiry_of (&writer->ends, version);
         /* A note can only be raised, because a merge prefers the greater one. */

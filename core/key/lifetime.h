@@ -31,10 +31,11 @@ lifetime_t lifetime_choose (const object_t *local, const context_t *context, lif
 
 /*  A home keeps these facts about a key's expiry while it mints a write. */
 typedef struct {
-    lifetime_t seen;     /* from lifetime_choose */
-    uint64_t time_ms;    /* Expiry times are compared with this time. */
-    uint64_t note;       /* the expiry time that new values and shares note, or 0 */
-    key_expiries_t ends; /* of the home's state */
+    lifetime_t seen;        /* from lifetime_choose */
+    uint64_t time_ms;       /* Expiry times are compared with this time. */
+    uint64_t note;          /* the expiry time that new values and shares note, or 0 */
+    key_expiries_t ends;    /* of the home's state */
+    const context_t *known; /* of that state; it covers no new version. May be NULL. */
 } key_writer_t;
 
 /*  Returns true if a value or a share is alive both for the writer and by its home's state. */

@@ -121,6 +121,29 @@ class Decided(harness.Case):
         self.decide(key, dict(op="add"))
         self.assertEqual(self.read(key)["count"], 3)
 
+    def test_a_write_yields_to_a_put_that_it_has_not_read(self):
+        for changes in ([dict(op="add")], [dict(op="put", value=b"5"), dict(op="add")], [dict(op="delete"), dict(op="put", value=b"6")]):
+            key = self.new_key()
+            self.put(key, b"5")
+            read = self.read(key, decided=True)
+            self.put(key, b"100", context=read["context"])
+            self.decide(key, *changes, read=read)
+            got = self.read(key, newest=True)
+            self.assertEqual((got["values"], got.get("count")), ([b"100"], None), changes)
+
+    def test_expiry_times_follow_writes_of_one_date(self):
+        key, put = self.new_key(), dict(op="put", value=b"v")
+        self.ok("write", key=key, changes=[put], ttl=600)
+        for ttl in (60, 6000, 60):
+            self.decide(key, ttl=ttl)
+            self.assertAlmostEqual(self.ok("ttl", key=key)["ttl_ms"], ttl * 1000, delta=30_000)
+        self.decide(key, dict(op="delete"), put)
+        self.assertNotIn("ttl_ms", self.ok("ttl", key=key))
+        self.decide(key, dict(op="put", field=b"old"), ends=1)
+        self.assertEqual(self.read(key)["status"], "not_found")
+        self.decide(key, dict(op="put", field=b"new"), ttl=600)
+        self.assertEqual([field["name"] for field in self.read(key)["fields"]], [b"new"])
+
     def test_a_decided_get_does_not_wait_for_all_owners(self):
         self.refused("bad_request", dict(op="get", key=b"k", decided=True, wait_for="owners"))
 
