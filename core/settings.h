@@ -60,4 +60,10 @@ typedef struct {
     uint32_t monitor_ms;
 } settings_t;
 
+/*  Returns true if a hash or a patch may stand for a state of this size. */
+static inline bool settings_is_large (const settings_t *self, size_t bytes)
+{
+    return bytes >= (self->large_bytes > 0 ? self->large_bytes : LIMIT_LARGE_STATE_BYTES);
+}
+
 #endif

@@ -139,7 +139,8 @@
     F (BOOL, vote, 0, 1)   /* a step of Paxos: the reply has the result */      \
     F (U64, patched, 0, UINT64_MAX) /* Unless 0, `state` is a patch whose result has this hash. */ \
     F (BOOL, checks, 0, 1) /* The replica must set `covered` in its reply. */ \
-    F (BOOL, bypass, 0, 1) /* It comes by a bypass, for `coordinator`. */
+    F (BOOL, bypass, 0, 1) /* It comes by a bypass, for `coordinator`. */ \
+    F (BOOL, digest, 0, 1) /* For a large result, a vote's reply may have only its hash. */
 #define FIELDS_replicate(F, L, R) /* -> replica: merge this state into slot `slot` of the key */ \
     F (U64, request, 0, UINT64_MAX)                                                              \
     F (U8, slot, 0, LIMIT_N - 1)                                                                 \
@@ -156,7 +157,8 @@
     F (BOOL, outbox, 0, 1) /* as in the request */                                     \
     F (BIN, state, 0, LIMIT_STATE_BYTES) /* of a vote (replica/acceptor.h) */ \
     F (BOOL, covered, 0, 1) /* the state covers all that a read would have found here */ \
-    F (BOOL, bypass, 0, 1)  /* as in the request */
+    F (BOOL, bypass, 0, 1)  /* as in the request */ \
+    F (U64, digest, 0, UINT64_MAX) /* the hash of `state`, if that is left out; else 0 */
 #define FIELDS_replicate_reply(F, L, R) /* it is as durable as the cluster promises, or refused */ \
     F (U64, request, 0, UINT64_MAX)                                                                \
     F (U8, slot, 0, LIMIT_N - 1)                                                                   \

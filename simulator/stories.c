@@ -219,6 +219,14 @@ static bool s_blind (scenario_t *plan)
     return plan->settings.n == 3;
 }
 
+/*  Adds the clients of conditional writes. In half of the seeds, their keys count as large. */
+static void s_add_locks (scenario_t *plan)
+{
+    plan->locks = true;
+    if (plan->seed / 2 % 2 == 1)
+        plan->settings.large_bytes = 24;
+}
+
 /*  Conditional writes run beside any other story. Left out are plans in which two sides both take
  *  themselves for the cluster, and those that measure a link or read repair. */
 static bool s_conditional (scenario_t *plan)
@@ -226,7 +234,7 @@ static bool s_conditional (scenario_t *plan)
     const story_t *story = stories_of_seed (plan->seed);
     if (story->direct != s_conditional)
         stories_draw (story, plan->seed, plan->ops_given ? plan->ops_count : 0, plan);
-    plan->locks = true;
+    s_add_locks (plan);
     return !plan->split_brain && plan->plot != PLOT_BACKLOG && scenario_compares (plan);
 }
 
@@ -247,7 +255,7 @@ static bool s_lost_ballots (scenario_t *plan)
     if (plan->settings.n != 3 || plan->first_count < 3 || plan->first_count > 4 || plan->purges ||
         plan->lone || plan->lasting || plan->on[FAULT_CLONE] || !s_draw_clients (plan, 16))
         return false;
-    plan->locks = true;
+    s_add_locks (plan);
     plan->reckless = false;
     plan->settings.hints_bytes = 1;
     plan->settings.repair_s = 30;

@@ -2,6 +2,7 @@
 #include "attempts.h"
 
 #include "reply.h"
+#include "core/hash.h"
 #include "crossing.h"
 #include "fence.h"
 
@@ -218,6 +219,19 @@ message_t *attempts_replicate (const coordinator_t *self, const operation_t *ope
     replicate->key = bytes_copy (operation->key.data, operation->key.size);
     replicate->state = bytes_share (state);
     return message;
+}
+
+void attempts_use_patch (const coordinator_t *self, attempt_state_t *attempt, bytes_t patch,
+                         replicate_t *replicate)
+{
+    if (attempt->hint || attempt->mints > 0 || attempt->node == ring_self (self->ring))
+        return;
+    replicate->patched = hash_bytes (replicate->state);
+    if (replicate->patched == 0)
+        return;
+    attempt->partial = true;
+    bytes_clear (&replicate->state);
+    replicate->state = bytes_share (patch);
 }
 
 bool attempts_counts_on (const coordinator_t *self, const attempt_state_t *attempt)

@@ -48,6 +48,10 @@ message_t *attempts_read (const coordinator_t *self, const operation_t *operatio
 /*  Returns a new `replicate` of the key for `node`, with a stamp and without a fence. */
 message_t *attempts_replicate (const coordinator_t *self, const operation_t *operation,
                                uint64_t node, uint8_t slot, bytes_t state, uint64_t now_us);
+/*  Replaces the message's state by the patch, if the receiver may have the patch's base. Only
+ *  another owner may, and not one that was asked to mint, which changes its record. */
+void attempts_use_patch (const coordinator_t *self, attempt_state_t *attempt, bytes_t patch,
+                         replicate_t *replicate);
 
 /*  The attempt to which a reply about `slot` belongs, or NULL. */
 attempt_state_t *attempts_find (const coordinator_t *self, operation_t *operation,

@@ -16,7 +16,7 @@ static bool s_awaits_source (const quorum_t *quorum)
 bool digests_ask (const operation_t *operation, attempt_state_t *attempt)
 {
     attempt->digest = 0;
-    attempt->partial = operation->op == OP_GET && !attempt->hint &&
+    attempt->partial = (operation->op == OP_GET || operation->paxos != NULL) && !attempt->hint &&
                        (attempt->asked ? attempt->partial
                                        : s_awaits_source (&operation->quorum) ||
                                              quorum_count (&operation->quorum,
@@ -25,9 +25,8 @@ bool digests_ask (const operation_t *operation, attempt_state_t *attempt)
     return attempt->partial;
 }
 
-void digests_hold (operation_t *operation, attempt_state_t *attempt, uint64_t digest)
+void digests_hold (attempt_state_t *attempt, uint64_t digest)
 {
-    operation->get.has_digests = true;
     attempt->digest = digest;
     attempt->result = RESULT_PENDING;
     attempt->late = false;

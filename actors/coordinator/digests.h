@@ -1,4 +1,4 @@
-/*  digests.h - in a get, one owner sends a large state, and the others send its hash.
+/*  digests.h - in a get or a vote, one owner sends a large state, and the others send its hash.
  *
  *  That owner is the source: the first one asked, which is this node if it owns the key. A digest
  *  is no answer until a state with that hash has arrived. It then counts as if its owner had sent
@@ -16,7 +16,7 @@
 bool digests_ask (const operation_t *operation, attempt_state_t *attempt);
 
 /*  Keeps an attempt's digest. The attempt stays pending, and does not time out. */
-void digests_hold (operation_t *operation, attempt_state_t *attempt, uint64_t digest);
+void digests_hold (attempt_state_t *attempt, uint64_t digest);
 
 /*  Gives up on the sources that have yet to answer. The next owner asked becomes one. */
 void digests_hedge (operation_t *operation);

@@ -62,28 +62,13 @@ static void s_relay (coordinator_t *self, operation_t *operation, const attempt_
     }
 }
 
-/*  Replaces the message's state by the patch, if the receiver may have the patch's base. Only
- *  another owner may, and not one that was asked to mint, which changes its record. */
-static void s_use_patch (const coordinator_t *self, const operation_t *operation,
-                         attempt_state_t *attempt, replicate_t *replicate)
-{
-    if (attempt->hint || attempt->mints > 0 || attempt->node == ring_self (self->ring))
-        return;
-    replicate->patched = hash_bytes (operation->write.state);
-    if (replicate->patched == 0)
-        return;
-    attempt->partial = true;
-    bytes_clear (&replicate->state);
-    replicate->state = bytes_share (operation->write.patch);
-}
-
 static void s_send (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
                     uint64_t now_us, effects_t *effects)
 {
     message_t *message =
         fanout_message (self, operation, attempt->slot, attempt->node, attempt->hint, now_us);
     if (operation->write.patch.size > 0)
-        s_use_patch (self, operation, attempt, &message->replicate);
+        attempts_use_patch (self, attempt, operation->write.patch, &message->replicate);
     if (!attempt->asked && !attempt->hint && operation->quorum.far != 0)
         s_relay (self, operation, attempt, message, now_us);
     attempts_ask (self, operation, attempt, &message, now_us, effects);

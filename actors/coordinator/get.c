@@ -60,10 +60,11 @@ bool get_take (coordinator_t *self, operation_t *operation, message_t *message, 
     attempt->status = (status_t) reply->status;
     attempt->beyond = reply->beyond;
     attempt->digest = 0;
-    if (attempt->result == RESULT_FOUND && reply->digest != 0)
-        digests_hold (operation, attempt, reply->digest);
-    else if (attempt->result == RESULT_FOUND &&
-             !memory_budget_has_room (self, operation, reply->state.size))
+    if (attempt->result == RESULT_FOUND && reply->digest != 0) {
+        operation->get.has_digests = true;
+        digests_hold (attempt, reply->digest);
+    } else if (attempt->result == RESULT_FOUND &&
+               !memory_budget_has_room (self, operation, reply->state.size))
         attempt->result = RESULT_REFUSED;
     else if (attempt->result == RESULT_FOUND) {
         size_t place = (size_t) (attempt - operation->quorum.items);

@@ -52,6 +52,8 @@ void operation_destroy (operation_spares_t *spares, operation_t **self_p)
         bytes_clear (&self->states[i]);
     if (self->paxos != NULL) {
         bytes_clear (&self->paxos->sent);
+        bytes_clear (&self->paxos->patch);
+        bytes_clear (&self->paxos->found);
         bytes_clear (&self->paxos->value);
         bytes_clear (&self->paxos->context);
         free (self->paxos);

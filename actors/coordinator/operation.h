@@ -151,6 +151,8 @@ typedef struct {
     uint64_t hedge_us;   /* ... before this time. */
     uint64_t resume_us;  /* the end of PHASE_BACKOFF or PHASE_DRY_MINT */
     bytes_t sent;        /* the state that the current vote sends to the owners */
+    bytes_t patch;       /* Owners can make that state from it; or empty. */
+    bytes_t found;       /* the base of patches (votes_note_found); or empty */
     bytes_t value;       /* the last proposal */
     revision_tag_t tag;  /* of the revision that the write has made */
 } paxos_part_t;

@@ -170,6 +170,8 @@ static void s_propose (coordinator_t *self, operation_t *operation, const object
     s_begin_vote (self, operation, PHASE_PROPOSE,
                   is_new ? paxos_propose (paxos->ballot, paxos->value)
                          : paxos_confirm (paxos->ballot, paxos->value));
+    bytes_t patch = votes_make_patch (operation, paxos->sent);
+    memory_budget_keep (self, operation, &paxos->patch, &patch);
 }
 
 /*  Adds a revision to `value`. Its old list of revisions must be borrowed, as it is not freed. */
@@ -234,6 +236,9 @@ static void s_commit (coordinator_t *self, operation_t *operation, const object_
         context_clear (&operation->write.context);
         changes_reply (value, &(context_t){0}, operation->write.put_id, &operation->write.context);
     }
+    bytes_t patch = votes_make_patch (operation, state);
+    memory_budget_drop (self, operation, &paxos->found);
+    memory_budget_keep (self, operation, &operation->write.patch, &patch);
     memory_budget_keep (self, operation, &operation->write.state, &state);
     key_queue_leave (self, operation);
     votes_begin (self, operation, &(bytes_t){0});
@@ -245,8 +250,12 @@ static void s_commit (coordinator_t *self, operation_t *operation, const object_
 static paxos_verdict_t s_judge (const coordinator_t *self, const operation_t *operation,
                                 const object_t *state)
 {
-    return paxos_judge (&operation->paxos->write, state->revisions,
-                        paxos_tag (state, operation->hash, self->time_ms));
+    const paxos_write_t *write = &operation->paxos->write;
+    /* A digest reads all versions, so it is left out where it cannot change the verdict. */
+    revision_tag_t tag = {.revision = revisions_last (state->revisions)};
+    if (!write->merges && tag.revision == write->tag.revision)
+        tag = paxos_tag (state, operation->hash, self->time_ms);
+    return paxos_judge (write, state->revisions, tag);
 }
 
 /*  Returns true if each write that was proposed before the get began is committed, or never will
@@ -407,6 +416,8 @@ static bool s_advance_vote (coordinator_t *self, operation_t *operation, uint64_
         hedge_note (&self->vote_hedge, now_us - operation->paxos->entered_us);
         /* A malformed answer becomes a refusal in get_merge, so the answers are counted again. */
         get_merge (self, operation, &seen, &merged);
+        if (operation->phase == PHASE_PROMISE)
+            votes_note_found (self, operation, merged, &seen);
         if (votes_advance (self, operation, now_us, effects) == VOTES_ENOUGH)
             s_on_vote_end (self, operation, &seen, effects);
         object_clear (&seen);

@@ -2,21 +2,43 @@
 #include "votes.h"
 
 #include "attempts.h"
+#include "digests.h"
 #include "fence.h"
 #include "memory_budget.h"
+#include "messages/patch.h"
 
 /*  A vote always waits for a flush, and gets this extra time. The usual time-outs are learned from
  *  plain writes, which may wait for none. */
 #define FLUSH_US 100000u
+#define BYTES_A_US 32u /* An owner gets one more microsecond for so many bytes of a proposal. */
 
 void votes_end (coordinator_t *self, operation_t *operation)
 {
     memory_budget_drop (self, operation, &operation->paxos->sent);
+    memory_budget_drop (self, operation, &operation->paxos->patch);
     for (size_t i = 0; i < operation->quorum.count; i++)
         memory_budget_drop (self, operation, &operation->states[i]);
     operation->quorum.count = 0;
     operation->paxos->spared = 0;
     operation_renumber (operation, ++self->generation);
+}
+
+void votes_note_found (coordinator_t *self, operation_t *operation, bytes_t state,
+                       const object_t *seen)
+{
+    memory_budget_drop (self, operation, &operation->paxos->found);
+    if (!settings_is_large (&self->settings,
+                            state.size - seen->proposal.size - seen->revisions.size))
+        return;
+    bytes_t base = paxos_patch_base (state, seen);
+    memory_budget_keep (self, operation, &operation->paxos->found, &base);
+}
+
+bytes_t votes_make_patch (const operation_t *operation, bytes_t state)
+{
+    bytes_t base = operation->paxos->found;
+    bool may_pay = base.size > 0 && state.size > 0 && state.size / 2 < base.size;
+    return may_pay ? patch_make (base, state, state.size / 2) : bytes_view (NULL, 0);
 }
 
 void votes_begin (coordinator_t *self, operation_t *operation, bytes_t *state)
@@ -87,7 +109,7 @@ void votes_spare (coordinator_t *self, operation_t *operation)
     for (size_t i = quorum->count; i-- > 0;)
         s_try_sparing (self, operation, &quorum->items[i]);
     operation->paxos->hedge_us =
-        self->stepped_us +
+        self->stepped_us + operation->paxos->sent.size / BYTES_A_US +
         hedge_begin_within (&self->vote_hedge, operation->deadline_us - operation->began_us);
 }
 
@@ -102,33 +124,60 @@ static void s_hedge (coordinator_t *self, operation_t *operation, uint64_t now_u
     paxos->spared = 0;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         const attempt_state_t *owner = &operation->quorum.items[i];
-        if (owner->asked && !(QUORUM_RESULT (owner->result) & QUORUM_READ))
-            self->late_voter = owner->node;
+        if (!owner->asked || owner->digest != 0 || (QUORUM_RESULT (owner->result) & QUORUM_READ))
+            continue;
+        self->late_voter = owner->node;
+        /* A large state makes each owner late, so this node stays the source until it times out. */
+        if (owner->source && owner->node != ring_self (self->ring))
+            digests_hedge (operation);
     }
+}
+
+/*  Counts the digests that have their state. The owners of the others become due again. */
+static void s_resolve (coordinator_t *self, operation_t *operation)
+{
+    for (attempt_state_t *owner; (owner = digests_resolve (self, operation)) != NULL;) {
+        owner->digest = 0;
+        owner->due_us = UINT64_MAX;
+    }
+}
+
+static void s_ask (coordinator_t *self, operation_t *operation, attempt_state_t *owner,
+                   uint64_t now_us, effects_t *effects)
+{
+    const paxos_part_t *paxos = operation->paxos;
+    message_t *message =
+        attempts_replicate (self, operation, owner->node, owner->slot, paxos->sent, now_us);
+    message->replicate.vote = true;
+    fence_fill (self, operation, &message->replicate.versions);
+    if (operation->phase != PHASE_PROPOSE)
+        message->replicate.digest = digests_ask (operation, owner);
+    else if (paxos->patch.size > 0)
+        attempts_use_patch (self, owner, paxos->patch, &message->replicate);
+    attempts_ask (self, operation, owner, &message, now_us, effects);
+    if (paxos->sent.size > 0 && self->settings.durability != DURABILITY_BATCH)
+        owner->due_us += FLUSH_US;
+    if (owner->partial)
+        owner->due_us += paxos->sent.size / BYTES_A_US;
 }
 
 votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
                                effects_t *effects)
 {
+    s_resolve (self, operation);
     if (s_is_quorum (self, operation, QUORUM_READ))
         return VOTES_ENOUGH;
-    if (operation->paxos->spared != 0)
+    if (operation->paxos->spared != 0) {
         s_hedge (self, operation, now_us);
+        s_resolve (self, operation);
+    }
     if (!s_is_quorum (self, operation, QUORUM_READ | QUORUM_PENDING))
         return VOTES_TOO_FEW;
-    bytes_t state = operation->paxos->sent;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *owner = &operation->quorum.items[i];
-        if (owner->result != RESULT_PENDING || owner->due_us != UINT64_MAX ||
-            (operation->paxos->spared >> owner->slot & 1))
-            continue;
-        message_t *message =
-            attempts_replicate (self, operation, owner->node, owner->slot, state, now_us);
-        message->replicate.vote = true;
-        fence_fill (self, operation, &message->replicate.versions);
-        attempts_ask (self, operation, owner, &message, now_us, effects);
-        if (state.size > 0 && self->settings.durability != DURABILITY_BATCH)
-            owner->due_us += FLUSH_US;
+        if (owner->result == RESULT_PENDING && owner->due_us == UINT64_MAX &&
+            !(operation->paxos->spared >> owner->slot & 1))
+            s_ask (self, operation, owner, now_us, effects);
     }
     return VOTES_AWAITED;
 }
@@ -138,9 +187,15 @@ void votes_take (coordinator_t *self, operation_t *operation, message_t *message
 {
     replicate_reply_t *reply = &message->replicate_reply;
     attempt_state_t *owner = attempts_find (self, operation, message, reply->slot, now_us);
-    if (owner == NULL)
+    if (owner == NULL || (reply->digest != 0 && !owner->partial))
         return;
     bool stored = reply->result == RESULT_STORED;
+    if (!stored && reply->status == STATUS_NOT_FOUND) { /* The owner lacks the patch's base. */
+        memory_budget_drop (self, operation, &operation->paxos->patch);
+        if (owner->partial && owner->result == RESULT_PENDING)
+            fence_renew (owner);
+        return;
+    }
     if (!stored && reply->status == STATUS_UNAVAILABLE) { /* The owner is asked again. */
         fence_refused (self, operation, owner, reply->status, &reply->rows, now_us, effects);
         return;
@@ -152,8 +207,13 @@ void votes_take (coordinator_t *self, operation_t *operation, message_t *message
                 operation->op == OP_PUT && !operation->paxos->write.doubtful;
     owner->status = (status_t) reply->status;
     owner->result = RESULT_REFUSED;
+    owner->digest = 0;
     if (!stored || full || !memory_budget_has_room (self, operation, reply->state.size))
         return;
+    if (reply->digest != 0) {
+        digests_hold (owner, reply->digest);
+        return;
+    }
     owner->result = reply->state.size > 0 ? RESULT_FOUND : RESULT_ABSENT;
     bytes_t state = message_keep (message, &reply->state);
     memory_budget_keep (self, operation, &operation->states[owner - operation->quorum.items],

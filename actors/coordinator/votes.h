@@ -3,6 +3,10 @@
  *  A vote needs a majority of the open slots in each region, whatever the settings say. Only ready
  *  slots count toward it, because a slot in rebuild has forgotten its promises. Like a strict
  *  write, a vote needs one more answer for each slot that opens. Fallbacks never take part.
+ *
+ *  A large state need not travel whole. Owners answer with digests (digests.h), and get a proposal
+ *  or a commit as a patch (replica/patches.h). Each short form stands for one exact state, so the
+ *  rules of Paxos do not depend on them.
  */
 #ifndef CARTWHEEL_VOTES_H
 #define CARTWHEEL_VOTES_H
@@ -17,6 +21,13 @@ typedef enum {
 
 /*  Begins a vote, and takes the state. With an empty state the owners only show their own. */
 void votes_begin (coordinator_t *self, operation_t *operation, bytes_t *state);
+
+/*  Keeps the data of the owners' merged state as the base of later patches, if it is large. */
+void votes_note_found (coordinator_t *self, operation_t *operation, bytes_t state,
+                       const object_t *seen);
+
+/*  Returns an owned patch that makes `state` from that data. It is empty if it would not pay. */
+bytes_t votes_make_patch (const operation_t *operation, bytes_t state);
 
 /*  Lets the new vote ask only as many owners as it needs. It asks the *spared* ones too after a
  *  refusal, or after the delay of hedge.h. The owner that was late last is spared first. */

@@ -8,13 +8,16 @@
 #include "key_limits.h"
 
 #define SHARE_COUNTER_MAX (UINT64_C (1) << 60) /* far below the counters of witnesses */
+/*  A vote's digest needs a state of this many times the size of a large one. A small key reaches
+ *  that size by its revisions and its proposal, and owners of a busy key often differ. */
+#define DIGEST_FACTOR 2u
 
 bool acceptor_may_vote (const replica_t *self, uint32_t partition)
 {
     return !ring_unconfirmed (self->ring) || ring_owners (self->ring, partition) == 1;
 }
 
-void acceptor_describe (const replica_t *self, const message_t *message, const object_t *theirs,
+bool acceptor_describe (const replica_t *self, const message_t *message, const object_t *theirs,
                         const object_t *merged, replicate_reply_t *reply)
 {
     const replicate_t *replicate = &message->replicate;
@@ -22,13 +25,25 @@ void acceptor_describe (const replica_t *self, const message_t *message, const o
     bool inherits = message->from.role == ROLE_ANTIENTROPY ||
                     (message->from.role == ROLE_REPLICA && replicate->coordinator == 0);
     if (!replicate->vote && !(inherits && ballot_any (theirs)))
-        return;
-    if (!replicate->vote || theirs->proposal.size > 0)
-        reply->state = paxos_promise (ballot_promised (merged));
-    else
-        reply->state = object_encode (merged);
+        return false;
     if (replicate->vote && self->read_only)
         reply->status = STATUS_READ_ONLY;
+    if (replicate->vote && theirs->proposal.size == 0)
+        return true;
+    reply->state = paxos_promise (ballot_promised (merged));
+    return false;
+}
+
+void acceptor_show (const replica_t *self, const replicate_t *vote, bytes_t state,
+                    replicate_reply_t *reply)
+{
+    if (vote->digest && replica_is_large (self, state.size / DIGEST_FACTOR))
+        reply->digest = hash_bytes (state);
+    if (reply->digest != 0)
+        return;
+    reply->state = bytes_share (state);
+    if (reply->state.owner == BYTES_ALONE && state.size >= BYTES_SHARED_LEAST)
+        reply->state = bytes_own_to_share (reply->state.data, state.size);
 }
 
 /*  Returns the dot before the write's first share. It follows the ballot too, because pruning or a

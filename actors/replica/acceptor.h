@@ -2,7 +2,8 @@
  *
  *  A vote is a `replicate`, which writes.c merges like any other. Its reply has the resulting
  *  state, from which the coordinator learns whether its ballot still holds. A reply with a state
- *  waits for the flush in every durability (replica_acks), because a promise must survive a crash.
+ *  or its hash waits for the flush in every durability (replica_acks), because a promise must
+ *  survive a crash.
  */
 #ifndef CARTWHEEL_ACCEPTOR_H
 #define CARTWHEEL_ACCEPTOR_H
@@ -13,10 +14,15 @@
  *  majority of several owners includes a member that checks the folder. */
 bool acceptor_may_vote (const replica_t *self, uint32_t partition);
 
-/*  Adds a state to the reply if the `replicate` is a vote or hands ballots over. `theirs` is the
- *  received state, and `merged` the result. On a full disk, a vote gets STATUS_READ_ONLY. */
-void acceptor_describe (const replica_t *self, const message_t *message, const object_t *theirs,
+/*  Adds the promise to the reply if the `replicate` is a proposal or hands ballots over. `theirs`
+ *  is the received state, and `merged` the result. On a full disk, a vote gets STATUS_READ_ONLY.
+ *  Returns true if the reply needs the whole result instead, from acceptor_show. */
+bool acceptor_describe (const replica_t *self, const message_t *message, const object_t *theirs,
                         const object_t *merged, replicate_reply_t *reply);
+
+/*  Adds the encoded state to the reply to a look or a promise, or its hash if that suffices. */
+void acceptor_show (const replica_t *self, const replicate_t *vote, bytes_t state,
+                    replicate_reply_t *reply);
 
 /*  Answers a dry_mint: applies a write to the state in the message, and stores nothing. So this
  *  node need not own the key. Only the node's own coordinator can send that message. */

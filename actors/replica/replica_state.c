@@ -81,7 +81,8 @@ void replica_answer (replica_t *self, address_t to, message_t **answer_p, const 
 
 commit_queue_t *replica_acks (replica_t *self, const message_t *ack)
 {
-    bool votes = ack->type == MESSAGE_replicate_reply && ack->replicate_reply.state.size > 0;
+    bool votes = ack->type == MESSAGE_replicate_reply &&
+                 (ack->replicate_reply.state.size > 0 || ack->replicate_reply.digest != 0);
     return votes ? &self->flushes : &self->acks;
 }
 

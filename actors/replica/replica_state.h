@@ -234,8 +234,7 @@ void replica_use (const replica_t *self, uint32_t capabilities, effects_t *effec
 /*  Returns true if a hash or a patch may stand for a state of this size. */
 static inline bool replica_is_large (const replica_t *self, size_t bytes)
 {
-    uint32_t min = self->settings.large_bytes;
-    return bytes >= (min > 0 ? min : LIMIT_LARGE_STATE_BYTES);
+    return settings_is_large (&self->settings, bytes);
 }
 
 #endif

@@ -466,13 +466,15 @@ static bool s_takes (const replica_t *self, uint32_t partition, uint8_t slot, bo
     return replica_serves (self, partition, slot, false) || replica_awaits (self, partition, slot);
 }
 
-/*  Stores a merged state over `before` (NULL: the merge changed nothing), and acknowledges it. */
+/*  Stores the merge with `theirs` over `before` (NULL: it changed nothing), and acknowledges it. */
 static status_t s_keep (replica_t *self, const event_t *event, place_t place,
-                        const object_t *merged, const stored_t *before, message_t **reply_p,
-                        effects_t *effects)
+                        const object_t *theirs, const object_t *merged, const stored_t *before,
+                        message_t **reply_p, effects_t *effects)
 {
     const replicate_t *replicate = &event->message->replicate;
-    bool wanted = s_is_dual (self, place, replicate->slot, replicate->hint);
+    replicate_reply_t *reply = &(*reply_p)->replicate_reply;
+    bool shows = acceptor_describe (self, event->message, theirs, merged, reply);
+    bool wanted = shows || s_is_dual (self, place, replicate->slot, replicate->hint);
     bytes_t state = bytes_view (NULL, 0);
     status_t status = STATUS_OK;
     if (before != NULL)
@@ -480,11 +482,29 @@ static status_t s_keep (replica_t *self, const event_t *event, place_t place,
                          event->wall_ms, wanted ? &state : NULL, effects);
     else if (wanted)
         state = object_encode (merged);
+    if (status == STATUS_OK && shows)
+        acceptor_show (self, replicate, state, reply);
     if (status == STATUS_OK)
         s_acknowledge (self, place, replicate->slot, replicate->hint, state, event->message->from,
                        reply_p);
     bytes_clear (&state);
     return status;
+}
+
+/*  Answers a look, which is a vote that only reads. */
+static status_t s_show (replica_t *self, const message_t *message, place_t place,
+                        message_t **reply_p, effects_t *effects)
+{
+    const replicate_t *vote = &message->replicate;
+    stored_t record;
+    int rc = reads_load (self, place, vote->slot, vote->hint, &record, effects);
+    if (rc == STORE_FAILED)
+        replica_halt (self, effects);
+    if (rc != STORE_OK && rc != STORE_ABSENT)
+        return STATUS_INTERNAL;
+    acceptor_show (self, vote, record.object, &(*reply_p)->replicate_reply);
+    effects_send (effects, message->from, reply_p);
+    return STATUS_OK;
 }
 
 /*  Merges another replica's state. The limits on client puts do not apply, because a refusal would
@@ -502,6 +522,8 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
         return STATUS_UNAVAILABLE;
     if (disk_space_stops_copy (self, event->message, (slot_id_t){place.partition, replicate->slot}))
         return STATUS_READ_ONLY;
+    if (replicate->vote && replicate->state.size == 0)
+        return s_show (self, event->message, place, reply_p, effects);
     object_t theirs;
     if (object_decode (replicate->state, &theirs) != 0)
         return STATUS_BAD_REQUEST;
@@ -512,27 +534,22 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
     object_t local;
     status_t status =
         s_load (self, place, replicate->slot, replicate->hint, &record, &local, effects);
-    if (status == STATUS_OK && replicate->vote && replicate->state.size == 0) { /* only reads */
-        (*reply_p)->replicate_reply.state = bytes_copy (record.object.data, record.object.size);
-        effects_send (effects, event->message->from, reply_p);
-    } else if (status == STATUS_OK) {
+    if (status == STATUS_OK) {
         (*reply_p)->replicate_reply.covered =
             confirms && context_includes (&theirs.context, &local.context);
         object_t merged;
         object_merge (&local, &theirs, &merged);
         pruning_trim (&self->pruning, place, true, self->now_us, &merged, NULL);
-        bool same = codec_equal (&object_schema, &merged, &local);
+        bool same = ballot_equal (&merged, &local) && codec_equal (&object_schema, &merged, &local);
         if (same && replicate->state.size > 0)
             s_name_unchanged (self, place, replicate->hint, &record);
         if (!disk_space_takes (self, &local, &merged))
             status = STATUS_READ_ONLY;
         else if (!object_fits (&merged))
             status = STATUS_TOO_LARGE;
-        else {
-            acceptor_describe (self, event->message, &theirs, &merged,
-                               &(*reply_p)->replicate_reply);
-            status = s_keep (self, event, place, &merged, same ? NULL : &record, reply_p, effects);
-        }
+        else
+            status = s_keep (self, event, place, &theirs, &merged, same ? NULL : &record, reply_p,
+                             effects);
         object_clear (&merged);
     }
     object_clear (&local);

@@ -27,6 +27,14 @@ static inline bool ballot_any (const object_t *object)
             object->revisions.size | object->proposal.size) != 0;
 }
 
+/*  Returns true if two states have the same ballots, and both or neither an open proposal. */
+static inline bool ballot_equal (const object_t *a, const object_t *b)
+{
+    return a->promise_us == b->promise_us && a->promise_id == b->promise_id &&
+           a->accepted_us == b->accepted_us && a->accepted_id == b->accepted_id &&
+           (a->proposal.size > 0) == (b->proposal.size > 0);
+}
+
 /*  Returns a state without versions that borrows the object's ballots, proposal and revisions. Code
  *  that builds the successor of a state begins with this result. */
 object_t ballot_keep (const object_t *object);

@@ -4,6 +4,8 @@
 #include "core/hash.h"
 #include "key_expiry.h"
 
+#define UNUSED_BYTE 0xc1u /* No MessagePack begins with it. */
+
 static uint64_t s_digest (uint64_t digest, dot_t dot, uint64_t expires_ms)
 {
     const uint64_t words[] = {digest, dot.actor, dot.counter, expires_ms};
@@ -100,6 +102,19 @@ bytes_t paxos_confirm (ballot_t ballot, bytes_t value)
     bytes_t empty = object_encode (&(object_t){0}), state = s_accepted_data (ballot, value, empty);
     bytes_clear (&empty);
     return state;
+}
+
+bytes_t paxos_patch_base (bytes_t state, const object_t *seen)
+{
+    object_t ballots = ballot_keep (seen);
+    bytes_t with = object_encode (&ballots), without = object_encode (&(object_t){0});
+    size_t tail_bytes = with.size - without.size;
+    bytes_t base = bytes_copy (state.data, state.size > tail_bytes ? state.size - tail_bytes : 0);
+    if (base.size > 0) /* The first byte counts the ballots' members too, so it must not match. */
+        base.data[0] = UNUSED_BYTE;
+    bytes_clear (&with);
+    bytes_clear (&without);
+    return base;
 }
 
 bool paxos_is_closed (const object_t *seen, ballot_t ballot)

@@ -34,6 +34,10 @@ bytes_t paxos_commit (ballot_t ballot, bytes_t value);
  *  as data beside an empty proposal, so an owner does not store it twice. */
 bytes_t paxos_confirm (ballot_t ballot, bytes_t value);
 
+/*  Returns the owned base for patches (messages/patch.h) of a state that is decoded as `seen`. It
+ *  has only the data, so a patch fits each record with that data, whatever its ballots are. */
+bytes_t paxos_patch_base (bytes_t state, const object_t *seen);
+
 /*  Returns true if `seen` shows the commit of this ballot, or of a higher one. No proposal of a
  *  lower ballot can be chosen any more. */
 bool paxos_is_closed (const object_t *seen, ballot_t ballot);

@@ -2,6 +2,7 @@
 #include "coordinator_rig.h"
 
 #include "core/capabilities.h"
+#include "messages/patch.h"
 
 static void s_learn (rig_t *rig)
 {
@@ -135,6 +136,8 @@ typedef struct {
     uint8_t silent;        /* This slot gets no message. */
     unsigned stores;       /* how many messages have brought a state */
     size_t proposal_bytes; /* of the largest proposal in them */
+    size_t sent_bytes;     /* of the states and patches in votes for other nodes */
+    bool lacks[3];         /* The slot's last message was a patch that does not fit. */
 } owners_t;
 
 static void s_open (owners_t *self)
@@ -162,6 +165,19 @@ static void s_store (owners_t *self, uint8_t slot, bytes_t state)
     self->states[slot] = merged;
 }
 
+/*  Returns the owned state of a message. It is empty if a patch does not fit the owner's state. */
+static bytes_t s_expand (const owners_t *self, const replicate_t *replicate)
+{
+    if (replicate->patched == 0)
+        return bytes_share (replicate->state);
+    buffer_t state;
+    buffer_init (&state, LIMIT_STATE_BYTES);
+    if (patch_apply (self->states[replicate->slot], replicate->state, &state) != 0 ||
+        hash_bytes (buffer_view (&state)) != replicate->patched)
+        buffer_clear (&state);
+    return buffer_take (&state);
+}
+
 /*  Delivers the states of the last step. Sets the request of each slot that has to answer. */
 static void s_deliver (owners_t *self, uint64_t requests[3])
 {
@@ -175,13 +191,26 @@ static void s_deliver (owners_t *self, uint64_t requests[3])
             requests[replicate->slot] = replicate->request;
         if (replicate->state.size == 0)
             continue;
-        cr_assert_eq (object_decode (replicate->state, &object), 0);
+        self->sent_bytes += replicate->vote && replicate->slot > 0 ? replicate->state.size : 0;
+        bytes_t state = s_expand (self, replicate);
+        self->lacks[replicate->slot] = state.size == 0;
+        cr_assert_eq (object_decode (state, &object), 0);
         if (object.proposal.size > self->proposal_bytes)
             self->proposal_bytes = object.proposal.size;
         object_clear (&object);
         self->stores++;
-        s_store (self, replicate->slot, bytes_copy (replicate->state.data, replicate->state.size));
+        s_store (self, replicate->slot, state);
     }
+}
+
+static void s_refuse_patch (owners_t *self, uint8_t slot)
+{
+    message_t *message = message_new (MESSAGE_replicate_reply);
+    message->replicate_reply = (replicate_reply_t){.request = self->rig.request,
+                                                   .slot = slot,
+                                                   .result = RESULT_REFUSED,
+                                                   .status = STATUS_NOT_FOUND};
+    rig_from (&self->rig, slot + 1u, message);
 }
 
 /*  Plays the owners until the client has a reply, or for so many ticks. Returns true if it has. */
@@ -192,7 +221,9 @@ static bool s_play (owners_t *self, unsigned ticks)
         uint8_t slot = requests[0] ? 0 : requests[1] ? 1 : 2;
         self->rig.request = requests[slot];
         requests[slot] = 0;
-        if (self->rig.request != 0)
+        if (self->rig.request != 0 && self->lacks[slot])
+            s_refuse_patch (self, slot);
+        else if (self->rig.request != 0)
             s_vote (&self->rig, slot, self->states[slot], STATUS_OK);
         else if (ticks-- > 0)
             rig_tick (&self->rig);
@@ -331,6 +362,24 @@ Test (proposer, a_refused_write_closes_its_ballot_without_a_second_copy_of_the_v
     bytes_clear (&promise);
     bytes_clear (&lock);
     s_close (&owners);
+}
+
+Test (proposer, a_proposal_travels_whole_only_to_an_owner_that_lacks_its_base)
+{
+    static const uint8_t large[4000];
+    bytes_t lock = s_lock (bytes_view (large, sizeof large));
+    for (uint8_t holders = 1; holders <= 2; holders++) {
+        owners_t owners;
+        s_open (&owners);
+        for (uint8_t slot = 0; slot < holders; slot++)
+            s_store (&owners, slot, paxos_commit ((ballot_t){5, 1}, lock));
+        s_store (&owners, 1, paxos_promise ((ballot_t){6, 1}));
+        s_ask_decided (&owners);
+        s_expect (&owners, "ok");
+        cr_assert (holders == 1 ? owners.sent_bytes > sizeof large : owners.sent_bytes < 200);
+        s_close (&owners);
+    }
+    bytes_clear (&lock);
 }
 
 Test (proposer, an_abandoned_proposal_is_committed_without_a_client)

@@ -11,7 +11,7 @@ static void s_send (rig_t *rig, role_id_t from, bytes_t state)
     message_t *message = message_new (MESSAGE_replicate);
     message->replicate.key = bytes_copy (KEY, strlen (KEY));
     message->replicate.state = state;
-    message->replicate.vote = from == ROLE_COORDINATOR;
+    message->replicate.vote = message->replicate.digest = from == ROLE_COORDINATOR;
     rig_stamp (rig, message);
     rig_message (rig, PEER, from, message);
     drive_kind (&rig->drive, EVENT_DRAINED);
@@ -28,6 +28,21 @@ Test (acceptor, a_promise_is_flushed_in_every_durability)
         rig_synced (&rig, store_sequence (rig.store));
         cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_replicate_reply), 1);
     }
+    rig_close (&rig);
+}
+
+Test (acceptor, the_digest_of_a_large_state_waits_for_the_flush_too)
+{
+    static const uint8_t large[4000];
+    rig_t rig;
+    rig_open (&rig, DURABILITY_NONE);
+    s_send (&rig, ROLE_HANDOFF, drive_state ((uint64_t[]){7}, 1, bytes_view (large, sizeof large)));
+    s_send (&rig, ROLE_COORDINATOR, paxos_promise ((ballot_t){1, 1}));
+    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_replicate_reply), 0);
+    rig_synced (&rig, store_sequence (rig.store));
+    const replicate_reply_t *reply =
+        &drive_sent (&rig.drive, MESSAGE_replicate_reply, 0)->message->replicate_reply;
+    cr_assert (reply->digest != 0 && reply->state.size == 0);
     rig_close (&rig);
 }
 
