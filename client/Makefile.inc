@@ -36,6 +36,7 @@ libclient_a_SOURCES = \
 	%D%/result.c \
 	%D%/route.c %D%/route.h \
 	%D%/short.c \
+	%D%/silence.c %D%/silence.h \
 	%D%/single.c %D%/single.h \
 	%D%/ticket_cache.c %D%/ticket_cache.h \
 	%D%/try_queue.c %D%/try_queue.h \

@@ -28,7 +28,9 @@ struct cw_client {
      * may send every op to a learned member. */
     bool gateway;
     struct directory *directory;
-    uint64_t learn_ms; /* when to ask for the members again */
+    struct silence *silence; /* borrowed from a gateway's directory (silence.h); else NULL */
+    bool checks;             /* It runs an event loop, and so checks silent nodes for all. */
+    uint64_t learn_ms;       /* when to ask for the members again */
     int timeout_ms;
     uint64_t id; /* of the last try; starts at a random number */
     cw_traffic_t traffic;

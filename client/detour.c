@@ -7,6 +7,7 @@
 
 #include "directory.h"
 #include "inquiry.h"
+#include "silence.h"
 #include "ticket_cache.h"
 
 #define CONNECT_MS 250u /* the initial time limit for connecting to one address */
@@ -95,15 +96,18 @@ static void s_lead (cw_client_t *client, link_t *link, const directory_entry_t *
     link->status.pending = false;
     bytes_clear (&link->status.answer);
     link->detour.away = entry != NULL;
+    link->detour.digest = entry ? link_digest (entry->endpoint) : 0;
     link->detour.proven = 0;
     link->detour.since_ms = link->detour.looked_ms = now_ms;
 }
 
-/*  Returns true if the connected node has left a try unanswered, or has replied `ask_another`. */
-static bool s_is_useless (const link_t *link)
+/*  Returns true if the connected node is silent, has left a try unanswered, or has replied
+ *  `ask_another`. */
+static bool s_is_useless (const cw_client_t *client, const link_t *link)
 {
     uint64_t number = link_number (link);
-    return number != 0 && (link->silent == number || link->detour.refused == number);
+    return number != 0 && (link->silent == number || link->detour.refused == number ||
+                           silence_holds (client, link));
 }
 
 static bool s_has_time (const link_detour_t *self, uint64_t now_ms)
@@ -119,7 +123,7 @@ static void s_allow_more_time (link_detour_t *self)
 static bool s_do_all_fail (const cw_client_t *client, uint64_t now_ms)
 {
     for (size_t i = 0; i < client->given; i++)
-        if (now_ms >= client->links[i].detour.down_ms && !s_is_useless (&client->links[i]))
+        if (now_ms >= client->links[i].detour.down_ms && !s_is_useless (client, &client->links[i]))
             return false;
     return true;
 }
@@ -128,7 +132,7 @@ static bool s_tend_given (cw_client_t *client, link_t *link, bool busy, uint64_t
 {
     link_detour_t *self = &link->detour;
     uint64_t number = link_number (link);
-    if (number != 0 && !s_is_useless (link)) {
+    if (number != 0 && !s_is_useless (client, link)) {
         self->looked_ms = self->down_ms = 0;
         /* Only a gateway asks before a reply about a key has brought the node's clock. */
         if (now_ms >= client->learn_ms && (client->gateway || link->timed == number))
@@ -141,7 +145,8 @@ static bool s_tend_given (cw_client_t *client, link_t *link, bool busy, uint64_t
         self->looked_ms = now_ms;
         /* A link that has just returned from a working member leaves a closed port at once. */
         bool closed = self->stays > 0 && self->turn == 0 && zmtp_is_refused (link->zmtp);
-        if (s_has_time (self, now_ms) && !closed)
+        bool silent = self->turn == 0 && silence_is_checked (client, link);
+        if (s_has_time (self, now_ms) && !closed && !silent)
             return false;
     }
     self->down_ms = now_ms + FRESH_MS;
@@ -167,7 +172,7 @@ static bool s_tend_away (cw_client_t *client, link_t *link, bool busy, uint64_t 
             s_ask (client, link, now_ms);
         return false;
     }
-    bool serves = number != 0 && number == self->proven && !s_is_useless (link);
+    bool serves = number != 0 && number == self->proven && !s_is_useless (client, link);
     if (serves && now_ms < self->down_ms)
         return true;
     if (serves)
@@ -195,6 +200,11 @@ void detour_end (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
     if (link->detour.away)
         s_lead (client, link, NULL, now_ms);
+}
+
+bool detour_knows_members (const cw_client_t *client)
+{
+    return s_is_on (client) && directory_find (client->directory, 0, NULL) > 0;
 }
 
 bool detour_excuses (cw_client_t *client, link_t *link, reason_t reason)

@@ -25,6 +25,9 @@ void detour_catch_up (cw_client_t *client);
 /*  Leads the link back to its given node, for a request that no other member can answer. */
 void detour_end (cw_client_t *client, link_t *link, uint64_t now_ms);
 
+/*  Returns true if a link has a member to turn to. */
+bool detour_knows_members (const cw_client_t *client);
+
 /*  Records a node's refusal. Returns true if its reason is `ask_another` and a learned member is
  *  yet to be tried. The refusal then does not count toward the job's limit. */
 bool detour_excuses (cw_client_t *client, link_t *link, reason_t reason);

@@ -9,6 +9,7 @@
 #include "messages/certificate.h"
 #include "messages/endpoint.h"
 #include "messages/memory.h"
+#include "silence.h"
 
 #define ENTRIES_COUNT 16u
 #define RANKS_COUNT 4u
@@ -20,6 +21,7 @@ struct directory {
     size_t start;                       /* random, so that clients spread over the members */
     size_t count;
     directory_entry_t entries[ENTRIES_COUNT];
+    silence_t silence; /* It needs no lock. */
 };
 
 directory_t *directory_new (void)
@@ -41,6 +43,7 @@ void directory_lend (directory_t *self, cw_client_t *client)
 {
     client->greets = true;
     client->gathers = self != NULL;
+    client->silence = self ? &self->silence : NULL;
     client->gateway = client->discovers = client->discovers && self;
     if (client->gateway) {
         directory_destroy (&client->directory);

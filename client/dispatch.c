@@ -14,6 +14,7 @@
 #include "messages/credentials.h"
 #include "node_order.h"
 #include "owners.h"
+#include "silence.h"
 #include "ticket_cache.h"
 #include "value_limit.h"
 
@@ -25,6 +26,7 @@
 /*  A call tries at most this many nodes beyond those of cw_new. Without the limit, one refusal in a
  *  large overloaded cluster could cause a thousand more requests. */
 #define EXTRA_NODES_COUNT 8u
+#define UPLOAD_BYTES_A_MS 1000u /* the slowest link that is not taken for a silent node */
 
 bool dispatch_restores (const request_t *request)
 {
@@ -75,6 +77,8 @@ request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_
     job->doubtful |= resend_prepare (&job->resend, client, request);
     job->write = HAS (request, request, put_id) || HAS (request, request, ticket) ||
                  dispatch_restores (request);
+    job->strict = request->strict || request->decided || job->resend.conditional;
+    job->once = job->resend.conditional || HAS (request, request, ticket);
     job->gathers = owners_gathers (client, request);
     return request;
 }
@@ -87,14 +91,41 @@ static uint32_t s_choose (const dispatch_t *job, const cw_client_t *client, size
     return (uint32_t) node_order_choose (client, choice, now_ms);
 }
 
+uint32_t dispatch_upload_ms (const dispatch_t *job)
+{
+    return job->write ? job->bytes / UPLOAD_BYTES_A_MS : 0;
+}
+
 uint32_t dispatch_time_ms (const dispatch_t *job)
 {
-    return job->owner_ms ? job->owner_ms : job->try_ms;
+    uint32_t time_ms = job->owner_ms ? job->owner_ms : job->try_ms;
+    return job->brief_ms ? MIN (job->brief_ms + dispatch_upload_ms (job), time_ms) : time_ms;
+}
+
+static bool s_may_leave (const dispatch_t *job, const cw_client_t *client)
+{
+    return client->silence && !job->has_left &&
+           !silence_holds (client, &client->links[job->link]) &&
+           (job->nodes > 1 || job->owner_ms || detour_knows_members (client));
+}
+
+/*  Returns true for an increment that a silent node may have counted. Another node can settle it
+ *  only if the ticket is not from the silent one. That shows at once, so one short try is made. */
+static bool s_is_stranded (const dispatch_t *job)
+{
+    return job->has_left && job->doubtful && job->once && !job->resend.conditional;
+}
+
+bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client, bool sent)
+{
+    return job->may_leave && silence_holds (client, &client->links[job->link]) &&
+           (!sent || !job->write || job->once);
 }
 
 void dispatch_choose (dispatch_t *job, cw_client_t *client, const request_t *request, bool spread,
                       size_t watched, uint64_t now_ms)
 {
+    job->brief_ms = 0;
     if (job->owner_ms && job->repeats && homes_open (client, job->link, now_ms) == 0)
         return;
     job->given =
@@ -108,10 +139,16 @@ void dispatch_choose (dispatch_t *job, cw_client_t *client, const request_t *req
     uint32_t timeout_ms = job->timeout_ms ? job->timeout_ms : (uint32_t) client->timeout_ms;
     uint32_t max_ms = job->gathers ? job->try_ms : dispatch_try_ms (SHARES_COUNT, timeout_ms);
     job->owner_ms = job->link == job->given ? 0 : MIN (job->try_ms, max_ms);
+    job->may_leave = s_may_leave (job, client);
+    if (job->may_leave && job->write && !job->sent && !job->once)
+        job->brief_ms = silence_brief_ms (client, &client->links[job->link], now_ms);
+    else if (s_is_stranded (job))
+        job->brief_ms = silence_brief_ms (client, &client->links[job->link], now_ms) * 2 / 3;
 }
 
 void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, uint64_t now_ms)
 {
+    silence_catch_up (client, now_ms);
     if (job->share_ms == 0) {
         job->link = s_choose (job, client, client->current, true, now_ms);
         if (call->keyed && client->direct) {
@@ -132,6 +169,7 @@ void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, u
     /* Later tries get their full share, in case the whole cluster is slow. */
     bool brief = job->tries++ <= SHARES_COUNT && job->nodes > 1;
     job->try_ms = brief ? MIN (job->share_ms, FIRST_TRY_MS) : job->share_ms;
+    job->may_leave = s_may_leave (job, client);
 }
 
 bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request, uint64_t now_ms,
@@ -163,14 +201,32 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request, 
 
 /* ---- a failed try ---- */
 
+/*  Counts the silent nodes as asked, unless all are silent. Returns the number of the others. */
+static uint32_t s_skip_silent (dispatch_t *job, const cw_client_t *client)
+{
+    uint64_t silent = 0;
+    uint32_t others = 0;
+    for (size_t i = 0; client->silence && i < job->nodes; i++)
+        if (silence_holds (client, &client->links[i]))
+            silent |= node_order_bit (i);
+        else
+            others++;
+    job->asked |= others > 0 ? silent : 0;
+    return others > 0 ? others : job->nodes;
+}
+
 /*  Decides what follows a failed try. `in_doubt` says that the try may have stored something. */
 static dispatch_step_t s_plan (dispatch_t *job, cw_client_t *client, bool in_doubt, bool slow,
                                const char *reason, uint64_t now_ms)
 {
     uint64_t all = job->nodes < 64 ? node_order_bit (job->nodes) - 1 : UINT64_MAX;
+    if (in_doubt && s_is_stranded (job))
+        return DISPATCH_END;
     job->doubtful |= in_doubt;
-    job->repeats = in_doubt && !job->repeats;
-    job->rerouted = true;
+    bool leaves = silence_holds (client, &client->links[job->link]);
+    job->repeats = in_doubt && !job->repeats && !leaves;
+    job->rerouted |= !leaves; /* After a silent owner, the next owner is as good as any node. */
+    job->has_left |= leaves;
     /* Many tries that fail together count as one failure of their node. */
     if ((job->links > 1 || job->owner_ms) &&
         (job->share_ms ? !job->repeats : !node_order_is_avoided (client, job->link, now_ms))) {
@@ -183,12 +239,16 @@ static dispatch_step_t s_plan (dispatch_t *job, cw_client_t *client, bool in_dou
         return DISPATCH_RETRY;
     }
     job->asked |= node_order_bit (job->link % job->nodes);
+    uint32_t nodes = s_skip_silent (job, client);
     uint32_t max_ms = job->persists ? (uint32_t) client->timeout_ms : LIMIT_TIMEOUT_MS;
     if (slow && job->asked == all && job->try_ms < max_ms)
         job->try_ms *= 2;
     if (job->repeats)
         return DISPATCH_RETRY;
-    if (job->refusals >= MIN (job->nodes, client->given + EXTRA_NODES_COUNT))
+    /* If most nodes are silent, a request that needs a majority is not worth a second round. */
+    bool hopeless = job->strict && !job->doubtful && 2 * nodes < job->nodes;
+    if (job->refusals + (hopeless ? job->slow_refusals : 0) >=
+        MIN (nodes, client->given + EXTRA_NODES_COUNT))
         return DISPATCH_END;
     if (job->asked != all && job->tries <= client->given + EXTRA_NODES_COUNT)
         return DISPATCH_RETRY;
@@ -208,6 +268,7 @@ dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, ui
                    detour_excuses (client, &client->links[job->link], job->reason);
     /* An `unknown` and its repeat at the same node count as one refusal. */
     job->refusals += !excused && !slow && (!in_doubt || job->repeats);
+    job->slow_refusals += slow && job->link < job->links;
     /* A job that persists gives up early only if each node reports a damaged key (`internal`), or
      * refuses the token. */
     if (job->persists && job->status != CW_INTERNAL && job->status != CW_FORBIDDEN)
@@ -227,6 +288,8 @@ dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool 
         dispatch_refuse (job, CW_FORBIDDEN, REASON_UNKNOWN_TOKEN, CREDENTIALS_UNKNOWN);
         return dispatch_after_refusal (job, client, now_ms);
     }
+    if (!sent && link_number (link) == 0)
+        silence_note (client, link);
     if (silent)
         link->silent = link_number (link);
     if (silent && job->owner_ms)

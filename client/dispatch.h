@@ -4,6 +4,10 @@
  *  Once a try of a write has an unknown outcome, a later "nothing was stored" applies only to the
  *  later try. The job as a whole then ends as `unknown`. Only `ok` and `changed` settle the earlier
  *  tries of a conditional write.
+ *
+ *  A gateway's read, conditional write or increment leaves a silent node (silence.h) at once. Any
+ *  other write must outwait its `until`, or a node that wakes up could store it after later writes.
+ *  So the first try of such a write is brief.
  */
 #ifndef CARTWHEEL_CLIENT_DISPATCH_H
 #define CARTWHEEL_CLIENT_DISPATCH_H
@@ -27,6 +31,7 @@ typedef struct dispatch {
     uint32_t links, nodes; /* how many the job may use; link i leads to node i % nodes */
     uint32_t share_ms;     /* a blocking call's full time for one try; else 0 */
     uint32_t owner_ms;     /* the time for this try, if owners.h has chosen its link; else 0 */
+    uint32_t brief_ms;     /* a shorter time for this try, from silence_brief_ms; else 0 */
     uint32_t given;        /* the link that such a try would have taken otherwise */
     uint32_t tries;
     uint64_t sent_us;
@@ -38,13 +43,18 @@ typedef struct dispatch {
     reason_t reason;   /* likewise */
     counter_t counter;
     resend_t resend;
-    uint32_t bytes;     /* of the request and its expected reply */
-    uint32_t refusals;  /* that came at once */
-    cw_status_t status; /* of the last reply; CW_NO_NODE: no node was reached */
-    bool persists;      /* as in dispatcher_options_t */
-    bool pinned;        /* Only a given node can answer, so the job takes no detour. */
-    bool rerouted;      /* A try has failed, so later tries go to the given nodes. */
-    bool gathers;       /* as owners_gathers says */
+    uint32_t bytes;         /* of the request and its expected reply */
+    uint32_t refusals;      /* that came at once */
+    uint32_t slow_refusals; /* that took most of a try */
+    cw_status_t status;     /* of the last reply; CW_NO_NODE: no node was reached */
+    bool persists;          /* as in dispatcher_options_t */
+    bool pinned;            /* Only a given node can answer, so the job takes no detour. */
+    bool rerouted;          /* A try has failed, so later tries go to the given nodes. */
+    bool gathers;           /* as owners_gathers says */
+    bool may_leave; /* The job has another node to go to, if this try's node falls silent. */
+    bool has_left;  /* It has left a silent node before. */
+    bool strict;    /* Only owners count for the request. */
+    bool once;      /* Its tag or ticket makes a late try harmless. */
     bool write;
     bool sent;
     bool doubtful; /* a try of this write has an unknown outcome */
@@ -67,8 +77,14 @@ void dispatch_refuse (dispatch_t *job, cw_status_t status, reason_t reason, cons
 /*  Returns the default of `try_ms`. */
 uint32_t dispatch_try_ms (size_t nodes, uint32_t timeout_ms);
 
+/*  Returns how long the request may take to reach its node. A ping would wait behind it. */
+uint32_t dispatch_upload_ms (const dispatch_t *job);
 /*  Returns the time limit of the current try. */
 uint32_t dispatch_time_ms (const dispatch_t *job);
+
+/*  Returns true if the current try may be given up at once, because its node is silent. `sent` says
+ *  that the request has left this process. */
+bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client, bool sent);
 
 /*  Sets the link of the next try. With `spread`, a job begins at the link that its caller chose.
  *  The try may go to an owner among the first `watched` links instead. */

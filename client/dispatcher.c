@@ -23,6 +23,7 @@
 #include "owners.h"
 #include "process.h"
 #include "refusal_reason.h"
+#include "silence.h"
 #include "ticket_cache.h"
 #include "value_limit.h"
 
@@ -95,6 +96,8 @@ static uint64_t s_expiry (const dispatcher_t *self, const dispatch_t *job, bool 
 {
     if (self->stopped)
         return flying && job->write ? job->until_ms : 0;
+    if (dispatch_leaves (job, self->client, flying))
+        return 0;
     return MIN (try_queue_expiry_ms (s_try_queue (self, job), job, flying), s_deadline (self, job));
 }
 
@@ -162,6 +165,7 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
     job->began_ms = now_ms;
     job->until_ms = until_ms;
     self->expiry_ms = MIN (self->expiry_ms, s_expiry (self, job, true));
+    self->expiry_ms = MIN (self->expiry_ms, silence_due_ms (self->client, link, now_ms));
     tries->flying_count++;
     s_move (&tries->held, &tries->flying, job);
     return true;
@@ -237,6 +241,7 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
     uint64_t now_ms = tries->heard_ms = link->answered_us / 1000;
     tries->heard_sent_ms = job->began_ms;
     link->silent = 0;
+    silence_take_reply (self->client, link, now_ms - job->began_ms, now_ms);
     if (head->clock > 0)
         link_set_clock (link, head->clock, job->began_ms);
     queue_t *next = &self->ended;
@@ -293,6 +298,7 @@ static void s_receive (dispatcher_t *self, size_t index, dispatch_outcome_t *out
         self->client->traffic.refused += got != 0;
         return;
     }
+    silence_take_message (self->client, link, self->pass_ms);
     dispatch_t *job = try_queue_find (&self->try_queues[index], head.id);
     if (job && s_answered (self, job, &head, reply))
         *outcome = (dispatch_outcome_t){.reply = reply, .context = head.context};
@@ -372,6 +378,8 @@ static void s_end_pass (dispatcher_t *self)
         s_follow_ring (self);
     if (due)
         self->expiry_ms = UINT64_MAX;
+    try_queue_watch (self->try_queues, self->links, self->count, self->client, self->pass_ms,
+                     &self->expiry_ms);
     for (size_t i = 0; i < self->count; i++) {
         try_queue_t *tries = &self->try_queues[i];
         s_tend (self, tries, &self->links[i]);
@@ -469,6 +477,8 @@ void dispatcher_wake (dispatcher_t *self, const struct pollfd *items)
         try_queue_t *tries = &self->try_queues[i];
         /* Before a time-out all links are read: this process may have stalled since its poll. */
         tries->readable |= items[i].revents != 0 || self->pass_ms >= self->expiry_ms;
+        if (!self->blocks && (items[i].revents & POLLIN))
+            silence_hear (&self->links[i], self->pass_ms);
         tries->reads = tries->flying_count + READ_COUNT;
         if ((items[i].revents & POLLOUT) && self->links[i].zmtp)
             zmtp_process (self->links[i].zmtp);
@@ -531,6 +541,7 @@ dispatcher_t *dispatcher_new (cw_client_t *client, const dispatcher_options_t *o
     dispatcher_t *self = memory_new (1, sizeof *self);
     s_init (self, client, options);
     call_add_links (client, options->connections);
+    client->checks = options->bulk;
     self->max_count = client->given + MIN (options->owners, process_max_descriptors () / 4);
     self->prepared = memory_new (1, sizeof *self->prepared);
     self->message = memory_new (CALL_MESSAGE_CHARS, 1);

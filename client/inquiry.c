@@ -37,14 +37,16 @@ void inquiry_take (cw_client_t *client, link_t *link, bytes_t reply)
     if (codec_decode (&error_reply_schema, reply, &head, NULL))
         client->traffic.refused++;
     else if (!s_take_answer (&link->status, head.id, reply) &&
-             !s_take_answer (&link->ring, head.id, reply) && !greeting_take (link, reply))
+             !s_take_answer (&link->ring, head.id, reply) &&
+             !s_take_answer (&link->ping, head.id, reply) && !greeting_take (link, reply))
         client->traffic.late++;
     codec_clear (&error_reply_schema, &head);
 }
 
-void inquiry_read (cw_client_t *client, link_t *link)
+bool inquiry_read (cw_client_t *client, link_t *link)
 {
-    for (int i = 0; i < READ_COUNT; i++) {
+    int count = 0;
+    for (; count < READ_COUNT; count++) {
         bytes_t reply;
         int got = link_receive (link, &reply);
         if (got == 0)
@@ -54,4 +56,5 @@ void inquiry_read (cw_client_t *client, link_t *link)
         else
             inquiry_take (client, link, reply);
     }
+    return count > 0;
 }

@@ -9,7 +9,8 @@
 int inquiry_send (cw_client_t *client, link_t *link, link_inquiry_t *inquiry, const char *op);
 /*  Handles a reply that matches no try: the answer to an inquiry or greeting, or a late reply. */
 void inquiry_take (cw_client_t *client, link_t *link, bytes_t reply);
-/*  Reads the replies that have arrived, without waiting. No try may be in flight on the link. */
-void inquiry_read (cw_client_t *client, link_t *link);
+/*  Reads the replies that have arrived, without waiting. No try may be in flight on the link.
+ *  Returns whether there were any. */
+bool inquiry_read (cw_client_t *client, link_t *link);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <xxhash.h>
 
 #include "messages/memory.h"
 
@@ -12,9 +13,15 @@
  *  news of a close takes about as long to arrive. */
 #define FRESH_US 50u
 
+uint64_t link_digest (const char *endpoint)
+{
+    return XXH3_64bits (endpoint, strlen (endpoint)) | UINT64_C (1) << 63;
+}
+
 void link_init (link_t *self, const char *endpoint, const cw_certificate_t *own, const uint8_t *key)
 {
-    *self = (link_t){.endpoint = memory_string (endpoint), .own = own};
+    *self = (link_t){
+        .endpoint = memory_string (endpoint), .digest = link_digest (endpoint), .own = own};
     if (own)
         memcpy (self->key, key, sizeof self->key);
 }
@@ -24,9 +31,11 @@ void link_close (link_t *self)
     zmtp_destroy (&self->zmtp);
     self->silent = self->greeted = self->measured = self->timed = 0; /* connections count anew */
     self->detour = (link_detour_t){0};
-    self->status.pending = self->ring.pending = false;
+    self->watch = (link_watch_t){0};
+    self->status.pending = self->ring.pending = self->ping.pending = false;
     bytes_clear (&self->status.answer);
     bytes_clear (&self->ring.answer);
+    bytes_clear (&self->ping.answer);
     self->bundling = 0;
     bundle_clear (&self->requests);
     bytes_clear (&self->replies);

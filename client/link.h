@@ -32,18 +32,34 @@ typedef struct {
     uint64_t looked_ms;  /* when the link last tried to connect */
     uint64_t connect_ms; /* the time limit for connecting, if it is over CONNECT_MS */
     uint64_t down_ms;    /* until then, the given node counts as failed */
+    uint64_t digest;     /* of the member's endpoint */
     size_t turn;         /* the directory's index of the next member to try */
     unsigned stays;      /* detours to a member since the given node last served */
 } link_detour_t;
 
+/*  The longest of recent times. It halves with its age. */
+typedef struct {
+    uint64_t ms, at_ms;
+} link_peak_t;
+
+/*  A link's state in silence.c. */
+typedef struct {
+    uint64_t number;     /* of the connection on which the node was last heard */
+    uint64_t heard_ms;   /* when that was */
+    uint64_t pinged_ms;  /* when the last ping was sent */
+    uint64_t verdict_ms; /* The node is silent unless it is heard by then; 0: no ping is awaited. */
+    link_peak_t ping_peak, reply_peak;
+} link_watch_t;
+
 typedef struct {
     char *endpoint;
+    uint64_t digest;             /* its link_digest */
     const cw_certificate_t *own; /* with CURVE, the client's; else NULL */
     uint8_t key[CW_KEY_BYTES];   /* with CURVE, the node's public key */
     zmtp_t *zmtp;                /* NULL: it is closed */
     uint64_t silent;      /* number of the connection if its last request timed out; else 0 */
     uint64_t answered_us; /* when the last expected reply arrived */
-    link_inquiry_t status, ring; /* of detour.c and homes.c */
+    link_inquiry_t status, ring, ping; /* of detour.c, homes.c and silence.c */
     /* Bundles. Each `_number` names the connection that its bundle belongs to. */
     bool corked;
     uint64_t bundling; /* the connection on which owners.h has enabled bundles */
@@ -74,7 +90,11 @@ typedef struct {
     uint64_t took_us[2]; /* moving mean of read and write latency; 0: unknown */
     uint64_t took_ms[2]; /* when each was updated */
     link_detour_t detour;
+    link_watch_t watch;
 } link_t;
+
+/*  Returns a hash of the endpoint, which is never 0. */
+uint64_t link_digest (const char *endpoint);
 
 /*  Copies the endpoint; does not connect. With CURVE, `own` is the client's certificate, which must
  *  outlive the link, and `key` is the node's public key. Otherwise both are NULL. */

@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "silence.h"
+
 #define NODE_ORDER_AVOID_MS 500u
 #define NODE_ORDER_DOUBLINGS 5u /* 16 s */
 
@@ -35,10 +37,11 @@ size_t node_order_choose (const cw_client_t *client, node_choice_t choice, uint6
 {
     size_t chosen = choice.first % choice.links;
     unsigned best = 0;
-    for (size_t i = 0; i < choice.links && best < 63; i++) {
+    for (size_t i = 0; i < choice.links && best < 127; i++) {
         size_t index = (choice.first + i) % choice.links;
         const link_t *link = &client->links[index];
-        unsigned merit = 32u * !(choice.asked & node_order_bit (index % choice.nodes)) +
+        unsigned merit = 64u * !silence_holds (client, link) +
+                         32u * !(choice.asked & node_order_bit (index % choice.nodes)) +
                          16u * !node_order_is_avoided (client, index, now_ms) +
                          8u * !s_is_remote (client, index) +
                          4u * (!client->direct || link->home == client->traffic.requests) +

@@ -2,6 +2,7 @@
  *
  *  Nodes that the call has not tried come first, and among them nodes without a recent failure.
  *  Ties go to the client's region, then the key's homes (homes.h), then the nodes of cw_new.
+ *  Silent nodes (silence.h) come after all others.
  *  The client's region is that of the first node of cw_new that has named one.
  *
  *  A failed node is avoided for half a second, doubling with each failure up to 16 s. A reply ends

@@ -5,6 +5,7 @@
 #include "homes.h"
 #include "node_order.h"
 #include "process.h"
+#include "silence.h"
 
 /*  The client greets a node and asks for the ring only after this many replies. For a smaller
  *  batch, those requests would cost more than they save. */
@@ -54,7 +55,8 @@ static bool s_is_ready (cw_client_t *client, size_t index, uint64_t now_ms)
             (size_t) descriptor > process_max_descriptors () / 2)
             s_give_up (client, link, now_ms);
     }
-    return homes_admits (client, link) && link->detour.refused != link_number (link);
+    return homes_admits (client, link) && link->detour.refused != link_number (link) &&
+           !silence_holds (client, link);
 }
 
 /*  Returns the position of the first owner in the zone of the named node, or 0. */
@@ -79,9 +81,14 @@ size_t owners_choose (cw_client_t *client, const request_t *request, size_t give
 {
     const homes_t *homes = client->homes;
     const link_t *usual = &client->links[given];
-    if (!homes || !HAS (request, request, key) || !greeting_is_answered (usual) ||
-        usual->cluster == 0 || usual->cluster != homes->route.cluster_id)
+    if (!homes || !HAS (request, request, key))
         return given;
+    /* While a gateway's given node fails, no request waits for the checks of its detour. */
+    bool fails = client->silence && (usual->detour.away || silence_holds (client, usual));
+    if (!fails && (!greeting_is_answered (usual) || usual->cluster == 0 ||
+                   usual->cluster != homes->route.cluster_id))
+        return given;
+    uint64_t name = fails ? 0 : usual->name;
     bool gathers = owners_gathers (client, request);
     if (!client->seeks_owners && !client->direct) {
         if (!gathers)
@@ -91,12 +98,12 @@ size_t owners_choose (cw_client_t *client, const request_t *request, size_t give
     uint16_t nodes[LIMIT_N];
     size_t count = route_homes (&homes->route, request->key, nodes);
     for (size_t i = 0; i < count && !gathers; i++)
-        if (homes->route.names[nodes[i]] == usual->name)
+        if (homes->route.names[nodes[i]] == name)
             return given;
     size_t first = gathers ? 0 : s_nearest (&homes->route, nodes, count, usual->name);
     for (size_t i = 0; i < count; i++) {
         size_t node = nodes[(first + i) % count], link = homes->links[node];
-        if (homes->route.names[node] == usual->name)
+        if (homes->route.names[node] == name)
             return given;
         if (link < watched && !client->links[link].detour.away &&
             s_is_ready (client, link, now_ms)) {

@@ -2,7 +2,6 @@
 #include "ticket_cache.h"
 
 #include <stdlib.h>
-#include <xxhash.h>
 
 #include "messages/memory.h"
 
@@ -33,16 +32,10 @@ void ticket_cache_free (cw_client_t *client)
     client->tickets = NULL;
 }
 
-static uint64_t s_source (const link_t *link)
-{
-    return XXH3_64bits (link->endpoint, strlen (link->endpoint));
-}
-
 void ticket_cache_drop (cw_client_t *client, const link_t *link)
 {
-    uint64_t source = s_source (link);
     for (size_t i = 0; client->tickets && i < KEPT_COUNT; i++)
-        if (client->tickets->items[i].source == source)
+        if (client->tickets->items[i].source == link->digest)
             s_clear (&client->tickets->items[i]);
 }
 
@@ -68,5 +61,5 @@ void ticket_cache_keep (cw_client_t *client, const link_t *link, bytes_t key, by
     s_clear (kept);
     *kept = (kept_t){.key = bytes_copy (key.data, key.size),
                      .ticket = bytes_take (ticket),
-                     .source = s_source (link)};
+                     .source = link->digest};
 }
