@@ -4,6 +4,7 @@ libtools_a_SOURCES += \
 	%D%/cmd_redis.c \
 	%D%/connection.c %D%/connection.h \
 	%D%/fairness.c %D%/fairness.h \
+	%D%/flight.c %D%/flight.h \
 	%D%/intake.c %D%/intake.h \
 	%D%/job.c %D%/job.h \
 	%D%/key_copy.c %D%/key_copy.h \

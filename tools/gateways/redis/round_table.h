@@ -1,5 +1,5 @@
-/*  round_table.h - the keys that have waiting jobs, a holder or a floor. It is the part of rounds.h
- *  that sends no requests, and only rounds.c and shortcut.c include it. */
+/*  round_table.h - the keys that have waiting jobs, a holder or a floor. It is internal to
+ *  rounds.h. */
 #ifndef CARTWHEEL_ROUND_TABLE_H
 #define CARTWHEEL_ROUND_TABLE_H
 

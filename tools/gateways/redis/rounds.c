@@ -1,4 +1,4 @@
-/*  rounds.c - see rounds.h. The jobs of one root that follow each other are a *unit*. */
+/*  rounds.c - see rounds.h. */
 #include "rounds.h"
 
 #include <czmq.h>
@@ -6,38 +6,15 @@
 
 #include "client/prior_read.h"
 #include "client/value_limit.h"
+#include "flight.h"
 #include "tools/common/redis_layout.h"
 #include "messages/memory.h"
-#include "round_table.h"
-#include "sandbox.h"
 #include "shortcut.h"
 
-#define RUN_MS 10u       /* After this time, a round takes no further command or EXEC. */
-#define UNIT_CPU_MS 250u /* a round that computes longer is refused, as it holds up all clients */
-#define CHECK_COUNT 16u  /* jobs between two checks of UNIT_CPU_MS */
-#define REPEATS_COUNT 8u /* of a round whose write another writer has overtaken */
+#define REPEATS_COUNT 8u       /* of a round whose write another writer has overtaken */
 #define PLAIN_DEFEATS_COUNT 2u /* After so many defeats by plain writes, send `merge`. */
 #define OLD_NODE \
     "a node runs a release before 0.6.0; upgrade it, or run the gateway of that release"
-
-/*  A round that is under way. */
-typedef struct {
-    order_t order;
-    round_t *round;
-    request_t request;
-    size_t early; /* how many jobs were waiting before the read */
-    bool decided; /* One of those jobs needs a decided read. */
-    uint64_t began_ms, read_ms, deadline_ms;
-    bytes_t frame;
-    get_reply_t read;
-    key_details_t details;
-    bool detailed;
-    shortcut_t shortcut;
-    bool wide; /* Read the whole key, as a narrow read was refused or not enough. */
-    key_copy_t copy;
-    job_list_t taken; /* the jobs that have run */
-    uint8_t put_id[CW_PUT_ID_BYTES];
-} flight_t;
 
 /* ---- reading one's own writes ---- */
 
@@ -64,165 +41,6 @@ static void s_remember (flight_t *self, const write_reply_t *written)
         if (job->changed)
             round_use (&job->caller->floors[job->caller->floors_count++ % LIMIT_REDIS_FLOORS_COUNT],
                        fits ? round : NULL);
-}
-
-/* ---- the jobs of a round ---- */
-
-/*  A client that does not read gets only the reply that it needs next. */
-static bool s_may_run (const job_t *job)
-{
-    caller_t *caller = job->caller;
-    if (job->round->holder || job->holds)
-        return !job->round->holder || job->round->holder == job->parent;
-    bool first = job->root == TAILQ_FIRST (&caller->jobs);
-    bool over = caller_is_over (caller, caller->unsent_bytes + (first ? 0 : caller->reply_bytes));
-    caller->passed_over |= over;
-    return !over;
-}
-
-/*  Returns true if the round has used UNIT_CPU_MS since the first call, which sets `began_ms`. */
-static bool s_is_overlong (uint64_t *began_ms)
-{
-    uint64_t now_ms = 1 + sandbox_cpu_ms ();
-    *began_ms = *began_ms > 0 ? *began_ms : now_ms;
-    return now_ms - *began_ms > UNIT_CPU_MS;
-}
-
-/*  Takes the jobs for this round, and runs them unless `copy` is NULL. Once a job is passed over,
- *  so are the later ones of its connection, because the sums of replies only grow here. Returns
- *  whether all taken jobs have run. */
-static bool s_take (flight_t *self, key_copy_t *copy)
-{
-    round_t *round = self->round;
-    const job_t *root = NULL;
-    size_t units = 0, reply_bytes = 0;
-    uint64_t until_ms = self->early > 1 && copy ? clock_now_ms () + RUN_MS : UINT64_MAX;
-    uint64_t began_ms = 0;
-    bool runs = false;
-    job_t *next = TAILQ_FIRST (&round->waiting);
-    for (size_t i = 0; i < self->early; i++) {
-        job_t *job = next;
-        next = TAILQ_NEXT (job, waiting);
-        if (job->root != root) {
-            if (units == round->units || caller_is_over (job->caller, reply_bytes) ||
-                (units > 0 && (job->holds || clock_now_ms () > until_ms)) ||
-                (copy && copy->changes > 0 && job->action.verb->takes_tag))
-                break;
-            root = job->root;
-            runs = s_may_run (job);
-            units += runs;
-        }
-        if (!runs)
-            continue;
-        TAILQ_REMOVE (&round->waiting, job, waiting);
-        TAILQ_INSERT_TAIL (&self->taken, job, waiting);
-        if (job->holds)
-            round->holder = job->parent;
-        if (copy && job != root && ((i + 1) % CHECK_COUNT == 0 || job->script.size > 0) &&
-            s_is_overlong (&began_ms))
-            copy = NULL;
-        if (copy)
-            job_run (job, copy);
-        reply_bytes += job->reply_bytes;
-    }
-    return copy != NULL;
-}
-
-/*  Lets the taken jobs wait again, before all others. Returns the number of their units. */
-static size_t s_put_back (flight_t *self)
-{
-    size_t units = 0;
-    const job_t *root = NULL;
-    for (job_t *job; (job = TAILQ_LAST (&self->taken, job_list)); root = job->root) {
-        units += job->root != root;
-        job_forget_run (job);
-        job->root->aborted = false;
-        TAILQ_REMOVE (&self->taken, job, waiting);
-        TAILQ_INSERT_HEAD (&self->round->waiting, job, waiting);
-    }
-    return units;
-}
-
-static bool s_has_several_units (const flight_t *self)
-{
-    return TAILQ_FIRST (&self->taken)->root != TAILQ_LAST (&self->taken, job_list)->root;
-}
-
-/*  Finishes the taken jobs up to the unit of `root`; NULL: all. */
-static void s_finish (flight_t *self, const job_t *root)
-{
-    for (job_t *job; (job = TAILQ_FIRST (&self->taken)) && job->root != root;) {
-        TAILQ_REMOVE (&self->taken, job, waiting);
-        job->round = NULL;
-        self->early--;
-        job_finish (job);
-    }
-}
-
-static void s_clear_request (flight_t *self)
-{
-    if (self->request.changes.count > 0 || HAS (request, &self->request, only))
-        codec_clear (&request_schema, &self->request);
-    self->request = (request_t){0};
-}
-
-static void s_clear_read (flight_t *self)
-{
-    key_copy_clear (&self->copy);
-    codec_clear (&get_reply_schema, &self->read);
-    bytes_clear (&self->frame);
-}
-
-static void s_land (flight_t *self)
-{
-    round_t *round = self->round;
-    s_clear_request (self);
-    s_clear_read (self);
-    if (!TAILQ_EMPTY (&self->taken)) {
-        round->repeats = 0;
-        round->defeated_ms = 0;
-        round->plain_defeats = 0;
-        round->folds = false;
-        round->units = MIN (2 * round->units, UNITS_COUNT);
-    }
-    s_finish (self, NULL);
-    free (self);
-    round->rounds->flights--;
-    round->busy = false;
-    round_tend (round);
-}
-
-static void s_fail (flight_t *self, fate_t fate, const char *why)
-{
-    if (TAILQ_EMPTY (&self->taken))
-        s_take (self, NULL);
-    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting)) {
-        if (fate == FATE_UNKNOWN && !job->changed)
-            job_fail (job, FATE_AGAIN, "an earlier write of this key got no answer");
-        else
-            job_fail (job, fate, why);
-        job_forget_run (job);
-    }
-    s_land (self);
-}
-
-/*  Fails the jobs that need a decision, after nothing was stored. The others run again, plainly. */
-static void s_fail_decided (flight_t *self, fate_t fate, const char *why)
-{
-    round_t *round = self->round;
-    s_put_back (self);
-    job_t *next = TAILQ_FIRST (&round->waiting);
-    for (size_t i = 0; i < self->early; i++) {
-        job_t *job = next;
-        next = TAILQ_NEXT (job, waiting);
-        if (!job->root->decided)
-            continue;
-        TAILQ_REMOVE (&round->waiting, job, waiting);
-        TAILQ_INSERT_TAIL (&self->taken, job, waiting);
-        job_fail (job, fate, why);
-    }
-    round->plainly = true;
-    s_land (self);
 }
 
 /* ---- requests ---- */
@@ -275,11 +93,12 @@ static void s_on_defeat (flight_t *self)
     round->revision = self->read.revision;
     round->defeated_ms = round->defeated_ms > 0 ? round->defeated_ms : self->began_ms;
     if (clock_now_ms () >= round->defeated_ms + (uint64_t) service->options->timeout_ms) {
-        s_fail_decided (self, FATE_AGAIN, "other writers kept changing the key until the time-out");
+        flight_fail_decided (self, FATE_AGAIN,
+                             "other writers kept changing the key until the time-out");
         return;
     }
-    s_put_back (self);
-    s_land (self);
+    flight_put_back (self);
+    flight_land (self);
 }
 
 /*  A write without a read was not enough, so its jobs get an ordinary round. */
@@ -289,8 +108,8 @@ static void s_on_miss (flight_t *self, bool stored)
         job->missed = true;
         job->stored = stored && job->changed;
     }
-    s_put_back (self);
-    s_land (self);
+    flight_put_back (self);
+    flight_land (self);
 }
 
 static void s_checked (order_t *order)
@@ -298,7 +117,7 @@ static void s_checked (order_t *order)
     bool covered = order->decoded && order->decoded->reply.got.covered;
     data_conclude (order->decoded, NULL, NULL);
     if (covered)
-        s_land ((flight_t *) order);
+        flight_land ((flight_t *) order);
     else
         s_on_miss ((flight_t *) order, true);
 }
@@ -313,7 +132,7 @@ static void s_written (order_t *order)
     bool missed = shortcut_has_missed (round, self->shortcut, order);
     data_conclude (order->decoded, NULL, NULL);
     if (missed && status == CW_OK) {
-        s_clear_request (self);
+        flight_clear_request (self);
         self->request = shortcut_make_check (round);
         s_send (self, CW_GET, round->rounds->service->options->timeout_ms, s_checked);
     } else if (missed)
@@ -328,26 +147,28 @@ static void s_written (order_t *order)
         if (status == CW_CHANGED || status == CW_NOT_FOUND)
             s_on_defeat (self);
         else
-            s_fail_decided (self, fate, order->why);
+            flight_fail_decided (self, fate, order->why);
         return;
     }
     bool overtaken = status == CW_NOT_FOUND || status == CW_TOO_MANY_SIBLINGS;
-    if (fate == FATE_REFUSED && s_has_several_units (self)) /* Isolate the unit over a limit. */
-        round->units = s_put_back (self) / 2;
+    if (fate == FATE_REFUSED &&
+        flight_has_several_units (self)) /* Isolate the unit over a limit. */
+        round->units = flight_put_back (self) / 2;
     else if (overtaken && round->repeats++ < REPEATS_COUNT)
-        s_put_back (self);
+        flight_put_back (self);
     else if (status == CW_TOO_LARGE && !round->folds && counter_needs_ticket (&self->request)) {
         round->folds = true;
-        s_put_back (self);
+        flight_put_back (self);
     }
     if (status == CW_OK || TAILQ_EMPTY (&self->taken))
-        s_land (self);
+        flight_land (self);
     else if (status == CW_TOO_MANY_SIBLINGS)
-        s_fail (self, fate,
-                "the key is full: its values have 4 times limits/value, or other writers have "
-                "reached limits/siblings");
+        flight_fail (self, fate,
+                     "the key is full: its values have 4 times limits/value, or other writers have "
+                     "reached limits/siblings");
     else
-        s_fail (self, fate, overtaken ? "the owners of this key do not agree yet" : order->why);
+        flight_fail (self, fate,
+                     overtaken ? "the owners of this key do not agree yet" : order->why);
 }
 
 /*  Returns true if plain writes keep defeating the round, and no WATCH must notice them. Merging is
@@ -368,11 +189,11 @@ static void s_write (flight_t *self)
     const job_t *writer = TAILQ_FIRST (&self->taken);
     while (writer && !writer->changed)
         writer = TAILQ_NEXT (writer, waiting);
-    s_clear_request (self);
+    flight_clear_request (self);
     if (writer)
         self->copy.tail = redis_layout_tail (writer->database, *action_key (&writer->action, 0));
     if (!writer || !key_copy_write (&self->copy, options->timeout_ms, &self->request)) {
-        s_land (self);
+        flight_land (self);
         return;
     }
     bool conditional = HAS (request, &self->request, if_unchanged);
@@ -387,7 +208,7 @@ static void s_write (flight_t *self)
         self->frame = copy;
         *base = bytes_lend (copy);
     }
-    s_finish (self, writer->root); /* earlier replies do not depend on the write */
+    flight_finish (self, writer->root); /* earlier replies do not depend on the write */
     bytes_write_number (rounds->put_id + 8, bytes_read_number (rounds->put_id + 8, 8) + 1, 8);
     memcpy (self->put_id, rounds->put_id, sizeof self->put_id);
     GIVE (request, &self->request, put_id, bytes_view (self->put_id, sizeof self->put_id));
@@ -436,31 +257,31 @@ static void s_run (flight_t *self)
     key_copy_init (&self->copy, &self->read, self->details, s_now_ms (self));
     bool narrow = HAS (request, &self->request, only) || !self->request.times;
     if (narrow && !self->detailed && key_copy_needs_details (&self->copy)) {
-        s_clear_read (self);
+        flight_clear_read (self);
         self->wide = true;
         s_read (self);
         return;
     }
     if (s_is_refused (self)) {
-        s_fail (self, FATE_AGAIN, PRIOR_READ_NO_OWNER);
+        flight_fail (self, FATE_AGAIN, PRIOR_READ_NO_OWNER);
         return;
     }
     const job_t *first = TAILQ_FIRST (&self->round->waiting);
     /* A stale read may lack the job's earlier write, which would then stay as a sibling. */
     if (self->read.stale && first && first->stored) {
-        s_fail (self, FATE_AGAIN, "the nodes that stored an earlier try do not answer");
+        flight_fail (self, FATE_AGAIN, "the nodes that stored an earlier try do not answer");
         return;
     }
     self->copy.folds = self->round->folds;
-    bool ran = s_take (self, &self->copy);
+    bool ran = flight_take (self, &self->copy);
     if (!ran || s_is_refused (self)) {
-        if (s_has_several_units (self)) { /* Halve the round, so that only one unit fails. */
-            self->round->units = s_put_back (self) / 2;
-            s_land (self);
+        if (flight_has_several_units (self)) { /* Halve the round, so that only one unit fails. */
+            self->round->units = flight_put_back (self) / 2;
+            flight_land (self);
         } else if (ran)
-            s_fail (self, FATE_AGAIN, PRIOR_READ_NO_OWNER);
+            flight_fail (self, FATE_AGAIN, PRIOR_READ_NO_OWNER);
         else
-            s_fail (
+            flight_fail (
                 self, FATE_REFUSED,
                 "the commands for one key need over 250 ms of CPU time; send fewer in one MULTI");
         return;
@@ -471,7 +292,7 @@ static void s_run (flight_t *self)
         s_write (self);
         return;
     }
-    s_put_back (self);
+    flight_put_back (self);
     key_copy_clear (&self->copy);
     self->detailed = true;
     s_read (self);
@@ -495,11 +316,11 @@ static void s_got (order_t *order)
     else if (s_insist (self))
         return;
     else if (order->call.status == CW_BAD_REQUEST && self->round->rounds->service->cluster.old)
-        s_fail (self, FATE_REFUSED, OLD_NODE);
+        flight_fail (self, FATE_REFUSED, OLD_NODE);
     else if (self->decided)
-        s_fail_decided (self, job_fate (order->call.status, false), order->why);
+        flight_fail_decided (self, job_fate (order->call.status, false), order->why);
     else
-        s_fail (self, job_fate (order->call.status, false), order->why);
+        flight_fail (self, job_fate (order->call.status, false), order->why);
 }
 
 static void s_read (flight_t *self)
@@ -507,7 +328,7 @@ static void s_read (flight_t *self)
     const round_t *round = self->round;
     const options_t *options = round->rounds->service->options;
     request_t *request = &self->request;
-    s_clear_request (self);
+    flight_clear_request (self);
     GIVE (request, request, op, bytes_text ("get"));
     if (self->detailed || self->wide || !shortcut_narrow (round, self->early, request))
         GIVE (request, request, fields, true);
@@ -554,7 +375,7 @@ void rounds_send (rounds_t *self)
             if (job->root->decided && round->plainly && round->busy && !decided)
                 break;
             decided |= job->root->decided;
-            round->busy = round->busy || s_may_run (job);
+            round->busy = round->busy || flight_may_run (job);
             early++;
         }
         round->plainly = false;

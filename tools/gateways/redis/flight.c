@@ -1,0 +1,161 @@
+/*  flight.c - see flight.h. */
+#include "flight.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "sandbox.h"
+
+#define RUN_MS 10u       /* After this time, a round takes no further command or EXEC. */
+#define UNIT_CPU_MS 250u /* a round that computes longer is refused, as it holds up all clients */
+#define CHECK_COUNT 16u  /* jobs between two checks of UNIT_CPU_MS */
+
+bool flight_may_run (const job_t *job)
+{
+    caller_t *caller = job->caller;
+    if (job->round->holder || job->holds)
+        return !job->round->holder || job->round->holder == job->parent;
+    bool first = job->root == TAILQ_FIRST (&caller->jobs);
+    bool over = caller_is_over (caller, caller->unsent_bytes + (first ? 0 : caller->reply_bytes));
+    caller->passed_over |= over;
+    return !over;
+}
+
+/*  Returns true if the round has used UNIT_CPU_MS since the first call, which sets `began_ms`. */
+static bool s_is_overlong (uint64_t *began_ms)
+{
+    uint64_t now_ms = 1 + sandbox_cpu_ms ();
+    *began_ms = *began_ms > 0 ? *began_ms : now_ms;
+    return now_ms - *began_ms > UNIT_CPU_MS;
+}
+
+bool flight_take (flight_t *self, key_copy_t *copy)
+{
+    round_t *round = self->round;
+    const job_t *root = NULL;
+    size_t units = 0, reply_bytes = 0;
+    uint64_t until_ms = self->early > 1 && copy ? clock_now_ms () + RUN_MS : UINT64_MAX;
+    uint64_t began_ms = 0;
+    bool runs = false;
+    job_t *next = TAILQ_FIRST (&round->waiting);
+    for (size_t i = 0; i < self->early; i++) {
+        job_t *job = next;
+        next = TAILQ_NEXT (job, waiting);
+        if (job->root != root) {
+            if (units == round->units || caller_is_over (job->caller, reply_bytes) ||
+                (units > 0 && (job->holds || clock_now_ms () > until_ms)) ||
+                (copy && copy->changes > 0 && job->action.verb->takes_tag))
+                break;
+            root = job->root;
+            runs = flight_may_run (job);
+            units += runs;
+        }
+        if (!runs)
+            continue;
+        TAILQ_REMOVE (&round->waiting, job, waiting);
+        TAILQ_INSERT_TAIL (&self->taken, job, waiting);
+        if (job->holds)
+            round->holder = job->parent;
+        if (copy && job != root && ((i + 1) % CHECK_COUNT == 0 || job->script.size > 0) &&
+            s_is_overlong (&began_ms))
+            copy = NULL;
+        if (copy)
+            job_run (job, copy);
+        reply_bytes += job->reply_bytes;
+    }
+    return copy != NULL;
+}
+
+size_t flight_put_back (flight_t *self)
+{
+    size_t units = 0;
+    const job_t *root = NULL;
+    for (job_t *job; (job = TAILQ_LAST (&self->taken, job_list)); root = job->root) {
+        units += job->root != root;
+        job_forget_run (job);
+        job->root->aborted = false;
+        TAILQ_REMOVE (&self->taken, job, waiting);
+        TAILQ_INSERT_HEAD (&self->round->waiting, job, waiting);
+    }
+    return units;
+}
+
+bool flight_has_several_units (const flight_t *self)
+{
+    return TAILQ_FIRST (&self->taken)->root != TAILQ_LAST (&self->taken, job_list)->root;
+}
+
+void flight_finish (flight_t *self, const job_t *root)
+{
+    for (job_t *job; (job = TAILQ_FIRST (&self->taken)) && job->root != root;) {
+        TAILQ_REMOVE (&self->taken, job, waiting);
+        job->round = NULL;
+        self->early--;
+        job_finish (job);
+    }
+}
+
+void flight_clear_request (flight_t *self)
+{
+    if (self->request.changes.count > 0 || HAS (request, &self->request, only))
+        codec_clear (&request_schema, &self->request);
+    self->request = (request_t){0};
+}
+
+void flight_clear_read (flight_t *self)
+{
+    key_copy_clear (&self->copy);
+    codec_clear (&get_reply_schema, &self->read);
+    bytes_clear (&self->frame);
+}
+
+void flight_land (flight_t *self)
+{
+    round_t *round = self->round;
+    flight_clear_request (self);
+    flight_clear_read (self);
+    if (!TAILQ_EMPTY (&self->taken)) {
+        round->repeats = 0;
+        round->defeated_ms = 0;
+        round->plain_defeats = 0;
+        round->folds = false;
+        round->units = MIN (2 * round->units, UNITS_COUNT);
+    }
+    flight_finish (self, NULL);
+    free (self);
+    round->rounds->flights--;
+    round->busy = false;
+    round_tend (round);
+}
+
+void flight_fail (flight_t *self, fate_t fate, const char *why)
+{
+    if (TAILQ_EMPTY (&self->taken))
+        flight_take (self, NULL);
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting)) {
+        if (fate == FATE_UNKNOWN && !job->changed)
+            job_fail (job, FATE_AGAIN, "an earlier write of this key got no answer");
+        else
+            job_fail (job, fate, why);
+        job_forget_run (job);
+    }
+    flight_land (self);
+}
+
+void flight_fail_decided (flight_t *self, fate_t fate, const char *why)
+{
+    round_t *round = self->round;
+    flight_put_back (self);
+    job_t *next = TAILQ_FIRST (&round->waiting);
+    for (size_t i = 0; i < self->early; i++) {
+        job_t *job = next;
+        next = TAILQ_NEXT (job, waiting);
+        if (!job->root->decided)
+            continue;
+        TAILQ_REMOVE (&round->waiting, job, waiting);
+        TAILQ_INSERT_TAIL (&self->taken, job, waiting);
+        job_fail (job, fate, why);
+    }
+    round->plainly = true;
+    flight_land (self);
+}

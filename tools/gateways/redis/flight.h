@@ -1,0 +1,48 @@
+/*  flight.h - a round that is under way, and what becomes of its jobs. It sends no requests.
+ *
+ *  The jobs of one root that follow each other are a *unit*. No round splits a unit.
+ */
+#ifndef CARTWHEEL_FLIGHT_H
+#define CARTWHEEL_FLIGHT_H
+
+#include "round_table.h"
+
+typedef struct {
+    order_t order;
+    round_t *round;
+    request_t request;
+    size_t early; /* how many jobs were waiting before the read */
+    bool decided; /* One of those jobs needs a decided read. */
+    uint64_t began_ms, read_ms, deadline_ms;
+    bytes_t frame;
+    get_reply_t read;
+    key_details_t details;
+    bool detailed;
+    shortcut_t shortcut;
+    bool wide; /* Read the whole key, as a narrow read was refused or not enough. */
+    key_copy_t copy;
+    job_list_t taken; /* the jobs that have run */
+    uint8_t put_id[CW_PUT_ID_BYTES];
+} flight_t;
+
+/*  A client that does not read gets only the reply that it needs next. */
+bool flight_may_run (const job_t *job);
+/*  Takes the jobs for this round, and runs them unless `copy` is NULL. Once a job is passed over,
+ *  so are the later ones of its connection, because the sums of replies only grow here. Returns
+ *  whether all taken jobs have run. */
+bool flight_take (flight_t *self, key_copy_t *copy);
+/*  Lets the taken jobs wait again, before all others. Returns the number of their units. */
+size_t flight_put_back (flight_t *self);
+bool flight_has_several_units (const flight_t *self);
+/*  Finishes the taken jobs up to the unit of `root`; NULL: all. */
+void flight_finish (flight_t *self, const job_t *root);
+void flight_clear_request (flight_t *self);
+void flight_clear_read (flight_t *self);
+/*  Finishes the taken jobs, frees the flight, and makes the key due if jobs wait. */
+void flight_land (flight_t *self);
+/*  Fails the taken jobs, or the next ones if none was taken, and lands. */
+void flight_fail (flight_t *self, fate_t fate, const char *why);
+/*  Fails the jobs that need a decision, after nothing was stored. The others run again, plainly. */
+void flight_fail_decided (flight_t *self, fate_t fate, const char *why);
+
+#endif
