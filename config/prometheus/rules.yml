@@ -125,6 +125,13 @@ groups:
         annotations:
           summary: "The continuous backup at {{ $labels.instance }} is over five minutes behind, or its clock is wrong"
 
+      - alert: CartwheelRedisMerges
+        expr: increase(cartwheel_redis_merged_commands_total[10m]) > 0 # from `cartwheel redis --metrics`
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The Redis gateway at {{ $labels.instance }} has merged commands, so replies may differ from those of one Redis; its log says why"
+
       - alert: CartwheelKeyNearLimit
         expr: increase(cartwheel_near_limit_writes_total[1h]) > 0
         for: 1m

@@ -16,20 +16,22 @@ LOOSE = ("--relaxed", "*", "--allow-flush")
 
 
 class RedisGateway:
-    """Runs until the end of the test, and must then stop cleanly."""
+    """Runs until the end of the test, and must then stop cleanly. It may have merged commands only with `merges`."""
 
-    def __init__(self, case, nodes, *options, **process):
-        self.case = case
+    def __init__(self, case, nodes, *options, merges=False, **process):
+        self.case, self.merges = case, merges
         self.address = harness.host_port(harness.free_endpoints(1)[0])
         named = [word for node in nodes for word in ("--node", node.client_endpoint)]
         self.process = start("redis", "--listen", "%s:%d" % self.address, "--timeout", "30000", *named, *options, **process)
         case.addCleanup(self.stop)
-        case.assertIn("://%s:%d serves" % self.address, self.process.stderr.readline().decode())
+        self.greeting = self.process.stderr.readline().decode()
+        case.assertIn("://%s:%d serves" % self.address, self.greeting)
 
     def stop(self):
         self.process.terminate()
         said = self.process.communicate(timeout=SECONDS)[1].decode()
-        others = [line for line in said.splitlines() if not line.startswith("cartwheel: refused ")]
+        others = [line for line in said.splitlines() if not line.startswith(("cartwheel: refused ", "cartwheel: the cluster has several regions"))
+                  and not (self.merges and " merged, " in line)]
         self.case.assertEqual((self.process.returncode, others), (DONE, []), said)
         return said
 
@@ -47,35 +49,51 @@ class TappedGateway:
     """A gateway whose requests to one node pass through the test. A call runs one command, and keeps its `requests`
     about keys and the bytes of their `replies`. The node seems not to know the fields in `unknown`."""
 
-    def __init__(self, case, node, *options):
+    def __init__(self, case, node, *options, merges=False):
         [endpoint], self.node, self.unknown = harness.free_endpoints(1), case.client_of(node), ()
         self.version = None  # that the node seems to run
         self.added = {}  # by op: further fields for the node
+        self.answers = lambda request: None  # a status with which the test refuses the request
         self.relay = zmq.Context.instance().socket(zmq.ROUTER)
         case.addCleanup(self.relay.close, 0)
         self.relay.bind(endpoint)
-        self.wire = RedisGateway(case, [types.SimpleNamespace(client_endpoint=endpoint)], *options).connect()
+        self.gateway = RedisGateway(case, [types.SimpleNamespace(client_endpoint=endpoint)], *options, merges=merges)
+        self.wire = self.gateway.connect()
+        case.addCleanup(self.stop)
         self("PING")
 
     def __call__(self, command):
         self.requests, self.replies = [], b""
         self.wire.socket.sendall(encode(command.split()))
         while self.relay in zmq.select([self.relay, self.wire.socket], [], [], SECONDS)[0]:
-            *envelope, body = self.relay.recv_multipart()
-            request = harness.unpack(body)
-            if request["op"] in self.added:
-                body = harness.pack({**request, **self.added[request["op"]]})
-            for field in request.keys() & self.unknown:
-                body = body.replace(field.encode(), field.upper().encode())
+            self.pass_on()
+        return plain(self.wire.receive())
+
+    def pass_on(self):
+        *envelope, body = self.relay.recv_multipart()
+        request = harness.unpack(body)
+        if request["op"] in self.added:
+            body = harness.pack({**request, **self.added[request["op"]]})
+        for field in request.keys() & self.unknown:
+            body = body.replace(field.encode(), field.upper().encode())
+        if status := self.answers(request):
+            reply = harness.pack({"id": request["id"], "status": status, "message": "the test refuses it"})
+        else:
             self.node.send_frames(b"", body)
             reply = self.node.receive_body(SECONDS)
-            if request["op"] == "ping":
-                reply = harness.pack({**harness.unpack(reply), "bundles": 0, **({"version": self.version} if self.version else {})})
-            if "key" in request:
-                self.requests.append(request)
-                self.replies += reply
-            self.relay.send_multipart([*envelope, reply])
-        return plain(self.wire.receive())
+        if request["op"] == "ping":
+            reply = harness.pack({**harness.unpack(reply), "bundles": 0, **({"version": self.version} if self.version else {})})
+        if "key" in request:
+            self.requests.append(request)
+            self.replies += reply
+        self.relay.send_multipart([*envelope, reply])
+
+    def stop(self):
+        """A gateway ends only after its ping is answered."""
+        self.gateway.process.terminate()
+        while self.gateway.process.poll() is None:
+            if self.relay.poll(10):
+                self.pass_on()
 
 
 INCREMENT = "return redis.call('INCR', KEYS[1])"

@@ -9,6 +9,7 @@ libtools_a_SOURCES += \
 	%D%/job.c %D%/job.h \
 	%D%/key_copy.c %D%/key_copy.h \
 	%D%/key_count.c %D%/key_count.h \
+	%D%/merge_log.c %D%/merge_log.h \
 	%D%/on_connection.c \
 	%D%/on_expiry.c \
 	%D%/on_fields.c \
@@ -16,6 +17,7 @@ libtools_a_SOURCES += \
 	%D%/on_scripts.c \
 	%D%/on_several.c \
 	%D%/on_strings.c \
+	%D%/ordering.c %D%/ordering.h \
 	%D%/pattern.c %D%/pattern.h \
 	%D%/redis_report.c %D%/redis_report.h \
 	%D%/redis_server.c %D%/redis_server.h \

@@ -16,9 +16,11 @@ static const option_t s_options[] = {
              "$CARTWHEEL_REDIS_PASSWORD)"},
     LOGINS_OPTION,
     {"--relaxed", "GLOB",
-     "on keys that match, allow RENAME and any MULTI, and run SET NX, scripts and the like without "
-     "a majority; they are then not atomic across gateways; may be repeated",
+     "on keys that match, let all writes merge, and allow RENAME and any MULTI; that is faster and "
+     "needs no majority, but no command is atomic across gateways; may be repeated",
      .filled = true},
+    {"--no-merge",
+     .help = "answer TRYAGAIN if a command cannot be decided by a majority, in place of merging"},
     {"--allow-flush", .help = "allow FLUSHDB and FLUSHALL, which delete keys in the whole cluster"},
     {"--metrics", "ADDRESS:PORT", .help = "serve /metrics for Prometheus on this address"},
     LISTENER_TLS_OPTIONS ("TLS"),
@@ -29,10 +31,11 @@ static const option_t s_options[] = {
 const command_t command_redis = {
     .name = "redis",
     .summary = "Serve keys over the Redis protocol",
-    .help = "Serves strings, counters, hashes and sets, with expiry. SET NX, WATCH and scripts are "
-            "atomic on one key, and need a majority of its owners. Lists, sorted sets and pub/sub "
-            "are refused. Of two SETs at the same moment, the later one wins. The guide redis.md "
-            "lists the commands and the differences.\n\n"
+    .help = "Serves strings, counters, hashes and sets, with expiry. While a majority of a key's "
+            "owners is reachable, its writes take effect one after another, through any number of "
+            "gateways. Otherwise SET NX, WATCH and scripts get TRYAGAIN, and other writes merge. "
+            "Lists, sorted sets and pub/sub are refused. The guide redis.md lists the commands and "
+            "the differences.\n\n"
             "The gateway keeps no state, so you can run several. On SIGTERM it finishes open "
             "commands and exits. If other machines can reach the address, a password is required.",
     .example = "  cartwheel redis --node tcp://127.0.0.1:7101\n"

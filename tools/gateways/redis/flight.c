@@ -89,6 +89,8 @@ void flight_finish (flight_t *self, const job_t *root)
 {
     for (job_t *job; (job = TAILQ_FIRST (&self->taken)) && job->root != root;) {
         TAILQ_REMOVE (&self->taken, job, waiting);
+        job->root->merged |=
+            (self->method == METHOD_MERGING || job->second) && !job->round->relaxed;
         job->round = NULL;
         self->early--;
         job_finish (job);
@@ -117,8 +119,7 @@ void flight_land (flight_t *self)
     if (!TAILQ_EMPTY (&self->taken)) {
         round->repeats = 0;
         round->defeated_ms = 0;
-        round->plain_defeats = 0;
-        round->folds = false;
+        round->folds = round->unreadable = false;
         round->units = MIN (2 * round->units, UNITS_COUNT);
     }
     flight_finish (self, NULL);
@@ -134,28 +135,10 @@ void flight_fail (flight_t *self, fate_t fate, const char *why)
         flight_take (self, NULL);
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting)) {
         if (fate == FATE_UNKNOWN && !job->changed)
-            job_fail (job, FATE_AGAIN, "an earlier write of this key got no answer");
+            job_fail (job, FATE_AGAIN, FLIGHT_NO_ANSWER);
         else
             job_fail (job, fate, why);
         job_forget_run (job);
     }
-    flight_land (self);
-}
-
-void flight_fail_decided (flight_t *self, fate_t fate, const char *why)
-{
-    round_t *round = self->round;
-    flight_put_back (self);
-    job_t *next = TAILQ_FIRST (&round->waiting);
-    for (size_t i = 0; i < self->early; i++) {
-        job_t *job = next;
-        next = TAILQ_NEXT (job, waiting);
-        if (!job->root->decided)
-            continue;
-        TAILQ_REMOVE (&round->waiting, job, waiting);
-        TAILQ_INSERT_TAIL (&self->taken, job, waiting);
-        job_fail (job, fate, why);
-    }
-    round->plainly = true;
     flight_land (self);
 }

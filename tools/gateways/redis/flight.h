@@ -7,12 +7,14 @@
 
 #include "round_table.h"
 
+#define FLIGHT_NO_ANSWER "an earlier write of this key got no answer"
+
 typedef struct {
     order_t order;
     round_t *round;
     request_t request;
-    size_t early; /* how many jobs were waiting before the read */
-    bool decided; /* One of those jobs needs a decided read. */
+    size_t early; /* how many jobs belong to the round; all came before its read */
+    method_t method;
     uint64_t began_ms, read_ms, deadline_ms;
     bytes_t frame;
     get_reply_t read;
@@ -42,7 +44,5 @@ void flight_clear_read (flight_t *self);
 void flight_land (flight_t *self);
 /*  Fails the taken jobs, or the next ones if none was taken, and lands. */
 void flight_fail (flight_t *self, fate_t fate, const char *why);
-/*  Fails the jobs that need a decision, after nothing was stored. The others run again, plainly. */
-void flight_fail_decided (flight_t *self, fate_t fate, const char *why);
 
 #endif

@@ -154,7 +154,7 @@ static job_t *s_queue (caller_t *caller, job_t *job)
     if (!s_note (caller->multi->state, job))
         return s_refuse (job);
     caller->multi->exclusive |= job->exclusive;
-    caller->multi->decided |= job->decided;
+    caller->multi->conditional |= job->conditional;
     job_adopt (caller->multi, job);
     job = intake_new_reply (caller);
     resp_status (&job->action.reply, "QUEUED");
@@ -243,9 +243,9 @@ static bool s_check_keys (action_t *action)
     return true;
 }
 
-/*  Returns true if the command needs a `decided` read. Each command on the watched key does,
+/*  Returns true if the command must be decided or fail. So must each command on the watched key,
  *  because a plain read could return a state older than the tag that WATCH took. */
-static bool s_needs_decision (const caller_t *caller, const action_t *action)
+static bool s_is_conditional (const caller_t *caller, const action_t *action)
 {
     const bytes_t *key;
     for (size_t i = 0; caller->watched.tagged && (key = action_key (action, i)); i++)
@@ -277,6 +277,6 @@ job_t *intake_take (caller_t *caller, words_t words)
         return job;
     }
     job->exclusive = !action_key (action, 0) || action_key (action, 1) || verb->takes_tag;
-    job->decided = s_needs_decision (caller, action);
+    job->conditional = s_is_conditional (caller, action);
     return multi && !resp_is (action->words[0], "quit") ? s_queue (caller, job) : job;
 }

@@ -103,6 +103,19 @@ void job_begin (job_t *self)
         self->parent->running++;
 }
 
+void job_classify (job_t *self, const job_t *before)
+{
+    action_class_t class = action_class (&self->action);
+    if (before && before->root == self->root) {
+        action_class_t earlier = action_class (&before->action);
+        self->follows_read = before->follows_read || earlier == ACTION_READ;
+        /* The reply of the earlier command shows what this SET replaces. */
+        self->ordered = class == ACTION_SET && earlier != ACTION_SET;
+    }
+    self->ordered |= class == ACTION_CHANGE;
+    self->root->increments |= self->action.verb->increments;
+}
+
 void job_advance (job_t *self)
 {
     bool complete = false;
@@ -147,6 +160,7 @@ void job_run (job_t *self, key_copy_t *key)
     if (!self->root->aborted)
         action_run (&self->action, key);
     self->changed = key->changes != changes;
+    self->ordered |= self->changed && key->type == KEY_NONE; /* Its expiry time has passed. */
     s_account (self);
     size_t fitting = MIN (1 + WINDOW_BYTES / (1 + self->reply_bytes), LIMIT_REDIS_WINDOW_COUNT);
     self->caller->window = MIN (self->caller->window + 1, fitting);
@@ -177,8 +191,8 @@ static void s_explain (job_t *self)
     buffer_clear (&reply->buffer);
     /* phpredis turns ERR into `false`, which for a conditional command means "not stored". */
     if (self->fate == FATE_UNKNOWN)
-        resp_error (reply, "%s the outcome is unknown: %s", self->root->decided ? "UNKNOWN" : "ERR",
-                    self->why);
+        resp_error (reply, "%s the outcome is unknown: %s",
+                    self->root->conditional ? "UNKNOWN" : "ERR", self->why);
     else if (self->changed)
         resp_error (reply, "%sthe command has stored some changes, and then failed: %s",
                     self->fate == FATE_REFUSED ? RESP_REFUSED : "ERR ", self->why);
@@ -213,6 +227,8 @@ void job_finish (job_t *self)
     s_account (self);
     self->done = true;
     if (!parent) {
+        bool served = self->fate == FATE_GOOD || self->fate == FATE_UNKNOWN || self->changed;
+        self->caller->service->figures.merged += self->merged && served;
         caller_wake (self->caller);
         return;
     }

@@ -10,6 +10,7 @@
 #include <sys/queue.h>
 
 #include "tools/common/redis_layout.h"
+#include "merge_log.h"
 #include "refusal_log.h"
 #include "resp_parser.h"
 #include "script_cache.h"
@@ -26,6 +27,7 @@ typedef struct {
     char *password;   /* owned; NULL: none is required */
     logins_t *logins; /* with --users; else NULL */
     bool guarded;     /* Clients must log in, with the password or a token. */
+    bool no_merge;    /* A command fails in place of its second try (ordering.h). */
     unsigned port;
     uint64_t began_ms;
     bool ends; /* the gateway takes no more commands */
@@ -38,11 +40,12 @@ typedef struct {
     uint64_t keys[REDIS_LAYOUT_DATABASES_COUNT]; /* keys in each database, as last counted */
     script_cache_t scripts;
     refusal_log_t refusals;
+    merge_log_t merges;
     STAILQ_HEAD (, caller) woken; /* connections that have something to do */
     struct redis_figures {
         uint64_t connections, accepted, rejected, evicted, malformed, wrong_passwords;
         uint64_t commands, command_us, refused, rounds, writes, conflicts, unavailable, unknown;
-        uint64_t held_bytes;
+        uint64_t merged, resent, held_bytes;
     } figures;
 } service_t;
 
@@ -77,10 +80,12 @@ struct job {
     caller_t *caller;
     unsigned database;
     uint64_t began_us;
-    bool exclusive; /* no other job of its connection runs beside it */
-    bool decided;   /* The rounds of this root job read with `decided`, and write with a tag. */
-    bool watches;   /* It is an EXEC after a WATCH. */
-    bool aborted;   /* In an EXEC: its watched key has changed, so its commands do not run. */
+    bool exclusive;   /* no other job of its connection runs beside it */
+    bool conditional; /* This root job has a condition, so it is decided or fails. */
+    bool increments;  /* This root job has an increment. */
+    bool merged;      /* This root job has had a second try (ordering.h). */
+    bool watches;     /* It is an EXEC after a WATCH. */
+    bool aborted;     /* In an EXEC: its watched key has changed, so its commands do not run. */
     bool done;
     bool changed; /* it or a child has written */
     fate_t fate;  /* the gravest of it and its children */
@@ -98,9 +103,12 @@ struct job {
 
     struct round *round; /* for which it waits */
     TAILQ_ENTRY (job) waiting;
-    bool missed; /* A write without a read (shortcut.h) was not enough for this job. */
-    bool stored; /* That write may have been stored all the same. */
-    bool holds;  /* it reserves its key for its parent, until rounds_release */
+    bool ordered;      /* Its write depends on its read (ordering.h). */
+    bool follows_read; /* An earlier command of its MULTI only reads the key. */
+    bool second;       /* It waits for its second try. */
+    bool missed;       /* A write without a read (shortcut.h) was not enough for this job. */
+    bool stored;       /* An earlier write for this job may have been stored. */
+    bool holds;        /* it reserves its key for its parent, until rounds_release */
 
     /* Internal: */
     words_t words;
@@ -119,6 +127,8 @@ void job_destroy (job_t **self_p);
 
 /*  For rounds_start_job: the job takes its connection's present database and protocol. */
 void job_begin (job_t *self);
+/*  Notes what a job with verb.run needs of its round. `before` waits just before it, or is NULL. */
+void job_classify (job_t *self, const job_t *before);
 void job_advance (job_t *self);
 /*  Makes the job wait in the list until job_resume_all advances it. Call it inside `advance`. */
 void job_suspend (job_t *self, job_list_t *list);

@@ -314,12 +314,19 @@ void key_copy_end (key_copy_t *self, int64_t ends_ms, bool relative)
 
 /* ---- the write ---- */
 
-void key_copy_make_conditional (key_copy_t *self)
+void key_copy_make_conditional (key_copy_t *self, bool sums)
 {
     self->conditional = true;
-    for (size_t i = 0; i < self->count; i++)
-        if (self->items[i].added)
-            s_rewrite (&self->items[i], 0);
+    for (item_t *item = self->items; item < self->items + self->count; item++)
+        if (item->added && sums)
+            s_rewrite (item, 0);
+        else if (item->added && item->kept && self->type == KEY_STRING &&
+                 self->read->values.count > 0) {
+            /* The value may come from a SET that no majority has yet. An add alone would then be
+             * counted on top of the value before it. */
+            s_rewrite (item, item->count);
+            item->added = true;
+        }
 }
 
 static change_t *s_change (request_t *request, const char *op, bytes_t field)

@@ -63,12 +63,13 @@ static void s_type (action_t *self, key_copy_t *key)
 }
 
 const verb_t on_expiry[] = {
-    {"expire", -3, .run = s_expire, .blind = true, .needs = NEEDS_HEAD,
+    {"expire", -3, .run = s_expire, .blind = true, .renews = 3, .needs = NEEDS_HEAD,
      .shortcut = SHORTCUT_EXPIRE},
-    {"pexpire", -3, s_expire, .variant = TIME_MS, .blind = true, .needs = NEEDS_HEAD,
+    {"pexpire", -3, s_expire, .variant = TIME_MS, .blind = true, .renews = 3, .needs = NEEDS_HEAD,
      .shortcut = SHORTCUT_EXPIRE},
-    {"expireat", -3, s_expire, .variant = TIME_AT, .blind = true, .needs = NEEDS_HEAD},
-    {"pexpireat", -3, s_expire, .variant = TIME_MS | TIME_AT, .blind = true, .needs = NEEDS_HEAD},
+    {"expireat", -3, s_expire, .variant = TIME_AT, .blind = true, .renews = 3, .needs = NEEDS_HEAD},
+    {"pexpireat", -3, s_expire, .variant = TIME_MS | TIME_AT, .blind = true, .renews = 3,
+     .needs = NEEDS_HEAD},
     {"persist", 2, .run = s_persist, .blind = true, .needs = NEEDS_HEAD},
     {"ttl", 2, .run = s_ttl, .needs = NEEDS_HEAD, .only_reads = true},
     {"pttl", 2, s_ttl, .variant = TIME_MS, .needs = NEEDS_HEAD, .only_reads = true},

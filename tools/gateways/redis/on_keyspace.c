@@ -105,7 +105,8 @@ static void s_delete (action_t *self, key_copy_t *key)
 /*  Shows a key, or starts a child for it. */
 static void s_visit (job_t *self, const walk_t *walk, bytes_t stored)
 {
-    static const verb_t probing = {.run = s_probe}, deleting = {.run = s_delete};
+    static const verb_t probing = {.run = s_probe, .only_reads = true},
+                        deleting = {.run = s_delete};
     bool flushes = self->action.verb->variant >= FLUSHDB;
     bytes_t arguments[2] = {[1] = walk->type ? *walk->type : (bytes_t){0}};
     redis_layout_read_key (stored, &self->caller->database, &arguments[0]);

@@ -27,9 +27,9 @@ static void s_set (action_t *self, key_copy_t *key)
 
 enum { EXISTS, DELETE, GET, SET }; /* variants */
 static const verb_t s_parts[] = {
-    {.run = s_exists, .needs = NEEDS_HEAD},
+    {.run = s_exists, .needs = NEEDS_HEAD, .only_reads = true},
     {.run = s_delete, .needs = NEEDS_HEAD},
-    {.run = s_get, .needs = NEEDS_ITEMS},
+    {.run = s_get, .needs = NEEDS_ITEMS, .only_reads = true},
     {.run = s_set, .needs = NEEDS_HEAD, .shortcut = SHORTCUT_REPLACE},
 };
 
@@ -173,7 +173,8 @@ static void s_reply_renamed (action_t *self, bool found)
 static bool s_rename (job_t *self)
 {
     enum { RESERVE, DUMP, RESTORE, REMOVE };
-    static const verb_t dumping = {.run = s_dump}, restoring = {.run = s_restore};
+    static const verb_t dumping = {.run = s_dump, .only_reads = true},
+                        restoring = {.run = s_restore};
     bytes_t from = self->action.words[1], to = self->action.words[2], last = {0};
     size_t step = self->fate == FATE_GOOD ? self->step++ : SIZE_MAX;
     if (step == RESERVE)

@@ -42,10 +42,14 @@ static const figure_t s_figures[] = {
      "Commands that failed because too few nodes answered."},
     {AT (unknown), "stats", "unknown_outcomes", "unknown_total",
      "Commands whose write may or may not have been stored."},
+    {AT (merged), "stats", "merged_commands", "merged_commands_total",
+     "Commands that were served without a majority of their key's owners, or undecided."},
+    {AT (resent), "stats", "resent_writes", "resent_writes_total",
+     "Writes that were not decided, and were sent again because a try got no answer."},
     {AT (rounds), "stats", "rounds", "rounds_total", "Reads of a key for its waiting commands."},
     {AT (writes), "stats", "round_writes", "writes_total", "Writes that those rounds sent."},
     {AT (conflicts), "stats", "round_conflicts", "conflicts_total",
-     "Conditional writes that another writer has defeated."},
+     "Decided writes that another writer has defeated."},
     {0},
 };
 

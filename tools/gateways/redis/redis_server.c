@@ -37,6 +37,7 @@ typedef struct {
     struct event *events[EVENTS_COUNT];
     struct pollfd items[MULTIPLEXER_POLL_COUNT];
     watch_t watches[MULTIPLEXER_POLL_COUNT];
+    bool regions;      /* The log has said what holds with regions. */
     uint64_t until_ms; /* when the server ends without its slow clients */
 } redis_server_t;
 
@@ -89,12 +90,28 @@ static void s_survey (redis_server_t *self)
         survey_tend (&self->survey, service->workers, login);
 }
 
+/*  Returns what holds with regions, if the log has yet to say it. Otherwise returns "". */
+static const char *s_regions_news (redis_server_t *self)
+{
+    bool known = self->regions;
+    self->regions = self->service.cluster.regions;
+    if (known || !self->regions)
+        return "";
+    if (self->service.options->quorum == CW_QUORUM_EACH)
+        return "; with --quorum each, all commands wait for a majority in each region";
+    return "; with regions, writes stay local and merge, unless their key has had a conditional "
+           "write; --quorum each orders all writes";
+}
+
 static void s_on_workers (int descriptor, short what, void *argument)
 {
     (void) descriptor, (void) what;
     service_t *service = &((redis_server_t *) argument)->service;
     workers_collect (service->workers);
     s_survey (argument);
+    const char *news = s_regions_news (argument);
+    if (news[0])
+        command_say ("the cluster has several regions%s", news);
     if (service->cluster.reach != REACH_UNKNOWN)
         job_resume_all (&service->pings);
 }
@@ -160,11 +177,9 @@ static void s_serve (redis_server_t *self, int signals)
 {
     service_t *service = &self->service;
     struct event **events = self->events;
-    struct pollfd workers = {.fd = workers_descriptor (service->workers), .events = POLLIN};
-    s_survey (self);
-    poll (&workers, 1, s_only_users (service) ? 0 : SURVEY_MS);
     events[ON_SIGNAL] = s_watch (self, signals, EV_READ, s_on_signal, self);
-    events[ON_WORKERS] = s_watch (self, workers.fd, EV_READ, s_on_workers, self);
+    events[ON_WORKERS] =
+        s_watch (self, workers_descriptor (service->workers), EV_READ, s_on_workers, self);
     events[ON_TICK] = s_watch (self, -1, 0, s_on_tick, self);
     events[ON_DUE] = evtimer_new (self->connections.base, s_on_node, NULL);
     if (self->metrics.daemon)
@@ -184,7 +199,10 @@ static void s_serve (redis_server_t *self, int signals)
             rounds_send (service->rounds);
         } while (!STAILQ_EMPTY (&service->woken));
         multiplexer_cork (self->multiplexer, false);
+        if (service->figures.merged > service->merges.logged)
+            merge_log_tend (&service->merges, service->figures.merged, clock_now_ms ());
     }
+    merge_log_tend (&service->merges, service->figures.merged, UINT64_MAX);
 }
 
 /* ---- start and stop ---- */
@@ -254,12 +272,18 @@ static command_exit_t s_begin (redis_server_t *self, const options_t *options)
     service->guarded = service->password || options_given (options, "--users");
     self->multiplexer = multiplexer_new (options, s_only_users (service));
     service->rounds = rounds_new (service, self->multiplexer);
-    command_say ("%s://%s serves the keys of %s until Ctrl-C%s",
+    service->no_merge = options_given (options, "--no-merge");
+    s_survey (self);
+    poll (&(struct pollfd){.fd = workers_descriptor (service->workers), .events = POLLIN}, 1,
+          s_only_users (service) ? 0 : SURVEY_MS);
+    workers_collect (service->workers);
+    command_say ("%s://%s serves the keys of %s until Ctrl-C%s%s",
                  self->connections.tls ? "rediss" : "redis", self->listener.text,
                  options->endpoints,
                  service->logins     ? "; clients need a token"
                  : service->password ? "; clients need the password"
-                                     : "");
+                                     : "",
+                 s_regions_news (self));
     return COMMAND_DONE;
 }
 

@@ -73,8 +73,7 @@ bool refusal_explain (action_t *action, bool subcommand)
            resp_is (action->words[0], "slowlog");
 }
 
-/*  `key` NULL: all keys. */
-static bool s_is_relaxed (const options_t *options, const bytes_t *key)
+bool refusal_relaxes (const options_t *options, const bytes_t *key)
 {
     const char *glob;
     for (size_t i = 0; (glob = options_nth (options, "--relaxed", i)); i++)
@@ -87,9 +86,9 @@ bool refusal_is_relaxed (const options_t *options, const action_t *action)
 {
     const bytes_t *key;
     for (size_t i = 0; (key = action_key (action, i)); i++)
-        if (!s_is_relaxed (options, key))
+        if (!refusal_relaxes (options, key))
             return false;
-    return action->verb->keys != KEYS_ANY || s_is_relaxed (options, NULL);
+    return action->verb->keys != KEYS_ANY || refusal_relaxes (options, NULL);
 }
 
 bool refusal_check (const options_t *options, action_t *action)

@@ -14,5 +14,7 @@ bool refusal_explain (action_t *action, bool subcommand);
 bool refusal_check (const options_t *options, action_t *action);
 /*  Whether each key of the command matches a --relaxed. For a listing, that has to be `*`. */
 bool refusal_is_relaxed (const options_t *options, const action_t *action);
+/*  Returns true if a pattern of --relaxed matches the key; with NULL, if one matches all keys. */
+bool refusal_relaxes (const options_t *options, const bytes_t *key);
 
 #endif

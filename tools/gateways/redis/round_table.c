@@ -6,6 +6,7 @@
 #include <xxhash.h>
 
 #include "messages/memory.h"
+#include "refusal.h"
 
 /* ---- the table ---- */
 
@@ -32,7 +33,9 @@ static round_t *s_open (const job_t *job, bytes_t name)
     if (round)
         return round;
     round = memory_resize (NULL, 1, sizeof *round + key.size);
-    *round = (round_t){.rounds = self, .units = UNITS_COUNT};
+    *round = (round_t){.rounds = self,
+                       .units = UNITS_COUNT,
+                       .relaxed = refusal_relaxes (self->service->options, &name)};
     round->key = bytes_view (memcpy (round + 1, key.data, key.size), key.size);
     login_hold (&round->login, job->caller->login);
     TAILQ_INIT (&round->waiting);
@@ -140,6 +143,7 @@ void rounds_start_job (job_t *job)
         return;
     }
     job->round = s_open (job, *action_key (&job->action, 0));
+    job_classify (job, TAILQ_LAST (&job->round->waiting, job_list));
     TAILQ_INSERT_TAIL (&job->round->waiting, job, waiting);
     round_tend (job->round);
 }

@@ -10,6 +10,10 @@
 #define UNITS_COUNT 4096u        /* of one round */
 #define FLYING_BYTES (16u << 20) /* that all rounds are expected to move; more would time out */
 #define CONTESTS_COUNT 4096u
+#define OUTAGES_COUNT 4096u
+
+/*  How a round reads and writes (ordering.h), from weak to strong. */
+typedef enum { METHOD_MERGING, METHOD_MAJORITY, METHOD_DECIDED } method_t;
 
 typedef struct round {
     rounds_t *rounds;
@@ -21,16 +25,16 @@ typedef struct round {
     const job_t *holder; /* only the children of this job run */
     size_t units;        /* the most for the next round; fewer after a refusal */
     unsigned repeats;
-    bool folds;             /* one node's share of a count may be at its limit */
-    bool plainly;           /* A decided round has failed, so the plain jobs in front run alone. */
-    uint64_t revision;      /* of the read before the last *defeat*, a `changed` write */
-    unsigned plain_defeats; /* defeats by plain writes, which leave the revision as it is */
-    uint64_t defeated_ms;   /* when the current series of defeats began; 0: there is none */
-    uint64_t resume_ms;     /* when the key's pause (fairness.h) ends */
-    bytes_t floor;          /* the context of the last write; owned */
-    const char *wait_for;   /* `wait_for` of later gets if r owners may lack that write, or NULL */
-    size_t users;           /* places in the `floors` of callers */
-    bytes_t key;            /* as stored; it follows the struct */
+    bool folds;           /* one node's share of a count may be at its limit */
+    bool relaxed;         /* A pattern of --relaxed matches the key. */
+    bool unreadable;      /* A read was refused, so only a SET without a read can succeed. */
+    bool merged;          /* The last write may be missing at a majority. */
+    uint64_t defeated_ms; /* since when its writes have got `changed`; 0: they have not */
+    uint64_t resume_ms;   /* when the key's pause (fairness.h) ends */
+    bytes_t floor;        /* the context of the last write; owned */
+    const char *wait_for; /* `wait_for` of later gets if r owners may lack that write, or NULL */
+    size_t users;         /* places in the `floors` of callers */
+    bytes_t key;          /* as stored; it follows the struct */
 } round_t;
 
 /*  The wins and defeats on one key. They outlast its round, as connections may be short. */
@@ -50,6 +54,9 @@ struct rounds {
     unsigned pause;                  /* So many further rounds of SETs read first. */
     uint64_t seed;                   /* of the table, since strangers may choose keys */
     uint8_t put_id[CW_PUT_ID_BYTES]; /* random; its second half counts */
+    /* Until these times, a partition counts as lacking a majority for plain or decided reads. */
+    uint64_t outages[2][OUTAGES_COUNT];
+    uint64_t outage_ms; /* the latest of them */
     contest_t contests[CONTESTS_COUNT];
     LIST_HEAD (, round) buckets[BUCKETS_COUNT];
 };

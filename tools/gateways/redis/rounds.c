@@ -6,13 +6,12 @@
 
 #include "client/prior_read.h"
 #include "client/value_limit.h"
-#include "flight.h"
 #include "tools/common/redis_layout.h"
 #include "messages/memory.h"
+#include "ordering.h"
 #include "shortcut.h"
 
-#define REPEATS_COUNT 8u       /* of a round whose write another writer has overtaken */
-#define PLAIN_DEFEATS_COUNT 2u /* After so many defeats by plain writes, send `merge`. */
+#define REPEATS_COUNT 8u /* of a round whose write another writer has overtaken */
 #define OLD_NODE \
     "a node runs a release before 0.6.0; upgrade it, or run the gateway of that release"
 
@@ -32,9 +31,10 @@ static void s_remember (flight_t *self, const write_reply_t *written)
 {
     round_t *round = self->round;
     const service_t *service = round->rounds->service;
-    uint32_t r = service->options->r ? service->options->r : service->cluster.r;
+    uint32_t r = ordering_r (service, self->method);
     bool fits = round->rounds->floor_bytes < LIMIT_REDIS_FLOORS_BYTES;
     round->wait_for = r + written->acks <= service->cluster.n ? s_wait_for (&self->request) : NULL;
+    round->merged = self->method == METHOD_MERGING;
     if (written->context.size > 0)
         round_set_floor (round, bytes_copy (written->context.data, written->context.size));
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
@@ -49,8 +49,10 @@ static void s_send (flight_t *self, cw_op_t op, int timeout_ms, void (*done) (or
 {
     rounds_t *rounds = self->round->rounds;
     GIVE (request, &self->request, key, self->round->key);
-    if (rounds->service->options->strict)
-        GIVE (request, &self->request, strict, true);
+    if (op == CW_GET)
+        ordering_describe_read (self, &self->request);
+    else
+        ordering_describe_write (self, &self->request);
     self->order.call =
         (cw_call_t){.op = op, .options = {.timeout_ms = timeout_ms, .put_id = self->put_id}};
     self->order.request = &self->request;
@@ -89,12 +91,10 @@ static void s_on_defeat (flight_t *self)
     service_t *service = round->rounds->service;
     service->figures.conflicts++;
     fairness_note_defeat (&round_contest (round)->fairness);
-    round->plain_defeats += round->defeated_ms > 0 && round->revision == self->read.revision;
-    round->revision = self->read.revision;
     round->defeated_ms = round->defeated_ms > 0 ? round->defeated_ms : self->began_ms;
     if (clock_now_ms () >= round->defeated_ms + (uint64_t) service->options->timeout_ms) {
-        flight_fail_decided (self, FATE_AGAIN,
-                             "other writers kept changing the key until the time-out");
+        ordering_give_way (self, FATE_AGAIN,
+                           "other writers kept changing the key until the time-out");
         return;
     }
     flight_put_back (self);
@@ -122,11 +122,95 @@ static void s_checked (order_t *order)
         s_on_miss ((flight_t *) order, true);
 }
 
+static void s_written (order_t *order);
+
+/*  Returns true if a first try has failed so that a second one may succeed. */
+static bool s_has_second_try (const flight_t *self)
+{
+    cw_status_t status = self->order.call.status;
+    return self->method != METHOD_MERGING && status != CW_NO_NODE && status != CW_FORBIDDEN;
+}
+
+/*  Ends a first try whose request has failed. */
+static void s_give_way (flight_t *self)
+{
+    cw_status_t status = self->order.call.status;
+    bool reads = self->order.call.op == CW_GET;
+    /* A decided write also gets these statuses on a busy key, and from an older member. */
+    if ((status == CW_UNAVAILABLE || status == CW_TIMEOUT) &&
+        !HAS (request, &self->request, if_unchanged))
+        ordering_note_outage (self->round,
+                              self->request.decided ? METHOD_DECIDED : METHOD_MAJORITY);
+    self->round->unreadable = reads && job_fate (status, false) == FATE_REFUSED;
+    ordering_give_way (self, job_fate (status, !reads), self->order.why);
+}
+
+/*  Gives a plain write of unknown outcome its second try. It keeps its put_id and its context, so
+ *  that a later delete removes both tries. */
+static void s_resend (flight_t *self)
+{
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
+        job->stored |= job->changed;
+    ordering_note_outage (self->round, METHOD_MAJORITY);
+    ordering_merge (self, self->order.why);
+    s_send (self, self->order.call.op, self->order.call.options.timeout_ms, s_written);
+}
+
+static bool s_adds (const flight_t *self)
+{
+    for (size_t i = 0; i < self->copy.count; i++)
+        if (self->copy.items[i].added)
+            return true;
+    return false;
+}
+
+/*  Returns true if the jobs of a refused write run again, with the same method. */
+static bool s_repeats (flight_t *self, cw_status_t status, bool overtaken)
+{
+    round_t *round = self->round;
+    if (job_fate (status, true) == FATE_REFUSED && flight_has_several_units (self))
+        round->units = flight_put_back (self) / 2; /* Isolate the unit over a limit. */
+    else if (overtaken && round->repeats++ < REPEATS_COUNT)
+        flight_put_back (self);
+    else if (status == CW_TOO_LARGE && !round->folds && s_adds (self)) {
+        round->folds = true;
+        flight_put_back (self);
+    }
+    return TAILQ_EMPTY (&self->taken);
+}
+
+static void s_on_refusal (flight_t *self, cw_status_t status)
+{
+    fate_t fate = job_fate (status, true);
+    bool decided = HAS (request, &self->request, if_unchanged);
+    bool overtaken = status == CW_NOT_FOUND || status == CW_TOO_MANY_SIBLINGS;
+    /* A plain write that is refused for a limit would be refused again. */
+    bool second = s_has_second_try (self) && (decided || (fate != FATE_REFUSED && !overtaken));
+    if (decided && (status == CW_CHANGED || status == CW_NOT_FOUND))
+        s_on_defeat (self);
+    else if (s_repeats (self, status, overtaken))
+        flight_land (self);
+    else if (status == CW_TOO_MANY_SIBLINGS)
+        flight_fail (self, fate,
+                     "the key is full: its values have 4 times limits/value, or other writers have "
+                     "reached limits/siblings");
+    else if (second && (decided || fate == FATE_AGAIN))
+        s_give_way (self);
+    else if (second && self->request.strict && !s_adds (self) && ordering_may_merge (self))
+        s_resend (self);
+    else
+        flight_fail (self, fate,
+                     overtaken ? "the owners of this key do not agree yet" : self->order.why);
+}
+
 static void s_written (order_t *order)
 {
     flight_t *self = (flight_t *) order;
     round_t *round = self->round;
+    service_t *service = round->rounds->service;
     cw_status_t status = order->call.status;
+    bool decided = HAS (request, &self->request, if_unchanged);
+    service->figures.resent += !decided && order->job.doubtful;
     if (status == CW_OK)
         s_remember (self, &order->decoded->reply.written);
     bool missed = shortcut_has_missed (round, self->shortcut, order);
@@ -134,52 +218,39 @@ static void s_written (order_t *order)
     if (missed && status == CW_OK) {
         flight_clear_request (self);
         self->request = shortcut_make_check (round);
-        s_send (self, CW_GET, round->rounds->service->options->timeout_ms, s_checked);
+        s_send (self, CW_GET, service->options->timeout_ms, s_checked);
     } else if (missed)
         s_on_miss (self, order->job.doubtful);
-    if (missed || s_insist (self))
-        return;
-    fate_t fate = job_fate (status, true);
-    bool conditional = HAS (request, &self->request, if_unchanged);
-    if (conditional && status == CW_OK)
-        s_note_win (self);
-    else if (conditional && fate == FATE_AGAIN) {
-        if (status == CW_CHANGED || status == CW_NOT_FOUND)
-            s_on_defeat (self);
-        else
-            flight_fail_decided (self, fate, order->why);
-        return;
-    }
-    bool overtaken = status == CW_NOT_FOUND || status == CW_TOO_MANY_SIBLINGS;
-    if (fate == FATE_REFUSED &&
-        flight_has_several_units (self)) /* Isolate the unit over a limit. */
-        round->units = flight_put_back (self) / 2;
-    else if (overtaken && round->repeats++ < REPEATS_COUNT)
-        flight_put_back (self);
-    else if (status == CW_TOO_LARGE && !round->folds && counter_needs_ticket (&self->request)) {
-        round->folds = true;
-        flight_put_back (self);
-    }
-    if (status == CW_OK || TAILQ_EMPTY (&self->taken))
+    else if (status == CW_OK) {
+        if (decided)
+            s_note_win (self);
         flight_land (self);
-    else if (status == CW_TOO_MANY_SIBLINGS)
-        flight_fail (self, fate,
-                     "the key is full: its values have 4 times limits/value, or other writers have "
-                     "reached limits/siblings");
-    else
-        flight_fail (self, fate,
-                     overtaken ? "the owners of this key do not agree yet" : order->why);
+    } else if (!s_insist (self))
+        s_on_refusal (self, status);
 }
 
-/*  Returns true if plain writes keep defeating the round, and no WATCH must notice them. Merging is
- *  safe then: the commands all arrived before the read, so those writes are concurrent with
- *  them. */
-static bool s_merges (const flight_t *self)
+/*  Returns true if plain writes since the read may stay beside a decided write. The commands all
+ *  arrived before the read, so those writes are concurrent with them. Only a WATCH must notice. */
+static bool s_yields (const flight_t *self)
 {
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
         if (job->root->watches)
             return false;
-    return self->round->plain_defeats >= PLAIN_DEFEATS_COUNT;
+    return true;
+}
+
+/*  Frees the reply to the read, of which the write needs only the tag and the context. */
+static void s_free_frame (flight_t *self)
+{
+    bytes_t *tag = &self->request.if_unchanged, *context = &self->request.context;
+    buffer_t kept;
+    buffer_init (&kept, tag->size + context->size);
+    buffer_append (&kept, tag->data, tag->size);
+    buffer_append (&kept, context->data, context->size);
+    bytes_clear (&self->frame);
+    self->frame = buffer_take (&kept);
+    *context = bytes_view (self->frame.data + tag->size, context->size);
+    *tag = bytes_view (self->frame.data, tag->size);
 }
 
 static void s_write (flight_t *self)
@@ -197,25 +268,18 @@ static void s_write (flight_t *self)
         return;
     }
     bool conditional = HAS (request, &self->request, if_unchanged);
-    if (conditional && s_merges (self)) {
+    if (conditional && s_yields (self)) {
         GIVE (request, &self->request, merge, true);
         GIVE (request, &self->request, context, bytes_lend (self->read.context));
-    } else if (self->frame.size >= BYTES_SHARED_LEAST) {
-        /* Free the large reply now, because the write needs only its context or tag. */
-        bytes_t *base = conditional ? &self->request.if_unchanged : &self->request.context;
-        bytes_t copy = bytes_copy (base->data, base->size);
-        bytes_clear (&self->frame);
-        self->frame = copy;
-        *base = bytes_lend (copy);
     }
+    if (self->frame.size >= BYTES_SHARED_LEAST && (conditional || self->request.context.size > 0))
+        s_free_frame (self);
     flight_finish (self, writer->root); /* earlier replies do not depend on the write */
     bytes_write_number (rounds->put_id + 8, bytes_read_number (rounds->put_id + 8, 8) + 1, 8);
     memcpy (self->put_id, rounds->put_id, sizeof self->put_id);
     GIVE (request, &self->request, put_id, bytes_view (self->put_id, sizeof self->put_id));
     if (self->shortcut == SHORTCUT_REPLACE)
         GIVE (request, &self->request, replace, true);
-    if (options->w)
-        GIVE (request, &self->request, w, options->w);
     s_note_size (self, value_limit_bytes (&self->request));
     rounds->service->figures.writes++;
     s_send (self, self->request.changes.count > 0 || conditional ? CW_WRITE : CW_EXPIRE,
@@ -242,14 +306,15 @@ static bool s_is_refused (const flight_t *self)
     return prior_read_judge (read, CW_OK, no_owner) == PRIOR_REFUSE;
 }
 
-/*  Returns true if a job that needs a decided read has changed the copy. Otherwise the write is
- *  unconditional, so that no other writer can make it fail. */
-static bool s_needs_condition (const flight_t *self)
+/*  Reads the key again with `decided`, and lets the jobs run again. */
+static void s_decide (flight_t *self)
 {
-    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
-        if (job->changed && job->root->decided)
-            return true;
-    return false;
+    flight_put_back (self);
+    flight_clear_read (self);
+    self->method = METHOD_DECIDED;
+    self->detailed = false;
+    ordering_recall (self);
+    s_read (self);
 }
 
 static void s_run (flight_t *self)
@@ -272,6 +337,10 @@ static void s_run (flight_t *self)
         flight_fail (self, FATE_AGAIN, "the nodes that stored an earlier try do not answer");
         return;
     }
+    if (self->read.stale && self->method == METHOD_DECIDED && ordering_may_merge (self)) {
+        ordering_give_way (self, FATE_AGAIN, "an earlier write has not reached the key's owners");
+        return;
+    }
     self->copy.folds = self->round->folds;
     bool ran = flight_take (self, &self->copy);
     if (!ran || s_is_refused (self)) {
@@ -286,8 +355,11 @@ static void s_run (flight_t *self)
                 "the commands for one key need over 250 ms of CPU time; send fewer in one MULTI");
         return;
     }
-    if (self->decided && s_needs_condition (self))
-        key_copy_make_conditional (&self->copy);
+    if (self->shortcut == SHORTCUT_NONE && ordering_wants_decision (self)) {
+        s_decide (self);
+        return;
+    }
+    ordering_condition (self);
     if (self->detailed || !key_copy_needs_details (&self->copy)) {
         s_write (self);
         return;
@@ -309,7 +381,7 @@ static void s_got (order_t *order)
     } else if (got) {
         self->read = got->reply.got;
         self->frame = got->call.frame;
-        self->read_ms = self->decided ? clock_now_ms () : 0;
+        self->read_ms = self->method == METHOD_DECIDED ? clock_now_ms () : 0;
     }
     if (got)
         s_run (self);
@@ -317,8 +389,8 @@ static void s_got (order_t *order)
         return;
     else if (order->call.status == CW_BAD_REQUEST && self->round->rounds->service->cluster.old)
         flight_fail (self, FATE_REFUSED, OLD_NODE);
-    else if (self->decided)
-        flight_fail_decided (self, job_fate (order->call.status, false), order->why);
+    else if (s_has_second_try (self))
+        s_give_way (self);
     else
         flight_fail (self, job_fate (order->call.status, false), order->why);
 }
@@ -338,20 +410,19 @@ static void s_read (flight_t *self)
             GIVE (request, request, times, true);
         GIVE (request, request, newest, true);
     }
-    if (self->decided && !self->detailed)
+    if (self->method == METHOD_DECIDED && !self->detailed)
         GIVE (request, request, decided, true);
-    else if (round->floor.size > 0)
+    if (round->floor.size > 0 && (!request->decided || round->merged))
         GIVE (request, request, floor, bytes_lend (round->floor));
     if (round->wait_for && !request->decided)
         GIVE (request, request, wait_for, bytes_text (round->wait_for));
-    if (options->r)
-        GIVE (request, request, r, options->r);
     s_send (self, CW_GET, options->timeout_ms, s_got);
 }
 
 static void s_begin (flight_t *self)
 {
-    self->shortcut = shortcut_choose (self->round, self->early);
+    ordering_recall (self);
+    self->shortcut = shortcut_choose (self->round, self->early, self->method);
     if (self->shortcut == SHORTCUT_NONE) {
         s_read (self);
         return;
@@ -367,24 +438,16 @@ void rounds_send (rounds_t *self)
     size_t most = MIN (1 + FLYING_BYTES / (1 + self->mean_bytes), LIMIT_REDIS_ROUNDS_COUNT);
     round_table_wake (self);
     while (self->flights < most && (round = TAILQ_FIRST (&self->due))) {
-        size_t early = 0;
-        bool decided = false;
+        method_t method;
+        size_t early = ordering_plan (round, &method);
         TAILQ_REMOVE (&self->due, round, due);
-        round->busy = false;
-        for (job_t *job = TAILQ_FIRST (&round->waiting); job; job = TAILQ_NEXT (job, waiting)) {
-            if (job->root->decided && round->plainly && round->busy && !decided)
-                break;
-            decided |= job->root->decided;
-            round->busy = round->busy || flight_may_run (job);
-            early++;
-        }
-        round->plainly = false;
-        if (!round->busy || (decided && round_rests (round)))
+        round->busy = early > 0;
+        if (!round->busy || (method == METHOD_DECIDED && round_rests (round)))
             continue;
         flight_t *flight = memory_new (1, sizeof *flight);
         flight->round = round;
         flight->early = early;
-        flight->decided = decided;
+        flight->method = method;
         flight->began_ms = clock_now_ms ();
         flight->deadline_ms = flight->began_ms + (uint64_t) self->service->options->timeout_ms;
         TAILQ_INIT (&flight->taken);

@@ -2,6 +2,7 @@
 #include "shortcut.h"
 
 #include "messages/memory.h"
+#include "ordering.h"
 
 /*  A missed `replace` costs further requests, so this many rounds read first after it. */
 #define PAUSE_COUNT 8u
@@ -31,8 +32,9 @@ static shortcut_t s_of (const job_t *job)
         plain = resp_is (action->words[3], "ex") || resp_is (action->words[3], "px");
     else
         plain = plain || action->verb->arity > 0;
-    return plain && !job->missed && !job->holds && !job->root->decided ? action->verb->shortcut
-                                                                       : SHORTCUT_NONE;
+    return plain && !job->missed && !job->ordered && !job->holds && !job->root->conditional
+               ? action->verb->shortcut
+               : SHORTCUT_NONE;
 }
 
 static bool s_may_replace (rounds_t *rounds)
@@ -47,7 +49,7 @@ static bool s_may_replace (rounds_t *rounds)
     return 2 * w > cluster->n && w >= cluster->r && options->timeout_ms >= TIMEOUT_MIN_MS;
 }
 
-shortcut_t shortcut_choose (round_t *round, size_t count)
+shortcut_t shortcut_choose (round_t *round, size_t count, method_t method)
 {
     const service_t *service = round->rounds->service;
     const options_t *options = service->options;
@@ -59,9 +61,12 @@ shortcut_t shortcut_choose (round_t *round, size_t count)
     /* For a shortcut the node consults cluster/r local owners. Any other quorum needs a real
      * read. */
     if (round->holder || round->wait_for || s_may_have_tail (round) || service->cluster.n == 0 ||
-        (options->r && options->r != service->cluster.r) || options->quorum == CW_QUORUM_EACH)
+        ordering_r (service, method) != service->cluster.r || options->quorum == CW_QUORUM_EACH)
         return SHORTCUT_NONE;
-    return shortcut != SHORTCUT_REPLACE || s_may_replace (round->rounds) ? shortcut : SHORTCUT_NONE;
+    if (shortcut != SHORTCUT_REPLACE)
+        return shortcut;
+    bool blind = method == METHOD_MERGING && (round->relaxed || round->unreadable);
+    return blind && s_may_replace (round->rounds) ? shortcut : SHORTCUT_NONE;
 }
 
 bool shortcut_has_missed (round_t *round, shortcut_t shortcut, const order_t *order)

@@ -1,6 +1,7 @@
 /*  shortcut.h - lets a round read less than the whole key, or nothing.
  *
- *  A round of plain SETs is one write with `replace`, and a round of plain EXPIREs one `expire`.
+ *  A round of plain EXPIREs is one `expire`. On a relaxed key, a round of plain SETs is one write
+ *  with `replace`. Other keys cannot use that, because such a SET is sometimes stored twice.
  *  Their jobs run on a copy that presumes a string. If the reply does not bear that out, they run
  *  again in a round that reads. Other rounds read only the items that their commands name.
  *
@@ -12,7 +13,7 @@
 #include "round_table.h"
 
 /*  Returns the kind of write that serves these jobs without a read, or SHORTCUT_NONE. */
-shortcut_t shortcut_choose (round_t *round, size_t count);
+shortcut_t shortcut_choose (round_t *round, size_t count, method_t method);
 /*  Takes the outcome of that write. Returns true if its jobs have to run again. */
 bool shortcut_has_missed (round_t *round, shortcut_t shortcut, const order_t *order);
 /*  Returns a get to send after a `replace` was stored without `replaced`. If the reply has

@@ -26,9 +26,11 @@ static void s_run (task_t *task, cw_client_t *client)
     answer_clear (&answer);
     if (status == CW_OK && clock_now_ms () >= self->ring_due_ms &&
         answer_ask (&answer, client, "ring", NULL) == CW_OK && answer.ring.partitions > 0) {
-        *found = (cluster_facts_t){found->value_bytes, answer.ring.partitions, answer.ring.n,
-                                   answer.ring.r,      answer.ring.w,          REACH_NODE,
-                                   found->old};
+        found->partitions = answer.ring.partitions;
+        found->n = answer.ring.n;
+        found->r = answer.ring.r;
+        found->w = answer.ring.w;
+        found->regions = answer.ring.region.size > 0;
         self->ring_due_ms = clock_now_ms () + RING_MS;
     }
     answer_clear (&answer);

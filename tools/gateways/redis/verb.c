@@ -72,6 +72,25 @@ bool action_is_conditional (const action_t *self)
     return self->verb->conditional;
 }
 
+/*  Returns true if a SET has no option but an expiry time. */
+static bool s_only_sets (const action_t *self)
+{
+    const bytes_t *option = &self->words[3];
+    return self->count == 3 || self->verb->arity > 0 ||
+           (self->count == 5 && (resp_is (*option, "ex") || resp_is (*option, "px") ||
+                                 resp_is (*option, "exat") || resp_is (*option, "pxat")));
+}
+
+action_class_t action_class (const action_t *self)
+{
+    if (self->verb->only_reads)
+        return ACTION_READ;
+    if (self->count <= self->verb->renews)
+        return action_only_reads (self) ? ACTION_READ : ACTION_RENEWAL;
+    return self->verb->shortcut == SHORTCUT_REPLACE && s_only_sets (self) ? ACTION_SET
+                                                                          : ACTION_CHANGE;
+}
+
 void action_show (action_t *self, const item_t *item)
 {
     uint8_t room[RESP_DIGITS_BYTES];

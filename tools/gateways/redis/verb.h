@@ -35,15 +35,21 @@ typedef enum { NEEDS_ALL, NEEDS_HEAD, NEEDS_NAMES, NEEDS_PAIRS, NEEDS_ITEMS } ve
 /*  This kind of write can serve a command without a read (shortcut.h). */
 typedef enum { SHORTCUT_NONE, SHORTCUT_REPLACE, SHORTCUT_EXPIRE } shortcut_t;
 
+/*  What a command does to its key. A renewal only sets the expiry time, and a plain SET replaces
+ *  the key whatever it has. Every other write is a change. */
+typedef enum { ACTION_READ, ACTION_RENEWAL, ACTION_SET, ACTION_CHANGE } action_class_t;
+
 typedef struct verb {
     const char *name; /* in lower case; NULL ends a table */
     int arity;        /* its words, with the name; if negative, the least number */
     void (*run) (action_t *self, key_copy_t *key);
     key_type_t type;  /* another type is refused before `run`; KEY_NONE: `run` checks */
     int variant;      /* tells apart the commands of one function */
-    bool conditional; /* It needs a decided round, unless its key matches a --relaxed. */
+    bool conditional; /* It never merges, unless its key matches a --relaxed. */
     bool blind;       /* It only sets, deletes or expires. */
     bool only_reads;  /* It changes no key. */
+    bool increments;  /* It would count twice if it ran twice. */
+    size_t renews;    /* With at most so many words, it is a renewal. */
     bool one_key;     /* It is refused if it names different keys. */
     bool takes_tag;   /* It notes the stored key's tag, so it runs only on an unchanged copy. */
     bool relaxed;     /* it needs --relaxed */
@@ -78,6 +84,7 @@ bool action_has_several_keys (const action_t *self);
 bool action_only_reads (const action_t *self);
 /*  Returns whether its verb is `conditional`, or it is a SET with NX, XX or GET. */
 bool action_is_conditional (const action_t *self);
+action_class_t action_class (const action_t *self);
 /*  Replies with what the item shows, or with null. */
 void action_show (action_t *self, const item_t *item);
 /*  Adds to an item, and replies with the sum or an error. */

@@ -40,7 +40,7 @@ void watched_key_guard (const watched_key_t *self, job_t *exec, bool last)
     job_t *guard = job_new_child (exec, &comparing[last], arguments, 2);
     guard->state = copy;
     guard->step = self->database;
-    exec->decided = exec->watches = true;
+    exec->conditional = exec->watches = true;
     exec->exclusive |= last;
     if (last)
         return;
@@ -65,7 +65,7 @@ static bool s_prepare (job_t *job)
     }
     watched_key_clear (self);
     *self = (watched_key_t){bytes_copy (name.data, name.size), .database = job->database};
-    job->decided = true;
+    job->conditional = true;
     return true;
 }
 

@@ -120,7 +120,7 @@ class Conditions(ClusterCase):
         self.assertEqual(taken + int(distant("GETDEL", "visits")), sum(added))
 
     def test_an_unknown_condition_is_no_err(self):
-        wire = RedisGateway(self, [delay(self, self.cluster[0], b"lost value")], "--timeout", "1500").connect()
+        wire = RedisGateway(self, [delay(self, self.cluster[0], b"lost value")], "--timeout", "1500", merges=True).connect()
         for command, word in ("SETNX", b"UNKNOWN"), ("SET", b"ERR"):
             replies = iter(lambda: wire.pipeline([[command, "doubt", "lost value"]])[0][1], None)
             self.assertRegex(next(one for one in itertools.islice(replies, 20) if not one.startswith(b"TRYAGAIN")),
@@ -131,7 +131,8 @@ class Minority(ClusterCase):
     def test_only_conditions_need_a_majority(self):
         cluster = self.new_cluster(3, engine="memory", partitions=4)
         cluster.start()
-        wire = RedisGateway(self, [cluster[2]], "--r", "1", "--w", "1", "--relaxed", "r", "--timeout", "5000").connect()
+        wire = RedisGateway(self, [cluster[2]], "--r", "1", "--w", "1", "--relaxed", "r", "--timeout", "5000",
+                            merges=True).connect()
         wire("SETNX", "first", 1)
         cluster.kill(cluster.nodes[:2])
         for node in cluster.nodes[:2]:

@@ -324,6 +324,8 @@ class Connections(Base):
         with open(os.path.join(SOURCE, "docs/metrics.md"), encoding="utf-8") as file:
             section = file.read().split("## The Redis gateway")[1].split("\n## ")[0]
         self.assertEqual([name for name in figures if "`%s`" % name not in section], [])
+        with open(os.path.join(SOURCE, "config/prometheus/rules.yml"), encoding="utf-8") as file:
+            self.assertEqual(set(re.findall(r"cartwheel_redis_(\w+)", file.read())) & set(figures), {"merged_commands_total"})
 
     def test_sighup_ends_no_server(self):
         wire, node = self.serve(), self.node.client_endpoint

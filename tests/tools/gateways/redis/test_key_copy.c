@@ -28,6 +28,28 @@ Test (key_copy, a_write_near_the_expiry_time_keeps_it)
     REDIS_RIG_RUN (cases);
 }
 
+static void s_decide_sums (key_copy_t *key)
+{
+    key_copy_make_conditional (key, true);
+}
+
+static void s_decide_adds (key_copy_t *key)
+{
+    key_copy_make_conditional (key, false);
+}
+
+Test (key_copy, a_decided_increment_repeats_the_value_that_it_counts_on)
+{
+    static const redis_case_t cases[] = {
+        {"=10+5", "DECR k", ":14", "put 10, add 4 if tag"},
+        {"=10+1 @5000", "DECR k", ":10", "put 10, add 0 keep_ttl if tag"},
+        {"+5", "INCR k", ":6", "add 1 if tag"},
+        {"=10+5", "DEL k\nINCR k", ":1 :1", "delete, add 1 if tag"},
+        {"a=1+1", "HINCRBY k a 2", ":4", "add a 2 if tag"},
+    };
+    redis_rig_run (cases, COUNT_OF (cases), s_decide_adds);
+}
+
 Test (key_copy, a_conditional_write_puts_its_sums)
 {
     static const redis_case_t cases[] = {
@@ -35,7 +57,7 @@ Test (key_copy, a_conditional_write_puts_its_sums)
         {"a+1 b+1", "HINCRBY k b 2", ":3", "put b 3 if tag"},
         {"=v @5000", "PERSIST k", ":1", " persist if tag"},
     };
-    redis_rig_run (cases, COUNT_OF (cases), key_copy_make_conditional);
+    redis_rig_run (cases, COUNT_OF (cases), s_decide_sums);
 }
 
 /*  Concurrent writes can leave several types. With no details, the first one counts here. */

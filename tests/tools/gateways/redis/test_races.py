@@ -125,7 +125,7 @@ class Failures(ClusterCase):
         cluster = self.new_cluster(2, engine="memory")
         cluster.start()
         node, behind = self.client_of(cluster[0]), self.client_of(self.enterContext(harness.Node(engine="memory")))
-        ask = TappedGateway(self, cluster[0], "--r", "1", "--w", "1")
+        ask = TappedGateway(self, cluster[0], "--r", "1", "--w", "1", *LOOSE)
 
         def read_after(command):
             """The next get, if it has `wait_for`. It has none if both nodes have confirmed the write."""
@@ -147,7 +147,7 @@ class Failures(ClusterCase):
         cluster = self.new_cluster(3, engine="memory")
         cluster.start()
         first, second, third = cluster.nodes
-        wire = RedisGateway(self, [third], "--r", "1", "--w", "1").connect()
+        wire = RedisGateway(self, [third], "--r", "1", "--w", "1", merges=True).connect()
         cluster.kill([first, second])
         for node in (first, second):
             cluster.wait_down(node, seconds=SECONDS)

@@ -2,13 +2,13 @@
 #include "tests/tools/cases.h"
 #include "tools/gateways/redis/shortcut.h"
 
-/*  The commands have a semicolon between them. The cluster has n = 3 and r = w = 2. */
+/*  The commands have a semicolon between them. The key is relaxed, n is 3, and r and w are 2. */
 static void s_choose_with (const char *text, const options_t *options)
 {
     static service_t service = {.cluster = {.n = 3, .r = 2, .w = 2}};
     static rounds_t rounds = {.service = &service};
     service.options = options;
-    round_t round = {.rounds = &rounds, .key = bytes_text ("k")};
+    round_t round = {.rounds = &rounds, .key = bytes_text ("k"), .relaxed = true};
     TAILQ_INIT (&round.waiting);
     job_t jobs[4];
     bytes_t words[16], *word = words;
@@ -23,7 +23,7 @@ static void s_choose_with (const char *text, const options_t *options)
         TAILQ_INSERT_TAIL (&round.waiting, job, waiting);
     }
     request_t get = {0};
-    shortcut_t shortcut = shortcut_choose (&round, count);
+    shortcut_t shortcut = shortcut_choose (&round, count, METHOD_MERGING);
     if (shortcut != SHORTCUT_NONE)
         cases_note ("%s", shortcut == SHORTCUT_REPLACE ? "replace" : "expire");
     else if (shortcut_narrow (&round, count, &get))

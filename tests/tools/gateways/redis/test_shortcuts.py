@@ -5,7 +5,7 @@ import os
 import harness
 from harness import wait_for
 from key_changes import Case, change
-from redis_gateway import RedisGateway, TappedGateway
+from redis_gateway import LOOSE, RedisGateway, TappedGateway
 
 SET = {"replace": True, "changes": [change("delete"), change("put", value=b"5")], "persist": True}
 
@@ -56,7 +56,7 @@ class Shortcuts(Case):
 
     def test_a_resent_set_makes_no_second_write(self):
         """A delete would remove only one of two put_ids."""
-        ask = TappedGateway(self, self.cluster[0])
+        ask = TappedGateway(self, self.cluster[0], *LOOSE)
         ask.added = {"write": {"again": True}}
 
         def is_blind():
@@ -78,12 +78,12 @@ class Shortcuts(Case):
         home.start()
         cluster.wait_ready()
         for key in "count", "hash":
-            self.assertEqual(TappedGateway(self, home)("SET %s 5" % key), b"OK")
+            self.assertEqual(TappedGateway(self, home, *LOOSE)("SET %s 5" % key), b"OK")
             self.assertEqual(other("GET", key), b"5")
             self.assertEqual(self.client_of(home).op("get", key=key, fields=True, r=3)["fields"], [])
 
     def test_commands_fetch_nothing_else(self):
-        ask = TappedGateway(self, self.cluster[0])
+        ask = TappedGateway(self, self.cluster[0], "--relaxed", "s")
 
         def ops(command):
             ask(command)
@@ -93,7 +93,8 @@ class Shortcuts(Case):
         self.assertEqual(ops("EXPIRE s 800"), ["expire"])
         ask("HSET h a 1 other other")
         ask("SADD m a other")
-        for command, reply in (("TYPE s", b"string"), ("TYPE h", b"hash"), ("TYPE m", b"set"), ("EXISTS s h m", 3),
+        for command, reply in (("TYPE s", b"string"), ("SET t other", b"OK"), ("SET t 1", b"OK"),
+                               ("TYPE h", b"hash"), ("TYPE m", b"set"), ("EXISTS s h m", 3),
                                ("TTL h", -1), ("PERSIST s", 1), ("SET s 1 NX", None), ("EXPIRE none 9", 0),
                                ("HGET h a", b"1"), ("HSET h a 2 b 2", 1), ("HINCRBY h a 1", 3), ("HDEL h a b", 2),
                                ("HLEN h", 1), ("SADD m a b", 1), ("SISMEMBER m b", 1), ("SREM m a b", 2), ("SCARD m", 1),

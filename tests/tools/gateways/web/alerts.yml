@@ -153,6 +153,22 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: 'cartwheel_redis_merged_commands_total{instance="shop1"}'
+        values: 0x10 1x20
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: CartwheelRedisMerges
+      - eval_time: 15m
+        alertname: CartwheelRedisMerges
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: shop1}
+            exp_annotations:
+              summary: "The Redis gateway at shop1 has merged commands, so replies may differ from those of one Redis; its log says why"
+      - eval_time: 25m
+        alertname: CartwheelRedisMerges
+
+  - interval: 1m
+    input_series:
       - series: 'cartwheel_near_limit_writes_total{node="node1"}'
         values: 0x10 1x10
     alert_rule_test:

@@ -1,0 +1,188 @@
+#!/usr/bin/python3
+"""test_ordering.py - a key behaves as in one Redis through several gateways, and says so when it cannot."""
+import harness
+from cluster import ClusterCase, ask
+from harness import wait_for
+from real_redis import SECONDS, encode, plain
+from redis_gateway import INCREMENT, RedisGateway, TappedGateway
+
+
+def commands(lines, key="k"):
+    return [[key if word == "%" else word for word in line.split()] for line in lines.split(";")]
+
+
+def together(wires, scripts, key):
+    """Sends each wire its commands at the same moment. Returns the last reply of each."""
+    batches = [commands(script, key) for script in scripts]
+    for wire, batch in zip(wires, batches):
+        wire.socket.sendall(b"".join(map(encode, batch)))
+    return tuple([plain(wire.receive()) for _ in batch][-1] for wire, batch in zip(wires, batches))
+
+
+def shown(request):
+    flags = [name for name in ("decided", "if_unchanged", "merge", "replace", "strict") if name in request]
+    return " ".join([request["op"], *flags, *("%s=%d" % (name, request[name]) for name in "rw" if name in request)])
+
+
+def requests(tap, lines):
+    """Returns the requests about keys that the last of the commands has caused."""
+    for line in lines.split(";"):
+        tap(line)
+    return [shown(request) for request in tap.requests if request["op"] != "add"]  # An add fetches a ticket.
+
+
+READ, PLAIN = ["get strict"], ["get strict", "write strict"]
+DECIDED = ["get decided strict", "write if_unchanged merge strict"]
+
+
+class OneRedis(ClusterCase):
+    shape = {"engine": "memory", "partitions": 4}
+
+    def test_each_race_ends_as_one_of_its_two_orders(self):
+        wires = [RedisGateway(self, [node], "--no-discovery").connect() for node in self.cluster.nodes[:2]]
+        redeem = "MULTI;GET %;DEL %;EXEC"
+        for before, first, second, read, orders in (
+                ("SET % t", redeem, redeem, "GET %", [([b"t", 1], [None, 0], None), ([None, 0], [b"t", 1], None)]),
+                ("SET % t", "MULTI;GET %;SET % a;EXEC", "MULTI;GET %;SET % b;EXEC", "GET %",
+                 [([b"t", b"OK"], [b"a", b"OK"], b"b"), ([b"b", b"OK"], [b"t", b"OK"], b"a")]),
+                ("SET % 5", "INCR %", "INCR %", "GET %", [(6, 7, b"7"), (7, 6, b"7")]),
+                ("SET % 5", "INCR %", "SET % 100", "GET %", [(6, b"OK", b"100"), (101, b"OK", b"101")]),
+                ("INCRBY % 5", "INCR %", "SET % 100", "GET %", [(6, b"OK", b"100"), (101, b"OK", b"101")]),
+                ("INCRBY % 5", "INCR %", "DEL %", "GET %", [(6, 1, None), (1, 1, b"1")]),
+                ("SET % a", "SET % b XX", "DEL %", "GET %", [(b"OK", 1, None), (None, 1, None)]),
+                ("SET % a", "APPEND % b", "SET % c", "GET %", [(2, b"OK", b"c"), (2, b"OK", b"cb")]),
+                ("SET % a", "EXPIRE % 0", "UNLINK %", "GET %", [(1, 0, None), (0, 1, None)]),
+                ("SET % a", "EXPIRE % 900 NX", "EXPIRE % 900 NX", "GET %", [(1, 0, b"a"), (0, 1, b"a")]),
+                ("DEL %", "SADD % a", "SADD % a", "SCARD %", [(1, 0, 1), (0, 1, 1)]),
+                ("HSET % a 1", "HINCRBY % a 1", "HSET % a 7", "HGET % a", [(2, 0, b"7"), (8, 0, b"8")]),
+                ("HSET % a 1", "HDEL % a", "HDEL % a", "EXISTS %", [(1, 0, 0), (0, 1, 0)])):
+            for _ in range(15):
+                key = self.new_key()
+                together(wires, [before], key)
+                replies = together(wires, [first, second], key) + together(wires[::-1], [read], key)
+                self.assertIn(replies, orders, (before, first, second))
+
+    def test_increments_stay_increments(self):
+        wires = [RedisGateway(self, [node]).connect() for node in self.cluster.nodes]
+        wires[0]("SET", "visits", 10)
+        self.assertEqual([wire("INCR", "visits") for wire in wires * 2], list(range(11, 17)))
+        got = ask(self.cluster[0], op="get", key=b"visits")
+        self.assertEqual((got["values"], got["count"]), ([b"10"], 6))
+
+    def test_watch_sees_a_key_come_and_go(self):
+        wire, other = (RedisGateway(self, [node]).connect() for node in self.cluster.nodes[:2])
+        wire("WATCH", "entry")
+        other("SET", "entry", "new"), other("DEL", "entry")
+        self.assertEqual(wire.pipeline(commands("MULTI;SET entry old;EXEC"))[-1], ("*", None))
+
+    def test_only_writes_that_depend_on_their_read_are_decided(self):
+        tap = TappedGateway(self, self.cluster[0], "--relaxed", "loose")
+        wait_for(lambda: requests(tap, "SET k 1;EXPIRE k 900") == ["expire strict"], "the cluster's settings")
+        for lines, expected in (
+                ("GET k", READ), ("SET k 1", PLAIN), ("SETEX k 900 1", PLAIN), ("MSET k 1", PLAIN),
+                ("GETEX k EX 800", ["get strict", "expire strict"]), ("MULTI;SET k 1;EXPIRE k 900;GET k;EXEC", PLAIN),
+                ("MULTI;GET k;EXPIRE k 700;EXEC", ["get strict", "expire strict"]),
+                ("SET k 1 KEEPTTL", DECIDED), ("PERSIST k", DECIDED), ("INCR k", DECIDED), ("DEL k", DECIDED),
+                ("DEL k", DECIDED[:1]), ("MULTI;GET k;SET k 1;EXEC", DECIDED), ("EXPIREAT k 1", READ + DECIDED),
+                ("HSET k a 1", DECIDED), ("WATCH k;MULTI;DEL k;EXEC", [DECIDED[0], "write if_unchanged strict"]),
+                ("SADD loose a", ["get", "write"]), ("DEL loose", ["get", "write"])):
+            self.assertEqual(requests(tap, lines), expected, lines)
+
+    def test_a_first_try_asks_a_majority_or_more(self):
+        for size, sent in ("1", ""), ("3", " %s=3"):
+            tap = TappedGateway(self, self.cluster[0], "--r", size, "--w", size)
+            for line, expected in ("SET q 1", PLAIN), ("INCR q", DECIDED):
+                self.assertEqual(requests(tap, line), [one + sent.replace("%s", name) for one, name in zip(expected, "rw")])
+
+    def test_a_cluster_with_small_quorums_gets_majorities(self):
+        cluster = self.new_cluster(3, engine="memory", partitions=4, r=1, w=1)
+        cluster.start()
+        tap = TappedGateway(self, cluster[0])
+        wait_for(lambda: requests(tap, "SET q 1") == ["get strict r=2", "write strict w=2"], "majorities")
+
+
+class SecondTry(ClusterCase):
+    shape = OneRedis.shape
+
+    def test_without_a_majority_commands_merge_and_are_counted(self):
+        cluster = self.new_cluster(3, engine="memory", partitions=4)
+        cluster.start()
+        options = "--r", "1", "--w", "1", "--relaxed", "loose", "--timeout", "5000"
+        gateway = RedisGateway(self, [cluster[0]], *options, merges=True)
+        wire, refusing = gateway.connect(), RedisGateway(self, [cluster[0]], *options, "--no-merge").connect()
+        wire("SET", "k", 1)
+        cluster.wait_equal([b"k"])
+        cluster.kill(cluster.nodes[1:])
+        lines = "INCR k;SET k 5;EXPIRE k 900;GET k;DEL k k;SADD k a;MULTI;SCARD k;DEL k;EXEC"
+        self.assertEqual([wire(*command) for command in commands(lines)], [2, b"OK", 1, b"5", 1, 1, b"OK", b"QUEUED", b"QUEUED", [1, 1]])
+        self.assertEqual((wire("INCR", "loose"), refusing("INCR", "loose")), (1, 2))
+        for line in "SET k 1", "GET k", "INCR k", "DEL k":
+            self.assertRegex(refusing.pipeline(commands(line))[0][1], b"^TRYAGAIN")
+        self.assertRegex(wire.pipeline([["EVAL", INCREMENT, 1, "k"]])[0][1], b"^TRYAGAIN")
+        self.assertEqual(gateway.figure("merged_commands"), 7)
+        self.assertRegex(gateway.stop(), r"^cartwheel: 1 command merged, .*\ncartwheel: 6 commands merged, .*\n$")
+
+    def test_a_set_of_unknown_outcome_is_sent_again_as_it_was(self):
+        """Under another put_id, a delete would remove only one of the two."""
+        tap = TappedGateway(self, self.cluster[0], merges=True)
+        tap.answers = lambda request: "unknown" if request["op"] == "write" and request.get("strict") else None
+        self.assertEqual(tap("SET doubt 1"), b"OK")
+        first, *_, last = writes = tap.requests[1:]
+        self.assertEqual({(write["op"], write["put_id"], write["context"]) for write in writes}, {("write", first["put_id"], first["context"])})
+        self.assertEqual((last.get("again"), last.get("strict"), tap.gateway.figure("merged_commands")), (True, None, 1))
+
+    def test_an_increment_of_unknown_outcome_is_not_repeated(self):
+        tap = TappedGateway(self, self.cluster[0], merges=True)
+        tap.answers = lambda request: "unknown" if "if_unchanged" in request else None
+        with self.assertRaisesRegex(AssertionError, "ERR the outcome is unknown"):
+            tap("INCR once")
+        self.assertEqual({shown(request) for request in tap.requests}, set(DECIDED))
+        self.assertEqual((tap("SADD twice a"), shown(tap.requests[-1])), (1, "write"))
+
+    def test_a_write_merges_if_others_defeat_it_until_the_time_out(self):
+        tap = TappedGateway(self, self.cluster[0], "--timeout", "1000", merges=True)
+        tap.answers = lambda request: "changed" if "if_unchanged" in request else None
+        wait_for(lambda: self.is_served(tap, "SADD busy %d" % self.rng.getrandbits(60)), "a merged write", SECONDS)
+        with self.assertRaisesRegex(AssertionError, "TRYAGAIN"):
+            tap("SETNX lock 1")
+        self.assertGreater(tap.gateway.figure("merged_commands"), 0)
+
+    @staticmethod
+    def is_served(tap, line):
+        try:
+            return tap(line) == 1
+        except AssertionError:  # On a busy machine, a request may miss the short time-out.
+            return False
+
+
+class Regions(ClusterCase):
+    def test_only_keys_with_a_revision_wait_for_the_other_region(self):
+        cluster = self.new_cluster(1, engine="memory", partitions=4, settings={"node/region": "eu"})
+        cluster.start()
+        far = cluster.add(settings={"node/region": "us"})
+        cluster.set_seeds()
+        far.start()
+        cluster.wait_ready()
+        wait_for(lambda: ask(far, 1, op="replicas", regions=[{"name": "us", "n": 1}]), "the request for replicas", 60)
+        for node in cluster.nodes:
+            wait_for(lambda node=node: (status := ask(node, 1, op="status")) and not status["steps"] and
+                     [one["n"] for one in status["regions"]] == [1, 1], "the replicas of us", 60)
+        tap, local = TappedGateway(self, cluster[0]), ["get strict", "write"]
+        for lines, expected in (("INCR a", local), ("MULTI;INCR a;EXPIRE a 900;TTL a;EXEC", local), ("DEL a", local),
+                                ("SETNX b 1", DECIDED), ("GET b", READ), ("SET b 2", PLAIN), ("INCR b", READ + DECIDED),
+                                ("SET c 1;MULTI;GET c;DEL c;EXEC", DECIDED)):
+            self.assertEqual(requests(tap, lines), expected, lines)
+        each = TappedGateway(self, cluster[0], "--quorum", "each")
+        self.assertEqual(requests(each, "INCR d"), DECIDED)
+
+        gateway = wait_for(lambda: "stay local and merge" in (one := RedisGateway(self, [cluster[0]], merges=True)).greeting and one,
+                           "a gateway that learns of the regions at its start", SECONDS)
+        wire = gateway.connect()
+        far.kill()
+        cluster.wait_down(far)
+        self.assertEqual((wire("INCR", "a"), wire("GET", "b"), gateway.figure("merged_commands")), (1, b"3", 0))
+        self.assertEqual((wire("DEL", "b"), gateway.figure("merged_commands")), (1, 1))
+
+
+if __name__ == "__main__":
+    harness.main()

@@ -1,0 +1,27 @@
+/*  merge_log.c - see merge_log.h. */
+#include "merge_log.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "tools/cli/command.h"
+
+#define PERIOD_MS 60000u
+
+void merge_log_explain (merge_log_t *self, const char *why)
+{
+    snprintf (self->why, sizeof self->why, "%.*s", (int) strcspn (why, ";"), why);
+}
+
+void merge_log_tend (merge_log_t *self, uint64_t merged, uint64_t now_ms)
+{
+    uint64_t count = merged - self->logged;
+    if (count == 0 || now_ms < self->due_ms)
+        return;
+    command_say ("%" PRIu64 " command%s merged, so replies may differ from those of one Redis: %s; "
+                 "see `cartwheel status`",
+                 count, count == 1 ? "" : "s", self->why);
+    self->logged = merged;
+    self->due_ms = now_ms + PERIOD_MS;
+}

@@ -1,0 +1,197 @@
+/*  ordering.c - see ordering.h. */
+#include "ordering.h"
+
+#include <sys/param.h>
+
+#include "core/hash.h"
+#include "core/ring.h"
+
+#define OUTAGE_MS 1000u
+
+/* ---- the method ---- */
+
+/*  Returns true if the job needs a decision, in a cluster with or without regions. */
+static bool s_is_decided (const job_t *job, bool regions)
+{
+    const round_t *round = job->round;
+    if (job->root->conditional || round->relaxed || job->second || !job->ordered)
+        return job->root->conditional;
+    return !regions || job->follows_read ||
+           round->rounds->service->options->quorum == CW_QUORUM_EACH;
+}
+
+size_t ordering_plan (const round_t *round, method_t *method)
+{
+    /* Until the survey has an answer, a plain read tells whether there are regions. */
+    const cluster_facts_t *cluster = &round->rounds->service->cluster;
+    bool regions = cluster->regions || cluster->n == 0, runs = false;
+    size_t count = 0;
+    *method = METHOD_MERGING;
+    for (job_t *job = TAILQ_FIRST (&round->waiting); job; job = TAILQ_NEXT (job, waiting)) {
+        bool merges = !job->root->conditional && (round->relaxed || job->second);
+        if (runs && merges != (*method == METHOD_MERGING))
+            break;
+        if (!merges)
+            *method = MAX (*method, s_is_decided (job, regions) ? METHOD_DECIDED : METHOD_MAJORITY);
+        runs = runs || flight_may_run (job);
+        count++;
+    }
+    return runs ? count : 0;
+}
+
+bool ordering_wants_decision (const flight_t *flight)
+{
+    bool regions = flight->read.region.size > 0 && !flight->read.has_revision;
+    for (job_t *job = TAILQ_FIRST (&flight->taken); job; job = TAILQ_NEXT (job, waiting))
+        if (flight->method == METHOD_MAJORITY && job->changed && s_is_decided (job, regions))
+            return true;
+    return false;
+}
+
+void ordering_condition (flight_t *flight)
+{
+    bool decided = false, sums = false;
+    for (job_t *job = TAILQ_FIRST (&flight->taken); job; job = TAILQ_NEXT (job, waiting)) {
+        decided |= job->changed && s_is_decided (job, false);
+        sums |= job->changed && job->root->conditional;
+    }
+    if (decided && flight->method == METHOD_DECIDED)
+        key_copy_make_conditional (&flight->copy, sums);
+}
+
+/* ---- quorums ---- */
+
+/*  Returns the `r` or `w` to send, or 0 for the cluster's `setting`. A first try needs `least`. */
+static uint32_t s_quorum (method_t method, uint32_t option, uint32_t setting, uint32_t least)
+{
+    if (method == METHOD_MERGING || option > least)
+        return option;
+    return setting == least || (option == 0 && setting > least) ? 0 : least;
+}
+
+/*  A read needs so many owners to meet each write of a majority. */
+static uint32_t s_r (const service_t *service, method_t method)
+{
+    const cluster_facts_t *cluster = &service->cluster;
+    return s_quorum (method, service->options->r, cluster->r, (cluster->n + 1) / 2);
+}
+
+uint32_t ordering_r (const service_t *service, method_t method)
+{
+    uint32_t r = s_r (service, method);
+    return r > 0 ? r : service->cluster.r;
+}
+
+void ordering_describe_read (const flight_t *flight, request_t *get)
+{
+    const service_t *service = flight->round->rounds->service;
+    uint32_t r = s_r (service, flight->method);
+    if (r > 0)
+        GIVE (request, get, r, r);
+    if (service->options->strict || flight->method != METHOD_MERGING)
+        GIVE (request, get, strict, true);
+}
+
+void ordering_describe_write (const flight_t *flight, request_t *write)
+{
+    const service_t *service = flight->round->rounds->service;
+    const cluster_facts_t *cluster = &service->cluster;
+    bool decided = HAS (request, write, if_unchanged), conditional = false;
+    method_t method = flight->method;
+    for (job_t *job = TAILQ_FIRST (&flight->taken); job; job = TAILQ_NEXT (job, waiting)) {
+        conditional |= job->root->conditional;
+        /* A write that stays in its region merges anyway, and so does one of a relaxed key. */
+        if (!decided && (job->round->relaxed || (job->changed && job->ordered)))
+            method = METHOD_MERGING;
+    }
+    uint32_t majority = cluster->n > 0 ? cluster->n / 2 + 1 : 0;
+    uint32_t w = s_quorum (method, service->options->w, cluster->w, majority);
+    /* A node decides by a majority, whatever cluster/w says. */
+    if (decided && !conditional && w == 0 && cluster->w > majority)
+        w = cluster->w;
+    write->has &= ~(CODEC_BIT (request, w) | CODEC_BIT (request, strict));
+    write->w = w;
+    write->strict = service->options->strict || method != METHOD_MERGING;
+    write->has |=
+        (w > 0 ? CODEC_BIT (request, w) : 0) | (write->strict ? CODEC_BIT (request, strict) : 0);
+}
+
+/* ---- the second try ---- */
+
+bool ordering_may_merge (const flight_t *flight)
+{
+    size_t count = flight->early;
+    if (flight->method == METHOD_MERGING || flight->round->rounds->service->no_merge)
+        return false;
+    for (job_t *job = TAILQ_FIRST (&flight->taken); job; job = TAILQ_NEXT (job, waiting), count--)
+        if (job->root->conditional)
+            return false;
+    for (job_t *job = TAILQ_FIRST (&flight->round->waiting); count-- > 0;
+         job = TAILQ_NEXT (job, waiting))
+        if (job->root->conditional)
+            return false;
+    return true;
+}
+
+void ordering_merge (flight_t *flight, const char *why)
+{
+    flight->method = METHOD_MERGING;
+    merge_log_explain (&flight->round->rounds->service->merges, why);
+}
+
+static uint64_t *s_outage (const round_t *round, method_t method)
+{
+    rounds_t *rounds = round->rounds;
+    uint32_t partitions = rounds->service->cluster.partitions;
+    uint64_t hash = hash_bytes (round->key);
+    uint64_t place = partitions > 0 ? ring_partition (partitions, hash) : hash;
+    return &rounds->outages[method == METHOD_DECIDED][place % OUTAGES_COUNT];
+}
+
+void ordering_note_outage (const round_t *round, method_t method)
+{
+    *s_outage (round, method) = round->rounds->outage_ms = clock_now_ms () + OUTAGE_MS;
+}
+
+void ordering_recall (flight_t *flight)
+{
+    const round_t *round = flight->round;
+    uint64_t now_ms = flight->began_ms;
+    if (now_ms < round->rounds->outage_ms && ordering_may_merge (flight) &&
+        now_ms < MAX (*s_outage (round, flight->method), *s_outage (round, METHOD_MAJORITY)))
+        flight->method = METHOD_MERGING;
+}
+
+void ordering_give_way (flight_t *flight, fate_t fate, const char *why)
+{
+    round_t *round = flight->round;
+    service_t *service = round->rounds->service;
+    bool doubt = fate == FATE_UNKNOWN;
+    bool older = !doubt && flight->order.reason == REASON_OLDER_MEMBER;
+    /* Only the jobs of a write share its doubt or its refusal. */
+    size_t count = fate == FATE_AGAIN || TAILQ_EMPTY (&flight->taken) ? flight->early : 0;
+    for (job_t *job = TAILQ_FIRST (&flight->taken); job; job = TAILQ_NEXT (job, waiting)) {
+        job->stored |= doubt && job->changed;
+        count += fate != FATE_AGAIN;
+    }
+    flight_put_back (flight);
+    for (job_t *job = TAILQ_FIRST (&round->waiting), *next; count-- > 0; job = next) {
+        next = TAILQ_NEXT (job, waiting);
+        if (older && (!job->root->increments ||
+                      job->root->conditional)) /* That member has refused only the increments. */
+            continue;
+        job->second =
+            !service->no_merge && !job->root->conditional && !(doubt && job->root->increments);
+        if (job->second && !round->relaxed)
+            merge_log_explain (&service->merges, why);
+        if (job->second)
+            continue;
+        TAILQ_REMOVE (&round->waiting, job, waiting);
+        TAILQ_INSERT_TAIL (&flight->taken, job, waiting);
+        if (doubt && !job->stored)
+            job_fail (job, FATE_AGAIN, FLIGHT_NO_ANSWER);
+        else
+            job_fail (job, fate, why);
+    }
+    flight_land (flight);
+}
