@@ -99,6 +99,8 @@ uint32_t dispatch_upload_ms (const dispatch_t *job)
 uint32_t dispatch_time_ms (const dispatch_t *job)
 {
     uint32_t time_ms = job->owner_ms ? job->owner_ms : job->try_ms;
+    if (job->catches_up)
+        return 2 * time_ms;
     return job->brief_ms ? MIN (job->brief_ms + dispatch_upload_ms (job), time_ms) : time_ms;
 }
 
@@ -225,6 +227,7 @@ static dispatch_step_t s_plan (dispatch_t *job, cw_client_t *client, bool in_dou
     job->doubtful |= in_doubt;
     bool leaves = silence_holds (client, &client->links[job->link]);
     job->repeats = in_doubt && !job->repeats && !leaves;
+    job->catches_up = job->repeats && job->brief_ms > 0 && job->brief_ms < job->try_ms;
     job->rerouted |= !leaves; /* After a silent owner, the next owner is as good as any node. */
     job->has_left |= leaves;
     /* Many tries that fail together count as one failure of their node. */

@@ -51,10 +51,11 @@ typedef struct dispatch {
     bool pinned;            /* Only a given node can answer, so the job takes no detour. */
     bool rerouted;          /* A try has failed, so later tries go to the given nodes. */
     bool gathers;           /* as owners_gathers says */
-    bool may_leave; /* The job has another node to go to, if this try's node falls silent. */
-    bool has_left;  /* It has left a silent node before. */
-    bool strict;    /* Only owners count for the request. */
-    bool once;      /* Its tag or ticket makes a late try harmless. */
+    bool may_leave;  /* The job has another node to go to, if this try's node falls silent. */
+    bool catches_up; /* This try repeats a brief one at a slow node, and has double time. */
+    bool has_left;   /* It has left a silent node before. */
+    bool strict;     /* Only owners count for the request. */
+    bool once;       /* Its tag or ticket makes a late try harmless. */
     bool write;
     bool sent;
     bool doubtful; /* a try of this write has an unknown outcome */

@@ -23,7 +23,8 @@ typedef struct {
 void try_queue_open (try_queue_t *self, link_t *link, uint64_t now_us);
 /*  Returns the job whose flying try has this id, or NULL if that try was given up. */
 dispatch_t *try_queue_find (const try_queue_t *self, bytes_t id);
-/*  Watches `count` links for silence (silence.h), each with its queue. Lowers `due_ms` to when that is due again. */
+/*  Watches `count` links for silence (silence.h), each with its queue. Lowers `due_ms` to
+ *  when that is due again. */
 void try_queue_watch (const try_queue_t *queues, link_t *links, size_t count, cw_client_t *client,
                       uint64_t now_ms, uint64_t *due_ms);
 /*  Returns when a held or flying try times out, ignoring its job's deadline. Each reply to an

@@ -150,6 +150,19 @@ class Three(Tapped):
         self.assertEqual(wire("SET", "slow", "v", "NX"), b"OK")
         self.assertEqual(sum(tap.count(WRITE) for tap in self.taps), 1)
 
+    def test_a_plain_write_is_repeated_at_a_slow_node(self):
+        wire, lost = self.gateway(self.taps[:1]), []
+
+        def lose(tap, data):
+            if WRITE not in data or lost:
+                return data
+            lost.append(tap)
+            return b""
+        self.watch(lose)
+        self.addCleanup(self.watch, None)
+        self.assertEqual(wire("SET", "loose3", "v"), b"OK")
+        self.assertEqual([tap.count(WRITE) for tap in self.taps], [2 * (tap in lost) for tap in self.taps])
+
     def test_without_a_majority_frozen_nodes_are_not_asked_again(self):
         wire = self.gateway(self.taps)
         for tap in self.taps[1:]:
