@@ -203,6 +203,11 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request, 
 
 /* ---- a failed try ---- */
 
+static bool s_is_brief (const dispatch_t *job)
+{
+    return job->brief_ms > 0 && job->brief_ms < job->try_ms;
+}
+
 /*  Counts the silent nodes as asked, unless all are silent. Returns the number of the others. */
 static uint32_t s_skip_silent (dispatch_t *job, const cw_client_t *client)
 {
@@ -227,7 +232,7 @@ static dispatch_step_t s_plan (dispatch_t *job, cw_client_t *client, bool in_dou
     job->doubtful |= in_doubt;
     bool leaves = silence_holds (client, &client->links[job->link]);
     job->repeats = in_doubt && !job->repeats && !leaves;
-    job->catches_up = job->repeats && job->brief_ms > 0 && job->brief_ms < job->try_ms;
+    job->catches_up = job->repeats && s_is_brief (job);
     job->rerouted |= !leaves; /* After a silent owner, the next owner is as good as any node. */
     job->has_left |= leaves;
     /* Many tries that fail together count as one failure of their node. */
@@ -293,9 +298,11 @@ dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool 
     }
     if (!sent && link_number (link) == 0)
         silence_note (client, link);
-    if (silent)
+    /* A node that has answered pings gets the repeat of a brief try, and causes no detour yet. */
+    bool fails = silent && (!s_is_brief (job) || silence_holds (client, link));
+    if (fails)
         link->silent = link_number (link);
-    if (silent && job->owner_ms)
+    if (fails && job->owner_ms)
         link->measured = link->greeted = 0; /* The owner must answer a new greeting. */
     bool stranger = job->link >= client->given || (link->detour.away && !link->detour.proven);
     if (job->status == CW_NO_NODE && (sent || (silent && !stranger)))
