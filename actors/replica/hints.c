@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "minter.h"
 #include "core/hash.h"
 #include "store/walk.h"
 
@@ -221,7 +222,7 @@ hint_actor_t *hints_actor (hints_t *self, place_t place, uint8_t slot, bool fres
         return found;
     hint_actor_t *last = found != NULL ? found : &bucket[HINTS_ACTOR_WAYS - 1];
     memmove (bucket + 1, bucket, (size_t) (last - bucket) * sizeof *bucket);
-    *bucket = (hint_actor_t){.hash = place.hash, .slot = slot, .actor = rng_next (rng)};
+    *bucket = (hint_actor_t){.hash = place.hash, .slot = slot, .actor = minter_draw (rng)};
     return bucket;
 }
 

@@ -5,9 +5,16 @@
 
 #include "messages/memory.h"
 
+#define PROPOSER_BIT (UINT64_C (1) << 63)
+
+uint64_t minter_draw (rng_t *rng)
+{
+    return rng_next (rng) & ~PROPOSER_BIT;
+}
+
 void minter_init (minter_t *self, uint32_t partitions, rng_t *rng)
 {
-    *self = (minter_t){.partitions = partitions, .actor = rng_next (rng)};
+    *self = (minter_t){.partitions = partitions, .actor = minter_draw (rng)};
 }
 
 void minter_clear (minter_t *self)
@@ -31,7 +38,7 @@ void minter_forget (minter_t *self, uint32_t partition, rng_t *rng)
 {
     if (self->actors == NULL)
         self->actors = memory_new (self->partitions, sizeof *self->actors);
-    self->actors[partition] = rng_next (rng);
+    self->actors[partition] = minter_draw (rng);
 }
 
 bool minter_check (minter_t *self, uint32_t partition, const context_t *seen, rng_t *rng)
@@ -46,6 +53,6 @@ bool minter_check (minter_t *self, uint32_t partition, const context_t *seen, rn
 uint64_t minter_proposer (minter_t *self, const context_t *seen, rng_t *rng)
 {
     if (self->proposer == 0 || context_reach (seen, self->proposer) > self->counter)
-        self->proposer = rng_id (rng);
+        self->proposer = rng_next (rng) | PROPOSER_BIT;
     return self->proposer;
 }

@@ -21,6 +21,9 @@ typedef struct {
     uint64_t counter;  /* of the last dot of any actor */
 } minter_t;
 
+/*  Returns a new actor for plain writes. */
+uint64_t minter_draw (rng_t *rng);
+
 void minter_init (minter_t *self, uint32_t partitions, rng_t *rng);
 void minter_clear (minter_t *self);
 
@@ -38,7 +41,8 @@ void minter_forget (minter_t *self, uint32_t partition, rng_t *rng);
 bool minter_check (minter_t *self, uint32_t partition, const context_t *seen, rng_t *rng);
 
 /*  Returns the actor for a conditional write to a state with this context. A partition's actor
- *  would not do, because its next dot would cover a proposal that is committed later. */
+ *  would not do, because its next dot would cover a proposal that is committed later. It is greater
+ *  than each actor of minter_draw, so its value is the newest of those with the same time. */
 uint64_t minter_proposer (minter_t *self, const context_t *seen, rng_t *rng);
 
 #endif

@@ -59,3 +59,17 @@ Test (minter, a_context_that_knows_more_than_it_made_renews_all)
     cr_assert_neq (minter_next (&minter, 3).actor, own.actor);
     minter_clear (&minter);
 }
+
+Test (minter, a_conditional_write_has_the_greater_actor)
+{
+    rng_t rng;
+    rng_seed (&rng, 4);
+    for (int i = 0; i < 100; i++) {
+        minter_t minter;
+        minter_init (&minter, PARTITIONS, &rng);
+        minter_forget (&minter, 3, &rng);
+        uint64_t proposer = minter_proposer (&minter, &(context_t){0}, &rng);
+        cr_assert (proposer > minter_actor (&minter, 0) && proposer > minter_actor (&minter, 3));
+        minter_clear (&minter);
+    }
+}
