@@ -21,6 +21,7 @@ libsimulator_a_SOURCES += \
 	%D%/operator.c %D%/operator.h \
 	%D%/queue.c %D%/queue.h \
 	%D%/random_clients.c %D%/random_clients.h \
+	%D%/redis_clients.c %D%/redis_clients.h \
 	%D%/region_operator.c %D%/region_operator.h \
 	%D%/resize_scenarios.c %D%/resize_scenarios.h \
 	%D%/run.c %D%/run.h \
@@ -29,6 +30,7 @@ libsimulator_a_SOURCES += \
 	%D%/settle.c %D%/settle.h \
 	%D%/shop_clients.c %D%/shop_clients.h \
 	%D%/shop_history.c %D%/shop_history.h \
+	%D%/side_requests.c %D%/side_requests.h \
 	%D%/sim_keys.c %D%/sim_keys.h \
 	%D%/sim_node.c %D%/sim_node.h \
 	%D%/sim_state.h \

@@ -6,6 +6,7 @@
 
 #include "messages/memory.h"
 #include "names.h"
+#include "side_requests.h"
 #include "simulator/checkers/linearizable.h"
 #include "simulator/checkers/membership.h"
 #include "simulator/checkers/replies.h"
@@ -70,7 +71,7 @@ static void s_send (sim_t *sim, lock_call_t call, op_t op, request_t *request)
     GIVE (request, request, op, bytes_text (op_name (op)));
     GIVE (request, request, key, names_lock (call.key, name, sizeof name));
     if (call.kind == CALL_WRITE)
-        GIVE (request, request, until, (sim->now_us + node->ahead_us + timeout_us) / 1000);
+        side_requests_limit (sim, node, request);
     call.view = (lock_view_t){.sent_us = sim->now_us, .floor = sim->locks->keys[call.key].reported};
     call.status = STATUS_NO_NODE;
     self->calls = memory_grow (self->calls, self->calls_count, sizeof *self->calls);
@@ -78,14 +79,7 @@ static void s_send (sim_t *sim, lock_call_t call, op_t op, request_t *request)
     self->items[call.client].busy = true;
     self->items[call.client].call = self->calls_count;
 
-    uint8_t connection[CONNECTION_BYTES];
-    bytes_write_number (connection, self->calls_count, sizeof connection);
-    buffer_t buffer;
-    buffer_init (&buffer, LIMIT_PEER_FRAME_BYTES);
-    codec_encode (&request_schema, request, &buffer);
-    letter_t *letter = letter_new (ROLE_COORDINATOR);
-    letter->client = bytes_copy (connection, sizeof connection);
-    letter->frame = buffer_take (&buffer);
+    letter_t *letter = side_requests_letter (request, self->calls_count, CONNECTION_BYTES);
     trace_bytes (&sim->trace, sim->now_us, letter->frame, "lock-%u: call %zu to node%zu, %s %u",
                  call.key, self->calls_count++, node->index + 1, op_name (op), call.number);
     sim_after (sim, scenario_between (&self->rng, 10, 300),
@@ -93,17 +87,6 @@ static void s_send (sim_t *sim, lock_call_t call, op_t op, request_t *request)
     bool impatient = !node->up || (call.kind == CALL_WRITE && s_one_in (sim, 6));
     s_wake (sim, call.client,
             impatient ? scenario_magnitude (&self->rng, 200, 100000) : timeout_us + SIM_SLACK_US);
-}
-
-/*  Makes a plain request use a majority in each region. If n changes, that is the default. */
-static void s_use_majority (const sim_t *sim, request_t *request, bool writes)
-{
-    GIVE (request, request, strict, true);
-    GIVE (request, request, quorum, bytes_text ("each"));
-    if (sim->plan.first_n == 0 && writes)
-        GIVE (request, request, w, sim->plan.settings.n / 2u + 1);
-    else if (sim->plan.first_n == 0)
-        GIVE (request, request, r, sim->plan.settings.n / 2u + 1);
 }
 
 static void s_read (sim_t *sim, unsigned client, unsigned key, call_kind_t kind)
@@ -114,7 +97,7 @@ static void s_read (sim_t *sim, unsigned client, unsigned key, call_kind_t kind)
     if (kind == CALL_DECIDED)
         GIVE (request, &request, decided, true);
     if (kind == CALL_STRICT)
-        s_use_majority (sim, &request, false);
+        side_requests_use_majority (sim, &request, false);
     s_send (sim, (lock_call_t){.kind = kind, .client = client, .key = key},
             kind == CALL_INSPECT ? OP_INSPECT : OP_GET, &request);
 }
@@ -150,7 +133,7 @@ static void s_try (sim_t *sim, unsigned client, unsigned key, unsigned number)
     if (write->kind < LOCK_PLAIN_PUT)
         GIVE (request, &request, if_unchanged, bytes_view (write->basis.tag, LIMIT_TAG_BYTES));
     else
-        s_use_majority (sim, &request, true);
+        side_requests_use_majority (sim, &request, true);
     if (write->tries > 0)
         GIVE (request, &request, again, true);
     linearizable_tried (sim, key, number);
@@ -205,10 +188,8 @@ static bool s_is_full (const sim_t *sim, unsigned key)
 static void s_rest (sim_t *sim, unsigned client)
 {
     lock_clients_t *self = sim->lock_clients;
-    const scenario_t *plan = &sim->plan;
     if (self->burst_us <= sim->now_us) {
-        uint64_t op_us = (plan->mean_think_us + plan->rest_us / 32 + 5000) / plan->clients_count;
-        self->burst_us = sim->now_us + scenario_wait (&self->rng, 8 * op_us);
+        self->burst_us = sim->now_us + scenario_wait (&self->rng, 8 * side_requests_pace_us (sim));
         if (s_is_full (sim, sim->locks->used - 1) || s_one_in (sim, 16))
             linearizable_open_key (sim);
         self->key = s_one_in (sim, 4) ? (unsigned) rng_below (&self->rng, sim->locks->used)

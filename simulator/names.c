@@ -30,15 +30,31 @@ bytes_t names_lock (uint32_t key, char *text, size_t size)
     return bytes_text (text);
 }
 
-bool names_is_lock (bytes_t name)
+bytes_t names_redis (uint32_t key, char *text, size_t size)
 {
-    return bytes_begin (name, bytes_text ("lock-"));
+    snprintf (text, size, "redis-%u", key);
+    return bytes_text (text);
+}
+
+static uint32_t s_number (bytes_t name, bytes_t prefix)
+{
+    uint32_t key = 0;
+    for (size_t i = prefix.size; i < name.size; i++)
+        key = key * 10 + name.data[i] - '0';
+    return bytes_begin (name, prefix) ? key : UINT32_MAX;
 }
 
 uint32_t names_lock_number (bytes_t name)
 {
-    uint32_t key = 0;
-    for (size_t i = sizeof "lock-" - 1; i < name.size; i++)
-        key = key * 10 + name.data[i] - '0';
-    return names_is_lock (name) ? key : UINT32_MAX;
+    return s_number (name, bytes_text ("lock-"));
+}
+
+uint32_t names_redis_number (bytes_t name)
+{
+    return s_number (name, bytes_text ("redis-"));
+}
+
+bool names_is_aside (bytes_t name)
+{
+    return names_lock_number (name) != UINT32_MAX || names_redis_number (name) != UINT32_MAX;
 }

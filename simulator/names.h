@@ -12,9 +12,13 @@ bytes_t names_key (uint32_t key, char *text, size_t size);
 /*  The number of a key by its name, or UINT32_MAX. */
 uint32_t names_key_number (const sim_t *sim, bytes_t name);
 
-/*  These functions name, number and recognise the keys of lock_clients.h. */
+/*  These functions name and number the keys of lock_clients.h and redis_clients.h. The number of
+ *  any other key is UINT32_MAX. */
 bytes_t names_lock (uint32_t key, char *text, size_t size);
 uint32_t names_lock_number (bytes_t name);
-bool names_is_lock (bytes_t name);
+bytes_t names_redis (uint32_t key, char *text, size_t size);
+uint32_t names_redis_number (bytes_t name);
+/*  Returns true for both kinds of key. */
+bool names_is_aside (bytes_t name);
 
 #endif

@@ -29,6 +29,7 @@ typedef enum {
     ACTION_RESTART,  /* node `who` starts again */
     ACTION_CLIENT,   /* client `who` continues, if its turn is still `life` */
     ACTION_LOCK,     /* likewise for a client of lock_clients.h */
+    ACTION_REDIS,    /* likewise for a client of redis_clients.h */
     ACTION_REPLY,    /* `letter` reaches its client */
     ACTION_DEADLINE, /* attempt `life` must have been answered */
     ACTION_PROOF,    /* the second process of a node must have ended */

@@ -7,6 +7,7 @@
 
 #include "simulator/checkers/membership.h"
 #include "random_clients.h"
+#include "redis_clients.h"
 #include "disk_faults.h"
 #include "settle.h"
 #include "shop_clients.h"
@@ -76,6 +77,7 @@ static void s_act (sim_t *self, action_t *action)
         break;
     case ACTION_REPLY: random_clients_receive (self, action->letter); break;
     case ACTION_LOCK: lock_clients_act (self, action->who, action->life); break;
+    case ACTION_REDIS: redis_clients_act (self, action->who, action->life); break;
     case ACTION_DEADLINE: random_clients_deadline (self, (uint32_t) action->life); break;
     case ACTION_RECONFIG: operator_act (self, action->who, action->life); break;
     case ACTION_PROOF: disk_faults_end_clone (self, action->life); break;
@@ -96,7 +98,8 @@ static void s_halted (sim_t *self, node_t *node)
 
 static void s_taken (sim_t *self, const node_t *node, bytes_t connection)
 {
-    if (!lock_clients_have (connection) && !secret_operator_has (connection))
+    if (!lock_clients_have (connection) && !redis_clients_have (connection) &&
+        !secret_operator_has (connection))
         random_clients_taken (self, node, connection);
 }
 
@@ -104,6 +107,8 @@ static void s_answered (sim_t *self, const node_t *node, bytes_t connection, byt
 {
     if (lock_clients_have (connection))
         lock_clients_answer (self, connection, frame);
+    else if (redis_clients_have (connection))
+        redis_clients_answer (self, connection, frame);
     else if (secret_operator_has (connection))
         secret_operator_answer (self, connection, frame);
     else
@@ -192,6 +197,7 @@ void sim_destroy (sim_t **self_p)
     counter_clients_clear (self);
     shop_clients_clear (self);
     lock_clients_clear (self);
+    redis_clients_clear (self);
     trace_clear (&self->trace);
     effects_clear (&self->effects);
     bytes_clear (&self->answer);
@@ -248,6 +254,8 @@ void sim_run (sim_t *self)
     random_clients_start (self);
     if (self->plan.locks)
         lock_clients_start (self);
+    if (self->plan.redis)
+        redis_clients_start (self);
     operator_start (self);
     faults_start (self);
     if (self->plan.secrets)

@@ -139,6 +139,8 @@ typedef struct {
     bool blind;         /* the clients of the shop also write with `replace` */
     bool secrets;       /* with `tokens`: secret_operator.h */
     bool locks;         /* further clients make conditional writes (lock_clients.h) */
+    bool redis;         /* further clients act as Redis gateways (redis_clients.h) */
+    bool skewed;        /* with `redis`: the clocks differ by some ms */
     uint32_t deletes;   /* of 100 operations on keys, at most */
     uint32_t stall_us;  /* the longest pause of a single thread; 0: only whole processes pause */
     uint32_t linger_us; /* the longest delay of a doubled frame; 0: the default */

@@ -28,6 +28,7 @@
 #include "simulator/checkers/summaries.h"
 #include "simulator/checkers/far_links.h"
 #include "simulator/checkers/old_peers.h"
+#include "simulator/checkers/one_redis.h"
 #include "simulator/checkers/stages.h"
 
 static const role_t *const s_roles[] = {&coordinator_role, &replica_role, &gossip_role,
@@ -248,18 +249,17 @@ static void s_step_checked (sim_t *sim, node_t *self, role_id_t role, const even
     actor_t *actor = &self->actors[role];
     if (event->message)
         ownership_taken (sim, self, role, event->message);
-    if (event->message && role == ROLE_REPLICA)
+    bool arrives = event->message && role == ROLE_REPLICA;
+    if (arrives)
         deliveries_arrive (sim, event->message);
     const hint_drop_t *drop =
-        event->message && event->message->type == MESSAGE_hint_drop && role == ROLE_REPLICA
-            ? &event->message->hint_drop
-            : NULL;
-    const char *wanted =
-        event->message && role == ROLE_REPLICA ? fences_before (sim, self, event->message) : NULL;
+        arrives && event->message->type == MESSAGE_hint_drop ? &event->message->hint_drop : NULL;
+    const char *wanted = arrives ? fences_before (sim, self, event->message) : NULL;
     if (drop)
         hint_deletion_before (sim, self, drop);
+    one_redis_watch (sim, self, event->message);
     bool mints = event->message && event->message->type == MESSAGE_mint &&
-                 !names_is_lock (event->message->mint.key),
+                 !names_is_aside (event->message->mint.key),
          shops = mints && sim->plan.shop;
     if (mints)
         ttl_minted (sim, &event->message->mint);

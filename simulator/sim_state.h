@@ -337,6 +337,7 @@ typedef struct {
     uint64_t restarts;
     uint64_t notices;
     uint64_t revisions;                 /* conditional writes that were acknowledged */
+    uint64_t commands;                  /* of Redis, that checkers/one_redis.h has judged */
     uint64_t parked;                    /* messages that waited for the disk */
     uint64_t checked;                   /* keys compared at rest */
     uint64_t compared;                  /* reads compared with checkers/one_server.h */
@@ -409,6 +410,8 @@ struct sim {
     struct shop_key *shop;                   /* their history, by key; NULL: none */
     struct lock_clients *lock_clients;       /* beside any of those, if plan.locks */
     struct lock_history *locks;              /* their history; NULL: none */
+    struct redis_clients *redis_clients;     /* likewise, if plan.redis */
+    struct redis_history *redis;             /* their history; NULL: none */
     struct token_history *tokens;            /* if plan.tokens; else NULL */
     uint32_t ops_left;
     uint32_t clients_left;

@@ -171,6 +171,19 @@ static bool s_region_backlog (scenario_t *plan)
     return true;
 }
 
+/*  Conditional writes can run beside most plans. Left out are those in which two sides both take
+ *  themselves for the cluster, and those that measure a link or read repair. */
+static bool s_may_decide (const scenario_t *plan)
+{
+    return !plan->split_brain && plan->plot != PLOT_BACKLOG && scenario_compares (plan);
+}
+
+/*  Under last-write-wins, a conditional write does not yield to all that it has missed. */
+static bool s_may_serve_redis (const scenario_t *plan)
+{
+    return s_may_decide (plan) && plan->settings.policy == POLICY_SIBLINGS;
+}
+
 /*  Draws the clients, the replicas and each further fault independently, so that they combine. */
 static bool s_mix (scenario_t *plan)
 {
@@ -195,6 +208,7 @@ static bool s_mix (scenario_t *plan)
     }
     if (rng_below (&rng, 3) == 0)
         s_narrow (plan, &rng);
+    plan->redis = rng_below (&rng, 4) == 0 && s_may_serve_redis (plan);
     return true;
 }
 
@@ -227,15 +241,31 @@ static void s_add_locks (scenario_t *plan)
         plan->settings.large_bytes = 24;
 }
 
-/*  Conditional writes run beside any other story. Left out are plans in which two sides both take
- *  themselves for the cluster, and those that measure a link or read repair. */
+/*  Conditional writes run beside any other story. */
 static bool s_conditional (scenario_t *plan)
 {
     const story_t *story = stories_of_seed (plan->seed);
     if (story->direct != s_conditional)
         stories_draw (story, plan->seed, plan->ops_given ? plan->ops_count : 0, plan);
     s_add_locks (plan);
-    return !plan->split_brain && plan->plot != PLOT_BACKLOG && scenario_compares (plan);
+    return s_may_decide (plan);
+}
+
+/*  Redis gateways run beside any other story. In even seeds they race on three to five nodes,
+ *  whose messages overtake each other, and whose clocks differ a little. */
+static bool s_redis (scenario_t *plan)
+{
+    const story_t *story = stories_of_seed (plan->seed);
+    if (plan->seed % 2 == 0) {
+        directed_fields (plan);
+        plan->skewed = plan->on[FAULT_REORDER] = true;
+        plan->rate[FAULT_REORDER] = 20000;
+        plan->rate[FAULT_LOSS] /= 5;
+        plan->mean_think_us = 20000 * plan->clients_count;
+    } else if (story->direct != s_redis)
+        stories_draw (story, plan->seed, plan->ops_given ? plan->ops_count : 0, plan);
+    plan->redis = true;
+    return s_may_serve_redis (plan);
 }
 
 /*  Runs any other story, and sends nearly all states as digests and patches, like large ones. */
@@ -305,7 +335,8 @@ static const story_t s_stories[] = {
     {"region-replace", 1, s_region_replace},
     {"region-backlog", 1, s_region_backlog},
     {"congestion", 2, s_congestion},
-    {"mix", 6, s_mix},
+    {"mix", 5, s_mix},
+    {"redis", 1, s_redis},
 };
 
 const story_t *stories_at (size_t index)

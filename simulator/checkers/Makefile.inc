@@ -20,6 +20,7 @@ libsimulator_a_SOURCES += \
 	%D%/membership.c %D%/membership.h \
 	%D%/merkle_trees.c %D%/merkle_trees.h \
 	%D%/old_peers.c %D%/old_peers.h \
+	%D%/one_redis.c %D%/one_redis.h \
 	%D%/one_server.c %D%/one_server.h \
 	%D%/open_regions.c %D%/open_regions.h \
 	%D%/ownership.c %D%/ownership.h \

@@ -21,6 +21,7 @@
 #include "stores.h"
 #include "merkle_trees.h"
 #include "simulator/lock_clients.h"
+#include "simulator/redis_clients.h"
 #include "simulator/names.h"
 #include "linearizable.h"
 #include "far_links.h"
@@ -187,10 +188,12 @@ void at_rest_check (sim_t *sim)
     disk_faults_check (sim);
     far_links_check (sim);
     deliveries_check (sim);
-    if (sim->plan.locks) {
+    if (sim->plan.locks)
         lock_clients_finish (sim);
+    if (sim->plan.redis)
+        redis_clients_finish (sim);
+    if (sim->plan.locks || sim->plan.redis)
         settle_await_peace (sim);
-    }
     if (scenario_compares (&sim->plan) && !sim->failed)
         stores_await_equal (sim);
     lost_disks_settle (sim);
@@ -214,8 +217,8 @@ void at_rest_check (sim_t *sim)
         if (sim->plan.on[FAULT_DAMAGE]) /* the reads have found the damage */
             settle_await_peace (sim);
     }
-    if (!sim->failed &&
-        (sim->plan.shop || sim->plan.locks)) /* owners may be removing what has ended */
+    if (!sim->failed && (sim->plan.shop || sim->plan.locks ||
+                         sim->plan.redis)) /* owners may be removing what has ended */
         stores_await_equal (sim);
     if (!sim->failed)
         stores_check (sim);

@@ -28,7 +28,7 @@ void far_links_sent (sim_t *sim, const node_t *self, const node_t *to, const mes
     /* Repairs and hints have no versions. */
     sim->regions.crossings += message->type == MESSAGE_replicate &&
                               message->replicate.versions.count > 0 &&
-                              !names_is_lock (message->replicate.key);
+                              !names_is_aside (message->replicate.key);
     if (sim->plan.plot == PLOT_REPLACE && message->type == MESSAGE_branches &&
         message->branches.rows.count > 0)
         sim_fail (sim, "near-rebuild", "node%zu rebuilds partition %u from node%zu, which is far",

@@ -7,6 +7,7 @@
 
 #include "counts.h"
 #include "linearizable.h"
+#include "one_redis.h"
 #include "membership.h"
 #include "core/hash.h"
 #include "actors/replica/metadata_store.h"
@@ -116,6 +117,7 @@ void lost_disks_count (sim_t *sim, node_t *node, inventory_t **before_p, unsigne
     node->lost_us = sim->now_us;
     node->lost = true;
     linearizable_lose (sim, node, how == LOSS_UNCLEAN);
+    one_redis_lose (sim, how == LOSS_UNCLEAN);
     slot_acks_lost (sim, node);
     if (!(how & LOSS_RECORD))
         s_ask_renewal (sim, node);

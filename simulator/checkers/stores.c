@@ -87,8 +87,8 @@ static bool s_visit (void *argument, bytes_t key, bytes_t value)
                   "node%zu holds a record whose hash is another state's", copies->node + 1);
     bytes_t name =
         bytes_view (key.data + RECORD_KEY_PREFIX_BYTES, key.size - RECORD_KEY_PREFIX_BYTES);
-    /* The writes of the shop and of locks are not in sim->history. */
-    if (!damaged && !copies->sim->plan.shop && !names_is_lock (name))
+    /* The writes of the shop and of side_requests.h are not in sim->history. */
+    if (!damaged && !copies->sim->plan.shop && !names_is_aside (name))
         s_check_twins (copies->sim, copies->node, record.object);
     copies->items = memory_grow (copies->items, copies->count, sizeof *copies->items);
     copies->items[copies->count++] =

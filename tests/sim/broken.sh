@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 #  broken.sh - proves that the simulator's checkers work. Each patch in broken/ is one deliberate
-#  mistake in core/ or an actor. The checker that its header names must find it, on its own, within
-#  a few hundred seeds. A header may name a file of unit tests instead.
+#  mistake in core/, an actor or a simulated gateway. The checker that its header names must find
+#  it, on its own, within a few hundred seeds. A header may name a file of unit tests instead.
 #
 #      make broken [BROKEN='NAME ...']        all of them, or those named
 #
@@ -38,13 +38,13 @@ link () {
     $cc "${flags[@]}" -o "$program" "$@" "${libs[@]}"
 }
 
-#  plant TREE ROOT: fills TREE with copies of ROOT's core/ and actors/, and links to the rest.
+#  plant TREE ROOT: fills TREE with copies of ROOT's core/, actors/ and simulator/, and links to the rest.
 plant () {
     local tree=$1
     rm -rf "$tree"
     mkdir -p "$tree"
-    cp -r "$2/core" "$2/actors" "$tree/"
-    ln -s "$root/messages" "$root/store" "$root/simulator" "$root/tests" "$tree/"
+    cp -r "$2/core" "$2/actors" "$2/simulator" "$tree/"
+    ln -s "$root/messages" "$root/store" "$root/tests" "$tree/"
 }
 
 #  try_unit NAME FILE OBJECT ...: one of the unit tests in FILE must fail with these objects.

@@ -59,6 +59,7 @@ static void s_add (score_t *sum, const score_t *score)
     sum->parked += score->parked;
     sum->notices += score->notices;
     sum->revisions += score->revisions;
+    sum->commands += score->commands;
     sum->checked += score->checked;
     sum->compared += score->compared;
     sum->siblings += score->siblings;
@@ -196,7 +197,8 @@ static void s_print_counts (const totals_t *totals)
             score->attempts);
     for (int i = 0; i < STATUS_COUNT; i++)
         printf (" %s %" PRIu64, status_name ((status_t) i), score->statuses[i]);
-    printf ("; %" PRIu64 " conditional writes\nfaults:", score->revisions);
+    printf ("; %" PRIu64 " conditional writes, %" PRIu64 " commands of Redis\nfaults:",
+            score->revisions, score->commands);
     for (int i = 0; i < FAULT_COUNT; i++)
         printf (" %s %" PRIu64, fault_name ((fault_t) i), score->faults[i]);
     printf ("\n%" PRIu64 " messages between nodes, %" PRIu64 " restarts, %" PRIu64

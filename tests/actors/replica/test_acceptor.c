@@ -1,6 +1,7 @@
 /*  test_acceptor.c - votes wait for the flush, and purges spare ballots that still count. */
 #include "purge_rig.h"
 
+#include "core/key/changes.h"
 #include "core/key/paxos.h"
 
 #define HOUR_MS 3600000ull
@@ -85,5 +86,36 @@ Test (acceptor, a_proposal_stays_until_its_commit)
     s_send (&rig, ROLE_COORDINATOR, paxos_commit ((ballot_t){1, 1}, deleted));
     cr_assert (s_is_purged_after (&rig, 1));
     bytes_clear (&deleted);
+    rig_close (&rig);
+}
+
+/*  Returns the dot of the share that an increment of an absent key makes under this ballot. */
+static dot_t s_first_share (rig_t *rig, uint64_t ballot_us)
+{
+    buffer_t buffer;
+    buffer_init (&buffer, SIZE_MAX);
+    codec_encode (&changes_schema, &(changes_t){.edits = {&(edit_t){.kind = EDIT_ADD}, 1}},
+                  &buffer);
+    message_t *dry = message_new (MESSAGE_dry_mint);
+    dry->dry_mint = (dry_mint_t){.ballot_us = ballot_us,
+                                 .mint = {.several = true,
+                                          .add = true,
+                                          .value = buffer_take (&buffer),
+                                          .put_id = context_dot_as_id ((dot_t){1, 1})}};
+    rig_ask (rig, dry);
+    object_t state;
+    cr_assert_eq (object_decode (rig_only (rig, MESSAGE_mint_reply)->mint_reply.state, &state), 0);
+    cr_assert_eq (state.siblings.count, 1);
+    dot_t dot = state.siblings.items[0].dot;
+    object_clear (&state);
+    return dot;
+}
+
+Test (acceptor, no_context_from_before_a_purge_covers_a_new_share)
+{
+    rig_t rig;
+    rig_open (&rig, DURABILITY_BATCH);
+    dot_t before = s_first_share (&rig, 1000), after = s_first_share (&rig, 1001);
+    cr_assert (after.actor == before.actor && after.counter > before.counter);
     rig_close (&rig);
 }

@@ -185,6 +185,23 @@ static size_t s_shows (bytes_t state, int64_t count)
     return siblings;
 }
 
+Test (counter_share, a_fold_leaves_the_decided_share)
+{
+    bytes_t state = {0};
+    dot_t decided = {counter_share_decider (1, 2), 5};
+    s_add (&state, (dot_t){1, 1}, "", 1);
+    s_add (&state, (dot_t){2, 1}, "", 10);
+    s_add (&state, decided, "", 100);
+    bytes_t base = bytes_copy (state.data, state.size);
+    cr_assert (s_fold (&state, 50, 0) != 0 && s_fold (&state, 51, GRACE_MS) != 0);
+    decided.counter++;
+    s_add (&base, decided, "", 1000);
+    s_merge (&state, base);
+    cr_assert_eq (s_shows (state, 1111), 2);
+    bytes_clear (&base);
+    bytes_clear (&state);
+}
+
 Test (counter_share, the_reply_to_a_write_carries_the_marks_of_its_home)
 {
     bytes_t read = {0}, home = {0}, stale = {0};
