@@ -331,7 +331,7 @@ class OnlyFallbacks(ClusterCase):
         stack, endpoints = self.enterContext(contextlib.ExitStack()), [fallback.client_endpoint]
         gateway = stack.enter_context(Gateway(*endpoints, arguments=("--timeout", str(ways.CALL_MS))))
         opened = ways.open_all(stack, endpoints, gateway)
-        redis = RedisGateway(self, [fallback]).connect()
+        redis = RedisGateway(self, [fallback], merges=True).connect()
         keys = filter(is_owned, (b"cart%d" % number for number in range(1000)))
         carts, string = {name: next(keys) for name in [*opened, "Redis"]}, next(keys)
         for cart in (*carts.values(), string):
