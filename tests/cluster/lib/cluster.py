@@ -29,9 +29,14 @@ def seeds_own_first(cluster, node):
     return " ".join([node.gossip] + [one.gossip for one in cluster.nodes if one is not node])
 
 
+def connect(node):
+    """A new client of the node. A secure node has `client_class`, which makes one with a token."""
+    return getattr(node, "client_class", Client)(node.client_endpoint)
+
+
 def ask(node, seconds=harness.REPLY_SECONDS, **fields):
     """The reply of a node, or None if it says nothing for `seconds`. Each call has a connection of its own."""
-    client = Client(node.client_endpoint)
+    client = connect(node)
     try:
         return client.request(fields, timeout=seconds)
     except NoReply:
@@ -188,7 +193,7 @@ class Cluster:
 
     def bulk(self, node, requests):
         """Many requests to one node, a window of them in flight. Yields (request, reply) as the replies come."""
-        client = Client(node.client_endpoint)
+        client = connect(node)
         flights, requests, number = {}, iter(requests), 0
         try:
             while True:
