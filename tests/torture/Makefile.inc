@@ -8,7 +8,10 @@ EXTRA_DIST += \
 	%D%/clients.py \
 	%D%/faults.py \
 	%D%/history.py \
+	%D%/libraries.py \
 	%D%/main.py \
+	%D%/one_order.py \
+	%D%/one_redis.py \
 	%D%/one_round.py \
 	%D%/plan.py \
 	%D%/rig.py \

@@ -34,7 +34,7 @@ class Backup:
         self.rig, self.history, self.stack = rig, rig.history, stack
         self.zero = time.time() - self.history.now()
         self.nodes = rig.of_region(rig.story.regions[0])
-        self.follower = stack.enter_context(Follower(self.nodes, program=rig.cartwheel))
+        self.follower = stack.enter_context(Follower(self.nodes, program=rig.cartwheel, environment=rig.secret))
         self.restored = 0
         self.stopping, self.writer = threading.Event(), threading.Thread(target=self.write)
         self.writer.start()

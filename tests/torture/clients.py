@@ -214,10 +214,11 @@ def open_all(stack, rig):
     """(name, way, the kinds of keys that it can keep) for each user."""
     def closing(way):
         return stack.enter_context(contextlib.closing(way))
-    *redis, web = rig.gateways
     found = [("%s/%d" % (gateway.name, number), closing(kind(gateway.address)), WITH_TAGS)
-             for gateway in redis for number, kind in ((1, Redis), (2, RedisWithScripts))]
-    found += [("http/%d" % number, closing(Http(web.address, ways.Http)), WITH_CONTEXTS) for number in (1, 2)]
+             for gateway in rig.redis for number, kind in ((1, Redis), (2, RedisWithScripts))]
+    if rig.story.production:
+        return found
+    found += [("http/%d" % number, closing(Http(rig.gateways[-1].address, ways.Http)), WITH_CONTEXTS) for number in (1, 2)]
     found.append(("command", Command(rig.cartwheel, rig.endpoints(1)), PLAIN))
     for turn, (name, command) in enumerate(callers.commands().items()):
         caller = callers.Caller(command)

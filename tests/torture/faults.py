@@ -151,6 +151,17 @@ class Split(Cut):
         return self.split(self.rng.sample(self.rig.members, self.rng.randint(1, len(self.rig.members) // 2)))
 
 
+class LostLinks(Cut):
+    name = "lost-links"
+
+    def cut(self):
+        node, *others = self.rng.sample(self.rig.members, self.rng.randint(3, len(self.rig.members)))
+        self.drop(node, others)
+        for other in others:
+            self.drop(other, [node])
+        return "%s has lost its links to %s" % (node.name, ", ".join(one.name for one in others))
+
+
 class RegionCut(Cut):
     name = "region-cut"
 
@@ -173,7 +184,7 @@ class PeerPort(Cut):
     def cut(self):
         """Of one node, or of all, as by a firewall's rule."""
         port = self.name.split("-")[0]
-        self.node = self.rng.choice(self.rig.members) if self.rng.random() < self.ALONE else None
+        self.node = self.rng.choice(self.rig.members) if self.rng.random() < self.ALONE or self.rig.story.alone else None
         for node in [self.node] if self.node else self.rig.members:
             self.drop(node, match="tcp dport %d" % PORTS[port])
         return "the %s port of %s is closed" % (port, self.node.name if self.node else "each node")

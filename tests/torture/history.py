@@ -3,6 +3,8 @@
 Each write puts one item into a key, and no two writes of a key have the same item. So a read is a
 list of items, whatever the key holds. The item of an add is its amount, a power of BASE: the digits
 of a count then tell how often each add is in it. Times are those of the monotonic clock.
+
+The users of libraries.py have keys of their own. Their Redis commands are kept word for word.
 """
 import collections
 import dataclasses
@@ -19,6 +21,7 @@ DONE, REFUSED, UNKNOWN = "done", "refused", "unknown"
 BREAK = "connections break"
 FAST_CLOCK = "a clock is ahead by more than the keys live"
 FIRST_PAGE = "the first page of a file is damaged"
+MERGE = "a merge may have been counted by "  # and the gateway's name; it excuses commands (one_order.py)
 
 LIMIT = 12  # items that the users admit to a key of the kind `limit`
 BASE = 4
@@ -43,6 +46,27 @@ class Operation:
     @property
     def kind(self):
         return self.key.split("/")[0]
+
+
+@dataclasses.dataclass(eq=False)
+class Command:
+    key: str  # KIND/NUMBER
+    words: tuple  # as in one_redis.py
+    gateway: str = ""
+    began: float = 0.0
+    ended: float = math.inf
+    outcome: str = UNKNOWN
+    reply: object = None  # the text of an error, unless the outcome is DONE
+    watched: float = math.inf  # when its WATCH was answered
+    last: bool = False  # a read after all faults, when the replicas are equal
+
+    kind = Operation.kind
+
+    def __str__(self):
+        def text(words):
+            return " ".join("(%s)" % text(one) if isinstance(one, tuple) else str(one) for one in words)
+        return "%.4f-%.4f %s %s -> %s" % (self.began, self.ended, self.gateway, text(self.words),
+                                          repr(self.reply) if self.outcome == DONE else self.outcome)
 
 
 @dataclasses.dataclass
@@ -70,6 +94,7 @@ class History:
         self.zero = time.monotonic()
         self.lock = threading.Lock()
         self.operations = collections.defaultdict(list)  # by key
+        self.commands = collections.defaultdict(list)  # likewise
         self.marks = []
         self.events = []  # lines for people
 
@@ -82,6 +107,12 @@ class History:
             self.operations[key].append(operation)
         return operation
 
+    def command(self, key, words, **more):
+        command = Command(key, words, began=self.now(), **more)
+        with self.lock:
+            self.commands[key].append(command)
+        return command
+
     def mark(self, what):
         self.marks.append(Mark(what, self.now()))
         return self.marks[-1]
@@ -93,9 +124,13 @@ class History:
         with self.lock:
             return list(self.operations)
 
+    def command_keys(self):
+        with self.lock:
+            return list(self.commands)
+
     def of(self, key):
         with self.lock:
-            return list(self.operations[key])
+            return list(self.operations.get(key) or self.commands.get(key, ()))
 
     def all(self):
         return sorted((one for key in self.keys() for one in self.of(key)), key=lambda one: one.began)

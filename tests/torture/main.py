@@ -43,13 +43,17 @@ def read_options():
     return Options(programs=os.path.abspath(os.environ["TORTURE_PROGRAMS"]), old=old and os.path.abspath(old),
                    seed=random.randrange(10 ** 9) if seed == "random" else int(seed),
                    seconds=seconds, round_seconds=min(seconds, MAX_ROUND_SECONDS),
-                   jobs=int(value("TORTURE_JOBS", len(plan.STORIES))), keep=bool(value("KEEP")),
+                   jobs=int(value("TORTURE_JOBS", plan.SHORT_ROUNDS)), keep=bool(value("KEEP")),
                    known=set() if value("TORTURE_STRICT") else outcomes.known_failures("torture"))
+
+
+def listed(counter):
+    return ", ".join("%s %d" % pair for pair in sorted(counter.items())) or "none"
 
 
 def child(seed, options, pipe):
     harness._follow_parent()
-    os.environ["CARTWHEEL_DISCOVERY"] = "on" if seed % 3 else "off"
+    os.environ["CARTWHEEL_DISCOVERY"] = "on" if seed % 3 or plan.story_of(seed).production else "off"
     try:
         pipe.send(one_round.run(seed, options))
     except Exception:
@@ -76,6 +80,8 @@ class Run:
         new = set(names) - self.options.known
         print("seed %d, %s: %s after %d s" % (result.seed, plan.story_of(result.seed).name,
                                               "FAILED" if new else "passed", result.seconds))
+        if result.counts.get("redis"):
+            print("    held to one Redis: " + listed(result.counts["redis"]))
         for name, times in names.items():
             first = next(one for one in result.findings if one.name == name)
             print("%s: %s (%d) %s" % ("FAIL" if name in new else "KNOWN", name, times, first.text))
@@ -106,7 +112,7 @@ class Run:
             process.join()
 
     def cannot_run(self):
-        return self.skipped >= len(plan.STORIES) and not self.passed and not self.failed
+        return self.skipped >= plan.SHORT_ROUNDS and not self.passed and not self.failed
 
     def rounds(self):
         """Each of the jobs runs rounds until the time is over."""
@@ -127,12 +133,11 @@ class Run:
                 process.join()
 
     def sum_up(self):
-        def listed(counter):
-            return ", ".join("%s %d" % pair for pair in sorted(counter.items())) or "none"
         tried, struck = self.counts["tried"], self.counts["struck"]
         print("faults that struck:", ", ".join("%s %d/%d" % (name, struck[name], tried[name]) for name in sorted(tried)))
         for title, what in (("claims taken at their word", "claims"), ("writes and deletes", "outcomes"),
-                            ("conditional ones", "conditions"), ("acknowledged through", "ways"), ("findings", "findings")):
+                            ("conditional ones", "conditions"), ("acknowledged through", "ways"),
+                            ("held to one Redis", "redis"), ("findings", "findings")):
             print("%s: %s" % (title, listed(self.counts[what])))
         for name in tried:
             if tried[name] >= TRIES_TO_STRIKE and not struck[name]:

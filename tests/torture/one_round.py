@@ -9,12 +9,14 @@ import shutil
 import checker
 import disk
 import network
+import one_order
 import plan
 from backup import Backup
 from claims import Claims, read_all
-from history import DONE, History, READ
+from history import DONE, History, MERGE, READ
+from libraries import Libraries
 from rig import Rig, Stuck
-from users import Crowd
+from users import Crowd, Shop
 
 # On a slow machine, a round leaves out the episodes that would begin after this share of its seconds.
 LATE, MIN_EPISODES = 1.15, 2
@@ -27,7 +29,7 @@ class Result:
     seed: int
     seconds: float = 0.0
     findings: list = dataclasses.field(default_factory=list)
-    # Counters, by what they count: tried, struck, claims, ways, outcomes, conditions.
+    # Counters, by what they count: tried, struck, claims, ways, outcomes, conditions, redis.
     counts: dict = dataclasses.field(default_factory=lambda: collections.defaultdict(collections.Counter))
     evidence: str = ""  # a folder
     skipped: str = ""  # why
@@ -38,7 +40,7 @@ class Round:
         self.history, self.begun = History(), []
         self.rig = Rig(stack, plan.story_of(seed), self.history, options.programs, options.old, random.Random(seed))
         self.stack, self.seed, self.options = stack, seed, options
-        self.crowd = self.claims = self.backup = None
+        self.crowd = self.libraries = self.claims = self.backup = None
 
     def begin(self, fault):
         with self.crowd.rushing(fault.rng):
@@ -61,6 +63,13 @@ class Round:
             self.rig.go_on(rng.uniform(0, 0.5))
         if rng.random() < 0.5:
             self.claims.after_faults(rng)
+
+    def single(self, faults, rng):
+        self.rig.wait_healthy()
+        faults[0].prepare()
+        self.begin(faults[0])
+        self.rig.go_on(rng.uniform(2, 7))
+        self.end(faults[0])
 
     def inquiry(self, faults, rng):
         self.rig.wait_healthy()
@@ -109,10 +118,22 @@ class Round:
                 self.rig.need(lambda: user.read(key).outcome == DONE, "unreadable",
                               lambda: "%s fails to read %s" % (user.name, key))
 
+    def read_back_commands(self):
+        left = self.history.command_keys()
+
+        def answered():
+            left[:] = self.libraries.unread(left)
+            return not left
+        self.rig.need(answered, "unreadable", lambda: "the gateways fail to read %s" % left[0])
+        self.libraries.stop()
+
     def play(self):
         """Returns the time since which reads are complete."""
         self.rig.start()
-        self.crowd = Crowd(self.stack, self.rig, self.seed)
+        shop = Shop(self.history)
+        if self.rig.story.production:
+            self.libraries = Libraries(self.stack, shop, self.rig.redis, self.seed)
+        self.crowd = Crowd(self.stack, self.rig, shop, self.seed, self.libraries.users if self.libraries else ())
         self.rig.resting = self.crowd.resting
         self.claims = Claims(self.rig, self.options.known)
         self.backup = Backup(self.stack, self.rig)
@@ -133,6 +154,8 @@ class Round:
         since = self.history.now()
         self.history.tell("all members are healthy, and all replicas equal")
         self.read_back()
+        if self.libraries:
+            self.read_back_commands()
         self.backup.judge(random.Random(self.seed))
         self.rig.stop()
         return since
@@ -149,8 +172,22 @@ class Round:
         result = Result(self.seed, self.history.now(), self.rig.findings)
         for key in self.history.keys():
             result.findings += checker.judge(self.history.of(key), since, self.history.marks)
+        if self.libraries:
+            self.libraries.stop()
+            self.judge_commands(result)
         self.count(result.counts)
         return result
+
+    def judge_commands(self, result):
+        counts = result.counts["redis"]
+        counts["merges counted"] = sum(one.merges for one in self.libraries.samplers)
+        for key in self.history.command_keys():
+            verdict = one_order.judge(self.history.of(key), self.history.marks)
+            result.findings += verdict.findings
+            counts.update({"commands checked": verdict.checked, "commands excused": verdict.excused,
+                           "keys checked": int(not verdict.excused), "keys partly excused": int(verdict.excused > 0)})
+        if counts["commands excused"] >= counts["commands checked"]:
+            result.findings.append(checker.Finding("mostly-excused", "merges excuse half of the commands, or more"))
 
     def count(self, counts):
         for fault in self.begun:
@@ -176,7 +213,10 @@ class Round:
             findings.append("%s: %s" % (one.name, one.text))
             if one.key and told[one.name] <= EVIDENCE_KEYS:
                 findings += ["    " + line for line in self.history.lines(self.history.of(one.key))]
+        commands = [one for key in self.history.command_keys() for one in self.history.of(key)]
+        merges = [mark for mark in self.history.marks if mark.what.startswith(MERGE)]
         for name, lines in (("findings", findings), ("events", self.history.events),
+                            ("commands", self.history.lines(commands + merges)),
                             ("history", self.history.lines(self.history.all()))):
             with open(os.path.join(result.evidence, name), "w") as file:
                 file.writelines(line + "\n" for line in lines)

@@ -4,6 +4,7 @@
     inquiry  one fault lasts, and `status` is taken at its word
     lag      the same for "no region lags"
     swap     machines run on wrong folders, without another fault
+    single   a healthy cluster gets one fault, of one node or gateway
 
 Faults come from shuffled decks, so that a round repeats none before it has had all. The plan does
 nothing that no store could survive: one episode has at most one loss of data, and none beside a
@@ -23,8 +24,9 @@ LASTING = (f.Kill, f.Pause, f.Clock, f.Split, f.OneWay, f.PeerPort, f.GossipPort
            f.Frozen, f.Full)
 LAGGING = (f.RegionCut, f.OneWay, f.PeerPort, f.GossipPort, f.Resets, f.Slow, f.Frozen, f.Full)
 GRAVE = (f.LostFolder, f.FlippedBits, f.FirstPage, f.Join, f.Leave, f.Remove, f.Replicas)
-FIRST_SEED, SHORT_SECONDS = 792, 60  # this round and the next three have each fault
-USUAL_SECONDS = {"storm": 9, "inquiry": 25, "lag": 12}
+SINGLE = (*(fault for fault in PASSING if fault is not f.Split), f.LostFolder, *(f.LostLinks, f.Pause) * 3)
+FIRST_SEED, SHORT_ROUNDS, SHORT_SECONDS = 792, 5, 60  # these rounds have each fault
+USUAL_SECONDS = {"storm": 9, "inquiry": 25, "lag": 12, "single": 9}
 FIRST_SWAP, SWAP_PERIOD = 2, 6  # places in a plan; swaps come on top of its seconds
 
 
@@ -65,9 +67,12 @@ def draw(seed, seconds):
     rng, story = random.Random(seed), story_of(seed)
     regions = len(set(story.regions)) > 1
     grave = _grave(story, random.Random(rng.random()))
-    decks = {"storm": PASSING + (f.RegionCut,) * 2 * regions, "inquiry": LASTING, "lag": LAGGING}
+    decks = {"storm": PASSING + (f.RegionCut,) * 2 * regions + (f.LostLinks,) * 2 * story.production,
+             "inquiry": LASTING, "lag": LAGGING, "single": SINGLE}
     decks = {kind: _deck(cards, random.Random(rng.random())) for kind, cards in decks.items()}
     turns = ("storm", "lag", "storm", "inquiry", "storm") if regions else ("storm", "inquiry", "storm", "storm")
+    if story.production:
+        turns = ("single",) if story.alone else ("storm",)
     episodes = []
     while seconds > 0:
         kind = turns[len(episodes) % len(turns)]
@@ -76,6 +81,6 @@ def draw(seed, seconds):
             chosen = [next(grave), *dict.fromkeys((*chosen, next(decks[kind])))]
         episodes.append(Episode(kind, chosen, rng.random()))
         seconds -= USUAL_SECONDS[kind]
-    for turn, place in enumerate(range(FIRST_SWAP, len(episodes), SWAP_PERIOD), seed):
+    for turn, place in enumerate(() if story.production else range(FIRST_SWAP, len(episodes), SWAP_PERIOD), seed):
         episodes.insert(place, Episode("swap", [wrong_folders.ALL[turn % len(wrong_folders.ALL)]], turn))
     return episodes

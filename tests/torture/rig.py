@@ -5,6 +5,7 @@ notes that as a finding unless a fault explains it. All of it runs in the main t
 """
 import contextlib
 import dataclasses
+import functools
 import json
 import os
 import re
@@ -22,6 +23,7 @@ from clients import CALL_MS, node_options
 from cluster import Cluster
 from commands import environment
 from real_redis import listens
+from secure import TokenClient
 
 PARTITIONS = 16
 DISK_BYTES = 512 * disk.MB
@@ -40,10 +42,16 @@ class Story:
     name: str
     regions: tuple  # of each first member; one more machine waits in the first region
     upgrade: bool = False
+    production: bool = False  # secure nodes, three Redis gateways with default options, and the users of libraries.py
+    alone: bool = False  # one node or gateway at a time has a fault
 
 
+PRODUCTION = Story("production", ("default",) * 5, production=True, alone=True)
+STORMS = Story("production-storms", ("default",) * 5, production=True)
+# By seed. Their number is no multiple of 3, so that the first four meet discovery both on and off.
 STORIES = (Story("three", ("default",) * 3), Story("five", ("default",) * 5),
-           Story("regions", ("eu",) * 3 + ("us",) * 3), Story("upgrade", ("default",) * 3, upgrade=True))
+           Story("regions", ("eu",) * 3 + ("us",) * 3), Story("upgrade", ("default",) * 3, upgrade=True),
+           *(PRODUCTION, STORMS) * 3, PRODUCTION)
 
 
 class Stuck(Exception):
@@ -55,17 +63,16 @@ class Stuck(Exception):
 
 
 class Gateway:
-    def __init__(self, name, command, endpoints, program, folder):
-        self.name, self.program = name, program
+    def __init__(self, name, options, program, folder):
+        self.name, self.program, self.environment = name, program, {}
         self.address = harness.host_port(harness.free_endpoints(1)[0])
-        self.words = [command, "--listen", "%s:%d" % self.address, "--timeout", str(CALL_MS),
-                      *node_options(endpoints)]
+        self.words = [name.rstrip("123"), "--listen", "%s:%d" % self.address, *options]
         self.log = os.path.join(folder, name + ".log")
         self.process = None
 
     def launch(self):
         with open(self.log, "ab") as log:
-            self.process = harness.launch(self.words, log, other=self.program)
+            self.process = harness.launch(self.words, log, self.environment, other=self.program)
 
     def alive(self):
         return self.process is not None and self.process.poll() is None
@@ -85,6 +92,9 @@ class Rig:
         self.excused = set()  # nodes whose disks give them a reason to end
         self.resting = contextlib.nullcontext  # within it, no user has a request open
         self.fragile = False  # some acknowledged write may have only one copy
+        self.secret = {}  # the variable that has it
+        if story.production:
+            self.secret["CARTWHEEL_SECRET"] = subprocess.check_output([self.cartwheel, "secret", "new"], text=True).strip()
         self.folder = stack.enter_context(tempfile.TemporaryDirectory(prefix="cartwheel-"))
         net = stack.enter_context(contextlib.closing(network.Network(len(story.regions) + 1)))
         self.cluster = Cluster(len(net.hosts), network=net, start=False, partitions=PARTITIONS, settings=SETTINGS,
@@ -97,8 +107,10 @@ class Rig:
         for node, region in zip(self.nodes, (*story.regions, story.regions[0])):
             self.equip(stack, node, region, first if node in self.first else self.cartwheeld)
         program = os.path.join(os.path.dirname(first), "cartwheel")
-        self.gateways = [Gateway(name, name.rstrip("12"), self.endpoints(turn), program, self.folder)
-                         for turn, name in enumerate(("redis1", "redis2", "http"))]
+        options = [] if story.production else ["--timeout", str(CALL_MS)]
+        self.gateways = [Gateway(name, options + node_options(self.endpoints(turn)), program, self.folder)
+                         for turn, name in enumerate(("redis1", "redis2", "redis3" if story.production else "http"))]
+        self.redis = [one for one in self.gateways if one.name != "http"]
         for gateway in self.gateways:
             stack.callback(gateway.kill)
 
@@ -111,14 +123,33 @@ class Rig:
             file.write(struct.pack("q", 0))
         if region != "default":
             node.settings["node/region"] = region
+        if self.story.production:
+            del node.settings["request/timeout"]
         node.environment = {
             "LD_PRELOAD": " ".join(os.path.join(os.environ["CARTWHEEL_BUILD"], one) for one in PRELOADED),
             "CARTWHEEL_FAILDISK_FOLDER": node.data, "CARTWHEEL_FAILDISK_ORDER": node.order,
-            "CLOCK_SHIFT": node.clock}
+            "CLOCK_SHIFT": node.clock, **self.secret}
+
+    def new_token(self, *words):
+        process = self.begin(self.members[0], "user", "add", *words)
+        said = process.communicate()[0]
+        if process.returncode != 0:
+            raise Stuck("user-add-fails", said)
+        return re.search(r"cwu1_\S+", said)[0]
+
+    def give_tokens(self):
+        self.wait_healthy()
+        operator, shop = self.new_token("torture", "--operator"), self.new_token("shop")
+        for node in self.nodes:
+            node.client_class = functools.partial(TokenClient, token=operator)
+        for gateway in self.gateways:
+            gateway.environment["CARTWHEEL_TOKEN"] = shop
 
     def start(self):
         for node in self.members:
             node.launch()
+        if self.secret:
+            self.give_tokens()
         for gateway in self.gateways:
             gateway.launch()
         self.wait_healthy()
@@ -162,7 +193,7 @@ class Rig:
 
     def supervise(self):
         for one in (*self.members, *self.gateways):
-            if one in self.held or one.alive():
+            if one in self.held or one.process is None or one.alive():
                 continue
             status = one.process.returncode
             text = "%s has ended by itself with %d" % (one.name, status)
@@ -198,7 +229,7 @@ class Rig:
         """Starts `cartwheel` at a node. That is much cheaper without `prepare`."""
         return subprocess.Popen([self.cartwheel, "--node", node.client_endpoint, *words], text=True,
                                 stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                                env=environment(), preexec_fn=prepare)
+                                env=environment(**(self.secret if node in self.nodes else {})), preexec_fn=prepare)
 
     def status(self, node, *more):
         return self.begin(node, "--timeout", str(STATUS_MS), "status", *more, prepare=None).communicate()[0]
@@ -225,7 +256,7 @@ class Rig:
     def wait_equal(self):
         """Waits until `inspect`, which repairs nothing, has shown equal replicas of each key."""
         self.cluster.options["n"] = sum(self.replicas.values())
-        left = {key.encode(): None for key in self.history.keys()}
+        left = {key.encode(): None for key in self.history.keys() + self.history.command_keys()}
 
         def fewer():
             nonlocal left

@@ -137,7 +137,7 @@ class Plans(unittest.TestCase):
     def test_a_longer_plan_begins_like_the_shorter(self):
         short = plan.draw(7, 60)
         self.assertEqual(plan.draw(7, 150)[:len(short)], short)
-        self.assertNotEqual(plan.draw(11, 60), short)
+        self.assertNotEqual(plan.draw(7 + len(plan.STORIES), 60), short)
 
     def test_a_store_can_survive_each_plan(self):
         for seed in range(200):
@@ -148,8 +148,11 @@ class Plans(unittest.TestCase):
                 members += (faults.Join in grave) - (faults.Leave in grave) - (faults.Remove in grave)
                 self.assertIn(members, (first, first + 1))
 
+    def test_most_rounds_have_the_shape_of_production(self):
+        self.assertGreater(sum(plan.story_of(seed).production for seed in range(100)), 60)
+
     def test_the_short_form_has_each_fault(self):
-        seeds = range(plan.FIRST_SEED, plan.FIRST_SEED + len(plan.STORIES))
+        seeds = range(plan.FIRST_SEED, plan.FIRST_SEED + plan.SHORT_ROUNDS)
         drawn = {one for seed in seeds for episode in plan.draw(seed, plan.SHORT_SECONDS) for one in episode.faults}
         self.assertEqual(drawn, {one for one in vars(faults).values() if isinstance(one, type) and "name" in vars(one)}
                          - {faults.Fault} | set(wrong_folders.ALL))

@@ -217,14 +217,16 @@ class Rusher(User):
 
 
 class Crowd:
-    def __init__(self, stack, rig, seed):
-        self.shop = Shop(rig.history)
+    def __init__(self, stack, rig, shop, seed, guests=()):
+        """`guests` are further users, which have `run` and `busy`."""
+        self.shop = shop
         self.users = [User(self.shop, *one, seed) for one in clients.open_all(stack, rig)]
         self.rushers = [Rusher(self.shop, one.name + "/rush", stack.enter_context(
-            contextlib.closing(clients.Redis(one.address))), (), seed) for one in rig.gateways[:-1]]
+            contextlib.closing(clients.Redis(one.address))), (), seed) for one in rig.redis]
         self.users += self.rushers
+        self.everybody = [*self.users, *guests]
         self.stopping = self.shop.stopping
-        self.threads = [threading.Thread(target=user.run, args=(self.stopping,)) for user in self.users]
+        self.threads = [threading.Thread(target=user.run, args=(self.stopping,)) for user in self.everybody]
         stack.callback(self.stop)
         for thread in self.threads:
             thread.start()
@@ -249,7 +251,7 @@ class Crowd:
     def resting(self):
         """Meanwhile no user has a request open."""
         with contextlib.ExitStack() as stack:
-            for user in self.users:
+            for user in self.everybody:
                 stack.enter_context(user.busy)
             yield
 
