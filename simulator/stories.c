@@ -233,12 +233,15 @@ static bool s_blind (scenario_t *plan)
     return plan->settings.n == 3;
 }
 
-/*  Adds the clients of conditional writes. In half of the seeds, their keys count as large. */
+/*  Adds the clients of conditional writes. Their keys count as large in half of the seeds, and as
+ *  busy in half of them. */
 static void s_add_locks (scenario_t *plan)
 {
     plan->locks = true;
     if (plan->seed / 2 % 2 == 1)
         plan->settings.large_bytes = 24;
+    if (plan->seed / 4 % 2 == 1)
+        plan->settings.busy_count = plan->seed / 8 % 3 == 2 ? 2 : 1;
 }
 
 /*  Conditional writes run beside any other story. */

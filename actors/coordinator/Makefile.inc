@@ -5,6 +5,7 @@ libcore_a_SOURCES += \
 	%D%/admission.c %D%/admission.h \
 	%D%/attempts.c %D%/attempts.h \
 	%D%/background.c %D%/background.h \
+	%D%/busy_keys.c %D%/busy_keys.h \
 	%D%/bypass.c %D%/bypass.h \
 	%D%/capability_gate.c %D%/capability_gate.h \
 	%D%/coordinator.c \

@@ -51,6 +51,15 @@ typedef struct {
     uint64_t rival_us;   /* ... at this time. */
 } key_bucket_t;
 
+/*  The last conditional write of a key that this node has coordinated (busy_keys.h). */
+typedef struct {
+    uint64_t hash; /* of the key */
+    ballot_t chosen;
+    uint64_t chosen_us;
+    unsigned row; /* So many writes have followed each other closely. */
+    bool unused;  /* The successor of `chosen` is saved, and has no proposal yet. */
+} busy_key_t;
+
 /*  This node's part of paths.h. */
 typedef struct {
     path_report_t report;   /* the last report sent to gossip */
@@ -127,6 +136,7 @@ typedef struct {
     paths_t paths;
     top_keys_t top_keys;
     key_bucket_t key_buckets[KEY_BUCKETS_COUNT];
+    busy_key_t busy_keys[KEY_BUCKETS_COUNT];
 } coordinator_t;
 
 #endif

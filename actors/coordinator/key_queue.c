@@ -11,7 +11,7 @@ static key_bucket_t *s_bucket (coordinator_t *self, const operation_t *operation
 /*  Returns the first write of the operation's key from `other` on, or NULL. */
 static operation_t *s_find (operation_t *other, const operation_t *operation)
 {
-    while (other != NULL && !bytes_equal (other->key, operation->key))
+    while (other != NULL && (other->op == OP_GET || !bytes_equal (other->key, operation->key)))
         other = other->paxos->next;
     return other;
 }
@@ -27,8 +27,10 @@ static operation_t **s_link (coordinator_t *self, const operation_t *operation)
 
 static void s_wake (coordinator_t *self, operation_t *operation)
 {
-    if (operation == NULL || operation->phase != PHASE_QUEUED)
+    if (operation == NULL ||
+        operation->phase != (operation->op == OP_GET ? PHASE_BACKOFF : PHASE_QUEUED))
         return;
+    operation->paxos->resume_us = self->stepped_us;
     operation_wake (operation, self->stepped_us);
     if (self->next_due_us > self->stepped_us)
         self->next_due_us = self->stepped_us;
@@ -40,6 +42,14 @@ bool key_queue_enter (coordinator_t *self, operation_t *operation)
     return s_find (s_bucket (self, operation)->first, operation) == operation;
 }
 
+bool key_queue_watch (coordinator_t *self, operation_t *get)
+{
+    if (s_find (s_bucket (self, get)->first, get) == NULL)
+        return false;
+    *s_link (self, get) = get;
+    return true;
+}
+
 void key_queue_leave (coordinator_t *self, operation_t *operation)
 {
     operation_t **link = s_link (self, operation);
@@ -47,7 +57,13 @@ void key_queue_leave (coordinator_t *self, operation_t *operation)
         return;
     *link = operation->paxos->next;
     operation->paxos->next = NULL;
-    s_wake (self, s_find (s_bucket (self, operation)->first, operation));
+    if (operation->op == OP_GET)
+        return;
+    operation_t *first = s_bucket (self, operation)->first;
+    s_wake (self, s_find (first, operation));
+    for (operation_t *other = first; other != NULL; other = other->paxos->next)
+        if (other->op == OP_GET && other->hash == operation->hash)
+            s_wake (self, other);
 }
 
 void key_queue_outdate (coordinator_t *self, const operation_t *operation, bytes_t revisions)

@@ -9,7 +9,11 @@
 /*  Appends the write, unless it is in the queue. Returns true if it is the first of its key. */
 bool key_queue_enter (coordinator_t *self, operation_t *operation);
 
-/*  Removes the operation, if it is in the queue, and wakes the next write of its key. */
+/*  Lets a get's backoff end whenever a write of its key leaves the queue. The get has no place in
+ *  the order. Returns false, and does nothing, if the queue has no such write. */
+bool key_queue_watch (coordinator_t *self, operation_t *get);
+
+/*  Removes the operation, if it is in the queue. A write wakes the next one, and the gets. */
 void key_queue_leave (coordinator_t *self, operation_t *operation);
 
 /*  Sets `stale` in each later write of the key whose tag `revisions` has outdated, and wakes it. */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "attempts.h"
+#include "busy_keys.h"
 #include "core/key/changes.h"
 #include "core/hash.h"
 #include "core/key/counter_mark.h"
@@ -24,7 +25,9 @@
 #define BACKOFF_DOUBLINGS_MAX 5u
 #define PATIENCE_US 50000u      /* A rival's proposal gets this time for its commit, plus ... */
 #define PATIENCE_ROUND_TRIPS 4u /* ... this many round trips. */
-#define DRY_MINT_US 500000u     /* After this time, the request or its reply counts as lost. */
+#define SAVED_PATIENCE_US 5000u /* It replaces PATIENCE_US for a promise that may never be used. */
+#define WATCH_US 5000u /* A get looks this seldom while the end of a write here would wake it. */
+#define DRY_MINT_US 500000u /* After this time, the request or its reply counts as lost. */
 #define RECOVERY_US 5000000u
 #define PROPOSAL_MAX_BYTES (LIMIT_STATE_BYTES / LIMIT_REPLICAS)
 
@@ -130,7 +133,10 @@ static void s_promise (coordinator_t *self, operation_t *operation, const object
 {
     paxos_part_t *paxos = operation->paxos;
     uint64_t time_us = self->time_ms * 1000 + self->wall_us;
-    paxos->ballot = paxos_next_ballot (seen, time_us, rng_next (&self->rng));
+    /* Only the first write of the key's queue may take a saved ballot. */
+    if (operation->op == OP_GET || !busy_keys_find (self, operation, &paxos->ballot) ||
+        ballot_compare (ballot_promised (seen), paxos->ballot) > 0)
+        paxos->ballot = paxos_next_ballot (seen, time_us, rng_next (&self->rng));
     s_begin_vote (self, operation, PHASE_PROMISE, paxos_promise (paxos->ballot));
 }
 
@@ -167,6 +173,7 @@ static void s_propose (coordinator_t *self, operation_t *operation, const object
     /* If a later look finds this proposal open, it must not wait for another request's commit. */
     paxos->rival = paxos->ballot;
     paxos->rival_us = 0;
+    busy_keys_spend (self, operation);
     s_begin_vote (self, operation, PHASE_PROPOSE,
                   is_new ? paxos_propose (paxos->ballot, paxos->value)
                          : paxos_confirm (paxos->ballot, paxos->value));
@@ -261,11 +268,15 @@ static paxos_verdict_t s_judge (const coordinator_t *self, const operation_t *op
 /*  Returns true if each write that was proposed before the get began is committed, or never will
  *  be. Such a write has left its promise at a majority, so the first look shows that promise or a
  *  higher one. The get need not wait for later ballots. */
-static bool s_may_read (paxos_part_t *paxos, const object_t *seen, const object_t *base)
+static bool s_may_read (coordinator_t *self, const operation_t *operation, const object_t *seen,
+                        const object_t *base)
 {
+    paxos_part_t *paxos = operation->paxos;
     if (paxos->floor == 0) {
         uint64_t next = revisions_last (base->revisions) + 1;
         paxos->awaited = ballot_promised (seen);
+        if (busy_keys_is_unused (self, operation, paxos->awaited))
+            paxos->awaited.id--; /* No ballot lies between the saved one and its predecessor. */
         paxos->floor = next > paxos->awaited.us ? next : paxos->awaited.us;
     }
     return paxos_is_closed (seen, paxos->awaited) ||
@@ -279,7 +290,7 @@ static bool s_settles (coordinator_t *self, operation_t *operation, const object
     paxos_part_t *paxos = operation->paxos;
     bool lags =
         seen->proposal.size > 0 && revisions_last (seen->revisions) < paxos->write.tag.revision;
-    if (operation->op == OP_GET ? !s_may_read (paxos, seen, base) : lags)
+    if (operation->op == OP_GET ? !s_may_read (self, operation, seen, base) : lags)
         return false;
     key_queue_outdate (self, operation, seen->revisions);
     if (operation->op == OP_GET)
@@ -311,10 +322,13 @@ static void s_on_look (coordinator_t *self, operation_t *operation, const object
     }
     uint64_t waited_us = now_us - paxos->rival_us;
     uint64_t spent_us = reads ? now_us - operation->began_us : waited_us;
+    bool watches = reads && key_queue_watch (self, operation);
+    uint64_t patience_us =
+        !watches && paxos_has_saved_promise (seen) ? SAVED_PATIENCE_US : PATIENCE_US;
     if ((reads || seen->proposal.size > 0) &&
-        waited_us < PATIENCE_US + PATIENCE_ROUND_TRIPS * round_trip_us &&
+        waited_us < patience_us + PATIENCE_ROUND_TRIPS * round_trip_us &&
         4 * spent_us < operation->deadline_us - operation->began_us)
-        s_back_off (self, operation, waited_us / 4);
+        s_back_off (self, operation, watches ? WATCH_US : waited_us / 4);
     else
         s_promise (self, operation, seen);
 }
@@ -324,10 +338,15 @@ static void s_on_promise (coordinator_t *self, operation_t *operation, const obj
 {
     paxos_verdict_t verdict =
         operation->op == OP_GET ? PAXOS_DONE : s_judge (self, operation, base);
+    operation->paxos->previous = ballot_accepted (seen);
     if (verdict == PAXOS_APPLY && object_fits (base)) {
         s_dry_mint (self, operation, base, effects);
         return;
     }
+    /* A refusal leaves a saved ballot to the next write. */
+    if (busy_keys_is_unused (self, operation, operation->paxos->ballot) &&
+        s_settles (self, operation, seen, base, effects))
+        return;
     /* An earlier try may still run, and a plain write may make its tag match again. An empty
      * revision rules that out. */
     if (verdict == PAXOS_OVERRULE &&
@@ -341,9 +360,12 @@ static void s_on_chosen (coordinator_t *self, operation_t *operation, effects_t 
     paxos_part_t *paxos = operation->paxos;
     object_t value;
     object_decode (paxos->value, &value);
-    bytes_t state = paxos_commit (paxos->ballot, paxos->value);
     bool reads = operation->op == OP_GET;
     paxos_verdict_t verdict = reads ? PAXOS_CHANGED : s_judge (self, operation, &value);
+    ballot_t promise = verdict == PAXOS_DONE
+                           ? busy_keys_note_chosen (self, operation, paxos->previous)
+                           : paxos->ballot;
+    bytes_t state = paxos_commit_and_promise (paxos->ballot, paxos->value, promise);
     key_queue_outdate (self, operation, value.revisions);
     if (verdict == PAXOS_DONE)
         s_commit (self, operation, &value, bytes_take (&state));
@@ -435,11 +457,13 @@ static bool s_advance_vote (coordinator_t *self, operation_t *operation, uint64_
 /*  Returns true if the write's turn has come. */
 static bool s_leave_queue (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
+    ballot_t saved;
     if (operation->paxos->stale)
         s_answer_changed (self, operation, effects);
     else if (!key_queue_enter (self, operation))
         return false;
-    else if (operation->paxos->write.doubtful || key_queue_has_rival (self, operation))
+    else if (operation->paxos->write.doubtful ||
+             (key_queue_has_rival (self, operation) && !busy_keys_find (self, operation, &saved)))
         s_look (self, operation); /* A needless promise would defeat a rival's ballot. */
     else
         s_promise (self, operation, &(object_t){0});

@@ -65,41 +65,55 @@ ballot_t paxos_next_ballot (const object_t *seen, uint64_t time_us, uint64_t id)
     return (ballot_t){us < INT64_MAX ? us : INT64_MAX, id};
 }
 
+bool paxos_has_saved_promise (const object_t *seen)
+{
+    return seen->proposal.size == 0 &&
+           ballot_compare (ballot_promised (seen), paxos_successor (ballot_accepted (seen))) == 0;
+}
+
 bytes_t paxos_promise (ballot_t ballot)
 {
     return object_encode (&(object_t){.promise_us = ballot.us, .promise_id = ballot.id});
 }
 
-static bytes_t s_accepted (ballot_t ballot, object_t object, bytes_t proposal)
+static bytes_t s_accepted (ballot_t ballot, ballot_t promise, object_t object, bytes_t proposal)
 {
-    object.promise_us = object.accepted_us = ballot.us;
-    object.promise_id = object.accepted_id = ballot.id;
+    object.promise_us = promise.us;
+    object.promise_id = promise.id;
+    object.accepted_us = ballot.us;
+    object.accepted_id = ballot.id;
     object.proposal = bytes_lend (proposal);
     return object_encode (&object);
 }
 
 bytes_t paxos_propose (ballot_t ballot, bytes_t value)
 {
-    return s_accepted (ballot, (object_t){0}, value);
+    return s_accepted (ballot, ballot, (object_t){0}, value);
 }
 
-static bytes_t s_accepted_data (ballot_t ballot, bytes_t value, bytes_t proposal)
+static bytes_t s_accepted_data (ballot_t ballot, ballot_t promise, bytes_t value, bytes_t proposal)
 {
     object_t data;
     object_decode (value, &data);
-    bytes_t state = s_accepted (ballot, data, proposal);
+    bytes_t state = s_accepted (ballot, promise, data, proposal);
     object_clear (&data);
     return state;
 }
 
 bytes_t paxos_commit (ballot_t ballot, bytes_t value)
 {
-    return s_accepted_data (ballot, value, bytes_view (NULL, 0));
+    return paxos_commit_and_promise (ballot, value, ballot);
+}
+
+bytes_t paxos_commit_and_promise (ballot_t ballot, bytes_t value, ballot_t promise)
+{
+    return s_accepted_data (ballot, promise, value, bytes_view (NULL, 0));
 }
 
 bytes_t paxos_confirm (ballot_t ballot, bytes_t value)
 {
-    bytes_t empty = object_encode (&(object_t){0}), state = s_accepted_data (ballot, value, empty);
+    bytes_t empty = object_encode (&(object_t){0}),
+            state = s_accepted_data (ballot, ballot, value, empty);
     bytes_clear (&empty);
     return state;
 }

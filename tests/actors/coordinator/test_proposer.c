@@ -187,8 +187,7 @@ static void s_deliver (owners_t *self, uint64_t requests[3])
         object_t object;
         if (replicate->slot == self->silent)
             continue;
-        if (replicate->vote)
-            requests[replicate->slot] = replicate->request;
+        requests[replicate->slot] = replicate->request;
         if (replicate->state.size == 0)
             continue;
         self->sent_bytes += replicate->vote && replicate->slot > 0 ? replicate->state.size : 0;
@@ -213,11 +212,27 @@ static void s_refuse_patch (owners_t *self, uint8_t slot)
     rig_from (&self->rig, slot + 1u, message);
 }
 
+/*  Answers a dry mint with its base. Returns false if the last step has sent none. */
+static bool s_mint (owners_t *self)
+{
+    const effect_t *sent = drive_sent (&self->rig.drive, MESSAGE_dry_mint, 0);
+    if (sent == NULL)
+        return false;
+    const mint_t *mint = &sent->message->dry_mint.mint;
+    message_t *message = message_new (MESSAGE_mint_reply);
+    message->mint_reply.request = mint->request;
+    message->mint_reply.state = bytes_share (mint->found);
+    rig_from (&self->rig, 1, message);
+    return true;
+}
+
 /*  Plays the owners until the client has a reply, or for so many ticks. Returns true if it has. */
 static bool s_play (owners_t *self, unsigned ticks)
 {
     uint64_t requests[3] = {0};
     for (s_deliver (self, requests); !rig_answered (&self->rig); s_deliver (self, requests)) {
+        if (s_mint (self))
+            continue;
         uint8_t slot = requests[0] ? 0 : requests[1] ? 1 : 2;
         self->rig.request = requests[slot];
         requests[slot] = 0;
@@ -396,5 +411,93 @@ Test (proposer, an_abandoned_proposal_is_committed_without_a_client)
     cr_assert (object_decode (owners.states[0], &object) == 0 && object.proposal.size == 0);
     object_clear (&object);
     bytes_clear (&value);
+    s_close (&owners);
+}
+
+/* ---- saved promises ---- */
+
+#define BUSY_COUNT 16u
+
+/*  Returns the ballots and revisions of slot 0. The result borrows from that state. */
+static object_t s_ballots (const owners_t *self)
+{
+    object_t object;
+    cr_assert_eq (object_decode (self->states[0], &object), 0);
+    object_t ballots = ballot_keep (&object);
+    object_clear (&object);
+    return ballots;
+}
+
+/*  Writes the key with the tag of so many revisions ago. */
+static void s_write (owners_t *self, uint64_t age, const char *status)
+{
+    object_t ballots = s_ballots (self);
+    request_t request = rig_put ("anna");
+    revision_tag_t tag = paxos_tag (&ballots, hash_bytes (request.key), 0);
+    tag.revision -= age;
+    GIVE (request, &request, if_unchanged, paxos_encode_tag (tag));
+    rig_ask (&self->rig, &request);
+    bytes_clear (&request.if_unchanged);
+    s_expect (self, status);
+}
+
+/*  Returns the saved promise. */
+static ballot_t s_make_busy (owners_t *self)
+{
+    object_t ballots = {0};
+    for (unsigned i = 0; i < BUSY_COUNT; i++) {
+        cr_assert_not (paxos_has_saved_promise (&ballots));
+        s_write (self, 0, "ok");
+        ballots = s_ballots (self);
+    }
+    cr_assert (paxos_has_saved_promise (&ballots));
+    return ballot_promised (&ballots);
+}
+
+Test (proposer, a_saved_promise_outlasts_gets_and_refusals_and_serves_the_next_write)
+{
+    owners_t owners;
+    s_open (&owners);
+    ballot_t saved = s_make_busy (&owners);
+    owners.stores = 0;
+    s_ask_decided (&owners);
+    cr_assert (s_play (&owners, 0));
+    cr_assert_eq (owners.stores, 0);
+    s_write (&owners, 1, "changed");
+    s_write (&owners, 0, "ok");
+    object_t ballots = s_ballots (&owners);
+    cr_assert_eq (ballot_compare (ballot_accepted (&ballots), saved), 0);
+    s_close (&owners);
+}
+
+Test (proposer, a_get_closes_the_saved_promise_of_another_coordinator_soon)
+{
+    owners_t owners;
+    s_open (&owners);
+    bytes_t lock = s_lock (bytes_text ("mine")), empty = object_encode (&(object_t){0});
+    ballot_t chosen = {5, 1}, saved = paxos_successor (chosen);
+    for (uint8_t slot = 0; slot < 3; slot++)
+        s_store (&owners, slot, paxos_commit_and_promise (chosen, empty, saved));
+    s_store (&owners, 2, paxos_propose (saved, lock));
+    uint64_t began_us = owners.rig.drive.now_us;
+    s_expect_absent_for_good (&owners);
+    cr_assert_lt (owners.rig.drive.now_us - began_us, 20000);
+    bytes_clear (&empty);
+    bytes_clear (&lock);
+    s_close (&owners);
+}
+
+Test (proposer, a_saved_promise_hides_no_other_ballot)
+{
+    owners_t owners;
+    s_open (&owners);
+    ballot_t saved = s_make_busy (&owners);
+    object_t ballots = s_ballots (&owners);
+    ballot_t rival = paxos_next_ballot (&(object_t){.promise_us = ballots.accepted_us}, 0, 0);
+    cr_assert_gt (ballot_compare (rival, saved), 0);
+    s_store (&owners, 1, paxos_promise (rival));
+    s_write (&owners, 0, "ok");
+    ballots = s_ballots (&owners);
+    cr_assert_gt (ballot_compare (ballot_accepted (&ballots), rival), 0);
     s_close (&owners);
 }

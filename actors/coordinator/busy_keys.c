@@ -1,0 +1,63 @@
+/*  busy_keys.c - see busy_keys.h. */
+#include "busy_keys.h"
+
+/*  A key is busy after this many writes in a row. Any ballot of another request ends the row, so a
+ *  get through another coordinator seldom meets a saved promise twice. */
+#define ROW_COUNT 16u
+#define GAP_US 100000u /* A longer pause between two writes ends the row too. */
+/*  A saved ballot has the time of its predecessor. After this time, a write draws a new one. */
+#define SAVED_US 1000000u
+
+static busy_key_t *s_entry (coordinator_t *self, const operation_t *operation)
+{
+    return &self->busy_keys[operation->hash % KEY_BUCKETS_COUNT];
+}
+
+/*  Revisions and the dots of shares follow the time of their ballot, which must not stand still. */
+static bool s_is_recent (const coordinator_t *self, ballot_t ballot)
+{
+    uint64_t time_us = self->time_ms * 1000;
+    return time_us < ballot.us + SAVED_US && ballot.us < time_us + SAVED_US;
+}
+
+ballot_t busy_keys_note_chosen (coordinator_t *self, const operation_t *operation,
+                                ballot_t previous)
+{
+    busy_key_t *entry = s_entry (self, operation);
+    ballot_t ballot = operation->paxos->ballot;
+    if (entry->hash != operation->hash &&
+        self->stepped_us < entry->chosen_us + (entry->unused ? SAVED_US : GAP_US))
+        return ballot; /* Another key has the entry. */
+    unsigned needed = self->settings.busy_count > 0 ? self->settings.busy_count : ROW_COUNT;
+    bool follows = entry->hash == operation->hash &&
+                   ballot_compare (entry->chosen, previous) == 0 &&
+                   operation->began_us < entry->chosen_us + GAP_US;
+    unsigned row = follows ? entry->row + (entry->row < needed) : 1;
+    *entry = (busy_key_t){.hash = operation->hash,
+                          .chosen = ballot,
+                          .chosen_us = self->stepped_us,
+                          .row = row,
+                          .unused = row >= needed && s_is_recent (self, ballot) &&
+                                    ballot.id < UINT64_MAX};
+    return entry->unused ? paxos_successor (ballot) : ballot;
+}
+
+bool busy_keys_find (coordinator_t *self, const operation_t *operation, ballot_t *ballot)
+{
+    const busy_key_t *entry = s_entry (self, operation);
+    *ballot = paxos_successor (entry->chosen);
+    return busy_keys_is_unused (self, operation, *ballot) && s_is_recent (self, *ballot);
+}
+
+bool busy_keys_is_unused (coordinator_t *self, const operation_t *operation, ballot_t ballot)
+{
+    const busy_key_t *entry = s_entry (self, operation);
+    return entry->unused && entry->hash == operation->hash &&
+           ballot_compare (paxos_successor (entry->chosen), ballot) == 0;
+}
+
+void busy_keys_spend (coordinator_t *self, const operation_t *operation)
+{
+    if (busy_keys_is_unused (self, operation, operation->paxos->ballot))
+        s_entry (self, operation)->unused = false;
+}
