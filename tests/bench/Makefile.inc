@@ -50,6 +50,7 @@ EXTRA_DIST += \
 	%D%/client.py \
 	%D%/clock_shift.c \
 	%D%/contention.py \
+	%D%/redis_cost.py \
 	%D%/copies.c \
 	%D%/disturbance.py \
 	%D%/extents.py \
@@ -185,6 +186,12 @@ bench-follow: all
 bench-contention: all
 	$(environment) $(PYTHON3) -B $(srcdir)/%D%/contention.py
 .PHONY: bench-contention
+
+# The Redis gateway's commands as ratios to BENCH_BEFORE, another cartwheeld with its cartwheel
+# beside it. Takes about three minutes.
+bench-redis-cost: all
+	$(environment) $(PYTHON3) -B $(srcdir)/%D%/redis_cost.py . $$(test -z '$(BENCH_BEFORE)' || dirname '$(BENCH_BEFORE)')
+.PHONY: bench-redis-cost
 
 # The cost of tokens and of hot keys. Needs valgrind and --disable-lto.
 bench-instructions: all
