@@ -30,6 +30,7 @@ typedef struct {
     shop_items_t covered; /* and may remove these */
     uint32_t past;        /* the writes whose ends it removes, because the key was over */
     uint64_t read_us;     /* when the read of these items was sent */
+    uint64_t written_us;  /* when it came as the reply to a write; 0: it is that of a read */
                           /* The rest is for checkers/one_server.h. */
     unsigned fields;      /* that were read and compared; 0: none */
     uint32_t mints;       /* of the key at that time */

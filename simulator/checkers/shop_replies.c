@@ -163,6 +163,23 @@ static bool s_may_miss_fold (const sim_t *sim, const shop_write_t *write)
            done_us > write->basis.read_us + LIMIT_PURGE_WAIT_MS * 1000ull;
 }
 
+/*  The reply to a write covers the earlier forms of its home's shares. Returns true if a write with
+ *  such a context may have removed the increment's form, and the read lacks a later form too. */
+static bool s_awaits_share (const shop_key_t *key, const shop_read_t *read, unsigned number,
+                            unsigned field)
+{
+    uint64_t written_us = 0;
+    for (const shop_write_t *by = key->writes; by < key->writes + key->count; by++)
+        if (!s_is_void (by) && s_replaces (by, field) && by->basis.written_us > written_us)
+            written_us = by->basis.written_us;
+    for (unsigned i = 0; i < key->count && key->writes[number].sent_us < written_us; i++)
+        if (i != number && (key->writes[i].adds >> field & 1) && key->writes[i].mints > 0 &&
+            key->writes[i].sent_us < written_us && !(read->basis.shown.of[field] >> i & 1) &&
+            !(read->sure && shop_history_precedes (&key->writes[i], read->basis.read_us)))
+            return true;
+    return false;
+}
+
 /*  Fails if the reply lacks the write's item. If `checker` is NULL, the kind of item selects it. */
 static void s_require_item (sim_t *sim, const shop_read_t *read, unsigned number, unsigned field,
                             const char *checker)
@@ -172,6 +189,9 @@ static void s_require_item (sim_t *sim, const shop_read_t *read, unsigned number
     const shop_write_t *write = &key->writes[number];
     if (!((write->puts | write->adds) >> field & 1) ||
         (read->basis.covered.of[field] >> number & 1) || s_may_be_removed (sim, key, number, field))
+        return;
+    bool at_rest = attempt->client == sim->plan.clients_count;
+    if (!at_rest && (write->adds >> field & 1) && s_awaits_share (key, read, number, field))
         return;
     expiry_verdict_t verdict = s_weigh_expiries (sim, key, number, field);
     if (verdict == EXPIRY_EXPLAINS ||
@@ -301,6 +321,7 @@ void shop_replies_read (sim_t *sim, uint32_t index, status_t status, const get_r
         .attempt = index,
         .fields = all ? SHOP_ALL : 1u << attempt->field,
         .found = status == STATUS_OK,
+        .sure = sure,
         .basis = {.context = got->context, .read_us = attempt->sent_us, .ends_ms = got->ends}};
     if (attempt->op == OP_TTL) {
         one_server_read (sim, &read);
@@ -341,12 +362,13 @@ static void s_renewed (sim_t *sim, shop_key_t *key, const shop_write_t *renewal)
 }
 
 /*  The context of a write's reply covers that of its request, and its own values. */
-static void s_learn (shop_key_t *key, const shop_write_t *write, bytes_t context)
+static void s_learn (const sim_t *sim, shop_key_t *key, const shop_write_t *write, bytes_t context)
 {
     shop_basis_t basis = {.context = context,
                           .shown = write->basis.shown,
                           .covered = write->basis.covered,
-                          .read_us = write->basis.read_us};
+                          .read_us = write->basis.read_us,
+                          .written_us = sim->now_us};
     for (unsigned field = 0; field < NAMES_FIELDS; field++) {
         uint32_t own = (write->puts >> field & 1) << write->id[1];
         basis.shown.of[field] |= own;
@@ -383,6 +405,6 @@ void shop_replies_write (sim_t *sim, uint32_t index, status_t status, bytes_t fr
         blind_writes_replaced (key, write);
     twins_answered (sim, attempt, written.context, write->id, &write->ok);
     if (written.context.size > 0)
-        s_learn (key, write, written.context);
+        s_learn (sim, key, write, written.context);
     codec_clear (&write_reply_schema, &written);
 }
