@@ -1,6 +1,7 @@
 /*  acceptor.c - see acceptor.h. */
 #include "acceptor.h"
 
+#include "core/capabilities.h"
 #include "core/key/counter_share.h"
 #include "core/key/paxos.h"
 #include "core/hash.h"
@@ -68,6 +69,8 @@ static status_t s_mint (replica_t *self, const dry_mint_t *dry, minting_t *minti
         return status;
     if (self->ring == NULL || object_decode (mint->found, &minting->local) != 0)
         return STATUS_UNAVAILABLE;
+    if (mint->found.size > STORE_EXTENTS_MIN_BYTES) /* Each vote changes a little of its record. */
+        replica_use (self, CAPABILITY_LARGE_KEYS, effects);
     minting->actor = minter_proposer (&self->minter, &minting->local.context, &self->rng);
     minting->decided = s_last_share (self, minting, dry->ballot_us);
     if (mint->add && minting->decided.counter >= 2 * SHARE_COUNTER_MAX)

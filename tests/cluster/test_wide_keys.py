@@ -86,14 +86,18 @@ class WideKeys(ClusterCase):
             self.put(b"k", bytes(500), field=b"%d" % number)
         self.expect_warning(node, "3500 of 4096 bytes")
 
-    def wait_for_small_writes(self, node):
+    def write(self, numbers, decided):
+        condition = {"if_unchanged": self.get(b"k", decided=True)["tag"]} if decided else {}
+        self.ok("write", key=b"k", changes=puts(numbers), **condition)
+
+    def wait_for_small_writes(self, node, decided=False):
         def written():
             with open("/proc/%d/io" % node.process.pid, encoding="ascii") as file:
                 return int(file.read().split()[3])
 
         def is_small():
             before = written()
-            self.ok("write", key=b"k", changes=puts([self.rng.randrange(1000)]))
+            self.write([self.rng.randrange(1000)], decided)
             return written() - before < 20000
         wait_for(is_small, "a change that writes little", 60)
 
@@ -105,6 +109,11 @@ class WideKeys(ClusterCase):
         self.client = self.client_of(node)
         self.wait_for_small_writes(node)
         self.assertEqual(len(self.fields(b"k")), 1000)
+
+    def test_a_small_change_writes_little_if_all_writes_are_conditional(self):
+        node = self.single()
+        self.write(range(1000), True)
+        self.wait_for_small_writes(node, True)
 
     @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
     def test_beside_the_last_release(self):
