@@ -393,8 +393,12 @@ static void s_on_vote_end (coordinator_t *self, operation_t *operation, const ob
             s_yield (self, operation);
         return;
     }
-    object_t base;
-    paxos_base (seen, &base);
+    /* Without a proposal, the base borrows the lists of `seen`, and owns at most its revisions. */
+    bool borrows = seen->proposal.size == 0;
+    object_t base = ballot_strip (seen);
+    base.revisions = bytes_lend (seen->revisions);
+    if (!borrows)
+        paxos_base (seen, &base);
     operation->paxos->minted = false;
     if (operation->phase == PHASE_PROMISE && granted)
         s_on_promise (self, operation, seen, &base, effects);
@@ -404,7 +408,10 @@ static void s_on_vote_end (coordinator_t *self, operation_t *operation, const ob
         else
             s_yield (self, operation);
     }
-    object_clear (&base);
+    if (borrows)
+        bytes_clear (&base.revisions);
+    else
+        object_clear (&base);
 }
 
 static void s_on_dry_mint (coordinator_t *self, operation_t *operation, mint_reply_t *reply,

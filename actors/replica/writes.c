@@ -537,9 +537,15 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
     if (status == STATUS_OK) {
         (*reply_p)->replicate_reply.covered =
             confirms && context_includes (&theirs.context, &local.context);
+        /* A promise or a proposal brings no data, so the result borrows the record's lists. */
+        bool borrows = replicate->vote && ballot_alone (&theirs);
         object_t merged;
-        object_merge (&local, &theirs, &merged);
-        pruning_trim (&self->pruning, place, true, self->now_us, &merged, NULL);
+        if (borrows)
+            merged = ballot_apply (&local, &theirs);
+        else {
+            object_merge (&local, &theirs, &merged);
+            pruning_trim (&self->pruning, place, true, self->now_us, &merged, NULL);
+        }
         bool same = ballot_equal (&merged, &local) && codec_equal (&object_schema, &merged, &local);
         if (same && replicate->state.size > 0)
             s_name_unchanged (self, place, replicate->hint, &record);
@@ -550,7 +556,8 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
         else
             status = s_keep (self, event, place, &theirs, &merged, same ? NULL : &record, reply_p,
                              effects);
-        object_clear (&merged);
+        if (!borrows)
+            object_clear (&merged);
     }
     object_clear (&local);
     object_clear (&theirs);

@@ -44,6 +44,21 @@ object_t ballot_merge (const object_t *a, const object_t *b)
                       accepted > 0 ? a : b, bytes_compare (a->revisions, b->revisions) > 0 ? a : b);
 }
 
+bool ballot_alone (const object_t *object)
+{
+    const context_t *context = &object->context;
+    return object->siblings.count + context->vv.count + context->ex.count + context->scopes.count ==
+           0;
+}
+
+object_t ballot_apply (const object_t *object, const object_t *ballots)
+{
+    object_t result = ballot_merge (object, ballots);
+    result.context = object->context;
+    result.siblings = object->siblings;
+    return result;
+}
+
 object_t ballot_strip (const object_t *object)
 {
     return (object_t){.context = object->context, .siblings = object->siblings};

@@ -42,6 +42,12 @@ object_t ballot_keep (const object_t *object);
 /*  Works as ballot_keep, but merges the ballots, proposals and revisions of two states. */
 object_t ballot_merge (const object_t *a, const object_t *b);
 
+/*  Returns true if the state has neither versions nor a context. */
+bool ballot_alone (const object_t *object);
+
+/*  Returns the merge with a state for which ballot_alone holds. It is a view as of ballot_strip. */
+object_t ballot_apply (const object_t *object, const object_t *ballots);
+
 /*  Returns a view of the versions alone. It shares the object's lists, and must not be cleared. */
 object_t ballot_strip (const object_t *object);
 
