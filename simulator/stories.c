@@ -233,11 +233,9 @@ static bool s_blind (scenario_t *plan)
     return plan->settings.n == 3;
 }
 
-/*  Adds the clients of conditional writes. Their keys count as large in half of the seeds, and as
- *  busy in half of them. */
-static void s_add_locks (scenario_t *plan)
+/*  The keys of conditional writes count as large in half of the seeds, and as busy in half. */
+static void s_vary_ballots (scenario_t *plan)
 {
-    plan->locks = true;
     if (plan->seed / 2 % 2 == 1)
         plan->settings.large_bytes = 24;
     if (plan->seed / 4 % 2 == 1)
@@ -250,7 +248,8 @@ static bool s_conditional (scenario_t *plan)
     const story_t *story = stories_of_seed (plan->seed);
     if (story->direct != s_conditional)
         stories_draw (story, plan->seed, plan->ops_given ? plan->ops_count : 0, plan);
-    s_add_locks (plan);
+    plan->locks = true;
+    s_vary_ballots (plan);
     return s_may_decide (plan);
 }
 
@@ -268,6 +267,7 @@ static bool s_redis (scenario_t *plan)
     } else if (story->direct != s_redis)
         stories_draw (story, plan->seed, plan->ops_given ? plan->ops_count : 0, plan);
     plan->redis = true;
+    s_vary_ballots (plan);
     return s_may_serve_redis (plan);
 }
 
@@ -288,7 +288,8 @@ static bool s_lost_ballots (scenario_t *plan)
     if (plan->settings.n != 3 || plan->first_count < 3 || plan->first_count > 4 || plan->purges ||
         plan->lone || plan->lasting || plan->on[FAULT_CLONE] || !s_draw_clients (plan, 16))
         return false;
-    s_add_locks (plan);
+    plan->locks = true;
+    s_vary_ballots (plan);
     plan->reckless = false;
     plan->settings.hints_bytes = 1;
     plan->settings.repair_s = 30;
