@@ -111,13 +111,6 @@ static bool s_may_leave (const dispatch_t *job, const cw_client_t *client)
            (job->nodes > 1 || job->owner_ms || detour_knows_members (client));
 }
 
-/*  Returns true for an increment that a silent node may have counted. Another node can settle it
- *  only if the ticket is not from the silent one. That shows at once, so one short try is made. */
-static bool s_is_stranded (const dispatch_t *job)
-{
-    return job->has_left && job->doubtful && job->once && !job->resend.conditional;
-}
-
 bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client, bool sent)
 {
     return job->may_leave && silence_holds (client, &client->links[job->link]) &&
@@ -144,8 +137,6 @@ void dispatch_choose (dispatch_t *job, cw_client_t *client, const request_t *req
     job->may_leave = s_may_leave (job, client);
     if (job->may_leave && job->write && !job->sent && !job->once)
         job->brief_ms = silence_brief_ms (client, &client->links[job->link], now_ms);
-    else if (s_is_stranded (job))
-        job->brief_ms = silence_brief_ms (client, &client->links[job->link], now_ms) * 2 / 3;
 }
 
 void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, uint64_t now_ms)
@@ -227,8 +218,6 @@ static dispatch_step_t s_plan (dispatch_t *job, cw_client_t *client, bool in_dou
                                const char *reason, uint64_t now_ms)
 {
     uint64_t all = job->nodes < 64 ? node_order_bit (job->nodes) - 1 : UINT64_MAX;
-    if (in_doubt && s_is_stranded (job))
-        return DISPATCH_END;
     job->doubtful |= in_doubt;
     bool leaves = silence_holds (client, &client->links[job->link]);
     job->repeats = in_doubt && !job->repeats && !leaves;

@@ -125,13 +125,13 @@ class Three(Tapped):
         wait_for(lambda: wire("SET", "count", 5, "NX") is None and tap.count(b"count") > 0, "the first owner to be used again", SECONDS)
         self.assertEqual(wire("GET", "count"), b"1")
 
-    def test_an_increment_with_a_ticket_is_sent_once_more_at_most(self):
+    def test_an_increment_with_a_ticket_outlasts_a_pause(self):
         wire = self.gateway(self.taps)
         with self.freezing(WRITE):
             wire.socket.sendall(encode(("INCR", "loose2")))
-            reply = wire.receive()
-            self.assertLessEqual(sum(tap.count(WRITE) for tap in self.taps), 2)
-        self.assertIn(wire("GET", "loose2"), [b"1"] if reply == (":", 1) else [None, b"1"])
+            wait_for(lambda: sum(tap.count(WRITE) for tap in self.taps) > 2 or select.select([wire.socket], [], [], 0)[0],
+                     "a third try, or the reply", SECONDS)
+        self.assertEqual((wire.receive(), wire("GET", "loose2")), ((":", 1), b"1"))
 
     def test_a_slow_node_keeps_its_try(self):
         """The write is held back until the node has answered more pings than fit into the gateway's patience."""
