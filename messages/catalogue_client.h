@@ -178,7 +178,8 @@
     F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* likewise */               \
     F (BOOL, replaced, 0, 1) /* with `replace`: a read would have found no more */ \
     FIELDS_DECIDED (F)                                                  \
-    F (TEXT, region, 0, LIMIT_NAME_BYTES)
+    F (TEXT, region, 0, LIMIT_NAME_BYTES)                               \
+    F (BOOL, uncontested, 0, 1) /* a conditional write has met no sign of another client's */
 
 #define FIELDS_add_reply(F, L, R) /* add */ \
     FIELDS_HEAD (F)                         \

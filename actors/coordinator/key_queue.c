@@ -1,6 +1,8 @@
 /*  key_queue.c - see key_queue.h. */
 #include "key_queue.h"
 
+#include "core/capabilities.h"
+
 #define RIVAL_US 1000000u
 
 static key_bucket_t *s_bucket (coordinator_t *self, const operation_t *operation)
@@ -83,6 +85,8 @@ void key_queue_outdate (coordinator_t *self, const operation_t *operation, bytes
 void key_queue_note_rival (coordinator_t *self, const operation_t *operation)
 {
     key_bucket_t *bucket = s_bucket (self, operation);
+    if (key_queue_has_rival (self, operation))
+        return;
     bucket->rival_hash = operation->hash;
     bucket->rival_us = self->stepped_us;
 }
@@ -91,4 +95,11 @@ bool key_queue_has_rival (coordinator_t *self, const operation_t *operation)
 {
     const key_bucket_t *bucket = s_bucket (self, operation);
     return bucket->rival_hash == operation->hash && self->stepped_us - bucket->rival_us < RIVAL_US;
+}
+
+bool key_queue_is_uncontested (coordinator_t *self, const operation_t *operation)
+{
+    /* A member without this capability prolongs its notes, and so may never show a ballot. */
+    return operation->paxos->unrivalled && !key_queue_has_rival (self, operation) &&
+           ring_supports (self->ring, CAPABILITY_DECIDED_ADDS);
 }

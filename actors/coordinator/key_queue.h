@@ -19,8 +19,13 @@ void key_queue_leave (coordinator_t *self, operation_t *operation);
 /*  Sets `stale` in each later write of the key whose tag `revisions` has outdated, and wakes it. */
 void key_queue_outdate (coordinator_t *self, const operation_t *operation, bytes_t revisions);
 
-/*  Notes that another client writes the operation's key too. The note holds for a second. */
+/*  Notes that another client writes the operation's key too. The note holds for a second, and is
+ *  not prolonged. So a write that keeps being refused begins a ballot each second, which shows it
+ *  to the winner's coordinator. */
 void key_queue_note_rival (coordinator_t *self, const operation_t *operation);
 bool key_queue_has_rival (coordinator_t *self, const operation_t *operation);
+
+/*  Returns true if a chosen write has met no sign that another client's write was refused. */
+bool key_queue_is_uncontested (coordinator_t *self, const operation_t *operation);
 
 #endif

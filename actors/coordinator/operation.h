@@ -144,6 +144,7 @@ typedef struct {
     ballot_t awaited;       /* A get waits until this promise of its first look is closed, ... */
     uint64_t floor;         /* ... or a revision from this one on is committed; 0: no look yet. */
     ballot_t ballot;
+    bool unrivalled;     /* The key's last ballot has made a revision, so no write was refused. */
     ballot_t previous;   /* The promise of `ballot` has found this one accepted. */
     ballot_t rival;      /* The request waits for the commit of this ballot, ... */
     uint64_t rival_us;   /* ... since then. */

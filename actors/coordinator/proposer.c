@@ -339,6 +339,7 @@ static void s_on_promise (coordinator_t *self, operation_t *operation, const obj
     paxos_verdict_t verdict =
         operation->op == OP_GET ? PAXOS_DONE : s_judge (self, operation, base);
     operation->paxos->previous = ballot_accepted (seen);
+    operation->paxos->unrivalled = ballot_accepted (seen).us <= revisions_last (base->revisions);
     if (verdict == PAXOS_APPLY && object_fits (base)) {
         s_dry_mint (self, operation, base, effects);
         return;

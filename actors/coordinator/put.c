@@ -10,6 +10,7 @@
 #include "fanout.h"
 #include "fence.h"
 #include "home.h"
+#include "key_queue.h"
 #include "lookup.h"
 #include "memory_budget.h"
 #include "repeats.h"
@@ -48,6 +49,8 @@ static void s_answer (coordinator_t *self, operation_t *operation, size_t acks, 
         GIVE (write_reply, &written, counts, add_read_counts (self, operation));
     if (operation->paxos != NULL)
         REPLY_TAG (write_reply, &written, operation->paxos->tag);
+    if (operation->paxos != NULL && key_queue_is_uncontested (self, operation))
+        GIVE (write_reply, &written, uncontested, true);
     if (overwrite_has_replaced (self, operation))
         GIVE (write_reply, &written, replaced, true);
     GIVE (write_reply, &written, acks, (uint32_t) acks);

@@ -76,12 +76,12 @@ static bool s_insist (flight_t *self)
     return true;
 }
 
-static void s_note_win (const flight_t *self)
+static void s_note_win (const flight_t *self, bool uncontested)
 {
     contest_t *contest = round_contest (self->round);
     uint64_t now_ms = clock_now_ms (), cluster_ms = self->read.now + (now_ms - self->read_ms);
-    contest->resume_ms =
-        now_ms + fairness_note_win (&contest->fairness, cluster_ms, now_ms - self->began_ms);
+    contest->resume_ms = now_ms + fairness_note_win (&contest->fairness, cluster_ms,
+                                                     now_ms - self->began_ms, uncontested);
 }
 
 /*  Another writer came between the read and the write. The jobs run again until the time-out. */
@@ -213,6 +213,8 @@ static void s_written (order_t *order)
     service->figures.resent += !decided && order->job.doubtful;
     if (status == CW_OK)
         s_remember (self, &order->decoded->reply.written);
+    if (status == CW_OK && decided)
+        s_note_win (self, order->decoded->reply.written.uncontested);
     bool missed = shortcut_has_missed (round, self->shortcut, order);
     data_conclude (order->decoded, NULL, NULL);
     if (missed && status == CW_OK) {
@@ -221,11 +223,9 @@ static void s_written (order_t *order)
         s_send (self, CW_GET, service->options->timeout_ms, s_checked);
     } else if (missed)
         s_on_miss (self, order->job.doubtful);
-    else if (status == CW_OK) {
-        if (decided)
-            s_note_win (self);
+    else if (status == CW_OK)
         flight_land (self);
-    } else if (!s_insist (self))
+    else if (!s_insist (self))
         s_on_refusal (self, status);
 }
 

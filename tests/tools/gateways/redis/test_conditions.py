@@ -6,6 +6,7 @@ import threading
 
 import harness
 from cluster import ClusterCase, ask
+from harness import wait_for
 from real_redis import SECONDS, plain
 from redis_gateway import INCREMENT, RedisGateway, delay
 from test_races import race
@@ -86,6 +87,17 @@ class Conditions(ClusterCase):
             wire("WATCH", "seal")
             other("SET", "seal", 1)
             self.assertEqual(run(wire, "MULTI; %s; EXEC" % reads), ("*", None))
+
+    def test_a_winner_learns_of_a_write_that_another_node_has_refused(self):
+        def write(client, tag=None):
+            tag = tag or client.op("get", key=b"rivals", decided=True)["tag"]
+            return client.op("put", key=b"rivals", value=b"v", if_unchanged=tag)
+
+        near, far = self.clients[:2]
+        first = write(near)
+        for _ in range(2):  # A refusal shows again although the node knows of a rival.
+            wait_for(lambda: write(near).get("uncontested"), "a write without rivals")
+            wait_for(lambda: write(far, first["tag"])["status"] == "changed" and "uncontested" not in write(near), "a sign of the rival")
 
     def test_a_distant_gateway_does_not_starve(self):
         distant, stop = RedisGateway(self, [delay(self, self.cluster[2])]).connect(), threading.Event()

@@ -9,6 +9,7 @@
 
 typedef struct {
     uint64_t round_ms, read_ms, won_ms;
+    uint64_t shows_ms; /* From this time on, a defeat leaves a sign for the next winner. */
     unsigned revision, wins;
     fairness_t fairness;
 } gateway_t;
@@ -16,6 +17,7 @@ typedef struct {
 static void s_contend (gateway_t *gateways, size_t count)
 {
     unsigned revision = 0;
+    bool sign = false;
     for (uint64_t now_ms = 0; now_ms < RUN_MS; now_ms++)
         for (gateway_t *one = gateways; one < gateways + count; one++) {
             bool writes = now_ms == one->read_ms + one->round_ms;
@@ -23,9 +25,13 @@ static void s_contend (gateway_t *gateways, size_t count)
                 revision++;
                 one->wins++;
                 one->won_ms = now_ms;
-                one->read_ms = now_ms + fairness_note_win (&one->fairness, now_ms, one->round_ms);
+                one->read_ms =
+                    now_ms + fairness_note_win (&one->fairness, now_ms, one->round_ms, !sign);
+                sign = false;
             } else if (writes) {
                 fairness_note_defeat (&one->fairness);
+                sign |= now_ms >= one->shows_ms;
+                one->shows_ms = now_ms >= one->shows_ms ? now_ms + 1000 : one->shows_ms;
                 one->read_ms = now_ms;
             }
             if (now_ms == one->read_ms)
@@ -43,9 +49,9 @@ Test (fairness, a_slow_gateway_gets_through)
     s_contend ((gateway_t[]){{.round_ms = 70}, {.round_ms = 90}}, 2);
 }
 
-Test (fairness, a_gateway_without_rivals_loses_a_tenth)
+Test (fairness, a_gateway_without_rivals_never_pauses)
 {
     gateway_t alone = {.round_ms = 2};
     s_contend (&alone, 1);
-    cr_assert_geq (alone.wins, RUN_MS / 2 * 89 / 100);
+    cr_assert_geq (alone.wins, RUN_MS / 2 - 1);
 }
