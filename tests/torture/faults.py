@@ -211,6 +211,16 @@ class Resets(Cut):
         self.mark.ended = self.rig.history.now()
 
 
+class LostReplies(Resets):
+    """The nodes carry out writes, and their clients send them again. A cut would already stop the read before a write."""
+    name = "lost-replies"
+
+    def cut(self):
+        match, self.mark = "tcp sport %d numgen random mod 100 < 3" % PORTS["client"], self.rig.history.mark(BREAK)
+        self.filters += [(node.host, node.host.filter(match, "reject with tcp reset", "output")) for node in self.rig.members]
+        return "3 % of the packets for clients are lost, and reset their connection"
+
+
 class Slow(Fault):
     name = "slow-link"
 

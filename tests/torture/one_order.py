@@ -98,13 +98,10 @@ class Search:
                    for state in (states if horizon > -math.inf else {None, *states}))
 
 
-def _why(ordered):
-    """The ending of a name if all is in order when one slow SET takes effect twice before its reply."""
-    for one in ordered:
-        if one.words[0] == "SET" and not one_redis.has_condition(one.words) and one.ended - one.began >= RESEND_SECONDS \
-                and Search([*ordered, dataclasses.replace(one, outcome=UNKNOWN)]).succeeds():
-            return "-set-twice"
-    return ""
+def _has_set_twice(ordered):
+    """Whether all is in order if one slow SET has taken effect twice before its reply."""
+    return any(one.words[0] == "SET" and not one_redis.has_condition(one.words) and one.ended - one.began >= RESEND_SECONDS
+               and Search([*ordered, dataclasses.replace(one, outcome=UNKNOWN)]).succeeds() for one in ordered)
 
 
 def _judge(commands):
@@ -117,7 +114,7 @@ def _judge(commands):
     search = Search(ordered)
     if not search.succeeds():
         command, states, recent = search.failure
-        yield Finding(("misordered-" if _is_write(command) else "misread-") + kind + _why(ordered),
+        yield Finding("set-twice" if _has_set_twice(ordered) else ("misordered-" if _is_write(command) else "misread-") + kind,
                       "%s was %s, and then no order explains: %s" % (
                           key, " or ".join(sorted(repr(set(one) if isinstance(one, frozenset) else one) for one in states)),
                           _shown(recent)), key)

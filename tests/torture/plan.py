@@ -24,7 +24,7 @@ LASTING = (f.Kill, f.Pause, f.Clock, f.Split, f.OneWay, f.PeerPort, f.GossipPort
            f.Frozen, f.Full)
 LAGGING = (f.RegionCut, f.OneWay, f.PeerPort, f.GossipPort, f.Resets, f.Slow, f.Frozen, f.Full)
 GRAVE = (f.LostFolder, f.FlippedBits, f.FirstPage, f.Join, f.Leave, f.Remove, f.Replicas)
-SINGLE = (*(fault for fault in PASSING if fault is not f.Split), f.LostFolder, *(f.LostLinks, f.Pause) * 3)
+SINGLE = (*(fault for fault in PASSING if fault is not f.Split), f.LostFolder, *(f.LostLinks, f.LostReplies, f.Pause) * 3)
 FIRST_SEED, SHORT_ROUNDS, SHORT_SECONDS = 792, 5, 60  # these rounds have each fault
 USUAL_SECONDS = {"storm": 9, "inquiry": 25, "lag": 12, "single": 9}
 FIRST_SWAP, SWAP_PERIOD = 2, 6  # places in a plan; swaps come on top of its seconds
@@ -67,7 +67,7 @@ def draw(seed, seconds):
     rng, story = random.Random(seed), story_of(seed)
     regions = len(set(story.regions)) > 1
     grave = _grave(story, random.Random(rng.random()))
-    decks = {"storm": PASSING + (f.RegionCut,) * 2 * regions + (f.LostLinks,) * 2 * story.production,
+    decks = {"storm": PASSING + (f.RegionCut,) * 2 * regions + (f.LostLinks, f.LostReplies) * 2 * story.production,
              "inquiry": LASTING, "lag": LAGGING, "single": SINGLE}
     decks = {kind: _deck(cards, random.Random(rng.random())) for kind, cards in decks.items()}
     turns = ("storm", "lag", "storm", "inquiry", "storm") if regions else ("storm", "inquiry", "storm", "storm")

@@ -46,7 +46,7 @@ class Writes(unittest.TestCase):
         self.assertEqual(names(*logout, last("a")), ["misread-key"])
 
     def test_a_set_that_takes_effect_twice_has_its_own_name(self):
-        self.assertEqual(names(sent("SET a", "OK", 1, took=2), sent("GETDEL", "a", 2), last("a")), ["misread-key-set-twice"])
+        self.assertEqual(names(sent("SET a", "OK", 1, took=2), sent("GETDEL", "a", 2), last("a")), ["set-twice"])
 
     def test_a_lock_has_one_holder(self):
         for token, released, found in (("a", 1, []), ("c", 0, ["misordered-key"])):

@@ -125,11 +125,11 @@ class Host:
         queue = json.loads(_run("tc", "-s", "-j", "qdisc", "show", "dev", "eth0", prepare=self.enter))[0]
         return queue["packets" if queue["kind"] == "netem" else "overlimits"]
 
-    def filter(self, match, verdict="drop"):
-        """From here on the packets that arrive and match get this verdict, both in the words of nftables. Returns a name for
-        `unfilter`."""
+    def filter(self, match, verdict="drop", hook="input"):
+        """From here on the packets that arrive and match get this verdict, both in the words of nftables. With the hook
+        `output`, it is those that leave. Returns a name for `unfilter`."""
         name = "filter%d" % next(self.filters)
-        _run("nft", "table ip %s { chain arriving { type filter hook input priority 0; %s counter %s; }; }" % (name, match, verdict),
+        _run("nft", "table ip %s { chain passing { type filter hook %s priority 0; %s counter %s; }; }" % (name, hook, match, verdict),
              prepare=self.enter)
         return name
 
