@@ -10,7 +10,8 @@
 /*  A vote always waits for a flush, and gets this extra time. The usual time-outs are learned from
  *  plain writes, which may wait for none. */
 #define FLUSH_US 100000u
-#define BYTES_A_US 32u /* An owner gets one more microsecond for so many bytes of a proposal. */
+#define SLOW_BYTES 65536u /* An owner needs longer than a usual vote for such a state. */
+#define BYTES_A_US 32u    /* An owner gets one more microsecond for so many bytes of a proposal. */
 
 void votes_end (coordinator_t *self, operation_t *operation)
 {
@@ -214,6 +215,9 @@ void votes_take (coordinator_t *self, operation_t *operation, message_t *message
         digests_hold (owner, reply->digest);
         return;
     }
+    /* The size explains why this node was late. Without it, the next large state would travel. */
+    if (reply->state.size >= SLOW_BYTES && self->late_voter == ring_self (self->ring))
+        self->late_voter = 0;
     owner->result = reply->state.size > 0 ? RESULT_FOUND : RESULT_ABSENT;
     bytes_t state = message_keep (message, &reply->state);
     memory_budget_keep (self, operation, &operation->states[owner - operation->quorum.items],

@@ -127,6 +127,9 @@ class WideKeys(ClusterCase):
         for _ in range(2):  # In the second turn, each version has the extents of the other.
             self.wait_for_small_writes(new)
             self.wait_for_small_writes(old)
+            for node in cluster.nodes:  # Each version coordinates conditional writes too.
+                self.client = self.client_of(node)
+                self.wait_for_small_writes(node, True)
             shown = subprocess.run([releases.command_of(releases.LAST), "--node", new.client_endpoint, "--timeout", "20000",
                                     "get", "k", "--fields"], env=environment(), check=True, capture_output=True)
             self.assertEqual(shown.stdout.count(b"page:"), ITEMS)
