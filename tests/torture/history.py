@@ -21,7 +21,8 @@ DONE, REFUSED, UNKNOWN = "done", "refused", "unknown"
 BREAK = "connections break"
 FAST_CLOCK = "a clock is ahead by more than the keys live"
 FIRST_PAGE = "the first page of a file is damaged"
-MERGE = "a merge may have been counted by "  # and the gateway's name; it excuses commands (one_order.py)
+# With a gateway's name behind them, these mark the times in which that count of its INFO may have risen.
+MERGE, RESEND = "merged_commands:", "resent_writes:"
 
 LIMIT = 12  # items that the users admit to a key of the kind `limit`
 BASE = 4

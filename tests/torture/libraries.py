@@ -25,7 +25,7 @@ import clients
 import one_redis
 import real_redis
 from checker import Finding
-from history import DONE, MERGE, REFUSED, UNKNOWN, Mark
+from history import DONE, MERGE, REFUSED, RESEND, UNKNOWN, Mark
 from users import TTL_SECONDS
 
 RACERS = 3  # for each gateway
@@ -197,37 +197,48 @@ class Visitor(Racer):
             keys = [one.key for one in line.send([(key, words) for key in keys]) if one.outcome == DONE]
 
 
-class Sampler:
-    """Marks the times in which a gateway may have counted a merge. A gateway that ends takes its last counts along, so
+class Tally:
+    """Marks the times in which one count of a gateway may have risen. A gateway that ends takes its last counts along, so
     the time from its last sample to the first of its successor is marked too."""
 
-    def __init__(self, line):
-        self.line, self.history = line, line.history
-        self.asked, self.count, self.merges = 0.0, 0, 0
-        self.counts = False  # 0.6.0 does not, so nothing excuses it
+    def __init__(self, history, name, gateway):
+        self.history, self.name, self.gateway = history, name, gateway
+        self.asked, self.count, self.total = 0.0, 0, 0
+        self.counts = False  # 0.6.0 does not, so it gets no marks
         self.last = None  # mark; it has no end while the gateway is away
-        self.sample()
 
     def mark(self, ended):
         """Marks the time since the previous sample was asked for."""
         if self.last is None or self.last.ended < self.asked:
-            self.last = Mark(MERGE + self.line.gateway, self.asked)
+            self.last = Mark(self.name + self.gateway, self.asked)
             self.history.marks.append(self.last)
         self.last.ended = ended
 
-    def sample(self):
-        asked, text = self.history.now(), self.line.ask("INFO", "stats")
+    def take(self, asked, text):
+        """`text` is the reply to INFO, or None."""
         if text is None:
             self.count = 0
             if self.counts:
                 self.mark(math.inf)
             return
-        found = re.search(rb"^merged_commands:(\d+)", text, re.MULTILINE)
+        found = re.search(rb"^%s(\d+)" % self.name.encode(), text, re.MULTILINE)
         self.counts, count = bool(found), int(found[1]) if found else 0
         if count > self.count or (self.last and self.last.ended == math.inf):
             self.mark(self.history.now())
-        self.merges += count - self.count
+        self.total += count - self.count
         self.asked, self.count = asked, count
+
+
+class Sampler:
+    def __init__(self, line):
+        self.line = line
+        self.merges, self.resends = (Tally(line.history, name, line.gateway) for name in (MERGE, RESEND))
+        self.sample()
+
+    def sample(self):
+        asked, text = self.line.history.now(), self.line.ask("INFO", "stats")
+        self.merges.take(asked, text)
+        self.resends.take(asked, text)
 
     def run(self, stop):
         while not stop.wait(SAMPLE_SECONDS):

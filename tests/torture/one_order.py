@@ -17,8 +17,8 @@ import dataclasses
 import math
 
 import one_redis
-from checker import RESEND_SECONDS, Finding
-from history import DONE, MERGE, REFUSED, UNKNOWN
+from checker import Finding
+from history import DONE, MERGE, REFUSED, RESEND, UNKNOWN
 
 Verdict = collections.namedtuple("Verdict", "findings checked excused")
 SHOWN = 16  # commands in the text of a finding
@@ -98,13 +98,17 @@ class Search:
                    for state in (states if horizon > -math.inf else {None, *states}))
 
 
-def _has_set_twice(ordered):
-    """Whether all is in order if one slow SET has taken effect twice before its reply."""
-    return any(one.words[0] == "SET" and not one_redis.has_condition(one.words) and one.ended - one.began >= RESEND_SECONDS
+def _was_counted(command, count, marks):
+    return any(mark.what == count + command.gateway and mark.meets(command) for mark in marks)
+
+
+def _has_set_twice(ordered, marks):
+    """Whether all is in order if one resent SET has taken effect twice before its reply."""
+    return any(one.words[0] == "SET" and not one_redis.has_condition(one.words) and _was_counted(one, RESEND, marks)
                and Search([*ordered, dataclasses.replace(one, outcome=UNKNOWN)]).succeeds() for one in ordered)
 
 
-def _judge(commands):
+def _judge(commands, marks):
     key, kind = commands[0].key, commands[0].kind
     writes = [one for one in commands if _is_write(one)]
     ordered, racing = list(writes), []
@@ -114,7 +118,8 @@ def _judge(commands):
     search = Search(ordered)
     if not search.succeeds():
         command, states, recent = search.failure
-        yield Finding("set-twice" if _has_set_twice(ordered) else ("misordered-" if _is_write(command) else "misread-") + kind,
+        name = ("misordered-" if _is_write(command) else "misread-") + kind
+        yield Finding("set-twice" if _has_set_twice(ordered, marks) else name,
                       "%s was %s, and then no order explains: %s" % (
                           key, " or ".join(sorted(repr(set(one) if isinstance(one, frozenset) else one) for one in states)),
                           _shown(recent)), key)
@@ -132,14 +137,11 @@ def _judge(commands):
 
 def judge(commands, marks):
     """Judges all commands of one key. The verdict counts those that were not refused."""
-    def may_have_merged(command):
-        return not one_redis.has_condition(command.words) and any(
-            mark.what == MERGE + command.gateway and mark.meets(command) for mark in marks)
     sent = [one for one in commands if one.outcome != REFUSED]
-    merged = [one for one in sent if may_have_merged(one)]
+    merged = [one for one in sent if not one_redis.has_condition(one.words) and _was_counted(one, MERGE, marks)]
     cut = min((one.began for one in merged if one_redis.may_write(one.words)), default=math.inf)
     checked = [one for one in sent if one.ended <= cut and one not in merged]
     judged = [one if one.outcome == DONE else _in_doubt(one) for one in checked]
     judged += [_in_doubt(one) for one in sent if one.began < cut < one.ended]
-    findings = {one.name: one for one in (_judge(judged) if judged else ())}
+    findings = {one.name: one for one in (_judge(judged, marks) if judged else ())}
     return Verdict(list(findings.values()), len(checked), len(sent) - len(checked))

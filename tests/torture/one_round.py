@@ -13,7 +13,7 @@ import one_order
 import plan
 from backup import Backup
 from claims import Claims, read_all
-from history import DONE, History, MERGE, READ
+from history import DONE, History, MERGE, READ, RESEND
 from libraries import Libraries
 from rig import Rig, Stuck
 from users import Crowd, Shop
@@ -180,7 +180,8 @@ class Round:
 
     def judge_commands(self, result):
         counts = result.counts["redis"]
-        counts["merges counted"] = sum(one.merges for one in self.libraries.samplers)
+        counts["merges counted"] = sum(one.merges.total for one in self.libraries.samplers)
+        counts["resends counted"] = sum(one.resends.total for one in self.libraries.samplers)
         for key in self.history.command_keys():
             verdict = one_order.judge(self.history.of(key), self.history.marks)
             result.findings += verdict.findings
@@ -214,9 +215,9 @@ class Round:
             if one.key and told[one.name] <= EVIDENCE_KEYS:
                 findings += ["    " + line for line in self.history.lines(self.history.of(one.key))]
         commands = [one for key in self.history.command_keys() for one in self.history.of(key)]
-        merges = [mark for mark in self.history.marks if mark.what.startswith(MERGE)]
+        rises = [mark for mark in self.history.marks if mark.what.startswith((MERGE, RESEND))]
         for name, lines in (("findings", findings), ("events", self.history.events),
-                            ("commands", self.history.lines(commands + merges)),
+                            ("commands", self.history.lines(commands + rises)),
                             ("history", self.history.lines(self.history.all()))):
             with open(os.path.join(result.evidence, name), "w") as file:
                 file.writelines(line + "\n" for line in lines)

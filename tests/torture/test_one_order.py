@@ -8,7 +8,7 @@ import unittest
 import libraries
 import one_order
 import one_redis
-from history import DONE, MERGE, REFUSED, UNKNOWN, Command, Mark
+from history import DONE, MERGE, REFUSED, RESEND, UNKNOWN, Command, Mark
 
 REDEEM = "MULTI", ("GET",), ("DEL",)
 
@@ -43,10 +43,12 @@ class Writes(unittest.TestCase):
     def test_a_logout_stays(self):
         logout = sent("SET a", "OK", 1, took=0.5), sent("DEL", 1, 2), sent("EXISTS", 0, 3)
         self.assertEqual(names(*logout, last(None)), [])
-        self.assertEqual(names(*logout, last("a")), ["misread-key"])
+        self.assertEqual(names(*logout, last("a"), marks=[Mark(RESEND + "redis1", 0)]), ["misread-key"])
 
-    def test_a_set_that_takes_effect_twice_has_its_own_name(self):
-        self.assertEqual(names(sent("SET a", "OK", 1, took=2), sent("GETDEL", "a", 2), last("a")), ["set-twice"])
+    def test_a_resent_set_that_takes_effect_twice_has_its_own_name(self):
+        twice = sent("SET a", "OK", 1, took=2), sent("GETDEL", "a", 2), last("a")
+        self.assertEqual(names(*twice, marks=[Mark(RESEND + "redis1", 2, 3)]), ["set-twice"])
+        self.assertEqual(names(*twice, marks=[Mark(RESEND + "redis2", 2, 3)]), ["misread-key"])
 
     def test_a_lock_has_one_holder(self):
         for token, released, found in (("a", 1, []), ("c", 0, ["misordered-key"])):
