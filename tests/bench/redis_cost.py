@@ -7,7 +7,7 @@ Both are folders with `cartwheel` and `cartwheeld`, compiled with the same flags
 a gateway. The builds take turns, and the tables have medians of the rounds. CPU time is that of nodes and gateways.
 
 Environment: ROUNDS (7), RUN_SECONDS of a load in each round (1.5), DURABILITY of the nodes (batch), ONLY: a regular
-expression for the names of the loads.
+expression for the names of the loads. Give ROUNDS to make as an argument, or make replaces it with its own.
 """
 import contextlib
 import os
@@ -106,7 +106,8 @@ class Side:
         for node, address in zip(cluster.nodes, self.addresses):
             gateway = stack.enter_context(subprocess.Popen(
                 [Path(build, "cartwheel").resolve(), "redis", "--listen", "%s:%d" % address, "--timeout", "20000",
-                 "--node", node.client_endpoint], stderr=subprocess.PIPE, env={**os.environ, "CARTWHEEL_DISCOVERY": "on"}))
+                 "--node", node.client_endpoint], stderr=subprocess.PIPE, preexec_fn=harness._follow_parent,
+                env={**os.environ, "CARTWHEEL_DISCOVERY": "on"}))
             stack.callback(gateway.kill)
             gateway.stderr.readline()
             self.pids.append(gateway.pid)
