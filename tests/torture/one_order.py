@@ -4,6 +4,7 @@
   A write whose reply says that it has changed nothing is a read.
 - A read that overlaps a write shows the result of a recent write: no later one was answered before it began.
 - A write with an unknown outcome takes effect once or never, at any later time. A refused one never does.
+- A plain SET may take effect twice before its reply, if its gateway counted a resend while it ran.
 - No EXEC succeeds if a write was made between its WATCH and itself.
 
 A command without a condition may have merged if its gateway counted a merge while it ran. Such a read is not
@@ -102,10 +103,10 @@ def _was_counted(command, count, marks):
     return any(mark.what == count + command.gateway and mark.meets(command) for mark in marks)
 
 
-def _has_set_twice(ordered, marks):
-    """Whether all is in order if one resent SET has taken effect twice before its reply."""
-    return any(one.words[0] == "SET" and not one_redis.has_condition(one.words) and _was_counted(one, RESEND, marks)
-               and Search([*ordered, dataclasses.replace(one, outcome=UNKNOWN)]).succeeds() for one in ordered)
+def _resends(ordered, marks):
+    """Returns a copy of each plain SET that its gateway may have sent again. It may take effect before the SET's reply."""
+    return [dataclasses.replace(one, outcome=UNKNOWN) for one in ordered if one.words[0] == "SET" and one.outcome == DONE
+            and not one_redis.has_condition(one.words) and _was_counted(one, RESEND, marks)]
 
 
 def _judge(commands, marks):
@@ -116,10 +117,10 @@ def _judge(commands, marks):
         if read.outcome == DONE and not _is_write(read):
             (racing if not read.last and any(_overlap(read, one) for one in writes) else ordered).append(read)
     search = Search(ordered)
-    if not search.succeeds():
+    if not search.succeeds() and not (search := Search([*ordered, *_resends(ordered, marks)])).succeeds():
         command, states, recent = search.failure
         name = ("misordered-" if _is_write(command) else "misread-") + kind
-        yield Finding("set-twice" if _has_set_twice(ordered, marks) else name,
+        yield Finding(name,
                       "%s was %s, and then no order explains: %s" % (
                           key, " or ".join(sorted(repr(set(one) if isinstance(one, frozenset) else one) for one in states)),
                           _shown(recent)), key)

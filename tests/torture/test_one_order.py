@@ -45,9 +45,11 @@ class Writes(unittest.TestCase):
         self.assertEqual(names(*logout, last(None)), [])
         self.assertEqual(names(*logout, last("a"), marks=[Mark(RESEND + "redis1", 0)]), ["misread-key"])
 
-    def test_a_resent_set_that_takes_effect_twice_has_its_own_name(self):
+    def test_only_a_resent_set_may_take_effect_twice_and_only_before_its_reply(self):
         twice = sent("SET a", "OK", 1, took=2), sent("GETDEL", "a", 2), last("a")
-        self.assertEqual(names(*twice, marks=[Mark(RESEND + "redis1", 2, 3)]), ["set-twice"])
+        self.assertEqual(names(*twice, marks=[Mark(RESEND + "redis1", 2, 3)]), [])
+        late = sent("SET a", "OK", 1, took=2), sent("GETDEL", "a", 4), last("a")
+        self.assertEqual(names(*late, marks=[Mark(RESEND + "redis1", 2, 3)]), ["misread-key"])
         self.assertEqual(names(*twice, marks=[Mark(RESEND + "redis2", 2, 3)]), ["misread-key"])
 
     def test_a_lock_has_one_holder(self):
