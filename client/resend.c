@@ -30,7 +30,7 @@ bool resend_prepare (resend_t *self, const cw_client_t *client, const request_t 
     const uint8_t *id = request->put_id.data;
     self->id = (bytes_read_number (id, 8) * SPREAD + bytes_read_number (id + 8, 8)) * SPREAD | 1;
     self->conditional = HAS (request, request, if_unchanged);
-    return self->conditional && (request->again || s_is_known (self, client));
+    return request->again || (self->conditional && s_is_known (self, client));
 }
 
 void resend_set_again (const resend_t *self, const cw_client_t *client, request_t *request,

@@ -16,8 +16,8 @@ typedef struct {
     bool conditional;
 } resend_t;
 
-/*  Takes the call's request. Returns whether it is a conditional write that an earlier call has
- *  left in doubt. */
+/*  Takes the call's request. Returns whether the caller has set `again`, or it is a conditional
+ *  write that an earlier call has left in doubt. */
 bool resend_prepare (resend_t *self, const cw_client_t *client, const request_t *request);
 
 /*  Sets or removes `again` before a try. `doubtful` says that an earlier try is in doubt. */

@@ -39,21 +39,20 @@ void proposer_take (coordinator_t *self, operation_t *operation, const request_t
     operation->strict = operation->each = true;
     if (request->decided)
         return;
-    /* A put_id that is used again with another tag names another write. */
-    uint8_t name[LIMIT_TAG_BYTES + LIMIT_PUT_ID_BYTES] = {0};
-    memcpy (name, request->if_unchanged.data, LIMIT_TAG_BYTES);
-    if (HAS (request, request, put_id))
-        memcpy (name + LIMIT_TAG_BYTES, request->put_id.data, LIMIT_PUT_ID_BYTES);
-    else
-        bytes_write_number (name + LIMIT_TAG_BYTES, rng_next (&self->rng), 8);
+    uint8_t drawn[LIMIT_PUT_ID_BYTES] = {0};
+    bool named = HAS (request, request, put_id);
+    if (!named)
+        bytes_write_number (drawn, rng_next (&self->rng), 8);
+    dot_t name = paxos_name_write (request->if_unchanged,
+                                   named ? request->put_id : bytes_view (drawn, sizeof drawn));
     paxos->write = (paxos_write_t){.tag = paxos_decode_tag (request->if_unchanged),
-                                   .id = hash_bytes (bytes_view (name, sizeof name)) | 1,
+                                   .id = name.actor,
                                    .doubtful = request->again,
                                    .merges = request->merge};
     if (request->merge)
         paxos->context = operation_keep (operation, request->context);
     bytes_clear (&operation->write.put_id);
-    operation->write.put_id = context_dot_as_id ((dot_t){paxos->write.id, paxos->write.tag.digest});
+    operation->write.put_id = context_dot_as_id (name);
 }
 
 operation_t *proposer_new_recovery (coordinator_t *self, bytes_t key)

@@ -1,6 +1,8 @@
 /*  paxos.c - see paxos.h. */
 #include "paxos.h"
 
+#include <string.h>
+
 #include "core/hash.h"
 #include "key_expiry.h"
 
@@ -134,6 +136,14 @@ bytes_t paxos_patch_base (bytes_t state, const object_t *seen)
 bool paxos_is_closed (const object_t *seen, ballot_t ballot)
 {
     return seen->proposal.size == 0 && ballot_compare (ballot_accepted (seen), ballot) >= 0;
+}
+
+dot_t paxos_name_write (bytes_t tag, bytes_t put_id)
+{
+    uint8_t name[LIMIT_TAG_BYTES + LIMIT_PUT_ID_BYTES];
+    memcpy (name, tag.data, LIMIT_TAG_BYTES);
+    memcpy (name + LIMIT_TAG_BYTES, put_id.data, LIMIT_PUT_ID_BYTES);
+    return (dot_t){hash_bytes (bytes_view (name, sizeof name)) | 1, paxos_decode_tag (tag).digest};
 }
 
 paxos_verdict_t paxos_judge (const paxos_write_t *write, bytes_t revisions, revision_tag_t tag)

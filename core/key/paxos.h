@@ -53,6 +53,11 @@ bytes_t paxos_patch_base (bytes_t state, const object_t *seen);
  *  lower ballot can be chosen any more. */
 bool paxos_is_closed (const object_t *seen, ballot_t ballot);
 
+/*  Returns the put_id of the versions that a write with this tag and `put_id` makes, as a dot. Its
+ *  actor is the write's id. A put_id that is used again with another tag names another write. The
+ *  arguments have LIMIT_TAG_BYTES and LIMIT_PUT_ID_BYTES. */
+dot_t paxos_name_write (bytes_t tag, bytes_t put_id);
+
 typedef struct {
     revision_tag_t tag; /* The client has read this one. */
     uint64_t id;        /* It is the same in each try of the write, and never 0. */

@@ -113,7 +113,6 @@ void job_classify (job_t *self, const job_t *before)
         self->ordered = class == ACTION_SET && earlier != ACTION_SET;
     }
     self->ordered |= class == ACTION_CHANGE;
-    self->root->increments |= self->action.verb->increments;
 }
 
 void job_advance (job_t *self)

@@ -82,7 +82,7 @@ struct job {
     uint64_t began_us;
     bool exclusive;   /* no other job of its connection runs beside it */
     bool conditional; /* This root job has a condition, so it is decided or fails. */
-    bool increments;  /* This root job has an increment. */
+    bool in_doubt;    /* A write of this root job has an unknown outcome. */
     bool merged;      /* This root job has had a second try (ordering.h). */
     bool watches;     /* It is an EXEC after a WATCH. */
     bool aborted;     /* In an EXEC: its watched key has changed, so its commands do not run. */

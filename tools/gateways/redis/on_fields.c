@@ -164,7 +164,7 @@ const verb_t on_fields[] = {
     {"hset", -4, .run = s_hset, .blind = true, .needs = NEEDS_PAIRS},
     {"hmset", -4, s_hset, .variant = SAYS_OK, .blind = true, .needs = NEEDS_PAIRS},
     {"hsetnx", 4, s_hsetnx, KEY_HASH, .conditional = true, .needs = NEEDS_PAIRS},
-    {"hincrby", 4, .run = s_hincrby, .increments = true, .needs = NEEDS_PAIRS},
+    {"hincrby", 4, .run = s_hincrby, .needs = NEEDS_PAIRS},
     {"hdel", -3, s_remove, .type = KEY_HASH, .blind = true, .needs = NEEDS_NAMES},
     {"hget", 3, s_hget, .type = KEY_HASH, .needs = NEEDS_NAMES, .only_reads = true},
     {"hmget", -3, s_hget, KEY_HASH, .variant = AS_ARRAY, .needs = NEEDS_NAMES, .only_reads = true},

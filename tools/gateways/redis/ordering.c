@@ -41,7 +41,9 @@ size_t ordering_plan (const round_t *round, method_t *method)
 
 bool ordering_wants_decision (const flight_t *flight)
 {
-    bool regions = flight->read.region.size > 0 && !flight->read.has_revision;
+    const cluster_facts_t *cluster = &flight->round->rounds->service->cluster;
+    bool regions = cluster->n > 0 ? cluster->regions : flight->read.region.size > 0;
+    regions = regions && !flight->read.has_revision;
     for (job_t *job = TAILQ_FIRST (&flight->taken); job; job = TAILQ_NEXT (job, waiting))
         if (flight->method == METHOD_MAJORITY && job->changed && s_is_decided (job, regions))
             return true;
@@ -61,10 +63,11 @@ void ordering_condition (flight_t *flight)
 
 /* ---- quorums ---- */
 
-/*  Returns the `r` or `w` to send, or 0 for the cluster's `setting`. A first try needs `least`. */
+/*  Returns the `r` or `w` to send, or 0 for the cluster's `setting`. A first try needs `least`,
+ *  which is 0 until the survey has an answer. */
 static uint32_t s_quorum (method_t method, uint32_t option, uint32_t setting, uint32_t least)
 {
-    if (method == METHOD_MERGING || option > least)
+    if (method == METHOD_MERGING || option > MAX (least, 1))
         return option;
     return setting == least || (option == 0 && setting > least) ? 0 : least;
 }
@@ -172,16 +175,16 @@ void ordering_give_way (flight_t *flight, fate_t fate, const char *why)
     size_t count = fate == FATE_AGAIN || TAILQ_EMPTY (&flight->taken) ? flight->early : 0;
     for (job_t *job = TAILQ_FIRST (&flight->taken); job; job = TAILQ_NEXT (job, waiting)) {
         job->stored |= doubt && job->changed;
+        job->root->in_doubt |= doubt && job->changed;
         count += fate != FATE_AGAIN;
     }
     flight_put_back (flight);
     for (job_t *job = TAILQ_FIRST (&round->waiting), *next; count-- > 0; job = next) {
         next = TAILQ_NEXT (job, waiting);
-        if (older && (!job->root->increments ||
-                      job->root->conditional)) /* That member has refused only the increments. */
+        /* An older member has refused only the increments, so no condition fails for it. */
+        if (older && job->root->conditional)
             continue;
-        job->second =
-            !service->no_merge && !job->root->conditional && !(doubt && job->root->increments);
+        job->second = !service->no_merge && !job->root->conditional && !job->root->in_doubt;
         if (job->second && !round->relaxed)
             merge_log_explain (&service->merges, why);
         if (job->second)

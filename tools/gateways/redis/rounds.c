@@ -6,6 +6,7 @@
 
 #include "client/prior_read.h"
 #include "client/value_limit.h"
+#include "core/key/paxos.h"
 #include "tools/common/redis_layout.h"
 #include "messages/memory.h"
 #include "ordering.h"
@@ -106,7 +107,7 @@ static void s_on_miss (flight_t *self, bool stored)
 {
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting)) {
         job->missed = true;
-        job->stored = stored && job->changed;
+        job->stored |= stored && job->changed;
     }
     flight_put_back (self);
     flight_land (self);
@@ -145,23 +146,41 @@ static void s_give_way (flight_t *self)
     ordering_give_way (self, job_fate (status, !reads), self->order.why);
 }
 
-/*  Gives a plain write of unknown outcome its second try. It keeps its put_id and its context, so
- *  that a later delete removes both tries. */
-static void s_resend (flight_t *self)
-{
-    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
-        job->stored |= job->changed;
-    ordering_note_outage (self->round, METHOD_MAJORITY);
-    ordering_merge (self, self->order.why);
-    s_send (self, self->order.call.op, self->order.call.options.timeout_ms, s_written);
-}
-
 static bool s_adds (const flight_t *self)
 {
     for (size_t i = 0; i < self->copy.count; i++)
         if (self->copy.items[i].added)
             return true;
     return false;
+}
+
+/*  Returns true if a write of unknown outcome can be sent again as a plain one. */
+static bool s_may_resend (const flight_t *self)
+{
+    bool decided = HAS (request, &self->request, if_unchanged);
+    return (decided ? self->request.changes.count > 0 : self->request.strict) && !s_adds (self) &&
+           ordering_may_merge (self);
+}
+
+/*  Gives a write of unknown outcome its second try. Its jobs keep their replies, because a new read
+ *  may show their own write. Its versions are twins of the first try's, so deletes remove both. */
+static void s_resend (flight_t *self)
+{
+    request_t *write = &self->request;
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
+        job->stored |= job->changed;
+    if (HAS (request, write, if_unchanged)) {
+        bytes_t put_id = context_dot_as_id (paxos_name_write (write->if_unchanged, write->put_id));
+        memcpy (self->put_id, put_id.data, sizeof self->put_id);
+        bytes_clear (&put_id);
+    } else
+        ordering_note_outage (self->round, METHOD_MAJORITY);
+    write->has &= ~(CODEC_BIT (request, if_unchanged) | CODEC_BIT (request, merge));
+    write->if_unchanged = (bytes_t){0};
+    write->merge = false;
+    GIVE (request, write, again, true);
+    ordering_merge (self, self->order.why);
+    s_send (self, self->order.call.op, self->order.call.options.timeout_ms, s_written);
 }
 
 /*  Returns true if the jobs of a refused write run again, with the same method. */
@@ -183,21 +202,23 @@ static void s_on_refusal (flight_t *self, cw_status_t status)
 {
     fate_t fate = job_fate (status, true);
     bool decided = HAS (request, &self->request, if_unchanged);
-    bool overtaken = status == CW_NOT_FOUND || status == CW_TOO_MANY_SIBLINGS;
+    /* A decided round is too dear to repeat on a full key, if a second try can. */
+    bool full = status == CW_TOO_MANY_SIBLINGS && !(decided && ordering_may_merge (self));
+    bool overtaken = status == CW_NOT_FOUND || full;
     /* A plain write that is refused for a limit would be refused again. */
     bool second = s_has_second_try (self) && (decided || (fate != FATE_REFUSED && !overtaken));
     if (decided && (status == CW_CHANGED || status == CW_NOT_FOUND))
         s_on_defeat (self);
     else if (s_repeats (self, status, overtaken))
         flight_land (self);
-    else if (status == CW_TOO_MANY_SIBLINGS)
+    else if (full)
         flight_fail (self, fate,
                      "the key is full: its values have 4 times limits/value, or other writers have "
                      "reached limits/siblings");
+    else if (second && fate == FATE_UNKNOWN && s_may_resend (self))
+        s_resend (self);
     else if (second && (decided || fate == FATE_AGAIN))
         s_give_way (self);
-    else if (second && self->request.strict && !s_adds (self) && ordering_may_merge (self))
-        s_resend (self);
     else
         flight_fail (self, fate,
                      overtaken ? "the owners of this key do not agree yet" : self->order.why);

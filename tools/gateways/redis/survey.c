@@ -9,6 +9,18 @@
 #define RING_MS 10000u
 #define RETRY_MS 200u
 
+/*  Returns true unless a node says that only one region has replicas. */
+static bool s_spans_regions (cw_client_t *client)
+{
+    answer_t answer;
+    bool known = answer_ask (&answer, client, "status", NULL) == CW_OK;
+    size_t count = 0;
+    for (size_t i = 0; known && i < answer.status.regions.count; i++)
+        count += answer.status.regions.items[i].n > 0;
+    answer_clear (&answer);
+    return !known || count > 1;
+}
+
 static void s_run (task_t *task, cw_client_t *client)
 {
     survey_t *self = (survey_t *) task;
@@ -30,7 +42,7 @@ static void s_run (task_t *task, cw_client_t *client)
         found->n = answer.ring.n;
         found->r = answer.ring.r;
         found->w = answer.ring.w;
-        found->regions = answer.ring.region.size > 0;
+        found->regions = answer.ring.region.size > 0 && s_spans_regions (client);
         self->ring_due_ms = clock_now_ms () + RING_MS;
     }
     answer_clear (&answer);

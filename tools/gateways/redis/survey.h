@@ -11,9 +11,9 @@ typedef enum { REACH_UNKNOWN, REACH_NONE, REACH_NODE } reach_t;
 typedef struct {
     uint64_t value_bytes;         /* limits/value; LIMIT_VALUE_BYTES until a node has answered */
     uint32_t partitions, n, r, w; /* 0 until then */
-    bool regions;
-    reach_t reach; /* by the last ping */
-    bool old;      /* That node runs a release before 0.6.0. */
+    bool regions;                 /* More than one region has replicas. */
+    reach_t reach;                /* by the last ping */
+    bool old;                     /* That node runs a release before 0.6.0. */
 } cluster_facts_t;
 
 typedef struct {

@@ -48,7 +48,6 @@ typedef struct verb {
     bool conditional; /* It never merges, unless its key matches a --relaxed. */
     bool blind;       /* It only sets, deletes or expires. */
     bool only_reads;  /* It changes no key. */
-    bool increments;  /* It would count twice if it ran twice. */
     size_t renews;    /* With at most so many words, it is a renewal. */
     bool one_key;     /* It is refused if it names different keys. */
     bool takes_tag;   /* It notes the stored key's tag, so it runs only on an unchanged copy. */

@@ -1,6 +1,9 @@
 #!/usr/bin/python3
 """test_ordering.py - a key behaves as in one Redis through several gateways, and says so when it cannot."""
+import unittest
+
 import harness
+import releases
 from cluster import ClusterCase, ask
 from harness import wait_for
 from real_redis import SECONDS, encode, plain
@@ -137,7 +140,26 @@ class SecondTry(ClusterCase):
         with self.assertRaisesRegex(AssertionError, "ERR the outcome is unknown"):
             tap("INCR once")
         self.assertEqual({shown(request) for request in tap.requests}, set(DECIDED))
-        self.assertEqual((tap("SADD twice a"), shown(tap.requests[-1])), (1, "write"))
+
+    def test_a_decided_write_of_unknown_outcome_keeps_its_reply(self):
+        """A second read would find the token gone."""
+        tap = TappedGateway(self, self.cluster[0], merges=True)
+        tap("SET token t")
+        tap.answers = lambda request: "unknown" if "if_unchanged" in request and self.client.request(request) else None
+        requests(tap, "MULTI;GET token;DEL token")
+        self.assertEqual((tap("EXEC"), shown(tap.requests[-1]), tap("EXISTS token")), ([b"t", 1], "write", 0))
+        tap("SET token t EX 900")
+        with self.assertRaisesRegex(AssertionError, "ERR the outcome is unknown"):
+            tap("PERSIST token")
+
+    def test_a_delete_removes_both_tries_of_a_decided_write(self):
+        """The first try takes effect last, as a proposal does that a later ballot finds."""
+        tap, held = TappedGateway(self, self.cluster[0], merges=True), []
+        tap.answers = lambda request: "unknown" if "if_unchanged" in request and not held.append(request) else None
+        self.assertEqual(tap("HSET late a 1"), 1)
+        self.ok("delete", key=b"late", context=self.client.op("get", key=b"late", fields=True)["context"])
+        self.assertEqual(self.client.request({name: value for name, value in held[0].items() if name != "until"})["status"], "ok")
+        self.assertEqual(tap("HGET late a"), None)
 
     def test_a_write_merges_if_others_defeat_it_until_the_time_out(self):
         tap = TappedGateway(self, self.cluster[0], "--timeout", "1000", merges=True)
@@ -155,10 +177,33 @@ class SecondTry(ClusterCase):
             return False
 
 
+class LastRelease(ClusterCase):
+    @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
+    def test_increments_merge_in_few_rounds_until_all_members_are_upgraded(self):
+        cluster = self.new_cluster(3, partitions=4)
+        old = cluster[2]
+        old.program, program = releases.LAST, old.program
+        cluster.start()
+        gateway = RedisGateway(self, cluster.nodes, merges=True)
+        wire = gateway.connect()
+        self.assertEqual((wire("SADD", "set", "a"), wire("DEL", "set"), gateway.figure("merged_commands")), (1, 1, 0))
+        replies = wire.pipeline(commands("INCR k;EXPIRE k 900") * 200 + [["SETNX", "k", 1]])
+        self.assertEqual([plain(reply) for reply in replies], [*(one for i in range(200) for one in (i + 1, 1)), 0])
+        self.assertLess(gateway.figure("rounds"), 100)
+        self.assertGreaterEqual(gateway.figure("merged_commands"), 200)
+        old.stop()
+        old.program = program
+        old.start()
+        cluster.wait_ready()
+        wait_for(lambda: gateway.figure("merged_commands") == (wire("INCR", "k") and gateway.figure("merged_commands")), "a decision")
+
+
 class Regions(ClusterCase):
     def test_only_keys_with_a_revision_wait_for_the_other_region(self):
         cluster = self.new_cluster(1, engine="memory", partitions=4, settings={"node/region": "eu"})
         cluster.start()
+        one = TappedGateway(self, cluster[0])
+        wait_for(lambda: requests(one, "INCR alone%d" % self.rng.getrandbits(60)) == DECIDED, "a decision in a single region")
         far = cluster.add(settings={"node/region": "us"})
         cluster.set_seeds()
         far.start()
@@ -175,7 +220,7 @@ class Regions(ClusterCase):
         each = TappedGateway(self, cluster[0], "--quorum", "each")
         self.assertEqual(requests(each, "INCR d"), DECIDED)
 
-        gateway = wait_for(lambda: "stay local and merge" in (one := RedisGateway(self, [cluster[0]], merges=True)).greeting and one,
+        gateway = wait_for(lambda: "stay local and merge" in (new := RedisGateway(self, [cluster[0]], merges=True)).greeting and new,
                            "a gateway that learns of the regions at its start", SECONDS)
         wire = gateway.connect()
         far.kill()
