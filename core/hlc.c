@@ -11,6 +11,12 @@ uint64_t hlc_next (uint64_t wall_ms, uint64_t seen)
     return seen < UINT64_MAX ? seen + 1 : seen;
 }
 
+uint64_t hlc_of_slot (uint64_t hlc, unsigned slot)
+{
+    uint64_t ticks = (slot + LIMIT_N - hlc % LIMIT_N) % LIMIT_N;
+    return hlc <= UINT64_MAX - ticks ? hlc + ticks : hlc;
+}
+
 uint64_t hlc_at (uint64_t wall_ms, unsigned wall_us)
 {
     return wall_ms << 16 | wall_us * 65u; /* 999 of them fit */

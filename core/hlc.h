@@ -9,6 +9,8 @@
 
 /*  The hybrid clock for a new event: after `seen`, and at or after the wall clock. */
 uint64_t hlc_next (uint64_t wall_ms, uint64_t seen);
+/*  Rounds a clock up to one that no other slot gets. That adds less than LIMIT_N ticks. */
+uint64_t hlc_of_slot (uint64_t hlc, unsigned slot);
 /*  The hybrid clock for a wall-clock time. The microseconds fill the lower bits. */
 uint64_t hlc_at (uint64_t wall_ms, unsigned wall_us);
 /*  Whether its time is so far ahead of the wall clock that one of the two clocks is wrong. */

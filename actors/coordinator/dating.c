@@ -22,13 +22,14 @@ void dating_step (coordinator_t *self, const event_t *event)
         self->write_hlc = 0;
 }
 
-/*  Returns the current time as a hybrid logical clock, later than that of the previous write. */
+/*  Returns the current time as a hybrid logical clock, later than that of the previous write, also
+ *  after its home has rounded that up (hlc_of_slot). */
 static uint64_t s_next_hlc (coordinator_t *self)
 {
     uint64_t now = hlc_at (self->time_ms, self->wall_us), last = self->write_hlc;
     /* If the clock was set back by much, the new time is used. */
-    bool follows = last >= now && !hlc_is_ahead (last, self->time_ms);
-    self->write_hlc = follows ? last + 1 : now;
+    bool follows = last + LIMIT_N > now && !hlc_is_ahead (last, self->time_ms);
+    self->write_hlc = follows ? last + LIMIT_N : now;
     return self->write_hlc;
 }
 

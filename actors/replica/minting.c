@@ -67,6 +67,14 @@ static uint64_t s_next_hlc (const minting_t *minting)
     return hlc_next (0, newest > minting->hlc ? newest : minting->hlc);
 }
 
+/*  The time of a plain write. Two homes must not give their values the same one: a decided share
+ *  has the time of the value that it adds to, so the other value would not overrule it. */
+static uint64_t s_plain_hlc (const replica_t *self, const minting_t *minting, uint64_t least)
+{
+    uint64_t next = s_next_hlc (minting), hlc = least > next ? least : next;
+    return self->settings.policy == POLICY_SIBLINGS ? hlc_of_slot (hlc, minting->mint->slot) : hlc;
+}
+
 /*  The time of a renewal follows its lookup, and not this state. A late copy of the mint would
  *  otherwise win over the next renewal. */
 static uint64_t s_renewal_hlc (const mint_t *mint)
@@ -305,7 +313,7 @@ status_t minting_change (replica_t *self, minting_t *minting, bool done, mint_re
                              .dots = s_dots (self, minting),
                              .hlc = minting->actor != 0       ? s_decided_hlc (self, minting)
                                     : s_only_renews (minting) ? s_renewal_hlc (mint)
-                                                              : s_next_hlc (minting),
+                                                              : s_plain_hlc (self, minting, 0),
                              .wall_ms = s_time_ms (minting),
                              .latest = latest,
                              .asked_ms = mint->hlc >> 16,
@@ -347,7 +355,7 @@ void minting_apply (replica_t *self, minting_t *minting, mint_reply_t *reply)
         minting->changed = object_delete (local, &mint->context, result, &reply->context);
     else {
         /* Under last-write-wins, the coordinator has set the time. */
-        uint64_t now = flags ? 0 : hlc_at (minting->time_ms, 0), next = s_next_hlc (minting);
+        uint64_t now = flags ? 0 : hlc_at (minting->time_ms, 0);
         write = (write_t){
             .context = &mint->context,
             .put_id = mint->put_id,
@@ -355,8 +363,7 @@ void minting_apply (replica_t *self, minting_t *minting, mint_reply_t *reply)
             .spared_hlc = key_limits_spared (self, minting),
             .dot = minting_dot (self, minting),
             .hlc = minting->actor != 0 ? s_decided_hlc (self, minting)
-                   : now > next        ? now
-                                       : next,
+                                       : s_plain_hlc (self, minting, now),
             .flags = flags,
             .ends = mint->ends,
             .field = mint->field,

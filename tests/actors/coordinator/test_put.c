@@ -474,11 +474,12 @@ Test (put, the_latest_write_has_the_latest_time)
     s_open_latest (&rig);
     uint64_t now = rig.drive.wall_ms << 16;
     cr_assert_eq (s_time (&rig, "put", 0), now);
-    cr_assert_eq (s_time (&rig, "delete", 0), now + 1, "in the same millisecond");
+    cr_assert_eq (s_time (&rig, "delete", 0), now + LIMIT_N, "in the same millisecond");
     cr_assert_eq (s_time (&rig, "put", now + 99), now + 99, "what it has seen counts");
-    cr_assert_eq (s_time (&rig, "put", 0), now + 3, "for its key alone");
+    cr_assert_eq (s_time (&rig, "put", 0), now + UINT64_C (3) * LIMIT_N, "for its key alone");
     rig.drive.wall_ms -= 10;
-    cr_assert_eq (s_time (&rig, "put", 0), now + 4, "the clock went back a little");
+    cr_assert_eq (s_time (&rig, "put", 0), now + UINT64_C (4) * LIMIT_N,
+                  "the clock went back a little");
     rig.drive.wall_ms -= 3600000;
     cr_assert_eq (s_time (&rig, "put", 0), rig.drive.wall_ms << 16, "it was an hour ahead");
     rig_close (&rig);

@@ -109,12 +109,12 @@ Test (writes, a_clock_is_after_all_that_was_seen)
     uint64_t seen = mint->mint.hlc;
     rig_ask (&rig, mint);
     drive_kind (&rig.drive, EVENT_DRAINED);
-    cr_assert_eq (drive_sent (&rig.drive, MESSAGE_mint_reply, 0)->message->mint_reply.hlc,
-                  seen + 1);
+    uint64_t first = drive_sent (&rig.drive, MESSAGE_mint_reply, 0)->message->mint_reply.hlc;
+    cr_assert (first > seen && first <= seen + LIMIT_N);
     rig_ask (&rig, rig_mint (&rig, "eggs", &NOTHING));
     drive_kind (&rig.drive, EVENT_DRAINED);
-    cr_assert_eq (drive_sent (&rig.drive, MESSAGE_mint_reply, 0)->message->mint_reply.hlc, seen + 2,
-                  "also after the siblings");
+    cr_assert_eq (drive_sent (&rig.drive, MESSAGE_mint_reply, 0)->message->mint_reply.hlc,
+                  first + LIMIT_N, "also after the siblings");
     rig_close (&rig);
 }
 
