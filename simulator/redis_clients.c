@@ -117,22 +117,18 @@ static change_t *s_change (request_t *request, const char *op)
     return change;
 }
 
-/*  An INCR writes the value that it has read again. The ballot's majority may lack that value. */
 static void s_list_changes (const redis_command_t *command, char text[24], request_t *request)
 {
-    bool counts = command->verb == REDIS_INCR;
-    bool puts = counts ? command->seen.has_value
-                       : command->verb != REDIS_DEL && command->verb != REDIS_GETDEL;
-    snprintf (text, 24, "%" PRId64, counts ? command->seen.value : command->argument);
-    if (!counts)
-        s_change (request, "delete");
-    if (puts) {
+    if (command->verb == REDIS_INCR) {
+        change_t *add = s_change (request, "add");
+        GIVE (change, add, amount, command->argument);
+        return;
+    }
+    s_change (request, "delete");
+    if (command->verb != REDIS_DEL && command->verb != REDIS_GETDEL) {
+        snprintf (text, 24, "%" PRId64, command->argument);
         change_t *put = s_change (request, "put");
         GIVE (change, put, value, bytes_text (text));
-    }
-    if (counts) {
-        change_t *add = s_change (request, "add");
-        GIVE (change, add, amount, command->argument + (puts ? command->seen.count : 0));
     }
 }
 

@@ -256,12 +256,15 @@ static void s_commit (coordinator_t *self, operation_t *operation, const object_
 static paxos_verdict_t s_judge (const coordinator_t *self, const operation_t *operation,
                                 const object_t *state)
 {
-    const paxos_write_t *write = &operation->paxos->write;
-    /* A digest reads all versions, so it is left out where it cannot change the verdict. */
+    paxos_write_t write = operation->paxos->write;
     revision_tag_t tag = {.revision = revisions_last (state->revisions)};
-    if (!write->merges && tag.revision == write->tag.revision)
+    bool follows = tag.revision == write.tag.revision;
+    if (follows && write.merges && operation->write.adds)
+        write.merges = paxos_includes_read (state, operation->paxos->context, operation->hash);
+    /* A digest reads all versions, so it is left out where it cannot change the verdict. */
+    if (follows && !write.merges)
         tag = paxos_tag (state, operation->hash, self->time_ms);
-    return paxos_judge (write, state->revisions, tag);
+    return paxos_judge (&write, state->revisions, tag);
 }
 
 /*  Returns true if each write that was proposed before the get began is committed, or never will

@@ -5,6 +5,7 @@
 
 #include "core/hash.h"
 #include "key_expiry.h"
+#include "witness.h"
 
 #define UNUSED_BYTE 0xc1u /* No MessagePack begins with it. */
 
@@ -144,6 +145,15 @@ dot_t paxos_name_write (bytes_t tag, bytes_t put_id)
     memcpy (name, tag.data, LIMIT_TAG_BYTES);
     memcpy (name + LIMIT_TAG_BYTES, put_id.data, LIMIT_PUT_ID_BYTES);
     return (dot_t){hash_bytes (bytes_view (name, sizeof name)) | 1, paxos_decode_tag (tag).digest};
+}
+
+bool paxos_includes_read (const object_t *state, bytes_t context, uint64_t key_hash)
+{
+    context_t read = {0};
+    bool includes = context_open (context, key_hash, &read, &(seen_times_t){0}) == 0 &&
+                    witness_meets_floor (&state->context, &read);
+    context_clear (&read);
+    return includes;
 }
 
 paxos_verdict_t paxos_judge (const paxos_write_t *write, bytes_t revisions, revision_tag_t tag)

@@ -73,6 +73,10 @@ typedef enum {
     PAXOS_FORGOTTEN, /* The revisions no longer show whether an earlier try has taken effect. */
 } paxos_verdict_t;
 
+/*  Returns true if the state includes all that a client has read with this sealed context. If not,
+ *  a write with increments must not merge: they would be added to an older value. */
+bool paxos_includes_read (const object_t *state, bytes_t context, uint64_t key_hash);
+
 /*  Judges a write by the revisions and the tag of a state. The verdict holds once that state is
  *  chosen. */
 paxos_verdict_t paxos_judge (const paxos_write_t *write, bytes_t revisions, revision_tag_t tag);

@@ -13,12 +13,11 @@ static void s_learn (rig_t *rig)
     drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
 }
 
-/*  Creates the key. Returns the promise that the owners get, which the caller owns. */
-static bytes_t s_create (rig_t *rig)
+/*  Sends a write with the tag of `read`. Returns the owners' promise, which the caller owns. */
+static bytes_t s_ask (rig_t *rig, request_t request, const object_t *read)
 {
-    request_t request = rig_put ("anna");
     GIVE (request, &request, if_unchanged,
-          paxos_encode_tag (paxos_tag (&(object_t){0}, hash_bytes (request.key), 0)));
+          paxos_encode_tag (paxos_tag (read, hash_bytes (request.key), 0)));
     rig_ask (rig, &request);
     bytes_clear (&request.if_unchanged);
     const effect_t *sent = drive_sent (&rig->drive, MESSAGE_replicate, 0);
@@ -28,6 +27,11 @@ static bytes_t s_create (rig_t *rig)
     cr_assert (vote->vote && vote->versions.count == 3);
     rig->request = vote->request;
     return bytes_copy (vote->state.data, vote->state.size);
+}
+
+static bytes_t s_create (rig_t *rig)
+{
+    return s_ask (rig, rig_put ("anna"), &(object_t){0});
 }
 
 /*  Returns true if this vote completes the promise. */
@@ -56,6 +60,37 @@ Test (proposer, a_majority_of_ready_slots_is_needed_whatever_w_is)
     cr_assert (s_vote (&rig, 2, promise, STATUS_OK));
     bytes_clear (&promise);
     rig_close (&rig);
+}
+
+/*  The majority has no versions. A read without a value stands for a context that was pruned. */
+Test (proposer, an_increment_needs_the_values_that_its_client_has_read)
+{
+    static const struct {
+        const char *op;
+        size_t values;
+        bool applies;
+    } cases[] = {{"add", 1, false}, {"add", 0, true}, {"delete", 1, true}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        rig_t rig;
+        rig_open (&rig, 3, 2, 2);
+        s_learn (&rig);
+        sibling_t value = {.dot = {7, 1}};
+        object_t read = {.context.vv = {&value.dot, 1}, .siblings = {&value, cases[i].values}};
+        request_t request = rig_about ("write");
+        change_t change = {0};
+        GIVE (change, &change, op, bytes_text (cases[i].op));
+        GIVE (request, &request, changes, ((change_list_t){&change, 1}));
+        GIVE (request, &request, merge, true);
+        GIVE (request, &request, context,
+              context_seal (&read.context, hash_bytes (request.key), (seen_times_t){0}));
+        bytes_t promise = s_ask (&rig, request, &read);
+        cr_assert_gt (promise.size, 0);
+        s_vote (&rig, 0, promise, STATUS_OK);
+        cr_assert_eq (s_vote (&rig, 1, promise, STATUS_OK), cases[i].applies, "case %zu", i);
+        bytes_clear (&promise);
+        bytes_clear (&request.context);
+        rig_close (&rig);
+    }
 }
 
 Test (proposer, a_vote_from_before_a_rebuild_does_not_count)

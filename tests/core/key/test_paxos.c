@@ -3,6 +3,7 @@
 
 #include "core/key/key_expiry.h"
 #include "core/key/paxos.h"
+#include "core/key/witness.h"
 
 /*  Makes `count` revisions, numbered from 1. Revision i is of the write 100 + i. */
 static bytes_t s_revisions (uint64_t count)
@@ -40,6 +41,32 @@ Test (paxos, a_resend_is_settled_until_32_writes_have_followed)
         cr_assert_eq (paxos_judge (&cases[i].write, list, (revision_tag_t){cases[i].count, 7}),
                       cases[i].verdict, "case %zu", i);
         bytes_clear (&list);
+    }
+}
+
+Test (paxos, a_state_includes_a_read_of_its_own_past)
+{
+    const struct {
+        dot_t read;
+        bool narrow, includes;
+    } cases[] = {
+        {{1, 4}, false, true},
+        {{1, 5}, false, true},
+        {{1, 6}, false, false},
+        {{2, 1}, false, false},
+        {{1, 5}, true, true},
+        {{1, 6}, true, false},
+        {{2, witness_counter (bytes_text (""))}, false, true},
+    };
+    object_t state = {.context.vv = {&(dot_t){1, 5}, 1}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        dot_t dot = cases[i].read;
+        context_t whole = {.vv = {&dot, 1}}, scoped;
+        context_restrict (&whole, bytes_text ("f"), &scoped);
+        bytes_t read = context_seal (cases[i].narrow ? &scoped : &whole, 7, (seen_times_t){0});
+        cr_assert_eq (paxos_includes_read (&state, read, 7), cases[i].includes, "case %zu", i);
+        bytes_clear (&read);
+        context_clear (&scoped);
     }
 }
 

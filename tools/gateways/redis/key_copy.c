@@ -320,13 +320,6 @@ void key_copy_make_conditional (key_copy_t *self, bool sums)
     for (item_t *item = self->items; item < self->items + self->count; item++)
         if (item->added && sums)
             s_rewrite (item, 0);
-        else if (item->added && item->kept && self->type == KEY_STRING &&
-                 self->read->values.count > 0) {
-            /* The value may come from a SET that no majority has yet. An add alone would then be
-             * counted on top of the value before it. */
-            s_rewrite (item, item->count);
-            item->added = true;
-        }
 }
 
 static change_t *s_change (request_t *request, const char *op, bytes_t field)

@@ -65,8 +65,7 @@ void key_copy_keep (key_copy_t *self, void *memory, size_t size);
 key_copy_t key_copy_save (const key_copy_t *self);
 void key_copy_restore (key_copy_t *self, key_copy_t *saved);
 /*  Makes the write conditional on the read's tag. With `sums`, its increments become puts of the
- *  sums. Otherwise an increment of a string writes the value and the whole count again. Call it
- *  after the last change. */
+ *  sums. Call it after the last change. */
 void key_copy_make_conditional (key_copy_t *self, bool sums);
 /*  Whether the copy or its write would depend on the details. That is rare. */
 bool key_copy_needs_details (const key_copy_t *self);

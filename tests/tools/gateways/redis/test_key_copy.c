@@ -38,11 +38,11 @@ static void s_decide_adds (key_copy_t *key)
     key_copy_make_conditional (key, false);
 }
 
-Test (key_copy, a_decided_increment_repeats_the_value_that_it_counts_on)
+Test (key_copy, a_decided_increment_leaves_the_value_alone)
 {
     static const redis_case_t cases[] = {
-        {"=10+5", "DECR k", ":14", "put 10, add 4 if tag"},
-        {"=10+1 @5000", "DECR k", ":10", "put 10, add 0 keep_ttl if tag"},
+        {"=10+5", "DECR k", ":14", "add -1 if tag"},
+        {"=10+1 @5000", "DECR k", ":10", "add -1 if tag"},
         {"+5", "INCR k", ":6", "add 1 if tag"},
         {"=10+5", "DEL k\nINCR k", ":1 :1", "delete, add 1 if tag"},
         {"a=1+1", "HINCRBY k a 2", ":4", "add a 2 if tag"},

@@ -1,0 +1,49 @@
+#!/usr/bin/python3
+"""test_imports.py - an import counts each INCR once."""
+import os
+import tempfile
+
+import harness
+from cluster import ClusterCase
+from commands import DONE, Ran
+from redis_gateway import RedisGateway
+
+
+class Imports(ClusterCase):
+    def setUp(self):
+        super().setUp()
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = folder.name
+
+    def begin(self):
+        cluster = self.new_cluster(1)
+        cluster.start()
+        return cluster, RedisGateway(self, cluster.nodes).connect()
+
+    def move(self, cluster, command, name, *options):
+        ran = Ran("--node", cluster[0].client_endpoint, command, *options, os.path.join(self.folder, name))
+        self.assertEqual(ran.status, DONE, ran)
+
+    def count(self, wire, times):
+        return [wire("INCR", "k") for _ in range(times)][-1]
+
+    def test_increments_on_top_of_a_value(self):
+        cluster, wire = self.begin()
+        wire("SET", "k", 100)
+        for name in ("first", "second"):
+            self.count(wire, 5)
+            self.move(cluster, "export", name)
+        self.move(cluster, "import", "first")
+        self.assertEqual(wire("GET", "k"), b"110")
+
+        other, wire = self.begin()
+        self.move(other, "import", "first")
+        self.assertEqual(self.count(wire, 1), 106)
+        for arguments in (["second", "--merge"], ["first"]):
+            self.move(other, "import", *arguments)
+            self.assertEqual(wire("GET", "k"), b"111")
+
+
+if __name__ == "__main__":
+    harness.main()
