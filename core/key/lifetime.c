@@ -60,15 +60,19 @@ bool lifetime_has_fields (const object_t *object, const context_t *seen, uint64_
     return false;
 }
 
-/*  Returns true if the client has seen all expiry versions of the state. After a read of one field,
- *  the context has them in that field's scope. */
+bool lifetime_knows_expiry (const context_t *context, const sibling_t *end)
+{
+    return context_reach (context, end->dot.actor) >= end->dot.counter;
+}
+
+/*  Returns true if the client has seen all expiry versions of the state. */
 static bool s_knows_expiries (const object_t *local, const context_t *context)
 {
     key_expiries_t ends;
     bool known = context->vv.count + context->scopes.count > 0;
     key_expiry_collect (local, &ends);
     for (size_t i = 0; i < ends.count && known; i++)
-        known = context_reach (context, ends.items[i]->dot.actor) >= ends.items[i]->dot.counter;
+        known = lifetime_knows_expiry (context, ends.items[i]);
     return known;
 }
 

@@ -24,6 +24,10 @@ bool lifetime_is_void (const object_t *object, uint64_t time_ms);
  *  the fields of earlier lifetimes are ignored too. */
 bool lifetime_has_fields (const object_t *object, const context_t *seen, uint64_t time_ms);
 
+/*  Returns true if the client has seen this expiry version. After a read of one field, the context
+ *  has it in that field's scope. */
+bool lifetime_knows_expiry (const context_t *context, const sibling_t *end);
+
 /*  Returns the lifetime on which a write acts. That is `carried`, from the client's context, unless
  *  the home has an expiry version that the client has not seen. */
 lifetime_t lifetime_choose (const object_t *local, const context_t *context, lifetime_t carried,

@@ -2,7 +2,7 @@
 #include "yielding.h"
 
 #include "core/hlc.h"
-#include "key_expiry.h"
+#include "lifetime.h"
 
 static uint64_t s_max (uint64_t a, uint64_t b)
 {
@@ -23,7 +23,8 @@ static uint64_t s_read_hlc (const yielding_t *write, const object_t *base)
     for (size_t i = 0; i < base->siblings.count; i++) {
         const sibling_t *sibling = &base->siblings.items[i];
         if (sibling->hlc > hlc && !sibling_is (sibling, KIND_MARK) &&
-            object_covers (write->context, sibling))
+            (sibling_is (sibling, KIND_EXPIRY) ? lifetime_knows_expiry (write->context, sibling)
+                                               : object_covers (write->context, sibling)))
             hlc = sibling->hlc;
     }
     return hlc;

@@ -144,6 +144,16 @@ class Decided(harness.Case):
         self.decide(key, dict(op="put", field=b"new"), ttl=600)
         self.assertEqual([field["name"] for field in self.read(key)["fields"]], [b"new"])
 
+    def test_an_expiry_time_follows_a_read_of_one_field(self):
+        key = self.new_key()
+        self.put(key, b"v", field=b"f")
+        self.ok("expire", key=key, ttl=100)
+        self.decide(key, read=self.get(key, decided=True, field=b"f"), ttl=5000)
+        self.assertGreater(self.ok("ttl", key=key)["ttl_ms"], 100_000)
+        self.ok("expire", key=key, ttl=100)
+        self.decide(key, read=self.get(key, decided=True, field=b"f"), persist=True)
+        self.assertNotIn("ttl_ms", self.ok("ttl", key=key))
+
     def test_a_decided_get_does_not_wait_for_all_owners(self):
         self.refused("bad_request", dict(op="get", key=b"k", decided=True, wait_for="owners"))
 

@@ -20,4 +20,5 @@ unit_tests += %D%/unit
 	%D%/test_paxos.c \
 	%D%/test_sibling.c \
 	%D%/test_view.c \
-	%D%/test_witness.c
+	%D%/test_witness.c \
+	%D%/test_yielding.c
