@@ -91,7 +91,7 @@ bool counter_share_is_overruled (const object_t *object, const sibling_t *share)
         return false;
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *value = &object->siblings.items[i];
-        if (value->hlc > share->hlc && sibling_is (value, KINDS_OF_PUTS) &&
+        if (value->hlc > share->hlc && sibling_is (value, KIND_VALUE) && value->ends == 0 &&
             bytes_equal (value->field, share->field) && s_put_hlc (object, value) > share->hlc)
             return true;
     }

@@ -41,7 +41,8 @@ uint64_t counter_share_decider (uint64_t cluster, uint64_t key_hash);
 /*  Returns true if the dot is of such an actor, in any cluster. */
 bool counter_share_is_decided (dot_t dot);
 /*  A decided share adds to the values that its writer has read. Returns true if the object has a
- *  newer value in its field. Readers ignore such a share. */
+ *  newer value in its field. Readers ignore such a share. A value with its own expiry time does not
+ *  count, because the key would outlive it with nothing to show. */
 bool counter_share_is_overruled (const object_t *object, const sibling_t *share);
 
 /*  The share's origin. Release 0.4.0 records none: the counter is then 0. */

@@ -5,6 +5,7 @@
 #include "core/key/counter_mark.h"
 #include "core/rng.h"
 #include "core/key/counter_share.h"
+#include "core/key/view.h"
 
 #define ACTORS 3u
 
@@ -130,6 +131,33 @@ Test (counter_share, keeps_its_origin_until_it_is_deleted)
     object_clear (&object);
     bytes_clear (&tombstone);
     bytes_clear (&state);
+}
+
+Test (counter_share, only_a_newer_value_that_stays_overrules_a_decided_share)
+{
+    static const struct {
+        sibling_t value;
+        bool counts;
+    } cases[] = {
+        {{.hlc = 6}, false},
+        {{.hlc = 6, .flags = SIBLING_LATEST}, false},
+        {{.hlc = 5}, true},
+        {{.hlc = 6, .ends = 50}, true},
+        {{.hlc = 6, .ends = 150}, true},
+        {{.hlc = 6, .flags = SIBLING_DELETED}, true},
+        {{.hlc = 6, .flags = SIBLING_DELETED | SIBLING_LATEST}, true},
+    };
+    addition_t add = {.dot = {counter_share_decider (1, 2), 1}, .hlc = 5, .amount = 7};
+    sibling_t share = counter_share_make (&add, add.dot);
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        object_t object = {.siblings = {(sibling_t[]){cases[i].value, share}, 2}};
+        field_values_t shown;
+        view_field (&object, share.field, &(reader_view_t){.wall_ms = 100}, &shown);
+        cr_assert_eq (shown.count, cases[i].counts ? 7 : 0, "case %zu", i);
+        cr_assert_eq (view_is_empty (&object, NULL, 100), shown.values.count + shown.count == 0);
+        codec_clear (&field_values_schema, &shown);
+    }
+    codec_clear (&sibling_schema, &share);
 }
 
 /* ---- folds ---- */
