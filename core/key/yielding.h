@@ -6,8 +6,9 @@
  *  version that it has read, and each put that has read as much is later (Gryff, Burke et al.
  *  2020).
  *
- *  The time is at most YIELDING_MS in the past. Otherwise an old put from behind a network
- *  partition would win. docs/algorithms.md has the other rules.
+ *  The time is at most YIELDING_MS in the past, unless the base has an unread put from before that.
+ *  Otherwise an old put from behind a network partition would win. docs/algorithms.md has the other
+ *  rules.
  */
 #ifndef CARTWHEEL_YIELDING_H
 #define CARTWHEEL_YIELDING_H
