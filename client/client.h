@@ -7,6 +7,13 @@
 #include "call.h"
 #include "link.h"
 
+/*  A key on which a conditional write was answered `changed` (owners.h). */
+#define CONTESTED_COUNT 256u
+typedef struct {
+    uint64_t hash;
+    uint64_t until_ms;
+} contested_t;
+
 struct cw_client {
     pid_t process;           /* owner of the connections; a forked child opens its own */
     cw_certificate_t *own;   /* with CURVE; else NULL */
@@ -19,9 +26,10 @@ struct cw_client {
     struct homes *homes;     /* the ring, for direct routing and owners.h; may be NULL */
     bool direct;             /* Blocking calls are routed by the ring too. */
     bool seeks_owners;       /* bulk requests may go to nodes that were not given */
-    bool gathers;            /* Decided requests go to their key's first owner (owners.h). */
-    uint64_t bulk_served;    /* the number of bulk requests that have succeeded */
-    bool greets;             /* A greeting precedes the first write, to give it `until`. */
+    bool gathers;            /* Decided requests may go to their key's first owner (owners.h). */
+    contested_t contested[CONTESTED_COUNT]; /* by the low bits of the keys' hashes */
+    uint64_t bulk_served;                   /* the number of bulk requests that have succeeded */
+    bool greets; /* A greeting precedes the first write, to give it `until`. */
     cw_quorum_t quorum;
     bool discovers; /* see detour.h */
     /* A gateway's client borrows `directory`, asks for the members before its first request, and

@@ -80,6 +80,7 @@ request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_
     job->strict = request->strict || request->decided || job->resend.conditional;
     job->once = job->resend.conditional || HAS (request, request, ticket);
     job->gathers = owners_gathers (client, request);
+    job->key_hash = job->gathers ? route_digest (request->key) : 0;
     return request;
 }
 
@@ -349,6 +350,8 @@ cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,
         job->reason = REASON_NONE;
     else
         s_explain (job, link, doubt, message);
+    if (job->gathers && job->status == CW_CHANGED)
+        owners_note_rival (client, job->key_hash, job->began_ms);
     /* No code runs between two blocking calls, so a due `status` or `ring` is sent now. */
     if (job->share_ms > 0 && served && !job->pinned)
         detour_tend (client, link, true, job->began_ms);

@@ -50,6 +50,7 @@ typedef struct dispatch {
     bool persists;          /* as in dispatcher_options_t */
     bool pinned;            /* Only a given node can answer, so the job takes no detour. */
     bool rerouted;          /* A try has failed, so later tries go to the given nodes. */
+    uint64_t key_hash;      /* only if `gathers` is set */
     bool gathers;           /* as owners_gathers says */
     bool may_leave;  /* The job has another node to go to, if this try's node falls silent. */
     bool catches_up; /* This try repeats a brief one at a slow node, and has double time. */

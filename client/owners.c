@@ -10,6 +10,7 @@
 /*  The client greets a node and asks for the ring only after this many replies. For a smaller
  *  batch, those requests would cost more than they save. */
 #define LEARN_AFTER_COUNT 16u
+#define RIVAL_MS 60000u  /* A key counts as contested for this time after a `changed`. */
 #define CONNECT_MS 1000u /* An owner is given up if connecting fails for this time. */
 
 /*  Without discovery, a gateway needs the ring only to choose among its given nodes. */
@@ -76,6 +77,18 @@ bool owners_gathers (const cw_client_t *client, const request_t *request)
     return client->gathers && (request->decided || HAS (request, request, if_unchanged));
 }
 
+void owners_note_rival (cw_client_t *client, uint64_t hash, uint64_t now_ms)
+{
+    client->contested[hash % CONTESTED_COUNT] = (contested_t){hash, now_ms + RIVAL_MS};
+}
+
+static bool s_has_rival (const cw_client_t *client, bytes_t key, uint64_t now_ms)
+{
+    uint64_t hash = route_digest (key);
+    const contested_t *note = &client->contested[hash % CONTESTED_COUNT];
+    return note->hash == hash && now_ms < note->until_ms;
+}
+
 size_t owners_choose (cw_client_t *client, const request_t *request, size_t given, size_t watched,
                       uint64_t now_ms)
 {
@@ -89,7 +102,7 @@ size_t owners_choose (cw_client_t *client, const request_t *request, size_t give
                    usual->cluster != homes->route.cluster_id))
         return given;
     uint64_t name = fails ? 0 : usual->name;
-    bool gathers = owners_gathers (client, request);
+    bool gathers = owners_gathers (client, request) && s_has_rival (client, request->key, now_ms);
     if (!client->seeks_owners && !client->direct) {
         if (!gathers)
             return given;

@@ -5,9 +5,10 @@
  *  no further connections. An owner in that node's zone comes next: the fewer nodes coordinate,
  *  the fuller are their bundles.
  *
- *  A gateway's decided gets and conditional writes go to the key's first owner that is ready, in
- *  the order of route_homes. That order is the same at each gateway of a region. So the writes to a
- *  busy key queue at one coordinator, and their ballots do not defeat each other.
+ *  If a key has had a rival writer, a gateway's decided gets and conditional writes go to its first
+ *  owner that is ready, in the order of route_homes. That order is the same at each gateway of a
+ *  region. So the writes to a busy key queue at one coordinator, and their ballots do not defeat
+ *  each other. For all keys, this would spread the bundles, and double the CPU time of a write.
  *
  *  No request waits for the ring or for a connection. An owner gets requests only after it has
  *  answered a greeting, and after a time-out it must answer another one.
@@ -21,8 +22,11 @@
  *  also starts bundles, and keeps its ring fresh. */
 void owners_learn (cw_client_t *client, size_t link, uint64_t now_ms);
 
-/*  Returns true if the request should go to its key's first owner. */
+/*  Returns true if the request goes to its key's first owner, once that key has a rival. */
 bool owners_gathers (const cw_client_t *client, const request_t *request);
+
+/*  Notes that a conditional write of the key with this hash was answered `changed`. */
+void owners_note_rival (cw_client_t *client, uint64_t hash, uint64_t now_ms);
 
 /*  Returns the link for a request that would otherwise take the link `given`. Only the first
  *  `watched` links are used. It starts to connect to an owner that has no connection. */

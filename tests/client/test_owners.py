@@ -16,6 +16,7 @@ from bundles import bundle, exchange, unbundle
 from cluster import ClusterCase
 from commands import DONE, Ran, environment
 from harness import pack, unpack, wait_for
+from real_redis import encode
 from redis_gateway import RedisGateway
 from secure import Secure, TokenClient, new_secret
 from test_direct import NOTICE_SECONDS, served
@@ -155,6 +156,10 @@ class Owners(ClusterCase):
                  (([nodes[0]], []), (nodes[3:], []), (nodes[::-1], ["--no-discovery"]))]
         for key in (self.new_key() for _ in range(4)):
             def agreed():
+                for wire in wires:  # The gateways race, so that each learns of its rivals.
+                    wire.socket.sendall(encode(["SET", key, "v", "XX"]))
+                for wire in wires:
+                    wire.receive()
                 found = [self.coordinators(wire, key) for wire in wires]
                 return len(found[0]) == 1 and found == [found[0]] * len(wires) and found[0][0]
             wires[0]("SET", key, "v")

@@ -65,14 +65,22 @@ class Tapped(ClusterCase):
     def gateway(self, given, *options):
         """Returns a connection to a new gateway that knows the ring."""
         wire = RedisGateway(self, given, "--relaxed", "loose*", *options, env=environment(CARTWHEEL_DISCOVERY="on")).connect()
-        for tap in self.taps:
-            tap.sent.clear()
-
-        def spread():
-            wire.pipeline([("SET", "warm%d" % self.rng.getrandbits(32), "v", "XX") for _ in range(20)])
-            return all(tap.count(b"warm") for tap in self.taps)
-        wait_for(spread, "requests at all nodes", SECONDS)
+        self.spread(wire)
         return wire
+
+    def spread(self, wire):
+        """Waits until the gateway has used each node. A rival makes it send keys to their first owners."""
+        rival = RedisGateway(self, [self.taps[0].node], "--no-discovery").connect()
+        batch = [("INCR", "warm%d" % number) for number in range(40)]
+        self.watch(None)
+
+        def has_spread():
+            rival.socket.sendall(b"".join(map(encode, batch)))
+            wire.pipeline(batch)
+            for _ in batch:
+                rival.receive()
+            return all(tap.count(b"warm") for tap in self.taps)
+        wait_for(has_spread, "requests at all nodes", SECONDS)
 
     def watch(self, function):
         for tap in self.taps:
@@ -108,7 +116,7 @@ class Tapped(ClusterCase):
             self.assertEqual(wire("SET", key + ":large", bytes(950 * 1024)), b"OK")
             self.assertEqual(len(wire("KEYS", key + ":*")), 11)
             self.assertEqual((frozen[0].count(key.encode()), frozen[0].count(LIST)), (1, int(mark == LIST)))
-        return wire, frozen[0]
+        return wire
 
 
 class Three(Tapped):
@@ -121,8 +129,8 @@ class Three(Tapped):
         self.check_one_try(self.taps[:1], READ, ("GET", "alone"), None)
 
     def test_an_increment_counts_once_and_its_node_serves_again(self):
-        wire, tap = self.check_one_try(self.taps, WRITE, ("EVAL", INCREMENT, 1, "count"), 1)
-        wait_for(lambda: wire("SET", "count", 5, "NX") is None and tap.count(b"count") > 0, "the first owner to be used again", SECONDS)
+        wire = self.check_one_try(self.taps, WRITE, ("EVAL", INCREMENT, 1, "count"), 1)
+        self.spread(wire)
         self.assertEqual(wire("GET", "count"), b"1")
 
     def test_an_increment_with_a_ticket_outlasts_a_pause(self):
@@ -181,7 +189,7 @@ class Three(Tapped):
 class Five(Tapped):
     number = 5
 
-    def test_the_first_owner(self):
+    def test_a_decided_read(self):
         self.check_one_try(self.taps[:2], READ, ("SET", "lock", "v", "NX"), b"OK")
 
     def test_a_listing(self):
