@@ -2,13 +2,12 @@
 #include "acceptor.h"
 
 #include "core/capabilities.h"
-#include "core/key/counter_share.h"
+#include "core/key/decider.h"
 #include "core/key/paxos.h"
 #include "core/hash.h"
 #include "core/key/witness.h"
 #include "key_limits.h"
 
-#define SHARE_COUNTER_MAX (UINT64_C (1) << 60) /* far below the counters of witnesses */
 /*  A vote's digest needs a state of this many times the size of a large one. A small key reaches
  *  that size by its revisions and its proposal, and owners of a busy key often differ. */
 #define DIGEST_FACTOR 2u
@@ -47,15 +46,15 @@ void acceptor_show (const replica_t *self, const replicate_t *vote, bytes_t stat
         reply->state = bytes_own_to_share (reply->state.data, state.size);
 }
 
-/*  Returns the dot before the write's first share. It follows the ballot too, because pruning or a
- *  purge may have taken the actor's entry from the context, while a client still has it. */
-static dot_t s_last_share (const replica_t *self, const minting_t *minting, uint64_t ballot_us)
+/*  The start is reckoned back from the present time, so it follows a clock that was set since. */
+static bool s_choose_decider (const replica_t *self, minting_t *minting, uint64_t ballot_us)
 {
-    uint64_t actor = counter_share_decider (ring_identity (self->ring)->cluster,
-                                            hash_bytes (minting->mint->key));
-    uint64_t reach = context_reach (&minting->local.context, actor);
-    uint64_t floor = ballot_us % SHARE_COUNTER_MAX;
-    return (dot_t){actor, reach >= floor ? reach : floor - 1};
+    uint64_t time_us = minting->time_ms * 1000, age_us = self->now_us - self->started_us;
+    deciding_t write = {.cluster = ring_identity (self->ring)->cluster,
+                        .number = (uint16_t) minting->actor,
+                        .started_us = time_us > age_us ? time_us - age_us : 0,
+                        .ballot_us = ballot_us};
+    return decider_choose (&write, &minting->local, &minting->decided);
 }
 
 static status_t s_mint (replica_t *self, const dry_mint_t *dry, minting_t *minting,
@@ -72,9 +71,8 @@ static status_t s_mint (replica_t *self, const dry_mint_t *dry, minting_t *minti
     if (mint->found.size > STORE_EXTENTS_MIN_BYTES) /* Each vote changes a little of its record. */
         replica_use (self, CAPABILITY_LARGE_KEYS, effects);
     minting->actor = minter_proposer (&self->minter, &minting->local.context, &self->rng);
-    minting->decided = s_last_share (self, minting, dry->ballot_us);
-    if (mint->add && minting->decided.counter >= 2 * SHARE_COUNTER_MAX)
-        return STATUS_TOO_LARGE; /* Only a forged context reaches so far. */
+    if (!s_choose_decider (self, minting, dry->ballot_us) && mint->add)
+        return STATUS_TOO_LARGE;
     status = minting_begin (self, minting, writer, effects);
     if (status == STATUS_OK && mint->several)
         status = minting_change (self, minting, false, reply);

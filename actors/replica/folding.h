@@ -3,7 +3,8 @@
  *  Each step of a fold is one purge (purge.h). At LOOK the owners name their actors, so all others
  *  are past. At PREPARE and CLEAR they have equal shares and marks of past actors, and no member
  *  has a hint. So no later form of such a share exists. At REMOVE each owner that still has them
- *  takes the step. Adds go on meanwhile, because they change only shares of present actors.
+ *  takes the step. Adds go on meanwhile, because they change only shares of present actors, or of
+ *  the newest decider (core/key/decider.h).
  */
 #ifndef CARTWHEEL_REPLICA_FOLDING_H
 #define CARTWHEEL_REPLICA_FOLDING_H

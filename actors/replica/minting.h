@@ -11,7 +11,7 @@ typedef struct {
     const mint_t *mint;
     place_t place;
     uint64_t actor;             /* of a dry mint (acceptor.h); 0: that of the slot or hint */
-    dot_t decided;              /* Its next share follows this dot (core/key/counter_share.h). */
+    dot_t decided;              /* Its next share follows this dot (core/key/decider.h). */
     uint64_t wall_ms;           /* on this node's clock */
     uint64_t time_ms;           /* the cluster's time (core/wall_clocks.h) */
     uint64_t hlc;               /* New versions get a later hybrid clock; a dry mint's get this. */

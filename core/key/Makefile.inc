@@ -10,6 +10,7 @@ libcore_a_SOURCES += \
 	%D%/counter_share.c %D%/counter_share.h \
 	%D%/counter_span.c %D%/counter_span.h \
 	%D%/counter_ticket.c %D%/counter_ticket.h \
+	%D%/decider.c %D%/decider.h \
 	%D%/expired_part.c %D%/expired_part.h \
 	%D%/field_index.c %D%/field_index.h \
 	%D%/import_expiry.c %D%/import_expiry.h \

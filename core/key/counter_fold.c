@@ -7,6 +7,7 @@
 #include "core/bytes_map.h"
 #include "core/hash.h"
 #include "core/hlc.h"
+#include "field_index.h"
 #include "key_expiry.h"
 
 #define PARTS_COUNT 60u /* of one plan, which then fits the least limits/value */
@@ -77,6 +78,15 @@ bool counter_fold_part (const sibling_t *fold, size_t index, dot_t *dot)
         return false;
     *dot = context_id_as_dot (bytes_view (fold->value.data + at, FOLD_BYTES));
     return true;
+}
+
+bool counter_fold_names (const sibling_t *fold, uint64_t actor)
+{
+    dot_t part;
+    for (size_t i = 0; counter_fold_part (fold, i, &part); i++)
+        if (part.actor == actor)
+            return true;
+    return false;
 }
 
 /* ---- one count ----
@@ -234,7 +244,7 @@ static void s_advance (folder_t *self, object_t *count)
 
 /* ---- the key ---- */
 
-static bool s_is_past (const sibling_t *sibling, const hash_list_t *present)
+static bool s_is_past (const object_t *object, const sibling_t *sibling, const hash_list_t *present)
 {
     if (!sibling_is (sibling, KINDS_OF_COUNTERS))
         return false;
@@ -242,7 +252,27 @@ static bool s_is_past (const sibling_t *sibling, const hash_list_t *present)
     for (size_t i = 0; i < present->count; i++)
         if (present->items[i].hash == dot.actor)
             return false;
-    return !counter_share_is_decided (dot);
+    return !counter_share_is_decided (dot) ||
+           counter_share_newest_decided (&object->context, dot.actor).actor != dot.actor;
+}
+
+/*  Moves the siblings of past actors to `past`, and the others to the result. An overruled share
+ *  of a past actor goes, because it would count again as part of a fold. */
+static void s_split (folder_t *self, const object_t *object, sibling_list_t *past)
+{
+    field_index_t index = {.object = object};
+    sibling_list_t *others = &self->result->siblings;
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *sibling = &object->siblings.items[i];
+        if (!s_is_past (object, sibling, &self->step->present))
+            others->items[others->count++] = object_lend (sibling);
+        else if (counter_share_is_decided (sibling->dot) &&
+                 counter_share_is_overruled (field_index_narrow (&index, sibling->field), sibling))
+            self->changed = true;
+        else
+            past->items[past->count++] = object_lend (sibling);
+    }
+    field_index_clear (&index);
 }
 
 uint64_t counter_fold_advance (const object_t *object, const counter_fold_step_t *step,
@@ -256,11 +286,7 @@ uint64_t counter_fold_advance (const object_t *object, const counter_fold_step_t
     key_expiry_collect (object, &self.ends);
     sibling_list_t past = {.items = memory_new (all, sizeof (sibling_t))};
     result->siblings.items = memory_new (all + all / 2, sizeof (sibling_t));
-    for (size_t i = 0; i < all; i++) {
-        const sibling_t *sibling = &object->siblings.items[i];
-        sibling_list_t *list = s_is_past (sibling, &step->present) ? &past : &result->siblings;
-        list->items[list->count++] = object_lend (sibling);
-    }
+    s_split (&self, object, &past);
     qsort (past.items, past.count, sizeof *past.items, s_by_field);
     for (size_t first = 0, end = 0; first < past.count; first = end) {
         while (end < past.count && bytes_equal (past.items[end].field, past.items[first].field))

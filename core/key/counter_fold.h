@@ -24,19 +24,21 @@ uint64_t counter_fold_wait_ms (const object_t *object, uint64_t wall_ms, uint64_
 
 /*  The dot of a share that a fold or its plan names. False: it names fewer. */
 bool counter_fold_part (const sibling_t *fold, size_t index, dot_t *dot);
+/*  Returns true if the sibling is a fold or a plan, and names a share of this actor. */
+bool counter_fold_names (const sibling_t *fold, uint64_t actor);
 
 /*  One step, for all counts of a key. */
 typedef struct {
-    hash_list_t present; /* the owners' actors; all others but deciders are past */
+    hash_list_t present; /* the owners' actors; all others but the newest decider are past */
     uint64_t actor;      /* of new plans; fresh, and the same on all owners */
     uint64_t wall_ms;    /* their time, likewise */
     uint64_t grace_ms;
 } counter_fold_step_t;
 
-/*  Takes the step, and drops the marks of past actors that have no share. The caller clears the
- *  result, which borrows from the object. Returns 0 if nothing changes, or a proposal is open.
- *  Otherwise it returns a digest of all that the step depends on, which new increments and values
- *  do not change. */
+/*  Takes the step, and drops the overruled shares of past actors, and their marks that have no
+ *  share. The caller clears the result, which borrows from the object. Returns 0 if nothing
+ *  changes, or a proposal is open. Otherwise it returns a digest of all that the step depends on.
+ *  New increments and values change it only if they make a decider past, or overrule its share. */
 uint64_t counter_fold_advance (const object_t *object, const counter_fold_step_t *step,
                                object_t *result);
 

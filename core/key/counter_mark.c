@@ -142,8 +142,9 @@ static bool s_choose (object_t *object, const item_t *items, size_t count, const
             continue;
         }
         const dot_t *decided = marking->dots.decided;
-        bool own = item->read.dot.actor == marking->dots.actor ||
-                   (decided != NULL && item->read.dot.actor == decided->actor);
+        bool own =
+            item->read.dot.actor == marking->dots.actor ||
+            (decided != NULL && counter_share_is_decided_beside (item->read.dot, decided->actor));
         bool needed = !outdated &&
                       (!own || (share != NULL && counter_share_continues (share, item->read.dot)));
         outdated = true;

@@ -62,14 +62,30 @@ int64_t counter_share_net (const object_t *object, const sibling_t *share)
     return s_plus (counter_share_read (share).sum, -latest.sum);
 }
 
-uint64_t counter_share_decider (uint64_t cluster, uint64_t key_hash)
+uint64_t counter_share_decider (uint64_t cluster, uint16_t number)
 {
-    return (uint64_t) DECIDER_MARK << 32 | (uint32_t) (cluster ^ key_hash);
+    return (uint64_t) DECIDER_MARK << 32 | (cluster & UINT16_MAX) << 16 | number;
 }
 
 bool counter_share_is_decided (dot_t dot)
 {
     return dot.actor >> 32 == DECIDER_MARK;
+}
+
+bool counter_share_is_decided_beside (dot_t dot, uint64_t decider)
+{
+    return dot.actor >> 16 == decider >> 16;
+}
+
+dot_t counter_share_newest_decided (const context_t *context, uint64_t decider)
+{
+    dot_t newest = {0};
+    for (size_t i = 0; i < context->vv.count; i++) {
+        dot_t entry = context->vv.items[i];
+        if (counter_share_is_decided_beside (entry, decider) && entry.counter > newest.counter)
+            newest = entry;
+    }
+    return newest;
 }
 
 /*  Returns the time of a put, which is that of its earliest twin. */

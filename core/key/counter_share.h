@@ -35,11 +35,16 @@ bool counter_share_add (const object_t *local, const addition_t *addition, objec
 sibling_t counter_share_make (const addition_t *addition, dot_t origin);
 
 /*  Conditional writes of a key take effect one after another, and each sees all earlier ones. So
- *  their shares have one actor, whichever node proposes them. Such a share is *decided*. Returns
- *  that actor. Another cluster has another one, because it decides by itself. */
-uint64_t counter_share_decider (uint64_t cluster, uint64_t key_hash);
-/*  Returns true if the dot is of such an actor, in any cluster. */
+ *  their shares can have one actor, whichever node proposes them. Such a share is *decided*, and
+ *  its actor is a *decider* (decider.h). Returns the decider with this number. Another cluster has
+ *  other ones, because it decides by itself. */
+uint64_t counter_share_decider (uint64_t cluster, uint16_t number);
+/*  Returns true if the dot is of a decider, in any cluster. */
 bool counter_share_is_decided (dot_t dot);
+/*  Returns true if the dot is of a decider of the same cluster as `decider`. */
+bool counter_share_is_decided_beside (dot_t dot, uint64_t decider);
+/*  Returns the context's entry with the highest counter among those dots, or zeroes. */
+dot_t counter_share_newest_decided (const context_t *context, uint64_t decider);
 /*  A decided share adds to the values that its writer has read. Returns true if the object has a
  *  newer value in its field. Readers ignore such a share. A value with its own expiry time does not
  *  count, because the key would outlive it with nothing to show. */

@@ -14,15 +14,6 @@ const sibling_t *import_fold_find (const object_t *field, const sibling_t *fold)
     return NULL;
 }
 
-static bool s_names (const sibling_t *fold, uint64_t actor)
-{
-    dot_t part;
-    for (size_t i = 0; counter_fold_part (fold, i, &part); i++)
-        if (part.actor == actor)
-            return true;
-    return false;
-}
-
 /*  Whether a share of this kind has the origin of that one. */
 static bool s_has_origin (const object_t *side, sibling_kind_t kind, const sibling_t *share)
 {
@@ -46,7 +37,7 @@ static void s_catch_up (const object_t *present, object_t *filed)
         plan->flags = fold->flags;
         plan->put_id = bytes_lend (fold->put_id);
         for (sibling_t *part = first; part < end; part++)
-            if (sibling_is (part, KINDS_COUNTED) && s_names (fold, part->dot.actor))
+            if (sibling_is (part, KINDS_COUNTED) && counter_fold_names (fold, part->dot.actor))
                 *part = (sibling_t){0};
     }
 }
@@ -86,7 +77,7 @@ static bool s_may_hold (const object_t *present, const object_t *filed, const si
             continue;
         dot_t origin = counter_share_origin (share);
         bool separate = s_has_origin (filed, KIND_SHARE, share);
-        if (!separate && (share->hlc < fold->hlc || s_names (fold, origin.actor) ||
+        if (!separate && (share->hlc < fold->hlc || counter_fold_names (fold, origin.actor) ||
                           (origin.counter > 0 && context_covers (&filed->context, origin))))
             return true;
     }

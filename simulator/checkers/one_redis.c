@@ -201,11 +201,21 @@ static void s_check_tally (sim_t *sim, const redis_key_t *key, const redis_comma
     }
 }
 
-/*  Only the tally has plain increments. */
+static uint64_t s_starts (const sim_t *sim)
+{
+    uint64_t starts = 0;
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        starts += sim->nodes[i].life;
+    return starts;
+}
+
+/*  Only the tally has plain increments. A process whose clock jumps seems to have started later. */
 static void s_check_shares (sim_t *sim, unsigned key)
 {
     char name[32];
     mint_t about = {.key = names_redis (key, name, sizeof name)};
+    if (sim->redis->misled_us > 0)
+        return;
     for (const node_t *node = sim->nodes; node < sim->nodes + sim->plan.nodes_count; node++) {
         object_t state;
         size_t shares = 0;
@@ -214,7 +224,7 @@ static void s_check_shares (sim_t *sim, unsigned key)
             continue;
         for (size_t i = 0; i < state.siblings.count; i++)
             shares += sibling_is (&state.siblings.items[i], KINDS_COUNTED);
-        if (shares > 1)
+        if (shares > 1 + s_starts (sim) - sim->redis->starts)
             sim_fail (sim, "tally", "node%zu has %zu shares of %s", node->index + 1, shares, name);
         object_clear (&state);
     }
@@ -256,6 +266,8 @@ static bool s_has_lost_majority (const sim_t *sim)
 
 void one_redis_open_key (sim_t *sim)
 {
+    if (sim->redis->used == 0)
+        sim->redis->starts = s_starts (sim);
     if (sim->redis->used < REDIS_KEYS_COUNT)
         sim->redis->keys[sim->redis->used++].forfeit = s_has_lost_majority (sim);
 }

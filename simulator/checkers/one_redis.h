@@ -5,7 +5,8 @@
  *                   is that of Wing and Gong (1993).
  *      redis-read   No other read shows a value that an answered write had replaced before it.
  *      tally        Beside plain increments and folds, each increment counts once. A refused one
- *                   never does. A counter has one share for all its conditional writes.
+ *                   never does. All conditional writes of a counter have one share, and at most one
+ *                   more for each start of a node.
  *
  *  A SET is *late* if it may have needed over a second to reach a majority. It may then be lost to
  *  a write beside it, or be added to that write's count. A SET that was minted twice may take
@@ -63,6 +64,7 @@ typedef struct redis_history {
     redis_key_t keys[REDIS_KEYS_COUNT];
     unsigned used;      /* keys */
     uint64_t misled_us; /* when a node last ran with a wrong clock */
+    uint64_t starts;    /* of nodes, before the first key was opened */
 } redis_history_t;
 
 const char *one_redis_verb (redis_verb_t verb);

@@ -80,6 +80,16 @@ void shop_space_watch (sim_t *sim)
     }
 }
 
+/*  Returns true if a fold may take the share or mark. It leaves those of the newest decider. */
+static bool s_is_foldable (const search_t *search, uint32_t partition, const object_t *object,
+                           const sibling_t *sibling)
+{
+    uint64_t actor = counter_share_read (sibling).dot.actor;
+    return s_is_past (search->sim, partition, actor) &&
+           (!counter_share_is_decided ((dot_t){.actor = actor}) ||
+            counter_share_newest_decided (&object->context, actor).actor != actor);
+}
+
 /*  The part that a fold should have removed, or NULL. */
 static const char *s_unfolded (const search_t *search, uint32_t partition, const object_t *object)
 {
@@ -93,7 +103,7 @@ static const char *s_unfolded (const search_t *search, uint32_t partition, const
                 return "a plan";
             if ((sibling->flags & (SIBLING_SHARE | SIBLING_MARK)) &&
                 bytes_equal (sibling->field, names_field (field)) &&
-                s_is_past (search->sim, partition, counter_share_read (sibling).dot.actor))
+                s_is_foldable (search, partition, object, sibling))
                 ++*(sibling->flags & SIBLING_MARK ? &marks : &shares);
         }
         if (shares > search->records->shares_most)

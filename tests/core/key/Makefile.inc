@@ -9,6 +9,7 @@ unit_tests += %D%/unit
 	%D%/test_context.c \
 	%D%/test_counter_share.c \
 	%D%/test_counter_ticket.c \
+	%D%/test_decider.c \
 	%D%/test_fields.c \
 	%D%/test_import_expiry.c \
 	%D%/test_import_fold.c \

@@ -213,7 +213,7 @@ static size_t s_shows (bytes_t state, int64_t count)
     return siblings;
 }
 
-Test (counter_share, a_fold_leaves_the_decided_share)
+Test (counter_share, a_fold_leaves_the_newest_decided_share)
 {
     bytes_t state = {0};
     dot_t decided = {counter_share_decider (1, 2), 5};
@@ -228,6 +228,36 @@ Test (counter_share, a_fold_leaves_the_decided_share)
     cr_assert_eq (s_shows (state, 1111), 2);
     bytes_clear (&base);
     bytes_clear (&state);
+}
+
+/*  Three deciders of one cluster have added 1, 10 and 100, and one of another cluster 1000. */
+Test (counter_share, a_fold_takes_past_deciders_unless_a_value_overrules_them)
+{
+    static const struct {
+        uint64_t value_hlc;
+        int64_t count;
+        size_t siblings;
+    } cases[] = {{0, 1111, 4}, {1, 1111, 4}, {2, 1110, 4}, {3, 1100, 3}, {9, 0, 3}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        sibling_t value = {.dot = {PRESENT, 1}, .hlc = cases[i].value_hlc};
+        bytes_t state =
+            object_encode (&(object_t){.context.vv = {&value.dot, 1}, .siblings = {&value, 1}});
+        addition_t add = {.amount = 1};
+        for (uint16_t k = 1; k <= 4; k++, add.amount *= 10) {
+            add.dot = (dot_t){counter_share_decider (k / 4, (uint16_t) (9 - k)), add.hlc = k};
+            sibling_t share = counter_share_make (&add, add.dot);
+            bytes_t one =
+                object_encode (&(object_t){.context.vv = {&add.dot, 1}, .siblings = {&share, 1}});
+            s_merge (&state, one);
+            bytes_clear (&one);
+            codec_clear (&sibling_schema, &share);
+        }
+        s_shows (state, cases[i].count);
+        s_fold (&state, 50, 0);
+        s_fold (&state, 51, GRACE_MS);
+        cr_assert_eq (s_shows (state, cases[i].count), cases[i].siblings, "case %zu", i);
+        bytes_clear (&state);
+    }
 }
 
 Test (counter_share, the_reply_to_a_write_carries_the_marks_of_its_home)

@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """test_imports.py - an import counts each INCR once."""
 import os
+import shutil
 import tempfile
 
 import harness
@@ -43,6 +44,25 @@ class Imports(ClusterCase):
         for arguments in (["second", "--merge"], ["first"]):
             self.move(other, "import", *arguments)
             self.assertEqual(wire("GET", "k"), b"111")
+
+    def test_increments_on_an_old_copy_of_the_folder(self):
+        cluster, wire = self.begin()
+        data, copy = cluster[0].data, os.path.join(self.folder, "copy")
+        self.count(wire, 5)
+        cluster.stop()
+        shutil.copytree(data, copy)
+        cluster.start()
+        self.count(RedisGateway(self, cluster.nodes).connect(), 100)
+        self.move(cluster, "export", "lost")
+        cluster.stop()
+        shutil.rmtree(data)
+        shutil.copytree(copy, data)
+        cluster.start()
+        wire = RedisGateway(self, cluster.nodes).connect()
+        self.assertEqual(self.count(wire, 1), 6)
+        for _ in range(2):
+            self.move(cluster, "import", "lost")
+            self.assertEqual(wire("GET", "k"), b"106")
 
 
 if __name__ == "__main__":
