@@ -34,6 +34,9 @@ uint64_t fairness_note_win (fairness_t *self, uint64_t now_ms, uint64_t took_ms,
      * also stops early, because the rivals' last rounds would otherwise reach into the gap. */
     bool rests = self->period_wins >= (self->yields > 0 ? 2 : OFTEN_COUNT) &&
                  left_ms <= GAP_MS + MIN (EARLY_COUNT * pause_ms, PERIOD_MS / 4);
+    /* Equal gateways take turns by themselves, so the first win after a defeat needs no pause. */
+    if (!slow && self->yields == YIELDS_COUNT)
+        pause_ms = 0;
     self->yields -= self->yields > 0;
     return rests ? MAX (left_ms, pause_ms) : pause_ms;
 }

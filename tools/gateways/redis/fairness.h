@@ -3,7 +3,7 @@
  *  A conditional write fails if another one came after its read. A gateway that writes without a
  *  break would always defeat a more distant one. So there are two pauses:
  *
- *  - A gateway that was defeated pauses after each win, for about as long as the round took.
+ *  - A gateway that was defeated, and then wins twice in a row, pauses for about one round.
  *  - In the last tenth of each period, all gateways pause that have won often in it. They go by the
  *    cluster's time, so together they leave a gap for a slow one.
  *
