@@ -8,6 +8,7 @@
 #include "core/hlc.h"
 #include "counter_mark.h"
 #include "field_index.h"
+#include "yielding.h"
 
 #define SCOPES_DOTS_MOST (1u << 22) /* in the scopes of one write, before they are trimmed */
 
@@ -26,6 +27,7 @@ typedef struct {
     size_t count;
     bool whole;    /* the whole key is deleted */
     uint64_t ends; /* of the key; 0: it stays */
+    uint64_t ends_hlc;
 } applying_t;
 
 static int s_by_field (const void *a, const void *b)
@@ -126,8 +128,8 @@ static uint64_t s_expiry_hlc (const applying_t *self)
 {
     const changer_t *changer = self->changer;
     bool late = changer->writer != NULL && changer->asked_ms < self->ends &&
-                self->ends <= changer->wall_ms && self->ends <= changer->hlc >> 16;
-    return late ? hlc_at (self->ends, 0) - 1 : changer->hlc;
+                self->ends <= changer->wall_ms && self->ends <= self->ends_hlc >> 16;
+    return late ? hlc_at (self->ends, 0) - 1 : self->ends_hlc;
 }
 
 /*  A put or a delete as a single write. Its dot only says whether it has a value. */
@@ -332,11 +334,14 @@ bool changes_apply (const changes_t *changes, const changer_t *changer, const ob
     applying_t self = {.changer = changer,
                        .steps = s_steps (&changes->edits),
                        .count = changes->edits.count,
-                       .ends = changes->ends};
+                       .ends = changes->ends,
+                       .ends_hlc = changer->hlc};
     sibling_list_t *siblings = &result->siblings;
     self.whole = changes_delete_key (changes);
     if (changes->keep_ttl)
         s_keep_ends (&self, local);
+    if (changer->dots.decided != NULL && self.ends > 0)
+        self.ends_hlc = yielding_expiry_hlc (changer->hlc, changer->context, local);
     *result = ballot_keep (local);
     bool fits = s_remember (&self, &local->context, &result->context);
     object_keep (local, s_goes, &self, siblings);

@@ -88,27 +88,42 @@ dot_t counter_share_newest_decided (const context_t *context, uint64_t decider)
     return newest;
 }
 
-/*  Returns the time of a put, which is that of its earliest twin. */
-static uint64_t s_put_hlc (const object_t *object, const sibling_t *value)
+uint64_t counter_share_put_hlc (const object_t *object, const sibling_t *value,
+                                const context_t *read)
 {
     uint64_t hlc = value->hlc;
     for (size_t i = 0; i < object->siblings.count && value->put_id.size > 0; i++) {
         const sibling_t *twin = &object->siblings.items[i];
         if (twin->hlc < hlc && sibling_is (twin, KINDS_OF_PUTS) &&
-            bytes_equal (twin->put_id, value->put_id) && bytes_equal (twin->field, value->field))
+            bytes_equal (twin->put_id, value->put_id) && bytes_equal (twin->field, value->field) &&
+            (read == NULL || object_covers (read, twin)))
             hlc = twin->hlc;
     }
     return hlc;
+}
+
+/*  A decided share has the time of the value that it adds to. That may be a later twin. */
+static uint64_t s_share_hlc (const object_t *object, const sibling_t *share)
+{
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *value = &object->siblings.items[i];
+        if (value->hlc == share->hlc && sibling_is (value, KIND_VALUE) &&
+            bytes_equal (value->field, share->field))
+            return counter_share_put_hlc (object, value, NULL);
+    }
+    return share->hlc;
 }
 
 bool counter_share_is_overruled (const object_t *object, const sibling_t *share)
 {
     if (!counter_share_is_decided (share->dot))
         return false;
+    uint64_t hlc = s_share_hlc (object, share);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *value = &object->siblings.items[i];
-        if (value->hlc > share->hlc && sibling_is (value, KIND_VALUE) && value->ends == 0 &&
-            bytes_equal (value->field, share->field) && s_put_hlc (object, value) > share->hlc)
+        if (value->hlc > hlc && sibling_is (value, KIND_VALUE) && value->ends == 0 &&
+            bytes_equal (value->field, share->field) &&
+            counter_share_put_hlc (object, value, NULL) > hlc)
             return true;
     }
     return false;

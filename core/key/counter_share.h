@@ -45,6 +45,10 @@ bool counter_share_is_decided (dot_t dot);
 bool counter_share_is_decided_beside (dot_t dot, uint64_t decider);
 /*  Returns the context's entry with the highest counter among those dots, or zeroes. */
 dot_t counter_share_newest_decided (const context_t *context, uint64_t decider);
+/*  Returns the time of a put, which is that of its earliest twin in the object. Unless `read` is
+ *  NULL, only the twins count that it covers. */
+uint64_t counter_share_put_hlc (const object_t *object, const sibling_t *value,
+                                const context_t *read);
 /*  A decided share adds to the values that its writer has read. Returns true if the object has a
  *  newer value in its field. Readers ignore such a share. A value with its own expiry time does not
  *  count, because the key would outlive it with nothing to show. */

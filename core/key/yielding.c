@@ -2,7 +2,7 @@
 #include "yielding.h"
 
 #include "core/hlc.h"
-#include "lifetime.h"
+#include "counter_share.h"
 
 static uint64_t s_max (uint64_t a, uint64_t b)
 {
@@ -14,19 +14,34 @@ static uint64_t s_ago (const yielding_t *write, uint64_t age_ms)
     return hlc_at (write->asked_ms > age_ms ? write->asked_ms - age_ms : 0, 0);
 }
 
-/*  Marks do not count if that can be helped, because each write dates them a tick later. */
-static uint64_t s_read_hlc (const yielding_t *write, const object_t *base)
+/*  Marks do not count if that can be helped, because each write dates them a tick later. Nor do
+ *  renewals, which may be later than a put that is still on its way. */
+static const sibling_t *s_newest_read (const yielding_t *write, const object_t *base,
+                                       uint64_t below)
 {
-    uint64_t hlc = 0;
-    if (!context_includes (&base->context, write->context))
-        return write->read_hlc;
+    const sibling_t *newest = NULL;
     for (size_t i = 0; i < base->siblings.count; i++) {
         const sibling_t *sibling = &base->siblings.items[i];
-        if (sibling->hlc > hlc && !sibling_is (sibling, KIND_MARK) &&
-            (sibling_is (sibling, KIND_EXPIRY) ? lifetime_knows_expiry (write->context, sibling)
-                                               : object_covers (write->context, sibling)))
-            hlc = sibling->hlc;
+        if (sibling->hlc < below && (newest == NULL || sibling->hlc > newest->hlc) &&
+            !sibling_is (sibling, KIND_MARK | KIND_EXPIRY) &&
+            object_covers (write->context, sibling))
+            newest = sibling;
     }
+    return newest;
+}
+
+/*  A later twin has the time of its put, and an overruled share has none. */
+static uint64_t s_read_hlc (const yielding_t *write, const object_t *base)
+{
+    uint64_t hlc = 0, below = UINT64_MAX;
+    const sibling_t *read;
+    if (!context_includes (&base->context, write->context))
+        return write->read_hlc;
+    for (; below > hlc && (read = s_newest_read (write, base, below)) != NULL; below = read->hlc)
+        if (sibling_is (read, KIND_VALUE))
+            hlc = s_max (hlc, counter_share_put_hlc (base, read, write->context));
+        else if (!counter_share_is_overruled (base, read))
+            hlc = s_max (hlc, read->hlc);
     return hlc;
 }
 
@@ -58,6 +73,16 @@ static uint64_t s_expired_hlc (const yielding_t *write, const object_t *base)
         if (ends_ms <= write->time_ms)
             hlc = s_max (hlc, hlc_next (ends_ms, sibling->hlc));
     }
+    return hlc;
+}
+
+uint64_t yielding_expiry_hlc (uint64_t hlc, const context_t *context, const object_t *base)
+{
+    key_expiries_t ends;
+    key_expiry_collect (base, &ends);
+    for (size_t i = 0; i < ends.count; i++)
+        if (lifetime_knows_expiry (context, ends.items[i]))
+            hlc = s_max (hlc, ends.items[i]->hlc);
     return hlc;
 }
 

@@ -26,5 +26,7 @@ typedef struct {
 
 /*  Returns the hybrid clock for the versions that the write adds to `base`. */
 uint64_t yielding_hlc (const yielding_t *write, const object_t *base);
+/*  Returns that of its expiry version. It is `hlc`, or that of a later renewal in `context`. */
+uint64_t yielding_expiry_hlc (uint64_t hlc, const context_t *context, const object_t *base);
 
 #endif

@@ -135,11 +135,14 @@ static bool s_search (search_t *self, uint64_t left, redis_string_t string)
         if (rest == left || command->began_us > first_end_us)
             continue;
         redis_string_t sum = {true, string.has_count, command->argument, string.count};
+        redis_string_t unread = sum;
+        unread.count -= command->seen.count;
         if ((s_fits (command, s_shown (string)) &&
              s_search (self, rest, s_apply (command, string))) ||
             (step->optional && s_end_us (command) == first_end_us &&
              s_search (self, rest, string)) ||
-            (step->late && !string.has_value && s_search (self, rest, sum)))
+            (step->late &&
+             (s_search (self, rest, sum) || (unread.count > 0 && s_search (self, rest, unread)))))
             return true;
     }
     return false;

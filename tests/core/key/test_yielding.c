@@ -2,6 +2,7 @@
 #include <criterion/criterion.h>
 
 #include "core/hlc.h"
+#include "core/key/counter_share.h"
 #include "core/key/key_expiry.h"
 #include "core/key/yielding.h"
 
@@ -11,13 +12,16 @@
 Test (yielding, a_write_has_the_time_of_what_it_has_read)
 {
     static const struct {
-        uint64_t value_age_ms, read, age_ms;
+        uint64_t value_age_ms, read, age_ms, expiry_age_ms;
         bool narrow;
     } cases[] = {
-        {500, 2, 100, false},           {500, 2, 100, true},
-        {500, 1, 500, false},           {500, 1, 500, true},
-        {5000, 1, YIELDING_MS, false},  {5000, 0, 5001, false},
-        {40000, 0, YIELDING_MS, false},
+        {500, 2, 500, 100, false},
+        {500, 2, 500, 100, true},
+        {500, 1, 500, 500, false},
+        {500, 1, 500, 500, true},
+        {5000, 1, YIELDING_MS, YIELDING_MS, false},
+        {5000, 0, 5001, 5001, false},
+        {40000, 0, YIELDING_MS, YIELDING_MS, false},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         sibling_t versions[] = {
@@ -29,8 +33,29 @@ Test (yielding, a_write_has_the_time_of_what_it_has_read)
         context_t whole = {.vv = {&(dot_t){1, cases[i].read}, cases[i].read > 0}}, scoped;
         context_restrict (&whole, versions[0].field, &scoped);
         yielding_t write = {cases[i].narrow ? &scoped : &whole, 0, NOW_MS, NOW_MS};
-        cr_assert_eq (yielding_hlc (&write, &base) >> 16, NOW_MS - cases[i].age_ms, "case %zu", i);
+        uint64_t hlc = yielding_hlc (&write, &base);
+        cr_assert_eq (hlc >> 16, NOW_MS - cases[i].age_ms, "case %zu", i);
+        cr_assert_eq (yielding_expiry_hlc (hlc, write.context, &base) >> 16,
+                      NOW_MS - cases[i].expiry_age_ms, "case %zu", i);
         context_clear (&scoped);
         bytes_clear (&versions[1].value);
     }
+}
+
+/*  A put was minted at 1 and again at 3, and another one at 2. An increment has read only the later
+ *  twin. The next one reads all of them, and must count. */
+Test (yielding, an_increment_adds_to_the_newest_put_beside_twins)
+{
+    bytes_t id = bytes_text ("0123456789abcdef");
+    addition_t add = {.dot = {counter_share_decider (1, 2), 1}, .hlc = hlc_at (NOW_MS, 0) + 3};
+    sibling_t versions[] = {{.dot = {1, 1}, .hlc = add.hlc - 2, .put_id = id},
+                            {.dot = {1, 2}, .hlc = add.hlc - 1},
+                            {.dot = {1, 3}, .hlc = add.hlc, .put_id = id},
+                            counter_share_make (&add, add.dot)};
+    object_t base = {.context.vv = {(dot_t[]){{1, 3}, add.dot}, 2}, .siblings = {versions, 4}};
+    cr_assert (counter_share_is_overruled (&base, &versions[3]));
+    versions[3].hlc = yielding_hlc (&(yielding_t){&base.context, 0, NOW_MS, NOW_MS}, &base);
+    cr_assert_eq (versions[3].hlc, versions[1].hlc);
+    cr_assert_not (counter_share_is_overruled (&base, &versions[3]));
+    codec_clear (&sibling_schema, &versions[3]);
 }
