@@ -102,28 +102,26 @@ uint64_t counter_share_put_hlc (const object_t *object, const sibling_t *value,
     return hlc;
 }
 
-/*  A decided share has the time of the value that it adds to. That may be a later twin. */
-static uint64_t s_share_hlc (const object_t *object, const sibling_t *share)
+bool counter_share_adds_to (const object_t *object, const sibling_t *value)
 {
     for (size_t i = 0; i < object->siblings.count; i++) {
-        const sibling_t *value = &object->siblings.items[i];
-        if (value->hlc == share->hlc && sibling_is (value, KIND_VALUE) &&
-            bytes_equal (value->field, share->field))
-            return counter_share_put_hlc (object, value, NULL);
+        const sibling_t *share = &object->siblings.items[i];
+        if (share->hlc == value->hlc && s_is_of (share, value->field) &&
+            counter_share_is_decided (share->dot))
+            return true;
     }
-    return share->hlc;
+    return false;
 }
 
 bool counter_share_is_overruled (const object_t *object, const sibling_t *share)
 {
     if (!counter_share_is_decided (share->dot))
         return false;
-    uint64_t hlc = s_share_hlc (object, share);
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *value = &object->siblings.items[i];
-        if (value->hlc > hlc && sibling_is (value, KIND_VALUE) && value->ends == 0 &&
+        if (value->hlc > share->hlc && sibling_is (value, KIND_VALUE) && value->ends == 0 &&
             bytes_equal (value->field, share->field) &&
-            counter_share_put_hlc (object, value, NULL) > hlc)
+            counter_share_put_hlc (object, value, NULL) > share->hlc)
             return true;
     }
     return false;

@@ -49,6 +49,8 @@ dot_t counter_share_newest_decided (const context_t *context, uint64_t decider);
  *  NULL, only the twins count that it covers. */
 uint64_t counter_share_put_hlc (const object_t *object, const sibling_t *value,
                                 const context_t *read);
+/*  Returns true if a decided share has the time of this value, because its writer has read it. */
+bool counter_share_adds_to (const object_t *object, const sibling_t *value);
 /*  A decided share adds to the values that its writer has read. Returns true if the object has a
  *  newer value in its field. Readers ignore such a share. A value with its own expiry time does not
  *  count, because the key would outlive it with nothing to show. */

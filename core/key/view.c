@@ -45,8 +45,19 @@ static void s_add (shown_t *shown, const sibling_t *sibling, size_t index, uint6
                  (times->ends < UINT64_MAX ? CODEC_BIT (value_times, ends) : 0);
 }
 
-/*  Maps each put_id to its earliest sibling, but prefers a renewed one. Siblings that expired with
- *  the key are skipped, so that they do not hide a resend that came after the expiry. */
+/*  Returns true if a reader sees this version of a put in place of its twin `other`. That is the
+ *  earlier one, unless the later one was renewed or incremented. */
+static bool s_stands_for (sibling_list_t group, const sibling_t *one, const sibling_t *other)
+{
+    const object_t field = {.siblings = group};
+    int rank = (int) (one->flags & SIBLING_RENEWED) - (int) (other->flags & SIBLING_RENEWED);
+    if (rank == 0)
+        rank = counter_share_adds_to (&field, one) - counter_share_adds_to (&field, other);
+    return rank > 0 || (rank == 0 && one->hlc < other->hlc);
+}
+
+/*  Maps each put_id to the sibling that stands for it. Siblings that expired with the key are
+ *  skipped, so that they do not hide a resend that came after the expiry. */
 static void s_note_puts (sibling_list_t group, const shown_t *shown, bytes_map_t *puts)
 {
     for (size_t i = 0; i < group.count; i++) {
@@ -55,10 +66,7 @@ static void s_note_puts (sibling_list_t group, const shown_t *shown, bytes_map_t
             key_expiry_of (shown->ends, sibling) <= shown->view->wall_ms) /* it has expired */
             continue;
         uint32_t *first = bytes_map_add (puts, sibling->put_id, i);
-        const sibling_t *rival = &group.items[*first];
-        int renewed =
-            (int) (sibling->flags & SIBLING_RENEWED) - (int) (rival->flags & SIBLING_RENEWED);
-        if (renewed > 0 || (renewed == 0 && sibling->hlc < rival->hlc))
+        if (*first != i && s_stands_for (group, sibling, &group.items[*first]))
             *first = (uint32_t) i;
     }
 }

@@ -14,6 +14,12 @@ static uint64_t s_ago (const yielding_t *write, uint64_t age_ms)
     return hlc_at (write->asked_ms > age_ms ? write->asked_ms - age_ms : 0, 0);
 }
 
+/*  Of one time, a share comes first: the twin that it adds to stands for its put (view.c). */
+static bool s_is_newer (const sibling_t *one, const sibling_t *other)
+{
+    return one->hlc > other->hlc || (one->hlc == other->hlc && sibling_is (one, KINDS_COUNTED));
+}
+
 /*  Marks do not count if that can be helped, because each write dates them a tick later. Nor do
  *  renewals, which may be later than a put that is still on its way. */
 static const sibling_t *s_newest_read (const yielding_t *write, const object_t *base,
@@ -22,7 +28,7 @@ static const sibling_t *s_newest_read (const yielding_t *write, const object_t *
     const sibling_t *newest = NULL;
     for (size_t i = 0; i < base->siblings.count; i++) {
         const sibling_t *sibling = &base->siblings.items[i];
-        if (sibling->hlc < below && (newest == NULL || sibling->hlc > newest->hlc) &&
+        if (sibling->hlc < below && (newest == NULL || s_is_newer (sibling, newest)) &&
             !sibling_is (sibling, KIND_MARK | KIND_EXPIRY) &&
             object_covers (write->context, sibling))
             newest = sibling;

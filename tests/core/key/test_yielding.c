@@ -4,6 +4,7 @@
 #include "core/hlc.h"
 #include "core/key/counter_share.h"
 #include "core/key/key_expiry.h"
+#include "core/key/view.h"
 #include "core/key/yielding.h"
 
 #define NOW_MS 100000u
@@ -42,20 +43,25 @@ Test (yielding, a_write_has_the_time_of_what_it_has_read)
     }
 }
 
-/*  A put was minted at 1 and again at 3, and another one at 2. An increment has read only the later
- *  twin. The next one reads all of them, and must count. */
-Test (yielding, an_increment_adds_to_the_newest_put_beside_twins)
+/*  The put `a` was minted at 1 and again at 3, and `b` at 2. An increment had read only the later
+ *  twin. Readers and the next increment must stay with that value. */
+Test (yielding, an_increment_keeps_the_twin_that_it_has_read)
 {
-    bytes_t id = bytes_text ("0123456789abcdef");
+    bytes_t id = bytes_text ("0123456789abcdef"), a = bytes_text ("a"), b = bytes_text ("b");
     addition_t add = {.dot = {counter_share_decider (1, 2), 1}, .hlc = hlc_at (NOW_MS, 0) + 3};
-    sibling_t versions[] = {{.dot = {1, 1}, .hlc = add.hlc - 2, .put_id = id},
-                            {.dot = {1, 2}, .hlc = add.hlc - 1},
-                            {.dot = {1, 3}, .hlc = add.hlc, .put_id = id},
+    sibling_t versions[] = {{.dot = {1, 1}, .hlc = add.hlc - 2, .put_id = id, .value = a},
+                            {.dot = {1, 2}, .hlc = add.hlc - 1, .value = b},
+                            {.dot = {1, 3}, .hlc = add.hlc, .put_id = id, .value = a},
                             counter_share_make (&add, add.dot)};
-    object_t base = {.context.vv = {(dot_t[]){{1, 3}, add.dot}, 2}, .siblings = {versions, 4}};
-    cr_assert (counter_share_is_overruled (&base, &versions[3]));
-    versions[3].hlc = yielding_hlc (&(yielding_t){&base.context, 0, NOW_MS, NOW_MS}, &base);
-    cr_assert_eq (versions[3].hlc, versions[1].hlc);
-    cr_assert_not (counter_share_is_overruled (&base, &versions[3]));
+    for (size_t count = 3; count <= 4; count++) {
+        object_t base = {.context.vv = {(dot_t[]){{1, 3}, add.dot}, 2},
+                         .siblings = {versions, count}};
+        field_values_t shown;
+        view_field (&base, add.field, &(reader_view_t){.wall_ms = NOW_MS, .newest = true}, &shown);
+        cr_assert (bytes_equal (shown.values.items[0].bytes, count == 4 ? a : b));
+        cr_assert_eq (yielding_hlc (&(yielding_t){&base.context, 0, NOW_MS, NOW_MS}, &base),
+                      versions[count - 2].hlc);
+        codec_clear (&field_values_schema, &shown);
+    }
     codec_clear (&sibling_schema, &versions[3]);
 }
