@@ -405,6 +405,7 @@ class Replicas(Order):
     def change(self, number):
         self.rig.replicas[self.region] = number
         self.rig.fragile |= number == 1
+        self.rig.had_one_replica |= number == 1
         word = str(number) if self.region == "default" else "%s=%d" % (self.region, number)
         return self.order(self.rng.choice(self.rig.members), "replicas", word)
 

@@ -92,6 +92,7 @@ class Rig:
         self.excused = set()  # nodes whose disks give them a reason to end
         self.resting = contextlib.nullcontext  # within it, no user has a request open
         self.fragile = False  # some acknowledged write may have only one copy
+        self.had_one_replica = False
         self.secret = {}  # the variable that has it
         if story.production:
             self.secret["CARTWHEEL_SECRET"] = subprocess.check_output([self.cartwheel, "secret", "new"], text=True).strip()
@@ -202,7 +203,14 @@ class Rig:
                 self.findings.append(Finding("gateway-ends", text))
             elif status < 0 or one not in self.excused:
                 self.findings.append(Finding("node-crashes" if status < 0 else "node-ends", text))
+            elif self.had_one_replica and "run `cartwheeld --salvage`" in one.errors().splitlines()[-1]:
+                self.salvage(one)
             one.launch()
+
+    def salvage(self, node):
+        """A node that has lost its log knows the ring of its last checkpoint. If n was 1 then, it asks the operator."""
+        done = subprocess.run([node.program or self.cartwheeld, "--salvage", "--config", node.config], capture_output=True, check=False)
+        self.history.tell("`cartwheeld --salvage` at %s ends with %d" % (node.name, done.returncode))
 
     def until(self, condition, seconds):
         """The condition's first true result, or None after this time."""
