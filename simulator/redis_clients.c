@@ -14,7 +14,6 @@
 #include "simulator/checkers/one_redis.h"
 #include "simulator/checkers/replies.h"
 
-#define CLIENTS_COUNT 4u
 #define BURST_COUNT 3u /* commands of each client */
 #define TRIES_MAX 5u
 #define ROUNDS_MAX 12u      /* reads of one command */
@@ -33,7 +32,7 @@ typedef struct {
 
 typedef struct redis_clients {
     rng_t rng;
-    redis_client_t items[CLIENTS_COUNT];
+    redis_client_t items[REDIS_CLIENTS_COUNT];
     uint64_t burst_us; /* The clients that rest begin again together, at this time. */
     unsigned key;      /* They then race for this key. */
 } redis_clients_t;
@@ -88,7 +87,7 @@ static void s_send (sim_t *sim, redis_client_t *client, op_t op, request_t *requ
                       : node->settings.timeout_ms * UINT64_C (1000) + SIM_SLACK_US);
     client->status = STATUS_NO_NODE;
     letter_t *letter = side_requests_letter (
-        request, client->turn * CLIENTS_COUNT + s_index (sim, client), CONNECTION_BYTES);
+        request, client->turn * REDIS_CLIENTS_COUNT + s_index (sim, client), CONNECTION_BYTES);
     trace_bytes (&sim->trace, sim->now_us, letter->frame,
                  "%s: command %u, %s %" PRId64 ", sends a %s to node%zu", name,
                  s_number (sim, client), one_redis_verb (client->command->verb),
@@ -264,11 +263,11 @@ bool redis_clients_have (bytes_t connection)
 void redis_clients_answer (sim_t *sim, bytes_t connection, bytes_t frame)
 {
     uint64_t number = bytes_read_number (connection.data, connection.size);
-    redis_client_t *client = &sim->redis_clients->items[number % CLIENTS_COUNT];
+    redis_client_t *client = &sim->redis_clients->items[number % REDIS_CLIENTS_COUNT];
     redis_command_t *command = client->command;
     status_t status = replies_status (frame);
     get_reply_t got; /* A write's reply is decoded like that of a get. */
-    if (client->turn != number / CLIENTS_COUNT)
+    if (client->turn != number / REDIS_CLIENTS_COUNT)
         return;
     if (status == STATUS_COUNT || status == STATUS_BAD_REQUEST ||
         codec_decode (&get_reply_schema, frame, &got, NULL) != 0) {
@@ -308,7 +307,7 @@ void redis_clients_start (sim_t *sim)
         clocks_set (&sim->nodes[i], ((int64_t) (i % 3) - 1) * REDIS_SKEW_MS);
     one_redis_open_key (sim); /* the tally */
     one_redis_open_key (sim);
-    for (unsigned i = 0; i < CLIENTS_COUNT; i++)
+    for (unsigned i = 0; i < REDIS_CLIENTS_COUNT; i++)
         s_rest (sim, &self->items[i]);
 }
 
@@ -340,7 +339,7 @@ void redis_clients_finish (sim_t *sim)
 
 void redis_clients_clear (sim_t *sim)
 {
-    for (unsigned i = 0; sim->redis_clients != NULL && i < CLIENTS_COUNT; i++) {
+    for (unsigned i = 0; sim->redis_clients != NULL && i < REDIS_CLIENTS_COUNT; i++) {
         bytes_clear (&sim->redis_clients->items[i].context);
         bytes_clear (&sim->redis_clients->items[i].tag);
     }

@@ -10,6 +10,8 @@
 
 #include "sim_state.h"
 
+#define REDIS_CLIENTS_COUNT 4u
+
 /*  Starts the clients, which run until the story's own clients are done. */
 void redis_clients_start (sim_t *sim);
 void redis_clients_clear (sim_t *sim);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "simulator/checkers/backlogs.h"
+#include "redis_clients.h"
 #include "directed_scenarios.h"
 #include "resize_scenarios.h"
 #include "secret_operator.h"
@@ -267,6 +268,8 @@ static bool s_redis (scenario_t *plan)
     } else if (story->direct != s_redis)
         stories_draw (story, plan->seed, plan->ops_given ? plan->ops_count : 0, plan);
     plan->redis = true;
+    if (plan->plot >= PLOT_CUTS) /* Their decisions wait for the link beside the other requests. */
+        plan->settings.in_flight_count += 2 * REDIS_CLIENTS_COUNT;
     s_vary_ballots (plan);
     return s_may_serve_redis (plan);
 }

@@ -134,16 +134,13 @@ static bool s_search (search_t *self, uint64_t left, redis_string_t string)
         uint64_t rest = left & ~(UINT64_C (1) << i);
         if (rest == left || command->began_us > first_end_us)
             continue;
-        redis_string_t sum = {true, string.has_count, command->argument, string.count};
-        redis_string_t unread = sum;
-        unread.count -= command->seen.count;
         if ((s_fits (command, s_shown (string)) &&
              s_search (self, rest, s_apply (command, string))) ||
-            (step->optional && s_end_us (command) == first_end_us &&
-             s_search (self, rest, string)) ||
-            (step->late &&
-             (s_search (self, rest, sum) || (unread.count > 0 && s_search (self, rest, unread)))))
+            (step->optional && s_end_us (command) == first_end_us && s_search (self, rest, string)))
             return true;
+        for (int64_t kept = step->late ? string.count : 0; kept > 0; kept--)
+            if (s_search (self, rest, (redis_string_t){true, true, command->argument, kept}))
+                return true;
     }
     return false;
 }

@@ -9,7 +9,7 @@
  *                   more for each start of a node.
  *
  *  A SET is *late* if it may have needed over a second to reach a majority. It may then be lost to
- *  a write beside it, or keep the increments that it has not read. A SET that was minted twice may
+ *  a write beside it, or keep increments that it has not read. A SET that was minted twice may
  *  take effect twice before its reply.
  */
 #ifndef CARTWHEEL_SIM_ONE_REDIS_H
