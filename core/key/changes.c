@@ -239,8 +239,8 @@ static void s_renew (const applying_t *self, sibling_list_t *siblings)
     }
 }
 
-/*  Moves this actor's newest share of each counter into the increment that continues it. An
- *  overruled share goes without its sum. */
+/*  Moves this actor's newest share of each counter into the increment that continues it. A share
+ *  that the client has seen overruled goes without its sum. */
 static void s_take_shares (applying_t *self, const object_t *local, sibling_list_t *siblings)
 {
     const dot_source_t *dots = &self->changer->dots;
@@ -255,7 +255,8 @@ static void s_take_shares (applying_t *self, const object_t *local, sibling_list
             continue;
         add->met = true;
         if (dots->decided != NULL &&
-            counter_share_is_overruled (field_index_narrow (&index, share->field), share))
+            counter_share_was_overruled (field_index_narrow (&index, share->field), share,
+                                         self->changer->context))
             share->dot.counter = 0;
         else if (lifetime_continues (self->changer->writer, share) &&
                  counter_share_take (share, &add->edit.amount)) {

@@ -113,7 +113,8 @@ bool counter_share_adds_to (const object_t *object, const sibling_t *value)
     return false;
 }
 
-bool counter_share_is_overruled (const object_t *object, const sibling_t *share)
+bool counter_share_was_overruled (const object_t *object, const sibling_t *share,
+                                  const context_t *read)
 {
     if (!counter_share_is_decided (share->dot))
         return false;
@@ -121,10 +122,16 @@ bool counter_share_is_overruled (const object_t *object, const sibling_t *share)
         const sibling_t *value = &object->siblings.items[i];
         if (value->hlc > share->hlc && sibling_is (value, KIND_VALUE) && value->ends == 0 &&
             bytes_equal (value->field, share->field) &&
-            counter_share_put_hlc (object, value, NULL) > share->hlc)
+            (read == NULL || object_covers (read, value)) &&
+            counter_share_put_hlc (object, value, read) > share->hlc)
             return true;
     }
     return false;
+}
+
+bool counter_share_is_overruled (const object_t *object, const sibling_t *share)
+{
+    return counter_share_was_overruled (object, share, NULL);
 }
 
 /*  The marks of one field, which borrow from the object. The caller frees the list. */

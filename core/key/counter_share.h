@@ -55,6 +55,10 @@ bool counter_share_adds_to (const object_t *object, const sibling_t *value);
  *  newer value in its field. Readers ignore such a share. A value with its own expiry time does not
  *  count, because the key would outlive it with nothing to show. */
 bool counter_share_is_overruled (const object_t *object, const sibling_t *share);
+/*  Likewise for the reader whose context is `read`. A value that it has missed may yet turn out to
+ *  be the later twin of an older put. */
+bool counter_share_was_overruled (const object_t *object, const sibling_t *share,
+                                  const context_t *read);
 
 /*  The share's origin. Release 0.4.0 records none: the counter is then 0. */
 dot_t counter_share_origin (const sibling_t *share);

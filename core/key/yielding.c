@@ -46,7 +46,7 @@ static uint64_t s_read_hlc (const yielding_t *write, const object_t *base)
     for (; below > hlc && (read = s_newest_read (write, base, below)) != NULL; below = read->hlc)
         if (sibling_is (read, KIND_VALUE))
             hlc = s_max (hlc, counter_share_put_hlc (base, read, write->context));
-        else if (!counter_share_is_overruled (base, read))
+        else if (!counter_share_was_overruled (base, read, write->context))
             hlc = s_max (hlc, read->hlc);
     return hlc;
 }

@@ -94,6 +94,7 @@ static bool s_is_late (const sim_t *sim, const redis_key_t *key, const redis_com
 typedef struct {
     const redis_command_t *command;
     bool optional, late;
+    uint64_t end_us;
 } order_step_t;
 
 typedef struct {
@@ -122,8 +123,8 @@ static bool s_search (search_t *self, uint64_t left, redis_string_t string)
 {
     uint64_t first_end_us = UINT64_MAX;
     for (size_t i = 0; i < self->count; i++)
-        if ((left >> i & 1) && s_end_us (self->steps[i].command) < first_end_us)
-            first_end_us = s_end_us (self->steps[i].command);
+        if ((left >> i & 1) && self->steps[i].end_us < first_end_us)
+            first_end_us = self->steps[i].end_us;
     if (first_end_us == UINT64_MAX || self->dead_ends_count > DEAD_ENDS_COUNT / 2)
         return true;
     if (s_revisits (self, left, string))
@@ -136,13 +137,29 @@ static bool s_search (search_t *self, uint64_t left, redis_string_t string)
             continue;
         if ((s_fits (command, s_shown (string)) &&
              s_search (self, rest, s_apply (command, string))) ||
-            (step->optional && s_end_us (command) == first_end_us && s_search (self, rest, string)))
+            (step->optional && step->end_us == first_end_us && s_search (self, rest, string)))
             return true;
         for (int64_t kept = step->late ? string.count : 0; kept > 0; kept--)
             if (s_search (self, rest, (redis_string_t){true, true, command->argument, kept}))
                 return true;
     }
     return false;
+}
+
+/*  Returns until when a SET may take effect a second time. That is its reply, unless a write beside
+ *  it may have removed its first version. A later write then ends the time, an increment only with
+ *  its own reply. */
+static uint64_t s_twin_end_us (const redis_key_t *key, const redis_command_t *set)
+{
+    uint64_t end_us = UINT64_MAX;
+    if (!s_overlaps_write (key, set))
+        return s_end_us (set);
+    for (const redis_command_t *by = key->commands; by < key->commands + key->count; by++) {
+        uint64_t by_us = by->verb == REDIS_INCR ? by->ended_us : by->began_us - 1;
+        if (by->fate == REDIS_WRITTEN && by->began_us > s_end_us (set) && by_us < end_us)
+            end_us = by_us;
+    }
+    return end_us;
 }
 
 static bool s_has_order (const sim_t *sim, const redis_key_t *key)
@@ -152,9 +169,10 @@ static bool s_has_order (const sim_t *sim, const redis_key_t *key)
         bool late = s_is_late (sim, key, one);
         if (one->fate == REDIS_READ ? one->verb == REDIS_LOOK || !s_overlaps_write (key, one)
                                     : s_is_write (one))
-            search.steps[search.count++] = (order_step_t){one, late, late};
+            search.steps[search.count++] = (order_step_t){one, late, late, s_end_us (one)};
         if (s_is_write (one) && one->verb == REDIS_SET && one->mints > 1)
-            search.steps[search.count++] = (order_step_t){one, true, late};
+            search.steps[search.count++] =
+                (order_step_t){one, true, late, s_twin_end_us (key, one)};
     }
     bool found = s_search (&search, (UINT64_C (1) << search.count) - 1, (redis_string_t){0});
     free (search.dead_ends);
