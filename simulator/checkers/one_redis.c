@@ -13,6 +13,8 @@
 
 #define TIMELY_US ((YIELDING_MS - 2 * REDIS_SKEW_MS - 2) * UINT64_C (1000))
 #define DEAD_ENDS_COUNT (1u << 16) /* A search that meets half as many gives no verdict. */
+#define EFFECTS_MOST 3u            /* of one SET */
+#define TWINS_COUNT (63u - REDIS_COMMANDS_COUNT) /* Each step of a search has a bit. */
 #define ABSENT INT64_MIN
 
 const char *one_redis_verb (redis_verb_t verb)
@@ -98,7 +100,7 @@ typedef struct {
 } order_step_t;
 
 typedef struct {
-    order_step_t steps[2 * REDIS_COMMANDS_COUNT];
+    order_step_t steps[REDIS_COMMANDS_COUNT + TWINS_COUNT];
     size_t count;
     uint64_t *dead_ends; /* a set of hashes */
     size_t dead_ends_count;
@@ -165,12 +167,15 @@ static uint64_t s_twin_end_us (const redis_key_t *key, const redis_command_t *se
 static bool s_has_order (const sim_t *sim, const redis_key_t *key)
 {
     search_t search = {.dead_ends = memory_new (DEAD_ENDS_COUNT, sizeof *search.dead_ends)};
+    size_t twins = 0;
     for (const redis_command_t *one = key->commands; one < key->commands + key->count; one++) {
         bool late = s_is_late (sim, key, one);
         if (one->fate == REDIS_READ ? one->verb == REDIS_LOOK || !s_overlaps_write (key, one)
                                     : s_is_write (one))
             search.steps[search.count++] = (order_step_t){one, late, late, s_end_us (one)};
-        if (s_is_write (one) && one->verb == REDIS_SET && one->mints > 1)
+        for (unsigned mint = 1; s_is_write (one) && one->verb == REDIS_SET && mint < one->mints &&
+                                mint < EFFECTS_MOST && twins++ < TWINS_COUNT;
+             mint++)
             search.steps[search.count++] =
                 (order_step_t){one, true, late, s_twin_end_us (key, one)};
     }

@@ -9,8 +9,8 @@
  *                   more for each start of a node.
  *
  *  A SET is *late* if it may have needed over a second to reach a majority. It may then be lost to
- *  a write beside it, or keep increments that it has not read. A SET that was minted twice may
- *  take effect twice, but undoes no SET or delete that began after its reply.
+ *  a write beside it, or keep increments that it has not read. A SET that was minted again may
+ *  take effect again, but undoes no SET or delete that began after its reply.
  */
 #ifndef CARTWHEEL_SIM_ONE_REDIS_H
 #define CARTWHEEL_SIM_ONE_REDIS_H
