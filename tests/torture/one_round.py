@@ -61,7 +61,8 @@ class Round:
         for fault in reversed(faults):  # an order can only end after the others
             self.end(fault)
             self.rig.go_on(rng.uniform(0, 0.5))
-        if rng.random() < 0.5:
+        # No node knows of a flipped bit until it reads that page. A kill beside it would be a second failure.
+        if rng.random() < 0.5 and all(fault.name != "flipped-bits" for fault in faults):
             self.claims.after_faults(rng)
 
     def single(self, faults, rng):
