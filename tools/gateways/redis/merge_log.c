@@ -11,7 +11,10 @@
 
 void merge_log_explain (merge_log_t *self, const char *why)
 {
-    snprintf (self->why, sizeof self->why, "%.*s", (int) strcspn (why, ";"), why);
+    int size = 0;
+    for (int depth = 0; why[size] && (why[size] != ';' || depth > 0); size++)
+        depth += (why[size] == '(') - (why[size] == ')');
+    snprintf (self->why, sizeof self->why, "%.*s", size, why);
 }
 
 void merge_log_tend (merge_log_t *self, uint64_t merged, uint64_t now_ms)

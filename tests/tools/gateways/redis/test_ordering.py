@@ -123,7 +123,9 @@ class SecondTry(ClusterCase):
             self.assertRegex(refusing.pipeline(commands(line))[0][1], b"^TRYAGAIN")
         self.assertRegex(wire.pipeline([["EVAL", INCREMENT, 1, "k"]])[0][1], b"^TRYAGAIN")
         self.assertEqual(gateway.figure("merged_commands"), 7)
-        self.assertRegex(gateway.stop(), r"^cartwheel: 1 command merged, .*\ncartwheel: 6 commands merged, .*\n$")
+        said = gateway.stop()
+        self.assertRegex(said, r"^cartwheel: 1 command merged, .*\ncartwheel: 6 commands merged, .*\n$")
+        self.assertEqual(said.count("("), said.count(")"), said)
 
     def test_a_set_of_unknown_outcome_is_sent_again_as_it_was(self):
         """Under another put_id, a delete would remove only one of the two."""
