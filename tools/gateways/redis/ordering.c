@@ -14,8 +14,10 @@
 static bool s_is_decided (const job_t *job, bool regions)
 {
     const round_t *round = job->round;
-    if (job->root->conditional || round->relaxed || job->second || !job->ordered)
-        return job->root->conditional;
+    if (job->root->conditional)
+        return true;
+    if (round->relaxed || job->second || !job->ordered)
+        return false;
     return !regions || job->follows_read ||
            round->rounds->service->options->quorum == CW_QUORUM_EACH;
 }
@@ -42,10 +44,12 @@ size_t ordering_plan (const round_t *round, method_t *method)
 bool ordering_wants_decision (const flight_t *flight)
 {
     const cluster_facts_t *cluster = &flight->round->rounds->service->cluster;
+    if (flight->method != METHOD_MAJORITY)
+        return false;
     bool regions = cluster->n > 0 ? cluster->regions : flight->read.region.size > 0;
     regions = regions && !flight->read.has_revision;
     for (job_t *job = TAILQ_FIRST (&flight->taken); job; job = TAILQ_NEXT (job, waiting))
-        if (flight->method == METHOD_MAJORITY && job->changed && s_is_decided (job, regions))
+        if (job->changed && s_is_decided (job, regions))
             return true;
     return false;
 }
@@ -53,11 +57,13 @@ bool ordering_wants_decision (const flight_t *flight)
 void ordering_condition (flight_t *flight)
 {
     bool decided = false, sums = false;
+    if (flight->method != METHOD_DECIDED)
+        return;
     for (job_t *job = TAILQ_FIRST (&flight->taken); job; job = TAILQ_NEXT (job, waiting)) {
         decided |= job->changed && s_is_decided (job, false);
         sums |= job->changed && job->root->conditional;
     }
-    if (decided && flight->method == METHOD_DECIDED)
+    if (decided)
         key_copy_make_conditional (&flight->copy, sums);
 }
 
@@ -112,11 +118,10 @@ void ordering_describe_write (const flight_t *flight, request_t *write)
     /* A node decides by a majority, whatever cluster/w says. */
     if (decided && !conditional && w == 0 && cluster->w > majority)
         w = cluster->w;
-    write->has &= ~(CODEC_BIT (request, w) | CODEC_BIT (request, strict));
-    write->w = w;
-    write->strict = service->options->strict || method != METHOD_MERGING;
-    write->has |=
-        (w > 0 ? CODEC_BIT (request, w) : 0) | (write->strict ? CODEC_BIT (request, strict) : 0);
+    if (w > 0)
+        GIVE (request, write, w, w);
+    if (service->options->strict || method != METHOD_MERGING)
+        GIVE (request, write, strict, true);
 }
 
 /* ---- the second try ---- */

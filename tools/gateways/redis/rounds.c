@@ -175,9 +175,12 @@ static void s_resend (flight_t *self)
         bytes_clear (&put_id);
     } else
         ordering_note_outage (self->round, METHOD_MAJORITY);
-    write->has &= ~(CODEC_BIT (request, if_unchanged) | CODEC_BIT (request, merge));
+    /* The condition goes, and s_send gives the write the quorum of a second try. */
+    write->has &= ~(CODEC_BIT (request, if_unchanged) | CODEC_BIT (request, merge) |
+                    CODEC_BIT (request, w) | CODEC_BIT (request, strict));
     write->if_unchanged = (bytes_t){0};
-    write->merge = false;
+    write->merge = write->strict = false;
+    write->w = 0;
     GIVE (request, write, again, true);
     ordering_merge (self, self->order.why);
     s_send (self, self->order.call.op, self->order.call.options.timeout_ms, s_written);

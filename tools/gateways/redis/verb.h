@@ -35,8 +35,8 @@ typedef enum { NEEDS_ALL, NEEDS_HEAD, NEEDS_NAMES, NEEDS_PAIRS, NEEDS_ITEMS } ve
 /*  This kind of write can serve a command without a read (shortcut.h). */
 typedef enum { SHORTCUT_NONE, SHORTCUT_REPLACE, SHORTCUT_EXPIRE } shortcut_t;
 
-/*  What a command does to its key. A renewal only sets the expiry time, and a plain SET replaces
- *  the key whatever it has. Every other write is a change. */
+/*  A command's class decides how its round writes. A renewal only sets the expiry time. A plain SET
+ *  replaces the whole key, whatever the key has. Every other write is a change. */
 typedef enum { ACTION_READ, ACTION_RENEWAL, ACTION_SET, ACTION_CHANGE } action_class_t;
 
 typedef struct verb {
