@@ -38,6 +38,10 @@ CLEANFILES += %D%/idle$(EXEEXT)
 EXTRA_PROGRAMS += %D%/client_load
 %C%_client_load_LDADD = $(client_libraries)
 CLEANFILES += %D%/client_load$(EXEEXT) %D%/client_before$(EXEEXT)
+EXTRA_PROGRAMS += %D%/churn_load
+%C%_churn_load_SOURCES = %D%/churn_load.c %D%/stream.c %D%/stream.h
+%C%_churn_load_LDADD = libmessages.a
+CLEANFILES += %D%/churn_load$(EXEEXT) bench-churn.json bench-churn-before.json bench-churn.svg
 EXTRA_PROGRAMS += %D%/stalls
 CLEANFILES += %D%/stalls$(EXEEXT)
 EXTRA_PROGRAMS += %D%/space
@@ -47,6 +51,10 @@ EXTRA_PROGRAMS += %D%/slow_disk
 CLEANFILES += %D%/slow_disk$(EXEEXT) %D%/clock_shift.so
 EXTRA_DIST += \
 	%D%/antientropy.py \
+	%D%/churn.py \
+	%D%/churn_cost.py \
+	%D%/churn_plot.py \
+	%D%/churn_rig.py \
 	%D%/client.py \
 	%D%/clock_shift.c \
 	%D%/contention.py \
@@ -192,6 +200,13 @@ bench-contention: all
 bench-redis-cost: all
 	$(environment) $(PYTHON3) -B $(srcdir)/%D%/redis_cost.py . $$(test -z '$(BENCH_BEFORE)' || dirname '$(BENCH_BEFORE)')
 .PHONY: bench-redis-cost
+
+# Short-lived keys: rows, bytes and memory over 20 minutes, and the cost of their removal. The scripts
+# explain their variables.
+bench-churn bench-churn-cost: all %D%/churn_load$(EXEEXT) %D%/clock_shift.so
+	$(environment) BENCH_BEFORE='$(BENCH_BEFORE)' \
+		$(PYTHON3) -B $(srcdir)/%D%/$$(echo $(@:bench-%=%) | tr - _).py
+.PHONY: bench-churn bench-churn-cost
 
 # The cost of tokens and of hot keys. Needs valgrind and --disable-lto.
 bench-instructions: all
