@@ -112,6 +112,8 @@ bool ring_heard (const ring_t *self);
 bool ring_heard_near (const ring_t *self);
 /*  Returns true if no member has checked this node's folder yet (gossip/incarnation.h). */
 bool ring_unconfirmed (const ring_t *self);
+/*  Returns true if so, and the partition has other owners, which may have newer data. */
+bool ring_may_be_older (const ring_t *self, uint32_t partition);
 
 /*  Whether the ring has a newer version of any slot than the list. A version that the list lacks
  *  counts as 0. False for an empty list. */

@@ -167,3 +167,8 @@ uint8_t ring_owners (const ring_t *self, uint32_t partition)
             count++;
     return count;
 }
+
+bool ring_may_be_older (const ring_t *self, uint32_t partition)
+{
+    return ring_unconfirmed (self) && ring_owners (self, partition) != 1;
+}

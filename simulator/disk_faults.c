@@ -132,6 +132,18 @@ static void s_rewrite (rewrite_t how, store_database_t end)
     store_destroy (&old);
 }
 
+/*  Fails the run if the store has lost a put that was sent while the node served unconfirmed. */
+static void s_check_kept (sim_t *sim, const node_t *self, const inventory_t *before)
+{
+    inventory_t *after = inventory_new (sim, self);
+    for (uint32_t i = 0; self->alone_us > 0 && i < sim->history.changes_count; i++)
+        if (sim->history.changes[i].sent_us > self->alone_us && set_has (before->puts, i) &&
+            !set_has (after->puts, i))
+            sim_fail (sim, "older-copy", "node%zu forgets change %u, which it took alone",
+                      self->index + 1, i);
+    inventory_destroy (&after);
+}
+
 /*  Empties the node's folder. Unless `cutoff_ms` is 0, the versions from that time on stay. */
 static void s_empty (sim_t *sim, node_t *self, unsigned how, uint64_t cutoff_ms)
 {
@@ -140,6 +152,7 @@ static void s_empty (sim_t *sim, node_t *self, unsigned how, uint64_t cutoff_ms)
         s_rewrite ((rewrite_t){.to = self->store, .cutoff_ms = cutoff_ms}, STORE_SLOTS);
         store_commit (self->store);
         store_flush (self->store);
+        s_check_kept (sim, self, before);
     } else
         memory_store_wipe (self->store);
     lost_disks_count (sim, self, &before, how);
@@ -375,6 +388,7 @@ static void s_strike_restore (sim_t *sim, node_t *self)
     lost_disks_count (sim, self, &before, LOSS_UNNOTICED);
     ownership_forget (sim, self);
     self->restored = true;
+    self->alone_us = 0;
     if (sim->plan.purges && self->clock_ms < 0)
         clocks_set (self, 0);
     if (sim->plan.purges && sim->plan.on[FAULT_PARTITION])

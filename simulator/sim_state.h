@@ -164,6 +164,7 @@ struct node {
     bool foreign; /* The node runs on a wrong folder, and only wrong_folders.h checks it. */
     uint64_t old_until_us; /* The process runs an old release (old_peers.h); 0: this one. */
     uint64_t lost_us;
+    uint64_t alone_us; /* since when its folder is unconfirmed; 0: it is confirmed */
     bool asked;        /* a request for the roots of its trees is open */
     unsigned disputes; /* replies with roots that differed from its store */
     bool flushing;

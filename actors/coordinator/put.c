@@ -15,6 +15,7 @@
 #include "memory_budget.h"
 #include "repeats.h"
 #include "reply.h"
+#include "restore.h"
 
 /*  Each of these enters a phase, or continues it. */
 typedef bool (phase_fn) (coordinator_t *self, operation_t *operation, uint64_t now_us,
@@ -119,7 +120,8 @@ bool put_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, ef
         !add_find_home (self, operation, now_us, effects))
         return true;
     if (operation->asked == OP_RESTORE)
-        return put_replicate (self, operation, now_us, effects);
+        return !restore_may_begin (self, operation, effects) ||
+               put_replicate (self, operation, now_us, effects);
     if (!overwrite_open (self, operation)) {
         reply_unminted (self, operation, STATUS_CHANGED, effects);
         return true;

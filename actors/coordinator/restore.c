@@ -79,3 +79,13 @@ bool restore_take (coordinator_t *self, operation_t *operation, const request_t 
     object_clear (&object);
     return allowed;
 }
+
+bool restore_may_begin (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    if (!ring_may_be_older (self->ring, operation->partition))
+        return true;
+    reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
+                   "this node has reached no other member since its start; start one, and then "
+                   "import again");
+    return false;
+}

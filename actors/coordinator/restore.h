@@ -14,4 +14,8 @@
 bool restore_take (coordinator_t *self, operation_t *operation, const request_t *request,
                    effects_t *effects);
 
+/*  Refuses the operation, and returns false, if this node's folder may be an older copy. The
+ *  restored versions have their old times, so the node would forget them (replica/older_copy.h). */
+bool restore_may_begin (coordinator_t *self, operation_t *operation, effects_t *effects);
+
 #endif

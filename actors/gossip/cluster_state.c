@@ -488,10 +488,12 @@ void cluster_state_set_identity (cluster_state_t *self, uint64_t boots, bool ado
     self->identity_queued = true;
 }
 
-void cluster_state_set_unconfirmed (cluster_state_t *self, uint64_t boots)
+void cluster_state_set_unconfirmed (cluster_state_t *self, uint64_t boots, uint64_t since_ms)
 {
-    self->identity_queued |= self->identity.unconfirmed != boots;
+    self->identity_queued |=
+        self->identity.unconfirmed != boots || self->identity.unconfirmed_ms != since_ms;
     self->identity.unconfirmed = boots;
+    self->identity.unconfirmed_ms = since_ms;
 }
 
 void cluster_state_use (cluster_state_t *self, uint32_t capabilities)

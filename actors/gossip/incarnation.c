@@ -217,6 +217,13 @@ static void s_stay_out (gossip_t *self, bytes_t there, effects_t *effects)
     gossip_halt (self, effects, text);
 }
 
+/*  When this process started, by the wall clock as it is now. Never 0. */
+static uint64_t s_started_ms (const gossip_t *self)
+{
+    uint64_t uptime_ms = (self->now_us - self->started_us) / 1000;
+    return self->wall_ms > uptime_ms ? self->wall_ms - uptime_ms : 1;
+}
+
 /*  All answers have come, or their time is over. */
 static void s_conclude (gossip_t *self, effects_t *effects)
 {
@@ -238,20 +245,34 @@ static void s_conclude (gossip_t *self, effects_t *effects)
     const incarnation_t kept = {.origin = incarnation->origin,
                                 .former = incarnation->former,
                                 .found = incarnation->found,
-                                .unconfirmed = !incarnation->answered && s_has_peers (self),
-                                .began_ms = self->wall_ms};
+                                .unconfirmed = !incarnation->answered && s_has_peers (self)};
     incarnation_clear (self);
     self->incarnation = kept;
-    if (!kept.unconfirmed || self->table.identity.unconfirmed == 0)
-        cluster_state_set_unconfirmed (&self->table, kept.unconfirmed ? self->boots : 0);
+    if (!kept.unconfirmed)
+        cluster_state_set_unconfirmed (&self->table, 0, 0);
+    else if (self->table.identity.unconfirmed == 0)
+        cluster_state_set_unconfirmed (&self->table, self->boots, s_started_ms (self));
     gossip_serve (self);
+}
+
+/*  Keeps the time of the first unconfirmed start before each write that the node has made since,
+ *  also if its clock is set back. 0.6.0 stored no such time, and kept `delete/grace` of writes. */
+static void s_date_unconfirmed (gossip_t *self)
+{
+    const identity_t *identity = &self->table.identity;
+    uint64_t since_ms = identity->unconfirmed_ms, grace_ms = self->settings.grace_s * 1000;
+    if (identity->unconfirmed == 0 || (since_ms > 0 && since_ms <= self->wall_ms))
+        return;
+    uint64_t started_ms = s_started_ms (self), back_ms = since_ms == 0 ? grace_ms : 0;
+    cluster_state_set_unconfirmed (&self->table, identity->unconfirmed,
+                                   started_ms > back_ms ? started_ms - back_ms : 1);
 }
 
 void incarnation_look (gossip_t *self, uint64_t found, effects_t *effects)
 {
     incarnation_t *incarnation = &self->incarnation;
     incarnation->found = found;
-    incarnation->began_ms = self->wall_ms;
+    s_date_unconfirmed (self);
     self->phase = GOSSIP_LOOKING;
     incarnation->since_us = self->now_us;
     incarnation->until_us = self->now_us + (s_greet_all (self, effects) ? LOOK_US : 0);
@@ -281,8 +302,7 @@ static void s_look (gossip_t *self, effects_t *effects)
 void incarnation_tick (gossip_t *self, effects_t *effects)
 {
     incarnation_t *incarnation = &self->incarnation;
-    if (self->wall_ms < incarnation->began_ms)
-        incarnation->began_ms = self->wall_ms;
+    s_date_unconfirmed (self);
     if (incarnation_wake (self) > self->now_us)
         return;
     bool soon = self->now_us - incarnation->since_us < 10 * SOON_US;
@@ -352,7 +372,7 @@ bool incarnation_defers (gossip_t *self, const message_t *message, effects_t *ef
 void incarnation_answered (gossip_t *self, const hello_t *hello)
 {
     if (self->incarnation.unconfirmed && s_is_of_cluster (self, hello))
-        cluster_state_set_unconfirmed (&self->table, 0);
+        cluster_state_set_unconfirmed (&self->table, 0, 0);
 }
 
 void incarnation_persisted (gossip_t *self, const identity_t *identity)
@@ -374,12 +394,12 @@ static bool s_check_late (gossip_t *self, const greeting_t *greeting, effects_t 
     if (row->state > MEMBER_LEAVING || !(later || s_is_behind (incarnation, greeting)) ||
         !s_is_replicated (self) || !(gossip_is_own (self, row->gossip) || self->settings.lose_data))
         return false;
-    uint64_t grace_ms = self->settings.grace_s * 1000;
+    s_date_unconfirmed (self);
     self->phase = GOSSIP_HALTED;
-    effects_aside (effects, incarnation->began_ms > grace_ms ? incarnation->began_ms - grace_ms : 1,
+    effects_aside (effects, self->table.identity.unconfirmed_ms,
                    "a later process of this node was seen, so the data folder is an older copy; "
-                   "the node moves it aside, keeps its recent writes, and fetches all other data "
-                   "from the other nodes");
+                   "the node moves it aside, keeps the writes that it took alone, and fetches all "
+                   "other data from the other nodes");
     return true;
 }
 

@@ -6,8 +6,9 @@
  *  serves any request.
  *
  *  If no member answers, the node serves *unconfirmed*: it exchanges no data with other nodes until
- *  one does. An older copy then goes aside too, but the node keeps its recent versions
- *  (replica/older_copy.h). If a confirmed node learns of a later process, it rebuilds in place.
+ *  one does. An older copy then goes aside too, but the node keeps the versions since its first
+ *  unconfirmed start (replica/older_copy.h). If a confirmed node learns of a later process, it
+ *  rebuilds in place.
  *
  *  A node with an older copy at another address halts: the real folder may still be where it was.
  *  If two processes of one node run at once, the younger one ends.
@@ -35,7 +36,6 @@ typedef struct {
     bool elsewhere;    /* a member knows this node under another address */
     bool answered;     /* a member has shown its row of this node */
     bool unconfirmed;  /* the node serves, and no member has answered yet */
-    uint64_t began_ms; /* unconfirmed: the earliest time that its wall clock has shown */
     /* The hash of the address from which the folder has moved, until a member has checked it. */
     uint64_t origin;
     replication_t replication; /* the newest in this node's rows at other members */

@@ -6,7 +6,7 @@
 #include "core/key/paxos.h"
 #include "core/hash.h"
 #include "core/key/witness.h"
-#include "key_limits.h"
+#include "minting.h"
 
 /*  A vote's digest needs a state of this many times the size of a large one. A small key reaches
  *  that size by its revisions and its proposal, and owners of a busy key often differ. */
@@ -14,7 +14,7 @@
 
 bool acceptor_may_vote (const replica_t *self, uint32_t partition)
 {
-    return !ring_unconfirmed (self->ring) || ring_owners (self->ring, partition) == 1;
+    return !ring_may_be_older (self->ring, partition);
 }
 
 bool acceptor_describe (const replica_t *self, const message_t *message, const object_t *theirs,
@@ -81,8 +81,7 @@ static status_t s_mint (replica_t *self, const dry_mint_t *dry, minting_t *minti
     if (status != STATUS_OK)
         return status;
     witness_settle (&minting->result);
-    minting_finish (minting, reply);
-    status = key_limits_check (self, minting);
+    status = minting_finish (self, minting, reply);
     return status != STATUS_OK || object_fits (&minting->result) ? status : STATUS_TOO_LARGE;
 }
 

@@ -9,6 +9,7 @@
 #include "core/hlc.h"
 #include "core/key/counter_mark.h"
 #include "key_limits.h"
+#include "older_copy.h"
 
 /*  Decodes the changes. Returns false if they are malformed, or do not fit the mint. */
 static bool s_open_changes (minting_t *minting)
@@ -238,6 +239,10 @@ status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *write
     const object_t *local = &minting->local;
     bool first = s_is_first_write (minting);
     s_use_extents (self, minting, effects);
+    /* The marks of a plain delete would otherwise be dated just after the state's last write. */
+    uint64_t kept_hlc = older_copy_kept_hlc (self->ring, minting->place.partition);
+    if (minting->actor == 0 && minting->hlc < kept_hlc)
+        minting->hlc = kept_hlc;
     if (!mint->over && mint->key_ends == 0 && minting->changes.ends == 0 && !key_expiry_any (local))
         return STATUS_OK;
     replica_use (self, CAPABILITY_LIFETIMES, effects);
@@ -268,7 +273,7 @@ static uint64_t s_noted_ms (const minting_t *minting)
                                                                 : minting->writer->note;
 }
 
-void minting_finish (minting_t *minting, mint_reply_t *reply)
+static void s_describe (minting_t *minting, mint_reply_t *reply)
 {
     const key_writer_t *writer = minting->writer;
     object_t *result = &minting->result;
@@ -282,6 +287,15 @@ void minting_finish (minting_t *minting, mint_reply_t *reply)
         return;
     reply->key_ends = s_noted_ms (minting);
     reply->key_since = writer->seen.since < reply->hlc ? writer->seen.since : reply->hlc;
+}
+
+status_t minting_finish (replica_t *self, minting_t *minting, mint_reply_t *reply)
+{
+    s_describe (minting, reply);
+    uint64_t kept_hlc = older_copy_kept_hlc (self->ring, minting->place.partition);
+    if (minting->actor == 0 && older_copy_would_lose (&minting->local, &minting->result, kept_hlc))
+        return STATUS_UNAVAILABLE;
+    return key_limits_check (self, minting);
 }
 
 /* ---- marks, and several changes ---- */

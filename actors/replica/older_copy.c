@@ -2,11 +2,34 @@
 #include "older_copy.h"
 
 #include "core/hlc.h"
-#include "core/key/object.h"
 #include "messages/memory.h"
 #include "records.h"
 
-/*  The result borrows its values from `object`. Witnesses have no time and no value, and stay. */
+/*  Witnesses have no time and no value, and stay. */
+static bool s_is_old (const sibling_t *sibling, uint64_t kept_hlc)
+{
+    return sibling->hlc < kept_hlc && !sibling_is (sibling, KIND_WITNESS);
+}
+
+uint64_t older_copy_kept_hlc (const ring_t *ring, uint32_t partition)
+{
+    return ring_may_be_older (ring, partition) ? hlc_at (ring_identity (ring)->unconfirmed_ms, 0)
+                                               : 0;
+}
+
+bool older_copy_would_lose (const object_t *before, const object_t *after, uint64_t kept_hlc)
+{
+    for (size_t i = 0; kept_hlc > 0 && i < after->siblings.count; i++) {
+        const sibling_t *version = &after->siblings.items[i];
+        const sibling_t *former = object_at (before, version->dot);
+        if (s_is_old (version, kept_hlc) &&
+            (former == NULL || former->flags != version->flags || former->note != version->note))
+            return true;
+    }
+    return false;
+}
+
+/*  The result borrows its values from `object`. */
 static void s_forget (const object_t *object, uint64_t cutoff_ms, object_t *result)
 {
     if (object->accepted_us / 1000 >= cutoff_ms) /* An older proposal may have purged versions. */
@@ -15,7 +38,7 @@ static void s_forget (const object_t *object, uint64_t cutoff_ms, object_t *resu
     result->siblings.items = memory_new (object->siblings.count, sizeof (sibling_t));
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
-        if (sibling->hlc < hlc_at (cutoff_ms, 0) && !sibling_is (sibling, KIND_WITNESS))
+        if (s_is_old (sibling, hlc_at (cutoff_ms, 0)))
             context_except_in (&result->context, sibling->field, sibling->dot);
         else
             result->siblings.items[result->siblings.count++] = object_lend (sibling);

@@ -2,8 +2,7 @@
  *
  *  A node that has served from such a copy has acknowledged writes, so its records cannot all go
  *  aside. They cannot all stay either: the cluster may have deleted and purged their old versions.
- *  A purge needs every member and `delete/grace`. So no purge has removed a version that was
- *  younger than that when the node started.
+ *  So only the versions since the node's first unconfirmed start stay. No other node has those.
  *
  *  An older version is forgotten: it leaves the record, and becomes an exception of the context.
  *  That is no delete, so a merge brings the version back if another replica still has it. The rest
@@ -12,7 +11,15 @@
 #ifndef CARTWHEEL_OLDER_COPY_H
 #define CARTWHEEL_OLDER_COPY_H
 
-#include "messages/bytes.h"
+#include "core/key/object.h"
+#include "core/ring.h"
+
+/*  Returns the earliest hybrid clock that this node is sure to keep in the partition, or 0. */
+uint64_t older_copy_kept_hlc (const ring_t *ring, uint32_t partition);
+
+/*  Returns true if a write makes or changes a version from before `kept_hlc`, as the renewal of a
+ *  value with a `ttl` does. The node must not acknowledge it. */
+bool older_copy_would_lose (const object_t *before, const object_t *after, uint64_t kept_hlc);
 
 /*  Returns an encoded record or hint without its versions from before `cutoff_ms` (since 1970). The
  *  result is a view into `buffer`, or `record` itself if that is damaged or has no such version. */

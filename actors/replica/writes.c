@@ -198,8 +198,7 @@ static status_t s_finish (replica_t *self, const message_t *message, minting_t *
     bytes_t state = bytes_view (NULL, 0);
     if (minting->changed)
         witness_settle (&minting->result);
-    minting_finish (minting, &reply->mint_reply);
-    status_t status = key_limits_check (self, minting);
+    status_t status = minting_finish (self, minting, &reply->mint_reply);
     pruning_trim (&self->pruning, minting->place, false, self->now_us, &minting->result,
                   &reply->mint_reply.context);
     if (status != STATUS_OK || !object_fits (&minting->result))

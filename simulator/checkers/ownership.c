@@ -418,6 +418,13 @@ static uint64_t s_cluster (const node_t *self, const persist_rows_t *persist)
     return persist->identity.node != 0 ? persist->identity.cluster : self->view.identity.cluster;
 }
 
+static void s_note_unconfirmed (const sim_t *sim, node_t *self, bool unconfirmed)
+{
+    self->view.unconfirmed = unconfirmed;
+    if (!unconfirmed || self->alone_us == 0)
+        self->alone_us = unconfirmed ? sim->now_us : 0;
+}
+
 void ownership_taken (sim_t *sim, node_t *self, role_id_t role, const message_t *message)
 {
     transfer_faults_taken (sim, self, role, message);
@@ -431,7 +438,7 @@ void ownership_taken (sim_t *sim, node_t *self, role_id_t role, const message_t 
         message_destroy (&self->view.persisting);
         self->view.persisting = message_copy (message);
         if (message->persist_rows.identity.node != 0)
-            self->view.unconfirmed = message->persist_rows.identity.unconfirmed > 0;
+            s_note_unconfirmed (sim, self, message->persist_rows.identity.unconfirmed > 0);
         if (!message->persist_rows.dissolve) {
             slot_rows_told (sim, self, s_cluster (self, &message->persist_rows),
                             &message->persist_rows.slots);

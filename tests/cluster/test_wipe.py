@@ -261,7 +261,8 @@ class Restored(Folders):
                 cluster.stop()
 
     def test_copy_that_starts_alone_after_a_purge(self):
-        """Its own writes and deletes stay. The values that were deleted and purged since the copy do not return."""
+        """Its own writes and deletes stay, also over a restart. The values that were purged since the copy do not return,
+        although they are younger than its `delete/grace`."""
         cluster = self.start(settings={"delete/grace": 1})
         victim, rest = cluster[2], cluster.nodes[:2]
         self.client = self.client_of(rest[0])
@@ -275,12 +276,22 @@ class Restored(Folders):
         wait_for(lambda: not any(ask(node, 20, op="stats")["tombstones"] for node in cluster.nodes), "the purge", 240, 0.5)
         cluster.kill(cluster.nodes)
         restore(victim, copy)
-        victim.launch()
-        wait_for(lambda: (ask(victim, op="get", key=b"purged", r=1) or {}).get("values"), "the copy to serve", END_SECONDS)
-        for other in rest:
-            cluster.wait_down(other, by=[victim])
-        self.client = self.client_of(victim)
+        victim.settings["delete/grace"] = 86400
+
+        def start_alone():
+            victim.launch()
+            wait_for(lambda: (ask(victim, op="get", key=b"kept", r=1) or {}).get("values"), "the copy to serve", END_SECONDS)
+            for other in rest:
+                cluster.wait_down(other, by=[victim])
+            self.client = self.client_of(victim)
+
+        start_alone()
         self.put(b"purged, then set", b"new", w=1)
+        state = ask(victim, op="get", key=b"kept", r=1, whole=True)["object"]
+        refused = ask(victim, op="restore", key=b"imported alone", object=state, w=1)
+        self.assertEqual(refused["status"], "unavailable", "the node would forget the old version")
+        victim.kill()
+        start_alone()
         self.put(b"set alone", b"new", w=1)
         self.delete(b"deleted alone", seen[b"deleted alone"], w=1)
         for other in rest:

@@ -39,15 +39,15 @@ typedef struct {
     load_rows_reply_t former; /* the rows of a folder that was put aside */
     bool full[256];           /* partitions that hold a record here */
     uint64_t keys;
-    uint64_t bytes;  /* of their records */
-    message_t *ring; /* the newest snapshot, or NULL */
-    message_t *peers;
-    message_t *answer; /* the newest admin_reply, or NULL */
+    uint64_t bytes;          /* of their records */
+    message_t *ring, *peers; /* the newest of each, or NULL */
+    message_t *answer;       /* the newest admin_reply, or NULL */
     char log[65536];
     char halted[2048];
     bool unclean;       /* as its next process is told */
     unsigned asides;    /* times it put its folder aside, and began anew */
     char aside[2048];   /* why, the last time */
+    uint64_t cutoff_ms; /* the versions that it kept then */
     unsigned unsettled; /* snapshots that said so */
     int enters;         /* by its last MESSAGE_no_cluster; -1: this process sent none */
     unsigned member_events;
@@ -379,7 +379,7 @@ static inline void mesh_start (mesh_t *self, size_t index);
 
 static inline void mesh_carry_out (mesh_t *self, mesh_node_t *node)
 {
-    bool aside = false;
+    unsigned asides = node->asides;
     effects_t effects = node->drive.effects;
     effects_init (&node->drive.effects);
     node->wake_us = effects.wake_us;
@@ -397,15 +397,15 @@ static inline void mesh_carry_out (mesh_t *self, mesh_node_t *node)
             snprintf (node->halted, sizeof node->halted, "%s", effect->text);
         else if (effect->kind == EFFECT_ASIDE) {
             snprintf (node->aside, sizeof node->aside, "%s", effect->text);
-            aside = true;
+            node->cutoff_ms = effect->cutoff_ms;
+            node->asides++;
         }
     }
     effects_clear (&effects);
-    if (node->halted[0] != 0 || aside)
+    if (node->halted[0] != 0 || node->asides > asides)
         mesh_stop (self, node->index);
-    if (!aside)
+    if (node->asides == asides)
         return;
-    node->asides++;
     mesh_set_aside (node);
     mesh_start (self, node->index);
 }

@@ -144,6 +144,42 @@ Test (incarnation, an_older_folder_that_served_unasked_is_put_aside_later)
     }
 }
 
+/*  Starts the second node cut off, with its clock at `wall_ms`, and lets it serve. */
+static void s_start_alone (mesh_t *mesh, uint64_t wall_ms)
+{
+    rig_cut (mesh, 1, true);
+    mesh_start (mesh, 1);
+    mesh->nodes[1].drive.wall_ms = wall_ms;
+    mesh_run (mesh, 6 * SECOND);
+}
+
+Test (incarnation, an_older_folder_keeps_the_versions_since_its_first_unconfirmed_start)
+{
+    const uint64_t first_ms = 1800000000000, hour_ms = 3600000;
+    const struct {
+        uint64_t stored_ms, second_ms, kept_ms;
+    } cases[] = {{first_ms, first_ms + hour_ms, first_ms},
+                 {first_ms, first_ms - hour_ms, first_ms - hour_ms}, /* the clock is set back */
+                 {0, first_ms + hour_ms, first_ms - 23 * hour_ms}};  /* 0.6.0 made the first */
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        mesh_t mesh;
+        s_open_filled (&mesh, 3, 3);
+        s_put_back (&mesh, 1);
+        mesh.nodes[1].settings.grace_s = 24 * 3600;
+        s_start_alone (&mesh, first_ms);
+        mesh_stop (&mesh, 1);
+        if (cases[i].stored_ms == 0)
+            mesh.nodes[1].folder.identity.unconfirmed_ms = 0;
+        s_start_alone (&mesh, cases[i].second_ms);
+        rig_cut (&mesh, 1, false);
+        mesh_run (&mesh, 10 * SECOND);
+        cr_assert_eq (mesh.nodes[1].asides, 1);
+        cr_assert_leq (mesh.nodes[1].cutoff_ms, cases[i].kept_ms, "case %zu", i);
+        cr_assert_geq (mesh.nodes[1].cutoff_ms, cases[i].kept_ms - 5000, "case %zu", i);
+        mesh_close (&mesh);
+    }
+}
+
 Test (incarnation, where_nobody_else_has_a_copy_an_older_folder_is_used)
 {
     mesh_t mesh;
