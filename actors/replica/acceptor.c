@@ -5,7 +5,6 @@
 #include "core/key/decider.h"
 #include "core/key/paxos.h"
 #include "core/hash.h"
-#include "core/key/witness.h"
 #include "minting.h"
 
 /*  A vote's digest needs a state of this many times the size of a large one. A small key reaches
@@ -80,7 +79,7 @@ static status_t s_mint (replica_t *self, const dry_mint_t *dry, minting_t *minti
         minting_apply (self, minting, reply);
     if (status != STATUS_OK)
         return status;
-    witness_settle (&minting->result);
+    minting_settle (minting);
     status = minting_finish (self, minting, reply);
     return status != STATUS_OK || object_fits (&minting->result) ? status : STATUS_TOO_LARGE;
 }

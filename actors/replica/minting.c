@@ -8,6 +8,7 @@
 #include "core/key/changes.h"
 #include "core/hlc.h"
 #include "core/key/counter_mark.h"
+#include "core/key/witness.h"
 #include "key_limits.h"
 #include "older_copy.h"
 
@@ -287,6 +288,14 @@ static void s_describe (minting_t *minting, mint_reply_t *reply)
         return;
     reply->key_ends = s_noted_ms (minting);
     reply->key_since = writer->seen.since < reply->hlc ? writer->seen.since : reply->hlc;
+}
+
+void minting_settle (minting_t *minting)
+{
+    const mint_t *mint = minting->mint;
+    if (mint->several ? changes_has (&minting->changes, EDIT_DELETE) : mint->remove)
+        witness_presume_removed (&minting->local, mint->put_id, &minting->result);
+    witness_settle (&minting->result);
 }
 
 status_t minting_finish (replica_t *self, minting_t *minting, mint_reply_t *reply)

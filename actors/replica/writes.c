@@ -197,7 +197,7 @@ static status_t s_finish (replica_t *self, const message_t *message, minting_t *
     bool wanted = mint->state_wanted || s_is_dual (self, minting->place, mint->slot, mint->hint);
     bytes_t state = bytes_view (NULL, 0);
     if (minting->changed)
-        witness_settle (&minting->result);
+        minting_settle (minting);
     status_t status = minting_finish (self, minting, &reply->mint_reply);
     pruning_trim (&self->pruning, minting->place, false, self->now_us, &minting->result,
                   &reply->mint_reply.context);

@@ -21,6 +21,9 @@
 #define WITNESS_IDS_COUNT 32u       /* A put tries at most this many put_ids (witness_next_id). */
 #define WITNESS_ENTRIES_COUNT 2048u /* No witness is added to a context beyond this size. */
 
+/*  No removal presumes a witness in a context of this size. Pruning begins well below it. */
+#define WITNESS_REMOVED_COUNT (2 * LIMIT_IDLE_COUNT)
+
 /*  Returns the dot counter that all witnesses of a field share. */
 static inline uint64_t witness_counter (bytes_t field)
 {
@@ -47,6 +50,12 @@ bool witness_next_id (const context_t *context, uint8_t put_id[LIMIT_PUT_ID_BYTE
  *  that context removes their twins too. The context grows to LIMIT_IDLE_COUNT entries at most, so
  *  that it stays small during a long outage. The caller clears `context`. */
 void witness_presume (const object_t *object, context_t *context);
+
+/*  Lets `result` cover the witnesses of the values that a write has removed from `local`. Neither
+ *  its home nor its client can know whether a twin waits in a hint, together with its witness.
+ *  Fields into which the write puts a value of `put_id` are left out: each update would otherwise
+ *  add an entry to the context. */
+void witness_presume_removed (const object_t *local, bytes_t put_id, object_t *result);
 
 /*  Like context_includes, but it ignores the floor's witnesses, which may be only presumed. */
 bool witness_meets_floor (const context_t *context, const context_t *floor);

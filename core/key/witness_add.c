@@ -56,6 +56,26 @@ void witness_presume (const object_t *object, context_t *context)
     context_clear (&presumed);
 }
 
+void witness_presume_removed (const object_t *local, bytes_t put_id, object_t *result)
+{
+    context_t presumed = {0}, joined;
+    size_t entries = result->context.vv.count;
+    for (size_t i = 0; i < local->siblings.count && entries < WITNESS_REMOVED_COUNT; i++) {
+        const sibling_t *value = &local->siblings.items[i];
+        if (!witness_applies (value) || object_at (result, value->dot) != NULL)
+            continue;
+        entries++; /* Values that are left out count too, which bounds the searches. */
+        if (object_find_put (result, value->field, put_id, 0) == NULL)
+            context_add (&presumed, witness_dot (value->put_id, value->field));
+    }
+    if (presumed.vv.count == 0)
+        return;
+    context_join (&result->context, &presumed, &joined);
+    context_clear (&result->context);
+    result->context = joined;
+    context_clear (&presumed);
+}
+
 static void s_strip (dot_list_t *dots)
 {
     size_t kept = 0;

@@ -1,6 +1,7 @@
 /*  test_witnesses.c - tries of a put that arrive after its value was read or removed. */
 #include "replica_rig.h"
 
+#include "core/key/changes.h"
 #include "core/key/witness.h"
 
 #define MEMBER bytes_text ("member")
@@ -58,6 +59,86 @@ Test (witnesses, no_try_outlives_the_delete)
     s_put (&rig, FIRST, &NOTHING, 0);
     cr_assert_eq (rig_siblings (&rig), 0, "a later one");
     s_close (&rig, &seen);
+}
+
+/*  Returns the number of entries in the key's context. `seen` gets that context unless it is NULL. */
+static size_t s_read (rig_t *rig, context_t *seen)
+{
+    object_t object;
+    bytes_t frame;
+    rig_state (rig, &object, &frame);
+    size_t entries = object.context.vv.count;
+    if (seen != NULL)
+        codec_copy (&context_schema, &object.context, seen);
+    object_clear (&object);
+    bytes_clear (&frame);
+    return entries;
+}
+
+/*  Reads the key, and then deletes `field`, or the whole key if that is empty. With `count` > 0
+ *  these edits take the place of the single delete. */
+static void s_remove (rig_t *rig, bytes_t field, edit_t *edits, size_t count)
+{
+    context_t seen;
+    s_read (rig, &seen);
+    message_t *message = rig_mint (rig, "", &seen);
+    mint_t *mint = &message->mint;
+    mint->field = field;
+    mint->remove = count == 0;
+    mint->several = count > 0;
+    if (mint->several) {
+        buffer_t buffer;
+        buffer_init (&buffer, SIZE_MAX);
+        codec_encode (&changes_schema, &(changes_t){.edits = {edits, count}}, &buffer);
+        bytes_clear (&mint->value);
+        mint->value = buffer_take (&buffer);
+        mint->put_id = context_dot_as_id ((dot_t){1, rig->request});
+    }
+    context_t reply = rig_minted (rig, message);
+    context_clear (&reply);
+    context_clear (&seen);
+}
+
+Test (witnesses, a_removal_of_the_first_try_holds_against_a_twin_in_a_hint)
+{
+    edit_t edits[] = {{.kind = EDIT_DELETE, .field = MEMBER},
+                      {.kind = EDIT_PUT, .field = bytes_text ("other")}};
+    for (unsigned way = 0; way < 4; way++) {
+        rig_t rig;
+        rig_open (&rig, DURABILITY_BATCH);
+        s_put (&rig, FIRST, &NOTHING, 0);
+        s_remove (&rig, way == 0 ? MEMBER : (bytes_t){0}, edits, way > 1 ? way - 1 : 0);
+        context_t seen = s_merge (&rig, false);
+        cr_assert_eq (rig_siblings (&rig), way == 3, "way %u", way);
+        s_close (&rig, &seen);
+    }
+}
+
+Test (witnesses, a_removal_spares_the_twin_of_a_put_that_it_has_not_read)
+{
+    rig_t rig;
+    rig_open (&rig, DURABILITY_BATCH);
+    s_put (&rig, OTHER, &NOTHING, 0);
+    s_remove (&rig, MEMBER, NULL, 0);
+    context_t seen = s_merge (&rig, false);
+    cr_assert_eq (rig_siblings (&rig), 2);
+    s_close (&rig, &seen);
+}
+
+Test (witnesses, updates_leave_the_context_as_it_is_and_removals_bound_it)
+{
+    edit_t set[] = {{.kind = EDIT_DELETE}, {.kind = EDIT_PUT, .field = MEMBER}};
+    rig_t rig;
+    rig_open (&rig, DURABILITY_BATCH);
+    for (unsigned i = 0; i < 3; i++)
+        s_remove (&rig, (bytes_t){0}, set, 2);
+    cr_assert_eq (s_read (&rig, NULL), 1);
+    for (uint64_t i = 1; i < WITNESS_REMOVED_COUNT + 5; i++) {
+        s_put (&rig, context_dot_as_id ((dot_t){i, i}), &NOTHING, 0);
+        s_remove (&rig, MEMBER, NULL, 0);
+    }
+    cr_assert_eq (s_read (&rig, NULL), WITNESS_REMOVED_COUNT);
+    rig_close (&rig);
 }
 
 Test (witnesses, a_late_try_spares_a_member_that_was_added_again)
