@@ -3,6 +3,7 @@
 import os
 
 import harness
+from cluster import ask
 from test_fold import Case
 
 WITNESS = 66
@@ -36,6 +37,30 @@ class Resends(Case):
         self.assertEqual(self.flags("cart"), [])
         self.assertEqual(self.command("import", file).status, 0)
         self.assertEqual(len(self.do("get", "cart", fields=True)["fields"]), FIELDS, "an import revives")
+
+    def test_a_delete_holds_against_a_resend_that_waits_in_a_hint(self):
+        self.begin(2, n=1, r=1, w=1)
+        fallback, owner = self.nodes[0], self.nodes[1]
+        puts = {"cart%d" % number: {"field": "milk", "value": b"1", "put_id": os.urandom(16)} for number in range(40)}
+        for key, put in puts.items():
+            self.do("put", key, **put)
+        owner.kill()
+        self.nodes.wait_down(owner)
+        owned = [key for key in puts if ask(fallback, op="get", key=key, field="milk")["status"] == "unavailable"]
+        self.assertTrue(owned)
+        for key in owned:
+            self.do("put", key, again=True, **puts[key])
+        fallback.kill()
+
+        owner.start()
+        for key in owned:
+            read = self.do("get", key, node=1, field="milk")
+            self.assertEqual(read["values"], [b"1"])
+            self.do("delete", key, node=1, field="milk", context=read["context"])
+        fallback.start()
+        self.nodes.wait_ready()
+        self.nodes.wait_drained()
+        self.assertEqual([self.flags(key) for key in owned], [[]] * len(owned))
 
 
 if __name__ == "__main__":
