@@ -1,7 +1,7 @@
 /*  quorum_rule.h - how many slots a read and a write of a partition need.
  *
  *  The r and w of the settings hold while the partition has the settings' n, and no slot of it
- *  opens or closes. Otherwise they are majorities: W(n) = n / 2 + 1, and R(n) = n - W(n) + 1. A
+ *  opens or closes. Otherwise they follow n: W(n) = n / 2 + 1, and R(n) = n - W(n) + 1. A
  *  write needs W(open slots), and one more for each slot that opens. A read needs R(slots that are
  *  not closed). So an acknowledged write is always missing on fewer slots than a read needs. Each
  *  region has such a rule for its own slots.

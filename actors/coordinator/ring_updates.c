@@ -57,7 +57,7 @@ static void s_follow_rule (coordinator_t *self, effects_t *effects)
         effects_log (
             effects, LEVEL_NOTICE,
             "the cluster has another n than cluster/n = %u, so cluster/r and cluster/w are "
-            "not used: r and w are majorities, as `cartwheel replicas` shows",
+            "not used: r and w follow that n, as `cartwheel replicas` shows",
             self->settings.n);
 }
 

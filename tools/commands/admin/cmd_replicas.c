@@ -100,10 +100,12 @@ const command_t command_replicas = {
     .summary = "Show or change the number of copies of each key",
     .help =
         "With N, from 1 to 7, the cluster adds or drops copies while clients go on. The "
-        "quorums r and w become majorities. The command ends when each key has N copies. It is "
-        "safe to interrupt and to repeat. The change waits while a member is down.\n\n"
-        "If nodes set node/region, REGION=N gives a region 1 to 3 copies, or 0 to empty it. "
-        "Other regions keep theirs. A plain N is for each region that has copies.\n\n"
+        "quorum w becomes a majority, and r half of N, rounded up. The command ends when each key "
+        "has N copies. It is safe to interrupt and to repeat. The change waits while a member is "
+        "down.\n\n"
+        "If nodes set node/region, REGION=N gives a region N copies, or empties it with 0. With "
+        "several regions, N is at most 3. Other regions keep their copies. A plain N is for each "
+        "region that has copies.\n\n"
         "The exit status is 3 if there are fewer than N members, a disk is too small, a region is "
         "cut off, a member runs a release before 0.6.0, or another operator's number has won.",
     .example = "  cartwheel replicas 3\n",

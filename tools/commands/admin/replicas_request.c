@@ -32,7 +32,8 @@ static const char *s_parse_regions (request_t *self, const char *const *words, s
         const char *sign = strrchr (words[i], '=');
         size_t size = sign ? (size_t) (sign - words[i]) : 0;
         if (size == 0 || size > LIMIT_NAME_BYTES || s_number (sign + 1) < 0)
-            return "write each region as REGION=N, such as eu=3; N is 0 to 3";
+            return "write each region as REGION=N, such as eu=3; N is 0 to 7, and at most 3 "
+                   "with several regions";
         GIVE (region_replicas, &list.items[i], name, bytes_view (words[i], size));
         GIVE (region_replicas, &list.items[i], n, (uint8_t) s_number (sign + 1));
     }
