@@ -76,7 +76,8 @@
     F (BIN, shares, 0, LIMIT_READ_SHARES_BYTES)          \
     F (BOOL, over, 0, 1)                                 \
     F (U64, ends, 0, UINT64_MAX)                         \
-    FIELDS_LIFETIME (F)
+    FIELDS_LIFETIME (F)                                  \
+    F (U64, expires, 0, UINT64_MAX)
 #define FIELDS_context_token(F, L, R) /* a context as a client carries it, before its checksum */ \
     F (U8, format, 1, 1)                                                                          \
     F (U64, key_hash, 0, UINT64_MAX)                                                              \

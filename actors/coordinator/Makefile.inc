@@ -17,6 +17,7 @@ libcore_a_SOURCES += \
 	%D%/edits.c %D%/edits.h \
 	%D%/fanout.c %D%/fanout.h \
 	%D%/fence.c %D%/fence.h \
+	%D%/floors.c %D%/floors.h \
 	%D%/forward.c %D%/forward.h \
 	%D%/get.c %D%/get.h \
 	%D%/hedge.c %D%/hedge.h \

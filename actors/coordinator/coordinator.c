@@ -23,6 +23,7 @@
 #include "inspect.h"
 #include "keys.h"
 #include "crossing.h"
+#include "floors.h"
 #include "forward.h"
 #include "lag.h"
 #include "paths.h"
@@ -135,21 +136,17 @@ static void s_leave (coordinator_t *self, operation_t *operation)
 static bool s_contexts_open (coordinator_t *self, const request_t *request, operation_t *operation,
                              effects_t *effects)
 {
-    seen_times_t seen = {.hlc = 0}, floor = {.hlc = 0};
+    seen_times_t *seen = &operation->seen;
     const char *bad = NULL;
     if (HAS (request, request, context) &&
-        context_open (request->context, operation->hash, &operation->write.context, &seen))
+        context_open (request->context, operation->hash, &operation->write.context, seen))
         bad = "context";
-    else if (HAS (request, request, floor) &&
-             context_open (request->floor, operation->hash, &operation->get.floor, &floor))
+    else if (HAS (request, request, floor) && floors_open (operation, request))
         bad = "floor";
-    /* A write's context has its increments as exceptions, but the read must wait for them. */
-    if (bytes_equal (request->wait_for, bytes_text ("increments")))
-        operation->get.floor.ex.count = 0;
-    operation->seen = seen;
-    operation->seen.hidden = seen.hidden > floor.hidden ? seen.hidden : floor.hidden;
-    operation->seen.shares =
-        seen.shares.size > 0 ? operation_keep (operation, seen.shares) : bytes_view (NULL, 0);
+    seen->shares =
+        seen->shares.size > 0 ? operation_keep (operation, seen->shares) : bytes_view (NULL, 0);
+    if (request->context.size == 0 && !request->replace)
+        seen->expires = SEEN_NOTHING_ALIVE;
     if (bad == NULL)
         return true;
     reply_failure (self, operation, effects, STATUS_BAD_CONTEXT,

@@ -93,6 +93,21 @@ static const char *s_mistake (const changes_t *changes, const request_t *request
     return NULL;
 }
 
+/*  Returns when all versions that the changes make will have expired, or 0 for never. */
+static uint64_t s_lasts_ms (const changes_t *changes)
+{
+    uint64_t last_ms = 0;
+    if (changes->ends > 0)
+        return changes->ends < UINT64_MAX ? changes->ends : 0;
+    for (size_t i = 0; i < changes->edits.count; i++) {
+        const edit_t *edit = &changes->edits.items[i];
+        if (edit->kind != EDIT_DELETE && edit->ends == 0)
+            return 0;
+        last_ms = edit->ends > last_ms ? edit->ends : last_ms;
+    }
+    return last_ms;
+}
+
 bool edits_take (coordinator_t *self, operation_t *operation, const request_t *request,
                  effects_t *effects)
 {
@@ -115,6 +130,8 @@ bool edits_take (coordinator_t *self, operation_t *operation, const request_t *r
         if (operation->write.adds && operation->paxos != NULL)
             operation->needs |= CAPABILITY_DECIDED_ADDS;
         operation->write.lookup.required = changes.edits.count == 0 || changes.keep_ttl;
+        operation->write.whole = changes.ends > 0 || changes_delete_key (&changes);
+        operation->write.lasts_ms = s_lasts_ms (&changes);
         operation->write.edits = (uint32_t) changes.edits.count;
         for (size_t i = 0; i < changes.edits.count; i++)
             operation->seen.fields |= changes.edits.items[i].field.size > 0;

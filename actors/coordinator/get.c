@@ -9,7 +9,7 @@
 #include "overwrite.h"
 #include "bypass.h"
 #include "digests.h"
-#include "repeats.h"
+#include "floors.h"
 #include "reply.h"
 #include "memory_budget.h"
 #include "fence.h"
@@ -21,7 +21,6 @@
 #include "core/key/expired_part.h"
 #include "core/key/counter_mark.h"
 #include "core/key/short_context.h"
-#include "core/key/witness.h"
 
 #define LATE_US 200000u /* from the start: how long read repair waits for late answers */
 #define ASK_ALL_ONE_IN 10u
@@ -123,7 +122,8 @@ seen_times_t get_seen (const operation_t *operation, const object_t *object, uin
 {
     seen_times_t seen = {.hlc = object_hlc (object),
                          .fields = operation->field.size > 0 ||
-                                   lifetime_has_fields (object, NULL, time_ms)};
+                                   lifetime_has_fields (object, NULL, time_ms),
+                         .expires = floors_read_expires (object)};
     if (key_expiry_any (object)) {
         seen.over = lifetime_is_void (object, time_ms);
         seen.lifetime = lifetime_view (object, time_ms);
@@ -221,11 +221,9 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
     }
     get_reply_t got = {0};
     object_t data = ballot_strip (object);
-    bool presumes = repeats_may_be_hidden (operation, object);
-    if (presumes)
-        witness_presume (object, &data.context);
+    bool widened = floors_context (operation, object, stale, &data.context);
     bool found = s_show (self, operation, &data, &got);
-    if (presumes)
+    if (widened)
         context_clear (&data.context);
     if (operation->paxos != NULL)
         REPLY_TAG (get_reply, &got,
@@ -256,16 +254,10 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
         hedge_note (&self->hedge, took_us);
 }
 
-static bool s_misses_floor (const operation_t *operation, const object_t *object)
-{
-    return operation->get.has_floor &&
-           !witness_meets_floor (&object->context, &operation->get.floor);
-}
-
 void get_answer (coordinator_t *self, operation_t *operation, const object_t *object,
                  uint64_t now_us, effects_t *effects)
 {
-    s_answer (self, operation, object, s_misses_floor (operation, object), now_us, effects);
+    s_answer (self, operation, object, floors_missed (self, operation, object), now_us, effects);
 }
 
 /*  Whether all answers have the same state, in the slots that were asked for. */
@@ -432,7 +424,7 @@ static void s_try_answer (coordinator_t *self, operation_t *operation, uint64_t 
     object_t object;
     bytes_t merged;
     get_merge (self, operation, &object, &merged);
-    bool stale = s_misses_floor (operation, &object);
+    bool stale = floors_missed (self, operation, &object);
     /* The hints of a fallback may have only some of the fields. */
     stale = stale || (operation->get.fields && quorum_count (quorum, QUORUM_READ, true) == 0);
     /* `not_found` needs r owners, because a fallback has only its hints. */

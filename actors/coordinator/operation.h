@@ -78,6 +78,8 @@ typedef struct {
     bool has_digests;
     bool awaits_owners; /* The reply waits for each owner that is up. */
     context_t floor;
+    uint64_t floor_hlc, floor_expires_ms; /* from its seen_times_t */
+    size_t floor_exceptions;              /* as sent; `wait_for` may hide them in `floor` */
     uint32_t shorten;     /* as in the request; 0: the reply has the usual context */
     bytes_t sealed_floor; /* the request's floor, kept only for `shorten` */
     holder_t *holders;    /* Only `inspect` has them. */
@@ -105,6 +107,8 @@ typedef struct {
     bytes_t value;
     bool several;        /* `value` is an encoded `changes` (edits.h). */
     bool adds;           /* Those changes include an increment. */
+    bool whole;          /* They replace the whole key, or give it an expiry time. */
+    uint64_t lasts_ms;   /* when all that they make will have expired; 0: never */
     uint32_t edits;      /* the number of changes in `value` */
     bool own_id;         /* put_id was drawn here, so no other coordinator has this write. */
     bool doubtful;       /* The outcome of some mint is unknown, so a version may exist. */

@@ -14,6 +14,7 @@
 #include "lookup.h"
 #include "memory_budget.h"
 #include "repeats.h"
+#include "floors.h"
 #include "reply.h"
 #include "restore.h"
 
@@ -37,7 +38,8 @@ static void s_answer (coordinator_t *self, operation_t *operation, size_t acks, 
                          .hidden = operation->seen.hidden,
                          .fields = operation->seen.fields || operation->field.size > 0,
                          .shares = operation->seen.shares,
-                         .lifetime = operation->seen.lifetime};
+                         .lifetime = operation->seen.lifetime,
+                         .expires = floors_written_expires (operation)};
     if (operation->asked != OP_EXPIRE && operation->asked != OP_PERSIST)
         GIVE (write_reply, &written, context,
               context_seal (&operation->write.context, operation->hash, seen));

@@ -402,7 +402,8 @@ bytes_t context_seal (const context_t *self, uint64_t key_hash, seen_times_t see
                             .over = seen.over,
                             .ends = seen.ends,
                             .key_ends = seen.lifetime.ends_ms,
-                            .key_since = seen.lifetime.since};
+                            .key_since = seen.lifetime.since,
+                            .expires = seen.expires};
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
     codec_encode (&context_token_schema, &blob, &buffer);
@@ -439,7 +440,8 @@ int context_open (bytes_t bytes, uint64_t key_hash, context_t *self, seen_times_
                            .shares = blob.shares,
                            .over = blob.over,
                            .ends = blob.ends,
-                           .lifetime = {blob.key_ends, blob.key_since}};
+                           .lifetime = {blob.key_ends, blob.key_since},
+                           .expires = blob.expires};
     return 0;
 }
 

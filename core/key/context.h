@@ -91,7 +91,10 @@ typedef struct {
     bool over;       /* lifetime_is_void held, so a write removes all that is covered. */
     uint64_t ends;   /* of what a get with `times` has shown; 0: none */
     lifetime_t lifetime;
+    uint64_t expires; /* when all covered versions will have expired; 0: never, or not said */
 } seen_times_t;
+
+#define SEEN_NOTHING_ALIVE 1u /* as `expires`: all covered versions are deleted or replaced */
 
 /*  Encodes a context as opaque bytes, bound to its key and guarded by a checksum. The caller
  *  owns them. */

@@ -48,6 +48,7 @@ void round_set_floor (round_t *round, bytes_t context)
     round->rounds->floor_bytes += context.size - round->floor.size;
     bytes_clear (&round->floor);
     round->floor = context;
+    round->floor_until_ms = 0;
 }
 
 void round_tend (round_t *round)

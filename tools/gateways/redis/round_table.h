@@ -25,16 +25,17 @@ typedef struct round {
     const job_t *holder; /* only the children of this job run */
     size_t units;        /* the most for the next round; fewer after a refusal */
     unsigned repeats;
-    bool folds;           /* one node's share of a count may be at its limit */
-    bool relaxed;         /* A pattern of --relaxed matches the key. */
-    bool unreadable;      /* A read was refused, so only a SET without a read can succeed. */
-    bool merged;          /* The last write may be missing at a majority. */
-    uint64_t defeated_ms; /* since when its writes have got `changed`; 0: they have not */
-    uint64_t resume_ms;   /* when the key's pause (fairness.h) ends */
-    bytes_t floor;        /* the context of the last write; owned */
-    const char *wait_for; /* `wait_for` of later gets if r owners may lack that write, or NULL */
-    size_t users;         /* places in the `floors` of callers */
-    bytes_t key;          /* as stored; it follows the struct */
+    bool folds;              /* one node's share of a count may be at its limit */
+    bool relaxed;            /* A pattern of --relaxed matches the key. */
+    bool unreadable;         /* A read was refused, so only a SET without a read can succeed. */
+    bool merged;             /* The last write may be missing at a majority. */
+    uint64_t defeated_ms;    /* since when its writes have got `changed`; 0: they have not */
+    uint64_t resume_ms;      /* when the key's pause (fairness.h) ends */
+    bytes_t floor;           /* the context of the last write; owned */
+    uint64_t floor_until_ms; /* when a purge may have made it useless; 0: it says so itself */
+    const char *wait_for;    /* `wait_for` of later gets if r owners may lack that write, or NULL */
+    size_t users;            /* places in the `floors` of callers */
+    bytes_t key;             /* as stored; it follows the struct */
 } round_t;
 
 /*  The wins and defeats on one key. They outlast its round, as connections may be short. */

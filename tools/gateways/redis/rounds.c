@@ -38,6 +38,11 @@ static void s_remember (flight_t *self, const write_reply_t *written)
     round->merged = self->method == METHOD_MERGING;
     if (written->context.size > 0)
         round_set_floor (round, bytes_copy (written->context.data, written->context.size));
+    else if (self->copy.ends_ms == KEY_COPY_NEVER)
+        round->floor_until_ms = 0;
+    else /* The reply to an `expire` has no context, so the floor lacks the new expiry time. */
+        round->floor_until_ms = self->began_ms + LIMIT_PURGE_WAIT_MS +
+                                (uint64_t) MAX (self->copy.ends_ms - self->copy.now_ms, 0);
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
         if (job->changed)
             round_use (&job->caller->floors[job->caller->floors_count++ % LIMIT_REDIS_FLOORS_COUNT],
@@ -445,6 +450,8 @@ static void s_read (flight_t *self)
 
 static void s_begin (flight_t *self)
 {
+    if (self->round->floor_until_ms > 0 && self->round->floor_until_ms <= self->began_ms)
+        round_set_floor (self->round, (bytes_t){0});
     ordering_recall (self);
     self->shortcut = shortcut_choose (self->round, self->early, self->method);
     if (self->shortcut == SHORTCUT_NONE) {
