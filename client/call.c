@@ -9,6 +9,7 @@
 
 #include "detour.h"
 #include "messages/memory.h"
+#include "messages/secret_text.h"
 #include "process.h"
 #include "ticket_cache.h"
 
@@ -18,6 +19,7 @@ cw_status_t call_fail (cw_client_t *client, cw_status_t status, const char *form
     va_start (arguments, format);
     vsnprintf (client->error, sizeof client->error, format, arguments);
     va_end (arguments);
+    secret_text_hide (client->error);
     client->reason = REASON_NONE;
     return status;
 }

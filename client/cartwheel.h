@@ -124,14 +124,14 @@ typedef struct {
  *  A token, from $CARTWHEEL_TOKEN or else a line `token = cwu1_...`, replaces all certificates. It
  *  also names nodes, which are used unless the file with the `token` line has `node` lines too.
  *
- *  If endpoints are given and the file lists them all, their keys come from the file. Returns 0, or
- *  -1 with an empty cluster and the cause in `why`, a buffer of `size` bytes. */
+ *  If the file lists all given endpoints, their keys come from it. Returns -1 with an empty cluster
+ *  and the cause in `why` (`size` bytes), or 0 with `why` empty or a warning for the user. */
 int cw_find_cluster (cw_cluster_t *cluster, const char *endpoints, char *why, size_t size);
 /*  Frees the contents and zeroes the struct. May be called twice. */
 void cw_cluster_clear (cw_cluster_t *cluster);
 
 /*  Creates a client of the cluster that cw_find_cluster finds. On failure, returns NULL with the
- *  cause in `why`. */
+ *  cause in `why`. Otherwise `why` is empty, or warns that all users may read the token. */
 cw_client_t *cw_open (int timeout_ms, char *why, size_t size);
 
 /*  Turns direct routing on or off (Dynamo 6.4, client-driven coordination). It is off by default.

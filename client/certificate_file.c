@@ -7,6 +7,7 @@
 #include "cartwheel.h"
 #include "messages/certificate.h"
 #include "messages/memory.h"
+#include "messages/secret_text.h"
 
 _Static_assert(CW_KEY_BYTES == LIMIT_PUBLIC_KEY_BYTES, "the public name of one number");
 
@@ -32,7 +33,9 @@ int cw_read_certificate (cw_certificate_t *certificate, const char *file, bool o
     if (!own || (rc != 0 && errno == ENOENT))
         rc = certificate_load (file, &found, &shared);
     shared = shared && own;
-    if (rc != 0)
+    if (rc != 0 && secret_text_is_in (bytes_text (file)))
+        snprintf (why, size, "a certificate's file is needed; " SECRET_TEXT_ADVICE);
+    else if (rc != 0)
         snprintf (why, size, "%s: %s; `cartwheel keygen` makes certificates", file,
                   errno == EINVAL ? "not a certificate file" : strerror (errno));
     else if (own && !found.secret)

@@ -12,6 +12,7 @@
 #include "cluster.h"
 #include "messages/endpoint.h"
 #include "messages/memory.h"
+#include "messages/secret_text.h"
 #include "messages/text_file.h"
 
 #define LOOPBACK "tcp://127.0.0.1:7101"
@@ -196,13 +197,20 @@ static int s_read (cw_cluster_t *cluster, const char *path, credentials_t *token
     bytes_t saved = text_file_normalize (bytes_view (data, count));
     char *text = memory_text (saved.data, saved.size);
     int rc = -1;
-    if (!file || ferror (file))
+    if (!file && secret_text_is_in (bytes_text (path)))
+        snprintf (why, size, "CARTWHEEL_CLUSTER: a file's name is needed; " SECRET_TEXT_ADVICE);
+    else if (!file || ferror (file))
         snprintf (why, size, "%s: %s; this file should list the cluster's nodes", path,
                   strerror (errno));
     else if (count > FILE_BYTES || strlen (text) < saved.size)
         snprintf (why, size, "%s: not a valid cluster file", path);
     else
         rc = s_take_all (&reading, text);
+    struct stat status;
+    if (rc == 0 && token->own.secret && fstat (fileno (file), &status) == 0 &&
+        (status.st_mode & S_IROTH))
+        snprintf (why, size, "%s: all users may read the token in this file; run chmod o-r on it",
+                  path);
     if (file)
         fclose (file);
     bytes_clear (&saved);
@@ -258,6 +266,8 @@ int cluster_find (cw_cluster_t *cluster, const char *endpoints, credentials_t *t
     *cluster = (cw_cluster_t){0};
     *token = (credentials_t){.spare = 0};
     char path[PATH_BYTES];
+    if (size > 0)
+        *why = 0;
     const char *node = getenv ("CARTWHEEL_NODE"), *text = getenv ("CARTWHEEL_TOKEN");
     if (!endpoints && node && *node)
         endpoints = node;
@@ -269,6 +279,8 @@ int cluster_find (cw_cluster_t *cluster, const char *endpoints, credentials_t *t
         cw_cluster_clear (cluster);
         if (!endpoints) /* given endpoints work even if the file is bad */
             return -1;
+        if (size > 0)
+            *why = 0;
     }
     if (endpoints)
         s_choose (cluster, endpoints);
@@ -346,7 +358,7 @@ cw_client_t *cw_open (int timeout_ms, char *why, size_t size)
         snprintf (why, size,
                   "%s: client endpoints of nodes are needed, such as " LOOPBACK
                   ", and a time-out from 1 to 3600000 ms",
-                  cluster.endpoints);
+                  secret_text_hide (cluster.endpoints));
     cw_cluster_clear (&cluster);
     return self;
 }

@@ -26,6 +26,7 @@ libmessages_a_SOURCES = \
 	%D%/patch.c %D%/patch.h \
 	%D%/reason.c %D%/reason.h \
 	%D%/request.c %D%/request.h \
+	%D%/secret_text.c %D%/secret_text.h \
 	%D%/skim.c %D%/skim.h \
 	%D%/status.c %D%/status.h \
 	%D%/text_file.c %D%/text_file.h \

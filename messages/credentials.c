@@ -9,11 +9,10 @@
 
 #include "endpoint.h"
 #include "memory.h"
+#include "secret_text.h"
 #include "text_file.h"
 
-#define SECRET_HEAD "cws1_"
-#define TOKEN_HEAD "cwu1_"
-#define HEAD_CHARS 5u
+#define HEAD_CHARS SECRET_TEXT_HEAD_CHARS
 #define VARIANT sodium_base64_VARIANT_URLSAFE_NO_PADDING
 #define CONTEXT "cartwhl1"
 #define SPACES " \t\r\n"

@@ -6,6 +6,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "secret_text.h"
+
 #define PREFIX "tcp://"
 #define HOST_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._"
 #define DIGITS "0123456789"
@@ -71,6 +73,8 @@ const char *endpoint_split (bytes_t text, bytes_t *host, uint16_t *port)
     const char *wrong = s_divide (text, host, &digits);
     if (wrong)
         return wrong;
+    if (secret_text_is_in (*host)) /* It must reach no name server, and no list of nodes. */
+        return endpoint_malformed;
     bool bracketed = s_bracketed (*host);
     *host = s_unbracket (*host);
     for (size_t i = 0; i < host->size; i++) /* libzmq would read these as several places */

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "messages/secret_text.h"
 #include "memory_budget.h"
 
 /*  The refusal for a client whose queue has no space for a large reply, as it reads too slowly. */
@@ -133,6 +134,7 @@ void reply_failure (coordinator_t *self, operation_t *operation, effects_t *effe
     va_start (arguments, format);
     vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
+    secret_text_hide (text);
     s_fail (self, operation, effects, status, REASON_NONE, text);
 }
 
@@ -144,6 +146,7 @@ void reply_failure_for (coordinator_t *self, operation_t *operation, effects_t *
     va_start (arguments, format);
     vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
+    secret_text_hide (text);
     s_fail (self, operation, effects, reason_status (reason), reason, text);
 }
 
@@ -155,6 +158,7 @@ void reply_refusal (coordinator_t *self, bytes_t client, bytes_t id, effects_t *
     va_start (arguments, format);
     vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
+    secret_text_hide (text);
     assert (status != STATUS_TIMEOUT && status != STATUS_UNKNOWN);
     s_refuse (self, client, id, effects, status, REASON_NONE, NULL, text);
 }

@@ -1,6 +1,7 @@
 /*  config_errors.c - see config_errors.h. */
 #include "config_errors.h"
 #include "messages/memory.h"
+#include "messages/secret_text.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -89,5 +90,5 @@ char *config_errors_quote (const char *text, char *out)
         }
     }
     snprintf (out + size, CONFIG_ERRORS_QUOTE_BYTES - size, "%s", *at ? "..." : "");
-    return out;
+    return secret_text_hide (out);
 }

@@ -36,7 +36,7 @@ void config_errors_print (config_errors_t *self, const char *file, buffer_t *buf
 
 /*  Makes a text of the user printable, and returns `out`, which has CONFIG_ERRORS_QUOTE_BYTES.
  *  Control bytes, and bytes that are not UTF-8, become \xNN. The text is cut after some 60
- *  bytes. */
+ *  bytes, and a secret or token in it is hidden. */
 #define CONFIG_ERRORS_QUOTE_BYTES 80u
 char *config_errors_quote (const char *text, char *out);
 

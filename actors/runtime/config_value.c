@@ -2,6 +2,7 @@
 #include "config_value.h"
 
 #include "messages/endpoint.h"
+#include "messages/secret_text.h"
 #include "config_errors.h"
 
 #include <assert.h>
@@ -279,6 +280,13 @@ bool config_value_read (config_t *config, const config_table_row_t *row, const c
     wrong_t wrong = NULL;
     if (value[0] == '\0' && !(row->initial && row->initial[0] == '\0')) {
         snprintf (why, LIMIT_SENTENCE_BYTES, "the value is empty; write %s", s_right (row, right));
+        return false;
+    }
+    if (secret_text_is_in (bytes_text (value))) {
+        snprintf (why, LIMIT_SENTENCE_BYTES, "the value is a secret or a token; write %s. %s",
+                  s_right (row, right),
+                  "The secret belongs in the file that security/secret names, or in "
+                  "CARTWHEEL_SECRET");
         return false;
     }
     switch (row->kind) {

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "host.h"
+#include "messages/secret_text.h"
 
 #define PATIENCE_MS 1000
 #define PRINT_MS 250 /* the wait of log_print, which is called only a few times */
@@ -68,7 +69,8 @@ static bool s_put_line (const log_t *self, const char *who, level_t level, const
     s_quote (message, text, LIMIT_SENTENCE_BYTES);
     char line[sizeof node + sizeof message + 128];
     snprintf (line, sizeof line, "time=%s.%03uZ level=%s node=%s thread=%s message=%s\n", stamp,
-              (unsigned) (wall_ms % 1000), level_name (level), node, who, message);
+              (unsigned) (wall_ms % 1000), level_name (level), node, who,
+              secret_text_hide (message));
     return s_put (self->fd, line, self->dropped ? 0 : PATIENCE_MS);
 }
 
@@ -98,7 +100,7 @@ void log_print (const char *format, ...)
     va_start (arguments, format);
     vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
-    s_put (STDERR_FILENO, text, PRINT_MS);
+    s_put (STDERR_FILENO, secret_text_hide (text), PRINT_MS);
 }
 
 bytes_t log_event (const log_t *self, level_t level, const char *text)

@@ -1,9 +1,9 @@
 /*  cluster.js - finds the default cluster, like cw_find_cluster in client/cartwheel.h. */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { readPublic, readSecret } from "./certificate.js";
-import { parseToken, withSpares } from "./token.js";
+import { parseToken, refuseMisplaced, withSpares } from "./token.js";
 
 const LOOPBACK = "tcp://127.0.0.1:7101";
 const LINE = /^\s*([\w-]+)\s*=\s*(?:"([^"]*)"|'([^']*)'|([^#]*?))\s*(?:#.*)?$/;
@@ -24,11 +24,20 @@ function textOf (saved) {
   return text.replace(/^\uFEFF/, "");
 }
 
+const warned = new Set();
+
+function warnIfShared (path) {
+  if (process.platform === "win32" || warned.has(path) || !(statSync(path).mode & 0o004)) return;
+  warned.add(path);
+  process.emitWarning(`${path}: all users may read the token in this file; run chmod o-r on it`);
+}
+
 function read (path) {
   const endpoints = [];
   const serverKeys = [];
   let certificate = null;
   let token = null;
+  refuseMisplaced({ CARTWHEEL_CLUSTER: path });
   const fileOf = (value) => resolve(dirname(path), value);
   for (const [index, line] of textOf(readFileSync(path)).split(/\r*\n|\r/).entries()) {
     if (/^\s*(#|$)/.test(line)) continue;
@@ -43,7 +52,10 @@ function read (path) {
         "`certificate = FILE`");
     }
   }
-  if (token) return { endpoints, token };
+  if (token) {
+    warnIfShared(path);
+    return { endpoints, token };
+  }
   if (endpoints.length === 0 || serverKeys.length !== (certificate ? endpoints.length : 0)) {
     throw new Error(`${path}: it is to name nodes, and with CURVE a certificate and the key of each node`);
   }
@@ -73,12 +85,12 @@ export function nodesOf (endpoints, options, env = process.env) {
   if (certified && options.token) throw new TypeError("token: it cannot be combined with certificate or serverKeys");
   const found = findCluster(endpoints, certified ? null : options.token ?? (env.CARTWHEEL_TOKEN || null), env);
   const { certificate = null, serverKeys = [], token = null } = certified ? options : found;
+  refuseMisplaced({ endpoints: found.endpoints, certificate, serverKeys });
   const user = token === null ? null : parseToken(token);
   const named = found.endpoints.length > 0 || endpoints !== undefined;
   const given = named ? found.endpoints : user?.nodes.length ? user.nodes : [LOOPBACK];
   if (given.length === 0 || !given.every((one) => typeof one === "string" && one.includes("://"))) {
-    const shown = `${given}`.includes("cwu1_") ? "a token; pass it as the option `token`" : given;
-    throw new TypeError(`a client needs the client endpoints of nodes, such as tcp://127.0.0.1:7101; got ${shown}`);
+    throw new TypeError(`a client needs the client endpoints of nodes, such as tcp://127.0.0.1:7101; got ${given}`);
   }
   if (user) {
     const all = withSpares(given, user.spare);

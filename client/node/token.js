@@ -21,6 +21,15 @@ export function parseToken (text) {
   throw new TypeError("token: not a token; copy the whole line that `cartwheel user add` has printed");
 }
 
+/*  Refuses a token or secret in place of a file or an endpoint, which a later error would quote. */
+export function refuseMisplaced (values) {
+  for (const [name, value] of Object.entries(values)) {
+    if (/cw[su]1_[\w-]{43}/.test(String(value))) {
+      throw new TypeError(`${name}: it has a token or a secret; pass a token as the option \`token\`, or in CARTWHEEL_TOKEN`);
+    }
+  }
+}
+
 /*  Returns the endpoints, and then their spare ports if the token has any. */
 export function withSpares (endpoints, spare) {
   const spares = spare > 0 ? endpoints.filter((one) => isTcp(one) && Number(/\d+$/.exec(one)) + spare <= 0xffff) : [];

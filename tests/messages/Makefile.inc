@@ -15,5 +15,6 @@ unit_tests += %D%/unit
 	%D%/test_patch.c \
 	%D%/test_request.c \
 	%D%/test_resolver.c \
+	%D%/test_secret_text.c \
 	%D%/test_skim.c \
 	%D%/test_token.c

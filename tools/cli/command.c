@@ -10,6 +10,7 @@
 #include "client/call.h"
 #include "core/release.h"
 #include "messages/limits.h"
+#include "messages/secret_text.h"
 #include "tools/common/print.h"
 
 const command_group_t command_groups[] = {
@@ -56,7 +57,7 @@ void command_say (const char *format, ...)
     vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
     fputs ("cartwheel: ", stderr);
-    print_escaped (stderr, bytes_text (text), false);
+    print_escaped (stderr, bytes_text (secret_text_hide (text)), false);
     fputc ('\n', stderr);
 }
 

@@ -11,6 +11,7 @@
 #include "local_secret.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "messages/secret_text.h"
 #include "tools/common/host_address.h"
 #include "tools/common/print.h"
 
@@ -325,8 +326,14 @@ static int s_find_cluster (options_t *self)
     cw_cluster_t cluster;
     char why[LIMIT_SENTENCE_BYTES];
     credentials_t token;
-    if (cluster_find (&cluster, self->endpoints, &token, why, sizeof why) != 0) {
-        command_say ("%s", why);
+    int found = cluster_find (&cluster, self->endpoints, &token, why, sizeof why);
+    if (*why)
+        command_say ("%s%s", found == 0 ? "warning: " : "", why);
+    if (found != 0)
+        return -1;
+    if (secret_text_is_in (bytes_text (cluster.endpoints))) {
+        command_say ("a node's address is needed, such as " OPTIONS_NODE "; " SECRET_TEXT_ADVICE);
+        cw_cluster_clear (&cluster);
         return -1;
     }
     /* `secret new >FILE` must not read a secret, because the shell has just emptied that file. */

@@ -23,6 +23,7 @@
 #include "secure_option.h"
 #include "store/verify.h"
 #include "tools/cli/interrupt.h"
+#include "messages/secret_text.h"
 
 #ifndef PACKAGE_VERSION
 #define PACKAGE_VERSION "unknown"
@@ -125,6 +126,20 @@ static const char *s_conflict (const arguments_t *arguments)
     if (hosts && (arguments->salvage || arguments->verify || arguments->save))
         return "--listen and --join cannot be combined with --export, --salvage or --verify";
     return arguments->verbose && !arguments->check ? "--verbose requires --check" : NULL;
+}
+
+/*  Prints an error and returns true if an argument has a secret or a token, because getopt and
+ *  other messages would quote it. */
+static bool s_has_secret (int argc, char **argv)
+{
+    int i = 1;
+    while (i < argc && !secret_text_is_in (bytes_text (argv[i])))
+        i++;
+    if (i < argc)
+        log_print ("cartwheeld: \"%s\" has a secret or a token; the secret belongs in "
+                   "CARTWHEEL_SECRET, or in the file that security/secret names\n",
+                   argv[i]);
+    return i < argc;
 }
 
 /*  -1: go on; else the exit status. */
@@ -405,7 +420,7 @@ int main (int argc, char **argv)
     descriptors_fill ();
     arguments_t arguments = {0};
     arguments.environment = config_draft_environment (&arguments.draft, environ);
-    int status = s_arguments (argc, argv, &arguments);
+    int status = s_has_secret (argc, argv) ? EXIT_USAGE : s_arguments (argc, argv, &arguments);
     if (status < 0)
         status = s_perform (&arguments);
     config_draft_clear (&arguments.draft);

@@ -46,11 +46,11 @@ def _links(endpoints: Sequence[str], certificate: Optional[str], server_keys: Se
         endpoints = found.endpoints
         if not certified:
             _, certificate, server_keys, token = found
+    tokens.refuse_misplaced(endpoints=endpoints, certificate=certificate, server_keys=server_keys)
     user = None if token is None else tokens.parse(token)
     endpoints = endpoints or (user and user.nodes) or (cluster.LOOPBACK,)
     if not all(isinstance(one, str) and "://" in one for one in endpoints):
-        shown = "a token; pass it as token=" if "cwu1_" in repr(endpoints) else repr(endpoints)
-        raise ValueError("a client needs the client endpoints of nodes, such as tcp://127.0.0.1:7101; got " + shown)
+        raise ValueError("a client needs the client endpoints of nodes, such as tcp://127.0.0.1:7101; got %r" % (endpoints,))
     if user:
         return [Link(one, user.server) for one in dict.fromkeys(user.with_spares(endpoints))], user.own
     if len(server_keys) != (len(endpoints) if certificate else 0):

@@ -3,7 +3,11 @@ from __future__ import annotations
 
 import os
 import re
+import stat
+import warnings
 from typing import List, NamedTuple, Optional, Tuple
+
+from .tokens import refuse_misplaced
 
 LOOPBACK = "tcp://127.0.0.1:7101"
 _LINE = re.compile(r"""\s* ([\w-]+) \s* = \s* (?: "([^"]*)" | '([^']*)' | ([^#]*?) ) \s* (?: \#.* )? \Z""", re.VERBOSE)
@@ -63,7 +67,9 @@ def _read(path: str) -> Cluster:
     endpoints: List[str] = []
     keys: List[str] = []
     certificate = token = None
+    refuse_misplaced(CARTWHEEL_CLUSTER=path)
     with open(path, "rb") as file:
+        shared = os.name == "posix" and os.fstat(file.fileno()).st_mode & stat.S_IROTH
         lines = re.split(r"\r*\n|\r", _text(file.read()))
     for number, line in enumerate(lines, 1):
         if not line.strip() or line.lstrip().startswith("#"):
@@ -81,6 +87,8 @@ def _read(path: str) -> Cluster:
         else:
             raise ValueError("%s:%d: `node = ENDPOINT` is needed, with CURVE also `key = FILE` below each, and one "
                              "`certificate = FILE`" % (path, number))
+    if token and shared:
+        warnings.warn("%s: all users may read the token in this file; run chmod o-r on it" % path, stacklevel=1)
     if token:
         return Cluster(tuple(endpoints), token=token)
     if not endpoints or len(keys) != (len(endpoints) if certificate else 0):

@@ -12,6 +12,7 @@ from .link import Own, is_tcp, read
 
 UNKNOWN = "this token is unknown, or was removed; ask an operator for a new one"
 _TOKEN = re.compile(r"cwu1_([A-Za-z0-9_-]{2,4096})\s*\Z")
+_SECRET = re.compile(r"cw[su]1_[A-Za-z0-9_-]{43}")
 
 
 class Token(NamedTuple):
@@ -25,6 +26,13 @@ class Token(NamedTuple):
         parts = [one.rpartition(":") for one in endpoints if self.spare and is_tcp(one)]
         return [*endpoints, *("%s:%d" % (host, int(port) + self.spare) for host, _, port in parts
                               if port.isdigit() and int(port) + self.spare < 65536)]
+
+
+def refuse_misplaced(**values: object) -> None:
+    """Refuses a token or secret in place of a file or an endpoint, which a later error would quote."""
+    for name, value in values.items():
+        if _SECRET.search(repr(value)):
+            raise ValueError("%s: it has a token or a secret; pass a token as token=, or in CARTWHEEL_TOKEN" % name)
 
 
 def parse(text: str) -> Token:

@@ -6,6 +6,9 @@
 #include <stdio.h>
 #include <time.h>
 
+#include "messages/limits.h"
+#include "messages/secret_text.h"
+
 void tour_tell (const char *format, ...)
 {
     va_list arguments;
@@ -18,12 +21,12 @@ void tour_tell (const char *format, ...)
 
 void tour_complain (const char *format, ...)
 {
+    char text[2 * LIMIT_SENTENCE_BYTES];
     va_list arguments;
     va_start (arguments, format);
-    fputs ("tour: ", stderr);
-    vfprintf (stderr, format, arguments);
+    vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
-    fputc ('\n', stderr);
+    fprintf (stderr, "tour: %s\n", secret_text_hide (text));
 }
 
 bool tour_wait (const tour_t *tour, unsigned wait_ms)

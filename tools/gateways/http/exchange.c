@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "messages/memory.h"
+#include "messages/secret_text.h"
 #include "gateway.h"
 #include "tools/common/print.h"
 
@@ -74,8 +75,11 @@ void exchange_answer_json (exchange_t *self, unsigned code, json_t *json)
 
 json_t *exchange_describe_refusal (const char *word, reason_t reason, const char *sentence)
 {
-    return json_pack ("{s:s,s:s,s:s*}", "status", word, "message", sentence, "reason",
-                      reason != REASON_NONE ? reason_name (reason) : NULL);
+    char *text = secret_text_hide (memory_string (sentence));
+    json_t *refusal = json_pack ("{s:s,s:s,s:s*}", "status", word, "message", text, "reason",
+                                 reason != REASON_NONE ? reason_name (reason) : NULL);
+    free (text);
+    return refusal;
 }
 
 void exchange_refuse (exchange_t *self, unsigned code, const char *word, const char *sentence)

@@ -6,6 +6,7 @@
 #include <sys/time.h>
 
 #include "messages/limits.h"
+#include "messages/secret_text.h"
 
 bytes_t resp_digits (uint8_t room[RESP_DIGITS_BYTES], int64_t number)
 {
@@ -69,6 +70,7 @@ bool resp_error (resp_t *self, const char *format, ...)
     va_start (arguments, format);
     vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
+    secret_text_hide (text);
     for (char *at = text; *at; at++) /* a quoted word must not end the line */
         if (*at < ' ' || *at > '~')
             *at = ' ';
