@@ -10,6 +10,7 @@ EXTRA_DIST += \
 	%D%/containers/Containerfile \
 	%D%/containers/README.md \
 	%D%/containers/compose.yaml \
+	%D%/containers/kubernetes-open.yaml \
 	%D%/containers/kubernetes.yaml \
 	%D%/five/README.md \
 	%D%/five/node1.cfg \

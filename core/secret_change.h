@@ -5,6 +5,9 @@
  *  No member switches its ports before all have the new keys, and none drops the former keys before
  *  all have switched. Each keeps its stage on disk, so the command may be run again.
  *
+ *  A switch ends the former credentials for good. The row of the stage has their *name*: `open`,
+ *  `folders`, or the nodes' public key of the old secret.
+ *
  *  The runtime, the command and the simulator all follow these functions.
  */
 #ifndef CARTWHEEL_SECRET_CHANGE_H
@@ -22,6 +25,10 @@ bool secret_change_binds_new (key_stage_t stage);
 bool secret_change_tries_former (key_stage_t stage);
 /*  Raises the keyring's stage to the one in the stored rows. A node calls this when it starts. */
 void secret_change_resume (keyring_t *keyring, const user_row_list_t *stored);
+/*  Returns the unsigned row that records this stage. It borrows from the keyring. */
+user_row_t secret_change_row (const keyring_t *keyring, key_stage_t stage);
+/*  Returns true if the rows say that a switch has ended the credentials of this name. */
+bool secret_change_has_ended (const user_row_list_t *stored, bytes_t name);
 
 /* ---- the command ---- */
 

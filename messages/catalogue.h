@@ -539,6 +539,7 @@
     MESSAGE (user_rows, ARRAY) \
     MESSAGE (forwarded, ARRAY)             \
     MESSAGE (bypass, ARRAY)                \
+    MESSAGE (secret_finished, ARRAY)       \
     MESSAGE (list_tombstones, ARRAY)       \
     MESSAGE (list_tombstones_reply, ARRAY) \
     MESSAGE (store_stats, ARRAY)           \
@@ -579,6 +580,6 @@
     MESSAGE (no_cluster, ARRAY)
 
 /*  The last of those that travel between nodes. */
-#define MESSAGE_TRAVELS_LAST MESSAGE_bypass
+#define MESSAGE_TRAVELS_LAST MESSAGE_secret_finished
 
 #endif

@@ -6,6 +6,7 @@
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 
 #include "endpoint.h"
 #include "memory.h"
@@ -108,8 +109,8 @@ int credentials_load_secrets (const char *path, secrets_t *secrets, char *why)
                    ? credentials_parse_secrets (bytes_text (given), SECRET_VARIABLE, secrets, why)
                    : 0;
     long size = certificate_read_file (path, text, &shared);
-    if (size < 0 && (errno == ENOENT || errno == ENOTDIR))
-        return 0;
+    if (size < 0 && (errno == ENOENT || errno == ENOTDIR) && lstat (path, &(struct stat){0}) != 0)
+        return 0; /* A link to nowhere is an error: its volume may not be mounted. */
     if (size >= 0 && !shared)
         return credentials_parse_secrets (bytes_view (text, (size_t) size), path, secrets, why);
     snprintf (why, LIMIT_SENTENCE_BYTES, "%.512s: %s; give this user the file, with mode 600", path,

@@ -138,7 +138,7 @@ static bool s_is_cut (sim_t *sim, const node_t *from, const node_t *to)
 static void s_carry (sim_t *sim, node_t *from, node_t *to, role_id_t role, bytes_t frame)
 {
     if ((to->port_closed && role == ROLE_REPLICA) || to->deaf_to == from ||
-        (sim->tokens && !sim_keys_connect (sim, from, to, role)))
+        (sim->tokens && !sim_keys_connect (sim, from, to, role, frame)))
         return;
     if (s_is_cut (sim, from, to) || s_strikes (sim, FAULT_LOSS))
         return;

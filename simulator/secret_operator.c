@@ -11,6 +11,7 @@
 
 #define OWN_BYTES 1u /* the size of the operator's connection id */
 #define ANSWER_US 2000000u
+#define NOTICE_US 10000000u  /* for a node that has gone back to learn of the change */
 #define FAULTS_US 60000000u  /* Faults stop after `secret finish` has failed for this long. */
 #define FINISH_US 240000000u /* The run fails if the command has not succeeded by this time. */
 
@@ -132,6 +133,24 @@ static void s_give (sim_t *sim, node_t *node, secret_file_t file)
     sim_node_post (sim, node, ROLE_COORDINATOR, ROLE_GOSSIP, &access);
 }
 
+/*  Starts a node with both lines, and without its stage. The members must bring it forward. */
+static void s_go_back (sim_t *sim, node_t *node)
+{
+    if (!sim->healed)
+        faults_heal (sim);
+    sim_pass (sim, sim->now_us + NOTICE_US, false);
+    sim->tokens->nodes[node->index].file = FILE_BOTH;
+    sim->tokens->went_back = node;
+    sim_node_kill (sim, node, FAULT_KILL);
+    while (!sim->failed && !node->up)
+        sim_pass (sim, sim->now_us + ANSWER_US, false);
+    sim_pass (sim, sim->now_us + NOTICE_US, false);
+    if (sim->tokens->nodes[node->index].stage != KEYS_FINISHED)
+        sim_fail (sim, "secret", "node%zu stays at the first line of its secret", node->index + 1);
+    sim->tokens->went_back = NULL;
+    s_give (sim, node, FILE_NEW);
+}
+
 void secret_operator_play (sim_t *sim)
 {
     unsigned switched = 0;
@@ -157,4 +176,6 @@ void secret_operator_play (sim_t *sim)
         s_check (sim, switched, true);
         s_give (sim, &sim->nodes[i], FILE_NEW);
     }
+    if (!sim->failed && s_one_in (sim, 2))
+        s_go_back (sim, &sim->nodes[rng_below (&sim->tokens->rng, sim->plan.nodes_count)]);
 }

@@ -47,7 +47,7 @@ static void s_rekey (sim_t *sim, size_t node, const message_t *message)
     for (size_t i = 0; i < sim->plan.nodes_count && *stage != before; i++) {
         if (i == node || !sim->nodes[i].up)
             continue;
-        if (!s_reaches (sim, node, i) || !s_reaches (sim, i, node))
+        if (!sim->tokens->went_back && (!s_reaches (sim, node, i) || !s_reaches (sim, i, node)))
             sim_fail (sim, "secret", "node%zu in stage %d and node%zu in stage %d cannot connect",
                       node + 1, (int) *stage, i + 1, (int) sim->tokens->nodes[i].stage);
         if (secret_change_binds_new (*stage) == secret_change_binds_new (before))
@@ -64,7 +64,7 @@ message_t *sim_keys_start (sim_t *sim, const node_t *node)
     message_t *message = sim_keys_read (sim, node);
     user_row_list_t rows;
     metadata_store_users (node->store, &rows);
-    if (message)
+    if (message && sim->tokens->went_back != node)
         secret_change_resume (&message->access.keyring, &rows);
     user_rows_shift (&rows, rows.count);
     s_rekey (sim, node->index, message);
@@ -79,9 +79,14 @@ void sim_keys_sent (sim_t *sim, const node_t *node, const effect_t *effect)
     tokens_sent (sim, node, effect);
 }
 
-bool sim_keys_connect (const sim_t *sim, const node_t *from, const node_t *to, role_id_t role)
+bool sim_keys_connect (const sim_t *sim, const node_t *from, const node_t *to, role_id_t role,
+                       bytes_t frame)
 {
+    head_t head;
+    const char *why;
     bool has_port = role == ROLE_REPLICA || role == ROLE_GOSSIP; /* Others only get answers. */
+    if (message_peek (frame, &head, &why) == 0 && head.type == MESSAGE_secret_finished)
+        has_port = false;
     return has_port ? s_reaches (sim, from->index, to->index)
                     : s_reaches (sim, to->index, from->index);
 }

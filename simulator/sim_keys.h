@@ -22,7 +22,8 @@ message_t *sim_keys_start (sim_t *sim, const node_t *node);
 void sim_keys_sent (sim_t *sim, const node_t *node, const effect_t *effect);
 
 /*  Returns true if the keys of the two nodes let a frame for that role pass. */
-bool sim_keys_connect (const sim_t *sim, const node_t *from, const node_t *to, role_id_t role);
+bool sim_keys_connect (const sim_t *sim, const node_t *from, const node_t *to, role_id_t role,
+                       bytes_t frame);
 /*  Returns the public key of a client's connection. */
 bytes_t sim_keys_of_client (bytes_t connection);
 

@@ -296,6 +296,21 @@ uint64_t backup_mark (const char *folder, bool forget)
 
 /* ---- the folder ---- */
 
+/*  Copies the file that keeps a secure folder from being served openly, if there is one. */
+static void s_copy_secured (struct backup *self)
+{
+    char *data = memory_resize (NULL, FOLDER_SECURED_BYTES, 1);
+    ssize_t size = folder_load (self->source->folder, FOLDER_SECURED, data, FOLDER_SECURED_BYTES);
+    if (size < 0 && errno != ENOENT)
+        s_refuse (self, STATUS_INTERNAL, "%.64s cannot be read: %s", FOLDER_SECURED,
+                  strerror (errno));
+    if (size >= 0 && s_open (self, FOLDER_SECURED) == 0) {
+        s_write (self, data, (size_t) size, 0);
+        s_close (self);
+    }
+    free (data);
+}
+
 /*  Refuses the backup unless the disk has room for the databases and a node's reserve. */
 static void s_check_room (struct backup *self)
 {
@@ -373,6 +388,8 @@ status_t backup_make (const backup_source_t *source, const char *folder, uint64_
     s_make_folder (&self, &made);
     if (self.status == STATUS_OK)
         s_check_room (&self);
+    if (self.status == STATUS_OK)
+        s_copy_secured (&self);
     if (self.status == STATUS_OK)
         s_copy_databases (&self);
     if (self.status == STATUS_OK)

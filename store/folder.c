@@ -155,6 +155,7 @@ static int s_move_all (const char *folder, const char *target, const char *last)
     struct dirent *entry;
     while (result == 0 && (entry = readdir (entries)))
         if (strcmp (entry->d_name, FOLDER_LOCK) != 0 &&
+            strcmp (entry->d_name, FOLDER_SECURED) != 0 &&
             strcmp (entry->d_name, FOLDER_FORMER_MEMBERS) != 0 && strcmp (entry->d_name, last) != 0)
             result = s_move (folder, target, entry->d_name);
     int error = errno;

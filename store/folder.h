@@ -13,9 +13,12 @@
 
 /*  The prefix of a subfolder with a store that was moved aside. */
 #define FOLDER_ASIDE "aside-"
-/*  These files are not moved aside; actors/runtime/former_members.h describes the second. */
+/*  These files are not moved aside. In actors/runtime/, former_members.h describes the second, and
+ *  secure_folder.h the third. */
 #define FOLDER_LOCK "lock"
 #define FOLDER_FORMER_MEMBERS "legacy"
+#define FOLDER_SECURED "secured"
+#define FOLDER_SECURED_BYTES (1u << 20) /* at most; enough for 5,000 changes of the secret */
 
 /*  These four work on the file `name` in the folder, and return -1 with errno on failure. */
 int folder_path (const char *folder, const char *name, char path[PATH_MAX]);
@@ -45,7 +48,7 @@ int folder_sync (const char *folder);
 /*  The same for the folder that contains `path`. */
 int folder_sync_of (const char *path);
 
-/*  Moves all files but those two into a new subfolder, and syncs both folders. `name` (`size`
+/*  Moves all files but those three into a new subfolder, and syncs both folders. `name` (`size`
  *  bytes) gets the subfolder's name: FOLDER_ASIDE and the time. The control file moves last, so an
  *  open after an incomplete move reports missing databases. The store must be closed, and the lock
  *  held. Returns 0, or -1 with errno. */

@@ -34,6 +34,7 @@ libcore_a_SOURCES += \
 	%D%/removal_vote.c %D%/removal_vote.h \
 	%D%/replicas.c %D%/replicas.h \
 	%D%/salvaged.c %D%/salvaged.h \
+	%D%/secret_notice.c %D%/secret_notice.h \
 	%D%/slot_phase.c %D%/slot_phase.h \
 	%D%/stop_notice.c %D%/stop_notice.h \
 	%D%/strangers.c %D%/strangers.h \

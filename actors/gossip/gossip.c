@@ -19,6 +19,7 @@
 #include "placement.h"
 #include "removal.h"
 #include "replicas.h"
+#include "secret_notice.h"
 #include "core/rate_limit.h"
 #include "core/ring.h"
 
@@ -266,6 +267,7 @@ static void s_message (gossip_t *self, const message_t *message, effects_t *effe
         transfers_pause (self, message->allowance.transfers_paused, effects);
         break;
     case MESSAGE_greet:
+        secret_notice_greeted (self, &message->greet.hello, effects);
         if (message->origin.nonce == self->nonce)
             bootstrap_echo (self, &message->greet, effects);
         else
@@ -290,6 +292,9 @@ static void s_message (gossip_t *self, const message_t *message, effects_t *effe
             s_from_peer (self, message, effects);
         break;
     case MESSAGE_access: user_sync_configure (self, &message->access.keyring); break;
+    case MESSAGE_secret_finished:
+        secret_notice_take (self, &message->secret_finished.proof, effects);
+        break;
     case MESSAGE_user_rows:
     case MESSAGE_offer:
     case MESSAGE_offer_reply:
@@ -342,6 +347,7 @@ static void s_beat (gossip_t *self, effects_t *effects)
     announce_peers (self, effects);
     backpressure_beat (&self->backpressure);
     old_release_beat (self);
+    secret_notice_beat (self, effects);
     probe_beat (self, effects);
     push_beat (self, effects);
     transfers_beat (self, effects);

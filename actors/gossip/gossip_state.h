@@ -5,7 +5,8 @@
  *           here); snapshot_ack (each actor here that got a snapshot); suspect, admin, allowance,
  *           rows (the coordinator here); slot_rebuilt (anti-entropy here); greet, greeting,
  *           refusal, ask_join, welcome, probe, probe_reply, digest, rows, confirm_down,
- *           confirm_down_reply, offer, offer_reply, transfer_done, user_rows (other nodes).
+ *           confirm_down_reply, offer, offer_reply, transfer_done, user_rows, secret_finished
+ *           (other nodes).
  *  Emits    load_rows, persist_rows, store_stats; snapshot and peers to each actor here;
  *           admin_reply, no_cluster, access; and messages of the last group above to other nodes.
  *

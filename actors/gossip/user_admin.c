@@ -5,6 +5,7 @@
 
 #include "admin_reply.h"
 #include "core/hash.h"
+#include "core/secret_change.h"
 #include "hello.h"
 #include "messages/certificate.h"
 #include "messages/memory.h"
@@ -205,7 +206,7 @@ static const char *s_change_stage (gossip_t *self, const request_t *request)
     if (stage > self->users.keyring.stage + 1u)
         return "action: `switch` must come before `close`";
     if (stage > self->users.keyring.stage)
-        user_sync_write (self, (user_row_t){.kind = USER_STAGE, .serial = stage});
+        user_sync_write (self, secret_change_row (&self->users.keyring, stage));
     return NULL;
 }
 

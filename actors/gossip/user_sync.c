@@ -7,6 +7,7 @@
 #include "messages/certificate.h"
 #include "messages/memory.h"
 #include "neighbours.h"
+#include "core/secret_change.h"
 
 #define ANSWERED_US 2000000u
 #define PAUSE_MIN_US 20000u /* between two urgent comparisons; the pause grows up to a second */
@@ -115,21 +116,30 @@ void user_sync_loaded (gossip_t *self, const user_row_list_t *stored)
         if (!user_row_is_signed (&stored->items[i], keyring->row_key))
             user_rows_append (&self->users.foreign, &stored->items[i]);
     if (keyring->stage > user_rows_stage (stored, keyring->row_key))
-        user_sync_write (self, (user_row_t){.kind = USER_STAGE, .serial = keyring->stage});
+        user_sync_write (self, secret_change_row (keyring, keyring->stage));
+    for (size_t i = 0; i < stored->count; i++)
+        self->users.switched |= stored->items[i].kind == USER_STAGE &&
+                                stored->items[i].serial == KEYS_SWITCHED &&
+                                user_row_is_signed (&stored->items[i], keyring->row_key);
+}
+
+void user_sync_advance (gossip_t *self, key_stage_t stage)
+{
+    keyring_t *keyring = &self->users.keyring;
+    uint8_t key[LIMIT_PUBLIC_KEY_BYTES];
+    if (stage <= keyring->stage)
+        return;
+    keyring->stage = (uint8_t) stage;
+    self->users.switched = true;
+    s_review (self);
+    if (certificate_decode (keyring->node_key, key) == 0)
+        incarnation_rekey (self, bytes_view (key, sizeof key));
 }
 
 void user_sync_persisted (gossip_t *self, const user_row_list_t *saved)
 {
-    keyring_t *keyring = &self->users.keyring;
-    uint8_t key[LIMIT_PUBLIC_KEY_BYTES];
     user_rows_shift (&self->users.unsaved, saved->count);
-    key_stage_t stage = user_rows_stage (saved, keyring->row_key);
-    if (stage <= keyring->stage)
-        return;
-    keyring->stage = (uint8_t) stage;
-    s_review (self);
-    if (certificate_decode (keyring->node_key, key) == 0)
-        incarnation_rekey (self, bytes_view (key, sizeof key));
+    user_sync_advance (self, user_rows_stage (saved, self->users.keyring.row_key));
 }
 
 /* ---- other members ---- */

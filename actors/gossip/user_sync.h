@@ -27,6 +27,7 @@ typedef struct {
     /* The stored rows of other secrets are kept, because SIGHUP may resume a change to one. */
     user_row_list_t foreign;
     bool confirmed;
+    bool switched;       /* a change of the secret has switched this node's ports */
     bool late;           /* the actors have yet to get the last change */
     uint64_t confirm_us; /* when the wait for confirmation ends; 0: it has not begun */
     uint64_t ask_us;     /* when the next digest is sent */
@@ -42,6 +43,8 @@ void user_sync_clear (gossip_t *self);
 void user_sync_configure (gossip_t *self, const keyring_t *keyring);
 void user_sync_loaded (gossip_t *self, const user_row_list_t *stored);
 void user_sync_persisted (gossip_t *self, const user_row_list_t *saved);
+/*  Puts a later stage of the change into effect. */
+void user_sync_advance (gossip_t *self, key_stage_t stage);
 /*  Takes a `user_rows` of a member. */
 void user_sync_take (gossip_t *self, const message_t *message, effects_t *effects);
 

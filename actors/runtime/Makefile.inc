@@ -31,6 +31,7 @@ libactors_a_SOURCES = \
 	%D%/roles.c %D%/roles.h \
 	%D%/salvage_copy.c %D%/salvage_copy.h \
 	%D%/scheduling.c %D%/scheduling.h \
+	%D%/secure_folder.c %D%/secure_folder.h \
 	%D%/security.c %D%/security.h \
 	%D%/send_window.c %D%/send_window.h \
 	%D%/socket.c %D%/socket.h \

@@ -10,6 +10,7 @@
 #include "tsan.h"
 #include "host.h"
 #include "poll.h"
+#include "secure_folder.h"
 #include "transport.h"
 #include "zap.h"
 
@@ -169,8 +170,10 @@ static bool s_greet_each (shell_t *self, const effect_t *effect)
 static void s_send (shell_t *self, effect_t *effect)
 {
     bool access = effect->message->type == MESSAGE_access && effect->to.role == ROLE_COORDINATOR;
-    if (access)
+    if (access) {
+        secure_folder_follow (&effect->message->access.keyring, self->log);
         zap_tell (&effect->message->access);
+    }
     /* Gossip makes these messages and receives none, but its transport needs them too. */
     s_tell_transport (self, effect->message);
     if (effect->endpoint.size == 0)

@@ -9,7 +9,6 @@
 #include "config_value.h"
 #include "config_errors.h"
 #include "zpl.h"
-#include "messages/credentials.h"
 #include "messages/endpoint.h"
 #include "messages/memory.h"
 #include "messages/text_file.h"
@@ -169,6 +168,8 @@ static void s_read_value (loader_t *self, size_t row, config_place_t place, cons
     given->good =
         config_value_read (self->config, config_table_row (row), value, self->folder, why);
     given->attempted = !given->good;
+    if (config_table_row (row)->offset == offsetof (config_t, secret))
+        self->config->secret_named = strcmp (value, SECRET_FILE) != 0;
     if (!given->good)
         s_error (self, place, s_subject (row, subject), "%s", why);
 }
@@ -493,13 +494,26 @@ static void s_settle_seeds (loader_t *self)
 
 /* ---- loading ---- */
 
+int config_find_secrets (const config_t *self, secrets_t *secrets, char *why)
+{
+    if (credentials_find_secrets (self->secret, secrets, why) != 0)
+        return -1;
+    if (secrets->current.kind != SECRET_NONE || !self->secret_named)
+        return 0;
+    snprintf (why, LIMIT_SENTENCE_BYTES,
+              "security/secret: %.512s does not exist; put the cluster's secret there, or create "
+              "it with --secure. An open node needs the default, " SECRET_FILE,
+              self->secret);
+    return -1;
+}
+
 /*  Returns true if a secret protects all ports. An unreadable secret counts too, because the start
  *  then fails later with a better message. */
 static bool s_is_secured (const config_t *config, const config_source_t *source)
 {
     char why[LIMIT_SENTENCE_BYTES];
     secrets_t secrets;
-    if (credentials_find_secrets (config->secret, &secrets, why) != 0)
+    if (config_find_secrets (config, &secrets, why) != 0)
         return true;
     return secrets.current.kind == SECRET_NONE ? source->secure
                                                : secrets.former.kind != SECRET_OPEN;
@@ -533,6 +547,8 @@ config_t *config_read (const config_source_t *source, buffer_t *mistakes)
     if (read)
         s_check_missing (self);
     s_check_quorum (self);
+    self->config->secret_named &= !source->secure;
+    self->config->curve_given = s_is_given (self, s_row ("security", "curve"));
     self->config->secured = s_is_secured (self->config, source);
     s_check_listen (self);
     s_check_advertise (self);

@@ -13,6 +13,7 @@
 #include "input_hooks.h"
 #include "core/effects.h"
 #include "core/settings.h"
+#include "messages/credentials.h"
 #include "scheduling.h"
 
 typedef enum { ENGINE_BDB, ENGINE_MEMORY } engine_t;
@@ -47,7 +48,9 @@ typedef struct {
     char operators[LIMIT_PATH_BYTES + 1];
     char secret[LIMIT_PATH_BYTES + 1];
     uint32_t spare;
-    bool secured;        /* derived: there is a secret, and no line `open` before it */
+    bool secured;        /* derived: there is or must be a secret, and no line `open` before it */
+    bool secret_named;   /* derived: security/secret is not the default, and must exist */
+    bool curve_given;    /* derived: security/curve is set, to either value */
     input_hooks_t input; /* set by the program, not by a file */
 } config_t;
 
@@ -74,6 +77,10 @@ typedef struct {
 } config_source_t;
 
 config_t *config_read (const config_source_t *source, buffer_t *mistakes);
+
+/*  Reads the node's secret, like credentials_find_secrets. It also fails if there is none, although
+ *  security/secret names a file. */
+int config_find_secrets (const config_t *self, secrets_t *secrets, char *why);
 
 /*  The text of a file in UTF-8, which the caller owns. 0, or -1 with errno. */
 int config_file_text (const char *file, bytes_t *text);

@@ -21,6 +21,7 @@
 #include "store/store.h"
 #include "certificates.h"
 #include "host.h"
+#include "secure_folder.h"
 #include "socket.h"
 
 #define DESCRIPTORS_LEAST 160u /* of a node without peers and clients */
@@ -118,15 +119,29 @@ int preflight_rows (const char *folder, load_rows_reply_t *rows)
     return result;
 }
 
+/*  Checks that the folder allows these credentials. An unusable secret is reported elsewhere, and
+ *  --secure may still bring one. The folder may belong to another user. */
+static int s_check_security (const config_t *config, user_row_list_t *stored, char *why)
+{
+    secrets_t secrets;
+    char path[PATH_MAX];
+    if (config_find_secrets (config, &secrets, why) != 0 ||
+        (config->secured && secrets.current.kind == SECRET_NONE) ||
+        folder_path (config->data, FOLDER_SECURED, path) != 0 ||
+        (access (path, R_OK) != 0 && errno == EACCES))
+        return 0;
+    return secure_folder_check (config, &secrets, stored, why);
+}
+
 /*  Checks that the configuration matches the node in the folder. An unreadable store passes,
  *  because the start may repair it. */
 static int s_check_identity (const config_t *config, char *why)
 {
-    load_rows_reply_t rows;
-    if (config->engine == ENGINE_MEMORY)
-        return 0;
-    bool known = preflight_rows (config->data, &rows) == 0 && rows.identity.cluster != 0;
-    bool agrees = !known || identity_agrees (&rows.identity, &config->settings, why);
+    load_rows_reply_t rows = {0};
+    bool known = config->engine != ENGINE_MEMORY && preflight_rows (config->data, &rows) == 0 &&
+                 rows.identity.cluster != 0;
+    bool agrees = (!known || identity_agrees (&rows.identity, &config->settings, why)) &&
+                  s_check_security (config, &rows.users, why) == 0;
     codec_clear (&load_rows_reply_schema, &rows);
     return agrees ? 0 : -1;
 }
@@ -180,7 +195,7 @@ static bool s_check_certificates (const config_t *config, const char *file, buff
     char why[LIMIT_SENTENCE_BYTES] = "";
     certificate_t own;
     secrets_t secrets;
-    if (credentials_find_secrets (config->secret, &secrets, why) != 0) {
+    if (config_find_secrets (config, &secrets, why) != 0) {
         buffer_print (faults, "%s: %s\n", file, why);
         return false;
     }

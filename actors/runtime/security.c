@@ -6,6 +6,7 @@
 #include "actors/replica/metadata_store.h"
 #include "core/secret_change.h"
 #include "messages/memory.h"
+#include "secure_folder.h"
 
 /*  The actors use at most the former and the current keys, so a third entry is always free. */
 #define CURVES_COUNT 3u
@@ -29,8 +30,11 @@ static void s_add_curve (security_t *self, const certificate_t *pair, bool share
 {
     curve_t *curve =
         &self->curves[self->curve ? (size_t) (self->curve - self->curves + 1) % CURVES_COUNT : 0];
-    *curve = (curve_t){
-        .context = self->context, .zap = self->zap, .shared = shared, .former = self->curve};
+    *curve = (curve_t){.context = self->context,
+                       .zap = self->zap,
+                       .folder = self->config->data,
+                       .shared = shared,
+                       .former = self->curve};
     memcpy (curve->public_key, pair->public_key, sizeof curve->public_key);
     memcpy (curve->secret_key, pair->secret_key, sizeof curve->secret_key);
     self->curve = curve;
@@ -68,6 +72,7 @@ static void s_make_keyring (security_t *self)
         .two_lines = former->kind != SECRET_NONE,
         .spare = (uint16_t) self->config->spare,
         .curve = bytes_copy (&curve, sizeof curve),
+        .former_name = secure_folder_name (former),
     };
     if (former->kind != SECRET_KEYS)
         return;
@@ -81,7 +86,7 @@ static int s_read (security_t *self, char *why)
 {
     const secrets_t *secrets = &self->secrets;
     certificate_t own;
-    if (credentials_find_secrets (self->config->secret, &self->secrets, why) != 0)
+    if (config_find_secrets (self->config, &self->secrets, why) != 0)
         return -1;
     if (secrets->former.kind == SECRET_OPEN && self->config->curve) {
         snprintf (
@@ -172,19 +177,17 @@ int security_resume (security_t *self, store_t *store, char *why)
 {
     user_row_list_t rows;
     metadata_store_users (store, &rows); /* the replica meets the same error, and halts */
-    if (self->access) {
+    int result = secure_folder_check (self->config, &self->secrets, &rows, why);
+    if (result == 0 && self->access) {
         secret_change_resume (&self->access->access.keyring, &rows);
         zap_tell (&self->access->access);
     }
-    bool was_secure = user_rows_stage (&rows, bytes_view (NULL, 0)) > KEYS_OFFERED;
+    if (result == 0 && security_curve (self))
+        secure_folder_keep (self->config, &rows, self->log);
+    else if (result == 0)
+        secure_folder_forget (self->config->data);
     user_rows_shift (&rows, rows.count);
-    if (!was_secure || security_curve (self))
-        return 0;
-    snprintf (why, LIMIT_SENTENCE_BYTES,
-              "the data folder belongs to a secure cluster, and is never served openly; put the "
-              "secret into %.512s or " SECRET_VARIABLE,
-              self->config->secret);
-    return -1;
+    return result;
 }
 
 void security_end (security_t *self)
@@ -263,7 +266,10 @@ int security_reload_secret (security_t *self, char *why)
     if (obstacle)
         snprintf (why, LIMIT_SENTENCE_BYTES, "%.512s is not used: %s", self->config->secret,
                   obstacle);
-    if (obstacle || (!self->zap && s_start_handler (self, why) != 0))
+    user_row_list_t rows = {0};
+    bool refused = obstacle || secure_folder_check (self->config, &next, &rows, why) != 0;
+    user_rows_shift (&rows, rows.count);
+    if (refused || (!self->zap && s_start_handler (self, why) != 0))
         return -1;
     self->secrets = next;
     bool begins = next.former.kind != SECRET_NONE;

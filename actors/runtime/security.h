@@ -24,8 +24,8 @@ int security_begin (security_t *self, const prefix_t *prefix, char *why);
  *  their linger time is over. */
 void security_end (security_t *self);
 
-/*  Reads from the store how far a change of the secret has come. Call it before the roles start.
- *  Returns 0, or -1 with a sentence in `why` if a secure store would be served openly. */
+/*  Reads from the folder how far a change of the secret has come. Call it before the roles start.
+ *  Returns 0, or -1 with a sentence in `why` if secure_folder_check refuses the start. */
 int security_resume (security_t *self, store_t *store, char *why);
 
 /*  Returns the ports' keys, or NULL if they are open. The keys are valid until security_end. */

@@ -13,7 +13,8 @@ typedef struct curve {
     uint8_t public_key[LIMIT_PUBLIC_KEY_BYTES];
     uint8_t secret_key[LIMIT_PUBLIC_KEY_BYTES];
     struct zap *zap;
-    bool shared; /* the keys come from the cluster's secret, so all nodes have them */
+    const char *folder; /* node/data, for secure_folder.h */
+    bool shared;        /* the keys come from the cluster's secret, so all nodes have them */
     const struct curve *former; /* the keys before these; NULL: none, or no encryption */
 } curve_t;
 

@@ -15,6 +15,7 @@
 #include "host.h"
 #include "former_members.h"
 #include "salvage_copy.h"
+#include "secure_folder.h"
 #include "store/folder.h"
 #include "store/overlay.h"
 #include "store/salvage.h"
@@ -194,6 +195,15 @@ static void s_describe (salvage_work_t *self)
     buffer_clear (&text);
 }
 
+/*  A folder of 0.6.0 says only in its store that it is secure. */
+static void s_rescue_security (const salvage_work_t *self)
+{
+    user_row_list_t rows;
+    metadata_store_users (self->copy.from, &rows); /* After an error, it has the first rows. */
+    secure_folder_keep (self->config, &rows, self->log);
+    user_rows_shift (&rows, rows.count);
+}
+
 /*  Reads the old store, and writes the new one beside it. */
 static int s_salvage (salvage_work_t *self, bool accept_loss, char *why)
 {
@@ -210,8 +220,10 @@ static int s_salvage (salvage_work_t *self, bool accept_loss, char *why)
                            ADVICE_EXPORT);
     else if (self->copy.cutoff_ms == 0)
         result = s_check_plan (self, accept_loss, why);
-    if (result == 0)
+    if (result == 0) {
+        s_rescue_security (self);
         result = s_write_store (self, why);
+    }
     if (result == 0 && self->others &&
         former_members_write (config->data, self->copy.from, &config->settings,
                               self->copy.cutoff_ms > 0) != 0)

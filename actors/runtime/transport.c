@@ -26,6 +26,7 @@ struct transport {
     send_window_t *whole;   /* what is out to all peers */
     fragments_t *fragments; /* incomplete frames; NULL: none come in fragments */
     uint64_t number;        /* of the last frame that left by the ROUTER */
+    bytes_t greeter;        /* the route of the last `greet` */
 
     zmq_pollitem_t *items; /* spare, inbox, ROUTER, DEALERs */
     uint64_t wake_us;      /* when the next wait has to end */
@@ -104,6 +105,7 @@ void transport_destroy (transport_t **self_p)
     buffer_clear (&self->buffer);
     bytes_clear (&self->arrived.message);
     bytes_clear (&self->arrived.route);
+    bytes_clear (&self->greeter);
     free (self->items);
     free (self);
     *self_p = NULL;
@@ -314,13 +316,24 @@ void transport_send (transport_t *self, address_t to, message_t **message_p)
     message_destroy (message_p);
 }
 
+/*  Answers over the connection of the last greeting, whose sender has no port for our keys. */
+static void s_send_back (transport_t *self, message_t *message)
+{
+    if (self->router && self->greeter.size > 0 && s_encode (self, message, ROLE_GOSSIP) &&
+        socket_send (self->router, self->greeter.data, self->greeter.size, true) == 0)
+        socket_send (self->router, self->buffer.data, self->buffer.size, false);
+    self->routed = true;
+}
+
 void transport_send_endpoint (transport_t *self, bytes_t endpoint, message_t **message_p)
 {
     message_t *message = *message_p;
     message->from.role = self->options.role;
-    peer_socket_t *dealer = peer_sockets_get (self->dealers, endpoint,
-                                              contacts_key_at (&self->contacts, endpoint), false);
-    if (!dealer)
+    bytes_t key = contacts_key_at (&self->contacts, endpoint);
+    peer_socket_t *dealer = peer_sockets_get (self->dealers, endpoint, key, false);
+    if (message->type == MESSAGE_secret_finished)
+        s_send_back (self, message);
+    else if (!dealer)
         s_count_drop (self, DROP_ADDRESS, "no endpoint");
     else if (s_encode (self, message, ROLE_GOSSIP)) {
         bytes_t frame = s_frame (self);
@@ -341,13 +354,13 @@ static bool s_travels (message_type_t type)
     return type <= MESSAGE_TRAVELS_LAST;
 }
 
-/*  Remembers where answers to (node, role) go: the connection of its newest frame. */
-static void s_remember (contact_t *peer, role_id_t role, bytes_t route)
+/*  Remembers where answers go: the connection of the newest frame. */
+static void s_remember (bytes_t *known, bytes_t route)
 {
-    if (bytes_equal (peer->routes[role], route))
+    if (bytes_equal (*known, route))
         return;
-    bytes_clear (&peer->routes[role]);
-    peer->routes[role] = bytes_copy (route.data, route.size);
+    bytes_clear (known);
+    *known = bytes_copy (route.data, route.size);
 }
 
 /*  Why a frame with this head is refused; DROP_COUNT: it is not. */
@@ -398,7 +411,9 @@ static message_t *s_admit (transport_t *self, bytes_t *frame, bytes_t route)
     if (!message)
         s_count_drop (self, DROP_FRAMES, why);
     else if (peer && route.size > 0)
-        s_remember (peer, head.from.role, route);
+        s_remember (&peer->routes[head.from.role], route);
+    if (head.type == MESSAGE_greet)
+        s_remember (&self->greeter, route);
     return message;
 }
 

@@ -43,8 +43,8 @@ spec:
         - name: node
           image: cartwheel:local
           command: [cartwheeld, --listen, 0.0.0.0]
-          envFrom: # CARTWHEEL_SECRET; without it, the cluster is open
-            - secretRef: {name: cartwheel, optional: true}
+          envFrom: # CARTWHEEL_SECRET; without it, no node starts
+            - secretRef: {name: cartwheel}
           env:
             - name: CARTWHEELD_NODE_NAME
               valueFrom:
@@ -59,7 +59,6 @@ spec:
                 tcp://cartwheel-0.cartwheel:7103
                 tcp://cartwheel-1.cartwheel:7103
                 tcp://cartwheel-2.cartwheel:7103
-            - {name: CARTWHEELD_SECURITY_TRUSTED, value: "yes"} # see the NetworkPolicy
           ports:
             - {name: client, containerPort: 7101}
           startupProbe: # a salvage may take long

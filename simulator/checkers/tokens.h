@@ -32,6 +32,7 @@ typedef struct token_history {
     unsigned newest; /* the number of the newest user */
     bool was_open;   /* The cluster had no secret before the change. */
     uint8_t asked;   /* the number of the present request of secret_operator.h */
+    const node_t *went_back; /* This node starts as if its folder were older than its switch. */
     struct {
         secret_file_t file;
         key_stage_t stage; /* the stage of the new secret on the node's sockets */

@@ -82,6 +82,13 @@ class Containers(homes.Machines):
             containers.append(Container(self, machine.host, name, json.loads(IMAGE["CMD"]), service["environment"] | SECRET))
         self.live(containers, service["healthcheck"]["test"][1:])
 
+    def test_the_manifests_differ_only_in_their_need_of_a_secret(self):
+        secure, opened = (list(yaml.safe_load_all((FOLDER / name).read_text())) for name in ("kubernetes.yaml", "kubernetes-open.yaml"))
+        node, = next(one for one in opened if one["kind"] == "StatefulSet")["spec"]["template"]["spec"]["containers"]
+        self.assertTrue(node["envFrom"][0]["secretRef"].pop("optional"))
+        node["env"].remove({"name": "CARTWHEELD_SECURITY_TRUSTED", "value": "yes"})
+        self.assertEqual(secure, opened)
+
     def test_kubernetes(self):
         kinds = {one["kind"]: one for one in yaml.safe_load_all((FOLDER / "kubernetes.yaml").read_text())}
         pods, service = kinds["StatefulSet"], kinds["Service"]["metadata"]["name"]
@@ -94,6 +101,8 @@ class Containers(homes.Machines):
                 value = variable.get("value") or {"metadata.name": name}[variable["valueFrom"]["fieldRef"]["fieldPath"]]
                 environment[variable["name"]] = re.sub(r"\$\((\w+)\)", lambda found: environment[found[1]], value)
             containers.append(Container(self, machine.host, name + "." + service, node["command"], environment))
+        bare = Container(self, machine.host, "bare", node["command"], environment | {"CARTWHEEL_SECRET": ""})
+        self.assertIn("without CURVE", bare.run(*bare.words).stderr)
         self.live(containers, node["readinessProbe"]["exec"]["command"])
         for probe in "startupProbe", "livenessProbe":
             socket.create_connection((machine.address, node[probe]["tcpSocket"]["port"]), homes.SECONDS).close()

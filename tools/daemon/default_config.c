@@ -148,10 +148,11 @@ int default_config_save (const config_draft_t *draft, const config_t *config, ch
 {
     atomic_file_t output;
     certificate_t own;
+    secrets_t secrets;
     char path[PATH_BYTES];
     if (draft->borrowed || !(draft->fresh || draft->changed))
         return 0;
-    if (default_config_in_use (config, why) ||
+    if (default_config_in_use (config, why) || config_find_secrets (config, &secrets, why) != 0 ||
         (config->curve && !config->secured && certificates_own (config, &own, why) != 0))
         return -1;
     snprintf (path, sizeof path, "%s", draft->file);

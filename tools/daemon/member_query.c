@@ -28,7 +28,7 @@ static int s_read_secret (query_t *self, const config_t *config, char *why)
 {
     secrets_t secrets;
     char key[CERTIFICATE_KEY_CHARS + 1];
-    if (credentials_find_secrets (config->secret, &secrets, why) != 0)
+    if (config_find_secrets (config, &secrets, why) != 0)
         return -1;
     const certificate_t *own = &secrets.current.admin;
     memcpy (self->own.public_key, own->public_key, sizeof own->public_key);

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "actors/runtime/preflight.h"
+#include "actors/runtime/secure_folder.h"
 #include "core/user_table.h"
 #include "messages/credentials.h"
 #include "tools/common/atomic_file.h"
@@ -16,10 +17,11 @@ static bool s_may_invent (const config_t *config)
     const settings_t *settings = &config->settings;
     load_rows_reply_t rows;
     bool first = settings->seeds_count == 0 || strcmp (settings->seeds[0], settings->gossip) == 0;
-    bool alone = preflight_rows (config->data, &rows) == 0 && rows.members.count <= 1 &&
-                 user_rows_stage (&rows.users, bytes_view (NULL, 0)) <= KEYS_OFFERED;
+    bool alone = preflight_rows (config->data, &rows) == 0 && rows.members.count <= 1;
+    secure_folder_read (config->data, &rows.users);
+    bool open = user_rows_stage (&rows.users, bytes_view (NULL, 0)) <= KEYS_OFFERED;
     codec_clear (&load_rows_reply_schema, &rows);
-    return first && alone && !settings->join_manual;
+    return first && alone && open && !settings->join_manual;
 }
 
 /*  Reads a line without echo. Signals are unblocked meanwhile, so that Ctrl-C ends the wait. */

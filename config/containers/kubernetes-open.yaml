@@ -1,0 +1,117 @@
+# Three nodes with three copies of each key. Clients use tcp://cartwheel-0.cartwheel:7101 and so on.
+# This is kubernetes.yaml for an open cluster: without the Secret, each pod may read and write all keys.
+apiVersion: v1
+kind: Service
+metadata:
+  name: cartwheel
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true # nodes must find each other before they are ready
+  selector: {app: cartwheel}
+  ports:
+    - {name: client, port: 7101}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: cartwheel
+spec:
+  serviceName: cartwheel
+  replicas: 3
+  podManagementPolicy: Parallel # a node with a lost volume must find the others running
+  minReadySeconds: 30 # for hints, between two restarts
+  selector:
+    matchLabels: {app: cartwheel}
+  template:
+    metadata:
+      labels: {app: cartwheel}
+    spec:
+      terminationGracePeriodSeconds: 300
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        fsGroup: 7101
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app: cartwheel}
+      containers:
+        - name: node
+          image: cartwheel:local
+          command: [cartwheeld, --listen, 0.0.0.0]
+          envFrom: # CARTWHEEL_SECRET; without it, the cluster is open
+            - secretRef: {name: cartwheel, optional: true}
+          env:
+            - name: CARTWHEELD_NODE_NAME
+              valueFrom:
+                fieldRef: {fieldPath: metadata.name}
+            - {name: CARTWHEELD_ADVERTISE_CLIENT, value: "tcp://$(CARTWHEELD_NODE_NAME).cartwheel:7101"}
+            - {name: CARTWHEELD_ADVERTISE_PEER, value: "tcp://$(CARTWHEELD_NODE_NAME).cartwheel:7102"}
+            - {name: CARTWHEELD_ADVERTISE_GOSSIP, value: "tcp://$(CARTWHEELD_NODE_NAME).cartwheel:7103"}
+            - {name: CARTWHEELD_CLUSTER_NAME, value: cartwheel}
+            - {name: CARTWHEELD_CLUSTER_N, value: "3"}
+            - name: CARTWHEELD_CLUSTER_SEEDS
+              value: >-
+                tcp://cartwheel-0.cartwheel:7103
+                tcp://cartwheel-1.cartwheel:7103
+                tcp://cartwheel-2.cartwheel:7103
+            - {name: CARTWHEELD_SECURITY_TRUSTED, value: "yes"} # see the NetworkPolicy
+          ports:
+            - {name: client, containerPort: 7101}
+          startupProbe: # a salvage may take long
+            tcpSocket: {port: 7101}
+            failureThreshold: 360
+          livenessProbe: # it must not fail because other nodes do
+            tcpSocket: {port: 7101}
+            failureThreshold: 60
+          readinessProbe: # when it passes, the next pod may be stopped
+            exec:
+              command: [cartwheel, status, --ready]
+            timeoutSeconds: 10
+          resources:
+            requests: {cpu: 500m, memory: 1Gi}
+            limits: {memory: 1Gi} # the cache takes a quarter
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/cartwheel}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 10Gi}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: cartwheel
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: cartwheel}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: cartwheel
+spec:
+  podSelector:
+    matchLabels: {app: cartwheel}
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels: {app: cartwheel}
+    - from:
+        - podSelector: {} # all pods of this namespace
+      ports:
+        - port: 7101
+        - port: 7104
+        - port: 7151 # while the secret changes
