@@ -33,6 +33,7 @@
 #define CAPABILITY_DECIDED_ADDS 131072u
 /*  A relay serves bypasses, and zones order the fallbacks; never `used`. */
 #define CAPABILITY_BYPASSES 262144u
+#define CAPABILITY_LAST_USE 4194304u /* gossip tells when tokens were used; never `used` */
 
 /*  The capabilities of 0.6.0, the oldest release with which this program forms a cluster. */
 #define CAPABILITIES_REQUIRED                                                              \
@@ -41,8 +42,9 @@
      CAPABILITY_PAXOS | CAPABILITY_USERS | CAPABILITY_DELTAS | CAPABILITY_LARGE_KEYS)
 
 /*  The capabilities of this program. */
-#define CAPABILITIES_KNOWN \
-    (CAPABILITIES_REQUIRED | CAPABILITY_REFUSES_OLD | CAPABILITY_DECIDED_ADDS | CAPABILITY_BYPASSES)
+#define CAPABILITIES_KNOWN                                                      \
+    (CAPABILITIES_REQUIRED | CAPABILITY_REFUSES_OLD | CAPABILITY_DECIDED_ADDS | \
+     CAPABILITY_BYPASSES | CAPABILITY_LAST_USE)
 
 #define CAPABILITIES_SAY(known, used) ((uint64_t) (used) << 32 | (known))
 #define CAPABILITIES_USED(said) ((uint32_t) ((said) >> 32))

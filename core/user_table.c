@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "hash.h"
+#include "messages/certificate.h"
 #include "messages/memory.h"
 
 /* ---- rows ---- */
@@ -38,6 +39,11 @@ bool user_row_is_signed (const user_row_t *row, bytes_t row_key)
     bool valid = crypto_auth_verify (row->tag.data, part.data, part.size, row_key.data) == 0;
     bytes_clear (&part);
     return valid;
+}
+
+bool user_row_is_placeholder (const user_row_t *row)
+{
+    return row->kind == USER_TOKEN && row->key.size < CERTIFICATE_KEY_CHARS;
 }
 
 bool user_row_subscribes (const user_row_t *row)

@@ -7,6 +7,9 @@
  *  Each row has a tag under a key of the cluster's secret. So nobody can plant a row while gossip
  *  is still open, and rows are void under another secret. A removal with a `serial` was carried
  *  over from the secret before.
+ *
+ *  A *placeholder* keeps the name and rights of a user whose tokens a change of the secret ends. It
+ *  is a token whose `key` is too short to be one, so nodes of 0.6.0 store and rotate it too.
  */
 #ifndef CARTWHEEL_USER_TABLE_H
 #define CARTWHEEL_USER_TABLE_H
@@ -17,7 +20,8 @@
 typedef enum {
     USER_TOKEN,
     USER_REMOVAL, /* of the token `key`; if that is empty, of all tokens of `user` */
-    USER_STAGE    /* this node's key_stage_t (secret_change_row); on its disk, and in no table */
+    USER_STAGE,   /* this node's key_stage_t (secret_change_row); on its disk, and in no table */
+    USER_USE      /* the last use of the token `key`, in `serial`; likewise, and not signed */
 } user_kind_t;
 typedef enum { USER_READ, USER_WRITE, USER_MONITOR, USER_OPERATOR, USER_ROLES } user_role_t;
 /*  How far a node has come with a secret. */
@@ -52,6 +56,8 @@ const user_row_t *user_table_find (const user_row_list_t *tokens, bytes_t key);
 void user_row_sign (user_row_t *row, bytes_t row_key);
 /*  Returns true if the row's tag is valid under `row_key`. No tag is valid under an empty key. */
 bool user_row_is_signed (const user_row_t *row, bytes_t row_key);
+/*  Returns true if the token only keeps its user's rights. */
+bool user_row_is_placeholder (const user_row_t *row);
 /*  Returns true if the token may read the monitor stream. */
 bool user_row_subscribes (const user_row_t *row);
 /*  The first appends a copy of the row. The second removes and frees the first `count` rows. */

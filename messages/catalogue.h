@@ -446,6 +446,7 @@
     RECORD (hash, BARE)               \
     RECORD (public_key, BARE)         \
     RECORD (user_row, ARRAY) \
+    RECORD (token_use, ARRAY) \
     RECORD (keyring, ARRAY) \
     MESSAGES (RECORD)                 \
     RECORD (candidate, MAP)           \
@@ -481,6 +482,7 @@
     RECORD (backup_reply, MAP)        \
     RECORD (compact_reply, MAP)       \
     RECORD (scrub_reply, MAP)         \
+    RECORD (token_status, MAP) \
     RECORD (user_status, MAP) \
     RECORD (user_reply, MAP) \
     RECORD (token_node, BARE) \
@@ -540,6 +542,7 @@
     MESSAGE (forwarded, ARRAY)             \
     MESSAGE (bypass, ARRAY)                \
     MESSAGE (secret_finished, ARRAY)       \
+    MESSAGE (token_uses, ARRAY)            \
     MESSAGE (list_tombstones, ARRAY)       \
     MESSAGE (list_tombstones_reply, ARRAY) \
     MESSAGE (store_stats, ARRAY)           \
@@ -580,6 +583,6 @@
     MESSAGE (no_cluster, ARRAY)
 
 /*  The last of those that travel between nodes. */
-#define MESSAGE_TRAVELS_LAST MESSAGE_secret_finished
+#define MESSAGE_TRAVELS_LAST MESSAGE_token_uses
 
 #endif

@@ -46,16 +46,31 @@
     F (BOOL, revoked, 0, 1) /* a token that could subscribe was removed */ \
     L (user_row, tokens, LIMIT_USER_ROWS_COUNT) /* sorted by key */
 
+#define FIELDS_token_use(F, L, R)                     \
+    F (TEXT, key, 0, 40) /* as in user_row */         \
+    F (U64, used_ms, 0, UINT64_MAX) /* since 1970 */
+
+/*  coordinator -> gossip here, gossip -> gossip: actors/gossip/last_use.h */
+#define FIELDS_token_uses(F, L, R)                                           \
+    F (U64, asks, 0, UINT64_MAX) /* the number of a question; 0: none */     \
+    F (U64, answers, 0, UINT64_MAX) /* likewise, of the one that it answers */ \
+    L (token_use, uses, LIMIT_USER_ROWS_COUNT)
+
+#define FIELDS_token_status(F, L, R)                                    \
+    F (U64, used, 0, UINT64_MAX) /* ms since 1970, if a use is known */ \
+    F (BOOL, former, 0, 1) /* `secret finish` will end the token */
+
 #define FIELDS_user_status(F, L, R)              \
     F (TEXT, name, 0, LIMIT_USER_NAME_BYTES)     \
     F (TEXT, role, 0, LIMIT_NAME_BYTES)          \
     L (key_name, prefixes, LIMIT_PREFIXES_COUNT) \
-    F (U32, tokens, 0, UINT32_MAX)
+    F (U32, tokens, 0, UINT32_MAX)               \
+    L (token_status, uses, LIMIT_USER_ROWS_COUNT) /* of each token, the oldest first */
 
 #define FIELDS_user_reply(F, L, R) /* the reply to `user` */ \
     FIELDS_HEAD (F)                                          \
     L (user_status, users, LIMIT_USER_ROWS_COUNT)            \
-    L (label, pending, LIMIT_MEMBERS_COUNT) /* members that may lack the change */
+    L (label, pending, LIMIT_MEMBERS_COUNT) /* members that have not answered */
 
 #define FIELDS_token_node(F, L, R) F (TEXT, endpoint, 1, LIMIT_ENDPOINT_BYTES)
 

@@ -41,7 +41,7 @@ static void s_ask (sim_t *sim, node_t *node, const char *action, unsigned user)
     char name[16], text[CERTIFICATE_KEY_CHARS + 1];
     request_t request = {0};
     buffer_t buffer;
-    snprintf (name, sizeof name, "user%u", user);
+    snprintf (name, sizeof name, TOKENS_USER_NAME, user);
     certificate_encode (key, text);
     GIVE (request, &request, op, bytes_text ("user"));
     GIVE (request, &request, action, bytes_text (action));

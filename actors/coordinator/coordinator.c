@@ -74,6 +74,7 @@ static void coordinator_destroy (void **core_p)
     codec_clear (&repair_progress_schema, &self->progress);
     codec_clear (&allowed_keys_schema, &self->allowed_keys);
     codec_clear (&access_schema, &self->access);
+    free (self->note_us);
     free (self);
     *core_p = NULL;
 }

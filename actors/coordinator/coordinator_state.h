@@ -115,6 +115,7 @@ typedef struct {
     allowed_keys_t allowed_keys;         /* the accepted ones */
     access_t access;                     /* the secret and the tokens */
     uint64_t former_us; /* when a client last asked that the new secret will shut out */
+    uint64_t *note_us;  /* for each of access.tokens: from when on gossip hears of its use again */
     peer_health_t peer_health;
     admission_t admission;
     hedge_t hedge;

@@ -1,12 +1,15 @@
 /*  permission.c - see permission.h. */
 #include "permission.h"
 
+#include <stdlib.h>
+
 #include "messages/credentials.h"
 #include "messages/key_list.h"
 #include "messages/memory.h"
 #include "reply.h"
 
 #define FORMER_US 60000000u /* `secret finish` waits this long after a use of old credentials. */
+#define NOTE_US 10000000u   /* between two reports of a token's use */
 
 static const permission_rule_t s_rules[OP_COUNT] = {
     [OP_PING] = RULE_ANYONE,      [OP_RING] = RULE_ANYONE,        [OP_STATUS] = RULE_ANYONE,
@@ -31,6 +34,8 @@ void permission_learn_access (coordinator_t *self, access_t *access)
     codec_clear (&access_schema, &self->access);
     self->access = *access;
     *access = (access_t){.confirmed = false};
+    free (self->note_us);
+    self->note_us = memory_new (self->access.tokens.count, sizeof *self->note_us);
     if (self->access.keyring.stage != KEYS_OFFERED)
         self->former_us = 0;
 }
@@ -98,6 +103,21 @@ static const char *s_hinders_change (coordinator_t *self, op_t op, const request
     return NULL;
 }
 
+/*  Tells gossip that the token is in use (actors/gossip/last_use.h). */
+static void s_note_use (coordinator_t *self, const user_row_t *user, const event_t *event,
+                        effects_t *effects)
+{
+    uint64_t *note_us = &self->note_us[user - self->access.tokens.items];
+    if (event->now_us < *note_us)
+        return;
+    *note_us = event->now_us + NOTE_US;
+    message_t *message = message_new (MESSAGE_token_uses);
+    token_use_t use = {.key = user->key, .used_ms = event->wall_ms};
+    codec_copy (&token_uses_schema, &(token_uses_t){.uses = {.items = &use, .count = 1}},
+                &message->token_uses);
+    effects_send_here (effects, ROLE_GOSSIP, &message);
+}
+
 bool permission_given (coordinator_t *self, op_t op, const request_t *request, const event_t *event,
                        const user_row_t **user_p, effects_t *effects)
 {
@@ -118,6 +138,8 @@ bool permission_given (coordinator_t *self, op_t op, const request_t *request, c
                            CREDENTIALS_UNKNOWN);
         return false;
     }
+    if (user != NULL)
+        s_note_use (self, user, event, effects);
     if (known && event->guessable)
         why = "with a token, set ZMQ_ROUTING_ID to 16 or more random bytes; otherwise another "
               "client could take this one's replies";

@@ -19,6 +19,7 @@ libcore_a_SOURCES += \
 	%D%/join_merge.c %D%/join_merge.h \
 	%D%/join_reply.c %D%/join_reply.h \
 	%D%/last_copy.c %D%/last_copy.h \
+	%D%/last_use.c %D%/last_use.h \
 	%D%/merge.c %D%/merge.h \
 	%D%/neighbours.c %D%/neighbours.h \
 	%D%/old_release.c %D%/old_release.h \

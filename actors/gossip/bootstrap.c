@@ -266,6 +266,7 @@ void bootstrap_loaded (gossip_t *self, const load_rows_reply_t *loaded, effects_
     self->boots = known ? identity->boots + 1 : 1;
     self->bootstrap.salvaged &= loaded->orphaned;
     user_sync_loaded (self, &loaded->users);
+    last_use_loaded (self, &loaded->users);
     gossip_ask_stats (self, effects); /* so that the other roles have an answer at once */
     if (known && identity->cluster != 0) {
         bootstrap_guard_clear (&self->bootstrap.guard); /* the folder knows more */

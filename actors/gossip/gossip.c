@@ -66,6 +66,7 @@ static void gossip_destroy (void **core_p)
     join_merge_clear (self);
     bootstrap_clear (self);
     user_sync_clear (self);
+    last_use_clear (self);
     bytes_clear (&self->public_key);
     free (self);
     *core_p = NULL;
@@ -233,6 +234,21 @@ static void s_from_peer (gossip_t *self, const message_t *message, effects_t *ef
         transfers_done (self, message, effects);
     else if (known && message->type == MESSAGE_user_rows)
         user_sync_take (self, message, effects);
+    else if (known && message->type == MESSAGE_token_uses)
+        last_use_take (self, message, effects);
+}
+
+/*  Takes a message about users or the secret. Any other is not for gossip, and harmless. */
+static void s_security_message (gossip_t *self, const message_t *message, effects_t *effects)
+{
+    if (message->type == MESSAGE_access)
+        user_sync_configure (self, &message->access.keyring);
+    else if (message->type == MESSAGE_secret_finished)
+        secret_notice_take (self, &message->secret_finished.proof, effects);
+    else if (message->type == MESSAGE_token_uses && s_from_here (message))
+        last_use_take (self, message, effects);
+    else if (message->type == MESSAGE_token_uses || message->type == MESSAGE_user_rows)
+        s_from_peer (self, message, effects);
 }
 
 static void s_message (gossip_t *self, const message_t *message, effects_t *effects)
@@ -291,11 +307,6 @@ static void s_message (gossip_t *self, const message_t *message, effects_t *effe
         else
             s_from_peer (self, message, effects);
         break;
-    case MESSAGE_access: user_sync_configure (self, &message->access.keyring); break;
-    case MESSAGE_secret_finished:
-        secret_notice_take (self, &message->secret_finished.proof, effects);
-        break;
-    case MESSAGE_user_rows:
     case MESSAGE_offer:
     case MESSAGE_offer_reply:
     case MESSAGE_transfer_done:
@@ -304,7 +315,7 @@ static void s_message (gossip_t *self, const message_t *message, effects_t *effe
     case MESSAGE_confirm_down:
     case MESSAGE_confirm_down_reply:
     case MESSAGE_digest: s_from_peer (self, message, effects); break;
-    default: break; /* no message for gossip: harmless */
+    default: s_security_message (self, message, effects); break;
     }
 }
 
@@ -348,6 +359,7 @@ static void s_beat (gossip_t *self, effects_t *effects)
     backpressure_beat (&self->backpressure);
     old_release_beat (self);
     secret_notice_beat (self, effects);
+    last_use_beat (self, user_admin_lists (self), effects);
     probe_beat (self, effects);
     push_beat (self, effects);
     transfers_beat (self, effects);

@@ -6,7 +6,7 @@
  *           rows (the coordinator here); slot_rebuilt (anti-entropy here); greet, greeting,
  *           refusal, ask_join, welcome, probe, probe_reply, digest, rows, confirm_down,
  *           confirm_down_reply, offer, offer_reply, transfer_done, user_rows, secret_finished
- *           (other nodes).
+ *           (other nodes); token_uses (those, and the coordinator here).
  *  Emits    load_rows, persist_rows, store_stats; snapshot and peers to each actor here;
  *           admin_reply, no_cluster, access; and messages of the last group above to other nodes.
  *
@@ -27,6 +27,7 @@
 #include "incarnation.h"
 #include "join.h"
 #include "join_merge.h"
+#include "last_use.h"
 #include "old_wait.h"
 #include "placement_apply.h"
 #include "removal_drain.h"
@@ -116,6 +117,7 @@ struct gossip {
     stop_notice_t stop;
     user_sync_t users;
     user_admin_t user_admin;
+    last_use_t last_use;
 };
 
 /*  The cluster that this node is in; 0 before its rows are in effect. */

@@ -113,7 +113,8 @@ void user_sync_loaded (gossip_t *self, const user_row_list_t *stored)
     const keyring_t *keyring = &self->users.keyring;
     s_merge_all (self, stored, true);
     for (size_t i = 0; i < stored->count; i++)
-        if (!user_row_is_signed (&stored->items[i], keyring->row_key))
+        if (stored->items[i].kind != USER_USE &&
+            !user_row_is_signed (&stored->items[i], keyring->row_key))
             user_rows_append (&self->users.foreign, &stored->items[i]);
     if (keyring->stage > user_rows_stage (stored, keyring->row_key))
         user_sync_write (self, secret_change_row (keyring, keyring->stage));

@@ -98,6 +98,15 @@ static bool s_copy (writer_t *self, store_database_t database)
            !self->wrong && !*store_error (self->to);
 }
 
+static bool s_copy_users (const writer_t *self)
+{
+    persist_rows_t rows = {.request = 0};
+    bool whole = metadata_store_users (self->copy->from, &rows.users) == STORE_OK;
+    bool done = !whole || metadata_store_persist (self->to, &rows) == STORE_OK;
+    codec_clear (&persist_rows_schema, &rows);
+    return done;
+}
+
 int salvage_copy (salvage_copy_t *self, const char *folder, char *why)
 {
     store_options_t options = {.folder = folder,
@@ -115,6 +124,8 @@ int salvage_copy (salvage_copy_t *self, const char *folder, char *why)
     if (done && self->rows)
         done = s_copy (&writer, STORE_SLOTS) && s_copy (&writer, STORE_MEMBERS) &&
                metadata_store_salvaged (writer.to) == STORE_OK;
+    else if (done && self->users)
+        done = s_copy_users (&writer);
     done = done && s_commit (&writer, true);
     if (!done)
         snprintf (why, LIMIT_SENTENCE_BYTES, "%s",

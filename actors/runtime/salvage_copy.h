@@ -16,6 +16,7 @@ typedef struct {
     const log_t *log; /* for the progress */
     store_t *from;
     bool rows;          /* copy the rows of members and slots */
+    bool users;         /* without `rows`: copy those of users */
     bool records;       /* copy records and hints */
     uint64_t cutoff_ms; /* leave out older versions (actors/replica/older_copy.h); 0: none */
     uint64_t whole;     /* out: records and hints */

@@ -133,6 +133,7 @@ static int s_plan (salvage_work_t *self)
     codec_clear (&load_rows_reply_schema, &rows);
     bool outdated = self->shared && report->log_lost;
     self->copy.rows = !salvage_lost_rows (report) && !outdated;
+    self->copy.users = self->listed; /* A gap might be the removal of one. */
     self->copy.records =
         !outdated || host_wall_ms () / 1000 < report->checkpoint_s + settings->grace_s;
     return rc == STORE_OK || !self->copy.rows ? 0 : -1;

@@ -1,6 +1,8 @@
 /*  tokens.c - see tokens.h. */
 #include "tokens.h"
 
+#include <stdio.h>
+
 #include "actors/gossip/user_sync.h"
 #include "messages/certificate.h"
 
@@ -54,6 +56,8 @@ static void s_check (sim_t *sim, size_t node, bool at_rest)
                       node + 1, i);
         if (!served && !doubtful && s_owes (sim, token, node, at_rest))
             sim_fail (sim, "users", "node%zu lacks the acknowledged token %zu", node + 1, i);
+        if (at_rest && !doubtful && token->nodes != 0 && !(self->nodes[node].listed >> i & 1))
+            sim_fail (sim, "users", "node%zu has forgotten the user %u", node + 1, token->user);
     }
 }
 
@@ -75,6 +79,19 @@ static void s_acknowledged (sim_t *sim, const admin_reply_t *reply)
             s_check (sim, node, false);
 }
 
+/*  Returns the changes whose users have a row among these, as bits. */
+static uint64_t s_listed (const token_history_t *self, const user_row_list_t *tokens)
+{
+    uint64_t listed = 0;
+    for (size_t i = 0; i < self->count; i++) {
+        char name[16];
+        snprintf (name, sizeof name, TOKENS_USER_NAME, self->changes[i].user);
+        for (size_t k = 0; k < tokens->count; k++)
+            listed |= (uint64_t) bytes_equal (tokens->items[k].name, bytes_text (name)) << i;
+    }
+    return listed;
+}
+
 void tokens_sent (sim_t *sim, const node_t *node, const effect_t *effect)
 {
     const message_t *message = effect->message;
@@ -89,6 +106,7 @@ void tokens_sent (sim_t *sim, const node_t *node, const effect_t *effect)
         if (certificate_decode (message->access.tokens.items[i].key, key) == 0)
             served |= UINT64_C (1) << key[0];
     sim->tokens->nodes[node->index].served = served;
+    sim->tokens->nodes[node->index].listed = s_listed (sim->tokens, &message->access.tokens);
     sim->tokens->nodes[node->index].confirmed = message->access.confirmed;
     s_check (sim, node->index, false);
 }

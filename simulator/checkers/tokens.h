@@ -3,7 +3,7 @@
  *  A node that a reply does not name as pending has that change for good. A node that has missed a
  *  removal does not serve the user after its start, unless no member answers. At rest, all nodes
  *  have all acknowledged changes. No name is used twice, and no disk is lost. The tokens of a
- *  former secret end with a node's switch, but its removals last.
+ *  former secret end with a node's switch, but its users and its removals last.
  */
 #ifndef CARTWHEEL_TOKENS_H
 #define CARTWHEEL_TOKENS_H
@@ -12,6 +12,7 @@
 #include "simulator/sim_state.h"
 
 #define TOKENS_CHANGES_COUNT 64u
+#define TOKENS_USER_NAME "user%u"
 
 /*  A request of the operator. Its number is also its id, and the first byte of its token's key. */
 typedef struct {
@@ -29,9 +30,9 @@ typedef struct token_history {
     rng_t rng;
     token_change_t changes[TOKENS_CHANGES_COUNT];
     size_t count;
-    unsigned newest; /* the number of the newest user */
-    bool was_open;   /* The cluster had no secret before the change. */
-    uint8_t asked;   /* the number of the present request of secret_operator.h */
+    unsigned newest;         /* the number of the newest user */
+    bool was_open;           /* The cluster had no secret before the change. */
+    uint8_t asked;           /* the number of the present request of secret_operator.h */
     const node_t *went_back; /* This node starts as if its folder were older than its switch. */
     struct {
         secret_file_t file;
@@ -39,6 +40,7 @@ typedef struct token_history {
         bool started_new;  /* The node had the new secret when it started. */
         bool confirmed;
         uint64_t served; /* the changes whose tokens it serves, as bits */
+        uint64_t listed; /* likewise, those whose users it knows */
         uint64_t started_us;
     } nodes[SIM_NODES];
 } token_history_t;

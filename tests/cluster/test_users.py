@@ -15,6 +15,7 @@ import subprocess
 import threading
 import urllib.parse
 from pathlib import Path
+from unittest.mock import ANY
 
 import zmq
 
@@ -361,7 +362,7 @@ class Life(harness.Case):
             self.assertEqual(Ran("--timeout", "500", "get", "old", env=old).status, REFUSED)
             self.assertIn("delete its first line", " ".join(cluster.must("status").split()))
             self.assertEqual(json.loads(cluster.must("user", "list", "--json"))["users"],
-                             [{"name": "app", "role": "write", "prefixes": [], "tokens": 1}])
+                             [{"name": "app", "role": "write", "prefixes": [], "tokens": 1, "uses": [{"used": ANY, "former": False}]}])
             cluster.give(secret)
             former, older = secret, token
 

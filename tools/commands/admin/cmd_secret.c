@@ -12,10 +12,10 @@
 #include "tools/cli/local_secret.h"
 #include "tools/common/print.h"
 
-/*  Sends the op `secret` with this action to one member, or the op `status` if `action` is NULL.
- *  Unless `spare` is 0, the port at that offset is tried too. */
+/*  Sends the op to one member, with the action unless that is NULL. Unless `spare` is 0, the port
+ *  at that offset is tried too. */
 static command_exit_t s_ask (const options_t *options, const member_status_t *member,
-                             uint16_t spare, const char *action, answer_t *answer)
+                             uint16_t spare, const char *op, const char *action, answer_t *answer)
 {
     request_t request = {0};
     options_t one = *options;
@@ -24,9 +24,8 @@ static command_exit_t s_ask (const options_t *options, const member_status_t *me
     if (action)
         GIVE (request, &request, action, bytes_text (action));
     cw_client_t *client = connect_member (&one, one.endpoints, one.server_keys, one.timeout_ms);
-    command_exit_t result =
-        client ? command_ask (answer, client, action ? "secret" : "status", &request)
-               : command_fail_reply ("a member has no endpoint");
+    command_exit_t result = client ? command_ask (answer, client, op, &request)
+                                   : command_fail_reply ("a member has no endpoint");
     if (result != COMMAND_DONE)
         command_say (
             "the change has stopped at %.*s. Each member must run 0.6.0 or later, have had "
@@ -44,7 +43,7 @@ static command_exit_t s_await (const options_t *options, const member_status_t *
     for (uint64_t until_ms = clock_now_ms () + wait_ms;;) {
         answer_t answer = {.status = {0}};
         poll (NULL, 0, wait_ms > 0 ? SECRET_CHANGE_RECONNECT_MS : 0);
-        command_exit_t result = s_ask (options, member, spare, NULL, &answer);
+        command_exit_t result = s_ask (options, member, spare, "status", NULL, &answer);
         if (result != COMMAND_DONE)
             return result;
         bytes_t name = answer.status.node;
@@ -73,10 +72,69 @@ static command_exit_t s_step (const options_t *options, const status_reply_t *st
     const member_status_t *member = &status->members.items[step->member];
     uint16_t spare = step->spare ? status->spare : 0;
     command_exit_t result =
-        step->action ? s_ask (options, member, spare, step->action, NULL) : COMMAND_DONE;
+        step->action ? s_ask (options, member, spare, "secret", step->action, NULL) : COMMAND_DONE;
     return result == COMMAND_DONE && step->awaits ? s_await (options, member, spare, step->wait_ms)
                                                   : result;
 }
+
+/* ---- users without a new token ---- */
+
+/*  Returns true if the list tells which tokens are old. That of a node of 0.6.0 does not. */
+static bool s_tells_tokens (const user_status_list_t *users)
+{
+    return users->count == 0 || HAS (user_status, &users->items[0], uses);
+}
+
+/*  Gets the list of users from the first member that tells their tokens, or else from the last. */
+static command_exit_t s_list_users (const options_t *options, const status_reply_t *status,
+                                    uint16_t spare, answer_t *answer)
+{
+    for (size_t i = 0;; answer_clear (answer)) {
+        command_exit_t result =
+            s_ask (options, &status->members.items[i], spare, "user", "list", answer);
+        if (result != COMMAND_DONE || ++i == status->members.count ||
+            s_tells_tokens (&answer->user.users))
+            return result;
+    }
+}
+
+static void s_name_user (const user_status_t *user, const char *fate, json_t *names)
+{
+    json_array_append_new (names, print_json_bytes (user->name));
+    command_say ("the user %.*s has no token under the new secret, %s", (int) user->name.size,
+                 user->name.data, fate);
+}
+
+static void s_name_locked_out (const user_status_list_t *users, json_t *names)
+{
+    for (size_t i = 0; i < users->count; i++) {
+        const user_status_t *user = &users->items[i];
+        bool survives = false;
+        for (size_t k = 0; k < user->uses.count; k++)
+            survives = survives || !user->uses.items[k].former;
+        if (!survives)
+            s_name_user (user, "so the change locks it out until `cartwheel user rotate`", names);
+    }
+}
+
+/*  If all members run 0.6.0, only a list after the change shows which users it has dropped. */
+static void s_name_dropped (const options_t *options, const status_reply_t *status,
+                            const user_status_list_t *before, json_t *names)
+{
+    answer_t after = {.user = {0}};
+    command_exit_t result = s_list_users (options, status, 0, &after);
+    for (size_t i = 0; result == COMMAND_DONE && i < before->count; i++) {
+        bool survives = false;
+        for (size_t k = 0; k < after.user.users.count; k++)
+            survives |= bytes_equal (after.user.users.items[k].name, before->items[i].name);
+        if (!survives)
+            s_name_user (&before->items[i], "and nodes of 0.6.0 have dropped it; add it again",
+                         names);
+    }
+    answer_clear (&after);
+}
+
+/* ---- the command ---- */
 
 static command_exit_t s_finish (const options_t *options, cw_client_t *client)
 {
@@ -88,16 +146,29 @@ static command_exit_t s_finish (const options_t *options, cw_client_t *client)
                      "two lines, and SIGHUP (see security.md)");
         result = COMMAND_REFUSED;
     }
+    answer_t users = {.user = {0}};
+    json_t *names = json_array ();
+    if (result == COMMAND_DONE)
+        result = s_list_users (options, status, status->spare, &users);
+    bool told = result == COMMAND_DONE && s_tells_tokens (&users.user.users);
+    if (told)
+        s_name_locked_out (&users.user.users, names);
     key_step_t step;
     bool force = options_given (options, "--force");
     for (size_t i = 0;
          result == COMMAND_DONE && secret_change_step (i, status->members.count, force, &step); i++)
         result = s_step (options, status, &step);
+    if (result == COMMAND_DONE && !told)
+        s_name_dropped (options, status, &users.user.users, names);
+    answer_clear (&users);
     answer_clear (&answer);
     if (options->json)
-        print_json_line (json_pack ("{s:b}", "done", result == COMMAND_DONE), stdout, 2);
+        print_json_line (
+            json_pack ("{s:b,s:O}", "done", result == COMMAND_DONE, "locked_out", names), stdout,
+            2);
     else if (result == COMMAND_DONE)
         puts ("All members use the new secret. Delete the first line on each, and send SIGHUP.");
+    json_decref (names);
     return result;
 }
 
@@ -144,7 +215,8 @@ const command_t command_secret = {
             "changes nothing.\n\n"
             "`finish` ends a change of the secret, or the securing of an open cluster: the members "
             "switch to the new keys in turn, and close the old ones. It needs all members. It "
-            "refuses if a client without a new token has asked within a minute. The guide "
+            "refuses if a client without a new token has asked within a minute. It names the "
+            "users that have no new token; they keep their rights for `user rotate`. The guide "
             "security.md has the steps before it.",
     .example = "  cartwheel secret show\n",
     .options = s_options,

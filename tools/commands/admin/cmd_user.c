@@ -68,6 +68,45 @@ static json_t *s_describe (const user_status_t *user)
     return shown;
 }
 
+/*  Adds the tokens' last uses to the user's JSON, if the node has told them. Returns them as text,
+ *  which the caller frees. */
+static char *s_describe_uses (const user_status_t *user, json_t *shown)
+{
+    if (!HAS (user_status, user, uses))
+        return print_format ("unknown");
+    json_t *uses = json_array ();
+    char *text = print_format ("%s", user->uses.count > 0 ? "" : "no token");
+    json_object_set_new (shown, "uses", uses);
+    for (size_t i = 0; i < user->uses.count; i++) {
+        const token_status_t *token = &user->uses.items[i];
+        char *before = text, *when = token->used > 0 ? print_time (token->used) : NULL;
+        json_array_append_new (
+            uses, json_pack ("{s:o,s:b}", "used",
+                             when ? json_integer ((json_int_t) token->used) : json_null (),
+                             "former", token->former));
+        text = print_format ("%s%s%s%s", before, i > 0 ? ", " : "", when ? when : "not seen",
+                             token->former ? " (old secret)" : "");
+        free (before);
+        free (when);
+    }
+    return text;
+}
+
+/*  Returns the names of the members that have not answered. Without --json, prints each with the
+ *  words `lack`. */
+static json_t *s_report_pending (const options_t *options, const user_reply_t *reply,
+                                 const char *lack)
+{
+    json_t *pending = json_array ();
+    for (size_t i = 0; i < reply->pending.count; i++) {
+        bytes_t name = reply->pending.items[i].name;
+        json_array_append_new (pending, print_json_bytes (name));
+        if (!options->json)
+            command_say ("%.*s %s", (int) name.size, name.data, lack);
+    }
+    return pending;
+}
+
 static command_exit_t s_list (const options_t *options, cw_client_t *client,
                               const request_t *request)
 {
@@ -77,8 +116,10 @@ static command_exit_t s_list (const options_t *options, cw_client_t *client,
     if (result != COMMAND_DONE)
         return result;
     json_t *users = json_array ();
-    table_begin (&table,
-                 (const char *const[]){"NAME", "ROLE", "TOKENS", "DATABASE", "PREFIXES", NULL});
+    json_t *pending = s_report_pending (
+        options, &answer.user, "is down or runs 0.6.0, so the list may lack uses of tokens there");
+    table_begin (&table, (const char *const[]){"NAME", "ROLE", "TOKENS", "DATABASE", "PREFIXES",
+                                               "LAST USED", NULL});
     for (size_t i = 0; i < answer.user.users.count; i++) {
         const user_status_t *user = &answer.user.users.items[i];
         json_t *shown = s_describe (user), *prefixes = json_object_get (shown, "prefixes");
@@ -93,13 +134,15 @@ static command_exit_t s_list (const options_t *options, cw_client_t *client,
                                : print_format ("%s", any));
         table_add (&table, json_array_size (prefixes) > 0 ? json_dumps (prefixes, JSON_ENSURE_ASCII)
                                                           : print_format ("%s", any));
+        table_add (&table, s_describe_uses (user, shown));
     }
     if (options->json)
-        print_json_line (json_pack ("{s:O}", "users", users), stdout, 2);
+        print_json_line (json_pack ("{s:O,s:O}", "users", users, "pending", pending), stdout, 2);
     else
         table_print (&table, stdout);
     table_end (&table);
     json_decref (users);
+    json_decref (pending);
     answer_clear (&answer);
     return COMMAND_DONE;
 }
@@ -117,14 +160,8 @@ static command_exit_t s_change (const options_t *options, cw_client_t *client,
             "if `cartwheel user list` shows the user, `cartwheel user rotate` gives it a token");
     if (result != COMMAND_DONE)
         return result;
-    json_t *pending = json_array ();
-    for (size_t i = 0; i < answer.user.pending.count; i++) {
-        bytes_t name = answer.user.pending.items[i].name;
-        json_array_append_new (pending, print_json_bytes (name));
-        if (!options->json)
-            command_say ("%.*s has not confirmed the change; it follows when it reaches a member",
-                         (int) name.size, name.data);
-    }
+    json_t *pending = s_report_pending (
+        options, &answer.user, "has not confirmed the change; it follows when it reaches a member");
     if (options->json)
         print_json_line (json_pack ("{s:o,s:s*,s:O}", "name", print_json_bytes (request->name),
                                     "token", token, "pending", pending),
@@ -245,7 +282,8 @@ const command_t command_user = {
     .help =
         "`add NAME` prints a token, once. It is all that an application needs, in CARTWHEEL_TOKEN. "
         "Without options, the user may read and write all keys. `rotate NAME` prints a further "
-        "token with the same rights. `remove NAME` ends all its tokens. `list` shows the users.\n\n"
+        "token with the same rights. `remove NAME` ends all its tokens. `list` shows the users, "
+        "and when each token was last used, from the oldest token to the newest.\n\n"
         "A change is on the disk of each reachable member when the command ends. It names the "
         "other members, which follow when they return.",
     .example = "  cartwheel user add shop --prefix shop:\n"

@@ -3,14 +3,19 @@
 import json
 import socket
 import threading
+import time
 import unittest
+from pathlib import Path
+
+import zmq
+from zmq.utils import z85
 
 import harness
 import releases
 from commands import DONE, REFUSED, USAGE, Ran, environment
 from harness import wait_for
 from redis_gateway import RedisGateway
-from secure import SECONDS, Secure, TokenClient, new_secret
+from secure import SECONDS, Secure, TokenClient, fields_of, new_secret
 from web_gateway import TOKEN, Web, token_file
 
 BEARER = {"Authorization": "Bearer " + TOKEN}
@@ -114,6 +119,57 @@ class Secret(harness.Case):
         cluster.give(secret, new_secret())
         cluster.must("ring", token=cluster.must("user", "rotate", "chief"))
 
+    def users(self, cluster, node=0):
+        return {user["name"]: user for user in json.loads(cluster.must("user", "list", "--json", node=node))["users"]}
+
+    def test_a_user_stays_until_it_is_removed(self):
+        cluster, secrets = self.enterContext(Secure(1)), [new_secret() for _ in range(3)]
+        cluster.give(secrets[0])
+        cluster.up()
+        old = {name: cluster.must("user", "add", name, "--prefix", name, "--read-only") for name in ("again", "gone", "nightly", "shop")}
+        for change in secrets[:2], secrets[1:]:
+            cluster.give(*change)
+            cluster.must("user", "rotate", "shop")
+            self.assertIn("not seen (old secret), not seen", cluster.must("user", "list"))
+            ran = cluster.run("secret", "finish", "--json")
+            self.assertEqual(json.loads(ran.out), {"done": True, "locked_out": ["again", "gone", "nightly"]})
+            self.assertIn("the user nightly has no token", ran.err)
+        self.assertEqual(cluster.run("ring", token=old["nightly"]).status, REFUSED)
+        cluster[0].stop()
+        with open(cluster[0].data + "/slots.db", "r+b") as file:
+            file.seek(-300, 2)
+            file.write(b"x" * 200)
+        self.assertEqual(harness.run("--salvage", "--config", cluster[0].config)[0], 0)
+        cluster.up()
+        cluster.must("user", "remove", "gone")
+        cluster.must("put", "any", "1", token=cluster.must("user", "add", "again"))
+        self.assertEqual({name: user["tokens"] for name, user in self.users(cluster).items()}, {"again": 1, "nightly": 0, "shop": 1})
+        token = cluster.must("user", "rotate", "nightly")
+        cluster.must("user", "remove", "nightly", "--old")
+        self.assertEqual(["forbidden" in cluster.run(*words, token=token).err for words in (("get", "nightly"), ("get", "any"), ("add", "nightly"))],
+                         [False, True, True])
+
+    def test_the_list_shows_the_last_use_at_any_member(self):
+        cluster = self.enterContext(Secure(2))
+        cluster.give(new_secret())
+        cluster.up()
+        tokens = [cluster.must("user", action, "shop") for action in ("add", "rotate", "rotate")]
+        began = time.time() * 1000 - 1
+        cluster.must("ring", token=tokens[0], node=1)
+        cluster.must("ring", token=tokens[2])
+        first, second, third = uses = [use["used"] for use in self.users(cluster)["shop"]["uses"]]
+        self.assertTrue(began <= first <= third <= time.time() * 1000 and second is None, uses)
+        self.assertRegex(cluster.must("user", "list"), r"LAST USED\nshop .* 2\S+Z, not seen, 2\S+Z$")
+        # Only the row of a use has the token's key as bytes.
+        keys = [zmq.curve_public(z85.encode(fields_of(token)["secret"])) for token in tokens[::2]]
+        log = Path(cluster[0].data, "log.0000000001")
+        wait_for(lambda: all(z85.decode(key) in log.read_bytes() for key in keys), "the rows on disk", SECONDS, pause=0.2)
+        for node in cluster.nodes:
+            node.stop()
+        cluster[0].launch()
+        wait_for(lambda: "node2 is down" in cluster.run("user", "list").err, "a list without node2", SECONDS, pause=0.5)
+        self.assertEqual([use["used"] for use in self.users(cluster)["shop"]["uses"]], uses)
+
     def test_a_busy_spare_port_is_opened_as_the_log_advises(self):
         cluster = self.enterContext(Secure(1))
         cluster.up()
@@ -147,6 +203,15 @@ class Secret(harness.Case):
         for node, token in zip((1, 0), tokens):
             cluster.must("put", "cart", str(node), "--w", "2", node=node, token=token)
             self.assertEqual(cluster.must("get", "cart", node=1 - node, token=token), str(node))
+        self.assertIn("node2 is down or runs 0.6.0", cluster.run("user", "list").err)
+        cluster.give(cluster.secret.split()[1], new_secret())
+        self.assertIn("the user app1 has no token", cluster.run("secret", "finish", "--force", node=1).err)
+        cluster.must("get", "cart", token=cluster.must("user", "rotate", "app1", node=1))
+        cluster[0].stop()
+        cluster[0].program = releases.LAST
+        cluster.give(cluster.secret.split()[1], new_secret())
+        cluster.up()
+        self.assertIn("app1 has no token under the new secret, and nodes of 0.6.0 have dropped it", cluster.run("secret", "finish", "--force").err)
 
 
 if __name__ == "__main__":
