@@ -24,6 +24,7 @@ libmessages_a_SOURCES = \
 	%D%/message.c %D%/message.h \
 	%D%/pack.c %D%/pack.h \
 	%D%/patch.c %D%/patch.h \
+	%D%/purge_cause.h \
 	%D%/reason.c %D%/reason.h \
 	%D%/request.c %D%/request.h \
 	%D%/secret_text.c %D%/secret_text.h \

@@ -327,7 +327,11 @@
     F (U64, scrubbed, 0, UINT64_MAX) /* the end of the last scrub, in s since 1970; 0: none */ \
     F (TEXT, secret, 0, LIMIT_NAME_BYTES) /* the stage of a change, while it has two lines */   \
     F (U16, spare, 0, UINT16_MAX) /* security/spare, while that port is open */ \
-    F (TEXT, obstacle, 0, LIMIT_SENTENCE_BYTES) /* why it waits for a node of an old release */
+    F (TEXT, obstacle, 0, LIMIT_SENTENCE_BYTES) /* why it waits for a node of an old release */ \
+    F (U64, purge_overdue, 0, UINT64_MAX)       /* s; the next three only if it is over 0 */ \
+    F (TEXT, purge_cause, 0, LIMIT_NAME_BYTES)  /* purge_cause.h */ \
+    F (TEXT, purge_member, 0, LIMIT_NAME_BYTES) /* that the cause names */ \
+    F (U64, disk_lasts, 0, UINT64_MAX)          /* s until the disk is full, at this rate */
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
 

@@ -37,6 +37,7 @@ libcore_a_SOURCES += \
 	%D%/plan_state.h \
 	%D%/plan_warnings.c \
 	%D%/proposer.c %D%/proposer.h \
+	%D%/purge_report.c %D%/purge_report.h \
 	%D%/put.c %D%/put.h \
 	%D%/quorum.c %D%/quorum.h \
 	%D%/repeats.c %D%/repeats.h \

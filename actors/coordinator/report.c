@@ -10,6 +10,7 @@
 #include "messages/memory.h"
 #include "messages/pack.h"
 #include "permission.h"
+#include "purge_report.h"
 #include "reply.h"
 #include "lag.h"
 #include "paths.h"
@@ -446,8 +447,7 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
         GIVE (status_reply, &status, counted, self->store_stats.counted);
     GIVE (status_reply, &status, near_limit, self->store_stats.near_limit);
     GIVE (status_reply, &status, scrubbed, self->store_stats.scrubbed);
-    GIVE (status_reply, &status, expiry_waits,
-          reply_node_name (self, self->store_stats.expiry_waits));
+    purge_report_fill (self, &status);
     if (self->ring == NULL && self->obstacle[0] != '\0')
         GIVE (status_reply, &status, obstacle, bytes_text (self->obstacle));
     permission_report (self, &status);

@@ -28,6 +28,7 @@ libcore_a_SOURCES += \
 	%D%/minter.c %D%/minter.h \
 	%D%/minting.c %D%/minting.h \
 	%D%/older_copy.c %D%/older_copy.h \
+	%D%/overdue.c %D%/overdue.h \
 	%D%/own_context.c %D%/own_context.h \
 	%D%/parking.c %D%/parking.h \
 	%D%/patches.c %D%/patches.h \

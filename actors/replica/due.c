@@ -76,6 +76,14 @@ void due_lower (due_t *self, due_kind_t kind, uint32_t partition, uint32_t leaf,
         visit->time = due_earlier (visit->time, time);
 }
 
+void due_raise (due_t *self, due_kind_t kind, uint32_t partition, uint32_t leaf, uint32_t time)
+{
+    assert (leaf < self->leaves);
+    due_row_t *row = s_row (self, kind, partition);
+    if (row->times != NULL && due_earlier (row->times[leaf], time) != time)
+        s_set (row, leaf, time);
+}
+
 const uint32_t *due_read (const due_t *self, due_kind_t kind, uint32_t partition)
 {
     return s_row (self, kind, partition)->times;

@@ -4,6 +4,7 @@
 #include "audit.h"
 #include "expiry.h"
 #include "compaction.h"
+#include "overdue.h"
 #include "tombstones.h"
 
 static uint64_t s_summary_due_us (const replica_t *self)
@@ -38,6 +39,7 @@ static const struct {
     {s_hints_due_us, s_hints_walk, ACCOUNT_HINTS},      /* counts hints, and finds the oldest */
     {tombstones_due_us, tombstones_walk, ACCOUNT_NONE}, /* cleans up after unfinished purges */
     {expiry_due_us, expiry_walk, ACCOUNT_NONE},         /* removes expired values */
+    {overdue_due_us, overdue_walk, ACCOUNT_NONE},       /* finds records that stay too long */
     {compaction_due_us, compaction_walk, ACCOUNT_COMPACTION}, /* compacts the files */
 };
 #define JOBS_COUNT (sizeof s_jobs / sizeof *s_jobs)

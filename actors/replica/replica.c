@@ -17,6 +17,7 @@
 #include "listing.h"
 #include "metadata.h"
 #include "read_answer.h"
+#include "overdue.h"
 #include "reads.h"
 #include "compaction.h"
 #include "disk_space.h"
@@ -97,6 +98,7 @@ static void s_store_stats (replica_t *self, const event_t *event, effects_t *eff
     reply->expiring = self->records.ending;
     reply->expired = self->expiry.removed;
     reply->expiry_waits = self->records.ending > 0 ? self->expiry.awaited : 0;
+    overdue_report (self, event->wall_ms, reply);
     reply->bytes = self->records.bytes;
     reply->hints = self->hints.count;
     reply->hinted_0 = hints_block_ms (&self->hints, 0, event->wall_ms);

@@ -97,6 +97,33 @@ typedef struct {
     uint64_t awaited;  /* a member that is away, and keeps ended values here; 0: none */
 } expiry_t;
 
+typedef struct {
+    uint64_t waited_s; /* since a record was due; 0: none is overdue */
+    uint32_t partition;
+} overdue_wait_t;
+
+typedef struct {
+    uint64_t at_us; /* 0: there is no mark */
+    uint64_t bytes;
+} overdue_mark_t;
+
+/*  The state of overdue.h. */
+typedef struct {
+    bool passing;           /* A pass is under way. It began ... */
+    uint64_t now_s;         /* ... at this time of the wall clock, ... */
+    bool blocked;           /* ... while a member blocked all purges, ... */
+    bool beside_older;      /* ... or ran 0.6.0. */
+    uint32_t row;           /* its position: a partition and a kind, ... */
+    uint32_t leaf;          /* ... and the next leaf there */
+    overdue_wait_t longest; /* so far */
+    uint64_t rest_us;       /* that its reads add to the time until the next pass */
+
+    uint64_t passed_us;      /* the end of the last pass; 0: there was none */
+    overdue_wait_t found;    /* by that pass */
+    overdue_mark_t low;      /* the records' bytes at the last progress */
+    overdue_mark_t marks[2]; /* the files' size, the older mark first */
+} overdue_t;
+
 /*  The state of compaction.h. The arrays are for STORE_DATA and STORE_HINTS. */
 typedef struct {
     uint64_t look_us;       /* the next look at the records; 0: there was none */
@@ -142,6 +169,7 @@ typedef struct replica {
     damage_t damage;
     tombstones_t tombstones;
     expiry_t expiry;
+    overdue_t overdue;
     compaction_t compaction;
     pruning_t pruning;
     recent_replies_t recent_replies;

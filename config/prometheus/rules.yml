@@ -111,6 +111,13 @@ groups:
         annotations:
           summary: "Expired values stay on the disk of {{ $labels.node }} because a member is down: start it; remove it only if it will never return"
 
+      - alert: CartwheelPurgeLags
+        expr: cartwheel_purge_overdue_seconds > 1800
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Expired and deleted keys have waited {{ $value | humanizeDuration }} for their purge on {{ $labels.node }}; `cartwheel status` there says why"
+
       - alert: CartwheelDiskFull
         expr: cartwheel_disk_full == 1 or cartwheel_disk_free_bytes < 1e9 or predict_linear(cartwheel_disk_free_bytes[6h], 86400) < 64 * 1024 * 1024
         for: 10m

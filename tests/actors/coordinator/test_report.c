@@ -1,6 +1,9 @@
 /*  test_report.c - a node's reports: ping, ring, status, stats, and the `stats` event. */
 #include "coordinator_rig.h"
 
+#include "actors/coordinator/coordinator_state.h"
+#include "messages/purge_cause.h"
+
 Test (report, ping_names_node_program_and_protocol)
 {
     rig_t rig;
@@ -195,6 +198,38 @@ Test (report, ready_waits_until_each_member_is_heard_from_or_found_down)
         cr_assert_eq (s_ready (&rig, 3), heard);
         rig.drive.now_us += 200 * MS;
         cr_assert (s_ready (&rig, 3), "it had its time");
+        rig_close (&rig);
+    }
+}
+
+Test (report, a_pause_explains_overdue_purges_unless_they_are_blocked)
+{
+    static const struct {
+        purge_cause_t cause;
+        bool paused;
+        const char *said;
+    } cases[] = {{PURGE_CAUSE_RELEASE, false, "release"},
+                 {PURGE_CAUSE_RELEASE, true, "paused"},
+                 {PURGE_CAUSE_DOWN, true, "down"}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        rig_t rig;
+        rig_open (&rig, 2, 1, 1);
+        ((coordinator_t *) rig.drive.core)->allowance.anti_entropy_paused = cases[i].paused;
+        request_t request = rig_request ("status");
+        rig_ask (&rig, &request);
+        message_t *message = message_new (MESSAGE_store_stats_reply);
+        message->store_stats_reply = (store_stats_reply_t){.request = rig.request,
+                                                           .purge_overdue = 900,
+                                                           .purge_cause = (uint8_t) cases[i].cause,
+                                                           .purge_member = 2,
+                                                           .disk_lasts = 60};
+        rig_from (&rig, 1, message);
+        status_reply_t status;
+        rig_reply (&rig, &status_reply_schema, &status, "ok");
+        cr_expect (status.purge_overdue == 900 && status.disk_lasts == 60);
+        cr_expect (bytes_equal (status.purge_cause, bytes_text (cases[i].said)));
+        cr_expect (bytes_equal (status.purge_member, bytes_text (i == 1 ? "" : "node2")));
+        codec_clear (&status_reply_schema, &status);
         rig_close (&rig);
     }
 }

@@ -29,6 +29,7 @@ unit_tests += %D%/unit
 	%D%/test_metadata_store.c \
 	%D%/test_minter.c \
 	%D%/test_older_copy.c \
+	%D%/test_overdue.c \
 	%D%/test_parking.c \
 	%D%/test_pruning.c \
 	%D%/test_recent_replies.c \

@@ -11,5 +11,6 @@ libtools_a_SOURCES += \
 	%D%/event_text.c %D%/event_text.h \
 	%D%/health.c %D%/health.h \
 	%D%/key_ranking.c %D%/key_ranking.h \
+	%D%/purge_note.c %D%/purge_note.h \
 	%D%/screen.c %D%/screen.h \
 	%D%/stream.c %D%/stream.h

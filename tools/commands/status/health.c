@@ -8,6 +8,7 @@
 
 #include "core/release.h"
 #include "messages/memory.h"
+#include "purge_note.h"
 #include "tools/common/print.h"
 #include "tools/cli/region_report.h"
 
@@ -333,11 +334,7 @@ static void s_note (FILE *out, const view_t *view)
     if (s_name (out, view, "; the same advertise/peer is set on ", s_is_contested) > 0)
         fputs (", so one of them gets no data: correct the setting and restart that node", out);
     s_note_clocks (out, view);
-    if (status->expiry_waits.size > 0) {
-        fputs ("; expired values stay on disk while ", out);
-        print_escaped (out, status->expiry_waits, false);
-        fputs (" is down: start it, or remove it if it will never return", out);
-    }
+    purge_note_write (out, status);
     if (s_name (out, view, "; a scan of the stored keys still runs on ", s_is_counting) > 0)
         fputs (", which delays repairs", out);
     if (HAS (status_reply, status, counted))

@@ -61,6 +61,8 @@ static const metric_t s_metrics[] = {
     {"hints_full", false, false, "hints_full", "Whether limits/hints is reached."},
     {"keys", false, false, "keys", "Keys that the node holds, an estimate."},
     {"tombstones", false, false, "tombstones", "Deleted keys that are not purged yet."},
+    {"purge_overdue_seconds", false, true, "purge_overdue",
+     "How long expired or deleted keys here have been overdue for their purge."},
     {"transfers", false, false, "transfers", "Slots on the move or being rebuilt here."},
     {"peers_up", false, false, "peers_up", "Other members that the node reaches."},
     {"peers_down", false, false, "peers_down", "Other members that the node does not reach."},

@@ -164,8 +164,9 @@ const target_t *poller_view_source (const poller_t *self)
 /*  Among nodes of one health, one that keeps expired values is worse: only it can tell of them. */
 static unsigned s_severity (const target_t *target)
 {
-    return 2 * target->health +
-           (json_string_length (json_object_get (target->status, "expiry_waits")) > 0);
+    bool waits = json_string_length (json_object_get (target->status, "expiry_waits")) > 0;
+    bool overdue = json_integer_value (json_object_get (target->status, "purge_overdue")) > 0;
+    return 3 * target->health + (overdue ? 2 : waits);
 }
 
 const target_t *poller_worst (const poller_t *self)

@@ -107,9 +107,9 @@ static json_t *s_node (const poller_t *poller, const target_t *target, const jso
     static const char *const of_member[] = {"state", "region",     "zone", "weight",
                                             "slots", "rebuilding", NULL};
     static const char *const of_status[] = {
-        "ready",      "uptime",      "version",      "hints",  "keys",         "unreadable",
-        "unwritable", "spare_reads", "spare_writes", "paused", "expiry_waits", "n",
-        "steps",      NULL};
+        "ready",        "uptime",     "version",     "hints",         "keys",
+        "unreadable",   "unwritable", "spare_reads", "spare_writes",  "paused",
+        "expiry_waits", "n",          "steps",       "purge_overdue", NULL};
     bool answers = poller_answers (target);
     uint64_t now_ms = clock_now_ms ();
     json_t *node = json_object ();

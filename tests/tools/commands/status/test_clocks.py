@@ -120,6 +120,24 @@ class Clocks(ClusterCase):
         self.wait_said(second, "healthy: ", "3 of 3")
         wait_for(lambda: "expired" not in self.said(second), "the note to go", SECONDS)
 
+    def test_overdue_purges_are_reported_by_each_owner(self):
+        cluster = self.new_cluster(3, seeds=seeds_all).start()
+        self.assertEqual(ask(cluster[0], 10, op="put", key=b"short", value=b"v", ttl=3600, w=3)["status"], "ok")
+        cluster.stop()
+        for node in cluster[:2]:
+            self.shift(node, 11 * 3600)
+        cluster.start([0, 1])
+        words = "h for their purge on %s, because node3 is down"
+        with Web(cluster[0]) as web:
+            for node in cluster[:2]:
+                self.wait_said(node, "degraded: ", words % node.name)
+            wait_for(lambda: "for their purge" in web.status()["health"], "the page to say so", SECONDS)
+            wait_for(lambda: [round((seconds or 0) / 3600) for seconds in self.metric(web, "cartwheel_purge_overdue_seconds")]
+                     == [10, 10, 0], "the metric", SECONDS)
+            self.shift(cluster[2], 11 * 3600)
+            cluster[2].start()
+            wait_for(lambda: self.metric(web, "cartwheel_purge_overdue_seconds") == [0, 0, 0], "the metric to fall", SECONDS)
+
 
 if __name__ == "__main__":
     harness.main()

@@ -89,6 +89,35 @@ Test (health, without_a_fault)
         s_check (row);
 }
 
+#define OVERDUE(cause, ...) \
+    .status = {.purge_overdue = 7200, .purge_cause = TEXT (cause), __VA_ARGS__}
+
+Test (health, overdue_purges_add_words_and_change_no_state)
+{
+    static const health_case_t cases[] = {
+        {HEALTH_FINE,
+         "healthy: cluster three, 3 of 3 nodes reachable; expired and deleted keys have waited 2.0 "
+         "h "
+         "for their purge on node1, because purges do not keep up: ...; at this rate, the disk of "
+         "node1 will be full in about 40 min",
+         CALM, OVERDUE ("slow", .disk_lasts = 2400)},
+        {HEALTH_DEGRADED,
+         "degraded: ...not node2; expired and deleted keys...node1, because node2 is down: start "
+         "it, "
+         "or remove it if it will never return",
+         "node2 is down. ...", .members[1] = DOWN,
+         OVERDUE ("down", .purge_member = TEXT ("node2"), .expiry_waits = TEXT ("node2"))},
+        {HEALTH_FINE, "healthy: ...because node3 runs an older release...", CALM,
+         OVERDUE ("release", .purge_member = TEXT ("node3"))},
+        {HEALTH_FINE, "healthy: ...because the clock of node3 is behind", CALM,
+         OVERDUE ("clock", .purge_member = TEXT ("node3"))},
+        {HEALTH_FINE, "healthy: ...for their purge on node1", CALM,
+         OVERDUE ("of a later release", .purge_member = TEXT ("node3"))},
+    };
+    EACH_ROW (row, cases)
+        s_check (row);
+}
+
 Test (health, degraded)
 {
     static const health_case_t cases[] = {

@@ -180,3 +180,19 @@ tests:
           - exp_labels: {severity: warning, node: node1}
             exp_annotations:
               summary: "A key is near a limit, at which writes fail; the log of node1 names it"
+
+  - interval: 1m
+    input_series:
+      - series: 'cartwheel_purge_overdue_seconds{node="node1"}'
+        values: 0x4 86400x1 0x3 1800x9 7200x10 # First the node starts before the others.
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: CartwheelPurgeLags
+      - eval_time: 20m
+        alertname: CartwheelPurgeLags
+      - eval_time: 28m
+        alertname: CartwheelPurgeLags
+        exp_alerts:
+          - exp_labels: {severity: warning, node: node1}
+            exp_annotations:
+              summary: "Expired and deleted keys have waited 2h 0m 0s for their purge on node1; `cartwheel status` there says why"

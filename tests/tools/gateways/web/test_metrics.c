@@ -11,6 +11,7 @@ Test (metrics, have_base_units_and_end_with_their_node)
         "cartwheel_node_ready{node=\"a\"} 1",
         "cartwheel_partitions_unreadable{node=\"a\"} 12",
         "cartwheel_expiry_blocked{node=\"a\"} 1",
+        "cartwheel_purge_overdue_seconds{node=\"a\"} 900",
         "cartwheel_clock_offset_seconds{node=\"a\"} -1.5",
         "# TYPE cartwheel_gets_total counter\ncartwheel_gets_total{node=\"a\"} 7\n#",
         "# TYPE cartwheel_hints gauge\ncartwheel_hints{node=\"a\"} 3\n#",
@@ -18,7 +19,8 @@ Test (metrics, have_base_units_and_end_with_their_node)
     };
     static target_t up, down;
     up = (target_t){.name = (char[]){"a"}, .listed = true, .answered_ms = clock_now_ms ()};
-    up.status = cases_load ("{'node':'a','ready':true,'unreadable':12,'expiry_waits':'b','members':"
+    up.status = cases_load ("{'node':'a','ready':true,'unreadable':12,'expiry_waits':'b',"
+                            "'purge_overdue':900,'members':"
                             "[{'name':'a','reachable':true,'clock_offset':-1500}]}");
     up.stats = cases_load ("{'gets':7,'hints':3,'disk_full':false}");
     down = (target_t){.name = (char[]){"b\""}, .listed = true, .stats = up.stats};

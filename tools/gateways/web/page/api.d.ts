@@ -20,6 +20,7 @@ interface NodeStatus {
     paused?: string[];
     clock_offset?: number;
     expiry_waits?: string;
+    purge_overdue?: number;
     n?: number;
     steps?: number;
     hints?: number;

@@ -14,6 +14,8 @@ function stateOf (node)
     if (node.clock_offset)
         return ['warn', `clock ${span(Math.round(Math.abs(node.clock_offset) / 1000))} ` +
             (node.clock_offset > 0 ? 'ahead' : 'behind')];
+    if (node.purge_overdue)
+        return ['warn', `purges ${span(node.purge_overdue)} overdue`];
     if (node.expiry_waits)
         return ['warn', `expiry waits for ${node.expiry_waits}`];
     if (node.state && node.state !== 'up')

@@ -1,0 +1,272 @@
+/*  overdue.c - see overdue.h. */
+#include "overdue.h"
+
+#include "core/capabilities.h"
+#include "expiry.h"
+#include "messages/purge_cause.h"
+
+#define SECOND_US 1000000ull
+#define SOON_US (15 * SECOND_US)    /* between two passes, while purges are blocked or overdue */
+#define SELDOM_US (300 * SECOND_US) /* otherwise */
+#define LEAF_REST_US 200u           /* and so much longer for each leaf that a pass has read */
+#define SLICE_COUNT 256u            /* leaves and records that a slice reads */
+#define LEAF_COUNT 8192u            /* records that are read of one leaf */
+#define MARK_US (300 * SECOND_US)   /* between two marks of the files' size */
+#define GROWTH_US (60 * SECOND_US)  /* A shorter time says too little about their growth. */
+#define FORECAST_S (30 * 86400.0)   /* A disk that lasts longer is not reported. */
+#define OLD_PERIOD_S 600u           /* Release 0.6.0 keeps an expired key for so long. */
+#define SET_S 1600000000u /* September 2020. An earlier time is from a clock that was never set. */
+
+static const due_kind_t KINDS[] = {DUE_ENDS, DUE_KEYS, DUE_AGED};
+#define KINDS_COUNT (sizeof KINDS / sizeof *KINDS)
+
+/* ---- causes ---- */
+
+typedef struct {
+    purge_cause_t cause;
+    uint64_t member; /* 0: the cause names none */
+} finding_t;
+
+/*  The cluster's time, or this node's if that is earlier: its clock has dated the records. */
+static uint64_t s_now_ms (const replica_t *self, uint64_t wall_ms)
+{
+    uint64_t cluster_ms = wall_clocks_time_ms (&self->clocks, wall_ms, self->now_us);
+    return cluster_ms < wall_ms ? cluster_ms : wall_ms;
+}
+
+/*  Finds a member that blocks the purges of all partitions. */
+static finding_t s_find_blocker (const replica_t *self, uint64_t wall_ms)
+{
+    size_t count;
+    const member_t *members = ring_members (self->ring, &count), *slow;
+    for (size_t i = 0; i < count; i++)
+        if (members[i].state <= MEMBER_LEAVING && members[i].node != ring_self (self->ring) &&
+            !members[i].reachable)
+            return (finding_t){PURGE_CAUSE_DOWN, members[i].node};
+    uint64_t slowest_ms = wall_clocks_slowest_ms (self->ring, wall_ms, self->now_us, &slow);
+    if (slowest_ms > 0 && slowest_ms + LIMIT_CLOCK_MS < s_now_ms (self, wall_ms))
+        return (finding_t){PURGE_CAUSE_CLOCK, slow->node};
+    return (finding_t){PURGE_CAUSE_SLOW, 0};
+}
+
+/*  A member that runs 0.6.0, or NULL. */
+static const member_t *s_older_member (const replica_t *self)
+{
+    bool asked;
+    return ring_lacking (self->ring, CAPABILITY_REFUSES_OLD, &asked);
+}
+
+static finding_t s_find_cause (const replica_t *self, uint64_t wall_ms)
+{
+    finding_t blocker = s_find_blocker (self, wall_ms);
+    const member_t *older = s_older_member (self);
+    if (blocker.member != 0)
+        return blocker;
+    if (!ring_calm (self->ring, self->overdue.found.partition))
+        return (finding_t){PURGE_CAUSE_MOVE, 0};
+    if (hints_oldest_s (&self->hints, wall_ms) >= OVERDUE_TOLERATED_S)
+        return (finding_t){PURGE_CAUSE_HINTS, 0};
+    return older != NULL ? (finding_t){PURGE_CAUSE_RELEASE, older->node} : blocker;
+}
+
+/* ---- a pass ---- */
+
+/*  The seconds from a time of that kind until its record is due. */
+static uint64_t s_delay_s (const replica_t *self, due_kind_t kind)
+{
+    if (kind == DUE_AGED)
+        return self->settings.grace_s;
+    return self->overdue.beside_older ? OLD_PERIOD_S : EXPIRY_PERIOD_MS / 1000;
+}
+
+/*  Selects the leaves that may have waited longer than all records that the pass has found. */
+static due_span_t s_span (const replica_t *self, due_kind_t kind)
+{
+    const overdue_t *overdue = &self->overdue;
+    uint64_t waited_s = overdue->longest.waited_s;
+    uint64_t ago_s = s_delay_s (self, kind) + (waited_s > 0 ? waited_s + 1 : OVERDUE_TOLERATED_S);
+    return due_span (overdue->now_s > ago_s ? (overdue->now_s - ago_s) * 1000 : 0, UINT64_MAX);
+}
+
+/*  Whether the partition may have such a leaf. */
+static bool s_may_have (const replica_t *self, uint32_t partition, due_kind_t kind)
+{
+    const census_t *census = &self->records.census[partition];
+    uint64_t node = ring_self (self->ring);
+    if (census->tombstones + census->ending == 0 ||
+        !due_any (&self->records.due, kind, partition, s_span (self, kind)) ||
+        ring_slot_of (self->ring, partition, node) < 0)
+        return false;
+    /* The grace counts at the owner that purges. It may have got the tombstone a day later, or have
+     * a longer grace. So the others can judge only while no owner purges. */
+    return kind != DUE_AGED ||
+           (census->tombstones > 0 &&
+            (self->overdue.blocked || ring_first (self->ring, partition) == node));
+}
+
+/*  Moves on to the next row of due times that may have such a leaf. Returns false at the end. */
+static bool s_seek (replica_t *self)
+{
+    overdue_t *overdue = &self->overdue;
+    for (; overdue->row < self->records.merkle.partitions * KINDS_COUNT;
+         overdue->row++, overdue->leaf = 0)
+        if (s_may_have (self, overdue->row / KINDS_COUNT, KINDS[overdue->row % KINDS_COUNT]))
+            return true;
+    return false;
+}
+
+/*  What the records of a leaf say. */
+typedef struct {
+    due_kind_t kind;
+    uint32_t time;    /* the leaf's true time */
+    uint32_t waiting; /* the earliest time of a record that is to be removed */
+    uint32_t count;
+} reading_t;
+
+static bool s_read_one (void *argument, place_t place, const stored_t *header)
+{
+    (void) place;
+    reading_t *reading = argument;
+    uint32_t time = header != NULL ? due_time_of (reading->kind, header) : DUE_NEVER;
+    reading->time = due_earlier (reading->time, time);
+    /* This leaves out WIDE records, and tombstones whose grace a search will begin again. */
+    if (time >= SET_S)
+        reading->waiting = due_earlier (reading->waiting, time);
+    return ++reading->count < LEAF_COUNT;
+}
+
+/*  Reads the leaf at which the pass is. Adds its work to `read`. Returns as records_try_visit. */
+static int s_read_leaf (replica_t *self, uint32_t partition, due_kind_t kind, uint32_t *read)
+{
+    overdue_t *overdue = &self->overdue;
+    due_t *due = &self->records.due;
+    uint64_t first = merkle_first (due->partitions, partition, due->depth, overdue->leaf);
+    uint64_t last = merkle_first (due->partitions, partition, due->depth, overdue->leaf + 1ull) - 1;
+    reading_t reading = {.kind = kind};
+    int rc = records_try_visit (&self->records, first, last, s_read_one, &reading);
+    if (rc != STORE_OK)
+        return rc;
+    if (reading.count < LEAF_COUNT)
+        due_raise (due, kind, partition, overdue->leaf, reading.time);
+    if (due_is (reading.waiting, s_span (self, kind)))
+        overdue->longest =
+            (overdue_wait_t){overdue->now_s - reading.waiting - s_delay_s (self, kind), partition};
+    *read += 1 + reading.count;
+    overdue->rest_us += LEAF_REST_US;
+    overdue->leaf++;
+    return STORE_OK;
+}
+
+static void s_end_pass (replica_t *self)
+{
+    overdue_t *overdue = &self->overdue;
+    overdue->passing = false;
+    overdue->passed_us = self->now_us;
+    overdue->found = overdue->longest;
+}
+
+static void s_begin_pass (replica_t *self, uint64_t wall_ms)
+{
+    overdue_t *overdue = &self->overdue;
+    uint64_t last_us = overdue->passed_us > 0 ? overdue->passed_us : self->started_us;
+    if (overdue->passing || self->now_us < last_us + overdue->rest_us + SOON_US)
+        return;
+    overdue->blocked = s_find_blocker (self, wall_ms).member != 0;
+    if (!overdue->blocked && overdue->found.waited_s == 0 && self->now_us < last_us + SELDOM_US)
+        return;
+    overdue->beside_older = s_older_member (self) != NULL;
+    overdue->now_s = s_now_ms (self, wall_ms) / 1000;
+    overdue->longest = (overdue_wait_t){0};
+    overdue->row = overdue->leaf = 0;
+    overdue->rest_us = 0;
+    overdue->passing = true;
+    if (!s_seek (self))
+        s_end_pass (self);
+}
+
+uint64_t overdue_due_us (const replica_t *self)
+{
+    return self->overdue.passing && self->ring != NULL ? 0 : UINT64_MAX;
+}
+
+int overdue_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
+{
+    (void) wall_ms, (void) effects;
+    overdue_t *overdue = &self->overdue;
+    due_t *due = &self->records.due;
+    if (!s_seek (self)) {
+        s_end_pass (self);
+        return STORE_OK;
+    }
+    uint32_t partition = overdue->row / KINDS_COUNT;
+    due_kind_t kind = KINDS[overdue->row % KINDS_COUNT];
+    int rc = STORE_OK;
+    for (uint32_t read = 0; read < SLICE_COUNT && rc == STORE_OK;) {
+        overdue->leaf = due_find (due, kind, partition, overdue->leaf, s_span (self, kind));
+        if (overdue->leaf == due->leaves) {
+            due_settle (due, kind, partition);
+            overdue->row++;
+            overdue->leaf = 0;
+            break;
+        }
+        rc = s_read_leaf (self, partition, kind, &read);
+    }
+    return rc;
+}
+
+/* ---- the report ---- */
+
+uint64_t overdue_forecast_s (overdue_mark_t *marks, overdue_mark_t now, uint64_t room)
+{
+    if (marks[1].at_us == 0 || now.at_us - marks[1].at_us >= MARK_US) {
+        marks[0] = marks[1].at_us == 0 ? now : marks[1];
+        marks[1] = now;
+    }
+    uint64_t passed_us = now.at_us - marks[0].at_us;
+    if (passed_us < GROWTH_US || now.bytes <= marks[0].bytes || room == 0)
+        return 0;
+    double lasts_s =
+        (double) room * (double) passed_us / (double) (now.bytes - marks[0].bytes) / 1e6;
+    return lasts_s < FORECAST_S ? (uint64_t) lasts_s + 1 : 0;
+}
+
+static uint64_t s_disk_lasts_s (replica_t *self)
+{
+    uint64_t bytes = store_size (self->store, STORE_DATA) + store_size (self->store, STORE_HINTS);
+    uint64_t reserve = store_reserve (self->store);
+    return overdue_forecast_s (self->overdue.marks, (overdue_mark_t){self->now_us, bytes},
+                               self->disk_free > reserve ? self->disk_free - reserve : 0);
+}
+
+/*  Returns for how long the purges have made no progress, although nothing has blocked them.
+ *  Progress is a new low of the records' bytes. Under steady writes, that becomes rare. */
+static uint64_t s_stalled_s (replica_t *self, bool blocked)
+{
+    overdue_mark_t *low = &self->overdue.low;
+    if (blocked || low->at_us == 0 || self->records.bytes < low->bytes)
+        *low = (overdue_mark_t){self->now_us, self->records.bytes};
+    return (self->now_us - low->at_us) / SECOND_US;
+}
+
+void overdue_report (replica_t *self, uint64_t wall_ms, store_stats_reply_t *stats)
+{
+    overdue_t *overdue = &self->overdue;
+    if (self->ring == NULL || !self->records.counted)
+        return;
+    s_begin_pass (self, wall_ms);
+    uint64_t waited_s = overdue->found.waited_s;
+    if (waited_s == 0) {
+        overdue->low = overdue->marks[1] = (overdue_mark_t){0};
+        return;
+    }
+    finding_t finding = s_find_cause (self, wall_ms);
+    bool blocked = finding.cause >= PURGE_CAUSE_MOVE;
+    uint64_t stalled_s = s_stalled_s (self, blocked), lasts_s = s_disk_lasts_s (self);
+    if (!blocked && stalled_s < OVERDUE_STALLED_S)
+        return;
+    uint64_t seen_s = OVERDUE_TOLERATED_S + stalled_s;
+    stats->purge_overdue = blocked || waited_s < seen_s ? waited_s : seen_s;
+    stats->purge_cause = (uint8_t) finding.cause;
+    stats->purge_member = finding.member;
+    stats->disk_lasts = lasts_s;
+}
