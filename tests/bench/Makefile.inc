@@ -74,6 +74,7 @@ EXTRA_DIST += \
 	%D%/owners.py \
 	%D%/pump.py \
 	%D%/scale.py \
+	%D%/sizes.py \
 	%D%/states.py \
 	%D%/slow.c
 CLEANFILES += bench.json bench.svg bench-peers.json bench-peers.svg %D%/copies.so %D%/slow.so \
@@ -207,6 +208,11 @@ bench-churn bench-churn-cost: all %D%/churn_load$(EXEEXT) %D%/clock_shift.so
 	$(environment) BENCH_BEFORE='$(BENCH_BEFORE)' \
 		$(PYTHON3) -B $(srcdir)/%D%/$$(echo $(@:bench-%=%) | tr - _).py
 .PHONY: bench-churn bench-churn-cost
+
+# The disk space of a key on a real node. sizes.py explains KEYS and SIZES.
+bench-sizes: all %D%/churn_load$(EXEEXT) %D%/pump$(EXEEXT)
+	$(environment) BENCH_BEFORE='$(BENCH_BEFORE)' $(PYTHON3) -B $(srcdir)/%D%/sizes.py
+.PHONY: bench-sizes
 
 # The cost of tokens and of hot keys. Needs valgrind and --disable-lto.
 bench-instructions: all

@@ -8,7 +8,8 @@ PARTS chooses among two measurements (cpu latency). Both write `SET` with `EX` a
   are removed as fast as they come. It compares the p99 at the ends of both times.
 
 BENCH_BEFORE and SIDES are as in churn.py. Release 0.6.0 keeps an expired key for ten minutes, and its tombstone for
-`delete/grace`. So it gets a grace of 1 s, and its clocks skip the difference.
+`delete/grace`. So it gets a grace of 1 s, and its clocks skip the difference. Its two purges of a key take
+longer, so give it RUN_SECONDS=180.
 """
 import contextlib
 import os

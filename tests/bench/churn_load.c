@@ -1,4 +1,4 @@
-/*  churn_load.c - writes new keys with short lifetimes through a Redis gateway, for churn.py.
+/*  churn_load.c - writes new keys with short lifetimes through a Redis gateway, for churn_rig.py.
  *
  *  churn_load ENDPOINT LOAD PREFIX RATE SECONDS KEYS LIFETIME BYTES INTERVAL
  *
@@ -55,6 +55,8 @@ static const load_t LOADS[] = {
     {"mix", 10, {SESSION, LIMIT, LOCK, SESSION, LIMIT, LOCK, SESSION, LIMIT, LOCK, LOGOUT}},
     {"expiring", 1, {{"SET K V EX S"}}},
     {"lasting", 1, {{"SET K V"}}},
+    {"deleted", 1, {{"SET K V", "DEL K"}}},
+    {"limits", 1, {LIMIT}},
 };
 
 typedef struct {
