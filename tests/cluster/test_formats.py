@@ -299,7 +299,8 @@ class Formats(ClusterCase):
                 extract(archive, {node.name: node.data for node in cluster.nodes})
                 cluster.give(held["secret"])
                 cluster.up()
-                self.assertEqual(json.loads(cluster.must("user", "list", "--json")), held["users"])
+                self.assertEqual(json.loads(cluster.must("user", "list", "--json"))["users"],
+                                 [{"uses": [{"used": None, "former": False}] * user["tokens"]} | user for user in held["users"]["users"]])
                 for node, name in zip(cluster.nodes, ("shop", "rotated")):
                     self.client = TokenClient(node.client_endpoint, tokens[name])
                     self.addCleanup(self.client.close)
