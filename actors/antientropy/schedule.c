@@ -108,13 +108,44 @@ static fellow_owner_t *s_list_peers (const schedule_t *self, const ring_t *ring,
 
 /* ---- other regions ---- */
 
+static bool s_is_open_in (const ring_t *ring, uint32_t partition, uint32_t region)
+{
+    for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++) {
+        const slot_t *row = ring_slot (ring, partition, slot);
+        if (row->region == region && row_stage (row) == STAGE_OPEN)
+            return true;
+    }
+    return false;
+}
+
+/*  Only a region of partition 0 can have slots in all partitions. */
+static void s_find_guests (schedule_t *self, const ring_t *ring)
+{
+    const identity_t *identity = ring_identity (ring);
+    for (size_t i = 0; i < self->peers_count; i++)
+        self->peers[i].guest = true;
+    for (uint8_t slot = 0; slot < identity->n; slot++) {
+        uint32_t region = ring_slot (ring, 0, slot)->region, partition = 0;
+        while (partition < identity->partitions && s_is_open_in (ring, partition, region))
+            partition++;
+        for (size_t i = 0; i < self->peers_count && partition == identity->partitions; i++)
+            self->peers[i].guest &= self->peers[i].region != region;
+    }
+}
+
+static bool s_writes_here (const schedule_t *self, const ring_t *ring, const member_t *member)
+{
+    const fellow_owner_t *peer = s_find_peer (self->peers, self->peers_count, member->node);
+    return region_id (member->region) == ring_region (ring) || (peer != NULL && peer->guest);
+}
+
 static void s_hear_near (schedule_t *self, const ring_t *ring, uint64_t now_us)
 {
     size_t count;
     const member_t *members = ring_members (ring, &count);
     uint64_t near = 0;
     for (size_t i = 0; i < count; i++)
-        if (region_id (members[i].region) == ring_region (ring))
+        if (s_writes_here (self, ring, &members[i]))
             near += (members[i].node | 1) * (2 * members[i].version + members[i].reachable);
         else if (members[i].state > MEMBER_LEAVING)
             near += members[i].node | 1;
@@ -300,6 +331,8 @@ void schedule_follow (schedule_t *self, const ring_t *ring, uint64_t now_us)
     self->peers = making.peers;
     self->peers_count = making.peers_count;
     self->news = ring_has_regions (ring);
+    if (ring_has_regions (ring))
+        s_find_guests (self, ring);
     self->cursor = self->passed = 0;
     self->earliest = OUT;
     if (self->next_us > now_us)

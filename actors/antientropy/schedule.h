@@ -6,8 +6,9 @@
  *  If the peer was unreachable, the node with the higher id begins too, a little later. A peer that
  *  was paused, or whose frames were lost, does not know that it was away.
  *
- *  A *loss* is an event after which a write may be in no outbox: a member of this region goes down,
- *  returns or has a new row, or any member leaves or is removed. A pair with another region is in
+ *  A *loss* is an event after which a write may be in no outbox: a member of this region or a guest
+ *  goes down, returns or has a new row, or any member leaves or is removed. A *guest* has no
+ *  replicas in its region, so it writes to those of others. A pair with another region is in
  *  *doubt* from its creation and from each loss, until a comparison that began later is complete.
  */
 #ifndef CARTWHEEL_SCHEDULE_H
@@ -37,7 +38,8 @@ typedef struct {
     bool ours;      /* this node begins: the peer has the higher id */
     bool met;       /* it has been in reach */
     bool reachable;
-    bool due; /* it has just come into reach */
+    bool due;   /* it has just come into reach */
+    bool guest; /* its region lacks an open slot in some partition */
     uint32_t region;
 } fellow_owner_t;
 
@@ -53,7 +55,7 @@ typedef struct {
     uint32_t earliest;     /* the lowest `due` of these, and of turns put back meanwhile */
     fellow_owner_t *peers; /* sorted by node; owned */
     size_t peers_count;
-    uint64_t near;    /* changes with the members of this region */
+    uint64_t near;    /* changes with each loss */
     uint64_t version; /* of the ring that the pairs are from */
     uint64_t wait_us; /* distant replicas wait until then */
     uint32_t lost;    /* the time of the last loss, as in turn_t */

@@ -27,7 +27,7 @@ void replicas_follow (gossip_t *self, effects_t *effects);
 bool replicas_step (gossip_t *self, const slot_list_t *steps);
 
 /*  The coordinator's count of writes that a far region may never get. If it has risen, this node's
- *  row gets a new version, upon which its region compares all replicas (antientropy/schedule.h). */
+ *  row gets a new version, upon which its replicas are compared (antientropy/schedule.h). */
 void replicas_unsent (gossip_t *self, uint64_t unsent);
 
 #endif

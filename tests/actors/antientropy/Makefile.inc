@@ -8,4 +8,5 @@ unit_tests += %D%/unit
 	%D%/test_cleanup.c \
 	%D%/test_near_source.c \
 	%D%/test_purge.c \
-	%D%/test_rebuild.c
+	%D%/test_rebuild.c \
+	%D%/test_schedule.c
