@@ -180,9 +180,9 @@ static uint64_t s_near (uint64_t limit)
     return (limit * NEAR_PERCENT + 99) / 100;
 }
 
-static usage_t s_usage (const settings_t *settings, const minting_t *minting)
+static usage_t s_usage (const settings_t *settings, const object_t *before, const object_t *after,
+                        const edit_list_t *edits)
 {
-    const object_t *before = &minting->local, *after = &minting->result;
     uint64_t bytes = object_value_bytes (after),
              limit = LIMIT_SIBLINGS_VALUES * settings->value_bytes;
     if (bytes >= s_near (limit) && bytes > object_value_bytes (before))
@@ -193,19 +193,35 @@ static usage_t s_usage (const settings_t *settings, const minting_t *minting)
     size_t fields = after->siblings.count >= near ? object_fields (after, &max) : 0;
     if (fields >= near)
         return (usage_t){fields, LIMIT_FIELDS_COUNT, "fields; remove some, or use several keys"};
-    edit_t only;
-    edit_list_t edits = s_edits (minting, &only);
     near = s_near (settings->siblings_count);
-    return (usage_t){s_crowd (near > 1 ? near - 1 : 1, before, after, &edits),
+    return (usage_t){s_crowd (near > 1 ? near - 1 : 1, before, after, edits),
                      settings->siblings_count,
                      "siblings; get it, and put a merged value with that context"};
+}
+
+/*  Like key_limits_check, it leaves out expired versions only if the key is near a limit with them,
+ *  because that costs a copy. */
+static usage_t s_live_usage (const settings_t *settings, const minting_t *minting)
+{
+    edit_t only;
+    edit_list_t edits = s_edits (minting, &only);
+    usage_t usage = s_usage (settings, &minting->local, &minting->result, &edits);
+    if (usage.used == 0)
+        return usage;
+    object_t before, after;
+    s_alive (&minting->local, minting->time_ms, &before);
+    s_alive (&minting->result, minting->time_ms, &after);
+    usage = s_usage (settings, &before, &after, &edits);
+    object_clear (&before);
+    object_clear (&after);
+    return usage;
 }
 
 void key_limits_warn (replica_t *self, const minting_t *minting, effects_t *effects)
 {
     if (minting->result.siblings.count < 2)
         return;
-    usage_t usage = s_usage (&self->settings, minting);
+    usage_t usage = s_live_usage (&self->settings, minting);
     self->near_limit += usage.used > 0;
     if (usage.used == 0 || self->now_us < self->near_due_us)
         return;

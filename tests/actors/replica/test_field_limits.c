@@ -1,6 +1,7 @@
 /*  test_field_limits.c - how many fields a key may have, and how many siblings each. */
 #include <stdio.h>
 
+#include "actors/replica/replica_state.h"
 #include "replica_rig.h"
 
 /*  Puts a value into a field of the key, without a context. */
@@ -40,8 +41,9 @@ Test (field_limits, each_field_has_its_own_siblings)
     rig_close (&rig);
 }
 
-/*  Another replica sends a key with as many fields as one may have, each named by its number. */
-static void s_fill (rig_t *rig)
+/*  Another replica sends a key with as many fields as one may have, each named by its number.
+ *  They end at `ends_ms`; 0: never. */
+static void s_fill (rig_t *rig, uint64_t ends_ms)
 {
     char names[LIMIT_FIELDS_COUNT][8];
     dot_t reach = {.actor = 7, .counter = LIMIT_FIELDS_COUNT};
@@ -49,8 +51,8 @@ static void s_fill (rig_t *rig)
                        .siblings = {.items = memory_new (LIMIT_FIELDS_COUNT, sizeof (sibling_t))}};
     for (unsigned i = 0; i < LIMIT_FIELDS_COUNT; i++) {
         snprintf (names[i], sizeof names[i], "%u", i);
-        object.siblings.items[object.siblings.count++] =
-            (sibling_t){.dot = {.actor = 7, .counter = i + 1}, .field = bytes_text (names[i])};
+        object.siblings.items[object.siblings.count++] = (sibling_t){
+            .dot = {.actor = 7, .counter = i + 1}, .field = bytes_text (names[i]), .ends = ends_ms};
     }
     message_t *message = rig_replicate (NULL, 0, "");
     bytes_clear (&message->replicate.state);
@@ -64,9 +66,19 @@ Test (field_limits, a_key_has_so_many)
 {
     rig_t rig;
     rig_open (&rig, DURABILITY_BATCH);
-    s_fill (&rig);
+    s_fill (&rig, 0);
     s_refused (&rig, "one more", "1", STATUS_TOO_LARGE);
     s_put (&rig, "500", "2");
     s_put (&rig, "", "own");
+    rig_close (&rig);
+}
+
+Test (field_limits, expired_fields_bring_no_key_near_a_limit)
+{
+    rig_t rig;
+    rig_open (&rig, DURABILITY_BATCH);
+    s_fill (&rig, rig.drive.wall_ms - 1);
+    s_put (&rig, "one more", "1");
+    cr_assert_eq (((const replica_t *) rig.drive.core)->near_limit, 0);
     rig_close (&rig);
 }
