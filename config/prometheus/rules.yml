@@ -2,6 +2,10 @@
 groups:
   - name: cartwheel
     rules:
+      # One node after another is restarted. Some node is then down at nearly each scrape.
+      - record: cartwheel:rolling_restart
+        expr: count by (job, instance) (cartwheel_node_uptime_seconds < 300) > 1
+
       - alert: CartwheelUnwatched
         expr: up{job="cartwheel"} == 0
         for: 2m
@@ -25,8 +29,9 @@ groups:
 
       - alert: CartwheelNoneToSpare
         expr: |
-          (cartwheel_reads_spare_nodes == 0 and max_over_time(cartwheel_reads_spare_nodes[1d]) > 0)
-            or (cartwheel_writes_spare_nodes == 0 and max_over_time(cartwheel_writes_spare_nodes[1d]) > 0)
+          ((cartwheel_reads_spare_nodes == 0 and max_over_time(cartwheel_reads_spare_nodes[1d]) > 0)
+            or (cartwheel_writes_spare_nodes == 0 and max_over_time(cartwheel_writes_spare_nodes[1d]) > 0))
+            unless on (job, instance) cartwheel:rolling_restart
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -68,18 +73,20 @@ groups:
           summary: "Region {{ $labels.region }} is {{ $value | humanizeDuration }} behind: the loss of another region can lose the writes of that time"
 
       - alert: CartwheelRegionNeeded
-        expr: cartwheel_region_can_lose == 0 and on (job, instance) count by (job, instance) (cartwheel_region_replicas > 0) > 1
+        expr: |
+          cartwheel_region_can_lose == 0 and on (job, instance) count by (job, instance) (cartwheel_region_replicas > 0) > 1
+            unless on (job, instance) cartwheel:rolling_restart
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "The cluster cannot lose region {{ $labels.region }}: no other region has all its replicas ready"
 
       - alert: CartwheelNotReady
-        expr: cartwheel_node_ready == 0
+        expr: cartwheel_node_ready == 0 unless changes(cartwheel_ring_version[15m]) > 0 # each finished slot changes the ring
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} has not been ready for half an hour: does its rebuild or its join go on?"
+          summary: "{{ $labels.node }} is not ready, and no slot has been moved or rebuilt for half an hour"
 
       - alert: CartwheelRingsDiffer
         expr: |
@@ -105,7 +112,7 @@ groups:
           summary: "The clock of {{ $labels.node }} is {{ $value | humanizeDuration }} off, so ttl and last-write-wins go wrong: set it (NTP)"
 
       - alert: CartwheelExpiryBlocked
-        expr: cartwheel_expiry_blocked == 1
+        expr: cartwheel_expiry_blocked == 1 unless on (job, instance) cartwheel:rolling_restart
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -119,7 +126,12 @@ groups:
           summary: "Expired and deleted keys have waited {{ $value | humanizeDuration }} for their purge on {{ $labels.node }}; `cartwheel status` there says why"
 
       - alert: CartwheelDiskFull
-        expr: cartwheel_disk_full == 1 or cartwheel_disk_free_bytes < 1e9 or predict_linear(cartwheel_disk_free_bytes[6h], 86400) < 64 * 1024 * 1024
+        # An import or a join fills a disk quickly, and then ends. So the trend counts only for the last fifth, and while it lasts.
+        expr: |
+          cartwheel_disk_full == 1 or cartwheel_disk_free_bytes < 1e9
+            or (cartwheel_disk_free_bytes < 0.2 * max_over_time((cartwheel_disk_free_bytes + cartwheel_disk_used_bytes)[1d:5m])
+              and predict_linear(cartwheel_disk_free_bytes[6h], 86400) < 64 * 1024 * 1024
+              and predict_linear(cartwheel_disk_free_bytes[1h], 86400) < 64 * 1024 * 1024)
         for: 10m
         labels: {severity: critical}
         annotations:
@@ -147,10 +159,11 @@ groups:
           summary: "A key is near a limit, at which writes fail; the log of {{ $labels.node }} names it"
 
       - alert: CartwheelErrors
+        # Here and below, the range is shorter than `for`, so that one burst cannot fire the alert.
         expr: |
-          sum by (job, instance, node) (rate(cartwheel_errors_total{status=~"unavailable|timeout|unknown|overloaded|read_only|internal"}[5m]))
-            > 0.01 * sum by (job, instance, node) (rate(cartwheel_gets_total[5m]) + rate(cartwheel_puts_total[5m]) + rate(cartwheel_deletes_total[5m])
-              + (rate(cartwheel_adds_total[5m]) or 0 * rate(cartwheel_puts_total[5m]))) # nodes of 0.3.0 have no adds
+          sum by (job, instance, node) (rate(cartwheel_errors_total{status=~"unavailable|timeout|unknown|overloaded|read_only|internal"}[2m]))
+            > 0.01 * sum by (job, instance, node) (rate(cartwheel_gets_total[2m]) + rate(cartwheel_puts_total[2m]) + rate(cartwheel_deletes_total[2m])
+              + (rate(cartwheel_adds_total[2m]) or 0 * rate(cartwheel_puts_total[2m]))) # nodes of 0.3.0 have no adds
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -158,8 +171,8 @@ groups:
 
       - alert: CartwheelSlow
         expr: |
-          histogram_quantile(0.99, sum by (job, instance, node, op, le) (rate(cartwheel_request_duration_seconds_bucket{op=~"get|put"}[10m]))) > 0.1
-        for: 10m
+          histogram_quantile(0.99, sum by (job, instance, node, op, le) (rate(cartwheel_request_duration_seconds_bucket{op=~"get|put"}[5m]))) > 0.1
+        for: 15m
         labels: {severity: warning}
         annotations:
           summary: "One {{ $labels.op }} in a hundred at {{ $labels.node }} takes over 100 ms"

@@ -10,6 +10,7 @@ unit_tests += %D%/unit
 
 EXTRA_DIST += \
 	%D%/alerts.yml \
+	%D%/check_alerts.py \
 	%D%/check_page.py \
 	%D%/look.js
 
@@ -21,8 +22,12 @@ web-browser/usr/bin/prometheus:
 	    for package in prom*.deb; do dpkg-deb --fsys-tarfile $$package | tar xm ./usr/bin || exit; done
 	rm web-browser/prom*.deb
 
+# No alert fires on an ordinary day.
+check-alerts: all web-browser/usr/bin/prometheus
+	PATH="$$PATH:$(abs_builddir)/web-browser/usr/bin" $(watch) $(PYTHON3) $(srcdir)/%D%/check_alerts.py
+
 # A browser looks at `cartwheel web`. playwright-core comes from npm, into the build folder.
-check-web: all web-browser/usr/bin/prometheus
+check-web: check-alerts
 	@command -v chromium >/dev/null && command -v npm >/dev/null || \
 	    { echo 'make check-web needs a browser: bash tools/install web' >&2; exit 1; }
 	@[ -d web-browser/node_modules/playwright-core ] || \
@@ -32,4 +37,4 @@ check-web: all web-browser/usr/bin/prometheus
 	CHROMIUM="$$(command -v chromium)" NODE_PATH='$(abs_builddir)/web-browser/node_modules' PICTURES='$(abs_builddir)/web-pictures' \
 	    $(watch) $(PYTHON3) $(srcdir)/%D%/check_page.py
 	@echo 'pictures are in $(abs_builddir)/web-pictures'
-.PHONY: check-web
+.PHONY: check-alerts check-web

@@ -196,3 +196,34 @@ tests:
           - exp_labels: {severity: warning, node: node1}
             exp_annotations:
               summary: "Expired and deleted keys have waited 2h 0m 0s for their purge on node1; `cartwheel status` there says why"
+
+  # Disks of 100 GB lose 1 GB an hour: by data at node1, and by other files at node2. node3 has stopped at 10 GB.
+  - interval: 5m
+    input_series:
+      - {series: 'cartwheel_disk_free_bytes{node="node1"}', values: 15e9-83e6x60}
+      - {series: 'cartwheel_disk_used_bytes{node="node1"}', values: 85e9+83e6x60}
+      - {series: 'cartwheel_disk_free_bytes{node="node2"}', values: 99e9 15e9-83e6x59}
+      - {series: 'cartwheel_disk_used_bytes{node="node2"}', values: 1e9x60}
+      - {series: 'cartwheel_disk_free_bytes{node="node3"}', values: 50e9-1e9x40 10e9x19}
+      - {series: 'cartwheel_disk_used_bytes{node="node3"}', values: 50e9+1e9x40 90e9x19}
+    promql_expr_test:
+      - expr: count by (node) (ALERTS{alertname="CartwheelDiskFull", alertstate="firing"})
+        eval_time: 5h
+        exp_samples:
+          - {labels: '{node="node1"}', value: 1}
+          - {labels: '{node="node2"}', value: 1}
+
+  # A join stops after ten minutes. One node that restarts again and again is no rolling restart.
+  - interval: 1m
+    input_series:
+      - {series: 'cartwheel_node_ready{node="node1"}', values: 0x60}
+      - {series: 'cartwheel_ring_version{node="node1"}', values: 0+1x10 10x49}
+      - {series: 'cartwheel_reads_spare_nodes{node="node1"}', values: 1 0x59}
+      - {series: 'cartwheel_node_uptime_seconds{node="node1"}', values: 9000+60x60}
+      - {series: 'cartwheel_node_uptime_seconds{node="node2"}', values: 5x60}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 1h
+        exp_samples:
+          - {labels: '{alertname="CartwheelNotReady"}', value: 1}
+          - {labels: '{alertname="CartwheelNoneToSpare"}', value: 1}
