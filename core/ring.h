@@ -36,7 +36,7 @@ enum {
     REFUSES_ADDS = 8,         /* it stops, and its tickets end with it */
     REFUSES_COPIES = 16,      /* it takes no more slots, to keep its disk's room for clients */
     REFUSES_UNCHECKED = 32,   /* it joins, and has not checked its peer port yet */
-    REFUSES_STALLED = 64,     /* its disk does not answer */
+    REFUSES_STALLED = 64,     /* its store does not answer */
     REFUSES_COMPARISONS = 128 /* between distant nodes: it delivers a backlog of hints */
 };
 

@@ -27,6 +27,9 @@ typedef struct {
     /* The machine stopped under the folder's last process, and not every write was synced. */
     bool unclean;
     bool volatile_store; /* the store ends with the process, so it needs no summary */
+    /* Whether the thread of a role runs or waits for a CPU, as opposed to blocking. NULL: unknown.
+     * It costs system calls, so only a role that has noticed a stall asks. */
+    bool (*is_runnable) (role_id_t role);
 } setup_t;
 
 typedef struct {

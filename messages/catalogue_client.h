@@ -256,7 +256,7 @@
     F (BOOL, disk_full, 0, 1)  /* it takes no writes */                                   \
     F (BOOL, hints_full, 0, 1) /* it keeps no more writes for others */                   \
     F (BOOL, contested, 0, 1)  /* another member has its advertise/peer, too */           \
-    F (TEXT, fault, 0, LIMIT_NAME_BYTES) /* "disk" or "peer port", if gossip answers */ \
+    F (TEXT, fault, 0, LIMIT_NAME_BYTES) /* "disk", "cpu" or "peer port", if gossip answers */ \
     F (TEXT, misses, 0, LIMIT_NAME_BYTES) /* a member that this node reaches, and it does not */ \
     F (TEXT, version, 0, LIMIT_NAME_BYTES) /* as in peer */                               \
     F (I64, clock_offset, 0, INT64_MAX) /* ms ahead of the median clock, if known */      \

@@ -49,6 +49,7 @@ static void *coordinator_create (const setup_t *setup)
     snprintf (self->version, sizeof self->version, "%s", setup->version);
     self->rng = setup->rng;
     self->memory_bytes = setup->memory_bytes;
+    self->paths.is_runnable = setup->is_runnable;
     /* A random start, so that replies to the previous process match no operation. */
     self->generation = rng_next (&self->rng);
     self->rule = quorum_rule_least (NULL, &self->settings);

@@ -62,9 +62,12 @@ typedef struct {
 
 /*  This node's part of paths.h. */
 typedef struct {
-    path_report_t report;   /* the last report sent to gossip */
-    uint64_t unflushed;     /* the field of that name in the last store_stats */
-    unsigned disk_ticks;    /* since the store made progress, or had nothing to do */
+    path_report_t report;  /* the last report sent to gossip */
+    uint64_t unflushed;    /* the field of that name in the last store_stats */
+    unsigned disk_ticks;   /* since the store made progress, or had nothing to do */
+    unsigned cpu_ticks;    /* those of them in which the store wanted a CPU, and not the disk */
+    bool replica_answered; /* It has sent store_stats since the last tick. */
+    bool (*is_runnable) (role_id_t role); /* as in setup_t */
     unsigned agreed_ticks;  /* how long the peers' reports have agreed with `report` */
     unsigned backlog_ticks; /* how much longer handoff's report of a backlog is valid */
     unsigned join_ticks;    /* how long `checked` has been false */

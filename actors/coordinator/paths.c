@@ -5,6 +5,7 @@
 
 #define PING_TICKS 2u
 #define STALLED_TICKS 7u
+#define SAMPLED_TICKS 3u /* After this much of a stall, each tick looks for its cause. */
 /*  A peer port counts as closed after this much silence. A stalled replica is silent too, so this
  *  exceeds STALLED_TICKS to let that node's own report arrive first. */
 #define CLOSED_TICKS 9u
@@ -115,6 +116,17 @@ static void s_check_peers (coordinator_t *self, bool tick, effects_t *effects)
     }
 }
 
+/*  Returns true if the thread that the store waits for wants a CPU. If the replica answers, that is
+ *  the syncer. A silent replica may also wait for a lock of the checkpointer. */
+static bool s_wants_cpu (const paths_t *paths)
+{
+    if (paths->is_runnable == NULL)
+        return false;
+    if (paths->replica_answered)
+        return paths->is_runnable (ROLE_SYNCER);
+    return paths->is_runnable (ROLE_REPLICA) || paths->is_runnable (ROLE_CHECKPOINTER);
+}
+
 static void s_check_disk (coordinator_t *self, effects_t *effects)
 {
     /* If `stats` events are frequent, their own requests to the replica suffice. */
@@ -122,7 +134,17 @@ static void s_check_disk (coordinator_t *self, effects_t *effects)
         message_t *message = message_new (MESSAGE_store_stats);
         effects_send_here (effects, ROLE_REPLICA, &message);
     }
-    if (self->paths.disk_ticks == STALLED_TICKS)
+    paths_t *paths = &self->paths;
+    unsigned samples = paths->disk_ticks > SAMPLED_TICKS ? paths->disk_ticks - SAMPLED_TICKS : 0;
+    paths->cpu_ticks = samples > 0 ? paths->cpu_ticks + s_wants_cpu (paths) : 0;
+    paths->replica_answered = false;
+    paths->report.starved = 2 * paths->cpu_ticks > samples;
+    if (paths->disk_ticks == STALLED_TICKS && paths->report.starved)
+        effects_log (effects, LEVEL_WARNING,
+                     "the store has lacked CPU time for %u s, so writes are late here; stop other "
+                     "programs on this machine, or raise the node's CPU limit",
+                     STALLED_TICKS);
+    else if (paths->disk_ticks == STALLED_TICKS)
         effects_log (effects, LEVEL_WARNING,
                      "the disk has not answered for %u s, so this node stores no writes; check the "
                      "volume of node/data",
@@ -251,6 +273,7 @@ void paths_take (coordinator_t *self, const message_t *message, effects_t *effec
         if (unflushed == 0 || unflushed != paths->unflushed)
             paths->disk_ticks = 0;
         paths->unflushed = unflushed;
+        paths->replica_answered = true;
     } else if (message->type == MESSAGE_path_report)
         paths->backlog_ticks = BACKLOG_TICKS;
     else if (message->type == MESSAGE_roots)
@@ -274,13 +297,21 @@ static bool s_dissents (const coordinator_t *self, uint64_t node)
            ring_peer (self->ring, node)->missed_count > 0;
 }
 
+/*  Returns the reason why a member that answers gossip does not serve. */
+static const char *s_fault (const coordinator_t *self, uint64_t node)
+{
+    if (!(s_refuses (self, node) & REFUSES_STALLED))
+        return "peer port";
+    bool starved = node == ring_self (self->ring) ? self->paths.report.starved
+                                                  : ring_peer (self->ring, node)->starved;
+    return starved ? "cpu" : "disk";
+}
+
 void paths_describe (const coordinator_t *self, uint64_t node, member_status_t *member)
 {
-    uint8_t refuses = s_refuses (self, node);
     GIVE (member_status, member, reachable, paths_serves (self, node));
     if (!member->reachable && ring_reachable (self->ring, node))
-        GIVE (member_status, member, fault,
-              bytes_text (refuses & REFUSES_STALLED ? "disk" : "peer port"));
+        GIVE (member_status, member, fault, bytes_text (s_fault (self, node)));
     if (member->reachable && s_dissents (self, node)) {
         const member_t *missed = s_disputed (self, node);
         GIVE (member_status, member, misses, reply_node_name (self, missed ? missed->node : 0));

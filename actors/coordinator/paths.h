@@ -3,7 +3,8 @@
  *
  *  Each answer of a replica proves its path. A silent replica gets a *ping*: an empty `roots`
  *  request, which all releases answer. In a large cluster a node checks only its next few members,
- *  and those that fail. This node's disk is *stalled* if the replica or a flush makes no progress.
+ *  and those that fail. The store is *stalled* if the replica or a flush makes no progress. It is
+ *  *starved* if its threads are mostly runnable meanwhile; otherwise the disk is the cause.
  *
  *  Gossip's probes spread each node's findings. So a node also learns of a cut between two others,
  *  and whether they reach it. A joining node takes no slots until a ping has passed each way.

@@ -116,6 +116,7 @@ void announce_peers (gossip_t *self, effects_t *effects)
                                 .refuses = peer->refuses | stops,
                                 .missed = peer->missed,
                                 .missed_count = peer->missed_count,
+                                .starved = peer->starved,
                                 .capabilities = peer->capabilities,
                                 .release = peer->release,
                                 .rtt_us = peer->distance_us,

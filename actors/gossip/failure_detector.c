@@ -169,6 +169,7 @@ bool failure_detector_refuse (failure_detector_t *self, const heartbeat_t *beat)
     peer->stopping = beat->refuses & REFUSES_ADDS ? beat->nonce : peer->stopping;
     peer->missed = beat->missed;
     peer->missed_count = beat->missed_count;
+    peer->starved = beat->starved;
     return changed;
 }
 

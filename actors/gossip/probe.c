@@ -22,6 +22,7 @@ static probe_t s_said (const gossip_t *self)
                      .refuses = self->store.refuses | self->paths.refuses | stops,
                      .missed = self->paths.missed,
                      .missed_count = self->paths.missed_count,
+                     .starved = self->paths.starved,
                      .capabilities = gossip_capabilities (self),
                      .release = self->release,
                      .wall_ms = self->wall_ms};
@@ -75,6 +76,7 @@ static heartbeat_list_t s_heartbeats (const failure_detector_t *detector)
                                                      .refuses = peer->refuses,
                                                      .missed = peer->missed,
                                                      .missed_count = peer->missed_count,
+                                                     .starved = peer->starved,
                                                      .capabilities = peer->capabilities,
                                                      .wall_ms = peer->wall_ms};
     }
@@ -171,6 +173,7 @@ static void s_note_relayed (gossip_t *self, const heartbeat_list_t *list)
                     .refuses = (body)->refuses,             \
                     .missed = (body)->missed,               \
                     .missed_count = (body)->missed_count,   \
+                    .starved = (body)->starved,             \
                     .capabilities = (body)->capabilities,   \
                     .wall_ms = (body)->wall_ms})
 
@@ -188,6 +191,7 @@ void probe_take (gossip_t *self, const message_t *message, effects_t *effects)
                                          .refuses = said.refuses,
                                          .missed = said.missed,
                                          .missed_count = said.missed_count,
+                                         .starved = said.starved,
                                          .capabilities = said.capabilities,
                                          .release = said.release,
                                          .wall_ms = said.wall_ms,

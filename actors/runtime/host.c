@@ -1,6 +1,7 @@
 /*  host.c - see host.h. */
 #include "host.h"
 
+#include <dirent.h>
 #include <errno.h>
 #ifdef __GLIBC__
 #include <malloc.h>
@@ -75,6 +76,23 @@ uint64_t host_rss (void)
 uint64_t host_cpu_us (void)
 {
     return s_clock_us (CLOCK_PROCESS_CPUTIME_ID);
+}
+
+bool host_is_runnable (role_id_t role)
+{
+    DIR *threads = opendir ("/proc/self/task");
+    if (!threads)
+        return false;
+    char wanted[32], name[NAME_MAX + sizeof "/stat"], line[64];
+    snprintf (wanted, sizeof wanted, " (%s) R ", role_name (role));
+    bool found = false;
+    for (const struct dirent *entry; !found && (entry = readdir (threads));) {
+        snprintf (name, sizeof name, "%s/stat", entry->d_name);
+        folder_load ("/proc/self/task", name, line, sizeof line);
+        found = entry->d_name[0] != '.' && strstr (line, wanted);
+    }
+    closedir (threads);
+    return found;
 }
 
 void host_trim (void)

@@ -25,6 +25,7 @@ unit_tests += %D%/unit
 	%D%/test_lookup.c \
 	%D%/test_memory_budget.c \
 	%D%/test_mint.c \
+	%D%/test_paths.c \
 	%D%/test_peer_health.c \
 	%D%/test_permission.c \
 	%D%/test_plan.c \

@@ -2,6 +2,7 @@
 #include "tests/store/folder.h"
 
 #include <errno.h>
+#include <pthread.h>
 
 #include "actors/runtime/host.h"
 #include "store/folder.h"
@@ -69,4 +70,11 @@ Test (host, a_file_is_no_folder)
     snprintf (path, sizeof path, "%s/file/below", folder);
     cr_assert_eq (host_make_folder (path), -1);
     folder_remove (folder);
+}
+
+Test (host, a_thread_is_found_by_its_role)
+{
+    pthread_setname_np (pthread_self (), role_name (ROLE_CHECKPOINTER));
+    cr_assert (host_is_runnable (ROLE_CHECKPOINTER));
+    cr_assert_not (host_is_runnable (ROLE_REPLICA));
 }

@@ -88,6 +88,10 @@ static bool s_has_stalled_disk (const member_status_t *member)
 {
     return bytes_equal (member->fault, bytes_text ("disk"));
 }
+static bool s_is_starved (const member_status_t *member)
+{
+    return bytes_equal (member->fault, bytes_text ("cpu"));
+}
 static bool s_has_closed_port (const member_status_t *member)
 {
     return bytes_equal (member->fault, bytes_text ("peer port"));
@@ -137,6 +141,7 @@ static const struct {
     const char *one, *many; /* follows a name, or "2 nodes" */
 } s_troubles[] = {
     {s_has_stalled_disk, HEALTH_DEGRADED, "has a stalled disk", "have a stalled disk"},
+    {s_is_starved, HEALTH_DEGRADED, "lacks CPU time", "lack CPU time"},
     {s_has_closed_port, HEALTH_DEGRADED, "does not answer at its peer port",
      "do not answer at their peer port"},
     {s_is_missing, HEALTH_DEGRADED, "is down", "are down"},
@@ -193,8 +198,11 @@ static size_t s_name (FILE *out, const view_t *view, const char *before,
             continue;
         fputs (count == 1 ? before : ", ", out);
         print_escaped (out, view->sorted[i]->name, false);
-        if (belongs == s_is_missing && view->sorted[i]->fault.size > 0)
-            fputs (s_has_stalled_disk (view->sorted[i]) ? " (disk)" : " (peer port)", out);
+        if (belongs == s_is_missing && view->sorted[i]->fault.size > 0) {
+            fputs (" (", out);
+            print_escaped (out, view->sorted[i]->fault, false);
+            fputc (')', out);
+        }
     }
     if (count > NAMES_COUNT)
         fprintf (out, " and %zu more", count - NAMES_COUNT);
@@ -283,11 +291,13 @@ void health_note_replicas (FILE *out, const status_reply_t *status)
     free (view.sorted);
 }
 
-/*  Reports stalled disks, closed peer ports, and members that cannot reach each other. */
+/*  Reports stalled stores, closed peer ports, and members that cannot reach each other. */
 static void s_note_paths (FILE *out, const view_t *view)
 {
     if (s_name (out, view, "; the disk does not answer on ", s_has_stalled_disk) > 0)
         fputs (": check that volume", out);
+    if (s_name (out, view, "; CPU time is short on ", s_is_starved) > 0)
+        fputs (": stop other programs there, or raise the node's CPU limit", out);
     if (s_name (out, view, "; the peer port does not answer on ", s_has_closed_port) > 0)
         fputs (": open listen/peer in the firewall, or correct advertise/peer", out);
     size_t count = 0;

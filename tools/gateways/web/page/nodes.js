@@ -6,7 +6,7 @@ import {known, latency, size, span, whole} from './format.js';
 function stateOf (node)
 {
     if (node.fault)
-        return ['bad', `${node.fault} does not answer`];
+        return ['bad', node.fault === 'cpu' ? 'lacks CPU time' : `${node.fault} does not answer`];
     if (!node.answers) // if the other nodes reach it, only this page's server does not
         return ['bad', node.missed_by.length ? 'down' : 'no answer'];
     if (node.missed_by.length)
