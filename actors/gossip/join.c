@@ -72,12 +72,21 @@ static const member_t *s_occupant (const gossip_t *self, const hello_t *hello, b
     return NULL;
 }
 
+/*  Whether the occupant has run since the other node started. If not, that node may be its
+ *  replacement, and the occupant is about to be found down. */
+static bool s_runs_beside (const gossip_t *self, const member_t *occupant, const hello_t *hello)
+{
+    const watched_peer_t *peer = failure_detector_find (&self->detector, occupant->node);
+    return peer == NULL || (self->now_us - peer->stamp_us) / 1000 < hello->uptime_ms;
+}
+
 /*  A node that greets from a member's endpoint gets no answer, so it cannot be told why. This
  *  node's log says it. */
 static void s_check_gossip (gossip_t *self, const hello_t *hello, effects_t *effects)
 {
     const member_t *occupant = s_occupant (self, hello, hello->gossip, bytes_view (NULL, 0));
-    if (occupant != NULL && gossip_may_complain (self, hello->name))
+    if (occupant != NULL && s_runs_beside (self, occupant, hello) &&
+        gossip_may_complain (self, hello->name))
         effects_log (effects, LEVEL_WARNING,
                      "%.*s advertises %.*s, but that is the address of %.*s: correct "
                      "advertise/gossip of %.*s, which receives nothing until then",
@@ -101,9 +110,9 @@ static void s_advise (const gossip_t *self, const hello_t *hello, char *why)
     else
         snprintf (why, LIMIT_SENTENCE_BYTES,
                   "there are two clusters of this name, and both hold data: choose the one to "
-                  "keep, and run `cartwheel join --merge GOSSIP-ENDPOINT` at each node of the "
-                  "other; no data is lost (%s is in one, %.*s in the other)",
-                  self->settings.gossip, HELLO_TEXT (hello->gossip));
+                  "keep; no data is lost. To keep that of %s, run `cartwheel join --merge %s` at "
+                  "each node of the other, such as the one at %.*s",
+                  self->settings.name, self->settings.gossip, HELLO_TEXT (hello->gossip));
 }
 
 static bool s_hears (const gossip_t *self, const hello_t *hello)
@@ -404,7 +413,8 @@ static void s_decide (gossip_t *self, const message_t *message, effects_t *effec
         snprintf (why, sizeof why,
                   "it advertises %.*s, but that is the address of %.*s: correct its advertise/peer",
                   HELLO_TEXT (ask->member.peer), HELLO_TEXT (occupant->name));
-        hello_refuse (self, &ask->hello, false, why, effects);
+        if (s_runs_beside (self, occupant, &ask->hello))
+            hello_refuse (self, &ask->hello, false, why, effects);
     } else if (taken != NULL)
         s_decide_name (self, &ask->hello, taken, effects);
     else if (salvaged_is_flagged (ask))

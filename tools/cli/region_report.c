@@ -64,24 +64,47 @@ static void s_note_losses (FILE *out, const status_reply_t *status, bool can)
     }
 }
 
+/*  Returns the most replicas that the members of the region can keep, without those that leave. */
+static unsigned s_most_replicas (const status_reply_t *status, const region_status_t *region)
+{
+    uint64_t staying = region->nodes;
+    for (size_t i = 0; i < status->members.count && staying > 0; i++)
+        staying -= bytes_equal (status->members.items[i].region, region->name) &&
+                   bytes_equal (status->members.items[i].state, bytes_text ("leaving"));
+    return staying < LIMIT_REGION_REPLICAS ? (unsigned) staying : LIMIT_REGION_REPLICAS;
+}
+
+/*  Whether `cartwheel replicas` would accept that number for the region. */
+static bool s_may_set (const status_reply_t *status, const region_status_t *region, unsigned n)
+{
+    size_t others = 0; /* regions with replicas */
+    for (size_t i = 0; i < status->regions.count; i++) {
+        if (region_report_is_away (&status->regions.items[i]))
+            return false;
+        others += &status->regions.items[i] != region && status->regions.items[i].replicas > 0;
+    }
+    return n > 0 ? others < LIMIT_REGIONS : others > 0 && region->nodes == 0;
+}
+
+/*  Operators paste the command, so it keeps as many copies as it can. */
 static void s_advise (FILE *out, const status_reply_t *status, const region_status_t *region)
 {
-    char *name = print_text (region->name, false);
-    unsigned most =
-        region->nodes < LIMIT_REGION_REPLICAS ? (unsigned) region->nodes : LIMIT_REGION_REPLICAS;
+    char *name = print_text (region->name, false), *word = print_word (region->name);
+    unsigned most = s_most_replicas (status, region);
+    bool may = s_may_set (status, region, most);
     if (region_report_is_away (region))
         fprintf (out, "; region %s is down or cut off", name);
-    else if (region->replicas == 0 && status->steps == 0)
-        fprintf (out,
-                 "; region %s has members but no replicas: run `cartwheel replicas %s=%u`, or let "
-                 "them leave",
-                 name, name, most);
-    else if (region->nodes < region->replicas)
-        fprintf (out,
-                 "; region %s has fewer members than replicas: start nodes there, or run "
-                 "`cartwheel replicas %s=0`",
-                 name, name);
+    else if (region->replicas == 0 && status->steps == 0) {
+        fprintf (out, "; region %s has members but no replicas", name);
+        if (may)
+            fprintf (out, ": run `cartwheel replicas %s=%u`, or let them leave", word, most);
+    } else if (region->nodes < region->replicas) {
+        fprintf (out, "; region %s has fewer members than replicas: start nodes there", name);
+        if (may)
+            fprintf (out, ", or run `cartwheel replicas %s=%u`", word, most);
+    }
     free (name);
+    free (word);
 }
 
 static void s_note_change (FILE *out, const status_reply_t *status)

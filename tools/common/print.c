@@ -66,6 +66,23 @@ void print_escaped (FILE *file, bytes_t run, bool exact)
     free (text);
 }
 
+char *print_word (bytes_t run)
+{
+    static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+                                "0123456789_-.,:/@+";
+    char *text = print_text (run, false);
+    if (*text && text[strspn (text, plain)] == '\0')
+        return text;
+    buffer_t word;
+    buffer_init (&word, SIZE_MAX);
+    buffer_append (&word, "'", 1);
+    for (const char *at = text; *at; at++)
+        buffer_append (&word, *at == '\'' ? "'\\''" : at, *at == '\'' ? 4 : 1);
+    buffer_append (&word, "'", 2);
+    free (text);
+    return (char *) buffer_take (&word).data;
+}
+
 char *print_format (const char *format, ...)
 {
     char *text = NULL;

@@ -16,6 +16,8 @@
 char *print_text (bytes_t run, bool exact);
 /*  The same, written to a file. */
 void print_escaped (FILE *file, bytes_t run, bool exact);
+/*  Like print_text, for a word of a command that is pasted into a shell: in quotes, if needed. */
+char *print_word (bytes_t run);
 /*  Like print_text, but escapes all bytes outside printable ASCII. With `exact` it also escapes
  *  backslashes, so that the result is reversible. */
 char *print_ascii (bytes_t run, bool exact);

@@ -28,3 +28,21 @@ Test (joining, empty_slots_move_without_a_pause)
     cr_assert_eq (rig_load (&rig, JOINER), 256 * 3 / 4);
     rig_close (&rig);
 }
+
+Test (joining, a_prompt_replacement_is_not_told_to_correct_its_address)
+{
+    mesh_t mesh;
+    mesh_open_cluster (&mesh, 3, 2);
+    settings_t *heir = &mesh.nodes[2].settings;
+    memcpy (heir->peer, mesh.nodes[1].settings.peer, sizeof heir->peer);
+    memcpy (heir->gossip, mesh.nodes[1].settings.gossip, sizeof heir->gossip);
+    memcpy (mesh.nodes[1].settings.gossip, "gone", sizeof "gone");
+    mesh_stop (&mesh, 1);
+    mesh_run (&mesh, SECOND / 10);
+    mesh_start (&mesh, 2);
+    mesh_run (&mesh, 30 * SECOND);
+    cr_assert_eq (mesh_ring (&mesh, 0)->members.count, 3, "%s", mesh.nodes[2].log);
+    cr_assert_not (mesh_said (&mesh, 0, "correct"), "%s", mesh.nodes[0].log);
+    cr_assert_not (mesh_said (&mesh, 2, "correct"), "%s", mesh.nodes[2].log);
+    mesh_close (&mesh);
+}

@@ -12,6 +12,18 @@ static void s_escape (const char *text)
     cases_take_json (print_json_bytes (bytes_text (text)));
 }
 
+static void s_word (const char *text)
+{
+    cases_take (print_word (bytes_text (text)));
+}
+
+Test (print, a_word_is_quoted_for_the_shell_if_needed)
+{
+    static const case_t cases[] = {
+        {"tcp://a-1.b:7", "tcp://a-1.b:7"}, {"a $b", "'a $b'"}, {"a'b", "'a'\\''b'"}, {"", "''"}};
+    CASES_RUN (cases, s_word);
+}
+
 Test (print, escapes_what_is_not_printable)
 {
     static const case_t cases[] = {

@@ -51,12 +51,13 @@ const command_t command_pause = {
     .name = "pause",
     .synopsis = "WORK",
     .summary = "Pause background work on a node",
-    .help = "WORK is `transfers` (moving data between nodes), `hints` (delivering writes that a "
-            "node missed), `anti_entropy` (comparing and repairing replicas) or `all`. Give "
-            "exactly one --node.\n\n"
-            "The work stays paused until `cartwheel resume` or a restart of the node. No data is "
-            "lost, but replicas stay out of date for longer. A replica whose rebuild is paused "
-            "serves no reads.",
+    .help =
+        "WORK is `transfers` (moving data between nodes), `hints` (delivering writes that a "
+        "node missed), `anti_entropy` (comparing and repairing replicas) or `all`. Give "
+        "exactly one --node.\n\n"
+        "The work stays paused until `cartwheel resume all` or a restart of the node. No data is "
+        "lost, but replicas stay out of date for longer. A replica whose rebuild is paused "
+        "serves no reads.",
     .example = "  cartwheel --node tcp://127.0.0.1:7401 pause anti_entropy\n",
     .words = "transfers hints anti_entropy all",
     .least = 1,

@@ -12,5 +12,6 @@ libtools_a_SOURCES += \
 	%D%/health.c %D%/health.h \
 	%D%/key_ranking.c %D%/key_ranking.h \
 	%D%/purge_note.c %D%/purge_note.h \
+	%D%/replacement.c %D%/replacement.h \
 	%D%/screen.c %D%/screen.h \
 	%D%/stream.c %D%/stream.h

@@ -9,6 +9,7 @@
 #include "core/release.h"
 #include "messages/memory.h"
 #include "purge_note.h"
+#include "replacement.h"
 #include "tools/common/print.h"
 #include "tools/cli/region_report.h"
 
@@ -341,7 +342,8 @@ static void s_note (FILE *out, const view_t *view)
         fputs (", so writes are refused there: free some space", out);
     if (s_name (out, view, "; disk space is short on ", s_has_low_disk) > 0)
         fputs (", so no slots are copied there: free some space", out);
-    if (s_name (out, view, "; the same advertise/peer is set on ", s_is_contested) > 0)
+    if (!replacement_note (out, status) &&
+        s_name (out, view, "; the same advertise/peer is set on ", s_is_contested) > 0)
         fputs (", so one of them gets no data: correct the setting and restart that node", out);
     s_note_clocks (out, view);
     purge_note_write (out, status);
@@ -367,7 +369,7 @@ static void s_note (FILE *out, const view_t *view)
                "catch up",
                out);
     for (size_t i = 0; i < status->paused.count; i++) {
-        fputs (i == 0 ? "; paused here until `cartwheel resume`: " : ", ", out);
+        fputs (i == 0 ? "; paused here until `cartwheel resume all`: " : ", ", out);
         print_escaped (out, status->paused.items[i].name, false);
     }
     if (status->secret.size > 0)
@@ -432,8 +434,10 @@ static void s_degraded (FILE *out, const view_t *view, const char *node, const c
         char *count = print_count (view->members, "member");
         fprintf (out,
                  "cluster %s has %s, but a read needs %" PRIu32 " and a write %" PRIu32
-                 ": add more nodes, or run `cartwheel replicas %zu`",
-                 cluster, count, status->r, status->w, view->members);
+                 ": add more nodes",
+                 cluster, count, status->r, status->w);
+        if (status->regions.count <= 1 && view->members > view->leaving)
+            fprintf (out, ", or run `cartwheel replicas %zu`", view->members - view->leaving);
         free (count);
     } else
         fprintf (out, "cluster %s, %zu of %zu nodes reachable", cluster, view->reached,

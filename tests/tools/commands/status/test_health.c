@@ -132,6 +132,12 @@ Test (health, degraded)
          .members = {[1] = DOWN, [3] = IS ("joining")}},
         {HEALTH_DEGRADED, "degraded: ...not node3 (disk)...", "node3 has a stalled disk. ...",
          .members[2] = {.state = TEXT ("up"), .fault = TEXT ("disk")}},
+        {HEALTH_DEGRADED, "degraded: ...not node3 (cpu); CPU time is short on node3...",
+         "node3 lacks CPU time. ...", .members[2] = {.state = TEXT ("up"), .fault = TEXT ("cpu")}},
+        {HEALTH_DEGRADED, "degraded: ...not node3; a member has...run `cartwheel remove node3`",
+         "node3 is down. ...",
+         .members =
+             {[2] = {.state = TEXT ("up"), .contested = true}, [3] = UP (.contested = true)}},
         {HEALTH_DEGRADED, "degraded: ...the disk is full on node3...",
          "node3 has a full disk. One failure stops writes.", .members[2] = UP (.disk_full = true),
          .no_spare_writes = true},

@@ -193,7 +193,7 @@ class Judgement(ClusterCase):
         node = cluster[0]
         self.assertNotIn("paused", self.said(node))
         Ran("--node", node.client_endpoint, "pause", "hints")
-        self.assertRegex(self.said(node), "^healthy: .*; paused here until `cartwheel resume`: hints")
+        self.assertRegex(self.said(node), "^healthy: .*; paused here until `cartwheel resume all`: hints")
         self.assertEqual(json.loads(Ran("--node", node.client_endpoint, "status", "--json").out)["paused"], ["hints"])
         with Web(node) as web:
             paused = wait_for(lambda: parse_metrics(web.ask("/metrics")[2].decode())[0].get("cartwheel_background_paused"), "metrics")
