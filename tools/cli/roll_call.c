@@ -54,7 +54,7 @@ void roll_call_update (roll_call_t *self, const status_reply_t *view, bool skips
         members[i]->skipped = skips_down && !members[i]->reachable;
     }
     roll_call_clear (self);
-    *self = (roll_call_t){self->options, members, view->members.count};
+    *self = (roll_call_t){self->options, members, view->members.count, self->detours};
 }
 
 static void s_ask (callee_t *member, const char *op, uint32_t wait_ms)
@@ -67,7 +67,8 @@ static void s_ask (callee_t *member, const char *op, uint32_t wait_ms)
 static bool s_ask_by_detour (const roll_call_t *self, callee_t *member, const char *op,
                              uint32_t wait_ms)
 {
-    if (member->remote && member->reachable && (!strcmp (op, "status") || !strcmp (op, "stats")))
+    if ((member->remote || self->detours) && member->reachable &&
+        (!strcmp (op, "status") || !strcmp (op, "stats")))
         contact_ask_through (&member->detour, self->options, member->name, op, wait_ms);
     return member->detour.busy;
 }
@@ -77,7 +78,11 @@ static bool s_ask_by_detour (const roll_call_t *self, callee_t *member, const ch
 static const contact_t *s_work (callee_t *member, const char *op, uint32_t wait_ms)
 {
     if (contact_work (&member->detour)) {
-        member->answered = member->detour.status == CW_OK;
+        /* A node of an old release may answer for itself. */
+        member->answered =
+            member->detour.status == CW_OK &&
+            (strcmp (op, "status") != 0 ||
+             bytes_equal (member->detour.answer.status.node, bytes_text (member->name)));
         answer_move (&member->contact.answer, &member->detour.answer);
         if (!member->answered)
             s_ask (member, op, wait_ms);
@@ -126,11 +131,11 @@ void roll_call_clear (roll_call_t *self)
 }
 
 /*  A reply is filed under the name that it gives: another node may have the member's address. */
-json_t *roll_call (const options_t *options, const status_reply_t *view, const char *op)
+static json_t *s_call (roll_call_t self, const status_reply_t *view, const char *op,
+                       uint32_t wait_ms)
 {
-    roll_call_t self = {.options = options};
     roll_call_update (&self, view, false);
-    roll_call_run (&self, op, MIN ((uint32_t) options->timeout_ms, ROLL_CALL_REPORT_MS));
+    roll_call_run (&self, op, MIN ((uint32_t) self.options->timeout_ms, wait_ms));
     json_t *replies = json_object ();
     for (size_t i = 0; i < self.count; i++) {
         const callee_t *member = self.members[i];
@@ -142,4 +147,14 @@ json_t *roll_call (const options_t *options, const status_reply_t *view, const c
     }
     roll_call_clear (&self);
     return replies;
+}
+
+json_t *roll_call (const options_t *options, const status_reply_t *view, const char *op)
+{
+    return s_call ((roll_call_t){.options = options}, view, op, ROLL_CALL_REPORT_MS);
+}
+
+json_t *roll_call_status (const options_t *options, const status_reply_t *view, uint32_t wait_ms)
+{
+    return s_call ((roll_call_t){.options = options, .detours = true}, view, "status", wait_ms);
 }

@@ -14,7 +14,7 @@
 
 /*  How long a command waits for a silent member. `timeline` waits for all of --timeout.
  *  tools/backup/member_poll.c and tools/gateways/web/poller.c have time-outs of their own. */
-#define ROLL_CALL_BRIEF_MS 1000u  /* for `ping`, `top`, `monitor`, and changes of members */
+#define ROLL_CALL_BRIEF_MS 1000u  /* for `ping`, `top`, `monitor`, hints, and changes of members */
 #define ROLL_CALL_REPORT_MS 5000u /* for a report, unless --timeout is shorter */
 #define ROLL_CALL_DOWN_MS 1000u   /* the max for a member that is reported as unreachable */
 
@@ -36,6 +36,7 @@ typedef struct {
     const options_t *options;
     callee_t **members; /* in the order of the view */
     size_t count;
+    bool detours; /* Members of the node's own region get a detour too. */
 } roll_call_t;
 
 /*  Takes the members of `view`. Those that were known keep their connections. With `skips_down`,
@@ -49,5 +50,8 @@ void roll_call_clear (roll_call_t *self);
 
 /*  Sends `op` to all members of `view`, and waits. Returns a new map from names to replies. */
 json_t *roll_call (const options_t *options, const status_reply_t *view, const char *op);
+/*  The same for `status`, with a detour to each member, so that no other client port needs to be
+ *  open. It waits for at most `wait_ms` a try, or --timeout. */
+json_t *roll_call_status (const options_t *options, const status_reply_t *view, uint32_t wait_ms);
 
 #endif

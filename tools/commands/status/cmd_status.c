@@ -7,7 +7,7 @@
 
 #include "client/clock.h"
 #include "tools/cli/command.h"
-#include "health.h"
+#include "catch_up.h"
 #include "messages/memory.h"
 #include "tools/cli/region_report.h"
 #include "tools/cli/roll_call.h"
@@ -138,10 +138,9 @@ static void s_print_time (const status_reply_t *status, cw_client_t *client)
 
 /*  With regions, the lags are those of all members. */
 static void s_show_regions (const options_t *options, status_reply_t *status, bytes_t reply,
-                            const char *health)
+                            const char *health, const json_t *replies)
 {
     json_t *view = print_json (reply);
-    json_t *replies = status->regions.count > 1 ? roll_call (options, status, "status") : NULL;
     region_report_mark (view, status);
     json_t *regions = region_report_merge (view, replies);
     char *lags = region_report_lags (regions), *line = print_format ("%s%s", health, lags);
@@ -154,8 +153,16 @@ static void s_show_regions (const options_t *options, status_reply_t *status, by
         s_print (status, line, regions);
     free (line);
     free (lags);
-    json_decref (replies);
     json_decref (view);
+}
+
+/*  Returns the status of each member, or NULL if the output does not depend on them. */
+static json_t *s_ask_members (const options_t *options, const status_reply_t *status)
+{
+    if (status->regions.count > 1)
+        return roll_call_status (options, status, ROLL_CALL_REPORT_MS);
+    return catch_up_needs_members (status) ? roll_call_status (options, status, ROLL_CALL_BRIEF_MS)
+                                           : NULL;
 }
 
 /*  Returns true if the status passes --check, and --ready if that is given. */
@@ -170,9 +177,10 @@ static bool s_show (const options_t *options, cw_client_t *client, status_reply_
                     bytes_t reply)
 {
     char *health;
-    health_judge (status, &health);
+    json_t *replies = s_ask_members (options, status);
+    catch_up_judge (status, replies, &health);
     if (status->regions.count > 0)
-        s_show_regions (options, status, reply, health);
+        s_show_regions (options, status, reply, health, status->regions.count > 1 ? replies : NULL);
     else if (options->json)
         print_json_reply (reply, health);
     else
@@ -180,6 +188,7 @@ static bool s_show (const options_t *options, cw_client_t *client, status_reply_
     if (!options->json)
         s_print_time (status, client);
     free (health);
+    json_decref (replies);
     return s_passes (options, status);
 }
 
@@ -246,8 +255,9 @@ const command_t command_status = {
     .summary = "Show the health of the cluster and its members",
     .help = "The first line has the state and the faults. The second says what another failure "
             "would do. A "
-            "table of the members and their data transfers follows. All of it is the view of the "
-            "node that answers. VERSION is `-` if the answering node does not know which release "
+            "table of the members and their data transfers follows. It is the view of the node "
+            "that answers, but `healthy` also needs that no other member has hints. VERSION is `-` "
+            "if the answering node does not know which release "
             "a member runs; `cartwheel ping` asks each member directly.",
     .example = "  cartwheel status --wait --timeout 60000 && echo ready\n",
     .options = s_options,

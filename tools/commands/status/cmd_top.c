@@ -14,7 +14,7 @@
 #include "client/clock.h"
 #include "tools/cli/roll_call.h"
 #include "tools/cli/command.h"
-#include "health.h"
+#include "catch_up.h"
 #include "key_ranking.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
@@ -110,11 +110,11 @@ static void s_take (top_t *self, const status_reply_t *status)
     s_clear_nodes (self->nodes, self->count);
     json_decref (self->ranking);
     self->ranking = key_ranking_merge (replies, KEYS_COUNT);
-    json_decref (replies);
     self->nodes = nodes;
     self->count = count;
     free (self->health);
-    health_judge (status, &self->health);
+    catch_up_judge (status, replies, &self->health);
+    json_decref (replies);
     free (self->summary);
     self->summary = health_summary (status);
 }

@@ -2,6 +2,7 @@
 
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
+	%D%/test_catch_up.c \
 	%D%/test_event_text.c \
 	%D%/test_health.c \
 	%D%/test_key_ranking.c

@@ -118,6 +118,22 @@ class Judgement(ClusterCase):
         self.wait_said(first, "healthy: ")
         cluster.stop()
 
+    def test_a_node_that_returns_is_not_healthy_while_others_have_hints(self):
+        """The clients of `status` need not reach the others, and the node is ready for its own."""
+        cluster = self.start(settings={"advertise/client": self.closed_port()})
+        first, second, third = cluster.nodes
+        cluster.stop([third])
+        cluster.wait_down(third)
+        for node in first, second:
+            Ran("--node", node.client_endpoint, "pause", "all")
+        self.fill(first, b"key")
+        third.start()
+        self.assertRegex(self.said(third, "--ready", "--wait"), "^catching up: .* hints still to be delivered; a member has paused")
+        for node in first, second:
+            Ran("--node", node.client_endpoint, "resume", "all")
+        self.wait_said(third, "healthy: ")
+        self.assertEqual(self.client_of(third).op("stats")["keys"], KEYS)
+
     def closed_port(self):
         holder = socket.socket()
         self.addCleanup(holder.close)

@@ -1,0 +1,38 @@
+/*  test_catch_up.c - a node is `healthy` only if no member has hints. */
+#include "tests/tools/cases.h"
+#include "tools/commands/status/catch_up.h"
+
+static void s_judge (const char *text)
+{
+    member_status_t members[3];
+    for (size_t i = 0; i < 3; i++)
+        members[i] = (member_status_t){.name = bytes_view (&"abc"[i], 1),
+                                       .state = bytes_text ("up"),
+                                       .client = bytes_text ("tcp://host:1"),
+                                       .version = bytes_text ("0.7.0"),
+                                       .reachable = true};
+    status_reply_t status = {.node = members[0].name,
+                             .cluster = bytes_text ("x"),
+                             .members = {members, 3},
+                             .ready = true};
+    GIVE (status_reply, &status, unreadable, 0);
+    GIVE (status_reply, &status, confirmed, true);
+    json_t *replies = cases_load (text);
+    char *line;
+    health_t health = catch_up_judge (&status, replies, &line);
+    cr_expect_eq (health, line[0] == 'h' ? HEALTH_FINE : HEALTH_CATCHING_UP);
+    cases_take (line);
+    json_decref (replies);
+}
+
+Test (catch_up, each_member_must_say_that_it_has_no_hints)
+{
+    static const case_t cases[] = {
+        {"{'b':{'hints':0},'c':{'hints':0}}", "healthy: cluster x, 3 of 3 nodes reachable"},
+        {"{'b':{'hints':2},'c':{'hints':3}}", "catching up: ..., 5 hints still to be delivered"},
+        {"{'b':{'hints':0}}", "catching up: cluster x, ...; c has not said whether it has hints"},
+        {"{'b':{'hints':1,'paused':['hints']},'c':{'hints':0}}",
+         "catching up: ...run `cartwheel --node tcp://host:1 resume hints`"},
+    };
+    CASES_RUN (cases, s_judge);
+}

@@ -1,0 +1,77 @@
+/*  catch_up.c - see catch_up.h. */
+#include "catch_up.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "messages/memory.h"
+#include "tools/common/print.h"
+
+/*  What the other members have answered. The names are owned, and NULL if there is no such one. */
+typedef struct {
+    uint64_t hints;
+    char *silent; /* a member without an answer */
+    char *paused; /* the client endpoint of a member that has hints, and delivers none */
+} others_t;
+
+bool catch_up_needs_members (const status_reply_t *status)
+{
+    char *line;
+    health_t health = health_judge (status, &line);
+    free (line);
+    return status->members.count > 1 && (health == HEALTH_FINE || health == HEALTH_CATCHING_UP);
+}
+
+static bool s_pauses_hints (const json_t *reply)
+{
+    const json_t *paused = json_object_get (reply, "paused");
+    for (size_t i = 0; i < json_array_size (paused); i++) {
+        const char *work = json_string_value (json_array_get (paused, i));
+        if (work && strcmp (work, "hints") == 0)
+            return true;
+    }
+    return false;
+}
+
+static void s_count (others_t *self, const member_status_t *member, const json_t *replies)
+{
+    char *name = print_text (member->name, true), *plain = print_text (member->name, false);
+    const json_t *reply = json_object_get (replies, name);
+    reply = reply ? reply : json_object_get (replies, plain);
+    json_int_t hints = json_integer_value (json_object_get (reply, "hints"));
+    self->hints += hints > 0 ? (uint64_t) hints : 0;
+    if (!reply && !self->silent)
+        self->silent = memory_string (plain);
+    if (hints > 0 && s_pauses_hints (reply) && !self->paused)
+        self->paused = print_word (member->client);
+    free (name);
+    free (plain);
+}
+
+health_t catch_up_judge (const status_reply_t *status, const json_t *replies, char **line)
+{
+    if (!catch_up_needs_members (status))
+        return health_judge (status, line);
+    others_t others = {0};
+    for (size_t i = 0; i < status->members.count; i++)
+        if (status->members.items[i].reachable &&
+            !bytes_equal (status->members.items[i].name, status->node))
+            s_count (&others, &status->members.items[i], replies);
+    status_reply_t all = *status;
+    all.hints += others.hints;
+    health_t health = health_judge (&all, line);
+    char *judged = *line;
+    if (others.paused)
+        *line = print_format ("%s; a member has paused its hints: run `cartwheel --node %s resume "
+                              "hints`",
+                              judged, others.paused);
+    else if (others.silent)
+        *line = print_format ("catching up%s; %s has not said whether it has hints",
+                              strchr (judged, ':'), others.silent);
+    if (*line != judged)
+        free (judged);
+    health = others.silent ? HEALTH_CATCHING_UP : health;
+    free (others.silent);
+    free (others.paused);
+    return health;
+}

@@ -1,0 +1,22 @@
+/*  catch_up.h - the health of a cluster, with the hints of all its members.
+ *
+ *  A node's status counts only its own hints. A node that has just returned has none, although it
+ *  lacks each write that the others have kept for it. An operator who is told `healthy` there stops
+ *  the next node. So `status` and `top` say it only if every member has answered that it has no
+ *  hints. All releases report that number, so the rule holds during an upgrade too.
+ */
+#ifndef CARTWHEEL_CATCH_UP_H
+#define CARTWHEEL_CATCH_UP_H
+
+#include <jansson.h>
+
+#include "health.h"
+
+/*  Whether the answers of other members can change the judgement of this status. */
+bool catch_up_needs_members (const status_reply_t *status);
+
+/*  Like health_judge. `replies` maps members' names to their `status` or `stats`. It is read only
+ *  if catch_up_needs_members. */
+health_t catch_up_judge (const status_reply_t *status, const json_t *replies, char **line);
+
+#endif
