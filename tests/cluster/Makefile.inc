@@ -1,6 +1,8 @@
 ##  Makefile.inc - tests with real nodes. tests/list finds them, here and in the other folders.
 
 EXTRA_DIST += \
+	%D%/advice.md \
+	%D%/check_advice.py \
 	%D%/lib/breaker.py \
 	%D%/lib/bundles.py \
 	%D%/lib/callers.py \
@@ -48,6 +50,11 @@ check-cluster: all test-programs last-release
 	@set -e; for test in $$($(list_tests) nodes); do \
 	    echo "== $$test"; $(watch) $(PYTHON3) $(srcdir)/$$test; \
 	done
+
+# Follows the advice of `status` and the log.
+check-advice: all
+	$(watch) $(PYTHON3) $(srcdir)/%D%/check_advice.py
+.PHONY: check-advice
 
 # The recorded help texts and messages. WRITE=1 records them anew.
 check-words: all
