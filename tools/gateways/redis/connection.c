@@ -146,13 +146,15 @@ static bool s_step (connection_t *self)
         s_account (self);
         return true;
     }
-    if (!self->next && s_has_room (self))
+    if (!self->next && s_has_room (self) && caller_has_time (caller))
         self->next = s_parse (self);
     if (!self->next || (self->next->exclusive && job))
         return false;
     TAILQ_INSERT_TAIL (&caller->jobs, self->next, sibling);
     self->count++;
+    uint64_t began_us = clock_now_us ();
     rounds_start_job (self->next);
+    caller_spend (caller, began_us);
     self->next = NULL;
     return true;
 }
@@ -435,6 +437,17 @@ void connections_work (connections_t *self)
         if (self->waiting.count > 0)
             s_pass_turns (self);
     } while (!STAILQ_EMPTY (&self->service->woken));
+}
+
+void connections_begin_pass (connections_t *self)
+{
+    service_t *service = self->service;
+    connection_t *one = service->overdrawn ? LIST_FIRST (&self->all) : NULL;
+    for (; one; one = LIST_NEXT (one, link))
+        if (!caller_has_time (&one->caller))
+            caller_wake (&one->caller);
+    service->overdrawn = false;
+    service->pass++;
 }
 
 void connections_close (connections_t *self, bool abandon)

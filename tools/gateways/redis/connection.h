@@ -29,6 +29,8 @@ typedef struct {
 
 /*  Consumes the socket. */
 void connections_accept (connections_t *self, int socket);
+/*  Gives each connection a new slice (job.h), and wakes those that have used up their last one. */
+void connections_begin_pass (connections_t *self);
 /*  Serves the connections that were woken. */
 void connections_work (connections_t *self);
 /*  Reads no more commands. Each connection closes when its replies are sent, or with `abandon` when

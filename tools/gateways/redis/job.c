@@ -4,17 +4,34 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "client/clock.h"
 #include "messages/memory.h"
 
 #define SMALL_BYTES 4096u       /* a reply for which there is always room, such as an error */
 #define TIGHT_BYTES 65536u      /* in place of LIMIT_REDIS_UNREAD_BYTES, while memory is short */
 #define WINDOW_BYTES (4u << 20) /* of the replies that a window is expected to bring */
+#define SLICE_US 20000u
+#define SLOW_US 1000u /* After such a command, a window holds only as many as fit into a slice. */
 
 void caller_wake (caller_t *self)
 {
     if (!self->is_woken)
         STAILQ_INSERT_TAIL (&self->service->woken, self, woken);
     self->is_woken = true;
+}
+
+uint64_t caller_spend (caller_t *self, uint64_t began_us)
+{
+    uint64_t took_us = clock_now_us () - began_us;
+    self->spent_us = took_us + (self->pass == self->service->pass ? self->spent_us : 0);
+    self->pass = self->service->pass;
+    self->service->overdrawn |= !caller_has_time (self);
+    return took_us;
+}
+
+bool caller_has_time (const caller_t *self)
+{
+    return self->pass != self->service->pass || self->spent_us < SLICE_US;
 }
 
 bool service_is_tight (const service_t *self)
@@ -153,6 +170,7 @@ void job_forget_run (job_t *self)
 void job_run (job_t *self, key_copy_t *key)
 {
     size_t changes = key->changes;
+    uint64_t began_us = clock_now_us ();
     self->action.reply.buffer.maximum =
         LIMIT_REDIS_REPLY_BYTES -
         MIN (self->root->family_bytes, LIMIT_REDIS_REPLY_BYTES - SMALL_BYTES);
@@ -162,6 +180,9 @@ void job_run (job_t *self, key_copy_t *key)
     self->ordered |= self->changed && key->type == KEY_NONE; /* Its expiry time has passed. */
     s_account (self);
     size_t fitting = MIN (1 + WINDOW_BYTES / (1 + self->reply_bytes), LIMIT_REDIS_WINDOW_COUNT);
+    uint64_t took_us = caller_spend (self->caller, began_us);
+    if (took_us > SLOW_US)
+        fitting = MIN (fitting, 1 + SLICE_US / took_us);
     self->caller->window = MIN (self->caller->window + 1, fitting);
 }
 

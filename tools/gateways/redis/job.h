@@ -42,6 +42,8 @@ typedef struct {
     refusal_log_t refusals;
     merge_log_t merges;
     STAILQ_HEAD (, caller) woken; /* connections that have something to do */
+    uint64_t pass;                /* counts the passes of the event loop */
+    bool overdrawn;               /* A connection has used up its slice in this pass. */
     struct redis_figures {
         uint64_t connections, accepted, rejected, evicted, malformed, wrong_passwords;
         uint64_t commands, command_us, refused, rounds, writes, conflicts, unavailable, unknown;
@@ -68,6 +70,7 @@ typedef struct caller {
     bool passed_over; /* a round has left one of its jobs waiting */
     struct round *floors[LIMIT_REDIS_FLOORS_COUNT]; /* the keys of its last writes */
     size_t floors_count;                            /* of all its writes */
+    uint64_t pass, spent_us; /* the time that its commands have taken in that pass */
     bool is_woken;
     STAILQ_ENTRY (caller) woken;
 } caller_t;
@@ -100,6 +103,7 @@ struct job {
     int64_t sum;
     void *state;    /* freed with the job */
     bytes_t script; /* the Lua source of an EVAL; owned */
+    uint64_t script_ms; /* of a root: the CPU time of its scripts outside of rounds */
 
     struct round *round; /* for which it waits */
     TAILQ_ENTRY (job) waiting;
@@ -149,6 +153,11 @@ void job_finish (job_t *self);
 bool service_is_tight (const service_t *self);
 
 void caller_wake (caller_t *self);
+/*  Each connection has a *slice* of time in each pass of the event loop. When that is used up, its
+ *  further commands wait for the next pass. The first function returns the time since
+ *  `began_us`. */
+uint64_t caller_spend (caller_t *self, uint64_t began_us);
+bool caller_has_time (const caller_t *self);
 /*  Whether so many bytes of replies are too many to wait for one client. */
 bool caller_is_over (const caller_t *self, size_t bytes);
 

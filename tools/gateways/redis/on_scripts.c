@@ -1,7 +1,10 @@
 /*  on_scripts.c - EVAL, EVALSHA and SCRIPT. */
 #include "messages/memory.h"
 #include "rounds.h"
+#include "sandbox.h"
 #include "script.h"
+
+#define MULTI_CPU_MS 250u /* An EXEC starts all its commands at once, and holds up all clients. */
 
 enum { BY_DIGEST = 1 }; /* the `variant` of EVALSHA */
 
@@ -44,7 +47,7 @@ static bool s_check_key_count (action_t *action)
 
 /*  Gives the job a reference to the source, because the cache may drop it before the round. A
  *  script without a key needs no round, and runs at once. */
-static bool s_prepare (job_t *self)
+static bool s_start (job_t *self)
 {
     action_t *action = &self->action;
     const cached_script_t *script;
@@ -65,11 +68,38 @@ static bool s_prepare (job_t *self)
     return false;
 }
 
-static bool s_script_load (job_t *self)
+static bool s_load_only (job_t *self)
 {
     const cached_script_t *script = s_load (self, self->action.words[2]);
     if (script)
         resp_text (&self->action.reply, script->digest.text);
+    return true;
+}
+
+/*  Returns the result of `step`. In a MULTI whose scripts have had their time, it refuses. */
+static bool s_within_limit (job_t *self, bool (*step) (job_t *))
+{
+    if (!self->parent)
+        return step (self);
+    if (self->root->script_ms > MULTI_CPU_MS)
+        return resp_error (&self->action.reply,
+                           RESP_REFUSED "the scripts of a MULTI need over %u ms of CPU time; send "
+                                        "fewer in one MULTI",
+                           MULTI_CPU_MS);
+    uint64_t began_ms = sandbox_cpu_ms ();
+    bool result = step (self);
+    self->root->script_ms += sandbox_cpu_ms () - began_ms;
+    return result;
+}
+
+static bool s_prepare (job_t *self)
+{
+    return s_within_limit (self, s_start);
+}
+
+static bool s_script_load (job_t *self)
+{
+    s_within_limit (self, s_load_only);
     return true;
 }
 

@@ -187,11 +187,12 @@ static void s_serve (redis_server_t *self, int signals)
             s_watch (self, http_server_descriptor (&self->metrics), EV_READ, s_on_tick, self);
     while (!service->ends || service->figures.connections > 0) {
         s_watch_nodes (self);
-        long wait_ms =
-            multiplexer_wait_ms (self->multiplexer, rounds_wait_ms (service->rounds, LOOK_MS));
+        long wait_ms = rounds_wait_ms (service->rounds, service->overdrawn ? 0 : LOOK_MS);
+        wait_ms = multiplexer_wait_ms (self->multiplexer, wait_ms);
         if (wait_ms < LOOK_MS)
             event_add (events[ON_DUE], &(struct timeval){.tv_usec = wait_ms * 1000});
         event_base_loop (self->connections.base, EVLOOP_ONCE);
+        connections_begin_pass (&self->connections);
         multiplexer_cork (self->multiplexer, true);
         multiplexer_work (self->multiplexer, self->items);
         do { /* A round without a read may end at once. */

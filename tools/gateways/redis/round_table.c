@@ -171,7 +171,8 @@ static bool s_resume (job_list_t *jobs, size_t most)
 
 void rounds_resume (caller_t *caller)
 {
-    if (caller->passed_over && !caller_is_over (caller, caller->unsent_bytes))
+    if (caller->passed_over && caller_has_time (caller) &&
+        !caller_is_over (caller, caller->unsent_bytes))
         caller->passed_over = !s_resume (&caller->jobs, caller->window);
 }
 

@@ -27,7 +27,7 @@ long rounds_wait_ms (const rounds_t *self, long max_ms);
 
 /*  Frees a key that a child of this job holds, if one does. */
 void rounds_release (job_t *job, bytes_t key);
-/*  Goes on with jobs that had to wait until the client reads. */
+/*  Goes on with jobs that had to wait until the client reads, or for its next slice. */
 void rounds_resume (caller_t *caller);
 /*  Returns true if a key of the job's database is in use, or among a connection's last writes. */
 bool rounds_know (const job_t *job, bytes_t key);
