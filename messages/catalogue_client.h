@@ -117,7 +117,8 @@
     F (U64, clock, 0, UINT64_MAX) /* as in failure */ \
     F (U64, time, 0, UINT64_MAX) /* as in `stats`; only with a secret */ \
     F (U32, bundles, 0, UINT32_MAX) /* max requests in a bundle */       \
-    F (TEXT, cluster_id, 0, LIMIT_NAME_BYTES) /* as in `status` */
+    F (TEXT, cluster_id, 0, LIMIT_NAME_BYTES) /* as in `status` */ \
+    L (key_name, prefixes, LIMIT_PREFIXES_COUNT) /* of the client's user, if it has any */
 
 #define FIELDS_attempt(F, L, R) /* one replica that was asked */ \
     F (TEXT, node, 0, LIMIT_NAME_BYTES)                          \

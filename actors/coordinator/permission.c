@@ -176,7 +176,7 @@ void permission_report (const coordinator_t *self, status_reply_t *status)
 void permission_attach (operation_t *operation, const user_row_t *user)
 {
     permission_rule_t rule = s_rules[operation->asked];
-    if (rule != RULE_LIST && rule != RULE_MONITOR)
+    if (rule != RULE_LIST && rule != RULE_MONITOR && operation->asked != OP_PING)
         return;
     if (user == NULL || (user->role != USER_MONITOR && user->prefixes.count == 0))
         return;

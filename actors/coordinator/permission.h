@@ -37,7 +37,7 @@ bool permission_given (coordinator_t *self, op_t op, const request_t *request, c
 /*  Adds the stage of a change of the secret to a `status` reply. */
 void permission_report (const coordinator_t *self, status_reply_t *status);
 
-/*  Copies `user` into the operation, if the reply must hide keys from that token. */
+/*  Copies `user` into the operation, if the reply depends on the keys that the token may see. */
 void permission_attach (operation_t *operation, const user_row_t *user);
 /*  Returns true if the operation's reply may name this key. */
 bool permission_shows (const operation_t *operation, bytes_t key);

@@ -42,6 +42,7 @@ static void s_run_ping (task_t *task, cw_client_t *client)
         json_t *json = print_json (bytes_view (reply.data, reply.size));
         json_object_del (json, "id");
         json_object_del (json, "clock");
+        json_object_del (json, "prefixes");
         exchange_write_json (self, json);
     }
     cw_reply_clear (&reply);

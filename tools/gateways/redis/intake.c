@@ -243,6 +243,21 @@ static bool s_check_keys (action_t *action)
     return true;
 }
 
+/*  The nodes check each key too, but by then a command or a MULTI may have changed other keys. */
+static bool s_check_rights (const caller_t *caller, unsigned database, action_t *action)
+{
+    const ping_reply_t *pong =
+        caller->login ? &caller->login->pong : &caller->service->cluster.pong;
+    uint8_t room[LIMIT_KEY_BYTES];
+    const bytes_t *key;
+    for (size_t i = 0; pong->prefixes.count > 0 && (key = action_key (action, i)); i++)
+        if (!login_allows (pong, redis_layout_key (room, database, *key)))
+            return resp_error (&action->reply,
+                               RESP_REFUSED "this user has no access to a key of the command; "
+                                            "`cartwheel user list` shows its prefixes");
+    return true;
+}
+
 /*  Returns true if the command must be decided or fail. So must each command on the watched key,
  *  because a plain read could return a state older than the tag that WATCH took. */
 static bool s_is_conditional (const caller_t *caller, const action_t *action)
@@ -259,7 +274,8 @@ job_t *intake_take (caller_t *caller, words_t words)
     job_t *job = job_new (caller, NULL, words);
     action_t *action = &job->action;
     const multi_t *multi = caller->multi ? caller->multi->state : NULL;
-    if (!s_find_verb (job) || !s_check_keys (action))
+    if (!s_find_verb (job) || !s_check_keys (action) ||
+        !s_check_rights (caller, multi ? multi->database : caller->database, action))
         return s_refuse (job);
     const verb_t *verb = action->verb;
     if (verb == &s_transaction[MULTI]) {

@@ -209,13 +209,14 @@ static void s_explain (job_t *self)
     struct redis_figures *figures = &self->caller->service->figures;
     resp_t *reply = &self->action.reply;
     buffer_clear (&reply->buffer);
-    /* phpredis turns ERR into `false`, which for a conditional command means "not stored". */
+    /* phpredis turns ERR into `false`, which for a conditional command means "not stored". And
+     * NOPERM promises that nothing has changed. */
     if (self->fate == FATE_UNKNOWN)
         resp_error (reply, "%s the outcome is unknown: %s",
                     self->root->conditional ? "UNKNOWN" : "ERR", self->why);
     else if (self->changed)
-        resp_error (reply, "%sthe command has stored some changes, and then failed: %s",
-                    self->fate == FATE_REFUSED ? RESP_REFUSED : "ERR ", self->why);
+        resp_error (reply, "%s the command has stored some changes, and then failed: %s",
+                    self->fate == FATE_REFUSED ? "PARTIAL" : "ERR", self->why);
     else
         resp_error (reply, "%s%s", self->fate == FATE_AGAIN ? "TRYAGAIN " : RESP_REFUSED,
                     self->why);
@@ -231,7 +232,8 @@ void job_note_refusal (job_t *self)
     bytes_t line = bytes_view (action->reply.buffer.data + 1,
                                MIN (action->reply.buffer.size - 3, LIMIT_SENTENCE_BYTES));
     service->figures.refused++;
-    refusal_log_note (&service->refusals, name, resp_refusal (&action->reply).size > 0, line);
+    bool known = resp_refusal (&action->reply).size > 0 || self->fate == FATE_REFUSED;
+    refusal_log_note (&service->refusals, name, known, line);
 }
 
 void job_finish (job_t *self)
@@ -242,7 +244,8 @@ void job_finish (job_t *self)
         job_fail (self, FATE_REFUSED, "a reply has at most 64 MiB; ask for less at a time");
     if (self->fate != FATE_GOOD && !parent)
         s_explain (self);
-    if (resp_refusal (&self->action.reply).size > 0 && (!parent || self->action.words[0].size > 0))
+    bool refused = resp_refusal (&self->action.reply).size > 0;
+    if (parent ? refused && self->action.words[0].size > 0 : refused || self->fate == FATE_REFUSED)
         job_note_refusal (self);
     s_account (self);
     self->done = true;

@@ -101,8 +101,8 @@ struct job {
 
     size_t step; /* these three are for `advance` */
     int64_t sum;
-    void *state;    /* freed with the job */
-    bytes_t script; /* the Lua source of an EVAL; owned */
+    void *state;        /* freed with the job */
+    bytes_t script;     /* the Lua source of an EVAL; owned */
     uint64_t script_ms; /* of a root: the CPU time of its scripts outside of rounds */
 
     struct round *round; /* for which it waits */

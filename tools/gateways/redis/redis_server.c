@@ -303,6 +303,7 @@ static void s_end (redis_server_t *self)
     multiplexer_destroy (&self->multiplexer);
     workers_destroy (&self->service.workers);
     logins_destroy (&self->service.logins);
+    codec_clear (&ping_reply_schema, &self->survey.found.pong);
     free (self->service.key_count);
     script_cache_clear (&self->service.scripts);
     listener_clear (&self->listener);

@@ -35,6 +35,9 @@ static void s_run (task_t *task, cw_client_t *client)
         found->value_bytes = answer.ping.value_limit ? answer.ping.value_limit : LIMIT_VALUE_BYTES;
         found->old = release_is_old_version (answer.ping.version);
     }
+    /* A token's rights never change, so the first answer stays. */
+    if (!task->login && answer.ping.prefixes.count > 0 && found->pong.prefixes.count == 0)
+        codec_copy (&ping_reply_schema, &answer.ping, &found->pong);
     answer_clear (&answer);
     if (status == CW_OK && clock_now_ms () >= self->ring_due_ms &&
         answer_ask (&answer, client, "ring", NULL) == CW_OK && answer.ring.partitions > 0) {

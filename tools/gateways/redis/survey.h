@@ -14,6 +14,7 @@ typedef struct {
     bool regions;                 /* More than one region has replicas. */
     reach_t reach;                /* by the last ping */
     bool old;                     /* That node runs a release before 0.6.0. */
+    ping_reply_t pong; /* with the `prefixes` of the gateway's own token, if it has any; owned */
 } cluster_facts_t;
 
 typedef struct {

@@ -1,6 +1,8 @@
 /*  login.c - see login.h. */
 #include "login.h"
 
+#include "core/user_table.h"
+
 void login_hold (login_t **place, login_t *login)
 {
     if (*place)
@@ -8,6 +10,11 @@ void login_hold (login_t **place, login_t *login)
     if (login)
         login->holders++;
     *place = login;
+}
+
+bool login_allows (const ping_reply_t *pong, bytes_t key)
+{
+    return user_prefixes_cover (&pong->prefixes, key);
 }
 
 cw_client_t *login_take_client (login_t *self)

@@ -20,6 +20,7 @@ typedef struct entry {
     uint8_t digest[crypto_generichash_BYTES]; /* of the token's text */
     uint64_t tried;                           /* the number of its last attempt */
     login_verdict_t verdict;                  /* of the check */
+    answer_t answer;                          /* likewise */
     SLIST_HEAD (, login_attempt) attempts;    /* attempts that wait for the check */
     STAILQ_ENTRY (entry) queued;
 } entry_t;
@@ -52,6 +53,8 @@ static void s_clear (entry_t *entry)
 {
     while (entry->login.idle_count > 0)
         cw_destroy (&entry->login.idle[--entry->login.idle_count]);
+    codec_clear (&ping_reply_schema, &entry->login.pong);
+    answer_clear (&entry->answer);
     sodium_memzero (entry, sizeof *entry);
 }
 
@@ -72,7 +75,7 @@ void logins_destroy (logins_t **self_p)
 /*  Runs in a worker thread. A node closes the connection if the token is another cluster's. */
 static void s_check (task_t *task, cw_client_t *client)
 {
-    cw_status_t status = answer_ask (NULL, client, "ping", NULL);
+    cw_status_t status = answer_ask (&((entry_t *) task)->answer, client, "ping", NULL);
     bool wrong = status == CW_FORBIDDEN;
     for (size_t i = 0; status == CW_NO_NODE && i < call_count_links (client); i++)
         wrong |= call_meets_other_key (client, i);
@@ -95,6 +98,9 @@ static void s_checked (task_t *task)
     }
     if (entry->verdict != LOGIN_LATER)
         entry->login.proven = entry->verdict == LOGIN_GOOD;
+    if (entry->answer.ping.prefixes.count > 0 && entry->login.pong.prefixes.count == 0)
+        codec_copy (&ping_reply_schema, &entry->answer.ping, &entry->login.pong);
+    answer_clear (&entry->answer);
     login_verdict_t verdict = entry->login.proven ? LOGIN_GOOD : entry->verdict;
     SLIST_INIT (&entry->attempts);
     for (login_attempt_t *next; attempt; attempt = next) {
