@@ -88,6 +88,7 @@ EXTRA_DIST += \
 	%D%/python/cartwheel/certificate.py \
 	%D%/python/cartwheel/client.py \
 	%D%/python/cartwheel/cluster.py \
+	%D%/python/cartwheel/diagnosis.py \
 	%D%/python/cartwheel/discovery.py \
 	%D%/python/cartwheel/engine.py \
 	%D%/python/cartwheel/fields.py \

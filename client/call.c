@@ -88,9 +88,16 @@ uint64_t call_connection (const cw_client_t *client, size_t link)
     return link_number (&client->links[link]);
 }
 
-const char *call_connection_failure (const cw_client_t *client, size_t link)
+const char *call_connection_failure (const cw_client_t *client)
 {
-    return link_failure (&client->links[link]);
+    return link_failure (link_furthest (client->links, client->given, client->links));
+}
+
+bool call_was_turned_away (const cw_client_t *client, cw_status_t status)
+{
+    if (status != CW_NO_NODE)
+        return status == CW_FORBIDDEN && call_reason (client) == REASON_UNKNOWN_TOKEN;
+    return link_stage (link_furthest (client->links, client->given, client->links)) == ZMTP_REFUSED;
 }
 
 bool call_meets_other_key (const cw_client_t *client, size_t link)

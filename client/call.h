@@ -44,9 +44,13 @@ void call_add_links (cw_client_t *client, size_t count);
 size_t call_count_links (const cw_client_t *client);
 /*  Returns the number of a link's connection, which differs for each socket, or 0 without one. */
 uint64_t call_connection (const cw_client_t *client, size_t link);
-/*  Returns why the link could not connect, as the end of a sentence. The text may be empty. */
-const char *call_connection_failure (const cw_client_t *client, size_t link);
-/*  Whether that failure suggests that the node has another key than the client expects. */
+/*  Returns why the link that has come furthest could not connect, as the end of a sentence. The
+ *  text may be empty. */
+const char *call_connection_failure (const cw_client_t *client);
+/*  Returns true if the last call, which had this status, found a node that turned the client away.
+ *  A missing right is no such refusal. */
+bool call_was_turned_away (const cw_client_t *client, cw_status_t status);
+/*  Whether the link's failure suggests that the node has another key than the client expects. */
 bool call_meets_other_key (const cw_client_t *client, size_t link);
 /*  Whether this is the only endpoint that the client was given. */
 bool call_has_only (const cw_client_t *client, const char *endpoint);

@@ -37,6 +37,9 @@
 #define CORKED_BYTES 65536u
 #define SEND_FLAGS (MSG_NOSIGNAL | MSG_DONTWAIT)
 
+static const char s_unresolved[] =
+    "its name cannot be resolved; check the spelling and the name server";
+
 struct channel {
     char *host;
     char port[8];
@@ -198,7 +201,10 @@ static const char *s_explain (int error)
 /*  Moves to the next address. After the last, starts over with a longer time-out. */
 static void s_next_address (channel_t *self, int error)
 {
-    channel_close (self, s_explain (error));
+    /* An address of a family that this machine lacks says less than the address before it. */
+    bool unusable = error == EAFNOSUPPORT || error == EADDRNOTAVAIL || error == ENETUNREACH;
+    channel_close (self, unusable && self->next % self->addresses != 0 ? self->failure
+                                                                       : s_explain (error));
     self->refused = error == ECONNREFUSED && self->addresses == 1;
     if (++self->next % self->addresses != 0) {
         self->again_ms = 0;
@@ -220,6 +226,7 @@ static void s_established (channel_t *self)
 {
     const struct timeval timeout = {.tv_usec = RECEIVE_MS * 1000L};
     self->connecting = false;
+    self->failure = "";
     self->blocks = setsockopt (self->fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout) == 0 &&
                    fcntl (self->fd, F_SETFL, 0) == 0;
 }
@@ -229,12 +236,17 @@ static void s_connect (channel_t *self, uint64_t now_ms)
     struct sockaddr_storage address;
     self->again_ms = now_ms + self->pause_ms;
     if (s_find_address (self, &address) != 0) {
-        self->failure = "its name cannot be resolved; check the spelling and the name server";
+        self->failure = s_unresolved;
         return;
     }
+    if (self->failure == s_unresolved)
+        self->failure = "";
     int fd = socket (address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd < 0) {
-        self->failure = s_explain (errno);
+        if (errno == EAFNOSUPPORT)
+            s_next_address (self, errno);
+        else
+            self->failure = s_explain (errno);
         return;
     }
     s_set (fd, IPPROTO_TCP, TCP_NODELAY, 1);

@@ -29,7 +29,7 @@ uint64_t channel_number (const channel_t *self);
  *  before reconnecting grows until channel_reset_backoff reports a working connection. */
 void channel_close (channel_t *self, const char *why);
 void channel_reset_backoff (channel_t *self);
-/*  The cause of the last connection failure, or an empty string. */
+/*  The cause of the last connection failure. It is empty while the channel is connected. */
 const char *channel_failure (const channel_t *self);
 
 /*  The descriptor and events for the caller's own poll. Call channel_flush after the poll. */

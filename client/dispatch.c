@@ -303,6 +303,15 @@ dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool 
 
 /* ---- the end ---- */
 
+/*  Returns the link that says most about a job without a reply. One node's refusal is more telling
+ *  than another one's absence. */
+static const link_t *s_telling_link (const dispatch_t *job, const cw_client_t *client)
+{
+    const link_t *last = &client->links[job->link];
+    const link_t *furthest = link_furthest (client->links, client->given, last);
+    return job->status == CW_NO_NODE && link_stage (furthest) == ZMTP_ADMITTED ? last : furthest;
+}
+
 /*  Only a blocking call gets advice. The gateways and the bulk commands add their own. */
 static void s_explain (const dispatch_t *job, const link_t *link, bool doubt,
                        char message[CALL_MESSAGE_CHARS])
@@ -328,8 +337,9 @@ static void s_explain (const dispatch_t *job, const link_t *link, bool doubt,
     else if (job->message)
         snprintf (message, CALL_MESSAGE_CHARS, "%s", job->message);
     else if (job->status == CW_TIMEOUT)
-        snprintf (message, CALL_MESSAGE_CHARS, "%s did not answer%s%s", link->endpoint, within,
-                  advises ? "; try again, or with a longer time-out" : " in time");
+        snprintf (message, CALL_MESSAGE_CHARS, "%s %sdid not answer%s%s", link->endpoint,
+                  link_stage (link) == ZMTP_ADMITTED ? "has admitted this client, but " : "",
+                  within, advises ? "; try again, or with a longer time-out" : " in time");
     else
         snprintf (
             message, CALL_MESSAGE_CHARS, "no node could be reached at %s%s%s%s%s", link->endpoint,
@@ -349,7 +359,7 @@ cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,
     if (served)
         job->reason = REASON_NONE;
     else
-        s_explain (job, link, doubt, message);
+        s_explain (job, s_telling_link (job, client), doubt, message);
     if (job->gathers && job->status == CW_CHANGED)
         owners_note_rival (client, job->key_hash, job->began_ms);
     /* No code runs between two blocking calls, so a due `status` or `ring` is sent now. */

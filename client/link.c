@@ -59,6 +59,19 @@ const char *link_failure (const link_t *self)
     return self->zmtp && !self->detour.away ? zmtp_failure (self->zmtp) : "";
 }
 
+zmtp_stage_t link_stage (const link_t *self)
+{
+    return self->zmtp && !self->detour.away ? zmtp_stage (self->zmtp) : ZMTP_UNCONNECTED;
+}
+
+const link_t *link_furthest (const link_t *links, size_t count, const link_t *first)
+{
+    for (const link_t *link = links; link < links + count; link++)
+        if (link_stage (link) > link_stage (first))
+            first = link;
+    return first;
+}
+
 bool link_meets_other_key (const link_t *self)
 {
     return self->zmtp && !self->detour.away && zmtp_meets_other_key (self->zmtp);

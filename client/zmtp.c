@@ -1,7 +1,8 @@
 /*  zmtp.c - see zmtp.h.
  *
  *  The greeting and the first command are sent together, so a handshake without CURVE costs one
- *  round trip.
+ *  round trip. But if libzmq then finds another mechanism, it closes without naming its own. So
+ *  after a close without a greeting, the client waits for the node's greeting.
  */
 #include "zmtp.h"
 
@@ -11,15 +12,21 @@
 #include <string.h>
 
 #include "channel.h"
+#include "clock.h"
 #include "curve.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
 
 #define GREETING_BYTES 64u
+#define VERSION_BYTES 11u /* After so much of a greeting, the peer sends all of its own. */
 #define MECHANISM_BYTES 20u
 #define HEAD_BYTES_MOST 9u
 #define ROUTING_ID_BYTES 17u
 #define PING_CONTEXT_BYTES 16u
+#define STALLED_MS 1000u /* A handshake of this age says more than an earlier failure. */
+#define NO_NODE                                                                                   \
+    "it accepts the connection, but is not a Cartwheel node; check that this is a listen/client " \
+    "endpoint, and not a gateway's"
 
 enum { MORE = 1, LONG = 2, COMMAND = 4 };
 
@@ -43,6 +50,9 @@ struct zmtp {
     curve_t curve;
     uint64_t number;                 /* of the connection that `phase` is about */
     phase_t phase;                   /* the next step of the handshake */
+    uint64_t began_ms;               /* of the handshake; 0: it has ended */
+    zmtp_stage_t reached;            /* by the handshake that `failure` is about */
+    bool cautious;                   /* The client waits for the node's greeting. */
     bool delimited;                  /* the first frame of a message has arrived */
     bool odd;                        /* the current message has an unexpected shape */
     bool told;                       /* the cause of this connection's failure is recorded */
@@ -95,7 +105,8 @@ void zmtp_redirect (zmtp_t *self, const char *endpoint, const uint8_t *node)
     channel_redirect (&self->channel, endpoint);
     memcpy (self->node, node, CW_KEY_BYTES);
     self->failure[0] = '\0';
-    self->denied = false;
+    self->denied = self->cautious = false;
+    self->began_ms = 0;
 }
 
 bool zmtp_is_refused (const zmtp_t *self)
@@ -109,10 +120,32 @@ bool zmtp_is_denied (const zmtp_t *self)
            !channel_failure (self->channel)[0];
 }
 
+/*  Returns true if the handshake under way is the best account of the connection. */
+static bool s_is_waiting (const zmtp_t *self)
+{
+    return self->began_ms > 0 && self->phase != INCOMPATIBLE &&
+           (!self->failure[0] || clock_now_ms () >= self->began_ms + STALLED_MS);
+}
+
+zmtp_stage_t zmtp_stage (const zmtp_t *self)
+{
+    if (zmtp_number (self) != 0)
+        return ZMTP_ADMITTED;
+    if (channel_failure (self->channel)[0])
+        return ZMTP_UNCONNECTED;
+    if (s_is_waiting (self))
+        return self->phase == GREETING ? ZMTP_CONNECTED : ZMTP_GREETED;
+    return self->failure[0] ? self->reached : ZMTP_UNCONNECTED;
+}
+
 const char *zmtp_failure (const zmtp_t *self)
 {
     const char *failure = channel_failure (self->channel); /* it is newer */
-    return failure[0] ? failure : self->failure;
+    if (failure[0] || !s_is_waiting (self))
+        return failure[0] ? failure : self->failure;
+    return self->phase == GREETING ? "it accepts the connection, but does not greet; the node "
+                                     "hangs, or this is the port of another program"
+                                   : "it greets, but does not finish the handshake; the node hangs";
 }
 
 bool zmtp_meets_other_key (const zmtp_t *self)
@@ -120,11 +153,17 @@ bool zmtp_meets_other_key (const zmtp_t *self)
     return self->other_key && self->failure[0] && !channel_failure (self->channel)[0];
 }
 
-static void s_hang_up (zmtp_t *self, const char *why)
+static void s_note_failure (zmtp_t *self, zmtp_stage_t reached, const char *why)
 {
     self->other_key = false;
+    self->reached = reached;
     snprintf (self->failure, sizeof self->failure, "%s", why);
     self->told = true;
+}
+
+static void s_hang_up (zmtp_t *self, zmtp_stage_t reached, const char *why)
+{
+    s_note_failure (self, reached, why);
     channel_close (self->channel, "");
 }
 
@@ -156,7 +195,7 @@ static bool s_next_frame (zmtp_t *self, uint8_t *flags, bytes_t *frame)
                         : in.size < head ? 0
                                          : bytes_read_number (in.data + 1, 8);
         if (size > self->frame_bytes + CURVE_BOX_BYTES) {
-            s_hang_up (self, "it sent a frame that is too large");
+            s_hang_up (self, ZMTP_GREETED, "it sent a frame that is too large");
             return false;
         }
         wanted = head + (size_t) size;
@@ -178,54 +217,68 @@ static int s_send_command (zmtp_t *self, bytes_t command)
 
 /* ---- handshake ---- */
 
+static const uint8_t s_version[VERSION_BYTES] = {0xff, 0, 0, 0, 0, 0, 0, 0, 1, 0x7f, 3};
+
+static const char *s_mechanism (const zmtp_t *self)
+{
+    return self->own ? "CURVE" : "NULL";
+}
+
+/*  Sends the greeting from byte `from` on, and the first command. */
+static void s_greet (zmtp_t *self, size_t from)
+{
+    uint8_t greeting[GREETING_BYTES + HEAD_BYTES_MOST] = {0};
+    uint8_t hello[CURVE_HELLO_BYTES] = "\x05READY";
+    size_t size = self->own ? sizeof hello : 6 + self->metadata.size;
+    memcpy (greeting, s_version, sizeof s_version);
+    memcpy (greeting + 12, s_mechanism (self), strlen (s_mechanism (self)));
+    if (!self->own)
+        memcpy (hello + 6, self->metadata.data, self->metadata.size);
+    else if (curve_begin (&self->curve, self->node, hello) != 0) {
+        s_hang_up (self, ZMTP_CONNECTED, "libsodium refuses the node's key");
+        return;
+    }
+    size_t end = GREETING_BYTES + s_write_head (greeting + GREETING_BYTES, COMMAND, size);
+    channel_write (self->channel, bytes_view (greeting + from, end - from),
+                   bytes_view (hello, size));
+}
+
 /*  Starts the handshake on a new connection. */
 static void s_begin (zmtp_t *self)
 {
-    uint8_t greeting[GREETING_BYTES] = {0xff, 0, 0, 0, 0, 0, 0, 0, 1, 0x7f, 3, 0};
-    uint8_t hello[CURVE_HELLO_BYTES] = "\x05READY";
-    size_t size = 6 + self->metadata.size;
     self->number = channel_number (self->channel);
     self->phase = GREETING;
+    self->began_ms = clock_now_ms ();
     self->delimited = self->odd = self->told = self->denied = false;
-    memcpy (greeting + 12, self->own ? "CURVE" : "NULL", self->own ? 5 : 4);
-    if (!self->own)
-        memcpy (hello + 6, self->metadata.data, self->metadata.size);
-    else if (curve_begin (&self->curve, self->node, hello) == 0)
-        size = sizeof hello;
-    else {
-        s_hang_up (self, "libsodium refuses the node's key");
-        return;
-    }
-    if (channel_write (self->channel, bytes_view (greeting, sizeof greeting), (bytes_t){0}) == 0)
-        s_send_command (self, bytes_view (hello, size));
+    if (self->cautious)
+        channel_write (self->channel, bytes_view (s_version, sizeof s_version), (bytes_t){0});
+    else
+        s_greet (self, 0);
 }
 
 /*  Reads the greeting. Returns false if it is incomplete or incompatible. */
 static bool s_greeted (zmtp_t *self)
 {
     bytes_t in = channel_peek (self->channel, GREETING_BYTES);
+    if ((in.size > 0 && in.data[0] != 0xff) ||
+        (in.size >= VERSION_BYTES && (!(in.data[9] & 1) || in.data[10] < 3))) {
+        s_hang_up (self, ZMTP_CONNECTED, NO_NODE);
+        return false;
+    }
     if (in.size < GREETING_BYTES)
         return false;
-    char mechanism[MECHANISM_BYTES + 1] = "";
-    memcpy (mechanism, in.data + 12, MECHANISM_BYTES);
-    bool zmtp = in.data[0] == 0xff && (in.data[9] & 1) && in.data[10] >= 3;
-    const char *wanted = self->own ? "CURVE" : "NULL";
-    if (!zmtp)
-        s_hang_up (self, "the server there is not a Cartwheel node");
-    else if (strcmp (mechanism, wanted) == 0) {
-        channel_take (self->channel, GREETING_BYTES);
-        self->phase = self->own ? WELCOME : READY;
-        return true;
-    } else {
-        snprintf (
-            self->failure, sizeof self->failure, "%s",
-            self->own
-                ? "it takes no certificates (security/curve = no), and no tokens"
-                : "it wants a certificate (security/curve = yes), or a token in CARTWHEEL_TOKEN");
-        self->phase = INCOMPATIBLE;
-        channel_take (self->channel, GREETING_BYTES);
-    }
-    return false;
+    bool fits = strncmp ((const char *) in.data + 12, s_mechanism (self), MECHANISM_BYTES) == 0;
+    channel_take (self->channel, GREETING_BYTES);
+    self->phase = !fits ? INCOMPATIBLE : self->own ? WELCOME : READY;
+    if (!fits)
+        s_note_failure (self, ZMTP_REFUSED,
+                        self->own ? "it greets, but takes no tokens and no certificates "
+                                    "(security/curve = no); connect without them"
+                                  : "it greets, but wants a token in CARTWHEEL_TOKEN, or a "
+                                    "certificate (security/curve = yes)");
+    if (self->cautious)
+        s_greet (self, VERSION_BYTES);
+    return fits;
 }
 
 static bool s_is (bytes_t command, const char *name)
@@ -242,10 +295,10 @@ static void s_refused (zmtp_t *self, bytes_t command)
         command.size > 7 ? bytes_view (command.data + 7, command.size - 7) : (bytes_t){0};
     char why[sizeof self->failure];
     bool said = reason.size > 0 && bytes_printable (reason);
-    snprintf (why, sizeof why, "it refuses the connection%s%.*s", said ? ": " : "",
+    snprintf (why, sizeof why, "it greets, but refuses the connection%s%.*s", said ? ": " : "",
               said ? (int) reason.size : 0, (const char *) reason.data);
     self->denied = bytes_equal (reason, bytes_text ("400"));
-    s_hang_up (self, self->denied ? "it refuses this token" : why);
+    s_hang_up (self, ZMTP_REFUSED, self->denied ? "it greets, but refuses this token" : why);
 }
 
 /*  Returns the metadata of a CURVE handshake. A DEALER gets a random routing id for each
@@ -272,17 +325,19 @@ static void s_handshake_command (zmtp_t *self, bytes_t command)
                                       s_name (self, metadata), initiate);
         self->phase = READY;
         if (size == 0)
-            channel_close (self->channel,
-                           "its certificate differs from the one that this client was given");
+            s_hang_up (self, ZMTP_GREETED,
+                       "its certificate differs from the one that this client was given");
         else
             s_send_command (self, bytes_view (initiate, size));
     } else if (self->phase == READY && s_is (command, "READY") &&
                (!self->own || curve_confirm (&self->curve, command))) {
         self->phase = OPEN;
         self->failure[0] = 0;
+        self->began_ms = 0;
+        self->cautious = false;
         channel_reset_backoff (self->channel);
     } else
-        s_hang_up (self, "the server there is not a Cartwheel node");
+        s_hang_up (self, ZMTP_GREETED, NO_NODE);
 }
 
 /*  Advances the handshake. */
@@ -300,35 +355,56 @@ static void s_advance_handshake (zmtp_t *self)
         else if (flags == COMMAND)
             s_handshake_command (self, frame);
         else
-            s_hang_up (self, "the server there is not a Cartwheel node");
+            s_hang_up (self, ZMTP_GREETED, NO_NODE);
 }
 
-/*  Returns why the node may have closed the connection during the handshake. */
-static const char *s_guess_cause (const zmtp_t *self)
+/*  Records the likely cause of a close by the node during the handshake. */
+static void s_guess_cause (zmtp_t *self)
 {
-    if (!self->own)
-        return "it closed the connection at once; does it want a certificate (security/curve = "
-               "yes), or a token?";
-    if (self->phase == WELCOME)
-        return "it refuses this client: is the node's certificate the right one, "
-               "or is the token or secret of another cluster?";
-    return "it refuses this client: is its certificate in the node's security/clients or "
-           "security/operators? A node that starts refuses tokens for up to 10 s";
+    if (self->phase == GREETING) {
+        s_note_failure (self, ZMTP_CONNECTED,
+                        self->cautious
+                            ? "it accepts the connection, but closes it without a greeting; this "
+                              "is the port of another program, or of a proxy without a node"
+                            : "it closed the connection at once; check whether it wants a token or "
+                              "a certificate");
+        self->cautious = true;
+    } else if (!self->own)
+        s_note_failure (
+            self, ZMTP_GREETED,
+            "it greets, but then closes the connection; this may be another port of the node");
+    else if (self->phase == WELCOME) {
+        s_note_failure (self, ZMTP_REFUSED,
+                        "it greets, but has another key; the token or secret is of another "
+                        "cluster, or the node's certificate is the wrong one");
+        self->other_key = true;
+    } else
+        s_note_failure (self, ZMTP_REFUSED,
+                        "it greets, but refuses this client; check that its certificate is in the "
+                        "node's security/clients or security/operators, and the port. A node that "
+                        "starts refuses tokens for up to 10 s");
+}
+
+/*  Ends a handshake whose connection is gone. This layer knows a more precise cause. */
+static void s_conclude (zmtp_t *self)
+{
+    if (self->began_ms == 0 || channel_number (self->channel) != 0)
+        return;
+    if (!self->told)
+        s_guess_cause (self);
+    self->began_ms = 0;
+    channel_close (self->channel, "");
 }
 
 bool zmtp_ready (zmtp_t *self)
 {
     if (zmtp_number (self) != 0)
         return true;
+    s_conclude (self);
     if (!channel_open (self->channel))
         return false;
     s_advance_handshake (self);
-    if (channel_number (self->channel) == 0 && (self->told || self->phase == INCOMPATIBLE))
-        channel_close (self->channel, ""); /* this layer has the more precise cause */
-    else if (channel_number (self->channel) == 0) {
-        s_hang_up (self, s_guess_cause (self));
-        self->other_key = self->own && self->phase == WELCOME;
-    }
+    s_conclude (self);
     return zmtp_number (self) != 0;
 }
 
@@ -336,6 +412,7 @@ void zmtp_process (zmtp_t *self)
 {
     channel_flush (self->channel);
     channel_peek (self->channel, 1);
+    s_conclude (self);
 }
 
 void zmtp_resume (zmtp_t *self)
@@ -456,7 +533,7 @@ int zmtp_receive (zmtp_t *self, bytes_t *body)
     uint8_t flags;
     while (zmtp_number (self) != 0 && s_next_frame (self, &flags, body)) {
         if (self->own && curve_unseal (&self->curve, *body, &flags, body) != 0) {
-            s_hang_up (self, "a frame was damaged on its way");
+            s_hang_up (self, ZMTP_GREETED, "a frame was damaged on its way");
             return 0;
         }
         if (flags & COMMAND) {

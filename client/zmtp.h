@@ -21,6 +21,16 @@
 
 typedef struct zmtp zmtp_t;
 
+/*  How far the attempts to connect have come. REFUSED: a node has greeted, and has then turned the
+ *  client away. */
+typedef enum {
+    ZMTP_UNCONNECTED,
+    ZMTP_CONNECTED,
+    ZMTP_GREETED,
+    ZMTP_REFUSED,
+    ZMTP_ADMITTED
+} zmtp_stage_t;
+
 /*  With CURVE, `own` is the client's certificate, which must outlive the result, and `node` is the
  *  node's public key. Otherwise both are NULL. Returns NULL with EINVAL unless the endpoint is
  *  tcp://HOST:PORT. */
@@ -42,7 +52,8 @@ void zmtp_process (zmtp_t *self);
 void zmtp_resume (zmtp_t *self);
 /*  The current connection's number; 0 while there is none. */
 uint64_t zmtp_number (const zmtp_t *self);
-/*  The cause of the last connection failure, as the end of a sentence; may be empty. */
+zmtp_stage_t zmtp_stage (const zmtp_t *self);
+/*  Why they have come no further, as the end of a sentence; may be empty. */
 const char *zmtp_failure (const zmtp_t *self);
 /*  Whether in that failure the node hung up as it does if the client expects another key. */
 bool zmtp_meets_other_key (const zmtp_t *self);

@@ -223,18 +223,24 @@ class Call {
         `${this.#message || silence}; read the key, or send it again with the same putId`);
     }
     if (this.#status !== "no_node") return new CartwheelError(this.#status, this.#message || this.#status, this.#reason);
+    return this.#silence(link);
+  }
+
+  /*  The error of a call without a reply. It names the node that has come furthest. */
+  #silence (last) {
+    const link = this.#nodes.given.filter((one) => this.#sent || !one.connected)
+      .reduce((best, one) => (one.progress.stage > best.progress.stage ? one : best), last);
     if (this.#sent) {
-      return new CartwheelError("timeout",
-        `${link.endpoint} did not answer within ${this.#timeout} ms; try again, or with a longer timeout`);
+      return new CartwheelError("timeout", `${link.endpoint} ${link.connected ? "has admitted this client, but " : ""}` +
+        `did not answer within ${this.#timeout} ms; try again, or with a longer timeout`);
     }
-    if (link.failure?.code === "EMFILE" || link.failure?.code === "ENFILE") {
-      return new CartwheelError("no_socket", `this program has no file descriptor left for a socket to ${link.endpoint}; ` +
+    if (last.failure?.code === "EMFILE" || last.failure?.code === "ENFILE") {
+      return new CartwheelError("no_socket", `this program has no file descriptor left for a socket to ${last.endpoint}; ` +
         "close unused clients, or raise `ulimit -n`");
     }
-    const cause = link.failure ? ` (${link.failure.message})` : "";
     const others = this.#nodes.reach > 1 ? " or the other endpoints" : "";
-    return new CartwheelError("no_node", `no node could be reached at ${link.endpoint}${others} within ${this.#timeout} ms${cause}; ` +
-      "is it running, is this its listen/client endpoint, and where security/curve is on, has each the other's certificate?");
+    return new CartwheelError("no_node", `no node could be reached at ${link.endpoint}${others} within ${this.#timeout} ms: ` +
+      (link.progress.cause || "check that the node is running, and that this is its listen/client endpoint"));
   }
 }
 

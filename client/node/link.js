@@ -10,7 +10,7 @@ import { setImmediate as turnOfTheLoop } from "node:timers/promises";
 import { decode, encode } from "@msgpack/msgpack";
 import { addressesOf } from "./address.js";
 import { hasCiphers, loadCiphers } from "./curve.js";
-import { Connection, DENIED } from "./zmtp.js";
+import { ADMITTED, CONNECTED, Connection, DENIED, UNCONNECTED } from "./zmtp.js";
 
 const MARGIN_MS = 10; // the node's time-out is this much shorter, so that its "timeout" arrives
 const TIMEOUT_MS = 20000; // the longest time-out that a node accepts
@@ -25,6 +25,16 @@ const SLOW_BYTES_PER_MS = 50; // a ping waits behind the requests, on a line tha
 const LARGE_BYTES = 900 * 1024; // every node replies to a value below this size
 const ENVELOPE_BYTES = 256; // at most what a try and the transport add to a request
 const TICKETS = 64; // kept for one connection
+const STALLED_MS = 1000; // A handshake of this age says more than an earlier failure.
+const UNRESOLVED = "its name cannot be resolved; check the spelling and the name server";
+const NO_ROUTE = "there is no route to that address";
+const CAUSES = {
+  ECONNREFUSED: "nothing listens there; check that the node is running, and that this is its listen/client endpoint",
+  EHOSTUNREACH: NO_ROUTE,
+  ENETUNREACH: NO_ROUTE,
+};
+// An address of a family that this machine lacks says less than the address before it.
+const UNUSABLE = new Set(["EAFNOSUPPORT", "EADDRNOTAVAIL", "ENETUNREACH"]);
 
 /*  The ops that have a put_id. */
 export const WRITES = new Set(["put", "delete", "write", "expire", "persist"]);
@@ -79,6 +89,8 @@ export class Link {
   #resolving = false;
   #failedDials = 0; // consecutive; it selects the host's address
   #dialAt = 0; // earliest time of the next attempt to connect
+  #dialedAt = 0; // time of the last one
+  #cautious = false; // as in zmtp.js
   #quiet = null; // { arrivals, since, pingedAt } of the first request after the last arrival
   #sent = new Map(); // by id: { sentAt, until, bytes, resolve }
   #watching = null;
@@ -116,6 +128,17 @@ export class Link {
   get connected () { return this.#connection?.isReady ?? false; }
   get busy () { return this.#sent.size > 0; }
 
+  /*  Returns how far the attempts to connect have come, and why no further. */
+  get progress () {
+    if (this.connected) return { stage: ADMITTED, cause: "" };
+    const stall = this.#connection?.stall;
+    const isNews = stall && (!this.failure || now() >= this.#dialedAt + STALLED_MS ||
+      (stall.stage > UNCONNECTED && !this.failure.stage));
+    const error = isNews ? stall : this.failure;
+    if (error ? error.syscall === "getaddrinfo" : this.#resolving) return { stage: UNCONNECTED, cause: UNRESOLVED };
+    return { stage: error?.stage ?? UNCONNECTED, cause: CAUSES[error?.code] ?? error?.message ?? "" };
+  }
+
   /*  Starts connecting, unless that is needless or too early. An invalid endpoint behaves like an
    *  absent node. */
   async open () {
@@ -127,7 +150,7 @@ export class Link {
       if (this.own && !hasCiphers()) await loadCiphers();
       const found = await addressesOf(this.endpoint);
       const turn = this.#failedDials++ % found.length;
-      if (!this.#closed) this.#dial(found[turn], turn === found.length - 1);
+      if (!this.#closed) this.#dial(found[turn], turn === 0, turn === found.length - 1);
     } catch (error) {
       this.failure = error;
       this.#dialAt = now() + REDIAL_MS;
@@ -135,15 +158,19 @@ export class Link {
     this.#resolving = false;
   }
 
-  #dial (address, isLast) {
+  #dial (address, isFirst, isLast) {
+    this.#dialedAt = now();
     this.#connection = new Connection(address, this.own ? { own: this.own, key: this.key } : null, {
       reply: (body) => this.#receive(body),
       end: (error) => {
-        this.failure = error;
+        // A node may listen on only one address of its host, so a stage outweighs the others' errors.
+        const saysLess = !isFirst && this.failure && !error.stage && (this.failure.stage || UNUSABLE.has(error.code));
+        if (!saysLess) this.failure = error;
+        this.#cautious ||= error.stage === CONNECTED;
         if (isLast && this.#failedDials > 0) this.#dialAt = now() + REDIAL_MS;
         this.#drop();
       },
-    });
+    }, this.#cautious);
   }
 
   /*  Ends the connection, and the requests that wait for its replies. */
@@ -282,6 +309,7 @@ export class Link {
     this.#heard = true;
     this.#named = reply.cluster_id ?? this.#named;
     this.#failedDials = 0;
+    this.#cautious = false;
     this.#window++;
     request.resolve({ reply, sent: true });
   }

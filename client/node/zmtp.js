@@ -2,6 +2,10 @@
  *
  *  zeromq.js is not used: it aborts the process if a worker thread ends during a receive. A
  *  connection is never reopened, and does not keep the process alive.
+ *
+ *  The first command goes with the greeting, which saves a round trip. But if libzmq then finds
+ *  another mechanism, it closes without naming its own. A *cautious* connection therefore waits for
+ *  the node's greeting.
  */
 // @ts-check
 import { randomBytes } from "node:crypto";
@@ -23,7 +27,15 @@ const METADATA = Buffer.from("\x0bSocket-Type\0\0\0\x06DEALER");
 // 16 random bytes follow, because a client that guesses another one's routing id gets its replies.
 const IDENTITY = Buffer.from("\x08Identity\0\0\0\x11n");
 export const DENIED = "this token is unknown, or was removed; ask an operator for a new one";
-const NO_NODE = "the program that listens there is no node";
+const NO_NODE = "it accepts the connection, but is not a Cartwheel node; " +
+  "check that this is a listen/client endpoint, and not a gateway's";
+const VERSION_BYTES = 11; // After so much of a greeting, the peer sends all of its own.
+
+/** How far a connection has come, as zmtp_stage_t in client/zmtp.h. An error has it as `stage`. */
+export const [UNCONNECTED, CONNECTED, GREETED, REFUSED, ADMITTED] = [0, 1, 2, 3, 4];
+
+/** @type {(stage: number, message: string) => Error & { stage: number }} */
+const failure = (stage, message) => Object.assign(new Error(message), { stage });
 
 /** @typedef {object} Listener
  *  @property {(body: Buffer) => void} reply - gets each message that has the shape of a reply
@@ -49,12 +61,15 @@ export class Connection {
   #curve;
   #listener;
   #timer;
-  /** @type {"greeting" | "WELCOME" | "READY" | "open" | "closed"} */
-  #phase = "greeting";
+  /** @type {"connect" | "greeting" | "WELCOME" | "READY" | "open" | "closed"} */
+  #phase = "connect";
+  #cautious;
+  #hello;
+  #incompatible = false; // The node has greeted with another mechanism.
   /** @type {Buffer[]} */
   #chunks = []; // received, and not yet parsed
   #size = 0; // of the chunks
-  #wanted = GREETING_BYTES; // the size at which parsing can go on
+  #wanted = 1; // the size at which parsing can go on
   #frames = 0; // of the current message so far
   #delimited = false; // its first frame was empty
   /** Counts the arrivals of bytes. */
@@ -63,20 +78,30 @@ export class Connection {
   /** @param {import("./address.js").Address} address
    *  @param {{ own: import("./curve.js").Own, key: import("./curve.js").Key } | null} keys - for CURVE
    *  @param {Listener} listener */
-  constructor (address, keys, listener) {
+  constructor (address, keys, listener, cautious = false) {
+    this.#cautious = cautious;
     this.#curve = keys && new Curve(keys.own, keys.key);
     this.#listener = listener;
-    const hello = this.#curve?.hello() ?? Buffer.concat([Buffer.from("\x05READY"), METADATA]);
+    this.#hello = this.#curve?.hello() ?? Buffer.concat([Buffer.from("\x05READY"), METADATA]);
     this.#socket = connect(address).setNoDelay().setKeepAlive(true, IDLE_MS).unref();
-    this.#timer = this.#limit(CONNECT_MS, "the machine does not answer");
-    this.#socket.on("connect", () => this.#greet(hello));
+    this.#timer = this.#limit(CONNECT_MS);
+    this.#socket.on("connect", () => this.#begin());
     this.#socket.on("data", (chunk) => this.#take(chunk));
-    this.#socket.on("error", (error) => this.#fail(error));
-    this.#socket.on("end", () => this.#fail(new Error("the connection was closed")));
+    this.#socket.on("error", (error) => this.#lose(error));
+    this.#socket.on("end", () => this.#lose(new Error("the node closed the connection")));
   }
 
   /** Whether the handshake is complete, and the connection has not ended. */
   get isReady () { return this.#phase === "open"; }
+
+  /** The error for a caller who stops waiting for the handshake now. */
+  get stall () {
+    if (this.#phase === "connect") return failure(UNCONNECTED, "that machine does not answer; check that it is up, and the firewall");
+    if (this.#incompatible) return this.#guessCause();
+    return this.#phase === "greeting"
+      ? failure(CONNECTED, "it accepts the connection, but does not greet; the node hangs, or this is the port of another program")
+      : failure(GREETED, "it greets, but does not finish the handshake; the node hangs");
+  }
 
   /** Whether there are bytes that the kernel has not yet taken. They keep the process alive. */
   get isBackedUp () { return this.#socket.writableLength > 0; }
@@ -104,9 +129,33 @@ export class Connection {
     this.#listener.end(error);
   }
 
-  /** @param {number} ms @param {string} why */
-  #limit (ms, why) {
-    return setTimeout(() => this.#fail(new Error(why)), ms).unref();
+  /** Ends a connection that the other side has refused or closed. @param {Error} error */
+  #lose (error) {
+    this.#fail(this.#phase === "connect" || this.isReady ? error : this.#guessCause());
+  }
+
+  /** The likely cause of a close by the node during the handshake. */
+  #guessCause () {
+    if (this.#incompatible) {
+      return failure(REFUSED, this.#curve
+        ? "it greets, but takes no tokens and no certificates (security/curve = no); connect without them"
+        : "it greets, but wants a token in CARTWHEEL_TOKEN, or a certificate (security/curve = yes)");
+    }
+    if (this.#phase === "greeting") {
+      return failure(CONNECTED, this.#cautious
+        ? "it accepts the connection, but closes it without a greeting; this is the port of another program, or of a proxy without a node"
+        : "it closed the connection at once; check whether it wants a token or a certificate");
+    }
+    if (!this.#curve) return failure(GREETED, "it greets, but then closes the connection; this may be another port of the node");
+    return failure(REFUSED, this.#phase === "WELCOME"
+      ? "it greets, but has another key; the token is of another cluster, or the node's certificate is the wrong one"
+      : "it greets, but refuses this client; check that its certificate is in the node's security/clients or " +
+        "security/operators, and the port. A node that starts refuses tokens for up to 10 s");
+  }
+
+  /** @param {number} ms */
+  #limit (ms) {
+    return setTimeout(() => this.#fail(this.stall), ms).unref();
   }
 
   /** @param {number} flags @param {Uint8Array} body */
@@ -123,13 +172,18 @@ export class Connection {
 
   get #mechanism () { return this.#curve ? "CURVE\0" : "NULL\0\0"; }
 
-  /** Sends the first command with the greeting, which saves a round trip. @param {Buffer} hello */
-  #greet (hello) {
+  #begin () {
     clearTimeout(this.#timer);
-    this.#timer = this.#limit(HANDSHAKE_MS, "the handshake got no answer");
+    this.#timer = this.#limit(HANDSHAKE_MS);
+    this.#phase = "greeting";
+    this.#socket.write(this.#opening.subarray(0, this.#cautious ? VERSION_BYTES : undefined));
+  }
+
+  /** The greeting and the first command. */
+  get #opening () {
     const greeting = Buffer.alloc(GREETING_BYTES);
     greeting.write(`\xff\0\0\0\0\0\0\0\x01\x7f\x03\x01${this.#mechanism}`, "latin1");
-    this.#socket.write(Buffer.concat([greeting, ...this.#frame(COMMAND, hello)]));
+    return Buffer.concat([greeting, ...this.#frame(COMMAND, this.#hello)]);
   }
 
   /** @param {Buffer} chunk */
@@ -152,12 +206,15 @@ export class Connection {
 
   /** Returns the bytes that follow the greeting. @param {Buffer} bytes */
   #takeGreeting (bytes) {
-    if (bytes[0] !== 0xff || !(bytes[9] & 1) || bytes[10] < 3) throw new Error(NO_NODE);
+    if (bytes[0] !== 0xff) throw failure(CONNECTED, NO_NODE);
+    this.#wanted = GREETING_BYTES;
+    if (bytes.length < GREETING_BYTES) return bytes;
+    if (!(bytes[9] & 1) || bytes[10] < 3) throw failure(CONNECTED, NO_NODE);
+    if (this.#cautious) this.#socket.write(this.#opening.subarray(VERSION_BYTES));
     if (bytes.toString("latin1", MECHANISM_AT, MECHANISM_AT + 6) !== this.#mechanism) {
       // The node closes the connection. If the client did, the node could not log its address.
-      this.#socket.removeAllListeners("data").removeAllListeners("end");
-      this.#socket.on("end", () => this.#fail(new Error(this.#curve
-        ? "the node takes no certificates" : "the node wants a certificate or a token")));
+      this.#socket.removeAllListeners("data");
+      this.#incompatible = true;
       return NOTHING;
     }
     this.#phase = this.#curve ? "WELCOME" : "READY";
@@ -187,9 +244,9 @@ export class Connection {
   /** @param {Buffer} command */
   #shakeHands (command) {
     const refusal = after(command, "ERROR");
-    if (refusal) throw new Error(refusal.toString("latin1", 1) === "400" ? DENIED : "the node refuses this client");
+    if (refusal) throw failure(REFUSED, refusal.toString("latin1", 1) === "400" ? DENIED : "it greets, but refuses the connection");
     const rest = after(command, this.#phase);
-    if (!rest) throw new Error(NO_NODE);
+    if (!rest) throw failure(GREETED, NO_NODE);
     if (this.#curve && this.#phase === "WELCOME") {
       this.#command(this.#curve.initiate(rest, Buffer.concat([METADATA, IDENTITY, randomBytes(16)])));
       this.#phase = "READY";

@@ -64,7 +64,7 @@ static bool s_until_ready (rig_t *self)
     for (uint64_t until_ms = clock_now_ms () + PATIENCE_MS; clock_now_ms () < until_ms;) {
         if (zmtp_ready (self->zmtp))
             return true;
-        if (zmtp_failure (self->zmtp)[0])
+        if (zmtp_pollfd (self->zmtp).fd < 0 || zmtp_stage (self->zmtp) == ZMTP_REFUSED)
             return false;
         zmtp_wait (self->zmtp, 100);
     }

@@ -234,7 +234,7 @@ class Curve(harness.Case):
         """Once, and then it ends."""
         ran = self.run_on(self.cluster[0], "stranger", "monitor")
         self.assertEqual((ran.status, ran.out, ran.err.count("\n")), (REFUSED, b"", 1), ran)
-        self.assertIn("it refuses this client: is its certificate in the node's security/clients", ran.err)
+        self.assertIn("refuses this client; check that its certificate is in the node's security/clients", ran.err)
 
     @staticmethod
     def save(path, content):

@@ -102,7 +102,7 @@ pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t d
     self->places = memory_new (self->places_count, sizeof *self->places);
     self->gathered = bulk ? memory_new (self->places_count, sizeof *self->gathered) : NULL;
     if (!s_connect (self, options->timeout_ms)) {
-        const char *why = call_connection_failure (client, 0);
+        const char *why = call_connection_failure (client);
         command_say ("no_node: none of %s could be reached within %d ms%s%s", options->endpoints,
                      options->timeout_ms, why[0] ? ": " : "", why);
         pipeline_destroy (&self);

@@ -328,9 +328,12 @@ class Call:
                                   "with the same put_id" % (self.message or silence))
         if self.status != "no_node":
             return CartwheelError(self.status, self.message or self.status, self.reason)
+        # One node's refusal is more telling than another one's absence.
+        link = max([link, *(one for one in self.nodes.given if self.sent or not one.connected)],
+                   key=lambda one: one.progress().stage)
         if self.sent:
-            return CartwheelError("timeout", "%s did not answer within %g s; try again, or with a longer timeout" % (
-                link.endpoint, self.timeout))
+            return CartwheelError("timeout", "%s %sdid not answer within %g s; try again, or with a longer timeout" % (
+                link.endpoint, "has admitted this client, but " if link.connected else "", self.timeout))
         return self.unreached(link)
 
     def unreached(self, link: Link) -> CartwheelError:
@@ -344,9 +347,10 @@ class Call:
                                   "MAX_SOCKETS, which is 1023 by default")
         if link.error in (errno.EINVAL, errno.EPROTONOSUPPORT):
             return CartwheelError("no_node", "%s is not of the form tcp://HOST:PORT" % link.endpoint)
-        return CartwheelError("no_node", "no node could be reached at %s%s within %g s; is it running, is this its "
-                              "listen/client endpoint, and where security/curve is on, has each the other's certificate?" % (link.endpoint, " or the other endpoints" if self.nodes.reach() > 1
-                                                           else "", self.timeout))
+        return CartwheelError("no_node", "no node could be reached at %s%s within %g s: %s" % (
+            link.endpoint, " or the other endpoints" if self.nodes.reach() > 1 else "", self.timeout,
+            link.progress().cause or "check that the node is running, that this is its listen/client endpoint, and "
+            "whether it wants a token or a certificate"))
 
 
 def value_limit(pong: Optional[Map]) -> Optional[int]:

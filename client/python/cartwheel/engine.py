@@ -17,6 +17,7 @@ from typing import Any, Callable, Deque, Dict, List, Optional, Set, Tuple
 import zmq
 
 from .calls import Steps
+from .diagnosis import DELAY
 from .link import Answer, Link, Own, Try, lacks_descriptors
 from .nodes import Nodes
 
@@ -181,6 +182,8 @@ class Engine:
             self._open(link)
         link.waiting.append(attempt)
         self._remind(attempt, attempt.connect_until)
+        if not link.connected and attempt.connect_until > time.monotonic() + DELAY:
+            self._remind(attempt, time.monotonic() + DELAY)
         self._send(link)
 
     def _remind(self, attempt: Try, when: float) -> None:
@@ -218,7 +221,7 @@ class Engine:
         link.connected = bool(events & zmq.POLLOUT)
         link.reached |= link.connected
         if link.connected:
-            link.missed = math.inf
+            link.missed, link.diagnosis = math.inf, None
         else:
             link.ahead_ms = None  # the next connection may reach another node
             link.tickets.clear()
@@ -254,6 +257,10 @@ class Engine:
             if live and identity and attempt.patience and again > now:
                 self._remind(attempt, again)
                 continue
+            if live and not identity and attempt.request:
+                attempt.link.examine(now)
+                if when < attempt.connect_until:
+                    continue
             if live:
                 sent = self._forget(attempt)
                 attempt.link.silent |= sent

@@ -21,6 +21,7 @@ import msgpack  # type: ignore[import]
 import zmq
 import zmq.asyncio
 
+from .diagnosis import ADMITTED, DELAY, UNRESOLVED, Diagnosis, Progress
 from .names import name_of
 
 FRAME_BYTES = 1 << 30  # a larger reply closes the connection
@@ -131,6 +132,9 @@ class Link:
     # For the next add, by key. They end with the connection, because its node may have ended.
     tickets: Dict[bytes, bytes] = field(default_factory=dict)
 
+    diagnosis: Optional[Diagnosis] = None  # since the link was last connected
+    credentials: str = ""  # as in Diagnosis.refresh; empty: the link has a proxy, so it is not examined
+
     def __post_init__(self) -> None:
         self.name = name_of(self.endpoint)
 
@@ -138,6 +142,8 @@ class Link:
         """Starts connecting. Raises zmq.ZMQError for a bad endpoint, or if sockets run out."""
         if zmq.SOCKS_PROXY in context.sockopts:
             self.name = None  # The proxy resolves the host name.
+        else:
+            self.credentials = "none" if own is None else "token" if own.token else "certificate"
         if self.name:
             self.name.refresh(True)
         known = self.name.endpoints if self.name else [self.endpoint]
@@ -186,7 +192,7 @@ class Link:
     def abandon(self) -> None:
         """Drops the socket, without closing it, and all tries."""
         self.socket, self.watch, self.connected = None, None, False
-        self.waiting, self.sent = [], {}
+        self.waiting, self.sent, self.diagnosis = [], {}, None
         self.tickets.clear()  # after a fork, two adds with the same ticket would count as one
         if self.name:
             self.name.forget_lookup()
@@ -232,6 +238,19 @@ class Link:
     def is_denied(self) -> bool:
         """Returns True if the node has refused the token."""
         return self.handshake_failure() == zmq.EVENT_HANDSHAKE_FAILED_AUTH
+
+    def examine(self, now: float) -> None:
+        """Looks for the cause in the background, if the socket has had time to connect."""
+        if self.socket is not None and self.credentials and not self.connected and now >= self.opened + DELAY:
+            self.diagnosis = self.diagnosis or Diagnosis()
+            self.diagnosis.refresh(self.name.endpoints if self.name else [self.endpoint], self.credentials)
+
+    def progress(self) -> Progress:
+        if self.connected:
+            return Progress(ADMITTED)
+        if self.name and not self.name.endpoints:
+            return UNRESOLVED
+        return self.diagnosis.progress if self.diagnosis else Progress()
 
     def stranded(self) -> bool:
         """Whether to replace the socket. After a protocol violation, ZeroMQ never reconnects."""

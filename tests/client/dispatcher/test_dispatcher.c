@@ -258,6 +258,11 @@ struct pollfd zmtp_pollfd (const zmtp_t *self)
     return (struct pollfd){.fd = self->number ? 3 : -1, .events = POLLIN};
 }
 
+zmtp_stage_t zmtp_stage (const zmtp_t *self)
+{
+    return self->number ? ZMTP_ADMITTED : ZMTP_UNCONNECTED;
+}
+
 const char *zmtp_failure (const zmtp_t *self)
 {
     return self->node->dead ? "it is dead" : "";
