@@ -3,6 +3,7 @@
 
 #include <arpa/inet.h>
 
+#include "input_hooks.h"
 #include "messages/memory.h"
 #include "zap.h"
 
@@ -80,7 +81,7 @@ void failed_handshakes_notice (failed_handshakes_t *self, int event, uint32_t va
              ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL) /* the ZAP handler logs its own refusals */
         self->failed = value < ZMQ_PROTOCOL_ERROR_ZAP_UNSPECIFIED;
     else if (event == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL)
-        self->failed = !self->peers;
+        self->failed = !self->peers && value == INPUT_BROKE_OFF;
     else if (event == ZMQ_EVENT_DISCONNECTED) {
         /* libzmq's single I/O thread sends the failure and the disconnect in direct succession. */
         if (self->failed)

@@ -1,9 +1,11 @@
 /*  failed_handshakes.h - finds the address of connections whose CURVE handshake fails.
  *
- *  A handshake fails if the client has no certificate, takes this node for another one, or speaks
- *  no ZeroMQ. libzmq does not ask the ZAP handler about these. Its notices name only a descriptor,
- *  which is closed by then. So the addresses of the newest connections are kept until their
- *  handshakes end.
+ *  A handshake fails if the client has no certificate, or takes this node for another one. libzmq
+ *  does not ask the ZAP handler about these. Its notices name only a descriptor, which is closed by
+ *  then. So the addresses of the newest connections are kept until their handshakes end.
+ *
+ *  A client without CURVE may hang up within its greeting. Any other connection that just ends,
+ *  such as a TCP probe, was not refused.
  *
  *  Each failure is sent to zap.c, which logs it. Nodes that try the keys of other nodes
  *  (peer_sockets.h) fail many times. From nodes, only connections without CURVE are therefore

@@ -4,8 +4,12 @@
 #ifndef CARTWHEEL_INPUT_HOOKS_H
 #define CARTWHEEL_INPUT_HOOKS_H
 
+#include <errno.h>
 #include <stddef.h>
 #include <stdint.h>
+
+/*  The program's recv sets this errno if a connection ends in the middle of ZeroMQ's greeting. */
+#define INPUT_BROKE_OFF ECONNABORTED
 
 /*  Both functions are set, or neither. Any thread may call them. */
 typedef struct {

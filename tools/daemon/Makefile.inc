@@ -4,6 +4,7 @@ cartwheeld_SOURCES = \
 	%D%/cartwheeld.c \
 	%D%/config_draft.c %D%/config_draft.h \
 	%D%/default_config.c %D%/default_config.h \
+	%D%/first_bytes.c %D%/first_bytes.h \
 	%D%/folder_export.c %D%/folder_export.h \
 	%D%/input_budget.c %D%/input_budget.h \
 	%D%/join_option.c %D%/join_option.h \

@@ -10,11 +10,13 @@
 
 #include "actors/replica/summary.h"
 #include "actors/runtime/config.h"
+#include "actors/runtime/host.h"
 #include "actors/runtime/log.h"
 #include "actors/runtime/node.h"
 #include "actors/runtime/preflight.h"
 #include "actors/runtime/systemd.h"
 #include "tools/common/descriptors.h"
+#include "first_bytes.h"
 #include "folder_export.h"
 #include "default_config.h"
 #include "input_budget.h"
@@ -356,6 +358,8 @@ static uint32_t s_heed (node_t *node, int signals)
     return 0;
 }
 
+#define LOOK_MS 1000 /* between two looks for clients of other protocols */
+
 /*  Runs the node to its end; the exit status. */
 static int s_run (const arguments_t *arguments, config_t *config, int signals)
 {
@@ -373,9 +377,12 @@ static int s_run (const arguments_t *arguments, config_t *config, int signals)
     node_state_t state;
     uint32_t asked = 0; /* SIGINT or SIGTERM, once it came */
     do {
-        state = node_wait (node, signals, -1, why);
+        state = node_wait (node, signals, LOOK_MS, why);
         if (state == NODE_ASIDE)
             state = s_renew (node, config, why);
+        char line[LIMIT_SENTENCE_BYTES];
+        while (state == NODE_RUNS && first_bytes_line (host_now_us (), line))
+            node_log (node, LEVEL_WARNING, "%s", line);
         if (state == NODE_RUNS)
             asked = s_heed (node, signals);
     } while (state == NODE_RUNS && !asked);

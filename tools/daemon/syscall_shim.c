@@ -8,7 +8,7 @@
  *  - epoll: libzmq asks for EPOLLOUT before each send, and takes that back after it. A connection
  *    nearly always has room, so EPOLLOUT is reported at once. If the connection still has data
  *    after ROOM_GUESSES such reports, the kernel watches it.
- *  - recv: a client's large message may have to wait for memory (input_budget.h).
+ *  - recv: a large message may wait for memory (input_budget.h); first_bytes.h sees each greeting.
  *
  *  With CARTWHEEL_SHIM=off each call reaches the kernel, which only takes more CPU time. Sanitizers
  *  replace the same functions, so their builds lack this file.
@@ -33,6 +33,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "first_bytes.h"
 #include "input_budget.h"
 
 #define RESUME_MS 2 /* between two checks of paused connections */
@@ -159,6 +160,7 @@ int close (int file)
 {
     NEXT (close);
     input_budget_close (file);
+    first_bytes_close (file);
     if (s_event (file))
         s_descriptors[file].is_event = false;
     return next (file);
@@ -444,6 +446,7 @@ int syscall_shim_accept4 (int listener, struct sockaddr *address, socklen_t *siz
     NEXT (accept4);
     int file = next (listener, address, size, flags);
     input_budget_accept (listener, file);
+    first_bytes_accept (file);
     return file;
 }
 
@@ -451,7 +454,7 @@ ssize_t recv (int file, void *data, size_t size, int flags)
 {
     NEXT (recv);
     if (!input_budget_counts (file, size))
-        return next (file, data, size, flags);
+        return first_bytes_received (file, data, next (file, data, size, flags));
     if (!input_budget_admits (file, size)) {
         s_pause (file, true);
         errno = EAGAIN;

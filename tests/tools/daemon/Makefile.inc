@@ -10,6 +10,7 @@ unit_tests += %D%/unit
 if SYSCALL_SHIM
 %C%_unit_SOURCES += \
 	%D%/test_syscall_shim.c \
+	tools/daemon/first_bytes.c \
 	tools/daemon/input_budget.c \
 	tools/daemon/syscall_shim.c
 endif
