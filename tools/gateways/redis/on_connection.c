@@ -40,8 +40,9 @@ static bool s_ping (job_t *self)
         job_suspend (self, &service->pings);
         return false;
     }
-    return service->cluster.reach == REACH_NODE ? s_echo (self)
-                                                : s_fail (self, "TRYAGAIN " SURVEY_NO_NODE);
+    if (service->cluster.reach == REACH_NODE)
+        return s_echo (self);
+    return !resp_error (&self->action.reply, "TRYAGAIN %s", survey_explain (&service->cluster));
 }
 
 static bool s_quit (job_t *self)

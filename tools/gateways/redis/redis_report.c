@@ -153,7 +153,7 @@ static unsigned s_write_page (const service_t *service, const char *path, buffer
     }
     if (!strcmp (path, "/ping")) {
         bool serves = service->cluster.reach == REACH_NODE;
-        buffer_print (text, "%s\n", serves ? "a node answers" : SURVEY_NO_NODE);
+        buffer_print (text, "%s\n", serves ? "a node answers" : survey_explain (&service->cluster));
         return serves ? MHD_HTTP_OK : MHD_HTTP_SERVICE_UNAVAILABLE;
     }
     buffer_print (text, "unknown path; the paths are /metrics and /ping\n");

@@ -38,6 +38,7 @@ typedef struct {
     struct pollfd items[MULTIPLEXER_POLL_COUNT];
     watch_t watches[MULTIPLEXER_POLL_COUNT];
     bool regions;      /* The log has said what holds with regions. */
+    bool refused;      /* It has said that the nodes refuse the gateway. */
     uint64_t until_ms; /* when the server ends without its slow clients */
 } redis_server_t;
 
@@ -86,7 +87,7 @@ static void s_survey (redis_server_t *self)
 {
     service_t *service = &self->service;
     login_t *login = s_only_users (service) ? logins_newest (service->logins) : NULL;
-    if (!service->ends && (login || !s_only_users (service)))
+    if (!service->ends)
         survey_tend (&self->survey, service->workers, login);
 }
 
@@ -103,11 +104,20 @@ static const char *s_regions_news (redis_server_t *self)
            "write; --quorum each orders all writes";
 }
 
+static void s_report_refusal (redis_server_t *self)
+{
+    const cluster_facts_t *cluster = &self->service.cluster;
+    if (cluster->refusal[0] && !self->refused)
+        command_say ("%s", cluster->refusal);
+    self->refused = cluster->refusal[0] || (self->refused && cluster->reach != REACH_NODE);
+}
+
 static void s_on_workers (int descriptor, short what, void *argument)
 {
     (void) descriptor, (void) what;
     service_t *service = &((redis_server_t *) argument)->service;
     workers_collect (service->workers);
+    s_report_refusal (argument);
     s_survey (argument);
     const char *news = s_regions_news (argument);
     if (news[0])
@@ -271,12 +281,14 @@ static command_exit_t s_begin (redis_server_t *self, const options_t *options)
         return COMMAND_REFUSED;
     service->logins = logins_new (options, service->workers);
     service->guarded = service->password || options_given (options, "--users");
+    self->survey.options = options;
+    self->survey.borrows = s_only_users (service);
     self->multiplexer = multiplexer_new (options, s_only_users (service));
     service->rounds = rounds_new (service, self->multiplexer);
     service->no_merge = options_given (options, "--no-merge");
     s_survey (self);
     poll (&(struct pollfd){.fd = workers_descriptor (service->workers), .events = POLLIN}, 1,
-          s_only_users (service) ? 0 : SURVEY_MS);
+          SURVEY_MS);
     workers_collect (service->workers);
     command_say ("%s://%s serves the keys of %s until Ctrl-C%s%s",
                  self->connections.tls ? "rediss" : "redis", self->listener.text,

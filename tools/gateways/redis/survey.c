@@ -1,13 +1,19 @@
 /*  survey.c - see survey.h. */
 #include "survey.h"
 
+#include <stdio.h>
+#include <stdlib.h>
+
 #include "client/answer.h"
+#include "client/channel.h"
 #include "client/clock.h"
 #include "core/release.h"
+#include "messages/memory.h"
 
 #define PING_MS 1000u
 #define RING_MS 10000u
 #define RETRY_MS 200u
+#define LOOK_MS 20u
 
 /*  Returns true unless a node says that only one region has replicas. */
 static bool s_spans_regions (cw_client_t *client)
@@ -21,16 +27,56 @@ static bool s_spans_regions (cw_client_t *client)
     return !known || count > 1;
 }
 
+/*  Returns true if a given node begins ZeroMQ's greeting in time. A node that hangs does not. The
+ *  probe sends nothing, so the node does not take it for a refused client. */
+static bool s_finds_node (const options_t *options)
+{
+    channel_t *channels[LOGIN_NODES_COUNT];
+    size_t count = 0;
+    char *list = memory_string (options->endpoints), *state = NULL;
+    for (char *word = strtok_r (list, " ", &state); word && count < LOGIN_NODES_COUNT;
+         word = strtok_r (NULL, " ", &state))
+        if ((channels[count] = channel_new (word)))
+            count++;
+    free (list);
+    bool found = false;
+    for (uint64_t until_ms = clock_now_ms () + (uint64_t) options->timeout_ms;
+         !found && clock_now_ms () < until_ms;) {
+        struct pollfd items[LOGIN_NODES_COUNT];
+        for (size_t i = 0; i < count; i++) {
+            bytes_t first =
+                channel_open (channels[i]) ? channel_peek (channels[i], 1) : (bytes_t){0};
+            found |= first.size > 0 && first.data[0] == 0xff;
+            items[i] = first.size > 0 ? (struct pollfd){.fd = -1} : channel_pollfd (channels[i]);
+        }
+        poll (items, count, found ? 0 : LOOK_MS);
+    }
+    while (count > 0)
+        channel_destroy (&channels[--count]);
+    return found;
+}
+
+static void s_probe (task_t *task, cw_client_t *client)
+{
+    (void) client;
+    survey_t *self = (survey_t *) task;
+    self->found.reach = s_finds_node (self->options) ? REACH_NODE : REACH_NONE;
+}
+
 static void s_run (task_t *task, cw_client_t *client)
 {
     survey_t *self = (survey_t *) task;
     answer_t answer;
     cluster_facts_t *found = &self->found;
     cw_status_t status = answer_ask (&answer, client, "ping", NULL);
-    found->reach =
-        status == CW_OK || status == CW_OVERLOADED || (task->login && status == CW_FORBIDDEN)
-            ? REACH_NODE
-            : REACH_NONE;
+    bool refused = status == CW_FORBIDDEN || call_was_turned_away (client, status);
+    /* The refusal of a borrowed token says nothing about those of other users. */
+    bool serves = status == CW_OK || status == CW_OVERLOADED || (task->login && refused);
+    found->reach = serves ? REACH_NODE : REACH_NONE;
+    found->refusal[0] = '\0';
+    if (refused && !serves)
+        snprintf (found->refusal, sizeof found->refusal, "the nodes refuse this gateway: %.400s",
+                  cw_error (client));
     if (status == CW_OK) {
         found->value_bytes = answer.ping.value_limit ? answer.ping.value_limit : LIMIT_VALUE_BYTES;
         found->old = release_is_old_version (answer.ping.version);
@@ -55,16 +101,25 @@ static void s_done (task_t *task)
 {
     survey_t *self = (survey_t *) task;
     *self->facts = self->found;
-    bool good = self->found.partitions > 0 && self->found.reach == REACH_NODE;
+    bool good =
+        (self->found.partitions > 0 || task->run == s_probe) && self->found.reach == REACH_NODE;
     self->due_ms = clock_now_ms () + (good ? PING_MS : RETRY_MS);
 }
 
 void survey_tend (survey_t *self, workers_t *workers, login_t *login)
 {
-    if (clock_now_ms () < self->due_ms)
+    bool has_news = login && self->task.run == s_probe && self->due_ms != UINT64_MAX;
+    if (clock_now_ms () < self->due_ms && !has_news)
         return;
     self->due_ms = UINT64_MAX;
     self->found = *self->facts;
-    self->task = (task_t){.run = s_run, .done = s_done, .login = login};
+    self->task =
+        (task_t){.run = self->borrows && !login ? s_probe : s_run, .done = s_done, .login = login};
     workers_submit (workers, &self->task);
+}
+
+const char *survey_explain (const cluster_facts_t *facts)
+{
+    return facts->refusal[0] ? facts->refusal
+                             : "no node answers; check the nodes with `cartwheel status`";
 }

@@ -1,10 +1,13 @@
-/*  survey.h - pings a node each second and keeps the cluster's settings, in a worker thread. */
+/*  survey.h - pings a node each second and keeps the cluster's settings, in a worker thread.
+ *
+ *  A gateway with only --users has no credentials until a client logs in. Until then it looks for a
+ *  node that greets.
+ */
 #ifndef CARTWHEEL_SURVEY_H
 #define CARTWHEEL_SURVEY_H
 
+#include "client/call.h"
 #include "tools/gateways/shared/workers.h"
-
-#define SURVEY_NO_NODE "no node answers; check the nodes with `cartwheel status`"
 
 typedef enum { REACH_UNKNOWN, REACH_NONE, REACH_NODE } reach_t;
 
@@ -15,16 +18,21 @@ typedef struct {
     reach_t reach;                /* by the last ping */
     bool old;                     /* That node runs a release before 0.6.0. */
     ping_reply_t pong; /* with the `prefixes` of the gateway's own token, if it has any; owned */
+    char refusal[CALL_MESSAGE_CHARS]; /* why the nodes turn the gateway away; else empty */
 } cluster_facts_t;
 
 typedef struct {
     task_t task;
-    cluster_facts_t *facts; /* set by the caller; only workers_collect writes there */
+    cluster_facts_t *facts;   /* set by the caller; only workers_collect writes there */
+    const options_t *options; /* set by the caller, like the next */
+    bool borrows;             /* The gateway has no credentials of its own. */
     cluster_facts_t found;
     uint64_t due_ms, ring_due_ms;
 } survey_t;
 
 /*  Starts the next survey if it is due. `login` is as in task_t. */
 void survey_tend (survey_t *self, workers_t *workers, login_t *login);
+/*  Returns why `reach` is not REACH_NODE. */
+const char *survey_explain (const cluster_facts_t *facts);
 
 #endif
