@@ -13,8 +13,15 @@ groups:
         annotations:
           summary: "`cartwheel web` at {{ $labels.instance }} does not answer, so nobody watches the cluster"
 
+      - alert: CartwheelRefused
+        expr: count by (job, instance) (cartwheel_node_refuses == 1) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} nodes run, but refuse the credentials of `cartwheel web` at {{ $labels.instance }}: give it a new token"
+
       - alert: CartwheelNodeDown
-        expr: cartwheel_node_up == 0
+        expr: cartwheel_node_up == 0 unless on (job, instance, node) cartwheel_node_refuses == 1
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -52,7 +59,7 @@ groups:
           summary: "Background work at {{ $labels.node }} has been paused for an hour: was it forgotten?"
 
       - alert: CartwheelQuorumAtRisk
-        expr: count by (job, instance, region) (cartwheel_node_up == 0) > 1
+        expr: count by (job, instance, region) (cartwheel_node_up == 0 unless on (job, instance, node) cartwheel_node_refuses == 1) > 1
         for: 30s
         labels: {severity: critical}
         annotations:

@@ -1,7 +1,7 @@
 /*  metrics.c - the figures of all nodes in Prometheus' text format; see status_report.h.
  *
  *  Metrics use base units (seconds, bytes) and the label `node`; counters end with _total. A node
- *  that does not reply has only cartwheel_node_up, so its other series end.
+ *  that does not reply has only cartwheel_node_up and _refuses, so its other series end.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -140,6 +140,17 @@ static void s_up (FILE *out, const poller_t *poller)
             fprintf (out, "} %d\n",
                      poller_answers (poller->targets[i]) &&
                          !report_fault (poller, poller->targets[i]->name));
+        }
+}
+
+static void s_refuses (FILE *out, const poller_t *poller)
+{
+    s_head (out, "node_refuses", "gauge",
+            "Whether the node runs, but refuses the page's credentials.");
+    for (size_t i = 0; i < poller->count; i++)
+        if (poller_shows (poller, poller->targets[i])) {
+            s_sample (out, "node_refuses", poller->targets[i]);
+            fprintf (out, "} %d\n", poller_refusal (poller->targets[i]) != NULL);
         }
 }
 
@@ -329,6 +340,7 @@ char *report_metrics (const poller_t *poller)
     if (!out)
         return memory_string ("");
     s_up (out, poller);
+    s_refuses (out, poller);
     s_info (out, poller);
     for (size_t i = 0; i < sizeof s_metrics / sizeof *s_metrics; i++)
         s_metric (out, poller, &s_metrics[i]);

@@ -7,6 +7,7 @@
 
 #include "messages/memory.h"
 #include "tools/common/print.h"
+#include "tools/cli/command.h"
 #include "tools/cli/region_report.h"
 #include "tools/commands/status/stream.h"
 
@@ -66,6 +67,7 @@ static void s_destroy (target_t *target)
     json_decref (target->status);
     json_decref (target->stats);
     json_decref (target->pong);
+    free (target->refusal);
     free (target->sentence);
     free (target->summary);
     free (target->stream);
@@ -178,6 +180,19 @@ const target_t *poller_worst (const poller_t *self)
             worst = target;
     }
     return worst;
+}
+
+const char *poller_refusal (const target_t *target)
+{
+    return poller_answers (target) ? NULL : target->refusal;
+}
+
+const target_t *poller_refuser (const poller_t *self)
+{
+    for (size_t i = 0; i < self->count; i++)
+        if (poller_refusal (self->targets[i]) && poller_shows (self, self->targets[i]))
+            return self->targets[i];
+    return NULL;
 }
 
 void poller_note_event (poller_t *self, const char *name)
@@ -432,6 +447,18 @@ static void s_next (poller_t *self, target_t *target)
     }
 }
 
+static void s_note_refusal (poller_t *self, target_t *target)
+{
+    const contact_t *contact = &target->contact;
+    bool refused = call_was_turned_away (contact->client, contact->status);
+    free (target->refusal);
+    target->refusal = refused ? print_text (bytes_text (cw_error (contact->client)), false) : NULL;
+    if (contact->status == CW_FORBIDDEN && !refused && !self->lacks_right) {
+        command_say ("the page has no charts and events: %s", cw_error (contact->client));
+        self->lacks_right = true;
+    }
+}
+
 static void s_work (poller_t *self, target_t *target)
 {
     static const char *const ops[ASK_NOTHING] = {"status", "stats", "ping", "ring", "plan"};
@@ -441,6 +468,7 @@ static void s_work (poller_t *self, target_t *target)
             contact_ask (contact, ops[target->ask], NULL, POLLER_ANSWER_MS);
         if (!contact_work (contact))
             return;
+        s_note_refusal (self, target);
         if (contact->status == CW_OK)
             s_take (self, target);
         if (contact->status != CW_OK && clock_now_ms () >= contact->job.deadline_ms)
@@ -516,6 +544,11 @@ void poller_work (poller_t *self)
         s_work (self, self->targets[i]);
         s_work_detour (self, self->targets[i]);
     }
+    const target_t *refuser = poller_refuser (self);
+    if (refuser && !self->refused)
+        command_say ("%s refuses the credentials of this page: %s", refuser->contact.endpoint,
+                     refuser->refusal);
+    self->refused = refuser != NULL;
     uint64_t now_ms = clock_now_ms ();
     const target_t *source = poller_view_source (self);
     if (now_ms > self->swept_ms + POLLER_ROUND_MS && source) {

@@ -32,6 +32,7 @@ typedef struct {
     uint64_t due_ms;
     uint64_t answered_ms; /* 0: never */
     uint64_t heard_ms;    /* time of its last monitor event; 0: never */
+    char *refusal;        /* why it has turned the last request away; NULL: it has not */
     health_t health;
     char *sentence; /* of health.h */
     char *summary;
@@ -57,6 +58,8 @@ typedef struct {
     json_int_t planned;   /* the version of the ring of that reply */
     uint64_t plan_due_ms; /* no plan is asked for earlier */
     rebalance_t progress;
+    bool refused;     /* The log has said that a node refuses the page. */
+    bool lacks_right; /* It has said that the token may not monitor. */
 } poller_t;
 
 /*  Starts with the nodes of the command line. Returns -1 with errno if an endpoint is invalid, or
@@ -80,6 +83,11 @@ bool poller_shows (const poller_t *self, const target_t *target);
 const target_t *poller_view_source (const poller_t *self);
 /*  The node that reports the worst health; NULL: none answers. */
 const target_t *poller_worst (const poller_t *self);
+
+/*  Returns why the node refuses the page's credentials, or NULL. */
+const char *poller_refusal (const target_t *target);
+/*  Returns a node that refuses them, or NULL. */
+const target_t *poller_refuser (const poller_t *self);
 
 /*  The slots that move or are rebuilt, each once: a new array. */
 json_t *poller_transfers (const poller_t *self);

@@ -152,6 +152,10 @@ static enum MHD_Result s_find (server_t *self, struct MHD_Connection *connection
         if (!strcmp (path, s_reports[i].path))
             return s_send_text (connection, MHD_HTTP_OK, s_reports[i].type,
                                 s_reports[i].make (self->poller));
+    if (!strcmp (path, "/ping") && !poller_view_source (self->poller) &&
+        poller_refuser (self->poller))
+        return s_say (connection, MHD_HTTP_SERVICE_UNAVAILABLE,
+                      "The nodes refuse the credentials of this page.");
     if (!strcmp (path, "/ping"))
         return poller_view_source (self->poller)
                    ? s_say (connection, MHD_HTTP_OK, "A node answers.")

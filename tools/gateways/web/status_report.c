@@ -125,6 +125,8 @@ static json_t *s_node (const poller_t *poller, const target_t *target, const jso
     const char *fault = report_fault (poller, target->name);
     if (fault)
         json_object_set_new (node, "fault", json_string (fault));
+    if (poller_refusal (target))
+        json_object_set_new (node, "refusal", json_string (poller_refusal (target)));
     json_t *offset = report_clock_offset (poller, target->name);
     if (offset && llabs (json_integer_value (offset)) > LIMIT_CLOCK_MS)
         json_object_set (node, "clock_offset", offset);
@@ -182,6 +184,14 @@ static json_t *s_silence (const poller_t *poller)
 static void s_add_health (const poller_t *poller, json_t *json)
 {
     const target_t *worst = poller_worst (poller);
+    const target_t *refuser = worst ? NULL : poller_refuser (poller);
+    if (refuser) {
+        json_object_set_new (json, "health", json_sprintf ("refused: %s", refuser->refusal));
+        json_object_set_new (json, "summary",
+                             json_string ("The nodes refuse the credentials of this page."));
+        json_object_set_new (json, "state", json_string ("refused"));
+        return;
+    }
     json_t *health = worst ? json_string (worst->sentence) : s_silence (poller);
     const char *state = worst ? s_health_name (worst->health) : "unreachable";
     json_object_set_new (json, "health", health);

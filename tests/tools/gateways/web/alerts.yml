@@ -120,6 +120,23 @@ tests:
             exp_annotations:
               summary: "The cluster cannot lose region eu: no other region has all its replicas ready"
 
+  # Two nodes refuse the page's token. Neither is down.
+  - interval: 1m
+    input_series:
+      - series: 'cartwheel_node_up{job="cartwheel", instance="web", node="node1"}'
+        values: 0x10
+      - series: 'cartwheel_node_refuses{job="cartwheel", instance="web", node="node1"}'
+        values: 1x10
+      - series: 'cartwheel_node_up{job="cartwheel", instance="web", node="node2"}'
+        values: 0x10
+      - series: 'cartwheel_node_refuses{job="cartwheel", instance="web", node="node2"}'
+        values: 1x10
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="CartwheelRefused"}', value: 1}
+
   # The follower stops after ten minutes.
   - interval: 1m
     input_series:

@@ -4,6 +4,7 @@ interface NodeStatus {
     name: string;
     client: string;
     answers: boolean;
+    refusal?: string;
     silent: number | null;
     missed_by: string[];
     fault?: string;

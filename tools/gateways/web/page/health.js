@@ -41,7 +41,8 @@ export function showHealth (status, ring)
     const detail = status.health.replace(`${word}: `, '');
     const silent = status.nodes.find(node => node.name && !node.answers);
     if (silent && status.state === 'healthy') // the other nodes may not have noticed yet
-        show('warn', 'no answer', `${silent.name} does not answer this page.`, detail);
+        show('warn', silent.refusal ? 'refused' : 'no answer',
+            `${silent.name} ${silent.refusal ? 'refuses' : 'does not answer'} this page.`, detail);
     else
         show(TONES[status.state] || 'bad', word, status.summary, detail);
     document.title = `${word} · ${status.cluster || 'Cartwheel'}`;
