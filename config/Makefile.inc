@@ -18,6 +18,7 @@ EXTRA_DIST += \
 	%D%/five/node3.cfg \
 	%D%/five/node4.cfg \
 	%D%/five/node5.cfg \
+	%D%/hide-secret.conf \
 	%D%/node.cfg \
 	%D%/prometheus/README.md \
 	%D%/prometheus/dashboard.json \

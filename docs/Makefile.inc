@@ -48,7 +48,7 @@ install-guides:
 	    $(SED) -E -f '$(srcdir)/%D%/installed.sed' "$(srcdir)/%D%/$$guide.md" | $(SED) 's|{docdir}|$(docdir)|g' \
 	        >"$(DESTDIR)$(docdir)/$${guide#../}.md" || exit 1; \
 	done
-	$(INSTALL_DATA) '$(srcdir)/config/node.cfg' '$(DESTDIR)$(docdir)/examples/'
+	$(INSTALL_DATA) '$(srcdir)/config/node.cfg' '$(srcdir)/config/hide-secret.conf' '$(DESTDIR)$(docdir)/examples/'
 	$(INSTALL_DATA) '$(srcdir)'/config/three/*.cfg '$(DESTDIR)$(docdir)/examples/three/'
 	$(INSTALL_DATA) '$(srcdir)'/config/five/*.cfg '$(DESTDIR)$(docdir)/examples/five/'
 	$(INSTALL_DATA) '$(srcdir)'/config/prometheus/*.json '$(srcdir)'/config/prometheus/*.yml '$(DESTDIR)$(docdir)/examples/prometheus/'

@@ -213,6 +213,25 @@ class Systemd(harness.Case):
         self.assertEqual(self.sh(r"exec 3<>/dev/tcp/127.0.0.1/6379; printf 'GET cart\r\n' >&3; head -n 2 <&3").split(), ["$4", "milk"])
         self.assertEqual(self.shown("NRestarts", "cartwheel-redis@shop"), "0")
 
+    def test_a_drop_in_hides_the_secret_from_a_gateway(self):
+        unit, secret = "cartwheel-redis@hidden", "/etc/cartwheel/cluster.secret"
+        self.sh("cartwheel secret new >%s; chown cartwheel %s; chmod 600 %s" % (secret, secret, secret))
+        self.start()
+        token = self.sh("cartwheel user add shop")
+        self.sh("echo 'OPTIONS=--users' >/etc/cartwheel/redis-hidden.env")
+
+        def readable():
+            self.sh("systemctl daemon-reload; systemctl restart " + unit)
+            self.wait(lambda: self.machine.run(": </dev/tcp/127.0.0.1/6379").returncode == 0, "the gateway's port")
+            said = self.sh(r"exec 3<>/dev/tcp/127.0.0.1/6379; printf 'AUTH %s\r\nGET cart\r\n' >&3; head -n 3 <&3" % token)
+            self.assertEqual(said.split(), ["+OK", "$4", "milk"])
+            user, group = self.sh("stat -c '%u %g' /proc/" + self.shown("MainPID", unit)).split()
+            return self.machine.run("setpriv --reuid %s --regid %s --clear-groups cat %s" % (user, group, secret)).returncode == 0
+
+        self.assertTrue(readable())
+        self.sh("install -D -t /run/systemd/system/%s.service.d /usr/share/doc/cartwheel/examples/hide-secret.conf" % unit)
+        self.assertFalse(readable())
+
     def test_removal_stops_the_nodes(self):
         self.start()
         pid = self.shown("MainPID")
