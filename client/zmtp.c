@@ -51,6 +51,7 @@ struct zmtp {
     uint64_t number;                 /* of the connection that `phase` is about */
     phase_t phase;                   /* the next step of the handshake */
     uint64_t began_ms;               /* of the handshake; 0: it has ended */
+    uint64_t looked_ms;              /* when it was last advanced */
     zmtp_stage_t reached;            /* by the handshake that `failure` is about */
     bool cautious;                   /* The client waits for the node's greeting. */
     bool delimited;                  /* the first frame of a message has arrived */
@@ -124,7 +125,7 @@ bool zmtp_is_denied (const zmtp_t *self)
 static bool s_is_waiting (const zmtp_t *self)
 {
     return self->began_ms > 0 && self->phase != INCOMPATIBLE &&
-           (!self->failure[0] || clock_now_ms () >= self->began_ms + STALLED_MS);
+           (!self->failure[0] || self->looked_ms >= self->began_ms + STALLED_MS);
 }
 
 zmtp_stage_t zmtp_stage (const zmtp_t *self)
@@ -345,6 +346,7 @@ static void s_advance_handshake (zmtp_t *self)
 {
     if (self->number != channel_number (self->channel))
         s_begin (self);
+    self->looked_ms = clock_now_ms ();
     if (self->phase == GREETING && !s_greeted (self))
         return;
     uint8_t flags;
@@ -418,7 +420,9 @@ void zmtp_process (zmtp_t *self)
 void zmtp_resume (zmtp_t *self)
 {
     channel_flush (self->channel);
-    if (channel_peek (self->channel, 1).size == 0 || zmtp_number (self) == 0)
+    size_t size = channel_peek (self->channel, 1).size;
+    s_conclude (self);
+    if (size == 0 || zmtp_number (self) == 0)
         return;
     struct pollfd item = {.fd = zmtp_pollfd (self).fd, .events = POLLRDHUP};
     if (poll (&item, 1, 0) > 0)

@@ -259,6 +259,19 @@ class Rights(harness.Case):
         self.assertEqual([bare("AUTH", self.tokens["shop"]), bare("PING"), bare("FLUSHALL")], [b"OK", b"PONG", b"OK"])
         self.assertEqual(chief("MGET", "shop:flushed", "salary:kept"), [None, b"1"])
 
+    def test_noperm_changes_nothing(self):
+        """The rights are those of a user who has logged in, or of the gateway's own token."""
+        user = RedisGateway(self, self.cluster.nodes, "--users", "--relaxed", "*").connect()
+        own = RedisGateway(self, self.cluster.nodes, "--relaxed", "*", env=environment(CARTWHEEL_TOKEN=self.tokens["shop"])).connect()
+        self.assertEqual([user("AUTH", self.tokens["shop"]), own("PING")], [b"OK", b"PONG"])
+        for wire in user, own:
+            self.assertEqual(wire("SET", "shop:whole", 1), b"OK")
+            for commands in ("DEL shop:whole salary:a", "MSET shop:whole 2 salary:a 2", "RENAME shop:whole salary:a",
+                             "MULTI; SET shop:whole 2; SET salary:a 2; EXEC", "MULTI; DEL shop:whole; SELECT 3; DEL shop:whole; EXEC"):
+                errors = [said.split()[0] for kind, said in wire.pipeline([one.split() for one in commands.split(";")]) if kind == "-"]
+                self.assertEqual(errors, [b"NOPERM", b"EXECABORT"][:1 + ("EXEC" in commands)], commands)
+                self.assertEqual(wire("GET", "shop:whole"), b"1", commands)
+
     def test_no_reply_names_a_foreign_key(self):
         chief = self.connect(self.tokens["operator"])
         cursor = chief.op("changes")["cursor"]

@@ -98,6 +98,11 @@ static cw_status_t s_ask_given_nodes (member_poll_t *self)
 {
     answer_t answer;
     cw_status_t status = answer_ask (&answer, self->client, "status", NULL);
+    /* A node that starts refuses tokens for a while, so the poll goes on. */
+    bool refused = status == CW_NO_NODE && call_was_turned_away (self->client, status);
+    if (refused && !self->refused)
+        command_say ("%s; trying again", cw_error (self->client));
+    self->refused = refused;
     if (status != CW_OK)
         return s_fail_as (self, status == CW_FORBIDDEN ? status : CW_OK, self->client);
     if (s_is_ours (self, &answer.status)) {
@@ -157,6 +162,7 @@ static cw_status_t s_update_view (member_poll_t *self, uint32_t wait_ms)
     }
     if (!best)
         return wait_ms == WAIT_MS ? s_ask_given_nodes (self) : CW_OK;
+    self->refused = false;
     s_take_view (self, best);
     return CW_OK;
 }

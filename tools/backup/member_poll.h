@@ -29,6 +29,7 @@ typedef struct {
     pipeline_t *pipeline; /* connected to members that have answered; NULL: there are none */
     char why[LIMIT_SENTENCE_BYTES]; /* the cause of a failure, or else of the last missed member */
     reason_t reason;                /* of a failure that a node has caused */
+    bool refused;                   /* The log has said that the nodes turn this client away. */
 } member_poll_t;
 
 /*  Learns the cluster's id and members. The caller closes the poll even after a failure. */

@@ -116,6 +116,19 @@ void roll_call_run (roll_call_t *self, const char *op, uint32_t wait_ms)
     free (items);
 }
 
+const cw_client_t *roll_call_refuser (const roll_call_t *self)
+{
+    const cw_client_t *refuser = NULL;
+    for (size_t i = 0; i < self->count; i++) {
+        const callee_t *member = self->members[i];
+        if (member->answered)
+            return NULL;
+        if (!member->skipped && member->contact.status == CW_FORBIDDEN)
+            refuser = member->contact.client;
+    }
+    return refuser;
+}
+
 void roll_call_clear (roll_call_t *self)
 {
     while (self->count > 0) {

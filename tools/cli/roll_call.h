@@ -46,6 +46,9 @@ void roll_call_update (roll_call_t *self, const status_reply_t *view, bool skips
 void roll_call_add (roll_call_t *self, bytes_t name, const char *endpoint, const uint8_t *key);
 /*  Asks the members, and waits for their replies. */
 void roll_call_run (roll_call_t *self, const char *op, uint32_t wait_ms);
+/*  Returns the client of a member that has answered `forbidden`, unless any has served. Else
+ *  NULL. */
+const cw_client_t *roll_call_refuser (const roll_call_t *self);
 void roll_call_clear (roll_call_t *self);
 
 /*  Sends `op` to all members of `view`, and waits. Returns a new map from names to replies. */

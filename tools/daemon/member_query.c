@@ -85,7 +85,7 @@ static member_query_t s_wait (query_t *self, int signals, status_reply_t *status
             return MEMBER_QUERY_STOPPED;
         for (contact_t *one = self->contacts; one < self->contacts + self->count; one++) {
             /* Most keys are wrong, so a refused connection is not tried again. */
-            if ((self->keys && one->busy && call_connection_failure (one->client, 0)[0]) ||
+            if ((self->keys && one->busy && call_was_turned_away (one->client, CW_NO_NODE)) ||
                 !contact_work (one) || one->status == CW_NO_NODE || one->status == CW_TIMEOUT)
                 continue;
             if (one->answer.status.members.count > 0) {
@@ -96,6 +96,16 @@ static member_query_t s_wait (query_t *self, int signals, status_reply_t *status
         }
     }
     return MEMBER_QUERY_SILENT;
+}
+
+/*  Adds to `why` how far the connection to the first address has come. */
+static void s_explain (const query_t *self, char *why)
+{
+    const cw_client_t *client = self->count > 0 ? self->contacts[0].client : NULL;
+    size_t used = strlen (why);
+    if (client && call_connection_failure (client)[0])
+        snprintf (why + used, LIMIT_SENTENCE_BYTES - used, " (%s)",
+                  call_connection_failure (client));
 }
 
 member_query_t member_query (const config_t *config, const endpoint_t *host, int signals,
@@ -123,6 +133,8 @@ member_query_t member_query (const config_t *config, const endpoint_t *host, int
         while (self.addresses_count > 0 && pair < pairs && self.count < CONTACTS_MAX)
             s_send (&self, pair++);
         result = s_wait (&self, signals, status, why);
+        if (result == MEMBER_QUERY_SILENT && pairs == self.addresses_count)
+            s_explain (&self, why);
         while (self.count > 0)
             contact_close (&self.contacts[--self.count]);
     } while (result == MEMBER_QUERY_SILENT && pair < pairs);

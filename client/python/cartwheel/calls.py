@@ -18,6 +18,7 @@ from typing import Any, Callable, Dict, Generator, List, Optional, Sequence, Set
 import msgpack  # type: ignore[import]
 
 from .arguments import Bytes, given, to_bytes
+from .diagnosis import NO_NODE
 from .discovery import suits
 from .link import WRITES, Answer, Link, Map, Try, lacks_descriptors
 from .nodes import Nodes
@@ -331,6 +332,8 @@ class Call:
         # One node's refusal is more telling than another one's absence.
         link = max([link, *(one for one in self.nodes.given if self.sent or not one.connected)],
                    key=lambda one: one.progress().stage)
+        if self.sent and link.progress() == NO_NODE:
+            return CartwheelError("timeout", "%s did not answer within %g s: %s" % (link.endpoint, self.timeout, NO_NODE.cause))
         if self.sent:
             return CartwheelError("timeout", "%s %sdid not answer within %g s; try again, or with a longer timeout" % (
                 link.endpoint, "has admitted this client, but " if link.connected else "", self.timeout))

@@ -36,8 +36,8 @@ _SILENT = Progress(CONNECTED, "it accepts the connection, but does not greet; th
                               "another program")
 _CLOSED = Progress(CONNECTED, "it accepts the connection, but closes it without a greeting; this is the port of another "
                               "program, or of a proxy without a node")
-_NO_NODE = Progress(CONNECTED, "it accepts the connection, but is not a Cartwheel node; check that this is a "
-                               "listen/client endpoint, and not a gateway's")
+NO_NODE = Progress(CONNECTED, "it accepts the connection, but is not a Cartwheel node; check that this is a "
+                              "listen/client endpoint, and not a gateway's")
 _OTHER_MECHANISM = {
     "none": Progress(REFUSED, "it greets, but wants a token in CARTWHEEL_TOKEN, or a certificate (security/curve = yes)"),
     **dict.fromkeys(("token", "certificate"), Progress(
@@ -103,7 +103,7 @@ def _greet(connection: socket.socket, credentials: str) -> Progress:
         piece = connection.recv(GREETING_BYTES - len(greeting))
         greeting += piece
         if not piece or greeting[0] != 0xff:
-            return _NO_NODE if piece else _CLOSED
+            return NO_NODE if piece else _CLOSED
     mechanism = b"NULL" if credentials == "none" else b"CURVE"
     # A node logs a greeting that breaks off as a refused client.
     connection.sendall((b"\0" + mechanism).ljust(GREETING_BYTES - len(_VERSION), b"\0"))

@@ -221,7 +221,7 @@ class Engine:
         link.connected = bool(events & zmq.POLLOUT)
         link.reached |= link.connected
         if link.connected:
-            link.missed, link.diagnosis = math.inf, None
+            link.missed = math.inf
         else:
             link.ahead_ms = None  # the next connection may reach another node
             link.tickets.clear()
@@ -230,7 +230,7 @@ class Engine:
             if found is not None:
                 link.heard = time.monotonic()
                 link.window += 1
-                link.silent = False
+                link.silent, link.diagnosis = False, None
                 self._answer(found[0], Answer(found[1]))
             return True
         if link.waiting and link.has_room():
@@ -239,6 +239,8 @@ class Engine:
         if not link.connected and link.sent:  # a broken connection delivers no replies
             lost, link.sent = list(link.sent.values()), {}
             link.window = (len(lost) + 1) // 2
+            if not link.heard:
+                link.examine(time.monotonic())
             for attempt in lost:
                 self._answer(attempt, Answer())
             return True

@@ -21,7 +21,7 @@ import msgpack  # type: ignore[import]
 import zmq
 import zmq.asyncio
 
-from .diagnosis import ADMITTED, DELAY, UNRESOLVED, Diagnosis, Progress
+from .diagnosis import ADMITTED, DELAY, NO_NODE, UNRESOLVED, Diagnosis, Progress
 from .names import name_of
 
 FRAME_BYTES = 1 << 30  # a larger reply closes the connection
@@ -132,7 +132,7 @@ class Link:
     # For the next add, by key. They end with the connection, because its node may have ended.
     tickets: Dict[bytes, bytes] = field(default_factory=dict)
 
-    diagnosis: Optional[Diagnosis] = None  # since the link was last connected
+    diagnosis: Optional[Diagnosis] = None  # since the last reply
     credentials: str = ""  # as in Diagnosis.refresh; empty: the link has a proxy, so it is not examined
 
     def __post_init__(self) -> None:
@@ -246,11 +246,10 @@ class Link:
             self.diagnosis.refresh(self.name.endpoints if self.name else [self.endpoint], self.credentials)
 
     def progress(self) -> Progress:
-        if self.connected:
+        found = self.diagnosis.progress if self.diagnosis else Progress()
+        if self.connected and found != NO_NODE:  # libzmq takes any bytes for its oldest protocol.
             return Progress(ADMITTED)
-        if self.name and not self.name.endpoints:
-            return UNRESOLVED
-        return self.diagnosis.progress if self.diagnosis else Progress()
+        return UNRESOLVED if self.name and not self.name.endpoints else found
 
     def stranded(self) -> bool:
         """Whether to replace the socket. After a protocol violation, ZeroMQ never reconnects."""

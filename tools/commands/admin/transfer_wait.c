@@ -157,7 +157,8 @@ static command_exit_t s_look (transfer_wait_t *self, cw_client_t *client, outloo
     const status_reply_t *view = &answer.status;
     cw_status_t status = answer_ask (&answer, client, "status", NULL);
     if (status != CW_OK)
-        return self->wanted ? COMMAND_LATE : command_fail (client, status);
+        return self->wanted && status != CW_FORBIDDEN ? COMMAND_LATE
+                                                      : command_fail (client, status);
     outlook->reading.version = view->version;
     outlook->members = view->members.count;
     outlook->replicas = view->replicas;
@@ -272,11 +273,11 @@ command_exit_t transfer_wait_replicas (const options_t *options, cw_client_t *cl
     double answered_s = 0, held_s = 0;
     char *said = NULL;
     outlook_t outlook = {0};
-    bool lost = false, away = false;
-    while (!outlook.over && !lost && !away) {
+    bool lost = false, away = false, refused = false;
+    while (!outlook.over && !lost && !away && !refused) {
         nanosleep (&(struct timespec){.tv_nsec = LOOK_MS * 1000000L}, NULL);
         outlook = (outlook_t){.missing = memory_string ("")};
-        s_look (&self, client, &outlook);
+        refused = s_look (&self, client, &outlook) == COMMAND_REFUSED;
         double now_s = transfer_progress_seconds (&self.progress);
         answered_s = outlook.members > 0 ? now_s : answered_s;
         held_s = outlook.holds || outlook.members == 0 ? now_s : held_s;
@@ -297,5 +298,5 @@ command_exit_t transfer_wait_replicas (const options_t *options, cw_client_t *cl
                      " instead: another operator's number has won, or the node that took this one "
                      "has failed; repeat the command to set it again",
                      outlook.replicas);
-    return lost ? COMMAND_REFUSED : away ? COMMAND_LATE : COMMAND_DONE;
+    return lost || refused ? COMMAND_REFUSED : away ? COMMAND_LATE : COMMAND_DONE;
 }

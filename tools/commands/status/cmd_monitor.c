@@ -23,7 +23,9 @@
 typedef struct {
     stream_t stream;
     bool up;
-    bool lost; /* the stream has ended, and that was reported */
+    bool lost;    /* the stream has ended, and that was reported */
+    bool refused; /* The node has refused it since, and that was reported. */
+    bool denied;  /* It has refused the token. */
 } source_t;
 
 typedef struct {
@@ -159,6 +161,12 @@ static bool s_take (const options_t *options, stream_t *stream)
 static void s_look (source_t *source)
 {
     bool up = stream_open (&source->stream);
+    const zmtp_t *zmtp = source->stream.zmtp;
+    bool refused = zmtp_stage (zmtp) == ZMTP_REFUSED;
+    if (refused && !source->refused)
+        command_say ("no events come from %s: %s", source->stream.endpoint, zmtp_failure (zmtp));
+    source->refused = !up && (refused || source->refused);
+    source->denied = zmtp_is_denied (zmtp) || (refused && source->denied);
     if (up == source->up)
         return;
     source->up = up;
@@ -166,6 +174,17 @@ static void s_look (source_t *source)
         command_say ("the stream of events from %s %s", source->stream.endpoint,
                      up ? "is back" : "has ended; waiting for it to return");
     source->lost = !up;
+}
+
+/*  Returns true, and says so, if all nodes refuse the token. */
+static bool s_is_denied (const listener_t *self)
+{
+    for (size_t i = 0; i < self->count; i++)
+        if (!self->sources[i].denied)
+            return false;
+    command_say ("forbidden: this token is unknown, was removed, or may not monitor the cluster; "
+                 "use a token made with --monitor");
+    return true;
 }
 
 /*  Polls the streams, and the `others` items before them, for `most_ms`; -1: without a limit. */
@@ -186,12 +205,20 @@ static command_exit_t s_wait_connected (listener_t *self, struct pollfd *items)
 {
     uint64_t until_ms = clock_now_ms () + (uint64_t) self->options->timeout_ms;
     for (uint64_t now_ms = 0; now_ms < until_ms; now_ms = clock_now_ms ()) {
-        for (size_t i = 0; i < self->count; i++)
-            if (stream_open (&self->sources[i].stream))
+        for (source_t *source = self->sources; source < self->sources + self->count; source++) {
+            if (stream_open (&source->stream))
                 return COMMAND_DONE;
+            source->denied |= zmtp_is_denied (source->stream.zmtp);
+        }
+        if (s_is_denied (self))
+            return COMMAND_REFUSED;
         s_wait (self, items, 0, STREAM_TICK_MS);
     }
-    if (self->why)
+    const stream_t *first = &self->sources[0].stream;
+    if (zmtp_stage (first->zmtp) > ZMTP_UNCONNECTED)
+        command_say ("no_node: cannot receive events from %s within %d ms: %s", first->endpoint,
+                     self->options->timeout_ms, zmtp_failure (first->zmtp));
+    else if (self->why)
         command_say ("no_node: cannot receive events from any node within %d ms: %s",
                      self->options->timeout_ms, self->why);
     else
@@ -201,7 +228,7 @@ static command_exit_t s_wait_connected (listener_t *self, struct pollfd *items)
     return COMMAND_REFUSED;
 }
 
-static void s_follow (listener_t *self, struct pollfd *items, int signals)
+static command_exit_t s_follow (listener_t *self, struct pollfd *items, int signals)
 {
     enum { SIGNALS, READER, STREAMS };
     items[SIGNALS] = (struct pollfd){.fd = signals, .events = POLLIN};
@@ -213,9 +240,12 @@ static void s_follow (listener_t *self, struct pollfd *items, int signals)
             s_look (&self->sources[i]);
             more |= s_take (self->options, &self->sources[i].stream);
         }
+        if (s_is_denied (self))
+            return COMMAND_REFUSED;
         items[SIGNALS].revents = items[READER].revents = 0;
         s_wait (self, items, STREAMS, more ? 0 : -1);
     } while (!ferror (stdout) && !items[SIGNALS].revents && !items[READER].revents);
+    return COMMAND_DONE;
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
@@ -235,7 +265,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         result = s_wait_connected (&self, items);
         if (result == COMMAND_DONE) {
             int signals = interrupt_open (0);
-            s_follow (&self, items, signals);
+            result = s_follow (&self, items, signals);
             close (signals);
         }
         free (items);

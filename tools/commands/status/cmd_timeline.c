@@ -78,7 +78,7 @@ static void s_take (timeline_t *self, const callee_t *member)
 
 /*  Collects the members' events. A node dates events by its own clock, so an age in `since` is
  *  subtracted from the time in that node's `stats`. */
-static void s_ask (timeline_t *self, const status_reply_t *view, const char *since)
+static command_exit_t s_ask (timeline_t *self, const status_reply_t *view, const char *since)
 {
     roll_call_t all = {.options = self->options};
     roll_call_update (&all, view, true);
@@ -94,9 +94,12 @@ static void s_ask (timeline_t *self, const status_reply_t *view, const char *sin
         member->skipped = false;
     }
     roll_call_run (&all, "events", (uint32_t) self->options->timeout_ms);
-    for (size_t i = 0; i < all.count; i++)
+    const cw_client_t *refuser = roll_call_refuser (&all);
+    command_exit_t result = refuser ? command_fail (refuser, CW_FORBIDDEN) : COMMAND_DONE;
+    for (size_t i = 0; i < all.count && !refuser; i++)
         s_take (self, all.members[i]);
     roll_call_clear (&all);
+    return result;
 }
 
 static int s_by_time (const void *left, const void *right)
@@ -239,8 +242,9 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     command_exit_t result = command_ask (&answer, client, "status", NULL);
     if (result == COMMAND_DONE) {
         self.missing = json_array ();
-        s_ask (&self, &answer.status, since);
-        s_print (&self);
+        result = s_ask (&self, &answer.status, since);
+        if (result == COMMAND_DONE)
+            s_print (&self);
         for (size_t i = 0; i < self.count; i++) {
             json_decref (self.entries[i].event);
             json_decref (self.entries[i].fold);

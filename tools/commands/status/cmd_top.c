@@ -152,7 +152,11 @@ static command_exit_t s_look (top_t *self, cw_client_t *client)
     cw_status_t status = answer_ask (&answer, asked, "status", NULL);
     if (status != CW_OK && self->client) { /* the screen has no room for a separate error message */
         free (self->health);
-        self->health = print_format ("no node answers: %s", cw_error (asked));
+        self->health =
+            print_format ("%s: %s",
+                          call_was_turned_away (asked, status) ? "the nodes refuse this client"
+                                                               : "no node answers",
+                          cw_error (asked));
         self->summary[0] = '\0';
         return COMMAND_REFUSED;
     }
@@ -161,6 +165,9 @@ static command_exit_t s_look (top_t *self, cw_client_t *client)
         return result;
     s_take (self, &answer.status);
     answer_clear (&answer);
+    const cw_client_t *refuser = self->client ? NULL : roll_call_refuser (&self->all);
+    if (refuser)
+        return command_fail (refuser, CW_FORBIDDEN);
     if (!self->client)
         s_widen (self);
     return COMMAND_DONE;

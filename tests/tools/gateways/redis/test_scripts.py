@@ -1,8 +1,10 @@
 #!/usr/bin/python3
 """test_scripts.py - the sandbox and the cache of scripts. test_replies.py compares their replies."""
 import harness
+from real_redis import encode
 from test_gateway import MIB, Base
 
+SLOW_COUNT = 20
 SPARSE = "local t = {%s} " % ", ".join("[%d] = 1" % 2 ** i for i in range(30))
 
 
@@ -36,6 +38,24 @@ class Scripts(Base):
             replies = wire.pipeline([["SET", "k", "a"], ["APPEND", "k", "b"], script, ["APPEND", "k", "c"]])
             self.assertRegex(str(replies[2]), "NOPERM .*(%s)" % reason, source)
             self.assertEqual(wire("GET", "k"), b"abc", source)
+
+    def test_connections_take_turns(self):
+        """Another client's GET ends before a pipeline of slow scripts does, with or without keys."""
+        wire = self.serve()
+        other = self.gateway.connect()
+        for keys in lambda number: [0], lambda number: [1, "k%d" % number]:
+            wire.pipeline([["GET", "k"]] * 100)  # widens the connection's window
+            before = self.gateway.figure("refused_commands")
+            wire.socket.sendall(b"".join(encode(["EVAL", "while true do end", *keys(number)]) for number in range(SLOW_COUNT)))
+            replies = [wire.receive()]
+            self.assertIsNone(other("GET", "absent"))
+            self.assertNotIn(b"refused_commands:%d\r" % (before + SLOW_COUNT), other("INFO", "stats"))
+            replies += [wire.receive() for _ in range(SLOW_COUNT - 1)]
+            self.assertTrue(all(b"CPU time" in said for _, said in replies), replies)
+
+    def test_the_scripts_of_a_multi_share_a_limit(self):
+        replies = self.serve().pipeline([["MULTI"], *[["EVAL", "while true do end", 0]] * SLOW_COUNT, ["EXEC"]])[-1][1]
+        self.assertGreaterEqual(sum(b"scripts of a MULTI" in said for _, said in replies), SLOW_COUNT - 6)
 
     def test_what_no_script_gets(self):
         wire = self.serve()
