@@ -33,6 +33,8 @@
 #define CAPABILITY_DECIDED_ADDS 131072u
 /*  A relay serves bypasses, and zones order the fallbacks; never `used`. */
 #define CAPABILITY_BYPASSES 262144u
+/*  Purges by age, even before `used`. Once it is in use, brief tombstones get no grace. */
+#define CAPABILITY_BRIEF 524288u
 #define CAPABILITY_LAST_USE 4194304u /* gossip tells when tokens were used; never `used` */
 
 /*  The capabilities of 0.6.0, the oldest release with which this program forms a cluster. */
@@ -44,7 +46,7 @@
 /*  The capabilities of this program. */
 #define CAPABILITIES_KNOWN                                                      \
     (CAPABILITIES_REQUIRED | CAPABILITY_REFUSES_OLD | CAPABILITY_DECIDED_ADDS | \
-     CAPABILITY_BYPASSES | CAPABILITY_LAST_USE)
+     CAPABILITY_BYPASSES | CAPABILITY_BRIEF | CAPABILITY_LAST_USE)
 
 #define CAPABILITIES_SAY(known, used) ((uint64_t) (used) << 32 | (known))
 #define CAPABILITIES_USED(said) ((uint32_t) ((said) >> 32))

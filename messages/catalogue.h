@@ -217,6 +217,7 @@
     F (U32, slices, 1, LIMIT_SLICES_COUNT)                                         \
     F (BOOL, hints_paused, 0, 1)                                                   \
     F (BOOL, anti_entropy_paused, 0, 1)                                            \
+    F (BOOL, yields, 0, 1) /* Anti-entropy only waits for hints, so purges go on. */ \
     F (BOOL, transfers_paused, 0, 1)                                               \
     F (U8, withheld, 0, UINT8_MAX) /* slices that the clients of this node need */ \
     F (U64, rate, 0, LIMIT_RATE_BYTES) /* a second: the floor for transfers and hints */ \
@@ -291,6 +292,7 @@
     F (U64, unflushed, 0, UINT64_MAX) /* the first commit whose flush is awaited; 0: none */ \
     F (U64, near_limit, 0, UINT64_MAX)      /* writes that key_limits_warn has counted */       \
     F (U64, scrubbed, 0, UINT64_MAX)        /* store_scrubbed */                                \
+    F (U64, purged_promise_us, 0, UINT64_MAX) /* acceptor_note_purged */                        \
     F (BOOL, counting, 0, 1)                /* the census has yet to cover all records ... */   \
     F (U8, counted, 0, 100)                 /* ... and has come so far, in percent */           \
     F (U64, room, 0, UINT64_MAX) /* bytes free for copies of slots; 0: unknown, or none */      \
@@ -357,7 +359,9 @@
 #define FIELDS_peers(F, L, R) /* gossip -> the actors here: each second, and on change */ \
     L (peer_status, peers, LIMIT_MEMBERS_COUNT)                                           \
     F (U8, withheld, 0, UINT8_MAX) /* the most slices that a peer has lately withheld */ \
-    F (U64, at_us, 0, UINT64_MAX) /* the time to which each peer's `wall_ms` refers */
+    F (U64, at_us, 0, UINT64_MAX) /* the time to which each peer's `wall_ms` refers */       \
+    F (U64, purged_promise_us, 0, LIMIT_PROMISE_US) /* the highest that a member has told */ \
+    F (U64, cutoff_ms, 0, UINT64_MAX) /* gossip/removal_drain.h; 0: none */
 
 #define FIELDS_suspect(F, L, R) /* coordinator -> gossip here: this peer does not answer */ \
     F (U64, node, 0, UINT64_MAX)
@@ -444,7 +448,7 @@
     RECORD (hint_id, ARRAY)           \
     RECORD (hint, ARRAY)              \
     RECORD (peer_status, TAILED)      \
-    RECORD (hello, ARRAY)             \
+    RECORD (hello, TAILED)            \
     RECORD (heartbeat, TAILED)        \
     RECORD (row_id, ARRAY)            \
     RECORD (hash, BARE)               \
@@ -540,7 +544,7 @@
     MESSAGE (transfer_done, ARRAY)         \
     MESSAGE (confirm_down, ARRAY)          \
     MESSAGE (confirm_down_reply, ARRAY)    \
-    MESSAGE (purge, ARRAY)                 \
+    MESSAGE (purge, TAILED)                \
     MESSAGE (purge_reply, ARRAY)           \
     MESSAGE (user_rows, ARRAY) \
     MESSAGE (forwarded, ARRAY)             \

@@ -86,6 +86,8 @@
 
 /* ---- gossip between nodes ---- */
 
+#define TAIL_hello(F, L, R) /* actors/replica/acceptor.h */ \
+    F (U64, purged_promise_us, 0, LIMIT_PROMISE_US)
 #define FIELDS_hello(F, L, R) /* the sender, its endpoint, and settings that must agree */        \
     F (U32, protocol, 0, UINT32_MAX)                                                              \
     F (U64, capabilities, 0, UINT64_MAX)     /* core/capabilities.h */                            \
@@ -103,7 +105,8 @@
     F (BOOL, data, 0, 1)                     /* as far as it knows, its cluster holds a record */ \
     F (U64, uptime_ms, 0, UINT64_MAX)        /* of its process */                                 \
     /* Of a node in no cluster: outlook_t (actors/gossip/hello.h); 0: unknown. */                 \
-    F (U8, outlook, 0, UINT8_MAX)
+    F (U8, outlook, 0, UINT8_MAX)                                                                 \
+    TAIL_hello (F, L, R)
 
 #define FIELDS_greet(F, L, R) /* is there a cluster? answered with a greeting, or a refusal */ \
     R (hello, hello)                                                                           \

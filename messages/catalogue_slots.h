@@ -104,7 +104,7 @@
     F (U64, orphans_us, 0, UINT64_MAX) /* since when owners may lack records (cleanup.h), or 0 */ \
     F (U64, unsent, 0, UINT64_MAX) /* cleanup_t.unsent */
 
-/* ---- purges (actors/antientropy/purge.h): the first filled slot's owner -> replicas ---- */
+/* ---- purges (actors/antientropy/purge.h): an owner -> replicas ---- */
 
 /*  A tombstone and its state's hash, or a key whose context is to lose entries. */
 #define FIELDS_purge_entry(F, L, R)                                                         \
@@ -116,19 +116,21 @@
  F (U64, actor, 0, UINT64_MAX) /* of a fold: a fresh one */ \
  F (U64, wall_ms, 0, UINT64_MAX) /* fold: the cluster's time; else the max expiry time */
 
-#define FIELDS_purge(F, L, R) /* a step of a purge; answered when it is on disk */ \
+#define TAIL_purge(F, L, R) F (U64, promise_us, 0, LIMIT_PROMISE_US) /* for acceptor_note_purged */
+#define FIELDS_purge(F, L, R) /* a step of a purge */                              \
     F (U64, request, 0, UINT64_MAX)                                                \
     F (U8, step, 0, PURGE_STEP_COUNT - 1)                                          \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)                              \
     F (U64, members, 0, UINT64_MAX) /* a hash of the sender's member list */       \
     L (purge_entry, entries, LIMIT_PURGE_COUNT) /* all of that partition */        \
     FIELDS_FENCE (L) \
- L (hash, actors, LIMIT_N) /* of the owners, as they have answered LOOK */
+    L (hash, actors, LIMIT_N) /* of the owners, as they have answered LOOK */      \
+    TAIL_purge (F, L, R)
 
 #define FIELDS_purge_reply(F, L, R)                                            \
     F (U64, request, 0, UINT64_MAX)                                            \
-    F (U8, result, 0, RESULT_COUNT - 1) /* STORED; REFUSED: for all of them */ \
-    F (BIN, held, 0, LIMIT_PURGE_COUNT) /* a byte for each: 1, its purge may continue; 0, not */ \
+    F (U8, result, 0, RESULT_COUNT - 1) /* STORED; REFUSED: for all; FOUND: name the keys */ \
+    F (BIN, held, 0, LIMIT_PURGE_COUNT) /* a purge_verdict_t for each */ \
  F (U64, actor, 0, UINT64_MAX) /* the present one of the partition */ \
  L (hash, digests, LIMIT_PURGE_COUNT) /* at PREPARE: for each, that of its fold or 0 */
 
@@ -137,7 +139,9 @@
     F (U64, request, 0, UINT64_MAX)                                                       \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)                                     \
     F (BIN, after, 0, LIMIT_KEY_BYTES) /* of the last reply; empty: from its beginning */ \
-    F (BIN, busy, 0, LIMIT_PARTITIONS_COUNT / 8) /* a bit for each partition to leave out */
+    F (BIN, busy, 0, LIMIT_PARTITIONS_COUNT / 8) /* a bit for each partition with a purge by marks */ \
+    F (U32, more, 0, LIMIT_PURGE_BATCHES) /* So many further replies may follow the first, ... */ \
+    F (U32, until, 0, UINT32_MAX)         /* ... up to this partition. */
 
 #define FIELDS_list_tombstones_reply(F, L, R)                                            \
     F (U64, request, 0, UINT64_MAX)                                                      \
@@ -146,7 +150,10 @@
     F (BOOL, ended, 0, 1) /* nothing is behind this partition; else to be asked next: */ \
     F (U32, next, 0, LIMIT_PARTITIONS_COUNT - 1)                                         \
     F (BIN, after, 0, LIMIT_KEY_BYTES)                                                   \
-    F (U32, looked, 0, UINT32_MAX) /* at so many records */
+    F (U32, looked, 0, UINT32_MAX) /* at so many records */                          \
+    F (BOOL, goes_on, 0, 1)        /* another reply follows */                           \
+    F (BOOL, by_age, 0, 1)         /* all members can purge by age */                    \
+    F (U64, promise_us, 0, LIMIT_PROMISE_US) /* for the `purge` */
 
 /* ---- slots on the move (actors/gossip/transfers.h) ---- */
 

@@ -79,6 +79,8 @@
 #define LIMIT_CLOCK_MS 300000u      /* the tolerated difference between two wall clocks */
 /* After this time, no earlier message is accepted; with a margin. */
 #define LIMIT_PURGE_WAIT_MS (LIMIT_MESSAGE_AGE_MS + 10000u)
+#define LIMIT_PURGE_AGE_MS 60000u /* that wait on a wall clock, with a margin for its drift */
+#define LIMIT_PROMISE_US (UINT64_MAX / 4) /* the highest purged promise that a node takes */
 #define LIMIT_IDLE_COUNT 32u /* entries of a context that no sibling needs; more are compacted */
 /*  A state of this size no longer fits into its leaf page in the store. Nodes send its hash or a
  *  patch where that suffices. */

@@ -115,4 +115,10 @@ int message_encode (const message_t *self, role_id_t to, buffer_t *buffer);
  *  unless it is complete and well-formed; `why` then points to a constant sentence. */
 message_t *message_decode (bytes_t *frame, role_id_t *to, const char **why);
 
+/*  Returns true if the entry names one exact state, so that a purge by age can take it. */
+static inline bool purge_entry_goes_by_age (const purge_entry_t *entry)
+{
+    return entry->aim != PURGE_FOLDS && entry->idle.count == 0;
+}
+
 #endif

@@ -128,6 +128,7 @@ typedef struct {
     bool reads_off;     /* clients do not read, so only anti-entropy repairs */
     uint32_t rest_us;   /* a client's pause after one operation in 32; 0: none */
     bool restless;      /* with `purges`: a few keys change all the time */
+    bool short_lived;   /* with `purges`: the grace is a day, so only expired keys go */
     bool purges;        /* a long run with deletes and pauses, in which tombstones are purged */
     bool expires;       /* clients put values with a ttl */
     bool counts;        /* clients only add to counts (counter_clients.h) */

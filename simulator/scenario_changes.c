@@ -33,7 +33,7 @@ void scenario_drop_faults (scenario_t *self)
     memset (self->mean_us, 0, sizeof self->mean_us);
     self->early_us = self->split_us = self->stall_us = self->linger_us = 0;
     self->mailbox_count = 100000;
-    self->lasting = self->lone = self->purges = self->restless = false;
+    self->lasting = self->lone = self->purges = self->restless = self->short_lived = false;
     self->reckless = self->reads_off = false;
     self->settings.grace_s = 86400;
     self->rest_us = (uint32_t) (PLAN_LOAD_US * 32ull / self->ops_count * self->clients_count);

@@ -114,7 +114,8 @@ static void s_check_sent (sim_t *sim, node_t *self, role_id_t from, const node_t
     old_peers_sent (sim, self, effect->message);
     if (from == ROLE_REPLICA)
         slot_acks_said (sim, self, effect->to, message);
-    if (message->type == MESSAGE_purge && message->purge.step == PURGE_REMOVE) {
+    if (message->type == MESSAGE_purge &&
+        (message->purge.step == PURGE_REMOVE || message->purge.step == PURGE_DROP)) {
         slot_acks_purged (sim, self, to, &message->purge);
         linearizable_purged (sim, &message->purge);
         for (size_t i = 0; i < message->purge.entries.count; i++) {

@@ -111,6 +111,29 @@ static bool s_older_copy (scenario_t *plan)
     return true;
 }
 
+/*  Keys expire and are purged, although `delete/grace` is a day. Some seeds add locks, older copies
+ *  of folders, or wrong clocks. */
+static bool s_short_lived (scenario_t *plan)
+{
+    rng_t rng;
+    rng_seed (&rng, plan->seed ^ 0x6272696566);
+    if (!plan->purges || plan->on[FAULT_CLONE] || plan->split_brain)
+        return false;
+    if (!(rng_below (&rng, 4) > 0 ? directed_shop : directed_expiry) (plan))
+        return false;
+    plan->short_lived = true;
+    plan->settings.grace_s = 86400;
+    plan->settings.marks = false;
+    plan->locks = rng_below (&rng, 2) == 0 && scenario_compares (plan);
+    if (rng_below (&rng, 3) == 0)
+        scenario_set_fault (plan, FAULT_CLOCK, scenario_magnitude (&rng, 60000000, 400000000), 1);
+    if (rng_below (&rng, 3) == 0 && plan->first_count <= 4 && plan->reconfigs_count == 0) {
+        scenario_set_fault (plan, FAULT_RESTORE, 100000000, 1000000);
+        scenario_set_fault (plan, FAULT_PARTITION, 1000000000, 1000000);
+    }
+    return true;
+}
+
 /*  Gives the links a bandwidth, and the connections queues that can fill within a run. */
 static void s_narrow (scenario_t *plan, rng_t *rng)
 {
@@ -317,7 +340,8 @@ static const story_t s_stories[] = {
     {"older-copy", 1, s_older_copy},
     {"retreat", 1, s_retreat},
     {"wrong-folders", 1, directed_wrong_folders},
-    {"purges", 2, s_purges},
+    {"purges", 1, s_purges},
+    {"short-lived", 1, s_short_lived},
     {"members", 2, s_members},
     {"large", 1, directed_large},
     {"homecoming", 1, directed_homecoming},

@@ -113,6 +113,8 @@ void stub_roles_beat (sim_t *sim, node_t *self)
     /* With durability `none`, only checkpoints reach the disk. */
     if (sim->plan.settings.durability == DURABILITY_NONE && rng_below (&sim->rng_nodes, 4) == 0)
         store_checkpoint (self->store, true, &done);
+    else if (store_owes_checkpoint (self->store) && self->hung_until_us <= sim->now_us)
+        store_checkpoint (self->store, false, &done);
     sim_after (sim, scenario_between (&sim->rng_nodes, BEAT_US / 2, BEAT_US),
                (action_t){.kind = ACTION_BEAT, .who = (uint32_t) self->index, .life = self->life});
 }

@@ -321,8 +321,8 @@ static int s_checkpoint (store_t *base, bool force, bool *done)
     error = error ? error : checkpoint_logged (&self->pages, &logged);
     error = error ? error : log_files_measure (self->env, self->folder, &log, &older);
     int rc = error ? failure_set (&self->failure, "checking the files", error) : STORE_OK;
-    *done =
-        !error && (force || logged >= most || reserve_awaits (s_reserve (base), older, free_bytes));
+    *done = !error && (force || logged >= most || store_owes_checkpoint (base) ||
+                       reserve_awaits (s_reserve (base), older, free_bytes));
     if (*done) /* if the disk is nearly full, writes may be waiting for this checkpoint */
         rc = s_checkpoint_make (self, force || most < self->pages.log_bytes, true);
     checkpoint_release (&self->pages);

@@ -268,7 +268,7 @@ static int s_checkpoint (store_t *base, bool force, bool *done)
 {
     memory_store_t *self = s_self (base);
     pthread_mutex_lock (&self->lock);
-    *done = force || self->log_bytes >= CHECKPOINT_BYTES;
+    *done = force || self->log_bytes >= CHECKPOINT_BYTES || store_owes_checkpoint (base);
     if (*done)
         self->log_bytes = 0;
     pthread_mutex_unlock (&self->lock);

@@ -18,9 +18,11 @@
  *  sibling needs, or a count to fold. */
 #define RECORD_STABLE 1u
 #define RECORD_WIDE 2u
-#define RECORD_ENDS 4u      /* some values expire, the first at `seen_ms` */
-#define RECORD_TYPED 8u     /* it has fields or counts */
-#define RECORD_KEY_ENDS 16u /* with RECORD_ENDS: `seen_ms` is an expiry time of the key */
+#define RECORD_ENDS 4u  /* some values expire, the first at `seen_ms` */
+#define RECORD_TYPED 8u /* it has fields or counts */
+/*  The key is dead here from `seen_ms` on: it expires, with RECORD_ENDS, or is a brief tombstone
+ *  (actors/replica/records.h). 0.6.0 takes the latter for an ordinary one. */
+#define RECORD_KEY_ENDS 16u
 
 typedef struct {
     uint8_t flags;

@@ -274,8 +274,27 @@ int store_flush (store_t *self)
 
 int store_checkpoint (store_t *self, bool force, bool *done)
 {
+    uint64_t asked = atomic_load (&self->checkpoint_asked);
     *done = false;
-    return self->vtable->checkpoint (self, force, done);
+    int rc = self->vtable->checkpoint (self, force, done);
+    if (rc == STORE_OK && *done)
+        atomic_store (&self->checkpoint_met, asked);
+    return rc;
+}
+
+void store_ask_checkpoint (store_t *self, uint64_t mark)
+{
+    atomic_store (&self->checkpoint_asked, mark);
+}
+
+uint64_t store_checkpoint_met (const store_t *self)
+{
+    return atomic_load (&self->checkpoint_met);
+}
+
+bool store_owes_checkpoint (const store_t *self)
+{
+    return atomic_load (&self->checkpoint_asked) != atomic_load (&self->checkpoint_met);
 }
 
 status_t store_backup (store_t *self, const char *folder, uint64_t *bytes, char *why)

@@ -31,6 +31,8 @@ typedef enum {
 
 /*  In STORE_MEMBERS, the key of a user_row_t is this prefix followed by the row's tag. */
 #define STORE_USER_PREFIX "user"
+/*  The highest promise of a purged key, as 8 bytes (actors/replica/acceptor.h). */
+#define STORE_PROMISE_KEY "promise"
 /*  The last rows of STORE_MEMBERS begin so (actors/replica/summary.h). It is the range of cells, so
  *  that a salvage takes a lost page among them for no loss. */
 #define STORE_SUMMARY_PREFIX "\xff\xff\x80"
@@ -125,7 +127,8 @@ struct store {
     void *closing_argument;
     struct hot_records *hot; /* NULL before store_probe_hot, and for an engine without a cache */
     uint64_t hot_hits;
-    uint64_t scrubbed_s; /* store_scrubbed; the engine sets it */
+    _Atomic uint64_t checkpoint_asked, checkpoint_met; /* marks of store_ask_checkpoint */
+    uint64_t scrubbed_s;                               /* store_scrubbed; the engine sets it */
 };
 
 /* ---- the replica's thread ---- */
@@ -188,6 +191,13 @@ bool store_damaged (const store_t *self);
  *  and checkpoints raise it. No crash lowers it, so a folder with a lower mark than one seen
  *  earlier is an older copy. Any thread may call this. */
 uint64_t store_mark (const store_t *self);
+
+/*  Has the next store_checkpoint make one, at its usual pace. `mark` is a rising number, not 0. */
+void store_ask_checkpoint (store_t *self, uint64_t mark);
+/*  Returns the last such mark after which a whole checkpoint was made, or 0. */
+uint64_t store_checkpoint_met (const store_t *self);
+/*  Returns true if the last request is not met yet. Any thread may call this. */
+bool store_owes_checkpoint (const store_t *self);
 
 /* ---- the replica's thread, without a wait for the disk ----
  *

@@ -53,7 +53,9 @@ static const char *s_row (verify_t *self, bytes_t key, bytes_t value)
         user_row_t row;
         codec_decode (&user_row_schema, value, &row, &why);
         codec_clear (&user_row_schema, &row);
-    } else if (!bytes_begin (key, bytes_text (STORE_SUMMARY_PREFIX))) {
+    } else if (bytes_equal (key, bytes_text (STORE_PROMISE_KEY)))
+        why = value.size == sizeof (uint64_t) ? NULL : "the promise of purged keys is no number";
+    else if (!bytes_begin (key, bytes_text (STORE_SUMMARY_PREFIX))) {
         member_t member;
         codec_decode (&member_schema, value, &member, &why);
         codec_clear (&member_schema, &member);

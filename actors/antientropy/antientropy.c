@@ -395,10 +395,9 @@ static void s_allowance (antientropy_t *self, const event_t *event, effects_t *e
     s_limit (self);
     self->exchanges_paused = allowance->anti_entropy_paused;
     self->rebuild_paused = allowance->transfers_paused;
-    if (self->exchanges_paused) {
+    if (self->exchanges_paused)
         s_forget_waiting (self, event->now_us);
-        purge_stop (&self->purges);
-    }
+    purge_pause (&self->purges, self->exchanges_paused && !allowance->yields);
     if (self->ring != NULL)
         s_review (self, event, effects);
 }
@@ -548,8 +547,7 @@ static void s_wake (const antientropy_t *self, uint64_t now_us, effects_t *effec
         effects_wake (effects, comparison_wake_us (self->comparisons[i]));
     if (self->root_query.peer != 0)
         effects_wake (effects, self->root_query.due_us);
-    if (!self->exchanges_paused)
-        effects_wake (effects, purge_wake_us (&self->purges, now_us));
+    effects_wake (effects, purge_wake_us (&self->purges, self->ring, now_us));
     if (s_may_transfer (self) && (s_room (self) & (ROOM_TRIAL | ROOM_LANE)) != 0)
         effects_wake (effects, self->rebuild.next_us);
     if (s_may_transfer (self))
@@ -572,8 +570,7 @@ static void s_advance (antientropy_t *self, const event_t *event, effects_t *eff
     s_pump (self, event, &means);
     s_begin_some (self, event, &means);
     s_limit (self);
-    if (!self->exchanges_paused)
-        purge_pump (&self->purges, &means);
+    purge_pump (&self->purges, &means);
     if (self->progress_us <= event->now_us || self->schedule.news)
         s_progress (self, event, effects);
     s_wake (self, event->now_us, effects);

@@ -6,9 +6,7 @@
 
 #include "messages/memory.h"
 
-#define PASS_US 15000000u  /* between two searches through all partitions */
-#define SEARCH_US 5000000u /* time-out of a request to the replica here */
-#define RECORD_BYTES 64u   /* charged to the rate limit for each record searched */
+#define RECORD_BYTES 64u   /* charged to the rate limit for each record searched, beside 0.6.0 */
 #define REPLY_US 2000000u  /* a request without an answer is sent again, ... */
 #define TRIES_COUNT 5u     /* ... so often in all */
 #define ROUND_US 5000000u  /* for all answers to CLEAR; under the margin of LIMIT_PURGE_WAIT_MS */
@@ -16,22 +14,34 @@
 #define LIFE_US 100000000u /* of a batch, after PREPARE; marks last longer (tombstones.c) */
 #define SHUT_US 60000000u  /* a member that is unreachable for so long is logged, ... */
 #define TOLD_US 600000000u /* ... once in this time */
+#define WINDOW_LEAST 4u
+/*  These batches have twice as many keys as a node has requests of clients by default. */
+#define WINDOW_MOST 64u
 
 typedef enum {
     BATCH_LOOKS,
     BATCH_PREPARES,
     BATCH_WAITS,
-    BATCH_CLEARS,
+    BATCH_CLEARS,   /* A batch by age begins here, with CONFIRM. */
     BATCH_REMOVES,  /* at the others */
     BATCH_FINISHES, /* here */
     BATCH_OVER
 } batch_phase_t;
 
+/*  A node that is asked in a phase. */
+typedef struct {
+    uint64_t node; /* 0: this one */
+    bool keyless;  /* It is no owner, and is asked for the whole partition. */
+    bool answered;
+} asked_t;
+
 /*  Some tombstones of one partition. */
 struct purge_batch {
     uint32_t partition;
     batch_phase_t phase;
-    uint64_t pass; /* the pass that found them */
+    bool by_age;
+    uint64_t promise_us; /* of the search's reply */
+    uint64_t pass;       /* the pass that found them */
     uint64_t versions[LIMIT_N];
     uint64_t actors[LIMIT_N]; /* of the owners, as they have answered LOOK */
     size_t actors_count;
@@ -39,8 +49,7 @@ struct purge_batch {
     bool *held;             /* for each tombstone: no node has objected in this phase */
     size_t count;
     size_t bytes;
-    uint64_t *nodes; /* that are asked in this phase, 0 for this one; owned */
-    bool *answered;
+    asked_t *nodes; /* owned */
     size_t nodes_count;
     size_t awaited;
     uint64_t request; /* the same for all of them; 0: none */
@@ -48,13 +57,14 @@ struct purge_batch {
     uint64_t asked_us;
     uint64_t prepared_us;
     unsigned tries;
+    bool repeated; /* A round has failed. */
 };
 
 /* ---- life ---- */
 
 void purge_init (purges_t *self)
 {
-    *self = (purges_t){.next_us = UINT64_MAX};
+    *self = (purges_t){.next_us = UINT64_MAX, .window = WINDOW_LEAST};
 }
 
 static size_t s_bytes (const purge_entry_t *entry)
@@ -78,23 +88,28 @@ static void s_destroy (purges_t *self, size_t index)
     free (batch->entries);
     free (batch->held);
     free (batch->nodes);
-    free (batch->answered);
+    self->aged -= batch->by_age;
     free (batch);
     self->batches[index] = self->batches[--self->count];
 }
 
-void purge_stop (purges_t *self)
+static void s_stop (purges_t *self)
 {
     while (self->count > 0)
         s_destroy (self, self->count - 1);
-    self->asked = 0;
-    self->passing = false;
-    bytes_clear (&self->after);
+    purge_pass_stop (&self->pass);
+}
+
+void purge_pause (purges_t *self, bool paused)
+{
+    self->paused = paused;
+    if (paused)
+        s_stop (self);
 }
 
 void purge_clear (purges_t *self)
 {
-    purge_stop (self);
+    s_stop (self);
     free (self->batches);
     self->batches = NULL;
 }
@@ -112,11 +127,18 @@ static bool s_all_in_reach (const ring_t *ring)
     return ring_heard (ring) && ring_member (ring, ring_self (ring)) != NULL;
 }
 
+/*  Whether this node may lead a purge in the partition. */
+static bool s_leads (const ring_t *ring, uint32_t partition, bool by_age)
+{
+    return partition < ring_identity (ring)->partitions && ring_calm (ring, partition) &&
+           (by_age ? ring_slot_of (ring, partition, ring_self (ring)) >= 0
+                   : ring_first (ring, partition) == ring_self (ring));
+}
+
 static bool s_holds (const purge_batch_t *batch, const ring_t *ring)
 {
     const identity_t *identity = ring_identity (ring);
-    if (batch->partition >= identity->partitions || !ring_calm (ring, batch->partition) ||
-        ring_first (ring, batch->partition) != ring_self (ring))
+    if (!s_leads (ring, batch->partition, batch->by_age))
         return false;
     for (uint8_t slot = 0; slot < identity->n; slot++)
         if (ring_slot (ring, batch->partition, slot)->version != batch->versions[slot])
@@ -131,7 +153,7 @@ void purge_follow (purges_t *self, const ring_t *ring, uint64_t now_us)
         self->shut_us = now_us;
     self->open = open;
     if (!open)
-        purge_stop (self);
+        s_stop (self);
     for (size_t i = self->count; i-- > 0;)
         if (!s_holds (self->batches[i], ring))
             s_destroy (self, i);
@@ -172,45 +194,51 @@ static purge_step_t s_step (const purge_batch_t *batch)
     switch (batch->phase) {
     case BATCH_LOOKS: return PURGE_LOOK;
     case BATCH_PREPARES: return PURGE_PREPARE;
-    case BATCH_CLEARS: return PURGE_CLEAR;
+    case BATCH_CLEARS: return batch->by_age ? PURGE_CONFIRM : PURGE_CLEAR;
     case BATCH_WAITS:
     case BATCH_REMOVES:
     case BATCH_FINISHES:
     case BATCH_OVER: break;
     }
-    return PURGE_REMOVE;
+    return batch->by_age ? PURGE_DROP : PURGE_REMOVE;
+}
+
+static void s_send (const purge_batch_t *batch, const asked_t *asked, means_t *means)
+{
+    message_t *message = message_new (MESSAGE_purge);
+    purge_t *purge = &message->purge;
+    purge->request = batch->request;
+    purge->step = (uint8_t) s_step (batch);
+    purge->partition = batch->partition;
+    purge->members = ring_members_hash (means->ring);
+    purge->promise_us = purge->step == PURGE_CONFIRM ? batch->promise_us : 0;
+    if (!asked->keyless)
+        s_put_entries (batch, &purge->entries);
+    purge->versions.count = ring_identity (means->ring)->n;
+    purge->versions.items = memory_new (purge->versions.count, sizeof *purge->versions.items);
+    for (size_t k = 0; k < purge->versions.count; k++)
+        purge->versions.items[k].version = batch->versions[k];
+    purge->actors.items = memory_new (batch->actors_count, sizeof *purge->actors.items);
+    for (size_t k = 0; k < batch->actors_count; k++)
+        purge->actors.items[purge->actors.count++].hash = batch->actors[k];
+    effects_send (means->effects, (address_t){.node = asked->node, .role = ROLE_REPLICA}, &message);
 }
 
 /*  Asks the nodes that have not answered. */
 static void s_ask (purge_batch_t *batch, means_t *means)
 {
-    for (size_t i = 0; i < batch->nodes_count; i++) {
-        if (batch->answered[i])
-            continue;
-        message_t *message = message_new (MESSAGE_purge);
-        purge_t *purge = &message->purge;
-        purge->request = batch->request;
-        purge->step = (uint8_t) s_step (batch);
-        purge->partition = batch->partition;
-        purge->members = ring_members_hash (means->ring);
-        s_put_entries (batch, &purge->entries);
-        purge->versions.count = ring_identity (means->ring)->n;
-        purge->versions.items = memory_new (purge->versions.count, sizeof *purge->versions.items);
-        for (size_t k = 0; k < purge->versions.count; k++)
-            purge->versions.items[k].version = batch->versions[k];
-        purge->actors.items = memory_new (batch->actors_count, sizeof *purge->actors.items);
-        for (size_t k = 0; k < batch->actors_count; k++)
-            purge->actors.items[purge->actors.count++].hash = batch->actors[k];
-        address_t to = {.node = batch->nodes[i], .role = ROLE_REPLICA};
-        effects_send (means->effects, to, &message);
-    }
+    for (size_t i = 0; i < batch->nodes_count; i++)
+        if (!batch->nodes[i].answered)
+            s_send (batch, &batch->nodes[i], means);
     batch->due_us = means->now_us + REPLY_US;
     batch->tries++;
 }
 
 static void s_add_node (purge_batch_t *batch, const ring_t *ring, uint64_t node)
 {
-    batch->nodes[batch->nodes_count++] = node == ring_self (ring) ? 0 : node;
+    batch->nodes[batch->nodes_count++] =
+        (asked_t){.node = node == ring_self (ring) ? 0 : node,
+                  .keyless = batch->by_age && ring_slot_of (ring, batch->partition, node) < 0};
 }
 
 /*  Lists the nodes that a phase asks: the owners, all members, the other owners, or this node. */
@@ -220,7 +248,6 @@ static void s_list_nodes (purge_batch_t *batch, const ring_t *ring)
     const member_t *members = ring_members (ring, &count);
     uint8_t n = ring_identity (ring)->n;
     free (batch->nodes);
-    free (batch->answered);
     batch->nodes = memory_new (count + n, sizeof *batch->nodes);
     batch->nodes_count = 0;
     if (batch->phase == BATCH_FINISHES)
@@ -234,7 +261,6 @@ static void s_list_nodes (purge_batch_t *batch, const ring_t *ring)
         if (owner != 0 && batch->phase != BATCH_FINISHES && (other || batch->phase < BATCH_WAITS))
             s_add_node (batch, ring, owner);
     }
-    batch->answered = memory_new (batch->nodes_count + 1, sizeof *batch->answered);
     batch->awaited = batch->nodes_count;
 }
 
@@ -275,20 +301,26 @@ static void s_sift (purges_t *self, purge_batch_t *batch)
     batch->count = kept;
 }
 
-/*  Repeats a failed round of CLEAR after a pause, unless the batch is too old. */
+/*  Repeats a failed round of CLEAR after a pause, unless the batch is too old. CONFIRM is repeated
+ *  once, because a member may only wait for its checkpoint. Then the keys are left to the next
+ *  pass. */
 static void s_round_again (purges_t *self, purge_batch_t *batch, means_t *means)
 {
-    batch->due_us = means->now_us + AGAIN_US;
-    if (means->now_us - batch->prepared_us > LIFE_US)
+    batch->due_us = means->now_us + (batch->by_age ? REPLY_US : AGAIN_US);
+    if (batch->by_age ? batch->repeated : means->now_us - batch->prepared_us > LIFE_US)
         batch->phase = BATCH_OVER;
     else
         s_begin (self, batch, BATCH_WAITS, means);
+    batch->repeated = true;
 }
 
 /*  All nodes have answered: begins the next phase. */
 static void s_advance (purges_t *self, purge_batch_t *batch, means_t *means)
 {
+    size_t count = batch->count;
     s_sift (self, batch);
+    if (batch->by_age && batch->count == 0)
+        purge_pass_rest (&self->pass, count, means->now_us);
     batch_phase_t phase = batch->count == 0 ? BATCH_OVER : batch->phase;
     switch (phase) {
     case BATCH_LOOKS: s_begin (self, batch, BATCH_PREPARES, means); break;
@@ -307,6 +339,7 @@ static void s_advance (purges_t *self, purge_batch_t *batch, means_t *means)
     case BATCH_FINISHES:
         for (size_t i = 0; i < batch->count; i++)
             self->purged += batch->entries[i].aim == PURGE_FORGETS;
+        self->window += batch->by_age && self->window < WINDOW_MOST;
         batch->phase = BATCH_OVER;
         break;
     case BATCH_WAITS:
@@ -316,13 +349,13 @@ static void s_advance (purges_t *self, purge_batch_t *batch, means_t *means)
         self->next_us = batch->phase == BATCH_OVER ? means->now_us : batch->due_us;
 }
 
-/*  The node's index in `nodes`; `nodes_count` if the node was not asked. */
-static size_t s_find_node (const purge_batch_t *batch, uint64_t node)
+/*  Returns NULL if no answer of the node is awaited. */
+static asked_t *s_find_node (const purge_batch_t *batch, uint64_t node)
 {
-    size_t index = 0;
-    while (index < batch->nodes_count && batch->nodes[index] != node)
-        index++;
-    return index;
+    for (asked_t *asked = batch->nodes; asked < batch->nodes + batch->nodes_count; asked++)
+        if (asked->node == node)
+            return asked->answered ? NULL : asked;
+    return NULL;
 }
 
 /*  Notes an owner that lacks a tombstone, so that a comparison repairs it before the next
@@ -360,10 +393,17 @@ void purge_answer (purges_t *self, const purge_reply_t *reply, uint64_t node, me
     if (index == self->count || reply->request == 0)
         return;
     purge_batch_t *batch = self->batches[index];
-    size_t asked = s_find_node (batch, node);
-    if (asked == batch->nodes_count || batch->answered[asked])
+    asked_t *asked = s_find_node (batch, node);
+    if (asked == NULL || batch->phase == BATCH_OVER)
         return;
-    if (reply->result != RESULT_STORED || reply->held.size != batch->count) {
+    if (reply->result == RESULT_FOUND) {
+        if (asked->keyless) {
+            asked->keyless = false;
+            s_send (batch, asked, means);
+        }
+        return;
+    }
+    if (reply->result != RESULT_STORED || reply->held.size != (asked->keyless ? 0 : batch->count)) {
         if (batch->phase == BATCH_CLEARS)
             s_round_again (self, batch, means);
         else
@@ -371,14 +411,15 @@ void purge_answer (purges_t *self, const purge_reply_t *reply, uint64_t node, me
         self->next_us = means->now_us;
         return;
     }
-    batch->answered[asked] = true;
+    asked->answered = true;
     s_note_folds (batch, reply);
     bool lacks = false;
-    for (size_t i = 0; i < batch->count; i++) {
-        lacks = lacks || (reply->held.data[i] != 1 && batch->entries[i].idle.count == 0);
-        batch->held[i] = batch->held[i] && reply->held.data[i] == 1;
+    for (size_t i = 0; i < reply->held.size; i++) {
+        uint8_t verdict = reply->held.data[i];
+        lacks = lacks || (verdict == PURGE_DIFFERS && batch->entries[i].idle.count == 0);
+        batch->held[i] = batch->held[i] && verdict == PURGE_AGREED;
     }
-    if (lacks && batch->phase == BATCH_LOOKS && node != 0)
+    if (lacks && (batch->by_age || batch->phase == BATCH_LOOKS) && node != 0)
         s_note_lacking (self, batch->partition, node, means->ring);
     if (--batch->awaited == 0)
         s_advance (self, batch, means);
@@ -386,104 +427,94 @@ void purge_answer (purges_t *self, const purge_reply_t *reply, uint64_t node, me
 
 /* ---- the search ---- */
 
-/*  Whether a batch of an older pass still works on this partition, and so on the same keys. */
-static bool s_busy (const purges_t *self, uint32_t partition)
-{
-    for (size_t i = 0; i < self->count; i++)
-        if (self->batches[i]->partition == partition && self->batches[i]->pass != self->pass)
-            return true;
-    return false;
-}
-
-/*  A bit for each such partition. A search there would read leaves in vain. */
+/*  A bit for each partition in which a batch by marks of an older pass still works. A search there
+ *  would find the same keys. */
 static bytes_t s_busy_bits (const purges_t *self, uint32_t partitions)
 {
     size_t size = (partitions + 7) / 8;
     uint8_t *bits = memory_new (size, 1);
     for (size_t i = 0; i < self->count; i++) {
-        uint32_t partition = self->batches[i]->partition;
-        if (self->batches[i]->pass != self->pass && partition < partitions)
-            bits[partition / 8] |= (uint8_t) (1u << partition % 8);
+        const purge_batch_t *batch = self->batches[i];
+        if (!batch->by_age && batch->pass != self->pass.number && batch->partition < partitions)
+            bits[batch->partition / 8] |= (uint8_t) (1u << batch->partition % 8);
     }
     return bytes_own (bits, size);
 }
 
-/*  Takes the keys of the list, which is emptied. */
-static void s_begin_batch (purges_t *self, uint32_t partition, purge_entry_list_t *entries,
+/*  Returns how many more batches of this kind may begin. */
+static size_t s_room (const purges_t *self, bool by_age)
+{
+    if (by_age)
+        return self->window > self->aged ? self->window - self->aged : 0;
+    return self->count - self->aged < LIMIT_PURGE_BATCHES && self->bytes < LIMIT_PURGE_BYTES;
+}
+
+/*  Begins a batch with the reply's keys that go by age, or with its others. It takes those keys. */
+static void s_begin_batch (purges_t *self, list_tombstones_reply_t *reply, bool by_age,
                            means_t *means)
 {
+    purge_entry_list_t *entries = &reply->entries;
     purge_batch_t *batch = memory_new (1, sizeof *batch);
-    batch->partition = partition;
-    batch->pass = self->pass;
+    batch->partition = reply->partition;
+    batch->by_age = by_age;
+    batch->promise_us = reply->promise_us;
+    batch->pass = self->pass.number;
     batch->entries = memory_new (entries->count, sizeof *batch->entries);
     batch->held = memory_new (entries->count, sizeof *batch->held);
-    for (size_t i = 0; i < entries->count; i++) {
-        batch->entries[i] = entries->items[i];
-        batch->entries[i].key = bytes_take (&entries->items[i].key);
-        entries->items[i].idle = (dot_list_t){.count = 0}; /* the batch owns the list */
-        batch->bytes += s_bytes (&batch->entries[i]);
+    for (purge_entry_t *entry = entries->items; entry < entries->items + entries->count; entry++) {
+        if (entry->key.size == 0 || by_age != (reply->by_age && purge_entry_goes_by_age (entry)))
+            continue;
+        purge_entry_t *own = &batch->entries[batch->count++];
+        *own = *entry;
+        own->key = bytes_take (&entry->key);
+        entry->idle = (dot_list_t){.count = 0}; /* the batch owns the list */
+        batch->bytes += s_bytes (own);
     }
-    batch->count = entries->count;
     self->bytes += batch->bytes;
     for (uint8_t slot = 0; slot < ring_identity (means->ring)->n; slot++)
-        batch->versions[slot] = ring_slot (means->ring, partition, slot)->version;
-    if (self->batches == NULL)
-        self->batches = memory_new (LIMIT_PURGE_BATCHES, sizeof (purge_batch_t *));
+        batch->versions[slot] = ring_slot (means->ring, batch->partition, slot)->version;
+    self->batches = memory_resize (self->batches, self->count + 1, sizeof (purge_batch_t *));
     self->batches[self->count++] = batch;
-    s_begin (self, batch, BATCH_LOOKS, means);
+    self->aged += by_age;
+    if (batch->count == 0) {
+        s_destroy (self, self->count - 1);
+        return;
+    }
+    s_begin (self, batch, by_age ? BATCH_CLEARS : BATCH_LOOKS, means);
     if (batch->due_us < self->next_us)
         self->next_us = batch->due_us;
 }
 
 void purge_found (purges_t *self, list_tombstones_reply_t *reply, means_t *means)
 {
-    if (self->asked == 0 || reply->request != self->asked)
+    if (!purge_pass_take (&self->pass, reply, means->now_us))
         return;
-    self->asked = 0;
-    rate_limit_spend (&means->in_flight->rate_limit, RECORD_BYTES * (size_t) reply->looked,
-                      means->now_us);
-    const identity_t *identity = ring_identity (means->ring);
-    self->found = self->found || reply->entries.count > 0;
-    if (reply->entries.count > 0 && reply->partition < identity->partitions &&
-        ring_calm (means->ring, reply->partition) &&
-        ring_first (means->ring, reply->partition) == ring_self (means->ring) &&
-        !s_busy (self, reply->partition))
-        s_begin_batch (self, reply->partition, &reply->entries, means);
-    self->partition = reply->next;
-    bytes_clear (&self->after);
-    self->after = bytes_take (&reply->after);
-    self->passing = !reply->ended;
-    if (reply->ended)
-        self->pass_us = means->now_us + PASS_US;
+    self->by_age = reply->by_age;
+    if (!self->by_age)
+        rate_limit_spend (&means->in_flight->rate_limit, RECORD_BYTES * (size_t) reply->looked,
+                          means->now_us);
+    if (reply->entries.count == 0)
+        return;
+    self->found = true;
+    if (reply->by_age && s_leads (means->ring, reply->partition, true))
+        s_begin_batch (self, reply, true, means);
+    if (s_room (self, false) > 0 && s_leads (means->ring, reply->partition, false))
+        s_begin_batch (self, reply, false, means);
 }
 
-/*  Asks the replica here for the next tombstones, if the search is due and the limits allow it. */
+/*  Asks the replica here for the next keys, if the search is due and the limits allow it. */
 static void s_search (purges_t *self, means_t *means)
 {
-    if (self->asked != 0 && self->asked_due_us <= means->now_us) {
-        self->asked = 0; /* lost: another pass begins later */
-        self->passing = false;
-        self->pass_us = means->now_us + PASS_US;
-    }
-    if (!self->passing && self->pass_us > means->now_us)
+    size_t room = s_room (self, self->by_age);
+    uint64_t number = self->pass.number;
+    if (room == 0 ||
+        !(self->by_age || rate_limit_is_free (&means->in_flight->rate_limit, means->now_us)) ||
+        !purge_pass_is_due (&self->pass, means))
         return;
-    if (self->asked != 0 || self->count == LIMIT_PURGE_BATCHES ||
-        self->bytes >= LIMIT_PURGE_BYTES ||
-        !rate_limit_is_free (&means->in_flight->rate_limit, means->now_us))
-        return;
-    if (!self->passing) { /* at the partition where the last one broke off, so each gets its turn */
-        bytes_clear (&self->after);
-        self->pass++;
-        self->passing = true;
+    if (self->pass.number != number)
         self->found = self->count > 0;
-    }
-    message_t *message = message_new (MESSAGE_list_tombstones);
-    self->asked = message->list_tombstones.request = in_flight_request (means->in_flight);
-    message->list_tombstones.partition = self->partition;
-    message->list_tombstones.after = bytes_copy (self->after.data, self->after.size);
-    message->list_tombstones.busy = s_busy_bits (self, ring_identity (means->ring)->partitions);
-    effects_send_here (means->effects, ROLE_REPLICA, &message);
-    self->asked_due_us = means->now_us + SEARCH_US;
+    purge_pass_ask (&self->pass, (uint32_t) room,
+                    s_busy_bits (self, ring_identity (means->ring)->partitions), means);
 }
 
 /* ---- time ---- */
@@ -491,6 +522,8 @@ static void s_search (purges_t *self, means_t *means)
 /*  Advances a batch whose timer is due. */
 static void s_tick (purges_t *self, purge_batch_t *batch, means_t *means)
 {
+    if (batch->by_age)
+        self->window = self->window / 2 > WINDOW_LEAST ? self->window / 2 : WINDOW_LEAST;
     if (batch->phase == BATCH_WAITS)
         s_begin (self, batch, BATCH_CLEARS, means);
     else if (batch->phase == BATCH_CLEARS && means->now_us - batch->asked_us > ROUND_US)
@@ -503,6 +536,8 @@ static void s_tick (purges_t *self, purge_batch_t *batch, means_t *means)
 
 void purge_pump (purges_t *self, means_t *means)
 {
+    if (self->paused)
+        return;
     if (!self->open) {
         s_complain (self, means);
         return;
@@ -522,12 +557,10 @@ void purge_pump (purges_t *self, means_t *means)
     s_search (self, means);
 }
 
-uint64_t purge_wake_us (const purges_t *self, uint64_t now_us)
+uint64_t purge_wake_us (const purges_t *self, const ring_t *ring, uint64_t now_us)
 {
-    if (!self->open)
+    if (!self->open || self->paused)
         return UINT64_MAX;
-    uint64_t wake_us = self->asked != 0 ? self->asked_due_us : UINT64_MAX;
-    if (self->asked == 0 && !self->passing && self->pass_us > now_us) /* else it waits for room */
-        wake_us = self->pass_us;
+    uint64_t wake_us = purge_pass_wake_us (&self->pass, ring_identity (ring)->partitions, now_us);
     return wake_us < self->next_us ? wake_us : self->next_us;
 }

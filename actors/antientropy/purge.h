@@ -1,23 +1,23 @@
-/*  purge.h - deletes tombstones that are older than `delete/grace`.
+/*  purge.h - deletes tombstones, and turns expired keys into tombstones.
  *
  *  A tombstone may go only if no replica, hint, message or left copy has an older state of its key.
- *  Time alone does not prove that, so the owner of a partition's first filled slot collects
- *  evidence (docs/consistency.md). Each step is a `purge` with up to 128 keys of one partition:
+ *  Time alone does not prove that, so the owner that has found it collects evidence from all
+ *  members. Each step is a `purge` with up to 128 keys of one partition. A purge *by age* has two:
  *
- *  LOOK     Each owner has exactly this tombstone. An owner that lacks it is compared at once.
- *  PREPARE  Each owner still has the tombstone, and marks it.
- *  wait     After LIMIT_PURGE_WAIT_MS, all earlier messages are too old to be accepted.
- *  CLEAR    No member has a hint of the key, had one in flight, or holds a left copy. All answer
- *           within ROUND_US, so no state can pass to a member that has answered already.
- *  REMOVE   The other owners delete first. If an answer is lost, this node finds the key again.
+ *  CONFIRM  Each owner has had this very state for a minute, so all earlier messages are too old to
+ *           be accepted. No member has a hint of the key, had one in flight, or holds a left copy.
+ *           All answer within ROUND_US, so no state can pass to a member that has answered already.
+ *  DROP     The other owners delete first. If an answer is lost, this node finds the key again.
  *
- *  The same evidence ends keys (replica/expiry.h) and folds counts (replica/folding.h).
+ *  A purge *by marks* makes its own wait (replica/tombstones.h). It serves while a member runs
+ *  0.6.0, and for keys that keep changing: it prunes their contexts, and folds their counts. In
+ *  both kinds, an owner whose state differs at the first step is compared at once.
  */
 #ifndef CARTWHEEL_PURGE_H
 #define CARTWHEEL_PURGE_H
 
 #include "core/event.h"
-#include "key_repair.h"
+#include "purge_pass.h"
 
 /*  A purge needs all members reachable and heard, and no slot of its partition may move or be
  *  rebuilt. Otherwise its batch is dropped, and the marks are removed (tombstones.h). Batches are
@@ -29,21 +29,19 @@ typedef struct {
     purge_batch_t **batches; /* owned */
     size_t count;
     size_t bytes;     /* of their keys */
+    size_t aged;      /* batches by age */
+    size_t window;    /* So many of those may be under way. It shrinks if answers are late. */
+    bool by_age;      /* as the last search has said */
+    bool paused;      /* by an operator */
     bool open;        /* all members are in reach and known */
     uint64_t shut_us; /* when `open` became false */
     uint64_t told_us; /* when a line was logged about that; 0: never */
     uint64_t next_us; /* no batch is due before */
     bool found;       /* the last search found tombstones */
 
-    uint64_t asked; /* request of the search; 0: none */
-    uint64_t asked_due_us;
-    uint64_t pass_us;   /* when the next pass over all partitions begins */
-    bool passing;       /* a pass is under way, and continues at ... */
-    uint32_t partition; /* ... this partition, ... */
-    bytes_t after;      /* ... behind this key; owned */
-    uint64_t pass;      /* its number */
-    uint64_t purged;    /* keys, since the process started */
-    pair_t lacking;     /* the pair to compare at once; peer 0: none */
+    purge_pass_t pass;
+    uint64_t purged; /* keys, since the process started */
+    pair_t lacking;  /* the pair to compare at once; peer 0: none */
 } purges_t;
 
 void purge_init (purges_t *self);
@@ -51,15 +49,15 @@ void purge_clear (purges_t *self);
 
 /*  After a new ring, and when reachability changes. */
 void purge_follow (purges_t *self, const ring_t *ring, uint64_t now_us);
-/*  Drops all batches and the search. */
-void purge_stop (purges_t *self);
+/*  A pause drops all batches and the search. */
+void purge_pause (purges_t *self, bool paused);
 
-/*  Take an list_tombstones_reply, which is emptied, and a purge_reply of `node` (0: this node). */
+/*  Take a list_tombstones_reply, which is emptied, and a purge_reply of `node` (0: this node). */
 void purge_found (purges_t *self, list_tombstones_reply_t *reply, means_t *means);
 void purge_answer (purges_t *self, const purge_reply_t *reply, uint64_t node, means_t *means);
 
 /*  Sends the requests that are due; `purge_wake_us` is when the next tick is due. */
 void purge_pump (purges_t *self, means_t *means);
-uint64_t purge_wake_us (const purges_t *self, uint64_t now_us);
+uint64_t purge_wake_us (const purges_t *self, const ring_t *ring, uint64_t now_us);
 
 #endif

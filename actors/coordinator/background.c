@@ -27,6 +27,7 @@ static void s_tell (const coordinator_t *self, effects_t *effects)
         message->allowance = self->allowance;
         message->allowance.rate = self->settings.repair_bytes;
         message->allowance.backlog = self->paths.backlog_ticks > 0;
+        message->allowance.yields = !self->allowance.anti_entropy_paused && self->delivers;
         message->allowance.anti_entropy_paused |= self->delivers;
         effects_send_here (effects, roles[i], &message);
     }

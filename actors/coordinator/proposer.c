@@ -132,6 +132,8 @@ static void s_promise (coordinator_t *self, operation_t *operation, const object
 {
     paxos_part_t *paxos = operation->paxos;
     uint64_t time_us = self->time_ms * 1000 + self->wall_us;
+    if (time_us < self->store_stats.purged_promise_us)
+        time_us = self->store_stats.purged_promise_us;
     /* Only the first write of the key's queue may take a saved ballot. */
     if (operation->op == OP_GET || !busy_keys_find (self, operation, &paxos->ballot) ||
         ballot_compare (ballot_promised (seen), paxos->ballot) > 0)

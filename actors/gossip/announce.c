@@ -123,6 +123,9 @@ void announce_peers (gossip_t *self, effects_t *effects)
                                 .wall_ms = failure_detector_wall_ms (peer, self->now_us)};
         }
         message->peers.at_us = self->now_us;
+        if (self->drain.on && (self->used & CAPABILITY_BRIEF))
+            message->peers.cutoff_ms = self->drain.cutoff_ms;
+        message->peers.purged_promise_us = self->store.purged_promise_us;
         effects_send_here (effects, s_listeners[i], &message);
     }
 }

@@ -108,6 +108,8 @@ static void s_take_stats (gossip_t *self, const store_stats_reply_t *reply, effe
     self->placement.replan |= data != self->store.data;
     self->store.data = data;
     self->store.mark = reply->mark;
+    if (reply->purged_promise_us > self->store.purged_promise_us)
+        self->store.purged_promise_us = reply->purged_promise_us;
     self->placement.replan |= reply->disk_low && !(self->store.refuses & REFUSES_COPIES);
     self->store.refuses = ring_refused (reply);
     self->store.known = true;
@@ -317,6 +319,7 @@ static void s_message (gossip_t *self, const message_t *message, effects_t *effe
     case MESSAGE_digest: s_from_peer (self, message, effects); break;
     default: s_security_message (self, message, effects); break;
     }
+    hello_hear_promise (self, message);
 }
 
 /* ---- the step ---- */

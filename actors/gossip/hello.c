@@ -85,6 +85,29 @@ static outlook_t s_outlook (const gossip_t *self)
     return bootstrap_guard_knows_cluster (&self->bootstrap.guard) ? OUTLOOK_TOLD : OUTLOOK_NONE;
 }
 
+const hello_t *hello_of (const message_t *message)
+{
+    switch ((int) message->type) {
+    case MESSAGE_greet: return &message->greet.hello;
+    case MESSAGE_greeting: return &message->greeting.hello;
+    case MESSAGE_refusal: return &message->refusal.hello;
+    case MESSAGE_ask_join: return &message->ask_join.hello;
+    case MESSAGE_welcome: return &message->welcome.hello;
+    case MESSAGE_digest: return &message->digest.hello;
+    default: return NULL;
+    }
+}
+
+void hello_hear_promise (gossip_t *self, const message_t *message)
+{
+    const hello_t *hello = hello_of (message);
+    if (hello == NULL || hello->cluster == 0 || hello->cluster != gossip_cluster (self) ||
+        hello->purged_promise_us <= self->store.purged_promise_us)
+        return;
+    self->store.purged_promise_us = hello->purged_promise_us;
+    self->announce.peers_late = true;
+}
+
 void hello_fill (const gossip_t *self, hello_t *hello)
 {
     const settings_t *settings = &self->settings;
@@ -105,6 +128,7 @@ void hello_fill (const gossip_t *self, hello_t *hello)
         .data = gossip_data (self),
         .uptime_ms = (self->now_us - self->started_us) / 1000,
         .outlook = (uint8_t) s_outlook (self),
+        .purged_promise_us = self->store.purged_promise_us,
     };
     codec_copy (&hello_schema, &own, hello);
 }

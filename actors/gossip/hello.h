@@ -42,4 +42,9 @@ void hello_log_refusal (gossip_t *self, const hello_t *hello, const char *why, e
  *  entered. */
 void hello_unknown (const gossip_t *self, const hello_t *hello, effects_t *effects);
 
+/*  Returns the message's hello, or NULL if it has none. */
+const hello_t *hello_of (const message_t *message);
+/*  Takes the purged promise (replica/acceptor.h) of a node of this cluster. */
+void hello_hear_promise (gossip_t *self, const message_t *message);
+
 #endif

@@ -11,19 +11,6 @@
 
 /* ---- messages ---- */
 
-static const hello_t *s_hello (const message_t *message)
-{
-    switch ((int) message->type) {
-    case MESSAGE_greet: return &message->greet.hello;
-    case MESSAGE_greeting: return &message->greeting.hello;
-    case MESSAGE_refusal: return &message->refusal.hello;
-    case MESSAGE_ask_join: return &message->ask_join.hello;
-    case MESSAGE_welcome: return &message->welcome.hello;
-    case MESSAGE_digest: return &message->digest.hello;
-    default: return NULL;
-    }
-}
-
 /*  Records the sender's release for `status`, and tells both logs. `why` gets the sentence. */
 static void s_refuse (gossip_t *self, const message_t *message, const hello_t *sender, char *why,
                       effects_t *effects)
@@ -97,7 +84,7 @@ bool old_release_refuses (gossip_t *self, const message_t *message, effects_t *e
         return s_refuses_probe (self, message, message->probe.capabilities, effects);
     if (message->type == MESSAGE_probe_reply)
         return s_refuses_probe (self, message, message->probe_reply.capabilities, effects);
-    const hello_t *hello = s_hello (message);
+    const hello_t *hello = hello_of (message);
     if (hello == NULL) {
         const watched_peer_t *peer = failure_detector_find (&self->detector, message->from.node);
         return peer != NULL && release_is_old (peer->release);

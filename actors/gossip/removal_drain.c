@@ -18,6 +18,9 @@ static void s_note (gossip_t *self)
     drain->noted_us = self->now_us;
     bool calm = !late && gossip_cluster (self) != 0 && self->placement.settled &&
                 self->detector.count > 0 && failure_detector_all_reachable (&self->detector);
+    /* A cut shows late, and the last writes before it may have reached no other node. */
+    if (calm && self->wall_ms > LIMIT_MESSAGE_AGE_MS)
+        drain->cutoff_ms = self->wall_ms - LIMIT_MESSAGE_AGE_MS;
     if (!calm)
         drain->reached_us = 0;
     else if (drain->reached_us == 0)

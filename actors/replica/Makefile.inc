@@ -3,6 +3,8 @@
 libcore_a_SOURCES += \
 	%D%/acceptor.c %D%/acceptor.h \
 	%D%/additions.c %D%/additions.h \
+	%D%/aged_purge.c %D%/aged_purge.h \
+	%D%/aging.c %D%/aging.h \
 	%D%/audit.c %D%/audit.h \
 	%D%/backlog.c %D%/backlog.h \
 	%D%/budget.c %D%/budget.h \
@@ -33,6 +35,7 @@ libcore_a_SOURCES += \
 	%D%/parking.c %D%/parking.h \
 	%D%/patches.c %D%/patches.h \
 	%D%/pruning.c %D%/pruning.h \
+	%D%/purge_search.c %D%/purge_search.h \
 	%D%/read_answer.c %D%/read_answer.h \
 	%D%/reads.c %D%/reads.h \
 	%D%/recent_replies.c %D%/recent_replies.h \

@@ -10,6 +10,8 @@
 /*  A vote's digest needs a state of this many times the size of a large one. A small key reaches
  *  that size by its revisions and its proposal, and owners of a busy key often differ. */
 #define DIGEST_FACTOR 2u
+/*  A purged promise is rounded up to this, so that it is seldom written. It stays in the past. */
+#define PROMISE_STEP_US (LIMIT_PURGE_AGE_MS * 1000ull / 4)
 
 bool acceptor_may_vote (const replica_t *self, uint32_t partition)
 {
@@ -65,7 +67,8 @@ static status_t s_mint (replica_t *self, const dry_mint_t *dry, minting_t *minti
     status_t status = malformed ? STATUS_BAD_REQUEST : minting_check (minting);
     if (status != STATUS_OK)
         return status;
-    if (self->ring == NULL || object_decode (mint->found, &minting->local) != 0)
+    if (self->ring == NULL || dry->ballot_us < self->purged_promise_us ||
+        object_decode (mint->found, &minting->local) != 0)
         return STATUS_UNAVAILABLE;
     if (mint->found.size > STORE_EXTENTS_MIN_BYTES) /* Each vote changes a little of its record. */
         replica_use (self, CAPABILITY_LARGE_KEYS, effects);
@@ -103,16 +106,22 @@ void acceptor_dry_mint (replica_t *self, const event_t *event, effects_t *effect
 }
 
 bool acceptor_allows_purge (const replica_t *self, bytes_t key, bytes_t state, uint64_t wall_ms,
-                            effects_t *effects)
+                            uint64_t *promise_us, effects_t *effects)
 {
     object_t object;
     const member_t *slow;
     object_decode (state, &object); /* A malformed state decodes as empty; the purge reports it. */
     bool allows = object.proposal.size == 0;
     /* After the purge, ballots and revisions begin again at the time of some clock. */
-    if (allows && object.promise_us > 0 && object_live (&object) == 0)
-        allows = object.promise_us / 1000 + self->settings.grace_s * 1000 <
+    if (allows && object.promise_us > 0 && object_live (&object) == 0) {
+        bool noted = ring_identity (self->ring)->used & CAPABILITY_BRIEF;
+        allows = object.promise_us / 1000 +
+                     (noted ? LIMIT_PURGE_AGE_MS : self->settings.grace_s * 1000) <
                  wall_clocks_slowest_ms (self->ring, wall_ms, self->now_us, &slow);
+        uint64_t above_us = (object.promise_us / PROMISE_STEP_US + 2) * PROMISE_STEP_US;
+        if (allows && noted && above_us > *promise_us)
+            *promise_us = above_us;
+    }
     if (object.proposal.size > 0) {
         message_t *message = message_new (MESSAGE_decide);
         message->decide.key = bytes_copy (key.data, key.size);
@@ -120,4 +129,13 @@ bool acceptor_allows_purge (const replica_t *self, bytes_t key, bytes_t state, u
     }
     object_clear (&object);
     return allows;
+}
+
+int acceptor_note_purged (replica_t *self, uint64_t promise_us)
+{
+    if (promise_us <= self->purged_promise_us)
+        return STORE_OK;
+    self->purged_promise_us = promise_us;
+    self->rows_open = true;
+    return metadata_store_save_promise (self->store, promise_us);
 }

@@ -28,12 +28,26 @@ task_t *backlog_next (backlog_t *self, bool listings_rest)
     bool purge_waits = false;
     for (size_t i = 0; i < self->count; i++) {
         task_t *task = &self->items[i];
-        bool purges = task->message->type == MESSAGE_purge;
+        bool purges = task->message->type == MESSAGE_purge && !backlog_is_aged (task->message);
         bool rests = task->message->type == MESSAGE_scan && listings_rest;
         if (task->ticket == 0 && !rests && !(purges && purge_waits))
             return task;
         purge_waits = purge_waits || purges;
     }
+    return NULL;
+}
+
+bool backlog_is_aged (const message_t *message)
+{
+    return message->type == MESSAGE_purge && message->purge.step >= PURGE_CONFIRM;
+}
+
+task_t *backlog_next_aged (backlog_t *self)
+{
+    for (task_t *task = self->items; task < self->items + self->count; task++)
+        if (task->ticket == 0 &&
+            (backlog_is_aged (task->message) || task->message->type == MESSAGE_list_tombstones))
+            return task;
     return NULL;
 }
 

@@ -6,7 +6,7 @@
  *  of them the replica takes in a turn.
  *
  *  A request that needs the disk keeps its place, and later ones pass it. Only the steps of purges
- *  keep their order, since a late one could undo a newer one.
+ *  by marks keep their order, since a late one could undo a newer one.
  */
 #ifndef CARTWHEEL_BACKLOG_H
 #define CARTWHEEL_BACKLOG_H
@@ -21,8 +21,8 @@ typedef struct {
     uint64_t since_us;
     uint64_t ticket;  /* of the read that it waits for; 0: none */
     unsigned tries;   /* that ended with STORE_COLD, in a row */
-    message_t *reply; /* of a listing or a fetch: the part that is done; owned */
-    uint32_t looked;  /* records of a listing, so far */
+    message_t *reply; /* of a listing, a fetch or a purge: the part that is done; owned */
+    uint32_t looked;  /* records of a listing or keys of a purge, so far */
     size_t bytes;     /* of the keys and states of a fetch, so far */
 } task_t;
 
@@ -40,6 +40,10 @@ bool backlog_put (backlog_t *self, message_t *message, uint64_t now_us);
 
 /*  The oldest task that can be handled now, or NULL. Valid until the next backlog_remove. */
 task_t *backlog_next (backlog_t *self, bool listings_rest);
+/*  Whether the message is a step of a purge by age. */
+bool backlog_is_aged (const message_t *message);
+/*  Works as backlog_next, but only for such steps and for the search of purges. */
+task_t *backlog_next_aged (backlog_t *self);
 /*  Returns when backlog_next will have a task, or UINT64_MAX if none is ready without a disk read.
  *  Listings pause until `listings_us`. */
 uint64_t backlog_wake_us (backlog_t *self, uint64_t listings_us, uint64_t now_us);

@@ -4,6 +4,8 @@
 #define CLIENTS_US 100000u /* Clients count as present for this long after a request. */
 #define REST_MAX_US 5000000u
 #define OVERTAKERS_PER_SLICE 64u
+/*  One message can make a key that needs two purges, each with a search and two steps. */
+#define PURGE_KEYS_PER_OVERTAKER 8u
 
 /*  The next slice begins `fixed_us + factor * cost` after the last one. */
 typedef struct {
@@ -44,6 +46,11 @@ void budget_spend (budget_t *self, account_t account, uint64_t cost_us, uint64_t
     if (rest_us < s_rules[account].min_us)
         rest_us = s_rules[account].min_us;
     *ready_us += rest_us < s_rules[account].max_us ? rest_us : s_rules[account].max_us;
+}
+
+uint64_t budget_purge_slices (const budget_t *self)
+{
+    return self->overtakers * PURGE_KEYS_PER_OVERTAKER / BUDGET_PURGE_KEYS;
 }
 
 uint64_t budget_end_turn (budget_t *self)

@@ -19,6 +19,9 @@
 #define BUDGET_SLICE_WRITES 8u
 #define BUDGET_SLICE_BYTES 65536u
 
+/*  A slice of a purge by age, or of its search, has this many keys. */
+#define BUDGET_PURGE_KEYS 32u
+
 /*  While clients are present, all exports together have one disk read under way (parking.h). It has
  *  these limits, because a client's request waits behind all answers that follow it. */
 #define BUDGET_EXPORT_RECORDS 32u
@@ -45,6 +48,9 @@ typedef struct {
 bool budget_has_clients (const budget_t *self, uint64_t now_us);
 /*  Charges a slice that began at `now_us` to an account, and sets that account's `ready_us`. */
 void budget_spend (budget_t *self, account_t account, uint64_t cost_us, uint64_t now_us);
+/*  Returns how many further slices this turn has earned for purges. They grow with the requests of
+ *  the turn, so that no rate of writes outruns them. */
+uint64_t budget_purge_slices (const budget_t *self);
 /*  Ends a turn, and returns how many slices of the backlog may run now. A long turn earns more
  *  than one, because background requests would otherwise time out under load. */
 uint64_t budget_end_turn (budget_t *self);

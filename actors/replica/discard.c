@@ -2,6 +2,7 @@
 #include "discard.h"
 
 #include "messages/memory.h"
+#include "aging.h"
 #include "census.h"
 
 int discard_list (replica_t *self, const message_t *message, effects_t *effects)
@@ -47,7 +48,7 @@ int discard_partition (replica_t *self, const message_t *message, effects_t *eff
         if (result.done)
             census_vacate (&self->records, partition);
         minter_forget (&self->minter, partition, &self->rng);
-        replica_hint_moved (self, partition); /* a get may have been answered with them */
+        aging_records_left (self, partition);
     }
     message_t *reply = message_new (MESSAGE_discard_reply);
     reply->discard_reply = result;

@@ -36,6 +36,8 @@ uint32_t due_time (uint64_t wall_ms)
 
 uint32_t due_time_of (due_kind_t kind, const stored_t *header)
 {
+    if (header->live == 0 && (header->flags & RECORD_KEY_ENDS) && kind != DUE_MARKS) /* brief */
+        return kind == DUE_KEYS ? due_time (header->seen_ms) : DUE_NEVER;
     if (kind == DUE_ENDS || kind == DUE_KEYS) {
         due_kind_t its = header->flags & RECORD_KEY_ENDS ? DUE_KEYS : DUE_ENDS;
         return (header->flags & RECORD_ENDS) && kind == its ? due_time (header->seen_ms)

@@ -16,7 +16,7 @@ typedef enum {
     DUE_ENDS,  /* the first end of a value */
     DUE_AGED,  /* when a tombstone or a WIDE record was first seen; without the grace period */
     DUE_MARKS, /* DUE_AT_ONCE if a record is STABLE */
-    DUE_KEYS,  /* the end of a whole key */
+    DUE_KEYS,  /* since when an expired key or a brief tombstone is dead */
     DUE_KINDS
 } due_kind_t;
 

@@ -59,21 +59,21 @@ static int s_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
 
 static uint64_t s_period_ms (const replica_t *self)
 {
-    return self->settings.expire_ms > 0 ? self->settings.expire_ms : EXPIRY_PERIOD_MS;
+    if (self->settings.expire_ms > 0)
+        return self->settings.expire_ms;
+    return self->aging.by_age ? EXPIRY_PERIOD_MS : EXPIRY_OLDER_PERIOD_MS;
 }
 
 uint64_t expiry_keys_until_ms (const replica_t *self, uint64_t wall_ms)
 {
     const member_t *slow;
     uint64_t slowest_ms = wall_clocks_slowest_ms (self->ring, wall_ms, self->now_us, &slow);
-    return slowest_ms > s_period_ms (self) ? slowest_ms - s_period_ms (self) : 0;
+    uint64_t wait_ms = self->aging.by_age ? LIMIT_PURGE_AGE_MS : s_period_ms (self);
+    return slowest_ms > wait_ms ? slowest_ms - wait_ms : 0;
 }
 
-int expiry_end_key (replica_t *self, const purge_task_t *task, bool *held)
+int expiry_end_key (replica_t *self, const purge_task_t *task)
 {
-    *held = task->record.hash == task->entry->hash && task->record.live > 0;
-    if (!*held || task->purge->step != PURGE_REMOVE)
-        return STORE_OK;
     object_t left;
     key_expiry_expire (&task->object, task->entry->wall_ms, &left);
     store_afford (self->store, task->record.bytes); /* paces it, and refuses nothing */

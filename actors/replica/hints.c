@@ -142,6 +142,18 @@ int hints_has (hints_t *self, place_t place, uint8_t n, bool *has)
     return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
 }
 
+int hints_probe (hints_t *self, place_t place, uint8_t n)
+{
+    int rc = STORE_OK;
+    for (uint8_t slot = 0; slot < n && !(self->counted && self->count == 0); slot++) {
+        uint8_t data[RECORD_HINT_KEY_BYTES];
+        bytes_t key = record_hint_key (data, place.partition, slot, place.hash, place.key);
+        if (store_probe (self->store, STORE_HINTS, key) == STORE_COLD)
+            rc = STORE_COLD;
+    }
+    return rc;
+}
+
 /*  Whether enough is free that the next hints will probably fit. */
 static bool s_has_room (const hints_t *self)
 {

@@ -105,6 +105,8 @@ int hints_drop (hints_t *self, place_t place, const hint_id_t *id);
 
 /*  Whether the key has a hint, damaged or not, for any of `n` slots. STORE_OK or STORE_FAILED. */
 int hints_has (hints_t *self, place_t place, uint8_t n, bool *has);
+/*  STORE_COLD if that needs the disk; otherwise STORE_OK. */
+int hints_probe (hints_t *self, place_t place, uint8_t n);
 
 /*  These two run the walk over the headers as a job (jobs.h). */
 uint64_t hints_due_us (const hints_t *self);

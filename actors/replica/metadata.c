@@ -1,5 +1,6 @@
 /*  metadata.c - see metadata.h. */
 #include "metadata.h"
+#include "aging.h"
 #include "dual_writes.h"
 
 #include <stdlib.h>
@@ -22,6 +23,8 @@ void metadata_load (replica_t *self, const message_t *message, effects_t *effect
     message_t *reply = message_new (MESSAGE_load_rows_reply);
     int rc = metadata_store_load (self->store, &reply->load_rows_reply);
     reply->load_rows_reply.mark = self->found;
+    if (rc == STORE_OK)
+        rc = metadata_store_load_promise (self->store, &self->purged_promise_us);
     bool empty = true;
     if (rc == STORE_OK && reply->load_rows_reply.identity.cluster == 0)
         rc = s_is_empty (self, &empty);
@@ -215,6 +218,7 @@ void metadata_snapshot (replica_t *self, const message_t *message, effects_t *ef
     if (self->ring == NULL)
         return;
     self->clocks = wall_clocks_read (self->ring, self->now_us);
+    aging_follow (self);
     slot_list_t *persisted = &self->persisted;
     size_t kept = 0;
     for (size_t i = 0; i < persisted->count; i++) {

@@ -121,6 +121,23 @@ int metadata_store_load (store_t *store, load_rows_reply_t *reply)
     return rc == STORE_OK ? metadata_store_users (store, &reply->users) : rc;
 }
 
+int metadata_store_load_promise (store_t *store, uint64_t *promise_us)
+{
+    bytes_t value;
+    int rc = store_get (store, STORE_MEMBERS, bytes_text (STORE_PROMISE_KEY), &value);
+    bool whole = rc == STORE_OK && value.size == sizeof *promise_us;
+    *promise_us = whole ? bytes_read_number (value.data, value.size) % (LIMIT_PROMISE_US + 1) : 0;
+    return rc == STORE_FAILED ? rc : STORE_OK;
+}
+
+int metadata_store_save_promise (store_t *store, uint64_t promise_us)
+{
+    uint8_t value[sizeof promise_us];
+    bytes_write_number (value, promise_us, sizeof value);
+    return store_put (store, STORE_MEMBERS, bytes_text (STORE_PROMISE_KEY),
+                      bytes_view (value, sizeof value));
+}
+
 static int s_put (store_t *store, store_database_t database, bytes_t key, const schema_t *schema,
                   const void *row, buffer_t *buffer)
 {

@@ -19,6 +19,11 @@ int metadata_store_load (store_t *store, load_rows_reply_t *reply);
 /*  Loads only the rows of users. The caller owns them, even after an error. */
 int metadata_store_users (store_t *store, user_row_list_t *users);
 
+/*  Read and write the row of acceptor_note_purged, which is 0 if it is absent or malformed. They
+ *  return STORE_OK or STORE_FAILED. */
+int metadata_store_load_promise (store_t *store, uint64_t *promise_us);
+int metadata_store_save_promise (store_t *store, uint64_t promise_us);
+
 /*  Writes the rows in the open batch. */
 int metadata_store_persist (store_t *store, const persist_rows_t *rows);
 

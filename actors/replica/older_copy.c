@@ -65,3 +65,16 @@ bytes_t older_copy_prune (bytes_t record, bool hint, uint64_t cutoff_ms, buffer_
     object_clear (&object);
     return record;
 }
+
+bytes_t older_copy_recent (bytes_t state, uint64_t cutoff_ms)
+{
+    object_t object, recent = {0};
+    if (cutoff_ms == 0 || object_decode (state, &object) != 0)
+        return bytes_copy (state.data, state.size);
+    s_forget (&object, cutoff_ms, &recent);
+    bytes_t result =
+        object_fits (&recent) ? object_encode (&recent) : bytes_copy (state.data, state.size);
+    object_clear (&recent);
+    object_clear (&object);
+    return result;
+}

@@ -24,5 +24,8 @@ bool older_copy_would_lose (const object_t *before, const object_t *after, uint6
 /*  Returns an encoded record or hint without its versions from before `cutoff_ms` (since 1970). The
  *  result is a view into `buffer`, or `record` itself if that is damaged or has no such version. */
 bytes_t older_copy_prune (bytes_t record, bool hint, uint64_t cutoff_ms, buffer_t *buffer);
+/*  Does the same for an encoded state, unless `cutoff_ms` is 0. The caller owns the result. A
+ *  removed node hands its records over in that form (gossip/removal_drain.h). */
+bytes_t older_copy_recent (bytes_t state, uint64_t cutoff_ms);
 
 #endif

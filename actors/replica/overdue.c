@@ -14,7 +14,6 @@
 #define MARK_US (300 * SECOND_US)   /* between two marks of the files' size */
 #define GROWTH_US (60 * SECOND_US)  /* A shorter time says too little about their growth. */
 #define FORECAST_S (30 * 86400.0)   /* A disk that lasts longer is not reported. */
-#define OLD_PERIOD_S 600u           /* Release 0.6.0 keeps an expired key for so long. */
 #define SET_S 1600000000u /* September 2020. An earlier time is from a clock that was never set. */
 
 static const due_kind_t KINDS[] = {DUE_ENDS, DUE_KEYS, DUE_AGED};
@@ -53,7 +52,7 @@ static finding_t s_find_blocker (const replica_t *self, uint64_t wall_ms)
 static const member_t *s_older_member (const replica_t *self)
 {
     bool asked;
-    return ring_lacking (self->ring, CAPABILITY_REFUSES_OLD, &asked);
+    return ring_lacking (self->ring, CAPABILITY_BRIEF, &asked);
 }
 
 static finding_t s_find_cause (const replica_t *self, uint64_t wall_ms)
@@ -76,7 +75,7 @@ static uint64_t s_delay_s (const replica_t *self, due_kind_t kind)
 {
     if (kind == DUE_AGED)
         return self->settings.grace_s;
-    return self->overdue.beside_older ? OLD_PERIOD_S : EXPIRY_PERIOD_MS / 1000;
+    return (self->overdue.beside_older ? EXPIRY_OLDER_PERIOD_MS : EXPIRY_PERIOD_MS) / 1000;
 }
 
 /*  Selects the leaves that may have waited longer than all records that the pass has found. */

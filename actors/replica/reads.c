@@ -1,6 +1,7 @@
 /*  reads.c - see reads.h. */
 #include "reads.h"
 
+#include "aging.h"
 #include <string.h>
 
 /*  Whether other nodes own slots of the partition. With `whole`, slots that are being rebuilt do
@@ -73,7 +74,7 @@ static int s_replace (replica_t *self, place_t place, stored_t *record)
  *  owner, a placeholder replaces it. While the owners are unknown, the hint stays. */
 static int s_lose_hint (replica_t *self, place_t place, uint8_t slot)
 {
-    replica_hint_moved (self, place.partition);
+    aging_hint_moved (self, place);
     for (uint8_t other = 0; other < ring_identity (self->ring)->n; other++)
         if (other != slot && ring_slot (self->ring, place.partition, other)->owner != 0)
             return hints_remake (&self->hints, &self->records, place, slot);

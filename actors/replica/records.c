@@ -14,6 +14,7 @@
 #include "census.h"
 
 #define LISTED_BYTES (1u << 18) /* of the states that a slice of a listing reads */
+#define PURGED_COUNT (1u << 16)
 
 place_t place_of (uint32_t partitions, bytes_t key)
 {
@@ -41,6 +42,8 @@ void records_clear (records_t *self)
     merkle_clear (&self->merkle);
     due_clear (&self->due);
     change_log_clear (&self->changes);
+    free (self->purged);
+    self->purged = NULL;
     free (self->census);
     self->census = NULL;
     free (self->recount.hashes);
@@ -105,6 +108,44 @@ void records_set_time (stored_t *record, const object_t *object, uint64_t seen_m
         record->seen_ms = seen_ms;
 }
 
+/*  Returns the last expiry time of what a new tombstone replaces, or UINT64_MAX. */
+static uint64_t s_lived_until_ms (records_t *self, place_t place, const stored_t *before,
+                                  const stored_t *tombstone)
+{
+    if (before->object.size == 0) { /* Repair may bring it back just after its purge. */
+        bool purged = self->purged != NULL && self->purged[place.hash % PURGED_COUNT] ==
+                                                  merkle_key_hash (place.hash, tombstone->hash);
+        return purged ? 0 : UINT64_MAX;
+    }
+    if (!(before->flags & (RECORD_ENDS | RECORD_KEY_ENDS)))
+        return UINT64_MAX;
+    if (before->live <= 1)
+        return before->seen_ms;
+    stored_t record;
+    object_t object;
+    if (records_load (self, place, &record) != STORE_OK ||
+        object_decode (record.object, &object) != 0)
+        return UINT64_MAX;
+    uint64_t last_ms = key_expiry_last (&object, NULL);
+    object_clear (&object);
+    return last_ms;
+}
+
+/*  Makes a tombstone brief if it may be, and dates it or an expiring key by its last change. */
+static void s_date_death (records_t *self, place_t place, const stored_t *before, uint64_t wall_ms,
+                          stored_t *record)
+{
+    uint64_t until_ms = record->live == 0 && self->brief_ms > 0
+                            ? s_lived_until_ms (self, place, before, record)
+                            : UINT64_MAX;
+    if (until_ms <= wall_ms + self->brief_ms) {
+        record->flags |= RECORD_KEY_ENDS;
+        record->seen_ms = until_ms;
+    }
+    if ((record->flags & RECORD_KEY_ENDS) && record->seen_ms < self->slowest_ms)
+        record->seen_ms = self->slowest_ms;
+}
+
 int records_save (records_t *self, place_t place, const object_t *object, const stored_t *before,
                   uint64_t wall_ms, bytes_t *state)
 {
@@ -119,6 +160,7 @@ int records_save (records_t *self, place_t place, const object_t *object, const 
     /* The grace period starts with this exact state, so any change restarts it. */
     bool same = existed && before->seen_ms > 0 && before->hash == record.hash;
     records_set_time (&record, object, same ? before->seen_ms : wall_ms);
+    s_date_death (self, place, before, wall_ms, &record);
     record_head (&record, self->buffer.data);
     int rc = s_write (self, place, &record, existed ? before : NULL);
     change_log_add (&self->changes, place.key, &record);
@@ -150,6 +192,7 @@ int records_mark (records_t *self, place_t place, const stored_t *before, bool s
 int records_date (records_t *self, place_t place, const stored_t *before, uint64_t seen_ms)
 {
     stored_t record = *before;
+    record.flags &= (uint8_t) ~RECORD_KEY_ENDS;
     record.seen_ms = seen_ms;
     return s_rewrite (self, place, &record, before);
 }
@@ -171,6 +214,9 @@ int records_purge (records_t *self, place_t place, const stored_t *before)
 {
     if (before->live > 0)
         return s_compact (self, place, before);
+    if (self->purged == NULL)
+        self->purged = memory_new (PURGED_COUNT, sizeof *self->purged);
+    self->purged[place.hash % PURGED_COUNT] = merkle_key_hash (place.hash, before->hash);
     uint8_t data[RECORD_KEY_BYTES];
     bytes_t key = record_key (data, place.partition, place.hash, place.key);
     int rc = store_delete (self->store, STORE_DATA, key);

@@ -2,6 +2,11 @@
  *
  *  An unreadable state is DAMAGED, not absent: the caller refuses the request and does not
  *  overwrite it. A read error taken for "not found" would lose data.
+ *
+ *  A tombstone is *brief* if all values that it has replaced here had an expiry time, at most
+ *  `delete/grace` ahead. It needs no grace after that time. The header of a brief tombstone or an
+ *  expiring key tells since when the key is dead here: the later of its expiry time and its last
+ *  change, by the slowest clock of all members.
  */
 #ifndef CARTWHEEL_REPLICA_RECORDS_H
 #define CARTWHEEL_REPLICA_RECORDS_H
@@ -46,13 +51,16 @@ typedef struct {
     bytes_t cursor;      /* the last record that its walk has passed */
     bool walked;         /* it has passed all */
     census_check_t recount;
-    deltas_t *journal;  /* gets each change of the census; NULL: there is no summary */
-    buffer_t buffer;    /* the record being written */
-    merkle_t merkle;    /* over the states that the census covers, except STABLE ones */
-    due_t due;          /* of the records that it covers */
-    census_t *census;   /* by partition; owned */
-    size_t idle_most;   /* a context with more unneeded entries is WIDE */
-    size_t shares_most; /* so is a count with more shares (core/key/counter_fold.h) */
+    deltas_t *journal;   /* gets each change of the census; NULL: there is no summary */
+    buffer_t buffer;     /* the record being written */
+    merkle_t merkle;     /* over the states that the census covers, except STABLE ones */
+    due_t due;           /* of the records that it covers */
+    census_t *census;    /* by partition; owned */
+    size_t idle_most;    /* a context with more unneeded entries is WIDE */
+    size_t shares_most;  /* so is a count with more shares (core/key/counter_fold.h) */
+    uint64_t brief_ms;   /* `delete/grace`; 0: no tombstone becomes brief */
+    uint64_t slowest_ms; /* the present time on the slowest clock; 0: unknown */
+    uint64_t *purged;    /* hashes of the last deleted tombstones; NULL: none. Owned */
     change_log_t changes;
 } records_t;
 
@@ -93,7 +101,7 @@ int records_discard (records_t *self, uint32_t partition, uint32_t limit, uint32
 /*  Sets or clears the STABLE mark of an intact record, in the open batch. Returns as
  *  records_save. */
 int records_mark (records_t *self, place_t place, const stored_t *before, bool stable);
-/*  Likewise sets the time at which the record was first seen. */
+/*  Likewise sets the time at which the record was first seen. A tombstone is then not brief. */
 int records_date (records_t *self, place_t place, const stored_t *before, uint64_t seen_ms);
 /*  Deletes an intact tombstone, or drops a live record's unneeded context entries, in the open
  *  batch. STORE_OK or STORE_FAILED. */

@@ -7,6 +7,7 @@
 #include "messages/memory.h"
 #include "disk_space.h"
 #include "metadata.h"
+#include "older_copy.h"
 #include "reads.h"
 #include "tombstones.h"
 
@@ -249,7 +250,7 @@ static int s_copy (replica_t *self, place_t place, uint8_t slot, key_state_list_
     copies->items = memory_grow (copies->items, copies->count, sizeof *copies->items);
     copies->items[copies->count++] =
         (key_state_t){.key = bytes_copy (place.key.data, place.key.size),
-                      .state = bytes_copy (record.object.data, record.object.size)};
+                      .state = older_copy_recent (record.object, self->cutoff_ms)};
     return STORE_OK;
 }
 

@@ -8,6 +8,8 @@
 #include "messages/memory.h"
 #include "messages/request.h"
 #include "acceptor.h"
+#include "aged_purge.h"
+#include "aging.h"
 #include "census.h"
 #include "dual_writes.h"
 #include "discard.h"
@@ -16,6 +18,7 @@
 #include "jobs.h"
 #include "listing.h"
 #include "metadata.h"
+#include "purge_search.h"
 #include "read_answer.h"
 #include "overdue.h"
 #include "reads.h"
@@ -63,6 +66,7 @@ static void replica_destroy (void **core_p)
     dual_writes_clear (&self->forwards);
     damage_clear (&self->damage);
     tombstones_clear (&self->tombstones);
+    aging_clear (&self->aging);
     sweep_end (&self->expiry.sweep);
     pruning_clear (&self->pruning);
     summary_close (&self->summary);
@@ -112,6 +116,7 @@ static void s_store_stats (replica_t *self, const event_t *event, effects_t *eff
     reply->mark = store_mark (self->store);
     reply->unflushed = self->flush_asked > self->flushed ? self->flushed + 1 : 0;
     reply->near_limit = self->near_limit;
+    reply->purged_promise_us = self->purged_promise_us;
     reply->scrubbed = store_scrubbed (self->store);
     reply->served = self->served;
     reply->background = self->background;
@@ -139,8 +144,8 @@ static int s_hint_page (replica_t *self, const message_t *message, effects_t *ef
     if (reads_lose_hints (self, &damaged, effects) != STORE_OK)
         rc = STORE_FAILED;
     const hint_list_t *hints = &reply->hint_page_reply.hints;
-    if (rc == STORE_OK && hints->count > 0) /* all of one partition */
-        replica_hint_moved (self, hints->items[0].id.partition);
+    for (size_t i = 0; rc == STORE_OK && i < hints->count; i++)
+        aging_hint_moved (self, place_of (self->settings.partitions, hints->items[i].id.key));
     if (rc == STORE_OK)
         effects_send (effects, message->from, &reply);
     message_destroy (&reply);
@@ -152,7 +157,7 @@ static void s_hint_drop (replica_t *self, const message_t *message, effects_t *e
     const hint_id_list_t *ids = &message->hint_drop.hints;
     for (size_t i = 0; i < ids->count; i++) {
         place_t place = place_of (self->settings.partitions, ids->items[i].key);
-        replica_hint_moved (self, place.partition);
+        aging_hint_moved (self, place);
         if (hints_drop (&self->hints, place, &ids->items[i]) != STORE_OK) {
             replica_halt (self, effects);
             return;
@@ -232,12 +237,16 @@ static void s_synced (replica_t *self, uint64_t sequence, effects_t *effects)
 
 /* ---- the step ---- */
 
-static void s_peers (replica_t *self, const event_t *event)
+static void s_peers (replica_t *self, const event_t *event, effects_t *effects)
 {
+    if (acceptor_note_purged (self, event->message->peers.purged_promise_us) != STORE_OK)
+        replica_halt (self, effects);
+    self->cutoff_ms = event->message->peers.cutoff_ms;
     if (self->ring == NULL)
         return;
     ring_apply_peers (self->ring, &event->message->peers, event->now_us);
     self->clocks = wall_clocks_read (self->ring, event->now_us);
+    aging_follow (self);
 }
 
 static void s_message (replica_t *self, const event_t *event, effects_t *effects)
@@ -260,7 +269,7 @@ static void s_message (replica_t *self, const event_t *event, effects_t *effects
     case MESSAGE_load_rows:    metadata_load (self, message, effects); break;
     case MESSAGE_persist_rows:     metadata_persist (self, message, effects); break;
     case MESSAGE_snapshot:  metadata_snapshot (self, message, effects); break;
-    case MESSAGE_peers:     s_peers (self, event); break;
+    case MESSAGE_peers:     s_peers (self, event, effects); break;
     case MESSAGE_host_stats:
         disk_space_measured (self, &message->host_stats, event->wall_ms, effects);
         change_log_expire (&self->records.changes, self->now_us);
@@ -316,8 +325,10 @@ static int s_background (replica_t *self, const event_t *event, task_t *task, ef
     case MESSAGE_fetch:       return repair_source_fetch (self, task, effects);
     case MESSAGE_list_orphans: return discard_list (self, message, effects);
     case MESSAGE_discard:     return discard_partition (self, message, effects);
-    case MESSAGE_purge:       return tombstones_purge (self, &late, effects);
-    case MESSAGE_list_tombstones:        return tombstones_list (self, &late, effects);
+    case MESSAGE_purge:
+        return backlog_is_aged (message) ? aged_purge_slice (self, task, event->wall_ms, effects)
+                                         : tombstones_purge (self, &late, effects);
+    case MESSAGE_list_tombstones: return purge_search_slice (self, task, event->wall_ms, effects);
     case MESSAGE_roots:       repair_source_roots (self, message, effects); break;
     case MESSAGE_branches:    repair_source_branches (self, message, effects); break;
     default:                  writes_replicate (self, &late, effects); break;
@@ -361,6 +372,19 @@ static void s_catch_up (replica_t *self, const event_t *event, effects_t *effect
         if (s_work (self, event, task, effects))
             backlog_remove (&self->backlog, task);
     }
+}
+
+/*  Ends a turn with the background work that it has earned (budget.h). */
+static void s_end_turn (replica_t *self, const event_t *event, effects_t *effects)
+{
+    task_t *task;
+    for (uint64_t slices = budget_purge_slices (&self->budget);
+         slices > 0 && !self->halted && (task = backlog_next_aged (&self->backlog)) != NULL;
+         slices--)
+        if (s_work (self, event, task, effects))
+            backlog_remove (&self->backlog, task);
+    for (uint64_t slices = budget_end_turn (&self->budget); slices > 0; slices--)
+        s_catch_up (self, event, effects);
 }
 
 static void s_take (replica_t *self, const event_t *event, effects_t *effects)
@@ -433,9 +457,9 @@ static void replica_step (void *core, const event_t *event, effects_t *effects)
     self->now_us = event->now_us;
     if (self->started_us == 0)
         self->started_us = event->now_us;
+    aging_watch (self, event->wall_ms);
     if (event->kind == EVENT_TICK)
-        for (uint64_t slices = budget_end_turn (&self->budget); slices > 0; slices--)
-            s_catch_up (self, event, effects);
+        s_end_turn (self, event, effects);
     else if (event->kind == EVENT_MESSAGE)
         s_take (self, event, effects);
     else if (event->kind == EVENT_DRAINED)

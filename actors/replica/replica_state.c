@@ -69,11 +69,15 @@ bool replica_fenced (const replica_t *self, uint32_t partition, const slot_versi
     return true;
 }
 
+bool replica_has_unflushed_rows (const replica_t *self)
+{
+    return self->rows_open || self->rows_sequence > self->flushed;
+}
+
 void replica_answer (replica_t *self, address_t to, message_t **answer_p, const slot_list_t *rows,
                      effects_t *effects)
 {
-    bool unflushed = self->rows_open || self->rows_sequence > self->flushed;
-    if (rows->count > 0 && unflushed)
+    if (rows->count > 0 && replica_has_unflushed_rows (self))
         commit_queue_add (&self->flushes, to, answer_p, true);
     else
         effects_send (effects, to, answer_p);
@@ -93,11 +97,6 @@ void replica_note_time (replica_t *self, uint64_t **times, uint32_t partition)
         *times = memory_new (partitions, sizeof **times);
     if (partition < partitions)
         (*times)[partition] = self->now_us;
-}
-
-void replica_hint_moved (replica_t *self, uint32_t partition)
-{
-    replica_note_time (self, &self->tombstones.moved_us, partition);
 }
 
 void replica_use (const replica_t *self, uint32_t capabilities, effects_t *effects)

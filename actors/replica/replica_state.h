@@ -45,16 +45,27 @@ typedef struct {
 
 /*  The state of purges (tombstones.h). */
 typedef struct {
-    uint64_t *step_us;  /* by partition: the last step of a purge; NULL: none. Owned */
-    uint64_t *moved_us; /* likewise: the last replica_hint_moved */
-    stamp_t *prepared;  /* likewise: the newest PREPARE of another node, by its own clock */
-    sweep_t search;     /* for those that are old enough */
-    due_kind_t sought;  /* by it: DUE_KEYS, and then DUE_AGED */
-    uint64_t look_us;   /* the next search for marks to remove */
-    sweep_t marks;      /* their removal */
+    uint64_t *step_us; /* by partition: the last step of a purge; NULL: none. Owned */
+    stamp_t *prepared; /* likewise: the newest PREPARE of another node, by its own clock */
+    sweep_t search;    /* for those that are old enough */
+    due_kind_t sought; /* by it: DUE_KEYS, and then DUE_AGED */
+    uint64_t look_us;  /* the next search for marks to remove */
+    sweep_t marks;     /* their removal */
 } tombstones_t;
 
-/*  A step of a purge for a live key, whose state is loaded. */
+/*  The state of aging.h. */
+typedef struct {
+    bool by_age;                 /* All members can purge by age. */
+    uint64_t peers_ms, peers_us; /* the slowest clock of the others, and when; 0: one is unknown */
+    uint64_t wall_offset_ms, slowest_offset_ms;
+    uint64_t jumped_us;    /* the last jump of this node's clock, or of the slowest one */
+    uint64_t asked_us;     /* the last request for a checkpoint; 0: none */
+    uint64_t *moved_us;    /* by partition: when a copy was last in flight; NULL: never. Owned */
+    uint64_t *left_us;     /* likewise, but only of aging_records_left */
+    uint32_t *key_moved_s; /* likewise by the hash of a key, and only of aging_hint_moved */
+} aging_t;
+
+/*  A step of a purge for one key. */
 typedef struct {
     const purge_t *purge;
     const purge_entry_t *entry;
@@ -168,6 +179,9 @@ typedef struct replica {
     hints_t hints;
     damage_t damage;
     tombstones_t tombstones;
+    aging_t aging;
+    uint64_t cutoff_ms;         /* gossip/removal_drain.h; 0: none */
+    uint64_t purged_promise_us; /* acceptor_note_purged */
     expiry_t expiry;
     overdue_t overdue;
     compaction_t compaction;
@@ -241,6 +255,8 @@ bool replica_ready (const replica_t *self, uint32_t partition, uint8_t slot);
 bool replica_fenced (const replica_t *self, uint32_t partition, const slot_version_list_t *versions,
                      slot_list_t *rows);
 
+/*  Whether rows of the metadata were written, and are not on disk yet. */
+bool replica_has_unflushed_rows (const replica_t *self);
 /*  Sends an answer, and takes it. An answer with `rows` waits until they are on disk. Otherwise
  *  other nodes could use rows that this node loses in a crash. */
 void replica_answer (replica_t *self, address_t to, message_t **answer_p, const slot_list_t *rows,
@@ -252,9 +268,6 @@ commit_queue_t *replica_acks (replica_t *self, const message_t *ack);
 
 /*  Writes the present time to the partition's entry in `times`, which is created if it is NULL. */
 void replica_note_time (replica_t *self, uint64_t **times, uint32_t partition);
-/*  Notes that a hint of the partition was sent to handoff or deleted, or a leftover record was
- *  deleted. A copy may be in flight, so purges in the partition must wait. */
-void replica_hint_moved (replica_t *self, uint32_t partition);
 
 /*  Asks gossip to bring these capabilities into use, unless they are in use already. */
 void replica_use (const replica_t *self, uint32_t capabilities, effects_t *effects);

@@ -1,11 +1,11 @@
-/*  tombstones.h - the replica's part in purges: it finds tombstones that are old enough, and
- *  carries out the steps that the owner of the partition's first filled slot requests (purge.h has
- *  the steps, and why).
+/*  tombstones.h - a replica's four steps of a purge by marks (antientropy/purge.h), and the tests
+ *  that a purge by age shares with them.
  *
  *  LOOK compares a record with the tombstone, and removes the mark of an earlier try. PREPARE marks
  *  an unchanged tombstone STABLE: it leaves the Merkle tree, so replicas with and without it do not
- *  differ. Any change of the record removes the mark. CLEAR checks that no hint and no other copy
- *  of the key is here or on its way. REMOVE deletes the record if it is still STABLE.
+ *  differ. Any change of the record removes the mark. After LIMIT_PURGE_WAIT_MS, all earlier
+ *  messages are too old. CLEAR then checks on each member that no hint and no other copy of the key
+ *  is there or on its way. REMOVE deletes the record if it is still STABLE.
  *
  *  Each answer waits for a flush, in every durability: a deleted hint that returns after a crash
  *  would restore what the tombstone covered. Unused marks go after two minutes, and at once before
@@ -16,10 +16,17 @@
 
 #include "replica_state.h"
 
-/*  Answer a purge, and aged. STORE_OK; or, without an answer, STORE_FAILED or STORE_COLD. After
- *  STORE_COLD no record has changed. */
+#define TOMBSTONES_STEP_BYTES 512u /* of log, for the step of one key */
+
+/*  Answers a purge. STORE_OK; or, without an answer, STORE_FAILED or STORE_COLD. After STORE_COLD
+ *  no record has changed. */
 int tombstones_purge (replica_t *self, const event_t *event, effects_t *effects);
-int tombstones_list (replica_t *self, const event_t *event, effects_t *effects);
+
+/*  Whether the partition is calm and the sender's ring is current, so that a step is allowed. */
+bool tombstones_may_step (const replica_t *self, const purge_t *purge);
+/*  Sets `clear` if nothing of the key is here but its record in `slot`, which is -1 on a node that
+ *  is no owner. STORE_OK or STORE_FAILED. */
+int tombstones_has_no_copy (replica_t *self, place_t place, int slot, bool *clear);
 
 /*  Whether the partition's tree omits STABLE tombstones that a rebuild or a move must see. */
 bool tombstones_hidden (const replica_t *self, uint32_t partition);

@@ -49,7 +49,9 @@ void data_path_check (sim_t *sim)
     node_t *victim = nodes[0];
     victim->port_closed = kind == 0;
     victim->deaf_to = kind == 2 ? nodes[1] : NULL;
-    if (kind == 1) {
+    if (kind != 1) /* Doubled frames that are on their way still arrive. */
+        sim_pass (sim, sim->now_us + sim->plan.linger_us, false);
+    else {
         victim->hung_until_us = sim->now_us + NOTICE_US + 1000000;
         s_write (sim, victim);
     }

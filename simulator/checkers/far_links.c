@@ -10,9 +10,10 @@
 static void s_check_purge (sim_t *sim, const node_t *self, const node_t *to, const purge_t *purge)
 {
     uint64_t *cleared_us = sim->regions.cleared_us[purge->partition];
-    if (purge->step == PURGE_CLEAR)
+    bool removes = purge->step == PURGE_REMOVE || purge->step == PURGE_DROP;
+    if (purge->step == PURGE_CLEAR || purge->step == PURGE_CONFIRM)
         cleared_us[to->index] = sim->now_us;
-    for (size_t i = 0; purge->step == PURGE_REMOVE && i < sim->plan.first_count; i++)
+    for (size_t i = 0; removes && i < sim->plan.first_count; i++)
         if (membership_has (&sim->nodes[i]) && cleared_us[i] + CLEARED_US < sim->now_us)
             sim_fail (sim, "far-purge", "node%zu purges in partition %u, and has not asked node%zu",
                       self->index + 1, purge->partition, i + 1);

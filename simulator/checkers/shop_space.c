@@ -135,7 +135,7 @@ static bool s_look (void *argument, bytes_t key, bytes_t value)
 void shop_space_check (sim_t *sim)
 {
     uint64_t began_us = sim->now_us;
-    while (sim->plan.shop && sim->plan.purges && !sim->failed) {
+    while (sim->plan.shop && sim->plan.purges && !sim->plan.short_lived && !sim->failed) {
         search_t search = {.sim = sim, .ended_ms = sim->wall_ms + began_us / 1000};
         for (size_t i = 0; i < sim->plan.nodes_count && search.what == NULL; i++) {
             const node_t *node = &sim->nodes[i];

@@ -200,6 +200,7 @@ void stores_await_equal (sim_t *sim)
 
 typedef struct {
     uint64_t time_us; /* since 1970, when the wait began */
+    bool brief;       /* Only keys count that have expired by then, and brief tombstones. */
     uint32_t count;   /* of tombstones */
     char name[40];    /* of one of them */
 } tombstones_left_t;
@@ -214,12 +215,19 @@ static bool s_has_ballot (bytes_t state, uint64_t time_us)
     return has;
 }
 
+static bool s_must_go (const tombstones_left_t *left, const stored_t *record)
+{
+    if (left->brief)
+        return (record->flags & (RECORD_ENDS | RECORD_KEY_ENDS)) &&
+               record->seen_ms * 1000 <= left->time_us + (record->live == 0 ? PURGED_US / 2 : 0);
+    return record->live == 0 || (record->flags & (RECORD_WIDE | RECORD_TYPED)) == RECORD_WIDE;
+}
+
 static bool s_find_tombstone (void *argument, bytes_t key, bytes_t value)
 {
     tombstones_left_t *left = argument;
     stored_t record;
-    if (record_decode (value, &record, NULL) == 0 &&
-        (record.live == 0 || (record.flags & (RECORD_WIDE | RECORD_TYPED)) == RECORD_WIDE) &&
+    if (record_decode (value, &record, NULL) == 0 && s_must_go (left, &record) &&
         key.size > RECORD_KEY_PREFIX_BYTES && !s_has_ballot (record.object, left->time_us)) {
         left->count++;
         snprintf (left->name, sizeof left->name, "%.*s", (int) (key.size - RECORD_KEY_PREFIX_BYTES),
@@ -231,13 +239,14 @@ static bool s_find_tombstone (void *argument, bytes_t key, bytes_t value)
 void stores_await_purged (sim_t *sim)
 {
     /* If a clock was ahead, a tombstone's grace period begins again when that is noticed. */
-    uint64_t until_us = sim->now_us + 2 * sim->plan.settings.grace_s * 1000000u + PURGED_US;
+    uint64_t grace_s = sim->plan.short_lived ? 0 : sim->plan.settings.grace_s;
+    uint64_t until_us = sim->now_us + 2 * grace_s * 1000000u + PURGED_US;
     uint64_t time_us = sim->wall_ms * 1000 + sim->now_us;
     if (!sim->plan.purges)
         return;
     for (;;) {
         size_t node = 0;
-        tombstones_left_t left = {.time_us = time_us};
+        tombstones_left_t left = {.time_us = time_us, .brief = sim->plan.short_lived};
         for (; node < sim->plan.nodes_count && left.count == 0; node++)
             store_scan (sim->nodes[node].store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0,
                         s_find_tombstone, &left);

@@ -14,7 +14,8 @@
 /*  At rest, before any read: waits for anti-entropy, and reports replicas that still differ. */
 void stores_await_equal (sim_t *sim);
 
-/*  In runs with purges: all tombstones must go within two grace periods and four minutes. */
+/*  In runs with purges: all tombstones must go within two grace periods and four minutes. With
+ *  `short_lived`, expired keys and their tombstones must go within four minutes. */
 void stores_await_purged (sim_t *sim);
 
 /*  At rest: compares all replicas. */

@@ -13,6 +13,9 @@ typedef struct {
     uint64_t step_us[PURGE_STEP_COUNT]; /* when, the last time */
     uint32_t searched;                  /* the partition of the last search, ... */
     uint8_t busy;                       /* ... and the first bits of those that it left out */
+    bool by_age;                        /* all members can purge by age */
+    uint8_t verdict;                    /* of node 2 at a step that it refuses */
+    bool has_hints;                     /* a member that is no owner wants the keys */
     bool endless;                       /* the search never leaves partition 1 */
 } purging_t;
 
@@ -23,9 +26,10 @@ static message_t *s_search (purging_t *self, const list_tombstones_t *query)
     message->list_tombstones_reply.ended = !self->endless;
     message->list_tombstones_reply.next = self->endless;
     message->list_tombstones_reply.looked = self->endless ? 10000 : 0;
+    message->list_tombstones_reply.by_age = self->by_age;
     self->searched = query->partition;
     self->busy = query->busy.data[0];
-    if (!self->list_tombstones)
+    if (!self->list_tombstones || self->busy != 0)
         return message;
     message->list_tombstones_reply.entries.items = memory_new (1, sizeof (purge_entry_t));
     message->list_tombstones_reply.entries.items[0] =
@@ -36,21 +40,25 @@ static message_t *s_search (purging_t *self, const list_tombstones_t *query)
 
 static message_t *s_answer (void *rig, uint64_t node, const message_t *asked)
 {
-    static const char names[] = "LPCR";
+    static const char names[] = "LPCRFD";
     purging_t *self = rig;
     const purge_t *purge = &asked->purge;
     if (asked->type == MESSAGE_list_tombstones)
         return s_search (self, &asked->list_tombstones);
     size_t used = strlen (self->steps);
-    snprintf (self->steps + used, sizeof self->steps - used, "%c%u ", names[purge->step],
-              (unsigned) node);
+    snprintf (self->steps + used, sizeof self->steps - used, "%c%u%s ", names[purge->step],
+              (unsigned) node, purge->entries.count == 0 ? "?" : "");
     self->step_us[purge->step] = self->rig.drive.now_us;
     message_t *message = message_new (MESSAGE_purge_reply);
     message->purge_reply.request = purge->request;
     message->purge_reply.result = RESULT_STORED;
+    if (purge->entries.count == 0) {
+        message->purge_reply.result = self->has_hints ? RESULT_FOUND : RESULT_STORED;
+        return message;
+    }
     uint8_t *held = memory_new (1, 1);
-    *held = node != 2 || (self->refuses_step >> purge->step & 1) == 0;
-    if (purge->step == PURGE_REMOVE && node == 1)
+    *held = node == 2 && self->refuses_step >> purge->step & 1 ? self->verdict : PURGE_AGREED;
+    if ((purge->step == PURGE_REMOVE || purge->step == PURGE_DROP) && node == 1)
         self->list_tombstones = false;
     message->purge_reply.held = bytes_own (held, 1);
     return message;
@@ -213,7 +221,9 @@ Test (purge, a_pass_that_breaks_off_goes_on_where_it_was)
     rig->others = s_answer;
     rig_allow (rig, 1, false, false); /* the rate limit lets time pass between the searches */
     rig_start (rig);
-    rig_run (rig, 5 * SECOND);
+    rig_run (rig, 7 * SECOND);
+    cr_assert_eq (purging.searched, 0, "a pass is spread over 15 s");
+    rig_run (rig, 8 * SECOND);
     cr_assert_eq (purging.searched, 1);
     rig_allow (rig, 1, true, false);
     purging.endless = false;
@@ -224,4 +234,60 @@ Test (purge, a_pass_that_breaks_off_goes_on_where_it_was)
     rig_run (rig, 15 * SECOND);
     cr_assert_eq (purging.searched, 0);
     rig_close (rig);
+}
+
+/*  Three nodes that purge by age, of which `n` own the partition. */
+static void s_open_aged (purging_t *self, uint8_t n)
+{
+    rig_open (&self->rig, 1, n, 3);
+    self->rig.others = s_answer;
+    self->list_tombstones = self->by_age = true;
+    rig_start (&self->rig);
+    rig_run (&self->rig, SECOND);
+}
+
+Test (purge, by_age_it_has_two_steps_and_no_wait)
+{
+    purging_t purging = {0};
+    s_open_aged (&purging, 3);
+    s_expect (&purging, "F1 F2 F3 D2 D3 D1 ");
+    rig_close (&purging.rig);
+}
+
+Test (purge, by_age_only_an_owner_that_differs_is_compared)
+{
+    size_t asked[2];
+    for (int differs = 0; differs < 2; differs++) {
+        purging_t purging = {.refuses_step = 1u << PURGE_CONFIRM,
+                             .verdict = differs ? PURGE_DIFFERS : PURGE_LATER};
+        s_open_aged (&purging, 3);
+        rig_run (&purging.rig, 20 * SECOND);
+        s_expect (&purging, "F1 F2 F3 F1 F2 F3 ");
+        asked[differs] = purging.rig.nodes[2].asked[MESSAGE_roots];
+        rig_close (&purging.rig);
+    }
+    cr_assert_gt (asked[1], asked[0]);
+}
+
+Test (purge, by_age_a_member_that_is_no_owner_gets_the_keys_only_if_it_asks)
+{
+    for (int has_hints = 0; has_hints < 2; has_hints++) {
+        purging_t purging = {.has_hints = has_hints};
+        s_open_aged (&purging, 2);
+        s_expect (&purging, has_hints ? "F1 F2 F3? F3 D2 D1 " : "F1 F2 F3? D2 D1 ");
+        rig_close (&purging.rig);
+    }
+}
+
+Test (purge, it_goes_on_while_anti_entropy_waits_for_hints)
+{
+    purging_t purging = {0};
+    s_open_aged (&purging, 3);
+    message_t *message = message_new (MESSAGE_allowance);
+    message->allowance = (allowance_t){.slices = 1, .anti_entropy_paused = true, .yields = true};
+    drive_message (&purging.rig.drive, 0, ROLE_COORDINATOR, message);
+    purging.list_tombstones = true;
+    rig_run (&purging.rig, 15 * SECOND);
+    s_expect (&purging, "F1 F2 F3 D2 D3 D1 F1 F2 F3 D2 D3 D1 ");
+    rig_close (&purging.rig);
 }

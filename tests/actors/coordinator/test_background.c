@@ -178,6 +178,7 @@ Test (background, while_clients_wait_anti_entropy_waits_for_a_large_delivery)
         s_take_stats (&rig, seconds[i].served, 10, seconds[i].delivered);
         s_second (&rig);
         cr_assert_eq (s_allowed (&rig).anti_entropy_paused, seconds[i].waits, "second %zu", i);
+        cr_assert_eq (s_allowed (&rig).yields, seconds[i].waits, "purges go on");
     }
     rig_close (&rig);
 }

@@ -39,9 +39,10 @@ typedef struct {
     load_rows_reply_t former; /* the rows of a folder that was put aside */
     bool full[256];           /* partitions that hold a record here */
     uint64_t keys;
-    uint64_t bytes;          /* of their records */
-    message_t *ring, *peers; /* the newest of each, or NULL */
-    message_t *answer;       /* the newest admin_reply, or NULL */
+    uint64_t purged_promise_us; /* of its replica */
+    uint64_t bytes;             /* of their records */
+    message_t *ring, *peers;    /* the newest of each, or NULL */
+    message_t *answer;          /* the newest admin_reply, or NULL */
     char log[65536];
     char halted[2048];
     bool unclean;       /* as its next process is told */
@@ -320,6 +321,7 @@ static inline void mesh_replica (mesh_t *self, mesh_node_t *node, const message_
         reply = message_new (MESSAGE_store_stats_reply);
         reply->store_stats_reply.request = message->store_stats.request;
         reply->store_stats_reply.keys = node->keys;
+        reply->store_stats_reply.purged_promise_us = node->purged_promise_us;
         reply->store_stats_reply.bytes = node->bytes;
         reply->store_stats_reply.mark = node->folder.mark;
         reply->store_stats_reply.read_only = node->read_only;

@@ -2,6 +2,7 @@
  */
 #include "mesh.h"
 
+#include "core/capabilities.h"
 #include "messages/request.h"
 
 /*  Three members with records. The first two remove the third while it runs, and reach it again
@@ -14,6 +15,7 @@ static uint64_t s_open (mesh_t *mesh, uint64_t calm_us, uint64_t away_us)
         mesh->nodes[i].settings.repair_s = 5;
         mesh->nodes[i].settings.grace_s = 100;
         mesh_start (mesh, i);
+        mesh->nodes[i].drive.wall_ms = 1700000000000;
     }
     cr_assert (mesh_settle (mesh, 0, 3, 15 * SECOND));
     for (size_t i = 0; i < 3; i++)
@@ -92,5 +94,20 @@ Test (removal_drain, nobody_takes_it)
     mesh_run (&mesh, 5 * SECOND);
     cr_assert_not_null (strstr (mesh.nodes[2].halted, "removed from the cluster"),
                         "its folder remembers");
+    mesh_close (&mesh);
+}
+
+Test (removal_drain, it_leaves_out_old_versions_once_brief_tombstones_are_purged)
+{
+    mesh_t mesh;
+    s_open (&mesh, 20 * SECOND, 2 * SECOND);
+    mesh_run (&mesh, 20 * SECOND);
+    cr_assert_eq (mesh.nodes[2].peers->peers.cutoff_ms, 0);
+    message_t *use = message_new (MESSAGE_use_capabilities);
+    use->use_capabilities.capabilities = CAPABILITY_BRIEF;
+    mesh_tell (&mesh, 0, ROLE_REPLICA, use);
+    mesh_run (&mesh, 5 * SECOND);
+    cr_assert_gt (mesh.nodes[2].peers->peers.cutoff_ms, 0);
+    cr_assert_eq (mesh.nodes[0].peers->peers.cutoff_ms, 0);
     mesh_close (&mesh);
 }

@@ -149,3 +149,16 @@ Test (upgrade, a_member_that_went_back_unseen_is_left_out)
     cr_assert (mesh_said (&mesh, 0, "the release of node3 does not support"));
     mesh_close (&mesh);
 }
+
+Test (upgrade, a_new_member_hears_the_purged_promise)
+{
+    mesh_t mesh;
+    mesh_open_cluster (&mesh, 3, 2);
+    mesh.nodes[1].purged_promise_us = 77;
+    mesh_run (&mesh, 5 * SECOND);
+    mesh_stop (&mesh, 1);
+    mesh_start (&mesh, 2);
+    mesh_run (&mesh, 5 * SECOND);
+    cr_assert_eq (mesh.nodes[2].peers->peers.purged_promise_us, 77);
+    mesh_close (&mesh);
+}

@@ -7,6 +7,7 @@ unit_tests += %D%/unit
 	%D%/replica_rig.h \
 	%D%/test_acceptor.c \
 	%D%/test_additions.c \
+	%D%/test_aged_purge.c \
 	%D%/test_backlog.c \
 	%D%/test_budget.c \
 	%D%/test_change_log.c \

@@ -20,8 +20,8 @@ static inline purge_entry_t rig_purge_found (rig_t *rig)
     return found;
 }
 
-/*  One step, answered when it is on disk: 1 or 0 for the key, -1 when it is refused. */
-static inline int rig_purge_step (rig_t *rig, purge_step_t step, const purge_entry_t *entry)
+static inline message_t *rig_purge_message (rig_t *rig, purge_step_t step,
+                                            const purge_entry_t *entry)
 {
     const replica_t *replica = rig->drive.core;
     const ring_t *ring = replica->ring;
@@ -36,9 +36,16 @@ static inline int rig_purge_step (rig_t *rig, purge_step_t step, const purge_ent
     purge->versions =
         rig_versions (ring_slot (ring, 0, 0)->version, ring_slot (ring, 0, 1)->version,
                       ring_slot (ring, 0, 2)->version);
-    rig_message (rig, PEER, ROLE_ANTIENTROPY, message);
-    drive_kind (&rig->drive, EVENT_DRAINED);
-    if (replica->flushed < store_sequence (rig->store))
+    return message;
+}
+
+/*  One step: the purge_verdict_t for the key, or -1 if the step is refused. */
+static inline int rig_purge_step (rig_t *rig, purge_step_t step, const purge_entry_t *entry)
+{
+    rig_message (rig, PEER, ROLE_ANTIENTROPY, rig_purge_message (rig, step, entry));
+    if (drive_sent_count (&rig->drive, MESSAGE_purge_reply) == 0)
+        drive_kind (&rig->drive, EVENT_DRAINED);
+    if (drive_sent_count (&rig->drive, MESSAGE_purge_reply) == 0)
         rig_synced (rig, store_sequence (rig->store));
     effect_t *effect = drive_sent (&rig->drive, MESSAGE_purge_reply, 0);
     cr_assert_not_null (effect);

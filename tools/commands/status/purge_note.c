@@ -11,7 +11,7 @@ static const struct {
     const char *before, *after;
 } s_causes[PURGE_CAUSES] = {
     [PURGE_CAUSE_SLOW] = {", because purges do not keep up",
-                          ": raise repair/rate, or add nodes, unless another node names a cause"},
+                          ": add nodes, unless another node names a cause"},
     [PURGE_CAUSE_HINTS] = {", because old hints are not delivered", ": see the node's log"},
     [PURGE_CAUSE_RELEASE] = {", because ",
                              " runs an older release, which purges slowly: upgrade it"},

@@ -1,0 +1,85 @@
+/*  purge_pass.c - see purge_pass.h. */
+#include "purge_pass.h"
+
+#define PASS_US UINT64_C (15000000)
+#define SEARCH_US 5000000u /* time-out of a reply of the replica here */
+#define REST_KEY_US 400u   /* about 50 times the cost of finding a key */
+
+void purge_pass_stop (purge_pass_t *self)
+{
+    self->asked = 0;
+    self->passing = false;
+    bytes_clear (&self->after);
+}
+
+/*  The part of a pass that is left for the partitions from the next one on. */
+static uint64_t s_left_us (const purge_pass_t *self, uint32_t partitions)
+{
+    return self->partition < partitions ? (partitions - self->partition) * PASS_US / partitions : 0;
+}
+
+/*  When the next request is due. */
+static uint64_t s_due_us (const purge_pass_t *self, uint32_t partitions)
+{
+    uint64_t due_us = self->end_us - (self->passing ? s_left_us (self, partitions) : 0);
+    return due_us > self->rest_us ? due_us : self->rest_us;
+}
+
+bool purge_pass_is_due (purge_pass_t *self, const means_t *means)
+{
+    uint32_t partitions = ring_identity (means->ring)->partitions;
+    if (self->asked != 0 && self->asked_due_us <= means->now_us)
+        purge_pass_stop (self);
+    if (self->asked != 0 || s_due_us (self, partitions) > means->now_us)
+        return false;
+    if (!self->passing) {
+        self->number++;
+        self->passing = true;
+        self->end_us = means->now_us + s_left_us (self, partitions);
+    }
+    return true;
+}
+
+void purge_pass_ask (purge_pass_t *self, uint32_t replies, bytes_t busy, means_t *means)
+{
+    uint32_t partitions = ring_identity (means->ring)->partitions;
+    uint64_t left_us = self->end_us > means->now_us ? self->end_us - means->now_us : 0;
+    message_t *message = message_new (MESSAGE_list_tombstones);
+    self->asked = in_flight_request (means->in_flight);
+    self->asked_due_us = means->now_us + SEARCH_US;
+    message->list_tombstones =
+        (list_tombstones_t){.request = self->asked,
+                            .partition = self->partition,
+                            .after = bytes_copy (self->after.data, self->after.size),
+                            .busy = busy,
+                            .more = replies - 1,
+                            .until = (uint32_t) ((PASS_US - left_us) * partitions / PASS_US)};
+    effects_send_here (means->effects, ROLE_REPLICA, &message);
+}
+
+bool purge_pass_take (purge_pass_t *self, list_tombstones_reply_t *reply, uint64_t now_us)
+{
+    if (self->asked == 0 || reply->request != self->asked)
+        return false;
+    self->asked = reply->goes_on ? self->asked : 0;
+    self->asked_due_us = now_us + SEARCH_US;
+    self->partition = reply->ended ? 0 : reply->next;
+    bytes_clear (&self->after);
+    if (!reply->ended)
+        self->after = bytes_take (&reply->after);
+    self->passing = !reply->ended;
+    return true;
+}
+
+void purge_pass_rest (purge_pass_t *self, size_t keys, uint64_t now_us)
+{
+    self->rest_us = (self->rest_us > now_us ? self->rest_us : now_us) + keys * REST_KEY_US;
+}
+
+uint64_t purge_pass_wake_us (const purge_pass_t *self, uint32_t partitions, uint64_t now_us)
+{
+    if (self->asked != 0)
+        return self->asked_due_us > now_us ? self->asked_due_us : UINT64_MAX;
+    uint64_t due_us = s_due_us (self, partitions);
+    return due_us > now_us ? due_us : UINT64_MAX;
+}

@@ -1,0 +1,39 @@
+/*  purge_pass.h - asks the replica here, partition by partition, for keys to purge (purge.h).
+ *
+ *  A pass is spread evenly over 15 s, so that clients meet no burst of purges. A pass that is late
+ *  goes as fast as its batches end, and the next one follows at once.
+ */
+#ifndef CARTWHEEL_PURGE_PASS_H
+#define CARTWHEEL_PURGE_PASS_H
+
+#include "key_repair.h"
+
+/*  Zeroed: the first pass is due. */
+typedef struct {
+    uint64_t asked; /* request of the search; 0: none */
+    uint64_t asked_due_us;
+    uint64_t end_us;    /* when the pass is to end, and the next one to begin */
+    uint64_t rest_us;   /* No request is sent before this time. */
+    bool passing;       /* a pass is under way, and continues at ... */
+    uint32_t partition; /* ... this partition, ... */
+    bytes_t after;      /* ... behind this key; owned */
+    uint64_t number;    /* of the pass */
+} purge_pass_t;
+
+/*  Breaks the pass off. The next one begins at the same partition, so that each gets its turn. */
+void purge_pass_stop (purge_pass_t *self);
+
+/*  Returns true if a request is due. It may begin the next pass. */
+bool purge_pass_is_due (purge_pass_t *self, const means_t *means);
+/*  Sends that request, for at most `replies` replies. Takes `busy`. */
+void purge_pass_ask (purge_pass_t *self, uint32_t replies, bytes_t busy, means_t *means);
+/*  Takes the position of a reply. Returns false if that reply is not awaited. */
+bool purge_pass_take (purge_pass_t *self, list_tombstones_reply_t *reply, uint64_t now_us);
+
+/*  Slows the pass after so many keys were found in vain, because members object to them. */
+void purge_pass_rest (purge_pass_t *self, size_t keys, uint64_t now_us);
+
+/*  When purge_pass_is_due is to be called again; UINT64_MAX if only a lack of room delays it. */
+uint64_t purge_pass_wake_us (const purge_pass_t *self, uint32_t partitions, uint64_t now_us);
+
+#endif

@@ -1,0 +1,383 @@
+/*  test_aged_purge.c - what a replica confirms for a purge by age, and when tombstones are brief.
+ */
+#include "purge_rig.h"
+
+#include "core/hash.h"
+#include "core/hlc.h"
+#include "core/key/key_expiry.h"
+#include "core/key/paxos.h"
+
+#define AGE_S (LIMIT_PURGE_AGE_MS / 1000)
+#define WAIT_S (LIMIT_PURGE_WAIT_MS / 1000)
+#define DAY_S 86400u
+#define NEVER UINT64_MAX
+
+static replica_t *s_replica (const rig_t *rig)
+{
+    return rig->drive.core;
+}
+
+/*  The other members report this node's time, and all capabilities. */
+static void s_hear (rig_t *rig, uint32_t capabilities, uint64_t promise_us)
+{
+    message_t *message = message_new (MESSAGE_peers);
+    message->peers = (peers_t){.peers = {memory_new (3, sizeof (peer_status_t)), 3},
+                               .at_us = rig->drive.now_us,
+                               .purged_promise_us = promise_us};
+    for (size_t i = 0; i < 3; i++)
+        message->peers.peers.items[i] = (peer_status_t){.node = i + 2,
+                                                        .reachable = true,
+                                                        .capabilities = capabilities,
+                                                        .wall_ms = rig->drive.wall_ms};
+    drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
+    drive_kind (&rig->drive, EVENT_DRAINED);
+}
+
+static void s_wait (rig_t *rig, uint64_t seconds)
+{
+    uint64_t wall_ms = rig->drive.wall_ms + seconds * 1000;
+    rig->drive.now_us += seconds * 1000000;
+    rig->drive.wall_ms = wall_ms;
+    s_hear (rig, CAPABILITIES_KNOWN, 0);
+}
+
+/*  A node that has run for a while. It owns slot 0, unless `first` is another node. */
+static void s_open_as (rig_t *rig, uint32_t used, uint64_t first)
+{
+    rig_open (rig, DURABILITY_BATCH);
+    rig->settings.grace_s = s_replica (rig)->settings.grace_s = DAY_S;
+    rig->drive.wall_ms -= rig->drive.wall_ms % 1000;
+    message_t *message = drive_snapshot (&rig->settings, 3);
+    message->snapshot.identity.used = used | CAPABILITY_PAXOS;
+    message->snapshot.slots.items[0].owner = first;
+    message->snapshot.slots.items[first - 1].owner = 1;
+    drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
+    s_wait (rig, 0);
+    s_wait (rig, AGE_S);
+}
+
+static void s_open (rig_t *rig)
+{
+    s_open_as (rig, CAPABILITY_BRIEF, 1);
+}
+
+/*  Merges a state, which it takes, into this node's slot or into a hint. Returns its entry. */
+static purge_entry_t s_send (rig_t *rig, bytes_t state, bool hint)
+{
+    uint8_t own = (uint8_t) ring_slot_of (s_replica (rig)->ring, 0, 1);
+    purge_entry_t entry = {.key = bytes_text (KEY), .hash = hash_bytes (state)};
+    message_t *message = message_new (MESSAGE_replicate);
+    message->replicate = (replicate_t){.slot = hint ? 2 : own,
+                                       .hint = hint,
+                                       .key = bytes_copy (KEY, strlen (KEY)),
+                                       .state = state};
+    rig_ask (rig, message);
+    drive_kind (&rig->drive, EVENT_DRAINED);
+    return entry;
+}
+
+/*  A value whose key expires in so many seconds. */
+static purge_entry_t s_put (rig_t *rig, uint64_t counter, int64_t seconds)
+{
+    uint64_t ends_ms = rig->drive.wall_ms + (uint64_t) (seconds * 1000);
+    sibling_t siblings[] = {{.dot = {7, 1}}, key_expiry_make ((dot_t){7, counter}, 1, ends_ms)};
+    object_t object = {.context.vv = {&siblings[1].dot, 1}, .siblings = {siblings, 2}};
+    purge_entry_t entry = s_send (rig, object_encode (&object), false);
+    bytes_clear (&siblings[1].value);
+    entry.aim = PURGE_ENDS;
+    entry.wall_ms = ends_ms;
+    return entry;
+}
+
+static bytes_t s_tombstone (uint64_t counter, uint64_t promise_us)
+{
+    return object_encode (
+        &(object_t){.context.vv = {&(dot_t){7, counter}, 1}, .promise_us = promise_us});
+}
+
+static purge_entry_t s_delete (rig_t *rig, uint64_t counter)
+{
+    return s_send (rig, s_tombstone (counter, 0), false);
+}
+
+/*  CONFIRM, once the checkpoint that it asks for has been made. */
+static int s_confirm (rig_t *rig, const purge_entry_t *entry)
+{
+    bool done;
+    rig_purge_step (rig, PURGE_CONFIRM, entry);
+    store_checkpoint (rig->store, false, &done);
+    return rig_purge_step (rig, PURGE_CONFIRM, entry);
+}
+
+static bool s_is_found (rig_t *rig)
+{
+    purge_entry_t found = rig_purge_found (rig);
+    bool is = found.key.size > 0;
+    codec_clear (&purge_entry_schema, &found);
+    return is;
+}
+
+/*  Checks that the search finds the key after so many seconds, and not before. */
+static void s_expect_due (rig_t *rig, uint64_t seconds)
+{
+    s_wait (rig, seconds - 1);
+    cr_assert_not (s_is_found (rig));
+    s_wait (rig, 1);
+    cr_assert (s_is_found (rig));
+}
+
+Test (aged_purge, an_expired_key_becomes_a_tombstone_and_then_goes)
+{
+    rig_t rig;
+    s_open (&rig);
+    const records_t *records = &s_replica (&rig)->records;
+    purge_entry_t entry = s_put (&rig, 2, 10);
+    s_expect_due (&rig, 10 + AGE_S);
+    cr_assert_eq (s_confirm (&rig, &entry), PURGE_AGREED);
+    cr_assert_eq (rig_purge_step (&rig, PURGE_DROP, &entry), PURGE_AGREED);
+    cr_assert (records->keys == 0 && records->tombstones == 1);
+    s_expect_due (&rig, AGE_S);
+    entry = rig_purge_found (&rig);
+    cr_assert_eq (s_confirm (&rig, &entry), PURGE_AGREED);
+    cr_assert_eq (rig_purge_step (&rig, PURGE_DROP, &entry), PURGE_AGREED);
+    cr_assert_eq (records->tombstones, 0);
+    cr_assert_eq (s_confirm (&rig, &entry), PURGE_AGREED, "it has nothing older either");
+    cr_assert_eq (s_delete (&rig, 2).hash, entry.hash, "repair brings it back");
+    s_expect_due (&rig, AGE_S);
+    codec_clear (&purge_entry_schema, &entry);
+    rig_close (&rig);
+}
+
+Test (aged_purge, an_expiry_time_that_arrives_late_counts_from_its_arrival)
+{
+    rig_t rig;
+    s_open (&rig);
+    purge_entry_t entry = s_put (&rig, 2, -3600);
+    s_wait (&rig, AGE_S - 1);
+    cr_assert_eq (s_confirm (&rig, &entry), PURGE_LATER, "a renewal may be on its way");
+    s_wait (&rig, 1);
+    cr_assert_eq (s_confirm (&rig, &entry), PURGE_AGREED);
+    s_put (&rig, 3, 3600);
+    cr_assert_eq (s_confirm (&rig, &entry), PURGE_DIFFERS);
+    cr_assert_neq (rig_purge_step (&rig, PURGE_DROP, &entry), PURGE_AGREED);
+    cr_assert_eq (s_replica (&rig)->records.keys, 1);
+    rig_close (&rig);
+}
+
+Test (aged_purge, a_deleted_key_waits_for_its_expiry_time_or_for_the_grace)
+{
+    static const struct {
+        uint64_t expires_s, due_s;
+    } rows[] = {{30, 30 + AGE_S}, {DAY_S, DAY_S + AGE_S}, {DAY_S + 1, DAY_S}, {NEVER, DAY_S}};
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        rig_t rig;
+        s_open (&rig);
+        if (rows[i].expires_s != NEVER)
+            s_put (&rig, 2, (int64_t) rows[i].expires_s);
+        s_delete (&rig, 2);
+        s_delete (&rig, 3);
+        s_expect_due (&rig, rows[i].due_s);
+        rig_close (&rig);
+    }
+}
+
+Test (aged_purge, the_last_expiry_time_of_several_values_counts)
+{
+    for (uint64_t last_s = 0; last_s <= 500; last_s += 500) {
+        rig_t rig;
+        s_open (&rig);
+        uint64_t now_ms = rig.drive.wall_ms;
+        sibling_t siblings[] = {{.dot = {7, 1}, .ends = now_ms + 100000},
+                                {.dot = {7, 2}, .ends = last_s > 0 ? now_ms + last_s * 1000 : 0}};
+        object_t object = {.context.vv = {&siblings[1].dot, 1}, .siblings = {siblings, 2}};
+        s_send (&rig, object_encode (&object), false);
+        s_delete (&rig, 2);
+        s_expect_due (&rig, last_s > 0 ? last_s + AGE_S : DAY_S);
+        rig_close (&rig);
+    }
+}
+
+Test (aged_purge, another_owner_leads_if_the_first_does_not)
+{
+    rig_t rig;
+    s_open_as (&rig, CAPABILITY_BRIEF, 2);
+    s_put (&rig, 2, 0);
+    s_delete (&rig, 2);
+    s_expect_due (&rig, AGE_S + 25);
+    rig_close (&rig);
+}
+
+Test (aged_purge, the_first_brief_tombstone_brings_the_capability_into_use)
+{
+    rig_t rig;
+    s_open_as (&rig, 0, 1);
+    s_put (&rig, 2, 0);
+    s_delete (&rig, 2);
+    s_wait (&rig, AGE_S);
+    cr_assert_not (s_is_found (&rig));
+    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_use_capabilities), 1);
+
+    s_hear (&rig, CAPABILITIES_REQUIRED, 0); /* A member has gone back to 0.6.0. */
+    rig.drive.wall_ms += 3600000;
+    s_hear (&rig, CAPABILITIES_REQUIRED, 0);
+    cr_assert_not (s_is_found (&rig));
+    rig.drive.wall_ms += DAY_S * 1000 - 1000;
+    cr_assert_not (s_is_found (&rig));
+    rig.drive.wall_ms += 1000;
+    cr_assert (s_is_found (&rig), "it has had the whole grace");
+    rig_close (&rig);
+}
+
+Test (aged_purge, a_hint_delays_its_own_key_alone)
+{
+    rig_t rig;
+    s_open (&rig);
+    purge_entry_t entry = s_delete (&rig, 2), other = {.key = bytes_text ("other"), .hash = 1};
+    uint64_t hint = s_send (&rig, s_tombstone (1, 0), true).hash;
+    s_wait (&rig, AGE_S);
+    cr_assert_eq (s_confirm (&rig, &entry), PURGE_LATER);
+    message_t *drop = message_new (MESSAGE_hint_drop);
+    drop->hint_drop.hints = (hint_id_list_t){memory_new (1, sizeof (hint_id_t)), 1};
+    drop->hint_drop.hints.items[0] =
+        (hint_id_t){.slot = 2, .key = bytes_copy (KEY, strlen (KEY)), .hash = hint};
+    rig_message (&rig, 0, ROLE_HANDOFF, drop);
+    s_wait (&rig, WAIT_S);
+    cr_assert_eq (s_confirm (&rig, &entry), PURGE_LATER, "it may be on its way");
+    cr_assert_eq (s_confirm (&rig, &other), PURGE_AGREED);
+    s_wait (&rig, 1);
+    cr_assert_eq (s_confirm (&rig, &entry), PURGE_AGREED);
+    rig_close (&rig);
+}
+
+Test (aged_purge, nothing_is_confirmed_just_after_a_jump_of_the_clock)
+{
+    rig_t rig;
+    s_open (&rig);
+    purge_entry_t entry = s_delete (&rig, 2);
+    rig.drive.wall_ms += DAY_S * 1000;
+    s_wait (&rig, 0);
+    s_wait (&rig, WAIT_S - 1);
+    cr_assert_eq (s_confirm (&rig, &entry), -1);
+    s_wait (&rig, 1);
+    cr_assert_eq (s_confirm (&rig, &entry), PURGE_AGREED);
+
+    entry = s_delete (&rig, 3);
+    rig.drive.wall_ms -= DAY_S * 1000;
+    s_wait (&rig, 0);
+    s_wait (&rig, WAIT_S);
+    cr_assert_eq (s_confirm (&rig, &entry), PURGE_LATER, "it is dated anew");
+    s_wait (&rig, AGE_S);
+    cr_assert_eq (s_confirm (&rig, &entry), PURGE_AGREED);
+    rig_close (&rig);
+}
+
+Test (aged_purge, nothing_is_confirmed_that_a_lost_log_could_undo)
+{
+    rig_t rig;
+    s_open (&rig);
+    purge_entry_t entry = s_delete (&rig, 2);
+    s_wait (&rig, AGE_S);
+    cr_assert_eq (rig_purge_step (&rig, PURGE_CONFIRM, &entry), -1);
+    cr_assert (store_owes_checkpoint (rig.store));
+    cr_assert_eq (s_confirm (&rig, &entry), PURGE_AGREED);
+    s_wait (&rig, WAIT_S / 2 - 1);
+    cr_assert_eq (rig_purge_step (&rig, PURGE_CONFIRM, &entry), PURGE_AGREED);
+    cr_assert_not (store_owes_checkpoint (rig.store));
+    s_wait (&rig, WAIT_S / 2 + 1);
+    cr_assert_eq (rig_purge_step (&rig, PURGE_CONFIRM, &entry), -1);
+    rig_close (&rig);
+}
+
+/*  Returns the status of a dry mint under this ballot. */
+static status_t s_dry_mint (rig_t *rig, uint64_t ballot_us)
+{
+    message_t *dry = message_new (MESSAGE_dry_mint);
+    dry->dry_mint =
+        (dry_mint_t){.ballot_us = ballot_us, .mint = {.put_id = context_dot_as_id ((dot_t){1, 1})}};
+    rig_ask (rig, dry);
+    return rig_only (rig, MESSAGE_mint_reply)->mint_reply.status;
+}
+
+Test (aged_purge, no_write_gets_a_ballot_below_a_purged_promise)
+{
+    rig_t rig;
+    s_open (&rig);
+    uint64_t promise_us = rig.drive.wall_ms * 1000;
+    s_put (&rig, 2, 0);
+    purge_entry_t entry = s_send (&rig, s_tombstone (2, promise_us), false);
+    s_wait (&rig, AGE_S + 1);
+    cr_assert (s_is_found (&rig));
+    uint64_t above_us = drive_sent (&rig.drive, MESSAGE_list_tombstones_reply, 0)
+                            ->message->list_tombstones_reply.promise_us;
+    cr_assert (above_us > promise_us && above_us < rig.drive.wall_ms * 1000);
+    cr_assert_eq (s_confirm (&rig, &entry), PURGE_AGREED);
+    cr_assert_eq (s_dry_mint (&rig, promise_us), STATUS_OK);
+    message_t *confirm = rig_purge_message (&rig, PURGE_CONFIRM, &entry);
+    confirm->purge.promise_us = above_us;
+    rig_message (&rig, PEER, ROLE_ANTIENTROPY, confirm);
+    drive_kind (&rig.drive, EVENT_DRAINED);
+    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_purge_reply), 0, "only on disk");
+    rig_synced (&rig, store_sequence (rig.store));
+    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_purge_reply), 1);
+
+    drive_close (&rig.drive);
+    rig_restart (&rig, 2);
+    drive_message (&rig.drive, 0, ROLE_GOSSIP, message_new (MESSAGE_load_rows));
+    cr_assert_eq (s_dry_mint (&rig, promise_us), STATUS_UNAVAILABLE);
+    cr_assert_eq (s_dry_mint (&rig, above_us), STATUS_OK);
+    s_hear (&rig, CAPABILITIES_KNOWN, above_us + 1);
+    cr_assert_eq (s_dry_mint (&rig, above_us), STATUS_UNAVAILABLE, "a member knows a higher one");
+    rig_close (&rig);
+}
+
+/*  The result of a CONFIRM without keys. */
+static result_t s_confirm_all (rig_t *rig)
+{
+    purge_entry_t entry = {.key = bytes_text (KEY)};
+    s_confirm (rig, &entry);
+    message_t *message = rig_purge_message (rig, PURGE_CONFIRM, &entry);
+    codec_clear (&purge_entry_schema, &message->purge.entries.items[0]);
+    message->purge.entries.count = 0;
+    rig_message (rig, PEER, ROLE_ANTIENTROPY, message);
+    return drive_sent (&rig->drive, MESSAGE_purge_reply, 0)->message->purge_reply.result;
+}
+
+Test (aged_purge, a_member_with_nothing_of_the_partition_needs_no_keys)
+{
+    rig_t rig;
+    s_open (&rig);
+    cr_assert_eq (s_confirm_all (&rig), RESULT_FOUND, "it is an owner");
+    message_t *message = drive_snapshot (&rig.settings, 4);
+    message->snapshot.slots.items[0].owner = 4;
+    drive_message (&rig.drive, 0, ROLE_GOSSIP, message);
+    s_wait (&rig, 0);
+    s_wait (&rig, AGE_S);
+    cr_assert_eq (s_confirm_all (&rig), RESULT_STORED);
+    s_send (&rig, s_tombstone (1, 0), true);
+    cr_assert_eq (s_confirm_all (&rig), RESULT_FOUND);
+    rig_close (&rig);
+}
+
+Test (aged_purge, a_removed_node_hands_over_only_its_recent_versions)
+{
+    rig_t rig;
+    s_open (&rig);
+    uint64_t cutoff_ms = rig.drive.wall_ms;
+    sibling_t siblings[] = {{.dot = {7, 1}, .hlc = hlc_at (cutoff_ms - 1, 0)},
+                            {.dot = {7, 2}, .hlc = hlc_at (cutoff_ms, 0)}};
+    object_t object = {.context.vv = {&siblings[1].dot, 1}, .siblings = {siblings, 2}};
+    s_send (&rig, object_encode (&object), false);
+    message_t *message = message_new (MESSAGE_peers);
+    message->peers.cutoff_ms = cutoff_ms;
+    drive_message (&rig.drive, 0, ROLE_GOSSIP, message);
+    message = message_new (MESSAGE_fetch);
+    message->fetch.keys = (hash_list_t){memory_new (1, sizeof (hash_t)), 1};
+    message->fetch.keys.items[0].hash = hash_bytes (bytes_text (KEY));
+    rig_ask (&rig, message);
+    const fetch_reply_t *reply = &rig_only (&rig, MESSAGE_fetch_reply)->fetch_reply;
+    cr_assert_eq (object_decode (reply->copies.items[0].state, &object), 0);
+    cr_assert (object.siblings.count == 1 && object.siblings.items[0].dot.counter == 2);
+    cr_assert_not (context_covers (&object.context, (dot_t){7, 1}), "that is no delete");
+    object_clear (&object);
+    rig_close (&rig);
+}
