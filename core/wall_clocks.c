@@ -28,20 +28,33 @@ static int s_by_time (const void *a, const void *b)
     return (*one > *other) - (*one < *other);
 }
 
+/*  Returns the most by which a member's clock is ahead of its report. */
+static uint64_t s_delay_ms (const ring_t *ring, uint64_t node)
+{
+    uint64_t trip_us = ring_distance_us (ring, node);
+    return trip_us > 0 ? trip_us / 1000 : WALL_CLOCKS_UNTIMED_MS;
+}
+
 wall_clocks_t wall_clocks_read (const ring_t *ring, uint64_t now_us)
 {
     size_t count, known = 0;
     const member_t *members = ring_members (ring, &count);
-    uint64_t *times = memory_new (count + 1, sizeof *times);
+    uint64_t *times = memory_new (2 * count + 1, sizeof *times), *latest = times + count;
     for (size_t i = 0; i < count; i++) {
         uint64_t its_ms = ring_wall_ms (ring, members[i].node, 0, now_us);
-        if (members[i].state <= MEMBER_LEAVING && its_ms > 0)
-            times[known++] = its_ms;
+        if (members[i].state > MEMBER_LEAVING || its_ms == 0)
+            continue;
+        times[known] = its_ms;
+        latest[known++] = its_ms + s_delay_ms (ring, members[i].node);
     }
     qsort (times, known, sizeof *times, s_by_time);
+    qsort (latest, known, sizeof *latest, s_by_time);
     wall_clocks_t self = {0};
     if (known >= 2)
-        self = (wall_clocks_t){times[known / 2 - 1], times[(known + 1) / 2], now_us};
+        self = (wall_clocks_t){.low_ms = times[known / 2 - 1],
+                               .high_ms = times[(known + 1) / 2],
+                               .latest_ms = latest[(known + 1) / 2],
+                               .at_us = now_us};
     free (times);
     return self;
 }
@@ -57,7 +70,8 @@ uint64_t wall_clocks_median_ms (const wall_clocks_t *self, uint64_t wall_ms, uin
 
 uint64_t wall_clocks_time_ms (const wall_clocks_t *self, uint64_t wall_ms, uint64_t now_us)
 {
-    uint64_t median_ms = wall_clocks_median_ms (self, wall_ms, now_us);
-    uint64_t apart_ms = median_ms > wall_ms ? median_ms - wall_ms : wall_ms - median_ms;
-    return apart_ms > WALL_CLOCKS_TOLERANCE_MS ? median_ms : wall_ms;
+    uint64_t since_ms = (now_us - self->at_us) / 1000;
+    bool trusted = wall_ms + WALL_CLOCKS_TOLERANCE_MS >= self->low_ms + since_ms &&
+                   wall_ms <= self->latest_ms + since_ms + WALL_CLOCKS_TOLERANCE_MS;
+    return trusted ? wall_ms : wall_clocks_median_ms (self, wall_ms, now_us);
 }

@@ -12,12 +12,16 @@
 uint64_t wall_clocks_slowest_ms (const ring_t *ring, uint64_t wall_ms, uint64_t now_us,
                                  const member_t **slow);
 
-/*  A peer's time arrives late, so a node trusts its own clock if it is this near the median. */
-#define WALL_CLOCKS_TOLERANCE_MS 5000u
+/*  A node trusts its own clock if it is this near the median. A report is never early, and late by
+ *  at most a probe's round trip. So a clock that is ahead gets that time in addition. */
+#define WALL_CLOCKS_TOLERANCE_MS 50u
+/*  This stands for the round trip to a member that has answered no probe yet. */
+#define WALL_CLOCKS_UNTIMED_MS 5000u
 
 /*  The middle of the peers' clocks. A member that is away counts with its last report. */
 typedef struct {
     uint64_t low_ms, high_ms; /* the median lies between them; 0: fewer than two are known */
+    uint64_t latest_ms;       /* `high_ms`, if each report was as late as it can be */
     uint64_t at_us;
 } wall_clocks_t;
 

@@ -122,8 +122,10 @@ static void s_clock (sim_t *sim, node_t *node)
     int64_t hour = 3600000;
     int64_t most = rng_below (&sim->rng_faults, 4) == 0 ? 365 * 24 * hour : hour;
     bool right = rng_below (&sim->rng_faults, 3) == 0;
-    clocks_set (node,
-                right ? 0 : (int64_t) rng_below (&sim->rng_faults, (uint64_t) (2 * most)) - most);
+    int64_t off_ms =
+        right ? 0 : (int64_t) rng_below (&sim->rng_faults, (uint64_t) (2 * most)) - most;
+    /* One error in four is a matter of seconds, as after some weeks without NTP. */
+    clocks_set (node, off_ms % 4 == 0 ? off_ms % 5001 : off_ms);
 }
 
 static void s_break_disk (sim_t *sim, node_t *node)

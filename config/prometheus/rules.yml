@@ -112,11 +112,11 @@ groups:
           summary: "{{ $labels.node }} has kept hints for over an hour: start the node that they are for; remove it only if it will never return"
 
       - alert: CartwheelClockOff
-        expr: abs(cartwheel_clock_offset_seconds) > 300
+        expr: abs(cartwheel_clock_offset_seconds) >= 2
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "The clock of {{ $labels.node }} is {{ $value | humanizeDuration }} off, so ttl and last-write-wins go wrong: set it (NTP)"
+          summary: "The clock of {{ $labels.node }} is {{ $value | humanizeDuration }} off, so ttl, locks and last-write-wins are at risk: set it (NTP)"
 
       - alert: CartwheelExpiryBlocked
         expr: cartwheel_expiry_blocked == 1 unless on (job, instance) cartwheel:rolling_restart

@@ -39,10 +39,20 @@ Test (wall_clocks, the_median_is_of_all_known_clocks)
 
 Test (wall_clocks, a_node_trusts_its_clock_near_the_median)
 {
-    wall_clocks_t clocks = s_clocks (100000, 100000, 0, false);
-    cr_assert_eq (wall_clocks_time_ms (&clocks, 105000, 0), 105000);
-    cr_assert_eq (wall_clocks_time_ms (&clocks, 105001, 0), 100000);
-    cr_assert_eq (wall_clocks_time_ms (&clocks, 1, 0), 100000);
+    const struct {
+        uint64_t rtt_us, wall_ms, time_ms;
+    } cases[] = {{20000, 100070, 100070}, {20000, 100071, 100000}, {20000, 99950, 99950},
+                 {20000, 99949, 100000},  {0, 105050, 105050},     {0, 105051, 100000}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        ring_t *ring = s_ring (0, 0, 0, false);
+        peer_status_t peers[] = {{.node = 2, .wall_ms = 100000, .rtt_us = 1000},
+                                 {.node = 3, .wall_ms = 100000, .rtt_us = cases[i].rtt_us}};
+        ring_apply_peers (ring, &(peers_t){.peers = {peers, 2}}, 0);
+        wall_clocks_t clocks = wall_clocks_read (ring, 0);
+        cr_assert_eq (wall_clocks_time_ms (&clocks, cases[i].wall_ms, 0), cases[i].time_ms,
+                      "case %zu", i);
+        ring_destroy (&ring);
+    }
 }
 
 Test (wall_clocks, the_clocks_run_on_while_their_message_waits)

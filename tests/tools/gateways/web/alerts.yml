@@ -75,11 +75,11 @@ tests:
           - exp_labels: {severity: critical, node: node3}
             exp_annotations: {summary: "More than one request in a hundred fails at node3"}
 
-  # One clock is a little ahead, and one far behind. Expired values stay at node1.
+  # One clock is a little ahead, and one 2 s behind. Expired values stay at node1.
   - interval: 1m
     input_series:
-      - {series: 'cartwheel_clock_offset_seconds{node="node1"}', values: 2x30}
-      - {series: 'cartwheel_clock_offset_seconds{node="node2"}', values: -7200x30}
+      - {series: 'cartwheel_clock_offset_seconds{node="node1"}', values: 1.9x30}
+      - {series: 'cartwheel_clock_offset_seconds{node="node2"}', values: -2x30}
       - {series: 'cartwheel_expiry_blocked{node="node1"}', values: 1x30}
       - {series: 'cartwheel_expiry_blocked{node="node2"}', values: 0x30}
     promql_expr_test:
