@@ -142,6 +142,14 @@ void effects_aside (effects_t *self, uint64_t cutoff_ms, const char *format, ...
     va_end (arguments);
 }
 
+void effects_merged (effects_t *self, const char *format, ...)
+{
+    va_list arguments;
+    va_start (arguments, format);
+    s_say (self, (effect_t){.kind = EFFECT_MERGED, .level = LEVEL_NOTICE}, format, arguments);
+    va_end (arguments);
+}
+
 void effects_wake (effects_t *self, uint64_t at_us)
 {
     if (at_us < self->wake_us)

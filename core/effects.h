@@ -15,7 +15,8 @@ typedef enum {
     EFFECT_REPLY, /* `frame` to `client` */
     EFFECT_LOG,   /* `text` at `level`; notice and above is published too */
     EFFECT_HALT,  /* the node cannot go on: `text` is the process's last line */
-    EFFECT_ASIDE  /* as HALT, but the node moves its folder aside and starts with an empty one */
+    EFFECT_ASIDE, /* as HALT, but the node moves its folder aside and starts with an empty one */
+    EFFECT_MERGED /* the folder no longer counts as a copy (setup_t) */
 } effect_kind_t;
 
 typedef struct {
@@ -70,6 +71,9 @@ void effects_halt (effects_t *self, const char *format, ...)
  *  on. */
 void effects_aside (effects_t *self, uint64_t cutoff_ms, const char *format, ...)
     __attribute__ ((format (printf, 3, 4)));
+/*  Adds an EFFECT_MERGED. The sentence is logged as a notice. */
+void effects_merged (effects_t *self, const char *format, ...)
+    __attribute__ ((format (printf, 2, 3)));
 /*  Requests an EVENT_TICK at `at_us` or soon after. The earliest deadline of a step counts, and
  *  each step sets its deadlines again. */
 void effects_wake (effects_t *self, uint64_t at_us);

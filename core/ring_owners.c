@@ -135,7 +135,7 @@ bool ring_calm (const ring_t *self, uint32_t partition)
         if (row->owner == 0)
             continue;
         const member_t *owner = ring_member (self, row->owner);
-        if (row->phase != SLOT_READY || owner == NULL || owner->state > MEMBER_LEAVING)
+        if (!slot_is_whole (row) || owner == NULL || owner->state > MEMBER_LEAVING)
             return false;
     }
     return true;

@@ -26,6 +26,7 @@ typedef struct {
     bool data_aside; /* the files of that folder are still there */
     /* The machine stopped under the folder's last process, and not every write was synced. */
     bool unclean;
+    bool copy;           /* The folder was restored from a backup, and has not merged since. */
     bool volatile_store; /* the store ends with the process, so it needs no summary */
     /* Whether the thread of a role runs or waits for a CPU, as opposed to blocking. NULL: unknown.
      * It costs system calls, so only a role that has noticed a stall asks. */

@@ -51,7 +51,8 @@
 
 #define TAIL_slot(F, L, R) \
     F (U16, stage, 0, UINT16_MAX) /* counts round slot_stage_t */ \
-    F (U32, region, 0, UINT32_MAX) /* region_id of its owners */
+    F (U32, region, 0, UINT32_MAX) /* region_id of its owners */ \
+    F (BOOL, copied, 0, 1) /* its data is from a backup, and has yet to merge (core/ring.h) */
 #define FIELDS_slot(F, L, R)                                                          \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)                                 \
     F (U8, slot, 0, LIMIT_N - 1)                                                      \

@@ -157,7 +157,7 @@ static void s_empty (sim_t *sim, node_t *self, unsigned how, uint64_t cutoff_ms)
         memory_store_wipe (self->store);
     lost_disks_count (sim, self, &before, how);
     ownership_forget (sim, self);
-    self->restored = self->unclean = false;
+    self->restored = self->unclean = self->marked = false;
     self->miscounted &= self->copy != NULL;
     codec_clear (&load_rows_reply_schema, &self->former);
 }
@@ -264,7 +264,7 @@ static void s_salvage (sim_t *sim, node_t *self)
         ownership_forget (sim, self);
     store_commit (self->store);
     store_flush (self->store);
-    self->restored = self->unclean = false;
+    self->restored = self->unclean = self->marked = false;
 }
 
 static void s_strike_wipe (sim_t *sim, node_t *self)
@@ -333,6 +333,7 @@ static void s_take_copy (sim_t *sim, node_t *self, bool stopped)
     trace_say (&sim->trace, sim->now_us, "node%zu: its folder is copied", self->index + 1);
     self->copy = memory_store_backup (self->store);
     self->copy_life = self->life;
+    self->copy_is_backup = !stopped;
 }
 
 /*  Whether the node's current process has told each other node that its store is ahead of the
@@ -357,9 +358,27 @@ static bool s_any_restored (const sim_t *sim)
     return false;
 }
 
+/*  Kills the other nodes, which so forget how far this one had come. One of them returns late. */
+static void s_stop_others (sim_t *sim, const node_t *self)
+{
+    size_t count = sim->plan.nodes_count;
+    size_t late = (self->index + 1 + rng_below (&sim->rng_faults, count - 1)) % count;
+    for (node_t *node = sim->nodes; node < sim->nodes + count; node++) {
+        if (node == self || !node->up)
+            continue;
+        sim_node_fall (sim, node, FAULT_KILL);
+        store_destroy (&node->copy); /* the next one is of its next process */
+        sim_after (
+            sim,
+            node->index == late ? scenario_between (&sim->rng_faults, ALONE_LEAST_US, ALONE_MOST_US)
+                                : 1,
+            (action_t){.kind = ACTION_RESTART, .who = (uint32_t) node->index, .life = node->life});
+    }
+}
+
 /*  Copies a folder, lets processes run on it, and then restores the copy. If the same process
  *  still runs, only its running peers can detect that. So this happens only while all other
- *  nodes keep running. */
+ *  nodes keep running, unless the plan says `unnoticed`. */
 static void s_strike_restore (sim_t *sim, node_t *self)
 {
     bool heard = s_is_heard (sim);
@@ -367,18 +386,20 @@ static void s_strike_restore (sim_t *sim, node_t *self)
         (heard && s_any_restored (sim)))
         return;
     if (!self->copy) {
-        if (!self->lost && !self->unclean && !self->restored)
-            s_take_copy (sim, self, rng_below (&sim->rng_faults, 2));
+        if (!self->lost && !self->unclean && !self->restored && !self->marked)
+            s_take_copy (sim, self, !sim->plan.unnoticed && rng_below (&sim->rng_faults, 2));
         return;
     }
     bool same = self->copy_life == self->life;
-    if (same &&
+    if (same && !sim->plan.unnoticed &&
         (!heard || !self->up || !s_is_ahead (sim, self) || rng_below (&sim->rng_faults, 4) == 0)) {
         sim_node_kill (sim, self, FAULT_KILL);
         return;
     }
     if (self->unclean || !disk_faults_may_lose (sim, self) || !s_is_known (sim, self))
         return;
+    if (sim->plan.unnoticed)
+        s_stop_others (sim, self);
     sim_node_kill (sim, self, FAULT_RESTORE);
     inventory_t *before = inventory_new (sim, self);
     memory_store_restore (self->store, self->copy);
@@ -388,6 +409,7 @@ static void s_strike_restore (sim_t *sim, node_t *self)
     lost_disks_count (sim, self, &before, LOSS_UNNOTICED);
     ownership_forget (sim, self);
     self->restored = true;
+    self->marked = self->copy_is_backup;
     self->alone_us = 0;
     if (sim->plan.purges && self->clock_ms < 0)
         clocks_set (self, 0);

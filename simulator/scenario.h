@@ -116,6 +116,7 @@ typedef struct {
     bool homecoming;
     bool blackout;    /* with `counts`: all nodes are killed just before the first add */
     bool aliases;     /* seeds name the first nodes otherwise than these name themselves */
+    bool unnoticed;   /* All nodes stop when one gets a backup, so that none can detect it. */
     bool lost_giver;  /* WIPE strikes the giver of a slot while only the taker knows of the move */
     bool salvages;    /* WIPE loses only some records, and the node salvages the others */
     bool split_brain; /* split_brain.h */

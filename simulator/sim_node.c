@@ -174,6 +174,7 @@ static void s_carry_out (sim_t *sim, node_t *self, role_id_t role, effect_t *eff
     case EFFECT_LOG:
         trace_log (&sim->trace, sim->now_us, self->index, role, effect->level, effect->text);
         break;
+    case EFFECT_MERGED: self->marked = false; break;
     case EFFECT_ASIDE: sim->observers->put_aside (sim, self, effect); break;
     case EFFECT_HALT:
         trace_say (&sim->trace, sim->now_us, "node%zu %-11s halts: %s", self->index + 1,
@@ -328,8 +329,7 @@ void sim_node_start (sim_t *sim, node_t *self)
     self->kill_by = FAULT_KILL;
     self->up = true;
     self->life++;
-    if (!sim->plan.prepared)
-        self->nonce = rng_next (&sim->rng_nodes) | 1;
+    self->nonce = sim->plan.prepared ? self->nonce : rng_next (&sim->rng_nodes) | 1;
     sim->changed_us = sim->now_us;
     cold_reads_start (sim, self);
     memset (self->channel_us, 0, sizeof self->channel_us);
@@ -345,7 +345,8 @@ void sim_node_start (sim_t *sim, node_t *self)
                          .version = "sim",
                          .former = &self->former,
                          .data_aside = true,
-                         .unclean = self->unclean};
+                         .unclean = self->unclean,
+                         .copy = self->marked};
         rng_seed (&setup.rng, rng_next (&sim->rng_nodes));
         self->actors[role->id] = (actor_t){.role = role,
                                            .core = role->create (&setup),

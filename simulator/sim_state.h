@@ -154,6 +154,8 @@ struct node {
     int64_t clock_most_ms;    /* the largest such offset; 0: it was never ahead */
     store_t *copy;            /* of its folder, owned; NULL: none */
     uint64_t copy_life;       /* of the process that had it open last */
+    bool copy_is_backup;      /* it was taken from the running node */
+    bool marked;              /* its folder has the file COPY */
     load_rows_reply_t former; /* the rows of a folder that was moved aside */
     bool lost;                /* it lost its disk since all slots were last ready */
     bool restored;            /* it runs on a restored copy, and has not noticed yet */

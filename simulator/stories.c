@@ -323,6 +323,7 @@ static bool s_lost_ballots (scenario_t *plan)
     scenario_spare_nodes (plan, FAULT_COUNT);
     scenario_set_fault (plan, FAULT_CUT_OFF, 700000, 1500000);
     scenario_set_fault (plan, plan->seed % 3 ? FAULT_WIPE : FAULT_RESTORE, 1000000, 50000);
+    plan->unnoticed = plan->seed % 6 == 3;
     return true;
 }
 

@@ -25,7 +25,6 @@
 #define FOLDER_MODE 0750
 #define FILE_MODE 0640
 #define PIECE_BYTES (1u << 20)
-#define COPIED_FILE "copied"
 #define FILES_MOST 65536u /* logs, 32 MB each */
 
 /*  A running backup. Berkeley DB's callbacks reach it through the environment and its store. */
@@ -267,7 +266,7 @@ static void s_copy_log (struct backup *self)
     char text[64];
     int size = snprintf (text, sizeof text, "%" PRIu64 "\n",
                          (uint64_t) flushed.end.file << 32 | flushed.end.offset);
-    if (s_open (self, COPIED_FILE) == 0)
+    if (s_open (self, FOLDER_COPIED) == 0)
         s_write (self, text, (size_t) size, 0);
     s_close (self);
     int copy = self->status == STATUS_OK ? control_file_create (self->folder) : -1;
@@ -286,9 +285,9 @@ static void s_copy_log (struct backup *self)
 uint64_t backup_mark (const char *folder, bool forget)
 {
     char path[PATH_MAX], text[32];
-    if (folder_load (folder, COPIED_FILE, text, sizeof text) < 0)
+    if (folder_load (folder, FOLDER_COPIED, text, sizeof text) < 0)
         return 0;
-    if (forget && folder_path (folder, COPIED_FILE, path) == 0 && unlink (path) == 0)
+    if (forget && folder_path (folder, FOLDER_COPIED, path) == 0 && unlink (path) == 0)
         (void) folder_sync (folder);
     uint64_t mark = strtoull (text, NULL, 10);
     return mark > 0 ? mark : 1; /* an unreadable mark counts as the oldest */

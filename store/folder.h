@@ -13,6 +13,8 @@
 
 /*  The prefix of a subfolder with a store that was moved aside. */
 #define FOLDER_ASIDE "aside-"
+#define FOLDER_COPIED "copied" /* backup.h */
+
 /*  These files are not moved aside. In actors/runtime/, former_members.h describes the second, and
  *  secure_folder.h the third. */
 #define FOLDER_LOCK "lock"

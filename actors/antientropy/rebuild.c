@@ -125,7 +125,7 @@ static const slot_t *s_lacking (const ring_t *ring, uint32_t partition)
     if (here < 0)
         return NULL;
     const slot_t *slot = ring_slot (ring, partition, (uint8_t) here);
-    if (slot->phase != SLOT_READY)
+    if (!slot_is_whole (slot))
         return slot;
     const slot_t *rows = ring_slot (ring, partition, 0);
     for (uint8_t i = 0; i < ring_identity (ring)->n; i++)
@@ -178,7 +178,8 @@ void rebuild_follow (rebuild_t *self, const ring_t *ring, const event_t *event, 
                                      .stages = ring_stages (ring, p),
                                      .version = slot->version,
                                      .since_us = event->now_us};
-        s_await (recovery, clearing && slot->phase == SLOT_REBUILD && ring_vacated (ring, p));
+        s_await (recovery, clearing && (slot->phase == SLOT_REBUILD || slot->copied) &&
+                               ring_vacated (ring, p));
         self->running += recovery->running;
     }
     for (size_t i = 0; i < former.count; i++) {
@@ -188,7 +189,7 @@ void rebuild_follow (rebuild_t *self, const ring_t *ring, const event_t *event, 
             continue;
         const slot_t *slot = ring_slot (ring, old->partition, old->here);
         if (old->closes ? slot->owner == 0
-                        : slot->owner == ring_self (ring) && slot->phase == SLOT_READY)
+                        : slot->owner == ring_self (ring) && slot_is_whole (slot))
             s_publish (self, old, ring, "done", event->wall_ms, effects);
         else if (old->comes && !s_comes (ring, slot))
             s_publish (self, old, ring, "aborted", event->wall_ms, effects);
@@ -283,7 +284,7 @@ static need_t s_need (const recovery_t *recovery, const ring_t *ring, uint8_t sl
     bool any = false, all = true;
     for (uint8_t i = 0; i < ring_identity (ring)->n && rows[slot].region != region; i++)
         if (i != recovery->here && rows[i].region == region && row_serves (&rows[i])) {
-            bool ready = rows[i].owner != 0 && rows[i].phase == SLOT_READY;
+            bool ready = rows[i].owner != 0 && slot_is_whole (&rows[i]);
             any |= ready;
             all &= ready;
         }

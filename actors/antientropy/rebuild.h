@@ -22,6 +22,8 @@
 /*  Owners of other regions come last, and only if this region's other slots are not all READY. The
  *  slot waits for them only if none is.
  *
+ *  A `copied` slot merges like one in REBUILD (core/ring.h).
+ *
  *  A closing slot that is READY does the reverse: it hands its data to all other owners. */
 
 /*  Bits for the kinds of comparison that may begin. Few large copies run at once, each in a lane. A

@@ -239,7 +239,7 @@ static load_t *s_loads (const ring_t *ring, const member_t *members, size_t coun
             if (owner == NULL)
                 continue;
             loads[owner - members].slots++;
-            loads[owner - members].rebuilding += row->phase != SLOT_READY && !row_changes (row);
+            loads[owner - members].rebuilding += !slot_is_whole (row) && !row_changes (row);
         }
     return loads;
 }
@@ -307,7 +307,7 @@ static const char *s_phase (const ring_t *ring, slot_id_t id)
     if (id.partition >= ring_identity (ring)->partitions || id.slot >= ring_identity (ring)->n)
         return NULL;
     const slot_t *row = ring_slot (ring, id.partition, id.slot);
-    if (row->owner == ring_self (ring) && row->phase != SLOT_READY)
+    if (row->owner == ring_self (ring) && !slot_is_whole (row))
         return "rebuild";
     if (row->owner == ring_self (ring) && !row_serves (row))
         return "close";

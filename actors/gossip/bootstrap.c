@@ -247,6 +247,8 @@ static void s_resume (gossip_t *self, const load_rows_reply_t *loaded, effects_t
     incarnation_renew (self);
     if (self->doubt.unclean)
         slot_phase_turn (self, SLOT_DOUBT);
+    if (self->doubt.copy)
+        slot_phase_copy (self);
     incarnation_look (self, loaded->mark, effects);
 }
 

@@ -40,6 +40,7 @@ static void *gossip_create (const setup_t *setup)
     self->release = release_parse (setup->version);
     self->used = gossip_region (self).size > 0 ? CAPABILITY_REGIONS : 0;
     self->doubt.unclean = setup->unclean;
+    self->doubt.copy = setup->copy;
     if (setup->former != NULL)
         self->bootstrap.returns =
             bootstrap_guard_inherit (&self->bootstrap.guard, &self->settings, setup->former);
@@ -366,6 +367,7 @@ static void s_beat (gossip_t *self, effects_t *effects)
     probe_beat (self, effects);
     push_beat (self, effects);
     transfers_beat (self, effects);
+    slot_phase_beat (self, effects);
     self->placement.replan |= self->transfers.wanted;
     self->placement.replan |= self->placement.lost; /* until all members are in reach */
     s_check_name (self, effects);

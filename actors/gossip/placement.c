@@ -115,8 +115,7 @@ static void s_add_slot (share_t *self, const slot_t *row)
     if (self->decider == 0)
         self->decider = row->owner;
     self->steps |= row_changes (row);
-    self->still &=
-        row->pending == 0 && (row->owner == 0 || row->phase == SLOT_READY) && !self->steps;
+    self->still &= row->pending == 0 && (row->owner == 0 || slot_is_whole (row)) && !self->steps;
     if (row_serves (row)) {
         self->changes[self->count] = self->all->changes[row->slot];
         self->rows[self->count++] = *row;
@@ -297,6 +296,7 @@ slot_t placement_force (const slot_t *row, uint64_t owner, uint64_t author, uint
     forced.owner = owner;
     forced.pending = 0;
     forced.phase = phase;
+    forced.copied &= owner == row->owner;
     return forced;
 }
 

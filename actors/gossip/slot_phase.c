@@ -20,7 +20,7 @@ static void s_write (gossip_t *self, slot_t row, slot_phase_t phase, uint64_t la
 {
     row.version += later;
     row.phase = (uint8_t) phase;
-    if (phase != SLOT_READY)
+    if (!slot_is_whole (&row))
         row.pending = 0; /* it stays until it is whole */
     if (row_slot_valid (&self->table.identity, &row))
         cluster_state_offer_slot (&self->table, &row);
@@ -82,9 +82,10 @@ slot_t slot_phase_row (const gossip_t *self, const slot_t *row)
     }
     if (row->owner == self->node && own != NULL && own->newest.state >= MEMBER_LEFT)
         return *known; /* the writer did not know yet that this node leaves: the slot is vacant */
-    /* After an unclean stop, the last process may have owned the slot for a moment, and stored
-     * writes. */
-    bool once = self->doubt.unclean && row->phase == SLOT_READY && known->pending != self->node;
+    /* After an unclean stop or a restore, the last process may have owned the slot without this
+     * folder's knowledge, and stored writes. */
+    bool once = (self->doubt.unclean || self->doubt.copy) && row->phase == SLOT_READY &&
+                known->pending != self->node;
     /* A copy that this process has just made is whole, whatever an earlier one has lost. */
     bool moved = known->pending == self->node && row->version == known->version + 1 &&
                  row->phase == SLOT_READY && !s_comes_early (self, known, row);
@@ -146,12 +147,15 @@ void slot_phase_rebuilt (gossip_t *self, const slot_rebuilt_t *rebuilt)
         rebuilt->stages != row_stages (cluster_state_newest_slot (&self->table, row->partition, 0),
                                        self->table.identity.n))
         return;
+    slot_t merged = *row;
+    merged.copied = false;
     if (row_stage (row) == STAGE_OPENING)
-        s_write (self, placement_stage (row, STAGE_OPEN, self->node, self->nonce), SLOT_READY, 0);
-    else if (row->phase != SLOT_READY)
-        s_write (self, *row, SLOT_READY, 1);
+        s_write (self, placement_stage (&merged, STAGE_OPEN, self->node, self->nonce), SLOT_READY,
+                 0);
+    else if (!slot_is_whole (row))
+        s_write (self, merged, SLOT_READY, 1);
     else if (row_stage (row) == STAGE_CLOSING)
-        s_write (self, placement_stage (row, STAGE_CLOSED, 0, self->nonce), SLOT_READY, 0);
+        s_write (self, placement_stage (&merged, STAGE_CLOSED, 0, self->nonce), SLOT_READY, 0);
 }
 
 /*  Whether another member has a copy of the partition. A copy that is being rebuilt counts: it may
@@ -164,6 +168,36 @@ static bool s_shared (const gossip_t *self, uint32_t partition)
             return true;
     }
     return false;
+}
+
+void slot_phase_copy (gossip_t *self)
+{
+    const identity_t *identity = &self->table.identity;
+    for (uint32_t partition = 0; partition < identity->partitions; partition++)
+        for (uint8_t slot = 0; slot < identity->n; slot++) {
+            slot_t row = *cluster_state_newest_slot (&self->table, partition, slot);
+            if (row.owner != self->node || !s_shared (self, partition))
+                continue;
+            row.copied = row.phase == SLOT_READY && row_stage (&row) == STAGE_OPEN;
+            s_write (self, row, row.copied ? SLOT_READY : SLOT_REBUILD, s_leap (self));
+        }
+}
+
+void slot_phase_beat (gossip_t *self, effects_t *effects)
+{
+    const identity_t *identity = &self->table.identity;
+    if (!self->doubt.copy || !failure_detector_heard (&self->detector) ||
+        self->persist.flight != NULL || cluster_state_waits (&self->table))
+        return;
+    for (uint32_t partition = 0; partition < identity->partitions; partition++)
+        for (uint8_t slot = 0; slot < identity->n; slot++) {
+            const slot_t *row = cluster_state_newest_slot (&self->table, partition, slot);
+            if (row->owner == self->node && !slot_is_whole (row))
+                return;
+        }
+    self->doubt.copy = false;
+    effects_merged (effects, "the restored data folder has merged with the other replicas, and "
+                             "takes part in conditional writes again");
 }
 
 void slot_phase_doubt (gossip_t *self, const slot_damaged_t *doubt, effects_t *effects)

@@ -13,6 +13,7 @@ typedef struct gossip gossip_t;
 
 typedef struct {
     bool unclean;     /* some writes of the folder's last process may be missing */
+    bool copy;        /* as in setup_t */
     bool turns_again; /* own slots are in doubt, should their empty move fail */
 } slot_doubt_t;
 
@@ -21,6 +22,10 @@ typedef struct {
 slot_t slot_phase_row (const gossip_t *self, const slot_t *row);
 /*  All own slots get this phase under a new version. */
 void slot_phase_turn (gossip_t *self, slot_phase_t phase);
+/*  The folder is a backup: each own slot that has other owners becomes `copied` (core/ring.h). */
+void slot_phase_copy (gossip_t *self);
+/*  Each second: tells the runtime when such a folder has merged, and knows all its slots. */
+void slot_phase_beat (gossip_t *self, effects_t *effects);
 /*  Anti-entropy has merged an own slot with all other replicas, or has handed a closing one to
  *  them. */
 void slot_phase_rebuilt (gossip_t *self, const slot_rebuilt_t *rebuilt);

@@ -221,7 +221,7 @@ void transfers_answered (gossip_t *self, const message_t *message, effects_t *ef
         return;
     proposal->declined = !reply->accepted;
     proposal->due_us = self->now_us + DECLINED_US;
-    if (proposal->declined || row->phase != SLOT_READY || !s_may_hold (self, node) ||
+    if (proposal->declined || !slot_is_whole (row) || !s_may_hold (self, node) ||
         self->transfers.paused)
         return;
     s_write (self, row, self->node, node);
@@ -232,7 +232,7 @@ void transfers_done (gossip_t *self, const message_t *message, effects_t *effect
     const transfer_done_t *done = &message->transfer_done;
     const slot_t *row = s_row (self, done->id, done->version);
     if (row == NULL || row->owner != self->node || row->pending != message->from.node ||
-        row->phase != SLOT_READY)
+        !slot_is_whole (row))
         return;
     s_publish (self, row, row->pending, "retire", effects);
     s_write (self, row, row->pending, 0);
@@ -408,7 +408,7 @@ static void s_look_at (gossip_t *self, const slot_t *row, effects_t *effects)
         return;
     if (row->owner == self->node) {
         if (!s_may_hold (self, row->pending) || !s_reachable (self, row->pending) ||
-            row->phase != SLOT_READY || self->transfers.paused)
+            !slot_is_whole (row) || self->transfers.paused)
             s_abort (self, row, effects);
     } else if (row->pending == self->node) {
         const char *objection = s_objection (self, id);

@@ -15,7 +15,9 @@
 
 bool acceptor_may_vote (const replica_t *self, uint32_t partition)
 {
-    return !ring_may_be_older (self->ring, partition);
+    int slot = ring_slot_of (self->ring, partition, ring_self (self->ring));
+    return !ring_may_be_older (self->ring, partition) &&
+           (slot < 0 || !ring_slot (self->ring, partition, (uint8_t) slot)->copied);
 }
 
 bool acceptor_describe (const replica_t *self, const message_t *message, const object_t *theirs,

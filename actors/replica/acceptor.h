@@ -10,8 +10,8 @@
 
 #include "replica_state.h"
 
-/*  Returns false if this node's folder may be an older copy, which has forgotten promises. A
- *  majority of several owners includes a member that checks the folder. */
+/*  Returns false if this node's folder may be an older copy, which has forgotten promises: no
+ *  member has checked it, or its slot is `copied` (core/ring.h). */
 bool acceptor_may_vote (const replica_t *self, uint32_t partition);
 
 /*  Adds the promise to the reply if the `replicate` is a proposal or hands ballots over. `theirs`

@@ -11,6 +11,7 @@ libactors_a_SOURCES = \
 	%D%/config_value.c %D%/config_value.h \
 	%D%/connection_limit.c %D%/connection_limit.h \
 	%D%/contacts.c %D%/contacts.h \
+	%D%/copy_file.c %D%/copy_file.h \
 	%D%/drop_counters.c %D%/drop_counters.h \
 	%D%/event_log.c %D%/event_log.h \
 	%D%/failed_handshakes.c %D%/failed_handshakes.h \

@@ -8,6 +8,7 @@
 #include "client_socket.h"
 #include "connection_limit.h"
 #include "tsan.h"
+#include "copy_file.h"
 #include "host.h"
 #include "poll.h"
 #include "secure_folder.h"
@@ -51,6 +52,7 @@ typedef struct {
     const role_t *role;
     void *core;
     const log_t *log;
+    const char *folder;
     zsock_t *pipe;
     void *main; /* PUSH, to say that the role halted */
     transport_t *transport;
@@ -198,6 +200,10 @@ static void s_carry_out (shell_t *self)
                 log_write (self->log, role_name (self->role->id), effect->level, effect->text);
             else
                 s_log (self, effect->level, effect->text);
+            break;
+        case EFFECT_MERGED:
+            copy_file_remove (self->folder);
+            s_log (self, effect->level, effect->text);
             break;
         case EFFECT_ASIDE:
         case EFFECT_HALT:
@@ -474,6 +480,7 @@ static int s_shell_init (shell_t *self, const actor_options_t *options, zsock_t 
 {
     self->role = options->role;
     self->log = options->log;
+    self->folder = options->folder;
     self->resolver = options->resolver;
     self->pipe = pipe;
     self->read_signal = self->role->unpark ? store_read_signal (options->setup->store) : -1;

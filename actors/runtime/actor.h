@@ -33,6 +33,7 @@ typedef struct {
     const setup_t *setup; /* for role.create; lent until actor_new returns */
     const prefix_t *prefix;
     const log_t *log;     /* must outlive the actor */
+    const char *folder;   /* the data folder; likewise */
     listen_t clients;     /* the ROUTER for clients; without an endpoint there is none */
     listen_t peers;       /* the ROUTER for other nodes; likewise */
     const curve_t *curve; /* NULL: connections are in the clear */

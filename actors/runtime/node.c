@@ -11,6 +11,7 @@
 #include "helpers.h"
 #include "connection_limit.h"
 #include "host.h"
+#include "copy_file.h"
 #include "former_members.h"
 #include "recovery_report.h"
 #include "store_replacement.h"
@@ -26,6 +27,7 @@ struct node {
     const char *version;
     log_t log;
     int lock;        /* of the data folder; -1: the engine needs none */
+    bool copy;       /* the folder was restored, and has not merged since */
     bool unclean;    /* the machine stopped under the last process, which did not sync each write */
     prefix_t prefix; /* node_renew replaces the fields from here on */
     uint64_t nonce;
@@ -92,6 +94,8 @@ static int s_open_store (node_t *self, char *why)
         self->store = memory_store_new (config->settings.durability);
         return 0;
     }
+    if (copy_file_check (config->data, &self->copy, why) != 0)
+        return -1;
     recovery_report_t report = {.log = &self->log,
                                 .listen = s_listen (self, LISTEN_CLIENT),
                                 .value_bytes = config->settings.value_bytes};
@@ -155,6 +159,7 @@ static actor_t *s_start (node_t *self, const roles_row_t *row, char *why)
                   .former = &self->former,
                   .data_aside = self->data_aside,
                   .unclean = self->unclean,
+                  .copy = self->copy,
                   .volatile_store = self->config->engine == ENGINE_MEMORY},
         .folder = self->config->data,
         .listen = s_listen (self, LISTEN_MONITOR),
@@ -165,6 +170,7 @@ static actor_t *s_start (node_t *self, const roles_row_t *row, char *why)
         .setup = &setup.setup,
         .prefix = &self->prefix,
         .log = &self->log,
+        .folder = self->config->data,
         .clients = s_listen (self, row->clients),
         .peers = s_listen (self, row->peers),
         .curve = curve,

@@ -123,7 +123,7 @@ const slot_t *membership_unready (const sim_t *sim)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         for (size_t k = 0; membership_has (&sim->nodes[i]) && k < slot_table_places (sim); k++)
-            if (sim->nodes[i].view.slots[k].phase != SLOT_READY && !membership_vacant (sim, k))
+            if (!slot_is_whole (&sim->nodes[i].view.slots[k]) && !membership_vacant (sim, k))
                 return &sim->nodes[i].view.slots[k];
     return NULL;
 }

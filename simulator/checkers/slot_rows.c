@@ -169,11 +169,11 @@ static const char *s_objection (sim_t *sim, const node_t *writer, const slot_t *
     return s_is_empty (writer, row->partition) ? NULL : "the slot was not pending to its new owner";
 }
 
-/*  Whether a wiped node rebuilds the slot. It has only the rows that it received. */
+/*  Whether a wiped or restored node rebuilds the slot. It has only the rows that it received. */
 static bool s_leaps (const node_t *writer, const slot_t *before, const slot_t *row)
 {
     return writer->lost_us > 0 && row->version >= before->version + LEAP &&
-           row->phase == SLOT_REBUILD;
+           (row->phase == SLOT_REBUILD || row->copied);
 }
 
 /*  Checks the writer of a new row. */

@@ -6,6 +6,7 @@ Environment as for test_export_clocks.py.
 import contextlib
 import itertools
 import os
+import shutil
 import subprocess
 import tempfile
 import threading
@@ -75,6 +76,57 @@ class Faults(ClusterCase):
         items = self.serving(nodes[0]).get("list", decided=True).value.split()
         self.assertEqual([item for item in items if item not in doubtful], sorted(done, key=done.get))
         self.assertEqual(len(items), len(set(items)))
+
+    def restore(self, node):
+        """Puts the backup that `back_up` made in place of the stopped node's folder."""
+        shutil.rmtree(node.data)
+        shutil.move(os.path.join(node.folder, "backup"), node.data)
+
+    def back_up(self, node):
+        reply = ask(node, SECONDS, op="backup", folder=os.path.join(node.folder, "backup"), timeout=20000)
+        self.assertEqual(reply["status"], "ok", reply)
+
+    def test_a_backup_votes_only_after_it_has_merged(self):
+        """The member that it meets was down at the backup, and cannot tell that the folder is older."""
+        cluster = self.new_cluster(3, partitions=8)
+        cluster.start()
+        restored, late, absent = cluster.nodes
+        self.assertEqual(ask(restored, SECONDS, op="put", key=b"cart", value=b"milk", w=3)["status"], "ok")
+        absent.stop()
+        self.back_up(restored)
+        self.assertTrue(self.serving(restored).create("name", "anna"))
+        cluster.kill([restored, late])
+        self.restore(restored)
+        absent.launch()
+        for _ in range(2):  # a restart does not end that state
+            restored.launch()
+            wait_for(lambda: (ask(restored, op="get", key=b"cart", r=2, strict=True) or {}).get("values"), "a plain get", SECONDS)
+            self.assertIn(attempt(self.connect(restored).create, "name", "ben", timeout=1), ("unavailable", "timeout"))
+            restored.kill()
+        restored.launch()
+        late.launch()
+        wait_for(lambda: not os.path.exists(os.path.join(restored.data, "COPY")), "the merge", SECONDS)
+        cluster.wait_ready()
+        late.stop()
+        self.assertEqual(self.serving(restored).get("name", decided=True).value, b"anna")
+
+    def test_a_cluster_of_backups_votes_again(self):
+        for number in (1, 3):
+            with self.subTest(nodes=number):
+                cluster = self.new_cluster(number, partitions=8, n=number, r=number // 2 + 1, w=number // 2 + 1)
+                cluster.start()
+                self.assertTrue(self.serving(cluster[0]).create("name", "anna"))
+                for node in cluster.nodes:
+                    self.back_up(node)
+                cluster.kill(cluster.nodes)
+                for node in cluster.nodes:
+                    self.restore(node)
+                    node.launch()
+                cluster.wait_ready()
+                wait_for(lambda nodes=cluster.nodes: not any(os.path.exists(os.path.join(node.data, "COPY")) for node in nodes),
+                         "the merges", SECONDS)
+                self.assertFalse(self.serving(cluster[0]).create("name", "ben"))
+                self.assertTrue(self.serving(cluster[0]).create("other", "ben"))
 
     def test_kills_and_a_join_under_contention(self):
         cluster = self.new_cluster(3, durability="none").start()
