@@ -9,6 +9,7 @@
 #include "probe_budget.h"
 
 #define CLOCK_STEP_MS 1000ull /* A larger jump of a wall clock means that it was set. */
+#define DELAYED_US 20000u     /* A report that is so late says nothing about a drift. */
 #define INTERVAL_US 1000000u
 #define TIMEOUT_LEAST_US 100000u
 #define TIMEOUT_MOST_US 2000000u
@@ -189,6 +190,8 @@ static bool s_note_clock (watched_peer_t *peer, const heartbeat_t *beat, uint64_
     bool follows = peer->wall_us > 0 && beat->nonce == peer->said.nonce;
     bool set = beat->wall_ms - peer->wall_ms - steady_ms + CLOCK_STEP_MS > 2 * CLOCK_STEP_MS;
     uint64_t made_us = peer->wall_us + steady_ms * 1001; /* allows for a drift of 0.1 % */
+    if (made_us + DELAYED_US < now_us) /* A run of such reports must not add up that allowance. */
+        made_us -= steady_ms;
     peer->wall_ms = beat->wall_ms;
     peer->wall_us = follows && !set && made_us < now_us ? made_us : now_us;
     return set && beat->wall_ms > 0;
