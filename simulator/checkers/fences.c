@@ -138,7 +138,10 @@ void fences_after (sim_t *sim, const node_t *self, const char *checker, const me
         refused =
             refused ||
             s_refuses (message, replica->flushes.items[replica->flushes.first + i].message) == 1;
-    if (!refused)
+    /* An unconfirmed replica ignores other nodes, which is as good as a refusal. */
+    bool ignored = message->from.node != 0 && replica && replica->ring &&
+                   ring_unconfirmed (replica->ring) && effects->count == 0;
+    if (!refused && !ignored)
         sim_fail (sim, checker, "node%zu does not refuse a message that it must refuse",
                   self->index + 1);
 }
