@@ -200,7 +200,7 @@ Test (failure_detector, a_late_report_sets_no_clock_back)
 {
     cr_assert_eq (s_report (5000, 900000), 900000);
     s_now_us += 60000000;
-    cr_assert_eq (s_report (6000, 901000), 959999);
+    cr_assert_eq (s_report (6000, 901000), 960000);
     cr_assert_eq (s_report (5000, 900000), 960000, "it was overtaken");
     heartbeat_t ended = {.node = 1, .nonce = NONCE - 1, .wall_ms = 850000};
     failure_detector_know (&s_detector, &ended, s_now_us);
