@@ -32,6 +32,8 @@ libcore_a_SOURCES += \
 	%D%/secret_change.c %D%/secret_change.h \
 	%D%/settings.h \
 	%D%/user_table.c %D%/user_table.h \
+	%D%/vote_rule.c %D%/vote_rule.h \
+	%D%/voters.c %D%/voters.h \
 	%D%/wall_clocks.c %D%/wall_clocks.h
 EXTRA_DIST += \
 	%D%/README.md

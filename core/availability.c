@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "vote_rule.h"
 
 /*  The requests that a member can serve. */
 typedef struct {
@@ -75,19 +76,58 @@ static void s_look (const ring_t *ring, uint32_t partition, const ability_t *abi
     s_least (&availability->spare_writes, writing < w || filled < w ? 0 : writing - w);
 }
 
+static uint16_t s_votes (const ring_t *ring, uint32_t partition, const ability_t *abilities)
+{
+    partition_view_t view = voters_view (ring, partition);
+    unsigned slots = 0;
+    for (uint8_t slot = 0; slot < view.count; slot++) {
+        const member_t *owner = ring_member (ring, view.rows[slot].owner);
+        if (owner != NULL && abilities[owner - view.members].writes &&
+            (owner->node != ring_self (ring) || !ring_may_be_older (ring, partition)))
+            slots |= 1u << slot;
+    }
+    return (uint16_t) slots;
+}
+
+static void s_look_at_votes (const ring_t *ring, uint32_t partition, const ability_t *abilities,
+                             availability_t *availability)
+{
+    partition_view_t view = voters_view (ring, partition);
+    vote_rule_t rule = vote_rule (&view, 0);
+    unsigned able = s_votes (ring, partition, abilities);
+    availability->undecidable += !vote_rule_decides (&rule, able);
+    s_least (&availability->spare_votes, vote_rule_spare (&rule, able));
+}
+
+uint16_t *availability_votes (const ring_t *ring, uint8_t refuses, availability_counts_fn *counts,
+                              const void *argument)
+{
+    stand_ins_t stand_ins;
+    ability_t *abilities = s_abilities (ring, refuses, counts, argument, &stand_ins);
+    uint16_t *votes = memory_new (ring_identity (ring)->partitions, sizeof *votes);
+    for (uint32_t partition = 0; partition < ring_identity (ring)->partitions; partition++)
+        votes[partition] = s_votes (ring, partition, abilities);
+    free (abilities);
+    return votes;
+}
+
 availability_t availability_compute (const ring_t *ring, const settings_t *settings,
                                      uint8_t refuses, availability_counts_fn *counts,
                                      const void *argument)
 {
     if (ring == NULL)
         return (availability_t){.unreadable = settings->partitions,
-                                .unwritable = settings->partitions};
-    availability_t availability = {.spare_reads = UINT64_MAX, .spare_writes = UINT64_MAX};
+                                .unwritable = settings->partitions,
+                                .undecidable = settings->partitions};
+    availability_t availability = {
+        .spare_reads = UINT64_MAX, .spare_writes = UINT64_MAX, .spare_votes = UINT64_MAX};
     stand_ins_t stand_ins;
     ability_t *abilities = s_abilities (ring, refuses, counts, argument, &stand_ins);
-    for (uint32_t partition = 0; partition < ring_identity (ring)->partitions; partition++)
+    for (uint32_t partition = 0; partition < ring_identity (ring)->partitions; partition++) {
         s_look (ring, partition, abilities, stand_ins, quorum_rule (ring, settings, partition),
                 &availability);
+        s_look_at_votes (ring, partition, abilities, &availability);
+    }
     free (abilities);
     return availability;
 }

@@ -35,6 +35,8 @@
 #define CAPABILITY_BYPASSES 262144u
 /*  Purges by age, even before `used`. Once it is in use, brief tombstones get no grace. */
 #define CAPABILITY_BRIEF 524288u
+/*  Rows of slots name the regions that vote (voters.h), and a factor the deciding one. */
+#define CAPABILITY_VOTERS 1048576u
 #define CAPABILITY_LAST_USE 4194304u /* gossip tells when tokens were used; never `used` */
 
 /*  The capabilities of 0.6.0, the oldest release with which this program forms a cluster. */
@@ -46,7 +48,7 @@
 /*  The capabilities of this program. */
 #define CAPABILITIES_KNOWN                                                      \
     (CAPABILITIES_REQUIRED | CAPABILITY_REFUSES_OLD | CAPABILITY_DECIDED_ADDS | \
-     CAPABILITY_BYPASSES | CAPABILITY_BRIEF | CAPABILITY_LAST_USE)
+     CAPABILITY_BYPASSES | CAPABILITY_BRIEF | CAPABILITY_VOTERS | CAPABILITY_LAST_USE)
 
 #define CAPABILITIES_SAY(known, used) ((uint64_t) (used) << 32 | (known))
 #define CAPABILITIES_USED(said) ((uint32_t) ((said) >> 32))

@@ -34,6 +34,7 @@ int replication_compare (const replication_t *one, const replication_t *other)
     for (uint8_t i = 0; i < LIMIT_REGIONS && order == 0; i++) {
         const factor_t *a = &one->regions[i], *b = &other->regions[i];
         order = a->region != b->region ? s_order (a->region, b->region) : a->n - b->n;
+        order = order != 0 ? order : a->decides - b->decides;
     }
     return order;
 }
@@ -53,6 +54,14 @@ uint8_t replication_in (const replication_t *self, uint32_t region)
         if (self->regions[i].region == region)
             return self->regions[i].n;
     return 0;
+}
+
+const factor_t *replication_deciding (const replication_t *self)
+{
+    for (uint8_t i = 0; i < self->count; i++)
+        if (self->regions[i].decides)
+            return &self->regions[i];
+    return NULL;
 }
 
 /* ---- requests ---- */
@@ -98,7 +107,19 @@ const char *replication_change (replication_t *self, uint8_t n, const region_rep
         return "one region must keep replicas";
     if (s_is_too_wide (&next, members))
         return "with several regions, each can have at most 3 replicas";
+    const factor_t *deciding = replication_deciding (self);
+    for (uint8_t i = 0; i < next.count && deciding != NULL; i++)
+        next.regions[i].decides = next.regions[i].region == deciding->region;
     *self = next;
+    return NULL;
+}
+
+const char *replication_choose (replication_t *self, bytes_t deciding)
+{
+    if (deciding.size > 0 && replication_in (self, region_id (deciding)) == 0)
+        return "the deciding region must have replicas";
+    for (uint8_t i = 0; i < self->count && deciding.size > 0; i++)
+        self->regions[i].decides = self->regions[i].region == region_id (deciding);
     return NULL;
 }
 

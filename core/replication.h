@@ -27,11 +27,15 @@ void replication_merge (replication_t *self, const member_t *row);
 
 /*  The replicas of a region. */
 uint8_t replication_in (const replication_t *self, uint32_t region);
+/*  The factor of the region that an operator has chosen to decide (voters.h), or NULL. */
+const factor_t *replication_deciding (const replication_t *self);
 
 /*  Applies a request: `n` for each region that has replicas, or else the named regions' numbers.
  *  Returns NULL, or why these members can never have that. The time stays. */
 const char *replication_change (replication_t *self, uint8_t n, const region_replicas_list_t *named,
                                 const member_list_t *members);
+/*  Likewise for the name of the deciding region. An empty name changes nothing. */
+const char *replication_choose (replication_t *self, bytes_t deciding);
 
 /*  Runs the claim for each region, over its members. Returns the owners, for the caller to free:
  *  `n` for each partition, region after region. `claims` are kept for the next call with the same

@@ -176,7 +176,8 @@ bool ring_vacated (const ring_t *self, uint32_t partition);
 /*  Whether the member is leaving and owns no slot. It still hands over its remaining data. */
 bool ring_clears_out (const ring_t *self, uint64_t node);
 
-/*  Whether no slot of the partition moves, is rebuilt, opens or closes. */
+/*  Whether no slot of the partition moves, is rebuilt, opens or closes, and its voters do not
+ *  change. */
 bool ring_calm (const ring_t *self, uint32_t partition);
 /*  A hash of the members that may hold data or hints. It is equal on nodes with the same
  *  members. */

@@ -1,4 +1,4 @@
-/*  ring_owners.c - the questions of ring.h about the owners of one partition. */
+/*  ring_owners.c - the questions of ring.h and voters.h about the owners of one partition. */
 #include "ring.h"
 
 #include <stdlib.h>
@@ -6,6 +6,7 @@
 #include "messages/memory.h"
 #include "capabilities.h"
 #include "hash.h"
+#include "voters.h"
 
 typedef struct {
     bool shares_zone;
@@ -138,7 +139,8 @@ bool ring_calm (const ring_t *self, uint32_t partition)
         if (!slot_is_whole (row) || owner == NULL || owner->state > MEMBER_LEAVING)
             return false;
     }
-    return true;
+    return !voters_are_unsettled (
+        voters_of (ring_slot (self, partition, 0), ring_identity (self)->n));
 }
 
 uint32_t ring_local_region (const ring_t *self, uint32_t partition)
@@ -171,4 +173,12 @@ uint8_t ring_owners (const ring_t *self, uint32_t partition)
 bool ring_may_be_older (const ring_t *self, uint32_t partition)
 {
     return ring_unconfirmed (self) && ring_owners (self, partition) != 1;
+}
+
+partition_view_t voters_view (const ring_t *ring, uint32_t partition)
+{
+    partition_view_t view = {.rows = ring_slot (ring, partition, 0),
+                             .count = ring_identity (ring)->n};
+    view.members = ring_members (ring, &view.members_count);
+    return view;
 }

@@ -1,15 +1,21 @@
 /*  row.c - see row.h. */
 #include "row.h"
 
-#include "ring.h"
+#include "hash.h"
+#include "voters.h"
 
 #define WEIGHT_MOST 1000000.0
 
 uint32_t row_stages (const slot_t *rows, uint8_t count)
 {
     uint32_t sum = 0;
+    voters_t record = voters_of (rows, count);
     for (uint8_t i = 0; i < count; i++)
         sum += rows[i].version != 0 ? rows[i].stage : 0;
+    for (uint8_t i = 0; i < count && voters_are_unsettled (record); i++)
+        sum += (uint32_t) rows[i].version;
+    if (record.term != 0)
+        sum += (uint32_t) hash_bytes (bytes_view (&record, sizeof record));
     return sum;
 }
 
@@ -68,11 +74,18 @@ bool row_member_valid (const member_t *row)
            (row->public_key.size == 0 || row->public_key.size == LIMIT_PUBLIC_KEY_BYTES);
 }
 
+static bool s_voters_valid (const slot_t *row)
+{
+    if (row->voter_1 == 0 && row->voter_2 == 0)
+        return row->term != 0 || row->voter_0 == 0;
+    return row->term != 0 && row->voter_0 < row->voter_1 && row->voter_1 < row->voter_2;
+}
+
 bool row_slot_valid (const identity_t *identity, const slot_t *row)
 {
     return row->partition < identity->partitions &&
            row->slot < (row->stage > 0 ? LIMIT_N : identity->n) &&
            (row_stage (row) != STAGE_CLOSED || row->owner == 0) && row->version > 0 &&
            row->version < ROW_VERSION_MOST && (row->owner != 0 || row->pending == 0) &&
-           row->phase <= SLOT_DOUBT;
+           row->phase <= SLOT_DOUBT && row->term <= INT32_MAX && s_voters_valid (row);
 }

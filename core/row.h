@@ -33,7 +33,8 @@ static inline uint64_t row_server (const slot_t *row)
     return row_serves (row) ? row->owner : 0;
 }
 
-/*  A number that changes with the stage of any of a partition's `count` slots. */
+/*  A number that changes with the stage of any of a partition's `count` slots, and with their
+ *  record (voters.h). While that is unsettled, it changes with any row. */
 uint32_t row_stages (const slot_t *rows, uint8_t count);
 
 /*  The n with which the cluster was founded. */

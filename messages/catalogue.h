@@ -383,6 +383,7 @@
     F (BOOL, replicated, 0, 1) /* remove: only if the member holds no sole copy */ \
     F (U8, n, 0, LIMIT_REPLICAS) /* replicas: of each region that has some, ... */ \
     L (region_replicas, regions, LIMIT_REGIONS) /* ... or of these */                 \
+    F (TEXT, deciding, 0, LIMIT_NAME_BYTES) /* replicas: as in the request */ \
     F (BOOL, cancel, 0, 1) /* leave: the node is to stay after all */ \
     F (BIN, frame, 0, SIZE_MAX) /* user, secret: the client's request */
 
@@ -428,7 +429,7 @@
     RECORD (ticket, ARRAY)            \
     RECORD (node_id, BARE)            \
     RECORD (exclusion, ARRAY)         \
-    RECORD (factor, ARRAY)            \
+    RECORD (factor, TAILED)           \
     RECORD (member, TAILED)           \
     RECORD (slot, TAILED)             \
     RECORD (identity, TAILED)         \

@@ -89,7 +89,8 @@
     F (TEXT, name, 1, LIMIT_USER_NAME_BYTES) \
     F (TEXT, role, 1, LIMIT_NAME_BYTES) \
     F (TEXT, public_key, 40, 40) /* in Z85 */ \
-    L (key_name, prefixes, LIMIT_PREFIXES_COUNT)
+    L (key_name, prefixes, LIMIT_PREFIXES_COUNT) \
+    F (TEXT, deciding, 1, LIMIT_NAME_BYTES) /* a region */
 
 /* ---- client replies ---- */
 
@@ -274,6 +275,10 @@
     F (U64, reachable, 0, UINT64_MAX)                                                   \
     F (U64, lag, 0, UINT64_MAX) /* ms behind this node */                               \
     F (U64, silent, 0, UINT64_MAX) /* ms since the last news from there, if none is reachable */ \
+    F (BOOL, votes, 0, 1)  /* on conditional writes, in some partition */                \
+    F (BOOL, chosen, 0, 1) /* as the deciding one, by an operator; only if true */       \
+    F (BOOL, needed, 0, 1) /* some conditional writes fail without it */                 \
+    F (BOOL, suffices, 0, 1) /* none fails there if it is cut off */                     \
     F (BOOL, complete, 0, 1)    /* n is over 0, and each open slot is ready, reached and writable */
 
 #define FIELDS_transfer(F, L, R)                      \
@@ -307,6 +312,12 @@
     /* Further nodes that may fail before a partition is unreadable. */                           \
     F (U64, spare_reads, 0, UINT64_MAX)                                                           \
     F (U64, spare_writes, 0, UINT64_MAX) /* likewise */                                           \
+    F (U64, undecidable, 0, UINT64_MAX) /* partitions in which conditional writes fail */         \
+    F (U64, spare_votes, 0, UINT64_MAX) /* as spare_reads, for those */                           \
+    F (U8, votes_needed, 0, LIMIT_N + 1) /* of the regions that vote; the most of any partition */ \
+    F (U64, unsettled, 0, UINT64_MAX) /* partitions whose voters have yet to change */            \
+    F (TEXT, voters_wait, 0, LIMIT_NAME_BYTES) /* for the upgrade of that member */               \
+    L (label, spare_zones, LIMIT_MEMBERS_COUNT) /* each may fail as a whole */                    \
     F (BOOL, confirmed, 0, 1) /* the other members say that they reach this node */ \
     F (U64, moves, 0, UINT64_MAX) /* slots that move between any nodes; only if over 0 */ \
     L (label, paused, 3) /* background work here that an operator has paused */                   \
@@ -345,6 +356,9 @@
     F (U64, below_w, 0, UINT64_MAX)                          \
     F (U64, lost, 0, UINT64_MAX)                             \
     L (warning, warnings, LIMIT_WARNINGS_COUNT)              \
+    F (U64, undecidable, 0, UINT64_MAX) /* partitions, at least for a while */ \
+    L (label, voters, LIMIT_REGIONS) /* the regions that would vote */ \
+    F (U8, votes_needed, 0, LIMIT_N + 1) /* of these */ \
     F (U64, seconds, 0, UINT64_MAX) /* until all slots are filled, at repair/rate; 0: not known */
 
 #define FIELDS_events_reply(F, L, R) /* the reply to `events` */ \

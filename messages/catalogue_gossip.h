@@ -17,9 +17,11 @@
     F (U64, after_author, 0, UINT64_MAX) /* likewise */                                          \
     L (node_id, side, LIMIT_SIDE_COUNT)  /* members that the author reached, as many as fit */
 
+#define TAIL_factor(F, L, R) F (BOOL, decides, 0, 1) /* an operator has chosen it (core/voters.h) */
 #define FIELDS_factor(F, L, R) /* the replicas of a region */ \
     F (U32, region, 0, UINT32_MAX) /* region_id */            \
-    F (U8, n, 1, LIMIT_REPLICAS)
+    F (U8, n, 1, LIMIT_REPLICAS)                              \
+    TAIL_factor (F, L, R)
 
 #define TAIL_member(F, L, R)                                                               \
     /* The newest `replicas` that it knows (core/replication.h), and its Lamport time. */ \
@@ -52,7 +54,11 @@
 #define TAIL_slot(F, L, R) \
     F (U16, stage, 0, UINT16_MAX) /* counts round slot_stage_t */ \
     F (U32, region, 0, UINT32_MAX) /* region_id of its owners */ \
-    F (BOOL, copied, 0, 1) /* its data is from a backup, and has yet to merge (core/ring.h) */
+    F (BOOL, copied, 0, 1) /* its data is from a backup, and has yet to merge (core/ring.h) */ \
+    F (U32, term, 0, INT32_MAX) /* These four are a voters_t (core/voters.h). */ \
+    F (U32, voter_0, 0, UINT32_MAX) \
+    F (U32, voter_1, 0, UINT32_MAX) \
+    F (U32, voter_2, 0, UINT32_MAX)
 #define FIELDS_slot(F, L, R)                                                          \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)                                 \
     F (U8, slot, 0, LIMIT_N - 1)                                                      \

@@ -73,7 +73,8 @@
 /* ---- slots that have lost something (actors/antientropy/rebuild.h) ---- */
 
 /*  Antientropy -> gossip here: the slot has merged all others, and may answer reads. For a
- *  closing slot that is READY: all other owners have its data. */
+ *  closing slot that is READY: all other owners have its data. For an open one: the voters have
+ *  the data of all owners. */
 #define FIELDS_slot_rebuilt(F, L, R) \
     R (slot_id, id)                  \
     F (U64, version, 0, UINT64_MAX) /* of the slot's record that it was rebuilt under */ \

@@ -52,7 +52,7 @@ static const op_row_t s_ops[] = {
     [OP_RING] = {"ring", 0, 0},
     [OP_STATUS] = {"status", 0, BIT (node)},
     [OP_STATS] = {"stats", 0, BIT (node)},
-    [OP_PLAN] = {"plan", 0, LISTS | BIT (n) | BIT (regions)},
+    [OP_PLAN] = {"plan", 0, LISTS | BIT (n) | BIT (regions) | BIT (deciding)},
     [OP_JOIN] = {"join", 0, BIT (seed) | BIT (merge)},
     [OP_LEAVE] = {"leave", 0, BIT (cancel)},
     [OP_REMOVE] = {"remove", BIT (node), BIT (replicated)},
@@ -71,7 +71,7 @@ static const op_row_t s_ops[] = {
     [OP_EXPIRE] = {"expire", BIT (key), ENDS | WRITES},
     [OP_PERSIST] = {"persist", BIT (key), WRITES},
     [OP_TTL] = {"ttl", BIT (key), READS | BIT (field)},
-    [OP_REPLICAS] = {"replicas", BIT (n), BIT (regions)},
+    [OP_REPLICAS] = {"replicas", BIT (n), BIT (regions) | BIT (deciding)},
     [OP_SCRUB] = {"scrub", 0, BIT (watch)},
     [OP_CHANGES] = {"changes", 0, BIT (cursor) | BIT (prefix)},
 };
@@ -508,7 +508,7 @@ static int s_read_fields (reading_t *self)
     uint64_t ends = (request->has & ENDS) | (request->persist ? BIT (persist) : 0) |
                     (request->keep_ttl ? BIT (keep_ttl) : 0);
     uint64_t shown = request->times ? BIT (times) : request->newest ? BIT (newest) : 0;
-    if (HAS (request, request, regions))
+    if (HAS (request, request, regions) || HAS (request, request, deciding))
         missing &= ~BIT (n);
     if (self->row == &s_ops[OP_KEYS] && HAS (request, request, r) && !request->digests)
         return s_wrong (self, "r: `keys` has no such field without `digests`");

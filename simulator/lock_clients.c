@@ -10,6 +10,7 @@
 #include "simulator/checkers/linearizable.h"
 #include "simulator/checkers/membership.h"
 #include "simulator/checkers/replies.h"
+#include "simulator/checkers/voting.h"
 
 #define CLIENTS_COUNT 4u
 #define TRIES_MAX 5u
@@ -23,6 +24,7 @@ typedef enum { CALL_DECIDED, CALL_STRICT, CALL_INSPECT, CALL_WRITE } call_kind_t
 typedef struct {
     call_kind_t kind;
     unsigned client, key, number, tries;
+    const node_t *node;
     lock_view_t view;
     status_t status; /* STATUS_NO_NODE until its reply */
 } lock_call_t;
@@ -79,6 +81,7 @@ static void s_send (sim_t *sim, lock_call_t call, op_t op, request_t *request)
         side_requests_limit (sim, node, request);
     call.view = (lock_view_t){.sent_us = sim->now_us, .floor = sim->locks->keys[call.key].reported};
     call.status = STATUS_NO_NODE;
+    call.node = node;
     self->calls = memory_grow (self->calls, self->calls_count, sizeof *self->calls);
     self->calls[self->calls_count] = call;
     self->items[call.client].busy = true;
@@ -293,6 +296,9 @@ void lock_clients_answer (sim_t *sim, bytes_t connection, bytes_t frame)
     else if (status == STATUS_CHANGED &&
              call->tries == sim->locks->keys[call->key].writes[call->number].tries)
         linearizable_refused (sim, call->key, call->number);
+    else if (status == STATUS_UNAVAILABLE && call->kind == CALL_DECIDED)
+        voting_unavailable (sim, call->node, call->key, call->view.sent_us);
+    voting_check (sim);
     if (client->busy && client->call == index) {
         if (s_succeeded (call)) {
             bytes_clear (&client->context);

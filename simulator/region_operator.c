@@ -6,6 +6,7 @@
 #include "simulator/checkers/membership.h"
 #include "simulator/checkers/region_loss.h"
 #include "simulator/checkers/slot_table.h"
+#include "simulator/checkers/voting.h"
 #include "disk_faults.h"
 #include "faults.h"
 #include "random_clients.h"
@@ -14,6 +15,7 @@
 #define BACKLOG_STEP 6u
 #define SPREAD_US 300000000u
 #define REPLACE_US 40000000u
+#define SEESAW_US 6000000u /* Gossip finds a region down within this time. */
 
 static void s_send (sim_t *sim, request_spec_t spec, const node_t *node)
 {
@@ -22,7 +24,23 @@ static void s_send (sim_t *sim, request_spec_t spec, const node_t *node)
     random_clients_send (sim, &spec, node);
 }
 
-/*  Asks any member for `n[i]` replicas in each region i of the mask. */
+/*  Returns true if the operator chooses the deciding region this time. */
+static bool s_chooses (sim_t *sim, unsigned one_in)
+{
+    return (sim->plan.locks || sim->plan.redis) && rng_below (&sim->operator.rng, one_in) == 0;
+}
+
+/*  Prefers a region that has missed decisions. */
+static void s_choose (sim_t *sim, request_t *request)
+{
+    const node_t *node = sim->regions.away;
+    if (node == NULL)
+        node = &sim->nodes[rng_below (&sim->operator.rng, sim->plan.regions_count)];
+    GIVE (request, request, deciding, bytes_text (node->settings.region));
+}
+
+/*  Asks any member for `n[i]` replicas in each region i of the mask. Without any, the request only
+ *  moves the decision. */
 static void s_ask (sim_t *sim, unsigned regions, const uint8_t *n)
 {
     region_replicas_t items[LIMIT_REGIONS] = {{0}};
@@ -34,7 +52,10 @@ static void s_ask (sim_t *sim, unsigned regions, const uint8_t *n)
             GIVE (region_replicas, item, name, bytes_text (sim->nodes[i].settings.region));
             GIVE (region_replicas, item, n, n[i]);
         }
-    GIVE (request, &request, regions, list);
+    if (regions != 0)
+        GIVE (request, &request, regions, list);
+    if (regions == 0 || (sim->regions.lost == 0 && s_chooses (sim, 2)))
+        s_choose (sim, &request);
     s_send (sim, (request_spec_t){.op = OP_REPLICAS, .rest = &request},
             membership_draw (sim, &sim->operator.rng));
     sim->score.reconfigs[RECONFIG_REPLICAS]++;
@@ -58,10 +79,10 @@ void region_operator_spread (sim_t *sim)
     uint8_t n[LIMIT_REGIONS] = {0};
     uint64_t until_us = sim->now_us + SPREAD_US;
     s_draw (sim, 0, n);
-    while (sim->plan.plot != PLOT_RESIZE && !sim->failed) {
+    while ((sim->plan.plot != PLOT_RESIZE || sim->plan.seesaws) && !sim->failed) {
         if (membership_first (sim)->view.replication.time == 0)
             s_ask (sim, ~0u, n);
-        else if (membership_whole (sim) && membership_shared (sim))
+        else if (membership_whole (sim) && membership_shared (sim) && voting_is_settled (sim))
             break;
         if (sim->now_us > until_us) {
             sim_fail (sim, "stuck", "the regions do not get their replicas");
@@ -83,6 +104,25 @@ static uint64_t s_resize (sim_t *sim)
     if (rival && sim->plan.gaps)
         faults_part (sim, sim->now_us + STEP_US);
     return scenario_wait (rng, rival ? 1000 : sim->plan.purges ? 50000000 : 3000000);
+}
+
+/*  Cuts a region off for long enough to be left out, or asks for other voters as that cut ends. */
+static void s_seesaw (sim_t *sim)
+{
+    rng_t *rng = &sim->operator.rng;
+    sim_regions_t *self = &sim->regions;
+    if (self->away == NULL) {
+        self->away = &sim->nodes[rng_below (rng, sim->plan.regions_count)];
+        self->turn_us = sim->now_us + scenario_between (rng, SEESAW_US, 2 * SEESAW_US);
+        faults_cut_region (sim, self->away, self->turn_us + STEP_US);
+        return;
+    }
+    if (sim->plan.plot == PLOT_RESIZE)
+        s_resize (sim);
+    else
+        s_ask (sim, 0, NULL);
+    self->away = NULL;
+    self->turn_us = sim->now_us + scenario_between (rng, 2 * STEP_US, 2 * SEESAW_US);
 }
 
 /* ---- a disk is replaced ---- */
@@ -209,8 +249,14 @@ uint64_t region_operator_act (sim_t *sim, operator_command_t *command)
         s_ask_lags (sim);
     if (sim->healed && !command->begun) /* Lags seldom reach 0 before the load has stopped. */
         return lags_are_open (sim) ? STEP_US : 0;
+    if (sim->plan.seesaws && sim->now_us >= sim->regions.turn_us)
+        s_seesaw (sim);
+    if (sim->plan.seesaws)
+        return STEP_US;
     if (plot == PLOT_RESIZE)
         return s_resize (sim);
+    if (plot == PLOT_FAULTS && s_chooses (sim, sim->plan.purges ? 60 : 6))
+        s_ask (sim, 0, NULL);
     if (plot == PLOT_BACKLOG && (sim->now_us - sim->regions.begun_us) / STEP_US == BACKLOG_STEP)
         s_make_backlog (sim);
     command->node = sim->plan.plot_us % sim->plan.first_count;

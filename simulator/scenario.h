@@ -172,7 +172,8 @@ typedef struct {
      * the least r and w, for the checkers. Clients name no quorum. */
     uint8_t first_n;
     uint8_t least_n;
-    bool gaps; /* replicas miss many writes, and rival operators are cut off from each other */
+    bool seesaws; /* Regions are cut off in turn, and the voters change as each cut ends. */
+    bool gaps;    /* replicas miss many writes, and rival operators are cut off from each other */
     /* Operators cancel leaves, FULL_DISK stops only slot copies, and the last member gets n = 1. */
     bool retreats;
     uint8_t regions_count; /* that a seed has drawn, or 0; node i is in region i modulo this */

@@ -7,6 +7,7 @@
 #include "operator.h"
 #include "simulator/checkers/ownership.h"
 #include "simulator/checkers/inventory.h"
+#include "simulator/checkers/voting.h"
 
 #define TRIES 10
 #define TRY_US 500000u
@@ -161,6 +162,9 @@ static void s_no_peace (sim_t *sim)
     else if (!membership_renewed (sim))
         sim_fail (sim, "identity", "%u s after the last fault a lost disk has not been noticed",
                   (unsigned) (s_peace_us (sim) / 1000000));
+    else if (!voting_is_settled (sim))
+        sim_fail (sim, "voters", "%u s after the last fault a change of voters has not ended",
+                  (unsigned) (s_peace_us (sim) / 1000000));
     else if (!s_is_placed (sim))
         membership_check_shares (sim);
     else
@@ -174,7 +178,8 @@ void settle_await_peace (sim_t *sim)
     sim->score.hints = s_hints (sim);
     while (!sim->failed &&
            !(operator_is_done (sim) && membership_united (sim) && membership_whole (sim) &&
-             s_is_placed (sim) && s_hints (sim) == 0 && s_all_ready (sim, true))) {
+             s_is_placed (sim) && voting_is_settled (sim) && s_hints (sim) == 0 &&
+             s_all_ready (sim, true))) {
         if (sim->now_us > until_us) {
             s_no_peace (sim); /* if `only` names another checker, the run goes on */
             return;

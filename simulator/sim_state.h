@@ -311,6 +311,8 @@ typedef struct {
     uint64_t written_us;                /* the last acknowledged write */
     uint64_t filled_us[LIMIT_REGIONS];  /* by region: since when it has all replicas, or 0 */
     unsigned lost;                      /* regions, as bits */
+    uint64_t turn_us;                   /* with `seesaws`: when the next cut or request is due */
+    const node_t *away; /* a node of the region that is cut off until then, or NULL */
     uint64_t cleared_us[PLAN_PARTITIONS][SIM_NODES]; /* when a purge last asked that node */
     uint32_t writes;
     uint32_t crossings; /* states that their coordinators sent to other regions */

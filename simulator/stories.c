@@ -327,6 +327,33 @@ static bool s_lost_ballots (scenario_t *plan)
     return true;
 }
 
+/*  Conditional writes run in two or three regions. Most plans cut them off in turn, and change the
+ *  voters before hints or anti-entropy have mended that. Few of those stop nodes too, because a
+ *  change needs all owners. */
+static bool s_voters (scenario_t *plan)
+{
+    static const plot_t plots[] = {PLOT_FAULTS, PLOT_FAULTS, PLOT_RESIZE, PLOT_RESIZE,
+                                   PLOT_RESIZE, PLOT_LOSS,   PLOT_CUTS};
+    plot_t plot = plots[plan->seed / 3 % (sizeof plots / sizeof plots[0])];
+    if (!s_draw_clients (plan, 16))
+        return false;
+    resize_scenarios_regions (plan, plot);
+    plan->locks = true;
+    s_vary_ballots (plan);
+    if (plot == PLOT_CUTS) /* Decisions wait for the link beside the other requests. */
+        plan->settings.in_flight_count = 4096;
+    plan->seesaws = plot < PLOT_LOSS && !plan->purges;
+    if (plan->seesaws) {
+        plan->settings.hints_bytes = 1;
+        plan->settings.repair_s = 30;
+        plan->mean_think_us += plan->rest_us / 16;
+        if (plan->seed / 32 % 4 > 0)
+            scenario_spare_nodes (plan, FAULT_WIPE);
+        plan->on[FAULT_PARTITION] = true;
+    }
+    return (plan->regions_count == 3 && plot != PLOT_FAULTS) || plan->seed % 2 == 0;
+}
+
 /* ---- the table ---- */
 
 /*  The turns add up to a prime, so each story meets each trait of scenario.c. */
@@ -336,7 +363,8 @@ static const story_t s_stories[] = {
     {"secret", 1, secret_operator_direct},
     {"deltas", 1, s_deltas},
     {"users", 1, user_operator_direct},
-    {"conditional", 3, s_conditional},
+    {"conditional", 2, s_conditional},
+    {"voters", 1, s_voters},
     {"lost-ballots", 1, s_lost_ballots},
     {"older-copy", 1, s_older_copy},
     {"retreat", 1, s_retreat},

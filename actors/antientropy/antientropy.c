@@ -229,7 +229,7 @@ static void s_begin_rebuilds (antientropy_t *self, const event_t *event, means_t
         if (!rebuild_next (&self->rebuild, self->ring, event, room, &pair, means->effects))
             return;
         bool trial = (room & ROOM_LANE) == 0;
-        s_begin (self, &pair, rebuild_mend (self->ring, &pair), means)->trial = trial;
+        s_begin (self, &pair, rebuild_mend (&self->rebuild, &pair), means)->trial = trial;
         self->trials += trial;
     }
 }

@@ -18,7 +18,7 @@ typedef struct {
  *  cluster's. */
 bool pair_exists (const pair_t *pair, const ring_t *ring);
 
-/*  A number that changes with the row of the slot here, and with the stage of any slot. */
+/*  A number that changes with the row of the slot here, and with row_stages. */
 uint64_t pair_version (const pair_t *pair, const ring_t *ring);
 
 enum { SIDE_HERE, SIDE_THERE, SIDES };

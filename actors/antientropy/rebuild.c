@@ -8,6 +8,7 @@
 #include "core/capabilities.h"
 #include "core/hash.h"
 #include "core/rtt.h"
+#include "core/voters.h"
 
 #define AGAIN_US 1000000u
 #define PATIENCE_US 5000000u /* a slot in DOUBT waits so long for owners and their tables */
@@ -31,7 +32,7 @@ size_t rebuild_lacking (const rebuild_t *self)
 {
     size_t count = 0;
     for (size_t i = 0; i < self->count; i++)
-        count += !self->slots[i].comes && !self->slots[i].closes;
+        count += !self->slots[i].comes && !self->slots[i].closes && !self->slots[i].settles;
     return count;
 }
 
@@ -53,6 +54,8 @@ static recovery_t *s_find (rebuild_t *self, uint32_t partition)
 static void s_publish (const rebuild_t *self, const recovery_t *recovery, const ring_t *ring,
                        const char *phase, uint64_t wall_ms, effects_t *effects)
 {
+    if (recovery->settles)
+        return;
     transfer_event_t event = {0};
     GIVE (transfer_event, &event, node, bytes_text (self->name));
     GIVE (transfer_event, &event, time, wall_ms);
@@ -110,9 +113,18 @@ static bool s_closes (const ring_t *ring, const slot_t *slot)
     return slot->owner == ring_self (ring) && !row_serves (slot) && slot->phase == SLOT_READY;
 }
 
-mend_t rebuild_mend (const ring_t *ring, const pair_t *pair)
+mend_t rebuild_mend (rebuild_t *self, const pair_t *pair)
 {
-    return s_closes (ring, ring_slot (ring, pair->partition, pair->here)) ? MEND_THERE : MEND_HERE;
+    const recovery_t *recovery = s_find (self, pair->partition);
+    return recovery->closes || recovery->hands ? MEND_THERE : MEND_HERE;
+}
+
+/*  This node's slot, if it has to make the passes of a change of voters; otherwise NULL. */
+static const slot_t *s_settling (const ring_t *ring, uint32_t partition)
+{
+    partition_view_t view = voters_view (ring, partition);
+    const slot_t *author = voters_may_settle (&view) ? voters_author (&view) : NULL;
+    return author != NULL && author->owner == ring_self (ring) ? author : NULL;
 }
 
 /*  The partition's slot that this node has to fill or hand over; NULL: there is none. */
@@ -160,7 +172,8 @@ void rebuild_follow (rebuild_t *self, const ring_t *ring, const event_t *event, 
     self->count = self->running = 0;
     bool clearing = s_any_clears_out (ring);
     for (uint32_t p = 0; p < ring_identity (ring)->partitions; p++) {
-        const slot_t *slot = s_lacking (ring, p);
+        const slot_t *settling = s_settling (ring, p);
+        const slot_t *slot = settling != NULL ? settling : s_lacking (ring, p);
         if (slot == NULL)
             continue;
         self->slots = memory_grow (self->slots, self->count, sizeof *self->slots);
@@ -175,6 +188,7 @@ void rebuild_follow (rebuild_t *self, const ring_t *ring, const event_t *event, 
                                      .phase = slot->phase,
                                      .comes = s_comes (ring, slot),
                                      .closes = s_closes (ring, slot),
+                                     .settles = settling != NULL,
                                      .stages = ring_stages (ring, p),
                                      .version = slot->version,
                                      .since_us = event->now_us};
@@ -205,7 +219,8 @@ bool rebuild_holds (const ring_t *ring, const pair_t *pair, uint64_t version)
     if (!pair_exists (pair, ring))
         return false;
     const slot_t *here = ring_slot (ring, pair->partition, pair->here);
-    return (here->owner == ring_self (ring) || s_comes (ring, here)) &&
+    bool lacks = here->owner == ring_self (ring) && (!slot_is_whole (here) || !row_serves (here));
+    return (lacks || s_comes (ring, here) || here == s_settling (ring, pair->partition)) &&
            pair_version (pair, ring) == version &&
            ring_slot (ring, pair->partition, pair->there)->owner == pair->peer;
 }
@@ -281,6 +296,10 @@ static need_t s_need (const recovery_t *recovery, const ring_t *ring, uint8_t sl
     uint32_t region = rows[recovery->here].region;
     if (rows[slot].owner == 0 || s_is_here (recovery, ring, slot) || (recovery->merged >> slot & 1))
         return NEED_NONE;
+    if (recovery->settles) {
+        bool votes = voters_include (voters_of (rows, ring_identity (ring)->n), rows[slot].region);
+        return votes || !recovery->hands ? NEED_ALWAYS : NEED_NONE;
+    }
     bool any = false, all = true;
     for (uint8_t i = 0; i < ring_identity (ring)->n && rows[slot].region != region; i++)
         if (i != recovery->here && rows[i].region == region && row_serves (&rows[i])) {
@@ -319,9 +338,21 @@ static obstacle_t s_obstacle (const recovery_t *recovery, const ring_t *ring, ui
         return OBSTACLE_MERGE;
     if (recovery->phase == SLOT_DOUBT)
         waits = waits || !calm;
-    else
+    else if (!recovery->settles)
         waits = waits || recovery->awaits || s_lacks_peers (recovery, ring);
     return waits ? OBSTACLE_WAIT : OBSTACLE_NONE;
+}
+
+/*  Like s_obstacle, but begins the second pass of a change of voters when the first has ended. */
+static obstacle_t s_advance (recovery_t *recovery, const ring_t *ring, uint64_t now_us,
+                             uint8_t *there)
+{
+    obstacle_t obstacle = s_obstacle (recovery, ring, now_us, there);
+    if (obstacle != OBSTACLE_NONE || !recovery->settles || recovery->hands)
+        return obstacle;
+    recovery->hands = true;
+    recovery->merged = 0;
+    return s_obstacle (recovery, ring, now_us, there);
 }
 
 /*  The first unreachable owner that the slot still has to merge from; 0: there is none. */
@@ -384,7 +415,7 @@ bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, un
         if (recovery->due_us <= now_us || (recovery->needs & room) != 0) {
             uint8_t there = 0;
             looks++;
-            obstacle_t obstacle = s_obstacle (recovery, ring, now_us, &there);
+            obstacle_t obstacle = s_advance (recovery, ring, now_us, &there);
             recovery->waits = obstacle == OBSTACLE_WAIT ? s_missing (recovery, ring) : 0;
             if (obstacle != OBSTACLE_MERGE)
                 recovery->needs = 0;

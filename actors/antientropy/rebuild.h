@@ -24,7 +24,10 @@
  *
  *  A `copied` slot merges like one in REBUILD (core/ring.h).
  *
- *  A closing slot that is READY does the reverse: it hands its data to all other owners. */
+ *  A closing slot that is READY does the reverse: it hands its data to all other owners.
+ *
+ *  The author of a change of voters (core/voters.h) does both. It merges from all owners, and then
+ *  hands the result to those of the voters. No event reports that. */
 
 /*  Bits for the kinds of comparison that may begin. Few large copies run at once, each in a lane. A
  *  slot that answers no reads does not wait for a lane to learn what it lacks: it is compared
@@ -32,7 +35,7 @@
  *  Otherwise the slot is put off until a lane is free. */
 enum { ROOM_TRIAL = 1, ROOM_SMALL = 2, ROOM_LANE = 4 };
 
-/*  A slot of ours that is being rebuilt, that closes, or that comes to us. */
+/*  A slot of ours that is being rebuilt, that closes, that comes to us, or that settles voters. */
 typedef struct {
     uint32_t partition;
     uint8_t here;
@@ -40,6 +43,8 @@ typedef struct {
     bool comes;      /* the slot moves here: another node still owns it */
     uint16_t merged; /* a bit for each slot whose content is in ours */
     bool closes;     /* the slot is handed over: `merged` are those that have its content */
+    bool settles;    /* it is READY, and makes the passes of a change of voters */
+    bool hands;      /* It is in the second pass, so `merged` is as for `closes`. */
     bool awaits;     /* a leaving member may hold data that the owners lack */
     bool running;    /* a comparison is under way */
     bool begun;      /* its first `transfer` event is published */
@@ -81,7 +86,7 @@ void rebuild_follow (rebuild_t *self, const ring_t *ring, const event_t *event, 
 bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, unsigned room,
                    pair_t *pair, effects_t *effects);
 /*  The direction in which to compare such a pair. */
-mend_t rebuild_mend (const ring_t *ring, const pair_t *pair);
+mend_t rebuild_mend (rebuild_t *self, const pair_t *pair);
 
 /*  A trial has found differences, and ends. The slot waits for one of the ROOM_ bits `needs`. */
 void rebuild_put_off (rebuild_t *self, const pair_t *pair, unsigned needs);

@@ -27,6 +27,7 @@ libcore_a_SOURCES += \
 	%D%/keys.c %D%/keys.h \
 	%D%/lag.c %D%/lag.h \
 	%D%/lookup.c %D%/lookup.h \
+	%D%/margins.c %D%/margins.h \
 	%D%/memory_budget.c %D%/memory_budget.h \
 	%D%/operation.c %D%/operation.h \
 	%D%/overwrite.c %D%/overwrite.h \
@@ -35,6 +36,7 @@ libcore_a_SOURCES += \
 	%D%/permission.c %D%/permission.h \
 	%D%/plan.c %D%/plan.h \
 	%D%/plan_state.h \
+	%D%/plan_votes.c \
 	%D%/plan_warnings.c \
 	%D%/proposer.c %D%/proposer.h \
 	%D%/purge_report.c %D%/purge_report.h \

@@ -13,8 +13,9 @@ bool delegate_change (operation_t *operation, const request_t *request, uint64_t
 {
     message_t *message = message_new (MESSAGE_admin);
     admin_t *admin = &message->admin;
-    codec_copy (&admin_schema, &(admin_t){.n = (uint8_t) request->n, .regions = request->regions},
-                admin);
+    const admin_t factor = {
+        .n = (uint8_t) request->n, .regions = request->regions, .deciding = request->deciding};
+    codec_copy (&admin_schema, &factor, admin);
     admin->request = operation->id;
     admin->op = (uint8_t) operation->op;
     if (operation->deadline_us > now_us)

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "core/vote_rule.h"
 #include "messages/memory.h"
 #include "memory_budget.h"
 
@@ -19,17 +20,11 @@ static uint64_t s_owner (const coordinator_t *self, const operation_t *operation
                : ring_slot (self->ring, operation->partition, slot)->owner;
 }
 
-uint8_t fence_majority (const operation_t *operation, quorum_rule_t rule)
-{
-    uint32_t need = operation->given > rule.n / 2u ? operation->given : rule.n / 2u + 1;
-    return need < rule.n ? (uint8_t) need : rule.n;
-}
-
 /*  The slots that the operation needs under a region's rule. */
 static uint8_t s_need (const operation_t *operation, quorum_rule_t rule)
 {
     if (operation->paxos != NULL && rule.n > 0)
-        return (uint8_t) (fence_majority (operation, rule) + rule.opening);
+        return (uint8_t) (vote_rule_majority (rule.n, operation->given) + rule.opening);
     if (operation->given > 0)
         return (uint8_t) operation->given;
     if (!operation_writes (operation))

@@ -19,10 +19,6 @@
  *  (core/quorum_rule.h). */
 void fence_need (const coordinator_t *self, operation_t *operation);
 
-/*  Returns how many open slots of a region a request of proposer.h needs: a majority, or the
- *  request's r or w if that is larger. */
-uint8_t fence_majority (const operation_t *operation, quorum_rule_t rule);
-
 /*  A new quorum uses the present ring. For an operation that reads, slots that are not READY count
  *  as refused. */
 void fence_open (const coordinator_t *self, operation_t *operation);

@@ -340,15 +340,24 @@ static bool s_is_slow (const coordinator_t *self, uint64_t node)
     return age_ms > STALE_MS || (path.slow_us > 0 && self->stepped_us - path.slow_us < RECENT_US);
 }
 
-static bool s_is_spare (const void *argument, uint64_t node)
+bool paths_is_spare (const coordinator_t *self, uint64_t node)
 {
-    const coordinator_t *self = argument;
     if (!paths_serves (self, node) || s_is_slow (self, node))
         return false;
     if (!s_dissents (self, node))
         return true;
     const member_t *missed = s_disputed (self, node);
     return missed != NULL && !bytes_equal (missed->region, ring_member (self->ring, node)->region);
+}
+
+static bool s_is_spare (const void *self, uint64_t node)
+{
+    return paths_is_spare (self, node);
+}
+
+uint16_t *paths_votes (const coordinator_t *self)
+{
+    return availability_votes (self->ring, ring_refused (&self->store_stats), s_serves, self);
 }
 
 availability_t paths_availability (const coordinator_t *self)
@@ -367,5 +376,6 @@ availability_t paths_availability (const coordinator_t *self)
         availability_compute (self->ring, &self->settings, refuses, s_is_spare, self);
     now.spare_reads = sure.spare_reads;
     now.spare_writes = sure.spare_writes;
+    now.spare_votes = sure.spare_votes;
     return now;
 }

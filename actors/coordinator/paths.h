@@ -1,5 +1,5 @@
 /*  paths.h - checks that requests reach each member's store. Gossip has its own port and needs no
- *  disk, so its probes do not show that. The results serve `status`, and route no request.
+ *  disk, so its probes do not show that. The results serve `status` and votes.h.
  *
  *  Each answer of a replica proves its path. A silent replica gets a *ping*: an empty `roots`
  *  request, which all releases answer. In a large cluster a node checks only its next few members,
@@ -36,8 +36,11 @@ bool paths_serves (const coordinator_t *self, uint64_t node);
 void paths_describe (const coordinator_t *self, uint64_t node, member_status_t *member);
 /*  Returns true if the reachable members report that they reach the same nodes as this one. */
 bool paths_confirmed (const coordinator_t *self);
-/*  Returns the availability, counting the members for which paths_serves is true. The spare counts
- *  also leave out members that are slow, or cannot reach another one of their region. */
+/*  Returns true if the member serves, is not slow, and reaches the others of its region. */
+bool paths_is_spare (const coordinator_t *self, uint64_t node);
+/*  Returns the availability by paths_serves, with the spare counts by paths_is_spare. */
 availability_t paths_availability (const coordinator_t *self);
+/*  Returns availability_votes by paths_serves. The caller frees it. */
+uint16_t *paths_votes (const coordinator_t *self);
 
 #endif

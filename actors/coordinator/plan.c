@@ -18,8 +18,6 @@
 #include "core/rate_limit.h"
 #include "plan_state.h"
 
-#define NOBODY SIZE_MAX
-
 /* ---- members after the change ---- */
 
 static bool s_wrong (char *why, size_t size, const char *field, bytes_t name, const char *what)
@@ -28,18 +26,18 @@ static bool s_wrong (char *why, size_t size, const char *field, bytes_t name, co
     return false;
 }
 
-/*  The place of the member of that name; NOBODY: there is none. If two members have the name, one
+/*  The place of the member of that name, or PLAN_NOBODY. If two members have the name, one
  *  of them is dead: that one is lost, and the other one leaves. */
 static size_t s_find (const plan_t *self, bytes_t name, fate_t fate)
 {
-    size_t found = NOBODY;
+    size_t found = PLAN_NOBODY;
     for (size_t i = 0; i < self->members.count; i++) {
         const member_t *member = &self->members.items[i];
         if (self->fates[i] == FATE_GONE || !bytes_equal (member->name, name))
             continue;
         if (member->reachable != (fate == FATE_LOST))
             return i;
-        found = found == NOBODY ? i : found;
+        found = found == PLAN_NOBODY ? i : found;
     }
     return found;
 }
@@ -62,7 +60,7 @@ static bool s_depart (plan_t *self, const label_list_t *names, const char *field
     uint64_t time = s_time (self);
     for (size_t i = 0; i < names->count; i++) {
         size_t found = s_find (self, names->items[i].name, fate);
-        if (found == NOBODY || self->fates[found] == FATE_JOINS)
+        if (found == PLAN_NOBODY || self->fates[found] == FATE_JOINS)
             return s_wrong (why, size, field, names->items[i].name,
                             "is not a member; `cartwheel status` lists the members");
         if (self->fates[found] != FATE_STAYS)
@@ -159,6 +157,7 @@ static bool s_replicas (plan_t *self, const request_t *request, char *why, size_
     if (request->n > 0 || request->regions.count > 0)
         wrong = replication_change (&self->wanted, (uint8_t) request->n, &request->regions,
                                     &self->members);
+    wrong = wrong != NULL ? wrong : replication_choose (&self->wanted, request->deciding);
     if (wrong != NULL)
         snprintf (why, size, "%s", wrong);
     return wrong == NULL;
@@ -208,30 +207,12 @@ static bool s_regions (plan_t *self, const request_t *request, char *why, size_t
 
 /* ---- owners ---- */
 
-static int s_by_node (const void *a, const void *b)
-{
-    const seat_t *one = a, *other = b;
-    return (one->node > other->node) - (one->node < other->node);
-}
-
-/*  The place of a member after the change; NOBODY for a vacant slot, and for an owner that is none
- *  any more. */
-static size_t s_seat (const plan_t *self, uint64_t node)
-{
-    const seat_t wanted = {.node = node};
-    if (node == 0)
-        return NOBODY;
-    const seat_t *seat =
-        bsearch (&wanted, self->seats, self->members.count, sizeof wanted, s_by_node);
-    return seat != NULL && self->fates[seat->index] != FATE_GONE ? seat->index : NOBODY;
-}
-
 static void s_target (plan_t *self)
 {
     const identity_t *identity = ring_identity (self->ring);
     for (size_t i = 0; i < self->members.count; i++)
         self->seats[i] = (seat_t){.node = self->members.items[i].node, .index = i};
-    qsort (self->seats, self->members.count, sizeof *self->seats, s_by_node);
+    qsort (self->seats, self->members.count, sizeof *self->seats, plan_by_node);
     claim_t *claims[LIMIT_REGIONS] = {NULL};
     self->target = replication_target (&self->wanted, identity->partitions, &self->members, claims);
     replication_forget (claims);
@@ -251,8 +232,8 @@ static void s_count_copies (plan_t *self, const slot_t *rows)
 {
     bool whole = false, kept = false;
     for (const slot_t *slot = rows; slot < rows + ring_identity (self->ring)->n; slot++) {
-        size_t owner = s_seat (self, slot->owner);
-        if (owner == NOBODY)
+        size_t owner = plan_seat (self, slot->owner);
+        if (owner == PLAN_NOBODY)
             continue;
         self->unsettled += slot->phase != SLOT_READY || slot->pending != 0 || row_changes (slot);
         whole |= slot->phase != SLOT_REBUILD;
@@ -264,8 +245,9 @@ static void s_count_copies (plan_t *self, const slot_t *rows)
 /*  Counts one slot that serves at present. */
 static void s_count_present (const plan_t *self, const slot_t *slot, health_t *health)
 {
-    size_t owner = s_seat (self, slot->owner);
-    if (owner == NOBODY || self->fates[owner] == FATE_LOST || !self->members.items[owner].reachable)
+    size_t owner = plan_seat (self, slot->owner);
+    if (owner == PLAN_NOBODY || self->fates[owner] == FATE_LOST ||
+        !self->members.items[owner].reachable)
         return;
     health->writing++;
     health->reading += slot->phase == SLOT_READY;
@@ -275,8 +257,8 @@ static void s_count_present (const plan_t *self, const slot_t *slot, health_t *h
 static void s_count_target (plan_t *self, uint32_t partition, const uint64_t *wanted, uint8_t slot,
                             health_t *health)
 {
-    size_t owner = s_seat (self, wanted[slot]);
-    if (owner == NOBODY)
+    size_t owner = plan_seat (self, wanted[slot]);
+    if (owner == PLAN_NOBODY)
         return;
     self->load[owner]++;
     health->after += self->members.items[owner].reachable;
@@ -294,8 +276,8 @@ static bool s_is_crowded (const plan_t *self, const uint64_t *wanted, uint8_t n)
 {
     for (uint8_t i = 0; i < n; i++)
         for (uint8_t k = 0; k < i; k++) {
-            size_t one = s_seat (self, wanted[i]), other = s_seat (self, wanted[k]);
-            if (one == NOBODY || other == NOBODY)
+            size_t one = plan_seat (self, wanted[i]), other = plan_seat (self, wanted[k]);
+            if (one == PLAN_NOBODY || other == PLAN_NOBODY)
                 continue;
             bytes_t zone = self->members.items[one].zone;
             if (zone.size > 0 && bytes_equal (zone, self->members.items[other].zone))
@@ -395,6 +377,7 @@ static void s_tell (plan_t *self, plan_disk_t disk)
 {
     plan_reply_t *planned = self->planned;
     plan_warn_of_change (self);
+    plan_count_votes (self);
     GIVE (plan_reply, planned, bytes, s_estimate_bytes (self, disk));
     GIVE (plan_reply, planned, seconds, s_estimate_seconds (self, disk));
     plan_warn_of_present (self);

@@ -2,8 +2,12 @@
 #ifndef CARTWHEEL_PLAN_STATE_H
 #define CARTWHEEL_PLAN_STATE_H
 
+#include <stdlib.h>
+
 #include "core/quorum_rule.h"
 #include "core/replication.h"
+
+#define PLAN_NOBODY SIZE_MAX
 
 typedef enum { FATE_STAYS, FATE_GONE, FATE_LOST, FATE_LEAVES, FATE_JOINS } fate_t;
 
@@ -55,6 +59,27 @@ static inline bool plan_remains_in (const plan_t *self, size_t index, uint32_t r
 {
     return plan_remains (self, index) && region_id (self->members.items[index].region) == region;
 }
+
+static inline int plan_by_node (const void *a, const void *b)
+{
+    const seat_t *one = a, *other = b;
+    return (one->node > other->node) - (one->node < other->node);
+}
+
+/*  The place of a member after the change; PLAN_NOBODY for a vacant slot, and for an owner that is
+ *  none any more. */
+static inline size_t plan_seat (const plan_t *self, uint64_t node)
+{
+    const seat_t wanted = {.node = node};
+    if (node == 0)
+        return PLAN_NOBODY;
+    const seat_t *seat =
+        bsearch (&wanted, self->seats, self->members.count, sizeof wanted, plan_by_node);
+    return seat != NULL && self->fates[seat->index] != FATE_GONE ? seat->index : PLAN_NOBODY;
+}
+
+/*  Fills in the reply's fields and warnings about conditional writes. */
+void plan_count_votes (plan_t *self);
 
 void plan_warn (plan_t *self, const char *format, ...) __attribute__ ((format (printf, 2, 3)));
 /*  The warnings about the cluster after the change, and about its present state. */

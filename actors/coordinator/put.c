@@ -17,6 +17,7 @@
 #include "floors.h"
 #include "reply.h"
 #include "restore.h"
+#include "votes.h"
 
 /*  Each of these enters a phase, or continues it. */
 typedef bool (phase_fn) (coordinator_t *self, operation_t *operation, uint64_t now_us,
@@ -332,6 +333,8 @@ static bool s_count_acks (coordinator_t *self, operation_t *operation, uint64_t 
 {
     if (operation->phase == PHASE_SETTLE)
         return s_settle (self, operation, now_us, effects);
+    if (operation->paxos != NULL)
+        votes_need_commit (self, operation);
     const quorum_t *quorum = &operation->quorum;
     size_t acks = s_acks (self, operation);
     if (acks >= operation->need && !bypass_awaits_owners (self, operation, now_us, effects) &&

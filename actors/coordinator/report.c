@@ -13,6 +13,7 @@
 #include "purge_report.h"
 #include "reply.h"
 #include "lag.h"
+#include "margins.h"
 #include "paths.h"
 #include "plan.h"
 #include "warmup.h"
@@ -401,6 +402,8 @@ static void s_serve (const coordinator_t *self, status_reply_t *status, label_t 
     GIVE (status_reply, status, unwritable, availability.unwritable);
     GIVE (status_reply, status, spare_reads, availability.spare_reads);
     GIVE (status_reply, status, spare_writes, availability.spare_writes);
+    GIVE (status_reply, status, undecidable, availability.undecidable);
+    GIVE (status_reply, status, spare_votes, availability.spare_votes);
     if (availability.sloppy > 0)
         GIVE (status_reply, status, sloppy, availability.sloppy);
     label_list_t list = {.items = paused};
@@ -457,6 +460,8 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
         GIVE (status_reply, &status, monitor, bytes_text (self->settings.monitor));
     if (self->ring != NULL && ring_has_regions (self->ring))
         GIVE (status_reply, &status, regions, lag_regions (self, now_us));
+    if (self->ring != NULL)
+        margins_report (self, &status);
     s_shared_settings (self, &status);
     s_serve (self, &status, memory_new (PAUSABLE, sizeof (label_t)));
     REPLY (self, operation, status_reply, &status, STATUS_OK, effects);

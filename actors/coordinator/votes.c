@@ -2,10 +2,12 @@
 #include "votes.h"
 
 #include "attempts.h"
+#include "core/vote_rule.h"
 #include "digests.h"
 #include "fence.h"
 #include "memory_budget.h"
 #include "messages/patch.h"
+#include "paths.h"
 
 /*  A vote always waits for a flush, and gets this extra time. The usual time-outs are learned from
  *  plain writes, which may wait for none. */
@@ -51,41 +53,71 @@ void votes_begin (coordinator_t *self, operation_t *operation, bytes_t *state)
     quorum_init (&operation->quorum, self->ring, operation->partition, 0);
 }
 
-static int s_count (unsigned slots)
+/* ---- counting ---- */
+
+static vote_rule_t s_rule (const coordinator_t *self, const operation_t *operation)
 {
-    int count = 0;
-    for (; slots != 0; slots &= slots - 1)
-        count++;
-    return count;
+    partition_view_t view = voters_view (self->ring, operation->partition);
+    return vote_rule (&view, operation->given);
 }
 
-/*  Returns true if the attempts with these results are a quorum, without the spared ones. */
-static bool s_is_quorum (const coordinator_t *self, const operation_t *operation, unsigned results)
+/*  Returns the slots whose owners have one of these results, without the spared ones. */
+static unsigned s_slots (const operation_t *operation, unsigned results)
 {
-    const slot_t *rows = ring_slot (self->ring, operation->partition, 0);
-    unsigned all = 0, ready = 0, counted = 0, open = 0;
+    unsigned slots = 0;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         const attempt_state_t *attempt = &operation->quorum.items[i];
-        unsigned bit = QUORUM_RESULT (attempt->result) & results ? 1u << attempt->slot : 0;
-        bit &= ~operation->paxos->spared;
-        all |= bit;
-        if (!attempt->unready && row_stage (&rows[attempt->slot]) == STAGE_OPEN)
-            ready |= bit;
+        if (!attempt->hint && (QUORUM_RESULT (attempt->result) & results))
+            slots |= 1u << attempt->slot;
     }
-    for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++) {
-        if ((counted >> slot & 1) || !row_serves (&rows[slot]))
-            continue;
-        quorum_rule_t rule =
-            quorum_rule_in (self->ring, &self->settings, operation->partition, rows[slot].region);
-        int majority = fence_majority (operation, rule);
-        if (s_count (ready & rule.slots) < majority ||
-            s_count (all & rule.slots) < majority + rule.opening)
-            return false;
-        counted |= rule.slots;
-        open += rule.n;
-    }
-    return open > 0;
+    return slots & ~operation->paxos->spared;
 }
+
+/*  Returns the slots whose owners have answered, or have no known fault that keeps them from it. */
+static unsigned s_expected (const coordinator_t *self, const operation_t *operation)
+{
+    unsigned slots = s_slots (operation, QUORUM_PENDING);
+    for (uint8_t slot = 0; slots >> slot != 0; slot++)
+        if (!paths_serves (self, ring_slot (self->ring, operation->partition, slot)->owner))
+            slots &= ~(1u << slot);
+    return slots | s_slots (operation, QUORUM_GOOD);
+}
+
+/*  Returns true if the attempts with these results are a quorum. */
+static bool s_is_quorum (const coordinator_t *self, const operation_t *operation, unsigned results)
+{
+    vote_rule_t rule = s_rule (self, operation);
+    return vote_rule_decides (&rule, s_slots (operation, results));
+}
+
+/*  Returns true if the answers are a quorum, and no further region is expected to agree. */
+static bool s_is_complete (const coordinator_t *self, const operation_t *operation)
+{
+    vote_rule_t rule = s_rule (self, operation);
+    unsigned answered = s_slots (operation, QUORUM_READ);
+    return vote_rule_decides (&rule, answered) &&
+           (rule.count == 1 || vote_rule_agreed (&rule, answered) ==
+                                   vote_rule_agreed (&rule, s_expected (self, operation)));
+}
+
+void votes_need_commit (const coordinator_t *self, operation_t *operation)
+{
+    quorum_t *quorum = &operation->quorum;
+    if (quorum->parts_count == 0)
+        return;
+    fence_need (self, operation);
+    vote_rule_t rule = s_rule (self, operation);
+    for (uint8_t i = 0; i < rule.count; i++) /* A slot in rebuild keeps a commit like any write. */
+        rule.regions[i].ready = rule.regions[i].slots;
+    unsigned expected = s_expected (self, operation), agreed = vote_rule_agreed (&rule, expected);
+    for (size_t i = 0; i < quorum->parts_count && vote_rule_decides (&rule, expected); i++)
+        if ((quorum->parts[i].slots & agreed) == 0) {
+            operation->need -= quorum->parts[i].need;
+            quorum->parts[i].need = 0;
+        }
+}
+
+/* ---- asking ---- */
 
 /*  Spares the owner if the others can still be a quorum. */
 static void s_try_sparing (const coordinator_t *self, operation_t *operation,
@@ -166,7 +198,7 @@ votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation, uint
                                effects_t *effects)
 {
     s_resolve (self, operation);
-    if (s_is_quorum (self, operation, QUORUM_READ))
+    if (s_is_complete (self, operation))
         return VOTES_ENOUGH;
     if (operation->paxos->spared != 0) {
         s_hedge (self, operation, now_us);

@@ -1,8 +1,9 @@
 /*  votes.h - one vote of Paxos: sends a state to the owners of a key, and counts their answers.
  *
- *  A vote needs a majority of the open slots in each region, whatever the settings say. Only ready
- *  slots count toward it, because a slot in rebuild has forgotten its promises. Like a strict
- *  write, a vote needs one more answer for each slot that opens. Fallbacks never take part.
+ *  core/vote_rule.h says which answers are a quorum, whatever the settings say. No fallback takes
+ *  part. A vote also waits for each other region, unless gossip or refusals show that its majority
+ *  cannot answer. So while all regions are up, a condition sees their plain writes, their reads see
+ *  each acknowledged commit, and the removal of the deciding region loses nothing.
  *
  *  A large state need not travel whole. Owners answer with digests (digests.h), and get a proposal
  *  or a commit as a patch (replica/patches.h). Each short form stands for one exact state, so the
@@ -40,6 +41,9 @@ votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation, uint
 /*  Keeps the state of a replicate_reply in `operation->states`. */
 void votes_take (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
                  effects_t *effects);
+
+/*  Sets how many acknowledgements the commit needs, by the same rules. Call before each count. */
+void votes_need_commit (const coordinator_t *self, operation_t *operation);
 
 /*  Returns the reason of an owner's refusal, or STATUS_UNAVAILABLE. */
 status_t votes_refusal (const operation_t *operation);

@@ -43,4 +43,5 @@ libcore_a_SOURCES += \
 	%D%/transfers.c %D%/transfers.h \
 	%D%/upgrade.c %D%/upgrade.h \
 	%D%/user_admin.c %D%/user_admin.h \
-	%D%/user_sync.c %D%/user_sync.h
+	%D%/user_sync.c %D%/user_sync.h \
+	%D%/voter_change.c %D%/voter_change.h

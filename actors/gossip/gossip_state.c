@@ -46,6 +46,14 @@ bool gossip_is_near (const gossip_t *self, const member_t *row)
     return bytes_equal (row->region, gossip_region (self));
 }
 
+bool gossip_is_able (const gossip_t *self, uint64_t node, uint8_t refusals)
+{
+    if (node == self->node)
+        return !(self->store.refuses & refusals);
+    const watched_peer_t *peer = failure_detector_find (&self->detector, node);
+    return peer != NULL && peer->reachable && !(peer->refuses & refusals);
+}
+
 bool gossip_is_own (const gossip_t *self, bytes_t endpoint)
 {
     return bytes_equal (endpoint, bytes_text (self->settings.gossip));

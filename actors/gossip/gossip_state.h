@@ -136,6 +136,8 @@ uint64_t gossip_capabilities (const gossip_t *self);
 bytes_t gossip_region (const gossip_t *self);
 /*  Whether the member is in that region. */
 bool gossip_is_near (const gossip_t *self, const member_t *row);
+/*  Returns true if the node is reachable, and has reported none of these REFUSES_ bits. */
+bool gossip_is_able (const gossip_t *self, uint64_t node, uint8_t refusals);
 /*  Whether a gossip endpoint is this node's own. */
 bool gossip_is_own (const gossip_t *self, bytes_t endpoint);
 /*  Returns true if another node of the table, present or former, has this gossip endpoint. */

@@ -8,6 +8,7 @@
 #include "placement.h"
 #include "removal.h"
 #include "replicas.h"
+#include "voter_change.h"
 
 #define MANY_PARTITIONS 1024u   /* a ring with more is meant for a large cluster */
 #define STATS_US 10000000u      /* for new members to report whether they hold a record */
@@ -94,6 +95,7 @@ void placement_apply (gossip_t *self, effects_t *effects)
         return;
     if (self->placement.target == NULL)
         s_claim (self);
+    bool voters_wait = !voter_change_follow (self);
     placement_t plan;
     placement_make (&plan, &self->table, self->placement.target, self->node, !gossip_data (self),
                     placement_apply_leaves (self), s_founding (self) ? SLOT_READY : SLOT_REBUILD);
@@ -109,7 +111,7 @@ void placement_apply (gossip_t *self, effects_t *effects)
     s_withhold (self, &plan.empty_moves);
     s_withhold (self, &plan.moves);
     s_withhold (self, &plan.steps);
-    if (departure_withhold (self, &plan.assigned) || self->placement.withheld)
+    if (departure_withhold (self, &plan.assigned) || self->placement.withheld || voters_wait)
         s_plan_by (self, self->now_us + GOSSIP_SECOND_US);
     transfers_consider (self, &plan.moves, plan.moving, effects);
     if (self->transfers.wanted && self->now_us < self->transfers.offer_us)

@@ -9,6 +9,7 @@
 #include "hello.h"
 #include "placement.h"
 #include "upgrade.h"
+#include "voter_change.h"
 
 #define UNSENT_US 5000000u
 
@@ -77,6 +78,7 @@ static bool s_refuses (const gossip_t *self, const admin_t *admin, replication_t
     member_list_t members = cluster_state_members (&self->table);
     const char *wrong = replication_change (wanted, admin->n, &admin->regions, &members);
     free (members.items);
+    wrong = wrong != NULL ? wrong : replication_choose (wanted, admin->deciding);
     if (wrong == NULL)
         return s_lacks_members (self, admin, wanted, why);
     snprintf (why, LIMIT_SENTENCE_BYTES, "%s; nothing was changed", wrong);
@@ -105,6 +107,13 @@ void replicas_ask (gossip_t *self, const admin_t *admin, effects_t *effects)
         admin_reply (admin->request, STATUS_BAD_REQUEST, why, effects);
         return;
     }
+    if (admin->deciding.size > 0 && !upgrade_adopt (self, CAPABILITY_VOTERS)) {
+        admin_reply (admin->request, STATUS_BAD_REQUEST,
+                     "a deciding region needs release 0.7.0 on all members: upgrade them first; "
+                     "nothing was changed",
+                     effects);
+        return;
+    }
     if (known.time == 0 && replication_compare (&known, &wanted) == 0) {
         admin_reply (admin->request, STATUS_OK, "", effects);
         return;
@@ -114,8 +123,12 @@ void replicas_ask (gossip_t *self, const admin_t *admin, effects_t *effects)
     self->replicas.request = admin->request;
     self->replicas.time = ++wanted.time;
     s_write (self, own, wanted);
-    effects_log (effects, LEVEL_NOTICE, "an operator has set the number of replicas to %u",
-                 wanted.n);
+    if (admin->n > 0 || admin->regions.count > 0)
+        effects_log (effects, LEVEL_NOTICE, "an operator has set the number of replicas to %u",
+                     wanted.n);
+    if (admin->deciding.size > 0)
+        effects_log (effects, LEVEL_NOTICE, "an operator has made %.*s the deciding region",
+                     HELLO_TEXT (admin->deciding));
 }
 
 void replicas_follow (gossip_t *self, effects_t *effects)
@@ -149,15 +162,6 @@ void replicas_unsent (gossip_t *self, uint64_t unsent)
 
 /* ---- steps ---- */
 
-/*  Whether the node is reachable and, if it `stores` for the step, has room. */
-static bool s_is_able (const gossip_t *self, uint64_t node, bool stores)
-{
-    const watched_peer_t *peer = failure_detector_find (&self->detector, node);
-    if (node == self->node)
-        return !(stores && (self->store.refuses & REFUSES_SLOTS));
-    return peer != NULL && peer->reachable && !(stores && (peer->refuses & REFUSES_SLOTS));
-}
-
 /*  A step needs the other owners of its region, or all if the region has none. */
 static bool s_may_step (const gossip_t *self, const slot_t *step)
 {
@@ -166,15 +170,16 @@ static bool s_may_step (const gossip_t *self, const slot_t *step)
         const slot_t *row = cluster_state_slot (&self->table, step->partition, slot);
         if (slot == step->slot || !cluster_state_active (&self->table, row->owner))
             continue;
-        bool able = s_is_able (self, row->owner, false);
+        bool able = gossip_is_able (self, row->owner, 0);
         if (row->region == step->region && !able)
             return false;
         alone &= row->region != step->region;
         all &= able;
     }
-    if (alone && !all)
+    if ((alone && !all) || !voter_change_allows (self, step))
         return false;
-    return !self->transfers.paused && s_is_able (self, step->pending, step->owner == 0);
+    return !self->transfers.paused &&
+           gossip_is_able (self, step->pending, step->owner == 0 ? REFUSES_SLOTS : 0);
 }
 
 bool replicas_step (gossip_t *self, const slot_list_t *steps)

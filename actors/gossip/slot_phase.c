@@ -3,6 +3,7 @@
 
 #include "gossip_state.h"
 #include "placement.h"
+#include "voter_change.h"
 
 #define UNHEARD 1000u  /* versions that a process may have written without any reader here */
 #define LEAPS 1000000u /* numbers by which processes leap over them */
@@ -143,12 +144,14 @@ static const slot_t *s_own_slot (const gossip_t *self, slot_id_t id, uint64_t ve
 void slot_phase_rebuilt (gossip_t *self, const slot_rebuilt_t *rebuilt)
 {
     const slot_t *row = s_own_slot (self, rebuilt->id, rebuilt->version);
-    if (row == NULL ||
-        rebuilt->stages != row_stages (cluster_state_newest_slot (&self->table, row->partition, 0),
-                                       self->table.identity.n))
+    if (row == NULL)
+        return;
+    const slot_t *rows = cluster_state_newest_slot (&self->table, row->partition, 0);
+    if (rebuilt->stages != row_stages (rows, self->table.identity.n))
         return;
     slot_t merged = *row;
     merged.copied = false;
+    voters_raise (&merged, voters_of (rows, self->table.identity.n)); /* that of its sources */
     if (row_stage (row) == STAGE_OPENING)
         s_write (self, placement_stage (&merged, STAGE_OPEN, self->node, self->nonce), SLOT_READY,
                  0);
@@ -156,6 +159,8 @@ void slot_phase_rebuilt (gossip_t *self, const slot_rebuilt_t *rebuilt)
         s_write (self, merged, SLOT_READY, 1);
     else if (row_stage (row) == STAGE_CLOSING)
         s_write (self, placement_stage (&merged, STAGE_CLOSED, 0, self->nonce), SLOT_READY, 0);
+    else
+        voter_change_settle (self, row);
 }
 
 /*  Whether another member has a copy of the partition. A copy that is being rebuilt counts: it may

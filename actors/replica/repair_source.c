@@ -80,8 +80,8 @@ static void s_fill_branches (const merkle_t *merkle, const branches_t *branches,
                              nodes->items[i].number * LIMIT_TREE_WIDTH + child);
 }
 
-/*  Whether the sender of a fence and this node differ in which slots are open. A rebuild might then
- *  miss a source, and a hand-over a receiver. */
+/*  Whether the sender of a fence and this node differ in row_stages. A rebuild might then miss a
+ *  source or a record of voters, and a hand-over a receiver. */
 static bool s_has_other_stages (const replica_t *self, const branches_t *branches)
 {
     const slot_list_t *rows = &branches->rows;

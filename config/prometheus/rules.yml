@@ -34,9 +34,17 @@ groups:
         annotations:
           summary: "Through {{ $labels.node }} the keys of {{ $value }} partitions cannot be read, or not be written"
 
+      - alert: CartwheelLocksUnavailable
+        expr: cartwheel_partitions_undecidable > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Through {{ $labels.node }} conditional writes (locks) fail in {{ $value }} partitions: `cartwheel status` says what they need"
+
       - alert: CartwheelNoneToSpare
         expr: |
           ((cartwheel_reads_spare_nodes == 0 and max_over_time(cartwheel_reads_spare_nodes[1d]) > 0)
+            or (cartwheel_votes_spare_nodes == 0 and max_over_time(cartwheel_votes_spare_nodes[1d]) > 0)
             or (cartwheel_writes_spare_nodes == 0 and max_over_time(cartwheel_writes_spare_nodes[1d]) > 0))
             unless on (job, instance) cartwheel:rolling_restart
         for: 10m

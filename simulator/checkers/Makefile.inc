@@ -45,4 +45,5 @@ libsimulator_a_SOURCES += \
 	%D%/ttl.c %D%/ttl.h \
 	%D%/ttl_space.c %D%/ttl_space.h \
 	%D%/twins.c %D%/twins.h \
+	%D%/voting.c %D%/voting.h \
 	%D%/wrong_clock.c %D%/wrong_clock.h

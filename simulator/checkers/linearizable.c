@@ -2,6 +2,7 @@
 #include "linearizable.h"
 
 #include "simulator/names.h"
+#include "voting.h"
 
 static void s_fail (sim_t *sim, const char *checker, unsigned key, unsigned number,
                     const char *what)
@@ -198,6 +199,19 @@ void linearizable_lose (sim_t *sim, const node_t *node, bool only_unflushed)
         return;
     for (unsigned key = 0; key < sim->locks->used; key++)
         sim->locks->keys[key].unflushed |= only_unflushed;
-    sim->locks->lost |= only_unflushed ? 0 : 1u << node->index;
+    /* Reckless runs may lose other disks beside a region. */
+    if (only_unflushed || ((sim->regions.lost >> node->region & 1) && !sim->plan.reckless)) {
+        s_note_losses (sim, 0);
+        return;
+    }
+    sim->locks->lost |= 1u << node->index;
     s_note_losses (sim, 0);
+    linearizable_lose_voters (sim, 1u << node->index);
+}
+
+void linearizable_lose_voters (sim_t *sim, unsigned nodes)
+{
+    bool loses = sim->locks != NULL && voting_may_lose (sim, nodes);
+    for (unsigned key = 0; loses && key < sim->locks->used; key++)
+        sim->locks->keys[key].forfeit = true;
 }

@@ -87,5 +87,7 @@ void linearizable_refused (sim_t *sim, unsigned key, unsigned number);
 /*  These functions note a purge and a node's loss of data. They do nothing without plan.locks. */
 void linearizable_purged (sim_t *sim, const purge_t *purge);
 void linearizable_lose (sim_t *sim, const node_t *node, bool only_unflushed);
+/*  Call before these nodes (bits) of one region lose their data together. */
+void linearizable_lose_voters (sim_t *sim, unsigned nodes);
 
 #endif

@@ -14,6 +14,7 @@
 #include "read_quorum.h"
 #include "simulator/transfer_faults.h"
 #include "slot_table.h"
+#include "voting.h"
 
 void ownership_start (sim_t *sim)
 {
@@ -294,6 +295,8 @@ static void s_confirmed (sim_t *sim, node_t *self, const persist_rows_reply_t *r
             slot_rows_kept (sim, view->identity.cluster, &persist->slots);
         slot_rows_told (sim, self, view->identity.cluster, &reply->empty_moves);
         slot_rows_kept (sim, view->identity.cluster, &reply->empty_moves);
+        if (persist->slots.count > 0)
+            voting_check (sim);
         s_obey (sim, self, &reply->empty_moves);
     }
     message_destroy (&view->persisting);

@@ -1,6 +1,7 @@
 /*  region_loss.c - see region_loss.h. */
 #include "region_loss.h"
 
+#include "linearizable.h"
 #include "simulator/counter_clients.h"
 #include "simulator/disk_faults.h"
 
@@ -22,6 +23,10 @@ void region_loss_strike (sim_t *sim, uint8_t region)
         added_once_t *add = &sim->counter_clients->adds[i];
         add->forfeit |= !s_outlives (sim, region, add->scope, add->acked_us);
     }
+    unsigned nodes = 0;
+    for (size_t i = region; i < sim->plan.nodes_count; i += sim->plan.regions_count)
+        nodes |= 1u << i;
+    linearizable_lose_voters (sim, nodes);
     for (size_t i = region; i < sim->plan.nodes_count; i += sim->plan.regions_count) {
         sim->nodes[i].standing = STANDING_DEAD;
         disk_faults_lose_node (sim, &sim->nodes[i]);

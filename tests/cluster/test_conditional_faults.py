@@ -169,20 +169,39 @@ class Faults(ClusterCase):
             self.assertEqual(attempt(client.delete, "lock", if_unchanged=lock.tag), "changed")
             self.assertGreater(client.update("lock", lambda _: "ben", atomic=True).revision, lock.revision)
 
-    def test_each_region_takes_part(self):
+    def said(self, node, *words):
+        ran = Ran("--node", node.client_endpoint, "--timeout", "60000", *words)
+        self.assertEqual(ran.status, DONE, ran)
+        return ran.out.decode() + ran.err
+
+    def test_the_decision_outlives_an_upgrade_a_move_and_a_removal(self):
         cluster = self.new_cluster(1, partitions=4, settings={"node/region": "eu"}).start()
-        remote = cluster.add(settings={"node/region": "us"})
+        near, remote = cluster[0], cluster.add(settings={"node/region": "us"})
+        remote.program = releases.LAST or remote.program
         cluster.set_seeds()
         remote.start()
         cluster.wait_ready()
-        client = self.connect(cluster[0])
-        with self.appending(cluster.nodes):
-            ran = Ran("--node", remote.client_endpoint, "--timeout", "60000", "replicas", "us=1")
-            self.assertEqual(ran.status, DONE, ran)
+        with self.appending(cluster.nodes) as go_on:
+            said = self.said(near, "replicas", "us=1")
+            if releases.LAST:
+                self.assertIn("need each region until %s is upgraded" % remote.name, said)
+                remote.stop()
+                remote.program = near.program
+                remote.start()
+                wait_for(lambda: "(locks) need eu;" in self.said(near, "status"), "the first voters", SECONDS)
+            go_on()
+            self.assertIn("(locks) need us;", self.said(near, "replicas", "--deciding", "us"))
+        self.assertRegex(self.said(near, "plan", "cut", "--region", "us"), r"eu: .*\(locks\) stop\n.*us: .*\(locks\) continue\n")
+        self.assertIn("would stop until the lost members are removed", self.said(near, "plan", "lose", "--region", "us"))
+        client = self.serving(near)
+        client.create("lock", "anna")
         remote.kill()
         cluster.wait_down(remote)
-        self.assertEqual(attempt(client.create, "lock", "anna"), "unavailable")
+        self.assertEqual(attempt(client.create, "seat", "ben"), "unavailable")
         client.put("cart", "milk")
+        self.assertIn("Conditional writes (locks) fail: repair the link", self.said(near, "status", "--check"))
+        self.assertIn("such a lock can be granted again", self.said(near, "remove", remote.name))
+        self.assertIsNone(self.serving(near).create("lock", "ben"))
 
     def test_beside_members_of_the_last_release(self):
         if not releases.LAST:

@@ -15,7 +15,10 @@ unit_tests += %D%/unit
 	%D%/test_rng.c \
 	%D%/test_rtt.c \
 	%D%/test_user_table.c \
-	%D%/test_wall_clocks.c
+	%D%/test_vote_rule.c \
+	%D%/test_voters.c \
+	%D%/test_wall_clocks.c \
+	%D%/voters_scene.h
 EXTRA_DIST += \
 	%D%/symbols.allow \
 	%D%/symbols.sh

@@ -92,7 +92,7 @@ class Complaints(harness.Case):
         said = ""
         tools = os.path.join(SOURCE, "tools")
         for path in sorted(glob.glob(tools + "/**/*.c", recursive=True)):
-            pattern = PIECES if os.path.basename(path) in ("health.c", "purge_note.c") else COMPLAINTS
+            pattern = PIECES if os.path.basename(path) in ("health.c", "outlook.c", "purge_note.c", "vote_report.c") else COMPLAINTS
             with open(path, encoding="utf-8") as file:
                 sentences = [readable(function, arguments) for function, arguments in pattern.findall(file.read())]
             sentences = [sentence for sentence in sentences if len(re.findall("[a-z]{3,}", sentence)) > 3]

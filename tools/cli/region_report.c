@@ -40,6 +40,14 @@ char *region_report_silence (const region_status_t *region)
     return text;
 }
 
+void region_report_names (FILE *out, const label_list_t *names, const char *last)
+{
+    for (size_t i = 0; i < names->count; i++) {
+        fputs (i == 0 ? "" : i + 1 < names->count ? ", " : last, out);
+        print_escaped (out, names->items[i].name, false);
+    }
+}
+
 static bool s_can_lose (const status_reply_t *status, const region_status_t *region)
 {
     for (size_t i = 0; i < status->regions.count; i++) {

@@ -25,6 +25,9 @@ bool region_report_is_away (const region_status_t *region);
 /*  Returns a text such as "region us has been silent for 12 s", which the caller frees. */
 char *region_report_silence (const region_status_t *region);
 
+/*  Writes names of regions or zones with commas, but with `last` before the last: "a, b or c". */
+void region_report_names (FILE *out, const label_list_t *names, const char *last);
+
 /*  Like health_note_replicas, for a cluster with several regions. */
 void region_report_note (FILE *out, const status_reply_t *status);
 

@@ -9,4 +9,5 @@ unit_tests += %D%/unit
 	%D%/test_near_source.c \
 	%D%/test_purge.c \
 	%D%/test_rebuild.c \
-	%D%/test_schedule.c
+	%D%/test_schedule.c \
+	%D%/test_voter_passes.c

@@ -577,3 +577,14 @@ Test (rebuild, it_says_how_far_it_has_come)
     cr_assert_not_null (strstr (rig.transfers, " 400/400;"), "%s", rig.transfers);
     rig_close (&rig);
 }
+
+Test (rebuild, the_only_replica_of_a_region_merges_from_each_other_region)
+{
+    rig_t rig;
+    s_open (&rig, SLOT_REBUILD, 30);
+    for (uint8_t slot = 1; slot < 3; slot++)
+        rig_slot (&rig, 0, slot)->region = slot;
+    rig_start (&rig);
+    s_check_rebuilt (&rig, 3, 30);
+    rig_close (&rig);
+}

@@ -553,3 +553,28 @@ Test (report, a_node_that_was_paused_counts_no_spares_until_it_hears_them)
     }
     rig_close (&rig);
 }
+
+Test (report, a_zone_may_fail_if_no_partition_has_a_majority_there)
+{
+    rig_t rig;
+    rig_open (&rig, 3, 2, 2);
+    message_t *message = drive_snapshot (&rig.settings, 6);
+    for (size_t i = 0; i < 6; i++) {
+        bytes_clear (&message->snapshot.members.items[i].zone);
+        message->snapshot.members.items[i].zone = bytes_copy (&"abcabb"[i], 1);
+    }
+    for (size_t i = 0; i < message->snapshot.slots.count; i++) /* nodes 1, 3 and 4 */
+        message->snapshot.slots.items[i].owner = i % 3 == 0 ? 1 : i % 3 + 2;
+    drive_message (&rig.drive, 0, ROLE_GOSSIP, message);
+    rig_peers (&rig, 6, 0, 10000);
+    request_t request = rig_request ("status");
+    rig_ask (&rig, &request);
+    rig_store_stats (&rig, 0);
+    status_reply_t reply;
+    rig_reply (&rig, &status_reply_schema, &reply, "ok");
+    cr_assert_eq (reply.spare_votes, 1);
+    cr_assert_eq (reply.spare_zones.count, 2);
+    cr_assert (bytes_equal (reply.spare_zones.items[0].name, bytes_text ("b")));
+    codec_clear (&status_reply_schema, &reply);
+    rig_close (&rig);
+}

@@ -7,5 +7,6 @@ unit_tests += %D%/unit
 	%D%/test_options.c \
 	%D%/test_quantity.c \
 	%D%/test_region_report.c \
-	%D%/test_shell_line.c
+	%D%/test_shell_line.c \
+	%D%/test_vote_report.c
 %C%_unit_LDADD = $(tools_test_libraries)

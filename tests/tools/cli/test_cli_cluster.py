@@ -152,7 +152,7 @@ class Commands(ClusterCase):
         self.assertEqual(ran.status, DONE, ran)
         events.wait('peer="node2" reachable=false')
         self.assertRegex(self.run_on(alive, "status").out.decode(), r"\Adegraded: node1 reaches 3 of 4 nodes of cluster "
-                                                                    r"test, not node2.*\nnode2 is down. One more failure can stop reads.\n")
+                                                                    r"test, not node2.*\nnode2 is down. One more failure can stop reads and conditional writes.\n")
         self.hints(alive, cluster, keys[21:], events)
 
     def hints(self, alive, cluster, keys, events):

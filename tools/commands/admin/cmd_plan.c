@@ -8,6 +8,7 @@
 
 #include "client/admin.h"
 #include "tools/cli/command.h"
+#include "tools/cli/vote_report.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
 #include "plan_region.h"
@@ -104,6 +105,26 @@ static void s_print_loads (const loads_t *loads)
                 fullest, fullest);
 }
 
+static void s_print_verdict (const plan_reply_t *planned, bool regions)
+{
+    puts (planned->lost          ? "Data would be lost."
+          : planned->below_r     ? "Some keys would have too few replicas for a read."
+          : planned->below_w     ? "Some keys would have too few replicas for a write."
+          : planned->undecidable ? "No data is at risk, and plain reads and writes continue."
+          : regions              ? "No partition is at risk, and local reads and writes continue."
+                                 : "No data is at risk, and reads and writes continue.");
+    if (planned->undecidable > 0)
+        puts ("Conditional writes (locks) would stop.");
+    if (planned->voters.count > 0 && regions) {
+        fputs (planned->undecidable > 0 ? "Afterwards they would need "
+                                        : "Conditional writes (locks) continue, and would need ",
+               stdout);
+        vote_report_need (stdout, &planned->voters, planned->votes_needed);
+        puts (".");
+    }
+    putchar ('\n');
+}
+
 static void s_print_parts (const plan_reply_t *planned, const loads_t *loads)
 {
     char *bytes = print_bytes (planned->bytes);
@@ -111,11 +132,7 @@ static void s_print_parts (const plan_reply_t *planned, const loads_t *loads)
     free (bytes);
     printf ("partitions at risk: %" PRIu64 " below r, %" PRIu64 " below w, %" PRIu64 " lost\n",
             planned->below_r, planned->below_w, planned->lost);
-    puts (planned->lost      ? "Data would be lost.\n"
-          : planned->below_r ? "Some keys would have too few replicas for a read.\n"
-          : planned->below_w ? "Some keys would have too few replicas for a write.\n"
-          : loads->regions   ? "No partition is at risk, and local reads and writes continue.\n"
-                             : "No data is at risk, and reads and writes continue.\n");
+    s_print_verdict (planned, loads->regions);
     s_print_loads (loads);
     if (planned->seconds > 0) {
         char *time = print_duration (planned->seconds);
@@ -178,7 +195,7 @@ static cw_status_t s_join (const options_t *options, cw_client_t *client, size_t
 static cw_status_t s_replicas (const options_t *options, cw_client_t *client, cw_reply_t *reply)
 {
     request_t request = {0};
-    replicas_request_parse (&request, options->arguments + 1, options->count - 1);
+    replicas_request_read (&request, options, 1);
     cw_status_t status = replicas_request_admit (client, &request, false);
     if (status == CW_OK)
         status = admin_ask (client, "plan", &request, reply);
@@ -227,7 +244,10 @@ static const char *s_check (const options_t *options)
         return "plan cut takes --region, and no NAME";
     if (!lose && !cut && regions > join)
         return "--region applies only to plan lose and cut, and once to plan join";
-    if (!names && (join || !regions))
+    bool decides = options_given (options, "--deciding");
+    if (decides && !replicas)
+        return "--deciding applies only to plan replicas";
+    if (!names && !decides && (join || !regions))
         return replicas ? "N is missing" : "NAME is missing";
     if (!join && (zones || weights))
         return "--zone and --weight apply only to plan join";
@@ -236,7 +256,7 @@ static const char *s_check (const options_t *options)
     for (size_t i = 0; (weight = options_nth (options, "--weight", i)); i++)
         if (s_weight (weight) < 0.01 || s_weight (weight) > 100)
             return "--weight must be a number from 0.01 to 100";
-    return replicas ? replicas_request_check (options->arguments + 1, names) : NULL;
+    return replicas ? replicas_request_check (options, 1) : NULL;
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
@@ -267,6 +287,7 @@ static const option_t s_options[] = {
     {"--region", "REGION",
      .help =
          "region of the new nodes; with `lose` or `cut`, a whole region that fails or is cut off"},
+    {"--deciding", "REGION", .help = "with `replicas`, the region that is to decide"},
     {"--zone", "ZONE", .help = "zone of a new node"},
     {"--weight", "WEIGHT", .help = "a new node's relative share of the data, 0.01 to 100"},
     {0},

@@ -15,9 +15,11 @@ static json_t *s_json_regions (const status_reply_t *status)
     json_t *regions = json_array ();
     for (size_t i = 0; i < status->regions.count; i++) {
         const region_status_t *region = &status->regions.items[i];
-        json_array_append_new (
-            regions, json_pack ("{s:o,s:i,s:i}", "name", print_json_bytes (region->name), "n",
-                                (int) region->n, "replicas", (int) region->replicas));
+        json_t *item = json_pack ("{s:o,s:i,s:i}", "name", print_json_bytes (region->name), "n",
+                                  (int) region->n, "replicas", (int) region->replicas);
+        if (HAS (region_status, region, votes))
+            json_object_set_new (item, "votes", json_boolean (region->votes));
+        json_array_append_new (regions, item);
     }
     return regions;
 }
@@ -60,7 +62,7 @@ static command_exit_t s_show (const options_t *options, cw_client_t *client)
 
 static const char *s_check (const options_t *options)
 {
-    return options->count > 0 ? replicas_request_check (options->arguments, options->count) : NULL;
+    return replicas_request_check (options, 0);
 }
 
 static command_exit_t s_change (const options_t *options, cw_client_t *client,
@@ -78,10 +80,10 @@ static command_exit_t s_change (const options_t *options, cw_client_t *client,
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    if (options->count == 0)
+    if (options->count == 0 && !options_given (options, "--deciding"))
         return s_show (options, client);
     request_t request = {0};
-    replicas_request_parse (&request, options->arguments, options->count);
+    replicas_request_read (&request, options, 0);
     command_exit_t result = s_change (options, client, &request);
     request_clear (&request);
     if (result == COMMAND_LATE)
@@ -90,6 +92,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 }
 
 static const option_t s_options[] = {
+    {"--deciding", "REGION", .help = "of two regions, the one that keeps conditional writes"},
     {ROOM_CHECK_OPTION, .help = ROOM_CHECK_HELP},
     {0},
 };
@@ -106,6 +109,8 @@ const command_t command_replicas = {
         "If nodes set node/region, REGION=N gives a region N copies, or empties it with 0. With "
         "several regions, N is at most 3. Other regions keep their copies. A plain N is for each "
         "region that has copies.\n\n"
+        "Conditional writes (locks) go on in any two of three regions. Of two regions they need "
+        "the deciding one, which is that with more copies unless --deciding names it.\n\n"
         "The exit status is 3 if there are fewer than N members, a disk is too small, a region is "
         "cut off, a member runs a release before 0.6.0, or another operator's number has won.",
     .example = "  cartwheel replicas 3\n",

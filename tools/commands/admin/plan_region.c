@@ -83,6 +83,28 @@ static json_t *s_serves (const status_reply_t *view, const region_status_t *regi
     return serves;
 }
 
+/*  Whether conditional writes go on in the region; null if the node does not report on them. A
+ *  named region is alone, and the others stay together. */
+static json_t *s_decides (const options_t *options, const status_reply_t *view,
+                          const region_status_t *region)
+{
+    if (!HAS (status_reply, view, votes_needed))
+        return json_null ();
+    if (s_is_named (options, region->name))
+        return json_boolean (region->suffices);
+    size_t named = 0;
+    bool needed = view->undecidable > 0, suffices = false;
+    for (size_t i = 0; i < view->regions.count; i++) {
+        const region_status_t *other = &view->regions.items[i];
+        bool away = s_is_named (options, other->name);
+        named += away && other->n > 0;
+        needed |= away && other->needed;
+        suffices |= !away && other->suffices;
+    }
+    /* Without two of at most three regions, one must suffice alone. */
+    return json_boolean (named < 2 ? !needed : suffices);
+}
+
 static void s_print_cut (const options_t *options, const status_reply_t *view)
 {
     json_t *replies = roll_call (options, view, "status"), *regions = json_array ();
@@ -91,16 +113,21 @@ static void s_print_cut (const options_t *options, const status_reply_t *view)
         const region_status_t *region = &view->regions.items[i];
         bool parted = s_is_parted (options, view, region), empty = parted && region->n == 0;
         json_t *serves = empty ? json_false () : s_serves (view, region, replies);
+        json_t *decides = s_decides (options, view, region);
         char *name = print_text (region->name, false);
         copies += parted && !empty;
-        json_array_append_new (regions, json_pack ("{s:s,s:o}", "name", name, "serves", serves));
+        json_array_append_new (regions, json_pack ("{s:s,s:o,s:o}", "name", name, "serves", serves,
+                                                   "decides", decides));
         if (!options->json)
-            printf ("region %s: %s\n", name,
+            printf ("region %s: %s%s\n", name,
                     empty                   ? "requests can fail, because it has no replicas"
                     : json_is_true (serves) ? "local reads and writes continue"
                     : json_is_false (serves)
                         ? "some requests fail, as they do now; run `cartwheel status` there"
-                        : "unknown, because no node answers there");
+                        : "unknown, because no node answers there",
+                    json_is_true (decides)    ? "; conditional writes (locks) continue"
+                    : json_is_false (decides) ? "; conditional writes (locks) stop"
+                                              : "");
         free (name);
     }
     if (options->json)

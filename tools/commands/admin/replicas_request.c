@@ -50,10 +50,23 @@ const char *replicas_request_parse (request_t *self, const char *const *words, s
     return NULL;
 }
 
-const char *replicas_request_check (const char *const *words, size_t count)
+const char *replicas_request_read (request_t *self, const options_t *options, size_t first)
+{
+    const char *deciding = options_nth (options, "--deciding", 0);
+    if (options_given (options, "--deciding") > 1 ||
+        (deciding != NULL && (deciding[0] == 0 || strlen (deciding) > LIMIT_NAME_BYTES)))
+        return "--deciding takes the name of one region";
+    if (deciding != NULL)
+        GIVE (request, self, deciding, bytes_text (deciding));
+    if (options->count == first)
+        return NULL;
+    return replicas_request_parse (self, options->arguments + first, options->count - first);
+}
+
+const char *replicas_request_check (const options_t *options, size_t first)
 {
     request_t request = {0};
-    const char *wrong = replicas_request_parse (&request, words, count);
+    const char *wrong = replicas_request_read (&request, options, first);
     request_clear (&request);
     return wrong;
 }
@@ -117,5 +130,6 @@ bool replicas_request_holds (const request_t *self, const status_reply_t *status
         bool only = status->regions.count == 0 && region_id (wanted->name) == 0;
         holds &= wanted->n == (region ? region->replicas : only ? status->replicas : 0);
     }
-    return holds;
+    const region_status_t *deciding = region_report_find (status, self->deciding);
+    return holds && (deciding == NULL || deciding->chosen);
 }

@@ -9,8 +9,10 @@
  *  regions. Returns NULL, or a usage error. Call request_clear in both cases. */
 const char *replicas_request_parse (request_t *self, const char *const *words, size_t count);
 
-/*  Only that error. */
-const char *replicas_request_check (const char *const *words, size_t count);
+/*  Likewise from the command's arguments, beginning at `first`, and from --deciding. */
+const char *replicas_request_read (request_t *self, const options_t *options, size_t first);
+/*  Only its error. */
+const char *replicas_request_check (const options_t *options, size_t first);
 
 /*  Returns CW_OK if the request may be sent: as the op `replicas` if `acts`, else as `plan`.
  *  Otherwise cw_error says that the node is too old, or that a region is unreachable. Such a region

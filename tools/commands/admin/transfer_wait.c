@@ -13,6 +13,7 @@
 #include "replicas_request.h"
 #include "tools/cli/region_report.h"
 #include "tools/cli/roll_call.h"
+#include "tools/cli/vote_report.h"
 
 #define LOOK_MS 200
 #define AWAY_S 120 /* a change of n is watched so long without the connected node */
@@ -58,9 +59,11 @@ static void s_add_steps (const request_t *wanted, outlook_t *outlook,
 {
     bool holds = replicas_request_holds (wanted, condition);
     outlook->holds |= holds;
-    outlook->over = outlook->over && holds && condition->steps == 0;
-    if (holds && condition->steps > outlook->reading.slots)
-        outlook->reading.slots = condition->steps;
+    uint64_t steps =
+        condition->steps + (vote_report_changes (condition) ? condition->unsettled : 0);
+    outlook->over = outlook->over && holds && steps == 0;
+    if (holds && steps > outlook->reading.slots)
+        outlook->reading.slots = steps;
     /* An unreachable region may have accepted a conflicting change of n. */
     for (size_t i = 0; i < condition->regions.count; i++)
         outlook->over &= !region_report_is_away (&condition->regions.items[i]);
@@ -290,7 +293,7 @@ command_exit_t transfer_wait_replicas (const options_t *options, cw_client_t *cl
     }
     free (said);
     s_close (&self);
-    if (lost && wanted->regions.count > 0)
+    if (lost && (wanted->regions.count > 0 || wanted->deciding.size > 0))
         command_say ("the cluster is set to other numbers, which `cartwheel replicas` shows; "
                      "repeat the command to set these again");
     else if (lost)

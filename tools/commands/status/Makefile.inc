@@ -12,6 +12,7 @@ libtools_a_SOURCES += \
 	%D%/event_text.c %D%/event_text.h \
 	%D%/health.c %D%/health.h \
 	%D%/key_ranking.c %D%/key_ranking.h \
+	%D%/outlook.c %D%/outlook.h \
 	%D%/purge_note.c %D%/purge_note.h \
 	%D%/replacement.c %D%/replacement.h \
 	%D%/screen.c %D%/screen.h \

@@ -12,6 +12,8 @@
 #include "replacement.h"
 #include "tools/common/print.h"
 #include "tools/cli/region_report.h"
+#include "tools/cli/vote_report.h"
+#include "outlook.h"
 
 #define HEADLINE_CHARS 100u
 #define NAMES_COUNT 5u /* names in one list; further nodes are only counted */
@@ -172,6 +174,13 @@ static health_t s_trouble (const view_t *view, char **words)
         free (name);
         return HEALTH_DEGRADED;
     }
+    bytes_t zone = outlook_failed_zone (view->status_reply);
+    if (zone.size > 0) {
+        char *name = print_text (zone, false);
+        *words = print_format ("Zone %s is down or cut off. ", name);
+        free (name);
+        return HEALTH_DEGRADED;
+    }
     for (size_t i = 0; i < sizeof s_troubles / sizeof *s_troubles; i++) {
         size_t count = 0, last = 0;
         for (size_t j = 0; j < view->members; j++)
@@ -222,16 +231,10 @@ static void s_lack (FILE *out, uint64_t lacking, uint64_t partitions, const char
                  lacking, partitions);
 }
 
-/*  The partitions in which not even fallbacks help a get. */
-static uint64_t s_unread (const status_reply_t *status)
-{
-    return status->unreadable > status->sloppy ? status->unreadable - status->sloppy : 0;
-}
-
 /*  Writes the effect on clients, if any, followed by "; ". */
 static void s_suffer (FILE *out, const status_reply_t *status)
 {
-    uint64_t reads = s_unread (status), writes = status->unwritable;
+    uint64_t reads = outlook_unread (status), writes = status->unwritable;
     if (reads > 0 && reads == writes)
         s_lack (out, reads, status->partitions, "read or written");
     else if (reads > 0)
@@ -278,9 +281,10 @@ void health_note_replicas (FILE *out, const status_reply_t *status)
 {
     view_t view = s_view (status);
     size_t staying = view.members - view.leaving, safer = staying < SAFE_N ? staying : SAFE_N;
-    if (status->regions.count > 1)
+    if (status->regions.count > 1) {
+        vote_report_note (out, status);
         region_report_note (out, status);
-    else if (status->steps > 0)
+    } else if (status->steps > 0)
         fprintf (out, "; n is changing to %" PRIu32 " (%" PRIu64 " slot%s to go)", status->replicas,
                  status->steps, status->steps == 1 ? "" : "s");
     else if (view.members < status->n)
@@ -472,11 +476,12 @@ static health_t s_ready (FILE *out, const view_t *view, const char *node, const 
         fputs ("unavailable: ", out);
         s_suffer (out, status);
         s_degraded (out, view, node, cluster);
-    } else if (health == HEALTH_DEGRADED || s_is_young (view)) {
+    } else if (health == HEALTH_DEGRADED || s_is_young (view) ||
+               (status->regions.count > 1 && status->undecidable > 0)) {
         health = HEALTH_DEGRADED;
         s_degraded (out, view, node, cluster);
     } else if (health == HEALTH_MOVING || status->transfers.count || status->steps ||
-               status->moves) {
+               status->moves || vote_report_changes (status)) {
         health = HEALTH_MOVING;
         s_moving (out, view, cluster);
     } else if (status->hints) {
@@ -534,43 +539,14 @@ size_t health_headline (const char *line)
 
 /* ---- the summary ---- */
 
-/*  The effect on clients now, or else that of another failure. The caller frees it. */
-static char *s_outlook (const view_t *view)
-{
-    const status_reply_t *status = view->status_reply;
-    uint64_t reads = s_unread (status), writes = status->unwritable;
-    if (reads > 0 || writes > 0) {
-        bool all = reads % status->partitions == 0 && writes % status->partitions == 0;
-        return print_format ("%s fail%s.",
-                             !writes  ? "Reads"
-                             : !reads ? "Writes"
-                                      : "Reads and writes",
-                             all ? "" : " for some keys");
-    }
-    if (status->sloppy > 0)
-        return memory_string ("Some reads fail, and others may show old values.");
-    if (!HAS (status_reply, status, spare_reads))
-        return memory_string ("");
-    reads = status->spare_reads, writes = status->spare_writes;
-    uint64_t spare = reads < writes ? reads : writes;
-    const char *more = view->near_reached < view->near ? "more " : "";
-    if (spare > 0)
-        return print_format ("Reads and writes continue if %" PRIu64 " %s%s.", spare, more,
-                             spare == 1 ? "node fails" : "nodes fail");
-    return print_format ("One %sfailure %s %s.", more,
-                         view->near > status->n || view->missing > 0 ? "can stop" : "stops",
-                         writes  ? "reads"
-                         : reads ? "writes"
-                                 : "reads and writes");
-}
-
 char *health_summary (const status_reply_t *status)
 {
     const member_status_t *self = s_member (status, status->node);
     if (!self || s_is (self, "left") || status->partitions == 0)
         return memory_string ("This node is not a member of a cluster.");
     view_t view = s_view (status);
-    char *trouble, *outlook = s_outlook (&view);
+    char *trouble, *outlook = outlook_describe (status, view.near_reached < view.near,
+                                                view.near <= status->n && view.missing == 0);
     s_trouble (&view, &trouble);
     const char *calm = s_is_young (&view)  ? "The cluster has too few nodes. "
                        : !status->ready    ? "This node is starting. "

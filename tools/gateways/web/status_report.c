@@ -109,7 +109,8 @@ static json_t *s_node (const poller_t *poller, const target_t *target, const jso
     static const char *const of_status[] = {
         "ready",        "uptime",     "version",     "hints",         "keys",
         "unreadable",   "unwritable", "spare_reads", "spare_writes",  "paused",
-        "expiry_waits", "n",          "steps",       "purge_overdue", NULL};
+        "expiry_waits", "n",          "steps",       "purge_overdue", "undecidable",
+        "spare_votes",  NULL};
     bool answers = poller_answers (target);
     uint64_t now_ms = clock_now_ms ();
     json_t *node = json_object ();

@@ -5,5 +5,6 @@ unit_tests += %D%/unit
 	%D%/test_catch_up.c \
 	%D%/test_event_text.c \
 	%D%/test_health.c \
-	%D%/test_key_ranking.c
+	%D%/test_key_ranking.c \
+	%D%/test_outlook.c
 %C%_unit_LDADD = $(tools_test_libraries)

@@ -49,6 +49,26 @@ tests:
             exp_annotations:
               summary: "Through node1 the keys of 16 partitions cannot be read, or not be written"
 
+  # The deciding region is cut off from node1. In the view of node2, one of its nodes has failed.
+  - interval: 10s
+    input_series:
+      - {series: 'cartwheel_partitions_undecidable{node="node1"}', values: 0x5 16x90}
+      - {series: 'cartwheel_votes_spare_nodes{node="node2"}', values: 1x5 0x90}
+    alert_rule_test:
+      - {eval_time: 70s, alertname: CartwheelLocksUnavailable, exp_alerts: []}
+      - eval_time: 3m
+        alertname: CartwheelLocksUnavailable
+        exp_alerts:
+          - exp_labels: {severity: critical, node: node1}
+            exp_annotations:
+              summary: "Through node1 conditional writes (locks) fail in 16 partitions: `cartwheel status` says what they need"
+      - eval_time: 14m
+        alertname: CartwheelNoneToSpare
+        exp_alerts:
+          - exp_labels: {severity: warning, node: node2}
+            exp_annotations:
+              summary: "node2 says that one more failure ends reads or writes: a node is down, being rebuilt, or its disk is full"
+
   # Adds are requests. One in 15,000 fails at node1, and one in 20 at node2. node3 runs 0.3.0, which has no adds.
   - interval: 1m
     input_series:

@@ -152,7 +152,7 @@ class Page(harness.Case):
 
     def losing(self, browser, cluster):
         cluster[1].kill()
-        seen = browser.look("one-dead", until={"#health": "Degraded node2 is down. One more failure can stop reads.",
+        seen = browser.look("one-dead", until={"#health": "Degraded node2 is down. One more failure can stop reads and conditional writes.",
                                                "#marks .warn": "", "#node-rows .silent .state": "down", "#legend .silent": "node2"},
                             texts=["#detail", "#events li", "#node-rows .silent .whole"])
         self.assertRegex(seen["texts"]["#node-rows .silent .whole"][0], r"^No answer at tcp://\S+ for \d+ s$")

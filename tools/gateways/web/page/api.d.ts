@@ -52,6 +52,7 @@ interface Region {
     nodes: number;
     reachable: number;
     can_lose: boolean;
+    needed?: boolean;
     lag: number | null;
     lag_least: number;
 }

@@ -115,13 +115,15 @@ export function showNodes (nodes)
 }
 
 /** @param {Region} region */
-function regionState ({nodes, reachable, replicas, can_lose: spare})
+function regionState ({nodes, reachable, replicas, can_lose: spare, needed})
 {
     if (!reachable)
         return ['bad', nodes ? 'down or cut off' : 'no members'];
     if (!replicas)
         return ['warn', 'no replicas'];
-    return spare ? ['good', 'has a full copy elsewhere'] : ['warn', 'no full copy elsewhere'];
+    const locks = needed ? '; locks need it' : '';
+    return spare ? ['good', `has a full copy elsewhere${locks}`]
+        : ['warn', `no full copy elsewhere${locks}`];
 }
 
 /** Rounds up, so that only no lag is 0. @param {Region} region */

@@ -1,0 +1,203 @@
+/*  voters.c - see voters.h. */
+#include "voters.h"
+
+#include <string.h>
+
+_Static_assert(LIMIT_REGIONS == 3, "a row names three voters");
+
+/* ---- records ---- */
+
+static voters_t s_record (const slot_t *row)
+{
+    return (voters_t){.term = row->term, .regions = {row->voter_0, row->voter_1, row->voter_2}};
+}
+
+/*  Two authors may begin the same term. The voters then give the order. */
+static bool s_is_above (voters_t one, voters_t other)
+{
+    if (one.term != other.term)
+        return one.term > other.term;
+    for (size_t i = 0; i < LIMIT_REGIONS; i++)
+        if (one.regions[i] != other.regions[i])
+            return one.regions[i] > other.regions[i];
+    return false;
+}
+
+voters_t voters_of (const slot_t *rows, size_t count)
+{
+    voters_t highest = {0};
+    for (size_t i = 0; i < count; i++)
+        if (rows[i].term != 0 && s_is_above (s_record (&rows[i]), highest))
+            highest = s_record (&rows[i]);
+    return highest;
+}
+
+bool voters_raise (slot_t *row, voters_t record)
+{
+    if (!s_is_above (record, s_record (row)))
+        return false;
+    row->term = record.term;
+    row->voter_0 = record.regions[0];
+    row->voter_1 = record.regions[1];
+    row->voter_2 = record.regions[2];
+    return true;
+}
+
+bool voters_are_settled (voters_t self)
+{
+    return self.term != 0 && self.term % 2 == 0;
+}
+
+bool voters_are_unsettled (voters_t self)
+{
+    return self.term % 2 == 1;
+}
+
+uint8_t voters_count (voters_t self)
+{
+    return self.regions[1] != 0 ? LIMIT_REGIONS : 1;
+}
+
+bool voters_include (voters_t self, uint32_t region)
+{
+    return self.regions[0] == region ||
+           (region != 0 && (self.regions[1] == region || self.regions[2] == region));
+}
+
+/* ---- the choice ---- */
+
+static bool s_has_open_owner (const partition_view_t *view, uint32_t region)
+{
+    for (const slot_t *row = view->rows; row < view->rows + view->count; row++)
+        if (row->region == region && row->owner != 0 && row_stage (row) == STAGE_OPEN)
+            return true;
+    return false;
+}
+
+bytes_t voters_name (const partition_view_t *view, uint32_t region)
+{
+    for (size_t i = 0; i < view->members_count; i++)
+        if (region_id (view->members[i].region) == region)
+            return region_shown (view->members[i].region);
+    return bytes_view (NULL, 0);
+}
+
+static bool s_is_preferred (const partition_view_t *view, const factor_t *one,
+                            const factor_t *other, uint32_t first_region)
+{
+    if (one->decides != other->decides)
+        return one->decides;
+    if (one->n != other->n)
+        return one->n > other->n;
+    if (one->region == first_region || other->region == first_region)
+        return one->region == first_region;
+    return bytes_compare (voters_name (view, one->region), voters_name (view, other->region)) < 0;
+}
+
+voters_t voters_choose (const partition_view_t *view, const replication_t *wanted,
+                        uint32_t first_region)
+{
+    voters_t all = {0};
+    size_t count = 0;
+    const factor_t *best = NULL;
+    for (const factor_t *one = wanted->regions; one < wanted->regions + wanted->count; one++) {
+        if (!s_has_open_owner (view, one->region))
+            continue;
+        all.regions[count++] = one->region;
+        if (best == NULL || s_is_preferred (view, one, best, first_region))
+            best = one;
+    }
+    if (count == LIMIT_REGIONS)
+        return all;
+    if (best != NULL)
+        return (voters_t){.regions = {best->region}};
+    /* All data is in regions that are to be emptied. */
+    const slot_t *author = voters_author (view);
+    return (voters_t){.regions = {author != NULL ? author->region : first_region}};
+}
+
+bool voters_are_due (const partition_view_t *view, const replication_t *wanted,
+                     uint32_t first_region, voters_t *next)
+{
+    voters_t record = voters_of (view->rows, view->count);
+    if (record.term == 0 && wanted->count < 2)
+        return false;
+    *next = voters_choose (view, wanted, first_region);
+    next->term = (record.term + 1) | 1;
+    return record.term == 0 || memcmp (next->regions, record.regions, sizeof record.regions) != 0;
+}
+
+bool voters_are_at_rest (const partition_view_t *view, const replication_t *wanted,
+                         uint32_t first_region)
+{
+    voters_t next;
+    return !voters_are_unsettled (voters_of (view->rows, view->count)) &&
+           !voters_are_due (view, wanted, first_region, &next);
+}
+
+/* ---- the steps of a change ---- */
+
+bool voters_has_member (const partition_view_t *view, uint32_t region)
+{
+    for (size_t i = 0; i < view->members_count; i++)
+        if (view->members[i].state <= MEMBER_LEAVING &&
+            region_id (view->members[i].region) == region)
+            return true;
+    return false;
+}
+
+bool voters_are_gone (const partition_view_t *view)
+{
+    voters_t record = voters_of (view->rows, view->count);
+    unsigned left = 0;
+    for (uint8_t i = 0; i < voters_count (record); i++)
+        left += voters_has_member (view, record.regions[i]);
+    return voters_are_settled (record) && 2 * left <= voters_count (record);
+}
+
+const slot_t *voters_author (const partition_view_t *view)
+{
+    for (const slot_t *row = view->rows; row < view->rows + view->count; row++)
+        if (row->owner != 0 && row_stage (row) == STAGE_OPEN && slot_is_whole (row))
+            return row;
+    return NULL;
+}
+
+/*  Returns true if a member of the region owns no slot of the partition. */
+static bool s_has_idle_member (const partition_view_t *view, uint32_t region)
+{
+    for (size_t i = 0; i < view->members_count; i++) {
+        const member_t *member = &view->members[i];
+        bool idle = member->state <= MEMBER_LEAVING && region_id (member->region) == region;
+        for (uint8_t slot = 0; idle && slot < view->count; slot++)
+            idle = view->rows[slot].owner != member->node;
+        if (idle)
+            return true;
+    }
+    return false;
+}
+
+bool voters_is_still (const partition_view_t *view)
+{
+    for (const slot_t *row = view->rows; row < view->rows + view->count; row++) {
+        bool busy = row->owner != 0 ? row->pending != 0 || !slot_is_whole (row)
+                                    : row_serves (row) && s_has_idle_member (view, row->region);
+        if (busy || row_changes (row))
+            return false;
+    }
+    return true;
+}
+
+bool voters_may_settle (const partition_view_t *view)
+{
+    voters_t record = voters_of (view->rows, view->count);
+    if (!voters_are_unsettled (record))
+        return false;
+    for (const slot_t *row = view->rows; row < view->rows + view->count; row++)
+        if (row->owner != 0 && s_is_above (record, s_record (row)))
+            return false;
+    for (uint8_t i = 0; i < voters_count (record); i++)
+        if (!s_has_open_owner (view, record.regions[i]))
+            return false;
+    return voters_is_still (view);
+}
