@@ -1,8 +1,10 @@
 """claims.py - takes `cartwheel status` at its word.
 
-    healthy                             each key can be read and written
+    healthy                             each key can be read and written, also by conditional writes
     continue if N nodes fail            that still holds after N nodes are killed
     can lose region R; no region lags   after R is killed, the other region has each acknowledged write
+    conditional writes (locks) need R   R grants locks while the other region is cut off or killed,
+                                        and the other grants none without R
 
 No node notices a fault at once. So a claim counts only if it is still made NOTICE_SECONDS after the
 fault began. A claim has failed only if it stays untrue for as long as the test is patient.
@@ -26,6 +28,8 @@ PROBES = 48  # keys: nearly sure to meet each set of owners
 PROBE_MS = 2000
 SPARE = re.compile(r"continue if (\d+) (?:more )?nodes? fail")
 CAN_LOSE = re.compile(r"can lose region (\w+(?: or \w+)*)")
+LOCKS_NEED = re.compile(r"conditional writes \(locks\) need (\w+)(?:;|$)", re.M)
+LOCKS = 16  # keys: sure to meet several partitions
 
 
 def read_all(rig, node, keys):
@@ -49,7 +53,7 @@ def read_all(rig, node, keys):
 class Claims:
     def __init__(self, rig, known):
         self.rig, self.known = rig, known
-        self.taken = dict.fromkeys(("healthy", "continue if", "no region lags"), 0)
+        self.taken = dict.fromkeys(("healthy", "continue if", "no region lags", "locks need"), 0)
         self.probes = 0
 
     def patience(self, name):
@@ -95,14 +99,16 @@ class Claims:
         keys = [b"probe/%d/%d" % (self.probes, number) for number in range(PROBES)]
         gets = [{"op": "get", "key": key, "timeout": PROBE_MS} for key in keys]
         puts = [{"op": "put", "key": key + b"/put", "value": b"1", "timeout": PROBE_MS} for key in keys]
-        left, nodes, why = gets + puts, self.rig.of_region(region), []
+        # The `status` of 0.6.0 does not count conditional writes.
+        votes = [{**get, "decided": True} for get in gets if not self.rig.story.upgrade]
+        left, nodes, why = gets + puts + votes, self.rig.of_region(region), []
 
         def serves():
             why.append(self.unserved(sorted(nodes, key=lambda node: node in self.rig.held), left))
             return not left
         if not self.rig.until(serves, self.patience(name)):
             self.rig.findings.append(Finding(name, "%s; then %d of %d requests kept failing: %s" % (
-                text, len(left), 2 * PROBES, why[-1])))
+                text, len(left), len(gets + puts + votes), why[-1])))
 
     def take(self, witness, said, rng, fault=None):
         spare = SPARE.search(said)
@@ -149,6 +155,59 @@ class Claims:
                 else:
                     keys.remove(read.key)
         return keys
+
+    def grant(self, region, keys):
+        """Asks the nodes of the region for these locks. Returns those that were granted, and those that were held."""
+        granted, held = set(), set()
+        for node in self.rig.of_region(region):
+            gets = [{"op": "get", "key": key, "decided": True, "timeout": PROBE_MS} for key in keys - granted - held]
+            with contextlib.suppress(harness.NoReply):
+                replies = list(self.rig.cluster.bulk(node, gets)) if node.alive() else []
+                held |= {get["key"] for get, reply in replies if reply["status"] == "ok"}
+                puts = [{"op": "put", "key": get["key"], "value": b"1", "if_unchanged": reply["tag"], "timeout": PROBE_MS}
+                        for get, reply in replies if reply["status"] == "not_found"]
+                granted |= {put["key"] for put, reply in self.rig.cluster.bulk(node, puts) if reply["status"] == "ok"}
+        return granted, held
+
+    def take_locks(self, region, keys, text):
+        """Each lock must come to be held. Returns those that were granted only now."""
+        left, new = set(keys), set()
+
+        def all_held():
+            granted, held = self.grant(region, left)
+            new.update(granted)
+            left.difference_update(granted, held)
+            return not left
+        if not self.rig.until(all_held, self.patience("false-locks")):
+            self.rig.findings.append(Finding("false-locks", "%s; then %s could not decide %d locks" % (text, region, len(left))))
+        return new
+
+    def locks(self, witness, fault, begin, end, rng):
+        """The deciding region takes locks during a cut. Then the other becomes the deciding one, and must know them alone."""
+        def claim():
+            return LOCKS_NEED.search(self.rig.status(witness))
+        said = self.rig.need(claim, "never-healthy", lambda: self.rig.status(witness))
+        deciding, text = said[1], "%s said `%s`" % (witness.name, said[0])
+        other = next(region for region in self.rig.replicas if region != deciding)
+        self.rig.history.tell(text)
+        self.taken["locks need"] += 1
+        self.probes += 1
+        keys = {b"probe/%d/lock/%d" % (self.probes, number) for number in range(LOCKS)}
+        begin(fault)
+        self.take_locks(deciding, keys, text + "; the regions were cut")
+        if any(self.grant(other, keys)):
+            self.rig.findings.append(Finding("two-holders", "%s; %s has decided during the cut" % (text, other)))
+        end(fault)
+
+        def moved():
+            self.rig.begin(witness, "replicas", "--deciding", other, prepare=None).communicate()
+            return (now := claim()) and now[1] == other
+        self.rig.need(moved, "deciding-never-ends", lambda: self.rig.status(witness))
+        text = "%s has become the deciding region; killed: region %s" % (other, deciding)
+        self.rig.history.tell(text)
+        with self.killed(self.rig.of_region(deciding), rng):
+            if self.take_locks(other, keys, text):
+                self.rig.findings.append(Finding("two-holders", text + "; then it granted locks again"))
 
     def says_no_lag(self, witness):
         """The time before a status that makes the claim, and its lines on health; or None."""

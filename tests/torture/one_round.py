@@ -84,6 +84,10 @@ class Round:
         self.rig.go_on(rng.uniform(1, 3))
         self.claims.no_lag(rng.choice(self.rig.free()), lambda: self.end(faults[0]), rng)
 
+    def locks(self, faults, rng):
+        self.rig.wait_healthy()
+        self.claims.locks(rng.choice(self.rig.free()), faults[0], self.begin, self.end, rng)
+
     def swap(self, faults, _rng):
         faults[0].prepare()
         self.begin(faults[0])

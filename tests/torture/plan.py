@@ -3,6 +3,7 @@
     storm    up to three faults overlap for a few seconds; one may be a loss or an operator's order
     inquiry  one fault lasts, and `status` is taken at its word
     lag      the same for "no region lags"
+    locks    the same for the region that conditional writes need, which is cut off, replaced and killed
     swap     machines run on wrong folders, without another fault
     single   a healthy cluster gets one fault, of one node or gateway
 
@@ -26,7 +27,7 @@ LAGGING = (f.RegionCut, f.OneWay, f.PeerPort, f.GossipPort, f.Resets, f.Slow, f.
 GRAVE = (f.LostFolder, f.FlippedBits, f.FirstPage, f.Join, f.Leave, f.Remove, f.Replicas)
 SINGLE = (*(fault for fault in PASSING if fault is not f.Split), f.LostFolder, *(f.LostLinks, f.LostReplies, f.Pause) * 3)
 FIRST_SEED, SHORT_ROUNDS, SHORT_SECONDS = 792, 5, 60  # these rounds have each fault
-USUAL_SECONDS = {"storm": 9, "inquiry": 25, "lag": 12, "single": 9}
+USUAL_SECONDS = {"storm": 9, "inquiry": 25, "lag": 12, "locks": 25, "single": 9}
 FIRST_SWAP, SWAP_PERIOD = 2, 6  # places in a plan; swaps come on top of its seconds
 
 
@@ -70,13 +71,13 @@ def draw(seed, seconds):
     decks = {"storm": PASSING + (f.RegionCut,) * 2 * regions + (f.LostLinks, f.LostReplies) * 2 * story.production,
              "inquiry": LASTING, "lag": LAGGING, "single": SINGLE}
     decks = {kind: _deck(cards, random.Random(rng.random())) for kind, cards in decks.items()}
-    turns = ("storm", "lag", "storm", "inquiry", "storm") if regions else ("storm", "inquiry", "storm", "storm")
+    turns = ("storm", "lag", "storm", "inquiry", "storm", "locks") if regions else ("storm", "inquiry", "storm", "storm")
     if story.production:
         turns = ("single",) if story.alone else ("storm",)
     episodes = []
     while seconds > 0:
         kind = turns[len(episodes) % len(turns)]
-        chosen = [next(decks[kind])]
+        chosen = [f.RegionCut if kind == "locks" else next(decks[kind])]
         if kind == "storm":
             chosen = [next(grave), *dict.fromkeys((*chosen, next(decks[kind])))]
         episodes.append(Episode(kind, chosen, rng.random()))
