@@ -82,7 +82,7 @@ Test (voters, only_the_removal_of_a_majority_takes_the_voters)
     cr_assert_not (voters_are_gone (&scene.view));
 }
 
-/*  A source refuses a comparison whose sender has other stages, and the sender then begins again. */
+/*  A source refuses a comparison whose sender has other stages. The sender then begins again. */
 Test (voters, comparisons_notice_a_record_and_during_a_change_any_row)
 {
     scene_t scene;

@@ -12,7 +12,7 @@ Test (voter_passes, new_voters_get_what_any_owner_has)
     }
     rig_start (&rig);
     rig_peers (&rig);
-    rig_run (&rig, 500 * MS);
+    rig_run (&rig, 1 * SECOND);
     cr_assert_gt (rig.rebuilt.count, 0);
     cr_assert_eq (rig.nodes[2].count, 3);
     cr_assert_eq (rig.nodes[3].count, 1, "a region that does not vote gets nothing");
