@@ -33,6 +33,7 @@ unit_tests += %D%/unit
 	%D%/test_traffic.c \
 	%D%/test_transfers.c \
 	%D%/test_upgrade.c \
+	%D%/test_voter_change.c \
 	%D%/transfers_rig.h \
 	tests/bench/census.c \
 	tests/bench/crowd.c
