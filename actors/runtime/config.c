@@ -498,7 +498,8 @@ int config_find_secrets (const config_t *self, secrets_t *secrets, char *why)
 {
     if (credentials_find_secrets (self->secret, secrets, why) != 0)
         return -1;
-    if (secrets->current.kind != SECRET_NONE || !self->secret_named)
+    /* Certificates keep the node closed. secure_folder_check refuses a folder that had a secret. */
+    if (secrets->current.kind != SECRET_NONE || !self->secret_named || self->curve)
         return 0;
     snprintf (why, LIMIT_SENTENCE_BYTES,
               "security/secret: %.512s does not exist; put the cluster's secret there, or create "

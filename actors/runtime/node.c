@@ -394,6 +394,9 @@ int node_salvage (const config_t *config, char *why)
                   config->data);
         return -1;
     }
+    secrets_t secrets; /* An unusable secret would count as a sign that the folder is secure. */
+    if (config_find_secrets (config, &secrets, why) != 0)
+        return -1;
     int lock = folder_lock (config->data, why);
     if (lock < 0)
         return -1;

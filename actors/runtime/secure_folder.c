@@ -72,19 +72,22 @@ static void s_add (const char *folder, const user_row_list_t *rows, bool creates
     codec_clear (&user_rows_schema, &file);
 }
 
-void secure_folder_keep (const config_t *config, const user_row_list_t *stored, const log_t *log)
+void secure_folder_keep (const config_t *config, const user_row_list_t *stored, bool incomplete,
+                         const log_t *log)
 {
     user_row_t unknown = s_unknown;
     s_add (config->data, stored, config->curve, log);
-    if (config->secured && !config->curve && !s_is_secure (stored))
+    if (incomplete && config->secured && !config->curve && !s_is_secure (stored))
         s_add (config->data, &(user_row_list_t){.items = &unknown, .count = 1}, false, log);
 }
 
-void secure_folder_forget (const char *folder)
+void secure_folder_forget (const char *folder, const log_t *log)
 {
     char path[PATH_MAX];
-    if (folder_path (folder, FOLDER_SECURED, path) == 0)
-        (void) unlink (path);
+    if (folder_path (folder, FOLDER_SECURED, path) == 0 && unlink (path) == 0)
+        log_write (log, "main", LEVEL_WARNING,
+                   "security/curve = no: the data folder was served with certificates, and now "
+                   "anyone who reaches this node can read and write it");
 }
 
 void secure_folder_follow (const keyring_t *keyring, const log_t *log)
@@ -143,8 +146,14 @@ int secure_folder_check (const config_t *config, const secrets_t *secrets, user_
                   config->secret, served == &secrets->former ? ", without the line `open`" : "");
     else if (open && marked && !config->curve_given)
         snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "the data folder was served with certificates; set security/curve = yes, or "
-                  "write security/curve = no to let anyone read and write it");
+                  "the data folder was served with certificates; start with --set "
+                  "security/curve=yes and the same certificates, or with --set security/curve=no "
+                  "to let anyone read and write it");
+    else if (config->secret_named && secrets->current.kind == SECRET_NONE && stored->count > 0)
+        snprintf (why, LIMIT_SENTENCE_BYTES,
+                  "security/secret: %.512s does not exist, but the data folder has had a secret; "
+                  "put the cluster's secret there",
+                  config->secret);
     else if (s_has_ended (stored, served) || s_has_ended (stored, &secrets->current))
         snprintf (why, LIMIT_SENTENCE_BYTES,
                   "`cartwheel secret finish` has ended %s for good; put the cluster's present "

@@ -21,17 +21,19 @@ bool secure_folder_read (const char *folder, user_row_list_t *stored);
 bytes_t secure_folder_name (const secret_line_t *line);
 
 /*  Appends the file's rows to `stored`. Returns 0 if the node may run with these secrets. Returns
- *  -1 with a sentence in `why` (LIMIT_SENTENCE_BYTES) if it would serve a secure folder openly, or
- *  accept credentials that a change of the secret has ended. */
+ *  -1 with a sentence in `why` (LIMIT_SENTENCE_BYTES) if it would serve a secure folder openly or
+ *  without its named secret, or accept credentials that a change of the secret has ended. */
 int secure_folder_check (const config_t *config, const secrets_t *secrets, user_row_list_t *stored,
                          char *why);
 
 /*  These two write the file, and return when it is on disk. They only log a failure, because the
- *  store has the rows too. The first precedes a start or a salvage, and notes what the store and
- *  the configuration say. The second notes the keyring's stage. */
-void secure_folder_keep (const config_t *config, const user_row_list_t *stored, const log_t *log);
+ *  store has the rows too. The first precedes a start or a salvage, and notes what the store says.
+ *  With `incomplete`, the store may lack its row, so a configured secret counts too. The second
+ *  notes the keyring's stage. */
+void secure_folder_keep (const config_t *config, const user_row_list_t *stored, bool incomplete,
+                         const log_t *log);
 void secure_folder_follow (const keyring_t *keyring, const log_t *log);
-/*  Removes the file, after the check has allowed an open start. */
-void secure_folder_forget (const char *folder);
+/*  Removes the file with a warning, after the check has allowed an open start. */
+void secure_folder_forget (const char *folder, const log_t *log);
 
 #endif

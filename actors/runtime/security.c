@@ -103,6 +103,14 @@ static int s_read (security_t *self, char *why)
             log_write (self->log, "main", LEVEL_WARNING, why);
         s_add_curve (self, &own, false);
     }
+    if (secrets->current.kind == SECRET_NONE && self->config->secret_named) {
+        char text[LIMIT_SENTENCE_BYTES];
+        snprintf (text, sizeof text,
+                  "security/secret: %.512s does not exist, so only certificates are accepted; put "
+                  "the cluster's secret there, or remove the setting",
+                  self->config->secret);
+        log_write (self->log, "main", LEVEL_WARNING, text);
+    }
     if (secrets->former.kind == SECRET_KEYS)
         s_add_curve (self, &secrets->former.node, true);
     if (secrets->current.kind == SECRET_KEYS) {
@@ -183,9 +191,9 @@ int security_resume (security_t *self, store_t *store, char *why)
         zap_tell (&self->access->access);
     }
     if (result == 0 && security_curve (self))
-        secure_folder_keep (self->config, &rows, self->log);
+        secure_folder_keep (self->config, &rows, true, self->log);
     else if (result == 0)
-        secure_folder_forget (self->config->data);
+        secure_folder_forget (self->config->data, self->log);
     user_rows_shift (&rows, rows.count);
     return result;
 }

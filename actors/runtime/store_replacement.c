@@ -114,6 +114,12 @@ int store_replacement_resume (const config_t *config, const log_t *log, char *wh
 
 /* ---- a salvaged store ---- */
 
+/*  Returns true if no row of a member or a user can be lost. */
+static bool s_has_all_members (const salvage_report_t *report)
+{
+    return report->gaps[STORE_MEMBERS] == 0 && !report->log_lost;
+}
+
 /*  Decides what to copy. Returns -1 if a row passes its page's checksum, and cannot be decoded. */
 static int s_plan (salvage_work_t *self)
 {
@@ -121,7 +127,7 @@ static int s_plan (salvage_work_t *self)
     const settings_t *settings = &self->config->settings;
     load_rows_reply_t rows = {.mark = 0};
     int rc = metadata_store_load (self->copy.from, &rows);
-    self->listed = report->gaps[STORE_MEMBERS] == 0 && !report->log_lost;
+    self->listed = s_has_all_members (report);
     for (size_t i = 0; i < settings->seeds_count && !self->listed; i++)
         self->others = self->others || strcmp (settings->seeds[i], settings->gossip) != 0;
     for (size_t i = 0; i < rows.members.count; i++)
@@ -200,8 +206,9 @@ static void s_describe (salvage_work_t *self)
 static void s_rescue_security (const salvage_work_t *self)
 {
     user_row_list_t rows;
-    metadata_store_users (self->copy.from, &rows); /* After an error, it has the first rows. */
-    secure_folder_keep (self->config, &rows, self->log);
+    int rc = metadata_store_users (self->copy.from, &rows); /* An error leaves the first rows. */
+    secure_folder_keep (self->config, &rows, rc != STORE_OK || !s_has_all_members (&self->report),
+                        self->log);
     user_rows_shift (&rows, rows.count);
 }
 

@@ -32,6 +32,7 @@ class Start(NamedTuple):
     variables: dict = {}
     arguments: tuple = ()
     salvages: bool = False
+    warning: str = ""  # words in the log of a node that serves
 
 
 def lines(*texts):
@@ -59,7 +60,7 @@ STARTS = [
     Start("open", OPEN),
     Start("open", OPEN, settings={"security/secret": "cluster.secret"}, variables={"CARTWHEEL_SECRET": ""}),
     Start("open", OPEN, lines("open", NEW)),
-    Start("certified", OPEN, settings={"security/curve": "no"}),
+    Start("certified", OPEN, settings={"security/curve": "no"}, warning="was served with certificates, and now anyone"),
     # The default file tells it.
     Start("open", SECURE, lines(NEW)),
     *(Start("open", NO_SECRET, lines(text)) for text in ("", "open", NEW[:-1], NEW + "\nopen")),
@@ -69,7 +70,9 @@ STARTS = [
     # A named file tells it.
     Start("open", SECURE, {"named": NEW}, {"security/secret": "named"}),
     Start("open", MISSING, settings=NAMED),
-    Start("open", MISSING, lines(NEW), NAMED | CURVE),
+    Start("open", MISSING, lines(NEW), NAMED),
+    Start("certified", SECURE, settings=NAMED | CURVE, warning=MISSING),
+    Start("secure", MISSING, settings=NAMED | CURVE),
     Start("open", MISSING, variables={"CARTWHEELD_SECURITY_SECRET": "/dev/null/cluster.secret"}),
     Start("open", MISSING, arguments=("--set", "security/secret=clutser.secret")),
     Start("open", "is a secret or a token", settings={"security/secret": NEW}),
@@ -80,7 +83,8 @@ STARTS = [
     # It is told to use certificates, or has used them.
     Start("certified", SECURE, settings=CURVE),
     Start("open", "security/certificate", settings=CURVE | {"security/certificate": "absent.cert"}),
-    Start("certified", "was served with certificates"),
+    Start("certified", "--set security/curve=yes and the same certificates, or with --set security/curve=no"),
+    Start("certified", OPEN, arguments=("--set", "security/curve=no")),
     Start("certified", "was served with certificates", lines("open", NEW)),
     # It has been secure.
     Start("secure", NEVER),
@@ -144,8 +148,9 @@ class Starts(harness.Case):
 
     @classmethod
     def read_rightly(cls, start):
-        keys = ("--certificate", cls.home / "shop.cert", "--server-key", cls.home / "node1.cert") if start.settings == CURVE else ()
-        file = cls.home / start.settings.get("security/secret", "cluster.secret")
+        certified = "security/certificate" in start.settings
+        keys = ("--certificate", cls.home / "shop.cert", "--server-key", cls.home / "node1.cert") if certified else ()
+        file = cls.home / ({} if certified else start.settings).get("security/secret", "cluster.secret")
         return Ran("--node", cls.cluster[0].client_endpoint, "--timeout", "2000", *keys, "get", "card",
                    env=environment(CARTWHEELD_SECURITY_SECRET=str(file), **start.variables)).out == b"4111\n"
 
@@ -192,7 +197,19 @@ class Starts(harness.Case):
                     wait_for(lambda: self.read_rightly(start), "a read with credentials", SECONDS, pause=0.1)
                     self.assertEqual((read_openly(node).status, reader.socket.poll(0)), (REFUSED, 0))
                 reader.close()
+                self.assertIn(start.warning, node.errors())
                 self.assertNotRegex(node.errors() + checked.stdout, r"cws1_\w")
+
+    def test_a_salvage_leaves_an_open_folder_open(self):
+        node = self.cluster[0]
+        for start in (Start("open", MISSING, LOST, arguments=("--set", "security/secret=absent")),
+                      Start("open", NO_SECRET, LOST, variables={"CARTWHEEL_SECRET": NEW[1:]}),
+                      Start("open", "the folder is salvaged", variables={"CARTWHEEL_SECRET": NEW})):
+            with self.subTest(start=start):
+                self.prepare(node, start)
+                self.assertIn(start.outcome, self.daemon(start, "--salvage").stderr)
+                self.assertFalse(Path(node.data, "secured").exists())
+                self.assertEqual(self.daemon(Start("", ""), "--check").returncode, 0)
 
     def test_sighup_brings_no_ended_secret_back(self):
         node = self.cluster[0]
