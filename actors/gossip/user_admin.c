@@ -344,10 +344,18 @@ static bool s_find_pending (const gossip_t *self, bool lists, user_reply_t *repl
     return awaited;
 }
 
+/*  A change is answered only when it is on disk. A list never waits for the disk. */
+static bool s_awaits_disk (const gossip_t *self, size_t index)
+{
+    return !self->user_admin.waiting[index].lists && self->users.unsaved.count > 0;
+}
+
 void user_admin_tick (gossip_t *self, effects_t *effects)
 {
     user_admin_t *own = &self->user_admin;
-    for (size_t i = own->count; self->users.unsaved.count == 0 && i-- > 0;) {
+    for (size_t i = own->count; i-- > 0;) {
+        if (s_awaits_disk (self, i))
+            continue;
         user_reply_t reply = {0};
         if (own->waiting[i].until_us > 0 && s_find_pending (self, own->waiting[i].lists, &reply) &&
             self->now_us < own->waiting[i].until_us) {
@@ -372,8 +380,8 @@ bool user_admin_lists (const gossip_t *self)
 uint64_t user_admin_wake (const gossip_t *self)
 {
     uint64_t wake_us = UINT64_MAX;
-    for (size_t i = 0; self->users.unsaved.count == 0 && i < self->user_admin.count; i++)
-        if (self->user_admin.waiting[i].until_us < wake_us)
+    for (size_t i = 0; i < self->user_admin.count; i++)
+        if (!s_awaits_disk (self, i) && self->user_admin.waiting[i].until_us < wake_us)
             wake_us = self->user_admin.waiting[i].until_us;
     return wake_us;
 }
