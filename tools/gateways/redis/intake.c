@@ -47,7 +47,8 @@ static bool s_execute (job_t *self)
         do {
             rounds_start_job (multi->latest = next);
             next = TAILQ_NEXT (next, sibling);
-        } while (next && !next->action.verb->stepwise && !multi->latest->action.verb->stepwise);
+        } while (next && self->fate == FATE_GOOD && !next->action.verb->stepwise &&
+                 !multi->latest->action.verb->stepwise);
         return false;
     }
     if (self->aborted) {

@@ -174,7 +174,7 @@ void job_run (job_t *self, key_copy_t *key)
     self->action.reply.buffer.maximum =
         LIMIT_REDIS_REPLY_BYTES -
         MIN (self->root->family_bytes, LIMIT_REDIS_REPLY_BYTES - SMALL_BYTES);
-    if (!self->root->aborted)
+    if (!self->root->aborted && self->fate != FATE_REFUSED)
         action_run (&self->action, key);
     self->changed = key->changes != changes;
     self->ordered |= self->changed && key->type == KEY_NONE; /* Its expiry time has passed. */

@@ -1,4 +1,6 @@
 /*  on_scripts.c - EVAL, EVALSHA and SCRIPT. */
+#include <stdio.h>
+
 #include "messages/memory.h"
 #include "rounds.h"
 #include "sandbox.h"
@@ -76,16 +78,31 @@ static bool s_load_only (job_t *self)
     return true;
 }
 
-/*  Returns the result of `step`. In a MULTI whose scripts have had their time, it refuses. */
+/*  Refuses the jobs below `parent` that wait for a round. An EXEC starts them in one pass, so none
+ *  of them has run. */
+static void s_withdraw (job_t *parent, const char *why)
+{
+    for (job_t *job = TAILQ_FIRST (&parent->children); job; job = TAILQ_NEXT (job, sibling))
+        if (job->round)
+            job_fail (job, FATE_REFUSED, why);
+        else
+            s_withdraw (job, why);
+}
+
+/*  Returns the result of `step`. It refuses the whole EXEC if its scripts have had their time. */
 static bool s_within_limit (job_t *self, bool (*step) (job_t *))
 {
     if (!self->parent)
         return step (self);
-    if (self->root->script_ms > MULTI_CPU_MS)
-        return resp_error (&self->action.reply,
-                           RESP_REFUSED "the scripts of a MULTI need over %u ms of CPU time; send "
-                                        "fewer in one MULTI",
-                           MULTI_CPU_MS);
+    if (self->root->script_ms > MULTI_CPU_MS) {
+        char why[LIMIT_SENTENCE_BYTES];
+        snprintf (why, sizeof why,
+                  "the scripts of a MULTI need over %u ms of CPU time; send fewer in one MULTI",
+                  MULTI_CPU_MS);
+        s_withdraw (self->root, why);
+        job_fail (self, FATE_REFUSED, why);
+        return false;
+    }
     uint64_t began_ms = sandbox_cpu_ms ();
     bool result = step (self);
     self->root->script_ms += sandbox_cpu_ms () - began_ms;

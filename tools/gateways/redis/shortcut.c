@@ -32,6 +32,7 @@ static shortcut_t s_of (const job_t *job)
         plain = resp_is (action->words[3], "ex") || resp_is (action->words[3], "px");
     else
         plain = plain || action->verb->arity > 0;
+    plain = plain && job->fate != FATE_REFUSED;
     return plain && !job->missed && !job->ordered && !job->holds && !job->root->conditional
                ? action->verb->shortcut
                : SHORTCUT_NONE;

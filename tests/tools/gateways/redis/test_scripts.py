@@ -54,8 +54,14 @@ class Scripts(Base):
             self.assertTrue(all(b"CPU time" in said for _, said in replies), replies)
 
     def test_the_scripts_of_a_multi_share_a_limit(self):
-        replies = self.serve().pipeline([["MULTI"], *[["EVAL", "while true do end", 0]] * SLOW_COUNT, ["EXEC"]])[-1][1]
-        self.assertGreaterEqual(sum(b"scripts of a MULTI" in said for _, said in replies), SLOW_COUNT - 6)
+        wire = self.serve("--relaxed", "loose*")
+        slow = [["EVAL", "while true do end", 0]] * SLOW_COUNT
+        wire("MSET", "loose1", 1, "strict", 1)
+        for before in ["INCR strict"], ["SET loose1 2", "MSET loose2 2 loose3 2"]:
+            self.fails("^NOPERM .*scripts of a MULTI", "MULTI", *before, *slow, "DEL strict", "EXEC")
+        self.assertEqual(wire("MGET", "strict", "loose1", "loose2", "loose3"), [b"1", b"1", None, None])
+        self.fails("^PARTIAL .*scripts of a MULTI", "MULTI", "RENAME loose1 loose2", *slow, "EXEC")
+        self.assertEqual(wire("MGET", "loose1", "loose2"), [None, b"1"])
 
     def test_what_no_script_gets(self):
         wire = self.serve()
