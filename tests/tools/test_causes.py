@@ -184,16 +184,39 @@ class Causes(harness.Case):
         self.assertEqual(monitor.wait(SECONDS), REFUSED)
         self.assertIn(b"forbidden", monitor.stderr.read())
 
-    def test_a_gateway_for_users_is_ready_while_a_node_greets(self):
+    def test_a_member_with_a_wrong_secret_is_down(self):
+        cluster = self.enterContext(Secure(2, interval=200))
+        cluster.give(new_secret())
+        cluster.up()
+        token = cluster.must("user", "add", "page", "--monitor")
+        cluster[1].stop()
+        Path(cluster[1].folder, "cluster.secret").write_text(new_secret())
+        cluster[1].launch()
+        wait_for(lambda: cluster[1].errors().count("serving clients") == 2, "the restart", SECONDS)
+        # The open node is no member, and is asked last. Its refusal shows that the page has met the other one too.
+        _, address = self.serve("web", [node.client_endpoint for node in (*cluster.nodes, self.node)], token)
+
+        def look():
+            samples = parse_metrics(exchange(address, b"GET /metrics HTTP/1.0\r\n\r\n").split("\r\n\r\n", 1)[1])[0]
+            return [list(samples["cartwheel_node_" + name].values()) for name in ("up", "refuses")]
+
+        wait_for(lambda: look() == [[1, 0, 0], [0, 0, 1]], "a node that is down, and one that refuses", SECONDS, pause=0.1)
+
+    def test_a_gateway_for_users_is_ready_while_a_secure_node_greets(self):
         def ping(endpoints):
             metrics = harness.address(), free_port()
             self.serve("redis", endpoints, "", "--users", "--metrics", "%s:%d" % metrics)
             return lambda: exchange(metrics, b"GET /ping HTTP/1.0\r\n\r\n").split()[1]
 
-        wrong = ["tcp://127.0.0.1:%d" % self.listen(answer) for answer in (None, b"", b"-ERR\r\n")]
-        without, among = ping(wrong), ping([*wrong, self.secure])
+        wrong = ["tcp://127.0.0.1:%d" % self.listen(answer) for answer in (None, b"", b"-ERR\r\n")] + [self.node.client_endpoint]
+        quiet = self.enterContext(Secure(1, n=1))
+        quiet.give(new_secret())
+        quiet[0].launch()
+        without, among = ping(wrong), ping([*wrong, quiet[0].client_endpoint])
         wait_for(lambda: among() == "200", "a ready gateway", SECONDS, pause=0.1)
         self.assertEqual(without(), "503")
+        quiet[0].stop()
+        self.assertNotIn("refused", quiet[0].errors())
 
 
 class Strays(harness.Case):

@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "client/answer.h"
 #include "client/channel.h"
@@ -14,6 +15,11 @@
 #define RING_MS 10000u
 #define RETRY_MS 200u
 #define LOOK_MS 20u
+#define GREETING_BYTES 64u
+#define MECHANISM_AT 12u
+
+/*  The greeting of ZMTP 3.0 (ZeroMQ RFC 23). */
+static const char s_greeting[GREETING_BYTES] = "\xff\0\0\0\0\0\0\0\1\x7f\3\0CURVE";
 
 /*  Returns true unless a node says that only one region has replicas. */
 static bool s_spans_regions (cw_client_t *client)
@@ -27,11 +33,25 @@ static bool s_spans_regions (cw_client_t *client)
     return !known || count > 1;
 }
 
-/*  Returns true if a given node begins ZeroMQ's greeting in time. A node that hangs does not. The
- *  probe sends nothing, so the node does not take it for a refused client. */
+/*  Returns the received part of the node's greeting. A node names its mechanism only after it is
+ *  greeted. It logs no refused client for a whole greeting without a handshake. `greeted` is the
+ *  number of the last connection that got one. */
+static bytes_t s_exchange_greetings (channel_t *channel, uint64_t *greeted)
+{
+    if (!channel_open (channel))
+        return (bytes_t){0};
+    if (*greeted != channel_number (channel)) {
+        *greeted = channel_number (channel);
+        channel_write (channel, bytes_view (s_greeting, GREETING_BYTES), (bytes_t){0});
+    }
+    return channel_peek (channel, GREETING_BYTES);
+}
+
+/*  Returns true if a given node greets with CURVE in time. A hung or open node does not. */
 static bool s_finds_node (const options_t *options)
 {
     channel_t *channels[LOGIN_NODES_COUNT];
+    uint64_t greeted[LOGIN_NODES_COUNT] = {0};
     size_t count = 0;
     char *list = memory_string (options->endpoints), *state = NULL;
     for (char *word = strtok_r (list, " ", &state); word && count < LOGIN_NODES_COUNT;
@@ -44,10 +64,11 @@ static bool s_finds_node (const options_t *options)
          !found && clock_now_ms () < until_ms;) {
         struct pollfd items[LOGIN_NODES_COUNT];
         for (size_t i = 0; i < count; i++) {
-            bytes_t first =
-                channel_open (channels[i]) ? channel_peek (channels[i], 1) : (bytes_t){0};
-            found |= first.size > 0 && first.data[0] == 0xff;
-            items[i] = first.size > 0 ? (struct pollfd){.fd = -1} : channel_pollfd (channels[i]);
+            bytes_t its = s_exchange_greetings (channels[i], &greeted[i]);
+            bool whole = its.size >= GREETING_BYTES;
+            found |= whole && its.data[0] == 0xff &&
+                     memcmp (its.data + MECHANISM_AT, "CURVE", sizeof "CURVE") == 0;
+            items[i] = whole ? (struct pollfd){.fd = -1} : channel_pollfd (channels[i]);
         }
         poll (items, count, found ? 0 : LOOK_MS);
     }

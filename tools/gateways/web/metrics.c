@@ -154,7 +154,7 @@ static void s_refuses (FILE *out, const poller_t *poller)
     for (size_t i = 0; i < poller->count; i++)
         if (poller_shows (poller, poller->targets[i])) {
             s_sample (out, "node_refuses", poller->targets[i]);
-            fprintf (out, "} %d\n", poller_refusal (poller->targets[i]) != NULL);
+            fprintf (out, "} %d\n", poller_refusal (poller, poller->targets[i]) != NULL);
         }
 }
 

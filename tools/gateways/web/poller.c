@@ -182,15 +182,24 @@ const target_t *poller_worst (const poller_t *self)
     return worst;
 }
 
-const char *poller_refusal (const target_t *target)
+bool poller_misses (const poller_t *self, const target_t *other, const char *name)
 {
+    return poller_answers (other) && poller_shows (self, other) &&
+           json_is_false (json_object_get (poller_member (other->status, name), "reachable"));
+}
+
+const char *poller_refusal (const poller_t *self, const target_t *target)
+{
+    for (size_t i = 0; target->refusal && i < self->count; i++)
+        if (poller_misses (self, self->targets[i], target->name))
+            return NULL;
     return poller_answers (target) ? NULL : target->refusal;
 }
 
 const target_t *poller_refuser (const poller_t *self)
 {
     for (size_t i = 0; i < self->count; i++)
-        if (poller_refusal (self->targets[i]) && poller_shows (self, self->targets[i]))
+        if (poller_refusal (self, self->targets[i]) && poller_shows (self, self->targets[i]))
             return self->targets[i];
     return NULL;
 }

@@ -84,8 +84,11 @@ const target_t *poller_view_source (const poller_t *self);
 /*  The node that reports the worst health; NULL: none answers. */
 const target_t *poller_worst (const poller_t *self);
 
-/*  Returns why the node refuses the page's credentials, or NULL. */
-const char *poller_refusal (const target_t *target);
+/*  Returns true if `other` responds, and cannot reach the named member. */
+bool poller_misses (const poller_t *self, const target_t *other, const char *name);
+/*  Returns why the node refuses the page's credentials, or NULL. A node that a member misses is
+ *  down instead, because its own credentials may be the wrong ones. */
+const char *poller_refusal (const poller_t *self, const target_t *target);
 /*  Returns a node that refuses them, or NULL. */
 const target_t *poller_refuser (const poller_t *self);
 

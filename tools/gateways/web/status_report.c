@@ -29,13 +29,9 @@ static const char *s_health_name (health_t health)
 static json_t *s_missed_by (const poller_t *poller, const char *name)
 {
     json_t *names = json_array ();
-    for (size_t i = 0; i < poller->count; i++) {
-        const target_t *other = poller->targets[i];
-        if (!poller_answers (other) || !poller_shows (poller, other))
-            continue;
-        if (json_is_false (json_object_get (poller_member (other->status, name), "reachable")))
-            json_array_append_new (names, json_string (other->name));
-    }
+    for (size_t i = 0; i < poller->count; i++)
+        if (poller_misses (poller, poller->targets[i], name))
+            json_array_append_new (names, json_string (poller->targets[i]->name));
     return names;
 }
 
@@ -126,8 +122,9 @@ static json_t *s_node (const poller_t *poller, const target_t *target, const jso
     const char *fault = report_fault (poller, target->name);
     if (fault)
         json_object_set_new (node, "fault", json_string (fault));
-    if (poller_refusal (target))
-        json_object_set_new (node, "refusal", json_string (poller_refusal (target)));
+    const char *refusal = poller_refusal (poller, target);
+    if (refusal)
+        json_object_set_new (node, "refusal", json_string (refusal));
     json_t *offset = report_clock_offset (poller, target->name);
     if (offset && llabs (json_integer_value (offset)) > LIMIT_CLOCK_MS)
         json_object_set (node, "clock_offset", offset);
