@@ -493,7 +493,7 @@ static bool s_is_remote (const poller_t *self, const target_t *target)
     const target_t *source = poller_view_source (self);
     const json_t *its = source ? poller_member (source->status, target->name) : NULL;
     const json_t *region = json_object_get (its, "region");
-    return region && json_is_true (json_object_get (its, "reachable")) &&
+    return source && region && json_is_true (json_object_get (its, "reachable")) &&
            !json_equal (region,
                         json_object_get (poller_member (source->status, source->name), "region"));
 }
