@@ -16,6 +16,7 @@ EXTRA_DIST += \
 	%D%/plan.py \
 	%D%/rig.py \
 	%D%/run \
+	%D%/short_lived.py \
 	%D%/users.py \
 	%D%/wrong_folders.py
 

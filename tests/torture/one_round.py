@@ -16,6 +16,7 @@ from claims import Claims, read_all
 from history import DONE, History, MERGE, READ, RESEND
 from libraries import Libraries
 from rig import Rig, Stuck
+from short_lived import ShortLived
 from users import Crowd, Shop
 
 # On a slow machine, a round leaves out the episodes that would begin after this share of its seconds.
@@ -40,7 +41,8 @@ class Round:
         self.history, self.begun = History(), []
         self.rig = Rig(stack, plan.story_of(seed), self.history, options.programs, options.old, random.Random(seed))
         self.stack, self.seed, self.options = stack, seed, options
-        self.crowd = self.libraries = self.claims = self.backup = None
+        self.crowd = self.libraries = self.claims = self.backup = self.short_lived = None
+        self.late = 0  # No episode begins after this time.
 
     def begin(self, fault):
         with self.crowd.rushing(fault.rng):
@@ -48,6 +50,8 @@ class Round:
         self.begun.append(fault)
 
     def end(self, fault):
+        if self.short_lived and not self.short_lived.purged:
+            self.short_lived.write(random.Random(len(self.begun)))
         fault.end()
         self.history.tell(fault.name + " has ended")
 
@@ -92,6 +96,12 @@ class Round:
         faults[0].prepare()
         self.begin(faults[0])
         self.end(faults[0])
+
+    def lull(self, _faults, _rng):
+        began = self.history.now()
+        self.rig.wait_healthy()
+        self.short_lived.wait_purged()
+        self.late += self.history.now() - began
 
     def readers(self, key):
         """All members read a key. The many sessions are read by one member of each region."""
@@ -143,9 +153,12 @@ class Round:
         self.claims = Claims(self.rig, self.options.known)
         self.backup = Backup(self.stack, self.rig)
         self.rig.need(lambda: not self.crowd.idle(), "idle-client", lambda: "no write of %s succeeds" % self.crowd.idle())
-        late = self.history.now() + LATE * self.options.round_seconds
-        for number, episode in enumerate(plan.draw(self.seed, self.options.round_seconds)):
-            if number >= MIN_EPISODES and self.history.now() > late:
+        self.late = self.history.now() + LATE * self.options.round_seconds
+        episodes = plan.draw(self.seed, self.options.round_seconds)
+        if any(episode.kind == "lull" for episode in episodes):
+            self.short_lived = ShortLived(self.rig)
+        for number, episode in enumerate(episodes):
+            if number >= MIN_EPISODES and self.history.now() > self.late:
                 break
             self.history.tell("-- %s" % episode)
             rng = random.Random(episode.seed)
@@ -159,6 +172,8 @@ class Round:
         since = self.history.now()
         self.history.tell("all members are healthy, and all replicas equal")
         self.read_back()
+        if self.short_lived:
+            self.short_lived.judge()
         if self.libraries:
             self.read_back_commands()
         self.backup.judge(random.Random(self.seed))
@@ -200,6 +215,7 @@ class Round:
             counts["tried"][fault.name] += 1
             counts["struck"][fault.name] += fault.struck()
         counts["claims"].update(self.claims.taken if self.claims else {})
+        counts["claims"]["purged"] += self.short_lived.purged if self.short_lived else 0
         counts["claims"]["restorable"] += self.backup.restored if self.backup else 0
         for one in self.history.all():
             if one.verb != READ:

@@ -6,6 +6,7 @@
     locks    the same for the region that conditional writes need, which is cut off, replaced and killed
     swap     machines run on wrong folders, without another fault
     single   a healthy cluster gets one fault, of one node or gateway
+    lull     no fault, until the keys that have expired so far are purged
 
 Faults come from shuffled decks, so that a round repeats none before it has had all. The plan does
 nothing that no store could survive: one episode has at most one loss of data, and none beside a
@@ -29,6 +30,7 @@ SINGLE = (*(fault for fault in PASSING if fault is not f.Split), f.LostFolder, *
 FIRST_SEED, SHORT_ROUNDS, SHORT_SECONDS = 792, 5, 60  # these rounds have each fault
 USUAL_SECONDS = {"storm": 9, "inquiry": 25, "lag": 12, "locks": 25, "single": 9}
 FIRST_SWAP, SWAP_PERIOD = 2, 6  # places in a plan; swaps come on top of its seconds
+LULL_SECONDS, LULL_PERIOD = 100, 4  # So does the lull in the middle of every fourth round of this length or more.
 
 
 @dataclasses.dataclass
@@ -74,6 +76,7 @@ def draw(seed, seconds):
     turns = ("storm", "lag", "storm", "inquiry", "storm", "locks") if regions else ("storm", "inquiry", "storm", "storm")
     if story.production:
         turns = ("single",) if story.alone else ("storm",)
+    has_lull = seconds >= LULL_SECONDS and seed % LULL_PERIOD == 0 and not story.upgrade
     episodes = []
     while seconds > 0:
         kind = turns[len(episodes) % len(turns)]
@@ -84,4 +87,6 @@ def draw(seed, seconds):
         seconds -= USUAL_SECONDS[kind]
     for turn, place in enumerate(() if story.production else range(FIRST_SWAP, len(episodes), SWAP_PERIOD), seed):
         episodes.insert(place, Episode("swap", [wrong_folders.ALL[turn % len(wrong_folders.ALL)]], turn))
+    if has_lull:
+        episodes.insert(len(episodes) // 2, Episode("lull", [], 0))
     return episodes
