@@ -312,7 +312,8 @@
     F (U64, mark, 0, UINT64_MAX) /* store_mark, as it was when the store was opened */ \
     F (BOOL, orphaned, 0, 1)     /* the store has records or hints, and no cluster */ \
     F (BOOL, outdated, 0, 1)     /* of a folder that was moved aside: it was an older copy */ \
-    L (user_row, users, LIMIT_STORED_USER_ROWS_COUNT)
+    L (user_row, users, LIMIT_STORED_USER_ROWS_COUNT) \
+    F (BIN, marks, 0, 16 * LIMIT_MEMBERS_COUNT) /* the row STORE_MARKS_KEY */
 
 #define FIELDS_persist_rows(F, L, R) /* gossip -> replica here: persist these rows, then answer */ \
     F (U64, request, 0, UINT64_MAX)                                                                \
@@ -345,7 +346,8 @@
 #define TAIL_peer_status(F, L, R)                               \
     F (U32, release, 0, UINT32_MAX) /* of its last probe */     \
     F (U64, rtt_us, 0, UINT64_MAX)  /* of our probes; 0: none */ \
-    FIELDS_MISSED (F)
+    FIELDS_MISSED (F) \
+    F (U64, mark, 0, UINT64_MAX) /* the highest store_mark that the process of `stamp` has told */
 #define FIELDS_peer_status(F, L, R)       /* a peer, as gossip here sees it now */             \
     F (U64, node, 0, UINT64_MAX)                                                               \
     F (BOOL, reachable, 0, 1)                                                                  \

@@ -55,6 +55,8 @@ static const char *s_row (verify_t *self, bytes_t key, bytes_t value)
         codec_clear (&user_row_schema, &row);
     } else if (bytes_equal (key, bytes_text (STORE_PROMISE_KEY)))
         why = value.size == sizeof (uint64_t) ? NULL : "the promise of purged keys is no number";
+    else if (bytes_equal (key, bytes_text (STORE_MARKS_KEY)))
+        why = value.size % (2 * sizeof (uint64_t)) == 0 ? NULL : "the members' marks are cut off";
     else if (!bytes_begin (key, bytes_text (STORE_SUMMARY_PREFIX))) {
         member_t member;
         codec_decode (&member_schema, value, &member, &why);

@@ -120,6 +120,7 @@ void announce_peers (gossip_t *self, effects_t *effects)
                                 .capabilities = peer->capabilities,
                                 .release = peer->release,
                                 .rtt_us = peer->distance_us,
+                                .mark = peer->mark,
                                 .wall_ms = failure_detector_wall_ms (peer, self->now_us)};
         }
         message->peers.at_us = self->now_us;

@@ -267,6 +267,7 @@ void bootstrap_loaded (gossip_t *self, const load_rows_reply_t *loaded, effects_
     self->node = known ? identity->node : rng_id (&self->rng);
     self->boots = known ? identity->boots + 1 : 1;
     self->bootstrap.salvaged &= loaded->orphaned;
+    self->store.marks = bytes_copy (loaded->marks.data, loaded->marks.size);
     user_sync_loaded (self, &loaded->users);
     last_use_loaded (self, &loaded->users);
     gossip_ask_stats (self, effects); /* so that the other roles have an answer at once */

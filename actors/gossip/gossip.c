@@ -68,6 +68,7 @@ static void gossip_destroy (void **core_p)
     bootstrap_clear (self);
     user_sync_clear (self);
     last_use_clear (self);
+    bytes_clear (&self->store.marks);
     bytes_clear (&self->public_key);
     free (self);
     *core_p = NULL;

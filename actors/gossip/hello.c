@@ -102,7 +102,8 @@ void hello_hear_promise (gossip_t *self, const message_t *message)
 {
     const hello_t *hello = hello_of (message);
     if (hello == NULL || hello->cluster == 0 || hello->cluster != gossip_cluster (self) ||
-        hello->purged_promise_us <= self->store.purged_promise_us)
+        hello->purged_promise_us <= self->store.purged_promise_us ||
+        failure_detector_find (&self->detector, hello->node) == NULL)
         return;
     self->store.purged_promise_us = hello->purged_promise_us;
     self->announce.peers_late = true;
@@ -154,6 +155,17 @@ void hello_greet_seed (const gossip_t *self, size_t index, effects_t *effects)
     s_greet (self, seed, gossip_had_endpoint (self, seed) ? 0 : index + 1, effects);
 }
 
+/*  The highest store mark that the row's process has told this process, or an earlier one. */
+static uint64_t s_mark (const gossip_t *self, const member_t *row)
+{
+    uint64_t mark = failure_detector_mark (&self->detector, row->node, row->nonce);
+    bytes_t saved = self->store.marks;
+    for (size_t at = 0; mark == 0 && row->nonce != 0 && at + 16 <= saved.size; at += 16)
+        if (bytes_read_number (saved.data + at, 8) == row->nonce)
+            mark = bytes_read_number (saved.data + at + 8, 8);
+    return mark;
+}
+
 void hello_answer (const gossip_t *self, const hello_t *hello, effects_t *effects)
 {
     message_t *message = message_new (MESSAGE_greeting);
@@ -166,7 +178,7 @@ void hello_answer (const gossip_t *self, const hello_t *hello, effects_t *effect
     if (entry != NULL && !stale) {
         greeting->you.items = memory_new (1, sizeof (member_t));
         codec_copy (&member_schema, &entry->newest, &greeting->you.items[greeting->you.count++]);
-        greeting->mark = failure_detector_mark (&self->detector, hello->node, entry->newest.nonce);
+        greeting->mark = s_mark (self, &entry->newest);
         cluster_state_excluded (&self->table, LIMIT_EXCLUDED_COUNT, &greeting->excluded);
     }
     effects_send_endpoint (effects, hello->gossip, &message);

@@ -53,7 +53,8 @@ void incarnation_rekey (gossip_t *self, bytes_t public_key);
  *
  *  A copy from the time of the folder's last process is found by store_mark: each process tells the
  *  other members how far its store has come on disk. The first member that answers reports what it
- *  was told. If it was told nothing, the copy is not noticed.
+ *  was told. If it was told nothing, the copy is not noticed. Members store these marks while they
+ *  purge (replica/aging.h).
  */
 void incarnation_look (gossip_t *self, uint64_t found, effects_t *effects);
 /*  Does what is due; `incarnation_wake` is when the next tick is due. */

@@ -14,19 +14,19 @@
 static void s_note (gossip_t *self)
 {
     removal_drain_t *drain = &self->drain;
+    uint64_t compared_ms = 2000ull * self->settings.repair_s;
     bool late = self->now_us - drain->noted_us > LATE_US; /* the process had stopped */
     drain->noted_us = self->now_us;
     bool calm = !late && gossip_cluster (self) != 0 && self->placement.settled &&
                 self->detector.count > 0 && failure_detector_all_reachable (&self->detector);
-    /* A cut shows late, and the last writes before it may have reached no other node. */
-    if (calm && self->wall_ms > LIMIT_MESSAGE_AGE_MS)
-        drain->cutoff_ms = self->wall_ms - LIMIT_MESSAGE_AGE_MS;
     if (!calm)
         drain->reached_us = 0;
     else if (drain->reached_us == 0)
         drain->reached_us = self->now_us;
-    else if (self->now_us - drain->reached_us >= 2000000ull * self->settings.repair_s)
+    else if (self->now_us - drain->reached_us >= compared_ms * 1000) {
         drain->whole_us = self->now_us;
+        drain->cutoff_ms = self->wall_ms > compared_ms ? self->wall_ms - compared_ms : 0;
+    }
 }
 
 /*  A member that this node had removed, and whose removal does not stand. */

@@ -10,7 +10,7 @@
  *  `repair/interval`, in which each replica was compared.
  *
  *  Brief tombstones get no such grace (replica/records.h). Once they are purged, the node leaves
- *  out the versions from before it lost touch, which the other owners have had.
+ *  out its records' versions from before those two intervals, which the other owners have had.
  */
 #ifndef CARTWHEEL_REMOVAL_DRAIN_H
 #define CARTWHEEL_REMOVAL_DRAIN_H
@@ -23,7 +23,7 @@ typedef struct gossip gossip_t;
 typedef struct {
     uint64_t noted_us;   /* when it last checked */
     uint64_t reached_us; /* since when it reaches all members; 0: it does not */
-    uint64_t cutoff_ms;  /* Earlier versions are from before it last reached all members. */
+    uint64_t cutoff_ms;  /* All earlier versions had been compared by then. */
     uint64_t whole_us;   /* when it had last reached all members for long enough; 0: never */
     bool on;             /* it was removed, and hands over its data */
     uint64_t until_us;   /* when it ends; 0: not yet */

@@ -12,6 +12,7 @@
 #define DIGEST_FACTOR 2u
 /*  A purged promise is rounded up to this, so that it is seldom written. It stays in the past. */
 #define PROMISE_STEP_US (LIMIT_PURGE_AGE_MS * 1000ull / 4)
+#define PROMISE_NEAR_US 1000u
 
 bool acceptor_may_vote (const replica_t *self, uint32_t partition)
 {
@@ -107,23 +108,33 @@ void acceptor_dry_mint (replica_t *self, const event_t *event, effects_t *effect
     minting_clear (&minting);
 }
 
+/*  After a purge, ballots and revisions begin again at the time of some clock, or at the purged
+ *  promise. If that is ahead of the clocks, all ballots are just above it, and it rises in small
+ *  steps. A promise far above both is from one wrong clock, and must not spread to other keys. */
+static bool s_may_forget (const replica_t *self, uint64_t promise_us, uint64_t wall_ms,
+                          uint64_t *purged_us)
+{
+    const member_t *slow;
+    uint64_t slowest_ms = wall_clocks_slowest_ms (self->ring, wall_ms, self->now_us, &slow);
+    if (!(ring_identity (self->ring)->used & CAPABILITY_BRIEF))
+        return promise_us / 1000 + self->settings.grace_s * 1000 < slowest_ms;
+    uint64_t above_us = promise_us + PROMISE_NEAR_US;
+    if (promise_us / 1000 + LIMIT_PURGE_AGE_MS < slowest_ms)
+        above_us = (promise_us / PROMISE_STEP_US + 2) * PROMISE_STEP_US;
+    else if (promise_us >= self->purged_promise_us + PROMISE_STEP_US || above_us > LIMIT_PROMISE_US)
+        return false;
+    *purged_us = above_us > *purged_us ? above_us : *purged_us;
+    return true;
+}
+
 bool acceptor_allows_purge (const replica_t *self, bytes_t key, bytes_t state, uint64_t wall_ms,
                             uint64_t *promise_us, effects_t *effects)
 {
     object_t object;
-    const member_t *slow;
     object_decode (state, &object); /* A malformed state decodes as empty; the purge reports it. */
     bool allows = object.proposal.size == 0;
-    /* After the purge, ballots and revisions begin again at the time of some clock. */
-    if (allows && object.promise_us > 0 && object_live (&object) == 0) {
-        bool noted = ring_identity (self->ring)->used & CAPABILITY_BRIEF;
-        allows = object.promise_us / 1000 +
-                     (noted ? LIMIT_PURGE_AGE_MS : self->settings.grace_s * 1000) <
-                 wall_clocks_slowest_ms (self->ring, wall_ms, self->now_us, &slow);
-        uint64_t above_us = (object.promise_us / PROMISE_STEP_US + 2) * PROMISE_STEP_US;
-        if (allows && noted && above_us > *promise_us)
-            *promise_us = above_us;
-    }
+    if (allows && object.promise_us > 0 && object_live (&object) == 0)
+        allows = s_may_forget (self, object.promise_us, wall_ms, promise_us);
     if (object.proposal.size > 0) {
         message_t *message = message_new (MESSAGE_decide);
         message->decide.key = bytes_copy (key.data, key.size);

@@ -114,7 +114,7 @@ static int s_answer (replica_t *self, task_t *task, result_t result, effects_t *
     task->reply->purge_reply.result = (uint8_t) result;
     if (message->purge.step == PURGE_DROP)
         commit_queue_add (&self->commits, message->from, &task->reply, true);
-    else if (message->purge.promise_us > 0 && replica_has_unflushed_rows (self))
+    else if (replica_has_unflushed_rows (self))
         commit_queue_add (&self->flushes, message->from, &task->reply, true);
     else
         effects_send (effects, message->from, &task->reply);
@@ -132,7 +132,8 @@ int aged_purge_slice (replica_t *self, task_t *task, uint64_t wall_ms, effects_t
     }
     if (!s_may (self, purge))
         return s_answer (self, task, RESULT_REFUSED, effects);
-    if (acceptor_note_purged (self, purge->promise_us) != STORE_OK)
+    if (acceptor_note_purged (self, purge->promise_us) != STORE_OK ||
+        aging_save_marks (self) != STORE_OK)
         return STORE_FAILED;
     if (count == 0 && !s_has_nothing (self, purge->partition))
         return s_answer (self, task, RESULT_FOUND, effects);

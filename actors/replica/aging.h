@@ -32,6 +32,10 @@ bool aging_key_is_quiet (const replica_t *self, place_t place);
 /*  Returns true if the clocks are steady and the last checkpoint is recent. It asks for the next
  *  checkpoint in time. */
 bool aging_may_vouch (replica_t *self);
+/*  Stores the members' store marks now and then, in the open batch. After a restart, they still
+ *  reveal a copy of a folder from before this purge (gossip/incarnation.h). STORE_OK or
+ *  STORE_FAILED. */
+int aging_save_marks (replica_t *self);
 /*  Returns true if this node has had the record's state for LIMIT_PURGE_AGE_MS. The record is a
  *  tombstone, is WIDE, or has expired. */
 bool aging_is_old (const replica_t *self, const stored_t *header, uint64_t wall_ms);

@@ -68,8 +68,8 @@ bool due_is (uint32_t time, due_span_t span);
 /*  Lowers one time. DUE_NEVER changes nothing. */
 void due_lower (due_t *self, due_kind_t kind, uint32_t partition, uint32_t leaf, uint32_t time);
 
-/*  Raises one time, to the earliest of the leaf's records. The caller has read them all in this step,
- *  so it needs no visit, and disturbs none. */
+/*  Raises one time, to the earliest of the leaf's records. The caller has read them all in this
+ *  step, so it needs no visit, and disturbs none. */
 void due_raise (due_t *self, due_kind_t kind, uint32_t partition, uint32_t leaf, uint32_t time);
 
 /*  A partition's `leaves` times, as a view until the next change; NULL: all are DUE_NEVER. */

@@ -51,10 +51,9 @@ static int s_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
                          .work = s_expire,
                          .argument = &removal};
     int rc = sweep_slice (&self->expiry.sweep, &self->records, &task);
-    if (rc != STORE_FULL)
-        return rc;
-    self->expiry.look_us = self->now_us + LOOK_US; /* what is left stays due */
-    return STORE_OK;
+    if (rc == STORE_FULL)
+        self->expiry.look_us = self->now_us + LOOK_US; /* what is left stays due */
+    return rc;
 }
 
 static uint64_t s_period_ms (const replica_t *self)
@@ -176,6 +175,8 @@ static bool s_begin (replica_t *self)
 int expiry_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
 {
     expiry_t *expiry = &self->expiry;
+    if (self->now_us - expiry->walked_us >= LOOK_US) /* It has rested, so it is not behind. */
+        expiry->served = self->served;
     if (!expiry->sweep.walking) {
         expiry->until_ms = s_until_ms (self, wall_ms, effects);
         if (!s_begin (self)) {
@@ -184,5 +185,12 @@ int expiry_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
             return STORE_OK;
         }
     }
-    return s_walk (self, wall_ms, effects);
+    /* Each request since the last turn may have stored a value that ends. */
+    uint64_t slices = 1 + 2 * (self->served - expiry->served) / ENDED_COUNT;
+    int rc = STORE_OK;
+    expiry->served = self->served;
+    expiry->walked_us = self->now_us;
+    while (rc == STORE_OK && slices-- > 0 && (expiry->sweep.walking || s_begin (self)))
+        rc = s_walk (self, wall_ms, effects);
+    return rc == STORE_FULL ? STORE_OK : rc;
 }

@@ -25,6 +25,8 @@ void metadata_load (replica_t *self, const message_t *message, effects_t *effect
     reply->load_rows_reply.mark = self->found;
     if (rc == STORE_OK)
         rc = metadata_store_load_promise (self->store, &self->purged_promise_us);
+    if (rc == STORE_OK)
+        rc = metadata_store_load_marks (self->store, &reply->load_rows_reply.marks);
     bool empty = true;
     if (rc == STORE_OK && reply->load_rows_reply.identity.cluster == 0)
         rc = s_is_empty (self, &empty);

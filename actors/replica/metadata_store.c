@@ -138,6 +138,34 @@ int metadata_store_save_promise (store_t *store, uint64_t promise_us)
                       bytes_view (value, sizeof value));
 }
 
+int metadata_store_load_marks (store_t *store, bytes_t *marks)
+{
+    bytes_t value;
+    int rc = store_get (store, STORE_MEMBERS, bytes_text (STORE_MARKS_KEY), &value);
+    if (rc == STORE_OK && value.size <= 16 * LIMIT_MEMBERS_COUNT)
+        *marks = bytes_copy (value.data, value.size);
+    return rc == STORE_FAILED ? rc : STORE_OK;
+}
+
+int metadata_store_save_marks (store_t *store, const ring_t *ring)
+{
+    size_t count;
+    const member_t *members = ring_members (ring, &count);
+    uint8_t *marks = memory_new (count + 1, 16), *end = marks;
+    for (size_t i = 0; i < count; i++) {
+        const peer_status_t *peer = ring_peer (ring, members[i].node);
+        if (peer->mark == 0)
+            continue;
+        bytes_write_number (end, peer->stamp.nonce, 8);
+        bytes_write_number (end + 8, peer->mark, 8);
+        end += 16;
+    }
+    int rc = store_put (store, STORE_MEMBERS, bytes_text (STORE_MARKS_KEY),
+                        bytes_view (marks, (size_t) (end - marks)));
+    free (marks);
+    return rc;
+}
+
 static int s_put (store_t *store, store_database_t database, bytes_t key, const schema_t *schema,
                   const void *row, buffer_t *buffer)
 {

@@ -7,6 +7,7 @@
 #ifndef CARTWHEEL_METADATA_STORE_H
 #define CARTWHEEL_METADATA_STORE_H
 
+#include "core/ring.h"
 #include "messages/message.h"
 #include "store/store.h"
 
@@ -23,6 +24,11 @@ int metadata_store_users (store_t *store, user_row_list_t *users);
  *  return STORE_OK or STORE_FAILED. */
 int metadata_store_load_promise (store_t *store, uint64_t *promise_us);
 int metadata_store_save_promise (store_t *store, uint64_t promise_us);
+
+/*  Read and write the row STORE_MARKS_KEY. The caller owns `marks`, which is empty without that row.
+ *  They return STORE_OK or STORE_FAILED. */
+int metadata_store_load_marks (store_t *store, bytes_t *marks);
+int metadata_store_save_marks (store_t *store, const ring_t *ring);
 
 /*  Writes the rows in the open batch. */
 int metadata_store_persist (store_t *store, const persist_rows_t *rows);

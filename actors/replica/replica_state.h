@@ -60,6 +60,7 @@ typedef struct {
     uint64_t wall_offset_ms, slowest_offset_ms;
     uint64_t jumped_us;    /* the last jump of this node's clock, or of the slowest one */
     uint64_t asked_us;     /* the last request for a checkpoint; 0: none */
+    uint64_t marked_us;    /* the last time that aging_save_marks has stored them; 0: never */
     uint64_t *moved_us;    /* by partition: when a copy was last in flight; NULL: never. Owned */
     uint64_t *left_us;     /* likewise, but only of aging_records_left */
     uint32_t *key_moved_s; /* likewise by the hash of a key, and only of aging_hint_moved */
@@ -101,11 +102,12 @@ typedef struct {
 
 /*  The progress of expiry.h. */
 typedef struct {
-    uint64_t until_ms; /* wall clock: values that end by then are removed */
-    uint64_t look_us;  /* the next search for ended values */
-    sweep_t sweep;     /* their removal */
-    uint64_t removed;  /* values, since the process started */
-    uint64_t awaited;  /* a member that is away, and keeps ended values here; 0: none */
+    uint64_t until_ms;          /* wall clock: values that end by then are removed */
+    uint64_t look_us;           /* the next search for ended values */
+    sweep_t sweep;              /* their removal */
+    uint64_t walked_us, served; /* its last turn, and the replica's `served` then */
+    uint64_t removed;           /* values, since the process started */
+    uint64_t awaited;           /* a member that is away, and keeps ended values here; 0: none */
 } expiry_t;
 
 typedef struct {

@@ -160,3 +160,25 @@ Test (restored_folder, where_nobody_else_has_a_copy_an_older_one_is_used)
     cr_assert (mesh_said (&mesh, 1, "error: the data folder is an older copy"));
     mesh_close (&mesh);
 }
+
+Test (restored_folder, a_stored_mark_tells_after_all_members_have_restarted)
+{
+    mesh_t mesh;
+    load_rows_reply_t backup;
+    s_open (&mesh, 3, &backup);
+    for (size_t i = 0; i < 3; i += 2) { /* as their replicas do at a purge */
+        uint8_t marks[16];
+        const peer_status_t *peer = mesh.nodes[i].peers->peers.peers.items;
+        peer += peer->node != mesh_id (&mesh, 1);
+        bytes_write_number (marks, peer->stamp.nonce, 8);
+        bytes_write_number (marks + 8, peer->mark, 8);
+        mesh.nodes[i].folder.marks = bytes_copy (marks, sizeof marks);
+    }
+    s_restore (&mesh, &backup);
+    rig_restart (&mesh, 0);
+    rig_restart (&mesh, 2);
+    mesh_start (&mesh, 1);
+    mesh_run (&mesh, 5 * SECOND);
+    cr_assert_eq (mesh.nodes[1].asides, 1);
+    mesh_close (&mesh);
+}

@@ -381,3 +381,20 @@ Test (aged_purge, a_removed_node_hands_over_only_its_recent_versions)
     object_clear (&object);
     rig_close (&rig);
 }
+
+Test (aged_purge, purges_go_on_while_the_purged_promise_is_ahead_of_the_clocks)
+{
+    rig_t rig;
+    s_open (&rig);
+    uint64_t ahead_us = (rig.drive.wall_ms + DAY_S * 1000) * 1000;
+    s_put (&rig, 2, 0);
+    s_send (&rig, s_tombstone (2, ahead_us + 3), false);
+    s_wait (&rig, AGE_S);
+    cr_assert_not (s_is_found (&rig), "one wrong clock has made it");
+    s_hear (&rig, CAPABILITIES_KNOWN, ahead_us);
+    cr_assert (s_is_found (&rig));
+    uint64_t above_us = drive_sent (&rig.drive, MESSAGE_list_tombstones_reply, 0)
+                            ->message->list_tombstones_reply.promise_us;
+    cr_assert (above_us > ahead_us + 3 && above_us < ahead_us + 10000, "the clocks can catch up");
+    rig_close (&rig);
+}
