@@ -23,6 +23,17 @@ bool backlog_put (backlog_t *self, message_t *message, uint64_t now_us)
     return true;
 }
 
+bool backlog_is_aged (const message_t *message)
+{
+    return message->type == MESSAGE_purge && message->purge.step >= PURGE_CONFIRM;
+}
+
+/*  Whether backlog_next_aged has the task. */
+static bool s_is_apart (const task_t *task)
+{
+    return backlog_is_aged (task->message) || task->message->type == MESSAGE_list_tombstones;
+}
+
 task_t *backlog_next (backlog_t *self, bool listings_rest)
 {
     bool purge_waits = false;
@@ -30,30 +41,24 @@ task_t *backlog_next (backlog_t *self, bool listings_rest)
         task_t *task = &self->items[i];
         bool purges = task->message->type == MESSAGE_purge && !backlog_is_aged (task->message);
         bool rests = task->message->type == MESSAGE_scan && listings_rest;
-        if (task->ticket == 0 && !rests && !(purges && purge_waits))
+        if (task->ticket == 0 && !rests && !(purges && purge_waits) && !s_is_apart (task))
             return task;
         purge_waits = purge_waits || purges;
     }
     return NULL;
 }
 
-bool backlog_is_aged (const message_t *message)
-{
-    return message->type == MESSAGE_purge && message->purge.step >= PURGE_CONFIRM;
-}
-
 task_t *backlog_next_aged (backlog_t *self)
 {
     for (task_t *task = self->items; task < self->items + self->count; task++)
-        if (task->ticket == 0 &&
-            (backlog_is_aged (task->message) || task->message->type == MESSAGE_list_tombstones))
+        if (task->ticket == 0 && s_is_apart (task))
             return task;
     return NULL;
 }
 
 uint64_t backlog_wake_us (backlog_t *self, uint64_t listings_us, uint64_t now_us)
 {
-    if (backlog_next (self, now_us < listings_us) != NULL)
+    if (backlog_next (self, now_us < listings_us) != NULL || backlog_next_aged (self) != NULL)
         return now_us;
     return backlog_next (self, false) != NULL ? listings_us : UINT64_MAX;
 }

@@ -42,7 +42,8 @@ bool backlog_put (backlog_t *self, message_t *message, uint64_t now_us);
 task_t *backlog_next (backlog_t *self, bool listings_rest);
 /*  Whether the message is a step of a purge by age. */
 bool backlog_is_aged (const message_t *message);
-/*  Works as backlog_next, but only for such steps and for the search of purges. */
+/*  Works as backlog_next, for such steps and for the search of purges. backlog_next leaves these
+ *  out, so that no hint or repair waits behind them. */
 task_t *backlog_next_aged (backlog_t *self);
 /*  Returns when backlog_next will have a task, or UINT64_MAX if none is ready without a disk read.
  *  Listings pause until `listings_us`. */

@@ -50,7 +50,7 @@ void budget_spend (budget_t *self, account_t account, uint64_t cost_us, uint64_t
 
 uint64_t budget_purge_slices (const budget_t *self)
 {
-    return self->overtakers * PURGE_KEYS_PER_OVERTAKER / BUDGET_PURGE_KEYS;
+    return 1 + self->overtakers * PURGE_KEYS_PER_OVERTAKER / BUDGET_PURGE_KEYS;
 }
 
 uint64_t budget_end_turn (budget_t *self)

@@ -48,7 +48,7 @@ typedef struct {
 bool budget_has_clients (const budget_t *self, uint64_t now_us);
 /*  Charges a slice that began at `now_us` to an account, and sets that account's `ready_us`. */
 void budget_spend (budget_t *self, account_t account, uint64_t cost_us, uint64_t now_us);
-/*  Returns how many further slices this turn has earned for purges. They grow with the requests of
+/*  Returns how many slices this turn has earned for purges. They grow with the requests of
  *  the turn, so that no rate of writes outruns them. */
 uint64_t budget_purge_slices (const budget_t *self);
 /*  Ends a turn, and returns how many slices of the backlog may run now. A long turn earns more
