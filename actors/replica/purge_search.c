@@ -275,7 +275,8 @@ static int s_slice (replica_t *self, list_tombstones_t *query, list_tombstones_r
 static bool s_has_room (const list_tombstones_reply_t *reply)
 {
     return !reply->ended && reply->next == reply->partition && reply->looked < REPLY_LOOKED &&
-           reply->entries.count < LIMIT_PURGE_COUNT && s_dots (&reply->entries) < LIMIT_IDLE_ROUND;
+           reply->entries.count + SWEEP_LEAST <= LIMIT_PURGE_COUNT &&
+           s_dots (&reply->entries) < LIMIT_IDLE_ROUND;
 }
 
 int purge_search_slice (replica_t *self, task_t *task, uint64_t wall_ms, effects_t *effects)

@@ -1,6 +1,7 @@
 /*  sweep.c - see sweep.h. */
 #include "sweep.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 #include "messages/memory.h"
@@ -159,6 +160,7 @@ static void s_advance (sweep_t *self, slice_t *slice, due_t *due, bool goes_on)
 
 int sweep_slice (sweep_t *self, records_t *records, const sweep_task_t *task)
 {
+    assert (task->most >= SWEEP_LEAST);
     due_t *due = &records->due;
     slice_t slice = {.task = task,
                      .after = self->after,

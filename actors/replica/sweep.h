@@ -22,6 +22,9 @@ typedef struct {
  *  wants to see it again, it calls due_lower. Any result but STORE_OK ends the sweep. */
 typedef int (sweep_work_fn) (void *argument, place_t place, const stored_t *header);
 
+/*  A slice begins in the leaf of the last record, so with a smaller `most` it may not advance. */
+#define SWEEP_LEAST 2u
+
 typedef struct {
     due_kind_t kind;
     due_span_t span;

@@ -307,3 +307,19 @@ Test (sweep, a_step_of_a_purge_changes_nothing_until_all_its_keys_are_in_memory)
     message_destroy (&message);
     rig_close (&rig);
 }
+
+Test (sweep, the_search_ends_whatever_room_its_replies_have_left)
+{
+    for (unsigned count = 1000; count < 1032; count++) {
+        rig_t rig;
+        s_open (&rig, 1);
+        for (unsigned i = 0; i < 2 * count; i++) {
+            rig.drive.wall_ms += i == count ? HOUR_MS : 0;
+            s_write (&rig, s_place (&rig, i), UINT64_MAX);
+        }
+        for (unsigned i = 0; i < count; i += 7) /* Their leaves stay due, so slices find fewer. */
+            cr_assert_eq (records_drop (&s_replica (&rig)->records, s_place (&rig, i)), STORE_OK);
+        cr_assert_eq (s_search (&rig, 0), count - (count + 6) / 7);
+        rig_close (&rig);
+    }
+}
