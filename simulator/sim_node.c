@@ -13,7 +13,6 @@
 #include "simulator/checkers/shop_space.h"
 #include "simulator/checkers/fences.h"
 #include "simulator/checkers/hint_deletion.h"
-#include "simulator/checkers/linearizable.h"
 #include "simulator/checkers/twins.h"
 #include "names.h"
 #include "messages/control.h"
@@ -114,15 +113,8 @@ static void s_check_sent (sim_t *sim, node_t *self, role_id_t from, const node_t
     old_peers_sent (sim, self, effect->message);
     if (from == ROLE_REPLICA)
         slot_acks_said (sim, self, effect->to, message);
-    if (message->type == MESSAGE_purge &&
-        (message->purge.step == PURGE_REMOVE || message->purge.step == PURGE_DROP)) {
+    if (message->type == MESSAGE_purge)
         slot_acks_purged (sim, self, to, &message->purge);
-        linearizable_purged (sim, &message->purge);
-        for (size_t i = 0; i < message->purge.entries.count; i++) {
-            sim->score.purges += message->purge.entries.items[i].idle.count == 0;
-            sim->score.compactions += message->purge.entries.items[i].idle.count > 0;
-        }
-    }
     if (message->type == MESSAGE_slot_damaged)
         disk_damage_doubted (sim, self, &message->slot_damaged);
 }

@@ -38,11 +38,10 @@ typedef struct {
     load_rows_reply_t folder; /* the rows of the toy replica */
     load_rows_reply_t former; /* the rows of a folder that was put aside */
     bool full[256];           /* partitions that hold a record here */
-    uint64_t keys;
-    uint64_t purged_promise_us; /* of its replica */
-    uint64_t bytes;             /* of their records */
-    message_t *ring, *peers;    /* the newest of each, or NULL */
-    message_t *answer;          /* the newest admin_reply, or NULL */
+    uint64_t keys, purged_promise_us;
+    uint64_t bytes;          /* of their records */
+    message_t *ring, *peers; /* the newest of each, or NULL */
+    message_t *answer;       /* the newest admin_reply, or NULL */
     char log[65536];
     char halted[2048];
     bool unclean;       /* as its next process is told */
@@ -51,8 +50,7 @@ typedef struct {
     uint64_t cutoff_ms; /* the versions that it kept then */
     unsigned unsettled; /* snapshots that said so */
     int enters;         /* by its last MESSAGE_no_cluster; -1: this process sent none */
-    unsigned member_events;
-    unsigned peer_events;
+    unsigned member_events, peer_events;
     bool read_only;                     /* as its replica says */
     void (*alter) (message_t *message); /* changes what it sends, unless NULL */
     bool misses_slots;                  /* rows of slots do not reach it; rows of members do */
