@@ -389,6 +389,10 @@ bool failure_detector_answer (failure_detector_t *self, uint64_t node, const ori
         }
         if (fresh || peer->stamp_us < sent_us) /* this also takes out the drift of the clocks */
             peer->stamp_us = sent_us;
+        /* Nor was the reply's wall clock read before the probe was sent. */
+        if (peer->said.nonce == origin->nonce && peer->said.clock_ms == origin->clock_ms &&
+            peer->wall_us > 0 && peer->wall_us < sent_us)
+            peer->wall_us = sent_us;
         bool longer = peer->delay_us > 0 && now_us - sent_us > peer->delay_us;
         peer->distance_us = longer ? peer->delay_us : now_us - sent_us;
         peer->delay_us = now_us - sent_us;

@@ -196,6 +196,21 @@ static uint64_t s_report (uint64_t clock_ms, uint64_t wall_ms)
     return s_peer (1)->wall_ms + (s_now_us - s_peer (1)->wall_us) / 1000;
 }
 
+Test (failure_detector, an_answered_probe_ends_an_error_in_a_peers_clock)
+{
+    s_report (s_now_us / 1000, 900000);
+    s_now_us += 2000000; /* This node's steady clock has gained two seconds. */
+    for (uint64_t probed_us = s_peer (1)->probed_us; s_peer (1)->probed_us == probed_us;)
+        s_pass (STEP_US / 1000, 2);
+    stamp_t said = s_peer (1)->said;
+    uint64_t steady_ms = (s_now_us - s_peer (1)->wall_us) / 1000 - 2000;
+    cr_assert_geq (s_report (said.clock_ms + steady_ms, 900000 + steady_ms), 901900 + steady_ms);
+    const origin_t origin = {.nonce = NONCE, .clock_ms = said.clock_ms + steady_ms};
+    failure_detector_hear (&s_detector, 1, &origin, s_now_us);
+    failure_detector_answer (&s_detector, 1, &origin, s_peer (1)->probed_us, s_now_us);
+    cr_assert_eq (failure_detector_wall_ms (s_peer (1), s_now_us), 900000 + steady_ms);
+}
+
 Test (failure_detector, a_late_report_sets_no_clock_back)
 {
     cr_assert_eq (s_report (5000, 900000), 900000);
