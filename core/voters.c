@@ -74,6 +74,16 @@ static bool s_has_open_owner (const partition_view_t *view, uint32_t region)
     return false;
 }
 
+/*  Returns true if enough open slots of the region have owners for it to vote. */
+static bool s_has_majority (const partition_view_t *view, uint32_t region)
+{
+    int lead = 0;
+    for (const slot_t *row = view->rows; row < view->rows + view->count; row++)
+        if (row->region == region && row_stage (row) == STAGE_OPEN)
+            lead += row->owner != 0 ? 1 : -1;
+    return lead > 0;
+}
+
 bytes_t voters_name (const partition_view_t *view, uint32_t region)
 {
     for (size_t i = 0; i < view->members_count; i++)
@@ -100,8 +110,11 @@ voters_t voters_choose (const partition_view_t *view, const replication_t *wante
     voters_t all = {0};
     size_t count = 0;
     const factor_t *best = NULL;
+    bool any = false;
+    for (const factor_t *one = wanted->regions; one < wanted->regions + wanted->count; one++)
+        any = any || s_has_majority (view, one->region);
     for (const factor_t *one = wanted->regions; one < wanted->regions + wanted->count; one++) {
-        if (!s_has_open_owner (view, one->region))
+        if (!(any ? s_has_majority : s_has_open_owner) (view, one->region))
             continue;
         all.regions[count++] = one->region;
         if (best == NULL || s_is_preferred (view, one, best, first_region))

@@ -40,8 +40,9 @@ uint8_t voters_count (voters_t self);
 bool voters_include (voters_t self, uint32_t region);
 
 /*  Returns the regions that should vote, with term 0. Candidates are those that are to have
- *  replicas, and have an open slot with an owner. Three candidates all vote. Otherwise one decides:
- *  the operator's choice, the one with most replicas, the founder's, or the first by name. */
+ *  replicas, and have owners for a majority of their open slots. If none has, one owner suffices.
+ *  Three candidates all vote. Otherwise one decides: the operator's choice, the one with most
+ *  replicas, the founder's, or the first by name. */
 voters_t voters_choose (const partition_view_t *view, const replication_t *wanted,
                         uint32_t first_region);
 

@@ -31,6 +31,9 @@ Test (voters, three_regions_all_vote_and_of_two_one_decides)
     s_expect ("o..o.....", s_wanted (1, 1, 0, ""), US, US);
     s_expect ("o..o.....", s_wanted (1, 1, 0, ""), AP, EU);
     s_expect ("oooo.....", s_wanted (0, 1, 0, ""), EU, US);
+    s_expect ("ovvooo...", s_wanted (3, 3, 0, "eu"), EU, US); /* eu returns node by node. */
+    s_expect ("oovooo...", s_wanted (3, 3, 0, "eu"), EU, EU);
+    s_expect ("ovvovv...", s_wanted (3, 3, 0, ""), US, US);
     s_expect ("ooo+.....", s_wanted (0, 1, 0, ""), US, EU);
 }
 
