@@ -107,7 +107,9 @@ void attempts_expect (coordinator_t *self, operation_t *operation, uint64_t byte
     operation->large_bytes = bytes;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *attempt = &operation->quorum.items[i];
-        if (attempt->asked && attempt->result == RESULT_PENDING && !attempt->behind)
+        bool answered =
+            attempt->result != RESULT_PENDING || attempt->behind || attempt->digest != 0;
+        if (attempt->asked && !answered)
             crossing_note (self, operation, attempt, bytes);
     }
 }

@@ -26,7 +26,7 @@ void attempts_ask (coordinator_t *self, operation_t *operation, attempt_state_t 
 /*  Starts the time-out like attempts_ask, but sends nothing: `relay` passes the message on. */
 void attempts_ask_through (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
                            const message_t *message, uint64_t relay);
-/*  A read has found a state of this size. The other replicas probably send the same. */
+/*  A read has found a state of this size. Those yet to answer probably send the same. */
 void attempts_expect (coordinator_t *self, operation_t *operation, uint64_t bytes);
 /*  Restarts the time-out of an attempt whose node is alive. */
 void attempts_wait (const coordinator_t *self, operation_t *operation, attempt_state_t *attempt,

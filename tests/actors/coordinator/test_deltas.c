@@ -1,6 +1,8 @@
 /*  test_deltas.c - when a digest counts as an answer, and when a patch gives way to the state. */
 #include "put_rig.h"
 
+#include "actors/coordinator/crossing.h"
+
 static bytes_t s_state (uint64_t actor)
 {
     return drive_state (&actor, 1, bytes_text (actor == 10 ? "milk" : "tea"));
@@ -63,6 +65,17 @@ Test (deltas, an_owner_with_another_digest_is_asked_for_its_state)
     rig_silent (&rig);
     rig_found (&rig, 2, s_state (10));
     cr_assert_eq (rig_asked (&rig, MESSAGE_replicate), NODE (1) | NODE (2));
+    s_end_get (&rig, 2);
+}
+
+Test (deltas, a_large_state_does_not_delay_an_owner_with_another_digest)
+{
+    static const uint8_t large[CROSSING_LARGE_BYTES];
+    rig_t rig;
+    s_begin_get (&rig, 2);
+    rig_found (&rig, 1, drive_state ((uint64_t[]){11}, 1, bytes_view (large, sizeof large)));
+    cr_assert_eq (rig_asked (&rig, MESSAGE_read), NODE (2));
+    rig_found (&rig, 2, s_state (10));
     s_end_get (&rig, 2);
 }
 
