@@ -10,18 +10,22 @@
 #include "room_check.h"
 #include "transfer_wait.h"
 
-static json_t *s_json_regions (const status_reply_t *status)
+/*  Adds `regions`, and the names of those that vote on conditional writes. */
+static void s_add_regions (json_t *json, const status_reply_t *status)
 {
-    json_t *regions = json_array ();
+    json_t *regions = json_array (), *voters = json_array ();
     for (size_t i = 0; i < status->regions.count; i++) {
         const region_status_t *region = &status->regions.items[i];
-        json_t *item = json_pack ("{s:o,s:i,s:i}", "name", print_json_bytes (region->name), "n",
-                                  (int) region->n, "replicas", (int) region->replicas);
-        if (HAS (region_status, region, votes))
-            json_object_set_new (item, "votes", json_boolean (region->votes));
-        json_array_append_new (regions, item);
+        json_array_append_new (
+            regions, json_pack ("{s:o,s:i,s:i}", "name", print_json_bytes (region->name), "n",
+                                (int) region->n, "replicas", (int) region->replicas));
+        if (region->votes)
+            json_array_append_new (voters, print_json_bytes (region->name));
     }
-    return regions;
+    json_object_set_new (json, "regions", regions);
+    if (HAS (region_status, status->regions.items, votes))
+        json_object_set (json, "voters", voters);
+    json_decref (voters);
 }
 
 static void s_print (const options_t *options, const status_reply_t *status)
@@ -32,7 +36,7 @@ static void s_print (const options_t *options, const status_reply_t *status)
                                   (int) status->r, "w", (int) status->w, "replicas", (int) wanted,
                                   "steps", (json_int_t) status->steps);
         if (status->regions.count > 0)
-            json_object_set_new (json, "regions", s_json_regions (status));
+            s_add_regions (json, status);
         print_json_line (json, stdout, 2);
         return;
     }
