@@ -26,6 +26,7 @@
 #include "simulator/checkers/ownership.h"
 #include "simulator/checkers/summaries.h"
 #include "simulator/checkers/far_links.h"
+#include "simulator/checkers/linearizable.h"
 #include "simulator/checkers/old_peers.h"
 #include "simulator/checkers/one_redis.h"
 #include "simulator/checkers/stages.h"
@@ -113,8 +114,11 @@ static void s_check_sent (sim_t *sim, node_t *self, role_id_t from, const node_t
     old_peers_sent (sim, self, effect->message);
     if (from == ROLE_REPLICA)
         slot_acks_said (sim, self, effect->to, message);
-    if (message->type == MESSAGE_purge)
+    if (message->type == MESSAGE_purge &&
+        (message->purge.step == PURGE_REMOVE || message->purge.step == PURGE_DROP)) {
         slot_acks_purged (sim, self, to, &message->purge);
+        linearizable_purged (sim, &message->purge);
+    }
     if (message->type == MESSAGE_slot_damaged)
         disk_damage_doubted (sim, self, &message->slot_damaged);
 }

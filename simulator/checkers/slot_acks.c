@@ -10,7 +10,6 @@
 #include "simulator/names.h"
 #include "slot_table.h"
 #include "inventory.h"
-#include "linearizable.h"
 
 void slot_acks_start (sim_t *sim)
 {
@@ -209,9 +208,6 @@ void slot_acks_said (sim_t *sim, const node_t *self, address_t to, const message
 
 void slot_acks_purged (sim_t *sim, const node_t *self, const node_t *to, const purge_t *purge)
 {
-    if (purge->step != PURGE_REMOVE && purge->step != PURGE_DROP)
-        return;
-    linearizable_purged (sim, purge);
     for (size_t i = 0; i < purge->entries.count; i++) {
         const purge_entry_t *entry = &purge->entries.items[i];
         ++*(entry->idle.count > 0 ? &sim->score.compactions : &sim->score.purges);

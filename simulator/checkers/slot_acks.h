@@ -19,8 +19,8 @@ void slot_acks_clear (sim_t *sim);
 void slot_acks_stored (sim_t *sim, const node_t *self, const message_t *message);
 /*  Call when the replica sends a message. */
 void slot_acks_said (sim_t *sim, const node_t *self, address_t to, const message_t *message);
-/*  Call for each step of a purge. After the last one, the dots of its tombstones may be forgotten.
- *  Any seed can purge, because a clock that jumps by a year ends every grace period. */
+/*  Call when the node tells an owner to purge: the dots of those tombstones may be forgotten. Any
+ *  seed can purge, because a clock that jumps by a year ends every grace period. */
 void slot_acks_purged (sim_t *sim, const node_t *self, const node_t *to, const purge_t *purge);
 /*  The node's process has ended. */
 void slot_acks_ended (sim_t *sim, const node_t *self);
