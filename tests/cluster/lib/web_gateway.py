@@ -38,6 +38,7 @@ class Web:
         arguments = [word for node in nodes for word in ("--node", node.client_endpoint)]
         self.process = start("web", "--listen", "%s:%d" % (self.host, self.port), *arguments, *more, **options)
         self.said = self.process.stderr.readline().decode()
+        self.may_say = None  # Later lines of its log must have these bytes.
 
     def __enter__(self):
         assert "http://%s:%d/" % (self.host, self.port) in self.said, self.said
@@ -46,7 +47,8 @@ class Web:
     def __exit__(self, kind, error, trace):
         self.process.send_signal(signal.SIGTERM)
         out, rest = self.process.communicate(timeout=SECONDS)
-        assert kind or (self.process.returncode, out, rest) == (DONE, b"", b""), (self.process.returncode, rest)
+        rest = [line for line in rest.splitlines() if not (self.may_say and self.may_say in line)]
+        assert kind or (self.process.returncode, out, rest) == (DONE, b"", []), (self.process.returncode, rest)
 
     def connect(self):
         return http.client.HTTPConnection(self.host, self.port, timeout=SECONDS)

@@ -11,6 +11,7 @@
 #include "tools/cli/region_report.h"
 #include "tools/commands/status/stream.h"
 
+#define REFUSED_MS 5000u      /* A shorter refusal may be the moment at which a secret changes. */
 #define POLLER_ROUND_MS 1000  /* between two requests for a node's status */
 #define POLLER_ANSWER_MS 3000 /* time-out of a request */
 /*  A plan of a large ring is costly. The next one waits this multiple of its duration, at most
@@ -456,16 +457,12 @@ static void s_next (poller_t *self, target_t *target)
     }
 }
 
-static void s_note_refusal (poller_t *self, target_t *target)
+static void s_note_refusal (target_t *target)
 {
     const contact_t *contact = &target->contact;
     bool refused = call_was_turned_away (contact->client, contact->status);
     free (target->refusal);
     target->refusal = refused ? print_text (bytes_text (cw_error (contact->client)), false) : NULL;
-    if (contact->status == CW_FORBIDDEN && !refused && !self->lacks_right) {
-        command_say ("the page has no charts and events: %s", cw_error (contact->client));
-        self->lacks_right = true;
-    }
 }
 
 static void s_work (poller_t *self, target_t *target)
@@ -477,7 +474,7 @@ static void s_work (poller_t *self, target_t *target)
             contact_ask (contact, ops[target->ask], NULL, POLLER_ANSWER_MS);
         if (!contact_work (contact))
             return;
-        s_note_refusal (self, target);
+        s_note_refusal (target);
         if (contact->status == CW_OK)
             s_take (self, target);
         if (contact->status != CW_OK && clock_now_ms () >= contact->job.deadline_ms)
@@ -554,11 +551,14 @@ void poller_work (poller_t *self)
         s_work_detour (self, self->targets[i]);
     }
     const target_t *refuser = poller_refuser (self);
-    if (refuser && !self->refused)
+    uint64_t now_ms = clock_now_ms ();
+    if (!refuser || self->admitted_ms == 0)
+        self->admitted_ms = now_ms;
+    bool lasts = now_ms - self->admitted_ms >= REFUSED_MS;
+    if (refuser && lasts && !self->refused)
         command_say ("%s refuses the credentials of this page: %s", refuser->contact.endpoint,
                      refuser->refusal);
-    self->refused = refuser != NULL;
-    uint64_t now_ms = clock_now_ms ();
+    self->refused = lasts;
     const target_t *source = poller_view_source (self);
     if (now_ms > self->swept_ms + POLLER_ROUND_MS && source) {
         json_t *transfers = poller_transfers (self);

@@ -58,8 +58,8 @@ typedef struct {
     json_int_t planned;   /* the version of the ring of that reply */
     uint64_t plan_due_ms; /* no plan is asked for earlier */
     rebalance_t progress;
-    bool refused;     /* The log has said that a node refuses the page. */
-    bool lacks_right; /* It has said that the token may not monitor. */
+    bool refused;         /* The log has said that a node refuses the page. */
+    uint64_t admitted_ms; /* the last time that no node refused it */
 } poller_t;
 
 /*  Starts with the nodes of the command line. Returns -1 with errno if an endpoint is invalid, or

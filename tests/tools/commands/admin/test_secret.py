@@ -75,7 +75,7 @@ class Secret(harness.Case):
             self.assertEqual(page.ask("/api/key?key=" + action[:3], "PUT", BEARER, b"2")[0], 201)
             self.shows_all(page, 2)
             cluster.give(secret)
-            former = secret
+            former, page.may_say = secret, b"refuses the credentials of this page"  # after the next change
 
     def test_a_removal_outlives_a_change_that_is_given_up(self):
         cluster, secret = self.enterContext(Secure(1)), new_secret()
