@@ -13,7 +13,7 @@ from cluster import ClusterCase, ask, seeds_all
 from commands import DONE, PROGRAM, REFUSED, USAGE, Ran
 from harness import wait_for
 
-FIELDS = {"status", "moves", "bytes", "seconds", "load", "below_r", "below_w", "lost", "warnings"}
+FIELDS = {"undecidable", "status", "moves", "bytes", "seconds", "load", "below_r", "below_w", "lost", "warnings"}
 PARTITIONS = 32
 
 

@@ -210,7 +210,7 @@ class Regions(ClusterCase):
         cluster.set_seeds()
         far.start()
         cluster.wait_ready()
-        wait_for(lambda: ask(far, 1, op="replicas", regions=[{"name": "us", "n": 1}]), "the request for replicas", 60)
+        wait_for(lambda: ask(far, 1, op="replicas", regions=[{"name": "us", "n": 1}], deciding="us"), "the request for replicas", 60)
         for node in cluster.nodes:
             wait_for(lambda node=node: (status := ask(node, 1, op="status")) and not status["steps"] and
                      [one["n"] for one in status["regions"]] == [1, 1], "the replicas of us", 60)
