@@ -14,7 +14,7 @@ work=$(mktemp -d "${TMPDIR:-/tmp}/cartwheel-symbols.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 failed=0
 
-added_by_compilers='^(__stack_chk_fail|_GLOBAL_OFFSET_TABLE_|__[a-z_]+_chk|__gcov_.*|__llvm_.*|__(asan|ubsan|tsan|sanitizer|lsan|sancov)_.*)$'
+added_by_compilers='^(__stack_chk_fail|__popcount[sd]i2|_GLOBAL_OFFSET_TABLE_|__[a-z_]+_chk|__gcov_.*|__llvm_.*|__(asan|ubsan|tsan|sanitizer|lsan|sancov)_.*)$'
 
 # One section of symbols.allow as an extended regular expression. A * matches any ending.
 s_allowed () {
