@@ -431,6 +431,7 @@ class Usage(harness.Case):
         self.refused("export", "-", "--json", word="--json-lines")
         self.refused("get", "a", "--prefix", "p", word="--prefix")
         self.refused("get", "a", "--monitor", "tcp://127.0.0.1:1", word="--monitor")
+        self.refused("monitor", "--monitor", " ", word="--monitor")
         self.refused("get", "a", "--node", "non:sense", word="non:sense")
         for option in ("--timeout", "--r", "--w"):
             for value in ("0", "-1", "x", "1x", "", "99999999999999999999"):

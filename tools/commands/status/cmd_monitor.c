@@ -205,7 +205,8 @@ static command_exit_t s_wait_connected (listener_t *self, struct pollfd *items)
 {
     uint64_t until_ms = clock_now_ms () + (uint64_t) self->options->timeout_ms;
     for (uint64_t now_ms = 0; now_ms < until_ms; now_ms = clock_now_ms ()) {
-        for (source_t *source = self->sources; source < self->sources + self->count; source++) {
+        for (size_t i = 0; i < self->count; i++) {
+            source_t *source = &self->sources[i];
             if (stream_open (&source->stream))
                 return COMMAND_DONE;
             source->denied |= zmtp_is_denied (source->stream.zmtp);
@@ -260,6 +261,11 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     if (result == COMMAND_DONE && s_add_nodes (&self, &nodes))
         result = COMMAND_USAGE;
     roll_call_clear (&nodes);
+    if (result == COMMAND_DONE && !self.sources) {
+        command_say ("no endpoint was given; give --monitor the address from the node's setting "
+                     "listen/monitor");
+        result = COMMAND_USAGE;
+    }
     if (result == COMMAND_DONE) {
         struct pollfd *items = memory_new (self.count + 2, sizeof *items);
         result = s_wait_connected (&self, items);
