@@ -422,7 +422,7 @@ static void s_fill (feed_t *self, const schema_t *schema, void *item)
             s_store (field, at, s_number (self, field));
     }
     if (schema->shape == SHAPE_MAP)
-        *(uint64_t *) item = has & (UINT64_MAX >> (64 - schema->count));
+        *(uint64_t *) item = schema->count < 64 ? has & (((uint64_t) 1 << schema->count) - 1) : has;
     if (schema == &context_schema && feed_byte (self) < 240) {
         context_t *context = item;
         s_sort_dots (&context->vv, true);
