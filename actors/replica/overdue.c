@@ -114,7 +114,7 @@ static bool s_seek (replica_t *self)
     return false;
 }
 
-/*  What the records of a leaf say. */
+/*  The times and the count that a scan finds in the records of one leaf. */
 typedef struct {
     due_kind_t kind;
     uint32_t time;    /* the leaf's true time */

@@ -7,7 +7,7 @@
 #include "messages/memory.h"
 #include "tools/common/print.h"
 
-/*  What the other members have answered. The names are owned, and NULL if there is no such one. */
+/*  A summary of the other members' answers. It owns both names; each is NULL if no member fits. */
 typedef struct {
     uint64_t hints;
     char *silent; /* a member without an answer */
