@@ -74,7 +74,7 @@ try () {
     most=${most:-$seeds}
     first=$(sed -n 's/^first: //p' "$patch") # of a rare mistake: a seed that found it
     plant "$tree" "$work/whole"
-    if ! patch --directory="$tree" --strip=1 --silent --no-backup-if-mismatch <"$patch" >"$own.log"; then
+    if ! patch --directory="$tree" --strip=1 --fuzz=0 --silent --no-backup-if-mismatch <"$patch" >"$own.log"; then
         echo "FAILED $name: the patch does not fit the sources any more"
         sed 's/^/    /' "$own.log"
         return 1

@@ -26,7 +26,7 @@ for name in "$@"; do
     file=$here/broken/$name.patch
     source=$(sed -n 's|^+++ b/||p' "$file")
     read -r test method < <(sed -n 's/^Test: //p' "$file")
-    patch --silent --output="$work/broken.c" "$root/$source" "$file"
+    patch --fuzz=0 --silent --output="$work/broken.c" "$root/$source" "$file"
     script=$root/tests/${test%/*}/test_${test##*/}.py
     if [ -f "$script" ]; then
         s_link "$COMMAND"
