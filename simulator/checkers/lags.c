@@ -34,7 +34,7 @@ static uint32_t s_living (const sim_t *sim, unsigned regions)
 static void s_report (sim_t *sim, const claim_of_lag_t *claim, locality_t scope, bool lost,
                       const char *what, uint32_t number, uint32_t key)
 {
-    if (!(claim->sources >> scope.region & 1) || (lost && !claim->all))
+    if (!(claim->sources >> scope.region & 1) || ((lost || scope.abroad) && !claim->all))
         return; /* A member of another region may report this lag. */
     sim_fail (sim, "lag", "no member%s reports a lag, and %s lacks %s %u of key-%u from %s",
               claim->all ? "" : " of its region", sim->nodes[claim->remote].settings.region, what,

@@ -2,7 +2,9 @@
  *
  *  Checker `lag`: if the members of a region report no lag, the other regions have each put, delete
  *  and increment that it had acknowledged before. If all members do, `status` says "no region
- *  lags". Then each region has each acknowledged write that is left anywhere.
+ *  lags". Then each region has each acknowledged write that is left anywhere. Only that claim
+ *  covers the writes of a region without replicas, because the region that stores them reports
+ *  their lag.
  *
  *  Checker `silence`: if only links fail, the reply says since when a region is out of reach. That
  *  time is no later than its last frame, since `remove` calls the writes from then on unknown.
