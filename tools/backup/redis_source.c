@@ -10,6 +10,7 @@
 #include "tools/cli/key.h"
 #include "tools/common/print.h"
 #include "tools/common/redis_layout.h"
+#include "tools/common/redis_score.h"
 
 #define PAGE_KEYS 128
 #define ANY_REPLY 0
@@ -22,6 +23,7 @@ static const struct redis_source_type {
     {"string", "STRLEN", "GET", NULL, REDIS_LAYOUT_FOREIGN},
     {"hash", "HLEN", "HGETALL", "field", REDIS_LAYOUT_HASH},
     {"set", "SCARD", "SMEMBERS", "member", REDIS_LAYOUT_SET},
+    {"zset", "ZCARD", "ZRANGE", "member", REDIS_LAYOUT_ZSET},
 };
 
 struct redis_source {
@@ -94,8 +96,9 @@ static void s_drop (redis_source_key_t *key, char *refusal)
 
 static void s_send (redis_source_t *self, const char *command, const redis_source_key_t *key)
 {
-    const char *words[] = {command, key->name.size ? (const char *) key->name.data : ""};
-    redisAppendCommandArgv (self->redis, 2, words, (size_t[]){strlen (command), key->name.size});
+    redisAppendCommand (self->redis, strcmp (command, "ZRANGE") ? "%s %b" : "%s %b 0 -1 WITHSCORES",
+                        command, key->name.size ? (const char *) key->name.data : "",
+                        key->name.size);
 }
 
 /*  Returns the last reply if it has this type. A key that has gone or changed is dropped. */
@@ -173,12 +176,15 @@ static void s_add (const redis_source_t *self, redis_source_key_t *key, bytes_t 
 static void s_take_parts (const redis_source_t *self, redis_source_key_t *key,
                           const redisReply *reply)
 {
-    size_t step = key->type->kind == REDIS_LAYOUT_HASH ? 2 : 1;
+    size_t step = key->type->kind == REDIS_LAYOUT_SET ? 1 : 2;
     uint64_t bytes = 0;
     for (size_t i = 0; key->type && i + step <= reply->elements; i += step) {
         uint8_t room[LIMIT_FIELD_BYTES];
         bytes_t field = redis_layout_field (room, key->type->kind, s_bytes (reply->element[i]));
         bytes_t value = step == 2 ? s_bytes (reply->element[i + 1]) : bytes_view (NULL, 0);
+        char digits[REDIS_SCORE_BYTES];
+        if (key->type->kind == REDIS_LAYOUT_ZSET) /* Each release of Redis prints other digits. */
+            value = redis_score_value (digits, redis_score_sum (value, 0));
         bytes += value.size;
         if (field.size > 0)
             s_add (self, key, field, value);

@@ -1,4 +1,4 @@
-/*  redis_source.h - reads the strings, hashes and sets of a running Redis, a page at a time.
+/*  redis_source.h - reads the keys of a running Redis, a page at a time.
  *
  *  It sends only commands that read, through hiredis. A page takes five round trips: SCAN, the
  *  types, the sizes, the contents with their expiry times, and those of fields. So a key that is

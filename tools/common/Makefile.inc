@@ -10,4 +10,5 @@ libtools_a_SOURCES += \
 	%D%/print.c %D%/print.h \
 	%D%/progress_bar.c %D%/progress_bar.h \
 	%D%/redis_layout.c %D%/redis_layout.h \
+	%D%/redis_score.c %D%/redis_score.h \
 	%D%/timestamp.c %D%/timestamp.h

@@ -10,6 +10,7 @@
 #define HEAD_BYTES 2u /* ESCAPE and a tag */
 #define TAG_HASH 'h'
 #define TAG_SET 's'
+#define TAG_ZSET 'z'
 #define TAIL_AT (LIMIT_KEY_BYTES - REDIS_LAYOUT_TAIL_BYTES)
 #define TAIL_LABEL "#blake2#"
 #define TAIL_HASH_BYTES 16u
@@ -92,8 +93,9 @@ bool redis_layout_read_key (bytes_t stored, unsigned *database, bytes_t *key)
 bytes_t redis_layout_field (uint8_t room[LIMIT_FIELD_BYTES], redis_layout_kind_t kind, bytes_t name)
 {
     assert (kind != REDIS_LAYOUT_FOREIGN);
-    if (kind == REDIS_LAYOUT_SET)
-        return s_store (room, LIMIT_FIELD_BYTES, false, TAG_SET, name);
+    if (kind != REDIS_LAYOUT_HASH)
+        return s_store (room, LIMIT_FIELD_BYTES, false,
+                        kind == REDIS_LAYOUT_SET ? TAG_SET : TAG_ZSET, name);
     return s_store (room, LIMIT_FIELD_BYTES, s_plain (name), TAG_HASH, name);
 }
 
@@ -102,18 +104,22 @@ redis_layout_kind_t redis_layout_read_field (bytes_t stored, bytes_t *name)
     int tag = s_read (stored, TAG_HASH, name);
     if (tag == TAG_HASH)
         return REDIS_LAYOUT_HASH;
+    if (tag == TAG_ZSET)
+        return REDIS_LAYOUT_ZSET;
     return tag == TAG_SET ? REDIS_LAYOUT_SET : REDIS_LAYOUT_FOREIGN;
 }
 
-enum { COUNT_ALL, COUNT_ESCAPED, COUNT_ESCAPED_HASH, COUNT_SET, COUNTS };
+enum { COUNT_ALL, COUNT_ESCAPED, COUNT_ESCAPED_HASH, COUNT_SET, COUNT_ZSET, COUNTS };
 
 key_name_list_t redis_layout_prefixes (void)
 {
     static const uint8_t hash[] = {ESCAPE, TAG_HASH, ESCAPE}, set[] = {ESCAPE, TAG_SET};
+    static const uint8_t zset[] = {ESCAPE, TAG_ZSET};
     key_name_t *items = memory_new (COUNTS - 1, sizeof *items);
     items[COUNT_ESCAPED - 1].bytes = bytes_view (hash, 1);
     items[COUNT_ESCAPED_HASH - 1].bytes = bytes_view (hash, sizeof hash);
     items[COUNT_SET - 1].bytes = bytes_view (set, sizeof set);
+    items[COUNT_ZSET - 1].bytes = bytes_view (zset, sizeof zset);
     return (key_name_list_t){items, COUNTS - 1};
 }
 
@@ -124,6 +130,8 @@ redis_layout_kind_t redis_layout_read_counts (const count_list_t *omitted)
         return REDIS_LAYOUT_FOREIGN;
     if (of[COUNT_SET].count == of[COUNT_ALL].count)
         return REDIS_LAYOUT_SET;
+    if (of[COUNT_ZSET].count == of[COUNT_ALL].count)
+        return REDIS_LAYOUT_ZSET;
     return of[COUNT_ESCAPED].count == of[COUNT_ESCAPED_HASH].count ? REDIS_LAYOUT_HASH
                                                                    : REDIS_LAYOUT_FOREIGN;
 }

@@ -1,9 +1,10 @@
-/*  redis_layout.h - the names under which Redis's databases, hashes and sets are stored; pure.
+/*  redis_layout.h - the names under which Redis's databases, fields and members are stored; pure.
  *
  *      a key of database 0      itself; after FF 00 if it begins with FF
  *      a key of database N      FF N key
  *      a field of a hash        itself; after FF 'h' if it is empty or begins with FF
  *      a member of a set        FF 's' member, a field with an empty value
+ *      one of a sorted set      FF 'z' member, a field with its score (redis_score.h)
  *
  *  If the prefix FF N would make a key too long, a hash replaces its last bytes, the *tail*. The
  *  foreign field REDIS_LAYOUT_TAIL_FIELD keeps that tail for listings.
@@ -21,7 +22,12 @@
 #define REDIS_LAYOUT_TAIL_FIELD "\xfft"
 #define REDIS_LAYOUT_TAIL_BYTES 42u /* at most */
 
-typedef enum { REDIS_LAYOUT_FOREIGN, REDIS_LAYOUT_HASH, REDIS_LAYOUT_SET } redis_layout_kind_t;
+typedef enum {
+    REDIS_LAYOUT_FOREIGN,
+    REDIS_LAYOUT_HASH,
+    REDIS_LAYOUT_SET,
+    REDIS_LAYOUT_ZSET
+} redis_layout_kind_t;
 
 /*  The stored key, as a view of `key` or of `room`. Empty if `key` is empty, or has more
  *  than LIMIT_KEY_BYTES. */
@@ -36,7 +42,7 @@ bytes_t redis_layout_head (bytes_t stored);
  *  may select further keys, so pass each one to redis_layout_read_key. */
 bytes_t redis_layout_prefix (uint8_t room[LIMIT_KEY_BYTES], unsigned database, bytes_t prefix);
 
-/*  The stored name of a hash's field or a set's member, as a view of `name` or of `room`. Empty if
+/*  The stored name of a hash's field or of a member, as a view of `name` or of `room`. Empty if
  *  it would have more than LIMIT_FIELD_BYTES. */
 bytes_t redis_layout_field (uint8_t room[LIMIT_FIELD_BYTES], redis_layout_kind_t kind,
                             bytes_t name);

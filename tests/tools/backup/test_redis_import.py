@@ -150,7 +150,7 @@ class FromRedis(harness.Case):
     def test_other_keys_are_named_and_left_out(self):
         redis = self.source("--databases", "17")
         redis("SET", "good", "v")
-        cases = [("type list", "RPUSH", "list", "a"), ("type zset", "ZADD", "zset", 1, "a"),
+        cases = [("type list", "RPUSH", "list", "a"), ("254 bytes", "ZADD", "zset", 1, "m" * 254),
                  ("type stream", "XADD", "stream", "*", "a", "b"), ("0 bytes", "SET", "", "v"),
                  ("1025 bytes", "SET", "n" * 1025, "v"), ("limits/value", "SET", "big", b"v" * (MIB + 1)),
                  ("limits/value", "HSET", "bigfield", "a", "b", "f", b"v" * (MIB + 1)),

@@ -9,7 +9,7 @@
 /*  All names of up to four of the bytes that matter. */
 static bytes_t s_name (uint8_t *data, unsigned number)
 {
-    static const uint8_t letters[] = {0, 1, 15, 16, 'h', 's', 0xff};
+    static const uint8_t letters[] = {0, 15, 16, 'h', 's', 'z', 0xff};
     size_t size = 0;
     for (; number > 0; number = (number - 1) / 7)
         data[size++] = letters[(number - 1) % 7];
@@ -27,6 +27,7 @@ Test (redis_layout, the_stored_names_do_not_change)
     cr_assert (
         bytes_equal (redis_layout_field (room, REDIS_LAYOUT_HASH, B ("\xff")), B ("\xffh\xff")));
     cr_assert (bytes_equal (redis_layout_field (room, REDIS_LAYOUT_SET, B ("m")), B ("\xffsm")));
+    cr_assert (bytes_equal (redis_layout_field (room, REDIS_LAYOUT_ZSET, B ("m")), B ("\xffzm")));
 }
 
 Test (redis_layout, each_name_comes_back)
@@ -34,7 +35,7 @@ Test (redis_layout, each_name_comes_back)
     uint8_t data[4], room[LIMIT_KEY_BYTES], other[LIMIT_KEY_BYTES];
     for (unsigned i = 0; i < NAMES_COUNT; i++) {
         bytes_t name = s_name (data, i), back;
-        for (redis_layout_kind_t kind = REDIS_LAYOUT_HASH; kind <= REDIS_LAYOUT_SET; kind++)
+        for (redis_layout_kind_t kind = REDIS_LAYOUT_HASH; kind <= REDIS_LAYOUT_ZSET; kind++)
             cr_assert (redis_layout_read_field (redis_layout_field (room, kind, name), &back) ==
                            kind &&
                        bytes_equal (back, name));

@@ -14,11 +14,14 @@ libtools_a_SOURCES += \
 	%D%/on_expiry.c \
 	%D%/on_fields.c \
 	%D%/on_keyspace.c \
+	%D%/on_ranks.c \
+	%D%/on_scores.c \
 	%D%/on_scripts.c \
 	%D%/on_several.c \
 	%D%/on_strings.c \
 	%D%/ordering.c %D%/ordering.h \
 	%D%/pattern.c %D%/pattern.h \
+	%D%/ranking.c %D%/ranking.h \
 	%D%/redis_report.c %D%/redis_report.h \
 	%D%/redis_server.c %D%/redis_server.h \
 	%D%/refusal.c %D%/refusal.h \

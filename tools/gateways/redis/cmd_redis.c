@@ -31,10 +31,11 @@ static const option_t s_options[] = {
 const command_t command_redis = {
     .name = "redis",
     .summary = "Serve keys over the Redis protocol",
-    .help = "Serves strings, counters, hashes and sets, with expiry. While a majority of a key's "
+    .help = "Serves strings, counters, hashes, sets and sorted sets, with expiry. While a majority "
+            "of a key's "
             "owners is reachable, its writes take effect one after another, through any number of "
             "gateways. Otherwise SET NX, WATCH and scripts get TRYAGAIN, and other writes merge. "
-            "Lists, sorted sets and pub/sub are refused. The guide redis.md lists the commands and "
+            "Lists, streams and pub/sub are refused. The guide redis.md lists the commands and "
             "the differences.\n\n"
             "The gateway keeps no state, so you can run several. On SIGTERM it finishes open "
             "commands and exits. If other machines can reach the address, a password is required.",

@@ -29,6 +29,8 @@ typedef struct {
     bool strict;         /* one of them matches no --relaxed */
     bool reads;          /* A command on a key is not `blind`. */
     bool writes;         /* A command may change a key. */
+    bool looks;          /* A command on a key only reads. */
+    bool sorted;         /* A command is for a sorted set. */
     bool guarded;        /* The transaction runs only if the watched key is unchanged. */
     bool spoiled;        /* a command was refused */
     const char *refusal; /* This text says why the commands cannot be one transaction. */
@@ -126,6 +128,8 @@ static bool s_note (multi_t *multi, job_t *job)
     if (s_uses_keys (action)) {
         multi->reads |= !action->verb->blind || action_is_conditional (action);
         multi->writes |= !action_only_reads (action);
+        multi->looks |= action_only_reads (action);
+        multi->sorted |= action->verb->type == KEY_ZSET;
     }
     multi->strict |= !refusal_is_relaxed (job->caller->service->options, action);
     if (resp_is (action->words[0], "select") && resp_read_integer (action->words[1], &database) &&
@@ -152,10 +156,13 @@ static job_t *s_refuse (job_t *job)
 
 static job_t *s_queue (caller_t *caller, job_t *job)
 {
-    if (!s_note (caller->multi->state, job))
+    multi_t *multi = caller->multi->state;
+    if (!s_note (multi, job))
         return s_refuse (job);
     caller->multi->exclusive |= job->exclusive;
     caller->multi->conditional |= job->conditional;
+    /* Sliding windows count and add in one MULTI. If it merged, they would admit too many. */
+    caller->multi->conditional |= multi->sorted && multi->looks && multi->writes && multi->strict;
     job_adopt (caller->multi, job);
     job = intake_new_reply (caller);
     resp_status (&job->action.reply, "QUEUED");
@@ -230,6 +237,8 @@ static bool s_find_verb (job_t *job)
         return resp_error (&action->reply, RESP_ARITY, verb->name);
     if (action->verb->on_one_key && !action_has_several_keys (action))
         action->verb = action->verb->on_one_key;
+    if (action->verb->choose)
+        action->verb = action->verb->choose (action);
     return refusal_check (caller->service->options, action);
 }
 

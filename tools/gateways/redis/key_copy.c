@@ -6,6 +6,7 @@
 #include "core/key/key_expiry.h"
 #include "core/key/view.h"
 #include "tools/common/redis_layout.h"
+#include "tools/common/redis_score.h"
 #include "messages/memory.h"
 
 /*  An add this close to the key's end repeats the end. If it arrived after the end, it would
@@ -16,29 +17,39 @@
 
 const char *key_copy_type_name (key_type_t type)
 {
-    static const char *const names[] = {"none", "string", "hash", "set"};
+    static const char *const names[] = {"none", "string", "hash", "set", "zset"};
     return names[type];
+}
+
+static const redis_layout_kind_t s_kinds[] = {
+    [KEY_HASH] = REDIS_LAYOUT_HASH, [KEY_SET] = REDIS_LAYOUT_SET, [KEY_ZSET] = REDIS_LAYOUT_ZSET};
+
+/*  Returns KEY_NONE for a foreign field. */
+static key_type_t s_type_of (redis_layout_kind_t kind)
+{
+    key_type_t type = KEY_NONE;
+    while (s_kinds[type] != kind)
+        type++;
+    return type;
 }
 
 static key_type_t s_read_name (bytes_t stored, bytes_t *name)
 {
     redis_layout_kind_t kind = redis_layout_read_field (stored, name);
-    if (stored.size == 0)
-        return KEY_STRING;
-    return kind == REDIS_LAYOUT_HASH ? KEY_HASH : kind == REDIS_LAYOUT_SET ? KEY_SET : KEY_NONE;
+    return stored.size == 0 ? KEY_STRING : s_type_of (kind);
 }
 
-static bytes_t s_stored_name (uint8_t room[LIMIT_FIELD_BYTES], key_type_t type, bytes_t name)
+bytes_t key_copy_stored_name (uint8_t room[LIMIT_FIELD_BYTES], key_type_t type, bytes_t name)
 {
     if (type == KEY_STRING)
         return (bytes_t){0};
-    return redis_layout_field (room, type == KEY_SET ? REDIS_LAYOUT_SET : REDIS_LAYOUT_HASH, name);
+    return redis_layout_field (room, s_kinds[type], name);
 }
 
 bool key_copy_name_fits (key_type_t type, bytes_t name)
 {
     uint8_t room[LIMIT_FIELD_BYTES];
-    return s_stored_name (room, type, name).size > 0;
+    return key_copy_stored_name (room, type, name).size > 0;
 }
 
 /* ---- items ---- */
@@ -87,8 +98,25 @@ bytes_t key_copy_show (const item_t *item, uint8_t room[RESP_DIGITS_BYTES])
     return resp_digits (room, sum);
 }
 
+bytes_t key_copy_fold (const key_copy_t *self, const item_t *item)
+{
+    uint8_t room[RESP_DIGITS_BYTES];
+    char digits[REDIS_SCORE_BYTES];
+    bytes_t sum = self->type == KEY_ZSET
+                      ? redis_score_value (digits, redis_score_sum (item->value, item->count))
+                      : key_copy_show (item, room);
+    return bytes_copy (sum.data, sum.size);
+}
+
+static void s_drop_ranking (key_copy_t *self)
+{
+    free (self->ranking);
+    self->ranking = NULL;
+}
+
 static void s_drop_items (key_copy_t *self)
 {
+    s_drop_ranking (self);
     while (self->count > 0)
         bytes_clear (&self->items[--self->count].value);
     self->omitted = 0;
@@ -128,7 +156,7 @@ static void s_load_omitted (key_copy_t *self, const count_list_t *omitted)
     if (omitted->count == 0 || omitted->items[0].count <= 0)
         return;
     redis_layout_kind_t kind = redis_layout_read_counts (omitted);
-    key_type_t type = kind == REDIS_LAYOUT_SET ? KEY_SET : KEY_HASH;
+    key_type_t type = kind == REDIS_LAYOUT_FOREIGN ? KEY_HASH : s_type_of (kind);
     self->mixed |= kind == REDIS_LAYOUT_FOREIGN || (self->type != KEY_NONE && self->type != type);
     self->type = type;
     self->omitted = (size_t) omitted->items[0].count;
@@ -180,6 +208,7 @@ void key_copy_keep (key_copy_t *self, void *memory, size_t size)
 key_copy_t key_copy_save (const key_copy_t *self)
 {
     key_copy_t saved = *self;
+    saved.ranking = NULL;
     saved.kept = NULL;
     saved.kept_count = 0;
     saved.items = memory_resize (NULL, self->capacity, sizeof (item_t));
@@ -234,6 +263,7 @@ key_details_t key_copy_details (bytes_t state, int64_t now_ms)
 
 static void s_note_edit (key_copy_t *self, key_type_t type)
 {
+    s_drop_ranking (self);
     self->type = type;
     self->edited = true;
     self->changes++;
@@ -246,12 +276,10 @@ static void s_replace (item_t *item, bytes_t value)
 }
 
 /*  Writes the item anew, with its count in the value. `amount` of it stays an add. */
-static void s_rewrite (item_t *item, int64_t amount)
+static void s_rewrite (const key_copy_t *self, item_t *item, int64_t amount)
 {
-    uint8_t room[RESP_DIGITS_BYTES];
     item->count -= amount;
-    bytes_t shown = key_copy_show (item, room);
-    s_replace (item, bytes_copy (shown.data, shown.size));
+    s_replace (item, key_copy_fold (self, item));
     item->count = item->amount = amount;
     item->added = amount != 0;
 }
@@ -272,7 +300,7 @@ void key_copy_add (key_copy_t *self, key_type_t type, bytes_t name, int64_t amou
     s_note_edit (self, type);
     item_t *item = s_insert (self, name);
     if (self->folds || !s_count_fits (item->count, amount) || !s_count_fits (item->amount, amount))
-        s_rewrite (item, 0);
+        s_rewrite (self, item, 0);
     item->count += amount;
     item->amount += amount;
     item->added = true;
@@ -289,6 +317,20 @@ bool key_copy_remove (key_copy_t *self, bytes_t name)
     if (self->count + self->omitted == 0)
         key_copy_delete (self);
     return true;
+}
+
+void key_copy_remove_marked (key_copy_t *self, const bool *marked)
+{
+    size_t left = 0;
+    s_note_edit (self, self->type);
+    for (size_t i = 0; i < self->count; i++)
+        if (marked[i])
+            bytes_clear (&self->items[i].value);
+        else
+            self->items[left++] = self->items[i];
+    self->count = left;
+    if (self->count + self->omitted == 0)
+        key_copy_delete (self);
 }
 
 void key_copy_delete (key_copy_t *self)
@@ -319,7 +361,7 @@ void key_copy_make_conditional (key_copy_t *self, bool sums)
     self->conditional = true;
     for (item_t *item = self->items; item < self->items + self->count; item++)
         if (item->added && sums)
-            s_rewrite (item, 0);
+            s_rewrite (self, item, 0);
 }
 
 static change_t *s_change (request_t *request, const char *op, bytes_t field)
@@ -341,7 +383,7 @@ static void s_write_deletes (key_copy_t *self, request_t *request)
         self->wiped = true;
         self->renewed |= self->ends_ms != KEY_COPY_NEVER;
         for (size_t i = 0; i < self->count; i++)
-            s_rewrite (&self->items[i], self->items[i].amount);
+            s_rewrite (self, &self->items[i], self->items[i].amount);
     }
     if (self->wiped)
         s_change (request, "delete", (bytes_t){0});
@@ -360,11 +402,13 @@ static void s_write_items (key_copy_t *self, int timeout_ms, request_t *request)
     for (const item_t *item = self->items; item < self->items + self->count; item++) {
         uint8_t room[LIMIT_FIELD_BYTES];
         if (item->put) {
-            change_t *put = s_change (request, "put", s_stored_name (room, self->type, item->name));
+            change_t *put =
+                s_change (request, "put", key_copy_stored_name (room, self->type, item->name));
             GIVE (change, put, value, bytes_lend (item->value));
         }
         if (item->added) {
-            change_t *add = s_change (request, "add", s_stored_name (room, self->type, item->name));
+            change_t *add =
+                s_change (request, "add", key_copy_stored_name (room, self->type, item->name));
             GIVE (change, add, amount, item->amount);
         }
         puts |= item->put;

@@ -1,8 +1,8 @@
 /*  key_copy.h - a key as Redis shows it, and the write that stores its changes; pure.
  *
- *  A key is a sorted list of *items*: the fields of a hash, the members of a set, or one item with
- *  an empty name for a string. An item shows its value plus its count. The copy borrows from the
- *  reply that it was made of, and from the names and values that it is given.
+ *  A key is a sorted list of *items*: the fields of a hash, the members of a set or of a sorted
+ *  set, or one item with an empty name for a string. An item shows its value plus its count. The
+ *  copy borrows from the reply that it was made of, and from the names and values that it is given.
  */
 #ifndef CARTWHEEL_KEY_COPY_H
 #define CARTWHEEL_KEY_COPY_H
@@ -12,7 +12,7 @@
 
 #define KEY_COPY_NEVER INT64_MAX
 
-typedef enum { KEY_NONE, KEY_STRING, KEY_HASH, KEY_SET } key_type_t;
+typedef enum { KEY_NONE, KEY_STRING, KEY_HASH, KEY_SET, KEY_ZSET } key_type_t;
 
 typedef struct {
     bytes_t name;
@@ -41,6 +41,7 @@ typedef struct {
     bytes_t tail;    /* set by the caller to the result of redis_layout_tail */
     size_t kept_bytes;
     const get_reply_t *read;
+    struct ranking *ranking; /* of ranking.h, or NULL; each change frees it */
     /* Internal: */
     void **kept;
     size_t kept_count;
@@ -73,19 +74,26 @@ bool key_copy_needs_details (const key_copy_t *self);
 key_details_t key_copy_details (bytes_t state, int64_t now_ms);
 
 const char *key_copy_type_name (key_type_t type);
+/*  Returns the field of such an item, as a view of `name` or of `room`. It is empty for a string,
+ *  and if the name is too long. */
+bytes_t key_copy_stored_name (uint8_t room[LIMIT_FIELD_BYTES], key_type_t type, bytes_t name);
 /*  Whether the store takes this name for an item of that type. */
 bool key_copy_name_fits (key_type_t type, bytes_t name);
 /*  NULL if there is none. The item is valid until the next change. */
 const item_t *key_copy_find (const key_copy_t *self, bytes_t name);
 /*  The item's text, as a view of its value or of `room`. Empty for NULL. */
 bytes_t key_copy_show (const item_t *item, uint8_t room[RESP_DIGITS_BYTES]);
+/*  Returns one value that stands for the item's value and count. The caller owns it. */
+bytes_t key_copy_fold (const key_copy_t *self, const item_t *item);
 
 /*  These two create the key and the item. The key has no other type. An owned value is consumed. */
 void key_copy_put (key_copy_t *self, key_type_t type, bytes_t name, bytes_t value);
-/*  The item shows an integer, and the sum does not overflow. */
+/*  The item shows an integer or a score, and the sum does not overflow. */
 void key_copy_add (key_copy_t *self, key_type_t type, bytes_t name, int64_t amount);
 /*  Returns whether there was such an item. The key goes with its last one. */
 bool key_copy_remove (key_copy_t *self, bytes_t name);
+/*  Removes many items in one pass. `marked` has a flag for each item, and one at least is set. */
+void key_copy_remove_marked (key_copy_t *self, const bool *marked);
 void key_copy_delete (key_copy_t *self);
 /*  Sets the key's expiry time, at most LIMIT_TTL_S from now. A time in the past deletes the key. */
 void key_copy_end (key_copy_t *self, int64_t ends_ms, bool relative);

@@ -2,39 +2,10 @@
  *
  *  A member or an equal value is written again, so that it survives a delete that has not seen it.
  */
-#include <sys/param.h>
-
-#include "core/bytes_map.h"
 #include "pattern.h"
 #include "verb.h"
 
 enum { SAYS_OK = 1, AS_ARRAY = 1, NAMES = 1, VALUES = 2 }; /* variants */
-
-/*  Whether the key has room for the names from the third word on. */
-static bool s_check_names (action_t *self, const key_copy_t *key, key_type_t type)
-{
-    size_t count = key->count + key->omitted;
-    bool fits = true;
-    bytes_map_t fresh;
-    bytes_map_init (&fresh, MIN (self->count, LIMIT_FIELDS_COUNT + 1));
-    for (size_t i = 2; i < self->count && fits; i += type == KEY_HASH ? 2 : 1) {
-        bytes_t name = self->words[i];
-        if (!key_copy_name_fits (type, name))
-            fits = resp_error (&self->reply,
-                               RESP_REFUSED
-                               "a field's name has at most %u bytes, and a member 2 fewer; "
-                               "this one has %zu",
-                               LIMIT_FIELD_BYTES, name.size);
-        else if (!key_copy_find (key, name) && *bytes_map_add (&fresh, name, i) == i &&
-                 ++count > LIMIT_FIELDS_COUNT)
-            fits =
-                resp_error (&self->reply,
-                            RESP_REFUSED "a key has at most %u fields or members; use several keys",
-                            LIMIT_FIELDS_COUNT);
-    }
-    bytes_map_clear (&fresh);
-    return fits;
-}
 
 static void s_hset (action_t *self, key_copy_t *key)
 {
@@ -43,7 +14,7 @@ static void s_hset (action_t *self, key_copy_t *key)
         resp_error (&self->reply, RESP_ARITY, self->verb->name);
         return;
     }
-    if (!action_check_type (self, key, KEY_HASH) || !s_check_names (self, key, KEY_HASH))
+    if (!action_check_type (self, key, KEY_HASH) || !action_check_names (self, key, KEY_HASH, 2))
         return;
     for (size_t i = 3; i < self->count; i += 2)
         if (!action_check_size (self, self->words[i].size))
@@ -68,14 +39,14 @@ static void s_hincrby (action_t *self, key_copy_t *key)
 {
     int64_t amount;
     if (action_read_integer (self, 3, &amount) && action_check_type (self, key, KEY_HASH) &&
-        s_check_names (self, key, KEY_HASH))
+        action_check_names (self, key, KEY_HASH, 2))
         action_add (self, key, KEY_HASH, self->words[2], amount);
 }
 
 static void s_sadd (action_t *self, key_copy_t *key)
 {
     size_t before = key->count;
-    if (!s_check_names (self, key, KEY_SET))
+    if (!action_check_names (self, key, KEY_SET, 2))
         return;
     for (size_t i = 2; i < self->count; i++)
         key_copy_put (key, KEY_SET, self->words[i], (bytes_t){0});
@@ -141,18 +112,14 @@ static void s_list (action_t *self, key_copy_t *key)
 static void s_scan (action_t *self, key_copy_t *key)
 {
     bool hash = self->verb->variant & VALUES;
-    scan_options_t options = {0};
+    scan_options_t options;
     size_t matches = 0;
-    if (!action_read_cursor (self, 2, &(uint64_t){0}) ||
-        !action_check_type (self, key, hash ? KEY_HASH : KEY_SET) ||
-        (key->count > 0 && !action_read_scan (self, 3, &options)))
+    if (!action_begin_scan (self, key, hash ? KEY_HASH : KEY_SET, &options))
         return;
     pattern_t pattern;
     pattern_init (&pattern, options.pattern);
     for (size_t i = 0; i < key->count; i++)
         matches += pattern_test (&pattern, key->items[i].name);
-    resp_array (&self->reply, 2);
-    resp_text (&self->reply, "0");
     resp_array (&self->reply, hash ? 2 * matches : matches);
     for (size_t i = 0; i < key->count; i++)
         if (pattern_test (&pattern, key->items[i].name))

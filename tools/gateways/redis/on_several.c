@@ -129,13 +129,14 @@ static bytes_t s_unpack (bytes_t dump, size_t *at)
 
 static void s_dump (action_t *self, key_copy_t *key)
 {
-    uint8_t room[RESP_DIGITS_BYTES];
     dump_head_t head = {key->type, key->ends_ms};
     if (key->type != KEY_NONE)
         buffer_append (&self->reply.buffer, &head, sizeof head);
     for (size_t i = 0; i < key->count; i++) {
+        bytes_t value = key_copy_fold (key, &key->items[i]);
         s_pack (&self->reply.buffer, key->items[i].name);
-        s_pack (&self->reply.buffer, key_copy_show (&key->items[i], room));
+        s_pack (&self->reply.buffer, value);
+        bytes_clear (&value);
     }
 }
 

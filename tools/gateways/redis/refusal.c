@@ -8,8 +8,9 @@
 
 #define NAME_BYTES 32u
 
-#define NOT_SERVED \
-    "the gateway serves strings, counters, hashes and sets; `man cartwheel` lists the commands"
+#define NOT_SERVED                                                                               \
+    "the gateway serves strings, counters, hashes, sets and sorted sets; `man cartwheel` lists " \
+    "the commands"
 
 #define ONE_CONDITION "a condition holds for one key only; use SET NX, or the fields of a hash"
 
@@ -25,8 +26,10 @@ static const struct {
      "pub/sub would not reach the clients of other gateways; keep it in Redis or a message broker"},
     {"[lr]push* [lr]pop* b[lr]pop* *lmove *lmpop llen lrange lindex linsert lrem lset ltrim lpos",
      "lists need one order of all writes; use a hash or a set, and keep queues in Redis"},
-    {"zadd zcard z*count zdiff* zin* z*pop* z*score zran* zre[mv]* zscan zunion* bz*pop* geo*",
-     "sorted sets are not stored; use HINCRBY on a hash, and sort in the application"},
+    {"bz*pop*", "no command waits for another client; poll with ZPOPMIN, and keep queues in Redis"},
+    {"zdiff* zinter* zunion* zrangestore zmpop",
+     "each command has one sorted set; read them with ZRANGE, and combine them in the application"},
+    {"zlexcount z*rangebylex", VERB_NO_LEX},
     {"xack* xadd x*claim xdel* xgroup xinfo xlen xpending x*range xread* xsetid xtrim",
      "streams need one order of all writes; keep them in Redis or a message broker"},
     {"[gs]etbit bit* setrange pf*",
@@ -38,7 +41,7 @@ static const struct {
      "move "
      "msetex object randomkey restore sdiff* sinter* smove sort sort_ro spop srandmember substr "
      "sunion* swapdb touch wait waitaof ?*.?* acl bgrewriteaof bgsave debug failover lastsave "
-     "memory monitor psync replicaof save shutdown slaveof sync",
+     "memory monitor psync replicaof save shutdown slaveof sync zrandmember geo*",
      NOT_SERVED},
 };
 

@@ -7,6 +7,7 @@
 
 #include "messages/limits.h"
 #include "messages/secret_text.h"
+#include "tools/common/redis_score.h"
 
 bytes_t resp_digits (uint8_t room[RESP_DIGITS_BYTES], int64_t number)
 {
@@ -109,6 +110,15 @@ void resp_time (resp_t *self)
 void resp_integer (resp_t *self, int64_t number)
 {
     s_number (self, ":", number);
+}
+
+void resp_score (resp_t *self, double score)
+{
+    char room[REDIS_SCORE_BYTES];
+    if (self->three)
+        s_line (self, ",", redis_score_print (room, score));
+    else
+        resp_bulk (self, redis_score_print (room, score));
 }
 
 void resp_bulk (resp_t *self, bytes_t bytes)

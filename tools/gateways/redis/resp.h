@@ -29,6 +29,8 @@ bytes_t resp_refusal (const resp_t *self);
 /*  Writes the reply to TIME, by this machine's clock. */
 void resp_time (resp_t *self);
 void resp_integer (resp_t *self, int64_t number);
+/*  Writes a score of a sorted set. RESP2 has it as a string. */
+void resp_score (resp_t *self, double score);
 void resp_bulk (resp_t *self, bytes_t bytes);
 void resp_text (resp_t *self, const char *text);
 /*  Lines that redis-cli shows as they are. */

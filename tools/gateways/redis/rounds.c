@@ -326,7 +326,7 @@ static int64_t s_now_ms (const flight_t *self)
 }
 
 /*  Returns true if only fallbacks have answered, and the copy is not a string. A newer string hides
- *  all that the read has missed, but a hash, a set or a delete does not. */
+ *  all that the read has missed, but another type or a delete does not. */
 static bool s_is_refused (const flight_t *self)
 {
     const prior_read_t read = {.purpose = self->copy.type == KEY_STRING ? PRIOR_FOR_PUT

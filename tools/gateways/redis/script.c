@@ -128,7 +128,7 @@ static void s_dispatch (lua_State *lua, script_t *self, action_t *call)
     if (!is_time && !(call->verb && call->verb->run))
         sandbox_refuse (lua,
                         "a script cannot call '%.*s', but only TIME and the commands for a string, "
-                        "hash or set; keep this script in Redis",
+                        "hash, set or sorted set; keep this script in Redis",
                         RESP_QUOTE (call->words[0]));
     if (is_time ? call->count > 1 : !verb_takes (call->verb, call->count))
         resp_error (&call->reply, "ERR Wrong number of args calling Redis command from script");

@@ -105,11 +105,11 @@ static verb_needs_t s_needs (const action_t *action)
 static void s_add_names (const action_t *action, key_name_list_t *names)
 {
     verb_needs_t needs = action->verb->needs;
-    redis_layout_kind_t kind = action->verb->type == KEY_SET ? REDIS_LAYOUT_SET : REDIS_LAYOUT_HASH;
-    for (size_t i = 2; needs != NEEDS_HEAD && i < action->count;
-         i += needs == NEEDS_PAIRS ? 2 : 1) {
+    key_type_t type = action->verb->type == KEY_NONE ? KEY_HASH : action->verb->type;
+    for (size_t i = needs == NEEDS_SCORED ? 3 + action->count % 2 : 2;
+         needs != NEEDS_HEAD && i < action->count; i += needs == NEEDS_NAMES ? 1 : 2) {
         uint8_t room[LIMIT_FIELD_BYTES];
-        bytes_t name = redis_layout_field (room, kind, action->words[i]);
+        bytes_t name = key_copy_stored_name (room, type, action->words[i]);
         if (name.size == 0) /* The name is too long to be stored. */
             continue;
         names->items = memory_grow (names->items, names->count, sizeof *names->items);

@@ -4,7 +4,9 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
+#include "core/bytes_map.h"
 #include "messages/memory.h"
 
 const verb_t *verb_find (const verb_t *table, bytes_t name)
@@ -17,7 +19,8 @@ const verb_t *verb_find (const verb_t *table, bytes_t name)
 
 const verb_t *verb_find_for_data (bytes_t name)
 {
-    static const verb_t *const tables[] = {on_strings, on_fields, on_expiry, on_several};
+    static const verb_t *const tables[] = {on_strings, on_fields, on_expiry,
+                                           on_several, on_scores, on_ranks};
     const verb_t *verb = NULL;
     for (size_t i = 0; !verb && i < sizeof tables / sizeof *tables; i++)
         verb = verb_find (tables[i], name);
@@ -31,7 +34,8 @@ bool verb_takes (const verb_t *self, size_t words)
 
 void action_run (action_t *self, key_copy_t *key)
 {
-    if (self->verb->type == KEY_NONE || action_check_type (self, key, self->verb->type))
+    if (self->verb->type == KEY_NONE || self->verb->checks_type ||
+        action_check_type (self, key, self->verb->type))
         self->verb->run (self, key);
 }
 
@@ -126,6 +130,31 @@ bool action_check_type (action_t *self, const key_copy_t *key, key_type_t type)
                        "WRONGTYPE Operation against a key holding the wrong kind of value");
 }
 
+bool action_check_names (action_t *self, const key_copy_t *key, key_type_t type, size_t word)
+{
+    size_t count = key->count + key->omitted;
+    bool fits = true;
+    bytes_map_t fresh;
+    bytes_map_init (&fresh, MIN (self->count, LIMIT_FIELDS_COUNT + 1));
+    for (size_t i = word; i < self->count && fits; i += type == KEY_SET ? 1 : 2) {
+        bytes_t name = self->words[i];
+        if (!key_copy_name_fits (type, name))
+            fits = resp_error (&self->reply,
+                               RESP_REFUSED
+                               "a field's name has at most %u bytes, and a member 2 fewer; "
+                               "this one has %zu",
+                               LIMIT_FIELD_BYTES, name.size);
+        else if (!key_copy_find (key, name) && *bytes_map_add (&fresh, name, i) == i &&
+                 ++count > LIMIT_FIELDS_COUNT)
+            fits =
+                resp_error (&self->reply,
+                            RESP_REFUSED "a key has at most %u fields or members; use several keys",
+                            LIMIT_FIELDS_COUNT);
+    }
+    bytes_map_clear (&fresh);
+    return fits;
+}
+
 bool action_check_size (action_t *self, size_t value_bytes)
 {
     return value_bytes <= self->value_bytes ||
@@ -197,4 +226,16 @@ bool action_read_scan (action_t *self, size_t word, scan_options_t *options)
             break;
     }
     return (word == self->count && options->count > 0) || resp_error (&self->reply, RESP_SYNTAX);
+}
+
+bool action_begin_scan (action_t *self, const key_copy_t *key, key_type_t type,
+                        scan_options_t *options)
+{
+    *options = (scan_options_t){0};
+    if (!action_read_cursor (self, 2, &(uint64_t){0}) || !action_check_type (self, key, type) ||
+        (key->count > 0 && !action_read_scan (self, 3, options)))
+        return false;
+    resp_array (&self->reply, 2);
+    resp_text (&self->reply, "0");
+    return true;
 }

@@ -9,6 +9,8 @@
 
 #include "key_copy.h"
 
+#define VERB_NO_LEX "ranges by name are not served; use ZSCAN with MATCH, or ranges by score"
+
 struct job;
 
 /*  One use of a command. */
@@ -29,8 +31,16 @@ enum { TIME_MS = 1, TIME_AT = 2 };
 
 /*  A command needs these parts of its key. NEEDS_HEAD is the type, the expiry time and the number
  *  of items. NEEDS_NAMES adds the item of each further word, and NEEDS_PAIRS of each second word.
- *  NEEDS_ITEMS is all but the times, for a command that changes nothing. */
-typedef enum { NEEDS_ALL, NEEDS_HEAD, NEEDS_NAMES, NEEDS_PAIRS, NEEDS_ITEMS } verb_needs_t;
+ *  NEEDS_SCORED counts those pairs from the last word. NEEDS_ITEMS is all but the times, for a
+ *  command that changes nothing. */
+typedef enum {
+    NEEDS_ALL,
+    NEEDS_HEAD,
+    NEEDS_NAMES,
+    NEEDS_PAIRS,
+    NEEDS_SCORED,
+    NEEDS_ITEMS
+} verb_needs_t;
 
 /*  This kind of write can serve a command without a read (shortcut.h). */
 typedef enum { SHORTCUT_NONE, SHORTCUT_REPLACE, SHORTCUT_EXPIRE } shortcut_t;
@@ -45,6 +55,7 @@ typedef struct verb {
     void (*run) (action_t *self, key_copy_t *key);
     key_type_t type;  /* another type is refused before `run`; KEY_NONE: `run` checks */
     int variant;      /* tells apart the commands of one function */
+    bool checks_type; /* `run` checks `type`, after the arguments. */
     bool conditional; /* It never merges, unless its key matches a --relaxed. */
     bool blind;       /* It only sets, deletes or expires. */
     bool only_reads;  /* It changes no key. */
@@ -62,11 +73,13 @@ typedef struct verb {
     bool stepwise;                     /* In an EXEC it runs alone, after the earlier commands. */
     const struct verb *on_one_key;     /* This row takes its place if all its keys are equal. */
     const struct verb *subcommands;    /* a table for the second word */
+    /* If the words decide whether it is `conditional` or `blind`, this returns the row for them. */
+    const struct verb *(*choose) (const action_t *self);
 } verb_t;
 
 /*  Each table is in the file of its name. */
-extern const verb_t on_strings[], on_fields[], on_expiry[], on_several[], on_keyspace[],
-    on_connection[], on_scripts[];
+extern const verb_t on_strings[], on_fields[], on_scores[], on_ranks[], on_expiry[], on_several[],
+    on_keyspace[], on_connection[], on_scripts[];
 
 /*  The row with this name, or NULL. */
 const verb_t *verb_find (const verb_t *table, bytes_t name);
@@ -92,6 +105,9 @@ void action_add (action_t *self, key_copy_t *key, key_type_t type, bytes_t name,
 /* ---- checks; one that fails replies with the error ---- */
 
 bool action_check_type (action_t *self, const key_copy_t *key, key_type_t type);
+/*  Checks that the key has room for the names from this word on: each one of a set, or else each
+ *  second one. */
+bool action_check_names (action_t *self, const key_copy_t *key, key_type_t type, size_t word);
 bool action_check_size (action_t *self, size_t value_bytes);
 /*  Checks that the command ends before `word`, or has only SYNC or ASYNC there. */
 bool action_check_flush_mode (action_t *self, size_t word);
@@ -110,5 +126,8 @@ bool action_read_cursor (action_t *self, size_t word, uint64_t *cursor);
 bool action_read_pattern (action_t *self, size_t word, bytes_t *pattern);
 /*  Reads the options of a scan, from this word on. */
 bool action_read_scan (action_t *self, size_t word, scan_options_t *options);
+/*  Checks a scan of the key's items, and writes the reply up to their array. */
+bool action_begin_scan (action_t *self, const key_copy_t *key, key_type_t type,
+                        scan_options_t *options);
 
 #endif

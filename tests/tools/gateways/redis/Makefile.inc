@@ -7,6 +7,8 @@ unit_tests += %D%/unit
 	%D%/test_key_copy.c \
 	%D%/test_on_expiry.c \
 	%D%/test_on_fields.c \
+	%D%/test_on_ranks.c \
+	%D%/test_on_scores.c \
 	%D%/test_on_several.c \
 	%D%/test_on_strings.c \
 	%D%/test_pattern.c \

@@ -7,6 +7,7 @@
 
 #define TIMEOUT_MS 2000
 #define MEMBER "\xffs"
+#define SCORED "\xffz"
 
 static void s_give_value (value_list_t *values, const char *text, size_t size)
 {
@@ -27,9 +28,12 @@ static void s_give_item (get_reply_t *read, const char *word)
         return;
     }
     char stored[32];
-    bool member = *word == '#';
-    snprintf (stored, sizeof stored, "%s%.*s", member ? MEMBER : "", (int) name - member,
-              word + member);
+    bool member = *word == '#', marked = member || *word == '^';
+    snprintf (stored, sizeof stored, "%s%.*s",
+              member   ? MEMBER
+              : marked ? SCORED
+                       : "",
+              (int) name - marked, word + marked);
     field.name = bytes_copy (stored, strlen (stored));
     if (member)
         s_give_value (&field.values, "", 0);
@@ -74,6 +78,8 @@ static void s_note_change (const change_t *change)
     cases_note ("%.*s", SHOWN (change->op));
     if (bytes_begin (field, bytes_text (MEMBER)))
         cases_note (" #%.*s", (int) field.size - 2, (const char *) field.data + 2);
+    else if (bytes_begin (field, bytes_text (SCORED)))
+        cases_note (" ^%.*s", (int) field.size - 2, (const char *) field.data + 2);
     else if (field.size > 0)
         cases_note (" %.*s", SHOWN (field));
     if (change->value.size > 0)

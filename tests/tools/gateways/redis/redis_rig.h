@@ -5,6 +5,7 @@
  *      =10  =10+5  +5    a string: a value, a value with a count, only a count
  *      a=1  a=1+5  a+5   a field of a hash
  *      #a                a member of a set
+ *      ^a=1+5  ^a+5      a member of a sorted set
  *      @5000             the key expires in so many ms; it is now RIG_NOW_MS
  *
  *  The reply is RESP2 with a blank for each CRLF. The replies in the tables are those of Redis 7.0,

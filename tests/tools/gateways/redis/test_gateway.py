@@ -46,7 +46,7 @@ class Refusals(Base):
     def test_always(self):
         wire = self.serve(*LOOSE)
         for command, reason in {"MSETNX a 1 b 2": "one key", "EVAL x 2 a b": "scripts", "FUNCTION LOAD x": "scripts",
-                                "SUBSCRIBE a": "pub/sub", "BLPOP a 0": "lists", "ZADD a 1 b": "sorted sets",
+                                "SUBSCRIBE a": "pub/sub", "BLPOP a 0": "lists", "ZUNION 2 a b": "sorted set",
                                 "XADD a * b c": "streams", "SETBIT a 1 1": "bits", "INCRBYFLOAT a 1": "floats",
                                 "CONFIG SET save 1": "settings", "SHUTDOWN": "man"}.items():
             self.fails("^NOPERM .*" + reason, command)

@@ -28,7 +28,10 @@ Test (refusal, depends_on_the_command_and_the_options)
         const char *gateway, *command, *wanted;
     } cases[] = {
         {"redis", "LPUSH k 1", "-NOPERM ...'LPUSH'...lists..."},
-        {"redis", "zadd k 1 a", "-NOPERM ...sorted sets..."},
+        {"redis", "zunionstore k 1 a", "-NOPERM ...one sorted set..."},
+        {"redis", "bzpopmin k 0", "-NOPERM ...ZPOPMIN..."},
+        {"redis", "zremrangebylex k - +", "-NOPERM ...by name..."},
+        {"redis", "zrandmember k", "-NOPERM ..."},
         {"redis", "psubscribe *", "-NOPERM ...pub/sub..."},
         {"redis", "xadd k", "-NOPERM ...streams..."},
         {"redis", "hincrbyfloat k a 1", "-NOPERM ...floats..."},

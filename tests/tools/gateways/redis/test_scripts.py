@@ -28,7 +28,7 @@ class Scripts(Base):
                 ("'cjson'", "return cjson.encode(1)"),
                 ("'setresp'", "redis.setresp(3)"),
                 ("RESP3", "return {double = 1}"),
-                ("'ZADD'", "redis.pcall('ZADD', KEYS[1], 1, 1)"),
+                ("'LPUSH'", "redis.pcall('LPUSH', KEYS[1], 1)"),
                 ("'EVAL'", "redis.pcall('EVAL', '', 0)"),
                 ("declared", "redis.pcall('RENAME', KEYS[1], 'other')"),
                 ("declared", "redis.pcall('MSETNX', KEYS[1], 1, 'other', 2)"),

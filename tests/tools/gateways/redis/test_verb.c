@@ -14,6 +14,7 @@ static void s_classify (const char *line)
         cases_note ("%s", action.verb ? "arity" : "unknown");
         return;
     }
+    action.verb = action.verb->choose ? action.verb->choose (&action) : action.verb;
     const bytes_t *key;
     for (size_t i = 0; (key = action_key (&action, i)); i++)
         cases_note ("%.*s ", SHOWN (*key));
@@ -41,6 +42,15 @@ Test (verb, finds_keys_and_conditions)
         {"getdel a", "a conditional"},
         {"append a 1", "a conditional"},
         {"incr a", "a"},
+        {"zadd a ch 0.5 nx", "a"},
+        {"zadd a gt 1 m", "a conditional"},
+        {"zadd a incr -3.0 m", "a"},
+        {"zadd a incr 0.5 m", "a conditional"},
+        {"zincrby a 9007199254740992 m", "a"},
+        {"zincrby a 1e16 m", "a conditional"},
+        {"zincrby a inf m", "a conditional"},
+        {"zremrangebyrank a 0 1", "a"},
+        {"zpopmax a", "a conditional"},
         {"del a b c", "a b c"},
         {"mset a 1 b 2", "a b"},
         {"eval s 2 a b c", "a b conditional"},

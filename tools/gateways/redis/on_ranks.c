@@ -1,0 +1,195 @@
+/*  on_ranks.c - the commands on the order of a sorted set, which read all of it; pure (verb.h). */
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "messages/memory.h"
+#include "pattern.h"
+#include "ranking.h"
+#include "verb.h"
+
+/*  A variant has the options that its command implies. Only CHOOSES takes the first three. */
+enum { REV = 1, BYSCORE = 2, BYLEX = 4, WITHSCORES = 8, CHOOSES = 16 };
+
+typedef struct {
+    int given;
+    int64_t offset, limit; /* A negative limit means all. */
+} range_options_t;
+
+/* ---- ranges ---- */
+
+static bool s_read_options (action_t *self, range_options_t *options)
+{
+    for (size_t word = 4; word < self->count; word++) {
+        bytes_t name = self->words[word];
+        int given = options->given & CHOOSES ? options->given : ~0;
+        if (resp_is (name, "withscores"))
+            options->given |= WITHSCORES;
+        else if (resp_is (name, "limit") && word + 2 < self->count) {
+            if (!action_read_integer (self, ++word, &options->offset) ||
+                !action_read_integer (self, ++word, &options->limit))
+                return false;
+        } else if (resp_is (name, "rev") && !(given & REV))
+            options->given |= REV;
+        else if (resp_is (name, "byscore") && !(given & (BYSCORE | BYLEX)))
+            options->given |= BYSCORE;
+        else if (resp_is (name, "bylex") && !(given & (BYSCORE | BYLEX)))
+            options->given |= BYLEX;
+        else
+            return resp_error (&self->reply, RESP_SYNTAX);
+    }
+    if (options->given & BYLEX)
+        return resp_error (&self->reply,
+                           RESP_REFUSED "BYLEX is not supported by Cartwheel: " VERB_NO_LEX);
+    return options->limit == -1 || (options->given & BYSCORE) ||
+           resp_error (&self->reply, RESP_SYNTAX ", LIMIT is only supported in combination with "
+                                                 "either BYSCORE or BYLEX");
+}
+
+/*  Returns `count` of the ranks after `skipped` of them, or fewer. REV counts from the highest. */
+static ranks_t s_slice (ranks_t all, int given, uint64_t skipped, uint64_t count)
+{
+    skipped = MIN (skipped, all.end - all.first);
+    count = MIN (count, all.end - all.first - skipped);
+    size_t first = given & REV ? all.end - skipped - count : all.first + skipped;
+    return (ranks_t){first, first + count};
+}
+
+static bool s_select_by_rank (action_t *self, key_copy_t *key, int given, ranks_t *ranks)
+{
+    int64_t first, last;
+    if (!action_read_integer (self, 2, &first) || !action_read_integer (self, 3, &last) ||
+        !action_check_type (self, key, KEY_ZSET))
+        return false;
+    size_t count = ranking_of (key)->count;
+    first = first < 0 ? MAX ((int64_t) count + first, 0) : first;
+    last = last < 0 ? (int64_t) count + last : last;
+    *ranks = s_slice ((ranks_t){0, count}, given, (uint64_t) first,
+                      first > last ? 0 : (uint64_t) (last - first) + 1);
+    return true;
+}
+
+/*  Reads the range of the third and fourth word. Returns false after an error. */
+static bool s_select (action_t *self, key_copy_t *key, int given, ranks_t *ranks)
+{
+    redis_score_bound_t min, max;
+    *ranks = (ranks_t){0};
+    if (!(given & BYSCORE))
+        return s_select_by_rank (self, key, given, ranks);
+    if (!redis_score_read_bound (self->words[given & REV ? 3 : 2], &min) ||
+        !redis_score_read_bound (self->words[given & REV ? 2 : 3], &max))
+        return resp_error (&self->reply, "ERR min or max is not a float");
+    if (!action_check_type (self, key, KEY_ZSET))
+        return false;
+    *ranks = ranking_between (ranking_of (key), min, max);
+    return true;
+}
+
+/*  With `pairs`, each member and its score are an array of their own. */
+static void s_list (action_t *self, const ranking_t *ranking, ranks_t ranks, int given, bool pairs)
+{
+    size_t count = ranks.end - ranks.first;
+    resp_array (&self->reply, (given & WITHSCORES) && !pairs ? 2 * count : count);
+    for (size_t i = 0; i < count; i++) {
+        ranked_t member = ranking->members[given & REV ? ranks.end - 1 - i : ranks.first + i];
+        if (pairs)
+            resp_array (&self->reply, 2);
+        resp_bulk (&self->reply, member.name);
+        if (given & WITHSCORES)
+            resp_score (&self->reply, member.score);
+    }
+}
+
+static void s_zrange (action_t *self, key_copy_t *key)
+{
+    range_options_t options = {.given = self->verb->variant, .limit = -1};
+    ranks_t ranks;
+    if (!s_read_options (self, &options) || !s_select (self, key, options.given, &ranks))
+        return;
+    if (options.given & BYSCORE) /* As in Redis, a negative offset skips all. */
+        ranks = s_slice (ranks, options.given, (uint64_t) options.offset, (uint64_t) options.limit);
+    s_list (self, ranking_of (key), ranks, options.given,
+            self->reply.three && (options.given & WITHSCORES));
+}
+
+/*  Counts the members of a range. A command that writes also removes them. */
+static void s_count (action_t *self, key_copy_t *key)
+{
+    ranks_t ranks;
+    if (!s_select (self, key, self->verb->variant, &ranks))
+        return;
+    resp_integer (&self->reply, (int64_t) (ranks.end - ranks.first));
+    if (!self->verb->only_reads)
+        ranking_remove_ranks (key, ranks);
+}
+
+/* ---- the others ---- */
+
+static void s_zpop (action_t *self, key_copy_t *key)
+{
+    int given = self->verb->variant | WITHSCORES;
+    int64_t count = 1;
+    if (self->count > 3)
+        resp_error (&self->reply, RESP_SYNTAX);
+    else if (self->count == 3 && (!resp_read_integer (self->words[2], &count) || count < 0))
+        resp_error (&self->reply, "ERR value is out of range, must be positive");
+    else if (action_check_type (self, key, KEY_ZSET)) {
+        ranks_t ranks = s_slice ((ranks_t){0, key->count}, given, 0, (uint64_t) count);
+        s_list (self, ranking_of (key), ranks, given, self->reply.three && self->count == 3);
+        ranking_remove_ranks (key, ranks);
+    }
+}
+
+static void s_zrank (action_t *self, key_copy_t *key)
+{
+    ranked_t member = {.name = self->words[2]};
+    if (!ranking_find (key, member.name, &member.score)) {
+        resp_null (&self->reply);
+        return;
+    }
+    size_t rank = ranking_place (ranking_of (key), member);
+    resp_integer (&self->reply,
+                  (int64_t) (self->verb->variant & REV ? key->count - 1 - rank : rank));
+}
+
+/*  The one page has all members. Their scores are strings, also in RESP3. */
+static void s_zscan (action_t *self, key_copy_t *key)
+{
+    scan_options_t options;
+    if (!action_begin_scan (self, key, KEY_ZSET, &options))
+        return;
+    const ranking_t *ranking = ranking_of (key);
+    ranked_t *matches = memory_new (ranking->count, sizeof *matches);
+    size_t count = 0;
+    pattern_t pattern;
+    pattern_init (&pattern, options.pattern);
+    for (size_t i = 0; i < ranking->count; i++)
+        if (pattern_test (&pattern, ranking->members[i].name))
+            matches[count++] = ranking->members[i];
+    pattern_clear (&pattern);
+    resp_array (&self->reply, 2 * count);
+    for (size_t i = 0; i < count; i++) {
+        char room[REDIS_SCORE_BYTES];
+        resp_bulk (&self->reply, matches[i].name);
+        resp_bulk (&self->reply, redis_score_print (room, matches[i].score));
+    }
+    free (matches);
+}
+
+#define WRITES KEY_ZSET, .checks_type = true
+#define READS WRITES, .needs = NEEDS_ITEMS, .only_reads = true
+
+const verb_t on_ranks[] = {
+    {"zrange", -4, s_zrange, READS, .variant = CHOOSES},
+    {"zrevrange", -4, s_zrange, READS, .variant = REV},
+    {"zrangebyscore", -4, s_zrange, READS, .variant = BYSCORE},
+    {"zrevrangebyscore", -4, s_zrange, READS, .variant = BYSCORE | REV},
+    {"zcount", 4, s_count, READS, .variant = BYSCORE},
+    {"zscan", -3, s_zscan, READS},
+    {"zrank", 3, s_zrank, KEY_ZSET, .needs = NEEDS_ITEMS, .only_reads = true},
+    {"zrevrank", 3, s_zrank, KEY_ZSET, .variant = REV, .needs = NEEDS_ITEMS, .only_reads = true},
+    {"zremrangebyrank", 4, s_count, WRITES, .blind = true},
+    {"zremrangebyscore", 4, s_count, WRITES, .variant = BYSCORE, .blind = true},
+    {"zpopmin", -2, s_zpop, WRITES, .conditional = true},
+    {"zpopmax", -2, s_zpop, WRITES, .variant = REV, .conditional = true},
+    {0},
+};
