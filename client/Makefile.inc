@@ -27,6 +27,7 @@ libclient_a_SOURCES = \
 	%D%/link.c %D%/link.h \
 	%D%/many.c %D%/many.h \
 	%D%/node_order.c %D%/node_order.h \
+	%D%/number.c %D%/number.h \
 	%D%/owners.c %D%/owners.h \
 	%D%/prior_read.c %D%/prior_read.h \
 	%D%/process.c %D%/process.h \

@@ -8,6 +8,7 @@ unit_tests += %D%/unit
 	%D%/test_homes.c \
 	%D%/test_many.c \
 	%D%/test_node_order.c \
+	%D%/test_number.c \
 	%D%/test_prior_read.c \
 	%D%/test_process.c \
 	%D%/test_refusal_reason.c \

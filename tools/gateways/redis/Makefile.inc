@@ -5,6 +5,7 @@ libtools_a_SOURCES += \
 	%D%/connection.c %D%/connection.h \
 	%D%/fairness.c %D%/fairness.h \
 	%D%/flight.c %D%/flight.h \
+	%D%/float_sum.c %D%/float_sum.h \
 	%D%/intake.c %D%/intake.h \
 	%D%/job.c %D%/job.h \
 	%D%/key_copy.c %D%/key_copy.h \

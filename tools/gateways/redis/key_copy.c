@@ -88,14 +88,7 @@ static item_t *s_insert (key_copy_t *self, bytes_t name)
 
 bytes_t key_copy_show (const item_t *item, uint8_t room[RESP_DIGITS_BYTES])
 {
-    int64_t sum;
-    if (!item)
-        return bytes_text ("");
-    if (item->count == 0 || !resp_read_integer (item->value, &sum))
-        return bytes_lend (item->value);
-    if (__builtin_add_overflow (sum, item->count, &sum))
-        sum = item->count < 0 ? INT64_MIN : INT64_MAX;
-    return resp_digits (room, sum);
+    return item ? number_add (item->value, item->count, room) : bytes_text ("");
 }
 
 bytes_t key_copy_fold (const key_copy_t *self, const item_t *item)

@@ -2,8 +2,18 @@
  *
  *  A member or an equal value is written again, so that it survives a delete that has not seen it.
  */
+#include <inttypes.h>
+#include <math.h>
+#include <sodium.h>
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "core/rng.h"
+#include "float_sum.h"
+#include "messages/memory.h"
 #include "pattern.h"
-#include "verb.h"
+
+#define DRAWS_COUNT 10000 /* of one command, if items may repeat */
 
 enum { SAYS_OK = 1, AS_ARRAY = 1, NAMES = 1, VALUES = 2 }; /* variants */
 
@@ -41,6 +51,17 @@ static void s_hincrby (action_t *self, key_copy_t *key)
     if (action_read_integer (self, 3, &amount) && action_check_type (self, key, KEY_HASH) &&
         action_check_names (self, key, KEY_HASH, 2))
         action_add (self, key, KEY_HASH, self->words[2], amount);
+}
+
+static void s_hincrbyfloat (action_t *self, key_copy_t *key)
+{
+    long double amount;
+    if (!float_sum_read_amount (self, &amount))
+        return;
+    if (isinf (amount))
+        resp_error (&self->reply, "ERR value is NaN or Infinity");
+    else if (action_check_type (self, key, KEY_HASH) && action_check_names (self, key, KEY_HASH, 2))
+        float_sum_add (self, key, KEY_HASH, self->words[2], amount);
 }
 
 static void s_sadd (action_t *self, key_copy_t *key)
@@ -127,11 +148,104 @@ static void s_scan (action_t *self, key_copy_t *key)
     pattern_clear (&pattern);
 }
 
+/* ---- random items ---- */
+
+/*  Draws up to `wanted` different items. If it is negative, it draws that many, and they may repeat.
+ *  Returns `count` indexes, in an array that the caller frees. */
+static size_t *s_draw (const key_copy_t *key, int64_t wanted, size_t *count)
+{
+    rng_t rng;
+    randombytes_buf (&rng, sizeof rng);
+    *count = wanted < 0 && key->count > 0 ? (size_t) -wanted : MIN ((uint64_t) wanted, key->count);
+    size_t *drawn = memory_new (*count, sizeof *drawn);
+    size_t *places = memory_new (key->count, sizeof *places);
+    for (size_t i = 0; i < key->count; i++)
+        places[i] = i;
+    for (size_t i = 0, left = key->count; i < *count; i++) {
+        size_t *place = &places[rng_below (&rng, left)];
+        drawn[i] = *place;
+        if (wanted > 0)
+            *place = places[--left];
+    }
+    free (places);
+    return drawn;
+}
+
+static void s_spop (action_t *self, key_copy_t *key)
+{
+    int64_t wanted = 1;
+    size_t count;
+    if (self->count > 3)
+        resp_error (&self->reply, RESP_SYNTAX);
+    else if (self->count == 3 && (!resp_read_integer (self->words[2], &wanted) || wanted < 0))
+        resp_error (&self->reply, "ERR value is out of range, must be positive");
+    else if (action_check_type (self, key, KEY_SET)) {
+        size_t *drawn = s_draw (key, wanted, &count);
+        bool *popped = memory_new (key->count, sizeof *popped);
+        if (self->count == 3)
+            resp_set (&self->reply, count);
+        else if (count == 0)
+            resp_null (&self->reply);
+        for (size_t i = 0; i < count; i++) {
+            resp_bulk (&self->reply, key->items[drawn[i]].name);
+            popped[drawn[i]] = true;
+        }
+        if (count > 0)
+            key_copy_remove_marked (key, popped);
+        free (popped);
+        free (drawn);
+    }
+}
+
+/*  Reads the count of SRANDMEMBER or HRANDFIELD, and checks the words after it. */
+static bool s_read_draws (action_t *self, key_type_t type, int64_t *wanted)
+{
+    if (type == KEY_SET && self->count > 3)
+        return resp_error (&self->reply, RESP_SYNTAX);
+    if (!action_read_integer (self, 2, wanted))
+        return false;
+    if (*wanted == INT64_MIN)
+        return resp_error (&self->reply,
+                           "ERR value is out of range, value must between %" PRId64 " and %" PRId64,
+                           -INT64_MAX, INT64_MAX);
+    if (self->count > 4 || (self->count == 4 && !resp_is (self->words[3], "withvalues")))
+        return resp_error (&self->reply, RESP_SYNTAX);
+    if (self->count == 4 && llabs (*wanted) > INT64_MAX / 2)
+        return resp_error (&self->reply, "ERR value is out of range");
+    return *wanted >= -DRAWS_COUNT ||
+           resp_error (&self->reply, RESP_REFUSED "a negative count is at least -%d", DRAWS_COUNT);
+}
+
+/*  The variant is the key's type. */
+static void s_random (action_t *self, key_copy_t *key)
+{
+    key_type_t type = (key_type_t) self->verb->variant;
+    bool listed = self->count > 2, values = self->count > 3;
+    int64_t wanted = 1;
+    size_t count;
+    if ((listed && !s_read_draws (self, type, &wanted)) || !action_check_type (self, key, type))
+        return;
+    size_t *drawn = s_draw (key, wanted, &count);
+    if (listed)
+        resp_array (&self->reply, values && !self->reply.three ? 2 * count : count);
+    else if (count == 0)
+        resp_null (&self->reply);
+    for (size_t i = 0; i < count; i++) {
+        if (values && self->reply.three)
+            resp_array (&self->reply, 2);
+        resp_bulk (&self->reply, key->items[drawn[i]].name);
+        if (values)
+            action_show (self, &key->items[drawn[i]]);
+    }
+    free (drawn);
+}
+
 const verb_t on_fields[] = {
     {"hset", -4, .run = s_hset, .blind = true, .needs = NEEDS_PAIRS},
     {"hmset", -4, s_hset, .variant = SAYS_OK, .blind = true, .needs = NEEDS_PAIRS},
     {"hsetnx", 4, s_hsetnx, KEY_HASH, .conditional = true, .needs = NEEDS_PAIRS},
     {"hincrby", 4, .run = s_hincrby, .needs = NEEDS_PAIRS},
+    {"hincrbyfloat", 4, .run = s_hincrbyfloat, .conditional = true, .needs = NEEDS_PAIRS},
     {"hdel", -3, s_remove, .type = KEY_HASH, .blind = true, .needs = NEEDS_NAMES},
     {"hget", 3, s_hget, .type = KEY_HASH, .needs = NEEDS_NAMES, .only_reads = true},
     {"hmget", -3, s_hget, KEY_HASH, .variant = AS_ARRAY, .needs = NEEDS_NAMES, .only_reads = true},
@@ -143,6 +257,7 @@ const verb_t on_fields[] = {
     {"hkeys", 2, s_list, KEY_HASH, .variant = NAMES, .needs = NEEDS_ITEMS, .only_reads = true},
     {"hvals", 2, s_list, KEY_HASH, .variant = VALUES, .needs = NEEDS_ITEMS, .only_reads = true},
     {"hscan", -3, s_scan, .variant = NAMES | VALUES, .only_reads = true},
+    {"hrandfield", -2, s_random, .variant = KEY_HASH, .needs = NEEDS_ITEMS, .only_reads = true},
     {"sadd", -3, s_sadd, .type = KEY_SET, .blind = true, .needs = NEEDS_NAMES},
     {"srem", -3, s_remove, .type = KEY_SET, .blind = true, .needs = NEEDS_NAMES},
     {"sismember", 3, s_has, .type = KEY_SET, .needs = NEEDS_NAMES, .only_reads = true},
@@ -151,5 +266,7 @@ const verb_t on_fields[] = {
     {"scard", 2, s_count, .type = KEY_SET, .needs = NEEDS_HEAD, .only_reads = true},
     {"smembers", 2, s_list, KEY_SET, .variant = NAMES, .needs = NEEDS_ITEMS, .only_reads = true},
     {"sscan", -3, s_scan, .variant = NAMES, .only_reads = true},
+    {"srandmember", -2, s_random, .variant = KEY_SET, .needs = NEEDS_ITEMS, .only_reads = true},
+    {"spop", -2, .run = s_spop, .conditional = true},
     {0},
 };

@@ -1,7 +1,10 @@
 /*  on_strings.c - the commands on a string or a count; pure (verb.h). */
 #include <sys/param.h>
 
-#include "verb.h"
+#include "float_sum.h"
+#include "messages/memory.h"
+
+#define STRING_MAX_BYTES (512 << 20) /* Redis refuses a longer one. */
 
 static const bytes_t s_own = {0}; /* the name of a string's item */
 
@@ -154,6 +157,37 @@ static void s_append (action_t *self, key_copy_t *key)
     resp_integer (&self->reply, (int64_t) size);
 }
 
+static void s_setrange (action_t *self, key_copy_t *key)
+{
+    uint8_t room[RESP_DIGITS_BYTES];
+    int64_t offset;
+    if (!action_read_integer (self, 2, &offset) ||
+        (offset < 0 && !resp_error (&self->reply, "ERR offset is out of range")) ||
+        !action_check_type (self, key, KEY_STRING))
+        return;
+    bytes_t value = key_copy_show (key_copy_find (key, s_own), room), part = self->words[3];
+    uint64_t size = MAX (value.size, (uint64_t) offset + part.size);
+    if (part.size == 0)
+        resp_integer (&self->reply, (int64_t) value.size);
+    else if (size > STRING_MAX_BYTES)
+        resp_error (&self->reply, "ERR string exceeds maximum allowed size (proto-max-bulk-len)");
+    else if (action_check_size (self, size)) {
+        uint8_t *data = memory_new (size, 1);
+        if (value.size > 0)
+            memcpy (data, value.data, value.size);
+        memcpy (data + offset, part.data, part.size);
+        key_copy_put (key, KEY_STRING, s_own, bytes_own (data, size));
+        resp_integer (&self->reply, (int64_t) size);
+    }
+}
+
+static void s_incrbyfloat (action_t *self, key_copy_t *key)
+{
+    long double amount;
+    if (float_sum_read_amount (self, &amount))
+        float_sum_add (self, key, KEY_STRING, s_own, amount);
+}
+
 /*  The variant is the sign. */
 static void s_incr (action_t *self, key_copy_t *key)
 {
@@ -183,5 +217,7 @@ const verb_t on_strings[] = {
     {"getset", 3, s_set, .variant = GET, .conditional = true},
     {"getdel", 2, s_getdel, KEY_STRING, .conditional = true},
     {"append", 3, s_append, KEY_STRING, .conditional = true},
+    {"setrange", 4, .run = s_setrange, .conditional = true},
+    {"incrbyfloat", 3, s_incrbyfloat, KEY_STRING, .conditional = true},
     {0},
 };

@@ -32,15 +32,14 @@ static const struct {
     {"zlexcount z*rangebylex", VERB_NO_LEX},
     {"xack* xadd x*claim xdel* xgroup xinfo xlen xpending x*range xread* xsetid xtrim",
      "streams need one order of all writes; keep them in Redis or a message broker"},
-    {"[gs]etbit bit* setrange pf*",
+    {"[gs]etbit bit* pf*",
      "changes to the bits of a value would overwrite each other; use a set or a hash"},
-    {"*incrbyfloat",
-     "counts are integers, not floats; use INCRBY with a smaller unit, such as cents"},
+    {"sdiffstore sinterstore sunionstore smove",
+     "a write is atomic on one key only; read the members, and then add them with SADD"},
     {"config", "the settings are in the files of the nodes; see `man cartwheel.cfg`"},
-    {"copy delex delifeq dump h*expire* hgetdel h[gs]etex hpersist hrandfield h*ttl lcs migrate "
-     "move "
-     "msetex object randomkey restore sdiff* sinter* smove sort sort_ro spop srandmember substr "
-     "sunion* swapdb touch wait waitaof ?*.?* acl bgrewriteaof bgsave debug failover lastsave "
+    {"copy delex delifeq dump h*expire* hgetdel h[gs]etex hpersist h*ttl lcs migrate move "
+     "msetex object randomkey restore sintercard sort sort_ro substr "
+     "swapdb touch wait waitaof ?*.?* acl bgrewriteaof bgsave debug failover lastsave "
      "memory monitor psync replicaof save shutdown slaveof sync zrandmember geo*",
      NOT_SERVED},
 };

@@ -2,9 +2,9 @@
 #ifndef CARTWHEEL_RESP_H
 #define CARTWHEEL_RESP_H
 
-#include "messages/bytes.h"
+#include "client/number.h"
 
-#define RESP_DIGITS_BYTES 20u /* of an int64_t, with its sign */
+#define RESP_DIGITS_BYTES NUMBER_TEXT_BYTES /* of an int64_t, or a sum with a fraction */
 /*  Each refusal and limit that Redis lacks has this code. phpredis would turn ERR into a plain
  *  `false`, which applications take for an answer. */
 #define RESP_REFUSED "NOPERM "

@@ -47,7 +47,7 @@ class Refusals(Base):
         wire = self.serve(*LOOSE)
         for command, reason in {"MSETNX a 1 b 2": "one key", "EVAL x 2 a b": "scripts", "FUNCTION LOAD x": "scripts",
                                 "SUBSCRIBE a": "pub/sub", "BLPOP a 0": "lists", "ZUNION 2 a b": "sorted set",
-                                "XADD a * b c": "streams", "SETBIT a 1 1": "bits", "INCRBYFLOAT a 1": "floats",
+                                "XADD a * b c": "streams", "SETBIT a 1 1": "bits", "SMOVE a b c": "one key",
                                 "CONFIG SET save 1": "settings", "SHUTDOWN": "man"}.items():
             self.fails("^NOPERM .*" + reason, command)
             self.fails("^EXECABORT", "MULTI", "SET a 1", command, "SET a 2", "EXEC")

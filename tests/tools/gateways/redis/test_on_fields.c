@@ -80,3 +80,31 @@ Test (on_fields, a_command_beyond_a_limit_changes_nothing)
     };
     REDIS_RIG_RUN (cases);
 }
+
+Test (on_fields, floats)
+{
+    static const redis_case_t cases[] = {
+        {"a=1+2 b=x", "HINCRBYFLOAT k a 0.25", "$4 3.25", "put a 3.25"},
+        {"b=x", "HINCRBYFLOAT k b 1", "-ERR hash value is not a float", ""},
+        {"=v", "HINCRBYFLOAT k a inf", "-ERR value is NaN or Infinity", ""},
+        {"#a", "HINCRBYFLOAT k a 1", WRONG_TYPE, ""},
+    };
+    REDIS_RIG_RUN (cases);
+}
+
+Test (on_fields, random_items)
+{
+    static const redis_case_t cases[] = {
+        {"#a @5000", "SPOP k\nSPOP k\nSPOP k 2\nTTL k", "$1 a $-1 *0 :-2", "delete"},
+        {"#a #b #c", "SPOP k 2\nSCARD k", "*2 $1 ... :1", "delete #..., delete #..."},
+        {"#a", "SPOP k 0", "*0", ""},
+        {"#a", "SPOP k -1", "-ERR value is out of range, must be positive", ""},
+        {"#a", "SRANDMEMBER k\nSRANDMEMBER k 3\nSRANDMEMBER k -2", "$1 a *1 $1 a *2 $1 a $1 a", ""},
+        {"", "SRANDMEMBER k\nSRANDMEMBER k -2", "$-1 *0", ""},
+        {"#a", "SRANDMEMBER k -10001", REFUSED, ""},
+        {"#a", "SRANDMEMBER k 1 WITHVALUES", SYNTAX, ""},
+        {"a=1+2", "HRANDFIELD k\nHRANDFIELD k -2 WITHVALUES", "$1 a *4 $1 a $1 3 $1 a $1 3", ""},
+        {"#a", "HRANDFIELD k 0", WRONG_TYPE, ""},
+    };
+    REDIS_RIG_RUN (cases);
+}

@@ -17,6 +17,8 @@ Test (on_several, one_key)
         {"", "MSETNX k 1 k 2\nGET k", ":1 $1 2", "delete, put 2 persist"},
         {"#a", "MSETNX k 1", ":0", ""},
         {"", "MSETNX k 1 k", "-ERR wrong number of arguments for 'msetnx' command", ""},
+        {"#a", "SUNION k k\nSINTER k k\nSDIFF k\nSDIFF k k", "*1 $1 a *1 $1 a *1 $1 a *0", ""},
+        {"=v", "SDIFF k k", WRONG_TYPE, ""},
     };
     REDIS_RIG_RUN (cases);
 }

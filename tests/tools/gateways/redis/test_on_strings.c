@@ -133,3 +133,44 @@ Test (on_strings, getex)
     };
     REDIS_RIG_RUN (cases);
 }
+
+Test (on_strings, floats)
+{
+    static const redis_case_t cases[] = {
+        {"", "INCRBYFLOAT k 10.50", "$4 10.5", "put 10.5"},
+        {"=10+1 @5000", "INCRBYFLOAT k 0.1", "$4 11.1", "put 11.1 keep_ttl"},
+        {"=5.0e3", "INCRBYFLOAT k 2e2\nINCR k", "$4 5200 :5201", "put 5200, add 1"},
+        {"=0", "INCRBYFLOAT k -1e-30", "$1 0", "put 0"},
+        {"=v", "INCRBYFLOAT k 1", "-ERR value is not a valid float", ""},
+        {"", "INCRBYFLOAT k nan", "-ERR value is not a valid float", ""},
+        {"", "INCRBYFLOAT k inf", "-ERR increment would produce NaN or Infinity", ""},
+        {"", "INCRBYFLOAT k 1e30", REFUSED, ""},
+        {"a=1", "INCRBYFLOAT k x", WRONG_TYPE, ""},
+    };
+    REDIS_RIG_RUN (cases);
+}
+
+/*  An INCR that races with INCRBYFLOAT leaves such a key. */
+Test (on_strings, a_counter_adds_to_a_fraction)
+{
+    static const redis_case_t cases[] = {
+        {"=10.5+3", "GET k\nINCR k", "$4 13.5 " NO_INTEGER, ""},
+        {"=10.5+3", "INCRBYFLOAT k 0.5", "$2 14", "put 14"},
+    };
+    REDIS_RIG_RUN (cases);
+}
+
+Test (on_strings, setrange)
+{
+    static const redis_case_t cases[] = {
+        {"=hello @5000", "SETRANGE k 1 a", ":5", "put hallo keep_ttl"},
+        {"=10+5", "SETRANGE k 1 00", ":3", "put 100"},
+        {"=ab", "SETRANGE k 4 c\nSTRLEN k", ":5 :5", "put ab"}, /* The rig ends at the NUL. */
+        {"", "SETRANGE k 99 ''\nEXISTS k", ":0 :0", ""},
+        {"", "SETRANGE k -1 a", "-ERR offset is out of range", ""},
+        {"", "SETRANGE k 24 a", REFUSED, ""},
+        {"", "SETRANGE k 9223372036854775807 a", "-ERR string exceeds maximum ...", ""},
+        {"#a", "SETRANGE k 0 ''", WRONG_TYPE, ""},
+    };
+    REDIS_RIG_RUN (cases);
+}

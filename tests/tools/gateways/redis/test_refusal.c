@@ -34,7 +34,7 @@ Test (refusal, depends_on_the_command_and_the_options)
         {"redis", "zrandmember k", "-NOPERM ..."},
         {"redis", "psubscribe *", "-NOPERM ...pub/sub..."},
         {"redis", "xadd k", "-NOPERM ...streams..."},
-        {"redis", "hincrbyfloat k a 1", "-NOPERM ...floats..."},
+        {"redis", "sunionstore a b", "-NOPERM ...one key..."},
         {"redis", "json.get k", "-NOPERM ..."},
         {"redis", "cluster slots", "-ERR unknown command ..."},
         {"redis", "slowlog get", "-ERR unknown command ..."},
