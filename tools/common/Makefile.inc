@@ -7,8 +7,10 @@ libtools_a_SOURCES += \
 	%D%/descriptors.c %D%/descriptors.h \
 	%D%/host_address.c %D%/host_address.h \
 	%D%/json_text.c %D%/json_text.h \
+	%D%/key_copy.c %D%/key_copy.h \
 	%D%/print.c %D%/print.h \
 	%D%/progress_bar.c %D%/progress_bar.h \
 	%D%/redis_layout.c %D%/redis_layout.h \
 	%D%/redis_score.c %D%/redis_score.h \
+	%D%/resp.c %D%/resp.h \
 	%D%/timestamp.c %D%/timestamp.h

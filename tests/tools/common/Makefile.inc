@@ -9,5 +9,6 @@ unit_tests += %D%/unit
 	%D%/test_print.c \
 	%D%/test_redis_layout.c \
 	%D%/test_redis_score.c \
+	%D%/test_resp.c \
 	%D%/test_timestamp.c
 %C%_unit_LDADD = $(tools_test_libraries)

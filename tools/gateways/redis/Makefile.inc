@@ -8,7 +8,6 @@ libtools_a_SOURCES += \
 	%D%/float_sum.c %D%/float_sum.h \
 	%D%/intake.c %D%/intake.h \
 	%D%/job.c %D%/job.h \
-	%D%/key_copy.c %D%/key_copy.h \
 	%D%/key_count.c %D%/key_count.h \
 	%D%/merge_log.c %D%/merge_log.h \
 	%D%/on_connection.c \
@@ -27,7 +26,6 @@ libtools_a_SOURCES += \
 	%D%/redis_server.c %D%/redis_server.h \
 	%D%/refusal.c %D%/refusal.h \
 	%D%/refusal_log.c %D%/refusal_log.h \
-	%D%/resp.c %D%/resp.h \
 	%D%/resp_parser.c %D%/resp_parser.h \
 	%D%/round_table.c %D%/round_table.h \
 	%D%/rounds.c %D%/rounds.h \

@@ -7,7 +7,7 @@
 #ifndef CARTWHEEL_RANKING_H
 #define CARTWHEEL_RANKING_H
 
-#include "key_copy.h"
+#include "tools/common/key_copy.h"
 #include "tools/common/redis_score.h"
 
 typedef struct {

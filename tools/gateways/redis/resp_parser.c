@@ -7,7 +7,7 @@
 
 #include "messages/limits.h"
 #include "messages/memory.h"
-#include "resp.h"
+#include "tools/common/resp.h"
 
 #define SIZE_BYTES 4u
 #define LINE_BYTES 65536u

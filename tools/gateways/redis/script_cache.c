@@ -5,7 +5,7 @@
 #include <sodium.h>
 
 #include "messages/memory.h"
-#include "resp.h"
+#include "tools/common/resp.h"
 
 script_digest_t script_cache_digest (bytes_t source)
 {

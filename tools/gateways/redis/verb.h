@@ -7,7 +7,7 @@
 #ifndef CARTWHEEL_VERB_H
 #define CARTWHEEL_VERB_H
 
-#include "key_copy.h"
+#include "tools/common/key_copy.h"
 
 #define VERB_NO_LEX "ranges by name are not served; use ZSCAN with MATCH, or ranges by score"
 

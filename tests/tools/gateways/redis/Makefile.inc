@@ -13,7 +13,6 @@ unit_tests += %D%/unit
 	%D%/test_on_strings.c \
 	%D%/test_pattern.c \
 	%D%/test_refusal.c \
-	%D%/test_resp.c \
 	%D%/test_resp_parser.c \
 	%D%/test_script.c \
 	%D%/test_script_cache.c \

@@ -7,7 +7,7 @@
 
 #include "messages/limits.h"
 #include "messages/secret_text.h"
-#include "tools/common/redis_score.h"
+#include "redis_score.h"
 
 bytes_t resp_digits (uint8_t room[RESP_DIGITS_BYTES], int64_t number)
 {

@@ -1,6 +1,6 @@
 /*  test_resp.c - replies as the specification of RESP has them, and integers as Redis reads them. */
 #include "tests/tools/cases.h"
-#include "tools/gateways/redis/resp.h"
+#include "tools/common/resp.h"
 
 static void s_write_all (bool three)
 {

@@ -5,8 +5,8 @@
 
 #include "core/key/key_expiry.h"
 #include "core/key/view.h"
-#include "tools/common/redis_layout.h"
-#include "tools/common/redis_score.h"
+#include "redis_layout.h"
+#include "redis_score.h"
 #include "messages/memory.h"
 
 /*  An add this close to the key's end repeats the end. If it arrived after the end, it would
