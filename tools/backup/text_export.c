@@ -250,6 +250,38 @@ static expiries_t s_find_expiries (text_export_t *self, const object_t *object, 
     return found;
 }
 
+/*  Moves the newest sibling to the end. An import writes siblings in the order of the file, so a
+ *  reader that takes the newest one gets the same value afterwards. */
+static void s_put_newest_last (value_list_t values, value_list_t newest)
+{
+    for (size_t i = 0; i + 1 < values.count; i++)
+        if (bytes_equal (values.items[i].bytes, newest.items[0].bytes)) {
+            value_t next = values.items[i + 1];
+            values.items[i + 1] = values.items[i];
+            values.items[i] = next;
+        }
+}
+
+static void s_order_siblings (const object_t *object, uint64_t now_ms, const field_values_t *own,
+                              field_values_list_t fields)
+{
+    bool siblings = own->values.count > 1;
+    for (size_t i = 0; i < fields.count; i++)
+        siblings |= fields.items[i].values.count > 1;
+    if (!siblings)
+        return;
+    reader_view_t view = {.wall_ms = now_ms, .newest = true};
+    field_values_t newest;
+    get_reply_t got = {0};
+    view_field (object, own->name, &view, &newest);
+    view_fields (object, &view, &got.fields);
+    s_put_newest_last (own->values, newest.values);
+    for (size_t i = 0; i < fields.count; i++)
+        s_put_newest_last (fields.items[i].values, got.fields.items[i].values);
+    codec_clear (&field_values_schema, &newest);
+    codec_clear (&get_reply_schema, &got);
+}
+
 int text_export_add (text_export_t *self, bytes_t key, const object_t *object, uint64_t now_ms)
 {
     reader_view_t view = {.wall_ms = now_ms};
@@ -257,6 +289,7 @@ int text_export_add (text_export_t *self, bytes_t key, const object_t *object, u
     get_reply_t got = {0};
     view_field (object, own.name, &view, &own);
     view_fields (object, &view, &got.fields);
+    s_order_siblings (object, now_ms, &own, got.fields);
     bool expires = object_ends (object) < UINT64_MAX || key_expiry_any (object);
     expiries_t expiries = expires ? s_find_expiries (self, object, now_ms) : (expiries_t){0};
     int rc = s_write (self, key, &own, got.fields, expires ? &expiries : NULL);
