@@ -254,6 +254,10 @@ class Rights(harness.Case):
                 self.assertEqual(listed == [("$", key)], may(name, "get", stored), (name, stored, listed))
                 for (op, *command), (kind, said) in zip(commands, replies):
                     self.assertTrue(kind != "-" if may(name, op, stored) else kind == "-" and said.startswith(b"NOPERM"), (name, command, said))
+                chief.pipeline([("DEL", key), ("ZADD", key, 5, "tea")])
+                commands = [("get", "ZRANGE", key, 0, -1), ("put", "ZADD", key, 1, "milk"), ("add", "ZINCRBY", key, 1, "tea"), ("delete", "ZPOPMIN", key)]
+                for (op, *command), (kind, said) in zip(commands, wire.pipeline([command[1:] for command in commands])):
+                    self.assertEqual(kind == "-" and said.split()[0], not may(name, op, stored) and b"NOPERM", (name, command, said))
         chief.pipeline([("SELECT", 0), ("MSET", "shop:flushed", 1, "salary:kept", 1)])
         bare = RedisGateway(self, self.cluster.nodes, "--users", "--allow-flush").connect()
         self.assertEqual([bare("AUTH", self.tokens["shop"]), bare("PING"), bare("FLUSHALL")], [b"OK", b"PONG", b"OK"])

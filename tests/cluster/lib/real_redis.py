@@ -9,6 +9,7 @@ import harness
 # Debian's redis-server is a link to this program of redis-tools, a package that starts no service.
 REDIS = shutil.which("redis-server") or shutil.which("redis-check-rdb")
 SECONDS = 120
+READS = {b"string": ["GET"], b"hash": ["HGETALL"], b"set": ["SMEMBERS"], b"zset": ["ZRANGE", 0, -1, "WITHSCORES"]}
 
 
 def encode(command):
@@ -54,14 +55,17 @@ class Wire:
         return plain(self.pipeline([command])[0])
 
     def dump(self):
-        """{(database, key): (content, end in ms or -1)}; the content is bytes, a dict or a set."""
+        """{(database, key): (content, end in ms or -1)}; the content is bytes, a dict, a set, or a list of (member, score)."""
         found = {}
         for database in reversed(range(16)):
             self("SELECT", database)
             for key in self("KEYS", "*"):
                 kind = self("TYPE", key)
-                content = self({b"string": "GET", b"hash": "HGETALL", b"set": "SMEMBERS"}[kind], key)
-                if kind != b"string":
+                command, *rest = READS[kind]
+                content = self(command, key, *rest)
+                if kind == b"zset":
+                    content = list(zip(content[::2], content[1::2]))
+                elif kind != b"string":
                     content = set(content) if kind == b"set" else dict(zip(content[::2], content[1::2]))
                 found[database, key] = content, self("PEXPIRETIME", key)
         return found

@@ -9,6 +9,7 @@ KEYS = [b"a", b"b", b"ab", b"a*", b"[", b"\xff", b"\xff\x01a", b"c \r\n\0", b"\x
 NAMES = [b"a", b"b", b"ab", b"1", b"", b"\xff", b"\xffh", b"\xffsa", b"n" * 253]
 NO_INTEGERS = ["", "x", "1.5", " 1", "1 ", "+1", "01", "-0", "-", "1e3", "0x1", 2 ** 63, -2 ** 63 - 1]
 EDGES = [2 ** 63 - 1, 2 ** 63 - 2, -2 ** 63, -2 ** 63 + 1]
+NO_SCORES = ["", "x", " 1", "1 ", "nan", "1e999", "1e-999", "(1", b"1\0"]
 APART_S = 2000
 VALUES = ["nil", "true", "false", "3.99", "-2.5", "2^53", "'a\\0b'", "{}", "{1, {'x', false}, nil, 2}", "{ok = 'a\\nb'}",
           "{{err = 'MY own'}}", "{ok = 1}", "KEYS", "ARGV", "#ARGV", "tonumber(ARGV[1])", "type", "tostring(1e15)", "missing",
@@ -16,8 +17,9 @@ VALUES = ["nil", "true", "false", "3.99", "-2.5", "2^53", "'a\\0b'", "{}", "{1, 
           "error('x')", "error({err = 'MY own'})", "1 +", "('%5.1f'):format(math.pi)", "table.concat(ARGV, ',')",
           "#redis.call('TIME')", "redis.pcall()", "redis.pcall('GET', {})", "redis.pcall('GET')", "redis.replicate_commands()"]
 SOURCES = ["return " + value for value in VALUES] + ["", "leak = 1", "local t = {3, 1, 2} table.sort(t) return {unpack(t, 2)}"]
-UNORDERED = ("HGETALL", "HKEYS", "HVALS", "SMEMBERS", "HSCAN", "SSCAN")
+UNORDERED = ("HGETALL", "HKEYS", "HVALS", "SMEMBERS", "HSCAN", "SSCAN", "ZSCAN")
 READS = UNORDERED + tuple("""GET STRLEN GETRANGE MGET HGET HMGET HEXISTS HLEN HSTRLEN SISMEMBER SMISMEMBER SCARD
+    ZSCORE ZMSCORE ZCARD ZCOUNT ZRANK ZREVRANK ZRANGE ZREVRANGE ZRANGEBYSCORE ZREVRANGEBYSCORE
     TTL PTTL EXPIRETIME PEXPIRETIME EXISTS TYPE KEYS""".split())
 
 # A word in lower case is a method of Commands. With `+` it comes once or more, with `*` perhaps not at all.
@@ -31,6 +33,13 @@ FORMS = {
         HINCRBY key name amount; HINCRBY key name amount; HSCAN key cursor COUNT 1000 scan_option*""",
     "sets": """SADD key name+; SREM key name+; SMEMBERS key; SISMEMBER key name; SMISMEMBER key name+; SCARD key;
         SSCAN key cursor COUNT 1000 scan_option*""",
+    "scores": """ZADD key score_name+; ZADD key zadd_option* score_name+; ZADD key zadd_option+ score_name; ZADD key rounded_score exact;
+        ZINCRBY key score_name; ZINCRBY key score_name; ZREM key name+; ZSCORE key name; ZMSCORE key name+; ZCARD key""",
+    "ranks": """ZADD key score_name+ score_name+; ZADD key score_name+; ZINCRBY key score_name; ZRANK key name; ZREVRANK key name;
+        ZRANGE key index index range_option*; ZRANGE key bound bound BYSCORE range_option*; ZREVRANGE key index index range_option*;
+        ZRANGEBYSCORE key bound bound range_option*; ZREVRANGEBYSCORE key bound bound range_option*; ZCOUNT key bound bound;
+        ZREMRANGEBYRANK key index index; ZREMRANGEBYSCORE key bound bound; ZPOPMIN key index*; ZPOPMAX key index*;
+        ZSCAN key cursor COUNT 1000 scan_option*""",
     "ends": """EXPIRE key seconds condition*; PEXPIRE key ms condition*; EXPIREAT key at_seconds condition*;
         PEXPIREAT key at_ms condition*; PERSIST key; TTL key; PTTL key; EXPIRETIME key; PEXPIRETIME key""",
     "keys": """DEL key+; UNLINK key+; EXISTS key+; TYPE key; RENAME key key; KEYS pattern""",
@@ -86,6 +95,26 @@ class Commands:
     def index(self):
         return self.one_of(*range(-6, 7), odd=EDGES + NO_INTEGERS)
 
+    def score(self):
+        """Sums of these are exact, in whatever order they are added."""
+        return self.one_of(0, 1, 1, -1, 7, "2.5", "-.25", "+2.0", "1e3", "0x10", 1798000000000, "inf", "-Infinity", odd=NO_SCORES)
+
+    def rounded_score(self):
+        """Only a member that gets no increments has one of these."""
+        return self.one_of("0.1", "-1e-7", "1e300", "5e-324", "0.30000000000000004", 2 ** 53 + 1)
+
+    def score_name(self):
+        return self.score() + self.name()
+
+    def bound(self):
+        return self.one_of(*self.score(), *self.score(), "-inf", "+inf", "(1", "(2.5", "(-inf", odd=["(", "((1", "[1"])
+
+    def zadd_option(self):
+        return self.one_of("NX", "xx", "GT", "lt", "CH", "incr")
+
+    def range_option(self):
+        return self.fill(self.draw.choice(("WITHSCORES", "WITHSCORES", "Rev", "LIMIT index index")).split())
+
     def seconds(self):
         return self.one_of(self.spans.pop(), odd=[0, -1, "x", "1.5", 2 ** 63 // 1000, *EDGES])
 
@@ -139,7 +168,7 @@ class Commands:
 
     def call(self, key):
         """Returns a Lua expression for a random command on the key."""
-        group = self.draw.choice(("strings", "counts", "hashes", "sets", "ends", "keys"))
+        group = self.draw.choice(("strings", "counts", "hashes", "sets", "scores", "ranks", "ends", "keys"))
         form = self.draw.choice([form.split() for form in FORMS[group].split(";") if form.split()[0] != "KEYS"])
         keys, self.keys = self.keys, [key]
         words, self.keys = self.fill(form), keys

@@ -23,6 +23,8 @@ def stored_content(content):
     """{field: values}; None is the key's own value."""
     if isinstance(content, set):
         return {b"\xffs" + member: [b""] for member in content}
+    if isinstance(content, list):
+        return {b"\xffz" + member: [repr(float(score)).removesuffix(".0").encode()] for member, score in content}
     if isinstance(content, dict):
         return {b"\xffh" + name if name[:1] in b"\xff" else name: [value] for name, value in content.items()}
     return {None: [content]}
@@ -122,8 +124,8 @@ class FromRedis(harness.Case):
             for database, key in changed:
                 redis("SELECT", database)
                 redis("DEL", key)
-                command, words = draw.choice((("SET", 1), ("HSET", 2), ("HSET", 12), ("SADD", 5)))
-                redis(command, key, *(word() for _ in range(words)))
+                command, words = draw.choice((("SET", 1), ("HSET", 2), ("HSET", 12), ("SADD", 5), ("ZADD", 6)))
+                redis(command, key, *(draw.choice((7, 0.1, -1e300, "-inf")) if command == "ZADD" and i % 2 == 0 else word() for i in range(words)))
                 if draw.random() < 0.5:
                     redis("PEXPIRE", key, draw.randrange(10 ** 7, 10 ** 11))
             self.assertIn("imported %d keys, skipped 0 keys\n" % len(names), self.copy())

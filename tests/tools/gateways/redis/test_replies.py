@@ -49,8 +49,8 @@ def essence(command, reply, queued, exact):
         return kind, [essence(command, item, [], exact) for item in content]
     if name == "HELLO":
         return kind, [pair for pair in pairs(content) if pair[0][1] not in (b"id", b"version")]
-    if name in ("HSCAN", "SSCAN"):
-        return kind, content[0], content[1][0], (pairs if name == "HSCAN" else sorted)(content[1][1])
+    if name in ("HSCAN", "SSCAN", "ZSCAN"):
+        return kind, content[0], content[1][0], (sorted if name == "SSCAN" else pairs)(content[1][1])
     return kind, pairs(content) if name == "HGETALL" else sorted(content) if name in ("KEYS", "HKEYS", "HVALS", "SMEMBERS") else content
 
 
@@ -134,7 +134,7 @@ class Replies(ClusterCase):
             commands = kind(random.Random(seed))
             count += self.play(seed, commands)
             self.expect_same_data("SEED=%d" % seed)
-            for options in ("COUNT", 1), ("MATCH", *commands.pattern()), ("TYPE", *commands.one_of("string", "HASH", "set", "list")):
+            for options in ("COUNT", 1), ("MATCH", *commands.pattern()), ("TYPE", *commands.one_of("string", "HASH", "set", "zset", "list")):
                 self.assertCountEqual(scan(self.copy, *options), set(scan(self.original, *options)), (seed, options))
             for wire in self.original, self.copy:
                 wire("FLUSHALL")
