@@ -30,6 +30,7 @@ libtools_a_SOURCES += \
 	%D%/round_table.c %D%/round_table.h \
 	%D%/rounds.c %D%/rounds.h \
 	%D%/sandbox.c %D%/sandbox.h \
+	%D%/sandbox_library.c %D%/sandbox_library.h \
 	%D%/scan_page.c %D%/scan_page.h \
 	%D%/script.c %D%/script.h \
 	%D%/script_cache.c %D%/script_cache.h \

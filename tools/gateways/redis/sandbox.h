@@ -30,8 +30,8 @@ typedef struct {
     uint64_t check_ms, cpu_until_ms;
 } sandbox_t;
 
-/*  Calls `body` in a new Lua state, and frees the state afterwards. */
-sandbox_outcome_t sandbox_run (sandbox_t *self, lua_CFunction body);
+/*  Calls `open` and `body` in a new Lua state, and frees the state afterwards. */
+sandbox_outcome_t sandbox_run (sandbox_t *self, lua_CFunction open, lua_CFunction body);
 /*  Returns the CPU time of this thread. */
 uint64_t sandbox_cpu_ms (void);
 

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
-#include "sandbox.h"
+#include "sandbox_library.h"
 #include "script_cache.h"
 
 #define DEPTH_MAX 100u         /* A reply has at most so many levels. */
@@ -300,7 +300,7 @@ static sandbox_outcome_t s_run (script_t *self, lua_CFunction body)
     resp_t *reply = &self->action->reply;
     self->call.value_bytes = self->action->value_bytes;
     buffer_init (&self->call.reply.buffer, SANDBOX_BYTES);
-    sandbox_outcome_t outcome = sandbox_run (&self->sandbox, body);
+    sandbox_outcome_t outcome = sandbox_run (&self->sandbox, sandbox_library_open, body);
     buffer_clear (&self->call.reply.buffer);
     if (outcome != SANDBOX_DONE) {
         buffer_clear (&reply->buffer);
