@@ -105,6 +105,8 @@ cartwheel_library([JANSSON], [jansson >= 2.13], [jansson], [libjansson-dev])
 dnl The scripts of Redis are written for Lua 5.1, which later versions do not run alike.
 PKG_CHECK_EXISTS([lua-5.1], [cartwheel_lua=lua-5.1], [cartwheel_lua=lua5.1])
 cartwheel_library([LUA], [$cartwheel_lua >= 5.1.5], [Lua 5.1], [liblua5.1-0-dev])
+cartwheel_library([CJSON], [lua5.1-cjson >= 2.1], [Lua CJSON], [lua-cjson-dev])
+cartwheel_library([BITOP], [lua5.1-bitop], [Lua BitOp], [lua-bitop-dev])
 
 AC_CHECK_LIB([csv], [csv_parse], [AC_SUBST([CSV_LIBS], [-lcsv])],
     [AC_MSG_ERROR([libcsv is missing; on Debian: apt-get install libcsv-dev])])

@@ -15,7 +15,13 @@ VALUES = ["nil", "true", "false", "3.99", "-2.5", "2^53", "'a\\0b'", "{}", "{1, 
           "{{err = 'MY own'}}", "{ok = 1}", "KEYS", "ARGV", "#ARGV", "tonumber(ARGV[1])", "type", "tostring(1e15)", "missing",
           "redis.status_reply('FINE')", "redis.error_reply('MY own')", "redis.error_reply('word')", "redis.sha1hex('')",
           "error('x')", "error({err = 'MY own'})", "1 +", "('%5.1f'):format(math.pi)", "table.concat(ARGV, ',')",
-          "#redis.call('TIME')", "redis.pcall()", "redis.pcall('GET', {})", "redis.pcall('GET')", "redis.replicate_commands()"]
+          "#redis.call('TIME')", "redis.pcall()", "redis.pcall('GET', {})", "redis.pcall('GET')", "redis.replicate_commands()",
+          "cjson.encode({ARGV, {a = cjson.null}, 0.1})", "cjson.decode('[1.5, null, [true]]')", "cjson.decode(ARGV[1])",
+          "cjson.encode(type)", "{bit.bxor(-1, 2^32 + 5), bit.tohex(171, -4)}", "{pcall(redis.call, 'GET')}",
+          "{pcall(math.max, 1, 2)}", "{pcall(error, {})}", "redis.log(redis.LOG_DEBUG, 'x')", "redis.log(4, 'x')",
+          "{('a.b.c'):find('.', -3, true)}", "{('ab'):find('', 9)}", "{('k=12'):find('(%a)=(%d+)$')}", "('a'):match('[a')",
+          "{('a b'):gsub('%w', '<%0>')}", "('a,b'):gmatch('[^,]+')()", "type(table.unpack)", "table.insert(math, 1)",
+          "math.randomseed(-7) or {math.random(1e9), math.random(-9, 9), math.random() * 1e9}", "math.random(0)"]
 SOURCES = ["return " + value for value in VALUES] + ["", "leak = 1", "local t = {3, 1, 2} table.sort(t) return {unpack(t, 2)}"]
 UNORDERED = ("HGETALL", "HKEYS", "HVALS", "SMEMBERS", "HSCAN", "SSCAN", "ZSCAN")
 READS = UNORDERED + tuple("""GET STRLEN GETRANGE MGET HGET HMGET HEXISTS HLEN HSTRLEN SISMEMBER SMISMEMBER SCARD

@@ -30,7 +30,9 @@ libtools_a_SOURCES += \
 	%D%/round_table.c %D%/round_table.h \
 	%D%/rounds.c %D%/rounds.h \
 	%D%/sandbox.c %D%/sandbox.h \
+	%D%/sandbox_json.c %D%/sandbox_json.h \
 	%D%/sandbox_library.c %D%/sandbox_library.h \
+	%D%/sandbox_match.c %D%/sandbox_match.h \
 	%D%/scan_page.c %D%/scan_page.h \
 	%D%/script.c %D%/script.h \
 	%D%/script_cache.c %D%/script_cache.h \
@@ -38,5 +40,5 @@ libtools_a_SOURCES += \
 	%D%/survey.c %D%/survey.h \
 	%D%/verb.c %D%/verb.h \
 	%D%/watched_key.c %D%/watched_key.h
-tools_libraries += $(LUA_LIBS)
+tools_libraries += $(CJSON_LIBS) $(BITOP_LIBS) $(LUA_LIBS)
 EXTRA_DIST += %D%/README.md

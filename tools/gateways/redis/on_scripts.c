@@ -3,17 +3,21 @@
 
 #include "messages/memory.h"
 #include "rounds.h"
-#include "sandbox.h"
 #include "script.h"
 
 #define MULTI_CPU_MS 250u /* An EXEC starts all its commands at once, and holds up all clients. */
 
 enum { BY_DIGEST = 1 }; /* the `variant` of EVALSHA */
 
+static script_cache_t *s_cache (const job_t *self)
+{
+    return &self->caller->service->scripts;
+}
+
 /*  Returns the script from the cache, or NULL after an error. */
 static const cached_script_t *s_load (job_t *self, bytes_t source)
 {
-    script_cache_t *cache = &self->caller->service->scripts;
+    script_cache_t *cache = s_cache (self);
     if (source.size > SCRIPT_CACHE_SOURCE_BYTES) {
         resp_error (&self->action.reply,
                     RESP_REFUSED "a script has at most 1 MiB; pass its data as arguments");
@@ -21,7 +25,7 @@ static const cached_script_t *s_load (job_t *self, bytes_t source)
     }
     script_digest_t digest = script_cache_digest (source);
     const cached_script_t *script = script_cache_find (cache, bytes_text (digest.text));
-    if (!script && script_check (&self->action, source))
+    if (!script && script_check (&cache->sandbox, &self->action, source))
         script = script_cache_add (cache, source);
     return script;
 }
@@ -32,7 +36,7 @@ static void s_run (action_t *action, key_copy_t *key)
     job_t *self = (job_t *) action;
     if (self->state)
         buffer_append (&action->reply.buffer, self->state, strlen (self->state));
-    else if (!script_run (action, self->script, key))
+    else if (!script_run (&s_cache (self)->sandbox, action, self->script, key))
         self->state = memory_text (action->reply.buffer.data, action->reply.buffer.size);
 }
 
@@ -56,7 +60,7 @@ static bool s_start (job_t *self)
     if (!s_check_key_count (action))
         return false;
     if (action->verb->variant == BY_DIGEST) {
-        script = script_cache_find (&self->caller->service->scripts, action->words[1]);
+        script = script_cache_find (s_cache (self), action->words[1]);
         if (!script)
             resp_error (&action->reply, "NOSCRIPT No matching script. Please use EVAL.");
     } else
@@ -66,7 +70,7 @@ static bool s_start (job_t *self)
         return true;
     }
     if (script)
-        script_run (action, script->source, NULL);
+        script_run (&s_cache (self)->sandbox, action, script->source, NULL);
     return false;
 }
 
@@ -123,7 +127,7 @@ static bool s_script_load (job_t *self)
 static bool s_script_exists (job_t *self)
 {
     action_t *action = &self->action;
-    script_cache_t *cache = &self->caller->service->scripts;
+    script_cache_t *cache = s_cache (self);
     if (action->count - 2 > SCRIPT_CACHE_COUNT)
         return !resp_error (&action->reply, RESP_REFUSED "SCRIPT EXISTS takes at most %u digests",
                             SCRIPT_CACHE_COUNT);
@@ -136,7 +140,7 @@ static bool s_script_exists (job_t *self)
 static bool s_script_flush (job_t *self)
 {
     if (action_check_flush_mode (&self->action, 2)) {
-        script_cache_clear (&self->caller->service->scripts);
+        script_cache_clear (s_cache (self));
         resp_status (&self->action.reply, "OK");
     }
     return true;

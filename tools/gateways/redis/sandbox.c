@@ -10,6 +10,12 @@
 #define LARGE_BYTES 65536u /* One instruction may take long on a string or table of this size. */
 #define PIECE_BYTES 256u   /* The compiler reads so much between two checks of the time. */
 #define CHUNK_NAME "@user_script"
+#define WITHHELD_GLOBALS                                                                          \
+    "_G _VERSION cmsgpack collectgarbage coroutine gcinfo getmetatable load loadstring rawequal " \
+    "rawget rawset setmetatable struct xpcall"
+
+/*  The registry has two tables: the unsealed globals, and the compiled scripts by their sources. */
+enum { GLOBALS = 1, COMPILED };
 
 /* ---- limits ---- */
 
@@ -26,20 +32,23 @@ uint64_t sandbox_cpu_ms (void)
 }
 
 /*  The CPU time costs a system call, so it is read once in a tick of the coarse clock. */
-static bool s_is_late (sandbox_t *self)
+static bool s_is_late (struct sandbox_run *run)
 {
-    uint64_t before_ms = self->check_ms;
-    self->check_ms = s_read_ms (CLOCK_MONOTONIC_COARSE);
-    return self->check_ms != before_ms && sandbox_cpu_ms () > self->cpu_until_ms;
+    uint64_t before_ms = run->check_ms;
+    run->check_ms = s_read_ms (CLOCK_MONOTONIC_COARSE);
+    return run->check_ms != before_ms && sandbox_cpu_ms () > run->cpu_until_ms;
 }
 
 /*  Returns whether the run may go on with so many more bytes. */
 static bool s_admits (sandbox_t *self, size_t bytes)
 {
-    bool large = bytes > SANDBOX_BYTES - self->bytes;
-    if (!large && !s_is_late (self))
+    struct sandbox_run *run = &self->run;
+    if (run->refused)
+        return false;
+    bool large = self->bytes > run->max_bytes || bytes > run->max_bytes - self->bytes;
+    if (!large && !s_is_late (run))
         return true;
-    self->refused = true;
+    run->refused = true;
     snprintf (self->error, sizeof self->error, "a script has at most %u %s; do less in one script",
               large ? SANDBOX_BYTES >> 20 : SANDBOX_CPU_MS,
               large ? "MiB of memory" : "ms of CPU time");
@@ -65,7 +74,18 @@ void sandbox_charge (lua_State *lua, size_t bytes)
     sandbox_t *self = sandbox_of (lua);
     if (!s_admits (self, bytes))
         s_unwind (lua);
-    self->bytes += bytes;
+    self->run.max_bytes -= bytes;
+}
+
+void sandbox_call_uninterrupted (lua_State *lua)
+{
+    sandbox_t *self = sandbox_of (lua);
+    self->run.limited = false;
+    int failed = lua_pcall (lua, 1, 1, 0);
+    self->run.limited = true;
+    sandbox_charge (lua, 0);
+    if (failed)
+        luaL_error (lua, "%s", lua_tostring (lua, -1));
 }
 
 void sandbox_refuse (lua_State *lua, const char *format, ...)
@@ -75,7 +95,7 @@ void sandbox_refuse (lua_State *lua, const char *format, ...)
     va_start (arguments, format);
     vsnprintf (self->error, sizeof self->error, format, arguments);
     va_end (arguments);
-    self->refused = true;
+    self->run.refused = true;
     s_unwind (lua);
 }
 
@@ -88,10 +108,12 @@ static void s_hook (lua_State *lua, lua_Debug *event)
 static void *s_allocate (void *argument, void *memory, size_t before, size_t after)
 {
     sandbox_t *self = argument;
-    if (self->lua && after > before && !s_admits (self, after - before))
+    if (self->run.limited && after > before && !s_admits (self, after - before))
         return NULL;
-    if (self->lua && after >= LARGE_BYTES)
+    if (after >= LARGE_BYTES) {
+        self->run.large = true;
         lua_sethook (self->lua, s_hook, LUA_MASKCALL | LUA_MASKCOUNT, 1);
+    }
     self->bytes += after - before;
     if (after > 0)
         return realloc (memory, after);
@@ -99,42 +121,69 @@ static void *s_allocate (void *argument, void *memory, size_t before, size_t aft
     return NULL;
 }
 
-/* ---- names ---- */
+/* ---- seals ---- */
 
-static int s_refuse_name (lua_State *lua)
+/*  Its upvalue is the list of withheld names, with a space at each end. */
+static int s_read_missing (lua_State *lua)
 {
-    sandbox_refuse (lua, "scripts have no '%.40s'; the guide redis.md lists what they have",
-                    luaL_checkstring (lua, 2));
+    const char *withheld = lua_tostring (lua, lua_upvalueindex (1)), *name = lua_tostring (lua, 2);
+    if (name && strstr (withheld, lua_pushfstring (lua, " %s ", name)))
+        sandbox_refuse (lua, "scripts have no '%.40s'; the guide redis.md lists what they have",
+                        name);
+    return 0;
 }
 
 static int s_read_missing_global (lua_State *lua)
 {
-    static const char in_redis[] =
-        " _G _VERSION bit cjson cmsgpack collectgarbage coroutine gcinfo getmetatable load"
-        " loadstring pcall rawequal rawget rawset setmetatable struct xpcall ";
-    const char *name = luaL_checkstring (lua, 2);
-    if (strstr (in_redis, lua_pushfstring (lua, " %s ", name)))
-        return s_refuse_name (lua);
-    return luaL_error (lua, "Script attempted to access nonexistent global variable '%s'", name);
+    s_read_missing (lua);
+    return luaL_error (lua, "Script attempted to access nonexistent global variable '%s'",
+                       lua_tostring (lua, 2));
 }
 
-static int s_write_missing (lua_State *lua)
+static int s_write (lua_State *lua)
 {
     return luaL_error (lua, "Attempt to modify a readonly table");
 }
 
-static void s_seal (lua_State *lua, lua_CFunction read_missing)
+/*  Pops a value, which becomes the `__index` of the table below it. */
+static void s_set_metatable (lua_State *lua)
 {
-    lua_newtable (lua);
-    luaL_register (
-        lua, NULL,
-        (const luaL_Reg[]){{"__index", read_missing}, {"__newindex", s_write_missing}, {0}});
+    lua_createtable (lua, 0, 2);
+    lua_insert (lua, -2);
+    lua_setfield (lua, -2, "__index");
+    lua_pushcfunction (lua, s_write);
+    lua_setfield (lua, -2, "__newindex");
     lua_setmetatable (lua, -2);
 }
 
-void sandbox_seal (lua_State *lua)
+static void s_seal (lua_State *lua, lua_CFunction read_missing, const char *withheld)
 {
-    s_seal (lua, s_refuse_name);
+    lua_pushfstring (lua, " %s ", withheld);
+    lua_pushcclosure (lua, read_missing, 1);
+    s_set_metatable (lua);
+    lua_newtable (lua);
+    lua_insert (lua, -2);
+    s_set_metatable (lua);
+}
+
+void sandbox_seal (lua_State *lua, const char *withheld)
+{
+    s_seal (lua, s_read_missing, withheld);
+}
+
+void sandbox_check_unsealed (lua_State *lua, int index)
+{
+    if (lua_istable (lua, index) && lua_getmetatable (lua, index))
+        s_write (lua);
+}
+
+void sandbox_set_global (lua_State *lua, const char *name)
+{
+    lua_rawgeti (lua, LUA_REGISTRYINDEX, GLOBALS);
+    lua_pushstring (lua, name);
+    lua_pushvalue (lua, -3);
+    lua_rawset (lua, -3);
+    lua_pop (lua, 2);
 }
 
 /* ---- a run ---- */
@@ -148,20 +197,33 @@ static const char *s_read_piece (lua_State *lua, void *argument, size_t *size)
     return piece;
 }
 
-void sandbox_load (lua_State *lua, bytes_t source)
+static void s_compile (lua_State *lua, bytes_t source)
 {
     if (source.size > 0 && source.data[0] == LUA_SIGNATURE[0])
         sandbox_refuse (lua, "a script cannot be bytecode; send its source");
-    lua_pushvalue (lua, LUA_GLOBALSINDEX);
-    s_seal (lua, s_read_missing_global);
-    lua_pop (lua, 1);
     lua_gc (lua, LUA_GCSTOP, 0); /* The collector could free the chunk's name during parsing. */
     int failed = lua_load (lua, s_read_piece, &source, CHUNK_NAME);
-    if (sandbox_of (lua)->refused)
-        s_unwind (lua);
+    lua_gc (lua, LUA_GCRESTART, 0);
+    sandbox_charge (lua, 0);
     if (failed)
         luaL_error (lua, "Error compiling script (new function): %s", lua_tostring (lua, -1));
-    lua_gc (lua, LUA_GCRESTART, 0);
+}
+
+void sandbox_load (lua_State *lua, bytes_t source)
+{
+    lua_pushlstring (lua, source.size > 0 ? (const char *) source.data : "", source.size);
+    lua_rawgeti (lua, LUA_REGISTRYINDEX, COMPILED);
+    lua_pushvalue (lua, -2);
+    lua_rawget (lua, -2);
+    if (lua_isnil (lua, -1)) {
+        lua_pop (lua, 1);
+        s_compile (lua, source);
+        lua_pushvalue (lua, -3);
+        lua_pushvalue (lua, -2);
+        lua_rawset (lua, -4);
+    }
+    lua_replace (lua, -3);
+    lua_pop (lua, 1);
 }
 
 /*  Copies the error on the stack: a string, or a table whose `err` begins with an error code. */
@@ -177,18 +239,49 @@ static void s_describe (sandbox_t *self, lua_State *lua)
               text ? text : "unknown error");
 }
 
-sandbox_outcome_t sandbox_run (sandbox_t *self, lua_CFunction open, lua_CFunction body)
+static int s_open (lua_State *lua)
 {
-    lua_State *lua = lua_newstate (s_allocate, self);
-    assert (lua);
-    bool failed = lua_cpcall (lua, open, NULL);
-    self->lua = lua; /* s_allocate enforces the limits only while this is set. */
-    self->cpu_until_ms = sandbox_cpu_ms () + SANDBOX_CPU_MS;
-    lua_sethook (lua, s_hook, LUA_MASKCALL | LUA_MASKCOUNT, HOOK_COUNT);
-    failed = failed || lua_cpcall (lua, body, NULL);
+    const lua_CFunction *open = lua_touserdata (lua, 1);
+    lua_newtable (lua);
+    lua_rawseti (lua, LUA_REGISTRYINDEX, COMPILED);
+    lua_pushcfunction (lua, *open);
+    lua_call (lua, 0, 1);
+    lua_pushvalue (lua, -1);
+    lua_rawseti (lua, LUA_REGISTRYINDEX, GLOBALS);
+    s_seal (lua, s_read_missing_global, WITHHELD_GLOBALS);
+    lua_replace (lua, LUA_GLOBALSINDEX);
+    return 0;
+}
+
+sandbox_outcome_t sandbox_run (sandbox_t *self, lua_CFunction open, lua_CFunction body,
+                               void *argument)
+{
+    struct sandbox_run *run = &self->run;
+    *run = (struct sandbox_run){.argument = argument};
+    if (!self->lua) {
+        self->lua = lua_newstate (s_allocate, self);
+        bool opened = self->lua && lua_cpcall (self->lua, s_open, &open) == 0;
+        assert (opened);
+    }
+    run->max_bytes = self->bytes + SANDBOX_BYTES;
+    run->check_ms = s_read_ms (CLOCK_MONOTONIC_COARSE);
+    run->cpu_until_ms = sandbox_cpu_ms () + SANDBOX_CPU_MS;
+    run->limited = true;
+    lua_sethook (self->lua, s_hook, LUA_MASKCALL | LUA_MASKCOUNT, HOOK_COUNT);
+    bool failed = lua_cpcall (self->lua, body, NULL);
+    run->limited = false;
+    if (failed && !run->refused)
+        s_describe (self, self->lua);
+    lua_settop (self->lua, 0);
+    /* The next run could use a large string without allocating it, and so without closer checks. */
+    if (run->refused || run->large || self->bytes > SANDBOX_KEPT_BYTES)
+        sandbox_clear (self);
+    return run->refused ? SANDBOX_REFUSED : failed ? SANDBOX_FAILED : SANDBOX_DONE;
+}
+
+void sandbox_clear (sandbox_t *self)
+{
+    if (self->lua)
+        lua_close (self->lua);
     self->lua = NULL;
-    if (failed && !self->refused)
-        s_describe (self, lua);
-    lua_close (lua);
-    return self->refused ? SANDBOX_REFUSED : failed ? SANDBOX_FAILED : SANDBOX_DONE;
 }

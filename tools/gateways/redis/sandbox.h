@@ -1,8 +1,12 @@
-/*  sandbox.h - runs untrusted Lua 5.1 in a fresh state, with limits of CPU time and memory.
+/*  sandbox.h - runs untrusted Lua 5.1, with limits of CPU time and memory.
  *
- *  The state has no files, no bytecode, no metatables and no `pcall`, so each error ends the run.
- *  A hook checks the time between instructions. It cannot interrupt a function of Lua's library, so
- *  those that may run long are left out (patterns), or have their arguments checked.
+ *  A hook checks the time between instructions, and the allocator checks both limits. A run that
+ *  reaches a limit is *refused*, and can do nothing more.
+ *
+ *  Building a state and compiling cost several times as much as a typical script. So the state and
+ *  the compiled scripts are kept. A run cannot leave anything for the next one, because all that it
+ *  can reach is its own, or is *sealed*: an empty table whose metatable finds the members. Code has
+ *  no way to a metatable or to an environment. A state that has grown is dropped as a whole.
  */
 #ifndef CARTWHEEL_SANDBOX_H
 #define CARTWHEEL_SANDBOX_H
@@ -12,7 +16,8 @@
 #include "messages/bytes.h"
 
 #define SANDBOX_CPU_MS 50u
-#define SANDBOX_BYTES (16u << 20)
+#define SANDBOX_BYTES (16u << 20)     /* A run may add so much to the state. */
+#define SANDBOX_KEPT_BYTES (2u << 20) /* A larger state is not kept. */
 
 typedef enum {
     SANDBOX_DONE,
@@ -20,30 +25,48 @@ typedef enum {
     SANDBOX_REFUSED, /* It has reached a limit, or needs something that is left out. */
 } sandbox_outcome_t;
 
-/*  Zero it before the run. It may be the first member of a larger struct. */
+/*  A zeroed sandbox is empty. It must not move while it has a state. */
 typedef struct {
     char error[400]; /* The text of a failure begins with its code, such as ERR. */
-    /* Internal: */
-    lua_State *lua;
-    bool refused;
-    size_t bytes;
-    uint64_t check_ms, cpu_until_ms;
+    size_t bytes;    /* of the state */
+    struct sandbox_run {
+        void *argument;
+        uint16_t random[3]; /* the state of math.random, once it is `seeded` */
+        bool seeded;
+        /* Internal: */
+        bool limited, refused;
+        bool large; /* The state has had a large block. */
+        size_t max_bytes;
+        uint64_t check_ms, cpu_until_ms;
+    } run;
+    lua_State *lua; /* internal */
 } sandbox_t;
 
-/*  Calls `open` and `body` in a new Lua state, and frees the state afterwards. */
-sandbox_outcome_t sandbox_run (sandbox_t *self, lua_CFunction open, lua_CFunction body);
+/*  Calls `body`. If there is no state, it first makes one, and `open` returns its globals. */
+sandbox_outcome_t sandbox_run (sandbox_t *self, lua_CFunction open, lua_CFunction body,
+                               void *argument);
+/*  Frees the state, with the compiled scripts. */
+void sandbox_clear (sandbox_t *self);
 /*  Returns the CPU time of this thread. */
 uint64_t sandbox_cpu_ms (void);
 
-/* ---- inside `body`; all but the first may raise an error ---- */
+/* ---- inside `open` and `body`; all but the first may raise an error ---- */
 
 sandbox_t *sandbox_of (lua_State *lua);
-/*  Pushes the compiled source. Code can add no global variables from here on. */
+/*  Pushes the compiled source. */
 void sandbox_load (lua_State *lua, bytes_t source);
-/*  Seals the table on top of the stack: a script that reads a missing member is refused. */
-void sandbox_seal (lua_State *lua);
+/*  Pops a value into a global variable. It stays until it is set again, so each run must set it. */
+void sandbox_set_global (lua_State *lua, const char *name);
+/*  Replaces the table on top of the stack with its seal. Code that reads a name of `withheld` is
+ *  refused. That is a list with spaces between the names. */
+void sandbox_seal (lua_State *lua, const char *withheld);
+/*  Raises the error of a write if the value is a seal. A raw write needs this check. */
+void sandbox_check_unsealed (lua_State *lua, int index);
 /*  Counts memory outside Lua toward the limit, and checks the time. */
 void sandbox_charge (lua_State *lua, size_t bytes);
+/*  Calls a function in C with one argument and one result, and checks the limits only afterwards.
+ *  It is for one that would leak memory if an allocation failed. */
+void sandbox_call_uninterrupted (lua_State *lua);
 /*  Ends the run with SANDBOX_REFUSED. */
 _Noreturn void sandbox_refuse (lua_State *lua, const char *format, ...)
     __attribute__ ((format (printf, 2, 3)));

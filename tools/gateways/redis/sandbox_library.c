@@ -1,9 +1,20 @@
 /*  sandbox_library.c - see sandbox_library.h. A guard has the original function as its upvalue. */
 #include "sandbox_library.h"
 
+#include <lua-bitop.h>
+#include <lua-cjson.h>
 #include <lualib.h>
+#include <sodium.h>
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "sandbox_json.h"
+#include "sandbox_match.h"
 
 #define INDEX_MAX (1 << 20)
+#define HEX_DIGITS_MAX 8
+
+/* ---- guards ---- */
 
 static int s_call_original (lua_State *lua)
 {
@@ -24,8 +35,10 @@ static int s_guard_length (lua_State *lua)
     return s_call_original (lua);
 }
 
+/*  No other function writes to an empty table without asking its metatable. */
 static int s_guard_insert (lua_State *lua)
 {
+    sandbox_check_unsealed (lua, 1);
     if (lua_gettop (lua) > 2)
         s_check_index (lua, lua_tonumber (lua, 2));
     return s_guard_length (lua);
@@ -65,12 +78,101 @@ static int s_guard_rep (lua_State *lua)
     return lua_objlen (lua, 1) == 0 ? 1 : s_call_original (lua);
 }
 
-/*  Pushes a table with the named members of a library. A `func` is the member's guard. */
-static void s_open (lua_State *lua, lua_CFunction open, const luaL_Reg *members)
+static int s_guard_find (lua_State *lua)
 {
-    lua_newtable (lua);
+    if (sandbox_match_is_plain (lua))
+        return sandbox_match_find_plain (lua);
+    sandbox_match_check (lua, MATCH_FIRST);
+    return s_call_original (lua);
+}
+
+static int s_guard_match (lua_State *lua)
+{
+    sandbox_match_check (lua, MATCH_FIRST);
+    return s_call_original (lua);
+}
+
+static int s_guard_gmatch (lua_State *lua)
+{
+    sandbox_match_check (lua, MATCH_EACH);
+    return s_call_original (lua);
+}
+
+static int s_guard_gsub (lua_State *lua)
+{
+    sandbox_match_check (lua, MATCH_REPLACE);
+    return s_call_original (lua);
+}
+
+/*  With -2^31 digits, BitOp 1.0.2 writes outside its buffer. */
+static int s_guard_tohex (lua_State *lua)
+{
+    if (lua_gettop (lua) > 1) {
+        lua_Number digits = luaL_checknumber (lua, 2);
+        lua_pushnumber (lua,
+                        digits < HEX_DIGITS_MAX ? MAX (digits, -HEX_DIGITS_MAX) : HEX_DIGITS_MAX);
+        lua_replace (lua, 2);
+    }
+    return s_call_original (lua);
+}
+
+/*  It passes a refusal on. As in Redis 7, the error of a command becomes its text. */
+static int s_guard_pcall (lua_State *lua)
+{
+    int count = s_call_original (lua);
+    sandbox_charge (lua, 0);
+    if (!lua_toboolean (lua, 1) && lua_istable (lua, 2)) {
+        lua_getfield (lua, 2, "err");
+        lua_remove (lua, lua_isstring (lua, 3) ? 2 : 3);
+    }
+    return count;
+}
+
+/* ---- random numbers: a seed gives the same as in Redis, but lasts only for its run ---- */
+
+static int s_randomseed (lua_State *lua)
+{
+    struct sandbox_run *run = &sandbox_of (lua)->run;
+    uint32_t seed = (uint32_t) luaL_checkinteger (lua, 1);
+    const uint16_t as_srand48[] = {0x330E, (uint16_t) seed, (uint16_t) (seed >> 16)};
+    memcpy (run->random, as_srand48, sizeof run->random);
+    run->seeded = true;
+    return 0;
+}
+
+static int s_random (lua_State *lua)
+{
+    struct sandbox_run *run = &sandbox_of (lua)->run;
+    if (!run->seeded)
+        randombytes_buf (run->random, sizeof run->random);
+    run->seeded = true;
+    lua_Number share = (lua_Number) (nrand48 (run->random) % INT32_MAX) / INT32_MAX;
+    int count = lua_gettop (lua);
+    if (count > 2)
+        return luaL_error (lua, "wrong number of arguments");
+    if (count == 0) {
+        lua_pushnumber (lua, share);
+        return 1;
+    }
+    int64_t min = count == 2 ? luaL_checkint (lua, 1) : 1, max = luaL_checkint (lua, count);
+    luaL_argcheck (lua, min <= max, count, "interval is empty");
+    lua_pushinteger (lua, min + (int64_t) (share * (lua_Number) (max - min + 1)));
+    return 1;
+}
+
+/* ---- the libraries ---- */
+
+static void s_push_library (lua_State *lua, lua_CFunction open)
+{
     lua_pushcfunction (lua, open);
     lua_call (lua, 0, 1);
+}
+
+/*  Pushes a table with the named members of a library. A `func` is the member's guard. */
+static void s_push_members (lua_State *lua, lua_CFunction open, const luaL_Reg *members)
+{
+    lua_newtable (lua);
+    s_push_library (lua, open);
     for (; members->name; members++) {
         lua_getfield (lua, -1, members->name);
         if (members->func)
@@ -80,22 +182,63 @@ static void s_open (lua_State *lua, lua_CFunction open, const luaL_Reg *members)
     lua_pop (lua, 1);
 }
 
-int sandbox_library_open (lua_State *lua)
+void sandbox_library_add (lua_State *lua, const char *name, const char *withheld)
+{
+    sandbox_seal (lua, withheld);
+    lua_setfield (lua, -2, name);
+}
+
+static void s_add_string (lua_State *lua)
+{
+    static const luaL_Reg string[] = {{"byte", NULL},
+                                      {"char", NULL},
+                                      {"find", s_guard_find},
+                                      {"format", NULL},
+                                      {"gmatch", s_guard_gmatch},
+                                      {"gsub", s_guard_gsub},
+                                      {"len", NULL},
+                                      {"lower", NULL},
+                                      {"match", s_guard_match},
+                                      {"rep", s_guard_rep},
+                                      {"reverse", NULL},
+                                      {"sub", NULL},
+                                      {"upper", NULL},
+                                      {0}};
+    s_push_members (lua, luaopen_string, string);
+    lua_pushliteral (lua, ""); /* Methods such as s:rep() must use the guarded table too. */
+    lua_getmetatable (lua, -1);
+    lua_pushvalue (lua, -3);
+    lua_setfield (lua, -2, "__index");
+    lua_pop (lua, 2);
+    sandbox_library_add (lua, "string", "dump gfind");
+}
+
+/*  Its settings are withheld, because they would last into other runs. */
+static void s_add_cjson (lua_State *lua)
+{
+    static const luaL_Reg cjson[] = {
+        {"decode", sandbox_json_decode}, {"encode", sandbox_json_encode}, {"null", NULL}, {0}};
+    s_push_members (lua, luaopen_cjson, cjson);
+    sandbox_library_add (lua, "cjson",
+                         "decode_invalid_numbers decode_max_depth encode_invalid_numbers "
+                         "encode_keep_buffer encode_max_depth encode_number_precision "
+                         "encode_sparse_array new _NAME _VERSION");
+}
+
+void sandbox_library_push (lua_State *lua)
 {
     static const luaL_Reg base[] = {{"assert", NULL},
                                     {"error", NULL},
                                     {"ipairs", NULL},
                                     {"next", NULL},
                                     {"pairs", NULL},
+                                    {"pcall", s_guard_pcall},
                                     {"select", NULL},
                                     {"tonumber", NULL},
                                     {"tostring", NULL},
                                     {"type", NULL},
                                     {"unpack", s_guard_unpack},
                                     {0}};
-    static const luaL_Reg string[] = {
-        {"byte", NULL},       {"char", NULL},    {"format", NULL}, {"len", NULL},   {"lower", NULL},
-        {"rep", s_guard_rep}, {"reverse", NULL}, {"sub", NULL},    {"upper", NULL}, {0}};
     static const luaL_Reg table[] = {{"concat", NULL},
                                      {"getn", NULL},
                                      {"insert", s_guard_insert},
@@ -103,22 +246,18 @@ int sandbox_library_open (lua_State *lua)
                                      {"remove", s_guard_length},
                                      {"sort", s_guard_sort},
                                      {0}};
-    lua_settop (lua, 0);
-    s_open (lua, luaopen_base, base);
-    s_open (lua, luaopen_table, table);
-    sandbox_seal (lua);
-    lua_setfield (lua, 1, "table");
-    lua_pushcfunction (lua, luaopen_math);
-    lua_call (lua, 0, 1);
-    lua_setfield (lua, 1, "math");
-    s_open (lua, luaopen_string, string);
-    sandbox_seal (lua);
-    lua_pushliteral (lua, ""); /* Methods such as s:rep() must use the guarded table too. */
-    lua_getmetatable (lua, -1);
-    lua_pushvalue (lua, 2);
-    lua_setfield (lua, -2, "__index");
-    lua_settop (lua, 2);
-    lua_setfield (lua, 1, "string");
-    lua_replace (lua, LUA_GLOBALSINDEX);
-    return 0;
+    static const luaL_Reg random[] = {{"random", s_random}, {"randomseed", s_randomseed}, {0}};
+    s_push_members (lua, luaopen_base, base);
+    s_add_string (lua);
+    s_push_members (lua, luaopen_table, table);
+    sandbox_library_add (lua, "table", "foreach foreachi setn");
+    s_push_library (lua, luaopen_math);
+    luaL_register (lua, NULL, random);
+    sandbox_library_add (lua, "math", "");
+    s_push_library (lua, luaopen_bit);
+    lua_getfield (lua, -1, "tohex");
+    lua_pushcclosure (lua, s_guard_tohex, 1);
+    lua_setfield (lua, -2, "tohex");
+    sandbox_library_add (lua, "bit", "");
+    s_add_cjson (lua);
 }

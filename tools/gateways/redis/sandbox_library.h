@@ -1,4 +1,4 @@
-/*  sandbox_library.h - the parts of Lua's library that a script gets.
+/*  sandbox_library.h - what a script gets of Lua's library, of BitOp and of CJSON.
  *
  *  The sandbox cannot interrupt a function in C. So one that may run long is left out, or has a
  *  *guard*, which checks its arguments first.
@@ -8,7 +8,9 @@
 
 #include "sandbox.h"
 
-/*  Replaces the global variables with those of a script. */
-int sandbox_library_open (lua_State *lua);
+/*  Pushes a table with the global variables. */
+void sandbox_library_push (lua_State *lua);
+/*  Pops a library, and adds its seal to the table below it. */
+void sandbox_library_add (lua_State *lua, const char *name, const char *withheld);
 
 #endif

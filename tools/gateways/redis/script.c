@@ -11,7 +11,6 @@
 #define KEPT_BYTES (64u << 20) /* The scripts of one round write at most so much. */
 
 typedef struct {
-    sandbox_t sandbox; /* It must be the first member. */
     action_t *action;
     bytes_t source;
     key_copy_t *key;
@@ -20,7 +19,7 @@ typedef struct {
 
 static script_t *s_script (lua_State *lua)
 {
-    return (script_t *) sandbox_of (lua);
+    return sandbox_of (lua)->run.argument;
 }
 
 static bytes_t s_bytes (lua_State *lua, int index)
@@ -193,6 +192,48 @@ static int s_replicate_commands (lua_State *lua)
     return 1;
 }
 
+static const char *const s_levels[] = {"LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING"};
+enum { LEVELS_COUNT = sizeof s_levels / sizeof *s_levels };
+
+/*  It only checks its arguments, so that no client can write to the gateway's log. */
+static int s_log (lua_State *lua)
+{
+    const char *fault = NULL;
+    if (lua_gettop (lua) < 2)
+        fault = "ERR redis.log() requires two arguments or more.";
+    else if (!lua_isnumber (lua, 1))
+        fault = "ERR First argument must be a number (log level).";
+    else if (!(lua_tonumber (lua, 1) > -1 && lua_tonumber (lua, 1) < LEVELS_COUNT))
+        fault = "ERR Invalid debug level.";
+    if (!fault)
+        return 0;
+    s_push_table (lua, "err", bytes_text (fault));
+    return lua_error (lua);
+}
+
+static int s_open (lua_State *lua)
+{
+    static const luaL_Reg redis[] = {{"call", s_call},
+                                     {"pcall", s_pcall},
+                                     {"status_reply", s_status_reply},
+                                     {"error_reply", s_error_reply},
+                                     {"sha1hex", s_sha1hex},
+                                     {"replicate_commands", s_replicate_commands},
+                                     {"log", s_log},
+                                     {0}};
+    sandbox_library_push (lua);
+    lua_newtable (lua);
+    luaL_register (lua, NULL, redis);
+    for (int level = 0; level < LEVELS_COUNT; level++) {
+        lua_pushinteger (lua, level);
+        lua_setfield (lua, -2, s_levels[level]);
+    }
+    sandbox_library_add (lua, "redis",
+                         "acl_check_cmd breakpoint debug set_repl setresp REDIS_VERSION "
+                         "REDIS_VERSION_NUM REPL_ALL REPL_AOF REPL_NONE REPL_REPLICA REPL_SLAVE");
+    return 1;
+}
+
 /* ---- the result ---- */
 
 /*  Returns whether the table on top has this member. If so, its value takes the table's place. */
@@ -261,7 +302,7 @@ static void s_set_list (lua_State *lua, const char *name, const bytes_t *words, 
         s_push (lua, words[i]);
         lua_rawseti (lua, -2, (int) i + 1);
     }
-    lua_setglobal (lua, name);
+    sandbox_set_global (lua, name);
 }
 
 static int s_compile (lua_State *lua)
@@ -274,52 +315,43 @@ static int s_compile (lua_State *lua)
 
 static int s_evaluate (lua_State *lua)
 {
-    static const luaL_Reg redis[] = {{"call", s_call},
-                                     {"pcall", s_pcall},
-                                     {"status_reply", s_status_reply},
-                                     {"error_reply", s_error_reply},
-                                     {"sha1hex", s_sha1hex},
-                                     {"replicate_commands", s_replicate_commands},
-                                     {0}};
     action_t *action = s_script (lua)->action;
     size_t keys = 0; /* They all name one key. */
     while (s_script (lua)->key && action_key (action, keys))
         keys++;
     s_set_list (lua, "KEYS", action->words + 3, keys);
     s_set_list (lua, "ARGV", action->words + 3 + keys, action->count - 3 - keys);
-    luaL_register (lua, "redis", redis);
-    sandbox_seal (lua);
     s_compile (lua);
     lua_call (lua, 0, 1);
     s_pop_result (lua, &action->reply, 0);
     return 0;
 }
 
-static sandbox_outcome_t s_run (script_t *self, lua_CFunction body)
+static sandbox_outcome_t s_run (script_t *self, sandbox_t *sandbox, lua_CFunction body)
 {
     resp_t *reply = &self->action->reply;
     self->call.value_bytes = self->action->value_bytes;
     buffer_init (&self->call.reply.buffer, SANDBOX_BYTES);
-    sandbox_outcome_t outcome = sandbox_run (&self->sandbox, sandbox_library_open, body);
+    sandbox_outcome_t outcome = sandbox_run (sandbox, s_open, body, self);
     buffer_clear (&self->call.reply.buffer);
     if (outcome != SANDBOX_DONE) {
         buffer_clear (&reply->buffer);
-        resp_error (reply, "%s%s", outcome == SANDBOX_REFUSED ? RESP_REFUSED : "",
-                    self->sandbox.error);
+        resp_error (reply, "%s%s", outcome == SANDBOX_REFUSED ? RESP_REFUSED : "", sandbox->error);
     }
     return outcome;
 }
 
-bool script_check (action_t *action, bytes_t source)
+bool script_check (sandbox_t *sandbox, action_t *action, bytes_t source)
 {
-    return s_run (&(script_t){.action = action, .source = source}, s_compile) == SANDBOX_DONE;
+    script_t self = {.action = action, .source = source};
+    return s_run (&self, sandbox, s_compile) == SANDBOX_DONE;
 }
 
-bool script_run (action_t *action, bytes_t source, key_copy_t *key)
+bool script_run (sandbox_t *sandbox, action_t *action, bytes_t source, key_copy_t *key)
 {
     key_copy_t before = key ? key_copy_save (key) : (key_copy_t){0};
     script_t self = {.action = action, .source = source, .key = key};
-    bool refused = s_run (&self, s_evaluate) == SANDBOX_REFUSED;
+    bool refused = s_run (&self, sandbox, s_evaluate) == SANDBOX_REFUSED;
     if (refused && key)
         key_copy_restore (key, &before);
     key_copy_clear (&before);

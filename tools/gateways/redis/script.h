@@ -1,17 +1,18 @@
 /*  script.h - runs a script of EVAL on the copy of its key, and converts values as Redis does.
  *
  *  As in Redis, a script that raises an error keeps its earlier changes. One that the gateway
- *  refuses changes nothing, and `redis.pcall` does not hide a refusal.
+ *  refuses changes nothing, and neither `pcall` nor `redis.pcall` hides a refusal.
  */
 #ifndef CARTWHEEL_SCRIPT_H
 #define CARTWHEEL_SCRIPT_H
 
+#include "sandbox.h"
 #include "verb.h"
 
 /*  Returns whether the source compiles. If not, the action has its error. */
-bool script_check (action_t *action, bytes_t source);
+bool script_check (sandbox_t *sandbox, action_t *action, bytes_t source);
 /*  Runs the script, and writes the action's reply. The action's words are those of an EVAL with one
  *  key, or with none if `key` is NULL. Returns false if the script was refused. */
-bool script_run (action_t *action, bytes_t source, key_copy_t *key);
+bool script_run (sandbox_t *sandbox, action_t *action, bytes_t source, key_copy_t *key);
 
 #endif

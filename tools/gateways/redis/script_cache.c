@@ -53,4 +53,5 @@ void script_cache_clear (script_cache_t *self)
 {
     while (self->count > 0)
         s_drop_last (self);
+    sandbox_clear (&self->sandbox);
 }

@@ -6,7 +6,7 @@
 #ifndef CARTWHEEL_SCRIPT_CACHE_H
 #define CARTWHEEL_SCRIPT_CACHE_H
 
-#include "messages/bytes.h"
+#include "sandbox.h"
 
 #define SCRIPT_CACHE_COUNT 1024u
 #define SCRIPT_CACHE_BYTES (16u << 20)
@@ -25,6 +25,7 @@ typedef struct {
 typedef struct {
     cached_script_t scripts[SCRIPT_CACHE_COUNT];
     size_t count, bytes;
+    sandbox_t sandbox; /* It keeps compiled scripts, within a limit of its own. */
 } script_cache_t;
 
 script_digest_t script_cache_digest (bytes_t source);

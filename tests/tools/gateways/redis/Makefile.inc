@@ -14,6 +14,7 @@ unit_tests += %D%/unit
 	%D%/test_pattern.c \
 	%D%/test_refusal.c \
 	%D%/test_resp_parser.c \
+	%D%/test_sandbox.c \
 	%D%/test_script.c \
 	%D%/test_script_cache.c \
 	%D%/test_shortcut.c \

@@ -9,6 +9,8 @@
 #define MEMBER "\xffs"
 #define SCORED "\xffz"
 
+static sandbox_t s_sandbox; /* All scripts of a test share it, as those of a gateway do. */
+
 static void s_give_value (value_list_t *values, const char *text, size_t size)
 {
     *values = (value_list_t){.items = memory_new (1, sizeof (value_t)), .count = 1};
@@ -62,7 +64,7 @@ static void s_run (words_t words, key_copy_t *key)
     if (!action.verb || !verb_takes (action.verb, words.count))
         cases_note ("no such command ");
     else if (script)
-        script_run (&action, words.items[1], action_key (&action, 0) ? key : NULL);
+        script_run (&s_sandbox, &action, words.items[1], action_key (&action, 0) ? key : NULL);
     else
         action_run (&action, key);
     for (size_t i = 0; i < action.reply.buffer.size; i++)
@@ -137,4 +139,5 @@ void redis_rig_run (const redis_case_t *cases, size_t count, void (*adjust) (key
         key_copy_clear (&key);
         codec_clear (&get_reply_schema, &read);
     }
+    sandbox_clear (&s_sandbox);
 }

@@ -12,7 +12,7 @@ import harness
 from cluster import ClusterCase
 from commands import DONE, Ran
 from real_redis import REDIS, RealRedis, Wire
-from redis_commands import APART_S, Commands, ReadingCommands, StrictCommands
+from redis_commands import APART_S, SOURCES, Commands, ReadingCommands, StrictCommands
 from redis_gateway import LOOSE, RedisGateway
 
 SEEDS, PIPELINES = 25, 80
@@ -118,6 +118,12 @@ class Replies(ClusterCase):
     def test_random_commands(self):
         self.serve(3)
         self.compare(Commands, SEEDS)
+
+    def test_each_script(self):
+        self.serve(1)
+        for source in SOURCES:
+            command = ["EVAL", source, 1, "k", "[7]"]
+            self.assertEqual(*(essence(command, wire.pipeline([command])[0], [], ()) for wire in (self.original, self.copy)), source)
 
     def test_conditional_rounds(self):
         self.serve(3, ["--allow-flush"])

@@ -45,13 +45,83 @@ Test (script, a_refused_script_stores_nothing)
         {"", EVAL (INCR "redis.call('get', 'other')"), REFUSED, ""},
         {"", EVAL (INCR "redis.pcall('lpush', KEYS[1], 1)"), REFUSED, ""},
         {"", EVAL (INCR "redis.pcall('set', KEYS[1], string.rep('x', 25))"), REFUSED, ""},
-        {"", EVAL (INCR "return cjson.encode(1)"), REFUSED, ""},
-        {"", EVAL (INCR "return string.find('a', 'a')"), REFUSED, ""},
+        {"", EVAL (INCR "return cmsgpack.pack(1)"), REFUSED, ""},
+        {"", EVAL (INCR "pcall(redis.call, 'get', 'other')"), REFUSED, ""},
         {"", EVAL (INCR "return {double = 1.5}"), REFUSED, ""},
         {"", EVAL (INCR "return #string.rep('x', 17 * 2^20)"), REFUSED, ""},
         {"", EVAL (INCR "while true do end"), REFUSED, ""},
         {"", EVAL (INCR "local t = {} t[1] = t return t"), REFUSED, ""},
-        {"+1", "INCR k\n" EVAL (INCR "return cjson") "\nGET k", ":2 " REFUSED " $1 2", "add 1"},
+        {"+1", "INCR k\n" EVAL (INCR "return struct") "\nGET k", ":2 " REFUSED " $1 2", "add 1"},
+    };
+    REDIS_RIG_RUN (cases);
+}
+
+Test (script, leaves_nothing_to_the_next)
+{
+    static const redis_case_t cases[] = {
+        {"", EVAL ("math.floor = nil"), "-ERR ...readonly table", ""},
+        {"", EVAL ("math.mine = 1"), "-ERR ...readonly table", ""},
+        {"", EVAL ("redis.call = type"), "-ERR ...readonly table", ""},
+        {"", EVAL ("type = nil"), "-ERR ...readonly table", ""},
+        {"", EVAL ("KEYS = {}"), "-ERR ...readonly table", ""},
+        {"",
+         EVAL ("for _, t in ipairs{redis, math, string, table, bit, cjson} do "
+               "assert(not pcall(table.insert, t, 1) and not pcall(function () t.a = 1 end)) "
+               "assert(t[1] == nil and t.a == nil) end"),
+         "$-1", ""},
+        {"", EVAL ("cjson.encode_max_depth(1)"), REFUSED, ""},
+        {"", EVAL ("KEYS.a, ARGV.a = 1, 1") " secret", "$-1", ""},
+        {"", EVAL ("return {#ARGV, KEYS.a or ARGV.a or math.floor(7.5)}"), "*2 :0 :7", ""},
+        {"", EVAL ("math.randomseed(5) return math.random(1e6)"), ":524840", ""},
+        {"", EVAL ("math.randomseed(5)"), "$-1", ""},
+        {"",
+         EVAL ("return math.random(1e6) == 524840 and math.random(-5, 5) == -2 and "
+               "math.floor(math.random() * 1e6) == 788599"),
+         "$-1", ""},
+    };
+    REDIS_RIG_RUN (cases);
+}
+
+#define A_TIMES(count) "local s = ('a'):rep(" #count ") "
+
+Test (script, a_search_that_may_take_long_is_refused)
+{
+    static const redis_case_t cases[] = {
+        {"", EVAL (A_TIMES (500) "return s:find('a*b')"), "$-1", ""},
+        {"", EVAL (A_TIMES (3000) "return s:find('a*b')"), REFUSED, ""},
+        {"", EVAL (A_TIMES (3000) "return s:find('a*b', -9)"), "$-1", ""},
+        {"", EVAL (A_TIMES (3000) "return s:find('^a*b')"), "$-1", ""},
+        {"", EVAL (A_TIMES (3000) "return s:gmatch('^a*b')"), REFUSED, ""},
+        {"", EVAL (A_TIMES (3000) "return s:find('[]*]%*[^]%]*]b')"), "$-1", ""},
+        {"", EVAL (A_TIMES (3000) "return s:match('%bab')"), REFUSED, ""},
+        {"", EVAL (A_TIMES (3000) "return s:match('(a*)%1')"), REFUSED, ""},
+        {"", EVAL (A_TIMES (3000) "return s:gsub('a*%f[b]', '')"), REFUSED, ""},
+        {"", EVAL (A_TIMES (3000) "return s:gsub('(b*)', ('%1'):rep(1e4))"), REFUSED, ""},
+        {"", EVAL (A_TIMES (1e5) "return #s:match('([^,]+)')"), ":100000", ""},
+        {"", EVAL (A_TIMES (1e5) "return s:match('[^,]+$')"), REFUSED, ""},
+        {"", EVAL (A_TIMES (1e5) "return (s .. s .. 'b'):find(s .. 'b')"), ":100001", ""},
+        {"", EVAL (A_TIMES (30) "return s:find(('a?'):rep(30) .. s)"), REFUSED, ""},
+        {"", EVAL ("return (''):find(('a*'):rep(1e6))"), REFUSED, ""},
+    };
+    REDIS_RIG_RUN (cases);
+}
+
+Test (script, libraries_stay_within_the_limits)
+{
+    static const redis_case_t cases[] = {
+        {"", EVAL (A_TIMES (262142) "return #cjson.decode(cjson.encode(s))"), ":262142", ""},
+        {"", EVAL (A_TIMES (262143) "return cjson.encode(s)"), REFUSED, ""},
+        {"", EVAL (A_TIMES (262145) "return cjson.decode(s)"), REFUSED, ""},
+        {"", EVAL ("local t = {} for i = 1, 60 do t = {t, t} end cjson.encode(t)"), REFUSED, ""},
+        {"", EVAL ("local t = {} t[1] = t cjson.encode(t)"), "-ERR ...nesting (1001)", ""},
+        {"",
+         EVAL ("local s, t = '[' .. ('{},'):rep(5e4) .. '1]', {} "
+               "for i = 1, 9 do t[i] = cjson.decode(s) end"),
+         REFUSED, ""},
+        {"", EVAL ("pcall(cjson.decode, '{') return #('x'):rep(17 * 2^20)"), REFUSED, ""},
+        {"", EVAL (INCR "pcall(string.rep, 'x', 17 * 2^20) return 1"), REFUSED, ""},
+        {"", EVAL (INCR "while true do pcall(function () while true do end end) end"), REFUSED, ""},
+        {"", EVAL ("return bit.tohex(255, -2^31)"), "$8 000000FF", ""},
     };
     REDIS_RIG_RUN (cases);
 }

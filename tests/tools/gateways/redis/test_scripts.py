@@ -22,10 +22,10 @@ class Scripts(Base):
                 ("items", "table.insert({}, -2^31, 1)"),
                 ("items", "unpack({}, 0, 2^31 - 1)"),
                 ("items", SPARSE + "table.remove(t, 1)"),
-                ("'find'", "return ('a'):find('a')"),
+                ("pattern", "pcall(string.find, ('a'):rep(1e4), 'a*b')"),
                 ("'dump'", "return string.dump"),
                 ("'loadstring'", "loadstring('')"),
-                ("'cjson'", "return cjson.encode(1)"),
+                ("'cmsgpack'", "return cmsgpack.pack(1)"),
                 ("'setresp'", "redis.setresp(3)"),
                 ("RESP3", "return {double = 1}"),
                 ("'LPUSH'", "redis.pcall('LPUSH', KEYS[1], 1)"),
@@ -72,7 +72,8 @@ class Scripts(Base):
         self.fails("^NOPERM .*1 MiB", ["EVAL", " " * (MIB + 1), 0])
         self.fails("^NOPERM .*CPU time", ["SCRIPT", "LOAD", "local a if a then " + "elseif a then " * 70000 + "end"])
         self.fails("^NOPERM .*declared", ["EVAL", "redis.call('GET', 'k')", 0])
-        self.assertEqual(wire("EVAL", "math.floor = nil return (''):rep(2^31 - 1)", 0), b"")
+        self.fails("^ERR .*readonly", ["EVAL", "math.floor = nil", 0])
+        self.assertEqual(wire("EVAL", "return (''):rep(2^31 - 1)", 0), b"")
         self.assertEqual(wire("EVAL", "return math.floor(1.5)", 0), 1)
 
     def test_the_cache_keeps_what_is_used(self):
