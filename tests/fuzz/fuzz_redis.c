@@ -1,13 +1,16 @@
 /*  fuzz_redis.c - fuzzes the parser of `cartwheel redis`, and its commands on one key.
  *
  *  The commands do not depend on how the bytes are cut, and come back from their own encoding. A
- *  command that fails changes nothing, and a node can decode the write of all of them.
+ *  command that fails changes nothing, and a node can decode the write of all of them. Each word
+ *  is also read as a score and as a bound. A ranking that commands have kept is the sorted key.
  */
 #include <assert.h>
+#include <math.h>
 #include <stdlib.h>
 
 #include "messages/memory.h"
 #include "messages/request.h"
+#include "tools/gateways/redis/ranking.h"
 #include "tools/gateways/redis/resp_parser.h"
 #include "tools/gateways/redis/verb.h"
 
@@ -57,6 +60,32 @@ static void s_expect (parsed_t parsed, bytes_t encoded, const char *error)
     s_clear (&parsed);
 }
 
+static void s_check_score (bytes_t word)
+{
+    char room[REDIS_SCORE_BYTES];
+    double score, back;
+    redis_score_bound_t bound;
+    bool bounds = redis_score_read_bound (word, &bound);
+    assert (!bounds || !isnan (bound.score));
+    if (!redis_score_read (word, &score))
+        return;
+    assert (bounds && !bound.open && bound.score == score);
+    assert (redis_score_read (redis_score_print (room, score), &back) && back == score);
+    assert (redis_score_read (redis_score_value (room, score), &back) && back == score);
+}
+
+static void s_check_ranking (const key_copy_t *key)
+{
+    const ranking_t *ranking = key->ranking;
+    assert (!ranking || ranking->count == key->count);
+    for (size_t i = 0; ranking && i < ranking->count; i++) {
+        double score;
+        assert (ranking_find (key, ranking->members[i].name, &score));
+        assert (score == ranking->members[i].score &&
+                ranking_place (ranking, ranking->members[i]) == i);
+    }
+}
+
 static void s_run (const verb_t *table, words_t words, key_copy_t *key)
 {
     action_t action = {verb_find (table, words.items[0]), words.items, words.count,
@@ -64,7 +93,9 @@ static void s_run (const verb_t *table, words_t words, key_copy_t *key)
     size_t changes = key->changes;
     if (!action.verb || !verb_takes (action.verb, words.count))
         return;
+    action.verb = action.verb->choose ? action.verb->choose (&action) : action.verb;
     action_run (&action, key);
+    s_check_ranking (key);
     assert (action.reply.buffer.data[0] != '-' || key->changes == changes);
     assert ((key->type == KEY_NONE) == (key->count == 0) && key->ends_ms > key->now_ms);
     buffer_clear (&action.reply.buffer);
@@ -105,7 +136,11 @@ int LLVMFuzzerTestOneInput (const uint8_t *data, size_t size)
     for (size_t i = 0; i < parsed.count; i++) {
         s_run (on_strings, parsed.commands[i], &key);
         s_run (on_fields, parsed.commands[i], &key);
+        s_run (on_scores, parsed.commands[i], &key);
+        s_run (on_ranks, parsed.commands[i], &key);
         s_run (on_expiry, parsed.commands[i], &key);
+        for (size_t word = 0; word < parsed.commands[i].count; word++)
+            s_check_score (parsed.commands[i].items[word]);
     }
     s_check_write (&key);
     key_copy_clear (&key);
