@@ -68,7 +68,7 @@ class Backup:
         requests = ({"op": "get", "key": key.encode(), "fields": True, "timeout": 20000} for key in self.history.keys())
         for asked, reply in self.rig.cluster.bulk(target, requests):
             read = Operation(READ, asked["key"].decode(), way="the backup of %.2f s" % ended, began=began, ended=ended)
-            read.seen = clients.items_of(read.kind, {**reply, "fields": [one["name"] for one in reply["fields"]]})
+            read.seen = clients.stored_items(read.kind, reply)
             yield from checker.judge_any(read, self.history.of(read.key))
             if moment == "end" or read.key.startswith((STRICT, "lock/", "limit/")):
                 yield from checker.judge_complete(read, began, self.history.of(read.key), self.history.marks)

@@ -19,10 +19,10 @@ from history import BREAK, DONE, FAST_CLOCK, FIRST_PAGE, LIMIT, READ, REFUSED, R
 # No client and no node waits less for an answer before it sends a write again.
 RESEND_SECONDS = 0.02
 AFTER_RESEND = "-after-resend"
-LOST = {"session": "lost-session", "cart": "lost-cart-item", "count": "lost-add",
+LOST = {"session": "lost-session", "cart": "lost-cart-item", "count": "lost-add", "ranking": "lost-score",
         "list": "lost-list-item", "note": "lost-note", "lock": "lost-lock", "limit": "lost-admission"}
 UNDONE = {"session": "undone-logout", "cart": "undone-cart-removal", "note": "undone-delete",
-          "lock": "undone-unlock"}
+          "lock": "undone-unlock", "ranking": "undone-member-removal"}
 
 
 @dataclasses.dataclass(frozen=True)

@@ -45,8 +45,7 @@ def read_all(rig, node, keys):
             read = began[asked["key"].decode()]
             read.ended, read.answer = rig.history.now(), reply["status"]
             if reply["status"] in harness.FINE:
-                fields = [one["name"] for one in reply.get("fields", ())]
-                read.seen, read.outcome = clients.items_of(read.kind, {**reply, "fields": fields}), DONE
+                read.seen, read.outcome = clients.stored_items(read.kind, reply), DONE
                 yield read
 
 

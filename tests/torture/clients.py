@@ -26,6 +26,7 @@ PLAIN = ("session", "cart", "count")
 WITH_TAGS = (*PLAIN, "lock", "limit")
 WITH_CONTEXTS = (*WITH_TAGS, "list")
 ALL = (*WITH_CONTEXTS, "note")
+BEST_SELLERS = (b"tea", b"milk")  # the members of a ranking whose scores are counts
 
 
 def outcome_of(status):
@@ -51,7 +52,18 @@ def items_of(kind, answer):
     if kind in ("list", "limit"):  # siblings have items in common
         values = sorted({item for value in values for item in value.split()})
     fields = [name.decode(errors="replace") for name in answer.get("fields", ())]
+    for member, score in answer.get("scores", {}).items():
+        fields += adds_in(int(score)) if member in BEST_SELLERS else [member.decode(errors="replace")]
     return (*values, *fields, *adds_in(answer.get("count") or 0))
+
+
+def stored_items(kind, reply):
+    """The items in a node's reply to a get with `fields`."""
+    fields = reply.get("fields", ())
+    if kind != "ranking":
+        return items_of(kind, {**reply, "fields": [one["name"] for one in fields]})
+    return items_of(kind, {"scores": {one["name"].removeprefix(b"\xffz"): sum(map(float, one["values"])) + one.get("count", 0)
+                                      for one in fields}})
 
 
 class Redis(real_redis.Wire):
@@ -72,6 +84,9 @@ class Redis(real_redis.Wire):
 
     @staticmethod
     def command(operation, key, field=None, value=None, ttl=None, seconds=None, amount=None):
+        if key.startswith(b"ranking/"):
+            return {"get_all": ("ZREVRANGE", key, 0, -1, "WITHSCORES"), "set": ("ZADD", key, value, field),
+                    "remove": ("ZREM", key, field), "add": ("ZINCRBY", key, amount, field)}[operation]
         if operation == "get_all":
             return "HGETALL" if key.startswith(b"cart/") else "GET", key
         if field is not None:
@@ -119,6 +134,8 @@ class Redis(real_redis.Wire):
                     "unknown" if text.startswith(unknown + " the outcome is unknown") else "error"}
         if operation != "get_all":
             return {"status": "not_found" if content == 0 and operation != "set" else "ok"}
+        if given["key"].startswith(b"ranking/"):
+            return {"status": "ok", "scores": {member: float(score) for (_, member), (_, score) in zip(content[::2], content[1::2])}}
         if kind == "*":
             return {"status": "ok", "fields": [name for _, name in content[::2]]}
         if content is not None and given["key"].startswith(b"count/"):
@@ -214,7 +231,8 @@ def open_all(stack, rig):
     """(name, way, the kinds of keys that it can keep) for each user."""
     def closing(way):
         return stack.enter_context(contextlib.closing(way))
-    found = [("%s/%d" % (gateway.name, number), closing(kind(gateway.address)), WITH_TAGS)
+    kinds = WITH_TAGS if rig.story.upgrade else (*WITH_TAGS, "ranking")  # A gateway of 0.6.0 has no sorted sets.
+    found = [("%s/%d" % (gateway.name, number), closing(kind(gateway.address)), kinds)
              for gateway in rig.redis for number, kind in ((1, Redis), (2, RedisWithScripts))]
     if rig.story.production:
         return found

@@ -12,6 +12,7 @@ millisecond or two. Keys are given up after some beats, which keeps one_order.py
     watched  WATCH, GET and MULTI, beside SET and DEL
     members  a set
     fields   a hash, with counters
+    ranks    a sorted set, with whole and other increments, and pops
     logout   no race: SET through one gateway, DEL through the next, then EXISTS
 """
 import contextlib
@@ -32,10 +33,10 @@ RACERS = 3  # for each gateway
 BEAT_SECONDS, SPREAD_SECONDS = 0.07, 0.003
 TURNOUT = 0.5  # the share of the racers on a beat
 KEY_BEATS = 40
-KINDS = ("token", "id", "rate", "saved", "mutex", "number", "watched", "members", "fields")
+KINDS = ("token", "id", "rate", "saved", "mutex", "number", "watched", "members", "fields", "ranks")
 LOGOUTS, LOGOUT_PAUSE_SECONDS = 5, 0.2
 SAMPLE_SECONDS = 0.025
-LAST_READS = {"members": ("SMEMBERS",), "fields": ("HGETALL",)}
+LAST_READS = {"members": ("SMEMBERS",), "fields": ("HGETALL",), "ranks": one_redis.RANKING}
 PIPELINE = 100
 TTL = str(TTL_SECONDS)
 
@@ -156,6 +157,11 @@ class Racer:
         field = self.rng.choice("ab")
         self.one_of(("HSET", field, item), ("HSET", field, item), ("HSETNX", field, item), ("HDEL", self.rng.choice("abn")),
                     *[("HINCRBY", "n", "1")] * 3, ("HGET", field), ("HGETALL",), ("MULTI", ("HGETALL",), ("DEL",)))
+
+    def ranks(self, item):
+        member = self.rng.choice("ab")
+        self.one_of(*[("ZINCRBY", "1", member)] * 3, ("ZINCRBY", "0.25", member), ("ZADD", item[1:], member), ("ZADD", "GT", "CH", item[1:], member),
+                    ("ZREM", member), ("ZPOPMAX",), one_redis.RANKING, ("MULTI", ("ZCARD",), ("ZINCRBY", "1", member)))
 
     def rest(self, stop):
         """Waits for the next beat on which this user takes part. Returns true if the users stop."""

@@ -1,7 +1,8 @@
 """one_redis.py - what one Redis does with one key: the commands that libraries.py sends, without expiry.
 
-A key's state is None, a string, a frozenset of members, or a frozenset of (field, value). A command is a
-tuple of strings without the key. Three commands stand for several words on the wire:
+A key's state is None, a string, a frozenset of members, or a frozenset of (field, value) or of
+(member, score). A command is a tuple of strings without the key. Three commands stand for several words on
+the wire:
 
     ("MULTI", command, ...)           a transaction
     ("EVAL", name, argument, ...)     a script of SCRIPTS
@@ -11,9 +12,10 @@ SCRIPTS = {
     "release": "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end return 0",
     "extend": "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('EXPIRE', KEYS[1], ARGV[2]) end return 0",
     "hit": "local n = redis.call('INCR', KEYS[1]) if n == 1 then redis.call('EXPIRE', KEYS[1], ARGV[1]) end return n"}
-READS = {"GET", "EXISTS", "EXPIRE", "SMEMBERS", "SISMEMBER", "HGET", "HGETALL"}  # no key lives long enough to expire
-CONDITIONS = {"NX", "XX", "GETDEL", "GETSET", "HSETNX", "EVAL", "WATCHED"}
-ALWAYS_WRITE = {"INCR", "GETSET", "HSET", "HINCRBY"}
+READS = {"GET", "EXISTS", "EXPIRE", "SMEMBERS", "SISMEMBER", "HGET", "HGETALL", "ZCARD", "ZRANGE"}  # no key lives long enough to expire
+CONDITIONS = {"NX", "XX", "GETDEL", "GETSET", "HSETNX", "EVAL", "WATCHED", "GT", "ZPOPMAX", "ZCARD", "0.25"}  # ZCARD comes only beside a write
+ALWAYS_WRITE = {"INCR", "GETSET", "HSET", "HINCRBY", "ZINCRBY"}
+RANKING = ("ZRANGE", "0", "-1", "WITHSCORES")
 
 
 def _set(state, value, *options):
@@ -54,6 +56,29 @@ def _hincrby(state, field, amount):
     return _hset(state, field, str(number))[0], number
 
 
+def _zadd(state, *words):
+    """The only options are GT and CH together."""
+    *options, score, member = words
+    before = _hget(state, member)[1]
+    if options and before is not None and float(score) <= before:
+        return state, 0
+    return _hset(state, member, float(score))[0], int(bool(options) or before is None)
+
+
+def _zincrby(state, amount, member):
+    score = (_hget(state, member)[1] or 0) + float(amount)
+    return _hset(state, member, score)[0], "%.17g" % score
+
+
+def _zrange(state, *_):
+    return state, tuple((member, "%.17g" % score) for member, score in sorted(state or (), key=lambda pair: pair[::-1]))
+
+
+def _zpopmax(state):
+    top = _zrange(state)[1][-1:]
+    return _hdel(state, top[0][0])[0] if top else state, top
+
+
 def _multi(state, *commands):
     replies = []
     for command in commands:
@@ -87,6 +112,12 @@ _COMMANDS = {
     "HINCRBY": _hincrby,
     "HGET": _hget,
     "HGETALL": lambda state: (state, tuple(sorted(state or ()))),
+    "ZADD": _zadd,
+    "ZINCRBY": _zincrby,
+    "ZREM": _hdel,
+    "ZCARD": lambda state: (state, len(state or ())),
+    "ZRANGE": _zrange,
+    "ZPOPMAX": _zpopmax,
     "MULTI": _multi,
     "EVAL": _eval,
     "WATCHED": lambda state, value, command: _multi(state, command) if state == value else (state, None)}
@@ -107,7 +138,9 @@ def has_written(command, reply):
     """A reply of 0 or nil says that most writes have only read."""
     if command[0] in ("MULTI", "WATCHED"):
         return any(map(has_written, command[-len(reply):], reply))
-    return may_write(command) and (command[0] in ALWAYS_WRITE or reply not in (0, None))
+    if command[0] == "ZADD" and not has_condition(command):
+        return True
+    return may_write(command) and (command[0] in ALWAYS_WRITE or reply not in (0, None, ()))
 
 
 def has_condition(command):
@@ -130,4 +163,6 @@ def reply_of(command, content):
     if command[0] in ("MULTI", "WATCHED"):
         return tuple(map(reply_of, command[-len(content):], content))
     words = [one.decode(errors="replace") for one in content]
+    if command[0] in ("ZRANGE", "ZPOPMAX"):
+        return tuple(zip(words[::2], words[1::2]))
     return tuple(sorted(zip(words[::2], words[1::2]) if command[0] == "HGETALL" else words))

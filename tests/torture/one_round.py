@@ -127,8 +127,8 @@ class Round:
             left[:] = self.disputed(left)
             return not left
         self.rig.need(agreed, "unreadable", lambda: "the members fail to read %s, or to agree on it" % left[0])
-        shared = [key for key in keys if key.startswith(("cart/", "count/"))]
         for user in self.crowd.users:
+            shared = [key for key in keys if key.startswith(("cart/", "count/")) or (key.startswith("ranking/") and "ranking" in user.kinds)]
             for key in user.rng.sample(shared, min(SAMPLE, len(shared))):
                 self.rig.need(lambda: user.read(key).outcome == DONE, "unreadable",
                               lambda: "%s fails to read %s" % (user.name, key))

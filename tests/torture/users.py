@@ -5,6 +5,7 @@ They share the keys, so one logs in through Redis, and another logs that session
     session  a value with an expiry: login, renewals, logout, and now and then a second login
     cart     a field for each article
     count    adds; every other count has an expiry
+    ranking  a sorted set: increments of a few best-sellers, and other members that come and go
     list     one value that is read, extended, and put back with the context of the read
     note     siblings: puts without a read, some deleted with the context of that put
     lock     taken and released by conditional writes
@@ -27,7 +28,7 @@ OPEN_KEYS = 4  # of a kind, that users write at one time
 NOTE_VERSIONS = 4
 MAX_RUSH_WAVES, RUSH_LOGINS = 12, 16
 RUSH_LEAD_SECONDS = 0.004
-WEIGHTS = {"session": 5, "cart": 3, "count": 3, "list": 1, "note": 1, "lock": 2, "limit": 1}
+WEIGHTS = {"session": 5, "cart": 3, "count": 3, "ranking": 3, "list": 1, "note": 1, "lock": 2, "limit": 1}
 THINK_SECONDS = 0.1  # at most, between a decided read and its write, so that users race
 
 
@@ -39,7 +40,7 @@ class Shop:
         self.lock = threading.Lock()
         self.numbers = itertools.count()
         self.places = collections.Counter()
-        self.held = {"session": [], "cart": []}  # acknowledged writes that nobody has removed
+        self.held = {"session": [], "cart": [], "ranking": []}  # acknowledged writes that nobody has removed
         self.findings = []
         self.stopping = threading.Event()
 
@@ -129,6 +130,19 @@ class User:
         key, number, adds = self.shop.place("count", self.rng)
         self.do(WRITE, key, str(BASE ** adds), "add", amount=BASE ** adds,
                 **({"ttl": TTL_SECONDS} if number % 2 and not isinstance(self.way, clients.Redis) else {}))
+        if self.rng.random() < 0.2:
+            self.read(key)
+
+    def ranking(self):
+        put = self.shop.take("ranking", self.rng) if self.rng.random() < 0.15 else None
+        if put is not None:
+            return self.do(REMOVE, put.key, put.item, "remove", field=put.item.encode())
+        key, _, adds = self.shop.place("ranking", self.rng)
+        if self.rng.random() < 0.7:
+            self.do(WRITE, key, str(BASE ** adds), "add", field=self.rng.choice(clients.BEST_SELLERS), amount=BASE ** adds)
+        else:
+            item = self.shop.new_item()
+            self.shop.keep(self.do(WRITE, key, item, "set", field=item.encode(), value=b"0.5"))
         if self.rng.random() < 0.2:
             self.read(key)
 
