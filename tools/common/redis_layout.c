@@ -90,6 +90,21 @@ bool redis_layout_read_key (bytes_t stored, unsigned *database, bytes_t *key)
     return *database < REDIS_LAYOUT_DATABASES_COUNT && key->size > 0;
 }
 
+bytes_t redis_layout_complete (uint8_t room[REDIS_LAYOUT_WHOLE_BYTES], bytes_t stored, bytes_t tail)
+{
+    uint8_t other[LIMIT_KEY_BYTES];
+    unsigned database;
+    bytes_t head = redis_layout_head (stored), name;
+    if (head.size == 0 || tail.size == 0 || tail.size > REDIS_LAYOUT_TAIL_BYTES)
+        return stored;
+    bytes_t whole = bytes_view (room, head.size + tail.size);
+    memcpy (room, head.data, head.size);
+    memcpy (room + head.size, tail.data, tail.size);
+    bool fits = redis_layout_read_key (whole, &database, &name) &&
+                bytes_equal (redis_layout_key (other, database, name), stored);
+    return fits ? whole : stored;
+}
+
 bytes_t redis_layout_field (uint8_t room[LIMIT_FIELD_BYTES], redis_layout_kind_t kind, bytes_t name)
 {
     assert (kind != REDIS_LAYOUT_FOREIGN);

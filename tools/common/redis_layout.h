@@ -21,6 +21,7 @@
 #define REDIS_LAYOUT_DATABASES_COUNT 16u
 #define REDIS_LAYOUT_TAIL_FIELD "\xfft"
 #define REDIS_LAYOUT_TAIL_BYTES 42u /* at most */
+#define REDIS_LAYOUT_WHOLE_BYTES (LIMIT_KEY_BYTES + REDIS_LAYOUT_TAIL_BYTES)
 
 typedef enum {
     REDIS_LAYOUT_FOREIGN,
@@ -38,6 +39,10 @@ bool redis_layout_read_key (bytes_t stored, unsigned *database, bytes_t *key);
 bytes_t redis_layout_tail (unsigned database, bytes_t key);
 /*  Returns the part of a stored key that precedes the hash of a tail, or nothing. */
 bytes_t redis_layout_head (bytes_t stored);
+/*  Returns a stored key with its tail in place of the hash, as a view of `room`. If that is not the
+ *  key's tail, it returns `stored`, whose name leads to the same key. */
+bytes_t redis_layout_complete (uint8_t room[REDIS_LAYOUT_WHOLE_BYTES], bytes_t stored,
+                               bytes_t tail);
 /*  A `prefix` for listing the keys of a database that begin with `prefix`, which may be empty. It
  *  may select further keys, so pass each one to redis_layout_read_key. */
 bytes_t redis_layout_prefix (uint8_t room[LIMIT_KEY_BYTES], unsigned database, bytes_t prefix);

@@ -39,19 +39,11 @@ static bytes_t s_complete (scan_page_t *self, cw_client_t *client, bytes_t store
     const cw_get_options_t with = {
         sizeof with, {REDIS_LAYOUT_TAIL_FIELD, strlen (REDIS_LAYOUT_TAIL_FIELD)}, .newest = true};
     cw_result_t tail = {0};
-    bytes_t head = redis_layout_head (stored);
     cw_status_t status = cw_get_with (client, stored.data, stored.size, NULL, &with, &tail);
     self->status = status == CW_NOT_FOUND ? CW_OK : status;
-    if (tail.count > 0 && tail.values[0].size > 0 &&
-        tail.values[0].size <= REDIS_LAYOUT_TAIL_BYTES) {
-        uint8_t other[LIMIT_KEY_BYTES];
-        bytes_t whole = bytes_view (room, head.size + tail.values[0].size), name;
-        memcpy (room, head.data, head.size);
-        memcpy (room + head.size, tail.values[0].data, tail.values[0].size);
-        redis_layout_read_key (whole, &(unsigned){0}, &name);
-        stored =
-            bytes_equal (redis_layout_key (other, self->database, name), stored) ? whole : stored;
-    }
+    if (tail.count > 0)
+        stored = redis_layout_complete (room, stored,
+                                        bytes_view (tail.values[0].data, tail.values[0].size));
     cw_result_clear (&tail);
     return stored;
 }
@@ -62,7 +54,7 @@ static bool s_take (scan_page_t *self, cw_client_t *client, pattern_t *pattern,
 {
     bool late = false;
     for (const cw_bytes_t *key = listed->keys; key < listed->keys + listed->count; key++) {
-        uint8_t room[LIMIT_KEY_BYTES + REDIS_LAYOUT_TAIL_BYTES];
+        uint8_t room[REDIS_LAYOUT_WHOLE_BYTES];
         unsigned database;
         bytes_t whole = bytes_view (key->data, key->size), name;
         if (!redis_layout_read_key (whole, &database, &name) ||
