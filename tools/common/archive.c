@@ -213,6 +213,9 @@ int archive_finish_rounds (archive_t *self, const backup_rounds_t *rounds)
 
 static const char s_short[] = "is cut short: its end is missing";
 static const char s_damaged[] = "is damaged";
+static const char s_rdb[] = "is an RDB file; load it with `redis-server --port 6390 --dir FOLDER "
+                            "--dbfilename FILE --save ''`, and "
+                            "run `cartwheel import --redis 127.0.0.1:6390`";
 static const char s_newer[] = "was written by a newer version of cartwheel; use that one";
 
 /*  Reads the bytes of a record into the buffer. */
@@ -238,6 +241,8 @@ static const char *s_read (archive_t *self, archived_t *archived)
     if (fread (head, sizeof head, 1, self->file) != 1)
         return s_short;
     size_t size = bytes_read_number (head + 1, 4);
+    if (!memcmp (head, "REDIS", sizeof head) || !memcmp (head, "VALKEY", sizeof head))
+        return self->checksum == 0 ? s_rdb : s_damaged;
     if (head[0] != HEAD_CODE || size > LIMIT_STATE_BYTES)
         return s_damaged;
     if (s_read_body (self, size) != 0 || fread (check, sizeof check, 1, self->file) != 1)
@@ -292,6 +297,8 @@ int archive_open (archive_t *self, FILE *file, const char **why)
     s_init (self, file);
     archived_t first;
     *why = s_read (self, &first);
+    if (*why == s_rdb)
+        return -1;
     if (*why || !HAS (export_record, &first.record, version))
         *why = "is not a file from `cartwheel export`, or its beginning is damaged; a text file "
                "needs --json-lines or --csv";
