@@ -28,6 +28,7 @@ EXTRA_DIST += \
 	%D%/python.md \
 	%D%/recovery.md \
 	%D%/regions.md \
+	%D%/redis-move.md \
 	%D%/redis.md \
 	%D%/security.md \
 	%D%/simulation.md
@@ -40,7 +41,7 @@ dist_man_MANS = \
 
 # What a user without the sources reads, and starts from.
 guides = ../NEWS backups c consistency continuous-backup deployment disk-space getting-started go-java http import-export \
-	log-messages members metrics node operations protocol python recovery redis regions security
+	log-messages members metrics node operations protocol python recovery redis redis-move regions security
 EXTRA_DIST += %D%/installed.sed
 install-guides:
 	$(MKDIR_P) '$(DESTDIR)$(docdir)/examples/three' '$(DESTDIR)$(docdir)/examples/five' '$(DESTDIR)$(docdir)/examples/prometheus'

@@ -59,6 +59,7 @@ EXTRA_DIST += \
 	%D%/clock_shift.c \
 	%D%/contention.py \
 	%D%/redis_cost.py \
+	%D%/redis_move.py \
 	%D%/copies.c \
 	%D%/disturbance.py \
 	%D%/extents.py \
@@ -201,6 +202,11 @@ bench-contention: all
 bench-redis-cost: all
 	$(environment) $(PYTHON3) -B $(srcdir)/%D%/redis_cost.py . $$(test -z '$(BENCH_BEFORE)' || dirname '$(BENCH_BEFORE)')
 .PHONY: bench-redis-cost
+
+# A live move of KEYS keys from Redis and back. A million take some minutes.
+bench-redis-move: all
+	$(environment) $(PYTHON3) -B $(srcdir)/%D%/redis_move.py $${KEYS:-100000}
+.PHONY: bench-redis-move
 
 # Short-lived keys: rows, bytes and memory over 20 minutes, and the cost of their removal. The scripts
 # explain their variables.

@@ -12,9 +12,11 @@ import shutil
 import subprocess
 import tempfile
 import unittest
+import unittest.mock
 
 import harness
 from pages import blocks, pattern
+from real_redis import REDIS
 from sources import SOURCE
 
 SECONDS = 300
@@ -100,6 +102,14 @@ class Guides(Reader):
         for words in re.findall(r"`(?:sudo )?make ([^`]*)`", page):
             self.assertRegex(words, r"^-C build \S+$")
             self.assertTrue("\n%s:" % words.split()[-1] in rules, words)
+
+    @unittest.skipUnless(REDIS and shutil.which("socat"), "needs redis-tools and socat")
+    def test_redis_move(self):
+        folder = os.path.join(self.folder, "bin")
+        os.mkdir(folder)
+        os.symlink(REDIS, os.path.join(folder, "redis-server"))
+        with unittest.mock.patch.dict(os.environ, PATH=folder + ":" + os.environ["PATH"]):
+            self.follow("docs/redis-move.md", "{ stop_relay; kill $(jobs -p); } 2>/dev/null || true; cartwheel-cluster stop ~/shop")
 
     def test_regions(self):
         self.follow("docs/regions.md")

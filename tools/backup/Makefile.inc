@@ -19,10 +19,20 @@ libtools_a_SOURCES += \
 	%D%/json_reader.c %D%/json_reader.h \
 	%D%/key_table.c %D%/key_table.h \
 	%D%/line_reader.c %D%/line_reader.h \
+	%D%/live_import.c %D%/live_import.h \
 	%D%/member_poll.c %D%/member_poll.h \
 	%D%/moment_import.c %D%/moment_import.h \
+	%D%/move_table.c %D%/move_table.h \
+	%D%/redis_export.c %D%/redis_export.h \
 	%D%/redis_import.c %D%/redis_import.h \
+	%D%/redis_key.c %D%/redis_key.h \
+	%D%/redis_link.c %D%/redis_link.h \
+	%D%/redis_listener.c %D%/redis_listener.h \
+	%D%/redis_loader.c %D%/redis_loader.h \
+	%D%/redis_move.c %D%/redis_move.h \
 	%D%/redis_source.c %D%/redis_source.h \
+	%D%/redis_target.c %D%/redis_target.h \
+	%D%/redis_verify.c %D%/redis_verify.h \
 	%D%/rollback.c %D%/rollback.h \
 	%D%/text_export.c %D%/text_export.h \
 	%D%/text_import.c %D%/text_import.h \

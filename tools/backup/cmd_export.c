@@ -23,6 +23,7 @@
 #include "cluster_time.h"
 #include "text_export.h"
 #include "follow_export.h"
+#include "redis_export.h"
 #include "tools/cli/key_scan.h"
 
 #define CONNECTIONS 4u
@@ -316,6 +317,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     if (options_given (options, "--follow"))
         return follow_export_run (options);
+    if (options_given (options, "--redis"))
+        return redis_export_run (options, client);
     const char *path = options->count ? options->arguments[0] : "-";
     char why[LIMIT_SENTENCE_BYTES];
     atomic_file_t output;
@@ -348,13 +351,17 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 
 static const char *s_check_usage (const options_t *options)
 {
-    const char *wrong = follow_export_check (options);
+    const char *wrong = redis_export_check (options);
+    if (!wrong)
+        wrong = follow_export_check (options);
     if (wrong || options_given (options, "--follow"))
         return wrong;
     if (options_given (options, "--json-lines") && options_given (options, "--csv"))
         return "--json-lines and --csv cannot be used together";
     if (options_given (options, "--raw-cells") && !options_given (options, "--csv"))
         return "--raw-cells requires --csv";
+    if (options_given (options, "--redis"))
+        return NULL;
     if (options->json && (!options->count || !strcmp (options->arguments[0], "-")))
         return "--json requires a FILE; to export as JSON, use --json-lines";
     return options->count || s_is_text (options) ? NULL : "missing FILE";
@@ -374,13 +381,15 @@ static const option_t s_options[] = {
      .filled = true},
     {"--label", "NAME", "with --metrics, name this backup among others of the machine",
      .filled = true},
+    {"--redis", "URL", "write the keys to this Redis, instead of a FILE", .once = true},
+    REDIS_MOVE_OPTIONS,
     {0},
 };
 
 const command_t command_export = {
     .name = "export",
-    .synopsis = "FILE | --follow FOLDER",
-    .summary = "Write all keys and values to a file",
+    .synopsis = "FILE | --follow FOLDER | --redis URL",
+    .summary = "Write all keys and values to a file or a Redis",
     .help = "FILE may be `-` for standard output, which is the default for --json-lines and "
             "--csv. Those two formats are for other programs, and omit the versions of values.\n\n"
             "The cluster keeps serving, so an export is not a snapshot: keys written meanwhile "
@@ -388,9 +397,13 @@ const command_t command_export = {
             "for ten times --timeout. If keys are damaged on all replicas, they are reported, the "
             "rest goes to FILE.part, and the exit status is 3.\n\n"
             "--follow copies all keys once, and then those that change. It resumes in the same "
-            "FOLDER after a stop. `cartwheel import` restores any moment of it.",
+            "FOLDER after a stop. `cartwheel import` restores any moment of it.\n\n"
+            "--redis writes the keys as `cartwheel redis` shows them. A URL is "
+            "redis[s]://HOST[:PORT][/DATABASE] or HOST:PORT. A Redis that has keys is refused, "
+            "unless --replace is given. Its lists and streams are never touched.",
     .example = "  cartwheel export - | gzip > monday.export.gz\n"
-               "  cartwheel export --follow /backups/shop\n",
+               "  cartwheel export --follow /backups/shop\n"
+               "  cartwheel export --redis redis://10.0.0.9 --live --replace\n",
     .options = s_options,
     .words = COMMAND_FILES,
     .most = 1,

@@ -393,11 +393,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     command_exit_t result = command_ask (NULL, client, "ping", NULL);
     if (result != COMMAND_DONE)
         return result;
-    const redis_source_options_t redis = {.address = options_text (options, "--redis"),
-                                          .user = options_text (options, "--user"),
-                                          .prefix = options_text (options, "--prefix")};
-    if (redis.address)
-        return redis_import (options, client, redis, options_text (options, "--password"));
+    if (options_given (options, "--redis"))
+        return redis_import_run (options, client);
     if (!strcmp (path, "-"))
         return s_import_from (options, client, "standard input", stdin);
     struct stat status;
@@ -414,22 +411,6 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     result = s_import_from (options, client, path, file);
     fclose (file);
     return result;
-}
-
-static const char *s_check_redis (const options_t *options)
-{
-    const char *address = options_text (options, "--redis");
-    bool user = options_given (options, "--user"), password = options_given (options, "--password");
-    if (!address)
-        return user || password ? "--user and --password require --redis" : NULL;
-    if (!redis_source_parse (address, &(endpoint_t){0}))
-        return "--redis needs HOST:PORT, such as 127.0.0.1:6379";
-    if (options->count > 0)
-        return "--redis takes no FILE or KEY; select keys with --prefix";
-    if (s_is_text (options) || options_given (options, "--merge") ||
-        options_given (options, "--revive"))
-        return "--redis cannot be used with --json-lines, --csv, --merge or --revive";
-    return user && !password ? "--user requires --password" : NULL;
 }
 
 static const char *s_check_usage (const options_t *options)
@@ -458,7 +439,7 @@ static const char *s_check_usage (const options_t *options)
         return "only one of --value, --fields and --json-value can be given";
     if (!options->count && !s_is_text (options) && !options_given (options, "--redis"))
         return "missing FILE";
-    return s_check_redis (options);
+    return redis_import_check (options);
 }
 
 static const option_t s_options[] = {
@@ -479,14 +460,14 @@ static const option_t s_options[] = {
      .help = "skip invalid lines; by default, one invalid line cancels the whole import"},
     {"--encoding", "NAME",
      .help = "encoding of a file that is not UTF-8 or UTF-16, such as windows-1252"},
-    {"--redis", "HOST:PORT", "copy the keys of this Redis, instead of a FILE", .once = true},
-    {"--password", "FILE", "read the password of that Redis from FILE", .filled = true},
-    {"--user", "NAME", "log in to that Redis as this user", .filled = true},
+    {"--redis", "URL", "copy the keys of this Redis, instead of a FILE", .once = true},
+    REDIS_MOVE_OPTIONS,
     {"--at", "TIME", "restore a continuous backup as of TIME (RFC 3339), or `end`", .once = true},
     {"--undo", "FOLDER", "with --at, save what is replaced in this new folder", .filled = true,
      .once = true},
     {"--dry-run", .help = "with --at, only count the keys that would change"},
-    {"--verify", .help = "check a continuous backup without a cluster, and list its times"},
+    {"--verify", .help = "check a continuous backup without a cluster, and list its times; with "
+                         "--redis, name the keys that differ from the cluster's"},
     {0},
 };
 
@@ -513,7 +494,10 @@ const command_t command_import = {
         "--json-value.\n\n"
         "--redis copies the strings, hashes, sets and sorted sets of all databases, with their "
         "expiry. Each "
-        "replaces the whole key in the cluster. Other keys are named and skipped.\n\n"
+        "replaces the whole key in the cluster. Other keys are named and skipped. "
+        "A URL is redis[s]://HOST[:PORT][/DATABASE] or HOST:PORT. --live prints `in step` after "
+        "the first copy, and follows Redis; a signal ends it after the last changes. It refuses a "
+        "cluster that has keys, unless --replace is given.\n\n"
         "With --at, FILE is the folder of a continuous backup or of --undo. The selected keys get "
         "back what they had then, and later keys are deleted. --undo is required if the "
         "cluster has a selected key. A time in a gap or a damaged backup changes nothing.",
@@ -522,6 +506,7 @@ const command_t command_import = {
                "  cartwheel import --csv prices.csv\n"
                "  cartwheel import --csv products.csv --key sku --fields\n"
                "  cartwheel import --redis 10.0.0.9:6379\n"
+               "  cartwheel import --redis rediss://redis.example --password secret.txt --live\n"
                "  cartwheel import /backups/shop --at 2030-01-31T09:50:00Z --undo /backups/undo\n"
                "  gunzip < monday.export.gz | cartwheel import -\n",
     .options = s_options,

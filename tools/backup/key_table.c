@@ -5,7 +5,6 @@
 #include <stdlib.h>
 
 #include "core/hash.h"
-#include "messages/limits.h"
 #include "messages/memory.h"
 
 static size_t s_words (size_t key_bytes)
@@ -72,7 +71,7 @@ key_row_t *key_table_find (const key_table_t *self, bytes_t key)
 
 key_row_t *key_table_add (key_table_t *self, bytes_t key)
 {
-    assert (key.size <= LIMIT_KEY_BYTES);
+    assert (key.size <= KEY_TABLE_KEY_BYTES);
     if (s_is_crowded (self))
         s_reindex (self);
     uint32_t *item = s_probe (self, key);

@@ -8,6 +8,8 @@
 
 #include "messages/bytes.h"
 
+#define KEY_TABLE_KEY_BYTES UINT16_MAX
+
 /*  The caller may use all fields except `size` and `key`. They are 0 in a new row. */
 typedef struct {
     uint64_t digest;

@@ -30,7 +30,8 @@ typedef struct {
 
 bool moment_import_is_asked (const options_t *options)
 {
-    return options_given (options, "--at") || options_given (options, "--verify");
+    return options_given (options, "--at") ||
+           (options_given (options, "--verify") && !options_given (options, "--redis"));
 }
 
 static bool s_parse_time (const char *text, uint64_t *time_ms)
@@ -49,8 +50,8 @@ const char *moment_import_check (const options_t *options)
         return NULL;
     for (size_t i = 0; i < sizeof others / sizeof *others; i++)
         if (options_given (options, others[i]))
-            return "--at and --verify cannot be used with --json-lines, --csv, --redis, --merge or "
-                   "--revive";
+            return "a continuous backup cannot be used with --json-lines, --csv, --redis, --merge "
+                   "or --revive";
     if (options->count == 0)
         return "missing FOLDER";
     if (options_given (options, "--verify") &&

@@ -1,56 +1,47 @@
 /*  redis_source.h - reads the keys of a running Redis, a page at a time.
  *
- *  It sends only commands that read, through hiredis. A page takes five round trips: SCAN, the
- *  types, the sizes, the contents with their expiry times, and those of fields. So a key that is
- *  too large stays unread.
+ *  It sends only commands that read. A page takes up to six round trips: SCAN, the types, the
+ *  sizes, the contents, their expiry times, and those of fields. So a key that is too large stays
+ *  unread. A failure is that of the link.
  */
 #ifndef CARTWHEEL_REDIS_SOURCE_H
 #define CARTWHEEL_REDIS_SOURCE_H
 
 #include "cluster_time.h"
-#include "entry.h"
-#include "messages/endpoint.h"
+#include "redis_key.h"
+#include "redis_link.h"
 
 typedef struct redis_source redis_source_t;
 
 typedef struct {
-    const char *address;  /* HOST:PORT, which redis_source_parse has passed */
-    const char *user;     /* or NULL */
-    const char *password; /* or NULL */
+    redis_link_options_t link;
     const char *prefix;   /* of the keys to read, as the user typed it; or NULL */
-    unsigned timeout_ms;  /* of each wait for Redis */
     uint64_t value_bytes; /* limits/value */
     const cluster_time_t *time;
 } redis_source_options_t;
 
-/*  A key has `entries` or a `refusal`. With neither, it has gone since the scan. */
-typedef struct {
-    bytes_t name;      /* in Redis */
-    entries_t entries; /* under the names of tools/common/redis_layout.h, each with the key's end */
-    char *refusal;     /* why the cluster cannot store it */
-    const struct redis_source_type *type; /* while it is being read */
-} redis_source_key_t;
-
-/*  Owns its keys. */
-typedef struct {
-    unsigned database;
-    redis_source_key_t *keys;
-    size_t count;
-} redis_source_page_t;
-
-/*  False if the address is not HOST:PORT. */
-bool redis_source_parse (const char *address, endpoint_t *endpoint);
-
-/*  Connects, and borrows the options. See redis_source_error for a failure. */
+/*  Connects, and borrows the options. It fails on a server that would show only some keys. */
 redis_source_t *redis_source_new (const redis_source_options_t *options);
 void redis_source_destroy (redis_source_t **self_p);
+redis_link_t *redis_source_link (const redis_source_t *self);
+bool redis_source_is_replica (const redis_source_t *self);
 
-/*  The keys of all databases at the start. */
+/*  Asks again which databases have keys, and begins the scan anew. */
+void redis_source_refresh (redis_source_t *self);
+/*  Returns the selected databases that have had keys at the connection or at any refresh. */
+const unsigned *redis_source_databases (const redis_source_t *self, size_t *count);
+/*  Returns the number of keys in the selected databases at the last refresh. */
 uint64_t redis_source_total (const redis_source_t *self);
-/*  The next page, which may be empty and is valid until the next call. NULL at the end or after a
- *  failure. A key may come twice if Redis shrinks meanwhile. */
-redis_source_page_t *redis_source_next (redis_source_t *self);
-/*  The first failure, as words that follow "Redis at ADDRESS"; or NULL. */
-const char *redis_source_error (const redis_source_t *self);
+
+/*  Replaces the page with the next one of the scan, which may be empty. Returns false at the end
+ *  or after a failure. A key may come twice if Redis shrinks meanwhile. */
+bool redis_source_next (redis_source_t *self, redis_page_t *page);
+/*  Reads the keys that the page names. Returns false after a failure. */
+bool redis_source_read (redis_source_t *self, redis_page_t *page);
+
+/*  Returns true if the options select this key. */
+bool redis_source_selects (const redis_source_options_t *options, unsigned database, bytes_t name);
+/*  Returns true if the gateway has the type that this reply to TYPE names. */
+bool redis_source_serves (const redisReply *reply);
 
 #endif

@@ -1,4 +1,5 @@
 """real_redis.py - Debian's redis-server for a test, and a connection that keeps the types of replies."""
+import os
 import shutil
 import socket
 import subprocess
@@ -7,7 +8,7 @@ import tempfile
 import harness
 
 # Debian's redis-server is a link to this program of redis-tools, a package that starts no service.
-REDIS = shutil.which("redis-server") or shutil.which("redis-check-rdb")
+REDIS = os.environ.get("REDIS_SERVER") or shutil.which("redis-server") or shutil.which("redis-check-rdb")
 SECONDS = 120
 READS = {b"string": ["GET"], b"hash": ["HGETALL"], b"set": ["SMEMBERS"], b"zset": ["ZRANGE", 0, -1, "WITHSCORES"]}
 

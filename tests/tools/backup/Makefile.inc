@@ -11,6 +11,7 @@ unit_tests += %D%/unit
 	%D%/test_json_reader.c \
 	%D%/test_key_table.c \
 	%D%/test_line_reader.c \
+	%D%/test_move_table.c \
 	%D%/test_text_export.c \
 	%D%/test_tracker.c \
 	%D%/test_usage.c

@@ -211,7 +211,7 @@ class FromRedis(harness.Case):
         self.assertIn("imported 0 keys", self.copy())
         for more in ["file"], ["--csv"], ["--merge"], ["--skip-bad"], ["--user", "anna"]:
             self.copy(*more, status=USAGE)
-        self.words[-1] = "redis://" + self.words[-1]
+        self.words[-1] = "http://" + self.words[-1]
         self.assertIn("HOST:PORT", self.copy(status=USAGE))
 
 

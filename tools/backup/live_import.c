@@ -1,0 +1,199 @@
+/*  live_import.c - see live_import.h. */
+#include "live_import.h"
+
+#include <stdlib.h>
+
+#include "redis_listener.h"
+
+#define IDLE_MS 500u        /* at most, because Redis may close a connection that is idle */
+#define PASS_PAUSE_MS 1000u /* between two rounds, if each is a pass */
+
+typedef struct {
+    redis_move_t *move;
+    redis_listener_t listener;
+    redis_page_t page;
+    bool connected; /* Nothing has failed since the listener was opened. */
+    bool pass_due;
+    bool repeats; /* Each round is a pass, so only the first shows its progress. */
+    bool told_refusal;
+    uint64_t refreshed_ms;
+} live_import_t;
+
+/* ---- the target ---- */
+
+static bool s_adopt (void *argument, bytes_t stored)
+{
+    live_import_t *self = argument;
+    move_table_adopt (&self->move->table, stored);
+    return true;
+}
+
+/*  A listing may show a deleted key, so only a read refuses the import. */
+static bool s_expect_absent (void *argument, bytes_t stored)
+{
+    live_import_t *self = argument;
+    redis_move_t *move = self->move;
+    redis_page_clear (&self->page);
+    const redis_key_t *key = redis_page_add_stored (&self->page, stored);
+    redis_loader_read (&move->loader, &self->page);
+    if (redis_move_check_loader (move) && key->entries.count > 0)
+        redis_move_refuse_target (move, "the cluster", key);
+    return !move->why;
+}
+
+/* ---- pages ---- */
+
+static bool s_check_links (live_import_t *self)
+{
+    redis_move_t *move = self->move;
+    return redis_move_check_link (move, redis_source_link (move->source)) &&
+           (!self->listener.link || redis_move_check_link (move, self->listener.link));
+}
+
+static bool s_copy_page (live_import_t *self, bool named)
+{
+    redis_move_t *move = self->move;
+    uint64_t now_ms = cluster_time_ms (move->redis.time);
+    for (size_t i = 0; i < self->page.count; i++)
+        move_table_plan (&move->table, &self->page.keys[i], named, now_ms);
+    redis_loader_write (&move->loader, &self->page);
+    redis_move_check_loader (move);
+    redis_move_note (move, &self->page);
+    redis_page_clear (&self->page);
+    redis_listener_drain (&self->listener);
+    return s_check_links (self);
+}
+
+/*  SCAN misses only a key that was absent for a moment. If it is back, it has been named. */
+static bool s_delete_unseen (live_import_t *self)
+{
+    size_t position = 0;
+    while (move_table_next_unseen (&self->move->table, &position, &self->page))
+        if (!s_copy_page (self, false))
+            return false;
+    return true;
+}
+
+static bool s_pass (live_import_t *self)
+{
+    redis_move_t *move = self->move;
+    move_table_begin_pass (&move->table);
+    if (!self->repeats)
+        redis_move_begin_progress (move, "importing");
+    self->repeats = !self->listener.link;
+    while (redis_source_next (move->source, &self->page)) {
+        redis_move_show_progress (move, self->page.count);
+        if (!s_copy_page (self, false))
+            break;
+    }
+    redis_move_end_progress (move);
+    if (!s_check_links (self) || !s_delete_unseen (self))
+        return false;
+    move_table_end_pass (&move->table);
+    return true;
+}
+
+static bool s_copy_names (live_import_t *self, const key_table_t *names, unsigned database)
+{
+    redis_move_t *move = self->move;
+    size_t position = 0;
+    for (const key_row_t *row; (row = key_table_next (names, &position));) {
+        if (redis_source_selects (&move->redis, database, key_table_key (row)))
+            redis_page_add (&self->page, database, key_table_key (row));
+        if (self->page.count < REDIS_PAGE_KEYS && position < names->used)
+            continue;
+        redis_source_read (move->source, &self->page);
+        if (!s_check_links (self) || !s_copy_page (self, true))
+            return false;
+    }
+    return true;
+}
+
+/*  A name lacks its database, so it is read in each one that is in use. */
+static bool s_copy_named (live_import_t *self, const key_table_t *names)
+{
+    size_t count;
+    const unsigned *databases = redis_source_databases (self->move->source, &count);
+    for (size_t i = 0; i < count; i++)
+        if (!s_copy_names (self, names, databases[i]))
+            return false;
+    return true;
+}
+
+/* ---- rounds ---- */
+
+static void s_listen (live_import_t *self)
+{
+    redis_move_t *move = self->move;
+    char *refusal = redis_listener_open (&self->listener, &move->redis);
+    if (refusal && !self->told_refusal)
+        command_say ("warning: each round has to read all keys, which lengthens the switch; Redis "
+                     "%s",
+                     refusal);
+    self->told_refusal = refusal != NULL;
+    if (refusal)
+        move->pause_ms = PASS_PAUSE_MS;
+    free (refusal);
+}
+
+static bool s_connect (live_import_t *self)
+{
+    redis_listener_close (&self->listener);
+    if (!redis_move_reconnect (self->move))
+        return false;
+    if (options_given (&self->move->options, "--live"))
+        s_listen (self);
+    self->connected = true;
+    return true;
+}
+
+/*  The names that arrive meanwhile wait for the next round. */
+static redis_round_t s_copy_changes (live_import_t *self)
+{
+    redis_move_t *move = self->move;
+    redis_listener_catch_up (&self->listener);
+    key_table_t names = self->listener.names;
+    self->listener.names = (key_table_t){0};
+    bool passes = self->pass_due || self->listener.missed;
+    self->pass_due = self->listener.missed = false;
+    if (passes || names.count > 0 || clock_now_ms () >= self->refreshed_ms + IDLE_MS) {
+        redis_source_refresh (move->source);
+        self->refreshed_ms = clock_now_ms ();
+    }
+    bool whole = s_check_links (self) && (passes ? s_pass (self) : s_copy_named (self, &names));
+    key_table_clear (&names);
+    if (!whole)
+        return REDIS_ROUND_FAILED;
+    /* A pass is long, so the cluster is in step only after the changes of that time. */
+    return passes && self->listener.link && !move->last ? REDIS_ROUND_BEHIND : REDIS_ROUND_WHOLE;
+}
+
+static redis_round_t s_round (void *argument)
+{
+    live_import_t *self = argument;
+    redis_page_clear (&self->page);
+    redis_round_t outcome =
+        self->connected || s_connect (self) ? s_copy_changes (self) : REDIS_ROUND_FAILED;
+    if (outcome == REDIS_ROUND_FAILED) {
+        self->connected = false;
+        self->pass_due = true;
+    }
+    return outcome;
+}
+
+command_exit_t live_import_run (redis_move_t *move)
+{
+    live_import_t self = {.move = move, .pass_due = true};
+    if (options_given (&move->options, "--live") && redis_source_is_replica (move->source))
+        command_say ("warning: this Redis is a replica, and may lack the last writes at the "
+                     "switch; give the address of its master");
+    command_exit_t result = redis_move_list (
+        move, options_given (&move->options, "--replace") ? s_adopt : s_expect_absent, &self);
+    if (result == COMMAND_DONE)
+        result = redis_move_report (move);
+    if (result == COMMAND_DONE)
+        result = redis_move_run (move, "import", s_round, &self);
+    redis_listener_close (&self.listener);
+    redis_page_clear (&self.page);
+    return result;
+}

@@ -1,0 +1,101 @@
+/*  redis_listener.c - see redis_listener.h. */
+#include "redis_listener.h"
+
+#include "messages/memory.h"
+#include "tools/cli/key.h"
+
+#define NAMES_BYTES (64u << 20) /* If more names wait, they count as missed. */
+#define DRAIN_COUNT 100000u     /* messages in one call, so that a busy Redis cannot hold it */
+
+static void s_track (redis_link_t *link, const redis_source_options_t *options)
+{
+    redis_link_say (link, "CLIENT ID");
+    const redisReply *id = redis_link_receive (link, "CLIENT ID", REDIS_REPLY_INTEGER);
+    if (!id)
+        return;
+    bytes_t prefix = key_read_prefix (options->prefix ? options->prefix : "");
+    redis_link_begin (link, "CLIENT", bytes_text ("TRACKING"), prefix.size > 0 ? 6 : 4);
+    redis_link_add (link, bytes_text ("ON"));
+    redis_link_add (link, bytes_text ("REDIRECT"));
+    redis_link_add_number (link, (uint64_t) id->integer);
+    redis_link_add (link, bytes_text ("BCAST"));
+    if (prefix.size > 0) {
+        redis_link_add (link, bytes_text ("PREFIX"));
+        redis_link_add (link, prefix);
+    }
+    bytes_clear (&prefix);
+    redis_link_receive (link, "CLIENT TRACKING", REDIS_REPLY_STATUS);
+    redis_link_say (link, "SUBSCRIBE __redis__:invalidate");
+    redis_link_receive (link, "SUBSCRIBE", REDIS_REPLY_ARRAY);
+    redis_link_say (link, "PING");
+    redis_link_receive (link, "PING", REDIS_REPLY_ARRAY);
+}
+
+char *redis_listener_open (redis_listener_t *self, const redis_source_options_t *options)
+{
+    self->link = redis_link_new (&options->link);
+    if (redis_link_error (self->link))
+        return NULL;
+    s_track (self->link, options);
+    if (!redis_link_error (self->link) || redis_link_may_recover (self->link))
+        return NULL;
+    char *refusal = memory_string (redis_link_error (self->link));
+    redis_link_destroy (&self->link);
+    return refusal;
+}
+
+void redis_listener_close (redis_listener_t *self)
+{
+    redis_link_destroy (&self->link);
+    key_table_clear (&self->names);
+    self->missed = false;
+}
+
+static void s_take_name (redis_listener_t *self, bytes_t name)
+{
+    if (name.size > KEY_TABLE_KEY_BYTES || self->names.used > NAMES_BYTES / sizeof (uint64_t))
+        self->missed = true;
+    else
+        key_table_add (&self->names, name);
+}
+
+static bool s_is (const redisReply *reply, const char *kind, size_t elements)
+{
+    return reply->type == REDIS_REPLY_ARRAY && reply->elements == elements &&
+           bytes_equal (redis_link_bytes (reply->element[0]), bytes_text (kind));
+}
+
+/*  A flush has nil in place of the names. */
+static void s_take (redis_listener_t *self, const redisReply *reply)
+{
+    if (!s_is (reply, "message", 3)) {
+        redis_link_reject (self->link, "PING", reply);
+        return;
+    }
+    const redisReply *names = reply->element[2];
+    if (names->type != REDIS_REPLY_ARRAY)
+        self->missed = true;
+    for (size_t i = 0; i < names->elements; i++)
+        s_take_name (self, redis_link_bytes (names->element[i]));
+}
+
+void redis_listener_drain (redis_listener_t *self)
+{
+    const redisReply *reply;
+    for (size_t i = 0;
+         self->link && i < DRAIN_COUNT && (reply = redis_link_poll (self->link, "SUBSCRIBE")); i++)
+        s_take (self, reply);
+}
+
+void redis_listener_catch_up (redis_listener_t *self)
+{
+    if (!self->link) {
+        self->missed = true;
+        return;
+    }
+    redis_link_say (self->link, "PING");
+    for (const redisReply *reply;
+         (reply = redis_link_receive (self->link, "PING", REDIS_LINK_ANY_REPLY)) &&
+         !s_is (reply, "pong", 2);)
+        s_take (self, reply);
+}

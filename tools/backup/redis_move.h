@@ -1,0 +1,92 @@
+/*  redis_move.h - what `import --redis` and `export --redis` share: both sides, and the rounds.
+ *
+ *  A *round* is *whole* if the target then has each write that the source had acknowledged before
+ *  the round began. A live move makes rounds until SIGTERM or SIGINT, and ends with a whole one
+ *  that began after the signal. So nothing is lost if the application has stopped writing by then.
+ */
+#ifndef CARTWHEEL_REDIS_MOVE_H
+#define CARTWHEEL_REDIS_MOVE_H
+
+#include "move_table.h"
+#include "redis_loader.h"
+#include "redis_source.h"
+#include "tools/cli/key_scan.h"
+#include "tools/common/progress_bar.h"
+
+#define REDIS_MOVE_PASSWORD_BYTES 4096u
+
+/*  The options that both commands list beside --redis. */
+#define REDIS_MOVE_OPTIONS                                                                       \
+    {"--live", .help = "with --redis, go on copying each change until SIGTERM or Ctrl-C"},       \
+        {"--replace", .help = "with --redis, overwrite or delete the keys that the target has"}, \
+        {"--password", "FILE", "read the password of that Redis from FILE", .filled = true},     \
+    {                                                                                            \
+        "--user", "NAME", "log in to that Redis as this user", .filled = true                    \
+    }
+
+typedef enum {
+    REDIS_ROUND_WHOLE,
+    REDIS_ROUND_BEHIND, /* It has made progress, and the next one follows at once. */
+    REDIS_ROUND_FAILED  /* `why` says why, and `fatal` whether a later round may succeed. */
+} redis_round_t;
+
+typedef struct {
+    options_t options; /* a view of the command's, with an r that sees each acknowledged write */
+    cw_client_t *client;
+    redis_source_options_t redis;
+    char password[REDIS_MOVE_PASSWORD_BYTES];
+    redis_source_t *source;
+    redis_loader_t loader;
+    move_table_t table;
+    progress_bar_t progress; /* zeroed between two scans */
+    size_t done;
+    uint64_t written;  /* the number of writes and deletes in the target */
+    unsigned pause_ms; /* after a whole round; the caller may change it */
+    bool last;         /* The present round began after the signal, or the move is not live. */
+    char *why;
+    bool fatal;
+    command_exit_t status; /* with which that failure would end the command */
+    int signals;           /* a descriptor, or -1 */
+    uint64_t signalled_ms;
+} redis_move_t;
+
+/*  Returns a usage error of the options above, or NULL. */
+const char *redis_move_check (const options_t *options);
+
+/*  Connects to both sides, or prints the error. Call redis_move_close in any case. */
+command_exit_t redis_move_open (redis_move_t *self, const options_t *options, cw_client_t *client);
+void redis_move_close (redis_move_t *self);
+
+/*  These show the progress of a scan of Redis. Between two scans, the second does nothing. */
+void redis_move_begin_progress (redis_move_t *self, const char *title);
+void redis_move_show_progress (redis_move_t *self, size_t more);
+void redis_move_end_progress (redis_move_t *self);
+
+/*  Returns a line that names the key, which the caller frees. The second prints it. */
+char *redis_move_describe (const redis_key_t *key, const char *why);
+void redis_move_name (redis_move_t *self, const redis_key_t *key, const char *why);
+/*  Enters the outcome of a page's writes in the table, and names each new refusal. */
+void redis_move_note (redis_move_t *self, const redis_page_t *page);
+/*  Lists the selected keys of the cluster by their stored names. On failure, prints the error. */
+command_exit_t redis_move_list (redis_move_t *self, key_scan_visit_fn *visit, void *argument);
+/*  Returns true if the options select the key with this stored name. */
+bool redis_move_selects (const redis_move_t *self, bytes_t stored);
+
+/*  Records a failure, unless there is one, and frees `why` later. Returns false. */
+bool redis_move_fail (redis_move_t *self, bool fatal, char *why);
+/*  Records the failure that the target, "Redis" or "the cluster", already has this key. */
+void redis_move_refuse_target (redis_move_t *self, const char *target, const redis_key_t *key);
+/*  These return true if all is well, and otherwise record the failure. The first also fails if a
+ *  second signal has come. */
+bool redis_move_check_link (redis_move_t *self, const redis_link_t *link);
+bool redis_move_check_loader (redis_move_t *self);
+/*  Prints the recorded failure, and returns its exit status. */
+command_exit_t redis_move_report (redis_move_t *self);
+/*  Replaces the connection to Redis. Returns false after a failure. */
+bool redis_move_reconnect (redis_move_t *self);
+
+/*  Makes rounds, and prints the summary. `verb` is "import" or "export". */
+command_exit_t redis_move_run (redis_move_t *self, const char *verb,
+                               redis_round_t (*round) (void *argument), void *argument);
+
+#endif
