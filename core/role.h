@@ -31,6 +31,9 @@ typedef struct {
     /* Whether the thread of a role runs or waits for a CPU, as opposed to blocking. NULL: unknown.
      * It costs system calls, so only a role that has noticed a stall asks. */
     bool (*is_runnable) (role_id_t role);
+    /* For how long the calling thread has waited for a CPU, in total. NULL: unknown. It costs
+     * system calls too. */
+    uint64_t (*cpu_wait_us) (void);
 } setup_t;
 
 typedef struct {

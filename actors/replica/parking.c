@@ -9,6 +9,7 @@
 
 #define BUCKETS_COUNT 1024u
 #define SWEEP_US 1000000u
+#define STOOD_STILL_US 3000000u /* between two sweeps */
 
 typedef struct parked {
     struct parked *next;
@@ -320,24 +321,69 @@ message_t *parking_next (replica_t *replica)
     return s_take (self, lane);
 }
 
+/* ---- losses ---- */
+
+static void s_tell_losses (parking_t *self, effects_t *effects)
+{
+    unsigned long long count = self->lost - self->told;
+    self->told = self->lost;
+    if (self->cause == PARKING_STARVED)
+        effects_log (effects, LEVEL_WARNING,
+                     "the store lacks CPU time for reads, and %llu requests were dropped: stop "
+                     "other programs on this machine, or raise the node's CPU limit",
+                     count);
+    else if (self->cause == PARKING_STOOD_STILL)
+        effects_log (effects, LEVEL_WARNING,
+                     "the store stood still for seconds, and %llu requests were dropped: find out "
+                     "whether the process or its machine was paused, or a write has hung",
+                     count);
+    else
+        effects_log (effects, LEVEL_WARNING,
+                     "the disk does not keep up with reads, and %llu requests that waited for it "
+                     "were dropped: check the disk, give the node more memory, or add nodes",
+                     count);
+}
+
+/*  Returns the cause of the losses between two sweeps. */
+static parking_cause_t s_find_cause (const parking_sweep_t *before, const parking_sweep_t *now)
+{
+    uint64_t passed_us = now->at_us - before->at_us;
+    if (now->cpu_wait_us > before->cpu_wait_us + passed_us / 2)
+        return PARKING_STARVED;
+    return passed_us > STOOD_STILL_US ? PARKING_STOOD_STILL : PARKING_SLOW_DISK;
+}
+
+static void s_sweep (replica_t *replica, effects_t *effects)
+{
+    parking_t *self = &replica->parking;
+    for (size_t i = 0; i < BUCKETS_COUNT; i++)
+        for (lane_t *lane = self->buckets[i]; lane != NULL; lane = lane->next)
+            s_drop (self, lane, s_overdue_us (replica));
+    const parking_sweep_t before = self->swept;
+    self->swept.at_us = replica->now_us;
+    self->swept.cpu_wait_us = self->cpu_wait_us != NULL ? self->cpu_wait_us () : 0;
+    if (!before.awaited) /* The thread may have been idle since, so the next sweep judges. */
+        return;
+    self->swept.lost = self->lost;
+    if (self->lost > before.lost)
+        self->cause = s_find_cause (&before, &self->swept);
+    if (self->lost > self->told && replica_may_complain (replica))
+        s_tell_losses (self, effects);
+}
+
+static bool s_needs_sweeps (const parking_t *self)
+{
+    return self->count > 0 || self->lost > self->told;
+}
+
 void parking_sweep (replica_t *replica, effects_t *effects)
 {
     parking_t *self = &replica->parking;
-    if (self->count > 0 && replica->now_us >= self->sweep_us) {
-        self->sweep_us = replica->now_us + SWEEP_US;
-        for (size_t i = 0; i < BUCKETS_COUNT; i++)
-            for (lane_t *lane = self->buckets[i]; lane != NULL; lane = lane->next)
-                s_drop (self, lane, s_overdue_us (replica));
-    }
-    if (self->count > 0)
-        effects_wake (effects, self->sweep_us);
-    if (self->lost == self->told || !replica_may_complain (replica))
-        return;
-    effects_log (effects, LEVEL_WARNING,
-                 "the disk does not keep up with reads, and %llu requests that waited for it were "
-                 "dropped: check the disk, give the node more memory, or add nodes",
-                 (unsigned long long) (self->lost - self->told));
-    self->told = self->lost;
+    if (s_needs_sweeps (self) && replica->now_us >= self->swept.at_us + SWEEP_US)
+        s_sweep (replica, effects);
+    self->swept.awaited = s_needs_sweeps (self);
+    if (self->swept.awaited)
+        effects_wake (effects, self->swept.at_us + SWEEP_US);
 }
 
 void parking_stats (parking_t *self, bool turn, store_stats_reply_t *reply)

@@ -7,7 +7,8 @@
  *  The messages of one key form a lane, and keep their order. Only the first one of a lane has a
  *  read under way. A message beyond LIMIT_PARKED_COUNT, LIMIT_PARKED_BYTES or LIMIT_PARKED_MS is
  *  lost, as in a full mailbox. Purges rely on the limit of time: a local message has no stamp that
- *  would show its age.
+ *  would show its age. The log blames the disk for such losses only if the replica ran on time and
+ *  had a CPU. The readers inherit its scheduling, so they starve when it does.
  *
  *  An export has so many gets in flight that cold ones would take all processors. Beside clients,
  *  their lanes form a queue. The first one also reads the pages of those behind it, up to the
@@ -29,6 +30,16 @@ enum { TICKET_NOBODY, TICKET_JOBS, TICKET_BACKLOG };
 
 struct replica;
 
+typedef enum { PARKING_SLOW_DISK, PARKING_STARVED, PARKING_STOOD_STILL } parking_cause_t;
+
+/*  The state at the last search for overdue messages. */
+typedef struct {
+    uint64_t at_us;
+    uint64_t cpu_wait_us;
+    uint64_t lost;
+    bool awaited; /* The timer is set for the next search. */
+} parking_sweep_t;
+
 /*  Zeroed: empty. */
 typedef struct {
     struct lane **buckets; /* by the lanes' tickets; NULL until one is needed */
@@ -39,9 +50,11 @@ typedef struct {
     size_t bulk_lanes;                /* of those, with a read for a bulk message */
     size_t count;                     /* of messages that wait now */
     size_t bytes;                     /* of those */
-    uint64_t sweep_us;                /* the next search for overdue ones */
     histogram_t waits;                /* that have ended in this monitor/interval */
     uint64_t p50_us, p99_us, p999_us; /* of those in the last one */
+    parking_sweep_t swept;
+    parking_cause_t cause;          /* of the losses that the last sweeps have judged */
+    uint64_t (*cpu_wait_us) (void); /* as in setup_t */
     /* Since the process started: */
     uint64_t waited; /* messages that were parked, and then stepped */
     uint64_t forced; /* steps that waited for the disk after PARKING_TRIES */

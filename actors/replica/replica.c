@@ -40,6 +40,7 @@ static void *replica_create (const setup_t *setup)
     self->store = setup->store;
     self->found = store_mark (setup->store);
     self->volatile_store = setup->volatile_store;
+    self->parking.cpu_wait_us = setup->cpu_wait_us;
     self->disk_free = UINT64_MAX;
     self->rng = setup->rng;
     self->nonce = setup->nonce;

@@ -65,17 +65,28 @@ rng_t host_rng (void)
     return rng;
 }
 
-uint64_t host_rss (void)
+/*  Returns the second number in a file of /proc, or 0. */
+static uint64_t s_second_number (const char *folder, const char *name)
 {
     char line[128];
-    folder_load ("/proc/self", "statm", line, sizeof line);
-    char *pages = strchr (line, ' '); /* the second number */
-    return pages ? strtoull (pages, NULL, 10) * (uint64_t) sysconf (_SC_PAGESIZE) : 0;
+    folder_load (folder, name, line, sizeof line);
+    const char *number = strchr (line, ' ');
+    return number ? strtoull (number, NULL, 10) : 0;
+}
+
+uint64_t host_rss (void)
+{
+    return s_second_number ("/proc/self", "statm") * (uint64_t) sysconf (_SC_PAGESIZE);
 }
 
 uint64_t host_cpu_us (void)
 {
     return s_clock_us (CLOCK_PROCESS_CPUTIME_ID);
+}
+
+uint64_t host_cpu_wait_us (void)
+{
+    return s_second_number ("/proc/thread-self", "schedstat") / 1000;
 }
 
 bool host_is_runnable (role_id_t role)

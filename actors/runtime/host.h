@@ -28,6 +28,8 @@ rng_t host_rng (void);
 uint64_t host_rss (void);
 /*  Microseconds of processor time that this process has used. */
 uint64_t host_cpu_us (void);
+/*  Microseconds that the calling thread has waited for a CPU; 0 when the kernel does not say. */
+uint64_t host_cpu_wait_us (void);
 /*  Whether a thread with the role's name runs, or waits for a CPU. */
 bool host_is_runnable (role_id_t role);
 /*  Returns free memory to the kernel, if the C library can. Takes some milliseconds. */

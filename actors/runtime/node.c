@@ -151,6 +151,7 @@ static actor_t *s_start (node_t *self, const roles_row_t *row, char *why)
                   .store = row->store ? self->store : NULL,
                   .memory_bytes = self->limits.memory_bytes,
                   .is_runnable = host_is_runnable,
+                  .cpu_wait_us = host_cpu_wait_us,
                   .rng = host_rng (),
                   .nonce = self->nonce,
                   .version = self->version,

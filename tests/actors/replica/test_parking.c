@@ -124,6 +124,44 @@ Test (parking, a_message_waits_for_a_limited_time)
     cr_assert_eq (s_parking ()->lost, 2);
 }
 
+static uint64_t s_waited_us;
+
+static uint64_t s_cpu_wait_us (void)
+{
+    return s_waited_us;
+}
+
+/*  A read never ends. The replica steps once in `step_us`, and waits for a CPU for a part of it. */
+static void s_expect_blame (uint64_t step_us, uint64_t waits_us, const char *words)
+{
+    ((replica_t *) s_rig.drive.core)->parking.cpu_wait_us = s_cpu_wait_us;
+    s_waited_us = 100 * MOST_US; /* Earlier waits do not count. */
+    cr_assert (s_parks (rig_read (&s_rig, KEY), true));
+    drive_tick (&s_rig.drive, 0);
+    while (s_parking ()->lost == 0) {
+        s_waited_us += waits_us;
+        drive_tick (&s_rig.drive, step_us);
+    }
+    const char *text = drive_effect (&s_rig.drive, EFFECT_LOG)->text;
+    cr_assert_not_null (strstr (text, words), "%s", text);
+    cr_assert_eq (strstr (text, "disk") != NULL, strstr (words, "disk") != NULL, "%s", text);
+}
+
+Test (parking, a_replica_that_runs_blames_the_disk)
+{
+    s_expect_blame (1000000, 300000, "the disk does not keep up");
+}
+
+Test (parking, a_starved_replica_does_not_blame_the_disk)
+{
+    s_expect_blame (1000000, 900000, "lacks CPU time");
+}
+
+Test (parking, a_paused_replica_does_not_blame_the_disk)
+{
+    s_expect_blame (2 * MOST_US, 0, "stood still");
+}
+
 Test (parking, so_many_messages_wait_and_warm_keys_are_still_served)
 {
     char key[16];
