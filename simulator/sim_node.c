@@ -267,7 +267,7 @@ static void s_step_checked (sim_t *sim, node_t *self, role_id_t role, const even
     if (shops)
         shop_mints_after (sim, self, &event->message->mint, home);
     s_watch_rest (sim, self, role, event);
-    excuses_watch (sim, self);
+    excuses_watch (sim, self, role);
     if (drop)
         hint_deletion_after (sim, self, drop);
     if (role == ROLE_REPLICA) {

@@ -308,6 +308,19 @@ static bool s_deltas (scenario_t *plan)
     return true;
 }
 
+/*  Locks expire while clocks jump. In half of the seeds, nodes also restart and lose their links. */
+static bool s_leases (scenario_t *plan)
+{
+    if (!directed_expiry (plan))
+        return false;
+    plan->locks = true;
+    if (plan->seed % 2 == 1) {
+        scenario_set_fault (plan, FAULT_KILL, 20000000, 1000000);
+        scenario_set_fault (plan, FAULT_CUT_OFF, 20000000, 3000000);
+    }
+    return s_may_decide (plan);
+}
+
 /*  Owners miss many conditional writes, and one after another loses its disk or gets an old one. */
 static bool s_lost_ballots (scenario_t *plan)
 {
@@ -366,6 +379,7 @@ static const story_t s_stories[] = {
     {"conditional", 2, s_conditional},
     {"voters", 1, s_voters},
     {"lost-ballots", 1, s_lost_ballots},
+    {"leases", 0, s_leases},
     {"older-copy", 1, s_older_copy},
     {"retreat", 1, s_retreat},
     {"wrong-folders", 1, directed_wrong_folders},

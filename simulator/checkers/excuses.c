@@ -3,6 +3,7 @@
 
 #include "actors/replica/replica_state.h"
 #include "inventory.h"
+#include "linearizable.h"
 #include "simulator/clocks.h"
 
 /*  Returns true if the node corrects its time by the clocks of other nodes. Its readings of those
@@ -14,7 +15,7 @@ static bool s_corrects (const sim_t *sim, const node_t *self)
                                        clocks_used_ms (sim, self, ROLE_REPLICA) != own_ms);
 }
 
-void excuses_watch (sim_t *sim, const node_t *self)
+void excuses_watch (sim_t *sim, const node_t *self, role_id_t role)
 {
     const replica_t *replica = self->actors[ROLE_REPLICA].core;
     /* A replica learns a little later that there is room again. */
@@ -24,6 +25,8 @@ void excuses_watch (sim_t *sim, const node_t *self)
         sim->broken_us = sim->now_us;
     if (self->clock_ms != 0 || s_corrects (sim, self))
         sim->wrong_clock_us = sim->now_us;
+    if (role == ROLE_COORDINATOR)
+        linearizable_watch_time (sim, self);
 }
 
 bool excuses_full_disk (const sim_t *sim, uint64_t since_us)

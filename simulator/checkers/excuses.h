@@ -7,7 +7,7 @@
 #include "simulator/sim_state.h"
 
 /*  Call after each step of the node. */
-void excuses_watch (sim_t *sim, const node_t *self);
+void excuses_watch (sim_t *sim, const node_t *self, role_id_t role);
 
 bool excuses_full_disk (const sim_t *sim, uint64_t since_us);
 bool excuses_wrong_clock (const sim_t *sim, uint64_t since_us);

@@ -1,8 +1,11 @@
 /*  linearizable.c - see linearizable.h. */
 #include "linearizable.h"
 
+#include <stdlib.h>
+
 #include "simulator/names.h"
 #include "voting.h"
+#include "wrong_clock.h"
 
 static void s_fail (sim_t *sim, const char *checker, unsigned key, unsigned number,
                     const char *what)
@@ -23,6 +26,13 @@ static bool s_precedes (const lock_key_t *self, const lock_write_t *write, uint6
            (s_is_conditional (write) || !self->unflushed);
 }
 
+/*  Returns the earliest true time at which the write's expiry may pass, or 0 if it has none. */
+static uint64_t s_earliest_us (const lock_write_t *write)
+{
+    uint64_t early_us = (uint64_t) (write->behind_ms + write->ahead_ms) * 1000;
+    return write->expires_us > early_us ? write->expires_us - early_us : write->expires_us > 0;
+}
+
 /*  Compares the values that a request has found with the writes before it. `own` is left out. */
 static void s_check_values (sim_t *sim, const char *checker, unsigned key, uint64_t shown,
                             uint64_t sent_us, const lock_write_t *own)
@@ -32,11 +42,14 @@ static void s_check_values (sim_t *sim, const char *checker, unsigned key, uint6
         const lock_write_t *value = &self->writes[i];
         bool may_go = value->kind == LOCK_DELETE || value->kind == LOCK_RENEW ||
                       value->kind == LOCK_PLAIN_DELETE;
-        uint64_t expires_us = value->expires_us;
+        uint64_t expires_us = s_earliest_us (value);
         for (const lock_write_t *by = self->writes; by < self->writes + self->count; by++) {
             if (by->kind == LOCK_RENEW && (by->basis.shown >> i & 1) &&
-                s_precedes (self, by, sent_us) && by->expires_us > expires_us)
-                expires_us = by->expires_us;
+                s_precedes (self, by, sent_us) && s_earliest_us (by) > expires_us)
+                expires_us = s_earliest_us (by);
+            /* A renewal by a time that is behind may also shorten the value's life. */
+            may_go |= by->kind == LOCK_RENEW && (by->basis.shown >> i & 1) && by->behind_ms > 0 &&
+                      s_earliest_us (by) <= sim->now_us;
             if (by == own || !(by->removes >> i & 1) || by->refused_us > 0)
                 continue;
             may_go = true;
@@ -44,7 +57,7 @@ static void s_check_values (sim_t *sim, const char *checker, unsigned key, uint6
             if ((shown >> i & 1) && twinless && s_precedes (self, by, sent_us))
                 s_fail (sim, checker, key, i, "is there, although a write has removed it");
         }
-        may_go |= expires_us > 0 && (expires_us <= sim->now_us || sim->wrong_clock_us > 0);
+        may_go |= expires_us > 0 && expires_us <= sim->now_us;
         if (!(shown >> i & 1) && !may_go && s_precedes (self, value, sent_us))
             s_fail (sim, checker, key, i, "was acknowledged, and is missing");
     }
@@ -160,6 +173,19 @@ void linearizable_refused (sim_t *sim, unsigned key, unsigned number)
     write->refused_us = sim->now_us;
     if (write->effective)
         s_check_effect (sim, key, number);
+}
+
+void linearizable_watch_time (sim_t *sim, const node_t *node)
+{
+    int64_t error_ms = sim->locks != NULL ? wrong_clock_excused_ms (sim, node) : 0;
+    for (unsigned key = 0; error_ms != 0 && key < sim->locks->used; key++) {
+        lock_key_t *self = &sim->locks->keys[key];
+        for (lock_write_t *write = self->writes; write < self->writes + self->count; write++) {
+            int64_t *max_ms = error_ms > 0 ? &write->ahead_ms : &write->behind_ms;
+            if (write->expires_us > sim->now_us && llabs (error_ms) > *max_ms)
+                *max_ms = llabs (error_ms);
+        }
+    }
 }
 
 void linearizable_purged (sim_t *sim, const purge_t *purge)

@@ -10,7 +10,8 @@
  *      condition      A condition fails if an acknowledged plain write has changed the key, and
  *                     holds if no other write was under way.
  *      decided-value  A read shows each acknowledged value that no write has seen and removed, and
- *                     none that an acknowledged write has removed.
+ *                     none that an acknowledged write has removed. It may expire early only by the
+ *                     errors that wrong_clock.h allows in the nodes' times while it lives.
  */
 #ifndef CARTWHEEL_SIM_LINEARIZABLE_H
 #define CARTWHEEL_SIM_LINEARIZABLE_H
@@ -46,6 +47,8 @@ typedef struct {
     uint64_t sent_us;    /* the first try */
     uint64_t floor;      /* the highest revision that had been reported by the first try */
     uint64_t expires_us; /* The value lives at least until this time; 0: for ever. */
+    int64_t behind_ms;   /* the largest excused errors of a node's time before `expires_us` */
+    int64_t ahead_ms;
     uint64_t acked_us;
     uint64_t refused_us; /* when the last try was answered `changed` */
     uint64_t revision;   /* of its `ok` */
@@ -83,6 +86,9 @@ void linearizable_answered (sim_t *sim, unsigned key, unsigned number);
 void linearizable_acked (sim_t *sim, unsigned key, unsigned number, uint64_t revision);
 /*  Call when the last try of a write is answered `changed`. */
 void linearizable_refused (sim_t *sim, unsigned key, unsigned number);
+
+/*  Call after each step of the node's coordinator. It does nothing without plan.locks. */
+void linearizable_watch_time (sim_t *sim, const node_t *node);
 
 /*  These functions note a purge and a node's loss of data. They do nothing without plan.locks. */
 void linearizable_purged (sim_t *sim, const purge_t *purge);

@@ -105,7 +105,9 @@ static void s_judge_head (sim_t *sim, uint32_t index, bytes_t frame, status_t st
     if (!well && head.message.size == 0)
         sim_fail (sim, "contract", "the reply to attempt %u, %s, has no message", index + 1,
                   status_name (status));
-    wrong_clock_check (sim, &sim->nodes[attempt->node]);
+    const node_t *node = &sim->nodes[attempt->node];
+    excuses_note_time (sim, ((const coordinator_t *) node->actors[ROLE_COORDINATOR].core)->time_ms);
+    wrong_clock_check (sim, node);
     if (status == STATUS_UNAVAILABLE)
         s_judge_start (sim, index);
     codec_clear (&error_reply_schema, &head);

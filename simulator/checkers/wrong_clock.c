@@ -1,36 +1,55 @@
 /*  wrong_clock.c - see wrong_clock.h. */
 #include "wrong_clock.h"
 
+#include <stdlib.h>
+
 #include "actors/coordinator/coordinator_state.h"
-#include "excuses.h"
 #include "simulator/clocks.h"
 
-#define LATE_MS 10000u  /* The first report of a clock may have been delayed this long. */
-#define PROMISED_MS 50u /* beside a round trip */
-#define ROUNDING_MS 4u
+#define LATE_MS 5000   /* stands for the round trip to a member that has not answered yet */
+#define PROMISED_MS 50 /* beside a round trip */
+#define ROUNDING_MS 4
 
-void wrong_clock_check (sim_t *sim, const node_t *node)
+static int64_t s_error_ms (const sim_t *sim, const coordinator_t *coordinator)
 {
-    const coordinator_t *coordinator = node->actors[ROLE_COORDINATOR].core;
-    excuses_note_time (sim, coordinator->time_ms);
-    if (coordinator->ring == NULL || clocks_wrong_count (sim) > 1)
-        return;
-    size_t count, heard = 0;
-    uint64_t trip_ms = 0;
+    return (int64_t) (coordinator->time_ms - (sim->wall_ms + sim->now_us / 1000));
+}
+
+/*  Returns the largest error that docs/consistency.md allows in the coordinator's time. */
+static int64_t s_allowed_ms (const sim_t *sim, const coordinator_t *coordinator)
+{
+    if (coordinator->ring == NULL)
+        return INT64_MAX;
+    size_t count, known = 1;
+    int64_t trip_ms = 0;
     const member_t *members = ring_members (coordinator->ring, &count);
     for (size_t i = 0; i < count; i++) {
         if (members[i].state > MEMBER_LEAVING ||
             ring_wall_ms (coordinator->ring, members[i].node, 0, coordinator->stepped_us) == 0)
             continue;
-        uint64_t trip_us = ring_distance_us (coordinator->ring, members[i].node);
-        uint64_t late_ms = trip_us > 0 ? trip_us / 1000 : LATE_MS;
+        int64_t trip_us = (int64_t) ring_distance_us (coordinator->ring, members[i].node);
+        int64_t late_ms = trip_us > 0 ? trip_us / 1000 : LATE_MS;
         trip_ms = late_ms > trip_ms ? late_ms : trip_ms;
-        heard++;
+        known++;
     }
-    uint64_t true_ms = sim->wall_ms + sim->now_us / 1000, its_ms = coordinator->time_ms;
-    uint64_t off_ms = its_ms > true_ms ? its_ms - true_ms : true_ms - its_ms;
-    if (heard >= 2 && off_ms > PROMISED_MS + trip_ms + ROUNDING_MS)
+    return 2 * clocks_wrong_count (sim) < known ? PROMISED_MS + trip_ms + ROUNDING_MS : INT64_MAX;
+}
+
+void wrong_clock_check (sim_t *sim, const node_t *node)
+{
+    const coordinator_t *coordinator = node->actors[ROLE_COORDINATOR].core;
+    int64_t error_ms = s_error_ms (sim, coordinator);
+    if (llabs (error_ms) > s_allowed_ms (sim, coordinator))
         sim_fail (sim, "cluster-time",
-                  "node%zu goes by a time that is %lld ms off, with at most one wrong clock",
-                  node->index + 1, (long long) (its_ms - true_ms));
+                  "node%zu goes by a time that is %lld ms off, although most clocks are right",
+                  node->index + 1, (long long) error_ms);
+}
+
+int64_t wrong_clock_excused_ms (const sim_t *sim, const node_t *node)
+{
+    if (clocks_wrong_count (sim) == 0)
+        return 0;
+    const coordinator_t *coordinator = node->actors[ROLE_COORDINATOR].core;
+    int64_t error_ms = s_error_ms (sim, coordinator), allowed_ms = s_allowed_ms (sim, coordinator);
+    return error_ms > allowed_ms ? allowed_ms : error_ms < -allowed_ms ? -allowed_ms : error_ms;
 }
