@@ -482,6 +482,7 @@
     RECORD (ring_reply, MAP)          \
     RECORD (member_status, MAP)       \
     RECORD (region_status, MAP)       \
+    RECORD (follower_status, MAP)     \
     RECORD (transfer, MAP)            \
     RECORD (status_reply, MAP)        \
     RECORD (plan_reply, MAP)          \

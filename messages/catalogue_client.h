@@ -200,7 +200,8 @@
 #define FIELDS_changes_reply(F, L, R) \
     FIELDS_HEAD (F)                   \
     FIELDS_CHANGED (F, L)             \
-    F (BOOL, filtered, 0, 1) /* The token has prefixes, so other keys are left out. */
+    F (BOOL, filtered, 0, 1) /* The token has prefixes, so other keys are left out. */ \
+    F (BIN, unchanged, 0, LIMIT_KEYS_COUNT) /* a byte for each key: 1 if it kept its versions */
 
 #define FIELDS_replica_status(F, L, R) /* one replica's state of a key; nil: it did not say */ \
     F (U32, slot, 0, LIMIT_N - 1)                                                              \
@@ -281,6 +282,12 @@
     F (BOOL, suffices, 0, 1) /* none fails there if it is cut off */                     \
     F (BOOL, complete, 0, 1)    /* n is over 0, and each open slot is ready, reached and writable */
 
+#define FIELDS_follower_status(F, L, R) /* a continuous backup in `status` */      \
+    F (TEXT, name, 0, LIMIT_USER_NAME_BYTES)                                       \
+    F (TEXT, folder, 0, LIMIT_PATH_BYTES)                                          \
+    F (U64, lag, 0, UINT64_MAX)    /* ms; absent until the backup is complete */   \
+    F (U64, silent, 0, UINT64_MAX) /* ms since its last request */
+
 #define FIELDS_transfer(F, L, R)                      \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1) \
     F (U32, slot, 0, LIMIT_N - 1)                     \
@@ -343,7 +350,10 @@
     F (U64, purge_overdue, 0, UINT64_MAX)       /* s; the next three only if it is over 0 */ \
     F (TEXT, purge_cause, 0, LIMIT_NAME_BYTES)  /* purge_cause.h */ \
     F (TEXT, purge_member, 0, LIMIT_NAME_BYTES) /* that the cause names */ \
-    F (U64, disk_lasts, 0, UINT64_MAX)          /* s until the disk is full, at this rate */
+    F (U64, disk_lasts, 0, UINT64_MAX)          /* s until the disk is full, at this rate */ \
+    L (follower_status, followers, LIMIT_FOLLOWERS_COUNT) \
+    F (TEXT, security, 0, LIMIT_NAME_BYTES) /* "open", "certificates" or "secret" */ \
+    F (U64, tokens, 0, UINT64_MAX)          /* of all users; only with a secret */
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
 

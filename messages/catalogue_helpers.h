@@ -32,7 +32,8 @@
     F (U64, bytes, 0, UINT64_MAX)            /* of the backup, or of the databases */       \
     F (U64, before, 0, UINT64_MAX)           /* of those, before the compaction */          \
     F (U8, percent, 0, 100)                  /* progress of the compaction or scrub */      \
-    F (U64, mended, 0, UINT64_MAX)           /* pages, by the scrub */
+    F (U64, mended, 0, UINT64_MAX)           /* pages, by the scrub */                      \
+    F (BIN, unchanged, 0, LIMIT_KEYS_COUNT)  /* as in changes_reply */
 
 #define FIELDS_host_stats(F, L, R)          /* monitor -> coordinator, replica: machine measurements */ \
     F (U64, rss, 0, UINT64_MAX)       /* bytes */                                                  \

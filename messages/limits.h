@@ -122,6 +122,7 @@
 #define LIMIT_TIMEOUT_MS 20000u
 #define LIMIT_KEYS_COUNT 10000u
 #define LIMIT_CURSOR_BYTES 16u     /* of the op `changes` */
+#define LIMIT_FOLLOWERS_COUNT 16u  /* continuous backups in `status` */
 #define LIMIT_ERASED_COUNT 1024u   /* deleted keys that go with one record of an export */
 #define LIMIT_SCAN_RECORDS 10000u  /* read by one `scan` */
 #define LIMIT_CANDIDATES_COUNT 64u /* new nodes in a `plan` */

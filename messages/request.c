@@ -27,6 +27,7 @@
 #define BASES (BIT (context) | BIT (if_unchanged))
 #define ENDS (BIT (ttl) | BIT (ttl_ms) | BIT (ends))
 #define LISTS (BIT (join) | BIT (leave) | BIT (lose))
+#define FOLLOWER (BIT (name) | BIT (folder) | BIT (since))
 #define LEAST_WEIGHT 0.01 /* of a node, as its configuration may have it */
 #define MOST_WEIGHT 100.0
 _Static_assert(sizeof (request_index_t) <= 64, "a bit for each field");
@@ -73,7 +74,7 @@ static const op_row_t s_ops[] = {
     [OP_TTL] = {"ttl", BIT (key), READS | BIT (field)},
     [OP_REPLICAS] = {"replicas", BIT (n), BIT (regions) | BIT (deciding)},
     [OP_SCRUB] = {"scrub", 0, BIT (watch)},
-    [OP_CHANGES] = {"changes", 0, BIT (cursor) | BIT (prefix)},
+    [OP_CHANGES] = {"changes", 0, BIT (cursor) | BIT (prefix) | FOLLOWER},
 };
 _Static_assert(sizeof s_ops / sizeof s_ops[0] == OP_COUNT, "a row for each op");
 
@@ -512,6 +513,8 @@ static int s_read_fields (reading_t *self)
         missing &= ~BIT (n);
     if (self->row == &s_ops[OP_KEYS] && HAS (request, request, r) && !request->digests)
         return s_wrong (self, "r: `keys` has no such field without `digests`");
+    if (self->row == &s_ops[OP_CHANGES] && (request->has & FOLLOWER) != 0)
+        missing |= FOLLOWER & ~BIT (since) & ~request->has;
     bool conditional = HAS (request, request, if_unchanged);
     bool renews = conditional && ends != 0 && !request->keep_ttl;
     missing &= ~((conditional ? BIT (context) : 0) | (renews ? BIT (changes) : 0));

@@ -18,6 +18,7 @@ libcore_a_SOURCES += \
 	%D%/fanout.c %D%/fanout.h \
 	%D%/fence.c %D%/fence.h \
 	%D%/floors.c %D%/floors.h \
+	%D%/follower_list.c %D%/follower_list.h \
 	%D%/forward.c %D%/forward.h \
 	%D%/get.c %D%/get.h \
 	%D%/hedge.c %D%/hedge.h \

@@ -76,6 +76,7 @@ static void coordinator_destroy (void **core_p)
     codec_clear (&allowed_keys_schema, &self->allowed_keys);
     codec_clear (&access_schema, &self->access);
     free (self->note_us);
+    follower_list_clear (&self->followers);
     free (self);
     *core_p = NULL;
 }
@@ -236,6 +237,8 @@ static bool s_begin (coordinator_t *self, const request_t *request, operation_t 
 {
     if (forward_is_needed (self, operation, request))
         return forward_begin (self, operation, request->node, effects);
+    if (operation->op == OP_CHANGES && operation->user == NULL) /* A backup reads all keys. */
+        follower_list_note (&self->followers, request, now_us);
     /* clang-format off */
     switch ((int) operation->op) {
     case OP_STATS: return report_begin (operation, effects);

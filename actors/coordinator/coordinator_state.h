@@ -17,6 +17,7 @@
 #define CARTWHEEL_COORDINATOR_STATE_H
 
 #include "admission.h"
+#include "follower_list.h"
 #include "hedge.h"
 #include "operation.h"
 #include "core/wall_clocks.h"
@@ -139,6 +140,7 @@ typedef struct {
     uint64_t exchanges;         /* its count at the last background tick */
     paths_t paths;
     top_keys_t top_keys;
+    follower_list_t followers;
     key_bucket_t key_buckets[KEY_BUCKETS_COUNT];
     busy_key_t busy_keys[KEY_BUCKETS_COUNT];
 } coordinator_t;

@@ -104,9 +104,10 @@ static void s_drop_foreign (const operation_t *operation, delegated_reply_t *rep
             continue;
         }
         reply->digests.items[kept] = reply->digests.items[i];
+        reply->unchanged.data[kept] = reply->unchanged.data[i];
         reply->keys.items[kept++] = key;
     }
-    reply->keys.count = reply->digests.count = kept;
+    reply->keys.count = reply->digests.count = reply->unchanged.size = kept;
 }
 
 bool delegate_take_reply (coordinator_t *self, operation_t *operation, message_t *message,
@@ -149,6 +150,7 @@ bool delegate_take_reply (coordinator_t *self, operation_t *operation, message_t
         GIVE (changes_reply, &page, cursor, bytes_lend (reply->cursor));
         GIVE (changes_reply, &page, missed, reply->missed);
         GIVE (changes_reply, &page, more, reply->more);
+        GIVE (changes_reply, &page, unchanged, bytes_lend (reply->unchanged));
         if (operation->user != NULL)
             GIVE (changes_reply, &page, filtered, true);
         REPLY (self, operation, changes_reply, &page, STATUS_OK, effects);

@@ -161,6 +161,11 @@ bool permission_given (coordinator_t *self, op_t op, const request_t *request, c
 void permission_report (const coordinator_t *self, status_reply_t *status)
 {
     const keyring_t *keyring = &self->access.keyring;
+    bool secret = keyring->stage != KEYS_NONE;
+    const char *security = secret ? "secret" : self->guarded ? "certificates" : "open";
+    GIVE (status_reply, status, security, bytes_text (security));
+    if (secret)
+        GIVE (status_reply, status, tokens, self->access.tokens.count);
     if (!keyring->two_lines)
         return;
     const char *stage = keyring->stage == KEYS_OFFERED    ? "offered"

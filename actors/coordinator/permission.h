@@ -34,7 +34,7 @@ void permission_learn_access (coordinator_t *self, access_t *access);
 bool permission_given (coordinator_t *self, op_t op, const request_t *request, const event_t *event,
                        const user_row_t **user_p, effects_t *effects);
 
-/*  Adds the stage of a change of the secret to a `status` reply. */
+/*  Adds how clients are admitted, and the stage of a change of the secret, to a `status` reply. */
 void permission_report (const coordinator_t *self, status_reply_t *status);
 
 /*  Copies `user` into the operation, if the reply depends on the keys that the token may see. */

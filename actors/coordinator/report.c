@@ -452,6 +452,8 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
         GIVE (status_reply, &status, counted, self->store_stats.counted);
     GIVE (status_reply, &status, near_limit, self->store_stats.near_limit);
     GIVE (status_reply, &status, scrubbed, self->store_stats.scrubbed);
+    GIVE (status_reply, &status, followers,
+          follower_list_report (&self->followers, self->time_ms, now_us));
     purge_report_fill (self, &status);
     if (self->ring == NULL && self->obstacle[0] != '\0')
         GIVE (status_reply, &status, obstacle, bytes_text (self->obstacle));

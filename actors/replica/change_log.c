@@ -9,7 +9,8 @@
 typedef struct {
     uint64_t digest;
     uint64_t offset; /* change_log_t.bytes had this value before the key was added. */
-    size_t size;
+    uint32_t size;
+    bool unchanged;
 } named_key_t;
 
 struct change_buffer {
@@ -24,14 +25,26 @@ void change_log_clear (change_log_t *self)
     *self = (change_log_t){0};
 }
 
-void change_log_add (change_log_t *self, bytes_t key, const stored_t *record)
+void change_log_add (change_log_t *self, bytes_t key, const stored_t *record, bool unchanged)
 {
     if (self->buffer == NULL || key.size == 0 || key.size > LIMIT_KEY_BYTES)
         return;
-    self->buffer->entries[self->entries++ % CHANGE_LOG_ENTRIES_COUNT] =
-        (named_key_t){record->live > 0 ? record->hash : 0, self->bytes, key.size};
+    self->buffer->entries[self->entries++ % CHANGE_LOG_ENTRIES_COUNT] = (named_key_t){
+        record->live > 0 ? record->hash : 0, self->bytes, (uint32_t) key.size, unchanged};
     memcpy (self->buffer->keys + self->bytes % CHANGE_LOG_KEYS_BYTES, key.data, key.size);
     self->bytes += key.size;
+}
+
+bool change_log_is_vote (const change_log_t *self, const stored_t *before, const object_t *object)
+{
+    object_t former;
+    if (self->buffer == NULL || !ballot_any (object) ||
+        object_decode (before->object, &former) != 0)
+        return false;
+    bool same = codec_equal (&object_schema, &(object_t){.siblings = former.siblings},
+                             &(object_t){.siblings = object->siblings});
+    object_clear (&former);
+    return same;
 }
 
 static const named_key_t *s_entry (const change_log_t *self, uint64_t number)
@@ -57,17 +70,20 @@ static uint64_t s_fill (const change_log_t *self, uint64_t next, bytes_t prefix,
 {
     key_name_list_t *keys = &reply->keys;
     hash_list_t *digests = &reply->digests;
+    uint8_t unchanged[PAGE_KEYS_COUNT];
     uint64_t end = next + PAGE_ENTRIES_COUNT;
     for (; next < self->entries && next < end && keys->count < PAGE_KEYS_COUNT; next++) {
         const named_key_t *entry = s_entry (self, next);
         const uint8_t *key = self->buffer->keys + entry->offset % CHANGE_LOG_KEYS_BYTES;
         if (!bytes_begin (bytes_view (key, entry->size), prefix))
             continue;
+        unchanged[keys->count] = entry->unchanged;
         keys->items = memory_grow (keys->items, keys->count, sizeof *keys->items);
         keys->items[keys->count++].bytes = bytes_copy (key, entry->size);
         digests->items = memory_grow (digests->items, digests->count, sizeof *digests->items);
         digests->items[digests->count++].hash = entry->digest;
     }
+    reply->unchanged = bytes_copy (unchanged, keys->count);
     return next;
 }
 

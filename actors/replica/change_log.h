@@ -8,6 +8,7 @@
 #define CARTWHEEL_CHANGE_LOG_H
 
 #include "core/effects.h"
+#include "core/key/object.h"
 #include "store/record.h"
 
 #define CHANGE_LOG_ENTRIES_COUNT (1u << 18) /* They take 6 MB. */
@@ -24,8 +25,12 @@ typedef struct {
 
 void change_log_clear (change_log_t *self);
 
-/*  Appends a key with the digest of its record, or with 0 if the record has no live version. */
-void change_log_add (change_log_t *self, bytes_t key, const stored_t *record);
+/*  Appends a key with the digest of its record, or with 0 if the record has no live version.
+ *  `unchanged` says that the key has kept its versions. */
+void change_log_add (change_log_t *self, bytes_t key, const stored_t *record, bool unchanged);
+
+/*  Returns true if the log is on, and `object` has only other ballots than the record `before`. */
+bool change_log_is_vote (const change_log_t *self, const stored_t *before, const object_t *object);
 
 /*  Answers a `delegated` request for `changes`. `nonce` identifies this process. */
 void change_log_answer (change_log_t *self, const message_t *message, uint64_t nonce,

@@ -162,8 +162,9 @@ int records_save (records_t *self, place_t place, const object_t *object, const 
     records_set_time (&record, object, same ? before->seen_ms : wall_ms);
     s_date_death (self, place, before, wall_ms, &record);
     record_head (&record, self->buffer.data);
+    bool vote = change_log_is_vote (&self->changes, before, object);
     int rc = s_write (self, place, &record, existed ? before : NULL);
-    change_log_add (&self->changes, place.key, &record);
+    change_log_add (&self->changes, place.key, &record, vote);
     if (rc == STORE_OK && state != NULL)
         *state = buffer_share (&self->buffer, RECORD_HEADER_BYTES);
     buffer_trim (&self->buffer);

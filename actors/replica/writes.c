@@ -63,7 +63,7 @@ static status_t s_save (replica_t *self, place_t place, uint8_t slot, bool hint,
 static void s_name_unchanged (replica_t *self, place_t place, bool hint, const stored_t *record)
 {
     if (!hint)
-        change_log_add (&self->records.changes, place.key, record);
+        change_log_add (&self->records.changes, place.key, record, true);
 }
 
 /*  Whether a message is young enough to be carried out. A local one without a stamp always is. */

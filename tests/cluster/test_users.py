@@ -192,7 +192,8 @@ class Rights(harness.Case):
         ask, token = self.http(), self.cluster.must("user", "add", "watcher", "--prefix", "seen:", "--read-only")
         code, refusal = ask(self.tokens["monitor"], "GET", "/watch")
         self.assertEqual(code, 403, refusal.read())
-        events = (json.loads(line[5:])["key"] for line in ask(token, "GET", "/watch?all=1")[1] if line.startswith(b'data: {"key'))
+        stream = ask(token, "GET", "/watch?all=1")[1]
+        events = (json.loads(line[5:])["key"] for line in stream if line.startswith(b'data: {"key'))
         for key in "unseen", "seen:1":
             self.cluster.must("put", key, "1")
         self.assertEqual(next(events), "seen:1")
@@ -200,7 +201,10 @@ class Rights(harness.Case):
         self.assertEqual((ran.status, "without prefixes" in ran.err), (REFUSED, True), ran)
         self.assertEqual(glob.glob(self.cluster[0].folder + "/backup/[0-9]*"), [])
         self.cluster.must("user", "remove", "watcher")
-        self.assertEqual(list(events), [])
+        rest = b"".join(stream)
+        self.assertNotIn(b'"key"', rest)
+        self.assertEqual(json.loads(rest.split(b"event: error\ndata: ")[1]), {"status": "forbidden", "message": ANY, "reason": "unknown_token"})
+        self.assertEqual(json.loads(self.cluster.must("status", "--json"))["followers"], [])
 
     def test_changes_says_when_it_hides_keys(self):
         for name in "all", "operator", "shop", "reader", "zero", "three":

@@ -10,7 +10,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     watcher_t watcher;
     (void) client;
     if (watcher_open (&watcher, options, options->count ? options->arguments[0] : NULL,
-                      options_given (options, "--all"))) {
+                      options_given (options, "--all"), options_given (options, "--ready"))) {
         int signals = interrupt_open (0);
         watcher_run (&watcher, stdout, false, signals);
         if (ferror (stdout))
@@ -25,6 +25,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 
 static const option_t s_options[] = {
     {"--all", .help = "print the present keys first, and after a gap those that were missed"},
+    {"--ready", .help = "print {\"ready\":true} once all later changes will be shown, and "
+                        "{\"complete\":true} whenever --all has printed its keys"},
     {0},
 };
 
@@ -34,7 +36,8 @@ const command_t command_watch = {
     .summary = "Print keys as they change",
     .help =
         "Each line is a key as in an export to JSON Lines, or {\"key\":KEY,\"deleted\":true}. It "
-        "has the key's latest state, so several quick writes may give one line. The line "
+        "has the key's latest state, so several quick writes may give one line. A key that changes "
+        "and changes back gets a line too. The line "
         "{\"gap\":true} says that changes may have been missed. Ctrl-C ends the command.",
     .example = "  cartwheel watch cart:\n",
     .options = s_options,

@@ -166,6 +166,12 @@ static void s_note_time (follow_export_t *self)
         self->complete_ms = behind ? 0 : round->began;
 }
 
+/*  Returns `complete_ms` by the cluster's clock. */
+static uint64_t s_cluster_complete_ms (const follow_export_t *self)
+{
+    return self->complete_ms > 0 ? self->complete_ms - (uint64_t) s_skew_ms (self) : 0;
+}
+
 static void s_tell (follow_export_t *self)
 {
     follower_t *follower = &self->follower;
@@ -252,7 +258,10 @@ command_exit_t follow_export_run (const options_t *options)
     if (begun) {
         follower->members.needs_all_keys = true;
         follower->stop = interrupt_open_for_server ();
-        while (s_round (self) && follower_wait (follower))
+        member_poll_name (&follower->members, options_text (options, "--label"), self->writer.path);
+        follower->members.complete_ms = s_cluster_complete_ms (self);
+        while (s_round (self) && follower_tell (follower, s_cluster_complete_ms (self)) &&
+               follower_wait (follower))
             continue;
         close (follower->stop);
     } else if (metrics && access (metrics, F_OK) != 0)

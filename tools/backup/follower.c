@@ -73,6 +73,12 @@ bool follower_poll (follower_t *self)
     return s_poll (self);
 }
 
+bool follower_tell (follower_t *self, uint64_t complete_ms)
+{
+    self->members.complete_ms = complete_ms;
+    return tracker_is_whole (&self->tracker) ? s_poll (self) : !self->stopped;
+}
+
 /*  Returns how long a round may list keys. While work is left, rounds begin at this interval. */
 static uint64_t s_listing_us (const follower_t *self)
 {
@@ -162,6 +168,8 @@ static bool s_take_read (follower_t *self, bytes_t key, const completion_t *comp
     bool good = (completion->status == STATUS_OK || completion->status == STATUS_NOT_FOUND) &&
                 whole_key_decode (completion->reply, &read) == 0;
     uint64_t contents = contents_hash (&read.object, self->hides_expired ? read.reply.now : 0);
+    if (good && self->hides_expired && contents != contents_hash (&read.object, 0))
+        tracker_take_expired (&self->tracker, key);
     if (good && tracker_take_read (&self->tracker, key, read.digest, contents) &&
         (!self->prefix || key_begins (key, self->prefix)))
         self->stopped = self->changed (self->argument, key, &read) != 0;

@@ -34,7 +34,7 @@ typedef struct {
     bytes_t reading[FOLLOWER_PLACES]; /* by place in the pipeline: the key being read; owned */
 } follower_t;
 
-/*  The next four functions return false once the follower has stopped. */
+/*  The next five functions return false once the follower has stopped. */
 
 /*  Finds the members. The caller closes the follower even after a failure. */
 bool follower_open (follower_t *self, const options_t *options);
@@ -44,6 +44,9 @@ bool follower_wait (follower_t *self);
 bool follower_poll (follower_t *self);
 /*  Completes the round. tracker_is_whole then has its outcome. */
 bool follower_read (follower_t *self);
+/*  Notes that a backup has all writes before this time of the cluster. After a whole round, a poll
+ *  tells the members so at once. */
+bool follower_tell (follower_t *self, uint64_t complete_ms);
 
 /*  Prints the error that has stopped the follower, if there is one, and returns the exit status. */
 command_exit_t follower_report (const follower_t *self);

@@ -1,13 +1,16 @@
 /*  member_poll.c - see member_poll.h. `silent_ms` of a member is the time of its last failure. */
 #include "member_poll.h"
 
+#include <limits.h>
 #include <stdlib.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 #include "whole_key.h"
 #include "client/call.h"
 #include "messages/memory.h"
 #include "tools/cli/connect.h"
+#include "tools/common/print.h"
 
 #define WAIT_MS 2000u     /* for a member's reply */
 #define BRIEF_MS 500u     /* the wait of the first try, since a poll can do without a member */
@@ -139,6 +142,15 @@ static uint32_t s_ask_status (member_poll_t *self, bool silent, uint32_t wait_ms
     return took_us > 0 ? (uint32_t) (took_us / 1000) : wait_ms;
 }
 
+/*  Names the backup in the member's next requests, unless its release would refuse that. */
+static void s_introduce (const member_poll_t *self, callee_t *member)
+{
+    if (self->name.size == 0 || !HAS (status_reply, &member->contact.answer.status, followers))
+        return;
+    GIVE (request, &member->request, name, bytes_lend (self->name));
+    GIVE (request, &member->request, folder, bytes_lend (self->folder));
+}
+
 static cw_status_t s_update_view (member_poll_t *self, uint32_t wait_ms)
 {
     answer_t *best = NULL;
@@ -155,6 +167,7 @@ static cw_status_t s_update_view (member_poll_t *self, uint32_t wait_ms)
             s_miss (self, member, "the node there is not that member; check its advertise/client");
         else {
             member->silent_ms = 0;
+            s_introduce (self, member);
             self->w = best ? MIN (self->w, its->w) : its->w;
             if (!best || s_reach (its) > s_reach (&best->status))
                 best = &member->contact.answer;
@@ -195,6 +208,8 @@ static cw_status_t s_ask_changes (member_poll_t *self, tracker_t *tracker, bytes
         const uint8_t *cursor = tracker_member (tracker, members[i]->name)->cursor;
         GIVE (request, &members[i]->request, cursor, bytes_view (cursor, LIMIT_CURSOR_BYTES));
         GIVE (request, &members[i]->request, prefix, bytes_lend (prefix));
+        if (HAS (request, &members[i]->request, name))
+            GIVE (request, &members[i]->request, since, self->complete_ms);
     }
     bool more = true;
     for (unsigned pages = 0; more && pages < PAGES_COUNT; pages++) {
@@ -306,8 +321,23 @@ cw_status_t member_poll_open (member_poll_t *self, const options_t *options)
     return status;
 }
 
+void member_poll_name (member_poll_t *self, const char *label, const char *folder)
+{
+    char host[HOST_NAME_MAX + 1] = "", *path = realpath (folder, NULL);
+    gethostname (host, HOST_NAME_MAX);
+    char *name = print_ascii (bytes_text (label && *label ? label : *host ? host : "-"), false);
+    char *shown = print_text (bytes_text (path ? path : folder), false);
+    self->name = bytes_copy (name, MIN (strlen (name), LIMIT_USER_NAME_BYTES));
+    self->folder = bytes_copy (shown, MIN (strlen (shown), LIMIT_PATH_BYTES));
+    free (shown);
+    free (name);
+    free (path);
+}
+
 void member_poll_close (member_poll_t *self)
 {
+    bytes_clear (&self->name);
+    bytes_clear (&self->folder);
     pipeline_destroy (&self->pipeline);
     roll_call_clear (&self->calls);
     answer_clear (&self->view);

@@ -24,6 +24,8 @@ typedef struct {
     /* A backup sets this after member_poll_open, so that a token with prefixes fails each poll.
      * Nodes hide other keys from such a token, and a restore would delete them. */
     bool needs_all_keys;
+    bytes_t name, folder; /* of member_poll_name; owned */
+    uint64_t complete_ms; /* A backup has all writes before this time of the cluster; 0: none. */
     roll_call_t calls;
     options_t readers;    /* the pipeline's options: the members to read from, and r */
     pipeline_t *pipeline; /* connected to members that have answered; NULL: there are none */
@@ -35,6 +37,10 @@ typedef struct {
 /*  Learns the cluster's id and members. The caller closes the poll even after a failure. */
 cw_status_t member_poll_open (member_poll_t *self, const options_t *options);
 void member_poll_close (member_poll_t *self);
+
+/*  Lets each poll report a backup and its `complete_ms` for the nodes' `status`. Without a label,
+ *  the backup has this machine's name. Call it once, before the first poll. */
+void member_poll_name (member_poll_t *self, const char *label, const char *folder);
 
 /*  Makes one poll. The pipeline must be idle. Returns an error only if a retry cannot help. */
 cw_status_t member_poll_run (member_poll_t *self, tracker_t *tracker, bytes_t prefix);

@@ -45,13 +45,42 @@ tracked_member_t *tracker_member (tracker_t *self, const char *name)
     return &self->members[i];
 }
 
-/*  Makes the key's next read count as a change, which a quiet pass may have read already. */
+/*  Makes the key's next read count as a change. */
 static void s_announce (tracker_t *self, bytes_t key)
 {
     key_row_t *row = key_table_add (&self->table, key);
-    if (!row->flagged)
-        row->digest = row->contents = UNKNOWN;
+    self->damaged -= row->digest == DAMAGED;
+    row->digest = row->contents = UNKNOWN;
     row->flagged = true;
+}
+
+/*  Returns the digest of the key's last read. */
+static uint64_t s_digest (const tracker_t *self, bytes_t key)
+{
+    const key_row_t *row = key_table_find (&self->table, key);
+    return row ? row->digest : 0;
+}
+
+static void s_take_named (tracker_t *self, tracked_member_t *member, const changes_reply_t *page,
+                          size_t index, uint64_t now_ms)
+{
+    bytes_t key = page->keys.items[index].bytes;
+    uint64_t digest = page->digests.items[index].hash;
+    key_row_t *named = key_table_add (&member->named, key);
+    /* A node of 0.6.0 sends no `unchanged`, so each vote and each delete counts as a state. */
+    bool unchanged = index < page->unchanged.size ? page->unchanged.data[index] != 0
+                                                  : digest != 0 && named->digest == digest;
+    bool skipped = named->flagged && !unchanged;
+    named->digest = digest;
+    named->time_ms = now_ms;
+    if (self->every_change) {
+        bool seen = digest == s_digest (self, key);
+        named->flagged = (named->flagged || !unchanged) && !seen;
+        named->pass = unchanged ? named->pass : seen && digest == 0;
+    }
+    /* A quiet pass may have read the key's first change already. */
+    if (skipped || (self->quiet && !key_table_add (&self->table, key)->flagged))
+        s_announce (self, key);
 }
 
 bool tracker_take_page (tracker_t *self, const char *name, const changes_reply_t *page,
@@ -61,13 +90,8 @@ bool tracker_take_page (tracker_t *self, const char *name, const changes_reply_t
     if (page->cursor.size != sizeof member->cursor || page->digests.count != page->keys.count)
         return false;
     memcpy (member->cursor, page->cursor.data, sizeof member->cursor);
-    for (size_t i = 0; i < page->keys.count; i++) {
-        key_row_t *row = key_table_add (&member->named, page->keys.items[i].bytes);
-        row->digest = page->digests.items[i].hash;
-        row->time_ms = now_ms;
-        if (self->quiet)
-            s_announce (self, page->keys.items[i].bytes);
-    }
+    for (size_t i = 0; i < page->keys.count; i++)
+        s_take_named (self, member, page, i, now_ms);
     member->lost |= page->missed;
     member->complete = !page->more;
     return page->more;
@@ -92,7 +116,8 @@ void tracker_end_poll (tracker_t *self, unsigned w, uint64_t began_ms, uint64_t 
         if (lost || gone)
             member.missed_ms = now_ms;
         missed_now += lost || gone || silent;
-        missed_lately += silent || s_was_missed (self, &member);
+        member.missed = silent || s_was_missed (self, &member);
+        missed_lately += member.missed;
         member.was_present = member.present;
         member.present = member.complete = member.lost = false;
         if (member.was_present || member.named.count > 0 || s_was_missed (self, &member))
@@ -126,10 +151,12 @@ static void s_suspect (tracker_t *self, bytes_t key)
 static bool s_compare (const key_row_t *named, void *argument)
 {
     tracker_t *self = argument;
-    const key_row_t *row = key_table_find (&self->table, key_table_key (named));
-    if (named->digest != (row ? row->digest : 0))
+    bool stays = named->time_ms + TRACKER_WINDOW_MS > self->polled_ms;
+    if (!stays && named->flagged)
+        s_announce (self, key_table_key (named));
+    if (named->digest != s_digest (self, key_table_key (named)))
         s_suspect (self, key_table_key (named));
-    return named->time_ms + TRACKER_WINDOW_MS > self->polled_ms;
+    return stays;
 }
 
 static bool s_is_unread (const key_row_t *suspect, void *argument)
@@ -148,12 +175,29 @@ static bool s_is_needed (const key_row_t *row, void *argument)
     return row->digest != 0;
 }
 
+/*  A delete may overtake its put, and then perhaps only a missed member has named the value. So
+ *  while another member is missed, the delete of a key that the table lacks counts as a change. */
+static void s_announce_deletes (tracker_t *self, const tracked_member_t *member)
+{
+    bool doubts = false;
+    for (size_t i = 0; self->every_change && i < self->members_count; i++)
+        doubts = doubts || (self->members[i].missed && &self->members[i] != member);
+    size_t position = 0;
+    for (key_row_t *named; doubts && (named = key_table_next (&member->named, &position));) {
+        if (named->pass > 0)
+            s_announce (self, key_table_key (named));
+        named->pass = 0;
+    }
+}
+
 void tracker_begin_round (tracker_t *self)
 {
     key_table_retain (&self->suspects, s_is_unread, NULL);
     self->position = 0;
-    for (size_t i = 0; i < self->members_count; i++)
+    for (size_t i = 0; i < self->members_count; i++) {
+        s_announce_deletes (self, &self->members[i]);
         key_table_retain (&self->members[i].named, s_compare, self);
+    }
     if (self->deletions > DELETIONS_COUNT + self->table.count / 4) {
         key_table_retain (&self->table, s_is_needed, self);
         self->deletions = 0;
@@ -205,9 +249,23 @@ bool tracker_take_damaged (tracker_t *self, bytes_t key)
     return first;
 }
 
+void tracker_take_expired (tracker_t *self, bytes_t key)
+{
+    for (size_t i = 0; i < self->members_count; i++) {
+        const key_row_t *named = key_table_find (&self->members[i].named, key);
+        if (named && named->flagged)
+            s_announce (self, key);
+    }
+}
+
 bool tracker_take_read (tracker_t *self, bytes_t key, uint64_t digest, uint64_t contents)
 {
     s_settle (self, key);
+    for (size_t i = 0; self->every_change && i < self->members_count; i++) {
+        key_row_t *named = key_table_find (&self->members[i].named, key);
+        if (named && named->digest == digest)
+            named->flagged = false;
+    }
     key_row_t *row =
         digest != 0 ? key_table_add (&self->table, key) : key_table_find (&self->table, key);
     if (!row)

@@ -23,17 +23,24 @@
 typedef struct {
     char *name;
     uint8_t cursor[LIMIT_CURSOR_BYTES]; /* for the next request for `changes` */
-    key_table_t named;                  /* the last digest of each key that it named, and when */
-    bool present, was_present;          /* in the cluster at this poll, and at the last one */
-    bool complete, lost;                /* This poll got its last page; a page with `missed`. */
-    uint64_t missed_ms;                 /* when its changes were last lost for good; 0: never */
+    /* This has the last digest of each key that it named, and when. With `every_change`, a row is
+     * flagged while no read has seen its versions. Its `pass` is 1 after the delete of a key that
+     * the table lacks. */
+    key_table_t named;
+    bool present, was_present; /* in the cluster at this poll, and at the last one */
+    bool complete, lost;       /* This poll got its last page; a page with `missed`. */
+    bool missed;               /* in the window of the last poll */
+    uint64_t missed_ms;        /* when its changes were last lost for good; 0: never */
 } tracked_member_t;
 
-/*  The caller sets the first three fields, and zeroes the others. */
+/*  The caller sets the first four fields, and zeroes the others. */
 typedef struct {
     bool from_now;  /* Writes that began before the first poll do not matter. */
     bool quiet;     /* Until the table is complete, only named keys count as changed. */
     bool no_passes; /* The table is never complete, and gaps are not mended. */
+    /* A key may change and change back between two reads. With this option, it counts as changed if
+     * no read has seen a named state until the member names the next one, or the window is over. */
+    bool every_change;
 
     key_table_t table;    /* the digest and contents of each key at its last read */
     size_t deletions;     /* since the rows of deleted keys were last removed from the table */
@@ -72,6 +79,8 @@ bool tracker_next (tracker_t *self, bytes_t *key);
 /*  Takes the result of a read from a quorum of owners. Returns true if the key's contents
  *  (contents_hash) have changed. */
 bool tracker_take_read (tracker_t *self, bytes_t key, uint64_t digest, uint64_t contents);
+/*  Call this before tracker_take_read if the contents leave out values that have expired. */
+void tracker_take_expired (tracker_t *self, bytes_t key);
 /*  Gives up a key that no node can read, until it changes. Returns false if that was known. */
 bool tracker_take_damaged (tracker_t *self, bytes_t key);
 

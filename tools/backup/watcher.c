@@ -5,6 +5,7 @@
 #define SMALL_KEYS_COUNT 100000u /* A node of a small cluster has at most this many keys ... */
 #define SMALL_BYTES (64u << 20)  /* ... and bytes. */
 #define HEARTBEAT_ROUNDS 10u     /* Only a write to the stream shows that its reader has gone. */
+#define REFUSED_MS 10000u        /* A node that starts may refuse tokens for a shorter time. */
 
 static int s_print (void *argument, bytes_t key, const whole_key_t *read)
 {
@@ -18,14 +19,18 @@ static int s_print (void *argument, bytes_t key, const whole_key_t *read)
     return ferror (self->text.file) ? -1 : 0;
 }
 
-bool watcher_open (watcher_t *self, const options_t *options, const char *prefix, bool all)
+bool watcher_open (watcher_t *self, const options_t *options, const char *prefix, bool all,
+                   bool marks)
 {
-    *self = (watcher_t){.follower = {.prefix = prefix,
-                                     .every_ms = EVERY_MS,
-                                     .hides_expired = true,
-                                     .changed = s_print,
-                                     .argument = self,
-                                     .tracker = {.from_now = true, .quiet = !all}}};
+    *self = (watcher_t){
+        .follower = {.prefix = prefix,
+                     .every_ms = EVERY_MS,
+                     .hides_expired = true,
+                     .changed = s_print,
+                     .argument = self,
+                     .tracker = {.from_now = true, .quiet = !all, .every_change = true}},
+        .all = all,
+        .marks = marks};
     follower_t *follower = &self->follower;
     if (!follower_open (follower, options))
         return false;
@@ -37,21 +42,58 @@ bool watcher_open (watcher_t *self, const options_t *options, const char *prefix
     return follower->status == CW_OK;
 }
 
+static void s_say (watcher_t *self, const char *line)
+{
+    fprintf (self->text.file, self->events ? "data: %s\n\n" : "%s\n", line);
+}
+
+static void s_tell_gap (watcher_t *self)
+{
+    const tracker_t *tracker = &self->follower.tracker;
+    /* What a reader has fetched since the gap's line may have changed unseen too. So the end of a
+     * gap gets a line as well, unless only one poll has failed and a pass mends that. */
+    if (tracker->escaped ? self->escapes == 0 : self->escapes > (tracker->quiet ? 0 : 1))
+        s_say (self, WATCHER_GAP);
+    self->escapes = tracker->escaped ? self->escapes + 1 : 0;
+    self->complete = self->complete && !tracker->escaped;
+}
+
+/*  Returns false if the file cannot be written. */
+static bool s_end_round (watcher_t *self)
+{
+    if (self->all && self->marks && !self->complete && tracker_is_whole (&self->follower.tracker)) {
+        s_say (self, "{\"complete\":true}");
+        self->complete = true;
+    }
+    return fflush (self->text.file) == 0;
+}
+
+/*  Returns false if a stream has to end. Its reader cannot see the log that names the refusal. */
+static bool s_is_admitted (watcher_t *self)
+{
+    follower_t *follower = &self->follower;
+    if (!self->events || !follower->members.refused)
+        self->refused_ms = 0;
+    else if (self->refused_ms == 0)
+        self->refused_ms = clock_now_ms ();
+    else if (clock_now_ms () >= self->refused_ms + REFUSED_MS)
+        follower->status = CW_FORBIDDEN;
+    return follower->status == CW_OK;
+}
+
 void watcher_run (watcher_t *self, FILE *file, bool events, int stop)
 {
     follower_t *follower = &self->follower;
     follower->stop = stop;
     self->events = events;
     text_export_begin (&self->text, file, false, false);
-    bool escaped = false;
+    if (self->marks)
+        s_say (self, "{\"ready\":true}");
     unsigned rounds = 0;
     do {
         if (events && rounds++ % HEARTBEAT_ROUNDS == 0)
             fputs (":\n\n", file);
-        /* A reader that lists all keys after a gap needs a line when the gap is over, too. */
-        if (follower->tracker.escaped != escaped && (!escaped || follower->tracker.quiet))
-            fputs (events ? "data: " WATCHER_GAP "\n\n" : WATCHER_GAP "\n", file);
-        escaped = follower->tracker.escaped;
-    } while (follower_read (follower) && fflush (file) == 0 && follower_wait (follower) &&
-             follower_poll (follower));
+        s_tell_gap (self);
+    } while (fflush (file) == 0 && follower_read (follower) && s_end_round (self) &&
+             follower_wait (follower) && follower_poll (follower) && s_is_admitted (self));
 }

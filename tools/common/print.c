@@ -365,11 +365,9 @@ void print_json_line (json_t *document, FILE *file, size_t indent)
     json_decref (document);
 }
 
-void print_json_reply (bytes_t reply, const char *health)
+void print_json_reply (bytes_t reply)
 {
     json_t *document = print_json (reply);
     json_object_del (document, "id");
-    if (health)
-        json_object_set_new (document, "health", json_string (health));
     print_json_line (document, stdout, 2);
 }

@@ -62,9 +62,8 @@ json_t *print_json_bytes (bytes_t run);
 /*  Converts a MessagePack value that passed skim_check. Bytes and text become strings, escaped as
  *  by print_text with `exact`. */
 json_t *print_json (bytes_t value);
-/*  Prints a reply as one document on standard output, without its id. Adds `health` unless it is
- *  NULL. */
-void print_json_reply (bytes_t reply, const char *health);
+/*  Prints a reply as one document on standard output, without its id. */
+void print_json_reply (bytes_t reply);
 /*  Writes a value. */
 void print_json_value (const json_t *value, FILE *file, size_t indent);
 /*  Writes the document and a newline and drops the reference. */

@@ -19,6 +19,7 @@ unit_tests += %D%/unit
 	%D%/test_fence.c \
 	%D%/test_fields.c \
 	%D%/test_floors.c \
+	%D%/test_follower_list.c \
 	%D%/test_get.c \
 	%D%/test_hedge.c \
 	%D%/test_keys.c \

@@ -40,10 +40,29 @@ Test (change_log, each_acknowledged_copy_is_named_even_if_it_changes_nothing)
         cr_assert_eq (reply->keys.count, 1);
         cr_assert (bytes_equal (reply->keys.items[0].bytes, bytes_text (KEY)));
         cr_assert_eq (reply->digests.items[0].hash, digest);
+        cr_assert_eq (reply->unchanged.data[0], i);
     }
     rig_ask (&rig, rig_replicate ((uint64_t[]){8}, 1, "tea"));
     cr_assert_eq (s_poll (&rig, "other")->keys.count, 0);
     cr_assert_eq (s_poll (&rig, "")->keys.count, 0);
+    rig_close (&rig);
+}
+
+Test (change_log, a_vote_is_a_change_of_ballots_alone)
+{
+    rig_t rig;
+    const change_log_t *log = s_open (&rig);
+    message_t *copy = rig_replicate ((uint64_t[]){7}, 1, "milk");
+    const stored_t before = {.object = copy->replicate.state}, none = {0};
+    object_t object;
+    cr_assert_eq (object_decode (before.object, &object), 0);
+    object.promise_us = object.promise_id = 1;
+    cr_assert (change_log_is_vote (log, &before, &object));
+    cr_assert_not (change_log_is_vote (log, &none, &object));
+    object.siblings.items[0].dot.counter++;
+    cr_assert_not (change_log_is_vote (log, &before, &object));
+    object_clear (&object);
+    message_destroy (&copy);
     rig_close (&rig);
 }
 
@@ -57,7 +76,7 @@ Test (change_log, a_full_log_is_read_whole_and_one_more_entry_is_a_miss)
         for (uint64_t count = room; count <= room + 1; count++) {
             for (uint64_t i = 0; i < count; i++) {
                 bytes_write_number (key + size - 8, i, 8);
-                change_log_add (log, bytes_view (key, size), &(stored_t){.hash = 1});
+                change_log_add (log, bytes_view (key, size), &(stored_t){.hash = 1}, false);
             }
             const delegated_reply_t *reply;
             uint64_t right = 0;

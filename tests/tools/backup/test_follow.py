@@ -178,16 +178,65 @@ class Following(Case):
             failed = subprocess.run([PROGRAM, "--node", node.client_endpoint, "watch", "--all"], stdout=full, stderr=subprocess.PIPE,
                                     env=environment(), timeout=90)
         self.assertEqual((failed.returncode, b"No space left" in failed.stderr), (REFUSED, True))
-        watch = self.begin(node, "watch", "cart/", "--all")
+        watch = self.begin(node, "watch", "cart/", "--all", "--ready")
         lines = map(json.loads, watch.stdout)
-        self.assertEqual(next(line for line in lines if "key" in line), {"key": "cart/1", "value": "milk"})
+        self.assertEqual([next(lines) for _ in range(3)], [{"ready": True}, {"key": "cart/1", "value": "milk"}, {"complete": True}])
         watch.send_signal(signal.SIGSTOP)
         self.command(node, "delete", "cart/1")
         node.restart()
         watch.send_signal(signal.SIGCONT)
         self.assertCountEqual([next(lines), next(lines)], [{"gap": True}, {"key": "cart/1", "deleted": True}])
+        self.assertEqual(next(lines), {"complete": True})
         watch.terminate()
         self.assertEqual(watch.wait(), DONE)
+
+    def test_watch_names_keys_that_change_back(self):
+        node = self.one()
+        op = node.client.op
+
+        def put(key, value, **more):
+            op("write", key=key, changes=[{"op": "put", "value": value}], replace=True, **more)
+
+        def decide(key, value):
+            op("put", key=key, value=value, if_unchanged=op("get", key=key, decided=True)["tag"])
+        for key in b"flag", b"lock", b"same":
+            put(key, b"off")
+        watch = self.begin(node, "watch", "--ready")
+        lines = map(json.loads, watch.stdout)
+        self.assertEqual(next(lines), {"ready": True})
+        for key in b"first", b"second":  # The first pass is over after these.
+            put(key, b"1")
+            self.assertEqual(next(lines)["key"], key.decode())
+        watch.send_signal(signal.SIGSTOP)
+        for value in b"on", b"off":
+            put(b"flag", value)
+            decide(b"lock", value)
+        decide(b"same", b"off")
+        op("delete", key=b"token", context=op("put", key=b"token", value=b"1")["context"])
+        put(b"brief", b"1", ttl_ms=1)
+        wait_for(lambda: op("get", key=b"brief")["status"] == "not_found", "the key to expire")
+        watch.send_signal(signal.SIGCONT)
+        self.assertCountEqual([next(lines) for _ in range(4)], [{"key": "flag", "value": "off"}, {"key": "lock", "value": "off"},
+                                                                {"key": "token", "deleted": True}, {"key": "brief", "deleted": True}])
+        put(b"last", b"1")
+        self.assertEqual(next(lines)["key"], "last")
+
+    def test_status_shows_each_follower_and_stays_healthy_without(self):
+        node = self.one()
+
+        def followers():
+            return json.loads(self.command(node, "status", "--json", "--check").out)["followers"]
+        self.assertEqual(next(self.begin(node, "watch", "--ready").stdout), b'{"ready":true}\n')
+        self.assertEqual(followers(), [])
+        self.assertRegex(self.command(node, "status", "--check").out, rb"(?s)^healthy: .*\nbackup: no follower")
+        self.assertIn("folder", node.client.op("changes", name="shop")["message"])
+        follower = self.enterContext(Follower([node], "--label", "shop"))
+        row = wait_for(lambda: [row for row in followers() if "lag" in row], "the follower's report", 60)[0]
+        self.assertEqual((row["name"], row["folder"], row["stopped"]), ("shop", str(follower.path.resolve()), False))
+        follower.kill()
+        least_ms = (time.time() - follower.complete()) * 1000
+        self.assertTrue(least_ms - 100 <= followers()[0]["lag"] < least_ms + 30000)
+        self.assertRegex(self.command(node, "status").out, rb"\nbackup: follower shop \(/.*/backup\) is \d+ s behind\n")
 
     def test_events_show_only_changes(self):
         node, address = self.one(), harness.host_port(harness.free_endpoints(1)[0])
@@ -198,10 +247,11 @@ class Following(Case):
 
         def watch(headers={}):
             connection = self.enterContext(contextlib.closing(http.client.HTTPConnection(*address, timeout=60)))
-            connection.request("GET", "/watch?prefix=cart%2F", headers=headers)
+            connection.request("GET", "/watch?prefix=cart%2F&ready=1", headers=headers)
             return connection, connection.getresponse()
         _, response = watch()
         self.assertEqual((response.status, response.headers["Content-Type"]), (200, "text/event-stream"))
+        self.assertEqual(next(line for line in response if line.startswith(b"data")), b'data: {"ready":true}\n')
         events = (json.loads(line[5:]) for line in response if line.startswith(b'data: {"key'))
         self.command(node, "delete", "cart/old")
         self.assertEqual(next(events), {"key": "cart/old", "deleted": True})

@@ -2,7 +2,8 @@
  *
  *  The model loses messages and disks, crashes and replaces owners, purges, and changes n. It acts
  *  between any two steps of the follower. Each whole round must have all writes that were
- *  acknowledged when it began. SEEDS sets the number of runs.
+ *  acknowledged when it began. A watcher must name the key of each such write, unless it has told of
+ *  a gap. SEEDS sets the number of runs.
  */
 #include <criterion/criterion.h>
 #include <stdio.h>
@@ -26,6 +27,7 @@ typedef struct {
     bits_t keys[KEYS];
     uint8_t log_keys[LOG_COUNT];
     uint64_t log_digests[LOG_COUNT];
+    bool log_unchanged[LOG_COUNT];
 } owner_t;
 
 typedef struct {
@@ -34,6 +36,7 @@ typedef struct {
     bits_t state;
     unsigned flying, acks; /* `flying` has a bit for each owner that it is on the way to. */
     bool hinted;
+    bool told; /* A line of the key, or of a gap, has followed. */
     uint64_t sent_ms, acked_ms;
 } sent_t;
 
@@ -64,13 +67,21 @@ static uint64_t s_digest (bits_t state)
     return state.live ? (uint64_t) state.seen << 32 | state.live : 0;
 }
 
+/*  The shift avoids the small numbers that the tracker reserves. */
+static uint64_t s_contents (bits_t state)
+{
+    return (uint64_t) state.live << 8;
+}
+
 /* ---- the cluster ---- */
 
 static void s_store (owner_t *owner, uint8_t key, bits_t state, bool acknowledges)
 {
     state = s_merge (owner->keys[key], state);
-    if (!acknowledges && !memcmp (&state, &owner->keys[key], sizeof state))
+    bool unchanged = !memcmp (&state, &owner->keys[key], sizeof state);
+    if (!acknowledges && unchanged)
         return;
+    owner->log_unchanged[owner->logged % LOG_COUNT] = unchanged;
     owner->keys[key] = state;
     owner->log_keys[owner->logged % LOG_COUNT] = key;
     owner->log_digests[owner->logged++ % LOG_COUNT] = s_digest (state);
@@ -204,14 +215,18 @@ static void s_poll (model_t *self, const owner_t *owner)
     memcpy (last, cursor, sizeof last);
     key_name_t keys[LOG_COUNT];
     hash_t digests[LOG_COUNT];
+    uint8_t unchanged[LOG_COUNT];
     changes_reply_t page = {.keys.items = keys,
                             .digests.items = digests,
                             .cursor = bytes_view (next, sizeof next),
                             .missed = last[0] != next[0] || next[1] - last[1] > LOG_COUNT};
     for (uint64_t i = last[1]; !page.missed && i < next[1]; i++) {
+        unchanged[page.keys.count] = owner->log_unchanged[i % LOG_COUNT];
         page.keys.items[page.keys.count++].bytes = bytes_view (&owner->log_keys[i % LOG_COUNT], 1);
         page.digests.items[page.digests.count++].hash = owner->log_digests[i % LOG_COUNT];
     }
+    if (owner->name != 0) /* The first owner is of 0.6.0. */
+        page.unchanged = bytes_view (unchanged, page.keys.count);
     if (!owner->down)
         tracker_take_page (&self->tracker, name, &page, self->now_ms);
 }
@@ -230,6 +245,13 @@ static void s_list (model_t *self)
     s_act (self);
 }
 
+/*  KEYS stands for all keys. */
+static void s_tell (model_t *self, uint8_t key)
+{
+    for (sent_t *write = self->writes; write < self->writes + self->count; write++)
+        write->told |= key == KEYS || write->key == key;
+}
+
 static void s_round (model_t *self)
 {
     tracker_t *tracker = &self->tracker;
@@ -237,6 +259,8 @@ static void s_round (model_t *self)
     for (unsigned i = 0; i < self->n; i++)
         s_poll (self, &self->owners[i]);
     tracker_end_poll (tracker, s_w (self), self->now_ms, self->now_ms);
+    if (tracker->escaped)
+        s_tell (self, KEYS);
     tracker_begin_round (tracker);
     self->unlisted = self->pass == tracker->pass ? self->unlisted : KEYS;
     self->pass = tracker->pass;
@@ -248,8 +272,10 @@ static void s_round (model_t *self)
         if (!s_ask (self, *key.data, read))
             continue;
         bits_t state = s_merge (read[0], read[1]);
-        if (tracker_take_read (tracker, key, s_digest (state), state.live))
+        if (tracker_take_read (tracker, key, s_digest (state), s_contents (state))) {
             self->backup[*key.data] = state;
+            s_tell (self, *key.data);
+        }
     }
 }
 
@@ -260,7 +286,7 @@ static void s_restart (model_t *self)
     for (uint8_t key = 0; key < KEYS; key++) {
         key_row_t *row = key_table_add (&self->tracker.table, bytes_view (&key, 1));
         row->digest = s_digest (self->backup[key]);
-        row->contents = self->backup[key].live;
+        row->contents = s_contents (self->backup[key]);
     }
 }
 
@@ -300,15 +326,27 @@ static const char *s_judge_next_day (model_t *self)
     return tracker_is_whole (&self->tracker) ? NULL : "a calm cluster has a gap";
 }
 
+static unsigned long s_seeds (void)
+{
+    const char *given = getenv ("SEEDS");
+    return given ? strtoul (given, NULL, 10) : 20000;
+}
+
+static void s_begin (model_t *self, unsigned long seed)
+{
+    *self = (model_t){.stormy = seed % 2, .n = seed % 8 < 2 ? 1 : 3, .names = 3};
+    rng_seed (&self->rng, seed);
+    for (unsigned i = 0; i < self->n; i++)
+        self->owners[i] = (owner_t){.name = i, .process = 1};
+}
+
 Test (tracker, whole_rounds_have_all_acknowledged_writes)
 {
-    const char *given = getenv ("SEEDS"), *fault = NULL;
-    unsigned long seeds = given ? strtoul (given, NULL, 10) : 20000, seed = 0, whole = 0;
+    const char *fault = NULL;
+    unsigned long seeds = s_seeds (), seed = 0, whole = 0;
     for (; seed < seeds && !fault; seed++) {
-        model_t self = {.stormy = seed % 2, .n = seed % 8 < 2 ? 1 : 3, .names = 3};
-        rng_seed (&self.rng, seed);
-        for (unsigned i = 0; i < self.n; i++)
-            self.owners[i] = (owner_t){.name = i, .process = 1};
+        model_t self;
+        s_begin (&self, seed);
         for (int i = 0; i < 16 && !fault; i++) {
             if (s_draw (&self, 20) == 0)
                 s_restart (&self);
@@ -322,6 +360,67 @@ Test (tracker, whole_rounds_have_all_acknowledged_writes)
     }
     cr_assert_null (fault, "seed %lu: %s", seed - 1, fault);
     cr_assert_gt (whole, 8 * seeds);
+}
+
+/*  Begins a watch of a calm cluster, and lets its first pass end. */
+static void s_begin_watch (model_t *self, unsigned long seed)
+{
+    s_begin (self, seed);
+    self->tracker = (tracker_t){.from_now = true, .quiet = seed % 3 > 0, .every_change = true};
+    self->tracker.no_passes = seed % 3 == 2;
+    self->calm = true;
+    for (int i = 0; i < 3; i++)
+        s_round (self);
+}
+
+Test (tracker, a_watcher_names_the_key_of_each_acknowledged_value)
+{
+    for (unsigned long seed = 0, seeds = s_seeds (); seed < seeds; seed++) {
+        model_t self;
+        s_begin_watch (&self, seed);
+        for (int i = 0; i < 14; i++) {
+            self.calm = i >= 8;
+            for (unsigned k = 0; self.calm && k < self.n; k++)
+                self.owners[k].down = false;
+            s_round (&self);
+            s_act (&self);
+        }
+        for (const sent_t *write = self.writes; write < self.writes + self.count; write++)
+            if (write->made && write->acked_ms > 0 && !write->told)
+                cr_assert_fail ("seed %lu: a key has changed without a line", seed);
+        tracker_clear (&self.tracker);
+    }
+}
+
+Test (tracker, a_watcher_names_no_key_that_is_only_copied)
+{
+    model_t self;
+    s_begin_watch (&self, 3);
+    self.count = 1;
+    s_store (&self.owners[0], 0, (bits_t){1, 1}, true);
+    s_copy (&self.owners[0], &self.owners[1]);
+    s_round (&self);
+    cr_assert (self.writes[0].told);
+    self.writes[0].told = false;
+    for (int i = 0; i < 5; i++) {
+        s_store (&self.owners[i % 3], 0, (bits_t){1, 1}, true);
+        s_round (&self);
+    }
+    cr_assert_not (self.writes[0].told);
+    tracker_clear (&self.tracker);
+}
+
+Test (tracker, a_watcher_names_a_deleted_key_whose_value_only_a_missed_member_had)
+{
+    model_t self;
+    s_begin_watch (&self, 3);
+    self.count = 1;
+    s_store (&self.owners[0], 0, (bits_t){1, 1}, true);
+    s_store (&self.owners[1], 0, (bits_t){1, 0}, true);
+    self.owners[0].down = true;
+    s_round (&self);
+    cr_assert (self.writes[0].told);
+    tracker_clear (&self.tracker);
 }
 
 Test (tracker, one_missed_member_of_three_makes_no_gap)

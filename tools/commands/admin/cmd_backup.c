@@ -48,7 +48,9 @@ const command_t command_backup = {
     .name = "backup",
     .synopsis = "FOLDER",
     .summary = "Copy a running node's data folder",
-    .help = "FOLDER is on the node's machine. It must be empty or not exist, and the node's user "
+    .help = "To back up a cluster, use `cartwheel export --follow` instead. The guide backups.md "
+            "says which backup to take.\n\n"
+            "FOLDER is on the node's machine. It must be empty or not exist, and the node's user "
             "must be able to create it. Give exactly one --node.\n\n"
             "To restore, stop the node, replace its data folder with the copy, and start it. If "
             "the node took writes after the backup and other members have them, it sets the copy "

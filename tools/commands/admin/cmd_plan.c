@@ -222,7 +222,7 @@ static command_exit_t s_show (const options_t *options, cw_client_t *client, cw_
     if (result != COMMAND_DONE)
         return result;
     if (options->json)
-        print_json_reply (bytes_view (reply->data, reply->size), NULL);
+        print_json_reply (bytes_view (reply->data, reply->size));
     else
         result = s_show_beside (&planned, client);
     codec_clear (&plan_reply_schema, &planned);

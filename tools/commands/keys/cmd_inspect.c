@@ -166,7 +166,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         command_decode (client, status, &reply, &inspect_reply_schema, &inspected);
     if (result == COMMAND_DONE) {
         if (options->json)
-            print_json_reply (bytes_view (reply.data, reply.size), NULL);
+            print_json_reply (bytes_view (reply.data, reply.size));
         else
             s_show (&inspected, client);
         codec_clear (&inspect_reply_schema, &inspected);

@@ -10,6 +10,7 @@ libtools_a_SOURCES += \
 	%D%/cmd_timeline.c \
 	%D%/cmd_top.c \
 	%D%/event_text.c %D%/event_text.h \
+	%D%/follower_note.c %D%/follower_note.h \
 	%D%/health.c %D%/health.h \
 	%D%/key_ranking.c %D%/key_ranking.h \
 	%D%/outlook.c %D%/outlook.h \

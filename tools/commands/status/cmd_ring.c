@@ -222,7 +222,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     command_exit_t result = command_ask (&answer, client, "ring", NULL);
     if (result == COMMAND_DONE) {
         if (options->json)
-            print_json_reply (answer.frame, NULL);
+            print_json_reply (answer.frame);
         else
             result = s_show (&answer.ring, client);
     }

@@ -8,6 +8,7 @@
 #include "client/clock.h"
 #include "tools/cli/command.h"
 #include "catch_up.h"
+#include "follower_note.h"
 #include "messages/memory.h"
 #include "tools/cli/region_report.h"
 #include "tools/cli/roll_call.h"
@@ -85,7 +86,7 @@ static void s_print_health (const char *health, const char *summary)
     }
 }
 
-static void s_print (status_reply_t *status, const char *health, const json_t *regions)
+static void s_print (status_reply_t *status, const json_t *view)
 {
     if (status->members.count)
         qsort (status->members.items, status->members.count, sizeof (member_status_t), s_by_name);
@@ -94,11 +95,13 @@ static void s_print (status_reply_t *status, const char *health, const json_t *r
     char *hints = print_count (status->hints, "hint");
     char *transfers = print_count (status->transfers.count, "transfer");
     char *scrubbed = status->scrubbed > 0 ? print_time (status->scrubbed * 1000) : NULL;
-    s_print_health (health, summary);
+    s_print_health (json_string_value (json_object_get (view, "health")), summary);
     printf ("as %s sees it: up for %" PRIu64 " s, ring version %" PRIu64
-            ", about %s here, %s for others, %s%s%s\n\n",
+            ", about %s here, %s for others, %s%s%s\n",
             node, status->uptime, status->version, keys, hints, transfers,
             scrubbed ? ", last scrub " : "", scrubbed ? scrubbed : "");
+    follower_note_print (stdout, json_object_get (view, "followers"));
+    putchar ('\n');
     free (scrubbed);
     free (summary);
     free (node);
@@ -106,7 +109,7 @@ static void s_print (status_reply_t *status, const char *health, const json_t *r
     free (hints);
     free (transfers);
     if (status->regions.count > 1) {
-        region_report_print (regions);
+        region_report_print (json_object_get (view, "regions"));
         putchar ('\n');
     }
     s_print_members (status);
@@ -136,24 +139,25 @@ static void s_print_time (const status_reply_t *status, cw_client_t *client)
     answer_clear (&answer);
 }
 
-/*  With regions, the lags are those of all members. */
-static void s_show_regions (const options_t *options, status_reply_t *status, bytes_t reply,
-                            const char *health, const json_t *replies)
+/*  Returns the reply as JSON, with the health and with what the other members have added. */
+static json_t *s_describe (status_reply_t *status, bytes_t reply, const json_t *replies)
 {
-    json_t *view = print_json (reply);
-    region_report_mark (view, status);
-    json_t *regions = region_report_merge (view, replies);
-    char *lags = region_report_lags (regions), *line = print_format ("%s%s", health, lags);
+    char *health, *lags = NULL;
+    catch_up_judge (status, replies, &health);
+    json_t *view = print_json (reply), *followers = follower_note_merge (view, replies);
     json_object_del (view, "id");
-    json_object_set_new (view, "regions", regions);
-    json_object_set_new (view, "health", json_string (line));
-    if (options->json)
-        print_json_line (json_incref (view), stdout, 2);
-    else
-        s_print (status, line, regions);
-    free (line);
+    if (followers)
+        json_object_set_new (view, "followers", followers);
+    if (status->regions.count > 0) {
+        region_report_mark (view, status);
+        json_t *regions = region_report_merge (view, status->regions.count > 1 ? replies : NULL);
+        lags = region_report_lags (regions);
+        json_object_set_new (view, "regions", regions);
+    }
+    json_object_set_new (view, "health", json_sprintf ("%s%s", health, lags ? lags : ""));
     free (lags);
-    json_decref (view);
+    free (health);
+    return view;
 }
 
 /*  Returns the status of each member, or NULL if the output does not depend on them. */
@@ -176,18 +180,14 @@ static bool s_passes (const options_t *options, const status_reply_t *status)
 static bool s_show (const options_t *options, cw_client_t *client, status_reply_t *status,
                     bytes_t reply)
 {
-    char *health;
-    json_t *replies = s_ask_members (options, status);
-    catch_up_judge (status, replies, &health);
-    if (status->regions.count > 0)
-        s_show_regions (options, status, reply, health, status->regions.count > 1 ? replies : NULL);
-    else if (options->json)
-        print_json_reply (reply, health);
-    else
-        s_print (status, health, NULL);
-    if (!options->json)
+    json_t *replies = s_ask_members (options, status), *view = s_describe (status, reply, replies);
+    if (options->json)
+        print_json_line (json_incref (view), stdout, 2);
+    else {
+        s_print (status, view);
         s_print_time (status, client);
-    free (health);
+    }
+    json_decref (view);
     json_decref (replies);
     return s_passes (options, status);
 }
@@ -254,7 +254,8 @@ const command_t command_status = {
     .name = "status",
     .summary = "Show the health of the cluster and its members",
     .help = "The first line has the state and the faults. The second says what another failure "
-            "would do. A "
+            "would do. Each line that begins with `backup:` says how far behind a continuous "
+            "backup is, or that there is none. A "
             "table of the members and their data transfers follows. It is the view of the node "
             "that answers, but `healthy` also needs that no other member has hints. VERSION is `-` "
             "if the answering node does not know which release "

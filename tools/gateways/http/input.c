@@ -73,6 +73,7 @@ static const row_t s_rows[] = {
      .idle = ON_LIST | ON_BULK},
     {"prefix", BYTES, ON_LIST | ON_WATCH, .most = LIMIT_KEY_BYTES},
     {"all", FLAG, ON_WATCH, .most = 1},
+    {"ready", FLAG, ON_WATCH, .most = 1},
     {"after", BYTES, ON_LIST, .most = INT64_MAX},
     {"limit", NUMBER, ON_LIST, .least = 1, .most = LIMIT_HTTP_KEYS_COUNT},
     {"_", BYTES, .idle = ON_ALL},

@@ -11,6 +11,7 @@
 #include "messages/memory.h"
 #include "tools/cli/key.h"
 #include "tools/backup/watcher.h"
+#include "tools/common/print.h"
 
 #define BLOCK_BYTES 16384u
 
@@ -23,22 +24,37 @@ typedef struct watch {
     options_t options;
     cw_cluster_t user; /* With a login, `options` borrows from it. */
     char *prefix;
-    bool all;
+    bool all, marks;
     bool resumes; /* The client has reconnected, so it has missed what changed meanwhile. */
     watcher_t watcher;
     atomic_int status; /* of watcher_open */
 } watch_t;
 
+/*  Says why the stream ends. The event has a type, so that no reader takes it for a key. */
+static void s_write_failure (watch_t *self)
+{
+    const follower_t *follower = &self->watcher.follower;
+    reason_t reason = reason_for (follower->members.reason, (status_t) follower->status);
+    char *why = print_text (bytes_text (follower->members.why), false);
+    fputs ("event: error\ndata: ", self->writer);
+    print_json_line (exchange_describe_refusal (cw_status_name (follower->status), reason, why),
+                     self->writer, 0);
+    fputc ('\n', self->writer);
+    free (why);
+}
+
 static void *s_run (void *argument)
 {
     watch_t *self = argument;
-    bool open = watcher_open (&self->watcher, &self->options, self->prefix, self->all);
+    bool open = watcher_open (&self->watcher, &self->options, self->prefix, self->all, self->marks);
     self->status = (int) self->watcher.follower.status;
     /* The first byte tells the main loop that `status` is set. The client does not get it. */
     fputc ('\n', self->writer);
     fputs (self->resumes ? "id: 1\ndata: " WATCHER_GAP "\n\n" : "id: 1\n\n", self->writer);
     if (fflush (self->writer) == 0 && open)
         watcher_run (&self->watcher, self->writer, true, fileno (self->writer));
+    if (open && self->watcher.follower.status != CW_OK)
+        s_write_failure (self);
     fclose (self->writer);
     follower_close (&self->watcher.follower);
     return NULL;
@@ -82,6 +98,7 @@ static watch_t *s_start (exchange_t *exchange)
         s_log_in (self, exchange->order.login);
     self->prefix = key_print (input_bytes (&exchange->input, "prefix"));
     self->all = input_number (&exchange->input, "all", 0);
+    self->marks = input_number (&exchange->input, "ready", 0);
     self->resumes = exchange_header (exchange, "Last-Event-ID") != NULL;
     if (self->writer && pthread_create (&self->thread, NULL, s_run, self) == 0)
         return self;

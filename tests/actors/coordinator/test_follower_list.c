@@ -1,0 +1,56 @@
+/*  test_follower_list.c - which continuous backups a node lists, and with which lag. */
+#include <criterion/criterion.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "actors/coordinator/follower_list.h"
+
+#define SECOND_US UINT64_C (1000000)
+
+static void s_note (follower_list_t *list, const char *folder, uint64_t complete_ms,
+                    uint64_t now_us)
+{
+    request_t request = {0};
+    GIVE (request, &request, name, bytes_text ("host"));
+    GIVE (request, &request, folder, bytes_text (folder));
+    GIVE (request, &request, since, complete_ms);
+    follower_list_note (list, &request, now_us);
+}
+
+Test (follower_list, the_lag_grows_until_the_next_report_and_a_silent_follower_stays_for_a_day)
+{
+    follower_list_t list = {0};
+    follower_list_note (&list, &(request_t){0}, SECOND_US);
+    cr_assert_eq (follower_list_report (&list, 0, SECOND_US).count, 0);
+    s_note (&list, "/a", 0, SECOND_US);
+    s_note (&list, "/b", 0, SECOND_US);
+    s_note (&list, "/b", 5000, 2 * SECOND_US);
+    s_note (&list, "/ahead", 99000, 2 * SECOND_US);
+    follower_status_list_t rows = follower_list_report (&list, 9000, 3 * SECOND_US);
+    cr_assert_eq (rows.count, 3);
+    cr_assert (!HAS (follower_status, &rows.items[0], lag) && rows.items[0].silent == 2000);
+    cr_assert (rows.items[1].lag == 4000 && rows.items[1].silent == 1000);
+    cr_assert_eq (rows.items[2].lag, 1000);
+    free (rows.items);
+    rows = follower_list_report (&list, 9000, FOLLOWER_LIST_KEEP_US + 2 * SECOND_US);
+    cr_assert_eq (rows.count, 2);
+    free (rows.items);
+    follower_list_clear (&list);
+}
+
+Test (follower_list, a_full_list_drops_the_follower_that_is_silent_for_the_longest)
+{
+    follower_list_t list = {0};
+    for (unsigned i = 0; i <= LIMIT_FOLLOWERS_COUNT; i++) {
+        char folder[16];
+        snprintf (folder, sizeof folder, "/%u", i);
+        s_note (&list, "/0", 1, i);
+        s_note (&list, folder, 1, i);
+    }
+    follower_status_list_t rows = follower_list_report (&list, 1, SECOND_US);
+    cr_assert_eq (rows.count, LIMIT_FOLLOWERS_COUNT);
+    cr_assert (bytes_equal (rows.items[0].folder, bytes_text ("/0")));
+    cr_assert (bytes_equal (rows.items[1].folder, bytes_text ("/16")));
+    free (rows.items);
+    follower_list_clear (&list);
+}

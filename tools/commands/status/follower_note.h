@@ -1,0 +1,20 @@
+/*  follower_note.h - what `status` and the page say about the continuous backups.
+ *
+ *  A follower reports to the members of one region, and a node forgets it at a restart. So the
+ *  reports of all members that have answered are merged. They never change the cluster's health.
+ */
+#ifndef CARTWHEEL_FOLLOWER_NOTE_H
+#define CARTWHEEL_FOLLOWER_NOTE_H
+
+#include <jansson.h>
+#include <stdio.h>
+
+/*  `view` is a reply to `status`, and `replies` maps names to further ones. Either may be NULL.
+ *  Returns a new array with the latest report of each follower, sorted by name and folder. Each
+ *  also has `stopped`. Returns NULL if the release of each node is too old to tell. */
+json_t *follower_note_merge (const json_t *view, const json_t *replies);
+
+/*  Prints a line for each follower of that array, or one that says that there is none. */
+void follower_note_print (FILE *out, const json_t *followers);
+
+#endif
