@@ -124,8 +124,9 @@ class Together(ClusterCase):
     def test_the_page_edits_the_same_members(self):
         run(self.wire, "ZADD best 2.5 milk")
         with Web(self.cluster[0], more=("--operate", "--token", token_file(self))) as web:
-            web.ask("/api/key?key=best&field=%FFzmilk&amount=3", "POST", {"Authorization": "Bearer " + TOKEN})
-            self.assertEqual(self.wire(*ALL), [b"milk", b"5.5"])
+            wait_for(lambda: any(node["answers"] for node in web.status()["nodes"]), "the node on the page", RUN_SECONDS)
+            answer = web.ask("/api/key?key=best&field=%FFzmilk&amount=3", "POST", {"Authorization": "Bearer " + TOKEN})
+            self.assertEqual(self.wire(*ALL), [b"milk", b"5.5"], answer)
 
     @unittest.skipUnless(importlib.util.find_spec("redis"), "needs python3-redis")
     def test_the_example_of_the_manual(self):
