@@ -1,6 +1,6 @@
 ##  Makefile.inc - the client library, the clients in other languages, and their examples
 
-include_HEADERS = %D%/cartwheel.h %D%/cartwheel_admin.h
+include_HEADERS = %D%/cartwheel.h %D%/cartwheel_admin.h %D%/cartwheel_sets.h
 libclient_a_SOURCES = \
 	%D%/admin.c %D%/admin.h \
 	%D%/answer.c %D%/answer.h \
@@ -36,6 +36,7 @@ libclient_a_SOURCES = \
 	%D%/resend.c %D%/resend.h \
 	%D%/result.c \
 	%D%/route.c %D%/route.h \
+	%D%/sets.c \
 	%D%/short.c \
 	%D%/silence.c %D%/silence.h \
 	%D%/single.c %D%/single.h \
@@ -74,6 +75,7 @@ EXTRA_DIST += \
 	%D%/node/prepare.js \
 	%D%/node/reasons.js \
 	%D%/node/reply.js \
+	%D%/node/sums.js \
 	%D%/node/token.js \
 	%D%/node/turns.js \
 	%D%/node/zmtp.js \
@@ -101,6 +103,7 @@ EXTRA_DIST += \
 	%D%/python/cartwheel/reasons.py \
 	%D%/python/cartwheel/ring.py \
 	%D%/python/cartwheel/short.py \
+	%D%/python/cartwheel/sums.py \
 	%D%/python/cartwheel/tokens.py \
 	%D%/python/examples/best_seller.py \
 	%D%/python/examples/cart.py \

@@ -85,15 +85,12 @@ typedef struct {
 int cw_read_certificate (cw_certificate_t *certificate, const char *file, bool own, char *why,
                          size_t size);
 
-/*  Like cw_new_in, for nodes with security/curve = yes. `zmq_context` is ignored.
- *
- *  `own` is the client's certificate. Each node needs its public part in security/clients or
- *  security/operators. `nodes` has one certificate for each endpoint, in the same order. Both are
- *  copied.
+/*  Like cw_new_in, for nodes with security/curve = yes. `own` is the client's certificate. Each
+ *  node needs its public part in security/clients or security/operators. `nodes` has one
+ *  certificate for each endpoint, in the same order. Both are copied.
  *
  *  Also returns NULL if `nodes_count` differs from the number of endpoints, or, with ENOTSUP, if
- *  libsodium cannot start. A node does not reply to an unknown client: the call returns
- *  CW_NO_NODE. */
+ *  libsodium cannot start. A node does not reply to an unknown client, so calls get CW_NO_NODE. */
 cw_client_t *cw_new_curve (void *zmq_context, const char *endpoints, int timeout_ms,
                            const cw_certificate_t *own, const cw_certificate_t *nodes,
                            size_t nodes_count);
@@ -144,8 +141,7 @@ cw_client_t *cw_open (int timeout_ms, char *why, size_t size);
  *
  *  The client opens at most 128 further connections, one file descriptor each. It closes those to
  *  nodes that leave the ring. It must reach every node at the endpoint that the node announces, so
- *  leave this off behind a load balancer or a firewall. It pays off for programs that make many
- *  requests. */
+ *  leave this off behind a load balancer or a firewall. It pays off with many requests. */
 void cw_set_direct (cw_client_t *self, bool direct);
 
 /*  Turns discovery on or off. It is on, unless $CARTWHEEL_DISCOVERY is `off`. With it, the client
@@ -164,13 +160,11 @@ typedef enum {
 /*  Sets the quorum of the following reads, writes and listings. */
 void cw_set_quorum (cw_client_t *self, cw_quorum_t quorum);
 
-/*  Frees the client and sets the pointer to NULL. A node may still execute an unanswered
- *  request. */
+/*  Frees the client and sets the pointer to NULL. A node may still run an unanswered request. */
 void cw_destroy (cw_client_t **self_p);
 
 /*  Describes the last request's failure and the remedy; empty after CW_OK. The client owns the
- *  string, which is valid until the next request. Control bytes from a node are replaced by
- *  spaces. */
+ *  string, which is valid until the next request. Control bytes from a node become spaces. */
 const char *cw_error (const cw_client_t *self);
 /*  That failure's fixed word for programs (docs/protocol.md, Reasons), or else an empty string. */
 const char *cw_reason (const cw_client_t *self);
@@ -248,8 +242,7 @@ cw_status_t cw_put (cw_client_t *self, const void *key, size_t key_size, const v
                     size_t value_size, const cw_options_t *options, cw_result_t *result);
 
 /*  Further options of a put; cw_options_t cannot grow. Initialise with {.size = sizeof
- *  (cw_put_options_t)}. A later release may add members, and treats those beyond `size` as 0.
- */
+ *  (cw_put_options_t)}. A later release may add members, and treats those beyond `size` as 0. */
 typedef struct {
     size_t size;
     uint32_t ttl;     /* seconds until the value expires: 1 .. 315360000; 0: never */
@@ -322,6 +315,10 @@ typedef struct {
     bool newest; /* of siblings, only the value that was written last; the context covers all */
     size_t : 0;
     bool decided; /* a linearizable read, for cw_tag and cw_revision */
+    size_t : 0;
+    /* Adds each count to the values that are numbers, as Redis clients see them. A count without a
+     * value becomes one, whose times are 0. The counts are still reported. */
+    bool sum;
 } cw_get_options_t;
 
 /*  Like cw_get; `with` may be NULL. The result's context covers the part that was read: one field,
@@ -560,6 +557,8 @@ typedef struct {
     cw_bytes_t if_unchanged; /* put, delete, write */
     bool again;
     bool decided; /* get */
+    size_t : 0;
+    bool sum; /* get */
 } cw_call_options_t;
 
 /*  Like cw_many. `with` is NULL, or an array with one element for each call. The `size` of the
@@ -592,6 +591,7 @@ cw_status_t cw_keys_with_prefix (cw_client_t *self, uint32_t partition, cw_bytes
                                  cw_bytes_t after, unsigned limit, cw_page_t *page);
 
 #include "cartwheel_admin.h"
+#include "cartwheel_sets.h"
 
 #ifdef __cplusplus
 }

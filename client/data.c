@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "number.h"
 
 static cw_bytes_t s_bytes (bytes_t run)
 {
@@ -195,8 +196,44 @@ static void s_fail (cw_result_t *result)
     result->stale = false;
 }
 
+static void s_add_count (value_list_t *values, int64_t count)
+{
+    if (values->count == 0) {
+        values->items = memory_resize (values->items, ++values->count, sizeof *values->items);
+        values->items[0] = (value_t){.bytes = bytes_text ("0")};
+    }
+    for (value_t *value = values->items; value < values->items + values->count; value++) {
+        uint8_t room[NUMBER_TEXT_BYTES];
+        bytes_t sum = number_add (value->bytes, count, room);
+        if (sum.data == room)
+            value->bytes = bytes_copy (sum.data, sum.size);
+    }
+}
+
+/*  Rewrites the reply and its frame, because a result owns only that frame. */
+static void s_add_counts (data_request_t *self)
+{
+    get_reply_t *got = &self->reply.got;
+    if (HAS (get_reply, got, count))
+        s_add_count (&got->values, got->count);
+    for (size_t i = 0; i < got->fields.count; i++)
+        if (HAS (field_values, &got->fields.items[i], count))
+            s_add_count (&got->fields.items[i].values, got->fields.items[i].count);
+    buffer_t frame = {.maximum = SIZE_MAX / 2};
+    codec_encode (&get_reply_schema, got, &frame);
+    codec_clear (&get_reply_schema, got);
+    if (codec_decode (&get_reply_schema, buffer_view (&frame), got, NULL) == 0) {
+        bytes_clear (&self->call.frame);
+        self->call.frame = buffer_take (&frame);
+    } else /* A strange reply stays as it came. */
+        codec_decode (&get_reply_schema, self->call.frame, got, NULL);
+    buffer_clear (&frame);
+}
+
 void data_conclude (data_request_t *self, cw_result_t *result, cw_fields_t *fields)
 {
+    if (self && self->sums)
+        s_add_counts (self);
     if (fields)
         cw_fields_clear (fields);
     if (fields && self)
@@ -218,8 +255,8 @@ static const char *s_misplaced (cw_op_t op, const cw_call_options_t *more)
         return more->fields ? "fields" : more->times ? "times" : "newest";
     if (op != CW_WRITE && (more->changes_count > 0 || more->persist))
         return more->persist ? "persist" : "changes";
-    if (op != CW_GET && more->decided)
-        return "decided";
+    if (op != CW_GET && (more->decided || more->sum))
+        return more->decided ? "decided" : "sum";
     if (op != CW_PUT && op != CW_DELETE && op != CW_WRITE && more->if_unchanged.data)
         return "if_unchanged";
     if (op != CW_ADD && more->amount != 0)
@@ -258,6 +295,7 @@ cw_status_t data_check_options (cw_client_t *self, cw_op_t op, const cw_call_opt
 void data_request_add_options (data_request_t *self, const cw_call_options_t *more)
 {
     request_t *request = &self->call.request;
+    self->sums = more->sum;
     if (more->ttl > 0)
         GIVE (request, request, ttl, more->ttl);
     if (more->field.size > 0)

@@ -12,6 +12,7 @@ typedef struct {
         write_reply_t written;
         add_reply_t added;
     } reply;
+    bool sums; /* data_conclude adds the counts of a get to its values. */
 } data_request_t;
 
 /*  Rejects sizes that no node accepts. A node's transport would drop them without a reply. */

@@ -57,6 +57,11 @@ static bytes_t s_write (number_t number, char *room)
     return bytes_view (room, (size_t) size);
 }
 
+bool number_is_valid (bytes_t value)
+{
+    return s_read (value, &(number_t){0});
+}
+
 bytes_t number_add (bytes_t value, int64_t count, uint8_t room[NUMBER_TEXT_BYTES])
 {
     number_t sum = {0};

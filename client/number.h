@@ -12,6 +12,7 @@
 
 #define NUMBER_TEXT_BYTES 40u
 
+bool number_is_valid (bytes_t value);
 /*  Returns the sum in digits, as a view of `room`. If the count is 0 or the value is no number, it
  *  returns a view of the value. */
 bytes_t number_add (bytes_t value, int64_t count, uint8_t room[NUMBER_TEXT_BYTES]);

@@ -69,6 +69,9 @@ cw_status_t cw_get (cw_client_t *self, const void *key, size_t key_size,
 
 _Static_assert(offsetof (cw_get_options_t, decided) % sizeof (size_t) == 0,
                "not in the padding of 0.5.0");
+_Static_assert(offsetof (cw_get_options_t, sum) % sizeof (size_t) == 0 &&
+                   offsetof (cw_call_options_t, sum) % sizeof (size_t) == 0,
+               "not in the padding of 0.6.0");
 
 static cw_call_options_t s_get_options (const cw_get_options_t *with)
 {
@@ -77,7 +80,8 @@ static cw_call_options_t s_get_options (const cw_get_options_t *with)
                                .fields = DATA_HAS_MEMBER (with, fields) ? with->fields : NULL,
                                .times = DATA_HAS_MEMBER (with, times) && with->times,
                                .newest = DATA_HAS_MEMBER (with, newest) && with->newest,
-                               .decided = DATA_HAS_MEMBER (with, decided) && with->decided};
+                               .decided = DATA_HAS_MEMBER (with, decided) && with->decided,
+                               .sum = DATA_HAS_MEMBER (with, sum) && with->sum};
 }
 
 cw_status_t cw_get_with (cw_client_t *self, const void *key, size_t key_size,

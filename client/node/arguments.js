@@ -26,7 +26,7 @@ const COMMON = ["timeout", "strict", "quorum", "explain"];
 /*  The options of each call, as in index.d.ts. Those of `ask` are fields, which the node checks. */
 const OPTIONS = {
   Client: ["timeout", "direct", "discovery", "token", "certificate", "serverKeys", "logger"],
-  get: ["field", "fields", "times", "newest", "bigint", "floor", "decided", "r", ...COMMON],
+  get: ["field", "fields", "times", "newest", "sum", "bigint", "floor", "decided", "r", ...COMMON],
   put: ["context", "field", "ttl", "keepTtl", "putId", "w", ...CONDITION, ...COMMON],
   delete: ["field", "putId", "w", ...CONDITION, ...COMMON],
   create: ["field", "ttl", "timeout"],
@@ -39,7 +39,7 @@ const OPTIONS = {
   expire: ["w", "timeout", "strict", "quorum"],
   persist: ["w", "timeout", "strict", "quorum"],
   ttl: ["field", "r", "timeout", "strict", "quorum"],
-  getFields: ["newest", "floor", "r", ...COMMON],
+  getFields: ["newest", "sum", "floor", "r", ...COMMON],
   setFields: ["ttl", "floor", "r", "w", ...COMMON],
   members: ["floor", "r", ...COMMON],
   addMembers: ["ttl", "w", ...COMMON],

@@ -3,27 +3,45 @@
 import { randomBytes } from "node:crypto";
 import { bytesOf, PUT_ID_BYTES, refuse, valueOf, writeRequest } from "./arguments.js";
 import { CartwheelError } from "./error.js";
+import { nameOf } from "./reply.js";
 
 /** @typedef {import("./index.js").Bytes} Bytes */
 /** @typedef {import("./index.js").Change} Change */
 
 const NAME_BYTES = 255;
+const MEMBER = "\xffs"; // The Redis gateway puts it before the name of a set's member.
 const CHANGES = 4096; // in one write; the manual of `setFields` names this number
 
 /** Checks a field's name. Returns it with a character for each byte, so that a Map finds it.
- *  @type {(name: unknown) => string} */
-function idOf (name) {
+ *  @type {(name: unknown, least?: number) => string} */
+function idOf (name, least = 1) {
   const field = bytesOf("field", name);
-  if (field.length >= 1 && field.length <= NAME_BYTES) return field.toString("latin1");
+  if (field.length >= least && field.length <= NAME_BYTES) return field.toString("latin1");
   throw new CartwheelError(field.length > 0 ? "too_large" : "bad_request",
     `field: it has 1 to ${NAME_BYTES} bytes, not ${field.length}`);
 }
 
-/** @type {(argument: string, names: ReadonlySet<Bytes> | readonly Bytes[]) => Set<string>} */
-export function idsOf (argument, names) {
+/** @type {(argument: string, names: ReadonlySet<Bytes> | readonly Bytes[], least?: number) => Set<string>} */
+export function idsOf (argument, names, least = 1) {
   const fits = names instanceof Set || Array.isArray(names);
   if (!fits) refuse(argument, "a Set or an array", names);
-  return new Set([...names].map(idOf));
+  return new Set([...names].map((name) => idOf(name, least)));
+}
+
+/** The fields in which a member of this name may be stored.
+ *  @type {(id: string) => string[]} */
+const spellingsOf = (id) => (MEMBER.length + id.length <= NAME_BYTES ? [id, MEMBER + id] : [id]);
+
+/** The same for the option `field`. Without it, the one element is undefined.
+ *  @type {(field: Bytes | null | undefined) => (Buffer | undefined)[]} */
+export const fieldsFor = (field) => (field === undefined || field === null ? [undefined]
+  : spellingsOf(bytesOf("field", field).toString("latin1")).map((id) => Buffer.from(id, "latin1")));
+
+/** @type {(answer: import("./index.js").Answer) => Set<string | Buffer>} */
+export function setOf ({ fields }) {
+  const ids = [...fields.keys()].map((name) => idOf(name))
+    .map((id) => (id.startsWith(MEMBER) ? id.slice(MEMBER.length) : id));
+  return new Set([...new Set(ids)].map((id) => nameOf(Buffer.from(id, "latin1"))));
 }
 
 /** @type {(id: string, value: Bytes, ttl: number | false) => Change} */
@@ -44,10 +62,19 @@ export function putsOfMap (fields, ttl) {
 export const putsOfSet = (members, ttl) =>
   [...idsOf("members", members)].map((id) => putOf(id, "", ttl));
 
-/** Deletes of those of the fields that the answer has.
+/** Deletes of those of the fields that the answer has, in either spelling.
  *  @type {(ids: Set<string>, answer: import("./index.js").Answer) => Change[]} */
-export const deletesOf = (ids, { fields }) =>
-  [...fields.keys()].filter((name) => ids.has(idOf(name))).map((field) => ({ op: "delete", field }));
+export function deletesOf (ids, { fields }) {
+  const wanted = new Set([...ids].flatMap(spellingsOf));
+  return [...fields.keys()].filter((name) => wanted.has(idOf(name))).map((field) => ({ op: "delete", field }));
+}
+
+/** How many of the names the answer has, in either spelling.
+ *  @type {(ids: Set<string>, answer: import("./index.js").Answer) => number} */
+export function countPresent (ids, { fields }) {
+  const stored = new Set([...fields.keys()].map((name) => idOf(name)));
+  return [...ids].filter((id) => spellingsOf(id).some((one) => stored.has(one))).length;
+}
 
 /** Sends the changes as one `write`, and removes them from the array as they are stored. They take
  *  several requests if one message cannot hold them. `putIds` has the put id of each part that was

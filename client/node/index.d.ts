@@ -124,6 +124,9 @@ export interface GetOptions extends Options, FieldOptions {
   /** Of several siblings, the reply has only the one that was written last. Its context covers them
    *  all. */
   newest?: boolean;
+  /** Adds each count to the values that are numbers, as Redis clients see them. A count without a
+   *  value becomes one, which has no `times`. The counts are still reported. */
+  sum?: boolean;
   /** The reply and each field have `times`. */
   times?: boolean;
   /** A context from an earlier reply about this key. A reply that does not cover it is `stale`. */
@@ -252,18 +255,20 @@ export class Client {
   set (key: Bytes, value: Bytes, options?: SetOptions): Promise<Answer>;
 
   /** Removes a key with all its fields, or only `field`. It reads first, so a concurrent write
-   *  survives. Resolves to whether there was anything to remove. */
+   *  survives. Resolves to whether there was anything to remove. A member of a Redis set counts as
+   *  the field of its name. */
   remove (key: Bytes, options?: RemoveOptions): Promise<boolean>;
 
   /** Whether the key has a value, a field or a count. With `field`, checks only that field. It
-   *  costs a `get` of the same data. */
-  exists (key: Bytes, options?: Omit<GetOptions, "fields" | "newest" | "times">): Promise<boolean>;
+   *  costs a `get` of the same data. If the field is missing, a second one looks for such a member
+   *  of a Redis set. */
+  exists (key: Bytes, options?: Omit<GetOptions, "fields" | "newest" | "sum" | "times">): Promise<boolean>;
 
   /** The value of each field of a key, by name as in `Answer.fields`. Rejects with `conflict` if a
    *  field has several values, unless `newest` is set, and with `unavailable` if no owner answers.
-   *  Use `get` with `fields` to read siblings and counts. */
+   *  Use `get` with `fields` to read siblings and counts. `sum` is as in `get`. */
   getFields (key: Bytes,
-    options?: Options & { r?: Numeric; newest?: boolean }): Promise<Map<string | Buffer, Buffer>>;
+    options?: Options & { r?: Numeric; newest?: boolean; sum?: boolean }): Promise<Map<string | Buffer, Buffer>>;
 
   /** Like `set` for each entry of a Map or an object; other fields are unchanged. `ttl` is that of
    *  each field. The entries are one write, unless there are over 4096, or one message cannot
@@ -277,7 +282,8 @@ export class Client {
   removeFields (key: Bytes, fields: ReadonlySet<Bytes> | readonly Bytes[],
     options?: Omit<RemoveOptions, "field">): Promise<number>;
 
-  /** The key as a set: the names of its fields. Rejects with `unavailable` if no owner answers. */
+  /** The key as a set: the names of its fields, without the prefix that a Redis set gives them.
+   *  Rejects with `unavailable` if no owner answers. */
   members (key: Bytes, options?: Options & { r?: Numeric }): Promise<Set<string | Buffer>>;
 
   /** Adds members to a set without reading it. They are one write, as in `setFields`. `remove`

@@ -13,11 +13,12 @@ import {
 import { change } from "./atomic.js";
 import { nodesOf } from "./cluster.js";
 import { CartwheelError } from "./error.js";
-import { deletesOf, drain, idsOf, mapOf, putsOfMap, putsOfSet } from "./fields.js";
+import { countPresent, deletesOf, drain, fieldsFor, idsOf, mapOf, putsOfMap, putsOfSet, setOf } from "./fields.js";
 import { now, pause, WRITES } from "./link.js";
 import { Nodes } from "./nodes.js";
 import { reasonOf } from "./reasons.js";
 import { answerOf, replyOf, requireOwner, toBuffer } from "./reply.js";
+import { summed } from "./sums.js";
 import { Turns } from "./turns.js";
 
 export { CartwheelError };
@@ -275,10 +276,13 @@ export class Client {
     checkOptions("remove", options, surplus);
     deleteRequest(key, Buffer.alloc(0), options); // validates the arguments before the read
     const left = this.#countdown(options);
-    const seen = await this.#look(key, { ...seenBy(options), timeout: options.timeout });
-    requireOwner(seen);
-    if (seen.found) await this.#delete(key, seen.context, { ...options, timeout: left() });
-    return seen.found;
+    const fields = fieldsFor(options.field);
+    const seen = await Promise.all(fields.map(async (field) =>
+      requireOwner(await this.#look(key, { ...seenBy(options), field, timeout: options.timeout }))));
+    const there = fields.map((field, index) => ({ field, ...seen[index] })).filter((_, index) => seen[index].found);
+    const timeout = there.length > 0 && left(); // Once one is stored, no error may say that nothing was changed.
+    for (const { field, context } of there) await this.#delete(key, context, { ...options, field, timeout });
+    return there.length > 0;
   }
 
   /*  Returns a function that gives the time left for the call's next request. */
@@ -313,12 +317,16 @@ export class Client {
 
   /*  Reads the whole key with its fields, or only the field in the options. */
   #look (key, options) {
-    return this.#get(key, { ...options, fields: options.field === undefined || options.field === null });
+    return this.#get(key, { ...options, fields: options.field === undefined });
   }
 
   async exists (key, options = {}, ...surplus) {
     checkOptions("exists", options, surplus);
-    return (await this.#look(key, options)).found;
+    const deadline = now() + this.#checked(options.timeout);
+    for (const field of fieldsFor(options.field)) {
+      if ((await this.#look(key, { ...options, field, timeout: Math.max(deadline - now(), 1) })).found) return true;
+    }
+    return false;
   }
 
   async getFields (key, options = {}, ...surplus) {
@@ -341,7 +349,7 @@ export class Client {
 
   async members (key, options = {}, ...surplus) {
     checkOptions("members", options, surplus);
-    return new Set((await this.#getAll(key, options)).fields.keys());
+    return setOf(await this.#getAll(key, options));
   }
 
   async addMembers (key, members, options = {}, ...surplus) {
@@ -351,7 +359,7 @@ export class Client {
 
   async removeMembers (key, members, options = {}, ...surplus) {
     checkOptions("removeMembers", options, surplus);
-    return this.#removeAll(key, idsOf("members", members), options);
+    return this.#removeAll(key, idsOf("members", members, 0), options); // A Redis set may have an empty member.
   }
 
   async #getAll (key, options) {
@@ -360,9 +368,8 @@ export class Client {
 
   async #removeAll (key, ids, options) {
     const seen = await this.#getAll(key, options);
-    const deletes = deletesOf(ids, seen);
-    await this.#drain(key, [...deletes], options, seen.context);
-    return deletes.length;
+    await this.#drain(key, deletesOf(ids, seen), options, seen.context);
+    return countPresent(ids, seen);
   }
 
   #drain (key, changes, { w, strict, quorum, timeout }, context, putIds) {
@@ -421,7 +428,14 @@ export class Client {
   }
 
   // These three pick their options from those of any call.
-  #get (key, options) { return this.#run(getRequest(key, options), options.timeout, countTypeOf(options)); }
+  async #get (key, options) {
+    const request = getRequest(key, options);
+    const toCount = countTypeOf(options);
+    const sums = flagOf("sum", options.sum ?? false);
+    const reply = await this.#send(request, this.#checked(options.timeout));
+    return answerOf(request, sums ? summed(reply) : reply, toCount);
+  }
+
   #put (key, value, options) { return this.#run(putRequest(key, value, options), options.timeout); }
   #delete (key, context, options) { return this.#run(deleteRequest(key, context, options), options.timeout); }
 

@@ -17,7 +17,7 @@ const SHORT = {
 const NONE = { fields: { get: () => new Map() }, counts: { get: () => new Map() } };
 
 /*  A field's name as a string, so that a Map finds it; a Buffer if it is not UTF-8. */
-function nameOf (bytes) {
+export function nameOf (bytes) {
   const name = toBuffer(bytes);
   const text = name.toString();
   return Buffer.from(text).equals(name) ? text : name;

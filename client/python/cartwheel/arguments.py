@@ -138,8 +138,10 @@ class Get:
     newest: bool = False
     quorum: Quorum = "local"
     decided: bool = False
+    sum: bool = False
 
     def request(self) -> Map:
+        flag(self.sum, "sum")  # The client applies it to the reply.
         return {"op": "get", "key": to_bytes(self.key, "key"), "floor": _opaque(self.floor, "floor") or None,
                 "r": _number(self.r, "r"), "strict": flag(self.strict, "strict"), "explain": flag(self.explain, "explain"),
                 "field": _name(self.field), "fields": _only_bool(self.fields, "fields"),

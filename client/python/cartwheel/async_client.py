@@ -14,7 +14,7 @@ from .arguments import (Add, Bytes, Change, Delete, Get, Put, Quorum, Request, e
 from .atomic import create
 from .base import TIMEOUT, Base
 from .calls import CartwheelError, Merge, Reply, Steps, T, add, write
-from .fields import FieldMapping, names_of, read_mapping, read_set, write_mapping, write_set
+from .fields import FieldMapping, members_of, names_of, read_mapping, read_set, write_mapping, write_set
 from .link import Map
 
 
@@ -60,8 +60,9 @@ class AsyncClient(Base):
 
     async def get_fields(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
                          timeout: Optional[float] = None,
-                         newest: bool = False, quorum: Quorum = "local") -> Dict[bytes, bytes]:
-        get = Get(key, None, r, strict, newest=newest, quorum=quorum)
+                         newest: bool = False, quorum: Quorum = "local",
+                         sum: bool = False) -> Dict[bytes, bytes]:
+        get = Get(key, None, r, strict, newest=newest, quorum=quorum, sum=sum)
         return await self._run(read_mapping(self._nodes, get, self._seconds(timeout)))
 
     async def set_fields(self, key: Bytes, fields: FieldMapping, *, ttl: Optional[int] = None,
@@ -94,7 +95,7 @@ class AsyncClient(Base):
     async def remove_members(self, key: Bytes, members: Iterable[Bytes], *, r: Optional[int] = None,
                              w: Optional[int] = None, strict: bool = False,
                              timeout: Optional[float] = None, quorum: Quorum = "local") -> int:
-        steps = self._remove_names(key, names_of(members, "members"), r, w, strict, quorum, timeout)
+        steps = self._remove_names(key, members_of(members), r, w, strict, quorum, timeout)
         return await self._run(steps)
 
     async def expire(self, key: Bytes, seconds: int, *, w: Optional[int] = None, strict: bool = False,
@@ -125,8 +126,9 @@ class AsyncClient(Base):
     async def get(self, key: Bytes, *, floor: Optional[bytes] = None, r: Optional[int] = None,
                   strict: bool = False, explain: bool = False, timeout: Optional[float] = None,
                   field: Optional[Bytes] = None, fields: bool = False, times: bool = False,
-                  newest: bool = False, quorum: Quorum = "local", decided: bool = False) -> Reply:
-        get = Get(key, floor, r, strict, explain, field, fields, times, newest, quorum, decided)
+                  newest: bool = False, quorum: Quorum = "local", decided: bool = False,
+                  sum: bool = False) -> Reply:
+        get = Get(key, floor, r, strict, explain, field, fields, times, newest, quorum, decided, sum)
         return await self._run(self._one(get, timeout))
 
     async def put(self, key: Bytes, value: Bytes, context: Optional[bytes] = None, *,

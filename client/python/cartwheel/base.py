@@ -8,7 +8,7 @@ from typing import Any, Callable, List, Optional, Sequence, Tuple
 
 import zmq
 
-from . import cluster, short, tokens
+from . import cluster, short, sums, tokens
 from .arguments import Add, Bytes, Delete, Get, Put, Quorum, Request, checked, flag, seconds
 from .atomic import change
 from .calls import Merge, Reply, Steps, T, about_key, ask, update
@@ -96,6 +96,8 @@ class Base:
         return call(self._nodes, request, self._seconds(timeout), time.monotonic())
 
     def _one(self, request: Request, timeout: Optional[float]) -> Steps[Reply]:
+        if isinstance(request, Get):
+            return sums.read(self._nodes, request, self._seconds(timeout), time.monotonic())
         return self._begin(about_key, request_of(request), timeout)
 
     def _any(self, op: str, fields: Map, timeout: Optional[float]) -> Steps[Map]:

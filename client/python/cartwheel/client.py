@@ -12,14 +12,14 @@ from typing import Any, Callable, Dict, Iterable, Iterator, List, Optional, Sequ
 
 import zmq
 
-from . import short
+from . import short, sums
 from .arguments import (Add, Bytes, Change, Delete, Get, Put, Quorum, Request, expire_request,
                         persist_request, to_bytes, write_request)
 from .async_client import AsyncClient
 from .atomic import create
 from .base import TIMEOUT, Base, request_of
 from .calls import CartwheelError, Merge, Reply, Steps, T, add, complete, write
-from .fields import FieldMapping, names_of, read_mapping, read_set, write_mapping, write_set
+from .fields import FieldMapping, members_of, names_of, read_mapping, read_set, write_mapping, write_set
 from .link import Map
 from .many import Many
 
@@ -96,7 +96,8 @@ class Client(Base):
                quorum: Quorum = "local") -> bool:
         """Removes a key with all its fields, or only `field`. Returns whether there was anything.
 
-        It reads first, so a concurrent write survives."""
+        It reads first, so a concurrent write survives. A member of a Redis set counts as the field
+        of its name."""
         get = Get(key, None, r, strict, field=field, quorum=quorum)
         delete = Delete(key, b"", w, strict, field=field, quorum=quorum)
         return self._run(self._remove(get, delete, timeout), timeout)
@@ -105,19 +106,20 @@ class Client(Base):
                field: Optional[Bytes] = None, quorum: Quorum = "local") -> bool:
         """Whether the key has a value, a field or a count. With `field`, checks only that field.
 
-        It costs a `get` of the same data."""
+        It costs a `get` of the same data. If the field is missing, a second one looks for such a
+        member of a Redis set."""
         get = Get(key, None, r, strict, field=field, quorum=quorum)
         return self._run(self._exists(get, timeout), timeout)
 
     def get_fields(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
                    timeout: Optional[float] = None, newest: bool = False,
-                   quorum: Quorum = "local") -> Dict[bytes, bytes]:
+                   quorum: Quorum = "local", sum: bool = False) -> Dict[bytes, bytes]:
         """Returns the value of each field of a key, by name.
 
         Raises a CartwheelError, `conflict`, if a field has several values, unless `newest` is
         set. Raises `unavailable` if no owner answers. Use `get` with `fields` to read siblings and
-        counts."""
-        get = Get(key, None, r, strict, newest=newest, quorum=quorum)
+        counts. `sum` is as in `get`."""
+        get = Get(key, None, r, strict, newest=newest, quorum=quorum, sum=sum)
         return self._run(read_mapping(self._nodes, get, self._seconds(timeout)), timeout)
 
     def set_fields(self, key: Bytes, fields: FieldMapping, *, ttl: Optional[int] = None,
@@ -135,7 +137,9 @@ class Client(Base):
 
     def members(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
                 timeout: Optional[float] = None, quorum: Quorum = "local") -> Set[bytes]:
-        """The key as a set: the names of its fields. Raises `unavailable` if no owner answers."""
+        """The key as a set: the names of its fields, without the prefix that a Redis set gives them.
+
+        Raises `unavailable` if no owner answers."""
         get = Get(key, None, r, strict, quorum=quorum)
         steps = read_set(self._nodes, get, self._seconds(timeout))
         return self._run(steps, timeout)
@@ -162,7 +166,7 @@ class Client(Base):
                        w: Optional[int] = None, strict: bool = False,
                        timeout: Optional[float] = None, quorum: Quorum = "local") -> int:
         """`remove_fields` for a set."""
-        steps = self._remove_names(key, names_of(members, "members"), r, w, strict, quorum, timeout)
+        steps = self._remove_names(key, members_of(members), r, w, strict, quorum, timeout)
         return self._run(steps, timeout)
 
     def expire(self, key: Bytes, seconds: int, *, w: Optional[int] = None, strict: bool = False,
@@ -204,20 +208,23 @@ class Client(Base):
     def get(self, key: Bytes, *, floor: Optional[bytes] = None, r: Optional[int] = None,
             strict: bool = False, explain: bool = False, timeout: Optional[float] = None,
             field: Optional[Bytes] = None, fields: bool = False, times: bool = False,
-            newest: bool = False, quorum: Quorum = "local", decided: bool = False) -> Reply:
+            newest: bool = False, quorum: Quorum = "local", decided: bool = False,
+            sum: bool = False) -> Reply:
         """Reads all live values of a key or of one `field`. A missing key has no values.
 
         - `fields`: the reply also has all fields, and its context covers them. If no owner
           answers, it is `stale`.
         - `newest`: of several siblings, the reply has only the one that was written last. Its
           context covers them all.
+        - `sum`: adds each count to the values that are numbers, as Redis clients see them. A count
+          without a value becomes one, which has no `times`. The counts are still reported.
         - `times`: the reply and each field have `times`, one for each value.
         - `floor`: a context from an earlier reply about this key. A reply that does not cover it
           is `stale`.
         - `r`: replicas that must reply.
         - `decided`: a linearizable read. The reply has `tag` and `revision`, also for a missing
           key (docs/conditional-writes.md)."""
-        get = Get(key, floor, r, strict, explain, field, fields, times, newest, quorum, decided)
+        get = Get(key, floor, r, strict, explain, field, fields, times, newest, quorum, decided, sum)
         return self._run(self._one(get, timeout), timeout)
 
     def put(self, key: Bytes, value: Bytes, context: Optional[bytes] = None, *,
@@ -322,10 +329,12 @@ class Client(Base):
         Returns a reply or an error for each; the errors are not raised. `timeout` restarts
         whenever a call completes. A large batch therefore outlasts a rolling restart, but fails
         soon if no node is reachable."""
-        wanted = [complete(request_of(one)) for one in requests]
+        batch = list(requests)
+        wanted = [complete(request_of(one)) for one in batch]
         with self._turn(timeout):
             self._engine.step()  # reads pending messages, such as a ring
-            return Many(self._engine, wanted, self._seconds(timeout), self._drive).run()
+            ends = Many(self._engine, wanted, self._seconds(timeout), self._drive).run()
+        return list(map(sums.finish, batch, ends))
 
     def ask(self, op: str, *, timeout: Optional[float] = None, **fields: Any) -> Map:
         """Sends a read-only op: `status`, `ring`, `inspect`, `keys`, ... Returns the reply."""

@@ -5,6 +5,7 @@ All arguments are checked before the first request, and the time-out is for each
 """
 from __future__ import annotations
 
+import math
 import os
 from dataclasses import replace
 from typing import Dict, Iterable, List, Mapping, Optional, Set, Tuple, Union
@@ -13,27 +14,32 @@ from .arguments import Bytes, Change, Get, Put, to_bytes
 from .calls import CartwheelError, Reply, Steps, about_key
 from .link import Map
 from .nodes import Nodes
-from .short import overwrite, require_owner
+from .short import MEMBER, NAME_BYTES, overwrite, require_owner, spellings
+from .sums import read
 
-NAME_BYTES = 255
 CHANGES = 4096  # in one write; the manual of `set_fields` names this number
 
 FieldMapping = Union[Mapping[str, Bytes], Mapping[bytes, Bytes], Mapping[Bytes, Bytes]]
 
 
-def _name(field: Bytes) -> bytes:
+def _name(field: Bytes, least: int = 1) -> bytes:
     name = to_bytes(field, "field")
-    if not 1 <= len(name) <= NAME_BYTES:
+    if not least <= len(name) <= NAME_BYTES:
         raise CartwheelError("too_large" if name else "bad_request",
                              "field: it has 1 to %d bytes, not %d" % (NAME_BYTES, len(name)))
     return name
 
 
-def names_of(names: Iterable[Bytes], argument: str) -> List[bytes]:
+def names_of(names: Iterable[Bytes], argument: str, least: int = 1) -> List[bytes]:
     """Checks the names, and returns each once."""
     if isinstance(names, (str, bytes, Mapping)) or not isinstance(names, Iterable):
         raise TypeError("%s: a set or a list is wanted, not %s" % (argument, type(names).__name__))
-    return list(dict.fromkeys(map(_name, names)))
+    return list(dict.fromkeys(_name(name, least) for name in names))
+
+
+def members_of(members: Iterable[Bytes]) -> List[bytes]:
+    """The same for members to remove. A Redis set may have an empty one."""
+    return names_of(members, "members", least=0)
 
 
 class _Writer:
@@ -65,7 +71,7 @@ class _Writer:
 
 
 def _read_all(nodes: Nodes, get: Get, timeout: float) -> Steps[Reply]:
-    seen = yield from about_key(nodes, replace(get, fields=True).request(), timeout)
+    seen = yield from read(nodes, replace(get, fields=True), timeout, math.inf)
     return require_owner(seen)
 
 
@@ -91,7 +97,8 @@ def write_mapping(nodes: Nodes, get: Get, put: Put, fields: FieldMapping,
 
 
 def read_set(nodes: Nodes, get: Get, timeout: float) -> Steps[Set[bytes]]:
-    return set((yield from _read_all(nodes, get, timeout)).fields)
+    seen = yield from _read_all(nodes, get, timeout)
+    return {name[len(MEMBER):] if name.startswith(MEMBER) else name for name in seen.fields}
 
 
 def write_set(nodes: Nodes, put: Put, members: Iterable[Bytes], timeout: float) -> Steps[None]:
@@ -101,9 +108,10 @@ def write_set(nodes: Nodes, put: Put, members: Iterable[Bytes], timeout: float) 
 
 def remove_names(nodes: Nodes, get: Get, put: Put, names: List[bytes],
                  timeout: float) -> Steps[int]:
-    """Returns how many of the fields were there."""
+    """Returns how many of the names were there, in either spelling."""
     writer = _Writer(nodes, put, timeout)
     seen = yield from _read_all(nodes, get, timeout)
-    there = [name for name in names if name in seen.fields]
-    yield from writer.drain([Change.delete(field=name) for name in there], seen.context)
+    there = [name for name in names if any(one in seen.fields for one in spellings(name))]
+    stored = dict.fromkeys(one for name in there for one in spellings(name) if one in seen.fields)
+    yield from writer.drain([Change.delete(field=name) for name in stored], seen.context)
     return len(there)

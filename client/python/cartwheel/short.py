@@ -16,6 +16,8 @@ from .link import Map
 from .nodes import Nodes
 
 KEY_BYTES = 1024
+NAME_BYTES = 255
+MEMBER = b"\xffs"  # The Redis gateway puts it before the name of a set's member.
 
 CROWDED = ("too_many_siblings", "unknown")
 UNCHANGED = 5  # after so many further refusals with the same context, a key counts as full
@@ -72,22 +74,38 @@ def require_owner(seen: Reply) -> Reply:
     return seen
 
 
-def _look(nodes: Nodes, get: Map, left: Callable[[], float]) -> Steps[Reply]:
-    """Reads one field or the whole key."""
-    return about_key(nodes, {**get, "fields": get["field"] is None or None}, left())
+def spellings(name: bytes) -> List[bytes]:
+    """The fields in which a member of this name may be stored."""
+    return [name, MEMBER + name] if len(MEMBER + name) <= NAME_BYTES else [name]
+
+
+def _looks(get: Map) -> List[Map]:
+    """The get of the whole key, or one for each spelling of the field."""
+    if get["field"] is None:
+        return [{**get, "fields": True}]
+    return [{**get, "field": name, "fields": None} for name in spellings(get["field"])]
 
 
 def exists(nodes: Nodes, get: Map, timeout: float, began: float) -> Steps[bool]:
-    return (yield from _look(nodes, get, countdown(nodes, timeout, began))).found
+    left = countdown(nodes, timeout, began)
+    for look in _looks(get):
+        if (yield from about_key(nodes, look, left())).found:
+            return True
+    return False
 
 
 def remove(nodes: Nodes, get: Map, delete: Map, timeout: float, began: float) -> Steps[bool]:
     """Deletes the key or the field. Returns whether there was anything."""
     left = countdown(nodes, timeout, began)
-    seen = require_owner((yield from _look(nodes, get, left)))
-    if seen.found:
-        yield from about_key(nodes, {**delete, "context": seen.context}, left())
-    return seen.found
+    deletes = []
+    for look in _looks(get):
+        seen = require_owner((yield from about_key(nodes, look, left())))
+        if seen.found:
+            deletes.append({**delete, "field": look["field"], "context": seen.context})
+    seconds = left() if deletes else 0  # Once one is stored, no error may say that nothing was changed.
+    for one in deletes:
+        yield from about_key(nodes, one, seconds)
+    return bool(deletes)
 
 
 def set_end(nodes: Nodes, request: Map, timeout: float, began: float) -> Steps[bool]:

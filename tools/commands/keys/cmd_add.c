@@ -16,7 +16,7 @@ static void s_note_value (const options_t *options, cw_client_t *client, bytes_t
     if (cw_get_with (client, key.data, key.size, &with, &more, &result) == CW_OK &&
         result.count > 0)
         command_say ("the %s also has a value, which was not added to. `get` prints that value, "
-                     "and `get --json` prints the count too",
+                     "and `get --sum` adds the count to it",
                      field.size > 0 ? "field" : "key");
     cw_result_clear (&result);
 }

@@ -3,11 +3,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "client/number.h"
 #include "client/prior_read.h"
 #include "tools/cli/command.h"
 #include "tools/cli/decided.h"
 #include "tools/cli/key.h"
 #include "tools/common/print.h"
+
+#define SUM_ADVICE "; --sum adds it to the value"
 
 /*  The result of a read, and how to print it. */
 typedef struct {
@@ -15,7 +18,8 @@ typedef struct {
     cw_field_t own; /* the result's values and count, without a name */
     cw_fields_t fields;
     cw_times_t times;
-    bool ascii, raw, timed;
+    const char *field; /* of --field, or NULL */
+    bool ascii, raw, timed, summed;
 } got_t;
 
 static json_t *s_json_bytes (cw_bytes_t run, bool ascii)
@@ -86,8 +90,9 @@ static void s_print_part (const got_t *got, const cw_field_t *part, const cw_tim
         if (*name)
             printf ("%s\t", name);
         if (got->timed) {
-            s_print_time (valued ? times[i].written : 0, "-");
-            s_print_time (valued ? times[i].ends : got->times.ends, "never");
+            bool written = valued && times[i].written > 0;
+            s_print_time (written ? times[i].written : 0, "-");
+            s_print_time (written ? times[i].ends : got->times.ends, "never");
         }
         if (valued)
             fwrite (part->values[i].data, 1, part->values[i].size, stdout);
@@ -97,6 +102,26 @@ static void s_print_part (const got_t *got, const cw_field_t *part, const cw_tim
             putchar ('\n');
     }
     free (name);
+}
+
+/*  Mentions a count that the printed values do not show. */
+static void s_note_count (const got_t *got, const cw_field_t *part, const char *key)
+{
+    if (!part->counted || part->count == 0)
+        return;
+    bool number = true;
+    for (size_t i = 0; i < part->count; i++)
+        number &= number_is_valid (bytes_view (part->values[i].data, part->values[i].size));
+    if (number && got->summed)
+        return;
+    char *field = key_print (bytes_view (part->name.data, part->name.size));
+    if (*field || got->field)
+        command_say ("the field %s of %s also has a count: %" PRId64 "%s",
+                     *field ? field : got->field, key, part->sum, number ? SUM_ADVICE : "");
+    else
+        command_say ("%s also has a count: %" PRId64 "%s", key, part->sum,
+                     number ? SUM_ADVICE : "");
+    free (field);
 }
 
 static command_exit_t s_print_own (const got_t *got, const char *key)
@@ -113,8 +138,7 @@ static command_exit_t s_print_own (const got_t *got, const char *key)
             "%s has %zu siblings (values written concurrently). Merge them and put the result", key,
             own->count);
     s_print_part (got, own, got->times.values);
-    if (own->counted && own->count > 0)
-        command_say ("%s also has a count: %" PRId64, key, own->sum);
+    s_note_count (got, own, key);
     return COMMAND_DONE;
 }
 
@@ -130,7 +154,8 @@ static cw_status_t s_read (const options_t *options, cw_client_t *client, const 
                                        options_given (options, "--fields") ? &got->fields : NULL,
                                    .times = got->timed,
                                    .newest = options_given (options, "--newest"),
-                                   .decided = options_given (options, "--decided")};
+                                   .decided = options_given (options, "--decided"),
+                                   .sum = got->summed};
     cw_status_t status = cw_get_with (client, key.data, key.size, &with, &more, &got->result);
     bytes_clear (&key);
     got->own = (cw_field_t){.values = got->result.values, .count = got->result.count};
@@ -145,7 +170,9 @@ static command_exit_t s_get (const options_t *options, cw_client_t *client, cons
 {
     got_t got = {.ascii = options_given (options, "--ascii"),
                  .raw = options_given (options, "--raw"),
-                 .timed = options_given (options, "--times")};
+                 .timed = options_given (options, "--times"),
+                 .summed = options_given (options, "--sum"),
+                 .field = options_text (options, "--field")};
     bool all = options_given (options, "--fields");
     cw_status_t status = s_read (options, client, name, &got);
     command_exit_t exit = COMMAND_ABSENT;
@@ -165,12 +192,42 @@ static command_exit_t s_get (const options_t *options, cw_client_t *client, cons
         *json = s_json (&got, all);
     if (options_given (options, "--decided"))
         decided_print (&got.result, *json, stderr);
-    for (size_t i = 0; i < got.fields.count && !options->json; i++)
+    for (size_t i = 0; i < got.fields.count && !options->json; i++) {
         s_print_part (&got, &got.fields.items[i], got.times.fields[i]);
+        s_note_count (&got, &got.fields.items[i], name);
+    }
     cw_times_clear (&got.times);
     cw_fields_clear (&got.fields);
     cw_result_clear (&got.result);
     return exit;
+}
+
+/*  `list` is a JSON array that takes the name, or NULL. */
+static int s_print_member (void *list, const void *data, size_t size)
+{
+    if (list)
+        return json_array_append_new (list, print_json_bytes (bytes_view (data, size)));
+    char *name = key_print (bytes_view (data, size));
+    puts (name);
+    free (name);
+    return 0;
+}
+
+static command_exit_t s_get_members (const options_t *options, cw_client_t *client,
+                                     const char *name, json_t **json)
+{
+    bytes_t key = key_find (client, name);
+    const cw_options_t with = {.r = options->r, .strict = options->strict};
+    json_t *list = options->json ? json_array () : NULL;
+    cw_status_t status = cw_each_member (client, key.data, key.size, &with, s_print_member, list);
+    bytes_clear (&key);
+    if (list && (status == CW_OK || status == CW_NOT_FOUND))
+        *json = json_pack ("{s:O}", "members", list);
+    json_decref (list);
+    if (status != CW_NOT_FOUND)
+        return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
+    command_say ("not_found: the key \"%s\" has no members", name);
+    return COMMAND_ABSENT;
 }
 
 static const char *s_check (const options_t *options)
@@ -182,6 +239,10 @@ static const char *s_check (const options_t *options)
         return "--raw cannot be used with --times";
     if (fields && options_given (options, "--field") && !options->json)
         return "--field and --fields can be used together only with --json";
+    for (const option_t *row = command_get.options; row->name; row++)
+        if (options_given (options, "--members") && options_given (options, row->name) &&
+            strcmp (row->name, "--members") != 0)
+            return "--members cannot be used with the other options of get";
     return NULL;
 }
 
@@ -197,7 +258,9 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     json_t *list = json_array ();
     for (size_t i = 0; i < options->count && worst <= COMMAND_ABSENT; i++) {
         json_t *json = NULL;
-        command_exit_t exit = s_get (options, client, options->arguments[i], &json);
+        command_exit_t exit = options_given (options, "--members")
+                                  ? s_get_members (options, client, options->arguments[i], &json)
+                                  : s_get (options, client, options->arguments[i], &json);
         worst = exit > worst ? exit : worst;
         if (json && options->count > 1)
             json_object_set_new (json, "key",
@@ -216,6 +279,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 static const option_t s_options[] = {
     {"--field", "NAME", "print the value of this field", .filled = true, .once = true},
     {"--fields", .help = "print all fields, each as its name, a tab and its value"},
+    {"--members", .help = "print the members of a set, one on each line"},
+    {"--sum", .help = "add each count to a value that is a number, as Redis clients see it"},
     {"--newest", .help = "of siblings, print only the one that was written last"},
     {"--times", .help = "before each value, print when it was written and when it expires"},
     {"--decided", .help = "read linearizably; print the tag and revision on standard error"},

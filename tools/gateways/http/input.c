@@ -59,6 +59,7 @@ static const row_t s_rows[] = {
     {"fields", FLAG, ON_GET | ON_CALL_GET, .most = 1},
     {"times", FLAG, ON_GET | ON_CALL_GET, .most = 1},
     {"newest", FLAG, ON_GET | ON_CALL_GET, .most = 1},
+    {"sum", FLAG, ON_GET | ON_CALL_GET, .most = 1},
     {"ttl", NUMBER, ON_PUT | ON_JSON_PUT | ON_ADD | ON_CALL_ADD | ON_PATCH | ON_EXPIRE, .least = 1,
      .most = LIMIT_TTL_S},
     {"keep_ttl", FLAG, ON_PUT | ON_CALL_PUT | ON_PATCH, .most = 1},
@@ -161,6 +162,7 @@ cw_call_options_t input_options (const input_t *self)
     with.field = (cw_bytes_t){field.data, field.size};
     with.times = input_number (self, "times", 0);
     with.newest = input_number (self, "newest", 0);
+    with.sum = input_number (self, "sum", 0);
     with.ttl = (uint32_t) input_number (self, "ttl", 0);
     with.keep_ttl = input_number (self, "keep_ttl", 0);
     with.persist = input_number (self, "persist", 0);

@@ -13,6 +13,7 @@
 #include <time.h>
 #include <xxhash.h>
 
+#include "client/number.h"
 #include "conditional.h"
 #include "gateway.h"
 #include "seen.h"
@@ -106,6 +107,17 @@ static void s_show_fields (exchange_t *self)
         s_add_date (self);
 }
 
+/*  Without this header, nothing would tell that a value has a counter beside it. */
+static void s_add_count (exchange_t *self)
+{
+    int64_t count;
+    char digits[NUMBER_TEXT_BYTES];
+    if (!cw_count (&self->order.call.result, &count))
+        return;
+    snprintf (digits, sizeof digits, "%" PRId64, count);
+    exchange_add_header (self, "Cartwheel-Count", digits);
+}
+
 static void s_got (order_t *order)
 {
     exchange_t *self = (exchange_t *) order;
@@ -120,6 +132,8 @@ static void s_got (order_t *order)
         s_show (self);
     else
         exchange_fail (self, order->call.status, order->why);
+    if (self->code < MHD_HTTP_BAD_REQUEST)
+        s_add_count (self);
     if (self->atomic && self->code == MHD_HTTP_NOT_FOUND)
         conditional_add_headers (self);
 }

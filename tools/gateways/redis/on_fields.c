@@ -150,7 +150,7 @@ static void s_scan (action_t *self, key_copy_t *key)
 
 /* ---- random items ---- */
 
-/*  Draws up to `wanted` different items. If it is negative, it draws that many, and they may repeat.
+/*  Draws up to `wanted` different items. If it is negative, it draws so many, which may repeat.
  *  Returns `count` indexes, in an array that the caller frees. */
 static size_t *s_draw (const key_copy_t *key, int64_t wanted, size_t *count)
 {

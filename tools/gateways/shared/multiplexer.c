@@ -47,7 +47,8 @@ static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared
         more = (cw_call_options_t){.field = order->fields ? (cw_bytes_t){0} : more.field,
                                    .times = more.times || more.keep_ttl,
                                    .newest = more.newest,
-                                   .decided = more.decided};
+                                   .decided = more.decided,
+                                   .sum = more.sum};
     data_request_init (prepared, &order->call);
     if (order->request)
         prepared->call.request = *order->request;

@@ -1,0 +1,26 @@
+/*  cartwheel_sets.h - the part of cartwheel.h that takes a key as a set.
+ *
+ *  A member is a field, and has two spellings. Native clients store it under its own name, with an
+ *  empty value: add one with cw_put_with or cw_write. The Redis gateway puts the bytes FF 's'
+ *  before the name. These calls know both. Each costs a get of the whole key, and returns
+ *  CW_UNAVAILABLE if none of its owners answers.
+ */
+#ifndef CARTWHEEL_CLIENT_SETS_H
+#define CARTWHEEL_CLIENT_SETS_H
+
+#ifndef CARTWHEEL_CLIENT_H
+#error "include cartwheel.h instead"
+#endif
+
+/*  Calls `visit` once with the name of each member. Returns CW_NOT_FOUND if there is none.
+ *  `options` is that of a get, and may be NULL. */
+cw_status_t cw_each_member (cw_client_t *self, const void *key, size_t key_size,
+                            const cw_options_t *options, cw_visit_t *visit, void *argument);
+/*  Returns CW_OK if the set has the member, and CW_NOT_FOUND if not. */
+cw_status_t cw_member_exists (cw_client_t *self, const void *key, size_t key_size,
+                              const void *member, size_t member_size);
+/*  Like cw_remove_field, for both spellings of a member. They go in one write. */
+cw_status_t cw_remove_member (cw_client_t *self, const void *key, size_t key_size,
+                              const void *member, size_t member_size);
+
+#endif

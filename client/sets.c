@@ -1,0 +1,99 @@
+/*  sets.c - see cartwheel_sets.h. */
+#include <assert.h>
+#include <stdlib.h>
+
+#include "client.h"
+#include "messages/memory.h"
+#include "prior_read.h"
+#include "single.h"
+
+#define PREFIX "\xffs" /* as in tools/common/redis_layout.h */
+
+typedef struct {
+    cw_result_t result;
+    cw_fields_t fields;
+} set_t;
+
+static bytes_t s_member (const cw_field_t *field)
+{
+    bytes_t name = bytes_view (field->name.data, field->name.size);
+    size_t skipped = bytes_begin (name, bytes_text (PREFIX)) ? strlen (PREFIX) : 0;
+    return bytes_view (name.data + skipped, name.size - skipped);
+}
+
+/*  Returns CW_OK if the key has fields. The caller clears the set in any case. */
+static cw_status_t s_read (cw_client_t *self, cw_call_t get, set_t *set)
+{
+    cw_status_t status =
+        single_run (self, get, (cw_call_options_t){.fields = &set->fields}, &set->result);
+    if (set->result.stale)
+        return call_fail (self, CW_UNAVAILABLE, PRIOR_READ_NO_OWNER);
+    if (status == CW_OK && set->fields.count == 0)
+        return call_fail (self, CW_NOT_FOUND, "the key has no members");
+    return status;
+}
+
+static void s_clear (set_t *set)
+{
+    cw_fields_clear (&set->fields);
+    cw_result_clear (&set->result);
+}
+
+static int s_by_name (const void *a, const void *b)
+{
+    return bytes_compare (*(const bytes_t *) a, *(const bytes_t *) b);
+}
+
+cw_status_t cw_each_member (cw_client_t *self, const void *key, size_t key_size,
+                            const cw_options_t *options, cw_visit_t *visit, void *argument)
+{
+    assert (self && key && visit);
+    set_t set = {0};
+    cw_status_t status = s_read (self, single_call (CW_GET, key, key_size, options), &set);
+    size_t count = status == CW_OK ? set.fields.count : 0;
+    bytes_t *names = memory_new (count, sizeof *names);
+    for (size_t i = 0; i < count; i++)
+        names[i] = s_member (&set.fields.items[i]);
+    qsort (names, count, sizeof *names, s_by_name);
+    for (size_t i = 0; i < count; i++)
+        if ((i == 0 || !bytes_equal (names[i - 1], names[i])) &&
+            visit (argument, names[i].data, names[i].size) != 0)
+            break;
+    free (names);
+    s_clear (&set);
+    return status;
+}
+
+static cw_status_t s_find (cw_client_t *self, cw_call_t get, bytes_t member, bool removes)
+{
+    set_t set = {0};
+    cw_change_t deletes[2];
+    size_t count = 0;
+    cw_status_t status = s_read (self, get, &set);
+    for (size_t i = 0; i < set.fields.count && count < 2; i++)
+        if (bytes_equal (s_member (&set.fields.items[i]), member))
+            deletes[count++] = (cw_change_t){.op = CW_DELETE, .field = set.fields.items[i].name};
+    if (status == CW_OK && count == 0)
+        status = call_fail (self, CW_NOT_FOUND, "the key has no such member");
+    if (status == CW_OK && removes)
+        status = cw_write (self, get.key.data, get.key.size, deletes, count,
+                           &(cw_options_t){.context = set.result.context}, NULL, NULL);
+    s_clear (&set);
+    return status;
+}
+
+cw_status_t cw_member_exists (cw_client_t *self, const void *key, size_t key_size,
+                              const void *member, size_t member_size)
+{
+    assert (self && key && (member || member_size == 0));
+    return s_find (self, single_call (CW_GET, key, key_size, NULL),
+                   bytes_view (member, member_size), false);
+}
+
+cw_status_t cw_remove_member (cw_client_t *self, const void *key, size_t key_size,
+                              const void *member, size_t member_size)
+{
+    assert (self && key && (member || member_size == 0));
+    return s_find (self, single_call (CW_GET, key, key_size, NULL),
+                   bytes_view (member, member_size), true);
+}
