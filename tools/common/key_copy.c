@@ -52,6 +52,23 @@ bool key_copy_name_fits (key_type_t type, bytes_t name)
     return key_copy_stored_name (room, type, name).size > 0;
 }
 
+/*  Whether a hash's field has this name in the store too. */
+static bool s_is_plain (bytes_t name)
+{
+    uint8_t room[LIMIT_FIELD_BYTES];
+    return name.size > 0 && bytes_equal (key_copy_stored_name (room, KEY_HASH, name), name);
+}
+
+bool key_copy_serves (const key_copy_t *self, key_type_t type)
+{
+    if (self->type != KEY_HASH || type != KEY_SET)
+        return self->type == KEY_NONE || self->type == type;
+    for (size_t i = 0; i < self->count; i++)
+        if (self->items[i].value.size > 0 || !s_is_plain (self->items[i].name))
+            return false;
+    return self->omitted == 0;
+}
+
 /* ---- items ---- */
 
 /*  Whether the name is there; `at` is its place in any case. */
@@ -122,10 +139,30 @@ static bool s_has_string (const get_reply_t *read)
     return read->values.count > 0 || read->has_value || HAS (get_reply, read, count);
 }
 
-static void s_load (key_copy_t *self, bytes_t stored, const value_list_t *values, int64_t count)
+/*  Returns true if the read shows a whole set with members in both spellings, and no other hash. */
+static bool s_has_both_spellings (const get_reply_t *read)
+{
+    bool plain = false, prefixed = false;
+    for (size_t i = 0; i < read->fields.count; i++) {
+        const field_values_t *field = &read->fields.items[i];
+        key_type_t type = s_read_name (field->name, &(bytes_t){0});
+        if (type == KEY_HASH &&
+            (field->values.count == 0 || field->values.items[0].bytes.size > 0 ||
+             !s_is_plain (field->name)))
+            return false;
+        plain |= type == KEY_HASH;
+        prefixed |= type == KEY_SET;
+    }
+    return plain && prefixed && (read->omitted.count == 0 || read->omitted.items[0].count <= 0);
+}
+
+/*  With `joins`, a field of a hash counts as a member of a set. */
+static void s_load (key_copy_t *self, const field_values_t *field, bool joins)
 {
     bytes_t name;
-    key_type_t type = s_read_name (stored, &name);
+    key_type_t type = s_read_name (field->name, &name);
+    bool plain = joins && type == KEY_HASH;
+    type = plain ? KEY_SET : type;
     if (type == KEY_NONE)
         return;
     if (self->type != KEY_NONE && self->type != type) {
@@ -136,9 +173,10 @@ static void s_load (key_copy_t *self, bytes_t stored, const value_list_t *values
     }
     self->type = type;
     item_t *item = s_insert (self, name);
-    if (values->count > 0)
-        item->value = bytes_lend (values->items[0].bytes);
-    item->count = count;
+    if (field->values.count > 0)
+        item->value = bytes_lend (field->values.items[0].bytes);
+    item->count = field->count;
+    item->plain |= plain;
     item->kept = true;
 }
 
@@ -164,12 +202,13 @@ void key_copy_init (key_copy_t *self, const get_reply_t *read, key_details_t det
                          .ends_ms = KEY_COPY_NEVER,
                          .capacity = read->fields.count + 1};
     self->items = memory_resize (NULL, self->capacity, sizeof (item_t));
+    bool joins = s_has_both_spellings (read);
+    if (joins && details.newest == KEY_HASH)
+        self->details.newest = KEY_SET;
     if (s_has_string (read))
-        s_load (self, (bytes_t){0}, &read->values, read->count);
-    for (size_t i = 0; i < read->fields.count; i++) {
-        const field_values_t *field = &read->fields.items[i];
-        s_load (self, field->name, &field->values, field->count);
-    }
+        s_load (self, &(field_values_t){.values = read->values, .count = read->count}, false);
+    for (size_t i = 0; i < read->fields.count; i++)
+        s_load (self, &read->fields.items[i], joins);
     s_load_omitted (self, &read->omitted);
     /* If the key has only foreign fields (redis_layout.h), the next write deletes them. A key that
      * reads as empty gets no delete, because it may have a renewal that this read has missed. */
@@ -265,7 +304,7 @@ static void s_note_edit (key_copy_t *self, key_type_t type)
 static void s_replace (item_t *item, bytes_t value)
 {
     bytes_clear (&item->value);
-    *item = (item_t){.name = item->name, .value = value, .put = true};
+    *item = (item_t){.name = item->name, .value = value, .put = true, .plain = item->plain};
 }
 
 /*  Writes the item anew, with its count in the value. `amount` of it stays an add. */
@@ -279,8 +318,15 @@ static void s_rewrite (const key_copy_t *self, item_t *item, int64_t amount)
 
 void key_copy_put (key_copy_t *self, key_type_t type, bytes_t name, bytes_t value)
 {
+    /* A native client's set keeps its spelling, and stays a hash while its names allow that. */
+    if (type == KEY_SET && self->type == KEY_HASH && s_is_plain (name))
+        type = KEY_HASH;
+    for (size_t i = 0; type == KEY_SET && self->type == KEY_HASH && i < self->count; i++)
+        self->items[i].plain = true;
     s_note_edit (self, type);
-    s_replace (s_insert (self, name), value);
+    item_t *item = s_insert (self, name);
+    item->plain |= type == KEY_SET && !key_copy_name_fits (type, name); /* RENAME brings those. */
+    s_replace (item, value);
 }
 
 static bool s_count_fits (int64_t count, int64_t amount)
@@ -383,8 +429,9 @@ static void s_write_deletes (key_copy_t *self, request_t *request)
     for (size_t i = 0; !self->wiped && i < self->read->fields.count; i++) {
         bytes_t stored = self->read->fields.items[i].name, name;
         key_type_t type = s_read_name (stored, &name);
-        const item_t *item = type == self->type ? key_copy_find (self, name) : NULL;
-        if (type != KEY_NONE && !(item && (item->kept || item->put)))
+        const item_t *item = key_copy_find (self, name);
+        bool same = item && (type == self->type || (type == KEY_HASH && item->plain));
+        if (type != KEY_NONE && !(same && (item->kept || item->put)))
             s_change (request, "delete", stored);
     }
 }
@@ -394,14 +441,15 @@ static void s_write_items (key_copy_t *self, int timeout_ms, request_t *request)
     bool puts = false, adds = false;
     for (const item_t *item = self->items; item < self->items + self->count; item++) {
         uint8_t room[LIMIT_FIELD_BYTES];
+        key_type_t type = item->plain ? KEY_HASH : self->type;
         if (item->put) {
             change_t *put =
-                s_change (request, "put", key_copy_stored_name (room, self->type, item->name));
+                s_change (request, "put", key_copy_stored_name (room, type, item->name));
             GIVE (change, put, value, bytes_lend (item->value));
         }
         if (item->added) {
             change_t *add =
-                s_change (request, "add", key_copy_stored_name (room, self->type, item->name));
+                s_change (request, "add", key_copy_stored_name (room, type, item->name));
             GIVE (change, add, amount, item->amount);
         }
         puts |= item->put;

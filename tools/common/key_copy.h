@@ -21,6 +21,7 @@ typedef struct {
     int64_t amount; /* to add in the store */
     bool kept;      /* it was read, and has not been removed since */
     bool put, added;
+    bool plain; /* This member of a set is stored under its own name. */
 } item_t;
 
 /*  The facts of a key's whole state that the reply to a get lacks. */
@@ -79,6 +80,9 @@ const char *key_copy_type_name (key_type_t type);
 bytes_t key_copy_stored_name (uint8_t room[LIMIT_FIELD_BYTES], key_type_t type, bytes_t name);
 /*  Whether the store takes this name for an item of that type. */
 bool key_copy_name_fits (key_type_t type, bytes_t name);
+/*  Whether the commands of this type can use the key. A hash of only plain fields with empty values
+ *  is a native client's set, so it takes those of a set too. */
+bool key_copy_serves (const key_copy_t *self, key_type_t type);
 /*  NULL if there is none. The item is valid until the next change. */
 const item_t *key_copy_find (const key_copy_t *self, bytes_t name);
 /*  The item's text, as a view of its value or of `room`. Empty for NULL. */

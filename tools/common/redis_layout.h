@@ -10,8 +10,8 @@
  *  foreign field REDIS_LAYOUT_TAIL_FIELD keeps that tail for listings.
  *
  *  UTF-8 has no byte FF, so native clients see the usual keys and hashes under their own names.
- *  Each Redis name has one stored name. Other stored names that begin with FF are *foreign*: only
- *  a native client can write them, and no Redis command shows them.
+ *  Each Redis name has one stored name, but plain fields with empty values are members too. Other
+ *  stored names that begin with FF are *foreign*: no Redis command writes or shows them.
  */
 #ifndef CARTWHEEL_REDIS_LAYOUT_H
 #define CARTWHEEL_REDIS_LAYOUT_H

@@ -350,7 +350,9 @@ static void s_run (flight_t *self)
 {
     key_copy_init (&self->copy, &self->read, self->details, s_now_ms (self));
     bool narrow = HAS (request, &self->request, only) || !self->request.times;
-    if (narrow && !self->detailed && key_copy_needs_details (&self->copy)) {
+    if (narrow && !self->detailed &&
+        (key_copy_needs_details (&self->copy) ||
+         shortcut_hides_members (self->round, self->early, &self->copy))) {
         flight_clear_read (self);
         self->wide = true;
         s_read (self);

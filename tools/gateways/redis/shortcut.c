@@ -145,3 +145,14 @@ bool shortcut_narrow (const round_t *round, size_t count, request_t *get)
     GIVE (request, get, prefixes, redis_layout_prefixes ());
     return true;
 }
+
+bool shortcut_hides_members (const round_t *round, size_t count, const key_copy_t *copy)
+{
+    if (copy->type != KEY_HASH || copy->omitted == 0)
+        return false;
+    for (const job_t *job = TAILQ_FIRST (&round->waiting); count-- > 0;
+         job = TAILQ_NEXT (job, waiting))
+        if (job->action.verb->type == KEY_SET)
+            return true;
+    return false;
+}

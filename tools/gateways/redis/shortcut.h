@@ -26,5 +26,8 @@ bool shortcut_needs_times (const round_t *round, size_t count);
 /*  Gives a get `only` and `prefixes`, which codec_clear frees. Returns false, and gives it nothing,
  *  if the jobs need the whole key. */
 bool shortcut_narrow (const round_t *round, size_t count, request_t *get);
+/*  Returns true if a command of a set has met a hash, of which that get has left fields out. Only
+ *  the whole key tells whether it is a native client's set. */
+bool shortcut_hides_members (const round_t *round, size_t count, const key_copy_t *copy);
 
 #endif

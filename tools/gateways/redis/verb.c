@@ -125,7 +125,7 @@ void action_add (action_t *self, key_copy_t *key, key_type_t type, bytes_t name,
 
 bool action_check_type (action_t *self, const key_copy_t *key, key_type_t type)
 {
-    return key->type == KEY_NONE || key->type == type ||
+    return key_copy_serves (key, type) ||
            resp_error (&self->reply,
                        "WRONGTYPE Operation against a key holding the wrong kind of value");
 }

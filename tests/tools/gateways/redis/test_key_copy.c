@@ -70,3 +70,30 @@ Test (key_copy, a_write_removes_the_other_types_and_foreign_fields)
     };
     REDIS_RIG_RUN (cases);
 }
+
+Test (key_copy, a_native_set_is_a_hash_that_takes_the_commands_of_a_set)
+{
+    static const redis_case_t cases[] = {
+        {"a= b=", "TYPE k\nSMEMBERS k\nHGET k a", "+hash *2 $1 a $1 b $0", ""},
+        {"a=", "SADD k b\nTYPE k", ":1 +hash", "put b"},
+        {"a= b=", "SREM k a", ":1", "delete a"},
+        {"a=", "SADD k b ''\nTYPE k", ":2 +set", "put #, put b"},
+        {"a= b=1", "SADD k c", WRONG_TYPE, ""},
+        {"a= b+1", "SCARD k", WRONG_TYPE, ""},
+        {"a= b=1", "HDEL k b\nSCARD k", ":1 :1", "delete b"},
+        {"a=", "ZCARD k", WRONG_TYPE, ""},
+    };
+    REDIS_RIG_RUN (cases);
+}
+
+Test (key_copy, both_spellings_are_one_set)
+{
+    static const redis_case_t cases[] = {
+        {"a= b= #a #c", "TYPE k\nSMEMBERS k", "+set *3 $1 a $1 b $1 c", ""},
+        {"a= b= #a #c", "SREM k a", ":1", "delete a, delete #a"},
+        {"a= #c", "SADD k a d", ":1", "put a, put #d"},
+        {"a= #c", "SREM k a\nSADD k a", ":1 :1", "delete a, put #a"},
+        {"a= #c", "HGET k a", WRONG_TYPE, ""},
+    };
+    REDIS_RIG_RUN (cases);
+}
