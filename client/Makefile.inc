@@ -26,6 +26,7 @@ libclient_a_SOURCES = \
 	%D%/key_pager.c %D%/key_pager.h \
 	%D%/link.c %D%/link.h \
 	%D%/many.c %D%/many.h \
+	%D%/node_list.c %D%/node_list.h \
 	%D%/node_order.c %D%/node_order.h \
 	%D%/number.c %D%/number.h \
 	%D%/owners.c %D%/owners.h \

@@ -55,8 +55,8 @@ typedef struct {
 
 typedef struct cw_client cw_client_t;
 
-/*  Creates a client. `endpoints` lists the client endpoints of nodes, separated by spaces. Any node
- *  serves any key, so give each client all endpoints, each client in a different order.
+/*  Creates a client. `endpoints` lists nodes as [tcp://]HOST[:PORT], separated by spaces or commas.
+ *  The default port is 7101. Any node serves any key, so give each client all, in its own order.
  *
  *  The client starts with the first node, and connects on demand. If a node does not reply or
  *  cannot serve a request, the client tries the next one. It stays with the node that served it,

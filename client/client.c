@@ -12,6 +12,7 @@
 #include "homes.h"
 #include "ticket_cache.h"
 #include "messages/memory.h"
+#include "node_list.h"
 #include "process.h"
 
 #ifndef PACKAGE_VERSION
@@ -49,14 +50,14 @@ typedef struct {
 } nodes_t;
 
 /*  Adds a link for each endpoint. Returns -1 if there are none or too many, or if one lacks a
- *  certificate or is not tcp://HOST:PORT. */
+ *  certificate or is no node. */
 static int s_link_all (cw_client_t *self, const char *endpoints, nodes_t nodes)
 {
-    char *copy = memory_string (endpoints);
+    char *copy = node_list_complete (endpoints);
     char *state = NULL;
     int rc = 0;
-    for (char *endpoint = strtok_r (copy, " \t\n", &state); endpoint && !rc;
-         endpoint = strtok_r (NULL, " \t\n", &state)) {
+    for (char *endpoint = strtok_r (copy, " ", &state); endpoint && !rc;
+         endpoint = strtok_r (NULL, " ", &state)) {
         bool known = !self->own || self->count < nodes.count;
         if (self->count == CLIENT_ENDPOINTS_COUNT || strlen (endpoint) > LIMIT_ENDPOINT_BYTES ||
             !known) {

@@ -14,6 +14,7 @@
 #include "messages/memory.h"
 #include "messages/secret_text.h"
 #include "messages/text_file.h"
+#include "node_list.h"
 
 #define LOOPBACK "tcp://127.0.0.1:7101"
 #define FILE_BYTES (1u << 16) /* enough for 256 nodes */
@@ -106,9 +107,11 @@ static int s_take (reading_t *self, const char *name, const char *value)
 {
     cw_cluster_t *cluster = self->cluster;
     if (!strcmp (name, "node")) {
-        if (strpbrk (value, SPACES))
+        if (strpbrk (value, SPACES ","))
             return s_wrong (self, "node: one client endpoint is needed, such as " LOOPBACK);
-        s_add_node (cluster, value);
+        char *endpoint = node_list_complete (value);
+        s_add_node (cluster, endpoint);
+        free (endpoint);
         return 0;
     }
     if (!strcmp (name, "token") && !self->token->own.secret)
@@ -237,10 +240,10 @@ static size_t s_place (const cw_cluster_t *cluster, const char *endpoint, size_t
 /*  Keeps only the given endpoints, with their keys if the file has a key for each. */
 static void s_choose (cw_cluster_t *cluster, const char *endpoints)
 {
-    cw_cluster_t chosen = {.endpoints = memory_string (endpoints)};
+    cw_cluster_t chosen = {.endpoints = node_list_complete (endpoints)};
     bool known = cluster->own != NULL;
-    for (const char *text = endpoints; known && *(text += strspn (text, " \t\n"));) {
-        size_t size = strcspn (text, " \t\n"), place = s_place (cluster, text, size);
+    for (const char *text = chosen.endpoints; known && *(text += strspn (text, " "));) {
+        size_t size = strcspn (text, " "), place = s_place (cluster, text, size);
         known = place < cluster->nodes_count;
         if (!known)
             break;
@@ -285,7 +288,7 @@ int cluster_find (cw_cluster_t *cluster, const char *endpoints, credentials_t *t
     if (endpoints)
         s_choose (cluster, endpoints);
     else if (!cluster->endpoints)
-        cluster->endpoints = memory_string (*token->nodes ? token->nodes : LOOPBACK);
+        cluster->endpoints = node_list_complete (*token->nodes ? token->nodes : LOOPBACK);
     return 0;
 }
 
@@ -332,7 +335,7 @@ static cw_client_t *s_connect (const cw_cluster_t *cluster, int timeout_ms)
 
 cw_client_t *cluster_connect (const char *endpoints, const credentials_t *token, int timeout_ms)
 {
-    cw_cluster_t cluster = {.endpoints = memory_string (endpoints)};
+    cw_cluster_t cluster = {.endpoints = node_list_complete (endpoints)};
     cluster_secure (&cluster, token);
     cw_client_t *self = s_connect (&cluster, timeout_ms);
     cw_cluster_clear (&cluster);

@@ -7,6 +7,19 @@ import { parseToken, refuseMisplaced, withSpares } from "./token.js";
 
 const LOOPBACK = "tcp://127.0.0.1:7101";
 const LINE = /^\s*([\w-]+)\s*=\s*(?:"([^"]*)"|'([^']*)'|([^#]*?))\s*(?:#.*)?$/;
+const HOST = /^(?:tcp:\/\/)?(?:([\w.-]+|\[[\w:.%-]+\])(?::(\d{1,5}))?|([\da-f]*:[\da-f]*:[\da-f:.]*))$/i;
+const PORT = 7101;
+
+function completeOne (word) {
+  const [, host, port = PORT, ipv6] = HOST.exec(word) ?? [];
+  return (host || ipv6) && port > 0 && port < 65536 ? `tcp://${host ?? `[${ipv6}]`}:${port}` : word;
+}
+
+/*  Returns whole endpoints for nodes as client/node_list.h reads them. Other items stay as they are. */
+function complete (text) {
+  const words = typeof text === "string" && !text.startsWith("ipc://") && text.match(/[^\s,]+/g);
+  return words ? words.map(completeOne) : [text];
+}
 
 function pathOf (env) {
   if (env.CARTWHEEL_CLUSTER) return env.CARTWHEEL_CLUSTER;
@@ -88,7 +101,7 @@ export function nodesOf (endpoints, options, env = process.env) {
   refuseMisplaced({ endpoints: found.endpoints, certificate, serverKeys });
   const user = token === null ? null : parseToken(token);
   const named = found.endpoints.length > 0 || endpoints !== undefined;
-  const given = named ? found.endpoints : user?.nodes.length ? user.nodes : [LOOPBACK];
+  const given = named ? found.endpoints.flatMap(complete) : user?.nodes.length ? user.nodes : [LOOPBACK];
   if (given.length === 0 || !given.every((one) => typeof one === "string" && one.includes("://"))) {
     throw new TypeError(`a client needs the client endpoints of nodes, such as tcp://127.0.0.1:7101; got ${given}`);
   }

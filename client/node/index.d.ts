@@ -227,8 +227,9 @@ export class CartwheelError extends Error {
  *  each node. A failed call rejects with a CartwheelError. An idle client does not keep the process
  *  alive. A worker thread may end at any time, also during a call. */
 export class Client {
-  /** Without `endpoints`, the client uses $CARTWHEEL_NODE, else the cluster file
-   *  (client/README.md), else tcp://127.0.0.1:7101.
+  /** An endpoint is `[tcp://]HOST[:PORT]`, and the default port is 7101. Give several as an array,
+   *  or as one text with spaces or commas between them. Without `endpoints`, the client uses
+   *  $CARTWHEEL_NODE, else the cluster file (client/README.md), else tcp://127.0.0.1:7101.
    *  - `timeout`: 2000 by default.
    *  - `direct`: sends requests straight to a node that holds the key, which saves one hop. The
    *    client fetches the ring periodically, and connects to the endpoints that the nodes announce.

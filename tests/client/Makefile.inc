@@ -7,6 +7,7 @@ unit_tests += %D%/unit
 	%D%/test_failover.c \
 	%D%/test_homes.c \
 	%D%/test_many.c \
+	%D%/test_node_list.c \
 	%D%/test_node_order.c \
 	%D%/test_number.c \
 	%D%/test_prior_read.c \

@@ -59,11 +59,11 @@ Test (client, refuses_what_is_no_list_of_endpoints)
     cr_expect_null (cw_new ("", 1000));
     cr_expect_null (cw_new (NULL, 1000));
     cr_expect_null (cw_new ("  ", 1000));
-    cr_expect_null (cw_new ("127.0.0.1:7101", 1000));
-    cr_expect_null (cw_new ("tcp://127.0.0.1:7101 nonsense", 1000));
+    cr_expect_null (cw_new ("http://127.0.0.1:7101", 1000));
+    cr_expect_null (cw_new ("tcp://127.0.0.1:7101 127.0.0.1:port", 1000));
     cr_expect_null (cw_new ("tcp://127.0.0.1:7101", 0));
     cr_expect_null (cw_new ("tcp://127.0.0.1:7101", -1));
-    cw_client_t *client = cw_new (" tcp://127.0.0.1:7101  tcp://127.0.0.1:7201 ", 1000);
+    cw_client_t *client = cw_new (" tcp://127.0.0.1:7101  127.0.0.1:7201,localhost ", 1000);
     cr_assert_not_null (client);
     cr_expect_str_eq (cw_error (client), "");
     cw_destroy (&client);

@@ -5,14 +5,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "actors/runtime/config_table.h"
 #include "client/cluster.h"
 #include "client/directory.h"
+#include "client/node_list.h"
 #include "command.h"
 #include "local_secret.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "messages/secret_text.h"
-#include "tools/common/host_address.h"
 #include "tools/common/print.h"
 
 const option_t options_common[] = {
@@ -94,6 +95,49 @@ static int s_check_value (const option_t *option, const char *value)
     return -1;
 }
 
+/*  Returns how far a typed name is from an option's, both without dashes, or SIZE_MAX. A beginning
+ *  of the name counts as a slip. */
+static size_t s_slips (const char *typed, const char *name)
+{
+    size_t slips = config_table_slip (typed, name), size = strlen (typed);
+    return slips > 1 && size > 2 && !strncmp (typed, name, size) ? 1 : slips;
+}
+
+/*  Returns the option of the command that a mistyped word is closest to, or NULL. */
+static const option_t *s_guess (const command_t *command, const char *word)
+{
+    const option_t *const tables[] = {command ? command->options : NULL, options_common};
+    const option_t *meant = NULL;
+    size_t least = SIZE_MAX;
+    char *typed = memory_text (word + 2, strcspn (word + 2, "="));
+    for (size_t i = 0; i < sizeof tables / sizeof (option_t *); i++)
+        for (const option_t *row = tables[i]; row && row->name; row++) {
+            size_t slips = s_slips (typed, row->name + 2);
+            meant = slips < least ? row : meant;
+            least = slips < least ? slips : least;
+        }
+    free (typed);
+    return meant;
+}
+
+static void s_refuse_unknown (const command_t *command, int count, char *const words[],
+                              const char *word)
+{
+    /* A mistyped option before the command hides it from options_find_command. */
+    for (int i = 0; !command && i < count; i++)
+        command = command_find (words[i]);
+    const option_t *meant = s_guess (command, word);
+    int size = (int) strcspn (word, "=");
+    if (meant)
+        command_say ("unknown option %.*s; did you mean %s? If it is a key or a value, put `--` "
+                     "before it",
+                     size, word, meant->name);
+    else
+        command_say ("unknown option %.*s; see `cartwheel --help`. If it is a key or a value, put "
+                     "`--` before it",
+                     size, word);
+}
+
 /*  Parses the option at words[*index], and moves *index to its last word. It may be an option of
  *  another command; s_check_owner refuses that when the command is known. */
 static int s_take_option (options_t *self, int count, char *const words[], int *index)
@@ -106,9 +150,7 @@ static int s_take_option (options_t *self, int count, char *const words[], int *
     if (option && option->value && !value && *index + 1 < count)
         value = words[++*index];
     if (!option)
-        command_say ("unknown option %.*s; see `cartwheel --help`. If it is a key or a value, put "
-                     "`--` before it",
-                     (int) strcspn (word, "="), word);
+        s_refuse_unknown (self->command, count, words, word);
     else if (!option->value != !value)
         command_say ("%s %s", option->name, value ? "takes no value" : "requires a value");
     else {
@@ -132,8 +174,12 @@ static int s_check_owner (const command_t *command, const option_t *option)
         if (s_find (command_at (i), name))
             snprintf (owners + size, sizeof owners - size, "%s%s", size ? ", " : "",
                       command_at (i)->name);
-    command_say ("%s has no option %s; it belongs to the command%s %s", command->name, name,
-                 strchr (owners, ',') ? "s" : "", owners);
+    const option_t *meant = s_guess (command, name);
+    char guess[LIMIT_SENTENCE_BYTES] = "";
+    if (meant)
+        snprintf (guess, sizeof guess, ". Did you mean %s?", meant->name);
+    command_say ("%s has no option %s; it belongs to the command%s %s%s", command->name, name,
+                 strchr (owners, ',') ? "s" : "", owners, guess);
     return -1;
 }
 
@@ -242,35 +288,13 @@ unsigned options_number (const options_t *self, const char *name)
 
 /* ---- the common options ---- */
 
-/*  Adds tcp:// and the default port to the endpoints that lack them. Frees the old list. */
-static char *s_complete (char *list)
-{
-    char *whole = memory_string (""), *state = NULL;
-    for (char *word = strtok_r (list, " \t\n", &state); word;
-         word = strtok_r (NULL, " \t\n", &state)) {
-        char text[ENDPOINT_TEXT_BYTES], *before = whole;
-        endpoint_t endpoint;
-        bytes_t host;
-        /* A client takes more kinds of host than a node does, such as fe80::1%eth0. */
-        snprintf (text, sizeof text, "%s%s", strstr (word, "://") ? "" : "tcp://", word);
-        bool valid = !endpoint_split (bytes_text (text), &host, &endpoint.port);
-        if (host_address_parse (word, &endpoint)) {
-            endpoint_write (text, bytes_text (endpoint.host), endpoint.port);
-            valid = true;
-        }
-        whole = print_format ("%s%s%s", before, *before ? " " : "", valid ? text : word);
-        free (before);
-    }
-    free (list);
-    return whole;
-}
-
 static void s_add_node (options_t *self, const char *node)
 {
     const char *before = self->endpoints ? self->endpoints : "";
     char *endpoints = print_format ("%s%s%s", before, *before ? " " : "", node);
     free (self->endpoints);
-    self->endpoints = s_complete (endpoints);
+    self->endpoints = node_list_complete (endpoints);
+    free (endpoints);
 }
 
 /*  Reads a certificate of the command line. */
@@ -344,7 +368,7 @@ static int s_find_cluster (options_t *self)
         return -1;
     }
     free (self->endpoints);
-    self->endpoints = s_complete (cluster.endpoints);
+    self->endpoints = cluster.endpoints;
     cluster.endpoints = NULL;
     if (!self->certificate && !self->server_keys) {
         self->certificate = cluster.own;

@@ -4,11 +4,10 @@
 #include <errno.h>
 #include <netdb.h>
 #include <netinet/in.h>
-#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
-#define SCHEME "tcp://"
+#include "client/node_list.h"
 
 typedef union {
     struct sockaddr any;
@@ -18,17 +17,7 @@ typedef union {
 
 bool host_address_parse (const char *text, endpoint_t *endpoint)
 {
-    char whole[ENDPOINT_TEXT_BYTES];
-    if (strncmp (text, SCHEME, strlen (SCHEME)) == 0)
-        text += strlen (SCHEME);
-    snprintf (whole, sizeof whole, SCHEME "%s", text);
-    if (!endpoint_parse (whole, endpoint))
-        return true;
-    if (*text == '[')
-        snprintf (whole, sizeof whole, SCHEME "%s:%u", text, HOST_ADDRESS_PORT);
-    else
-        endpoint_write (whole, bytes_text (text), HOST_ADDRESS_PORT);
-    return !endpoint_parse (whole, endpoint);
+    return node_list_parse_one (text, endpoint);
 }
 
 static bool s_endpoint (const struct sockaddr *address, socklen_t size, endpoint_t *endpoint)

@@ -7,10 +7,7 @@
 
 #include "messages/endpoint.h"
 
-#define HOST_ADDRESS_PORT 7101u /* the default port for clients */
-
-/*  Accepts a name or an address, with or without tcp:// and a port. An IPv6 address needs brackets
- *  only before a port. */
+/*  Accepts the forms of client/node_list.h. */
 bool host_address_parse (const char *text, endpoint_t *endpoint);
 /*  Writes the host's addresses, IPv4 first, each with the host's port. Returns their number. */
 size_t host_address_resolve (const endpoint_t *host, endpoint_t addresses[LIMIT_ADDRESSES_COUNT]);

@@ -8,6 +8,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "client/node_list.h"
+
 #define PORTS_COUNT 4u
 #define NODES_MOST 256u /* that --join finds ports for on one address */
 
@@ -94,7 +96,7 @@ int listen_option_choose (config_draft_t *draft, const endpoint_t *member, char 
     bool routed = host_address_route (member, &own);
     for (unsigned node = 0; routed && node < NODES_MOST; node++) {
         unsigned unused = 0;
-        own.port = (uint16_t) (HOST_ADDRESS_PORT + node * PORTS_COUNT);
+        own.port = (uint16_t) (NODE_LIST_PORT + node * PORTS_COUNT);
         while (unused < PORTS_COUNT && host_address_try (&own, own.port + unused) == 0)
             unused++;
         if (unused == PORTS_COUNT && s_claim (&own, own.port)) {

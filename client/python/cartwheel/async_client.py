@@ -14,6 +14,7 @@ from .arguments import (Add, Bytes, Change, Delete, Get, Put, Quorum, Request, e
 from .atomic import create
 from .base import TIMEOUT, Base
 from .calls import CartwheelError, Merge, Reply, Steps, T, add, write
+from .cluster import Endpoints
 from .fields import FieldMapping, members_of, names_of, read_mapping, read_set, write_mapping, write_set
 from .link import Map
 
@@ -23,7 +24,7 @@ class AsyncClient(Base):
 
     It belongs to the event loop in which it is made, or else to that of its first call."""
 
-    def __init__(self, *endpoints: str, timeout: float = TIMEOUT, direct: bool = False,
+    def __init__(self, *endpoints: Endpoints, timeout: float = TIMEOUT, direct: bool = False,
                  certificate: Optional[str] = None, server_keys: Sequence[str] = (),
                  context: Optional["zmq.Context[Any]"] = None, discovery: Optional[bool] = None,
                  token: Optional[str] = None) -> None:

@@ -33,24 +33,23 @@ def _requests(get: Get, put: Put) -> Tuple[Map, Map]:
     return {**read, "times": write["keep_ttl"]}, write
 
 
-def _links(endpoints: Sequence[str], certificate: Optional[str], server_keys: Sequence[str],
+def _links(given: Sequence[cluster.Endpoints], certificate: Optional[str], server_keys: Sequence[str],
            token: Optional[str]) -> Tuple[List[Link], Optional[Own]]:
     """Returns the given nodes and the client's keys, with defaults from cluster.py."""
+    endpoints: Sequence[str] = cluster.flatten(given)
     certified = bool(certificate or server_keys)
     if certified and token is not None:
         raise ValueError("token: it cannot be combined with certificate or server_keys")
     if not certified and token is None:
         token = os.environ.get("CARTWHEEL_TOKEN") or (cluster.saved_token() if endpoints else None)
-    if not endpoints:
+    if not given:
         found = cluster.find(token)
         endpoints = found.endpoints
         if not certified:
             _, certificate, server_keys, token = found
     tokens.refuse_misplaced(endpoints=endpoints, certificate=certificate, server_keys=server_keys)
     user = None if token is None else tokens.parse(token)
-    endpoints = endpoints or (user and user.nodes) or (cluster.LOOPBACK,)
-    if not all(isinstance(one, str) and "://" in one for one in endpoints):
-        raise ValueError("a client needs the client endpoints of nodes, such as tcp://127.0.0.1:7101; got %r" % (endpoints,))
+    endpoints = cluster.complete(endpoints if given or endpoints else (user and user.nodes) or (cluster.LOOPBACK,))
     if user:
         return [Link(one, user.server) for one in dict.fromkeys(user.with_spares(endpoints))], user.own
     if len(server_keys) != (len(endpoints) if certificate else 0):
@@ -63,7 +62,7 @@ def _links(endpoints: Sequence[str], certificate: Optional[str], server_keys: Se
 class Base:
     """The part that both clients share: the nodes, and the start of each call."""
 
-    def __init__(self, endpoints: Sequence[str], timeout: float, direct: bool, discovery: Optional[bool],
+    def __init__(self, endpoints: Sequence[cluster.Endpoints], timeout: float, direct: bool, discovery: Optional[bool],
                  certificate: Optional[str], server_keys: Sequence[str], context: Optional["zmq.Context[Any]"],
                  token: Optional[str], watch: Callable[[int], object], unwatch: Callable[[int], object]) -> None:
         if context is not None and not isinstance(context, zmq.Context):

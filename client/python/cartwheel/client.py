@@ -19,6 +19,7 @@ from .async_client import AsyncClient
 from .atomic import create
 from .base import TIMEOUT, Base, request_of
 from .calls import CartwheelError, Merge, Reply, Steps, T, add, complete, write
+from .cluster import Endpoints
 from .fields import FieldMapping, members_of, names_of, read_mapping, read_set, write_mapping, write_set
 from .link import Map
 from .many import Many
@@ -43,6 +44,9 @@ def _wait(descriptors: Iterable[int], seconds: Optional[float]) -> None:
 class Client(Base):
     """A client of the nodes at `endpoints`.
 
+    Each is `[tcp://]HOST[:PORT]`, a list of those, or one text with spaces or commas between them.
+    The default port is 7101.
+
     Any node serves any key, so give each client all endpoints, each client in a different order.
     The client starts with the first node. If a node does not reply or cannot serve a request,
     the client tries the next, and stays with the node that served it. Without endpoints, it uses
@@ -66,7 +70,7 @@ class Client(Base):
     raises CartwheelError. An invalid argument raises a TypeError or a ValueError that names
     it."""
 
-    def __init__(self, *endpoints: str, timeout: float = TIMEOUT, direct: bool = False,
+    def __init__(self, *endpoints: Endpoints, timeout: float = TIMEOUT, direct: bool = False,
                  certificate: Optional[str] = None, server_keys: Sequence[str] = (),
                  context: Optional["zmq.Context[Any]"] = None, discovery: Optional[bool] = None,
                  token: Optional[str] = None) -> None:

@@ -5,12 +5,16 @@ import os
 import re
 import stat
 import warnings
-from typing import List, NamedTuple, Optional, Tuple
+from typing import List, NamedTuple, Optional, Sequence, Tuple, Union
 
 from .tokens import refuse_misplaced
 
 LOOPBACK = "tcp://127.0.0.1:7101"
 _LINE = re.compile(r"""\s* ([\w-]+) \s* = \s* (?: "([^"]*)" | '([^']*)' | ([^#]*?) ) \s* (?: \#.* )? \Z""", re.VERBOSE)
+_HOST = re.compile(r"(?:tcp://)?(?:([\w.-]+|\[[\w:.%-]+\])(?::([0-9]{1,5}))?|([0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*))\Z", re.ASCII)
+PORT = 7101
+
+Endpoints = Union[str, Sequence[str]]
 
 
 class Cluster(NamedTuple):
@@ -19,6 +23,29 @@ class Cluster(NamedTuple):
     certificate: Optional[str] = None
     server_keys: Tuple[str, ...] = ()
     token: Optional[str] = None
+
+
+def flatten(given: Sequence[Endpoints]) -> List[str]:
+    """Unpacks the lists among a client's arguments."""
+    return [one for item in given for one in (item if isinstance(item, (list, tuple)) else [item])]
+
+
+def _complete(word: str) -> str:
+    found = _HOST.match(word)
+    if not found or not 0 < int(found[2] or PORT) < 65536:
+        return word
+    return "tcp://%s:%s" % (found[1] or "[%s]" % found[3], found[2] or PORT)
+
+
+def complete(given: Sequence[str]) -> List[str]:
+    """Returns whole endpoints for nodes as client/node_list.h reads them. Another transport of ZeroMQ
+    stays as it is."""
+    words = [word for text in given if isinstance(text, str)
+             for word in ([text] if text.startswith("ipc://") else text.replace(",", " ").split() or [""])]
+    endpoints = [_complete(word) for word in words]
+    if not endpoints or not all(isinstance(text, str) for text in given) or not all("://" in one for one in endpoints):
+        raise ValueError("a client needs the client endpoints of nodes, such as %s; got %r" % (LOOPBACK, tuple(given)))
+    return endpoints
 
 
 def find(token: Optional[str] = None) -> Cluster:

@@ -30,6 +30,14 @@ test("given endpoints come before the variable, and that before the file", () =>
   assert.deepEqual([read(`node = ${A}`, variables), read(`node = ${A}`, variables, B)], [[B, A], [B]]);
 });
 
+test("nodes as the command takes them", () => {
+  const whole = ["tcp://a:1", "tcp://b:7101", "tcp://[::1]:7101", "tcp://[::1]:80"];
+  for (const given of ["a:1, tcp://b ::1,[::1]:80", ["a:1", "b", "[::1] [::1]:80"]]) assert.deepEqual(read("", {}, given), whole);
+  assert.deepEqual(read("node = a:1"), [A]);
+  assert.deepEqual(read("", {}, "ipc:///a b"), ["ipc:///a b"]);
+  for (const given of ["", [], "a:", "a:0", "a:65536", [7101]]) assert.throws(() => read("", {}, given), TypeError);
+});
+
 test("an error names the line", () => {
   for (const [text, words] of [["\nnodes = a", /:2: /], ["key = k", /:1: /], ["node = a\nkey = k\nkey = l", /:3: /], ["node = a b", /:1: /],
     ["", /name nodes/], ["certificate = c\nnode = a", /name nodes/]]) assert.throws(() => read(text), words);

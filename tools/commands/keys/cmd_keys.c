@@ -48,6 +48,13 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     return COMMAND_DONE;
 }
 
+static const char *s_check (const options_t *options)
+{
+    return options->count > 0 ? "keys takes no argument; to list the keys that begin with a text, "
+                                "write --prefix before it, and leave out any *"
+                              : NULL;
+}
+
 static const option_t s_options[] = {
     {"--prefix", "PREFIX", .help = "list only keys that begin with PREFIX", .once = true},
     {"--ascii", .help = "escape all non-ASCII bytes as \\xNN, as 0.3.0 did"},
@@ -63,5 +70,6 @@ const command_t command_keys = {
     .example = "  cartwheel keys --prefix cart/ | wc -l\n",
     .options = s_options,
     .json = true,
+    .check = s_check,
     .run = s_run,
 };
