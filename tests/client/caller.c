@@ -191,7 +191,8 @@ static cw_status_t s_call_key (cw_client_t *client, const char *what, const json
                                   .field = field,
                                   .fields = s_flag (request, "fields") ? fields : NULL,
                                   .newest = s_flag (request, "newest"),
-                                  .decided = s_flag (request, "decided")};
+                                  .decided = s_flag (request, "decided"),
+                                  .sum = s_flag (request, "sum")};
     cw_status_t status;
     if (strcmp (what, "ttl") == 0) {
         uint32_t seconds;
@@ -204,6 +205,9 @@ static cw_status_t s_call_key (cw_client_t *client, const char *what, const json
         status = cw_persist (client, key.data, key.size, options);
     else if (json_object_get (request, "changes"))
         status = s_write (client, request, key, options, &put, result);
+    else if (s_flag (request, "member"))
+        status = (strcmp (what, "remove") == 0 ? cw_remove_member : cw_member_exists) (
+            client, key.data, key.size, field.data, field.size);
     else if (strcmp (what, "remove") == 0)
         status = whole ? cw_remove_key (client, key.data, key.size)
                        : cw_remove_field (client, key.data, key.size, field.data, field.size);

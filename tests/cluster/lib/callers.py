@@ -8,7 +8,7 @@ Python and Node.js also do `get_fields`, `set_fields` (`entries`: pairs), `membe
 (`names`), and `together` (`calls`, at once; it answers their `errors`).
 All do `expire` (`seconds`), `persist`, `ttl` and `write` (`changes`). C answers a write with the
 `sums` of its adds, and also does `overwrite`, which reads first. A `create` of a key that
-exists answers `changed`.
+exists answers `changed`. With `member`, C's `remove` and `exists` take `field` as the member of a set.
 """
 import json
 import os

@@ -10,6 +10,8 @@ NAMES = [b"a", b"b", b"ab", b"1", b"", b"\xff", b"\xffh", b"\xffsa", b"n" * 253]
 NO_INTEGERS = ["", "x", "1.5", " 1", "1 ", "+1", "01", "-0", "-", "1e3", "0x1", 2 ** 63, -2 ** 63 - 1]
 EDGES = [2 ** 63 - 1, 2 ** 63 - 2, -2 ** 63, -2 ** 63 + 1]
 NO_SCORES = ["", "x", " 1", "1 ", "nan", "1e999", "1e-999", "(1", b"1\0"]
+FLOATS = ["0.1", "-1.5", "10.50", "3.0e3", ".5", "1e-20", "0x1p-2", "1e40", 1, -7]
+NO_FLOATS = ["", "x", " 1", "1 ", "1\0", "nan", "inf", "-inf", "1e5000", "1e-5000"]
 APART_S = 2000
 VALUES = ["nil", "true", "false", "3.99", "-2.5", "2^53", "'a\\0b'", "{}", "{1, {'x', false}, nil, 2}", "{ok = 'a\\nb'}",
           "{{err = 'MY own'}}", "{ok = 1}", "KEYS", "ARGV", "#ARGV", "tonumber(ARGV[1])", "type", "tostring(1e15)", "missing",
@@ -23,7 +25,8 @@ VALUES = ["nil", "true", "false", "3.99", "-2.5", "2^53", "'a\\0b'", "{}", "{1, 
           "{('a b'):gsub('%w', '<%0>')}", "('a,b'):gmatch('[^,]+')()", "type(table.unpack)", "table.insert(math, 1)",
           "math.randomseed(-7) or {math.random(1e9), math.random(-9, 9), math.random() * 1e9}", "math.random(0)"]
 SOURCES = ["return " + value for value in VALUES] + ["", "leak = 1", "local t = {3, 1, 2} table.sort(t) return {unpack(t, 2)}"]
-UNORDERED = ("HGETALL", "HKEYS", "HVALS", "SMEMBERS", "HSCAN", "SSCAN", "ZSCAN")
+UNORDERED = ("HGETALL", "HKEYS", "HVALS", "SMEMBERS", "HSCAN", "SSCAN", "ZSCAN", "SUNION", "SINTER", "SDIFF")
+RANDOM = ("SPOP", "SRANDMEMBER", "HRANDFIELD")
 READS = UNORDERED + tuple("""GET STRLEN GETRANGE MGET HGET HMGET HEXISTS HLEN HSTRLEN SISMEMBER SMISMEMBER SCARD
     ZSCORE ZMSCORE ZCARD ZCOUNT ZRANK ZREVRANK ZRANGE ZREVRANGE ZRANGEBYSCORE ZREVRANGEBYSCORE
     TTL PTTL EXPIRETIME PEXPIRETIME EXISTS TYPE KEYS""".split())
@@ -32,13 +35,16 @@ READS = UNORDERED + tuple("""GET STRLEN GETRANGE MGET HGET HMGET HEXISTS HLEN HS
 FORMS = {
     "strings": """GET key; SET key value; SET key value set_option+; SETEX key seconds value; PSETEX key ms value;
         GETEX key end_option*; STRLEN key; GETRANGE key index index; SETNX key value; GETSET key value; GETDEL key;
-        APPEND key value; MGET key+; MSET key_value+; MSETNX one_key_values""",
-    "counts": """INCR key; DECR key; INCRBY key amount; DECRBY key amount; GET key; SET key amount KEEPTTL""",
+        APPEND key value; SETRANGE key offset value; MGET key+; MSET key_value+; MSETNX one_key_values""",
+    "counts": """INCR key; DECR key; INCRBY key amount; DECRBY key amount; GET key; SET key amount KEEPTTL;
+        INCRBYFLOAT key float""",
     "hashes": """HSET key name_value+; HMSET key name_value+; HSETNX key name_value; HGET key name; HMGET key name+;
         HGETALL key; HDEL key name+; HEXISTS key name; HLEN key; HKEYS key; HVALS key; HSTRLEN key name;
-        HINCRBY key name amount; HINCRBY key name amount; HSCAN key cursor COUNT 1000 scan_option*""",
+        HINCRBY key name amount; HINCRBY key name amount; HSCAN key cursor COUNT 1000 scan_option*;
+        HINCRBYFLOAT key name float; HRANDFIELD key; HRANDFIELD key draws with_values*""",
     "sets": """SADD key name+; SREM key name+; SMEMBERS key; SISMEMBER key name; SMISMEMBER key name+; SCARD key;
-        SSCAN key cursor COUNT 1000 scan_option*""",
+        SSCAN key cursor COUNT 1000 scan_option*; SADD key name+; SUNION key+; SINTER key+; SDIFF key+;
+        SRANDMEMBER key draws*; SPOP key all_or_none""",
     "scores": """ZADD key score_name+; ZADD key zadd_option* score_name+; ZADD key zadd_option+ score_name; ZADD key rounded_score exact;
         ZINCRBY key score_name; ZINCRBY key score_name; ZREM key name+; ZSCORE key name; ZMSCORE key name+; ZCARD key""",
     "ranks": """ZADD key score_name+ score_name+; ZADD key score_name+; ZINCRBY key score_name; ZRANK key name; ZREVRANK key name;
@@ -93,10 +99,28 @@ class Commands:
         return self.key() * 2
 
     def name_value(self):
-        return self.name() + self.value()
+        """A hash of only empty, plain fields also serves as a set, which Redis refuses."""
+        [name], [value] = self.name(), self.value()
+        return [name, "-" if value == "" and name[:1] not in (b"", b"\xff") else value]
 
     def amount(self):
         return self.one_of(0, 1, -1, 5, 1000, 2 ** 53, -2 ** 53, 2 ** 52, odd=NO_INTEGERS)
+
+    def float(self):
+        return self.one_of(*FLOATS, odd=NO_FLOATS)
+
+    def offset(self):
+        return self.one_of(0, 1, 3, 30, odd=[-1, "x", 2 ** 29, 2 ** 62])
+
+    def draws(self):
+        return self.one_of(0, 1, 2, 99, -1, -12, odd=["x", 2 ** 63 - 1, -2 ** 63])
+
+    def all_or_none(self):
+        """Another count would leave different members on the two sides."""
+        return self.one_of(0, 0, 99, odd=[-1, "x", 2 ** 63 - 1])
+
+    def with_values(self):
+        return self.one_of("WithValues", odd=["x"])
 
     def index(self):
         return self.one_of(*range(-6, 7), odd=EDGES + NO_INTEGERS)
@@ -181,7 +205,8 @@ class Commands:
         arguments = ", ".join(str(word) if isinstance(word, int) else
                               '"%s"' % "".join("\\%d" % byte for byte in (word if isinstance(word, bytes) else word.encode()))
                               for word in words[1:])
-        shape = "#%s" if form[0] in UNORDERED else "type(%s)" if form[0].endswith(("TTL", "TIME")) else "%s"
+        varies = form[0].endswith(("TTL", "TIME")) or form[0] in RANDOM and len(words) == 2
+        shape = "type(%s)" if varies else "#%s" if form[0] in UNORDERED + RANDOM else "%s"
         return shape % ("redis.%s('%s', %s)" % (self.draw.choice(("call", "pcall", "pcall")), form[0], arguments))
 
     def script(self):
@@ -201,7 +226,7 @@ class Commands:
         if self.client and words[:2] == ["SCRIPT", "FLUSH"]:
             return ["UNWATCH"]
         chance = self.draw.random()
-        if chance < 0.03 and "COUNT" not in words:  # without it, Redis may answer in several pages
+        if chance < 0.03 and "COUNT" not in words and words[0] != "SPOP":  # A shorter one has no fixed outcome.
             return words[:self.draw.randint(1, len(words))]
         return words + ["x"] if chance < 0.06 else [words[0].lower(), *words[1:]] if chance < 0.2 else words
 

@@ -12,7 +12,7 @@ import harness
 from cluster import ClusterCase
 from commands import DONE, Ran
 from real_redis import REDIS, RealRedis, Wire
-from redis_commands import APART_S, SOURCES, Commands, ReadingCommands, StrictCommands
+from redis_commands import APART_S, RANDOM, SOURCES, UNORDERED, Commands, ReadingCommands, StrictCommands
 from redis_gateway import LOOSE, RedisGateway
 
 SEEDS, PIPELINES = 25, 80
@@ -41,17 +41,22 @@ def essence(command, reply, queued, exact):
         return kind, content.split()[0]
     if kind == ":" and name.endswith(("TTL", "EXPIRETIME")) and content > 0 and not ("TIME" in name and content in exact):
         return kind, (NearMs if name[0] == "P" else Near)(content)
+    if name in RANDOM and kind == "$":
+        return kind, content is None
     if not isinstance(content, list):
         return reply
     if name == "EXEC":
         return kind, [essence(*one, [], exact) for one in zip(queued, content)], len(content)
     if name.startswith("EVAL"):
         return kind, [essence(command, item, [], exact) for item in content]
+    if name in RANDOM:
+        items = pairs(content) if len(command) > 3 and content and content[0][0] == "$" else sorted(content)
+        return kind, items if int(command[2]) >= 99 else [item[0] == "*" for item in items]  # 99 are all
     if name == "HELLO":
         return kind, [pair for pair in pairs(content) if pair[0][1] not in (b"id", b"version")]
     if name in ("HSCAN", "SSCAN", "ZSCAN"):
         return kind, content[0], content[1][0], (sorted if name == "SSCAN" else pairs)(content[1][1])
-    return kind, pairs(content) if name == "HGETALL" else sorted(content) if name in ("KEYS", "HKEYS", "HVALS", "SMEMBERS") else content
+    return kind, pairs(content) if name == "HGETALL" else sorted(content) if name in ("KEYS", *UNORDERED) else content
 
 
 def scan(wire, *options):
