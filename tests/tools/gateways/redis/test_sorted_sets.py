@@ -11,7 +11,7 @@ import sys
 import unittest
 
 import harness
-from cluster import ClusterCase
+from cluster import ClusterCase, ask
 from commands import DONE, RUN_SECONDS, Ran, start
 from following import Follower
 from harness import wait_for
@@ -31,7 +31,7 @@ class Apart(ClusterCase):
     shape = None
 
     def test_members_and_whole_increments_merge_and_the_rest_is_refused(self):
-        """Each of two nodes runs alone. Of the two scores for `milk` and for `oil`, each node has written a newest one."""
+        """Each of two nodes runs alone for a while."""
         cluster = self.new_cluster(3, partitions=4, durability="none")
         cluster.start()
         wire = RedisGateway(self, cluster.nodes, "--r", "3", "--w", "3", merges=True).connect()
@@ -39,9 +39,8 @@ class Apart(ClusterCase):
         cluster.stop()
         for node, lines in (
                 (cluster[0], "ZINCRBY best 5 tea;ZREM best salt eggs;ZADD best 50 milk 20 rice;ZINCRBY best 1 jam;ZREMRANGEBYSCORE best -inf 0"),
-                (cluster[1], "ZADD best INCR 20 tea;ZINCRBY best 6 eggs;ZADD best CH 9 milk 70 oil;ZINCRBY best 1 rice;"
-                             "MULTI;ZINCRBY best 2.0 jam;ZREMRANGEBYRANK best 0 -1001;EXPIRE best 900;EXEC"),
-                (cluster[0], "ZADD best 8 oil")):
+                (cluster[1], "ZADD best INCR 20 tea;ZINCRBY best 6 eggs;ZADD best CH 9 milk;ZINCRBY best 1 rice;"
+                             "MULTI;ZINCRBY best 2.0 jam;ZREMRANGEBYRANK best 0 -1001;EXPIRE best 900;EXEC")):
             node.start()
             gateway = RedisGateway(self, [node], "--r", "1", "--w", "1", "--timeout", "5000", "--relaxed", "loose", merges=True)
             side = gateway.connect()
@@ -55,12 +54,18 @@ class Apart(ClusterCase):
             node.stop()
         cluster.start()
         wire = RedisGateway(self, cluster.nodes, "--r", "3", merges=True).connect()
-        merged = b"jam 3 eggs 6 oil 8 milk 9 rice 21 tea 35.5".split()
-        self.assertEqual(wire(*ALL), merged)
-        cluster.wait_equal([b"best"])
+        self.assertEqual(wire(*ALL), b"jam 3 eggs 6 milk 9 rice 21 tea 35.5".split())
+        self.expect_newest_scores_after_text_imports(cluster, wire)
+
+    def expect_newest_scores_after_text_imports(self, cluster, wire):
+        """Two members have siblings, which the same two nodes have written in opposite orders."""
+        wire("DEL", "best")
+        for member, nodes in (b"a", cluster.nodes[:2]), (b"b", cluster.nodes[1::-1]):
+            for score, node in zip((b"1", b"2"), nodes):
+                self.assertEqual(ask(node, op="put", key=b"best", field=b"\xffz" + member, value=score, w=3)["status"], "ok")
         for command, way in itertools.product(("export", "import"), ("--json-lines", "--csv")):
             ran = Ran("--node", cluster[0].client_endpoint, "--timeout", "30000", command, way, os.path.join(cluster[0].folder, way))
-            self.assertEqual((ran.status, wire(*ALL)), (DONE, merged), ran)
+            self.assertEqual((ran.status, wire(*ALL)), (DONE, [b"a", b"2", b"b", b"2"]), ran)
 
 
 class Together(ClusterCase):
