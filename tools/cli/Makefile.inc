@@ -18,5 +18,6 @@ libtools_a_SOURCES += \
 	%D%/region_report.c %D%/region_report.h \
 	%D%/roll_call.c %D%/roll_call.h \
 	%D%/shell_line.c %D%/shell_line.h \
+	%D%/user_report.c %D%/user_report.h \
 	%D%/vote_report.c %D%/vote_report.h
 cartwheel_SOURCES = %D%/main.c

@@ -7,6 +7,7 @@
 
 #include "messages/credentials.h"
 #include "tools/cli/command.h"
+#include "tools/cli/user_report.h"
 #include "tools/common/print.h"
 #include "tools/common/redis_layout.h"
 
@@ -48,42 +49,15 @@ static const char *s_check (const options_t *options)
 
 /* ---- list ---- */
 
-/*  Returns the user as JSON, with the Redis database split from the prefixes, as in `user add`. */
-static json_t *s_describe (const user_status_t *user)
-{
-    json_t *prefixes = json_array ();
-    json_t *shown = json_pack ("{s:o,s:o,s:o,s:i}", "name", print_json_bytes (user->name), "role",
-                               print_json_bytes (user->role), "prefixes", prefixes, "tokens",
-                               (int) user->tokens);
-    for (size_t i = 0; i < user->prefixes.count; i++) {
-        bytes_t prefix = user->prefixes.items[i].bytes;
-        bool numbered = prefix.size >= 2 && prefix.data[0] == 0xff;
-        if (numbered || prefix.size == 0)
-            json_object_set_new (shown, "database", json_integer (numbered ? prefix.data[1] : 0));
-        if (numbered)
-            prefix = bytes_view (prefix.data + 2, prefix.size - 2);
-        if (prefix.size > 0)
-            json_array_append_new (prefixes, print_json_bytes (prefix));
-    }
-    return shown;
-}
-
-/*  Adds the tokens' last uses to the user's JSON, if the node has told them. Returns them as text,
- *  which the caller frees. */
-static char *s_describe_uses (const user_status_t *user, json_t *shown)
+/*  Returns the tokens' last uses as text, which the caller frees. */
+static char *s_describe_uses (const user_status_t *user)
 {
     if (!HAS (user_status, user, uses))
         return print_format ("unknown");
-    json_t *uses = json_array ();
     char *text = print_format ("%s", user->uses.count > 0 ? "" : "no token");
-    json_object_set_new (shown, "uses", uses);
     for (size_t i = 0; i < user->uses.count; i++) {
         const token_status_t *token = &user->uses.items[i];
         char *before = text, *when = token->used > 0 ? print_time (token->used) : NULL;
-        json_array_append_new (
-            uses, json_pack ("{s:o,s:b}", "used",
-                             when ? json_integer ((json_int_t) token->used) : json_null (),
-                             "former", token->former));
         text = print_format ("%s%s%s%s", before, i > 0 ? ", " : "", when ? when : "not seen",
                              token->former ? " (old secret)" : "");
         free (before);
@@ -122,7 +96,8 @@ static command_exit_t s_list (const options_t *options, cw_client_t *client,
                                                "LAST USED", NULL});
     for (size_t i = 0; i < answer.user.users.count; i++) {
         const user_status_t *user = &answer.user.users.items[i];
-        json_t *shown = s_describe (user), *prefixes = json_object_get (shown, "prefixes");
+        json_t *shown = user_report_describe (user),
+               *prefixes = json_object_get (shown, "prefixes");
         const char *any = bytes_equal (user->role, bytes_text ("monitor")) ? "none" : "any";
         json_array_append_new (users, shown);
         table_add (&table, print_text (user->name, false));
@@ -134,7 +109,7 @@ static command_exit_t s_list (const options_t *options, cw_client_t *client,
                                : print_format ("%s", any));
         table_add (&table, json_array_size (prefixes) > 0 ? json_dumps (prefixes, JSON_ENSURE_ASCII)
                                                           : print_format ("%s", any));
-        table_add (&table, s_describe_uses (user, shown));
+        table_add (&table, s_describe_uses (user));
     }
     if (options->json)
         print_json_line (json_pack ("{s:O,s:O}", "users", users, "pending", pending), stdout, 2);
