@@ -195,8 +195,14 @@ class Conditional(ClusterCase):
         third = ask(204, "PUT", "ben", If_Match="*")
         self.assertEqual(ask(204, "PUT", "anna", If_Match=absent, Idempotency_Key="7")[1], first[1])
         fourth = ask(200, "PATCH", '[{"op": "add"}]', If_Match=third[0], **JSON)
-        self.assertGreater(ask(204, "DELETE", If_Match=fourth[0])[1], fourth[1])
+        ask(400, "PATCH", "[]", If_Match=fourth[0], **JSON)
+        ask(400, "PATCH", "{}", query="atomic=1&ttl=900", If_Match=fourth[0], **JSON)
+        renewed = ask(200, "PATCH", "[]", query="atomic=1&ttl=900", If_Match=fourth[0], **JSON)
+        self.assertIn(b'"ends"', ask(200, "GET", query="times=1")[2])
+        self.assertGreater(ask(204, "DELETE", If_Match=renewed[0])[1], renewed[1])
         ask(404, "DELETE")
+        self.assertEqual([self.gateways[0].ask("GET", "/keys/%s?times=1" % key)[1].get("Cartwheel-Has-Revision")
+                          for key in ("room", "no-room")], ["1", None])
 
     def test_http_races(self):
         def put(turn, headers):

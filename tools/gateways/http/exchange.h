@@ -114,9 +114,9 @@ bool exchange_is_refused (exchange_t *self);
 
 /*  Whether the body is declared as JSON. If not, responds with an error. */
 bool exchange_has_json (exchange_t *self);
-/*  Parses and frees the body, an array of 1 to `most` items. If it is none, sets the order's error
- *  and returns NULL. A worker thread may call this. */
-json_t *exchange_take_array (exchange_t *self, unsigned most, const char *items);
+/*  Parses and frees the body, an array of `least` to `most` items. If it is none, sets the order's
+ *  error and returns NULL. A worker thread may call this. */
+json_t *exchange_take_array (exchange_t *self, unsigned least, unsigned most, const char *items);
 
 /*  Fills the order with the key, the options, the quorum and the time-out. */
 void exchange_fill_order (exchange_t *self);

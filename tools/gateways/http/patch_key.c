@@ -18,7 +18,8 @@ typedef struct patch {
 static bool s_read_changes (exchange_t *self)
 {
     patch_t *patch = self->patch;
-    json_t *array = exchange_take_array (self, LIMIT_CHANGES_COUNT, "changes");
+    bool renews = self->atomic && (self->order.with.ttl > 0 || self->order.with.persist);
+    json_t *array = exchange_take_array (self, renews ? 0 : 1, LIMIT_CHANGES_COUNT, "changes");
     if (!array)
         return false;
     patch->count = json_array_size (array);

@@ -136,6 +136,8 @@ static void s_got (order_t *order)
         s_add_count (self);
     if (self->atomic && self->code == MHD_HTTP_NOT_FOUND)
         conditional_add_headers (self);
+    if (order->with.times && cw_has_revision (&order->call.result))
+        exchange_add_header (self, "Cartwheel-Has-Revision", "1");
 }
 
 /* ---- writing ---- */

@@ -14,7 +14,8 @@ libtools_a_SOURCES += \
 	%D%/server.c %D%/server.h \
 	%D%/status_report.c %D%/status_report.h \
 	%D%/time_series.c %D%/time_series.h \
-	%D%/ttl_lookup.c %D%/ttl_lookup.h
+	%D%/ttl_lookup.c %D%/ttl_lookup.h \
+	%D%/user_lookup.c %D%/user_lookup.h
 page_files = \
 	%D%/page/access.js \
 	%D%/page/bytes.js \
@@ -37,8 +38,10 @@ page_files = \
 	%D%/page/replicas.js \
 	%D%/page/request.js \
 	%D%/page/ring.js \
+	%D%/page/safety.js \
 	%D%/page/store.js \
 	%D%/page/transfers.js \
+	%D%/page/users.js \
 	%D%/page/value.js
 EXTRA_DIST += %D%/README.md %D%/page/api.d.ts %D%/page/tsconfig.json $(page_files)
 

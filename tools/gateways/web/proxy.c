@@ -6,6 +6,7 @@
 
 #include "ttl_lookup.h"
 #include "members.h"
+#include "user_lookup.h"
 #include "messages/memory.h"
 #include "tools/gateways/shared/auth.h"
 #include "tools/common/print.h"
@@ -126,6 +127,12 @@ static void s_hot_keys (exchange_t *exchange)
     json_decref (replies);
 }
 
+static void s_users (exchange_t *exchange)
+{
+    if (s_admits (exchange, false))
+        user_lookup_begin (exchange);
+}
+
 static void s_list (exchange_t *exchange)
 {
     if (s_admits (exchange, false))
@@ -142,6 +149,12 @@ static void s_add (exchange_t *exchange)
 {
     if (s_admits (exchange, true) && s_has_key (exchange))
         count_begin (exchange);
+}
+
+static void s_patch (exchange_t *exchange)
+{
+    if (s_admits (exchange, true) && s_has_key (exchange))
+        patch_begin (exchange);
 }
 
 static void s_expiry (exchange_t *exchange)
@@ -171,11 +184,13 @@ static void s_change (exchange_t *exchange)
 static const gateway_route_t s_routes[] = {
     {"/api/access", "GET", s_access, ON_INFO},
     {"/api/hotkeys", "GET", s_hot_keys, ON_INFO},
+    {"/api/users", "GET", s_users, ON_INFO},
     {"/api/keys", "GET", s_list, ON_LIST},
     {"/api/key", "GET", s_object, ON_GET | ON_NAMED},
     {"/api/key", "PUT", s_object, ON_PUT | ON_NAMED},
     {"/api/key", "DELETE", s_object, ON_DELETE | ON_NAMED},
     {"/api/key", "POST", s_add, ON_ADD | ON_NAMED},
+    {"/api/key", "PATCH", s_patch, ON_PATCH | ON_NAMED},
     {"/api/expiry", "GET", s_expiry, ON_EXPIRY | ON_NAMED},
     {"/api/ttl", "PUT", s_ttl, ON_EXPIRE | ON_NAMED},
     {"/api/ttl", "DELETE", s_ttl, ON_PERSIST | ON_NAMED},

@@ -9,6 +9,7 @@
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
 #include "tools/cli/region_report.h"
+#include "tools/commands/status/follower_note.h"
 
 static const char *s_health_name (health_t health)
 {
@@ -71,15 +72,22 @@ const char *report_region (const poller_t *poller, const char *name)
     return NULL;
 }
 
+/*  Returns a new map from names to the `status` of each node that responds. */
+static json_t *s_replies (const poller_t *poller)
+{
+    json_t *replies = json_object ();
+    for (size_t i = 0; i < poller->count; i++)
+        if (poller_answers (poller->targets[i]))
+            json_object_set (replies, poller->targets[i]->name, poller->targets[i]->status);
+    return replies;
+}
+
 json_t *report_regions (const poller_t *poller)
 {
     const target_t *source = poller_view_source (poller);
     if (!source || !json_object_get (source->status, "regions"))
         return NULL;
-    json_t *replies = json_object ();
-    for (size_t i = 0; i < poller->count; i++)
-        if (poller_answers (poller->targets[i]))
-            json_object_set (replies, poller->targets[i]->name, poller->targets[i]->status);
+    json_t *replies = s_replies (poller);
     json_t *regions = region_report_merge (source->status, replies);
     json_decref (replies);
     return regions;
@@ -102,11 +110,13 @@ static json_t *s_node (const poller_t *poller, const target_t *target, const jso
 {
     static const char *const of_member[] = {"state", "region",     "zone", "weight",
                                             "slots", "rebuilding", NULL};
-    static const char *const of_status[] = {
-        "ready",        "uptime",     "version",     "hints",         "keys",
-        "unreadable",   "unwritable", "spare_reads", "spare_writes",  "paused",
-        "expiry_waits", "n",          "steps",       "purge_overdue", "undecidable",
-        "spare_votes",  NULL};
+    static const char *const of_status[] = {"ready",       "uptime",        "version",
+                                            "hints",       "keys",          "unreadable",
+                                            "unwritable",  "spare_reads",   "spare_writes",
+                                            "paused",      "expiry_waits",  "n",
+                                            "steps",       "purge_overdue", "undecidable",
+                                            "spare_votes", "scrubbed",      "security",
+                                            "secret",      "tokens",        NULL};
     bool answers = poller_answers (target);
     uint64_t now_ms = clock_now_ms ();
     json_t *node = json_object ();
@@ -220,6 +230,10 @@ json_t *report_status (const poller_t *poller)
     json_t *regions = report_regions (poller);
     if (regions)
         json_object_set_new (json, "regions", regions);
+    json_t *replies = s_replies (poller), *followers = follower_note_merge (NULL, replies);
+    if (followers)
+        json_object_set_new (json, "followers", followers);
+    json_decref (replies);
     json_object_set_new (json, "transfers", poller_transfers (poller));
     json_object_set_new (json, "progress",
                          source ? rebalance_json (&poller->progress) : json_null ());

@@ -13,7 +13,9 @@ import subprocess
 
 import harness
 from cluster import Cluster, ClusterCase, ask
-from commands import start
+from commands import environment, start
+from following import Follower
+from secure import Secure, new_secret
 from web_gateway import TOKEN, Web, token_file
 
 PICTURES = os.path.abspath(os.environ.get("PICTURES", "."))
@@ -32,6 +34,12 @@ HALFWAY = """{
         status.nodes.forEach(node => node.paused = []);
         return Response.json(status);
     };
+    null;
+}"""
+# The picture shows the folder of the service in place of a temporary one.
+SERVICE_FOLDER = """{
+    const {fetch} = window;
+    window.fetch = async path => new Response((await (await fetch(path)).text()).replace(/"folder": ?"[^"]*"/, '"folder":"/var/lib/cartwheel-backup/shop"'));
     null;
 }"""
 
@@ -101,6 +109,7 @@ class Page(harness.Case):
     def healthy(self, browser):
         ready = {"#health": "Healthy", "#plots figure": "Reads per second", "#wheel": "", "#node-rows tr:nth-child(3)": "node3"}
         ready["#cache-rows tr:nth-child(3) [data-label='Waiting now']"] = "0"
+        ready.update({"#security": "not secure", "#backups": "no follower", "#scrubs": "not yet"})
         seen = browser.look(until=ready, texts=["#node-rows th", "#legend button", "#plots figcaption"])
         self.assertEqual(seen["texts"]["#node-rows th"], ["node1", "node2", "node3"])
         self.assertEqual(seen["texts"]["#legend button"], ["node1", "node2", "node3"])
@@ -179,6 +188,9 @@ class Picture(harness.Case):
             self.addCleanup(load.wait)
             self.addCleanup(load.kill)
         harness.wait_for(lambda: all(ask(node, 30, op="stats")["gets"] for node in cluster.nodes), "the keys to be written", 120)
+        self.enterContext(Follower(cluster[:1], "--label", "shop")).catch_up()
+        for node in cluster.nodes:
+            ask(node, 60, op="scrub", timeout=50000)
         web = self.enterContext(Web(*cluster.nodes))
         browser = Browser("http://%s:%d/" % (web.host, web.port))
         self.addCleanup(browser.close)
@@ -190,14 +202,15 @@ class Picture(harness.Case):
         cluster[1].kill()
         wait_steps(11)
         browser.look(until={"#health": "Degraded node2 is down. One more failure", "#plots strong": ""})
-        browser.do(["setViewportSize", {"width": 1280, "height": 916}], ["screenshot", {"path": os.path.join(PICTURES, "page.png")}])
+        browser.do(["evaluate", SERVICE_FOLDER], ["waitForSelector", "#backups:has-text('/var/lib')"],
+                   ["setViewportSize", {"width": 1280, "height": 1040}], ["screenshot", {"path": os.path.join(PICTURES, "page.png")}])
 
 
 class Operating(ClusterCase):
     shape = None
 
-    def unlock(self, node, view):
-        web = self.enterContext(Web(node, more=("--operate", "--token", token_file(self))))
+    def unlock(self, node, view, **options):
+        web = self.enterContext(Web(node, more=("--operate", "--token", token_file(self)), **options))
         browser = Browser("http://%s:%d/" % (web.host, web.port))
         self.addCleanup(browser.close)
         browser.look(until={"#health": "Healthy"})
@@ -254,6 +267,63 @@ class Operating(ClusterCase):
         do(("fill", "#prefix", "a/"), "#prefix-form .primary", "#key-list a:has-text('50%')", then={"#entry pre": "linked"})
         do(("reload",), ("fill", "#token", TOKEN), "#token-form button",
            then={"#entry-title": "a/b #1 50% \u00fc", "#entry pre": "linked"})
+
+    def test_a_key_with_a_revision_is_changed_only_conditionally(self):
+        node = self.new_cluster(1).start()[0]
+        self.client = self.client_of(node)
+
+        def state():
+            return self.client.op("get", key=b"lock", decided=True, fields=True, times=True)
+
+        def decide(value):
+            self.ok("put", key=b"lock", value=value, if_unchanged=state()["tag"])
+
+        def change(*steps):
+            """The steps make one conditional write."""
+            revision = state()["revision"]
+            do(*steps, ("waitForSelector", "#entry-note:not(:has-text('revision %d,')):has-text('revision')" % revision))
+            self.assertGreater(state()["revision"], revision)
+            return state()
+
+        def refused(value):
+            do("article >> text=Edit", ("fill", "#edit-value", "page"))
+            decide(value)
+            do("#edit-save", then={"#edit-note.bad": "The key has changed"})
+            self.assertEqual(state()["values"], [value])
+            do("#edit-cancel", "#entry-actions >> text=Reload", then={"#entry-note": "It has revision", "#entry pre": value.decode()})
+        self.put(b"lock", b"plain")
+        do = self.unlock(node, "keys")
+        do(("fill", "#prefix", "lock"), "#keys-open", then={"#entry pre": "plain"})
+        refused(b"anna")  # The key gets its first revision meanwhile.
+        refused(b"ben")
+        self.assertEqual(change("article >> text=Edit", ("fill", "#edit-value", "page"), "#edit-save")["values"], [b"page"])
+        after = change("text=New field", ("fill", "#edit-field", r"n\xff"), ("selectOption", "#edit-form", "count"), "#edit-save")
+        self.assertEqual((after["values"], after["fields"][0]["name"], after["fields"][0]["count"]), ([b"page"], b"n\xff", 1))
+        self.assertEqual(len(change("article >> text=Edit", "#edit-save")["fields"]), 1)
+        self.assertIn("ends", change("#entry-actions >> text=Expire", ("fill", "#expire-ttl", "80h"), "#expire-save"))
+        self.assertNotIn("ends", change("#entry-actions >> text=Persist"))
+        self.assertEqual(change("text=Delete key")["status"], "not_found")
+        self.assertEqual(change("#keys-new", ("fill", "#edit-key", "lock"), ("fill", "#edit-value", "new"), "#edit-save")["values"], [b"new"])
+        do("#keys-new", ("fill", "#edit-key", "lock"), "#edit-save", then={"#edit-note": "The key already has a value"})
+
+    def test_a_secure_cluster_with_a_backup_and_a_scrub(self):
+        cluster = self.enterContext(Secure(1, n=1, r=1, w=1))
+        cluster.give(new_secret())
+        cluster.up()
+        cluster.must("user", "add", "shop", "--prefix", "<b>cart:")
+        token = cluster.must("user", "add", "backup", "--read-only")
+        cluster.must("scrub")
+        self.enterContext(Follower(cluster.nodes, "--label", "nightly", environment={"CARTWHEEL_TOKEN": token})).catch_up()
+        do = self.unlock(cluster[0], "keys", env=environment(CARTWHEEL_SECRET=cluster.secret))
+        seen = do("#cluster-tab", picture="secure", texts=["#security", "#backups", "#scrubs", "#user-rows tr", "[data-label='Last scrub']"],
+                  then={"#security": "secure", "#backups .good": "", "#scrubs .good": "", "#user-rows tr": ""})
+        self.assertIn("2 tokens", seen["#security"][0])
+        self.assertRegex(seen["#backups"][0], r"^\d+ s behind nightly: /.*/backup$")
+        self.assertRegex(seen["[data-label='Last scrub']"][0], r"^\d+ (s|min) ago$")
+        rows = sorted(row.split("\t") for row in seen["#user-rows tr"])
+        self.assertEqual([row[:4] for row in rows], [["backup", "read", "1", "all"], ["shop", "write", "1", "<b>cart:\u2026"]])
+        self.assertEqual([row[4].endswith(" ago") for row in rows], [True, False])
+        self.assertEqual(do(("reload",), then={"#users-note": "Unlock this page"}, texts=["#user-rows tr"])["#user-rows tr"], [])
 
     def test_members(self):
         cluster = self.new_cluster(2, n=1, r=1, w=1)

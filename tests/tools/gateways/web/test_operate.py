@@ -18,7 +18,7 @@ from web_gateway import TOKEN, Web, absent_node, free_port, parse_metrics, token
 BEARER = {"Authorization": "Bearer " + TOKEN}
 READS = [("GET", "/api/" + path) for path in ("access", "keys", "key?key=k", "expiry?key=k")]
 CHANGES = [("PUT", "/api/key?key=k"), ("DELETE", "/api/key?key=k"), ("POST", "/api/key?key=k"),
-           ("PUT", "/api/ttl?key=k&ttl=1"), ("DELETE", "/api/ttl?key=k"),
+           ("PATCH", "/api/key?key=k"), ("PUT", "/api/ttl?key=k&ttl=1"), ("DELETE", "/api/ttl?key=k"),
            ("POST", "/api/plan"), ("POST", "/api/members")]
 SECONDS = 60
 NO_NETWORK = "the test has no network of its own"
@@ -90,7 +90,7 @@ class Guards(WebCase):
 
     def test_a_token_alone_changes_nothing(self):
         self.serve(self.cluster[0], "--token", token_file(self))
-        self.expect(READS, 401)
+        self.expect(READS + [("GET", "/api/users")], 401)
         self.expect(CHANGES, 403, BEARER)
         self.assertIs(self.call("GET", "access")["operate"], False)
 

@@ -22,6 +22,10 @@ interface NodeStatus {
     clock_offset?: number;
     expiry_waits?: string;
     purge_overdue?: number;
+    scrubbed?: number;
+    security?: 'open' | 'certificates' | 'secret';
+    secret?: string;
+    tokens?: number;
     n?: number;
     steps?: number;
     hints?: number;
@@ -57,6 +61,23 @@ interface Region {
     lag_least: number;
 }
 
+interface Follower {
+    name: string;
+    folder: string;
+    lag?: number;
+    silent: number;
+    stopped: boolean;
+}
+
+interface User {
+    name: JsonBytes;
+    role: string;
+    prefixes: JsonBytes[];
+    database?: number;
+    tokens: number;
+    uses?: {used: number | null, former: boolean}[];
+}
+
 interface Status {
     state: string;
     health: string;
@@ -66,6 +87,7 @@ interface Status {
     version: number | null;
     nodes: NodeStatus[];
     regions?: Region[];
+    followers?: Follower[];
     transfers: Transfer[];
     progress: {total: number, left: number, seconds: number, seconds_left: number | null} | null;
 }

@@ -1,10 +1,11 @@
 /*  editor.js - the dialogs that write a value, merge siblings, add to a count, or expire a key.
  *
- *  A write replaces only the values that the page has shown. A newer one stays as a sibling.
+ *  A write replaces only the values that the page has shown. A newer one stays as a sibling,
+ *  or fails the write if the key has a revision.
  */
 import {fromHex, fromText, toHex, toText} from './bytes.js';
 import {$, button, enable, find, input, onSubmit, say} from './dom.js';
-import {add, expire, write} from './store.js';
+import {add, expire, read, write} from './store.js';
 import {asJson, showValues} from './value.js';
 
 /** @import {Entry, Field, Value} from './store.js' */
@@ -18,7 +19,9 @@ const expiry = find('expiry', HTMLDialogElement);
 const area = find('edit-value', HTMLTextAreaElement);
 const forms = find('edit-form', HTMLSelectElement);
 let form = 'text'; // of the text in the area
-let tag = '';
+/** The key as it was shown; null: a new one. @type {Entry | null} */
+let shown = null;
+let fresh = false; // The field is a new one.
 let present = {ends: Infinity, text: ''}; // of the replaced values, and the time to live shown
 /** @type {(key: string) => void} */
 let saved = () => {};
@@ -71,7 +74,8 @@ export function edit (entry, field, then)
 {
     const values = field?.values ?? [];
     const counts = field !== null && field.count !== null;
-    tag = entry && field ? entry.tag : '';
+    shown = entry;
+    fresh = field === null;
     saved = then;
     $('edit-title').textContent = values.length > 1 ? `Merge ${values.length} siblings`
         : field ? 'Edit' : entry?.fields.length ? 'New field' : 'New key';
@@ -115,18 +119,20 @@ onSubmit('edit', 'edit-note', async () => {
         present.ends > Date.now() + KEEP_LEAST_MS;
     if (form === 'json')
         JSON.parse(area.value); // its error says where the mistake is
+    const entry = shown ?? await read(key);
     if (form === 'count')
-        await add(key, field, input('edit-amount').value);
+        await add(entry, field, input('edit-amount').value);
     else
-        await write(key, field, tag, typed(), {ttl: ttl('edit-ttl'), keep});
+        await write(entry, field, typed(), {ttl: ttl('edit-ttl'), keep, fresh});
     dialog.close();
     saved(key);
 });
 
-/** @param {string} key @param {(key: string) => unknown} then is called after the change */
-export function editEnd (key, then)
+/** @param {Entry} entry @param {(key: string) => unknown} then is called after the change */
+export function editEnd (entry, then)
 {
-    input('expire-key').value = key;
+    input('expire-key').value = entry.key;
+    shown = entry;
     saved = then;
     say('expire-note', '');
     expiry.showModal();
@@ -136,7 +142,7 @@ $('expire-cancel').addEventListener('click', () => expiry.close());
 
 onSubmit('expire', 'expire-note', async () => {
     const key = input('expire-key').value;
-    await expire(key, ttl('expire-ttl'));
+    await expire(shown ?? await read(key), ttl('expire-ttl'));
     expiry.close();
     saved(key);
 });

@@ -85,10 +85,11 @@ function showField (entry, field)
 }
 
 /** @param {Entry} entry */
-function endButtons ({key, ends})
+function endButtons (entry)
 {
-    const keep = () => persist(key).then(() => changed(key), error => say('entry-note', error));
-    return [button('Expire', () => editEnd(key, changed), {class: 'operator'}),
+    const {key, ends} = entry;
+    const keep = () => persist(entry).then(() => changed(key), error => say('entry-note', error));
+    return [button('Expire', () => editEnd(entry, changed), {class: 'operator'}),
         ends < Infinity ? button('Persist', keep, {class: 'operator'}) : ''];
 }
 
@@ -99,13 +100,21 @@ function endNote ({ends})
 }
 
 /** @param {Entry} entry */
+function revisionNote ({revision})
+{
+    return revision === null ? ''
+        : revision ? `It has revision ${revision}, so a change needs it to be as shown here. `
+            : 'It has a revision, and cannot be changed until a majority of its owners answers. ';
+}
+
+/** @param {Entry} entry */
 function show (entry)
 {
     const fields = entry.fields.filter(field => field.name).length;
     const found = entry.fields.length > 0;
     const conflict = entry.fields.some(field => field.values.length > 1);
-    say('entry-note', !found ? 'This key has no value.'
-        : (fields ? `${count(fields, 'field')}. ` : '') + endNote(entry) +
+    say('entry-note', !found ? `This key has no value. ${revisionNote(entry)}`
+        : (fields ? `${count(fields, 'field')}. ` : '') + endNote(entry) + revisionNote(entry) +
             (conflict ? 'Concurrent writes left siblings. Their differences are marked.' : ''));
     $('entry-actions').append(button(found ? 'New field' : 'Create',
         () => edit(entry, null, changed), {class: 'operator'}),

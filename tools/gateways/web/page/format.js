@@ -51,3 +51,6 @@ export const date = ms =>
 
 /** The time until then. @param {number} ms */
 export const until = ms => span(Math.max(0, Math.round((ms - Date.now()) / 1000)));
+
+/** The time since then. @param {number} ms */
+export const ago = ms => `${span(Math.max(0, Math.round((Date.now() - ms) / 1000)))} ago`;

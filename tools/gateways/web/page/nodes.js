@@ -1,6 +1,6 @@
 /*  nodes.js - the tables of nodes and regions, and the buttons that single a node out. */
 import {$, button, make, tag} from './dom.js';
-import {known, latency, size, span, whole} from './format.js';
+import {ago, known, latency, size, span, whole} from './format.js';
 
 /** Its tone and its words. @param {NodeStatus} node */
 function stateOf (node)
@@ -70,12 +70,13 @@ const nodeRow = node => !node.answers ? row(node, stateCell(node), silence(node,
         cell('Disk free', size(node.stats?.disk_free)));
 
 /** @param {NodeStatus} node */
-const cacheRow = node => !node.answers ? row(node, silence(node, 8))
+const cacheRow = node => !node.answers ? row(node, silence(node, 9))
     : row(node, cell('Cache used', size(node.stats?.cache_used)),
         cell('Cache size', size(node.stats?.cache_size)),
         cell('Hits, %', node.hit_percent?.toFixed(1) ?? '–'),
         cell('Disk waits/s', whole(node.waits)),
-        cell('Waiting now', whole(node.stats?.disk_waiting)), ...latencies(node, 'Wait', 'disk'));
+        cell('Waiting now', whole(node.stats?.disk_waiting)), ...latencies(node, 'Wait', 'disk'),
+        cell('Last scrub', node.scrubbed ? ago(node.scrubbed * 1000) : 'never'));
 
 /** @param {NodeStatus} node */
 const memberRow = node => row(node, stateCell(node), releaseCell(node),
@@ -101,7 +102,7 @@ function byRegion (nodes, rowOf, colspan)
 export function showNodes (nodes)
 {
     $('node-rows').replaceChildren(...byRegion(nodes, nodeRow, 16));
-    $('cache-rows').replaceChildren(...byRegion(nodes, cacheRow, 9));
+    $('cache-rows').replaceChildren(...byRegion(nodes, cacheRow, 10));
     $('member-rows').replaceChildren(...byRegion(nodes, memberRow, 8));
     [...$('legend').children].forEach((one, index) =>
         one.classList.toggle('silent', !nodes[index].answers));

@@ -11,7 +11,9 @@ import {showLegend, showNodes, showRegions} from './nodes.js';
 import './replicas.js';
 import {ask} from './request.js';
 import {showRing, singleInRing} from './ring.js';
+import {showSafety} from './safety.js';
 import {showProgress, showTransfers} from './transfers.js';
+import {showUsers} from './users.js';
 
 const VIEWS = ['cluster', 'keys', 'members'];
 
@@ -51,6 +53,8 @@ function show (status)
     });
     showRegions(status);
     showNodes(status.nodes);
+    showSafety(status);
+    showUsers(status.nodes);
     showRing(status, ring);
     showTransfers(status);
     showStreams(status.nodes);

@@ -13,11 +13,12 @@ export function setToken (text)
 }
 
 export class Refusal extends Error {
-    /** @param {number} code HTTP's @param {string} message */
-    constructor (code, message)
+    /** @param {Response} reply @param {string} message */
+    constructor (reply, message)
     {
         super(message);
-        this.code = code;
+        this.code = reply.status;
+        this.headers = reply.headers;
     }
 }
 
@@ -30,7 +31,7 @@ async function check (reply)
     if (reply.status < 400)
         return reply;
     const json = reply.headers.get('Content-Type') === 'application/json';
-    throw new Refusal(reply.status, json ? (await reply.json()).message : await reply.text());
+    throw new Refusal(reply, json ? (await reply.json()).message : await reply.text());
 }
 
 /**

@@ -1,13 +1,21 @@
-/*  store.js - reads and writes keys. Keys and fields go by their names as bytes.js spells them. */
-import {encode, fromJson, toName} from './bytes.js';
-import {refused, send} from './request.js';
+/*  store.js - reads and writes keys. Keys and fields go by their names as bytes.js spells them.
+ *
+ *  A key with a revision may be a lock or a limit, and a plain write would pass its conditions. So
+ *  such a key is read by a decided get, and each change has that read as its condition.
+ */
+import {encode, fromJson, fromName, toName} from './bytes.js';
+import {Refusal, refused, send} from './request.js';
 
 /**
  * Times are ms since 1970. `ends` is by the browser's clock, or Infinity.
  * @typedef {{bytes: Bytes, written?: number, ends: number}} Value
  * @typedef {{name: string, values: Value[], count: bigint | null}} Field no name: the key's own
- * @typedef {{key: string, tag: string, fields: Field[], ends: number}} Entry
+ * `revision` is null if the key has had no conditional write, and empty if it cannot be read.
+ * @typedef {{key: string, tag: string, fields: Field[], ends: number,
+ *     revision: string | null}} Entry
  */
+
+const CHANGED = 'The key has changed since this page read it, so nothing was written. Reload it.';
 
 /** @param {string} key @param {string} field */
 const path = (key, field = '') =>
@@ -37,51 +45,89 @@ function fieldsOf (json, ahead)
 /** @param {string} key @param {string} query @returns {Promise<Entry>} */
 async function get (key, query)
 {
-    const reply = await send(path(key) + query);
-    const tag = reply.headers.get('ETag') ?? '';
-    if (!query && reply.status !== 300) {
-        const values = [{bytes: new Uint8Array(await reply.arrayBuffer()), ends: Infinity}];
-        return {key, tag, fields: [{name: '', values, count: null}], ends: Infinity};
-    }
-    const ahead = Date.now() - Date.parse(reply.headers.get('Date') ?? '') || 0;
+    const reply = await send(`${path(key)}&fields=1&times=1${query}`).catch(error =>
+        error instanceof Refusal && error.code === 404 ? error : Promise.reject(error));
+    const {headers} = reply;
+    const revision = headers.get('Cartwheel-Revision') ??
+        (headers.has('Cartwheel-Has-Revision') ? '' : null);
+    const entry = {key, tag: headers.get('ETag') ?? '', fields: [], ends: Infinity, revision};
+    if (reply instanceof Refusal)
+        return entry;
+    const ahead = Date.now() - Date.parse(headers.get('Date') ?? '') || 0;
     /** @type {JsonKey} */
     const json = JSON.parse(await reply.text(), revive);
-    const ends = (json.ends ?? Infinity) + ahead;
-    return {key, tag, fields: fieldsOf(json, ahead), ends};
+    return {...entry, fields: fieldsOf(json, ahead), ends: (json.ends ?? Infinity) + ahead};
 }
 
-/** @param {string} key */
-export const read = key => get(key, '&fields=1&times=1')
-    .catch(error => refused(error, 404) ? {key, tag: '', fields: [], ends: Infinity}
-        : Promise.reject(error));
+/** Without a majority, a key with a revision can still be shown. @param {string} key */
+export async function read (key)
+{
+    const plain = await get(key, '');
+    return plain.revision === null ? plain : get(key, '&atomic=1').catch(() => plain);
+}
 
 /**
- * Replaces the values that the tag stands for. Without a tag it writes only where nothing is.
- * @param {string} key @param {string} field @param {string} tag @param {Bytes} body
- * @param {{ttl: number, keep: boolean}} life seconds, or 0 for ever. With `keep` the present end
- *     stays instead.
+ * Makes a change to an entry that was read: by `plain` if the key still has no revision, and else
+ * by a conditional request.
+ * @param {Entry} entry @param {() => Promise<Response>} plain
+ * @param {string} url @param {RequestInit} request
  */
-export function write (key, field, tag, body, {ttl, keep})
+async function change ({key, tag, revision}, plain, url, request)
 {
-    /** @param {string} query */
-    const put = query => send(path(key, field) + query,
-        {method: 'PUT', body, headers: tag ? {'If-Match': tag} : {'If-None-Match': '*'}});
-    return put(keep ? '&keep_ttl=1' : ttl ? `&ttl=${ttl}` : '');
+    if (revision === '')
+        throw new Error('A conditional write is not possible now. Reload the key.');
+    if (revision !== null)
+        return send(`${url}&atomic=1`, {...request, headers: {...request.headers, 'If-Match': tag}})
+            .catch(error => Promise.reject(refused(error, 412) ? new Error(CHANGED) : error));
+    if ((await get(key, '')).revision !== null)
+        throw new Error(CHANGED);
+    return plain();
 }
 
-/** @param {string} key @param {number} ttl seconds */
-export const expire = (key, ttl) => send(`/api/ttl?key=${encode(key)}&ttl=${ttl}`, {method: 'PUT'});
+/** @param {string} changes the items of a JSON array */
+const patch = changes =>
+    ({method: 'PATCH', body: `[${changes}]`, headers: {'Content-Type': 'application/json'}});
 
-/** @param {string} key */
-export const persist = key => send(`/api/ttl?key=${encode(key)}`, {method: 'DELETE'});
+/**
+ * Replaces the values of that field which the entry has.
+ * @param {Entry} entry @param {string} field @param {Bytes} body
+ * @param {{ttl: number, keep: boolean, fresh: boolean}} how `ttl` is seconds, or 0 for ever. With
+ *     `keep` the present end stays instead. With `fresh` it writes only where nothing is.
+ */
+export async function write (entry, field, body, {ttl, keep, fresh})
+{
+    const url = path(entry.key, field) + (keep ? '&keep_ttl=1' : ttl ? `&ttl=${ttl}` : '');
+    if (fresh && entry.revision !== null && entry.fields.some(one => one.name === field))
+        throw new Error(`The ${field ? 'field' : 'key'} already has a value.`);
+    const request = {method: 'PUT', body};
+    /** @type {HeadersInit} */
+    const headers = fresh ? {'If-None-Match': '*'} : {'If-Match': entry.tag};
+    return change(entry, () => send(url, {...request, headers}), url, request);
+}
+
+/** @param {Entry} entry @param {number} ttl seconds */
+export const expire = (entry, ttl) => change(entry,
+    () => send(`/api/ttl?key=${encode(entry.key)}&ttl=${ttl}`, {method: 'PUT'}),
+    `${path(entry.key)}&ttl=${ttl}`, patch(''));
+
+/** @param {Entry} entry */
+export const persist = entry => change(entry,
+    () => send(`/api/ttl?key=${encode(entry.key)}`, {method: 'DELETE'}),
+    `${path(entry.key)}&persist=1`, patch(''));
 
 /** @param {Entry} entry @param {string} field none: the whole key */
-export const remove = ({key, tag}, field) =>
-    send(path(key, field), {method: 'DELETE', headers: {'If-Match': tag}});
+export const remove = (entry, field) => change(entry,
+    () => send(path(entry.key, field), {method: 'DELETE', headers: {'If-Match': entry.tag}}),
+    path(entry.key, field), {method: 'DELETE'});
 
-/** @param {string} key @param {string} field @param {string} amount */
-export const add = (key, field, amount) =>
-    send(`${path(key, field)}&amount=${encode(amount)}`, {method: 'POST'});
+/** @param {Entry} entry @param {string} field @param {string} amount */
+export function add (entry, field, amount)
+{
+    const name = field && `"field":{"base64":"${btoa(String.fromCharCode(...fromName(field)))}"},`;
+    return change(entry,
+        () => send(`${path(entry.key, field)}&amount=${encode(amount)}`, {method: 'POST'}),
+        path(entry.key), patch(`{"op":"add",${name}"amount":${BigInt(amount)}}`));
+}
 
 /** @param {string} prefix @param {string} after @param {number} limit */
 export async function list (prefix, after, limit)
