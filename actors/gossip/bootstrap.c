@@ -307,8 +307,9 @@ static void s_say_lonely (gossip_t *self, effects_t *effects)
     else
         effects_log (effects, LEVEL_WARNING,
                      "cluster %s exists, but none of its members answers (%.*s%s): start them. "
-                     "Only if none will ever return, move this node's data folder elsewhere and "
-                     "restart it, to found a new cluster",
+                     "Only if none will ever return, move this node's data folder elsewhere, make "
+                     "this node the first of its cluster/seeds, and restart it, to found a new "
+                     "cluster",
                      self->settings.cluster, HELLO_TEXT (guard->witnesses[0]),
                      guard->count > 1 ? " ..." : "");
 }

@@ -288,15 +288,16 @@ static void s_check_aside_space (const config_t *config, const log_t *log)
 {
     uint64_t free_bytes = folder_free_bytes (config->data);
     uint64_t bytes = folder_usage (config->data).aside_bytes;
+    uint64_t kept = LIMIT_DISK_RESERVE_BYTES + LIMIT_DISK_COPIES_BYTES; /* Copies stop there. */
     char text[LIMIT_SENTENCE_BYTES];
-    if (free_bytes >= bytes + LIMIT_DISK_RESERVE_BYTES)
+    if (free_bytes > bytes + kept)
         return;
     snprintf (text, sizeof text,
               "the disk has %llu MB free, and may need %llu MB to fetch all data again: move the "
-              "folders " FOLDER_ASIDE "* in %.200s to another disk, or this node will have to stop "
-              "halfway",
-              (unsigned long long) (free_bytes >> 20),
-              (unsigned long long) ((bytes + LIMIT_DISK_RESERVE_BYTES) >> 20), config->data);
+              "folders " FOLDER_ASIDE "* in %.200s to another disk%s, or this node will have to "
+              "stop halfway",
+              (unsigned long long) (free_bytes >> 20), (unsigned long long) ((bytes + kept) >> 20),
+              config->data, free_bytes > kept ? "" : ", and make further room");
     log_write (log, "main", LEVEL_ERROR, text);
 }
 
