@@ -3,6 +3,7 @@
 EXTRA_DIST += \
 	%D%/advice.md \
 	%D%/check_advice.py \
+	%D%/lib/advised.py \
 	%D%/lib/breaker.py \
 	%D%/lib/bundles.py \
 	%D%/lib/callers.py \
@@ -52,7 +53,7 @@ check-cluster: all test-programs last-release
 	done
 
 # Follows the advice of `status` and the log.
-check-advice: all
+check-advice: all tests/durability/wound
 	$(watch) $(PYTHON3) $(srcdir)/%D%/check_advice.py
 .PHONY: check-advice
 

@@ -3,25 +3,39 @@
 many copies as its members can keep. A command is pasted into a shell as it was printed. advice.md lists all advice.
 """
 import contextlib
+import itertools
 import os
 import pathlib
 import re
+import resource
+import shutil
+import signal
+import socket
 import subprocess
 import sys
+import types
 import unittest
 
+import msgpack
+import xxhash
+import zmq
+
+import certificates
+import clock_shift
 import disk
 import harness
-from cluster import ClusterCase, ask
-from commands import PROGRAM, Ran, environment
-from data_folders import wipe
+import releases
+import secure
+from advised import KEYS, SECONDS, Operator
+from cluster import ask
+from commands import Ran
+from data_folders import wipe, wound
 from harness import wait_for
+from redis_gateway import RedisGateway
 from sources import SOURCE
 
-SECONDS = 60
-KEYS = [b"key%d" % number for number in range(50)]
-
-no_disk = "it was not tried"
+LEAP_SECONDS = 310  # over OVERDUE_STALLED_S
+ROWS = 16  # the type of the message `rows`
 
 
 def rows(path):
@@ -40,62 +54,6 @@ class List(unittest.TestCase):
         for _, tests in rows("tests/cluster/advice.md"):
             for path, name in re.findall(r"`(?:(\S+):)?(test_\w+)`", tests):
                 self.assertIn("def %s(" % name, pathlib.Path(SOURCE, "tests", path or "cluster/check_advice.py").read_text())
-
-
-class Operator(ClusterCase):
-    def said(self, node):
-        return Ran("--node", node.client_endpoint, "status").out.decode().partition("\nas ")[0]
-
-    def sees(self, node, words, read=None):
-        """Waits until `status`, or what `read` returns, has the words. Returns the text from them on."""
-        read = read or self.said
-        try:
-            return words + wait_for(lambda: (parts := read(node).partition(words))[1] and parts, words, SECONDS, pause=0.3)[2]
-        except AssertionError:
-            raise AssertionError("%r, and not %r" % (read(node), words)) from None
-
-    def logs(self, node, words):
-        return self.sees(node, words, harness.Node.errors)
-
-    def paste(self, node, text):
-        """Runs the first command of the text."""
-        command = re.search("`(cartwheel .*?)`", text)[1]
-        env = environment(CARTWHEEL_NODE=node.client_endpoint, PATH=os.path.dirname(PROGRAM) + ":" + os.environ["PATH"])
-        done = subprocess.run(["sh", "-c", command], env=env, stdin=subprocess.DEVNULL, capture_output=True, timeout=SECONDS)
-        self.assertEqual(done.returncode, 0, done)
-
-    def fill(self, node):
-        for key in KEYS:
-            self.assertEqual(ask(node, SECONDS, op="put", key=key, value=key, timeout=20000)["status"], "ok")
-
-    def begin(self, number, running=None, **options):
-        """A cluster with KEYS, of which the first nodes run."""
-        cluster = self.new_cluster(number, **options)
-        self.join(cluster, *cluster.nodes[:running])
-        self.fill(cluster[0])
-        return cluster
-
-    def join(self, cluster, *nodes):
-        for node in nodes:
-            node.launch()
-        cluster.wait_ready(seconds=SECONDS, members=[node.name for node in cluster.live()])
-
-    def remove(self, cluster, node):
-        wait_for(lambda: Ran("--node", cluster[0].client_endpoint, "remove", node.name).status == 0, "the removal", SECONDS, pause=0.5)
-
-    def expect(self, cluster, copies):
-        """Each running node is healthy, and that many owners have each key."""
-        for node in cluster.live():
-            self.sees(node, "healthy: ")
-
-        def copied():
-            for _, reply in cluster.bulk(cluster[0], ({"op": "inspect", "key": key} for key in KEYS)):
-                if sum(one["role"] == "owner" and one["digest"] is not None for one in reply.get("replicas", [])) != copies:
-                    return False
-            return True
-        wait_for(copied, "%d copies" % copies, SECONDS, pause=0.3)
-        for request, reply in cluster.bulk(cluster[0], ({"op": "get", "key": key, "timeout": 20000} for key in KEYS)):
-            self.assertEqual(reply.get("values"), [request["key"]])
 
 
 class Status(Operator):
@@ -190,21 +148,19 @@ class Status(Operator):
         wait_for(lambda: "expired" not in self.said(first), "the note to go", SECONDS, pause=0.3)
 
     def test_a_full_disk(self):
-        if no_disk is not None:
-            raise unittest.SkipTest(no_disk)
         cluster = self.new_cluster(3, settings=disk.SMALL_CACHE)
-        with contextlib.closing(disk.Disk(cluster[2], 512 * disk.MB)) as volume:
-            cluster.start()
-            volume.leave(32 * disk.MB)
-            self.sees(cluster[0], "writes are refused there: free some space")
-            self.logs(cluster[2], "the disk is nearly full")
-            self.fill(cluster[0])
-            volume.leave(70 * disk.MB)
-            self.sees(cluster[0], "no slots are copied there: free some space")
-            volume.leave(400 * disk.MB)
-            wait_for(lambda: "free some space" not in self.said(cluster[0]), "the note to go", SECONDS, pause=0.3)
-            self.expect(cluster, 3)
-            cluster.stop()
+        volume = self.small_disk(cluster, cluster[2])
+        cluster.start()
+        volume.leave(32 * disk.MB)
+        self.sees(cluster[0], "writes are refused there: free some space")
+        self.logs(cluster[2], "the disk is nearly full")
+        self.fill(cluster[0])
+        volume.leave(70 * disk.MB)
+        self.sees(cluster[0], "no slots are copied there: free some space")
+        volume.leave(400 * disk.MB)
+        wait_for(lambda: "free some space" not in self.said(cluster[0]), "the note to go", SECONDS, pause=0.3)
+        self.expect(cluster, 3)
+        cluster.stop()
 
     def test_a_starved_node(self):
         """Its replica gets only the time that a busy program leaves on their processor."""
@@ -228,6 +184,58 @@ class Status(Operator):
         with contextlib.suppress(PermissionError):  # other programs may be busy too
             os.sched_setscheduler(replica, os.SCHED_OTHER, os.sched_param(0))
         self.expect(cluster, 3)
+
+
+class Purges(Operator):
+    def begin_overdue(self, program):
+        """node1 runs the program. It is paused, and has hints of keys that expire. Returns the cluster, and a function
+        that lets time leap until the `status` of a node has the words."""
+        cluster = self.new_cluster(2, r=1, w=1)
+        library, shift = (pathlib.Path(cluster[0].folder, name) for name in ("shift.so", "shift"))
+        subprocess.run(["cc", "-shared", "-fPIC", "-o", library, "-xc", "-"], input=clock_shift.SHIFT, text=True, check=True)
+        cluster[0].program = program
+        for node in cluster.nodes:
+            node.environment = {"LD_PRELOAD": str(library), "SHIFT_LINK": str(shift), "SHIFT_SUSPENDS": "yes"}
+        self.fill(cluster.start()[0])
+        self.must(cluster[0], "pause", "all")
+        cluster[1].stop()
+        for key in KEYS:
+            ask(cluster[0], SECONDS, op="put", key=b"short " + key, value=b"v")
+            ask(cluster[0], SECONDS, op="expire", key=b"short " + key, ttl=300)
+        self.join(cluster, cluster[1])
+        list(cluster.bulk(cluster[1], ({"op": "get", "key": b"short " + key, "r": 2} for key in KEYS)))  # These repair node2.
+        leaps = itertools.count(LEAP_SECONDS, LEAP_SECONDS)
+
+        def later(node, words):
+            def leap():
+                if words in self.said(node):
+                    return True
+                shift.with_suffix(".new").symlink_to(str(next(leaps)))
+                shift.with_suffix(".new").replace(shift)
+                return False
+            wait_for(leap, words, 2 * SECONDS, pause=5)
+        return cluster, later
+
+    def expect_purged(self, cluster):
+        wait_for(lambda: not any("purge" in self.said(node) for node in cluster.nodes), "the notes to go", 5 * SECONDS, pause=1)
+        self.expect(cluster, 2)
+
+    def test_purges_that_do_not_keep_up(self):
+        """A node knows only its own pauses, so it blames the load."""
+        cluster, later = self.begin_overdue(None)
+        paused, other = cluster.nodes
+        later(other, "add nodes, unless another node names a cause")
+        later(paused, "because anti-entropy is paused")
+        self.paste(paused, self.sees(paused, "paused here"))
+        self.expect_purged(cluster)
+
+    @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
+    def test_purges_beside_an_older_release(self):
+        cluster, later = self.begin_overdue(releases.LAST)
+        later(cluster[1], "node1 runs an older release, which purges slowly: upgrade it")
+        cluster[0].program = None
+        cluster[0].restart()
+        self.expect_purged(cluster)
 
 
 class Log(Operator):
@@ -332,6 +340,258 @@ class Log(Operator):
         self.expect(cluster, 1)
 
 
+class Folders(Operator):
+    def move_aside_folders(self, node):
+        for folder in pathlib.Path(node.data).glob("aside-*"):
+            shutil.move(folder, node.folder)
+
+    def test_a_cluster_whose_members_do_not_answer(self):
+        """The node has lost its data, and still knows the member. That one returns in the first cluster, and never in the second."""
+        for returns in True, False:
+            cluster = self.begin(2, r=1, w=1)
+            self.expect(cluster, 2)
+            member, node = cluster.nodes
+            cluster.stop()
+            path = pathlib.Path(node.data, "members.db")
+            path.write_bytes(path.read_bytes().replace(b"charter", b"bharter"))
+            node.launch()
+            self.logs(node, "is salvaged")
+            node.stop()
+            self.move_aside_folders(node)
+            node.launch()
+            self.logs(node, "but none of its members answers")
+            if returns:
+                self.join(cluster, member)
+            else:
+                self.logs(node, "move this node's data folder elsewhere, make this node the first of its cluster/seeds, and restart it")
+                node.stop()
+                shutil.move(node.data, node.data + ".old")
+                node.restart(settings={"cluster/seeds": node.gossip + " " + member.gossip})
+                self.fill(node)
+            self.expect(cluster, 2 if returns else 1)
+
+    def test_a_machine_that_was_reverted_to_a_snapshot(self):
+        """The client's context is that of a write which the node has made, and forgotten with its memory."""
+        cluster = self.begin(3)
+        token = msgpack.unpackb(ask(cluster[0], SECONDS, op="put", key=b"reverted", value=b"v")["context"][:-8])
+        token[2][0][0][1] += 1000000  # the counter of the first actor
+        context = msgpack.packb(token) + xxhash.xxh3_64_digest(msgpack.packb(token))
+        self.assertEqual(ask(cluster[0], SECONDS, op="put", key=b"reverted", value=b"w", context=context)["status"], "ok")
+        words = "restart the node with an empty folder"
+        node = wait_for(lambda: next((one for one in cluster.nodes if words in one.errors()), None), words, SECONDS)
+        node.stop()
+        wipe(node)
+        self.join(cluster, node)
+        self.expect(cluster, 3)
+
+    def test_old_files_that_take_the_room(self):
+        cluster = self.new_cluster(3, settings=disk.SMALL_CACHE)
+        node, copy = cluster[2], os.path.join(cluster[2].folder, "copy")
+        volume = self.small_disk(cluster, node)
+        self.fill(cluster.start()[0])
+        keys = self.load(cluster, 600)
+        node.stop()
+        shutil.copytree(node.data, copy)
+        self.join(cluster, node)
+        node.stop()
+        wipe(node)
+        shutil.copytree(copy, node.data, dirs_exist_ok=True)
+        volume.leave(135 * disk.MB)  # The data and its log would fit, but copies stop at 96 MB.
+        node.launch()
+        self.logs(node, "to fetch all data again: move the folders aside-*")
+        self.move_aside_folders(node)
+        self.expect(cluster, 3)
+        cluster.wait_equal(keys, SECONDS)
+
+    def test_damaged_metadata(self):
+        """A member of a cluster is filled by the others. A single node needs its export."""
+        for count in 3, 1:
+            cluster = self.begin(count)
+            node, export = cluster[-1], os.path.join(cluster[-1].folder, "export")
+            wound(node, "charter", "0xc1")
+            node.launch()
+            self.logs(node, "move it aside and start empty (`cartwheeld --export` reads the keys in it)")
+            node.wait_end()
+            status, _, errors = harness.run("--export", export, "--config", node.config)
+            self.assertEqual(status, 0, errors)
+            shutil.move(node.data, node.data + ".old")
+            self.join(cluster, node)
+            if count == 1:
+                self.must(node, "import", export)
+            self.expect(cluster, count)
+
+    def test_a_folder_of_version_0_2(self):
+        cluster = self.begin(1)
+        node = cluster[0]
+        wound(node, "charter", "0x98")
+        node.launch()
+        self.logs(node, "start this one with an empty folder and write the keys again")
+        node.wait_end()
+        wipe(node)
+        self.fill(node.start())
+        self.expect(cluster, 1)
+
+    def test_a_compaction_without_room(self):
+        cluster = self.new_cluster(1, settings=disk.SMALL_CACHE)
+        node = cluster[0]
+        volume = self.small_disk(cluster, node)
+        self.fill(cluster.start()[0])
+        for key in self.load(cluster, 600)[::3]:
+            ask(node, SECONDS, op="delete", key=key, context=ask(node, SECONDS, op="get", key=key)["context"])
+        node.restart()  # It drops its old logs, which would make room.
+        volume.leave(16 * disk.MB)
+        self.assertNotEqual(self.command(node, "compact").status, 0)
+        needed = re.search(r"needs about (\d+) MB free.*make room", self.logs(node, "the compaction is incomplete"))[1]
+        volume.leave((int(needed) + 1) * disk.MB)
+        self.must(node, "compact")
+        self.logs(node, "the databases are compacted")
+        self.sees(node, "free some space")
+        volume.leave(400 * disk.MB)
+        self.expect(cluster, 1)
+
+
+class Connections(Operator):
+    def socket(self, kind):
+        made = zmq.Context.instance().socket(kind)
+        made.rcvtimeo = SECONDS * 1000
+        self.addCleanup(made.close, 0)
+        return made
+
+    def test_closed_peer_ports_of_the_members(self):
+        """The member advertises a port at which it does not listen yet."""
+        cluster = self.new_cluster(2, r=1, w=1)
+        member, new = cluster.nodes
+        member.settings["advertise/peer"] = closed = harness.free_endpoints(1)[0]
+        self.fill(member.start())
+        new.launch()
+        self.logs(new, "it reaches the peer port of no member; open those ports")
+        member.restart(settings={"listen/peer": closed})
+        self.expect(cluster, 2)
+
+    def test_a_node_of_another_version(self):
+        """The test stands in for that version of node3, by sending its frames. It takes their head from a frame of this version."""
+        cluster = self.begin(3)
+        first, _, old = cluster.nodes
+        first.stop()
+        listener = self.socket(zmq.ROUTER)
+        listener.bind(first.gossip)
+        cluster[1].stop()
+        for _ in range(2):  # A frame of node2 may still be on its way.
+            listener.poll(1000) and listener.recv_multipart()
+        head = msgpack.unpackb(listener.recv_multipart()[-1], raw=True)[:8]
+        listener.close(0)
+        self.join(cluster, first, cluster[1])
+        samples = pathlib.Path(SOURCE, "tests/formats/0.6.0/frames.txt").read_text()
+        rows = msgpack.unpackb(bytes.fromhex(re.search(r" (9902%02x\w+)" % ROWS, samples)[1]))[8]
+        sender = self.socket(zmq.DEALER)
+        sender.connect(first.gossip)
+        sender.send(msgpack.packb([head[0], ROWS, *head[2:], rows]))
+        self.logs(first, "refused malformed gossip from node3; check that both nodes run the same version")
+        sender.send(msgpack.packb([head[0] - 1, ROWS, *head[2:], rows]))
+        self.logs(first, "incompatible version of Cartwheel; upgrade the older node")
+        old.restart()
+        self.expect(cluster, 3)
+
+    def test_too_few_file_descriptors(self):
+        cluster = self.begin(1)
+        node = cluster[0]
+
+        def restart(limit):
+            node.host = types.SimpleNamespace(enter=lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (limit, limit)))
+            node.restart()
+
+        def connect():
+            stream = self.enterContext(socket.socket())
+            stream.settimeout(1)
+            stream.connect_ex(harness.host_port(node.client_endpoint))
+            streams.append(stream)
+        streams = []
+        restart(256)
+        wait_for(lambda: connect() or "nearly no file descriptors are left; raise `ulimit -n`" in node.errors(), "the warning", SECONDS, pause=0.02)
+        node.stop()
+        before, clients = len(node.errors()), min(len(streams), 400)
+        for stream in streams:
+            stream.close()
+        restart(1024)
+        for _ in range(clients):
+            connect()
+        self.expect(cluster, 1)
+        self.assertNotIn("file descriptors", node.errors()[before:])
+
+    def test_a_client_of_redis_at_the_port_of_a_node(self):
+        cluster = self.begin(1)
+        with socket.create_connection(harness.host_port(cluster[0].client_endpoint), SECONDS) as stream:
+            stream.sendall(b"*2\r\n$3\r\nGET\r\n$4\r\nkey0\r\n")
+            self.logs(cluster[0], "give the client the address of the gateway `cartwheel redis`")
+        self.assertEqual(RedisGateway(self, cluster.nodes).connect()("GET", "key0"), b"key0")
+        self.expect(cluster, 1)
+
+
+class Security(Operator):
+    def hang_up(self, node, words):
+        """Sends SIGHUP, and waits for a new line with the words. Returns the new lines."""
+        before = len(node.errors())
+        node.process.send_signal(signal.SIGHUP)
+        self.sees(node, words, lambda node: node.errors()[before:])
+        return node.errors()[before:]
+
+    def test_mistakes_in_a_change_of_the_secret(self):
+        """One node gets a wrong file at first. Later it starts with a folder from before the change."""
+        cluster, secret = self.enterContext(secure.Secure(2, r=1)), secure.new_secret()
+        node, copy = cluster[1], os.path.join(cluster[1].folder, "copy")
+        cluster.up()
+        self.fill(node)
+        self.must(node, "backup", copy)
+        path = pathlib.Path(node.folder, "cluster.secret")
+        path.touch(0o600)
+        path.write_text(secret + "\n")
+        self.hang_up(node, "a change needs two lines: `open`, then the new secret")
+        path.write_text("open\n%s\n" % secret)
+        path.chmod(0o644)
+        self.hang_up(node, "give this user the file, with mode 600")
+        path.chmod(0o600)
+        self.hang_up(node, "the spare port takes the new secret")
+        cluster.give("open", secret)
+        cluster.must("secret", "finish", "--force")
+        cluster.stop()
+        shutil.rmtree(node.data)
+        shutil.copytree(copy, node.data)
+        node.start()
+        cluster.up()
+        self.logs(node, "had gone back to the first line; it serves only the new secret from now on. Delete that line")
+        cluster.give(secret)
+        token = cluster.must("user", "add", "chief", "--operator")
+        for one in cluster.nodes:
+            one.variables = {"CARTWHEEL_TOKEN": token}
+            one.client_class = lambda endpoint: secure.TokenClient(endpoint, token)
+        self.expect(cluster, 2)
+        self.assertNotIn("secret", self.said(node))
+
+    def test_faults_in_the_folders_of_certificates(self):
+        cluster = self.new_cluster(3)
+        first, folder = cluster[0], pathlib.Path(cluster[0].folder)
+        certificates.set_up(folder)
+        chief = str(folder / "chief.cert")
+        for node in cluster.nodes:
+            own = str(folder / (node.name + ".cert"))
+            node.settings.update({"security/" + name: str(folder / name) for name in ("nodes", "clients", "operators")})
+            node.settings.update({"security/curve": "yes", "security/certificate": own})
+            node.credentials = "--server-key", own, "--certificate", chief
+            node.client_class = lambda endpoint, own=own: certificates.Client(endpoint, chief, own)
+        self.fill(cluster.start()[0])
+        stray = folder / "clients" / "notes.cert"
+        stray.write_text("not a key\n")
+        self.hang_up(first, "%s is ignored: it is not a certificate" % stray)
+        stray.unlink()
+        self.assertNotIn("ignored", self.hang_up(first, "certificates reloaded"))
+        (folder / "nodes").rename(folder / "moved")
+        self.hang_up(first, "the previous certificates stay in use")
+        self.expect(cluster, 3)
+        (folder / "moved").rename(folder / "nodes")
+        self.assertNotIn("level=error", self.hang_up(first, "certificates reloaded"))
+        self.expect(cluster, 3)
+
+
 if __name__ == "__main__":
-    no_disk = disk.enter()
+    Operator.no_disk = disk.enter()
     harness.main()

@@ -2,6 +2,8 @@
  *
  *  wound FOLDER data|hints [KEY]
  *      changes the last byte of each record, or of the records of KEY, and prints their number
+ *  wound FOLDER charter BYTE
+ *      replaces the record of the node's identity with that one byte, and prints 1
  *
  *  The folder's node must be stopped.
  */
@@ -51,9 +53,17 @@ static int s_strike (store_t *store, store_database_t database, wound_t *self)
     return rc == STORE_OK ? store_commit (store) : rc;
 }
 
+static int s_replace_charter (store_t *store, const char *number, wound_t *self)
+{
+    uint8_t byte = (uint8_t) strtoul (number, NULL, 0);
+    int rc = store_put (store, STORE_MEMBERS, bytes_text ("charter"), bytes_view (&byte, 1));
+    self->count = 1;
+    return rc == STORE_OK ? store_commit (store) : rc;
+}
+
 int main (int argc, char **argv)
 {
-    char why[LIMIT_SENTENCE_BYTES] = "wound FOLDER data|hints [KEY]";
+    char why[LIMIT_SENTENCE_BYTES] = "wound FOLDER data|hints [KEY], or wound FOLDER charter BYTE";
     if (argc < 3) {
         fprintf (stderr, "%s\n", why);
         return 2;
@@ -66,7 +76,12 @@ int main (int argc, char **argv)
                                .cache_bytes = 1 << 20,
                                .page_bytes = 4096};
     store_t *store = bdb_open (&options, why);
-    if (store == NULL || s_strike (store, hints ? STORE_HINTS : STORE_DATA, &self) != STORE_OK) {
+    int rc = STORE_FAILED;
+    if (store != NULL && argc > 3 && strcmp (argv[2], "charter") == 0)
+        rc = s_replace_charter (store, argv[3], &self);
+    else if (store != NULL)
+        rc = s_strike (store, hints ? STORE_HINTS : STORE_DATA, &self);
+    if (rc != STORE_OK) {
         fprintf (stderr, "wound: %s\n", store ? store_error (store) : why);
         store_destroy (&store);
         return 1;

@@ -7,9 +7,11 @@ SHIFT = """
 #include <unistd.h>
 int clock_gettime (clockid_t clock, struct timespec *time)
 {
-    const char *seconds = clock == CLOCK_REALTIME ? getenv ("SHIFT_SECONDS") : NULL;
+    /* With SHIFT_SUSPENDS, the time since the boot shifts too, as if the machine was suspended. */
+    int shifts = clock == CLOCK_REALTIME || (clock == CLOCK_BOOTTIME && getenv ("SHIFT_SUSPENDS"));
+    const char *seconds = shifts ? getenv ("SHIFT_SECONDS") : NULL;
     char link[32] = ""; /* The target of this link is a shift that a test can change. */
-    if (clock == CLOCK_REALTIME && getenv ("SHIFT_LINK") && readlink (getenv ("SHIFT_LINK"), link, sizeof link - 1) > 0)
+    if (shifts && getenv ("SHIFT_LINK") && readlink (getenv ("SHIFT_LINK"), link, sizeof link - 1) > 0)
         seconds = link;
     int result = (int) syscall (SYS_clock_gettime, clock, time);
     time->tv_sec += seconds ? atoi (seconds) : 0;
