@@ -5,7 +5,7 @@ Each NAME.in is a web application, in which the recipe replaces the line RECIPE.
 prints them; /look only prints, /login changes the session's id if the framework can, and /logout ends the session.
 
 The applications named `limits` have no recipe. A path below /limit/ lets 5 requests pass, and one below /lock/ prints the
-next number of a counter that needs mutual exclusion.
+next number of a counter that needs mutual exclusion. One below /refused/ shows what a library does after a refusal.
 """
 import concurrent.futures
 import os
@@ -20,14 +20,30 @@ import urllib.request
 import harness
 from cluster import ClusterCase
 from real_redis import SECONDS, listens
-from redis_gateway import RedisGateway
+from redis_gateway import LOOSE, RedisGateway
 
 HERE = os.path.dirname(os.path.abspath(__file__))
+MOVING_WINDOW = """import limits, sys
+storage = limits.storage.storage_from_string(sys.argv[1])
+limits.strategies.MovingWindowRateLimiter(storage).hit(limits.parse("5/hour"))"""
+DJANGO_CLEAR = """import django.conf, sys
+django.conf.settings.configure()
+import django_redis.cache
+django_redis.cache.RedisCache(sys.argv[1], {}).clear()"""
+PIPELINE = "import redis, sys; redis.from_url(sys.argv[1]).pipeline().get('a').set('b', 1).execute()"
+RAILS_CLEAR = """require "logger"; require "active_support/all"
+cache = ActiveSupport::Cache::RedisCacheStore.new(url: ARGV[0])
+cache.write("a", "stale"); cache.clear; print cache.read("a") || "cleared" """
 
 
 def read(path):
     with open(os.path.join(HERE, path), encoding="utf-8") as file:
         return file.read()
+
+
+def fetch(url):
+    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, timeout=SECONDS) as reply:
+        return reply.read()
 
 
 class Frameworks(ClusterCase):
@@ -92,8 +108,7 @@ class Frameworks(ClusterCase):
 
         def visit(url):
             try:
-                with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, timeout=SECONDS) as reply:
-                    return int(reply.read() or reply.status)
+                return int(fetch(url) or 200)
             except urllib.error.HTTPError as error:
                 return error.code
 
@@ -109,14 +124,31 @@ class Frameworks(ClusterCase):
         self.assertEqual([gateway.figure("refused_commands") for gateway in gateways], [0, 0])
 
     def test_limits_in_node(self):
-        self.contend("limits.mjs", "node", "/limit/express", "/limit/flexible", "/lock/redlock")
+        self.contend("limits.mjs", "node", "/limit/express", "/limit/flexible", "/limit/window", "/limit/semaphore",
+                     "/lock/semaphore", "/lock/mutex", "/lock/redlock")
 
     def test_limits_in_python(self):
         self.contend("flask_limits.py", sys.executable, "/limit/flask", "/lock/redis-py", "/lock/watch", "/lock/django")
 
     def test_limits_in_php(self):
         self.contend("limits.php", 'php -q -S "$HOST:$PORT"', "/limit/throttle", "/limit/login", "/lock/add", "/lock/laravel",
-                     "/lock/session")
+                     "/lock/tags", "/lock/symfony", "/lock/session")
+
+    def test_what_the_guide_lists_as_refused(self):
+        cluster = self.new_cluster(1, partitions=4)
+        cluster.start()
+        gateway = RedisGateway(self, cluster.nodes)
+        address = self.launch(gateway, cluster.nodes, "limits.php", 'php -q -S "$HOST:$PORT"')
+        self.assertEqual(fetch("http://%s:%d/refused/tag-aware/a" % address), b"stale")
+        self.assertRegex(fetch("http://%s:%d/refused/funnel/a" % address), b"^NOPERM ")
+
+        def run(*command, at=gateway):
+            return subprocess.run([*command, "redis://%s:%d" % at.address], capture_output=True, timeout=SECONDS)
+        loose = RedisGateway(self, cluster.nodes, *LOOSE)
+        for program, works in (MOVING_WINDOW, False), (DJANGO_CLEAR, True), (PIPELINE, True):
+            self.assertRegex(run(sys.executable, "-c", program).stderr, b"NoPermissionError")
+            self.assertEqual(run(sys.executable, "-c", program, at=loose).returncode == 0, works, program)
+        self.assertEqual([run("ruby", "-e", RAILS_CLEAR, at=one).stdout for one in (gateway, loose)], [b"stale", b"cleared"])
 
     def test_redis_exporter(self):
         cluster = self.new_cluster(1, partitions=4)
@@ -127,8 +159,7 @@ class Frameworks(ClusterCase):
                              'prometheus-redis-exporter -redis.addr "$REDIS_URL" -web.listen-address "$HOST:$PORT"')
 
         def scrape():
-            with urllib.request.build_opener(urllib.request.ProxyHandler({})).open("http://%s:%d/metrics" % address) as reply:
-                return set(reply.read().decode().splitlines())
+            return set(fetch("http://%s:%d/metrics" % address).decode().splitlines())
         harness.wait_for(lambda: {"redis_up 1", 'redis_db_keys{db="db0"} 3'} <= scrape(), "the keys")
         self.assertEqual(gateway.figure("refused_commands"), 0, gateway.connect()("INFO", "refusals"))
 
