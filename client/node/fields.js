@@ -32,10 +32,12 @@ export function idsOf (argument, names, least = 1) {
  *  @type {(id: string) => string[]} */
 const spellingsOf = (id) => (MEMBER.length + id.length <= NAME_BYTES ? [id, MEMBER + id] : [id]);
 
-/** The same for the option `field`. Without it, the one element is undefined.
- *  @type {(field: Bytes | null | undefined) => (Buffer | undefined)[]} */
-export const fieldsFor = (field) => (field === undefined || field === null ? [undefined]
-  : spellingsOf(bytesOf("field", field).toString("latin1")).map((id) => Buffer.from(id, "latin1")));
+/** The same for the option `field`. It is empty if the name has no second spelling.
+ *  @type {(field: Uint8Array | undefined) => Buffer[]} */
+export function bothSpellings (field) {
+  const ids = field?.length ? spellingsOf(Buffer.from(field).toString("latin1")) : [];
+  return ids.length > 1 ? ids.map((id) => Buffer.from(id, "latin1")) : [];
+}
 
 /** @type {(answer: import("./index.js").Answer) => Set<string | Buffer>} */
 export function setOf ({ fields }) {
@@ -66,7 +68,8 @@ export const putsOfSet = (members, ttl) =>
  *  @type {(ids: Set<string>, answer: import("./index.js").Answer) => Change[]} */
 export function deletesOf (ids, { fields }) {
   const wanted = new Set([...ids].flatMap(spellingsOf));
-  return [...fields.keys()].filter((name) => wanted.has(idOf(name))).map((field) => ({ op: "delete", field }));
+  return [...fields.keys()].map((name) => idOf(name)).filter((id) => wanted.has(id))
+    .map((id) => ({ op: "delete", field: Buffer.from(id, "latin1") }));
 }
 
 /** How many of the names the answer has, in either spelling.

@@ -13,7 +13,7 @@ import {
 import { change } from "./atomic.js";
 import { nodesOf } from "./cluster.js";
 import { CartwheelError } from "./error.js";
-import { countPresent, deletesOf, drain, fieldsFor, idsOf, mapOf, putsOfMap, putsOfSet, setOf } from "./fields.js";
+import { bothSpellings, countPresent, deletesOf, drain, idsOf, mapOf, putsOfMap, putsOfSet, setOf } from "./fields.js";
 import { now, pause, WRITES } from "./link.js";
 import { Nodes } from "./nodes.js";
 import { reasonOf } from "./reasons.js";
@@ -57,7 +57,7 @@ function isWhole (request, { status, values, context, acks, count, counts, ticke
   if ((request.decided || request.if_unchanged) && !(isBytes(tag) && isCount(revision))) return false;
   if (op === "get") {
     return isBytes(context) && areBytes(values) && Array.isArray(fields) && fields.every((one) => isBytes(one?.name) && areBytes(one.values)) &&
-      (values.length + fields.length > 0 || counted) === (status === "ok");
+      (request.only !== undefined || (values.length + fields.length > 0 || counted) === (status === "ok"));
   }
   if (op === "add") return counted && isBytes(ticket);
   if (request.ticket && !isBytes(ticket)) return false;
@@ -274,15 +274,13 @@ export class Client {
 
   async remove (key, options = {}, ...surplus) {
     checkOptions("remove", options, surplus);
-    deleteRequest(key, Buffer.alloc(0), options); // validates the arguments before the read
+    const { field, ...whole } = deleteRequest(key, Buffer.alloc(0), options); // validates the arguments before the read
     const left = this.#countdown(options);
-    const fields = fieldsFor(options.field);
-    const seen = await Promise.all(fields.map(async (field) =>
-      requireOwner(await this.#look(key, { ...seenBy(options), field, timeout: options.timeout }))));
-    const there = fields.map((field, index) => ({ field, ...seen[index] })).filter((_, index) => seen[index].found);
-    const timeout = there.length > 0 && left(); // Once one is stored, no error may say that nothing was changed.
-    for (const { field, context } of there) await this.#delete(key, context, { ...options, field, timeout });
-    return there.length > 0;
+    const seen = requireOwner(await this.#look(key, { ...seenBy(options), timeout: options.timeout }));
+    const changes = field ? deletesOf(idsOf("field", [field]), seen) : [];
+    const part = changes.length > 1 ? { op: "write", changes } : changes[0] ?? (field && { field });
+    if (seen.found) await this.#run({ ...whole, ...part, context: seen.context }, left());
+    return seen.found;
   }
 
   /*  Returns a function that gives the time left for the call's next request. */
@@ -315,18 +313,17 @@ export class Client {
     }
   }
 
-  /*  Reads the whole key with its fields, or only the field in the options. */
+  /*  Reads the whole key with its fields, or only the field in the options, in both spellings. */
   #look (key, options) {
-    return this.#get(key, { ...options, fields: options.field === undefined });
+    const request = getRequest(key, { ...options, fields: options.field === undefined || options.field === null });
+    const { field, ...common } = request;
+    const only = bothSpellings(field);
+    return this.#run(only.length > 0 ? { ...common, only } : request, options.timeout);
   }
 
   async exists (key, options = {}, ...surplus) {
     checkOptions("exists", options, surplus);
-    const deadline = now() + this.#checked(options.timeout);
-    for (const field of fieldsFor(options.field)) {
-      if ((await this.#look(key, { ...options, field, timeout: Math.max(deadline - now(), 1) })).found) return true;
-    }
-    return false;
+    return (await this.#look(key, options)).found;
   }
 
   async getFields (key, options = {}, ...surplus) {

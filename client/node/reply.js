@@ -52,7 +52,7 @@ export function answerOf (request, reply, toCount) {
   }
   if (reply.has_fields === true) found.hasFields = true;
   if (reply.no_owner === true) found.noOwner = true;
-  if (request.fields || request.changes) {
+  if (request.fields || request.only || request.changes) {
     found.fields = new Map(fields.map((one) => [nameOf(one.name), valuesOf(one)]));
     found.counts = new Map(fields.filter((one) => one.count !== undefined)
       .map((one) => [nameOf(one.name), toCount(one.count)]));

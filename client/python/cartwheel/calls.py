@@ -146,7 +146,7 @@ def _is_got(reply: Map) -> bool:
     values, fields = reply.get("values"), reply.get("fields", [])
     return isinstance(reply.get("context"), bytes) and _has_values(reply) and isinstance(fields, list) and \
         all(isinstance(one, dict) and isinstance(one.get("name"), bytes) and _has_values(one) for one in fields) and \
-        (bool(values or fields) or "count" in reply) == (reply["status"] == "ok")
+        ("omitted" in reply or (bool(values or fields) or "count" in reply) == (reply["status"] == "ok"))
 
 
 def _is_whole(request: Map, reply: Map) -> bool:

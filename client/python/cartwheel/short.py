@@ -79,33 +79,28 @@ def spellings(name: bytes) -> List[bytes]:
     return [name, MEMBER + name] if len(MEMBER + name) <= NAME_BYTES else [name]
 
 
-def _looks(get: Map) -> List[Map]:
-    """The get of the whole key, or one for each spelling of the field."""
-    if get["field"] is None:
-        return [{**get, "fields": True}]
-    return [{**get, "field": name, "fields": None} for name in spellings(get["field"])]
+def _look(nodes: Nodes, get: Map, left: Callable[[], float]) -> Steps[Reply]:
+    """Reads the whole key, or one field in both spellings."""
+    field = get["field"]
+    if field and spellings(field)[1:]:
+        return about_key(nodes, {**get, "field": None, "only": spellings(field)}, left())
+    return about_key(nodes, {**get, "fields": field is None or None}, left())
 
 
 def exists(nodes: Nodes, get: Map, timeout: float, began: float) -> Steps[bool]:
-    left = countdown(nodes, timeout, began)
-    for look in _looks(get):
-        if (yield from about_key(nodes, look, left())).found:
-            return True
-    return False
+    return (yield from _look(nodes, get, countdown(nodes, timeout, began))).found
 
 
 def remove(nodes: Nodes, get: Map, delete: Map, timeout: float, began: float) -> Steps[bool]:
     """Deletes the key or the field. Returns whether there was anything."""
     left = countdown(nodes, timeout, began)
-    deletes = []
-    for look in _looks(get):
-        seen = require_owner((yield from about_key(nodes, look, left())))
-        if seen.found:
-            deletes.append({**delete, "field": look["field"], "context": seen.context})
-    seconds = left() if deletes else 0  # Once one is stored, no error may say that nothing was changed.
-    for one in deletes:
-        yield from about_key(nodes, one, seconds)
-    return bool(deletes)
+    seen = require_owner((yield from _look(nodes, get, left)))
+    changes = [{"op": "delete", "field": name} for name in spellings(get["field"]) if name in seen.fields] if get["field"] else []
+    if changes:
+        delete = {**delete, "op": "write", "field": None, "changes": changes} if changes[1:] else {**delete, **changes[0]}
+    if seen.found:
+        yield from about_key(nodes, {**delete, "context": seen.context}, left())
+    return seen.found
 
 
 def set_end(nodes: Nodes, request: Map, timeout: float, began: float) -> Steps[bool]:

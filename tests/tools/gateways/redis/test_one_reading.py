@@ -98,6 +98,9 @@ class OneReading(harness.Case):
                     self.assertCountEqual(caller.call("members", key=key)["values"], [b"", b"also", b"native", b"\xfe"])
                     self.assertEqual(caller.call("remove_members", key=key, names=[b"also", b"", b"none"])["count"], 2)
                     self.assertEqual(self.wire("SMEMBERS", key), [b"native", b"\xfe"])
+                self.library.set(key, "own"), self.library.add(key, 1)
+                self.assertEqual([caller.call(do, key=key, field=b"none", **more)["status"] for do in ("exists", "remove")], ["not_found"] * 2)
+                self.assertEqual((caller.call("remove", key=key, field=b"native", **more)["status"], self.library.get(key).value), ("ok", b"own"))
         self.assertEqual(json.loads(self.command("get none --members --json", ABSENT)[0]), {"members": []})
 
     def test_redis_clients_use_a_native_set(self):
