@@ -21,8 +21,12 @@ libtools_a_SOURCES += \
 	%D%/line_reader.c %D%/line_reader.h \
 	%D%/live_import.c %D%/live_import.h \
 	%D%/member_poll.c %D%/member_poll.h \
+	%D%/moment_export.c %D%/moment_export.h \
 	%D%/moment_import.c %D%/moment_import.h \
+	%D%/moment_restore.c %D%/moment_restore.h \
+	%D%/moment_text.c %D%/moment_text.h \
 	%D%/move_table.c %D%/move_table.h \
+	%D%/newer_writes.c %D%/newer_writes.h \
 	%D%/redis_export.c %D%/redis_export.h \
 	%D%/redis_import.c %D%/redis_import.h \
 	%D%/redis_key.c %D%/redis_key.h \
@@ -34,6 +38,8 @@ libtools_a_SOURCES += \
 	%D%/redis_target.c %D%/redis_target.h \
 	%D%/redis_verify.c %D%/redis_verify.h \
 	%D%/rollback.c %D%/rollback.h \
+	%D%/state_spool.c %D%/state_spool.h \
+	%D%/temp_file.c %D%/temp_file.h \
 	%D%/text_export.c %D%/text_export.h \
 	%D%/text_import.c %D%/text_import.h \
 	%D%/thinning.c %D%/thinning.h \

@@ -10,12 +10,14 @@
 #include "tools/common/timestamp.h"
 
 #define AGREE_MS 30000 /* The tolerance is wide, as a busy node reads others' clocks late. */
+#define LEAD_MS 2000u  /* A clock that is further ahead of the median is wrong. */
 
 /*  One node's own clock. */
 typedef struct {
     bytes_t node;
-    uint64_t ahead_ms; /* the node's clock minus this machine's monotonic clock */
-    int64_t took_ms;   /* round trip of the request that read the clock */
+    uint64_t ahead_ms;               /* the node's clock minus this machine's monotonic clock */
+    int64_t took_ms;                 /* round trip of the request that read the clock */
+    char name[LIMIT_NAME_BYTES + 1]; /* `node` points here. */
 } reading_t;
 
 uint64_t cluster_time_ms (const cluster_time_t *self)
@@ -91,43 +93,65 @@ static void s_name_wrong (cluster_time_t *self, member_status_list_t members, by
     }
 }
 
-static command_exit_t s_compare (cluster_time_t *self, cw_client_t *client,
-                                 const reading_t *reading)
+static cw_status_t s_read_clock (cw_client_t *client, reading_t *reading)
 {
     answer_t answer;
-    command_exit_t result = command_ask (&answer, client, "status", NULL);
-    if (result == COMMAND_DONE) {
-        if (!s_choose (self, answer.status.members, reading)) {
-            command_say ("the clocks of %.*s and this machine differ, and too few others are known "
-                         "to tell what has expired; set the wrong clock (NTP)",
-                         (int) reading->node.size, reading->node.data);
-            result = COMMAND_REFUSED;
-        }
-        s_name_wrong (self, answer.status.members,
-                      call_count_links (client) == 1 ? reading->node : bytes_view (NULL, 0));
+    uint64_t sent_ms = clock_now_us () / 1000;
+    cw_status_t status = answer_ask (&answer, client, "ping", NULL);
+    /* With a secret, `ping` has the time, because not every user may ask `stats`. */
+    bool pings = status != CW_OK || HAS (ping_reply, &answer.ping, time);
+    if (!pings) {
+        answer_clear (&answer);
+        sent_ms = clock_now_us () / 1000;
+        status = answer_ask (&answer, client, "stats", NULL);
+    }
+    if (status == CW_OK) {
+        uint64_t got_ms = clock_now_us () / 1000;
+        bytes_t node = pings ? answer.ping.node : answer.stats.node;
+        snprintf (reading->name, sizeof reading->name, "%.*s", (int) node.size, node.data);
+        reading->node = bytes_text (reading->name);
+        reading->ahead_ms = (pings ? answer.ping.time : answer.stats.time) - got_ms;
+        reading->took_ms = (int64_t) (got_ms - sent_ms);
     }
     answer_clear (&answer);
-    return result;
+    return status;
+}
+
+static cw_status_t s_ask (cluster_time_t *self, cw_client_t *client, reading_t *reading,
+                          bool *doubtful)
+{
+    answer_t answer;
+    *self = (cluster_time_t){0};
+    cw_status_t status = s_read_clock (client, reading);
+    if (status == CW_OK)
+        status = answer_ask (&answer, client, "status", NULL);
+    if (status != CW_OK)
+        return status;
+    *doubtful = !s_choose (self, answer.status.members, reading);
+    uint64_t lead_ms = reading->ahead_ms - self->ahead_ms;
+    self->lead_ms = lead_ms <= LEAD_MS ? lead_ms : 0;
+    self->took_ms = (uint64_t) reading->took_ms;
+    s_name_wrong (self, answer.status.members,
+                  call_count_links (client) == 1 ? reading->node : bytes_view (NULL, 0));
+    answer_clear (&answer);
+    return CW_OK;
+}
+
+bool cluster_time_read (cluster_time_t *self, cw_client_t *client, bool *doubtful)
+{
+    return s_ask (self, client, &(reading_t){0}, doubtful) == CW_OK;
 }
 
 command_exit_t cluster_time_ask (cluster_time_t *self, cw_client_t *client)
 {
-    answer_t answer;
-    *self = (cluster_time_t){0};
-    uint64_t sent_ms = clock_now_us () / 1000;
-    cw_status_t status = answer_ask (&answer, client, "stats", NULL);
-    /* A user who may not ask `stats` gets the time by `ping`. */
-    bool pings = status == CW_FORBIDDEN;
-    if (pings)
-        status = answer_ask (&answer, client, "ping", NULL);
-    command_exit_t result = status == CW_OK ? COMMAND_DONE : command_fail (client, status);
-    if (result == COMMAND_DONE) {
-        uint64_t got_ms = clock_now_us () / 1000;
-        reading_t reading = {pings ? answer.ping.node : answer.stats.node,
-                             (pings ? answer.ping.time : answer.stats.time) - got_ms,
-                             (int64_t) (got_ms - sent_ms)};
-        result = s_compare (self, client, &reading);
-    }
-    answer_clear (&answer);
-    return result;
+    reading_t reading = {0};
+    bool doubtful = false;
+    cw_status_t status = s_ask (self, client, &reading, &doubtful);
+    if (status != CW_OK)
+        return command_fail (client, status);
+    if (doubtful)
+        command_say ("the clocks of %s and this machine differ, and too few others are known to "
+                     "tell what has expired; set the wrong clock (NTP)",
+                     reading.name);
+    return doubtful ? COMMAND_REFUSED : COMMAND_DONE;
 }

@@ -15,6 +15,8 @@
  *  requests, or are empty. */
 typedef struct {
     uint64_t ahead_ms; /* the cluster's time minus this machine's monotonic clock */
+    uint64_t lead_ms;  /* The median comes from late reports, so it may be later by this much. */
+    uint64_t took_ms;  /* the round trip of the question, by which it may lag in addition */
     char fast[LIMIT_NAME_BYTES + 1];
     char slow[LIMIT_NAME_BYTES + 1];
 } cluster_time_t;
@@ -27,6 +29,9 @@ typedef struct {
 /*  Reports a failure on standard error, also if the clocks leave the time in doubt. `self` then has
  *  the time of the node that was asked. After any other failure it is zeroed. */
 command_exit_t cluster_time_ask (cluster_time_t *self, cw_client_t *client);
+
+/*  Works like cluster_time_ask, but prints nothing. Returns false if there is no answer. */
+bool cluster_time_read (cluster_time_t *self, cw_client_t *client, bool *doubtful);
 
 /*  Returns the cluster's current time, in ms since 1970. */
 uint64_t cluster_time_ms (const cluster_time_t *self);

@@ -19,6 +19,7 @@
 #include "messages/memory.h"
 #include "tools/common/progress_bar.h"
 #include "tools/common/print.h"
+#include "tools/common/redis_layout.h"
 #include "core/key/expired_part.h"
 #include "import_limits.h"
 #include "core/key/import_plan.h"
@@ -418,6 +419,8 @@ static const char *s_check_usage (const options_t *options)
     const char *wrong = moment_import_check (options);
     if (wrong)
         return wrong;
+    if (options_given (options, "--redis") && options_given (options, "--database"))
+        return "--redis takes no --database; end its URL with the number, such as /3";
     if (options_given (options, "--json-lines") && options_given (options, "--csv"))
         return "--json-lines and --csv cannot be used together";
     if (s_is_text (options) &&
@@ -444,9 +447,11 @@ static const char *s_check_usage (const options_t *options)
 
 static const option_t s_options[] = {
     {"--prefix", "PREFIX", .help = "load only keys that begin with PREFIX", .once = true},
+    {"--database", "N", "load only this Redis database; KEY and PREFIX are within it",
+     .most = REDIS_LAYOUT_DATABASES_COUNT - 1, .once = true},
     {"--merge", .help = "do not restore values that were deleted or replaced"},
     {"--revive",
-     .help = "restore deleted or replaced values from a file that `cartwheeld --export` wrote"},
+     .help = "restore deleted values too, from a file of `cartwheeld --export` or with --at"},
     {"--json-lines",
      .help = "read one JSON object per key, an array of them, or one object of keys and values"},
     {"--csv", .help = "read a header, then one row per value"},
@@ -462,10 +467,13 @@ static const option_t s_options[] = {
      .help = "encoding of a file that is not UTF-8 or UTF-16, such as windows-1252"},
     {"--redis", "URL", "copy the keys of this Redis, instead of a FILE", .once = true},
     REDIS_MOVE_OPTIONS,
-    {"--at", "TIME", "restore a continuous backup as of TIME (RFC 3339), or `end`", .once = true},
+    {"--at", "TIME", "restore a continuous backup as of TIME, or `end`", .once = true},
     {"--undo", "FOLDER", "with --at, save what is replaced in this new folder", .filled = true,
      .once = true},
     {"--dry-run", .help = "with --at, only count the keys that would change"},
+    {"--list", .help = "with --at, print each key that changes, or would change"},
+    {"--output", "FILE", "with --at, write the moment as an export, without a cluster",
+     .filled = true, .once = true},
     {"--verify", .help = "check a continuous backup without a cluster, and list its times; with "
                          "--redis, name the keys that differ from the cluster's"},
     {0},
@@ -499,8 +507,11 @@ const command_t command_import = {
         "the first copy, and follows Redis; a signal ends it after the last changes. It refuses a "
         "cluster that has keys, unless --replace is given.\n\n"
         "With --at, FILE is the folder of a continuous backup or of --undo. The selected keys get "
-        "back what they had then, and later keys are deleted. --undo is required if the "
-        "cluster has a selected key. A time in a gap or a damaged backup changes nothing.",
+        "back what they had then, and later keys are deleted. Writes during the import are kept. "
+        "--undo is required if the cluster has a selected key. With --merge, the cluster only "
+        "gains the keys and fields that it lacks. TIME is like \"10 minutes ago\", 09:50, "
+        "\"2030-01-31 09:50 UTC\" or RFC 3339; without a zone it is local. A time in a gap or a "
+        "damaged backup changes nothing.",
     .example = "  cartwheel import monday.export\n"
                "  cartwheel import monday.export cart\n"
                "  cartwheel import --csv prices.csv\n"
@@ -508,6 +519,8 @@ const command_t command_import = {
                "  cartwheel import --redis 10.0.0.9:6379\n"
                "  cartwheel import --redis rediss://redis.example --password secret.txt --live\n"
                "  cartwheel import /backups/shop --at 2030-01-31T09:50:00Z --undo /backups/undo\n"
+               "  cartwheel import /backups/shop --at end --merge\n"
+               "  cartwheel import /backups/shop --at '1 hour ago' --output - --json-lines\n"
                "  gunzip < monday.export.gz | cartwheel import -\n",
     .options = s_options,
     .words = COMMAND_FILES,

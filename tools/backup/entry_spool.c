@@ -7,7 +7,7 @@
 #include <xxhash.h>
 
 #include "messages/memory.h"
-#include "tools/common/print.h"
+#include "temp_file.h"
 
 typedef struct {
     XXH128_hash_t key;
@@ -26,15 +26,8 @@ struct spool {
 entry_spool_t *entry_spool_new (void)
 {
     entry_spool_t *self = memory_new (1, sizeof *self);
-    const char *folder = getenv ("TMPDIR");
-    char *path = print_format ("%s/cartwheel-XXXXXX", folder && *folder ? folder : "/tmp");
-    int descriptor = mkstemp (path);
-    if (descriptor >= 0) {
-        unlink (path);
-        self->file = fdopen (descriptor, "w+");
-    }
+    self->file = temp_file_open ();
     self->error = self->file ? 0 : errno;
-    free (path);
     return self;
 }
 

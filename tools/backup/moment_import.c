@@ -1,32 +1,17 @@
 /*  moment_import.c - see moment_import.h. */
 #include "moment_import.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
-#include "backup_folder.h"
 #include "core/hash.h"
-#include "rollback.h"
-#include "tools/cli/key.h"
+#include "core/hlc.h"
+#include "moment_restore.h"
+#include "moment_text.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
-#include "tools/cli/key_scan.h"
 
-typedef struct {
-    const options_t *options;
-    backup_folder_t folder;
-    uint64_t time_ms; /* the time of --at; UINT64_MAX: the newest moment (`--at end`) */
-    backup_file_t *moment;
-    key_selection_t selection;
-    /* A row has the key's digest in the backup, and is `flagged` if the key may differ now. `pass`
-     * is the last `run` that has taken the key. `contents` counts its values that have expired. */
-    key_table_t keys;
-    uint32_t run;
-    bool lists;      /* The cluster is listed, because it may have keys that `keys` lacks. */
-    uint64_t listed; /* keys */
-    rollback_t rollback;
-    json_t *report;
-} moment_import_t;
+#define AHEAD_MS 2000u /* A write may be dated this far after its round without a warning. */
 
 bool moment_import_is_asked (const options_t *options)
 {
@@ -34,32 +19,54 @@ bool moment_import_is_asked (const options_t *options)
            (options_given (options, "--verify") && !options_given (options, "--redis"));
 }
 
-static bool s_parse_time (const char *text, uint64_t *time_ms)
+static bool s_has_any (const options_t *options, const char *const *names)
 {
-    *time_ms = UINT64_MAX;
-    return !text || !strcmp (text, "end") || timestamp_parse (text, time_ms);
+    while (*names && !options_given (options, *names))
+        names++;
+    return *names != NULL;
+}
+
+static const char *s_check_output (const options_t *options)
+{
+    static const char *const changes[] = {"--undo",  "--dry-run", "--list",
+                                          "--merge", "--revive",  NULL};
+    const char *output = options_text (options, "--output");
+    if (!output)
+        return options_given (options, "--json-lines") || options_given (options, "--csv")
+                   ? "with --at, --json-lines and --csv require --output"
+                   : NULL;
+    if (s_has_any (options, changes))
+        return "--output changes no cluster, so it takes no --undo, --dry-run, --list, --merge or "
+               "--revive";
+    return options->json && !strcmp (output, "-")
+               ? "--json requires a FILE; to export as JSON, use --json-lines"
+               : NULL;
 }
 
 const char *moment_import_check (const options_t *options)
 {
-    static const char *const others[] = {"--json-lines", "--csv", "--redis", "--merge", "--revive"};
+    static const char *const own[] = {"--undo", "--dry-run", "--list", "--output", NULL};
+    static const char *const foreign[] = {"--redis",    "--key",      "--key-prefix",
+                                          "--value",    "--fields",   "--json-value",
+                                          "--skip-bad", "--encoding", NULL};
+    static const char *const narrowing[] = {"--at",     "--prefix",     "--database", "--merge",
+                                            "--revive", "--json-lines", "--csv",      NULL};
     const char *at = options_text (options, "--at");
-    if (!at && (options_given (options, "--undo") || options_given (options, "--dry-run")))
-        return "--undo and --dry-run require --at";
+    if (!at && s_has_any (options, own))
+        return "--undo, --dry-run, --list and --output require --at";
     if (!moment_import_is_asked (options))
         return NULL;
-    for (size_t i = 0; i < sizeof others / sizeof *others; i++)
-        if (options_given (options, others[i]))
-            return "a continuous backup cannot be used with --json-lines, --csv, --redis, --merge "
-                   "or --revive";
+    if (s_has_any (options, foreign))
+        return "a continuous backup cannot be used with --redis, or with options that read text";
     if (options->count == 0)
         return "missing FOLDER";
-    if (options_given (options, "--verify") &&
-        (at || options->count > 1 || options_given (options, "--prefix")))
-        return "--verify checks the whole folder, so it takes no --at, --prefix or KEY";
-    return s_parse_time (at, &(uint64_t){0})
-               ? NULL
-               : "--at needs `end`, or a time with its zone, such as 2030-01-31T12:00:00Z";
+    if (options_given (options, "--verify"))
+        return options->count > 1 || s_has_any (options, narrowing)
+                   ? "--verify checks the whole folder, so it takes no --at, --prefix, KEY or "
+                     "other option of an import"
+                   : NULL;
+    const char *wrong = s_check_output (options);
+    return wrong ? wrong : moment_text_parse (at, timestamp_now_ms (), &(moment_text_t){0});
 }
 
 static json_t *s_time (uint64_t time_ms)
@@ -68,6 +75,13 @@ static json_t *s_time (uint64_t time_ms)
     json_t *json = json_string (text);
     free (text);
     return json;
+}
+
+/*  Returns the cluster's time, or this machine's if there is no cluster. */
+static uint64_t s_now_ms (const moment_import_t *self)
+{
+    return self->rollback.pipeline ? cluster_time_ms (&self->rollback.limits.time)
+                                   : timestamp_now_ms ();
 }
 
 /* ---- the folder ---- */
@@ -163,7 +177,8 @@ static int s_note_record (void *argument, bytes_t key, bytes_t state, const obje
     key_row_t *row = key_table_add (&self->keys, key);
     row->digest = state.size > 0 ? hash_bytes (state) : 0;
     row->flagged = state.size > 0 || !self->lists;
-    uint64_t now_ms = cluster_time_ms (&self->rollback.limits.time);
+    self->newest_hlc = MAX (self->newest_hlc, object_hlc (object));
+    uint64_t now_ms = s_now_ms (self);
     if (self->moment->rounds.ended < now_ms)
         row->contents =
             contents_count (object, self->moment->rounds.ended) - contents_count (object, now_ms);
@@ -190,12 +205,12 @@ static int s_load (moment_import_t *self)
 static void s_tell_moment (const moment_import_t *self, const char *ended, const char *began,
                            uint64_t began_ms)
 {
-    uint64_t now_ms = cluster_time_ms (&self->rollback.limits.time);
+    uint64_t now_ms = s_now_ms (self);
     char *age = print_duration (now_ms > began_ms ? (now_ms - began_ms) / 1000 : 0);
     if (self->folder.tip->rounds.ended > now_ms + BACKUP_FOLDER_SKEW_MS) {
         fprintf (stderr, "the moment is %s, with all writes before %s\n", ended, began);
         command_say ("warning: the backup's last file is dated in the future, so its moments may "
-                     "be older than they say; check the follower's clock");
+                     "be older than they say; check the clocks");
     } else
         fprintf (stderr, "the moment is %s, with all writes before %s (%s ago)\n", ended, began,
                  age);
@@ -205,6 +220,10 @@ static void s_tell_moment (const moment_import_t *self, const char *ended, const
                  "%s ends there; if you expected a later moment, its follower has stopped "
                  "or its newest files are missing\n",
                  self->folder.path);
+    /* Release 0.6.0 dated the rounds by the follower's own clock. */
+    if (self->newest_hlc > hlc_at (self->moment->rounds.ended + AHEAD_MS, 0))
+        command_say ("warning: the moment has writes with later times than its own, so the clock "
+                     "of the follower or of a node was wrong; check the result");
     if (!self->moment->rounds.whole)
         command_say ("warning: the backup ends in a gap, so it has only some writes after %s",
                      began);
@@ -227,164 +246,56 @@ static void s_name_moment (moment_import_t *self)
     free (began);
 }
 
-/* ---- the cluster ---- */
+/* ---- the command ---- */
 
-typedef struct {
-    moment_import_t *import;
-    key_scan_t scan;
-} listing_pass_t;
-
-static bool s_take_listed (void *argument, bytes_t key)
+static command_exit_t s_restore (moment_import_t *self, cw_client_t *client)
 {
-    listing_pass_t *self = argument;
-    key_selection_take (&self->import->selection, key);
-    key_row_t *row = key_table_add (&self->import->keys, key);
-    row->flagged = self->scan.digest == 0 || self->scan.digest != row->digest;
-    self->import->listed++;
-    return true;
+    command_exit_t result = moment_restore_compare (self, client);
+    if (result != COMMAND_DONE)
+        return result;
+    s_name_moment (self);
+    return moment_restore_run (self, client);
 }
 
-/*  Lists the cluster, and flags the keys that differ. With `any`, it stops once it finds a key. */
-static command_exit_t s_list (moment_import_t *self, bool any)
+static command_exit_t s_export (moment_import_t *self)
 {
-    listing_pass_t comparison = {self,
-                                 {.pipeline = self->rollback.pipeline,
-                                  .width = ROLLBACK_CONNECTIONS,
-                                  .partitions = self->rollback.partitions,
-                                  .prefix = self->selection.prefix,
-                                  .digests = true,
-                                  .r = self->rollback.options.r,
-                                  .visit = s_take_listed,
-                                  .argument = &comparison}};
-    key_scan_t *scan = &comparison.scan;
-    command_exit_t result = COMMAND_DONE;
-    progress_bar_t progress;
-    progress_bar_begin (&progress, "comparing partitions", scan->partitions);
-    key_scan_begin (scan);
-    while (result == COMMAND_DONE && scan->done < scan->partitions && !(any && self->listed > 0)) {
-        completion_t completion;
-        key_scan_send (scan);
-        if (pipeline_wait (scan->pipeline, &completion))
-            key_scan_take (scan, &completion, &result);
-        progress_bar_show (&progress, scan->done);
-    }
-    progress_bar_break (&progress);
-    key_scan_clear (scan);
+    uint64_t keys = 0;
+    s_name_moment (self);
+    command_exit_t result = moment_export_open (
+        &self->export, self->options, self->folder.cluster_id, self->moment->rounds.ended);
+    if (result == COMMAND_DONE)
+        result = moment_restore_read (self);
+    if (result == COMMAND_DONE)
+        result = moment_export_finish (&self->export, &keys);
+    moment_export_close (&self->export);
+    json_object_set_new (self->report, "exported", json_integer ((json_int_t) keys));
     return result;
 }
 
-/*  Adds the named keys that the backup has never had, and the cluster has. */
-static command_exit_t s_add_named (moment_import_t *self, cw_client_t *client)
+/*  Sets `time_ms`, and echoes a time that the user may have meant otherwise. */
+static command_exit_t s_read_time (moment_import_t *self)
 {
-    for (size_t i = 1; i < self->options->count; i++) {
-        if (self->selection.found[i])
-            continue;
-        bytes_t key = key_find (client, self->options->arguments[i]);
-        cw_status_t status = cw_exists (client, key.data, key.size);
-        if (status == CW_OK && key_selection_take (&self->selection, key))
-            key_table_add (&self->keys, key)->flagged = true;
-        bytes_clear (&key);
-        if (status != CW_OK && status != CW_NOT_FOUND)
-            return command_fail (client, status);
+    moment_text_t typed;
+    const char *wrong =
+        moment_text_parse (options_text (self->options, "--at"), s_now_ms (self), &typed);
+    if (wrong) {
+        command_say ("%s", wrong);
+        return COMMAND_USAGE;
+    }
+    self->time_ms = typed.time_ms;
+    if (typed.implied) {
+        char *local = moment_text_print_local (typed.time_ms),
+             *utc = timestamp_print (typed.time_ms);
+        fprintf (stderr, "--at means %s, which is %s\n", local, utc);
+        free (local);
+        free (utc);
     }
     return COMMAND_DONE;
 }
 
-static int s_restore_record (void *argument, bytes_t key, bytes_t state, const object_t *object)
+/*  Chooses the moment, and reads its selected keys. */
+static command_exit_t s_find_moment (moment_import_t *self)
 {
-    moment_import_t *self = argument;
-    (void) object;
-    key_row_t *row = key_table_find (&self->keys, key);
-    if (!row || !row->flagged || row->digest == 0 || row->pass == self->run)
-        return 0;
-    row->pass = self->run;
-    return (int) rollback_add (&self->rollback, key, state);
-}
-
-/*  Gives all flagged keys to the rollback. Deletes come last. */
-static command_exit_t s_roll_back (moment_import_t *self, bool dry)
-{
-    const key_row_t *row;
-    size_t total = 0;
-    for (size_t at = 0; (row = key_table_next (&self->keys, &at));)
-        total += row->flagged;
-    self->run++;
-    int rc = (int) rollback_begin (&self->rollback, dry, dry ? "comparing" : "restoring", total);
-    if (rc == 0 && total > 0)
-        rc = backup_folder_read (&self->folder, self->moment, 1, s_restore_record, self);
-    for (size_t at = 0; rc == 0 && (row = key_table_next (&self->keys, &at));)
-        if (row->flagged && row->digest == 0)
-            rc = (int) rollback_add (&self->rollback, key_table_key (row), bytes_view (NULL, 0));
-    if (rc >= 0)
-        return rc == 0 ? rollback_finish (&self->rollback) : (command_exit_t) rc;
-    command_say ("%s", self->folder.why);
-    return COMMAND_REFUSED;
-}
-
-static void s_tell (moment_import_t *self, bool dry)
-{
-    const rollback_counts_t *counts = &self->rollback.counts;
-    const key_row_t *row;
-    uint64_t expired = 0;
-    for (size_t at = 0; (row = key_table_next (&self->keys, &at));)
-        expired += row->contents;
-    json_object_update_new (
-        self->report,
-        json_pack ("{s:I,s:I,s:I,s:I,s:I}", "create", (json_int_t) counts->created, "replace",
-                   (json_int_t) counts->replaced, "delete", (json_int_t) counts->deleted, "refused",
-                   (json_int_t) counts->refused, "expired", (json_int_t) expired));
-    char *keys = print_count (counts->created, "key"), *values = print_count (expired, "value");
-    fprintf (stderr,
-             dry ? "would create %s, replace %" PRIu64 " and delete %" PRIu64
-                 : "created %s, replaced %" PRIu64 " and deleted %" PRIu64,
-             keys, counts->replaced, counts->deleted);
-    if (counts->refused > 0)
-        fprintf (stderr, "; %" PRIu64 " skipped", counts->refused);
-    if (expired > 0)
-        fprintf (stderr, "; %s had expired", values);
-    fputc ('\n', stderr);
-    free (keys);
-    free (values);
-}
-
-static command_exit_t s_restore (moment_import_t *self, cw_client_t *client)
-{
-    bool dry = options_given (self->options, "--dry-run");
-    bool unsaved = !dry && !options_given (self->options, "--undo");
-    bool undoes = self->moment->rounds.undo;
-    self->lists = self->options->count == 1 && !undoes;
-    if (s_load (self) != 0)
-        return s_refuse (self);
-    s_name_moment (self);
-    command_exit_t result = self->lists ? s_list (self, unsaved)
-                            : undoes    ? COMMAND_DONE
-                                        : s_add_named (self, client);
-    if (result == COMMAND_DONE && unsaved && !self->lists)
-        result = s_roll_back (self, true);
-    if (result != COMMAND_DONE)
-        return result;
-    if (unsaved && self->listed + self->rollback.counts.present > 0) {
-        command_say (
-            "the cluster has selected keys, so nothing was changed; add --undo NEW_FOLDER, "
-            "which saves what the import replaces");
-        return COMMAND_REFUSED;
-    }
-    result = s_roll_back (self, dry);
-    s_tell (self, dry);
-    if (result != COMMAND_DONE && !dry)
-        command_say ("the import stopped early; run it again, with a new folder for --undo");
-    if (result != COMMAND_DONE)
-        return result;
-    bool found = key_selection_check (&self->selection, self->folder.path);
-    return self->rollback.counts.refused > 0 ? COMMAND_REFUSED
-           : found                           ? COMMAND_DONE
-                                             : COMMAND_ABSENT;
-}
-
-static command_exit_t s_import (moment_import_t *self, cw_client_t *client)
-{
-    const options_t *options = self->options;
-    s_parse_time (options_text (options, "--at"), &self->time_ms);
     if (self->folder.tip && self->folder.tip->rounds.undo && self->time_ms != UINT64_MAX) {
         command_say ("%s is an undo folder, which has one moment; use --at end", self->folder.path);
         return COMMAND_REFUSED;
@@ -392,11 +303,24 @@ static command_exit_t s_import (moment_import_t *self, cw_client_t *client)
     self->moment = backup_folder_find (&self->folder, self->time_ms);
     if (!self->moment)
         return s_refuse (self);
+    self->lists = self->options->count == 1 && !self->moment->rounds.undo;
+    return s_load (self) == 0 ? COMMAND_DONE : s_refuse (self);
+}
+
+static command_exit_t s_import (moment_import_t *self, cw_client_t *client)
+{
+    const options_t *options = self->options;
+    bool exports = options_given (options, "--output");
     self->selection = key_selection_new (options, options_text (options, "--prefix"));
-    command_exit_t result =
-        rollback_open (&self->rollback, options, client, options_text (options, "--undo"));
+    command_exit_t result = exports ? COMMAND_DONE : moment_restore_open (self, client);
     if (result == COMMAND_DONE)
-        result = s_restore (self, client);
+        result = s_read_time (self);
+    if (result == COMMAND_DONE)
+        result = s_find_moment (self);
+    if (result == COMMAND_DONE)
+        result = exports ? s_export (self) : s_restore (self, client);
+    if (result == COMMAND_DONE && !key_selection_check (&self->selection, self->folder.path))
+        result = COMMAND_ABSENT;
     rollback_close (&self->rollback);
     key_selection_clear (&self->selection);
     key_table_clear (&self->keys);

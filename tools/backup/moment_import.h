@@ -1,7 +1,8 @@
 /*  moment_import.h - `cartwheel import FOLDER --at TIME`, and `--verify`.
  *
  *  The import first reads all files that the moment needs, so a damaged backup changes nothing. It
- *  then compares the digests with a listing of the cluster, and rolls back the keys that differ.
+ *  then compares the digests with a listing of the cluster, and surveys the keys that differ.
+ *  Only then does it name its moment, and roll them back.
  */
 #ifndef CARTWHEEL_MOMENT_IMPORT_H
 #define CARTWHEEL_MOMENT_IMPORT_H

@@ -3,9 +3,11 @@
 #include "rollback.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "newer_writes.h"
 #include "tools/cli/key.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
@@ -15,6 +17,7 @@
 #define PLACES (ROLLBACK_CONNECTIONS * DEPTH)
 #define BATCH_COUNT 2048u
 #define BATCH_BYTES (16u << 20)
+#define SKEW_MS 1000u /* A node may date a write this far ahead of the cluster's time. */
 
 typedef struct rollback_key {
     bytes_t key, state; /* owned */
@@ -27,7 +30,7 @@ typedef struct rollback_key {
 
 static bool s_saves (const rollback_t *self)
 {
-    return self->undo.path && !self->dry;
+    return self->undo.path && self->run == ROLLBACK_WRITE;
 }
 
 static command_exit_t s_fail_undo (const rollback_t *self)
@@ -109,29 +112,125 @@ static void s_refuse (rollback_t *self, rollback_key_t *item, bytes_t why)
     self->counts.refused++;
 }
 
-/*  Makes the key's requests, if it differs. Returns -1 if its present state cannot be saved. */
-static int s_plan (rollback_t *self, rollback_key_t *item, const object_t *present,
-                   const object_t *wanted)
+static void s_count (rollback_t *self, bytes_t key, uint64_t *outcome)
 {
+    const rollback_counts_t *counts = &self->counts;
+    ++*outcome;
+    if (self->tell)
+        self->tell (self->argument, key,
+                    outcome == &counts->created   ? "create"
+                    : outcome == &counts->deleted ? "delete"
+                    : outcome == &counts->kept    ? "keep"
+                                                  : "replace");
+}
+
+static command_exit_t s_fail_survey (const rollback_t *self)
+{
+    const char *why = strerror (errno);
+    progress_bar_break (&self->progress);
+    command_say (
+        "the temporary copy of the keys failed: %s; set TMPDIR to a folder with room for it", why);
+    return COMMAND_REFUSED;
+}
+
+static command_exit_t s_survey (rollback_t *self, const rollback_key_t *item,
+                                const whole_key_t *present)
+{
+    self->counts.present +=
+        contents_count (&present->object, cluster_time_ms (&self->limits.time)) > 0;
+    return state_spool_add (&self->survey, item->key, present->reply.object) == 0
+               ? COMMAND_DONE
+               : s_fail_survey (self);
+}
+
+static void s_replace (rollback_t *self, rollback_key_t *item, const object_t *present,
+                       const object_t *wanted, import_rules_t rules)
+{
+    uint64_t before = contents_hash (present, rules.wall_ms);
+    if (before == contents_hash (wanted, rules.wall_ms))
+        return;
+    if (before != 0 && self->run == ROLLBACK_WRITE && !self->undo.path)
+        s_refuse (self, item, bytes_text ("it was written meanwhile; add --undo to replace it"));
+    else if (contents_replace (present, wanted, rules, &item->parts) != 0)
+        s_refuse (self, item, bytes_text ("it exceeds limits/value, or needs newer nodes"));
+}
+
+/*  Replaces all of the key that no client has written since the restore began. */
+static command_exit_t s_replace_older (rollback_t *self, rollback_key_t *item,
+                                       const object_t *present, const object_t *wanted,
+                                       import_rules_t rules)
+{
+    bytes_t state;
+    object_t surveyed = {0}, replaced = {0}, restored = {0};
+    if (state_spool_read (&self->survey, item->key, &state) != 0)
+        return s_fail_survey (self);
+    const newer_writes_t writes = {&surveyed, present, self->began_ms, self->surveyed_ms,
+                                   rules.wall_ms};
+    bool known = self->surveyed_ms > 0 || contents_count (present, rules.wall_ms) > 0;
+    if (known && object_decode (state, &surveyed) == 0 &&
+        newer_writes_spare (&writes, wanted, &replaced, &restored)) {
+        s_count (self, item->key, &self->counts.kept);
+        item->outcome = &self->counts.replaced;
+        s_replace (self, item, &replaced, &restored, rules);
+    } else
+        s_replace (self, item, present, wanted, rules);
+    object_clear (&restored);
+    object_clear (&replaced);
+    object_clear (&surveyed);
+    bytes_clear (&state);
+    return COMMAND_DONE;
+}
+
+static command_exit_t s_merge (rollback_t *self, rollback_key_t *item, const whole_key_t *present,
+                               const object_t *wanted, import_rules_t rules)
+{
+    object_t filed;
+    import_plan_t plan;
+    newer_writes_exclude (&present->object, wanted, rules.wall_ms, &filed);
+    bytes_t state = object_encode (&filed);
+    rules.revive = self->revives;
+    int rc = import_plan_make (state, NULL, present->reply.object, rules, &plan);
+    if (plan.losses_count > 0)
+        s_refuse (self, item, bytes_text (plan.losses[0].why));
+    else if (plan.newer || filed.siblings.count < wanted->siblings.count)
+        s_count (self, item->key, &self->counts.kept);
+    if (plan.losses_count == 0 && plan.gained > 0) {
+        item->parts = plan.parts;
+        plan.parts = (state_draft_parts_t){0};
+    }
+    import_plan_clear (&plan);
+    bytes_clear (&state);
+    object_clear (&filed);
+    return rc == 0 ? COMMAND_DONE : command_fail_reply ("a key's state cannot be decoded");
+}
+
+/*  Makes the key's requests if it differs, and saves its present state. */
+static command_exit_t s_plan (rollback_t *self, rollback_key_t *item, const whole_key_t *read,
+                              const object_t *wanted)
+{
+    const object_t *present = &read->object;
     rollback_counts_t *counts = &self->counts;
     import_rules_t rules = import_limits_rules (&self->limits);
     uint64_t before = contents_hash (present, rules.wall_ms);
     uint64_t after = contents_hash (wanted, rules.wall_ms);
-    counts->present += before != 0;
     item->outcome = before == 0  ? &counts->created
                     : after == 0 ? &counts->deleted
                                  : &counts->replaced;
-    if (before == after)
-        return 0;
-    if (before != 0 && !self->dry && !self->undo.path)
-        s_refuse (self, item, bytes_text ("it was written meanwhile; add --undo to replace it"));
-    else if (contents_replace (present, wanted, rules, &item->parts) != 0)
-        s_refuse (self, item, bytes_text ("it exceeds limits/value, or needs newer nodes"));
-    else if (self->dry)
-        ++*item->outcome;
-    else if (s_saves (self))
-        return s_open_file (self) == 0 ? backup_writer_add (&self->undo, item->key, present) : -1;
-    return 0;
+    command_exit_t result = COMMAND_DONE;
+    if (self->merges)
+        result = before == after || after == 0 ? result : s_merge (self, item, read, wanted, rules);
+    else if (self->began_ms > 0 && self->run == ROLLBACK_WRITE)
+        result = s_replace_older (self, item, present, wanted, rules);
+    else
+        s_replace (self, item, present, wanted, rules);
+    if (result != COMMAND_DONE || item->parts.count == 0)
+        return result;
+    if (self->run == ROLLBACK_DRY)
+        s_count (self, item->key, item->outcome);
+    else if (s_saves (self) &&
+             (s_open_file (self) != 0 || backup_writer_add (&self->undo, item->key, present) != 0))
+        return s_fail_undo (self);
+    return COMMAND_DONE;
 }
 
 /*  A key that is damaged on all nodes counts as absent, so that the backup can replace it. */
@@ -142,15 +241,17 @@ static command_exit_t s_take_read (rollback_t *self, rollback_key_t *item,
     object_t wanted = {0};
     command_exit_t result = COMMAND_DONE;
     bool damaged = completion->status == STATUS_INTERNAL;
-    if (damaged && item->state.size == 0)
+    if (damaged && item->state.size == 0 && self->run != ROLLBACK_SURVEY)
         s_refuse (self, item, completion->message);
     else if (!damaged && completion->status != STATUS_OK && completion->status != STATUS_NOT_FOUND)
         result = pipeline_fail (completion);
     else if ((!damaged && whole_key_decode (completion->reply, &present) != 0) ||
              object_decode (item->state, &wanted) != 0)
         result = command_fail_reply ("a key's state cannot be decoded");
-    else if (s_plan (self, item, &present.object, &wanted) != 0)
-        result = s_fail_undo (self);
+    else if (self->run == ROLLBACK_SURVEY)
+        result = s_survey (self, item, &present);
+    else
+        result = s_plan (self, item, &present, &wanted);
     object_clear (&wanted);
     whole_key_clear (&present);
     return result;
@@ -160,10 +261,11 @@ static command_exit_t s_take_write (rollback_t *self, rollback_key_t *item,
                                     const completion_t *completion)
 {
     status_t status = completion->status;
-    if (status == STATUS_OK)
-        *item->outcome += ++item->part == item->parts.count;
-    else if (status == STATUS_TOO_LARGE || status == STATUS_TOO_MANY_SIBLINGS ||
-             status == STATUS_BAD_REQUEST)
+    if (status == STATUS_OK) {
+        if (++item->part == item->parts.count)
+            s_count (self, item->key, item->outcome);
+    } else if (status == STATUS_TOO_LARGE || status == STATUS_TOO_MANY_SIBLINGS ||
+               status == STATUS_BAD_REQUEST)
         s_refuse (self, item, completion->message);
     else
         return pipeline_fail (completion);
@@ -222,7 +324,7 @@ static command_exit_t s_flush (rollback_t *self)
     command_exit_t result = s_send_batch (self, false);
     if (result == COMMAND_DONE && self->undo.output.file)
         result = s_commit_file (self, false);
-    if (result == COMMAND_DONE && !self->dry)
+    if (result == COMMAND_DONE && self->run == ROLLBACK_WRITE)
         result = s_send_batch (self, true);
     self->counts.done += self->count;
     if (result == COMMAND_DONE)
@@ -258,6 +360,8 @@ command_exit_t rollback_open (rollback_t *self, const options_t *options, cw_cli
     if (result != COMMAND_DONE)
         return result;
     self->partitions = answer.status.partitions;
+    snprintf (self->undo.cluster_id, sizeof self->undo.cluster_id, "%.*s",
+              (int) answer.status.cluster_id.size, answer.status.cluster_id.data);
     self->options.r = whole_key_read_quorum (&answer.status, options->r);
     if (answer.status.siblings_limit > 0)
         self->limits.draft.siblings_count = answer.status.siblings_limit;
@@ -269,9 +373,10 @@ command_exit_t rollback_open (rollback_t *self, const options_t *options, cw_cli
     return self->pipeline ? COMMAND_DONE : COMMAND_REFUSED;
 }
 
-command_exit_t rollback_begin (rollback_t *self, bool dry, const char *title, size_t total)
+command_exit_t rollback_begin (rollback_t *self, rollback_run_t run, const char *title,
+                               size_t total)
 {
-    self->dry = dry;
+    self->run = run;
     self->counts = (rollback_counts_t){0};
     progress_bar_begin (&self->progress, title, total);
     if (!s_saves (self))
@@ -283,6 +388,8 @@ command_exit_t rollback_finish (rollback_t *self)
 {
     command_exit_t result = s_flush (self);
     progress_bar_break (&self->progress);
+    if (self->run == ROLLBACK_SURVEY)
+        self->surveyed_ms = cluster_time_ms (&self->limits.time) + SKEW_MS;
     return result == COMMAND_DONE && s_saves (self) ? s_commit_file (self, true) : result;
 }
 
@@ -292,6 +399,7 @@ void rollback_close (rollback_t *self)
         s_print_undo (self);
     pipeline_destroy (&self->pipeline);
     backup_writer_clear (&self->undo);
+    state_spool_clear (&self->survey);
     s_clear_batch (self);
     free (self->batch);
 }
@@ -303,7 +411,7 @@ command_exit_t rollback_delete (const options_t *options, cw_client_t *client, c
     command_exit_t result =
         rollback_open (&self, options, client, options_text (options, "--undo"));
     if (result == COMMAND_DONE)
-        result = rollback_begin (&self, false, "deleting", count);
+        result = rollback_begin (&self, ROLLBACK_WRITE, "deleting", count);
     for (size_t i = 0; i < count && result == COMMAND_DONE; i++)
         result = rollback_add (&self, keys[i], bytes_view (NULL, 0));
     if (result == COMMAND_DONE)

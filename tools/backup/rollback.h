@@ -2,7 +2,7 @@
  *
  *  It works in batches. All keys of a batch are read, and those that differ are synced to the undo
  *  folder. Only then are they written, and each write removes exactly the versions that were saved.
- *  So the undo folder is valid after any interruption.
+ *  So the undo folder is valid after any interruption. newer_writes.h says which versions stay.
  *
  *  Each function prints its errors.
  */
@@ -12,14 +12,25 @@
 #include "backup_writer.h"
 #include "core/key/contents.h"
 #include "import_limits.h"
+#include "state_spool.h"
 #include "tools/cli/pipeline.h"
 #include "tools/common/progress_bar.h"
 
 #define ROLLBACK_CONNECTIONS 4u
 
+typedef enum {
+    ROLLBACK_SURVEY, /* reads the keys, so that a later run can tell what clients have written */
+    ROLLBACK_DRY,    /* counts what would change */
+    ROLLBACK_WRITE
+} rollback_run_t;
+
+/*  It gets a key and one of the words `create`, `replace`, `delete` and `keep`. */
+typedef void rollback_tell_fn (void *argument, bytes_t key, const char *change);
+
 typedef struct {
     uint64_t created, replaced, deleted; /* keys, also in a dry run */
-    uint64_t present;                    /* keys that had contents */
+    uint64_t kept;                       /* keys that differ because newer writes stay */
+    uint64_t present;                    /* keys that had contents in the survey */
     uint64_t refused, done;
 } rollback_counts_t;
 
@@ -28,8 +39,16 @@ typedef struct {
     pipeline_t *pipeline; /* The caller may use it before rollback_begin. */
     import_limits_t limits;
     uint32_t partitions;
-    bool dry;
-    backup_writer_t undo; /* Without a path, a key that has contents is refused. */
+    /* The caller may set these five fields before rollback_begin. */
+    bool merges, revives; /* Keys only gain what they lack, as in import_plan.h. */
+    uint64_t began_ms;    /* Writes from this time of the cluster on stay; 0: none stay. */
+    rollback_tell_fn *tell;
+    void *argument;
+
+    rollback_run_t run;
+    state_spool_t survey;
+    uint64_t surveyed_ms; /* when the survey ended; 0: there was none, as no key had contents */
+    backup_writer_t undo; /* It has the id of the cluster. Without a path, nothing is removed. */
     struct rollback_key *batch;
     size_t count, bytes; /* of the batch */
     progress_bar_t progress;
@@ -42,8 +61,9 @@ command_exit_t rollback_open (rollback_t *self, const options_t *options, cw_cli
 /*  Prints the command that undoes the changes, if any were saved. */
 void rollback_close (rollback_t *self);
 
-/*  Begins a run over `total` keys. A dry run only counts, and another run may follow it. */
-command_exit_t rollback_begin (rollback_t *self, bool dry, const char *title, size_t total);
+/*  Begins a run over `total` keys. Another run may follow one that does not write. */
+command_exit_t rollback_begin (rollback_t *self, rollback_run_t run, const char *title,
+                               size_t total);
 /*  Queues a copy of the key and of the encoded state to restore. An empty state deletes the key. */
 command_exit_t rollback_add (rollback_t *self, bytes_t key, bytes_t state);
 /*  Completes the run. Keys that the cluster cannot store are only counted as `refused`. */

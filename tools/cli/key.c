@@ -10,6 +10,7 @@
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "messages/utf8.h"
+#include "tools/common/redis_layout.h"
 
 #define ESCAPE_BYTES 4u /* \xNN */
 
@@ -112,18 +113,58 @@ static int s_by_key (const void *a, const void *b)
     return bytes_compare (((const key_form_t *) a)->key, ((const key_form_t *) b)->key);
 }
 
+/*  Returns the stored name of a key of the selection's database, and clears `key`. */
+static bytes_t s_store (const key_selection_t *self, bytes_t key)
+{
+    uint8_t room[LIMIT_KEY_BYTES];
+    if (self->database < 0)
+        return key;
+    bytes_t view = redis_layout_key (room, (unsigned) self->database, key);
+    bytes_t stored = bytes_copy (view.data, view.size);
+    bytes_clear (&key);
+    return stored;
+}
+
+static char *s_listed_prefix (const key_selection_t *self)
+{
+    if (self->database < 0)
+        return self->prefix ? memory_text (self->prefix, strlen (self->prefix)) : NULL;
+    uint8_t room[LIMIT_KEY_BYTES];
+    bytes_t common = key_read_prefix (self->prefix ? self->prefix : "");
+    bytes_t stored = redis_layout_prefix (room, (unsigned) self->database, common);
+    char *text = memory_text (stored.data, stored.size);
+    bytes_clear (&common);
+    return text;
+}
+
 key_selection_t key_selection_new (const options_t *options, const char *prefix)
 {
     key_selection_t self = {.options = options,
                             .prefix = prefix,
                             .found = memory_new (options->count + 1, sizeof (bool)),
-                            .forms = memory_new (2 * options->count, sizeof (key_form_t))};
+                            .forms = memory_new (2 * options->count, sizeof (key_form_t)),
+                            .database = options_given (options, "--database")
+                                            ? (int) options_number (options, "--database")
+                                            : -1};
     for (size_t i = 1; i < options->count; i++) {
-        self.forms[self.forms_count++] = (key_form_t){key_read (options->arguments[i]), i};
-        self.forms[self.forms_count++] = (key_form_t){bytes_text (options->arguments[i]), i};
+        const char *text = options->arguments[i];
+        self.forms[self.forms_count++] = (key_form_t){s_store (&self, key_read (text)), i};
+        self.forms[self.forms_count++] = (key_form_t){s_store (&self, bytes_text (text)), i};
     }
     qsort (self.forms, self.forms_count, sizeof *self.forms, s_by_key);
+    self.listed = s_listed_prefix (&self);
     return self;
+}
+
+bytes_t key_selection_find (const key_selection_t *self, cw_client_t *client, size_t argument)
+{
+    const char *text = self->options->arguments[argument];
+    return self->database < 0 ? key_find (client, text) : s_store (self, key_read (text));
+}
+
+bool key_selection_is_all (const key_selection_t *self)
+{
+    return (!self->prefix || !*self->prefix) && self->forms_count == 0 && self->database < 0;
 }
 
 void key_selection_clear (key_selection_t *self)
@@ -132,6 +173,7 @@ void key_selection_clear (key_selection_t *self)
         bytes_clear (&self->forms[i].key);
     free (self->forms);
     free (self->found);
+    free (self->listed);
     *self = (key_selection_t){0};
 }
 
@@ -151,7 +193,12 @@ static bool s_take_named (key_selection_t *self, bytes_t key)
 
 bool key_selection_take (key_selection_t *self, bytes_t key)
 {
-    bool wanted = (!self->prefix || key_begins (key, self->prefix)) &&
+    bytes_t name = key;
+    unsigned database;
+    if (self->database >= 0 &&
+        (!redis_layout_read_key (key, &database, &name) || (int) database != self->database))
+        return false;
+    bool wanted = (!self->prefix || key_begins (name, self->prefix)) &&
                   (self->forms_count == 0 || s_take_named (self, key));
     self->found[0] = self->found[0] || wanted;
     return wanted;
@@ -160,8 +207,10 @@ bool key_selection_take (key_selection_t *self, bytes_t key)
 bool key_selection_check (const key_selection_t *self, const char *name)
 {
     const options_t *options = self->options;
-    bool all = self->found[0] || !self->prefix || options->count > 1;
-    if (!all)
+    bool all = self->found[0] || (!self->prefix && self->database < 0) || options->count > 1;
+    if (!all && !self->prefix)
+        command_say ("not_found: %s has no key of database %d", name, self->database);
+    else if (!all)
         command_say ("not_found: %s has no such key: none begins with the --prefix", name);
     for (size_t i = 1; i < options->count; i++)
         if (!self->found[i]) {

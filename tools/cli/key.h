@@ -44,17 +44,24 @@ typedef struct {
     size_t argument;
 } key_form_t;
 
-/*  The keys of a file that an import takes, by --prefix and the keys after the file's name. */
+/*  The keys of a file that an import takes, by --database, --prefix and the keys after the file's
+ *  name. */
 typedef struct {
     const options_t *options;
     const char *prefix; /* or NULL */
     bool *found;       /* by argument: the file has that key; [0]: it has any selected key. Owned */
     key_form_t *forms; /* two for each argument, sorted by key; owned */
     size_t forms_count;
+    int database; /* of Redis, within which the prefix and the keys are meant; -1: none */
+    char *listed; /* a prefix for key_scan.h that covers the selection; owned. NULL: all keys */
 } key_selection_t;
 
 key_selection_t key_selection_new (const options_t *options, const char *prefix);
 void key_selection_clear (key_selection_t *self);
+/*  Works like key_find for the argument with this index, within the database. */
+bytes_t key_selection_find (const key_selection_t *self, cw_client_t *client, size_t argument);
+/*  Returns true if nothing narrows the selection. */
+bool key_selection_is_all (const key_selection_t *self);
 /*  Whether the key is selected. If so, it counts as found. */
 bool key_selection_take (key_selection_t *self, bytes_t key);
 /*  Says on standard error what was asked for, and is not in the file `name`. False: there is such

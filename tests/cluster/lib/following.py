@@ -7,11 +7,29 @@ import tempfile
 import time
 
 import harness
-from commands import PROGRAM
+from commands import DONE, PROGRAM, start
 
 
 def stamp(seconds):
     return datetime.datetime.fromtimestamp(seconds, datetime.timezone.utc).isoformat()
+
+
+@contextlib.contextmanager
+def paused_import(node, follower, *words):
+    """The import has named its moment, and writes only after the block: its undo folder's lock is a pipe until then."""
+    undo = pathlib.Path(follower.new_folder())
+    undo.mkdir()
+    os.mkfifo(undo / ".lock")
+    with start("--node", node.client_endpoint, "--timeout", "20000", "import", follower.path, "--undo", undo, *words) as process:
+        try:
+            first = process.stderr.readline()
+            assert first.startswith(b"the moment is"), first
+            yield undo
+        finally:
+            lock = os.open(undo / ".lock", os.O_RDONLY | os.O_NONBLOCK)
+            said = process.communicate()
+            os.close(lock)
+    assert process.returncode == DONE, said
 
 
 class Follower:

@@ -2,6 +2,7 @@
 
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
+	tests/core/key/history.c \
 	%D%/test_backup_folder.c \
 	%D%/test_csv_reader.c \
 	%D%/test_entry.c \
@@ -11,7 +12,9 @@ unit_tests += %D%/unit
 	%D%/test_json_reader.c \
 	%D%/test_key_table.c \
 	%D%/test_line_reader.c \
+	%D%/test_moment_text.c \
 	%D%/test_move_table.c \
+	%D%/test_newer_writes.c \
 	%D%/test_text_export.c \
 	%D%/test_tracker.c \
 	%D%/test_usage.c

@@ -38,6 +38,13 @@ Test (usage, options_that_exclude_each_other)
         {"export file --replace", "--live and --replace require --redis"},
         {"export file --redis redis://a", "--redis takes no FILE..."},
         {"export --redis redis://a --follow folder", "...--live follows the changes"},
+        {"import folder --at end --merge --database 3 --dry-run --list", "ok"},
+        {"import folder --at 09:50 --output - --csv", "ok"},
+        {"import folder --at noon", "--at needs..."},
+        {"import folder --at end --csv", "...require --output"},
+        {"import folder --at end --output file --merge", "--output changes no cluster..."},
+        {"import folder --verify --database 3", "--verify checks the whole folder..."},
+        {"import file --list", "...require --at"},
     };
     CASES_RUN (cases, command_line_check);
 }
