@@ -187,3 +187,22 @@ const user_row_t *user_table_find (const user_row_list_t *tokens, bytes_t key)
     return at < tokens->count && bytes_equal (tokens->items[at].key, key) ? &tokens->items[at]
                                                                           : NULL;
 }
+
+bool user_table_decode (user_table_t *self, bytes_t rows)
+{
+    user_rows_t record;
+    if (codec_decode (&user_rows_schema, rows, &record, NULL) != 0)
+        return false;
+    for (size_t i = 0; i < record.rows.count; i++)
+        user_table_merge (self, &record.rows.items[i]);
+    codec_clear (&user_rows_schema, &record);
+    return true;
+}
+
+bytes_t user_rows_encode (user_row_list_t rows)
+{
+    buffer_t buffer;
+    buffer_init (&buffer, SIZE_MAX);
+    codec_encode (&user_rows_schema, &(user_rows_t){.rows = rows}, &buffer);
+    return buffer_take (&buffer);
+}

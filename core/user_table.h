@@ -52,6 +52,11 @@ user_row_list_t user_table_tokens (const user_table_t *self);
 /*  Returns the token with this key in a list from user_table_tokens, or NULL. */
 const user_row_t *user_table_find (const user_row_list_t *tokens, bytes_t key);
 
+/*  These convert rows to and from the `object` of the op `user`. The caller owns the bytes. The
+ *  second merges the rows without a look at their tags, and returns false if they are malformed. */
+bytes_t user_rows_encode (user_row_list_t rows);
+bool user_table_decode (user_table_t *self, bytes_t rows);
+
 /*  Sets the tag, which the caller clears. */
 void user_row_sign (user_row_t *row, bytes_t row_key);
 /*  Returns true if the row's tag is valid under `row_key`. No tag is valid under an empty key. */

@@ -70,7 +70,8 @@
 #define FIELDS_user_reply(F, L, R) /* the reply to `user` */ \
     FIELDS_HEAD (F)                                          \
     L (user_status, users, LIMIT_USER_ROWS_COUNT)            \
-    L (label, pending, LIMIT_MEMBERS_COUNT) /* members that have not answered */
+    L (label, pending, LIMIT_MEMBERS_COUNT) /* members that have not answered */ \
+    F (BIN, object, 0, SIZE_MAX) /* of `export`: an encoded user_rows */
 
 #define FIELDS_token_node(F, L, R) F (TEXT, endpoint, 1, LIMIT_ENDPOINT_BYTES)
 

@@ -210,11 +210,27 @@ static const char *s_issue (gossip_t *self, const request_t *request)
     return NULL;
 }
 
+static const char *s_import (gossip_t *self, const request_t *request, effects_t *effects)
+{
+    user_rows_t record;
+    if (codec_decode (&user_rows_schema, request->object, &record, NULL) != 0)
+        return "object: it is missing or damaged; send it as the action `export` has returned it";
+    user_sync_restore (self, &record.rows);
+    codec_clear (&user_rows_schema, &record);
+    effects_log (effects, LEVEL_NOTICE, "an operator has restored users from a backup");
+    user_sync_spread (self, effects);
+    return NULL;
+}
+
 static const char *s_change_user (gossip_t *self, const request_t *request, effects_t *effects)
 {
+    if (s_asks (request, "import"))
+        return s_import (self, request, effects);
+    if (HAS (request, request, object))
+        return "object: only `import` takes it";
     bool issues = s_asks (request, "add") || s_asks (request, "rotate");
     if (!issues && !s_asks (request, "remove") && !s_asks (request, "remove_old"))
-        return "action: add, rotate, remove, remove_old or list is needed";
+        return "action: add, rotate, remove, remove_old, list, export or import is needed";
     if (!s_asks (request, "add") &&
         (HAS (request, request, role) || HAS (request, request, prefixes)))
         return "role, prefixes: only `add` takes them";
@@ -288,6 +304,12 @@ static void s_take (gossip_t *self, const admin_t *admin, const request_t *reque
     user_admin_t *own = &self->user_admin;
     bool user = admin->op == OP_USER, lists = user && s_asks (request, "list");
     const char *refusal = NULL;
+    if (user && s_asks (request, "export")) {
+        user_reply_t reply = {0};
+        GIVE (user_reply, &reply, object, user_rows_encode (self->users.table.rows));
+        s_reply (admin->request, &reply, effects);
+        return;
+    }
     if (lists)
         last_use_ask (self, effects);
     else

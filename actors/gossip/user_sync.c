@@ -90,6 +90,11 @@ static void s_merge_all (gossip_t *self, const user_row_list_t *rows, bool store
     }
 }
 
+void user_sync_restore (gossip_t *self, const user_row_list_t *rows)
+{
+    s_merge_all (self, rows, false);
+}
+
 /*  Checks all rows' signatures again, after the keys or the stage have changed. */
 static void s_review (gossip_t *self)
 {

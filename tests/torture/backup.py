@@ -3,11 +3,15 @@
 No moment may have a later write. The users' writes may go to fallbacks, so only the last moment must have all of them. A writer of its
 own makes strict writes, and each moment must have those that were acknowledged before its round began. The same holds for
 conditional writes.
+
+At last a secure cluster is lost as a whole. A new one with the same secret is restored from a shipped copy of the folder. It must
+serve the keys to the applications' token, and refuse that of a removed user.
 """
 import contextlib
 import datetime
 import itertools
 import json
+import shutil
 import threading
 import time
 
@@ -16,6 +20,7 @@ import clients
 import harness
 from checker import Finding
 from cluster import ask
+from commands import DONE as SERVED, Ran, environment
 from following import Follower, stamp
 from history import DONE, READ, WRITE, Operation
 from rig import Stuck
@@ -35,7 +40,9 @@ class Backup:
         self.zero = time.time() - self.history.now()
         self.nodes = rig.of_region(rig.story.regions[0])
         self.follower = stack.enter_context(Follower(self.nodes, program=rig.cartwheel, environment=rig.secret))
+        self.path = self.follower.path
         self.restored = 0
+        self.removed = None  # a token
         self.stopping, self.writer = threading.Event(), threading.Thread(target=self.write)
         self.writer.start()
         stack.callback(self.stop_writes)
@@ -55,14 +62,16 @@ class Backup:
         self.writer.join()
 
     def run(self, node, *words):
-        process = self.rig.begin(node, "--json", "--timeout", "20000", "import", self.follower.path, *words)
+        process = self.rig.begin(node, "--json", "--timeout", "20000", "import", self.path, *words)
         said = process.communicate()[0]
         if process.returncode != 0:
             raise Stuck("restore-fails", said)
         return json.JSONDecoder().raw_decode(said, said.index("{"))[0]
 
     def judge_moment(self, target, moment):
-        report = self.run(target, "--at", moment, "--undo", self.follower.new_folder())
+        return self.judge_keys(target, moment, self.run(target, "--at", moment, "--undo", self.follower.new_folder()))
+
+    def judge_keys(self, target, moment, report):
         began, ended = (seconds(report[name]) - self.zero for name in ("complete", "moment"))
         self.restored += 1
         requests = ({"op": "get", "key": key.encode(), "fields": True, "timeout": 20000} for key in self.history.keys())
@@ -75,6 +84,9 @@ class Backup:
 
     def judge(self, rng):
         """Call it when all replicas are equal."""
+        if self.rig.secret:
+            self.removed = self.rig.new_token("former")
+            self.rig.begin(self.rig.members[0], "user", "remove", "former").communicate()
         now = time.time()
         self.rig.need(lambda: self.follower.complete() >= now, "backup-lags", self.follower.log.read_text)
         self.follower.kill()
@@ -83,3 +95,22 @@ class Backup:
         for moment in [stamp(rng.uniform(seconds(one["from"]), seconds(one["to"]))) for one in ranges] + ["end"]:
             for one in self.judge_moment(target, moment):
                 self.rig.findings.append(Finding("backup-" + one.name, "at %s: %s" % (moment, one.text), one.key))
+
+    def judge_loss(self):
+        """Call it after `judge`, when the cluster has stopped."""
+        rig, node = self.rig, self.rig.nodes[0]
+        self.path = shutil.copytree(self.follower.path, self.follower.new_folder())
+        shutil.rmtree(self.follower.path)
+        rig.found_anew()
+        early = rig.begin(node, "put", "written-before-the-restore", "x")
+        if early.communicate() and early.returncode != 0:
+            raise Stuck("restore-fails", "the new cluster takes no write")
+        report = self.run(node, "--at", "end", "--merge")
+        rig.wait_healthy()
+        for token, wanted in (rig.gateways[0].environment["CARTWHEEL_TOKEN"], True), (self.removed, False):
+            ran = Ran("--node", node.client_endpoint, "get", "written-before-the-restore", env=environment(CARTWHEEL_TOKEN=token))
+            if (ran.status == SERVED) != wanted:
+                raise Stuck("loss-forgets-user" if wanted else "loss-revives-user", repr(ran))
+        for one in self.judge_keys(node, "end", report):
+            rig.findings.append(Finding("loss-" + one.name, one.text, one.key))
+        rig.stop()

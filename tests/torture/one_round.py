@@ -178,6 +178,9 @@ class Round:
             self.read_back_commands()
         self.backup.judge(random.Random(self.seed))
         self.rig.stop()
+        if self.rig.secret:
+            self.history.tell("-- the whole cluster is lost")
+            self.backup.judge_loss()
         return since
 
     def judge(self):

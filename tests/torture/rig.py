@@ -158,6 +158,16 @@ class Rig:
         for node in self.nodes:  # so that none founds a cluster after it has lost its folder
             node.settings["cluster/seeds"] = " ".join(one.gossip for one in self.nodes if one is not node)
 
+    def found_anew(self):
+        """After `stop`, erases all disks, and starts a new cluster of three. The gateways stay down."""
+        self.held, self.members = set(self.gateways), self.nodes[:3]
+        self.cluster.set_seeds()
+        for node in self.nodes:
+            self.empty(node)
+        for node in self.members:
+            node.launch()
+        self.wait_healthy()
+
     def stop(self):
         self.supervise()
         running = [*self.gateways, *self.members]

@@ -1,7 +1,9 @@
 ##  Makefile.inc - `cartwheel export`, `import` and `watch`
 
 libtools_a_SOURCES += \
+	%D%/backup_clock.c %D%/backup_clock.h \
 	%D%/backup_folder.c %D%/backup_folder.h \
+	%D%/backup_users.c %D%/backup_users.h \
 	%D%/backup_writer.c %D%/backup_writer.h \
 	%D%/cluster_time.c %D%/cluster_time.h \
 	%D%/cmd_export.c \
@@ -44,6 +46,7 @@ libtools_a_SOURCES += \
 	%D%/text_import.c %D%/text_import.h \
 	%D%/thinning.c %D%/thinning.h \
 	%D%/tracker.c %D%/tracker.h \
+	%D%/users_file.c %D%/users_file.h \
 	%D%/watcher.c %D%/watcher.h \
 	%D%/whole_key.c %D%/whole_key.h
 tools_libraries += $(CSV_LIBS) $(HIREDIS_LIBS)

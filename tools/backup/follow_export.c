@@ -7,9 +7,10 @@
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "backup_clock.h"
 #include "backup_folder.h"
+#include "backup_users.h"
 #include "backup_writer.h"
-#include "cluster_time.h"
 #include "follower.h"
 #include "messages/memory.h"
 #include "thinning.h"
@@ -20,6 +21,7 @@
 
 #define THINNING_MS 60000u /* between two runs of the thinning */
 #define LATE_MS 10000u     /* A round that is overdue by this much follows a gap. */
+#define BEHIND_MS 1000u    /* Two readings of the cluster's time may differ by this much. */
 #define TELL_MS 60000u     /* between two lines about a backup that stays incomplete */
 #define METRIC "cartwheel_backup_complete_seconds"
 
@@ -27,10 +29,10 @@ typedef struct {
     const options_t *options;
     follower_t follower;
     backup_writer_t writer;
-    cluster_time_t time;
+    backup_clock_t clock;
+    backup_users_t users;
     uint64_t complete_ms; /* when the last whole round began */
-    bool behind;          /* This machine's clock is behind the date of the last file. */
-    bool skewed;          /* The clock differs from the cluster's. */
+    bool behind;          /* The cluster's clock is behind the date of the last file. */
     bool told_whole;
     uint64_t told_ms;
     bool metrics_fail;
@@ -80,7 +82,7 @@ static void *s_thin (void *argument)
 /*  Thinning uses the earlier of two clocks, so that one fast clock cannot delete the history. */
 static uint64_t s_earlier_clock_ms (const follow_export_t *self)
 {
-    return MIN (timestamp_now_ms (), cluster_time_ms (&self->time));
+    return MIN (timestamp_now_ms (), backup_clock_min_ms (&self->clock));
 }
 
 static void s_start_thinning (follow_export_t *self)
@@ -120,36 +122,23 @@ static bool s_write_metrics (follow_export_t *self)
     return rc == 0;
 }
 
-/*  Asks for the cluster's time, and returns false if no node tells it. Even a time that the nodes
- *  doubt is used, because a wrong one can only delay the thinning. */
+/*  Reads the cluster's time for the first round, and returns false if no node tells it. */
 static bool s_ask_time (follow_export_t *self)
 {
-    cluster_time_t time;
-    cluster_time_ask (&time, self->follower.members.client);
-    if (time.ahead_ms != 0)
-        self->time = time;
-    return time.ahead_ms != 0;
+    cw_client_t *client = self->follower.members.client;
+    bool known = backup_clock_set (&self->clock, client);
+    if (!known)
+        command_say ("the cluster's time cannot be read: %s", cw_error (client));
+    return known;
 }
 
-static int64_t s_skew_ms (const follow_export_t *self)
+/*  Reads what a round needs beside the keys: the time, and the users. */
+static void s_ask_cluster (follow_export_t *self)
 {
-    return (int64_t) (timestamp_now_ms () - cluster_time_ms (&self->time));
-}
-
-/*  Warns of clock skew. It first reads the cluster's time again, which may have been set too. */
-static void s_check_clock (follow_export_t *self)
-{
-    if (!self->skewed && llabs (s_skew_ms (self)) > BACKUP_FOLDER_SKEW_MS)
-        s_ask_time (self);
-    int64_t skew_ms = s_skew_ms (self);
-    if (!self->skewed && llabs (skew_ms) > BACKUP_FOLDER_SKEW_MS) {
-        char *skew = print_duration ((uint64_t) llabs (skew_ms) / 1000);
-        command_say ("warning: this machine's clock dates the backup, and is %s %s the cluster's; "
-                     "set the clocks (NTP)",
-                     skew, skew_ms > 0 ? "ahead of" : "behind");
-        free (skew);
-    }
-    self->skewed = llabs (skew_ms) > BACKUP_FOLDER_SKEW_MS;
+    cw_client_t *client = member_poll_client (&self->follower.members);
+    if (client && backup_clock_set (&self->clock, client) && self->options->certificate)
+        backup_users_save (&self->users, client, self->writer.path, self->writer.cluster_id,
+                           backup_clock_min_ms (&self->clock));
 }
 
 /*  Updates the metric's time. It is 0 while the clock is behind the folder's dates, so that the
@@ -157,19 +146,13 @@ static void s_check_clock (follow_export_t *self)
 static void s_note_time (follow_export_t *self)
 {
     const backup_rounds_t *round = &self->writer.rounds;
-    bool behind = timestamp_now_ms () + 1 < round->ended;
+    bool behind = backup_clock_max_ms (&self->clock) + BEHIND_MS < round->ended;
     if (behind && !self->behind)
         command_say ("warning: the backup's last file is dated in the future, so new rounds can be "
                      "restored only with --at end; set the clock, or choose a new folder");
     self->behind = behind;
     if (round->whole || behind)
         self->complete_ms = behind ? 0 : round->began;
-}
-
-/*  Returns `complete_ms` by the cluster's clock. */
-static uint64_t s_cluster_complete_ms (const follow_export_t *self)
-{
-    return self->complete_ms > 0 ? self->complete_ms - (uint64_t) s_skew_ms (self) : 0;
 }
 
 static void s_tell (follow_export_t *self)
@@ -202,14 +185,14 @@ static bool s_round (follow_export_t *self)
     follower_t *follower = &self->follower;
     backup_writer_t *writer = &self->writer;
     uint64_t pause_ms = follower->began_us > 0 ? 2 * (uint64_t) follower->every_ms + LATE_MS : 0;
-    if (backup_writer_begin_round (writer, timestamp_now_ms ()) != 0 || !follower_poll (follower) ||
-        !follower_read (follower))
+    if (backup_writer_begin_round (writer, backup_clock_min_ms (&self->clock)) != 0 ||
+        !follower_poll (follower) || !follower_read (follower))
         return false;
+    s_ask_cluster (self);
     writer->rounds.damaged = follower->tracker.damaged;
     if (backup_writer_end_round (writer, tracker_is_whole (&follower->tracker), pause_ms,
-                                 timestamp_now_ms ()) != 0)
+                                 backup_clock_max_ms (&self->clock)) != 0)
         return false;
-    s_check_clock (self);
     s_note_time (self);
     s_write_metrics (self);
     s_tell (self);
@@ -233,7 +216,8 @@ static bool s_resume (follow_export_t *self)
         command_say ("%s", folder.why);
         self->broken = true;
     } else if (folder.tip) {
-        const backup_file_t *whole = backup_folder_before (&folder, timestamp_now_ms ());
+        const backup_file_t *whole =
+            backup_folder_before (&folder, backup_clock_max_ms (&self->clock));
         self->complete_ms = whole ? whole->rounds.began : 0;
         writer->rounds = folder.tip->rounds;
     }
@@ -259,8 +243,8 @@ command_exit_t follow_export_run (const options_t *options)
         follower->members.needs_all_keys = true;
         follower->stop = interrupt_open_for_server ();
         member_poll_name (&follower->members, options_text (options, "--label"), self->writer.path);
-        follower->members.complete_ms = s_cluster_complete_ms (self);
-        while (s_round (self) && follower_tell (follower, s_cluster_complete_ms (self)) &&
+        follower->members.complete_ms = self->complete_ms;
+        while (s_round (self) && follower_tell (follower, self->complete_ms) &&
                follower_wait (follower))
             continue;
         close (follower->stop);
@@ -282,6 +266,7 @@ command_exit_t follow_export_run (const options_t *options)
     if (result == COMMAND_DONE && (!begun || self->broken || *self->writer.why))
         result = COMMAND_REFUSED;
     follower_close (follower);
+    backup_users_clear (&self->users);
     backup_writer_clear (&self->writer);
     free (self);
     return result;

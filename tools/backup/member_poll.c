@@ -255,6 +255,7 @@ static void s_connect (member_poll_t *self)
     }
     if (!self->pipeline || !bytes_equal (buffer_view (&list), bytes_text (readers->endpoints))) {
         pipeline_destroy (&self->pipeline);
+        cw_destroy (&self->asker);
         free (readers->endpoints);
         readers->endpoints = count > 0 ? memory_text (list.data, list.size) : NULL;
         readers->server_keys_count = count;
@@ -290,6 +291,13 @@ cw_status_t member_poll_run (member_poll_t *self, tracker_t *tracker, bytes_t pr
     unsigned w = self->pipeline ? MIN (self->w, last_w) : 1;
     tracker_end_poll (tracker, w, began_ms, clock_now_ms ());
     return CW_OK;
+}
+
+cw_client_t *member_poll_client (member_poll_t *self)
+{
+    if (!self->asker && self->pipeline)
+        self->asker = connect_cluster (&self->readers);
+    return self->asker;
 }
 
 cw_status_t member_poll_open (member_poll_t *self, const options_t *options)
@@ -341,6 +349,7 @@ void member_poll_close (member_poll_t *self)
     pipeline_destroy (&self->pipeline);
     roll_call_clear (&self->calls);
     answer_clear (&self->view);
+    cw_destroy (&self->asker);
     cw_destroy (&self->client);
     free (self->readers.endpoints);
     free (self->readers.server_keys);

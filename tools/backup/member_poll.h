@@ -29,6 +29,7 @@ typedef struct {
     roll_call_t calls;
     options_t readers;    /* the pipeline's options: the members to read from, and r */
     pipeline_t *pipeline; /* connected to members that have answered; NULL: there are none */
+    cw_client_t *asker;   /* likewise, once member_poll_client has opened it */
     char why[LIMIT_SENTENCE_BYTES]; /* the cause of a failure, or else of the last missed member */
     reason_t reason;                /* of a failure that a node has caused */
     bool refused;                   /* The log has said that the nodes turn this client away. */
@@ -44,5 +45,8 @@ void member_poll_name (member_poll_t *self, const char *label, const char *folde
 
 /*  Makes one poll. The pipeline must be idle. Returns an error only if a retry cannot help. */
 cw_status_t member_poll_run (member_poll_t *self, tracker_t *tracker, bytes_t prefix);
+/*  Returns a client of the members that have answered the last poll, or NULL. It is valid until the
+ *  next poll. */
+cw_client_t *member_poll_client (member_poll_t *self);
 
 #endif

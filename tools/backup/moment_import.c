@@ -10,6 +10,7 @@
 #include "moment_text.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
+#include "users_file.h"
 
 #define AHEAD_MS 2000u /* A write may be dated this far after its round without a warning. */
 
@@ -113,7 +114,7 @@ static void s_tell_damaged (moment_import_t *self, const backup_file_t *file)
 static command_exit_t s_verify (moment_import_t *self)
 {
     backup_folder_t *folder = &self->folder;
-    size_t faults = 0;
+    size_t faults = users_file_verify (folder->path);
     for (size_t i = 0; i < folder->count; i++)
         if (backup_folder_verify (folder, &folder->files[i]) != 0) {
             command_say ("%s", folder->why);

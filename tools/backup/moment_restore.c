@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "backup_users.h"
 #include "tools/cli/key_scan.h"
 #include "tools/common/print.h"
 
@@ -213,7 +214,6 @@ command_exit_t moment_restore_compare (moment_import_t *self, cw_client_t *clien
 command_exit_t moment_restore_run (moment_import_t *self, cw_client_t *client)
 {
     bool dry = options_given (self->options, "--dry-run");
-    (void) client;
     s_warn_of_other_cluster (self);
     if (s_is_unsaved (self) && self->listed + self->rollback.counts.present > 0) {
         command_say ("the cluster has selected keys, so nothing was changed; add --merge to bring "
@@ -227,6 +227,11 @@ command_exit_t moment_restore_run (moment_import_t *self, cw_client_t *client)
         command_say (self->rollback.merges
                          ? "the import stopped early; it is safe to run it again"
                          : "the import stopped early; run it again, with a new folder for --undo");
+    /* The users come last, so that no application sees half of its keys. */
+    if (result == COMMAND_DONE && key_selection_is_all (&self->selection) &&
+        !self->moment->rounds.undo)
+        result = backup_users_restore (self->options, client, self->folder.path,
+                                       self->folder.cluster_id, dry, self->report);
     return result == COMMAND_DONE && self->rollback.counts.refused > 0 ? COMMAND_REFUSED : result;
 }
 

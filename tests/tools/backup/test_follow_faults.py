@@ -11,6 +11,7 @@ import pathlib
 import shutil
 import signal
 import subprocess
+import tempfile
 import time
 import types
 
@@ -42,27 +43,45 @@ class Faults(test_follow.Case):
         wanted = len(os.listdir(follower.path)) + count
         wait_for(lambda: len(os.listdir(follower.path)) >= wanted, "further rounds", SECONDS)
 
-    def test_a_clock_that_leaps_is_reported_and_loses_no_history(self):
-        node = self.one()
-        library, shift = node.folder + "/shift.so", pathlib.Path(node.folder, "shift")
-        subprocess.run(["cc", "-shared", "-fPIC", "-o", library, "-xc", "-"], input=SHIFT, text=True, check=True)
-        self.command(node, "put", "cart", "milk", "--ttl", "1d")
-        follower = self.enterContext(Follower([node], environment={"LD_PRELOAD": library, "SHIFT_LINK": str(shift)}))
+    def new_clock(self):
+        """Returns the variables for a process, and a link whose target shifts its clock by so many seconds."""
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="cartwheel-")))
+        subprocess.run(["cc", "-shared", "-fPIC", "-o", folder / "shift.so", "-xc", "-"], input=SHIFT, text=True, check=True)
+        return {"LD_PRELOAD": str(folder / "shift.so"), "SHIFT_LINK": str(folder / "shift")}, folder / "shift"
+
+    def test_the_clock_of_the_follower_shifts_no_moment_and_loses_no_history(self):
+        node, (variables, shift), moments = self.one(), self.new_clock(), []
+        shift.symlink_to("-20")
+        follower = self.enterContext(Follower([node], environment=variables))
+        for value, warning in ("milk", "behind the cluster's"), ("tea", "ahead of the cluster's"):
+            self.command(node, "put", "cart", value, "--ttl", "1d")
+            moments.append((follower.moment(), value))
+            self.assertIn(warning, follower.log.read_text())
+            shift.unlink()
+            shift.symlink_to(str(100 * DAY))
+            follower.kill()
+            follower.launch()  # Each start thins the folder.
+        for moment, value in moments:
+            self.assertNotIn("warning", self.restore(node, follower, moment))
+            self.assertEqual(self.value(node), value)
+
+    def test_a_cluster_whose_clock_leaps_is_reported_and_loses_no_history(self):
+        node, (variables, shift) = self.one(), self.new_clock()
+        node.environment = variables
+        node.restart()
+        self.command(node, "put", "cart", "milk")
+        follower = self.enterContext(Follower([node]))
         good = follower.moment()
-        self.command(node, "put", "cart", "tea", "--ttl", "1d")
-        follower.catch_up()
         shift.symlink_to(str(100 * DAY))
-        wait_for(lambda: "ahead of the cluster's" in follower.log.read_text(), "the warning", SECONDS)
+        wait_for(lambda: follower.complete() > time.time() + DAY, "a round in the future", SECONDS)
         follower.kill()
-        follower.launch()  # Each start thins the folder.
+        follower.launch()
         self.wait_rounds(follower)
-        self.assertIn("has a gap", self.restore(node, follower, stamp(time.time()), status=REFUSED))
         shift.unlink()
-        self.command(node, "put", "cart", "soap", "--ttl", "1d")
+        self.command(node, "put", "cart", "soap")
         wait_for(lambda: follower.complete() == 0, "the metric to raise the alert", SECONDS)
         self.wait_rounds(follower)
         follower.kill()
-        self.assertEqual([path.name for path in follower.path.glob("000000000001-*")], [FIRST])
         for moment, value in (good, "milk"), ("end", "soap"):
             self.assertIn("dated in the future", self.restore(node, follower, moment))
             self.assertEqual(self.value(node), value)
