@@ -102,6 +102,7 @@ cartwheel_library([MICROHTTPD], [libmicrohttpd >= 0.9.75], [libmicrohttpd], [lib
 cartwheel_library([EVENT], [libevent_core >= 2.1.12 libevent_openssl], [libevent], [libevent-dev])
 cartwheel_library([OPENSSL], [openssl >= 1.1.1], [OpenSSL], [libssl-dev])
 cartwheel_library([JANSSON], [jansson >= 2.13], [jansson], [libjansson-dev])
+cartwheel_library([ZSTD], [libzstd >= 1.4], [zstd], [libzstd-dev])
 dnl The scripts of Redis are written for Lua 5.1, which later versions do not run alike.
 PKG_CHECK_EXISTS([lua-5.1], [cartwheel_lua=lua-5.1], [cartwheel_lua=lua5.1])
 cartwheel_library([LUA], [$cartwheel_lua >= 5.1.5], [Lua 5.1], [liblua5.1-0-dev])

@@ -159,6 +159,12 @@ groups:
         annotations:
           summary: "The continuous backup at {{ $labels.instance }} is over five minutes behind, or its clock is wrong"
 
+      - alert: CartwheelBackupDamaged
+        expr: time() - cartwheel_backup_damage_seconds < 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The continuous backup at {{ $labels.instance }} had a damaged or missing file within the last day"
+
       - alert: CartwheelRedisMerges
         expr: increase(cartwheel_redis_merged_commands_total[10m]) > 0 # from `cartwheel redis --metrics`
         for: 1m

@@ -5,6 +5,7 @@ load   Three nodes take RATE (2000) puts a second for RUN_SECONDS (30), in ROUND
 keys   The follower's peak memory and CPU time for a full backup of each number of KEYS ("1000000 10000000"), and for a restart.
 watch  The time from a put's reply to its line in `watch`, on three nodes, and with one of them frozen.
 unused The share of the change log in a node's instructions for puts, without a follower. It needs valgrind, and -g in CFLAGS.
+size   The folder's bytes for SESSIONS (10000) sessions of 1 KB and their renewals, and for each new member of a set of 2,000.
 
 The arguments choose these parts.
 """
@@ -13,6 +14,7 @@ import os
 import random
 import re
 import signal
+import socket
 import statistics
 import subprocess
 import sys
@@ -23,10 +25,12 @@ from cluster import Cluster, ask
 from commands import PROGRAM
 from fields import cpu_us
 from following import Follower
+from real_redis import encode, listens
 
 RATE, SECONDS = os.environ.get("RATE", "2000"), os.environ.get("RUN_SECONDS", "30")
 ROUNDS = int(os.environ.get("ROUNDS", 5))
 KEYS = os.environ.get("KEYS", "1000000 10000000").split()
+SESSIONS = int(os.environ.get("SESSIONS", 10000))
 
 
 def bench(nodes, *words):
@@ -110,7 +114,50 @@ def unused():
     print("%d puts: %.0f instructions each, %.0f of them in the change log" % (puts, total / puts, log / puts))
 
 
+def send(address, commands):
+    """Sends Redis commands whose replies have one line."""
+    with socket.create_connection(address) as link, link.makefile("rb") as replies:
+        for first in range(0, len(commands), 100):
+            batch = commands[first:first + 100]
+            link.sendall(b"".join(map(encode, batch)))
+            assert all(replies.readline()[:1] in b"+:" for _ in batch), "a command has failed"
+
+
+def sizes(follower, address):
+    def row(title, *batches):
+        """Prints the growth of the folder for each command. Each batch begins in another round."""
+        before = set(follower.files())
+        for batch in batches:
+            send(address, batch)
+            follower.catch_up()
+        added = sum(path.stat().st_size for path in set(follower.files()) - before)
+        print("%s: %.0f bytes" % (title, added / max(sum(map(len, batches)), len(batches))), flush=True)
+    values = {b"session:" + os.urandom(16).hex().encode(): os.urandom(1000) for _ in range(SESSIONS)}
+    row("a round without changes", [], [], [])
+    row("a new session of 1,000 random bytes", [(b"SET", key, value, b"EX", b"3600") for key, value in values.items()])
+    for title in "its first renewal", "a later renewal":
+        row(title, [(b"EXPIRE", key, b"3600") for key in values])
+    row("a SET of the same value", [(b"SET", key, value, b"EX", b"3600") for key, value in values.items()])
+    carts = (json.dumps([{"product": random.randrange(10 ** 6), "amount": random.randrange(9)} for _ in range(30)]) for _ in values)
+    row("a SET of 1,000 bytes of new JSON", [(b"SET", key, cart.encode()[:1000], b"EX", b"3600") for key, cart in zip(values, carts)])
+    send(address, [(b"SADD", b"set", *(b"user:%d" % number for number in range(2000)))])
+    follower.catch_up()
+    row("an SADD to a set of 2,000, with its round", *([(b"SADD", b"set", b"new:%d" % number)] for number in range(5)))
+
+
+def size():
+    address = harness.host_port(harness.free_endpoints(1)[0])
+    with Cluster(3) as cluster, Follower(cluster.nodes) as follower, subprocess.Popen(
+            [PROGRAM, "--node", cluster[0].client_endpoint, "redis", "--listen", "%s:%d" % address], stderr=subprocess.DEVNULL) as gateway:
+        try:
+            harness.wait_for(lambda: listens(address), "the gateway")
+            follower.catch_up()
+            sizes(follower, address)
+        finally:
+            gateway.terminate()
+
+
 if __name__ == "__main__":
-    PARTS = {"load": load, "keys": keys, "watch": watch, "unused": unused}
+    PARTS = {"load": load, "keys": keys, "watch": watch, "unused": unused, "size": size}
     for part in sys.argv[1:] or PARTS:
         PARTS[part]()

@@ -113,7 +113,7 @@ class Package(harness.Case):
             unit = file.read()
         self.assertIn("EnvironmentFile=/etc/cartwheel/redis-%i.env\nExecStart=/usr/bin/cartwheel redis $OPTIONS", unit)
         self.check_unit(unit)
-        for needed in "libevent", "libhiredis", "liblua5.1", "lua-cjson", "lua-bitop":
+        for needed in "libevent", "libhiredis", "liblua5.1", "lua-cjson", "lua-bitop", "libzstd":
             self.assertIn(needed, self.run_all("dpkg-deb", "--field", first, "Depends"))
         self.run_all("bash", "-c", ". '%s/usr/share/bash-completion/completions/cartwheel' && complete -p cartwheel" % self.root)
         sources = r"(^|[^a-z/.-])(config|docs|tests|tools)/[a-z].*"

@@ -7,30 +7,24 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
-#include "core/key/contents.h"
 #include "core/hash.h"
+#include "prefix_list.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
 
-#define NAME_FORMAT "%012" PRIu64 "-%012" PRIu64
-
-char *backup_folder_path (const char *folder, const backup_rounds_t *rounds)
+char *backup_folder_path (const backup_folder_t *self, const backup_file_t *file)
 {
-    return print_format ("%s/" NAME_FORMAT, folder, rounds->first, rounds->last);
-}
-
-static int s_fail_file (backup_folder_t *self, const backup_file_t *file)
-{
-    snprintf (self->why, sizeof self->why, "%.512s/" NAME_FORMAT " %s", self->path,
-              file->rounds.first, file->rounds.last, file->damage);
-    return -1;
+    char name[ROUND_FILE_NAME_BYTES];
+    round_file_name (name, file->old ? 0 : file->history, &file->rounds);
+    return print_format ("%s/%s", self->path, name);
 }
 
 static FILE *s_open_file (const backup_folder_t *self, backup_file_t *file)
 {
-    char *path = backup_folder_path (self->path, &file->rounds);
+    char *path = backup_folder_path (self, file);
     FILE *stream = fopen (path, "re");
     if (!stream)
         file->damage = errno == EACCES ? "may not be read by this user" : "cannot be opened";
@@ -38,64 +32,93 @@ static FILE *s_open_file (const backup_folder_t *self, backup_file_t *file)
     return stream;
 }
 
-/* ---- the list of files ---- */
-
-/*  Returns false unless the name is FIRST-LAST, so the temporary files of rsync are ignored. */
-static bool s_parse_name (const char *name, backup_rounds_t *rounds)
+static bool s_has_tail (const backup_file_t *file)
 {
-    char *rest, printed[48];
-    rounds->first = strtoull (name, &rest, 10);
-    rounds->last = *rest ? strtoull (rest + 1, NULL, 10) : 0;
-    snprintf (printed, sizeof printed, NAME_FORMAT, rounds->first, rounds->last);
-    return !strcmp (printed, name) && rounds->first > 0 && rounds->first <= rounds->last;
+    return file->tail.rounds.last > 0;
 }
 
-static void s_read_rounds (backup_folder_t *self, backup_file_t *file)
+/*  Returns true if both files end with the same round. */
+static bool s_end_alike (const backup_file_t *one, const backup_file_t *other)
 {
+    return one->rounds.last == other->rounds.last && one->rounds.ended == other->rounds.ended;
+}
+
+/* ---- the list of files ---- */
+
+static void s_read_tail (backup_folder_t *self, backup_file_t *file)
+{
+    struct stat status;
     FILE *stream = s_open_file (self, file);
     if (!stream)
         return;
-    archived_t last;
-    file->damage = archive_read_last (stream, &last);
+    file->bytes = fstat (fileno (stream), &status) == 0 ? (uint64_t) status.st_size : 0;
+    file->damage = round_tail_read (&file->tail, stream, &file->rounds, file->old);
     fclose (stream);
-    const backup_rounds_t *rounds = &last.record.rounds;
-    if (!file->damage && (rounds->first != file->rounds.first || rounds->last != file->rounds.last))
-        file->damage = "does not have the rounds that its name says";
-    if (!file->damage) {
-        if (rounds->first == 1 && rounds->cluster_id.size > 0)
-            snprintf (self->cluster_id, sizeof self->cluster_id, "%.*s",
-                      (int) rounds->cluster_id.size, (const char *) rounds->cluster_id.data);
-        file->rounds = *rounds;
-        file->rounds.cluster_id = bytes_view (NULL, 0);
+    if (file->damage) {
+        round_tail_clear (&file->tail);
+        return;
     }
-    archived_clear (&last);
+    file->rounds = file->tail.rounds;
+    file->rounds.cluster_id = bytes_view (NULL, 0);
+    if (file->old) /* The upper half of other ids is a time, and never 0. */
+        file->history = (uint32_t) hash_bytes (file->tail.rounds.cluster_id) | 1;
+}
+
+static int s_order (uint64_t one, uint64_t other)
+{
+    return (one > other) - (one < other);
 }
 
 static int s_by_rounds (const void *a, const void *b)
 {
-    const backup_rounds_t *one = a, *other = b;
-    if (one->last != other->last)
-        return one->last < other->last ? -1 : 1;
-    return (one->first < other->first) - (one->first > other->first);
+    const backup_file_t *one = a, *other = b;
+    int order = s_order (one->history, other->history);
+    order = order ? order : s_order (one->rounds.last, other->rounds.last);
+    return order ? order : s_order (other->rounds.first, one->rounds.first);
 }
 
-static void s_link (backup_folder_t *self)
+/*  A follower may resume an older copy of its folder, so rounds of one number may differ. */
+static int s_by_time (const void *a, const void *b)
 {
-    self->tip = NULL;
-    for (size_t i = 0; i < self->count; i++) {
-        backup_file_t *file = &self->files[i];
-        file->parent = NULL;
-        for (size_t k = i; k-- > 0 && !file->parent;) {
-            backup_file_t *other = &self->files[k];
-            if (other->rounds.last + 1 < file->rounds.first)
-                break;
-            if (other->chained && other->rounds.last + 1 == file->rounds.first &&
-                other->rounds.id == file->rounds.parent)
-                file->parent = other;
+    const backup_file_t *one = a, *other = b;
+    return one->history == other->history && one->rounds.ended != other->rounds.ended
+               ? s_order (one->rounds.ended, other->rounds.ended)
+               : s_by_rounds (a, b);
+}
+
+/*  Gives each file without a tail a history and a time, from the other files. */
+static void s_place_damaged (backup_folder_t *self)
+{
+    uint64_t history = 1, ended = 0;
+    for (size_t i = 0; i < self->all_count; i++)
+        if (self->all[i].history > 0 && self->all[i].history <= UINT32_MAX)
+            history = self->all[i].history;
+    for (size_t i = 0; i < self->all_count; i++)
+        self->all[i].history = self->all[i].history ? self->all[i].history : history;
+    qsort (self->all, self->all_count, sizeof *self->all, s_by_rounds);
+    self->histories = 0;
+    for (backup_file_t *file = self->all; file < self->all + self->all_count; file++) {
+        if (file == self->all || file->history != file[-1].history) {
+            self->histories++;
+            ended = 0;
         }
-        file->chained = !file->damage && (file->parent || file->rounds.first == 1);
-        self->tip = file->chained ? file : self->tip;
+        if (!s_has_tail (file)) /* A wider file may have the date of the same round. */
+            for (size_t i = (size_t) (file - self->all);
+                 i < self->all_count && self->all[i].history == file->history &&
+                 self->all[i].rounds.last == file->rounds.last;
+                 i++)
+                ended = s_has_tail (&self->all[i]) ? self->all[i].rounds.ended : ended;
+        ended = file->rounds.ended = s_has_tail (file) ? file->rounds.ended : ended;
     }
+}
+
+static void s_forget_files (backup_folder_t *self)
+{
+    for (size_t i = 0; i < self->all_count; i++)
+        round_tail_clear (&self->all[i].tail);
+    free (self->all);
+    self->all = NULL;
+    self->all_count = 0;
 }
 
 static int s_list (backup_folder_t *self)
@@ -104,18 +127,91 @@ static int s_list (backup_folder_t *self)
     int count = scandir (self->path, &entries, NULL, NULL);
     if (count < 0)
         return -1;
-    free (self->files);
-    self->files = memory_new ((size_t) count, sizeof *self->files);
-    self->count = 0;
+    s_forget_files (self);
+    self->all = memory_new ((size_t) count, sizeof *self->all);
     for (int i = 0; i < count; i++) {
-        if (s_parse_name (entries[i]->d_name, &self->files[self->count].rounds))
-            s_read_rounds (self, &self->files[self->count++]);
+        backup_file_t *file = &self->all[self->all_count];
+        if (round_file_parse_name (entries[i]->d_name, &file->history, &file->rounds)) {
+            file->old = file->history == 0;
+            s_read_tail (self, file);
+            self->all_count++;
+        }
         free (entries[i]);
     }
     free (entries);
-    qsort (self->files, self->count, sizeof *self->files, s_by_rounds);
-    s_link (self);
+    s_place_damaged (self);
+    qsort (self->all, self->all_count, sizeof *self->all, s_by_time);
     return 0;
+}
+
+/* ---- histories and chains ---- */
+
+static backup_file_t *s_find_parent (const backup_folder_t *self, size_t index)
+{
+    const backup_rounds_t *rounds = &self->files[index].rounds;
+    for (bool seen = false; index-- > 0;) {
+        backup_file_t *other = &self->files[index];
+        bool precedes = other->rounds.last + 1 == rounds->first;
+        bool is_parent = precedes && other->rounds.id == rounds->parent;
+        if (is_parent && other->chained)
+            return other;
+        if (seen && !precedes)
+            break;
+        seen = seen || is_parent;
+    }
+    return NULL;
+}
+
+static void s_link (backup_folder_t *self)
+{
+    self->tip = NULL;
+    for (size_t i = 0; i < self->count; i++) {
+        backup_file_t *file = &self->files[i];
+        file->parent = file->damage || file->rounds.first == 1 ? NULL : s_find_parent (self, i);
+        file->chained = !file->damage && (file->parent || file->rounds.first == 1);
+        file->complete =
+            file->chained && (file->rounds.whole || (file->parent && file->parent->complete));
+        self->tip = file->chained ? file : self->tip;
+    }
+}
+
+bool backup_folder_select_id (backup_folder_t *self, uint64_t history)
+{
+    self->history = history;
+    self->files = self->all;
+    self->count = 0;
+    *self->cluster_id = '\0';
+    for (size_t i = self->all_count; i-- > 0;) {
+        bytes_t cluster = self->all[i].tail.rounds.cluster_id;
+        if (self->all[i].history != history)
+            continue;
+        self->files = &self->all[i];
+        self->count++;
+        if (cluster.size > 0 && !*self->cluster_id)
+            snprintf (self->cluster_id, sizeof self->cluster_id, "%.*s", (int) cluster.size,
+                      (const char *) cluster.data);
+    }
+    s_link (self);
+    return self->count > 0;
+}
+
+bool backup_folder_select (backup_folder_t *self, size_t index)
+{
+    for (size_t i = 0; i < self->all_count; i++)
+        if ((i == 0 || self->all[i].history != self->all[i - 1].history) && index-- == 0)
+            return backup_folder_select_id (self, self->all[i].history);
+    return false;
+}
+
+/*  Selects each history in turn, and returns true if no chain is broken. */
+static bool s_check_all (backup_folder_t *self)
+{
+    bool intact = true;
+    backup_folder_select_id (self, 0);
+    for (size_t i = 0; backup_folder_select (self, i); i++)
+        intact = backup_folder_check (self) == 0 && intact;
+    self->broken = false;
+    return intact;
 }
 
 int backup_folder_open (backup_folder_t *self, const char *path)
@@ -125,8 +221,9 @@ int backup_folder_open (backup_folder_t *self, const char *path)
     if (self->directory >= 0) {
         flock (self->directory, LOCK_SH); /* A file system without locks can still be read. */
         /* A listing during a backup may skip a new file but show the next, so it is repeated. */
-        if (s_list (self) == 0 && (backup_folder_check (self) == 0 || s_list (self) == 0))
-            return 0;
+        for (int listings = 1; s_list (self) == 0; listings++)
+            if (s_check_all (self) || listings == 2)
+                return 0;
     }
     snprintf (self->why, sizeof self->why, "the folder %.512s cannot be read: %s", path,
               strerror (errno));
@@ -137,25 +234,68 @@ void backup_folder_close (backup_folder_t *self)
 {
     if (self->directory >= 0)
         close (self->directory);
-    free (self->files);
+    s_forget_files (self);
+    key_table_clear (&self->partial);
     *self = (backup_folder_t){.directory = -1};
+}
+
+/* ---- damage ---- */
+
+int backup_folder_fail_file (backup_folder_t *self, const backup_file_t *file)
+{
+    char *path = backup_folder_path (self, file);
+    if (file->lost > 0)
+        snprintf (self->why, sizeof self->why,
+                  "%.600s %s, and %" PRIu64 " of its %" PRIu64 " records cannot be read", path,
+                  file->damage, file->lost, file->tail.records);
+    else
+        snprintf (self->why, sizeof self->why, "%.600s %s", path, file->damage);
+    free (path);
+    self->broken = true;
+    if (file->chained && !self->salvages)
+        s_link (self);
+    return -1;
+}
+
+int backup_folder_fail_missing (backup_folder_t *self, const backup_file_t *before,
+                                const backup_file_t *after)
+{
+    uint64_t first = before && before->rounds.last + 1 < after->rounds.first
+                         ? before->rounds.last + 1
+                     : before ? after->rounds.first - 1
+                              : 1;
+    char *rounds = first + 1 < after->rounds.first
+                       ? print_format ("files of rounds %" PRIu64 " to %" PRIu64 " are", first,
+                                       after->rounds.first - 1)
+                       : print_format ("file of round %" PRIu64 " is", first);
+    snprintf (self->why, sizeof self->why, "in %.512s, the %s missing%s", self->path, rounds,
+              before ? "" : ", with the first copy of all keys");
+    free (rounds);
+    self->broken = true;
+    return -1;
+}
+
+/*  Fails if a file without a chain follows the round of `file`, before the next `complete` one. If
+ *  `file` is NULL, the search begins with the first file. */
+static int s_check_after (backup_folder_t *self, const backup_file_t *file)
+{
+    const backup_file_t *end = self->files + self->count, *stray = file ? file : self->files;
+    for (; stray < end && (stray->chained || (file && s_end_alike (stray, file))); stray++) {
+        if (stray->complete && stray != file)
+            return 0;
+        file = stray->chained ? stray : file;
+    }
+    if (stray == end)
+        return 0;
+    for (const backup_file_t *other = stray; other < end; other++)
+        if (other->damage && other->rounds.first <= (file ? file->rounds.last + 1 : 1))
+            return backup_folder_fail_file (self, other);
+    return backup_folder_fail_missing (self, file, stray);
 }
 
 int backup_folder_check (backup_folder_t *self)
 {
-    uint64_t next = self->tip ? self->tip->rounds.last + 1 : 1;
-    for (size_t i = 0; i < self->count; i++) {
-        const backup_file_t *file = &self->files[i];
-        if (file->rounds.last < next)
-            continue;
-        if (file->damage && file->rounds.first <= next)
-            return s_fail_file (self, file);
-        snprintf (self->why, sizeof self->why, "in %.512s, the file of round %" PRIu64 " %s",
-                  self->path, next,
-                  file->rounds.first == next ? "is of another backup" : "is missing");
-        return -1;
-    }
-    return 0;
+    return self->count > 0 ? s_check_after (self, self->tip) : 0;
 }
 
 /* ---- moments ---- */
@@ -163,15 +303,15 @@ int backup_folder_check (backup_folder_t *self)
 backup_file_t *backup_folder_next (const backup_folder_t *self, const backup_file_t *file)
 {
     for (size_t i = file ? (size_t) (file - self->files) : 0; i < self->count; i++)
-        if (self->files[i].chained && (!file || self->files[i].rounds.last > file->rounds.last))
+        if (self->files[i].chained && (!file || !s_end_alike (&self->files[i], file)))
             return &self->files[i];
     return NULL;
 }
 
-backup_file_t *backup_folder_round (const backup_folder_t *self, uint64_t round)
+backup_file_t *backup_folder_round (const backup_folder_t *self, const backup_file_t *file)
 {
     for (size_t i = self->count; i-- > 0;)
-        if (self->files[i].chained && self->files[i].rounds.last == round)
+        if (self->files[i].chained && s_end_alike (&self->files[i], file))
             return &self->files[i];
     return NULL;
 }
@@ -186,108 +326,89 @@ backup_file_t *backup_folder_before (const backup_folder_t *self, uint64_t time_
     return NULL;
 }
 
+static backup_file_t *s_last_complete (const backup_folder_t *self, uint64_t time_ms)
+{
+    for (size_t i = self->count; i-- > 0;)
+        if (self->files[i].complete && self->files[i].rounds.ended <= time_ms)
+            return &self->files[i];
+    return NULL;
+}
+
 backup_file_t *backup_folder_find (backup_folder_t *self, uint64_t time_ms)
 {
     backup_file_t *file = backup_folder_before (self, time_ms);
+    backup_file_t *last = s_last_complete (self, time_ms);
     const backup_file_t *next = backup_folder_next (self, file);
+    self->broken = false;
     if (file && (file->rounds.ended == time_ms ||
                  (next && !next->rounds.gap && next->rounds.ended > time_ms)))
         return file;
-    bool late = !self->tip || time_ms > self->tip->rounds.ended;
-    if (late && backup_folder_check (self) != 0)
+    bool early = self->count == 0 || time_ms < self->files->rounds.ended;
+    if (!early && s_check_after (self, last) != 0)
         return NULL;
-    if (file && time_ms == UINT64_MAX)
-        return self->tip;
-    const char *why = self->count == 0                           ? "has no files of a backup"
-                      : !backup_folder_before (self, UINT64_MAX) ? "has no complete backup yet"
-                      : !file                                    ? "begins after that time"
-                      : late                                     ? "ends before that time"
-                                                                 : "has a gap at that time";
+    if (last && time_ms == UINT64_MAX)
+        return last;
+    bool begun = backup_folder_before (self, UINT64_MAX) || backup_folder_check (self) != 0;
+    const char *why = self->count == 0                    ? "has no files of a backup"
+                      : !begun                            ? "has no complete backup yet"
+                      : !file                             ? "begins after that time"
+                      : time_ms > self->tip->rounds.ended ? "ends before that time"
+                                                          : "has a gap at that time";
     snprintf (self->why, sizeof self->why, "%.512s %s", self->path, why);
+    self->broken = false;
     return NULL;
+}
+
+bool backup_folder_may_lack (const backup_folder_t *self, const backup_file_t *moment, bytes_t key)
+{
+    return self->salvages || prefix_list_has (moment->tail.excluded, key);
 }
 
 /* ---- records ---- */
 
-static int s_read_file (backup_folder_t *self, backup_file_t *file, backup_visit_fn *visit,
+/*  After damage, it only counts the records, unless the folder salvages. */
+static int s_scan (backup_folder_t *self, backup_file_t *file, FILE *stream,
+                   backup_record_fn *visit, void *argument)
+{
+    round_input_t input;
+    round_record_t record;
+    uint64_t count = 0;
+    int rc = 0;
+    round_input_open (&input, stream, &file->rounds, file->old);
+    for (; rc == 0 && round_input_next (&input, &record); count++)
+        if (self->stop && *self->stop)
+            rc = 1;
+        else if (visit && (self->salvages || !input.damage))
+            rc = visit (argument, record);
+    if (rc == 0 && input.damage) {
+        file->damage = file->damage ? file->damage : input.damage;
+        file->lost = count < file->tail.records ? file->tail.records - count : 0;
+    }
+    round_input_clear (&input);
+    return rc;
+}
+
+static int s_read (backup_folder_t *self, backup_file_t *file, bool uncached,
+                   backup_record_fn *visit, void *argument)
+{
+    FILE *stream = file->damage && !self->salvages ? NULL : s_open_file (self, file);
+    int rc = 0;
+    if (stream) {
+        if (uncached)
+            posix_fadvise (fileno (stream), 0, 0, POSIX_FADV_DONTNEED);
+        rc = s_scan (self, file, stream, visit, argument);
+        fclose (stream);
+    }
+    return file->damage && !self->salvages ? backup_folder_fail_file (self, file) : rc;
+}
+
+int backup_folder_scan (backup_folder_t *self, backup_file_t *file, backup_record_fn *visit,
                         void *argument)
 {
-    archive_t archive = {0};
-    archived_t archived;
-    int rc = 0;
-    FILE *stream = file->damage ? NULL : s_open_file (self, file);
-    if (stream)
-        archive_open_rounds (&archive, stream, &file->damage);
-    while (rc == 0 && !file->damage &&
-           archive_next (&archive, &archived, &file->damage) == ARCHIVE_KEY) {
-        object_t object = {0};
-        if (archived.unknown_field.size > 0 || object_decode (archived.state, &object) != 0)
-            file->damage = "was written by a newer version of cartwheel; use that one";
-        else if (visit)
-            rc = visit (argument, bytes_lend (archived.record.key), bytes_lend (archived.state),
-                        &object);
-        object_clear (&object);
-        archived_clear (&archived);
-    }
-    archive_clear (&archive);
-    if (stream)
-        fclose (stream);
-    if (!file->damage)
-        return rc;
-    s_link (self);
-    return s_fail_file (self, file);
+    return s_read (self, file, false, visit, argument);
 }
 
 int backup_folder_verify (backup_folder_t *self, backup_file_t *file)
 {
-    return s_read_file (self, file, NULL, NULL);
-}
-
-int backup_folder_read (backup_folder_t *self, backup_file_t *file, uint64_t first,
-                        backup_visit_fn *visit, void *argument)
-{
-    int rc = 0;
-    for (; rc == 0 && file && file->rounds.last >= first; file = file->parent)
-        rc = s_read_file (self, file, visit, argument);
-    return rc;
-}
-
-static bool s_is_needed (const key_row_t *row, void *argument)
-{
-    (void) argument;
-    return row->digest != 0 || row->flagged;
-}
-
-int backup_folder_replay (backup_folder_t *self, const backup_file_t *file, key_table_t *table,
-                          backup_visit_fn *visit, void *argument)
-{
-    size_t *chain = memory_new (self->count, sizeof *chain), count = 0, kept = 0;
-    for (; file; file = file->parent)
-        chain[count++] = (size_t) (file - self->files);
-    int rc = 0;
-    while (rc == 0 && count-- > 0) {
-        rc = s_read_file (self, &self->files[chain[count]], visit, argument);
-        if (count == 0 || table->count > kept + kept / 4) {
-            key_table_retain (table, s_is_needed, NULL);
-            kept = table->count;
-        }
-    }
-    free (chain);
-    return rc;
-}
-
-static int s_load_key (void *table, bytes_t key, bytes_t state, const object_t *object)
-{
-    key_row_t *row = key_table_add (table, key);
-    row->digest = state.size > 0 ? hash_bytes (state) : 0;
-    row->contents = contents_hash (object, 0);
-    return 0;
-}
-
-int backup_folder_load (backup_folder_t *self, key_table_t *table)
-{
-    for (; backup_folder_check (self) == 0; key_table_clear (table))
-        if (backup_folder_replay (self, self->tip, table, s_load_key, table) == 0)
-            return 0;
-    return -1;
+    return s_read (self, file, true, NULL, NULL);
 }

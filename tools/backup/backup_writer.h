@@ -1,29 +1,51 @@
 /*  backup_writer.h - adds files to a backup's folder (backup_folder.h), one at a time.
  *
- *  A file gets its name only when it is complete and on disk. A function that fails returns -1,
- *  and leaves a sentence in `why`.
+ *  A file gets its name only when it is complete and on disk, and never replaces another. A
+ *  function that fails returns -1, and leaves a sentence in `why`.
  */
 #ifndef CARTWHEEL_BACKUP_WRITER_H
 #define CARTWHEEL_BACKUP_WRITER_H
 
-#include "tools/common/archive.h"
+#include "backup_folder.h"
 #include "tools/common/atomic_file.h"
 
-/*  The caller sets the first two fields, and `rounds` if the folder has files already. */
+#define BACKUP_WRITER_OUTLINED_MIN_BYTES 192u /* A smaller state is always stored in full. */
+
+/*  The caller sets the first four fields, and zeroes the others. */
 typedef struct {
     const char *path;
     char cluster_id[LIMIT_NAME_BYTES + 1];
+    bytes_t excluded; /* as in prefix_list.h; borrowed */
+    bool diffs;       /* Keys may change again, so their outlines are kept to make diffs. */
+
+    uint64_t history;       /* 0: The next round begins a new one. */
     backup_rounds_t rounds; /* of the open file, or else of the last one */
+    bool copies;            /* The next round begins a full copy. */
+    /* A row has the size of a large key's last state as `digest`. It owns the outline (key_diff.h)
+     * as `data`, unless all outlines together would be too large. */
+    key_table_t outlines;
+    uint64_t outlines_bytes;          /* of the memory that they take */
+    uint64_t large_keys, large_bytes; /* of the rows that have a state */
+    uint64_t bytes;                   /* of the committed files */
     atomic_file_t output;
-    archive_t archive;
+    round_output_t file;
     FILE *lock;
+    bool full; /* The last failure was a lack of room on the disk. */
     char why[LIMIT_SENTENCE_BYTES];
 } backup_writer_t;
 
 /*  Creates the folder if it is missing, and locks it against other writers of rounds. */
 int backup_writer_lock (backup_writer_t *self);
-/*  Discards an open file, and releases the lock. */
+/*  Discards an open file, and the outlines. */
+void backup_writer_discard (backup_writer_t *self);
+/*  Does the same, and releases the lock. */
 void backup_writer_clear (backup_writer_t *self);
+
+/*  Prepares to go on with the folder's selected history, and discards an open file. Fills an empty
+ *  table with the digest and contents of each live key. If the history has excluded other keys, it
+ *  sets `copies` instead. So it does if no intact chain leads to the last round, and then returns
+ *  -1 with a sentence in the folder's `why`. */
+int backup_writer_resume (backup_writer_t *self, backup_folder_t *folder, key_table_t *table);
 
 /*  Opens the file of the next round. */
 int backup_writer_begin_round (backup_writer_t *self, uint64_t now_ms);
@@ -33,8 +55,9 @@ int backup_writer_add (backup_writer_t *self, bytes_t key, const object_t *objec
  *  parent ended at least `pause_ms` ago, or after `now_ms`. */
 int backup_writer_end_round (backup_writer_t *self, bool whole, uint64_t pause_ms, uint64_t now_ms);
 
-/*  These functions open and commit a file with the `rounds` that the caller has set. */
+/*  These functions write a file with the `history` and `rounds` that the caller has set. */
 int backup_writer_open (backup_writer_t *self);
+int backup_writer_add_record (backup_writer_t *self, round_record_t record);
 int backup_writer_commit (backup_writer_t *self);
 
 #endif

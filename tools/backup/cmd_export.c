@@ -23,6 +23,7 @@
 #include "cluster_time.h"
 #include "text_export.h"
 #include "follow_export.h"
+#include "prefix_list.h"
 #include "redis_export.h"
 #include "tools/cli/key_scan.h"
 
@@ -38,6 +39,7 @@ typedef struct {
     text_export_t text; /* used instead of the archive if its file is set */
     progress_bar_t progress;
     key_scan_t scan;
+    bytes_t excluded;
     bytes_t *keys; /* to be read; owned */
     size_t keys_count;
     bytes_t reading[CONNECTIONS * DEPTH]; /* the key of each place; owned */
@@ -55,6 +57,8 @@ static bool s_is_text (const options_t *options)
 static bool s_note_key (void *argument, bytes_t key)
 {
     export_t *self = argument;
+    if (prefix_list_has (self->excluded, key))
+        return true;
     self->keys = memory_grow (self->keys, self->keys_count, sizeof *self->keys);
     self->keys[self->keys_count++] = bytes_copy (key.data, key.size);
     return true;
@@ -233,6 +237,7 @@ static void s_clear (export_t *self)
     pipeline_destroy (&self->pipeline);
     key_scan_clear (&self->scan);
     archive_clear (&self->archive);
+    bytes_clear (&self->excluded);
     for (size_t i = 0; i < self->keys_count; i++)
         bytes_clear (&self->keys[i]);
     free (self->keys);
@@ -246,6 +251,7 @@ static command_exit_t s_export_to (const options_t *options, cw_client_t *client
 {
     export_t *self = memory_new (1, sizeof *self);
     self->options = options;
+    self->excluded = prefix_list_read (options);
     self->scan = (key_scan_t){.width = CONNECTIONS,
                               .prefix = options_text (options, "--prefix"),
                               .visit = s_note_key,
@@ -317,6 +323,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     if (options_given (options, "--follow"))
         return follow_export_run (options);
+    if (options_given (options, "--thin"))
+        return follow_export_thin (options);
     if (options_given (options, "--redis"))
         return redis_export_run (options, client);
     const char *path = options->count ? options->arguments[0] : "-";
@@ -351,10 +359,17 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 
 static const char *s_check_usage (const options_t *options)
 {
-    const char *wrong = redis_export_check (options);
+    bytes_t excluded = prefix_list_read (options);
+    const char *wrong = prefix_list_is_valid (excluded)
+                            ? redis_export_check (options)
+                            : "the prefixes of --exclude may have at most 64 KB together";
+    bytes_clear (&excluded);
+    if (!wrong && options_given (options, "--redis") &&
+        (options_given (options, "--exclude") || options_given (options, "--thin")))
+        wrong = "--redis takes no --exclude or --thin";
     if (!wrong)
         wrong = follow_export_check (options);
-    if (wrong || options_given (options, "--follow"))
+    if (wrong || options_given (options, "--follow") || options_given (options, "--thin"))
         return wrong;
     if (options_given (options, "--json-lines") && options_given (options, "--csv"))
         return "--json-lines and --csv cannot be used together";
@@ -369,14 +384,19 @@ static const char *s_check_usage (const options_t *options)
 
 static const option_t s_options[] = {
     {"--prefix", "PREFIX", .help = "write only keys that begin with PREFIX", .once = true},
+    {"--exclude", "PREFIX", "leave out keys that begin with PREFIX; may be repeated",
+     .filled = true},
     {"--json-lines", .help = "write one JSON object per key"},
     {"--csv", .help = "write a header, then one row per value"},
     {"--raw-cells",
      .help = "with --csv, do not put ' before cells that a spreadsheet would run as formulas"},
     {"--follow", "FOLDER", "keep a continuous backup in FOLDER, until Ctrl-C", .filled = true,
      .once = true},
+    {"--thin", "FOLDER", "merge the old files in a copy of a continuous backup", .filled = true,
+     .once = true},
     {"--every", "SECONDS", "with --follow, the time between two moments", "5", 1, .most = 3600},
-    {"--keep", "DURATION", "with --follow, how far back moments are kept", .preset = "14d"},
+    {"--keep", "DURATION", "with --follow or --thin, how far back moments are kept",
+     .preset = "14d"},
     {"--metrics", "FILE", "with --follow, write the backup's time to FILE for Prometheus",
      .filled = true},
     {"--label", "NAME", "with --metrics, name this backup among others of the machine",
@@ -397,7 +417,8 @@ const command_t command_export = {
             "for ten times --timeout. If keys are damaged on all replicas, they are reported, the "
             "rest goes to FILE.part, and the exit status is 3.\n\n"
             "--follow copies all keys once, and then those that change. It resumes in the same "
-            "FOLDER after a stop. `cartwheel import` restores any moment of it.\n\n"
+            "FOLDER after a stop. `cartwheel import` restores any moment of it. Ship FOLDER with "
+            "`rsync -a`, and never let rsync delete: --thin keeps the copy small.\n\n"
             "--redis writes the keys as `cartwheel redis` shows them. A URL is "
             "redis[s]://HOST[:PORT][/DATABASE] or HOST:PORT. A Redis that has keys is refused, "
             "unless --replace is given. Its lists and streams are never touched.",

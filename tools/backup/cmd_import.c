@@ -474,6 +474,10 @@ static const option_t s_options[] = {
     {"--list", .help = "with --at, print each key that changes, or would change"},
     {"--output", "FILE", "with --at, write the moment as an export, without a cluster",
      .filled = true, .once = true},
+    {"--skip-damaged",
+     .help = "with --at, restore the whole records of a damaged backup, and list what is missing"},
+    {"--history", "ID", "with --at or --verify, use this one of the backups in the folder",
+     .filled = true, .once = true},
     {"--verify", .help = "check a continuous backup without a cluster, and list its times; with "
                          "--redis, name the keys that differ from the cluster's"},
     {0},

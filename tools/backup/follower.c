@@ -59,6 +59,17 @@ void follower_close (follower_t *self)
         bytes_clear (&self->reading[i]);
 }
 
+void follower_restart (follower_t *self)
+{
+    completion_t completion;
+    while (self->members.pipeline && pipeline_wait (self->members.pipeline, &completion))
+        bytes_clear (&self->reading[completion.place]);
+    tracker_clear (&self->tracker);
+    self->pass = 0;
+    self->began_us = 0;
+    self->stopped = false;
+}
+
 static bool s_poll (follower_t *self)
 {
     bytes_t prefix = key_read_prefix (self->prefix ? self->prefix : "");

@@ -50,6 +50,8 @@ bool follower_tell (follower_t *self, uint64_t complete_ms);
 
 /*  Prints the error that has stopped the follower, if there is one, and returns the exit status. */
 command_exit_t follower_report (const follower_t *self);
+/*  Makes the follower as it was after follower_open, with a zeroed tracker. */
+void follower_restart (follower_t *self);
 void follower_close (follower_t *self);
 
 #endif

@@ -16,6 +16,7 @@ typedef struct {
     union {
         uint64_t contents;
         uint64_t time_ms;
+        void *data;
     };
     uint32_t pass;
     uint16_t size;

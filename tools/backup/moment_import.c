@@ -4,10 +4,14 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "backup_chain.h"
+#include "backup_history.h"
+#include "backup_salvage.h"
 #include "core/hash.h"
 #include "core/hlc.h"
 #include "moment_restore.h"
 #include "moment_text.h"
+#include "prefix_list.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
 #include "users_file.h"
@@ -55,8 +59,10 @@ const char *moment_import_check (const options_t *options)
     const char *at = options_text (options, "--at");
     if (!at && s_has_any (options, own))
         return "--undo, --dry-run, --list and --output require --at";
+    if (!at && options_given (options, "--skip-damaged"))
+        return "--skip-damaged requires --at";
     if (!moment_import_is_asked (options))
-        return NULL;
+        return options_given (options, "--history") ? "--history requires --at or --verify" : NULL;
     if (s_has_any (options, foreign))
         return "a continuous backup cannot be used with --redis, or with options that read text";
     if (options->count == 0)
@@ -110,27 +116,19 @@ static void s_tell_damaged (moment_import_t *self, const backup_file_t *file)
     free (keys);
 }
 
-/*  Reads all files, and lists the ranges of time that they can restore. */
-static command_exit_t s_verify (moment_import_t *self)
+/*  Reads all files of the selected history, and lists the ranges of time that they can restore. */
+static command_exit_t s_verify_history (moment_import_t *self)
 {
     backup_folder_t *folder = &self->folder;
-    size_t faults = users_file_verify (folder->path);
-    for (size_t i = 0; i < folder->count; i++)
-        if (backup_folder_verify (folder, &folder->files[i]) != 0) {
-            command_say ("%s", folder->why);
-            faults++;
-        }
-    if (faults == 0 && !backup_folder_find (folder, UINT64_MAX)) {
-        command_say ("%s", folder->why);
-        faults++;
-    }
+    size_t faults = backup_salvage_verify (folder);
     if (folder->tip && folder->tip->rounds.undo) {
         bool intact = faults == 0 && s_check_undo (folder);
         if (intact && !self->options->json)
             puts ("restorable with --at end");
         return intact ? COMMAND_DONE : COMMAND_REFUSED;
     }
-    json_t *ranges = json_array ();
+    if (!json_object_get (self->report, "ranges"))
+        json_object_set_new (self->report, "ranges", json_array ());
     for (const backup_file_t *file = NULL, *next; (file = backup_folder_next (folder, file));) {
         if (!file->rounds.whole)
             continue;
@@ -140,11 +138,30 @@ static command_exit_t s_verify (moment_import_t *self)
         json_t *to = s_time (file->rounds.ended);
         if (!self->options->json)
             printf ("restorable from %s to %s\n", json_string_value (from), json_string_value (to));
-        json_array_append_new (ranges, json_pack ("{s:o,s:o}", "from", from, "to", to));
+        json_array_append_new (json_object_get (self->report, "ranges"),
+                               json_pack ("{s:o,s:o,s:o}", "from", from, "to", to, "history",
+                                          backup_history_id (folder)));
     }
-    json_object_set_new (self->report, "ranges", ranges);
     s_tell_damaged (self, folder->tip);
     return faults > 0 ? COMMAND_REFUSED : COMMAND_DONE;
+}
+
+static command_exit_t s_verify (moment_import_t *self)
+{
+    backup_folder_t *folder = &self->folder;
+    const char *named = options_text (self->options, "--history");
+    command_exit_t result = users_file_verify (folder->path) > 0 ? COMMAND_REFUSED : COMMAND_DONE;
+    if (named || folder->histories < 2)
+        return backup_history_choose (folder, named, UINT64_MAX, self->report) &&
+                       s_verify_history (self) == COMMAND_DONE
+                   ? result
+                   : COMMAND_REFUSED;
+    for (size_t i = 0; backup_folder_select (folder, i); i++) {
+        if (!self->options->json)
+            backup_history_print (folder, stdout);
+        result = s_verify_history (self) == COMMAND_DONE ? result : COMMAND_REFUSED;
+    }
+    return result;
 }
 
 /*  Says why the moment cannot be restored, and which ones can. */
@@ -165,6 +182,7 @@ static command_exit_t s_refuse (const moment_import_t *self)
                      earlier ? earlier : later);
     else
         command_say ("%s; nothing was changed. No moment can be restored", why);
+    backup_salvage_advise (&self->folder);
     free (earlier);
     free (later);
     return COMMAND_REFUSED;
@@ -177,7 +195,7 @@ static int s_note_record (void *argument, bytes_t key, bytes_t state, const obje
         return 0;
     key_row_t *row = key_table_add (&self->keys, key);
     row->digest = state.size > 0 ? hash_bytes (state) : 0;
-    row->flagged = state.size > 0 || !self->lists;
+    row->flagged = state.size > 0 || (!self->lists && !self->folder.salvages);
     self->newest_hlc = MAX (self->newest_hlc, object_hlc (object));
     uint64_t now_ms = s_now_ms (self);
     if (self->moment->rounds.ended < now_ms)
@@ -190,15 +208,15 @@ static int s_note_record (void *argument, bytes_t key, bytes_t state, const obje
  *  still be there. Returns -1 if no chain leads to the moment. */
 static int s_load (moment_import_t *self)
 {
-    uint64_t round = self->moment->rounds.last;
-    while (backup_folder_replay (&self->folder, self->moment, &self->keys, s_note_record, self) !=
+    while (backup_chain_replay (&self->folder, self->moment, &self->keys, s_note_record, self) !=
            0) {
-        self->moment = backup_folder_round (&self->folder, round);
+        self->moment = backup_folder_round (&self->folder, self->moment);
         if (!self->moment)
             return -1;
         command_say ("warning: %s; other files have the same rounds", self->folder.why);
         key_table_clear (&self->keys);
     }
+    backup_salvage_tell_partial (&self->folder, self->report);
     return 0;
 }
 
@@ -238,11 +256,20 @@ static void s_name_moment (moment_import_t *self)
     char *ended = timestamp_print (round->ended), *began = timestamp_print (began_ms);
     json_object_set_new (self->report, "moment", json_string (ended));
     json_object_set_new (self->report, "complete", json_string (began));
-    if (round->undo)
+    json_object_set_new (self->report, "history", backup_history_id (&self->folder));
+    if (self->folder.salvages)
+        fprintf (stderr, "the moment is %s, but for what is missing\n", ended);
+    else if (round->undo)
         s_check_undo (&self->folder);
     else
         s_tell_moment (self, ended, began, began_ms);
     s_tell_damaged (self, self->moment);
+    if (self->moment->tail.excluded.size > 0) {
+        char *prefixes = prefix_list_print (self->moment->tail.excluded);
+        command_say ("the backup leaves out keys that begin with %s; they stay as they are",
+                     prefixes);
+        free (prefixes);
+    }
     free (ended);
     free (began);
 }
@@ -297,11 +324,16 @@ static command_exit_t s_read_time (moment_import_t *self)
 /*  Chooses the moment, and reads its selected keys. */
 static command_exit_t s_find_moment (moment_import_t *self)
 {
+    if (!backup_history_choose (&self->folder, options_text (self->options, "--history"),
+                                self->time_ms, self->report))
+        return COMMAND_REFUSED;
     if (self->folder.tip && self->folder.tip->rounds.undo && self->time_ms != UINT64_MAX) {
         command_say ("%s is an undo folder, which has one moment; use --at end", self->folder.path);
         return COMMAND_REFUSED;
     }
-    self->moment = backup_folder_find (&self->folder, self->time_ms);
+    self->moment = options_given (self->options, "--skip-damaged")
+                       ? backup_salvage_find (&self->folder, self->time_ms, self->report)
+                       : backup_folder_find (&self->folder, self->time_ms);
     if (!self->moment)
         return s_refuse (self);
     self->lists = self->options->count == 1 && !self->moment->rounds.undo;

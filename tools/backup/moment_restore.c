@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "backup_users.h"
+#include "backup_chain.h"
 #include "tools/cli/key_scan.h"
 #include "tools/common/print.h"
 
@@ -15,10 +16,17 @@ typedef struct {
     key_scan_t scan;
 } listing_pass_t;
 
+/*  Returns true if the backup lacks the key, and cannot tell that it did not exist. */
+static bool s_is_unknown (const moment_import_t *self, bytes_t key)
+{
+    return backup_folder_may_lack (&self->folder, self->moment, key) &&
+           !key_table_find (&self->keys, key);
+}
+
 static bool s_take_listed (void *argument, bytes_t key)
 {
     listing_pass_t *self = argument;
-    if (!key_selection_take (&self->import->selection, key))
+    if (s_is_unknown (self->import, key) || !key_selection_take (&self->import->selection, key))
         return true;
     key_row_t *row = key_table_add (&self->import->keys, key);
     row->flagged = self->scan.digest == 0 || self->scan.digest != row->digest;
@@ -63,7 +71,8 @@ static command_exit_t s_add_named (moment_import_t *self, cw_client_t *client)
             continue;
         bytes_t key = key_selection_find (&self->selection, client, i);
         cw_status_t status = cw_exists (client, key.data, key.size);
-        if (status == CW_OK && key_selection_take (&self->selection, key))
+        if (status == CW_OK && !s_is_unknown (self, key) &&
+            key_selection_take (&self->selection, key))
             key_table_add (&self->keys, key)->flagged = true;
         bytes_clear (&key);
         if (status != CW_OK && status != CW_NOT_FOUND)
@@ -88,7 +97,7 @@ static int s_restore_record (void *argument, bytes_t key, bytes_t state, const o
 command_exit_t moment_restore_read (moment_import_t *self)
 {
     self->run++;
-    int rc = backup_folder_read (&self->folder, self->moment, 1, s_restore_record, self);
+    int rc = backup_chain_read (&self->folder, self->moment, s_restore_record, self);
     if (rc < 0)
         command_say ("%s", self->folder.why);
     return rc < 0 ? COMMAND_REFUSED : (command_exit_t) rc;

@@ -7,63 +7,74 @@
 #include <sys/param.h>
 #include <unistd.h>
 
-#include "backup_folder.h"
+#include "backup_chain.h"
 #include "backup_writer.h"
 #include "client/clock.h"
+#include "messages/memory.h"
 
 #define MINUTE_MS UINT64_C (60000)
 #define HOUR_MS (60 * MINUTE_MS)
 #define MINUTES_KEPT_MS (48 * HOUR_MS)
 
+/*  This is the work on one listing of the folder. */
 typedef struct {
+    thinning_t *thinning;
     backup_folder_t folder;
-    uint64_t keep_ms, now_ms;
     uint64_t began_ms; /* by the steady clock */
-    const atomic_bool *stop;
     backup_writer_t writer;
     key_table_t keys; /* A key is flagged once it is in the open file. */
-} thinning_t;
+    bool merged;      /* A file was written. */
+} thinning_pass_t;
+
+/* ---- merging ---- */
 
 static int s_note_live (void *argument, bytes_t key, bytes_t state, const object_t *object)
 {
-    thinning_t *self = argument;
+    thinning_pass_t *self = argument;
     (void) object;
     key_table_add (&self->keys, key)->digest = state.size > 0;
-    return *self->stop;
+    return 0;
 }
 
-/*  A file that begins with round 1 needs no deletions, so it takes only the keys noted as live. */
-static int s_copy (void *argument, bytes_t key, bytes_t state, const object_t *object)
+/*  A root needs no deletions, so it takes only the keys noted as live. */
+static int s_copy_record (void *argument, round_record_t record)
 {
-    thinning_t *self = argument;
-    (void) state;
-    if (*self->stop)
-        return 1;
-    key_row_t *row = self->writer.rounds.first == 1 ? key_table_find (&self->keys, key)
-                                                    : key_table_add (&self->keys, key);
+    thinning_pass_t *self = argument;
+    key_row_t *row = self->writer.rounds.first == 1 ? key_table_find (&self->keys, record.key)
+                                                    : key_table_add (&self->keys, record.key);
     if (!row || row->flagged)
         return 0;
     row->flagged = true;
-    return backup_writer_add (&self->writer, key, object);
+    return backup_writer_add_record (&self->writer, record);
+}
+
+static int s_copy (void *argument, bytes_t key, bytes_t state, const object_t *object)
+{
+    (void) object;
+    return s_copy_record (argument, (round_record_t){key, state, false});
 }
 
 /*  Writes one file for the chain from `last` back to `first`. */
-static int s_merge (thinning_t *self, const backup_file_t *first, backup_file_t *last)
+static int s_merge (thinning_pass_t *self, const backup_file_t *first, backup_file_t *last)
 {
     backup_writer_t *writer = &self->writer;
-    *writer = (backup_writer_t){.path = self->folder.path, .rounds = last->rounds};
+    *writer = (backup_writer_t){.path = self->folder.path,
+                                .excluded = last->tail.excluded,
+                                .history = self->folder.history,
+                                .rounds = last->rounds};
     memcpy (writer->cluster_id, self->folder.cluster_id, sizeof writer->cluster_id);
     writer->rounds.first = first->rounds.first;
     writer->rounds.parent = first->rounds.parent;
     writer->rounds.gap = first->rounds.gap;
     int rc = backup_writer_open (writer);
     if (rc == 0 && first->rounds.first == 1)
-        rc = backup_folder_replay (&self->folder, last, &self->keys, s_note_live, self);
+        rc = backup_chain_replay (&self->folder, last, &self->keys, s_note_live, self);
     if (rc == 0)
-        rc = backup_folder_read (&self->folder, last, first->rounds.first, s_copy, self);
-    writer->rounds.merged = self->now_ms + (clock_now_ms () - self->began_ms);
+        rc = backup_chain_read_part (&self->folder, last, first, s_copy, s_copy_record, self);
+    writer->rounds.merged = self->thinning->now_ms + (clock_now_ms () - self->began_ms);
     if (rc == 0)
         rc = backup_writer_commit (writer);
+    self->merged = self->merged || rc == 0;
     backup_writer_clear (writer);
     key_table_clear (&self->keys);
     return rc;
@@ -89,77 +100,148 @@ static bool s_joins_parent (const thinning_t *self, const backup_file_t *file)
     return file->rounds.gap ? !parent->rounds.whole : !parent->rounds.gap;
 }
 
-static int s_merge_all (thinning_t *self)
+/*  Returns true if no moment before this file has to be kept. */
+static bool s_has_expired (const thinning_t *self, const backup_file_t *file)
 {
+    return file->rounds.whole && file->rounds.ended + self->keep_ms <= self->now_ms;
+}
+
+static int s_merge_all (thinning_pass_t *self)
+{
+    const thinning_t *thinning = self->thinning;
     backup_file_t *oldest = NULL, *expired = NULL;
     for (backup_file_t *file = self->folder.tip; file; file = file->parent) {
         oldest = file;
-        if (!expired && file->rounds.whole && file->rounds.ended + self->keep_ms <= self->now_ms)
+        if (!expired && s_has_expired (thinning, file))
             expired = file;
     }
-    if (expired && expired != oldest && oldest->rounds.ended + 2 * self->keep_ms <= self->now_ms)
-        return s_merge (self, oldest, expired);
-    int rc = 0;
+    int rc = 0, failed = 0;
+    if (expired && expired != oldest &&
+        (thinning->urgent || oldest->rounds.ended + 2 * thinning->keep_ms <= thinning->now_ms)) {
+        failed = s_merge (self, oldest, expired);
+        if (!self->writer.full || !thinning->urgent) /* Smaller merges may still make room. */
+            return failed;
+    }
     for (backup_file_t *first, *last = self->folder.tip; last && rc == 0; last = first->parent) {
-        for (first = last; s_joins_parent (self, first);)
+        for (first = last; s_joins_parent (thinning, first);)
             first = first->parent;
         if (first != last)
             rc = s_merge (self, first, last);
     }
-    return rc;
+    return rc != 0 || self->merged ? rc : failed;
 }
 
-static void s_delete (const backup_folder_t *folder, const backup_file_t *file)
+/* ---- deleting ---- */
+
+/*  Returns false if the file stays. */
+static bool s_delete (const backup_folder_t *folder, const backup_file_t *file)
 {
-    char *path = backup_folder_path (folder->path, &file->rounds);
-    unlink (path);
+    char *path = backup_folder_path (folder, file);
+    int rc = unlink (path);
     free (path);
+    return rc == 0;
 }
 
-/*  Deletes each damaged merge whose sources are still there, so that the next run repeats it. */
-static void s_delete_damaged (const backup_folder_t *folder)
+bool thinning_delete_damaged (const backup_folder_t *folder)
 {
+    bool deleted = false;
     for (size_t i = 0; i < folder->count; i++) {
         const backup_file_t *file = &folder->files[i];
         if (file->damage && file->rounds.first < file->rounds.last &&
-            backup_folder_round (folder, file->rounds.last))
-            s_delete (folder, file);
+            backup_folder_round (folder, file))
+            deleted = s_delete (folder, file) || deleted;
     }
+    return deleted;
 }
 
-/*  Deletes the files that `merged` spans. During a restore, it leaves them to a later run. */
-static int s_delete_sources (thinning_t *self, backup_file_t *merged)
+/*  Lists the indexes of the files that `merged` makes unnecessary, from the newest on, and returns
+ *  their number. It goes by ids, because other rounds may have the same numbers. A root that has
+ *  expired makes all earlier files unnecessary. */
+static size_t s_find_sources (const thinning_pass_t *self, const backup_file_t *merged,
+                              size_t *sources)
+{
+    const backup_file_t *files = self->folder.files, *parent = merged->parent;
+    bool all = !parent && s_has_expired (self->thinning, merged);
+    key_table_t ids = {0};
+    size_t count = 0;
+    key_table_add (&ids, bytes_view (&merged->rounds.id, sizeof (uint64_t)));
+    for (size_t i = (size_t) (merged - files); i-- > 0 && &files[i] != parent;) {
+        const backup_rounds_t *rounds = &files[i].rounds;
+        if (!all && (rounds->first < merged->rounds.first ||
+                     !key_table_find (&ids, bytes_view (&rounds->id, sizeof (uint64_t)))))
+            continue;
+        sources[count++] = i;
+        if (rounds->first > merged->rounds.first)
+            key_table_add (&ids, bytes_view (&rounds->parent, sizeof (uint64_t)));
+    }
+    key_table_clear (&ids);
+    return count;
+}
+
+/*  Deletes those files, from the oldest on. During a restore, it leaves them to a later run. */
+static int s_delete_sources (thinning_pass_t *self, backup_file_t *merged, size_t *sources)
 {
     backup_folder_t *folder = &self->folder;
-    size_t at = (size_t) (merged - folder->files);
-    if (at == 0 || folder->files[at - 1].rounds.last < merged->rounds.first)
-        return 0;
-    if (backup_folder_verify (folder, merged) != 0)
-        return -1;
+    size_t count = s_find_sources (self, merged, sources);
+    int rc = count > 0 ? backup_folder_verify (folder, merged) : 0;
+    if (count == 0 || rc != 0)
+        return rc;
     if (flock (folder->directory, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK)
         return 0;
-    while (at-- > 0 && folder->files[at].rounds.last >= merged->rounds.first)
-        s_delete (folder, &folder->files[at]);
+    while (count-- > 0)
+        self->thinning->deleted += s_delete (folder, &folder->files[sources[count]]);
     flock (folder->directory, LOCK_SH);
     return 0;
 }
 
-int thinning_run (const char *path, uint64_t keep_ms, uint64_t now_ms, const atomic_bool *stop,
-                  char *why)
+static int s_delete_all (thinning_pass_t *self)
 {
-    thinning_t self = {
-        .keep_ms = keep_ms, .now_ms = now_ms, .began_ms = clock_now_ms (), .stop = stop};
-    int rc = backup_folder_open (&self.folder, path);
+    thinning_t *thinning = self->thinning;
+    size_t *sources = memory_new (self->folder.count, sizeof *sources);
+    uint64_t delay_ms = MIN (HOUR_MS, thinning->keep_ms / 2);
+    int rc = 0;
+    thinning->chain_bytes = 0;
+    for (backup_file_t *file = self->folder.tip; file && rc == 0; file = file->parent) {
+        thinning->chain_bytes += file->bytes;
+        if (thinning->urgent || file->rounds.merged + delay_ms <= thinning->now_ms)
+            rc = s_delete_sources (self, file, sources);
+    }
+    free (sources);
+    return rc;
+}
+
+/* ---- a run ---- */
+
+static int s_pass (thinning_pass_t *self)
+{
+    thinning_t *thinning = self->thinning;
+    backup_folder_t *folder = &self->folder;
+    int rc = backup_folder_open (folder, thinning->path);
+    folder->stop = thinning->stop;
+    backup_folder_select_id (folder, thinning->history);
     if (rc == 0)
-        rc = backup_folder_check (&self.folder);
-    for (backup_file_t *file = self.folder.tip; file && rc == 0; file = file->parent)
-        if (file->rounds.merged + MIN (HOUR_MS, keep_ms / 2) <= now_ms)
-            rc = s_delete_sources (&self, file);
-    if (rc == 0 && !*stop)
-        rc = s_merge_all (&self);
-    s_delete_damaged (&self.folder);
-    memcpy (why, *self.writer.why ? self.writer.why : self.folder.why, LIMIT_SENTENCE_BYTES);
-    int result = rc >= 0 ? 0 : backup_folder_check (&self.folder) != 0 ? THINNING_BROKEN : -1;
-    backup_folder_close (&self.folder);
+        rc = backup_folder_check (folder);
+    if (rc == 0)
+        rc = s_delete_all (self);
+    if (rc == 0 && !(thinning->stop && *thinning->stop))
+        rc = s_merge_all (self);
+    thinning->damaged = thinning_delete_damaged (folder) || thinning->damaged;
+    memcpy (thinning->why, *self->writer.why ? self->writer.why : folder->why,
+            sizeof thinning->why);
+    int result = rc >= 0                             ? 0
+                 : backup_folder_check (folder) != 0 ? THINNING_BROKEN
+                 : self->writer.full                 ? THINNING_FULL
+                                                     : -1;
+    backup_folder_close (folder);
     return result;
+}
+
+int thinning_run (thinning_t *self)
+{
+    for (uint64_t began_ms = clock_now_ms ();;) {
+        thinning_pass_t pass = {.thinning = self, .began_ms = began_ms};
+        int result = s_pass (&pass);
+        if (!self->urgent || !pass.merged)
+            return result;
+    }
 }

@@ -3,20 +3,38 @@
  *  Each round stays for an hour, each minute for two days, and then each hour. The moments around a
  *  gap stay too. Once in each `keep_ms`, all that is older becomes one file. The sources of a merge
  *  are deleted an hour later, or after half of `keep_ms` if that is less, so that a running rsync
- *  still finds a whole chain.
+ *  still finds a whole chain. Files of other histories are never touched.
  */
 #ifndef CARTWHEEL_THINNING_H
 #define CARTWHEEL_THINNING_H
 
-#include <stdatomic.h>
-#include <stdint.h>
+#include "backup_folder.h"
 
-enum { THINNING_BROKEN = -2 }; /* A file is missing or damaged, so later rounds are useless. */
+enum {
+    THINNING_BROKEN = -2, /* A file is missing or damaged, so later rounds are useless. */
+    THINNING_FULL = -3    /* The disk has no room for a merge. */
+};
 
-/*  Does all that is due at `now_ms` since 1970, but merges nothing once `stop` is set. Rounds may
- *  be added meanwhile. Returns 0. Otherwise it returns -1 or THINNING_BROKEN, with the cause in
- *  `why` (LIMIT_SENTENCE_BYTES). */
-int thinning_run (const char *path, uint64_t keep_ms, uint64_t now_ms, const atomic_bool *stop,
-                  char *why);
+/*  The caller sets the fields up to `stop`, and zeroes the others. */
+typedef struct {
+    const char *path;
+    uint64_t history;
+    uint64_t keep_ms;
+    uint64_t now_ms; /* since 1970 */
+    bool urgent;     /* All that is older than `keep_ms` is merged now, and sources go at once. */
+    const atomic_bool *stop; /* Nothing is merged once it is true. It may be NULL. */
+
+    uint64_t deleted;     /* files */
+    uint64_t chain_bytes; /* of the files that the last round needs */
+    bool damaged;         /* A damaged merge was deleted, whose sources were still there. */
+    char why[LIMIT_SENTENCE_BYTES];
+} thinning_t;
+
+/*  Does all that is due. Rounds may be added meanwhile. Returns 0. Otherwise it returns -1,
+ *  THINNING_BROKEN or THINNING_FULL, with the cause in `why`. */
+int thinning_run (thinning_t *self);
+/*  Deletes each merge with known damage whose sources are still there, so that a later run repeats
+ *  it. Returns false if there is none. */
+bool thinning_delete_damaged (const backup_folder_t *folder);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "prefix_list.h"
 #include "messages/memory.h"
 
 #define UNKNOWN 1u            /* This digest or hash of contents matches no read. */
@@ -142,6 +143,8 @@ void tracker_end_poll (tracker_t *self, unsigned w, uint64_t began_ms, uint64_t 
 
 static void s_suspect (tracker_t *self, bytes_t key)
 {
+    if (prefix_list_has (self->excluded, key))
+        return;
     size_t before = self->suspects.count;
     key_table_add (&self->suspects, key);
     self->unread += self->suspects.count - before;

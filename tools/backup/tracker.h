@@ -56,6 +56,7 @@ typedef struct {
     bool passing;
     uint32_t pass; /* If this number changes, the listing has to begin anew. */
     uint64_t pass_ms;
+    bytes_t excluded; /* These keys are never read (prefix_list.h). The caller may lend it. */
 } tracker_t;
 
 void tracker_clear (tracker_t *self);

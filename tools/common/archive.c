@@ -2,6 +2,7 @@
 #include "archive.h"
 
 #include <stdlib.h>
+#include <unistd.h>
 #include <xxhash.h>
 
 #include "core/bytes_map.h"
@@ -63,14 +64,6 @@ static int s_write (archive_t *self, const export_record_t *record)
     fwrite (body.data, body.size, 1, self->file);
     fwrite (check, sizeof check, 1, self->file);
     return ferror (self->file) ? -1 : 0;
-}
-
-int archive_create_rounds (archive_t *self, FILE *file)
-{
-    s_init (self, file);
-    export_record_t record = {0};
-    GIVE (export_record, &record, version, ROUNDS_VERSION);
-    return s_write (self, &record);
 }
 
 int archive_create (archive_t *self, FILE *file, bytes_t cluster, bytes_t node, uint64_t wall_ms)
@@ -193,14 +186,7 @@ int archive_add_values (archive_t *self, bytes_t key, value_list_t values)
 
 int archive_finish (archive_t *self)
 {
-    return archive_finish_rounds (self, NULL);
-}
-
-int archive_finish_rounds (archive_t *self, const backup_rounds_t *rounds)
-{
     export_record_t record = {0};
-    if (rounds)
-        GIVE (export_record, &record, rounds, *rounds);
     GIVE (export_record, &record, keys, self->records);
     if (self->erased.count > 0)
         GIVE (export_record, &record, erased, self->erased);
@@ -212,6 +198,8 @@ int archive_finish_rounds (archive_t *self, const backup_rounds_t *rounds)
 /* ---- reading ---- */
 
 static const char s_short[] = "is cut short: its end is missing";
+static const char s_round_file[] =
+    "is one file of a continuous backup; import its folder, with --at";
 static const char s_damaged[] = "is damaged";
 static const char s_rdb[] = "is an RDB file; load it with `redis-server --port 6390 --dir FOLDER "
                             "--dbfilename FILE --save ''`, and "
@@ -238,8 +226,11 @@ static const char *s_read (archive_t *self, archived_t *archived)
 {
     uint8_t head[HEAD_BYTES], check[CHECK_BYTES];
     *archived = (archived_t){0};
+    self->offset = self->next_offset;
     if (fread (head, sizeof head, 1, self->file) != 1)
         return s_short;
+    if (memcmp (head, ARCHIVE_ROUND_MARKER, strlen (ARCHIVE_ROUND_MARKER)) == 0)
+        return self->offset == 0 ? s_round_file : s_damaged;
     size_t size = bytes_read_number (head + 1, 4);
     if (!memcmp (head, "REDIS", sizeof head) || !memcmp (head, "VALKEY", sizeof head))
         return self->checksum == 0 ? s_rdb : s_damaged;
@@ -250,6 +241,7 @@ static const char *s_read (archive_t *self, archived_t *archived)
     self->checksum = XXH3_64bits_withSeed (self->buffer.data, size, self->checksum);
     if (check[0] != CHECK_CODE || bytes_read_number (check + 1, 8) != self->checksum)
         return s_damaged;
+    self->next_offset += (off_t) (HEAD_BYTES + size + CHECK_BYTES);
     archived->bytes = bytes_copy (self->buffer.data, size);
     if (codec_decode (&export_record_schema, archived->bytes, &archived->record, NULL) == 0)
         return NULL;
@@ -281,6 +273,37 @@ const char *archive_read_last (FILE *file, archived_t *last)
     return why;
 }
 
+/*  Moves to a record if one seems to begin at the offset, behind the checksum of another. */
+static bool s_move_to (archive_t *self, off_t offset)
+{
+    uint8_t seam[CHECK_BYTES + 1];
+    if (pread (fileno (self->file), seam, sizeof seam, offset - CHECK_BYTES) != sizeof seam ||
+        seam[0] != CHECK_CODE || seam[CHECK_BYTES] != HEAD_CODE)
+        return false;
+    self->checksum = bytes_read_number (seam + 1, 8);
+    self->next_offset = offset;
+    return fseeko (self->file, offset, SEEK_SET) == 0;
+}
+
+/*  The damaged record's own length is tried first, because a value may look like records. */
+bool archive_skip_damage (archive_t *self)
+{
+    uint8_t size[HEAD_BYTES - 1];
+    s_forget_erased (self);
+    clearerr (self->file);
+    if (pread (fileno (self->file), size, sizeof size, self->offset + 1) == sizeof size &&
+        s_move_to (self, self->offset + HEAD_BYTES + CHECK_BYTES +
+                             (off_t) bytes_read_number (size, sizeof size)))
+        return true;
+    if (fseeko (self->file, self->offset + 1, SEEK_SET) != 0)
+        return false;
+    int byte;
+    for (off_t offset = self->offset + 1; (byte = fgetc (self->file)) != EOF; offset++)
+        if (byte == HEAD_CODE && s_move_to (self, offset))
+            return true;
+    return false;
+}
+
 int archive_open_rounds (archive_t *self, FILE *file, const char **why)
 {
     s_init (self, file);
@@ -297,13 +320,13 @@ int archive_open (archive_t *self, FILE *file, const char **why)
     s_init (self, file);
     archived_t first;
     *why = s_read (self, &first);
-    if (*why == s_rdb)
+    if (*why == s_rdb || *why == s_round_file)
         return -1;
     if (*why || !HAS (export_record, &first.record, version))
         *why = "is not a file from `cartwheel export`, or its beginning is damaged; a text file "
                "needs --json-lines or --csv";
     else if (first.record.version == ROUNDS_VERSION && !HAS (export_record, &first.record, time))
-        *why = "is one file of a continuous backup; import its folder, with --at";
+        *why = s_round_file;
     else if (first.record.version != VERSION)
         *why = s_newer;
     self->partial = HAS (export_record, &first.record, node);

@@ -10,11 +10,16 @@
 #define CARTWHEEL_ARCHIVE_H
 
 #include <stdio.h>
+#include <sys/types.h>
 
 #include "core/key/object.h"
 
+#define ARCHIVE_ROUND_MARKER \
+    "CWB" /* begins a file of a continuous backup, and each of its blocks */
+
 typedef struct {
     FILE *file;
+    off_t offset, next_offset;        /* of the record that was read last, and of the next */
     uint64_t checksum;                /* of the last record */
     uint64_t records;                 /* of keys, so far */
     uint64_t keys;                    /* keys with values, expired ones included */
@@ -54,14 +59,14 @@ int archive_open (archive_t *self, FILE *file, const char **why);
 archive_found_t archive_next (archive_t *self, archived_t *archived, const char **why);
 void archived_clear (archived_t *archived);
 
-/*  These are for a file of a continuous backup (tools/backup/backup_folder.h). It has version 2, so
- *  that no program takes it for a whole export. */
-int archive_create_rounds (archive_t *self, FILE *file);
-int archive_finish_rounds (archive_t *self, const backup_rounds_t *rounds);
+/*  These read a file of a continuous backup that 0.6.0 wrote (tools/backup/round_file.h). It has
+ *  version 2, so that no program takes it for a whole export. */
 int archive_open_rounds (archive_t *self, FILE *file, const char **why);
 /*  Reads only the last record of such a file, which the caller clears. Returns NULL, or a reason as
  *  archive_open does. */
 const char *archive_read_last (FILE *file, archived_t *last);
+/*  After damage, moves on to what seems to be the next record. Returns false if there is none. */
+bool archive_skip_damage (archive_t *self);
 
 void archive_clear (archive_t *self);
 

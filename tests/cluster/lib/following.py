@@ -32,6 +32,13 @@ def paused_import(node, follower, *words):
     assert process.returncode == DONE, said
 
 
+def flip_bit(path, at=None):
+    """Damages a file, by default in its middle."""
+    data = bytearray(path.read_bytes())
+    data[len(data) // 2 if at is None else at] ^= 1
+    path.write_bytes(data)
+
+
 class Follower:
     """Its backup is in `path`. As a context manager, it ends the process and removes all files."""
 
@@ -62,11 +69,20 @@ class Follower:
     def new_folder(self):
         return os.path.join(tempfile.mkdtemp(dir=self.temporary.name), "it's new")
 
+    def files(self, rounds="*"):
+        """Returns the files whose FIRST-LAST match the pattern, in the order of their names."""
+        return sorted(self.path.glob("[0-9a-f]*-%s-*" % rounds))
+
+    def metric(self, name):
+        with contextlib.suppress(FileNotFoundError):
+            for line in self.metrics.read_text().splitlines():
+                if line.startswith("cartwheel_backup_" + name):
+                    return float(line.split()[-1])
+        return 0
+
     def complete(self):
         """The backup has all writes before this time."""
-        with contextlib.suppress(FileNotFoundError):
-            return float(self.metrics.read_text().split()[-1])
-        return 0
+        return self.metric("complete")
 
     def catch_up(self, seconds=90):
         now = time.time()

@@ -1,11 +1,15 @@
-/*  test_backup_folder.c - seeded rounds over two weeks, with gaps and thinning. Each moment that
- *  the folder offers must show exactly the keys of its round. */
+/*  test_backup_folder.c - seeded rounds over two weeks, with gaps, diffs and thinning. Each moment
+ *  that the folder offers must show exactly the keys of its round. Damage and other histories must
+ *  cost nothing else. */
 #include <criterion/criterion.h>
+#include <criterion/redirect.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #include "core/rng.h"
-#include "tools/backup/backup_folder.h"
+#include "tools/backup/backup_chain.h"
+#include "tools/backup/backup_history.h"
+#include "tools/backup/backup_salvage.h"
 #include "tools/backup/backup_writer.h"
 #include "tools/backup/thinning.h"
 
@@ -15,13 +19,13 @@
 #define KEEP_MS (72 * HOUR_MS)
 
 typedef struct {
-    uint8_t values[KEYS]; /* 0: deleted */
+    uint8_t values[KEYS]; /* 0: deleted. Even keys have a large field besides, and get diffs. */
     uint64_t read_ms;     /* Its last write may be of this time. */
     bool whole, resumed;
 } round_t;
 
 static char s_path[512];
-static backup_writer_t s_writer = {.path = s_path};
+static backup_writer_t s_writer = {.path = s_path, .cluster_id = "first", .diffs = true};
 static round_t s_rounds[ROUNDS + 1];
 static uint64_t s_now_ms = 1000 * HOUR_MS;
 static rng_t s_rng;
@@ -34,17 +38,53 @@ static void s_begin (void)
     rng_seed (&s_rng, 1);
 }
 
+static void s_delete (const backup_folder_t *folder, const backup_file_t *file)
+{
+    char *path = backup_folder_path (folder, file);
+    cr_assert_eq (unlink (path), 0);
+    free (path);
+}
+
 static void s_end (void)
 {
     backup_folder_t folder;
     backup_folder_open (&folder, s_path);
-    for (size_t i = 0; i < folder.count; i++) {
-        char *path = backup_folder_path (s_path, &folder.files[i].rounds);
-        unlink (path);
-        free (path);
-    }
+    for (size_t i = 0; i < folder.all_count; i++)
+        s_delete (&folder, &folder.all[i]);
     backup_folder_close (&folder);
+    backup_writer_clear (&s_writer);
     rmdir (s_path);
+}
+
+static void s_add (uint8_t key, uint8_t value)
+{
+    static const uint8_t large[1000];
+    sibling_t versions[] = {
+        {.dot = {1, s_now_ms}, .value = bytes_view (&value, 1)},
+        {.dot = {2, 1}, .field = bytes_text ("f"), .value = bytes_view (large, sizeof large)}};
+    dot_t dots[] = {versions[0].dot, versions[1].dot};
+    const object_t object = {.context.vv = {.items = dots, .count = 2},
+                             .siblings = {.items = versions, .count = value ? 2u - key % 2 : 0}};
+    cr_assert_eq (backup_writer_add (&s_writer, bytes_view (&key, 1), &object), 0);
+}
+
+static void s_thin (bool urgent)
+{
+    thinning_t thinning = {s_path, s_writer.history, KEEP_MS, s_now_ms, .urgent = urgent};
+    cr_assert_eq (thinning_run (&thinning), 0, "%s", thinning.why);
+}
+
+/*  Goes on as a follower does after its start. */
+static int s_resume (void)
+{
+    backup_folder_t folder;
+    key_table_t table = {0};
+    backup_folder_open (&folder, s_path);
+    backup_history_select_own (&folder, s_writer.cluster_id);
+    int rc = backup_writer_resume (&s_writer, &folder, &table);
+    key_table_clear (&table);
+    backup_folder_close (&folder);
+    return rc;
 }
 
 static void s_write_round (bool whole, bool resumed)
@@ -53,13 +93,11 @@ static void s_write_round (bool whole, bool resumed)
     round_t *round = &s_rounds[s_writer.rounds.last];
     *round = round[-1];
     for (uint8_t key = 0; key < KEYS; key++) {
-        if (rng_below (&s_rng, 4) > 0)
-            continue;
-        round->values[key] = (uint8_t) rng_below (&s_rng, 4);
-        sibling_t value = {.dot = {s_now_ms, 1}, .value = bytes_view (&round->values[key], 1)};
-        const object_t object = {.context.vv = {.items = &value.dot, .count = 1},
-                                 .siblings = {.items = &value, .count = round->values[key] > 0}};
-        cr_assert_eq (backup_writer_add (&s_writer, bytes_view (&key, 1), &object), 0);
+        bool changes = rng_below (&s_rng, 4) == 0;
+        if (changes)
+            round->values[key] = (uint8_t) rng_below (&s_rng, 4);
+        if (changes || s_writer.rounds.first == 1)
+            s_add (key, round->values[key]);
     }
     round->read_ms = s_now_ms += 1000;
     round->whole = whole;
@@ -70,9 +108,19 @@ static void s_write_round (bool whole, bool resumed)
 static int s_take (void *argument, bytes_t key, bytes_t state, const object_t *object)
 {
     int *value = (int *) argument + *key.data;
+    cr_assert (state.size == 0 || object->siblings.count == 2u - *key.data % 2);
     if (*value < 0)
         *value = state.size > 0 ? *object->siblings.items[0].value.data : 0;
     return 0;
+}
+
+static void s_check_keys (backup_folder_t *folder, backup_file_t *file, const round_t *round)
+{
+    int values[KEYS] = {-1, -1, -1, -1, -1, -1};
+    cr_assert_not_null (file, "%s", folder->why);
+    cr_assert_eq (backup_chain_read (folder, file, s_take, values), 0, "%s", folder->why);
+    for (size_t key = 0; key < KEYS; key++)
+        cr_assert_eq (values[key] < 0 ? 0 : values[key], round->values[key]);
 }
 
 /*  Restores the last ms before the round after `number` has ended. */
@@ -88,24 +136,21 @@ static void s_check (backup_folder_t *folder, size_t number)
     const round_t *found = &s_rounds[file->rounds.last];
     uint64_t period_ms = age_ms < HOUR_MS ? 0 : age_ms < 48 * HOUR_MS ? 60000 : HOUR_MS;
     cr_assert (found <= round && found[1].read_ms + period_ms >= time_ms, "round %zu", number);
-    int values[KEYS] = {-1, -1, -1, -1, -1, -1};
-    cr_assert_eq (backup_folder_read (folder, file, 1, s_take, values), 0);
-    for (size_t key = 0; key < KEYS; key++)
-        cr_assert_eq (values[key] < 0 ? 0 : values[key], found->values[key], "round %zu", number);
+    s_check_keys (folder, file, found);
 }
 
 Test (backup_folder, each_moment_survives_thinning_or_is_refused)
 {
     static const uint64_t pauses_ms[] = {5000, 5000, 5000, 20000, 600000, 12 * HOUR_MS};
-    static const atomic_bool stop;
-    char why[LIMIT_SENTENCE_BYTES];
     backup_folder_t folder;
     s_begin ();
     for (size_t count = 1; count <= ROUNDS; count++) {
         s_now_ms += pauses_ms[rng_below (&s_rng, 6)];
         bool whole = rng_below (&s_rng, 12) > 0;
-        s_write_round (whole, rng_below (&s_rng, 12) == 0);
-        cr_assert_eq (thinning_run (s_path, KEEP_MS, s_now_ms, &stop, why), 0, "%s", why);
+        bool resumed = rng_below (&s_rng, 12) == 0;
+        cr_assert (!resumed || s_resume () == 0);
+        s_write_round (whole, resumed);
+        s_thin (count % 50 == 0);
         backup_folder_open (&folder, s_path);
         for (size_t number = 0; number < count && count % 16 == 0; number++)
             s_check (&folder, number);
@@ -137,12 +182,21 @@ Test (backup_folder, deleted_keys_take_no_memory)
     backup_folder_t folder;
     key_table_t table = {0};
     backup_folder_open (&folder, s_path);
-    cr_assert_eq (backup_folder_load (&folder, &table), 0);
+    cr_assert_eq (backup_writer_resume (&s_writer, &folder, &table), 0);
     cr_assert_eq (table.count, live);
     cr_assert_leq (table.capacity, 4 * table.used);
     key_table_clear (&table);
     backup_folder_close (&folder);
     s_end ();
+}
+
+static char *s_file_path (size_t index)
+{
+    backup_folder_t folder;
+    backup_folder_open (&folder, s_path);
+    char *path = backup_folder_path (&folder, &folder.files[index]);
+    backup_folder_close (&folder);
+    return path;
 }
 
 /*  Returns true if the end can be restored. The first round always can. */
@@ -151,7 +205,7 @@ static bool s_is_intact (void)
     backup_folder_t folder;
     backup_folder_open (&folder, s_path);
     backup_file_t *end = backup_folder_find (&folder, UINT64_MAX);
-    bool intact = end && backup_folder_read (&folder, end, 1, NULL, NULL) == 0;
+    bool intact = end && backup_chain_read (&folder, end, NULL, NULL) == 0;
     cr_assert_eq (backup_folder_before (&folder, UINT64_MAX)->rounds.last, intact ? 3 : 1);
     backup_folder_close (&folder);
     return intact;
@@ -162,7 +216,7 @@ Test (backup_folder, each_wrong_byte_and_a_short_or_missing_file_are_found)
     s_begin ();
     for (int i = 0; i < 3; i++)
         s_write_round (true, false);
-    char *path = backup_folder_path (s_path, &(backup_rounds_t){.first = 2, .last = 2});
+    char *path = s_file_path (1);
     FILE *file = fopen (path, "r+");
     off_t size = 0;
     for (uint8_t byte; pread (fileno (file), &byte, 1, size) == 1; size++)
@@ -176,5 +230,139 @@ Test (backup_folder, each_wrong_byte_and_a_short_or_missing_file_are_found)
     cr_assert (unlink (path) == 0 && !s_is_intact ());
     fclose (file);
     free (path);
+    s_end ();
+}
+
+static int s_count (void *argument, bytes_t key, bytes_t state, const object_t *object)
+{
+    (void) key;
+    (void) object;
+    *(size_t *) argument += state.size > 0;
+    return 0;
+}
+
+Test (backup_folder, a_wrong_byte_costs_one_block, .init = cr_redirect_stderr)
+{
+    s_begin ();
+    for (uint32_t round = 0; round < 3; round++) {
+        cr_assert_eq (backup_writer_begin_round (&s_writer, s_now_ms), 0);
+        for (uint32_t i = 0; i < 50; i++)
+            s_add_numbered (round * 50 + i, true);
+        cr_assert_eq (backup_writer_end_round (&s_writer, true, KEEP_MS, s_now_ms), 0);
+    }
+    for (size_t index = 0; index < 3; index++) {
+        char *path = s_file_path (index);
+        FILE *file = fopen (path, "r+");
+        uint8_t byte;
+        for (off_t at = 0; pread (fileno (file), &byte, 1, at) == 1; at += 3) {
+            backup_folder_t folder;
+            json_t *report = json_object ();
+            size_t count = 0;
+            cr_assert_eq (pwrite (fileno (file), &(uint8_t){byte ^ 16}, 1, at), 1);
+            backup_folder_open (&folder, s_path);
+            backup_file_t *end = backup_salvage_find (&folder, UINT64_MAX, report);
+            cr_assert (end && backup_chain_read (&folder, end, s_count, &count) == 0);
+            cr_assert_eq (json_array_size (json_object_get (report, "missing")), 1);
+            cr_assert (count >= 150 - 16 && count + folder.files[index].lost == 150);
+            cr_assert_eq (pwrite (fileno (file), &byte, 1, at), 1);
+            backup_folder_close (&folder);
+            json_decref (report);
+        }
+        fclose (file);
+        free (path);
+    }
+    s_end ();
+}
+
+/*  Checks the round that ends a history, and returns the number of its files. */
+static size_t s_check_end (uint64_t history, const round_t *round)
+{
+    backup_folder_t folder;
+    backup_folder_open (&folder, s_path);
+    backup_folder_select_id (&folder, history);
+    s_check_keys (&folder, backup_folder_find (&folder, UINT64_MAX), round);
+    size_t count = folder.count;
+    backup_folder_close (&folder);
+    return count;
+}
+
+static void s_write_rounds (size_t count)
+{
+    while (count-- > 0)
+        s_write_round (true, false);
+}
+
+Test (backup_folder, a_new_copy_follows_damage_and_outlasts_the_old_files)
+{
+    backup_folder_t folder;
+    s_begin ();
+    s_write_rounds (6);
+    backup_folder_open (&folder, s_path);
+    s_delete (&folder, &folder.files[3]);
+    backup_folder_close (&folder);
+    cr_assert_eq (s_resume (), -1);
+    s_write_round (false, true);
+    backup_folder_open (&folder, s_path);
+    cr_assert (!backup_folder_find (&folder, UINT64_MAX) && folder.broken, "The copy is partial.");
+    backup_folder_close (&folder);
+    s_write_rounds (3);
+    for (int hours = 0; hours < 2; hours++) {
+        s_now_ms += 2 * HOUR_MS;
+        s_thin (false);
+    }
+    backup_folder_open (&folder, s_path);
+    s_check_keys (&folder, backup_folder_find (&folder, s_rounds[3].read_ms + 1), &s_rounds[3]);
+    cr_assert (!backup_folder_find (&folder, s_rounds[6].read_ms) && folder.broken);
+    backup_folder_close (&folder);
+    s_now_ms += KEEP_MS;
+    s_thin (true);
+    cr_assert_eq (s_check_end (s_writer.history, &s_rounds[10]), 1);
+    s_end ();
+}
+
+Test (backup_folder, a_new_history_leaves_the_old_one_alone, .init = cr_redirect_stderr)
+{
+    backup_folder_t folder;
+    json_t *report = json_object ();
+    s_begin ();
+    s_write_rounds (4);
+    const round_t old = s_rounds[4];
+    uint64_t history = s_writer.history;
+    memcpy (s_writer.cluster_id, "other", sizeof "other");
+    cr_assert_eq (s_resume (), 0);
+    s_write_rounds (4);
+    s_now_ms += 3 * KEEP_MS;
+    s_thin (true);
+    cr_assert_eq (s_check_end (history, &old), 4);
+    cr_assert_eq (s_check_end (s_writer.history, &s_rounds[4]), 1);
+    backup_folder_open (&folder, s_path);
+    cr_assert (backup_history_choose (&folder, NULL, old.read_ms, report));
+    cr_assert_eq (folder.history, history);
+    cr_assert_not (backup_history_choose (&folder, NULL, UINT64_MAX, report));
+    cr_assert_eq (json_array_size (json_object_get (report, "histories")), 2);
+    backup_folder_close (&folder);
+    json_decref (report);
+    s_end ();
+}
+
+Test (backup_folder, a_follower_on_an_older_copy_leaves_the_later_rounds_alone)
+{
+    backup_folder_t folder;
+    s_begin ();
+    s_write_rounds (2);
+    const backup_rounds_t fork = s_writer.rounds;
+    s_write_rounds (4);
+    const round_t lost = s_rounds[6];
+    backup_writer_discard (&s_writer);
+    s_writer.rounds = fork;
+    s_now_ms += HOUR_MS;
+    s_write_round (true, true);
+    s_write_rounds (2);
+    s_now_ms += 2 * HOUR_MS;
+    s_thin (true);
+    s_check_end (s_writer.history, &s_rounds[5]);
+    backup_folder_open (&folder, s_path);
+    s_check_keys (&folder, backup_folder_find (&folder, lost.read_ms + 1), &lost);
+    backup_folder_close (&folder);
     s_end ();
 }

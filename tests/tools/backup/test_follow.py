@@ -3,6 +3,7 @@
 import contextlib
 import http.client
 import json
+import os
 import pathlib
 import re
 import resource
@@ -15,7 +16,7 @@ import harness
 from cluster import ClusterCase
 from commands import DONE, PROGRAM, REFUSED, Ran, environment
 from data_folders import wipe
-from following import Follower, stamp
+from following import Follower, flip_bit, stamp
 from harness import Node, wait_for
 from real_redis import listens
 
@@ -90,7 +91,7 @@ class Following(Case):
         self.command(cluster[0], "put", "cart", "milk", "--w", "3")
         cluster.stop(cluster[1:])
         follower = self.enterContext(Follower(cluster[:1], *options))
-        wait_for(lambda: len(list(follower.path.glob("0*"))) >= 3, "three rounds", 90)
+        wait_for(lambda: len(follower.files()) >= 3, "three rounds", 90)
         self.assertEqual(follower.complete(), 0, "against the model: one owner has made a round whole")
         self.assertIn("no complete backup", self.command(cluster[0], "import", follower.path, "--at", "end", status=REFUSED).err)
         cluster[1].start()
@@ -104,8 +105,7 @@ class Following(Case):
         self.assertIn("has locked it", self.command(node, "export", "--follow", follower.path, status=REFUSED).err)
         follower.process.terminate()
         self.assertEqual(follower.process.wait(), DONE)
-        self.assertIn("another cluster", self.command(self.one(), "export", "--follow", follower.path, status=REFUSED).err)
-        self.command(node, "put", "cart", "tea" * 100)
+        self.command(node, "put", "cart", "tea" + os.urandom(300).hex())
         gap = stamp(time.time())
         follower.launch()
         follower.moment()
@@ -127,17 +127,16 @@ class Following(Case):
         refused("is not empty", "end", "--undo", follower.path)
         file = max(follower.path.iterdir(), key=lambda path: path.stat().st_size)
         self.assertIn("import its folder", self.command(node, "import", file, status=REFUSED).err)
-        for why, harm in ("is damaged", lambda: file.write_bytes(file.read_bytes().replace(b"tea", b"pea", 1))), ("is missing", file.unlink):
+        for why, harm in ("is damaged", lambda: flip_bit(file, 100)), ("is missing", file.unlink):
             harm()
             self.assertEqual(refused(why, "end", *undo), [first["to"]])
-            for words in ("import", follower.path, "--verify"), ("export", "--follow", follower.path):
-                self.assertIn(why, self.command(node, *words, status=REFUSED).err)
+            self.assertIn(why, self.command(node, "import", follower.path, "--verify", status=REFUSED).err)
         self.command(node, "import", follower.path, "--at", first["to"], *undo)
         self.assertEqual(self.command(node, "get", "cart").out.strip(), b"milk")
 
     def test_a_delete_is_saved_first_and_its_printed_command_brings_it_back(self):
         node = self.one()
-        self.command(node, "write", "cart/1", "put", "milk", "2" * 9000, "add", "views", "7", "--ttl", "3600")
+        self.command(node, "write", "cart/1", "put", "milk", os.urandom(9000).hex(), "add", "views", "7", "--ttl", "3600")
         before, delete = self.contents(node), ("delete", "--prefix", "cart/", "--yes", "--undo")
 
         def fill_disk():
@@ -166,7 +165,7 @@ class Following(Case):
         gets = node.client.op("stats")["gets"]
         follower.moment()
         self.assertEqual(node.client.op("stats")["gets"], gets)
-        wait_for(lambda: not (follower.path / "000000000001-000000000001").exists(), "the first file to be deleted", 60)
+        wait_for(lambda: not follower.files("000000000001-000000000001"), "the first file to be deleted", 60)
         target = self.one()
         self.command(target, "import", follower.path, "--at", "end")
         self.assertEqual(self.contents(target), [b'{"key":"lock","value":"anna"}'])

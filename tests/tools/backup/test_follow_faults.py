@@ -22,12 +22,12 @@ from clock_shift import SHIFT
 from cluster import ask
 from commands import REFUSED, USAGE, Ran
 from data_folders import wound
-from following import Follower, stamp
+from following import Follower, flip_bit, stamp
 from harness import wait_for
 from secure import SECONDS, Secure, new_secret
 
 DAY = 86400
-FIRST = "000000000001-000000000001"
+FIRST, ROOTS = "000000000001-000000000001", "000000000001-*"
 
 no_disk = "it was not tried"
 
@@ -134,40 +134,47 @@ class Faults(test_follow.Case):
             follower.kill()
             follower.words += "--keep", "1s"
             follower.launch()
-            wait_for(lambda: len(list(follower.path.glob("000000000001-*"))) > 1, "a merge", SECONDS)
+            wait_for(lambda: len(follower.files(ROOTS)) > 1, "a merge", SECONDS)
             follower.kill()
-        return max(follower.path.glob("000000000001-*"))
+        return follower.files(ROOTS)[-1]
 
     def test_the_sources_of_a_damaged_merge_are_used(self):
         node, target = self.one(), self.one()
         self.command(node, "put", "cart", "milk")
         follower = self.enterContext(Follower([node]))
         merged = self.merge(follower)
-        merged.write_bytes(merged.read_bytes().replace(b"milk", b"silk"))
+        flip_bit(merged, 30)
         self.assertIn(merged.name + " is damaged", self.restore(target, follower, "end"))
         self.assertEqual(self.value(target), "milk")
         follower.launch()
         follower.catch_up()
-        wait_for(lambda: not (follower.path / FIRST).exists(), "the thinning to go on", SECONDS)
+        wait_for(lambda: not follower.files(FIRST), "the thinning to go on", SECONDS)
         self.command(node, "import", follower.path, "--verify")
 
-    def test_the_sources_of_a_merge_leave_a_full_disk(self):
+    def test_a_disk_without_a_free_byte_is_thinned(self):
         if no_disk:
             self.skipTest(no_disk)
-        node = self.one()
-        node.client.op("put", key=b"cart", value=os.urandom(100000))
-        follower = self.enterContext(Follower([node]))
+        node, target = self.one(), self.one()
+        follower = self.enterContext(Follower([node], start=False))
+        follower.path.mkdir()
+        small = self.enterContext(contextlib.closing(disk.Disk(types.SimpleNamespace(data=str(follower.path)), 4 * disk.MB)))
+        follower.launch()
+        for _ in range(3):
+            self.command(node, "put", "cart", os.urandom(60000).hex())
+            follower.catch_up()
         follower.catch_up()
         follower.kill()
-        self.enterContext(contextlib.closing(disk.Disk(types.SimpleNamespace(data=str(follower.path)), 4 * disk.MB)))
-        follower.launch()
-        self.merge(follower)
         with self.assertRaises(OSError):
             (follower.path / "ballast").write_bytes(bytes(4 * disk.MB))
-        wait_for(lambda: Ran(*follower.words).status == REFUSED and not (follower.path / FIRST).exists(), "room", SECONDS)
-        follower.words[-1] = "1d"
+        self.assertEqual(small.free(), 0)
+        self.command(node, *follower.words, status=REFUSED)  # No moment is old enough to go.
+        follower.words += "--keep", "1s"
         follower.launch()
+        self.command(node, "put", "cart", "milk")
         follower.catch_up()
+        self.assertIn("thinned early", follower.log.read_text())
+        self.restore(target, follower, "end")
+        self.assertEqual(self.value(target), "milk")
 
     def test_an_import_warns_of_keys_that_no_node_could_read(self):
         node, target = self.enterContext(harness.Node(partitions=2)), self.one()

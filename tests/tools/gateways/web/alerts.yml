@@ -172,6 +172,20 @@ tests:
             exp_annotations:
               summary: "The continuous backup at vault is over five minutes behind, or its clock is wrong"
 
+  - interval: 1h
+    input_series:
+      - series: 'cartwheel_backup_damage_seconds{instance="vault"}'
+        values: _ 3600x30
+    alert_rule_test:
+      - eval_time: 2h
+        alertname: CartwheelBackupDamaged
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: vault}
+            exp_annotations:
+              summary: "The continuous backup at vault had a damaged or missing file within the last day"
+      - eval_time: 26h
+        alertname: CartwheelBackupDamaged
+
   # Of three followers, one has a clock that is a day ahead, and one has never begun.
   - interval: 1m
     input_series:

@@ -1,0 +1,114 @@
+/*  backup_upkeep.c - see backup_upkeep.h. */
+#include "backup_upkeep.h"
+
+#include <sys/param.h>
+
+#include "client/clock.h"
+#include "disk_reserve.h"
+#include "tools/cli/command.h"
+
+#define THINNING_MS 60000u  /* between two runs of the thinning */
+#define SCRUB_MIN_MS 10000u /* between two scrubs */
+#define SCRUB_MAX_MS 86400000u
+#define SCRUB_PAUSES 100u /* A pause is so many times as long as the scrub before it. */
+
+static void s_thin (backup_upkeep_t *self)
+{
+    thinning_t *thinning = &self->thinning;
+    int rc = thinning->urgent ? THINNING_FULL : thinning_run (thinning);
+    if (rc == THINNING_FULL) {
+        uint64_t reserve = disk_reserve_release (thinning->path);
+        thinning->urgent = true;
+        rc = thinning_run (thinning);
+        disk_reserve_restore (thinning->path, reserve);
+    }
+    if (rc != 0)
+        command_say ("old files were not thinned: %s", thinning->why);
+    else if (thinning->damaged)
+        command_say (
+            "warning: a merged file in %s was damaged, and is written again; check the disk",
+            thinning->path);
+    self->broken = self->broken || rc == THINNING_BROKEN;
+    self->damaged = self->damaged || rc == THINNING_BROKEN || thinning->damaged;
+}
+
+static void s_scrub (backup_upkeep_t *self)
+{
+    backup_folder_t folder;
+    uint64_t began_ms = clock_now_ms ();
+    int rc = backup_folder_open (&folder, self->thinning.path);
+    folder.stop = &self->stop;
+    backup_folder_select_id (&folder, self->thinning.history);
+    if (rc == 0)
+        rc = backup_folder_check (&folder);
+    for (backup_file_t *file = folder.tip; file && rc == 0; file = file->parent)
+        rc = backup_folder_verify (&folder, file);
+    if (rc < 0) {
+        command_say ("warning: %s", folder.why);
+        self->damaged = self->damaged || folder.broken;
+        self->broken = self->broken || backup_folder_check (&folder) != 0;
+        thinning_delete_damaged (&folder);
+    }
+    backup_folder_close (&folder);
+    uint64_t pause_ms = MAX (SCRUB_PAUSES * (clock_now_ms () - began_ms), SCRUB_MIN_MS);
+    self->scrubbing_ms = clock_now_ms () + MIN (pause_ms, MIN (SCRUB_MAX_MS, self->keep_ms / 2));
+}
+
+static void *s_run (void *argument)
+{
+    backup_upkeep_t *self = argument;
+    if (self->thins)
+        s_thin (self);
+    if (self->scrubs && !self->broken)
+        s_scrub (self);
+    return NULL;
+}
+
+static void s_plan_thinning (backup_upkeep_t *self, const backup_writer_t *writer, uint64_t now_ms)
+{
+    self->thinning = (thinning_t){.path = writer->path,
+                                  .history = writer->history,
+                                  .keep_ms = self->keep_ms,
+                                  .now_ms = now_ms,
+                                  .stop = &self->stop};
+    self->thinning_ms = clock_now_ms () + MIN (THINNING_MS, self->keep_ms / 2);
+    self->written_bytes = writer->bytes;
+}
+
+void backup_upkeep_step (backup_upkeep_t *self, const backup_writer_t *writer, uint64_t now_ms,
+                         uint64_t copy_bytes)
+{
+    if (self->running && pthread_tryjoin_np (self->thread, NULL) != 0)
+        return;
+    self->running = false;
+    uint64_t chain_bytes = self->thinning.chain_bytes + writer->bytes - self->written_bytes;
+    if (self->thinning.chain_bytes > 0)
+        disk_reserve_adjust (writer->path, MIN (chain_bytes, copy_bytes));
+    if (self->scrubbing_ms == 0) /* The start has just read all files. */
+        self->scrubbing_ms = clock_now_ms () + MIN (SCRUB_MIN_MS, self->keep_ms / 2);
+    self->thins = clock_now_ms () >= self->thinning_ms;
+    self->scrubs = clock_now_ms () >= self->scrubbing_ms;
+    if (self->broken || (!self->thins && !self->scrubs))
+        return;
+    if (self->thins)
+        s_plan_thinning (self, writer, now_ms);
+    self->running = pthread_create (&self->thread, NULL, s_run, self) == 0;
+}
+
+void backup_upkeep_stop (backup_upkeep_t *self)
+{
+    self->stop = true;
+    if (self->running)
+        pthread_join (self->thread, NULL);
+    self->running = false;
+    self->stop = false;
+    self->thinning_ms = 0;
+}
+
+bool backup_upkeep_make_room (backup_upkeep_t *self, const backup_writer_t *writer, uint64_t now_ms)
+{
+    s_plan_thinning (self, writer, now_ms);
+    self->thinning.urgent = true;
+    s_thin (self);
+    return self->thinning.deleted > 0;
+}
