@@ -8,6 +8,7 @@
 #include "core/key/view.h"
 #include "messages/memory.h"
 #include "tools/common/key_copy.h"
+#include "tools/common/print.h"
 #include "tools/common/redis_layout.h"
 
 #define ROUNDING_MS 1000u /* The cluster keeps the expiry of a field in whole seconds. */
@@ -118,6 +119,12 @@ static void s_take_item (redis_key_t *self, const key_copy_t *copy, const item_t
 {
     uint8_t room[LIMIT_FIELD_BYTES];
     bytes_t name = key_copy_stored_name (room, copy->type, item->name);
+    if (name.size == 0 && copy->type != KEY_STRING) { /* A native client's member may be longer. */
+        entries_clear (&self->entries);
+        self->refusal =
+            print_format ("the name of a member is too long: %zu bytes", item->name.size);
+        return;
+    }
     bytes_t value = key_copy_fold (copy, item);
     entry_t *entry = redis_key_add (self, name, copy->type == KEY_SET ? bytes_text ("") : value);
     bytes_clear (&value);
@@ -147,7 +154,7 @@ void redis_key_take_state (redis_key_t *self, const whole_key_t *read)
         key_copy_init (&copy, &shown, key_copy_details (read->reply.object, now_ms), now_ms);
     }
     uint64_t ends_ms = key_expiry_last (&read->object, NULL);
-    for (size_t i = 0; i < copy.count; i++)
+    for (size_t i = 0; i < copy.count && !self->refusal; i++)
         s_take_item (self, &copy, &copy.items[i], ends_ms);
     redis_key_add_tail (self);
     self->state = read->digest;

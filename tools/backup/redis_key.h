@@ -46,7 +46,7 @@ bytes_t redis_key_stored (const redis_key_t *self, uint8_t room[LIMIT_KEY_BYTES]
 entry_t *redis_key_add (redis_key_t *self, bytes_t field, bytes_t value);
 /*  Appends the entry that keeps the tail of a long name, if the key has other entries. */
 void redis_key_add_tail (redis_key_t *self);
-/*  Gives an empty key what the gateway shows of this state, and completes a long name. */
+/*  Gives an empty key what the gateway shows of this state, or a refusal. Completes a long name. */
 void redis_key_take_state (redis_key_t *self, const whole_key_t *read);
 
 /*  Returns the key's expiry time, or 0. */
