@@ -69,7 +69,8 @@ static bool s_write_page (redis_export_t *self)
 {
     redis_move_t *move = self->move;
     uint64_t now_ms = cluster_time_ms (move->redis.time);
-    for (redis_key_t *key = self->page.keys; key < self->page.keys + self->page.count; key++) {
+    for (size_t i = 0; i < self->page.count; i++) {
+        redis_key_t *key = &self->page.keys[i];
         s_keep_long_name (self, key);
         if (!key->refusal)
             move_table_plan (&move->table, key, !self->passing, now_ms);

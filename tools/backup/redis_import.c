@@ -36,7 +36,8 @@ static uint64_t s_copy_page (redis_move_t *move, redis_page_t *page)
         page->keys[i].due = page->keys[i].entries.count > 0;
     redis_loader_write (&move->loader, page);
     bool complete = redis_move_check_loader (move);
-    for (const redis_key_t *key = page->keys; key < page->keys + page->count; key++) {
+    for (size_t i = 0; i < page->count; i++) {
+        const redis_key_t *key = &page->keys[i];
         move->written += key->due;
         if (key->refusal && complete) {
             redis_move_name (move, key, key->refusal);

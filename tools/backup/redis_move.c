@@ -68,8 +68,10 @@ static void s_take_signals (redis_move_t *self)
             self->signalled_ms = clock_now_ms ();
             progress_bar_break (&self->progress);
             command_say ("copying the last changes; another signal stops without them");
-        } else if (clock_now_ms () > self->signalled_ms + ECHO_MS)
+        } else if (clock_now_ms () > self->signalled_ms + ECHO_MS) {
             redis_move_fail (self, true, memory_string ("interrupted by a second signal"));
+            self->fatal = true; /* also after another failure */
+        }
 }
 
 bool redis_move_check_link (redis_move_t *self, const redis_link_t *link)
@@ -221,7 +223,8 @@ void redis_move_name (redis_move_t *self, const redis_key_t *key, const char *wh
 
 void redis_move_note (redis_move_t *self, const redis_page_t *page)
 {
-    for (const redis_key_t *key = page->keys; key < page->keys + page->count; key++) {
+    for (size_t i = 0; i < page->count; i++) {
+        const redis_key_t *key = &page->keys[i];
         if (key->due)
             move_table_note (&self->table, key);
         self->written += key->due;
@@ -324,9 +327,11 @@ static bool s_make_rounds (redis_move_t *self, telling_t *telling,
             s_tell_whole (self, telling);
         else
             s_tell_failure (self, telling);
-        if (!whole || self->signalled_ms == 0)
+        if (self->signalled_ms == 0)
             poll (&(struct pollfd){.fd = self->signals, .events = POLLIN}, 1,
                   (int) (whole ? self->pause_ms : RETRY_MS));
+        else if (!whole) /* An echo of the signal must not use up the last tries. */
+            poll (NULL, 0, RETRY_MS);
     }
 }
 

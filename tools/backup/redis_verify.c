@@ -171,13 +171,16 @@ static command_exit_t s_tell (const redis_verify_t *self)
     fflush (stdout);
     if (self->differing > 0)
         fprintf (stderr, "the two sides differ in %s", keys);
+    else if (self->unsettled > 0)
+        fprintf (stderr, "no lasting difference: %s", keys);
     else
         fprintf (stderr, "both sides are equal: %s", keys);
     fprintf (stderr, ", %zu of other types\n", self->move->table.unserved);
     free (keys);
     if (self->unsettled > 0) {
         keys = print_count (self->unsettled, "key");
-        command_say ("warning: %s changed too often to be compared", keys);
+        command_say ("warning: %s kept changing and differing; check that the move is running",
+                     keys);
         free (keys);
     }
     return self->differing > 0 ? COMMAND_ABSENT : COMMAND_DONE;

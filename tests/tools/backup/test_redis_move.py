@@ -6,6 +6,7 @@ each race happen at an exact point. REDIS_SERVER may name another Redis."""
 import contextlib
 import os
 import random
+import re
 import select
 import signal
 import socket
@@ -19,6 +20,7 @@ from certificates import make_pair
 from commands import ABSENT, DONE, REFUSED, Ran, environment, start
 from real_redis import REDIS, SECONDS, RealRedis, Wire, encode
 from redis_gateway import RedisGateway
+from sources import SOURCE
 
 LONG = b"l" * 1024  # Outside database 0, its stored name ends with a hash.
 
@@ -33,7 +35,7 @@ class Tap:
     """Relays connections to a Redis. `before[BYTES]` runs once, before a request that has those bytes is passed on."""
 
     def __init__(self, case, address):
-        self.target, self.before, self.open, self.sent = address, {}, [], b""
+        self.target, self.before, self.open = address, {}, []
         self.listener = case.enterContext(socket.create_server((address[0], 0)))
         self.url = "redis://%s:%d" % self.listener.getsockname()
         self.gate = threading.Lock()  # While the test holds it, no new connection is served.
@@ -51,7 +53,6 @@ class Tap:
         with contextlib.suppress(OSError), near, socket.create_connection(self.target) as far:
             while data := (source := select.select([near, far], [], [])[0][0]).recv(1 << 20):
                 if source is near:
-                    self.sent = self.sent[-100000:] + data
                     for request in [one for one in self.before if one in data]:
                         self.before.pop(request)()
                 (far if source is near else near).sendall(data)
@@ -275,12 +276,14 @@ class Moves(Sides):
         self.expect_equal()
 
     def test_a_last_round_that_fails_is_no_success(self):
-        movers = [self.live(verb) for verb in ("import", "import", "export")]
+        impatient, *others = movers = [self.live(verb) for verb in ("import", "import", "export")]
         self.server.process.kill()
         self.server.process.wait()
         for mover in movers:
             mover.process.send_signal(signal.SIGINT)
-        for mover in movers:
+        harness.wait_for(lambda: impatient.process.terminate() or impatient.process.poll() is not None, "its end", SECONDS)
+        self.assertIn("interrupted by a second signal", impatient.ends(REFUSED))
+        for mover in others:
             self.assertIn("stopped early", mover.ends(REFUSED))
 
     def test_an_export_has_what_native_clients_wrote(self):
@@ -296,6 +299,31 @@ class Moves(Sides):
         if "expire before their keys" not in said:
             self.assertEqual([round(left, -2) for left in self.redis("HTTL", "fields", "FIELDS", 2, "ends", "stays")], [500, 0])
             self.once("import", "--verify")
+
+    def test_a_set_in_both_spellings(self):
+        for key, plain in (b"set", b"plain"), (b"long", b"m" * 255):
+            self.ok("write", key=key, changes=[{"op": "put", "field": name} for name in (plain, b"\xffsprefixed")])
+        self.assertIn('"long": the name of a member is too long', self.once("export", status=REFUSED))
+        self.assertEqual(self.redis.dump(), {(0, b"set"): ({b"plain", b"prefixed"}, -1)})
+
+    def test_the_rights_that_the_manual_names(self):
+        with open(os.path.join(SOURCE, "docs/redis-move.md"), encoding="utf-8") as file:
+            reading, following, writing = (one.split() for one in re.findall(r"`(\+[^`]*)` \|", file.read()))
+        password = self.enterContext(tempfile.NamedTemporaryFile("w"))
+        print("sesame", file=password, flush=True)
+        for verb, source, rights in ("import", self.redis, reading + following), ("export", self.cluster, writing):
+            self.redis("ACL", "SETUSER", verb, "on", ">sesame", "~*", "resetchannels", *rights)
+            mover = self.live(verb, "--replace", "--user", verb, "--password", password.name)
+            source.pipeline([("SELECT", 1), ("HSET", verb, "f", "v"), ("EXPIRE", verb, 900)])
+            self.assertNotIn("warning", mover.stop())
+            self.expect_equal()
+
+    def test_an_idle_move_keeps_its_connections(self):
+        self.start_redis("--timeout", "2")
+        mover = self.live("import")
+        self.assertEqual(Wire(self, self.server.address).socket.recv(1), b"")  # Redis has closed a younger connection.
+        Wire(self, self.server.address)("SET", "k", 1)
+        self.assertNotIn("trying again", mover.stop())
 
     def test_a_redis_that_takes_no_writes(self):
         self.cluster("SET", "k", 1)
