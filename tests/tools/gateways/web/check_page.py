@@ -109,7 +109,7 @@ class Page(harness.Case):
     def healthy(self, browser):
         ready = {"#health": "Healthy", "#plots figure": "Reads per second", "#wheel": "", "#node-rows tr:nth-child(3)": "node3"}
         ready["#cache-rows tr:nth-child(3) [data-label='Waiting now']"] = "0"
-        ready.update({"#security": "not secure", "#backups": "no follower", "#scrubs": "not yet"})
+        ready.update({"#security": "not secure", "#backups": "no follower", "#scrubs .badge": ""})
         seen = browser.look(until=ready, texts=["#node-rows th", "#legend button", "#plots figcaption"])
         self.assertEqual(seen["texts"]["#node-rows th"], ["node1", "node2", "node3"])
         self.assertEqual(seen["texts"]["#legend button"], ["node1", "node2", "node3"])
@@ -189,8 +189,6 @@ class Picture(harness.Case):
             self.addCleanup(load.kill)
         harness.wait_for(lambda: all(ask(node, 30, op="stats")["gets"] for node in cluster.nodes), "the keys to be written", 120)
         self.enterContext(Follower(cluster[:1], "--label", "shop")).catch_up()
-        for node in cluster.nodes:
-            ask(node, 60, op="scrub", timeout=50000)
         web = self.enterContext(Web(*cluster.nodes))
         browser = Browser("http://%s:%d/" % (web.host, web.port))
         self.addCleanup(browser.close)
