@@ -60,6 +60,7 @@ EXTRA_DIST += \
 	%D%/contention.py \
 	%D%/redis_cost.py \
 	%D%/redis_move.py \
+	%D%/region_locks.py \
 	%D%/copies.c \
 	%D%/disturbance.py \
 	%D%/extents.py \
@@ -240,6 +241,11 @@ bench-idle: %D%/idle$(EXEEXT)
 bench-link: all
 	$(environment) $(PYTHON3) -B $(srcdir)/%D%/link.py
 .PHONY: bench-link
+
+# Conditional writes in regions: their pause after a cut, and their cost beside the last release.
+bench-region-locks: all last-release
+	$(environment) $(PYTHON3) -B $(srcdir)/%D%/region_locks.py
+.PHONY: bench-region-locks
 
 # The cost of a real node in clusters of 10, 40 and 100. scale.py explains CLUSTERS, RING, KEYS and
 # SECONDS. The time of a join and a leave: moves.py explains RINGS and LOADS.

@@ -29,6 +29,7 @@ SMALL = {"BENCH_ROUNDS": "1", "BENCH_SECONDS": "0.05", "BENCH_REQUESTS": "1000",
          "SETTLE_SECONDS": "0.2", "BENCH_IDLE": "12 5", "RINGS": "64", "LOADS": "64", "RUN_SECONDS": "1",
          "PHASES": "hints moves"}  # a checkpoint comes after minutes of writes
 OWN = {"bench-link": {"LOADS": "10", "SIZE": "10000"},  # Its LOADS are per cent of a link.
+       "bench-region-locks": {"CUTS": "1"},
        "bench-churn": {"MINUTES": "0.1"},
        "bench-redis-cost": {"RUN_SECONDS": "0.1"}}
 
