@@ -44,6 +44,7 @@ libclient_a_SOURCES = \
 	%D%/ticket_cache.c %D%/ticket_cache.h \
 	%D%/try_queue.c %D%/try_queue.h \
 	%D%/update.c \
+	%D%/usual_node.c %D%/usual_node.h \
 	%D%/value_limit.c %D%/value_limit.h \
 	%D%/write.c %D%/write.h \
 	%D%/zmtp.c %D%/zmtp.h

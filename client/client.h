@@ -29,7 +29,12 @@ struct cw_client {
     bool gathers;            /* Decided requests may go to their key's first owner (owners.h). */
     contested_t contested[CONTESTED_COUNT]; /* by the low bits of the keys' hashes */
     uint64_t bulk_served;                   /* the number of bulk requests that have succeeded */
-    bool greets; /* A greeting precedes the first write, to give it `until`. */
+    struct {
+        bool chosen;
+        unsigned calls;    /* that have waited for the nodes */
+        uint64_t since_ms; /* of the first */
+    } usual;               /* for usual_node.c */
+    bool greets;           /* A greeting precedes the first write, to give it `until`. */
     cw_quorum_t quorum;
     bool discovers; /* see detour.h */
     /* A gateway's client borrows `directory`, asks for the members before its first request, and

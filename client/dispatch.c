@@ -41,6 +41,16 @@ void dispatch_refuse (dispatch_t *job, cw_status_t status, reason_t reason, cons
     job->message = memory_string (message[0] ? message : cw_status_name (status));
 }
 
+/*  An owner does not become the current node, or a key's coordinator would keep changing. Nor does
+ *  a late reply undo the choice of a usual node. */
+void dispatch_served (const dispatch_t *job, cw_client_t *client, bytes_t region)
+{
+    size_t current = client->current;
+    node_order_served (client, job->link, region);
+    if (job->owner_ms || (client->usual.chosen && job->stays && job->link != current))
+        client->current = current;
+}
+
 /* ---- the next try ---- */
 
 uint32_t dispatch_try_ms (size_t nodes, uint32_t timeout_ms)
@@ -126,6 +136,7 @@ void dispatch_choose (dispatch_t *job, cw_client_t *client, const request_t *req
         return;
     job->given =
         s_choose (job, client, job->asked || spread ? job->given : client->current, false, now_ms);
+    job->stays = job->given == client->current;
     job->link = job->rerouted
                     ? job->given
                     : (uint32_t) owners_choose (client, request, job->given, watched, now_ms);

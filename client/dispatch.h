@@ -49,6 +49,7 @@ typedef struct dispatch {
     cw_status_t status;     /* of the last reply; CW_NO_NODE: no node was reached */
     bool persists;          /* as in dispatcher_options_t */
     bool pinned;            /* Only a given node can answer, so the job takes no detour. */
+    bool stays;             /* This try has gone to the client's current node. */
     bool rerouted;          /* A try has failed, so later tries go to the given nodes. */
     uint64_t key_hash;      /* only if `gathers` is set */
     bool gathers;           /* as owners_gathers says */
@@ -75,6 +76,8 @@ bool dispatch_restores (const request_t *request);
 
 /*  Records a failure as the job's latest. `message` is copied, and may be empty. */
 void dispatch_refuse (dispatch_t *job, cw_status_t status, reason_t reason, const char *message);
+/*  Records that the try has succeeded, with the region that the reply names. */
+void dispatch_served (const dispatch_t *job, cw_client_t *client, bytes_t region);
 
 /*  Returns the default of `try_ms`. */
 uint32_t dispatch_try_ms (size_t nodes, uint32_t timeout_ms);

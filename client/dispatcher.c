@@ -19,12 +19,12 @@
 #include "inquiry.h"
 #include "try_queue.h"
 #include "messages/memory.h"
-#include "node_order.h"
 #include "owners.h"
 #include "process.h"
 #include "refusal_reason.h"
 #include "silence.h"
 #include "ticket_cache.h"
+#include "usual_node.h"
 #include "value_limit.h"
 
 #define BATCH_COUNT 256u        /* jobs of a batch that are held or in flight */
@@ -255,13 +255,11 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
     }
     job->status = status;
     if (job->status == CW_OK || job->status == CW_NOT_FOUND) {
-        size_t current = self->client->current;
-        node_order_served (self->client, job->link, head->region);
-        /* An owner does not become the current node, or a key's coordinator would keep changing. */
-        if (job->owner_ms)
-            self->client->current = current;
-        if (self->options.bulk && head->clock > 0)
+        dispatch_served (job, self->client, head->region);
+        if (self->options.bulk && head->clock > 0) {
             owners_learn (self->client, job->link, now_ms);
+            usual_node_choose (self->client, now_ms);
+        }
         if (!job->write)
             self->answer_bytes = (3 * self->answer_bytes + reply.size) / 4;
         self->window += self->window < BATCH_COUNT;

@@ -42,8 +42,7 @@ static void s_give_up (cw_client_t *client, link_t *link, uint64_t now_ms)
     homes_doubt (client);
 }
 
-/*  Returns true if the link can carry a request now. Otherwise it may start to connect or greet. */
-static bool s_is_ready (cw_client_t *client, size_t index, uint64_t now_ms)
+bool owners_is_ready (cw_client_t *client, size_t index, uint64_t now_ms)
 {
     link_t *link = &client->links[index];
     if (node_order_is_avoided (client, index, now_ms) || homes_open (client, index, now_ms))
@@ -119,7 +118,7 @@ size_t owners_choose (cw_client_t *client, const request_t *request, size_t give
         if (homes->route.names[node] == name)
             return given;
         if (link < watched && !client->links[link].detour.away &&
-            s_is_ready (client, link, now_ms)) {
+            owners_is_ready (client, link, now_ms)) {
             client->links[link].opened_ms = now_ms;
             client->traffic.direct++;
             return link;

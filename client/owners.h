@@ -22,6 +22,10 @@
  *  also starts bundles, and keeps its ring fresh. */
 void owners_learn (cw_client_t *client, size_t link, uint64_t now_ms);
 
+/*  Returns true if the link can carry a request now. Otherwise it may start to connect or greet.
+ *  The client has a ring. */
+bool owners_is_ready (cw_client_t *client, size_t index, uint64_t now_ms);
+
 /*  Returns true if the request goes to its key's first owner, once that key has a rival. */
 bool owners_gathers (const cw_client_t *client, const request_t *request);
 

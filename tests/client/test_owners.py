@@ -99,6 +99,28 @@ class Bundles(harness.Case):
                  "a bundle", NOTICE_SECONDS, pause=0.1)
 
 
+class Spread(ClusterCase):
+    shape = None
+
+    def usual(self, nodes, *options):
+        """Returns the nodes that serve the last of a new gateway's reads. Each node owns all keys."""
+        wire, seen = RedisGateway(self, nodes, *options).connect(), []
+        for _ in range(6):
+            before = [served(node) for node in nodes]
+            self.assertEqual(wire.pipeline([("GET", key) for key in KEYS]), [("$", None)] * len(KEYS))
+            seen = [node for node, old in zip(nodes, before) if served(node) > old]
+        wire.close()
+        return seen
+
+    def test_gateways_with_one_list(self):
+        cluster = self.new_cluster(3, partitions=4)
+        cluster.start()
+        alone = set()
+        wait_for(lambda: alone.add(tuple(self.usual(cluster.nodes))) or alone >= {(node,) for node in cluster.nodes},
+                 "a gateway at each node", 120)
+        self.assertEqual(self.usual(cluster.nodes, "--no-discovery"), [cluster[0]])
+
+
 class Owners(ClusterCase):
     shape = {"number": 5, "partitions": 32}
 

@@ -1,0 +1,77 @@
+/*  usual_node.c - see usual_node.h. */
+#include "usual_node.h"
+
+#include <netinet/in.h>
+#include <sodium.h>
+#include <sys/socket.h>
+
+#include "homes.h"
+#include "owners.h"
+
+/*  A node is left out if it is not ready after this time and so many calls. Each call can take its
+ *  link only one step further, and a quiet gateway makes few calls. */
+#define WAIT_MS 1000u
+#define WAIT_COUNT 8u
+
+/*  A connection within a machine leads to a loopback address, or has one address at both ends. */
+static bool s_is_on_this_machine (const link_t *link)
+{
+    union {
+        struct sockaddr any;
+        struct sockaddr_in v4;
+        struct sockaddr_in6 v6;
+    } own = {.v6 = {0}}, peer = {.v6 = {0}};
+    int descriptor = link_pollfd (link).fd;
+    if (getsockname (descriptor, &own.any, &(socklen_t){sizeof own}) ||
+        getpeername (descriptor, &peer.any, &(socklen_t){sizeof peer}))
+        return false;
+    if (peer.any.sa_family == AF_INET6)
+        return IN6_ARE_ADDR_EQUAL (&own.v6.sin6_addr, &peer.v6.sin6_addr);
+    return own.v4.sin_addr.s_addr == peer.v4.sin_addr.s_addr ||
+           ntohl (peer.v4.sin_addr.s_addr) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET;
+}
+
+/*  It goes by the node's name, since a given endpoint may differ from the one in the ring. */
+static bool s_is_home (const route_t *route, uint64_t name)
+{
+    for (size_t i = 0; i < (size_t) route->partitions * route->n; i++)
+        if (route->homes[i] != ROUTE_NOBODY && route->names[route->homes[i]] == name)
+            return true;
+    return false;
+}
+
+static bool s_is_ready (cw_client_t *client, size_t node, uint64_t now_ms)
+{
+    return !client->links[node].detour.away && owners_is_ready (client, node, now_ms);
+}
+
+/*  Returns true once there is nothing more to wait for. */
+static bool s_greet_all (cw_client_t *client, uint64_t now_ms)
+{
+    bool all = true;
+    for (size_t i = 0; i < client->given; i++)
+        all = s_is_ready (client, i, now_ms) && all;
+    if (client->usual.calls++ == 0)
+        client->usual.since_ms = now_ms;
+    return all || (client->usual.calls > WAIT_COUNT && now_ms > client->usual.since_ms + WAIT_MS);
+}
+
+void usual_node_choose (cw_client_t *client, uint64_t now_ms)
+{
+    const homes_t *homes = client->homes;
+    if (client->usual.chosen || !client->gateway || client->given < 2 || !homes ||
+        homes->route.partitions == 0 || !s_greet_all (client, now_ms))
+        return;
+    client->usual.chosen = true;
+    uint64_t best = 0;
+    for (size_t i = 0; i < client->given; i++) {
+        const link_t *link = &client->links[i];
+        if (!s_is_ready (client, i, now_ms) || !s_is_home (&homes->route, link->name))
+            continue;
+        uint64_t merit = (uint64_t) s_is_on_this_machine (link) << 32 | randombytes_random ();
+        if (merit >= best) {
+            best = merit;
+            client->current = i;
+        }
+    }
+}
