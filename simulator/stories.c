@@ -308,7 +308,7 @@ static bool s_deltas (scenario_t *plan)
     return true;
 }
 
-/*  Locks expire while clocks jump. In half of the seeds, nodes also restart and lose their links. */
+/*  Locks expire while clocks jump. In odd seeds, nodes also restart and lose their links. */
 static bool s_leases (scenario_t *plan)
 {
     if (!directed_expiry (plan))
