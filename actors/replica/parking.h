@@ -7,8 +7,7 @@
  *  The messages of one key form a lane, and keep their order. Only the first one of a lane has a
  *  read under way. A message beyond LIMIT_PARKED_COUNT, LIMIT_PARKED_BYTES or LIMIT_PARKED_MS is
  *  lost, as in a full mailbox. Purges rely on the limit of time: a local message has no stamp that
- *  would show its age. The log blames the disk for such losses only if the replica ran on time and
- *  had a CPU. The readers inherit its scheduling, so they starve when it does.
+ *  would show its age.
  *
  *  An export has so many gets in flight that cold ones would take all processors. Beside clients,
  *  their lanes form a queue. The first one also reads the pages of those behind it, up to the
@@ -30,6 +29,8 @@ enum { TICKET_NOBODY, TICKET_JOBS, TICKET_BACKLOG };
 
 struct replica;
 
+/*  The log blames the disk for lost messages only if the replica ran on time and had a CPU. The
+ *  readers inherit its scheduling, so they starve when it does. */
 typedef enum { PARKING_SLOW_DISK, PARKING_STARVED, PARKING_STOOD_STILL } parking_cause_t;
 
 /*  The state at the last search for overdue messages. */
