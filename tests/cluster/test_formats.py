@@ -107,7 +107,7 @@ def record_backup(folder, cluster, made):
 
     moments = []
     with Follower(cluster.nodes, "--keep", "2s") as follower:
-        wait_for(lambda: any(int(path.name.split("-")[1]) > 1 for path in follower.path.glob("*0001-*[0-9]")), "a merged file", SECONDS)
+        wait_for(lambda: set(follower.files("000000000001-*")) - set(follower.files("*-000000000001")), "a merged file", SECONDS)
         follower.kill()
         follower.words = [word for word in follower.words if word not in ("--keep", "2s")]
         follower.launch()

@@ -138,9 +138,10 @@ static command_exit_t s_verify_history (moment_import_t *self)
         json_t *to = s_time (file->rounds.ended);
         if (!self->options->json)
             printf ("restorable from %s to %s\n", json_string_value (from), json_string_value (to));
-        json_array_append_new (json_object_get (self->report, "ranges"),
-                               json_pack ("{s:o,s:o,s:o}", "from", from, "to", to, "history",
-                                          backup_history_id (folder)));
+        json_t *range = json_pack ("{s:o,s:o}", "from", from, "to", to);
+        if (folder->histories > 1)
+            json_object_set_new (range, "history", backup_history_id (folder));
+        json_array_append_new (json_object_get (self->report, "ranges"), range);
     }
     s_tell_damaged (self, folder->tip);
     return faults > 0 ? COMMAND_REFUSED : COMMAND_DONE;

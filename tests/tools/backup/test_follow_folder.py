@@ -69,7 +69,7 @@ class Folder(test_follow.Case):
         before = self.contents(self.node)
         ran = self.command(self.node, "import", follower.path, "--at", "end", "--undo", follower.new_folder(), "--skip-damaged", "--json")
         self.assertRegex(json.loads(ran.out)["missing"][0], r"\d+ of its \d+ records cannot be read")
-        self.assertEqual(self.contents(self.node), before, "against the model")
+        self.assertTrue(self.contents(self.node) == before, "against the model: keys have changed")
 
     def test_excluded_keys_are_neither_saved_nor_deleted(self):
         node = self.node
@@ -123,7 +123,7 @@ class Folder(test_follow.Case):
         follower.catch_up()
         self.assertLess(max(path.stat().st_size for path in follower.files()), 500)
         self.assertEqual(self.exported(follower.path), self.contents(node))
-        self.assertEqual(len({item["history"] for item in json.loads(Ran("import", follower.path, "--verify", "--json").out)["ranges"]}), 1)
+        self.assertNotIn(b"history", self.command(node, "import", follower.path, "--verify").out)
 
 
 if __name__ == "__main__":
