@@ -479,13 +479,13 @@ class Usage(harness.Case):
         common = set(re.findall(r"^  (--\S+)", Ran("--help").out.decode(), re.M))
         paths = glob.glob(os.path.join(os.environ["CARTWHEEL_SOURCE"], "tools/**/cmd_*.c"), recursive=True)
         self.assertGreater(len(paths), 20)
-        parts = {"cmd_import.c": "moment_import.c", "cmd_export.c": "follow_export.c"}
+        parts = {"cmd_import.c": "moment_*.c", "cmd_export.c": "follow_export.c"}
         for path in paths:
             files, shared = [Path(path)], common
             if files[0].name == "cmd_redis.c":  # the whole folder is this command
                 files, shared = files[0].parent.glob("*.c"), {*common, "--tls-certificate", "--tls-key", "--users"}
             elif files[0].name in parts:
-                files.append(files[0].parent / parts[files[0].name])
+                files += files[0].parent.glob(parts[files[0].name])
             source = "".join(one.read_text(encoding="utf-8") for one in files)
             source = source.replace("key_field (", '(options, "--field"')
             source = source.replace("decided_option (", '(options, "--if-unchanged"').replace("DECIDED_OPTION", '"--if-unchanged"')
