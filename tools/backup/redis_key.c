@@ -128,7 +128,7 @@ static void s_take_item (redis_key_t *self, const key_copy_t *copy, const item_t
     bytes_t value = key_copy_fold (copy, item);
     entry_t *entry = redis_key_add (self, name, copy->type == KEY_SET ? bytes_text ("") : value);
     bytes_clear (&value);
-    const field_values_t *field = s_field (copy->read, name);
+    const field_values_t *field = s_field (copy->read, item->plain ? item->name : name);
     if (field && field->times.items[0].ends < ends_ms)
         entry->end.expires_ms = field->times.items[0].ends;
     entry->key_end.expires_ms = ends_ms < UINT64_MAX ? ends_ms : 0;
