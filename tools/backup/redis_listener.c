@@ -7,8 +7,11 @@
 #define NAMES_BYTES (64u << 20) /* If more names wait, they count as missed. */
 #define DRAIN_COUNT 100000u     /* messages in one call, so that a busy Redis cannot hold it */
 
+/*  SUBSCRIBE comes last, because names may follow its reply at once. */
 static void s_track (redis_link_t *link, const redis_source_options_t *options)
 {
+    redis_link_say (link, "PING"); /* Each round needs the right to it. */
+    redis_link_receive (link, "PING", REDIS_REPLY_STATUS);
     redis_link_say (link, "CLIENT ID");
     const redisReply *id = redis_link_receive (link, "CLIENT ID", REDIS_REPLY_INTEGER);
     if (!id)
@@ -27,8 +30,6 @@ static void s_track (redis_link_t *link, const redis_source_options_t *options)
     redis_link_receive (link, "CLIENT TRACKING", REDIS_REPLY_STATUS);
     redis_link_say (link, "SUBSCRIBE __redis__:invalidate");
     redis_link_receive (link, "SUBSCRIBE", REDIS_REPLY_ARRAY);
-    redis_link_say (link, "PING");
-    redis_link_receive (link, "PING", REDIS_REPLY_ARRAY);
 }
 
 char *redis_listener_open (redis_listener_t *self, const redis_source_options_t *options)

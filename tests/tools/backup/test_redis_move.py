@@ -138,7 +138,7 @@ class Sides(harness.Case):
 
 
 class Races(Sides):
-    """Each test has one of the mistakes in tests/tools/broken/move-*.patch."""
+    """These tests catch the mistakes in tests/tools/broken/move-*.patch."""
 
     def write_after_the_read(self, value, then=lambda: None):
         """The command asks for the expiry time once it has the value."""
@@ -147,6 +147,14 @@ class Races(Sides):
     def test_a_write_during_the_first_pass(self):
         self.redis("SET", "k", "old")
         self.write_after_the_read("new")
+        self.live("import").stop()
+        self.expect_equal()
+
+    def test_a_write_before_each_ping(self):
+        def write():
+            self.redis("INCR", "k")
+            self.tap.before[encode(["PING"])] = write
+        self.tap.before[encode(["PING"])] = write
         self.live("import").stop()
         self.expect_equal()
 
