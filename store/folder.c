@@ -15,6 +15,7 @@
 
 #include "control_file.h"
 #include "file_limit.h"
+#include "messages/limits.h"
 
 #define FILE_MODE 0640
 #define FOLDER_MODE 0750
@@ -63,6 +64,24 @@ int folder_replace (const char *folder, const char *name, const void *data, size
     close (file);
     errno = error;
     return done && rename (fresh, path) == 0 ? folder_sync (folder) : -1;
+}
+
+int folder_write_mark (const char *folder, const char *name, const char *text, char *why)
+{
+    if (folder_replace (folder, name, text, strlen (text)) == 0)
+        return 0;
+    snprintf (why, LIMIT_SENTENCE_BYTES,
+              "node/data: cannot write in %.512s: %s; give this user write permission, or free "
+              "some space",
+              folder, strerror (errno));
+    return -1;
+}
+
+void folder_remove_mark (const char *folder, const char *name)
+{
+    char path[PATH_MAX];
+    if (folder_path (folder, name, path) == 0 && unlink (path) == 0)
+        folder_sync (folder);
 }
 
 bool folder_empty (const char *folder)

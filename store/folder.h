@@ -30,6 +30,12 @@ ssize_t folder_load (const char *folder, const char *name, char *text, size_t si
 /*  Replaces the file atomically and durably. */
 int folder_replace (const char *folder, const char *name, const void *data, size_t size);
 
+/*  Replaces a file of the node's data folder by the text. On failure, returns -1 with cause and
+ *  remedy in `why` (LIMIT_SENTENCE_BYTES). */
+int folder_write_mark (const char *folder, const char *name, const char *text, char *why);
+/*  Removes that file durably, if it can. */
+void folder_remove_mark (const char *folder, const char *name);
+
 /*  Locks the folder against other processes while the returned descriptor is open. On failure,
  *  returns -1 with cause and remedy in `why` (LIMIT_SENTENCE_BYTES). */
 int folder_lock (const char *folder, char *why);

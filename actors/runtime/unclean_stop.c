@@ -1,12 +1,9 @@
 /*  unclean_stop.c - see unclean_stop.h. */
 #include "unclean_stop.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
-#include "messages/limits.h"
 #include "store/folder.h"
 
 #define BOOT_FILE "boot"
@@ -50,21 +47,12 @@ int unclean_stop_begin (const char *folder, durability_t durability, bool *uncle
                strcmp (before.durability, s_unclean) == 0;
     snprintf (line, sizeof line, "%s %s\n", now.machine,
               *unclean ? s_unclean : s_word (durability));
-    if (folder_replace (folder, BOOT_FILE, line, strlen (line)) == 0)
-        return 0;
-    snprintf (why, LIMIT_SENTENCE_BYTES,
-              "node/data: cannot write in %.512s: %s; give this user write permission, or free "
-              "some space",
-              folder, strerror (errno));
-    return -1;
+    return folder_write_mark (folder, BOOT_FILE, line, why);
 }
 
 void unclean_stop_end (const char *folder)
 {
-    char path[PATH_MAX];
-    snprintf (path, sizeof path, "%s/" BOOT_FILE, folder);
     /* If the file reappears after a power cut, the next start counts as unclean. That only costs
      * work. */
-    if (unlink (path) == 0)
-        folder_sync (folder);
+    folder_remove_mark (folder, BOOT_FILE);
 }
