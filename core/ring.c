@@ -278,6 +278,17 @@ void ring_apply_peers (ring_t *self, const peers_t *peers, uint64_t now_us)
     }
 }
 
+const member_t *ring_unreachable (const ring_t *self)
+{
+    size_t count;
+    const member_t *members = ring_members (self, &count);
+    for (size_t i = 0; i < count; i++)
+        if (members[i].state <= MEMBER_LEAVING && members[i].node != ring_self (self) &&
+            !members[i].reachable)
+            return &members[i];
+    return NULL;
+}
+
 const member_t *ring_lacking (const ring_t *self, uint32_t capabilities, bool *asked)
 {
     for (size_t i = 0; i < self->table.members.count; i++) {

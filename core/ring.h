@@ -92,6 +92,8 @@ uint8_t ring_refused (const store_stats_reply_t *stats);
  *  process its row counts, and `asked` is set if it is reachable. This node itself has all, and
  *  no member lacks CAPABILITIES_REQUIRED. */
 const member_t *ring_lacking (const ring_t *self, uint32_t capabilities, bool *asked);
+/*  The first member that this node cannot reach, or NULL. */
+const member_t *ring_unreachable (const ring_t *self);
 /*  Returns true if the capabilities are in use, or no member lacks them. So the result is true even
  *  if this node is cut off, and has not heard of their first use. */
 bool ring_supports (const ring_t *self, uint32_t capabilities);

@@ -118,13 +118,8 @@ void purge_clear (purges_t *self)
 
 static bool s_all_in_reach (const ring_t *ring)
 {
-    size_t count;
-    const member_t *members = ring_members (ring, &count);
-    for (size_t i = 0; i < count; i++)
-        if (members[i].state <= MEMBER_LEAVING && members[i].node != ring_self (ring) &&
-            !members[i].reachable)
-            return false;
-    return ring_heard (ring) && ring_member (ring, ring_self (ring)) != NULL;
+    return ring_unreachable (ring) == NULL && ring_heard (ring) &&
+           ring_member (ring, ring_self (ring)) != NULL;
 }
 
 /*  Whether this node may lead a purge in the partition. */
@@ -166,17 +161,12 @@ static void s_complain (purges_t *self, means_t *means)
         (self->told_us != 0 && means->now_us - self->told_us < TOLD_US))
         return;
     self->told_us = means->now_us;
-    size_t count;
-    const member_t *members = ring_members (means->ring, &count);
-    for (size_t i = 0; i < count; i++)
-        if (members[i].state <= MEMBER_LEAVING && members[i].node != ring_self (means->ring) &&
-            !members[i].reachable) {
-            effects_log (means->effects, LEVEL_NOTICE,
-                         "tombstones of deleted keys cannot be purged while %.*s is down; start "
-                         "it, or remove it if it will never return",
-                         (int) members[i].name.size, (const char *) members[i].name.data);
-            return;
-        }
+    const member_t *down = ring_unreachable (means->ring);
+    if (down != NULL)
+        effects_log (means->effects, LEVEL_NOTICE,
+                     "tombstones of deleted keys cannot be purged while %.*s is down; start it, or "
+                     "remove it if it will never return",
+                     (int) down->name.size, (const char *) down->name.data);
 }
 
 /* ---- requests ---- */

@@ -10,7 +10,7 @@
 /*  A clock may drift this far to either side, and an age still proves the wait. */
 #define DRIFT_MS ((LIMIT_PURGE_AGE_MS - LIMIT_PURGE_WAIT_MS) / 2)
 #define MOVED_COUNT (1u << 18) /* Keys with the same low bits of their hashes wait together. */
-#define SET_MS 1600000000000u  /* September 2020: a clock that says less was never set */
+#define SET_MS (DUE_SET * 1000ull)
 
 void aging_follow (replica_t *self)
 {

@@ -14,7 +14,6 @@
 #define MARK_US (300 * SECOND_US)   /* between two marks of the files' size */
 #define GROWTH_US (60 * SECOND_US)  /* A shorter time says too little about their growth. */
 #define FORECAST_S (30 * 86400.0)   /* A disk that lasts longer is not reported. */
-#define SET_S 1600000000u /* September 2020. An earlier time is from a clock that was never set. */
 
 static const due_kind_t KINDS[] = {DUE_ENDS, DUE_KEYS, DUE_AGED};
 #define KINDS_COUNT (sizeof KINDS / sizeof *KINDS)
@@ -36,12 +35,9 @@ static uint64_t s_now_ms (const replica_t *self, uint64_t wall_ms)
 /*  Finds a member that blocks the purges of all partitions. */
 static finding_t s_find_blocker (const replica_t *self, uint64_t wall_ms)
 {
-    size_t count;
-    const member_t *members = ring_members (self->ring, &count), *slow;
-    for (size_t i = 0; i < count; i++)
-        if (members[i].state <= MEMBER_LEAVING && members[i].node != ring_self (self->ring) &&
-            !members[i].reachable)
-            return (finding_t){PURGE_CAUSE_DOWN, members[i].node};
+    const member_t *down = ring_unreachable (self->ring), *slow;
+    if (down != NULL)
+        return (finding_t){PURGE_CAUSE_DOWN, down->node};
     uint64_t slowest_ms = wall_clocks_slowest_ms (self->ring, wall_ms, self->now_us, &slow);
     if (slowest_ms > 0 && slowest_ms + LIMIT_CLOCK_MS < s_now_ms (self, wall_ms))
         return (finding_t){PURGE_CAUSE_CLOCK, slow->node};
@@ -129,7 +125,7 @@ static bool s_read_one (void *argument, place_t place, const stored_t *header)
     uint32_t time = header != NULL ? due_time_of (reading->kind, header) : DUE_NEVER;
     reading->time = due_earlier (reading->time, time);
     /* This leaves out WIDE records, and tombstones whose grace a search will begin again. */
-    if (time >= SET_S)
+    if (time >= DUE_SET)
         reading->waiting = due_earlier (reading->waiting, time);
     return ++reading->count < LEAF_COUNT;
 }
