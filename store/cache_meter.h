@@ -2,7 +2,7 @@
  *
  *  The statistics of the whole cache visit each bucket of its hash table, which would stall the
  *  replica. Those of the files are a few counters. They lack the number of cached pages, so the use
- *  is an estimate: no page leaves the cache until it is full.
+ *  is an estimate: no page of an open file leaves the cache until it is full.
  */
 #ifndef CARTWHEEL_CACHE_METER_H
 #define CARTWHEEL_CACHE_METER_H

@@ -18,7 +18,7 @@ int environment_open (DB_ENV *env, store_options_t *options);
 /*  Opens or creates a database. `page_bytes` is for a new one; 0: the default. */
 int environment_open_database (DB_ENV *env, DB **databases, store_database_t database,
                                uint32_t page_bytes);
-/*  Opens a database anew, without its cached pages. */
+/*  Opens a database anew. Its cached pages are never written or used again. */
 int environment_reopen_database (DB_ENV *env, DB **databases, store_database_t database);
 
 /*  Closes all that is open, and writes no page. `env` may be NULL. */

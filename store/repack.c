@@ -31,13 +31,22 @@
 #define WRITE_OUT_BYTES (4u << 20)
 #define WAIT_US 20000u       /* while a checkpoint or a backup has the files */
 #define CUT_BYTES (8u << 20) /* of the old file, in a slice */
+#define EVICT_PAGES 1024u    /* likewise */
 
 /* In place. */
 #define FILL_PERCENT 75u
 #define MOVE_SLICE_BYTES (6u << 20)
 #define MOVE_FILE_BYTES (512u << 20) /* sorting the pages of such a file takes up to a second */
 
-typedef enum { STEP_COPY, STEP_REPLACE, STEP_CUT, STEP_JOIN, STEP_MOVE, STEP_END } step_t;
+typedef enum {
+    STEP_COPY,
+    STEP_REPLACE,
+    STEP_EVICT,
+    STEP_CUT,
+    STEP_JOIN,
+    STEP_MOVE,
+    STEP_END
+} step_t;
 
 struct repack {
     repack_source_t source;
@@ -48,10 +57,12 @@ struct repack {
     size_t value_bytes;   /* of the last value that was copied */
     uint64_t unsynced;    /* bytes copied since the kernel was last told to write */
     char path[PATH_MAX];  /* of the copy */
-    int file;             /* the copy, and from STEP_CUT on the old file; or -1 */
+    int file;             /* the copy, and from STEP_EVICT on the old file; or -1 */
     DB *copy;
     btrees_t *trees;     /* its content */
     io_error_t io_error; /* its first error */
+    DB_MPOOLFILE *old;   /* the old file in the cache; or NULL */
+    uint64_t old_pages;  /* those below this number may be cached */
 };
 
 static DB *s_database (const repack_t *self)
@@ -240,6 +251,53 @@ static int s_copy_slice (repack_t *self, store_compaction_t *job, readers_t *rea
     return !error && cold && copied == 0 ? PROBES_COLD : error;
 }
 
+/* ---- the old file ---- */
+
+/*  DB_MPOOLFILE->get refuses the flag DB_MPOOL_FREE. The library exports this function, by which it
+ *  truncates files, but db.h does not declare it. */
+int repack_get_page (DB_MPOOLFILE *pages, db_pgno_t *number, void *thread, DB_TXN *transaction,
+                     uint32_t flags, void *page_p) __asm__("__memp_fget");
+
+static void s_old_close (repack_t *self)
+{
+    if (self->old)
+        self->old->close (self->old, 0);
+    self->old = NULL;
+}
+
+/*  The pages of a closed file stay in the cache until it is full. This handle outlives the
+ *  database's, so that they can be freed. After an error they stay. */
+static void s_old_open (repack_t *self)
+{
+    DB *db = s_database (self);
+    DB_ENV *env = self->source.space->env;
+    DB_MPOOLFILE *pages = db->get_mpf (db);
+    uint8_t id[DB_FILE_ID_LEN];
+    uint32_t clear_bytes, page_bytes;
+    if (pages->get_fileid (pages, id) || pages->get_clear_len (pages, &clear_bytes) ||
+        db->get_pagesize (db, &page_bytes) || env->memp_fcreate (env, &self->old, 0))
+        return;
+    DB_MPOOLFILE *old = self->old;
+    self->old_pages = space_database_bytes (db) / page_bytes;
+    if (old->set_fileid (old, id) || old->set_clear_len (old, clear_bytes) ||
+        old->open (old, self->source.pages->files[self->database], DB_RDONLY | DB_NOMMAP, 0,
+                   page_bytes))
+        s_old_close (self);
+}
+
+static void s_evict_slice (repack_t *self)
+{
+    for (unsigned i = 0; self->old && i < EVICT_PAGES; i++) {
+        void *page;
+        db_pgno_t number = (db_pgno_t) --self->old_pages;
+        if (repack_get_page (self->old, &number, NULL, NULL, DB_MPOOL_FREE, &page) ||
+            self->old_pages == 0)
+            s_old_close (self);
+    }
+    if (!self->old)
+        self->step = STEP_CUT;
+}
+
 /*  The other databases must be as durable as the copy, so the log is flushed first. No checkpoint
  *  or backup may run, because they find the files by name. */
 static int s_replace (repack_t *self)
@@ -258,11 +316,13 @@ static int s_replace (repack_t *self)
     if (error || self->io_error)
         return error;
     self->file = open (path, O_WRONLY | O_CLOEXEC);
+    s_old_open (self);
     if (rename (self->path, path)) {
         self->io_error = errno;
+        s_old_close (self);
         return 0;
     }
-    self->step = STEP_CUT;
+    self->step = STEP_EVICT;
     return folder_sync_of (path) ? errno : source->reopen (source->store, self->database);
 }
 
@@ -414,6 +474,8 @@ int repack_slice (repack_t **self_p, const repack_source_t *source, store_compac
         s_give_up (self, job);
     else if (self->step == STEP_COPY)
         error = s_copy_slice (self, job, source->readers);
+    else if (self->step == STEP_EVICT)
+        s_evict_slice (self);
     else if (self->step == STEP_CUT)
         s_cut_slice (self);
     else if (self->step == STEP_JOIN || self->step == STEP_MOVE)
@@ -434,6 +496,7 @@ void repack_destroy (repack_t **self_p)
     repack_t *self = *self_p;
     if (!self)
         return;
+    s_old_close (self);
     s_copy_close (self, false);
     (void) unlink (self->path);
     bytes_clear (&self->from);

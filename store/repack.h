@@ -4,6 +4,7 @@
  *  Meanwhile each write to a key that was copied goes to both files. The copy has no log: it is
  *  synced before the rename, and removed after a crash. Recovery tells the two files apart by their
  *  ids, and skips the log of the old one. The work depends on the records, not on the free pages.
+ *  At the end, the old file's pages leave the cache, so the memory shrinks with the file.
  *
  *  If the disk has no room for a copy, Berkeley DB joins sparse leaves in place, and the freed
  *  pages count as room (space.h). It can also move pages to the front of the file. But it sorts all

@@ -168,6 +168,25 @@ Test (repack, a_copy_keeps_every_write_and_shrinks_the_file)
     s_shrinks (false, 200);
 }
 
+/*  Berkeley DB counts a closed file for as long as one of its pages is cached. */
+Test (repack, the_pages_of_the_old_file_leave_the_cache)
+{
+    static rig_t rig;
+    s_open (&rig, 2);
+    store_destroy (&rig.store);
+    store_options_t options = {.folder = rig.folder, .cache_bytes = 64u << 20};
+    rig.store = bdb_open (&options, bdb_rig_why);
+    cr_assert_not_null (rig.store, "%s", bdb_rig_why);
+    for (unsigned i = 0; i < KEYS; i++)
+        s_set (&rig, i, 1 + s_roll (&rig));
+    for (unsigned i = 0; i < KEYS; i++)
+        s_set (&rig, i, 0);
+    uint64_t before = store_cache (rig.store).used_bytes;
+    cr_assert_eq (s_compact (&rig, 0).status, STATUS_OK);
+    cr_assert_lt (store_cache (rig.store).used_bytes, before / 4);
+    s_close (&rig);
+}
+
 Test (repack, without_room_the_file_shrinks_in_place)
 {
     s_shrinks (true, 250);
