@@ -193,21 +193,29 @@ static purge_step_t s_step (const purge_batch_t *batch)
     return batch->by_age ? PURGE_DROP : PURGE_REMOVE;
 }
 
-static void s_send (const purge_batch_t *batch, const asked_t *asked, means_t *means)
+/*  Returns a step in the batch's partition, without keys. */
+static message_t *s_new_step (const purge_batch_t *batch, purge_step_t step, const ring_t *ring)
 {
     message_t *message = message_new (MESSAGE_purge);
     purge_t *purge = &message->purge;
-    purge->request = batch->request;
-    purge->step = (uint8_t) s_step (batch);
+    purge->step = (uint8_t) step;
     purge->partition = batch->partition;
-    purge->members = ring_members_hash (means->ring);
-    purge->promise_us = purge->step == PURGE_CONFIRM ? batch->promise_us : 0;
-    if (!asked->keyless)
-        s_put_entries (batch, &purge->entries);
-    purge->versions.count = ring_identity (means->ring)->n;
+    purge->members = ring_members_hash (ring);
+    purge->versions.count = ring_identity (ring)->n;
     purge->versions.items = memory_new (purge->versions.count, sizeof *purge->versions.items);
     for (size_t k = 0; k < purge->versions.count; k++)
         purge->versions.items[k].version = batch->versions[k];
+    return message;
+}
+
+static void s_send (const purge_batch_t *batch, const asked_t *asked, means_t *means)
+{
+    message_t *message = s_new_step (batch, s_step (batch), means->ring);
+    purge_t *purge = &message->purge;
+    purge->request = batch->request;
+    purge->promise_us = purge->step == PURGE_CONFIRM ? batch->promise_us : 0;
+    if (!asked->keyless)
+        s_put_entries (batch, &purge->entries);
     purge->actors.items = memory_new (batch->actors_count, sizeof *purge->actors.items);
     for (size_t k = 0; k < batch->actors_count; k++)
         purge->actors.items[purge->actors.count++].hash = batch->actors[k];
@@ -375,6 +383,18 @@ static void s_note_folds (purge_batch_t *batch, const purge_reply_t *reply)
     }
 }
 
+/*  Defers the keys that are not due at the owner that has answered. No answer is awaited. */
+static void s_defer (const purge_batch_t *batch, const purge_reply_t *reply, means_t *means)
+{
+    message_t *message = s_new_step (batch, PURGE_DEFER, means->ring);
+    purge_entry_list_t *list = &message->purge.entries;
+    list->items = memory_new (batch->count, sizeof *list->items);
+    for (size_t i = 0; i < reply->held.size; i++)
+        if (reply->held.data[i] == PURGE_NOT_DUE)
+            codec_copy (&purge_entry_schema, &batch->entries[i], &list->items[list->count++]);
+    effects_send (means->effects, (address_t){.role = ROLE_REPLICA}, &message);
+}
+
 void purge_answer (purges_t *self, const purge_reply_t *reply, uint64_t node, means_t *means)
 {
     size_t index = 0;
@@ -403,12 +423,15 @@ void purge_answer (purges_t *self, const purge_reply_t *reply, uint64_t node, me
     }
     asked->answered = true;
     s_note_folds (batch, reply);
-    bool lacks = false;
+    bool lacks = false, early = false;
     for (size_t i = 0; i < reply->held.size; i++) {
         uint8_t verdict = reply->held.data[i];
         lacks = lacks || (verdict == PURGE_DIFFERS && batch->entries[i].idle.count == 0);
+        early = early || verdict == PURGE_NOT_DUE;
         batch->held[i] = batch->held[i] && verdict == PURGE_AGREED;
     }
+    if (early && batch->by_age)
+        s_defer (batch, reply, means);
     if (lacks && (batch->by_age || batch->phase == BATCH_LOOKS) && node != 0)
         s_note_lacking (self, batch->partition, node, means->ring);
     if (--batch->awaited == 0)

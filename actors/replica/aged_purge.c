@@ -8,6 +8,11 @@
 #include "reads.h"
 #include "tombstones.h"
 
+static bool s_is_brief (const stored_t *record)
+{
+    return record->live == 0 && (record->flags & RECORD_KEY_ENDS);
+}
+
 /*  Judges an owner's record. STORE_OK or STORE_FAILED. */
 static int s_judge (replica_t *self, const purge_task_t *task, uint8_t *verdict)
 {
@@ -20,6 +25,8 @@ static int s_judge (replica_t *self, const purge_task_t *task, uint8_t *verdict)
         return records_date (&self->records, task->place, record, task->wall_ms);
     if (aging_is_old (self, record, task->wall_ms))
         *verdict = PURGE_AGREED;
+    else if (s_is_brief (record) && record->seen_ms > task->wall_ms)
+        *verdict = PURGE_NOT_DUE;
     return STORE_OK;
 }
 
@@ -55,6 +62,26 @@ static int s_drop (replica_t *self, purge_task_t *task, int slot, uint8_t *verdi
     return rc;
 }
 
+static int s_defer (replica_t *self, purge_task_t *task, int slot, uint8_t *verdict,
+                    effects_t *effects)
+{
+    stored_t *record = &task->record;
+    int rc = reads_load (self, task->place, (uint8_t) slot, false, record, effects);
+    *verdict = PURGE_LATER;
+    if (rc == STORE_OK && s_is_brief (record) && record->seen_ms < self->records.slowest_ms)
+        return records_defer (&self->records, task->place, record);
+    return rc == STORE_FAILED ? rc : STORE_OK;
+}
+
+static int s_take_step (replica_t *self, purge_task_t *task, int slot, uint8_t *verdict,
+                        effects_t *effects)
+{
+    if (task->purge->step == PURGE_CONFIRM)
+        return s_confirm (self, task, slot, verdict, effects);
+    return (task->purge->step == PURGE_DROP ? s_drop : s_defer) (self, task, slot, verdict,
+                                                                 effects);
+}
+
 /*  Probes what the step reads of a key. */
 static bool s_is_cold (replica_t *self, const purge_t *purge, place_t place)
 {
@@ -82,8 +109,7 @@ static int s_take_steps (replica_t *self, task_t *task, size_t end, uint64_t wal
         if (cold)
             continue;
         uint8_t *verdict = &task->reply->purge_reply.held.data[task->looked++];
-        if (valid && (purge->step == PURGE_CONFIRM ? s_confirm : s_drop) (
-                         self, &step, slot, verdict, effects) != STORE_OK)
+        if (valid && s_take_step (self, &step, slot, verdict, effects) != STORE_OK)
             return STORE_FAILED;
     }
     return cold ? STORE_COLD : STORE_OK;
@@ -112,7 +138,7 @@ static int s_answer (replica_t *self, task_t *task, result_t result, effects_t *
 {
     const message_t *message = task->message;
     task->reply->purge_reply.result = (uint8_t) result;
-    if (message->purge.step == PURGE_DROP)
+    if (message->purge.step != PURGE_CONFIRM)
         commit_queue_add (&self->commits, message->from, &task->reply, true);
     else if (replica_has_unflushed_rows (self))
         commit_queue_add (&self->flushes, message->from, &task->reply, true);

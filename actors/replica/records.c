@@ -198,6 +198,13 @@ int records_date (records_t *self, place_t place, const stored_t *before, uint64
     return s_rewrite (self, place, &record, before);
 }
 
+int records_defer (records_t *self, place_t place, const stored_t *before)
+{
+    stored_t record = *before;
+    record.seen_ms = self->slowest_ms;
+    return s_rewrite (self, place, &record, before);
+}
+
 /*  Writes a live record without the context entries that its siblings do not need. */
 static int s_compact (records_t *self, place_t place, const stored_t *before)
 {

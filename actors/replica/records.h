@@ -103,6 +103,8 @@ int records_discard (records_t *self, uint32_t partition, uint32_t limit, uint32
 int records_mark (records_t *self, place_t place, const stored_t *before, bool stable);
 /*  Likewise sets the time at which the record was first seen. A tombstone is then not brief. */
 int records_date (records_t *self, place_t place, const stored_t *before, uint64_t seen_ms);
+/*  Likewise dates a brief tombstone by the present time. It stays brief. */
+int records_defer (records_t *self, place_t place, const stored_t *before);
 /*  Deletes an intact tombstone, or drops a live record's unneeded context entries, in the open
  *  batch. STORE_OK or STORE_FAILED. */
 int records_purge (records_t *self, place_t place, const stored_t *before);

@@ -40,7 +40,7 @@ static message_t *s_search (purging_t *self, const list_tombstones_t *query)
 
 static message_t *s_answer (void *rig, uint64_t node, const message_t *asked)
 {
-    static const char names[] = "LPCRFD";
+    static const char names[] = "LPCRFDE";
     purging_t *self = rig;
     const purge_t *purge = &asked->purge;
     if (asked->type == MESSAGE_list_tombstones)
@@ -267,6 +267,14 @@ Test (purge, by_age_only_an_owner_that_differs_is_compared)
         rig_close (&purging.rig);
     }
     cr_assert_gt (asked[1], asked[0]);
+}
+
+Test (purge, a_key_that_is_not_due_at_another_owner_is_deferred_here)
+{
+    purging_t purging = {.refuses_step = 1u << PURGE_CONFIRM, .verdict = PURGE_NOT_DUE};
+    s_open_aged (&purging, 3);
+    s_expect (&purging, "F1 F2 F3 E1 ");
+    rig_close (&purging.rig);
 }
 
 Test (purge, by_age_a_member_that_is_no_owner_gets_the_keys_only_if_it_asks)

@@ -181,6 +181,21 @@ Test (aged_purge, a_deleted_key_waits_for_its_expiry_time_or_for_the_grace)
     }
 }
 
+Test (aged_purge, a_tombstone_is_not_due_before_its_expiry_time_and_can_be_deferred)
+{
+    rig_t rig;
+    s_open (&rig);
+    s_put (&rig, 2, 600);
+    purge_entry_t entry = s_delete (&rig, 2);
+    s_wait (&rig, AGE_S);
+    cr_assert_eq (s_confirm (&rig, &entry), PURGE_NOT_DUE);
+    rig_purge_step (&rig, PURGE_DEFER, &entry);
+    s_expect_due (&rig, 600);
+    rig_purge_step (&rig, PURGE_DEFER, &entry);
+    s_expect_due (&rig, AGE_S);
+    rig_close (&rig);
+}
+
 Test (aged_purge, the_last_expiry_time_of_several_values_counts)
 {
     for (uint64_t last_s = 0; last_s <= 500; last_s += 500) {
