@@ -6,6 +6,7 @@ EXTRA_DIST += \
 	%D%/backups.md \
 	%D%/benchmarks.md \
 	%D%/c.md \
+	%D%/churn.svg \
 	%D%/comparison.md \
 	%D%/conditional-writes.md \
 	%D%/consistency.md \
