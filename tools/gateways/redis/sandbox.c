@@ -140,18 +140,34 @@ static int s_read_missing_global (lua_State *lua)
                        lua_tostring (lua, 2));
 }
 
-static int s_write (lua_State *lua)
+static int s_deny_write (lua_State *lua)
 {
     return luaL_error (lua, "Attempt to modify a readonly table");
 }
 
+/*  A run may replace a member that exists, as in `unpack = unpack or table.unpack`. Redis 7 denies
+ *  that too, but scripts that were written for 0.6.0 may rely on it. */
+static int s_write (lua_State *lua)
+{
+    luaL_getmetafield (lua, 1, "__index");
+    lua_pushvalue (lua, 2);
+    lua_rawget (lua, 4);
+    if (lua_isnil (lua, 5))
+        return s_deny_write (lua);
+    sandbox_of (lua)->run.changed |= !lua_rawequal (lua, 3, 5);
+    lua_pushvalue (lua, 2);
+    lua_pushvalue (lua, 3);
+    lua_rawset (lua, 4);
+    return 0;
+}
+
 /*  Pops a value, which becomes the `__index` of the table below it. */
-static void s_set_metatable (lua_State *lua)
+static void s_set_metatable (lua_State *lua, lua_CFunction write)
 {
     lua_createtable (lua, 0, 2);
     lua_insert (lua, -2);
     lua_setfield (lua, -2, "__index");
-    lua_pushcfunction (lua, s_write);
+    lua_pushcfunction (lua, write);
     lua_setfield (lua, -2, "__newindex");
     lua_setmetatable (lua, -2);
 }
@@ -160,10 +176,10 @@ static void s_seal (lua_State *lua, lua_CFunction read_missing, const char *with
 {
     lua_pushfstring (lua, " %s ", withheld);
     lua_pushcclosure (lua, read_missing, 1);
-    s_set_metatable (lua);
+    s_set_metatable (lua, s_deny_write);
     lua_newtable (lua);
     lua_insert (lua, -2);
-    s_set_metatable (lua);
+    s_set_metatable (lua, s_write);
 }
 
 void sandbox_seal (lua_State *lua, const char *withheld)
@@ -174,7 +190,7 @@ void sandbox_seal (lua_State *lua, const char *withheld)
 void sandbox_check_unsealed (lua_State *lua, int index)
 {
     if (lua_istable (lua, index) && lua_getmetatable (lua, index))
-        s_write (lua);
+        s_deny_write (lua);
 }
 
 void sandbox_set_global (lua_State *lua, const char *name)
@@ -274,7 +290,7 @@ sandbox_outcome_t sandbox_run (sandbox_t *self, lua_CFunction open, lua_CFunctio
         s_describe (self, self->lua);
     lua_settop (self->lua, 0);
     /* The next run could use a large string without allocating it, and so without closer checks. */
-    if (run->refused || run->large || self->bytes > SANDBOX_KEPT_BYTES)
+    if (run->refused || run->changed || run->large || self->bytes > SANDBOX_KEPT_BYTES)
         sandbox_clear (self);
     return run->refused ? SANDBOX_REFUSED : failed ? SANDBOX_FAILED : SANDBOX_DONE;
 }

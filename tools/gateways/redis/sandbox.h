@@ -6,7 +6,8 @@
  *  Building a state and compiling cost several times as much as a typical script. So the state and
  *  the compiled scripts are kept. A run cannot leave anything for the next one, because all that it
  *  can reach is its own, or is *sealed*: an empty table whose metatable finds the members. Code has
- *  no way to a metatable or to an environment. A state that has grown is dropped as a whole.
+ *  no way to a metatable or to an environment. A state is dropped as a whole if it has grown, or if a
+ *  run has replaced a member of a seal.
  */
 #ifndef CARTWHEEL_SANDBOX_H
 #define CARTWHEEL_SANDBOX_H
@@ -35,7 +36,8 @@ typedef struct {
         bool seeded;
         /* Internal: */
         bool limited, refused;
-        bool large; /* The state has had a large block. */
+        bool changed; /* It has replaced a member of a seal. */
+        bool large;   /* The state has had a large block. */
         size_t max_bytes;
         uint64_t check_ms, cpu_until_ms;
     } run;

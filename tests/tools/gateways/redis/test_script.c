@@ -59,11 +59,14 @@ Test (script, a_refused_script_stores_nothing)
 Test (script, leaves_nothing_to_the_next)
 {
     static const redis_case_t cases[] = {
-        {"", EVAL ("math.floor = nil"), "-ERR ...readonly table", ""},
+        {"", EVAL ("math.floor = math.ceil return math.floor(7.5)"), ":8", ""},
+        {"", EVAL ("return math.floor(7.5)"), ":7", ""},
+        {"", EVAL ("mine = 1"), "-ERR ...readonly table", ""},
         {"", EVAL ("math.mine = 1"), "-ERR ...readonly table", ""},
-        {"", EVAL ("redis.call = type"), "-ERR ...readonly table", ""},
-        {"", EVAL ("type = nil"), "-ERR ...readonly table", ""},
-        {"", EVAL ("KEYS = {}"), "-ERR ...readonly table", ""},
+        {"", EVAL ("unpack = unpack or table.unpack return unpack{3}"), ":3", ""},
+        {"", EVAL ("type, KEYS, string.len = 4, {5}, nil return type + KEYS[1]"), ":9", ""},
+        {"", EVAL ("redis.call = type error('after the change')"), "-ERR ...the change", ""},
+        {"", EVAL ("return type(KEYS):len() + #KEYS + (redis.call == type and 1 or 0)"), ":6", ""},
         {"",
          EVAL ("for _, t in ipairs{redis, math, string, table, bit, cjson} do "
                "assert(not pcall(table.insert, t, 1) and not pcall(function () t.a = 1 end)) "
