@@ -403,6 +403,18 @@ static bool s_check_late (gossip_t *self, const greeting_t *greeting, effects_t 
     return true;
 }
 
+/*  A node that has left answers without this node's row, so it cannot reveal an older copy. Such
+ *  answers confirm this node only after the members have had time to give a better one. */
+static bool s_awaits_row (gossip_t *self, const hello_t *hello)
+{
+    incarnation_t *incarnation = &self->incarnation;
+    if (!incarnation->unconfirmed || hello->cluster != self->table.identity.cluster)
+        return false;
+    if (incarnation->rowless_us == 0)
+        incarnation->rowless_us = self->now_us;
+    return self->now_us - incarnation->rowless_us < LOOK_US;
+}
+
 void incarnation_shown (gossip_t *self, const message_t *greeting, effects_t *effects)
 {
     const member_list_t *you = &greeting->greeting.you;
@@ -414,7 +426,8 @@ void incarnation_shown (gossip_t *self, const message_t *greeting, effects_t *ef
     if (shown && self->table.identity.unconfirmed > 0 &&
         s_check_late (self, &greeting->greeting, effects))
         return;
-    incarnation_answered (self, hello);
+    if (shown || !s_awaits_row (self, hello))
+        incarnation_answered (self, hello);
     if (!shown)
         return;
     bool outlives = removal_outlived (self, &greeting->greeting, effects);

@@ -36,6 +36,8 @@ typedef struct {
     bool elsewhere;    /* a member knows this node under another address */
     bool answered;     /* a member has shown its row of this node */
     bool unconfirmed;  /* the node serves, and no member has answered yet */
+    /* When an answer without this node's row first came while it was unconfirmed; 0: never. */
+    uint64_t rowless_us;
     /* The hash of the address from which the folder has moved, until a member has checked it. */
     uint64_t origin;
     replication_t replication; /* the newest in this node's rows at other members */
