@@ -316,6 +316,7 @@ typedef struct {
     uint64_t cleared_us[PLAN_PARTITIONS][SIM_NODES]; /* when a purge last asked that node */
     uint32_t writes;
     uint32_t crossings; /* states that their coordinators sent to other regions */
+    uint32_t unfit;     /* patches among them whose base was not there; the whole state follows */
     uint32_t states;    /* states that any actor sent to other regions */
 } sim_regions_t;
 

@@ -30,6 +30,8 @@ void far_links_sent (sim_t *sim, const node_t *self, const node_t *to, const mes
     sim->regions.crossings += message->type == MESSAGE_replicate &&
                               message->replicate.versions.count > 0 &&
                               !names_is_aside (message->replicate.key);
+    sim->regions.unfit += message->type == MESSAGE_replicate_reply &&
+                          message->replicate_reply.status == STATUS_NOT_FOUND;
     if (sim->plan.plot == PLOT_REPLACE && message->type == MESSAGE_branches &&
         message->branches.rows.count > 0)
         sim_fail (sim, "near-rebuild", "node%zu rebuilds partition %u from node%zu, which is far",
@@ -61,7 +63,7 @@ void far_links_check (sim_t *sim)
 {
     uint32_t least = sim->regions.writes * (sim->plan.regions_count - 1u);
     if (sim->plan.plot == PLOT_CUTS && scenario_calm (&sim->plan) &&
-        10 * sim->regions.crossings > 13 * least)
+        10 * sim->regions.crossings > 13 * least + 10 * sim->regions.unfit)
         sim_fail (sim, "crosses-once", "%u states crossed the links, and %u were needed",
                   sim->regions.crossings, least);
 }

@@ -74,8 +74,9 @@ static bool s_needs_home (const sim_t *sim, const shop_key_t *key, const shop_wr
     bool ends = write->key_end.ttl_ms > 0, blind = write->basis.context.size == 0;
     bool ordered = ends || (sim->history.latest && (write->puts & SHOP_OWN));
     bool notes = blind && !ends && self->had_expiry && self->end_ms == SHOP_NEVER;
+    bool revives = blind && ends && self->began_ms > 0; /* its home may see the old key alive */
     return !write->basis.over &&
-           (notes || s_is_over (self, wall_ms) ||
+           (notes || revives || s_is_over (self, wall_ms) ||
             (blind && ordered && shop_history_is_skewed (sim, key)) ||
             (ends && s_ends_within (self, SHOP_OWN, wall_ms, SHOP_NEVER - 1)));
 }
