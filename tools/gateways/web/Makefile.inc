@@ -39,6 +39,7 @@ page_files = \
 	%D%/page/request.js \
 	%D%/page/ring.js \
 	%D%/page/safety.js \
+	%D%/page/sets.js \
 	%D%/page/store.js \
 	%D%/page/transfers.js \
 	%D%/page/users.js \

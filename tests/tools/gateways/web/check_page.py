@@ -266,6 +266,26 @@ class Operating(ClusterCase):
         do(("reload",), ("fill", "#token", TOKEN), "#token-form button",
            then={"#entry-title": "a/b #1 50% \u00fc", "#entry pre": "linked"})
 
+    def test_sets_of_redis(self):
+        node = self.new_cluster(1).start()[0]
+        self.client = self.client_of(node)
+        self.put(b"best", b"10.5", field=b"\xffzt\xc3\xa9")
+        self.put(b"best", b"-inf", field=b"\xffzsalt")
+        for name, amount in (b"t\xc3\xa9", 25), (b"eggs", 6):
+            self.ok("add", key=b"best", field=b"\xffz" + name, amount=amount)
+        for name in b"", b"red":
+            self.put(b"tags", b"", field=b"\xffs" + name)
+        do = self.unlock(node, "keys")
+        shown = ["#entry h3", "#entry .count"]
+        seen = do(("fill", "#prefix", "best"), "#keys-open", picture="scores", texts=shown, then={"#entry-note": "3 members"})
+        self.assertEqual([seen[one] for one in shown], [["eggs", "salt", "t\u00e9"], ["6 score", "-inf score", "35.5 score"]])
+        do("article:has-text('35.5') >> text=Edit", "#edit-save", ("waitForSelector", "#editor", {"state": "hidden"}))
+        saved = self.ok("get", key=b"best", field=b"\xffzt\xc3\xa9")
+        self.assertEqual((saved["values"], saved.get("count", 0)), ([b"35.5"], 0))
+        seen = do(("fill", "#prefix", "tags"), "#keys-open", texts=shown, then={"#entry-note": "2 members"})
+        self.assertEqual(seen["#entry h3"], ["The empty member", "red"])
+        do("article:has-text('red') >> text=Delete", then={"#entry-note": "1 member"})
+
     def test_a_key_with_a_revision_is_changed_only_conditionally(self):
         node = self.new_cluster(1).start()[0]
         self.client = self.client_of(node)

@@ -1,8 +1,10 @@
 /*  entry.js - the key that is open: its own value, its fields and their counts.
  *  The page's address names it, as #keys/KEY, so that a link to it can be shared. */
+import {fromText} from './bytes.js';
 import {$, button, make, say} from './dom.js';
 import {edit, editEnd} from './editor.js';
 import {count, date, until} from './format.js';
+import {memberOf, scoreOf} from './sets.js';
 import {persist, read, remove} from './store.js';
 import {showValues} from './value.js';
 
@@ -51,19 +53,42 @@ export function changed (key)
     goToKey(key);
 }
 
-/** @param {Entry} entry @param {string} field none: the whole key */
-function deleteButton (entry, field)
+/** @param {Entry} entry @param {string} field none: the whole key @param {string} title */
+function deleteButton (entry, field, title = `field ${field}`)
 {
-    const what = field ? `the field ${field} of ${entry.key}` : `${entry.key} with all it holds`;
+    const what = field ? `the ${title} of ${entry.key}` : `${entry.key} with all it holds`;
     return button(field ? 'Delete' : 'Delete key', () => {
         if (confirm(`Delete ${what}? This cannot be undone.`))
             remove(entry, field).then(() => changed(entry.key), error => say('entry-note', error));
     }, {class: 'operator bad'});
 }
 
+/**
+ * A write replaces the counter too, so the editor starts from the whole score.
+ * @param {Entry} entry @param {Field} field @param {{name: string, scored: boolean}} member
+ */
+function showMember (entry, field, {name, scored})
+{
+    const head = make('div', {class: 'bar'},
+        make('h3', {}, name ? make('code', {}, name) : 'The empty member'));
+    const element = make('article', {}, head);
+    if (scored) {
+        const score = scoreOf(field);
+        const ends = field.values.length ? Math.max(...field.values.map(one => one.ends)) : Infinity;
+        const folded = {name: field.name, values: [{bytes: fromText(score), ends}], count: null};
+        element.append(make('p', {class: 'count'}, score, make('small', {class: 'note'}, ' score')));
+        head.append(button('Edit', () => edit(entry, folded, changed), {class: 'operator'}));
+    }
+    head.append(deleteButton(entry, field.name, `member ${name}`));
+    return element;
+}
+
 /** @param {Entry} entry @param {Field} field */
 function showField (entry, field)
 {
+    const member = memberOf(field);
+    if (member)
+        return showMember(entry, field, member);
     const {name, values} = field;
     const conflict = values.length > 1;
     const title = name ? make('code', {}, name) : values.length ? 'Value' : 'Count';
@@ -110,11 +135,13 @@ function revisionNote ({revision})
 /** @param {Entry} entry */
 function show (entry)
 {
-    const fields = entry.fields.filter(field => field.name).length;
+    const fields = entry.fields.filter(field => field.name);
+    const word = fields.every(memberOf) ? 'member' : 'field';
     const found = entry.fields.length > 0;
-    const conflict = entry.fields.some(field => field.values.length > 1);
+    const conflict = entry.fields.some(field => field.values.length > 1 && !memberOf(field));
     say('entry-note', !found ? `This key has no value. ${revisionNote(entry)}`
-        : (fields ? `${count(fields, 'field')}. ` : '') + endNote(entry) + revisionNote(entry) +
+        : (fields.length ? `${count(fields.length, word)}. ` : '') +
+            endNote(entry) + revisionNote(entry) +
             (conflict ? 'Concurrent writes left siblings. Their differences are marked.' : ''));
     $('entry-actions').append(button(found ? 'New field' : 'Create',
         () => edit(entry, null, changed), {class: 'operator'}),
