@@ -7,6 +7,7 @@
 #define STEPS_MAX 1e7    /* They take about SANDBOX_CPU_MS. */
 #define REPEATS_MAX 200u /* The matcher recurses for each, and has no limit of its own. */
 #define SPECIAL_BYTES "^$*+?.([%-"
+#define MATCHER "matcher" /* The registry has the unguarded `string.match` under this name. */
 
 /*  Returns the end of the item that matches one byte: a set, an escape, or that byte. */
 static const char *s_skip_class (const char *at)
@@ -20,31 +21,74 @@ static const char *s_skip_class (const char *at)
     return at + (*at != 0);
 }
 
-/*  Returns the number of repeats. `last` tells whether the pattern ends with one that cannot fail
- *  after its first byte. */
-static size_t s_count_repeats (const char *at, bool *last)
+/*  Asks Lua's own matcher whether the class matches the byte. */
+static bool s_class_has (lua_State *lua, bytes_t class, char byte)
 {
-    size_t count = 0;
-    *last = false;
+    lua_getfield (lua, LUA_REGISTRYINDEX, MATCHER);
+    lua_pushlstring (lua, &byte, 1);
+    lua_pushliteral (lua, "("); /* In a capture, neither ^ nor $ is an anchor. */
+    lua_pushlstring (lua, (const char *) class.data, class.size);
+    lua_pushliteral (lua, ")");
+    lua_concat (lua, 3);
+    lua_call (lua, 2, 1);
+    bool has = lua_toboolean (lua, -1);
+    lua_pop (lua, 1);
+    return has;
+}
+
+/*  Returns whether the rest of a pattern, from `at` on, bounds a repeat of this class. */
+static bool s_bounds (lua_State *lua, bytes_t class, const char *at)
+{
+    at += strspn (at, "()");
+    if (!strcmp (at, "$"))
+        return true;
+    bool escaped = *at == '%';
+    at += escaped;
+    bool literal = *at && (escaped ? ispunct ((uint8_t) *at) : !strchr (".[", *at));
+    return literal && !(at[1] && strchr ("*-?", at[1])) && !s_class_has (lua, class, *at);
+}
+
+typedef struct {
+    size_t all, bounded;
+    bool last; /* The pattern ends with one that cannot fail after its first byte. */
+} repeats_t;
+
+/*  It looks for bounded repeats only if `closely`, because that costs a match for each. */
+static repeats_t s_count_repeats (lua_State *lua, const char *at, bool closely)
+{
+    repeats_t repeats = {0};
     while (*at) {
         if (*at == '(' || *at == ')') {
             at++;
             continue;
         }
-        *last = false;
+        repeats.last = false;
         if (*at == '%' && at[1] == 'f')
             at = s_skip_class (at + 2);
         else if (*at == '%' && (at[1] == 'b' || isdigit ((uint8_t) at[1]))) {
             at += strnlen (at, at[1] == 'b' ? 4 : 2);
-            count++;
+            repeats.all++;
         } else {
-            at = s_skip_class (at);
-            *last = *at && strchr ("*+-?", *at);
-            at += *last;
-            count += *last;
+            bytes_t class = bytes_view (at, (size_t) (s_skip_class (at) - at));
+            at += class.size;
+            repeats.last = *at && strchr ("*+-?", *at);
+            at += repeats.last;
+            repeats.all += repeats.last;
+            repeats.bounded += repeats.last && closely && s_bounds (lua, class, at);
         }
     }
-    return count;
+    return repeats;
+}
+
+/*  Returns the number of ways to match a text of this size, or any number above STEPS_MAX. */
+static double s_count_ways (repeats_t repeats, bool anchored, size_t size)
+{
+    size_t spared = repeats.last + MAX (repeats.bounded, 1) - 1;
+    size_t choices = MAX (repeats.all - spared + !anchored, (size_t) repeats.last);
+    double ways = 1;
+    for (size_t i = 1; i <= choices && ways < STEPS_MAX; i++)
+        ways *= (double) (size + i) / (double) i;
+    return ways;
 }
 
 /*  Returns the offset at which a search begins, in a text of this size. */
@@ -66,6 +110,14 @@ static size_t s_count_escapes (lua_State *lua)
     return count;
 }
 
+void sandbox_match_open (lua_State *lua)
+{
+    lua_getfield (lua, -1, "match");
+    lua_getupvalue (lua, -1, 1);
+    lua_setfield (lua, LUA_REGISTRYINDEX, MATCHER);
+    lua_pop (lua, 1);
+}
+
 void sandbox_match_check (lua_State *lua, match_kind_t kind)
 {
     size_t size;
@@ -73,15 +125,14 @@ void sandbox_match_check (lua_State *lua, match_kind_t kind)
     const char *pattern = luaL_checkstring (lua, 2);
     if (kind == MATCH_FIRST)
         size -= s_read_start (lua, size);
-    bool anchored = kind != MATCH_EACH && *pattern == '^', last;
-    size_t repeats = s_count_repeats (pattern + anchored, &last);
-    size_t choices = MAX (repeats - last + !anchored, (size_t) last);
-    double steps = (double) strlen (pattern);
-    for (size_t i = 1; i <= choices && steps < STEPS_MAX; i++)
-        steps *= (double) (size + i) / (double) i;
+    bool anchored = kind != MATCH_EACH && *pattern == '^';
+    double length = (double) strlen (pattern), room = STEPS_MAX;
     if (kind == MATCH_REPLACE)
-        steps += (double) s_count_escapes (lua) * (double) (size + 1);
-    if (steps >= STEPS_MAX || repeats > REPEATS_MAX)
+        room -= (double) s_count_escapes (lua) * (double) (size + 1);
+    repeats_t repeats = s_count_repeats (lua, pattern + anchored, false);
+    if (repeats.all <= REPEATS_MAX && length * s_count_ways (repeats, anchored, size) >= room)
+        repeats = s_count_repeats (lua, pattern + anchored, true);
+    if (repeats.all > REPEATS_MAX || length * s_count_ways (repeats, anchored, size) >= room)
         sandbox_refuse (lua,
                         "a pattern could take too long on a text of %zu bytes; use fewer repeats, "
                         "begin it with ^, or search for a plain text",

@@ -5,6 +5,9 @@
  *  way to choose a start and k lengths, which are C(n + k + 1, k + 1) ways of up to m steps. With
  *  `^` there is only one start. A repeat at the pattern's end never gives anything back.
  *
+ *  A repeat is *bounded* if `$` follows it, or a byte that it cannot match, as in `%d+:`. Only one of
+ *  its lengths leads on. So all bounded repeats together cost one pass, and count as one repeat.
+ *
  *  The functions read the arguments of `string.find` and its kin from the stack.
  */
 #ifndef CARTWHEEL_SANDBOX_MATCH_H
@@ -18,6 +21,8 @@ typedef enum {
     MATCH_REPLACE, /* gsub */
 } match_kind_t;
 
+/*  Call it once for a state, with the table of the guarded string functions on top of the stack. */
+void sandbox_match_open (lua_State *lua);
 /*  Refuses the run if the search could take too long. */
 void sandbox_match_check (lua_State *lua, match_kind_t kind);
 /*  Returns whether a `find` looks for a plain text. */
