@@ -22,7 +22,7 @@ typedef enum {
 
 #define DUE_NEVER 0u /* the time of a leaf without such records */
 #define DUE_AT_ONCE 1u
-#define DUE_SET 1600000000u /* September 2020. An earlier time is from a clock that was never set. */
+#define DUE_SET 1600000000u /* September 2020. An earlier time is from an unset clock. */
 
 /*  The times of one kind in one partition. */
 typedef struct {
