@@ -300,11 +300,23 @@ int backup_folder_check (backup_folder_t *self)
 
 /* ---- moments ---- */
 
+/*  A shipped root may end within a merge of the copy. Returns that merge if it has the round after
+ *  `file`, and otherwise `next`. */
+static backup_file_t *s_pass_root (const backup_folder_t *self, const backup_file_t *file,
+                                   backup_file_t *next)
+{
+    if (file && next->rounds.first == 1 && next->rounds.merged > 0)
+        for (backup_file_t *other = next; other < self->files + self->count; other++)
+            if (other->parent && other->parent->rounds.ended <= file->rounds.ended)
+                return other;
+    return next;
+}
+
 backup_file_t *backup_folder_next (const backup_folder_t *self, const backup_file_t *file)
 {
     for (size_t i = file ? (size_t) (file - self->files) : 0; i < self->count; i++)
         if (self->files[i].chained && (!file || !s_end_alike (&self->files[i], file)))
-            return &self->files[i];
+            return s_pass_root (self, file, &self->files[i]);
     return NULL;
 }
 

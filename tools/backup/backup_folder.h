@@ -78,7 +78,7 @@ int backup_folder_fail_missing (backup_folder_t *self, const backup_file_t *befo
                                 const backup_file_t *after);
 
 /*  Returns the next chained file with a later round than `file`, or NULL. Of several, it is the
- *  narrowest. If `file` is NULL, the search begins with the first file. */
+ *  narrowest, and a merged root comes last. If `file` is NULL, the search begins with the first. */
 backup_file_t *backup_folder_next (const backup_folder_t *self, const backup_file_t *file);
 /*  Returns the widest chained file that ends with the same round as `file`, or NULL. */
 backup_file_t *backup_folder_round (const backup_folder_t *self, const backup_file_t *file);

@@ -210,6 +210,37 @@ static int s_delete_all (thinning_pass_t *self)
     return rc;
 }
 
+/* ---- roots of a shorter `keep_ms` ---- */
+
+/*  Returns the last source of a merged root, if its chain is still there and is to be kept. */
+static backup_file_t *s_kept_source (const thinning_pass_t *self, backup_file_t *root)
+{
+    if (root == self->folder.files || s_has_expired (self->thinning, root))
+        return NULL;
+    backup_file_t *source = root - 1;
+    return source->chained && source->rounds.id == root->rounds.id ? source : NULL;
+}
+
+/*  Returns true if the root has merged files that are not due for that. */
+static bool s_is_early (const thinning_pass_t *self, backup_file_t *root)
+{
+    for (backup_file_t *file = root; file;) {
+        if (file->parent && !s_joins_parent (self->thinning, file))
+            return true;
+        file = file->parent ? file->parent : s_kept_source (self, file);
+    }
+    return false;
+}
+
+/*  A shipped copy may keep more than its follower, and gets that one's roots. This leads the tip's
+ *  chain past them, so that their sources stay. */
+static void s_bypass_early_roots (thinning_pass_t *self)
+{
+    for (backup_file_t **link = &self->folder.tip; *link; link = &(*link)->parent)
+        while (!(*link)->parent && s_is_early (self, *link))
+            --*link;
+}
+
 /* ---- a run ---- */
 
 static int s_pass (thinning_pass_t *self)
@@ -221,8 +252,10 @@ static int s_pass (thinning_pass_t *self)
     backup_folder_select_id (folder, thinning->history);
     if (rc == 0)
         rc = backup_folder_check (folder);
-    if (rc == 0)
+    if (rc == 0) {
+        s_bypass_early_roots (self);
         rc = s_delete_all (self);
+    }
     if (rc == 0 && !(thinning->stop && *thinning->stop))
         rc = s_merge_all (self);
     thinning->damaged = thinning_delete_damaged (folder) || thinning->damaged;

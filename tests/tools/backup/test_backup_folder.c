@@ -161,6 +161,28 @@ Test (backup_folder, each_moment_survives_thinning_or_is_refused)
     s_end ();
 }
 
+Test (backup_folder, a_copy_keeps_more_than_its_follower)
+{
+    static const uint64_t pauses_ms[] = {5000, 20000, 600000, 6 * HOUR_MS};
+    backup_folder_t folder;
+    s_begin ();
+    for (size_t count = 1; count <= ROUNDS / 2; count++) {
+        s_now_ms += pauses_ms[rng_below (&s_rng, 4)];
+        s_write_round (true, false);
+        backup_folder_open (&folder, s_path); /* Its lock keeps the follower from deleting. */
+        thinning_t follower = {s_path, s_writer.history, .keep_ms = 1, .now_ms = s_now_ms};
+        cr_assert (count % 3 > 0 || thinning_run (&follower) == 0, "%s", follower.why);
+        backup_folder_close (&folder);
+        s_thin (true);
+        backup_folder_open (&folder, s_path);
+        for (size_t number = 1; number < count && count % 8 == 0; number++)
+            s_check (&folder, number);
+        cr_assert_gt (folder.files[0].rounds.ended + 2 * KEEP_MS, s_now_ms);
+        backup_folder_close (&folder);
+    }
+    s_end ();
+}
+
 static void s_add_numbered (uint32_t number, bool live)
 {
     sibling_t value = {.dot = {1, 1}};
