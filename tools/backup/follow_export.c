@@ -85,6 +85,9 @@ command_exit_t follow_export_thin (const options_t *options)
     if (backup_folder_open (&folder, options_text (options, "--thin")) != 0) {
         command_say ("%s", folder.why);
         result = COMMAND_REFUSED;
+    } else if (folder.histories == 0) {
+        command_say ("%s has no files of a backup", folder.path);
+        result = COMMAND_REFUSED;
     }
     flock (folder.directory, LOCK_UN);
     for (size_t i = 0; backup_folder_select (&folder, i); i++) {

@@ -71,6 +71,9 @@ class Folder(test_follow.Case):
         self.assertRegex(json.loads(ran.out)["missing"][0], r"\d+ of its \d+ records cannot be read")
         self.assertTrue(self.contents(self.node) == before, "against the model: keys have changed")
 
+    def test_thinning_refuses_a_folder_without_a_backup(self):
+        self.assertIn("has no files of a backup", self.command(self.node, "export", "--thin", self.node.folder, status=REFUSED).err)
+
     def test_excluded_keys_are_neither_saved_nor_deleted(self):
         node = self.node
         for key in "cart", "cache:1", "tmp:1":
