@@ -1,6 +1,7 @@
 /*  newer_writes.c - see newer_writes.h. */
 #include "newer_writes.h"
 
+#include "client/number.h"
 #include "core/bytes_map.h"
 #include "core/hlc.h"
 #include "core/key/contents.h"
@@ -158,7 +159,8 @@ void newer_writes_exclude (const object_t *present, const object_t *filed, uint6
         const sibling_t *version = &filed->siblings.items[i];
         /* The context covers what is left out, so a version that the cluster has must stay. */
         bool yields = s_is_in (&taken, version) ||
-                      (sibling_is (version, KIND_VALUE) && s_is_in (&counted, version));
+                      (sibling_is (version, KIND_VALUE) && s_is_in (&counted, version) &&
+                       !number_is_valid (version->value));
         if (!yields || object_at (present, version->dot))
             s_append (result, version);
     }

@@ -27,7 +27,8 @@ bool newer_writes_spare (const newer_writes_t *self, const object_t *wanted, obj
                          object_t *restored);
 
 /*  Prepares the merge of a backup's state `filed`. The result, which borrows, lacks the fields that
- *  have a value in `present` of which the backup does not know. Counts of both sides add up. */
+ *  have a value in `present` of which the backup does not know. Counts of both sides add up. A
+ *  newer count displaces a value, unless that is a number: readers add those two. */
 void newer_writes_exclude (const object_t *present, const object_t *filed, uint64_t now_ms,
                            object_t *result);
 

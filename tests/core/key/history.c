@@ -117,7 +117,7 @@ void history_restore (history_t *self, state_draft_parts_t *parts)
 
 static void s_show_field (const field_values_t *field, FILE *out)
 {
-    for (int first = 'a'; first <= 'z'; first++)
+    for (int first = '0'; first <= 'z'; first++)
         for (size_t i = 0; i < field->values.count; i++) {
             bytes_t value = field->values.items[i].bytes;
             if (value.data[0] != first)

@@ -94,6 +94,8 @@ Test (newer_writes, stay_through_a_merge)
         {"#5", "lost", "#1", "#6"},
         {"#5", "lost", "=new", "=new"},
         {"=old", "lost", "#1", "#1"},
+        {"=1000 #5", "lost", "#1", "=1000 #6"},
+        {"=1000", "same", "- #1", "#1"},
         {"=old", "same", "-", ""},
         {"=old", "same", "+new", "=new =old"},
         {"#5", "same", "#1", "#6"},
