@@ -189,6 +189,8 @@ int backup_writer_add (backup_writer_t *self, bytes_t key, const object_t *objec
                                     : bytes_view (NULL, 0);
     /* A diff that saves little is not worth the memory that it takes during a restore. */
     bool is_diff = diff.size > 0 && diff.size < state.size - state.size / 4;
+    if (outline && !is_diff)
+        outline->removed = 0;
     int rc = backup_writer_add_record (
         self, (round_record_t){key, bytes_lend (is_diff ? diff : state), is_diff});
     s_keep_outline (self, key, state.size, &outline);

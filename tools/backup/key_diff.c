@@ -176,8 +176,8 @@ static bool s_decode (bytes_t bytes, diff_t *self)
 
 /* ---- making a diff ---- */
 
-bytes_t key_diff_make (const key_outline_t *before, const key_outline_t *after,
-                       const object_t *object, bytes_t state)
+bytes_t key_diff_make (const key_outline_t *before, key_outline_t *after, const object_t *object,
+                       bytes_t state)
 {
     diff_t diff = s_new (before->count, object->siblings.count);
     uint8_t *hashes = memory_new (object->siblings.count, HASH_BYTES);
@@ -201,7 +201,9 @@ bytes_t key_diff_make (const key_outline_t *before, const key_outline_t *after,
         }
         s_add (&diff, &version, known);
     }
-    bytes_t bytes = s_encode (&diff);
+    /* A join keeps each removed name, so that of a queue would grow without end. */
+    after->removed = before->removed + diff.removed_count;
+    bytes_t bytes = after->removed <= LIMIT_FIELDS_COUNT ? s_encode (&diff) : bytes_view (NULL, 0);
     s_clear (&diff);
     free (hashes);
     return bytes;

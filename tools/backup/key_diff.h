@@ -16,6 +16,7 @@
 /*  An outline has the hashes of a state's parts and larger values, so that the writer of a diff
  *  need not keep that state. */
 typedef struct {
+    size_t removed; /* parts, by all diffs since the last full state; the writer resets it */
     size_t count;
     struct key_outline_item {
         uint64_t name;   /* The items are sorted by it. */
@@ -27,10 +28,10 @@ typedef struct {
 key_outline_t *key_diff_outline (const object_t *object);
 
 /*  Returns the diff from the state with the outline `before` to `object`, whose outline is `after`
- *  and whose encoding is `state`. The caller owns the result. It is empty if it would be too
- *  large. */
-bytes_t key_diff_make (const key_outline_t *before, const key_outline_t *after,
-                       const object_t *object, bytes_t state);
+ *  and whose encoding is `state`. Sets `after->removed`. The caller owns the result. It is empty if
+ *  it would be too large, alone or joined with the earlier ones. */
+bytes_t key_diff_make (const key_outline_t *before, key_outline_t *after, const object_t *object,
+                       bytes_t state);
 
 /*  Returns one diff that does what both do, or nothing if one is malformed. The caller owns it. */
 bytes_t key_diff_join (bytes_t older, bytes_t newer);

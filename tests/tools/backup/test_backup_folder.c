@@ -212,6 +212,41 @@ Test (backup_folder, deleted_keys_take_no_memory)
     s_end ();
 }
 
+static int s_count_states (void *argument, round_record_t record)
+{
+    *(size_t *) argument += !record.is_diff;
+    return 0;
+}
+
+Test (backup_folder, a_queue_is_stored_in_full_from_time_to_time)
+{
+    enum { MEMBERS = 4000, STEP = 1000, STEPS = 25 };
+    static uint32_t names[MEMBERS];
+    static sibling_t members[MEMBERS];
+    s_begin ();
+    for (uint32_t first = 1; first < STEPS * STEP; first += STEP) {
+        for (uint32_t i = 0; i < MEMBERS; i++) {
+            names[i] = first + i;
+            members[i] =
+                (sibling_t){.dot = {1, names[i]}, .field = bytes_view (&names[i], sizeof *names)};
+        }
+        const object_t queue = {.context.vv = {.items = &members[MEMBERS - 1].dot, .count = 1},
+                                .siblings = {.items = members, .count = MEMBERS}};
+        cr_assert_eq (backup_writer_begin_round (&s_writer, s_now_ms), 0);
+        cr_assert_eq (backup_writer_add (&s_writer, bytes_text ("queue"), &queue), 0);
+        cr_assert_eq (backup_writer_end_round (&s_writer, true, KEEP_MS, s_now_ms), 0);
+    }
+    backup_folder_t folder;
+    size_t states = 0;
+    backup_folder_open (&folder, s_path);
+    for (backup_file_t *file = folder.tip; file; file = file->parent)
+        cr_assert_eq (backup_folder_scan (&folder, file, s_count_states, &states), 0);
+    cr_assert_eq (states, 1 + (STEPS - 1) / (LIMIT_FIELDS_COUNT / STEP + 1));
+    cr_assert_eq (backup_chain_read (&folder, folder.tip, NULL, NULL), 0, "%s", folder.why);
+    backup_folder_close (&folder);
+    s_end ();
+}
+
 static char *s_file_path (size_t index)
 {
     backup_folder_t folder;
