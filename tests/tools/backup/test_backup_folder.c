@@ -2,7 +2,6 @@
  *  that the folder offers must show exactly the keys of its round. Damage and other histories must
  *  cost nothing else. */
 #include <criterion/criterion.h>
-#include <criterion/redirect.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -298,7 +297,7 @@ static int s_count (void *argument, bytes_t key, bytes_t state, const object_t *
     return 0;
 }
 
-Test (backup_folder, a_wrong_byte_costs_one_block, .init = cr_redirect_stderr)
+Test (backup_folder, a_wrong_byte_costs_one_block)
 {
     s_begin ();
     for (uint32_t round = 0; round < 3; round++) {
@@ -377,7 +376,7 @@ Test (backup_folder, a_new_copy_follows_damage_and_outlasts_the_old_files)
     s_end ();
 }
 
-Test (backup_folder, a_new_history_leaves_the_old_one_alone, .init = cr_redirect_stderr)
+Test (backup_folder, a_new_history_leaves_the_old_one_alone)
 {
     backup_folder_t folder;
     json_t *report = json_object ();
