@@ -5,7 +5,7 @@
 
 #define SEEDS 400u
 
-Test (stories, any_period_of_seeds_has_each_story)
+Test (stories, any_period_of_seeds_has_the_turns_of_each_story)
 {
     const uint64_t firsts[] = {1, 4999990, 281474976710000};
     for (size_t f = 0; f < sizeof firsts / sizeof firsts[0]; f++)
@@ -13,7 +13,7 @@ Test (stories, any_period_of_seeds_has_each_story)
             unsigned turns = 0;
             for (unsigned k = 0; k < stories_period (); k++)
                 turns += stories_of_seed (firsts[f] + k) == stories_at (i);
-            cr_assert (turns > 0 && turns == stories_at (i)->turns, "%s", stories_at (i)->name);
+            cr_assert (turns == stories_at (i)->turns, "%s", stories_at (i)->name);
         }
 }
 

@@ -24,14 +24,14 @@ class Completion(harness.Case):
         self.assertEqual(sorted(commands), sorted(COMMANDS))
         self.assertEqual(sorted(self.complete("cartwheel ")), sorted(commands))
         for command in commands:
-            options = set(re.findall(r"(?<!`cartwheeld )--[a-z][a-z-]*", Ran(command, "--help").out.decode()))
+            options = set(re.findall(r"(?<!`cartwheeld )(?<!`cartwheel export )--[a-z][a-z-]*", " ".join(Ran(command, "--help").out.decode().split())))
             self.assertEqual(set(self.complete("cartwheel %s --" % command)), options, command)
 
     def test_words(self):
         self.assertEqual(self.complete("cartwheel --node tcp://127.0.0.1:7101 st"), ["status"])
         self.assertEqual(self.complete("cartwheel --json pause h"), ["hints"])
         self.assertEqual(self.complete("cartwheel --timeout "), [])
-        self.assertEqual(self.complete("cartwheel --prefix a import --sk"), ["--skip-bad"])
+        self.assertEqual(self.complete("cartwheel --prefix a import --sk"), ["--skip-bad", "--skip-damaged"])
         self.assertEqual(self.complete("cartwheel plan l"), ["leave", "lose"])
         self.assertEqual(self.complete("cartwheel plan lose l"), [])
         self.assertEqual(self.complete("cartwheel monitor log p"), ["peer"])

@@ -92,7 +92,7 @@ zmtp_t *zmtp_new (const char *endpoint, const cw_certificate_t *own, const uint8
     (void) own;
     (void) node;
     zmtp_t *self = memory_new (1, sizeof *self);
-    self->node = &s.nodes[endpoint[0] - 'a'];
+    self->node = &s.nodes[endpoint[strlen ("tcp://")] - 'a'];
     return self;
 }
 
