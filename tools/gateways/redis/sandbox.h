@@ -6,8 +6,8 @@
  *  Building a state and compiling cost several times as much as a typical script. So the state and
  *  the compiled scripts are kept. A run cannot leave anything for the next one, because all that it
  *  can reach is its own, or is *sealed*: an empty table whose metatable finds the members. Code has
- *  no way to a metatable or to an environment. A state is dropped as a whole if it has grown, or if a
- *  run has replaced a member of a seal.
+ *  no way to a metatable or to an environment. A state is dropped as a whole if it has grown, or if
+ *  a run has replaced a member of a seal.
  */
 #ifndef CARTWHEEL_SANDBOX_H
 #define CARTWHEEL_SANDBOX_H

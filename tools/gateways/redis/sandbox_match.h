@@ -5,8 +5,8 @@
  *  way to choose a start and k lengths, which are C(n + k + 1, k + 1) ways of up to m steps. With
  *  `^` there is only one start. A repeat at the pattern's end never gives anything back.
  *
- *  A repeat is *bounded* if `$` follows it, or a byte that it cannot match, as in `%d+:`. Only one of
- *  its lengths leads on. So all bounded repeats together cost one pass, and count as one repeat.
+ *  A repeat is *bounded* if `$` follows it, or a byte that it cannot match, as in `%d+:`. Only one
+ *  of its lengths leads on. So all bounded repeats together cost one pass, and count as one repeat.
  *
  *  The functions read the arguments of `string.find` and its kin from the stack.
  */
