@@ -136,3 +136,13 @@ Test (paxos, an_open_proposal_brings_no_replaced_value_back)
     bytes_clear (&new);
     bytes_clear (&old);
 }
+
+/*  The delete of a value without a put_id leaves the context as it is. */
+Test (paxos, a_delete_changes_the_tag)
+{
+    sibling_t value = {.dot = {7, 1}, .value = bytes_text ("milk")};
+    object_t before = {.context.vv = {&value.dot, 1}, .siblings = {&value, 1}};
+    object_t after = {.context = before.context};
+    revision_tag_t tags[] = {paxos_tag (&before, 5, 1000), paxos_tag (&after, 5, 1000)};
+    cr_assert_neq (memcmp (&tags[0], &tags[1], sizeof tags[0]), 0);
+}
