@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "core/hash.h"
+#include "messages/text_file.h"
 #include "tools/cli/command.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/print.h"
@@ -62,27 +63,21 @@ static bool s_has_stem (const char *name, const char *stem, size_t size)
 /*  Adds the file's rows to the table. After a failure, errno is ENOENT only if it is missing. */
 static int s_read (const char *path, user_table_t *table, char *why)
 {
-    FILE *file = fopen (path, "re");
-    if (!file) {
-        int error = errno;
+    bytes_t all = {0};
+    int error = text_file_read (path, FILE_MAX_BYTES, &all);
+    if (error != 0 && error != EFBIG) { /* Only a damaged file is too large. */
         snprintf (why, LIMIT_SENTENCE_BYTES, "%.512s cannot be read: %s", path, strerror (error));
+        bytes_clear (&all);
         errno = error;
         return -1;
     }
-    buffer_t all;
-    uint8_t chunk[BUFSIZ];
-    buffer_init (&all, FILE_MAX_BYTES);
-    while (!feof (file) && !ferror (file) &&
-           buffer_append (&all, chunk, fread (chunk, 1, sizeof chunk, file)) == 0)
-        continue;
-    fclose (file);
     size_t head = strlen (USERS_FILE_HEAD), size = all.size - HASH_BYTES;
     bool intact =
         all.size > head + HASH_BYTES &&
         hash_bytes (bytes_view (all.data, size)) == bytes_read_number (all.data + size, HASH_BYTES);
-    bool known = intact && bytes_begin (buffer_view (&all), bytes_text (USERS_FILE_HEAD)) &&
+    bool known = intact && bytes_begin (all, bytes_text (USERS_FILE_HEAD)) &&
                  user_table_decode (table, bytes_view (all.data + head, size - head));
-    buffer_clear (&all);
+    bytes_clear (&all);
     if (!known)
         snprintf (why, LIMIT_SENTENCE_BYTES, "%.512s %s", path,
                   intact ? "was written by a newer version of cartwheel; use that one"
