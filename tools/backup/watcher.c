@@ -50,8 +50,8 @@ static void s_say (watcher_t *self, const char *line)
 static void s_tell_gap (watcher_t *self)
 {
     const tracker_t *tracker = &self->follower.tracker;
-    /* What a reader has fetched since the gap's line may have changed unseen too. So the end of a
-     * gap gets a line as well, unless only one poll has failed and a pass mends that. */
+    /* A client may fetch a key during a gap, and the watcher may miss its next change. So the
+     * end of a gap gets a line as well, unless only one poll has failed and a pass mends that. */
     if (tracker->escaped ? self->escapes == 0 : self->escapes > (tracker->quiet ? 0 : 1))
         s_say (self, WATCHER_GAP);
     self->escapes = tracker->escaped ? self->escapes + 1 : 0;
