@@ -179,6 +179,16 @@ bool failure_detector_stops (const watched_peer_t *peer)
     return peer->stopping != 0 && peer->stopping == peer->stamp.nonce;
 }
 
+/*  Returns the latest time at which a report can have been made, as far as the peer's stamp tells. */
+static uint64_t s_made_by_us (const watched_peer_t *peer, const heartbeat_t *beat, uint64_t now_us)
+{
+    if (peer->stamp.nonce == 0 || beat->nonce != peer->stamp.nonce)
+        return now_us;
+    uint64_t later_ms = beat->clock_ms - peer->stamp.clock_ms; /* wraps for an older report */
+    uint64_t made_us = peer->stamp_us + peer->delay_us + later_ms * 1000;
+    return made_us < now_us && now_us - made_us > CLOCK_STEP_MS * 1000 ? made_us : now_us;
+}
+
 /*  Records a peer's wall clock, and returns true if that clock was set since the last report. A
  *  report may be delayed, so it is dated by the peer's monotonic clock where possible. */
 static bool s_note_clock (watched_peer_t *peer, const heartbeat_t *beat, uint64_t now_us)
@@ -193,7 +203,9 @@ static bool s_note_clock (watched_peer_t *peer, const heartbeat_t *beat, uint64_
     if (made_us + DELAYED_US < now_us) /* A run of such reports must not add up that allowance. */
         made_us -= steady_ms;
     peer->wall_ms = beat->wall_ms;
-    peer->wall_us = follows && !set && made_us < now_us ? made_us : now_us;
+    if (!follows || set)
+        made_us = s_made_by_us (peer, beat, now_us);
+    peer->wall_us = made_us < now_us ? made_us : now_us;
     return set && beat->wall_ms > 0;
 }
 

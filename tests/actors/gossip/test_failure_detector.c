@@ -213,12 +213,24 @@ Test (failure_detector, an_answered_probe_ends_an_error_in_a_peers_clock)
 
 Test (failure_detector, a_late_report_sets_no_clock_back)
 {
-    cr_assert_eq (s_report (5000, 900000), 900000);
+    uint64_t clock_ms = s_peer (1)->stamp.clock_ms;
+    cr_assert_eq (s_report (clock_ms, 900000), 900000);
     s_now_us += 60000000;
-    cr_assert_eq (s_report (6000, 901000), 960000);
-    cr_assert_eq (s_report (5000, 900000), 960000, "it was overtaken");
+    cr_assert_eq (s_report (clock_ms + 1000, 901000), 960000);
+    cr_assert_eq (s_report (clock_ms, 900000), 960000, "it was overtaken");
     heartbeat_t ended = {.node = 1, .nonce = NONCE - 1, .wall_ms = 850000};
     failure_detector_know (&s_detector, &ended, s_now_us);
     cr_assert_eq (s_peer (1)->wall_ms, 900000, "nor one of an ended process");
-    cr_assert_eq (s_report (65000, 100000), 100000, "that clock was set");
+    cr_assert_eq (s_report (clock_ms + 60000, 100000), 100000, "that clock was set");
+}
+
+Test (failure_detector, a_late_report_after_one_of_the_next_process_sets_no_clock_back)
+{
+    uint64_t clock_ms = s_peer (1)->stamp.clock_ms;
+    uint64_t wall_ms = s_report (clock_ms, 900000);
+    s_now_us += 50000000;
+    heartbeat_t next = {.node = 1, .nonce = NONCE + 1, .clock_ms = 1, .wall_ms = wall_ms + 50000};
+    failure_detector_know (&s_detector, &next, s_now_us);
+    failure_detector_date (&s_detector, 1, (stamp_t){.nonce = next.nonce, .clock_ms = 1});
+    cr_assert_geq (s_report (clock_ms, 900000), next.wall_ms - s_peer (1)->delay_us / 1000);
 }
