@@ -243,8 +243,8 @@ bench-link: all
 .PHONY: bench-link
 
 # Conditional writes in regions: their pause after a cut, and their cost beside the last release.
-bench-region-locks: all last-release
-	$(environment) $(PYTHON3) -B $(srcdir)/%D%/region_locks.py
+bench-region-locks: all optimized-last
+	$(environment) CARTWHEEL_OLD='$(abs_builddir)/optimized-last/cartwheeld' $(PYTHON3) -B $(srcdir)/%D%/region_locks.py
 .PHONY: bench-region-locks
 
 # The cost of a real node in clusters of 10, 40 and 100. scale.py explains CLUSTERS, RING, KEYS and

@@ -108,7 +108,7 @@ def measure_cost(regions: int) -> None:
 
 
 def main() -> None:
-    assert releases.LAST, "the last release is not built: make last-release"
+    assert releases.LAST, "the last release is not built: make optimized-last"
     why = network.enter()
     assert why is None, why
     net = network.Network(NODES * len(REGIONS))

@@ -3,7 +3,7 @@
 EXTRA_DIST += \
 	%D%/build \
 	%D%/commits
-CLEANFILES += last-release/* release-*/*
+CLEANFILES += last-release/* release-*/* optimized-*/*
 
 # cartwheeld and cartwheel, in a folder of the target's name: `make last-release release-0.4.0`.
 build_release = CC='$(CC)' $(SHELL_FOR_TESTS) $(srcdir)/%D%/build
@@ -11,4 +11,7 @@ last-release:
 	@$(build_release) last $@
 release-%: always
 	@$(build_release) $* $@
+# The same with the release's default flags, for the BENCH_BEFORE of benchmarks: `make optimized-last`.
+optimized-%: always
+	@$(build_release) --optimize $* $@
 .PHONY: always last-release
