@@ -4,14 +4,16 @@
 PARTS chooses among two measurements (cpu latency). Both write `SET` with `EX` and 100 bytes through a Redis gateway.
 - cpu writes KEYS keys (100000) as fast as it can, moves all clocks past their expiry time, and waits until no row is
   left. It compares the nodes' CPU time for both, without that of idle nodes. It takes two to three minutes.
-- latency writes at half of the highest rate, or of RATE. For RUN_SECONDS (120) no key is due. For as long again, keys
-  are removed as fast as they come. It compares the p99 at the ends of both times.
+- latency first finds the highest rate that a cluster sustains while it removes keys as fast as they come, unless RATE
+  gives that. A new cluster then gets half of it. For RUN_SECONDS (120) no key is due, and in 1.5 times as long the
+  removals become steady. It compares the p99 at the ends of both times, and takes nine minutes.
 
 BENCH_BEFORE and SIDES are as in churn.py. Release 0.6.0 keeps an expired key for ten minutes, and its tombstone for
 `delete/grace`. So it gets a grace of 1 s, and its clocks skip the difference. Its two purges of a key take
 longer, so give it RUN_SECONDS=180.
 """
 import contextlib
+import functools
 import os
 import time
 
@@ -21,13 +23,18 @@ from harness import wait_for
 KEYS = int(os.environ.get("KEYS", 100000))
 RATE = int(os.environ.get("RATE", 0))
 RUN_SECONDS = int(os.environ.get("RUN_SECONDS", 120))
-WINDOW_SECONDS = max(1, RUN_SECONDS * 3 // 8)  # By then, tombstones are purged too.
+WINDOW_SECONDS = max(1, RUN_SECONDS // 2)
 IDLE_SECONDS = min(5, RUN_SECONDS)
 PERIOD_SECONDS, OLD_PERIOD_SECONDS = 60, 600  # from a key's expiry time to its first purge
 HOUR_SECONDS = 3600
 
 
-def cpu(rig, _):
+def cpu(new_rig, _):
+    with new_rig() as rig:
+        return compare_cpu(rig)
+
+
+def compare_cpu(rig):
     before = rig.cpu_us()
     time.sleep(IDLE_SECONDS)
     idle = (rig.cpu_us() - before) / IDLE_SECONDS
@@ -51,35 +58,38 @@ def cpu(rig, _):
             f"as much (at most 1.4); {KEYS:,} keys were gone after {seconds:.0f} s")
 
 
-def latency(rig, period):
-    highest = RATE
+def window(rig, seconds, **load):
+    """Writes for so long. Returns the line of the last WINDOW_SECONDS, and a description of them."""
+    rig.write("expiring", seconds=max(1, seconds - WINDOW_SECONDS), **load)
+    rows, before = rig.rows(), rig.cpu_us()
+    line = rig.write("expiring", seconds=WINDOW_SECONDS, **load)
+    return line, (f"p99 {line['p99_ms']:.1f} ms; a second, {line['keys'] / line['seconds']:,.0f} keys came and "
+                  f"{(rows + line['keys'] - rig.rows()) / line['seconds']:,.0f} rows went; "
+                  f"{(rig.cpu_us() - before) / line['keys']:.0f} µs of CPU time a key; {line['failed']} commands failed")
+
+
+def latency(new_rig, period):
+    highest, highest_text = RATE, "as RATE says"
     if not highest:
-        line = rig.write("expiring", seconds=IDLE_SECONDS, lifetime=HOUR_SECONDS)
-        highest = line["keys"] / line["seconds"]
+        with new_rig() as rig:
+            line, highest_text = window(rig, 2 * RUN_SECONDS, lifetime=1)
+            highest = line["keys"] / line["seconds"]
     load = {"rate": max(1, round(highest / 2)), "lifetime": max(1, RUN_SECONDS - PERIOD_SECONDS)}
-
-    def window():
-        """Returns the p99, and a description of the window."""
-        rig.write("expiring", seconds=max(1, RUN_SECONDS - WINDOW_SECONDS), **load)
-        rows, before = rig.rows(), rig.cpu_us()
-        line = rig.write("expiring", seconds=WINDOW_SECONDS, **load)
-        return line["p99_ms"], (f"p99 {line['p99_ms']:.1f} ms; a second, {line['keys'] / line['seconds']:,.0f} keys came and "
-                                f"{(rows + line['keys'] - rig.rows()) / line['seconds']:,.0f} rows went; "
-                                f"{(rig.cpu_us() - before) / line['keys']:.0f} µs of CPU time a key; {line['failed']} commands failed")
-
-    quiet, quiet_text = window()
-    rig.skip(period - PERIOD_SECONDS)
-    steady, steady_text = window()
-    return f"removals make the p99 {steady / quiet:.2f} times as long (at most 1.5)\n  without: {quiet_text}\n  with:    {steady_text}"
+    with new_rig() as rig:
+        quiet, quiet_text = window(rig, RUN_SECONDS, **load)
+        rig.skip(period - PERIOD_SECONDS)
+        steady, steady_text = window(rig, RUN_SECONDS * 3 // 2, **load)
+    return (f"removals make the p99 {steady['p99_ms'] / quiet['p99_ms']:.2f} times as long (at most 1.5)\n"
+            f"  highest: {highest_text}\n  without: {quiet_text}\n  with:    {steady_text}")
 
 
 def main():
     parts = [{"cpu": cpu, "latency": latency}[name] for name in os.environ.get("PARTS", "cpu latency").split()]
     for program in programs().values():
         old = version(program).startswith("0.6.")
+        new_rig = functools.partial(Rig, program, settings={"delete/grace": 1} if old else {}, shifts=True)
         for part in parts:
-            with Rig(program, settings={"delete/grace": 1} if old else {}, shifts=True) as rig:
-                print(f"{version(program)}: {part(rig, OLD_PERIOD_SECONDS if old else PERIOD_SECONDS)}", flush=True)
+            print(f"{version(program)}: {part(new_rig, OLD_PERIOD_SECONDS if old else PERIOD_SECONDS)}", flush=True)
 
 
 if __name__ == "__main__":
