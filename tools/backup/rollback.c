@@ -216,9 +216,11 @@ static command_exit_t s_plan (rollback_t *self, rollback_key_t *item, const whol
     item->outcome = before == 0  ? &counts->created
                     : after == 0 ? &counts->deleted
                                  : &counts->replaced;
+    if (after == 0 && (self->merges || self->spares))
+        return COMMAND_DONE;
     command_exit_t result = COMMAND_DONE;
     if (self->merges)
-        result = before == after || after == 0 ? result : s_merge (self, item, read, wanted, rules);
+        result = before == after ? result : s_merge (self, item, read, wanted, rules);
     else if (self->began_ms > 0 && self->run == ROLLBACK_WRITE)
         result = s_replace_older (self, item, present, wanted, rules);
     else

@@ -39,8 +39,9 @@ typedef struct {
     pipeline_t *pipeline; /* The caller may use it before rollback_begin. */
     import_limits_t limits;
     uint32_t partitions;
-    /* The caller may set these five fields before rollback_begin. */
+    /* The caller may set these six fields before rollback_begin. */
     bool merges, revives; /* Keys only gain what they lack, as in import_plan.h. */
+    bool spares;          /* No key is deleted, even if its state to restore has expired. */
     uint64_t began_ms;    /* Writes from this time of the cluster on stay; 0: none stay. */
     rollback_tell_fn *tell;
     void *argument;

@@ -71,6 +71,25 @@ class Folder(test_follow.Case):
         self.assertRegex(json.loads(ran.out)["missing"][0], r"\d+ of its \d+ records cannot be read")
         self.assertTrue(self.contents(self.node) == before, "against the model: keys have changed")
 
+    def test_a_salvage_deletes_no_key_whose_last_readable_state_has_expired(self):
+        node = self.node
+        self.fill(node, 1, 300)
+        follower = self.enterContext(Follower([node]))
+        follower.catch_up()
+        node.client.op("expire", key=b"cart:0", ends=int(time.time() * 1000) - 1000)
+        follower.catch_up()
+        follower.kill()
+        older = set(follower.files())
+        self.fill(node, 1, 300)
+        follower.launch()
+        follower.catch_up()
+        follower.kill()
+        for path in set(follower.files()) - older:
+            flip_bit(path, 20)
+        before = self.contents(node)
+        self.command(node, "import", follower.path, "--at", "end", "--undo", follower.new_folder(), "--skip-damaged")
+        self.assertEqual((len(before), self.contents(node)), (1, before))
+
     def test_thinning_refuses_a_folder_without_a_backup(self):
         self.assertIn("has no files of a backup", self.command(self.node, "export", "--thin", self.node.folder, status=REFUSED).err)
 
