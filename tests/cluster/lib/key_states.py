@@ -4,6 +4,7 @@ import math
 import time
 
 import msgpack
+import xxhash
 
 LATEST, DELETED, SHARE, MARK, END, RENEWED = 1, 2, 8, 16, 32, 64
 Version = collections.namedtuple("Version", "dot put_id hlc flags value ends field note", defaults=(0, b"", 0))
@@ -23,6 +24,12 @@ class State:
 
     def has_replaced(self, dot, field):
         return self.has_seen(dot, field) and all(version.dot != dot for version in self.versions)
+
+    def has_removed_twin(self, version):
+        """Whether the witness of a value is gone (docs/algorithms.md, Witnesses)."""
+        counter = 1 << 62 | xxhash.xxh3_64_intdigest(version.field) >> 2
+        witness = xxhash.xxh3_64_intdigest(version.put_id + counter.to_bytes(8, "big")), counter
+        return len(version.put_id) == 16 and not version.flags & ~RENEWED and self.has_replaced(witness, version.field)
 
     def is_empty(self):
         return not any(shown(self.versions)[:2])

@@ -68,9 +68,9 @@ def settled(side, other):
 
 
 def joined(first, second):
-    """The versions that neither side has replaced. Under last-write-wins, of the key's own only the newest."""
+    """The versions that neither side has replaced, also as twins. Under last-write-wins, of the key's own only the newest."""
     left = [one for side, other in ((first, second), (second, first)) for one in side.versions
-            if not other.has_replaced(one.dot, None if one.flags & END else one.field)]
+            if not other.has_replaced(one.dot, None if one.flags & END else one.field) and not other.has_removed_twin(one)]
     left = {one.dot: one for one in sorted(left, key=lambda one: (one.flags, one.note))}.values()  # the last form of each
     return [one for one in left if not one.flags & LATEST or one is newest(left, LATEST)]
 
@@ -280,6 +280,19 @@ class Model(Histories):
             keys = [key.decode() for key, order in orders.items() if order[turn] is file]
             self.assertEqual(Ran("--node", empty.client_endpoint, "--timeout", "20000", "import", file[0], *keys).status, DONE)
         self.assertEqual([key for key in orders if self.ask(empty, "get", key)["values"] != [b"x"]], [])
+
+    def test_a_merge_leaves_out_an_extension_whose_twin_the_cluster_has_deleted(self):
+        self.policy, self.files = "siblings", []
+        source, other, key = self.new_node(), self.new_node(), KEYS[0]
+        for ttl in None, 36000:
+            self.ask(source, "put", key, context=self.ask(source, "get", key)["context"], value=b"x", ttl=ttl)
+            self.save(source, False)
+        for node, index in (other, 1), (other, 0), (source, 0):  # each cluster extends the second version
+            self.check_import(node, self.files[index][0], False)
+        self.save(other, False)
+        self.ask(source, "delete", key, context=self.ask(source, "get", key)["context"])
+        self.check_import(source, self.files[-1][0], False, ("--merge",))
+        self.assertEqual(self.ask(source, "get", key)["values"], [])
 
     def test_siblings(self):
         self.check("siblings")
