@@ -30,6 +30,7 @@ const LEFT_MS = 500; // the least time for which a call goes on waiting for a no
 const TRY_MS = 1000; // limit of a first try if other nodes remain
 const CONNECT_MS = 100; // limit of the wait for a connection; connecting continues afterwards
 const CONNECT_AGAIN_MS = 250; // the same to resend a write
+const RETRY_MS = 100; // a retry with less time would only turn a refusal into `unknown`
 const SHED_MS = 20; // pause before retrying nodes that shed load; it doubles
 const SHED_MS_MOST = 500;
 const HOPELESS = 2; // time-outs that a queued call waits while no node replies at all
@@ -110,10 +111,11 @@ class Call {
     let deadline = now() + this.#timeout;
     const reach = this.#nodes.reach;
     const share = this.#timeout / (Math.min(reach, SHARES) + this.#write);
+    const margin = Math.min(RETRY_MS, share / 2);
     const asked = new Set();
     let link = this.#nodes.first(this.#homes);
     this.#nodes.traffic.requests++;
-    for (let tries = 0, time = now(); time < deadline; tries++, time = now()) {
+    for (let tries = 0, time = now(); time + (this.#status === "no_node" ? 0 : margin) < deadline; tries++, time = now()) {
       if (this.#nodes.closed) throw new CartwheelError(this.#doubtful ? "unknown" : "no_node", "the client was closed");
       const brief = reach > 1 && share > TRY_MS && tries <= SHARES;
       const until = Math.min(deadline, time + (brief ? TRY_MS : share));
@@ -141,7 +143,7 @@ class Call {
         this.#nodes.failed(link, reply ? `${this.#status}: ${this.#message}` : sent || silent ? "no answer" : "no connection");
         link = this.#nodes.next(link, asked, this.#homes);
       }
-      if (this.#inconclusive >= reach + this.#doubtful && !await this.#slowDown(deadline)) break;
+      if (this.#inconclusive >= reach + this.#doubtful && !await this.#slowDown(deadline - margin)) break;
     }
     throw this.#error(link);
   }

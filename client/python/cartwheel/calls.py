@@ -30,6 +30,7 @@ SHARES = 3           # a call's time-out is divided evenly among this many nodes
 TRY = 1.0            # seconds: limit of a first try if other nodes remain
 CONNECT = 0.1        # limit of the wait for a connection; connecting continues afterwards
 CONNECT_AGAIN = 0.25 # the same to resend a write: ZeroMQ reconnects after 0.1 to 0.2 s
+RETRY = 0.1          # a retry with less time would only turn a refusal into `unknown`
 LARGE = 900 * 1024   # bytes: for such a value the client first asks for the node's limit
 ENVELOPE = 256       # bytes: at most what a try and the transport add to a request
 SHED = 0.02          # seconds before retrying nodes that shed load; doubles with each round
@@ -212,7 +213,8 @@ class Call:
         link, tries, pause = self.nodes.first(self.homes, now), 0, SHED
         self.nodes.traffic.requests += 1
         asked: Set[Link] = set()
-        while now < deadline:
+        margin = min(RETRY, share / 2)
+        while now + (0 if self.status == "no_node" else margin) < deadline:
             if self.nodes.closed:
                 raise CartwheelError("unknown" if self.doubtful else "no_node", "the client was closed")
             brief = reach > 1 and share > TRY and tries <= SHARES
@@ -242,7 +244,7 @@ class Call:
                 link = self.nodes.next(link, asked, self.homes, now)
             if self.inconclusive >= reach + self.doubtful:
                 until = now + pause * random.uniform(0.5, 1)  # jitter spreads the retries
-                if not self.nodes.insist or 2 * self.shed < self.inconclusive or until >= deadline:
+                if not self.nodes.insist or 2 * self.shed < self.inconclusive or until + margin >= deadline:
                     break
                 yield Try(link, {}, until, until)
                 now, pause = time.monotonic(), min(2 * pause, SHED_MOST)

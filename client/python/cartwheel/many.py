@@ -13,8 +13,8 @@ import time
 from collections import deque
 from typing import Callable, Deque, Dict, List, Optional, Union
 
-from .calls import (CONNECT, LARGE, SHARES, TRY, Call, CartwheelError, Reply, Steps, ticket_request,
-                    to_reply, unknown_add, value_limit)
+from .calls import (CONNECT, LARGE, RETRY, SHARES, TRY, Call, CartwheelError, Reply, Steps,
+                    ticket_request, to_reply, unknown_add, value_limit)
 from .engine import IN_FLIGHT, Engine, Flight
 from .link import Answer, Link, Map, Try
 
@@ -53,11 +53,12 @@ class Many:
         if reach > 1:
             self.patience = min(self.patience, TRY)
         self.until = time.monotonic() + timeout             # each completed call extends it
+        self.margin = 0.0             # after a refusal, no try begins with less time
 
     def run(self) -> List[Union[Reply, CartwheelError]]:
         """Gives each node a turn, until all calls are complete or the time-out passes."""
         pause, idle, denials = PAUSE, 0, 0
-        while self.left and time.monotonic() < self.until and not self.nodes.closed:
+        while self.left and self._has_time() and not self.nodes.closed:
             left = self.left
             self._turn()
             if self.doubt and self.left:  # retry at the same node, which knows the put_ids
@@ -81,6 +82,9 @@ class Many:
             self.nodes.failed(self.link, now, "%d of %d calls are not settled" % (self.left, len(self.calls)))
             self.link = self.nodes.next(self.link, (), [], now)
         return [end or self._unsettled(call) for call, end in zip(self.calls, self.ends)]
+
+    def _has_time(self) -> bool:
+        return time.monotonic() + self.margin < self.until
 
     def _unsettled(self, call: Call) -> CartwheelError:
         if self.nodes.closed and not call.sent:
@@ -129,7 +133,7 @@ class Many:
         """Fills the window with calls not yet sent in this turn."""
         while self.waiting and len(self.flying) < min(self.window, self.link.window) and self.engine.has_room():
             index = self.waiting[0]
-            if self.turns[index] == self.turn:
+            if self.turns[index] == self.turn or not self._has_time():
                 return
             self.waiting.popleft()
             call = self.calls[index]
@@ -181,6 +185,7 @@ class Many:
                     counts = call.doubtful and "ticket" in call.request
                     self._settle(index, unknown_add() if counts else error)
                     return
+            self.margin = min(RETRY, self.patience / 2)
             if call.status in ("unknown", "timeout"):
                 self.slow = True
                 self.window = max(min(SLOW_WINDOW, self.window), self.window // 2)

@@ -10,6 +10,16 @@ const put = (client) => client.put("k", "v");
 const conditional = (client) => client.put("k", "v", { ifUnchanged: FIRST.tag });
 const counted = (count, ticket) => ({ status: "ok", count, ticket: bytes(ticket) });
 
+test("no retry begins when too little time is left for its answer", async (t) => {
+  let time;
+  t.mock.method(performance, "now", () => time);
+  for (const [left, more, status] of [[50, [], "unavailable"], [150, [STORED], "ok"]]) {
+    time = 0;
+    const late = { get status () { time = 60000 - left; return "unavailable"; } };
+    assert.equal((await run(put, [late, ...more], 2)).status, status);
+  }
+});
+
 test("tries at two nodes", async () => {
   for (const [call, replies, asked, status] of [
     [get, [found(["v"])], [0], "ok"],

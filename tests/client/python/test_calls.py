@@ -1,11 +1,12 @@
 """test_calls.py - the tries of a call, and what its replies mean."""
 import pickle
 import unittest
+from unittest import mock
 
 from cartwheel import calls
 from cartwheel.arguments import Add, Get, Put
 from cartwheel.calls import CartwheelError, Times
-from scripted import SILENT, STORED, found, refusal, run
+from scripted import SILENT, STORED, TIMEOUT, Run, found, new_nodes, refusal, run
 
 GET, PUT = Get("k").request(), Put("k", "v").request()
 CONDITIONAL = Put("k", "v", if_unchanged=bytes(16)).request()
@@ -36,6 +37,12 @@ class Calls(unittest.TestCase):
             with self.subTest(request["op"], replies=replies):
                 done = run(calls.about_key, request, replies=replies, count=2)
                 self.assertEqual((done.asked, done.status), (asked, status))
+
+    def test_no_retry_begins_when_too_little_time_is_left_for_its_answer(self):
+        for left, replies, status in (0.05, [UNAVAILABLE], "unavailable"), (0.15, [UNAVAILABLE, STORED], "ok"):
+            with mock.patch("time.monotonic", return_value=TIMEOUT - left):
+                nodes = new_nodes(2)
+                self.assertEqual(Run(nodes, calls.about_key(nodes, PUT, TIMEOUT, 0.0), replies).status, status)
 
     def test_a_resend_has_the_same_put_id_and_says_again(self):
         done = run(calls.about_key, PUT, replies=[UNAVAILABLE, SILENT, STORED], count=2)
