@@ -33,7 +33,8 @@ the store keeps 2 carts
 whoever looks next unites them: apples, bread, eggs
 """
 SECONDS = 20
-PLAYS = 3
+PLAYS = 5
+STALL_MS = 80  # A client gives a connection and a last try 100 ms.
 CASE_MS = 3000
 KEYS = 40
 ROUNDS = 10
@@ -43,7 +44,7 @@ LINE_BYTES = 1000
 CALLERS = {}  # of each language one, with a client of the nodes that a test has it connect to
 
 with open(os.path.join(callers.SOURCE, "tests", "client", "cases.json"), encoding="utf-8") as file:
-    CASES = json.load(file)
+    CASES = json.loads(file.read().replace("://ABSENT", "://%s:%d" % harness.host_port(*harness.free_endpoints(1))))
 
 
 def setUpModule():
@@ -58,6 +59,8 @@ class Clients(ClusterCase):
     def expect(self, answer, step, language):
         """Holds an answer against what a step expects."""
         wanted = {"status": "ok", **step.get("expect", {})}
+        if isinstance(wanted["status"], list):
+            self.assertIn(answer["status"], wanted.pop("status"), "%s, %s: %s" % (language, step, answer))
         if "values" in wanted:
             wanted["values"] = sorted(value.encode("latin-1") for value in wanted["values"])
             answer = {**answer, "values": sorted(answer["values"])}
@@ -278,19 +281,23 @@ class FirstMoment(Clients):
                 self.expect(caller.receive(), {"do": "put"}, language)
 
 
-class Handshakes:
-    """Measures how long the connections to fake nodes take. They are made when a try begins."""
+class Stalls:
+    """Measures how long the fake nodes keep a client waiting: for a connection, or between two looks at their sockets."""
 
     def __init__(self, nodes):
         events = zmq.EVENT_ACCEPTED | zmq.EVENT_HANDSHAKE_SUCCEEDED
         self.sockets = [node.socket for node in nodes if node.socket is not None]
         self.begun = {socket.get_monitor_socket(events): [] for socket in self.sockets}
-        self.looked = time.monotonic()
         self.longest = 0
+        self.begin_call()
 
-    def look(self):
-        """A connection that is new has begun after the last look. So a stall of the test counts too."""
+    def begin_call(self):
+        self.called = self.looked = time.monotonic()
+
+    def look(self, awaited=False):
+        """A new connection has begun after the last look. `awaited`: a client has yet to reach its first node."""
         before, self.looked = self.looked, time.monotonic()
+        self.longest = max(self.longest, self.looked - (self.called if awaited else before))
         for monitor, begun in self.begun.items():
             while monitor.poll(0):
                 if recv_monitor_message(monitor)["event"] == zmq.EVENT_ACCEPTED:
@@ -299,7 +306,7 @@ class Handshakes:
                     self.longest = max(self.longest, time.monotonic() - begun.pop(0))
 
     def close(self):
-        """Returns the seconds of the slowest connection, finished or not."""
+        """Returns the longest wait in seconds, finished or not."""
         self.look()
         for socket, monitor in zip(self.sockets, self.begun):
             socket.disable_monitor()
@@ -311,36 +318,37 @@ class Faked(Clients):
     """Nodes that misbehave."""
 
     def play(self, case, ring):
-        """Runs the case, and judges nothing. Returns the answers to each call, the nodes, who was asked, and the slowest connection."""
+        """Runs the case, and judges nothing. Returns the answers to each call, the nodes, who was asked, and the longest stall."""
         nodes = {language: [FakeNode(script, ring) for script in case["nodes"]] for language in CALLERS}
         order = {language: [] for language in CALLERS}
-        answers = []
+        answers, reached = [], case["nodes"][0] != ["absent"] and case.get("asked") != []
         with contextlib.ExitStack() as stack:
             for node in sum(nodes.values(), []):
                 stack.callback(node.close)
-            handshakes = Handshakes(sum(nodes.values(), []))
+            stalls = Stalls(sum(nodes.values(), []))
             try:
                 for language, caller in CALLERS.items():
                     caller.connect([node.endpoint for node in nodes[language]], ring is not None, case.get("timeout", CASE_MS))
                 for step in case["calls"]:
                     fields = {name: value.encode() if name in ("value", "floor", "context", "put_id", "if_unchanged") else value
                               for name, value in step.items() if name not in ("expect", "within")}
-                    handshakes.look()
+                    stalls.begin_call()
                     for caller in CALLERS.values():
                         caller.send(key=b"key", **fields)
-                    answers.append(self.serve(CALLERS, nodes, order, handshakes.look))
+                    answers.append(self.serve(CALLERS, nodes, order, lambda: stalls.look(reached and not all(order.values()))))
             finally:
-                slowest = handshakes.close()
-        return answers, nodes, order, slowest
+                longest = stalls.close()
+        return answers, nodes, order, longest
 
     def carry_out(self, case, ring=None):
-        """If a connection takes most of a try, the client rightly asks the next node. Only then is the case played again, and
-        before anything is asserted. A try has a quarter of the time-out or more."""
-        for _ in range(PLAYS):
-            answers, nodes, order, slowest = self.play(case, ring)
-            if slowest < case.get("timeout", CASE_MS) / 1000 / 8:
-                break
-            print("a connection took %d ms" % (1000 * slowest), flush=True)
+        """If the machine stalls, a client rightly gives up a try. Only then is the case played again, and before anything is
+        asserted. The calmest play counts. With one node and the usual time-out, each try has a quarter of that or more."""
+        limit_ms = STALL_MS if len(case["nodes"]) > 1 or "timeout" in case else CASE_MS / 8
+        plays = [self.play(case, ring)]
+        while 1000 * plays[-1][-1] >= limit_ms and len(plays) < PLAYS:
+            print("the machine has stalled for %d ms" % (1000 * plays[-1][-1]), flush=True)
+            plays.append(self.play(case, ring))
+        answers, nodes, order, _ = min(plays, key=lambda play: play[-1])
         for step, found in zip(case["calls"], answers):
             for language, answer in found.items():
                 self.expect(answer, step, language)
