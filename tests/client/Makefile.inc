@@ -2,6 +2,7 @@
 
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
+	%D%/quiet_clock.c %D%/quiet_clock.h \
 	%D%/server.c %D%/server.h \
 	%D%/test_client.c \
 	%D%/test_failover.c \

@@ -8,6 +8,7 @@
 #include <zmq.h>
 
 #include "messages/memory.h"
+#include "tests/loopback.h"
 
 #define SERVER_STOP "inproc://stop"
 #define SERVER_FLOOD_VALUES 40000u
@@ -277,10 +278,8 @@ server_t *server_new (const step_t *steps, size_t count)
     memcpy (self->steps, steps, count * sizeof *steps);
     self->steps_count = count;
     self->context = zmq_ctx_new ();
-    snprintf (self->endpoint, sizeof self->endpoint, "tcp://127.0.0.1:*");
+    snprintf (self->endpoint, sizeof self->endpoint, "%s", loopback_endpoint ().text);
     s_open (self);
-    size_t size = sizeof self->endpoint;
-    cr_assert_eq (zmq_getsockopt (self->router, ZMQ_LAST_ENDPOINT, self->endpoint, &size), 0);
     self->stop = zmq_socket (self->context, ZMQ_PAIR);
     cr_assert_eq (zmq_bind (self->stop, SERVER_STOP), 0);
     self->running = true;

@@ -3,12 +3,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "client/cartwheel.h"
 #include "client/link.h"
 #include "messages/memory.h"
+#include "quiet_clock.h"
 #include "server.h"
+#include "tests/loopback.h"
 
 #define TIMEOUT_MS 400
 /*  For calls that are expected to be answered: long, so that a slow machine does not fail them. */
@@ -17,13 +18,6 @@
 #define ANSWER_MS 1500
 
 static const uint8_t s_put_id[CW_PUT_ID_BYTES] = "0123456789abcde";
-
-static uint64_t s_now_ms (void)
-{
-    struct timespec now;
-    clock_gettime (CLOCK_MONOTONIC, &now);
-    return (uint64_t) now.tv_sec * 1000 + (uint64_t) now.tv_nsec / 1000000;
-}
 
 static bool s_is (cw_bytes_t run, const char *text)
 {
@@ -40,8 +34,7 @@ static cw_status_t s_put (cw_client_t *client, cw_result_t *result)
     return cw_put (client, "key", 3, "value", 5, NULL, result);
 }
 
-/*  A client that is already connected. On a busy machine, connecting may take longer than the short
- *  time-out under test. */
+/*  A client that is already connected, so that the short time-out is for its requests alone. */
 static cw_client_t *s_connected (const server_t *server, int timeout_ms)
 {
     cw_client_t *client = cw_new (server->endpoint, timeout_ms);
@@ -428,12 +421,12 @@ Test (client, tells_silence_from_doubt)
         STEPS (STEP_OK, STEP_SILENT, STEP_SILENT, STEP_SILENT, STEP_SILENT, STEP_SILENT));
     cw_client_t *client = s_connected (server, TIMEOUT_MS);
     cw_result_t result = {0};
-    uint64_t began_ms = s_now_ms ();
+    uint64_t began_ms = clock_now_ms ();
     cr_expect_eq (s_get (client, &result), CW_TIMEOUT);
     cr_expect_eq (s_put (client, &result), CW_UNKNOWN);
     cr_expect_eq (cw_delete (client, "key", 3, NULL, NULL), CW_UNKNOWN);
     cr_expect_neq (cw_error (client)[0], 0);
-    uint64_t took_ms = s_now_ms () - began_ms;
+    uint64_t took_ms = clock_now_ms () - began_ms;
     cr_expect_geq (took_ms, 3 * TIMEOUT_MS);
     cr_expect_lt (took_ms, 3 * TIMEOUT_MS + 5000);
     cw_destroy (&client);
@@ -460,10 +453,10 @@ Test (client, sends_again_at_once_when_the_connection_breaks)
 {
     server_t *server = server_new (STEPS (STEP_CLOSE, STEP_OK));
     cw_client_t *client = cw_new (server->endpoint, PATIENCE_MS);
-    uint64_t began_ms = s_now_ms ();
+    uint64_t began_ms = clock_now_ms ();
     cr_assert_eq (s_put (client, NULL), CW_OK);
     /* A try has half of the time; a silent node would have taken all of that. */
-    cr_expect_lt (s_now_ms () - began_ms, PATIENCE_MS / 2);
+    cr_expect_lt (clock_now_ms () - began_ms, PATIENCE_MS / 2);
     server_stop (server);
     cr_assert_eq (server->count, 2);
     cr_expect (bytes_equal (server->requests[0].put_id, server->requests[1].put_id));
@@ -509,8 +502,7 @@ static cw_client_t *s_client_of (const char *first, const char *second, int time
     return cw_new (endpoints, timeout_ms);
 }
 
-/*  A server that never answers. It has several steps, because on a busy machine the client may time
- *  out while connecting, and retry. */
+/*  A server that never answers. */
 #define SILENT STEPS (STEP_SILENT, STEP_SILENT, STEP_SILENT, STEP_SILENT, STEP_SILENT, STEP_SILENT)
 
 Test (client, goes_on_to_the_next_node_and_stays_there)
@@ -573,19 +565,16 @@ Test (client, asks_each_node_once_when_they_refuse)
 
 Test (client, says_that_no_node_was_reached)
 {
-    server_t *server = server_new (STEPS (STEP_OK));
-    char endpoint[64];
-    snprintf (endpoint, sizeof endpoint, "%s", server->endpoint);
-    server_destroy (&server);
-    cw_client_t *client = cw_new (endpoint, TIMEOUT_MS);
+    const endpoint_text_t dead = loopback_endpoint ();
+    cw_client_t *client = cw_new (dead.text, TIMEOUT_MS);
     cw_result_t result = {0};
     cr_expect_eq (s_get (client, &result), CW_NO_NODE);
     cr_expect_eq (s_put (client, &result), CW_NO_NODE, "nothing was sent, so there is no doubt");
-    cr_expect_not_null (strstr (cw_error (client), endpoint));
+    cr_expect_not_null (strstr (cw_error (client), dead.text));
     cw_destroy (&client);
     /* A node that is there makes up for it. */
-    server = server_new (STEPS (STEP_OK));
-    client = s_client_of (endpoint, server->endpoint, PATIENCE_MS);
+    server_t *server = server_new (STEPS (STEP_OK));
+    client = s_client_of (dead.text, server->endpoint, PATIENCE_MS);
     cr_expect_eq (s_put (client, NULL), CW_OK);
     cw_destroy (&client);
     server_destroy (&server);

@@ -3,22 +3,15 @@
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 
 #include "client/cartwheel.h"
+#include "quiet_clock.h"
 #include "server.h"
+#include "tests/loopback.h"
 
 #define TIMEOUT_MS 6000
-/*  The longest call without a time-out on a slow machine. One node's share of a time-out is
- *  longer. */
+/*  A call takes less than this, unless one of its tries times out. */
 #define PROMPT_MS 1000
-
-static uint64_t s_now_ms (void)
-{
-    struct timespec now;
-    clock_gettime (CLOCK_MONOTONIC, &now);
-    return (uint64_t) now.tv_sec * 1000 + (uint64_t) now.tv_nsec / 1000000;
-}
 
 static cw_status_t s_put (cw_client_t *client)
 {
@@ -31,14 +24,6 @@ static cw_status_t s_get (cw_client_t *client)
     cw_status_t status = cw_get (client, "key", 3, NULL, &result);
     cw_result_clear (&result);
     return status;
-}
-
-/*  An endpoint without a listener. */
-static void s_nowhere (char endpoint[64])
-{
-    server_t *server = server_new (STEPS (STEP_OK));
-    snprintf (endpoint, 64, "%s", server->endpoint);
-    server_destroy (&server);
 }
 
 static cw_client_t *s_client_of (const char *first, const char *second, const char *third)
@@ -70,16 +55,14 @@ Test (failover, the_log_names_who_failed_and_why)
 
 Test (failover, one_dead_and_one_slow_node_cost_one_call)
 {
-    char dead[64];
-    s_nowhere (dead);
     server_t *slow = server_new (STEPS (STEP_SILENT, STEP_SILENT, STEP_SILENT));
     server_t *good = server_new (STEPS (STEP_OK));
-    cw_client_t *client = s_client_of (dead, slow->endpoint, good->endpoint);
+    cw_client_t *client = s_client_of (loopback_endpoint ().text, slow->endpoint, good->endpoint);
     cr_expect_eq (s_get (client), CW_OK);
     for (int i = 0; i < 10; i++) {
-        uint64_t began_ms = s_now_ms ();
+        uint64_t began_ms = clock_now_ms ();
         cr_expect_eq (s_put (client), CW_OK);
-        cr_expect_lt (s_now_ms () - began_ms, PROMPT_MS);
+        cr_expect_lt (clock_now_ms () - began_ms, PROMPT_MS);
     }
     server_stop (slow);
     server_stop (good);
@@ -100,9 +83,9 @@ Test (failover, a_silent_node_is_not_waited_for_long)
     server_t *good = server_new (STEPS (STEP_OK));
     cw_client_t *client = s_client_of (silent->endpoint, good->endpoint, "");
     cw_options_t options = {.timeout_ms = 60000};
-    uint64_t began_ms = s_now_ms ();
+    uint64_t began_ms = clock_now_ms ();
     cr_expect_eq (cw_put (client, "key", 3, "value", 5, &options, NULL), CW_OK);
-    uint64_t took_ms = s_now_ms () - began_ms;
+    uint64_t took_ms = clock_now_ms () - began_ms;
     cr_expect_geq (took_ms, 2000, "two tries at the silent one");
     cr_expect_lt (took_ms, 2000 + 2 * PROMPT_MS);
     server_stop (silent);
@@ -158,10 +141,10 @@ Test (failover, a_node_that_dies_in_the_middle_costs_no_error)
     cw_client_t *client = s_client_of (first->endpoint, second->endpoint, third->endpoint);
     cr_expect_eq (s_put (client), CW_OK);
     server_destroy (&first);
-    uint64_t began_ms = s_now_ms ();
+    uint64_t began_ms = clock_now_ms ();
     cr_expect_eq (s_put (client), CW_OK);
     cr_expect_eq (s_put (client), CW_OK);
-    cr_expect_lt (s_now_ms () - began_ms, 2 * PROMPT_MS);
+    cr_expect_lt (clock_now_ms () - began_ms, 2 * PROMPT_MS);
     server_destroy (&second);
     cr_expect_eq (s_put (client), CW_OK);
     server_stop (third);
@@ -179,9 +162,9 @@ Test (failover, a_node_that_cannot_serve_is_left)
         server_t *second = server_new (STEPS (steps[i]));
         server_t *third = server_new (STEPS (STEP_OK));
         cw_client_t *client = s_client_of (first->endpoint, second->endpoint, third->endpoint);
-        uint64_t began_ms = s_now_ms ();
+        uint64_t began_ms = clock_now_ms ();
         cr_expect_eq (s_put (client), CW_OK);
-        cr_expect_lt (s_now_ms () - began_ms, 2 * PROMPT_MS);
+        cr_expect_lt (clock_now_ms () - began_ms, 2 * PROMPT_MS);
         cr_expect_eq (s_put (client), CW_OK);
         server_stop (first);
         server_stop (second);

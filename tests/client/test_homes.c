@@ -4,15 +4,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "client/greeting.h"
 #include "client/homes.h"
 #include "messages/pack.h"
+#include "quiet_clock.h"
 #include "server.h"
 
 #define TIMEOUT_MS 6000
-#define PATIENCE_S 20
+#define PATIENCE_MS 20000
 #define HOMES 2
 
 /*  A node that holds nothing, and two that are the homes of each key. */
@@ -105,25 +105,23 @@ static cw_traffic_t s_traffic (const fixture_t *self)
  *  requests. */
 static void s_get_until_direct (fixture_t *self)
 {
-    const struct timespec pause = {.tv_nsec = 20000000};
-    time_t began = time (NULL);
+    uint64_t began_ms = clock_now_ms ();
     uint64_t before = s_traffic (self).direct;
     while (s_traffic (self).direct == before) {
         cr_expect_eq (s_get (self->client), CW_OK);
-        cr_assert_lt (time (NULL), began + PATIENCE_S);
-        nanosleep (&pause, NULL);
+        cr_assert_lt (clock_now_ms (), began_ms + PATIENCE_MS);
+        quiet_clock_pause (20);
     }
 }
 
 /*  Repeats a get, with longer pauses, until the client has taken `rings` rings. */
 static void s_get_until_rings (fixture_t *self, uint64_t ring)
 {
-    const struct timespec pause = {.tv_nsec = 200000000};
-    time_t began = time (NULL);
+    uint64_t began_ms = clock_now_ms ();
     while (s_traffic (self).rings < ring) {
         cr_expect_eq (s_get (self->client), CW_OK);
-        cr_assert_lt (time (NULL), began + PATIENCE_S);
-        nanosleep (&pause, NULL);
+        cr_assert_lt (clock_now_ms (), began_ms + PATIENCE_MS);
+        quiet_clock_pause (200);
     }
 }
 
@@ -182,10 +180,10 @@ Test (homes, dead_homes_are_passed_over)
     s_get_until_direct (&self);
     for (size_t i = 0; i < HOMES; i++) {
         server_destroy (&self.homes[i]);
-        time_t began = time (NULL);
+        uint64_t began_ms = clock_now_ms ();
         for (int j = 0; j < 10; j++)
             cr_expect_eq (s_get (self.client), CW_OK);
-        cr_expect_leq (time (NULL), began + 2);
+        cr_expect_leq (clock_now_ms (), began_ms + 2000);
     }
     s_stop (&self);
     cr_expect_geq (self.any->count, 10);
@@ -213,10 +211,10 @@ Test (homes, a_slow_home_comes_after_a_quick_one_for_a_while)
     s_get_until_direct (&self);
     cw_client_t *client = self.client;
     cr_assert_eq (client->count, 1 + HOMES);
-    time_t began = time (NULL);
+    uint64_t began_ms = clock_now_ms ();
     bytes_t key = bytes_text ("key");
     while (!greeting_is_answered (&client->links[1]) || !greeting_is_answered (&client->links[2])) {
-        cr_assert_lt (time (NULL), began + PATIENCE_S);
+        cr_assert_lt (clock_now_ms (), began_ms + PATIENCE_MS);
         homes_first (client, key, false, 0, clock_now_ms ());
     }
     uint64_t now_ms = clock_now_ms ();
@@ -288,11 +286,10 @@ Test (homes, what_is_no_ring_changes_nothing)
     s_show_init (&shown, 1, self.homes, HOMES);
     GIVE (ring_reply, &shown.ring_reply, hash, bytes_text ("md5"));
     s_tell (&self, &shown);
-    time_t began = time (NULL);
-    while (s_traffic (&self).refused == 0 && time (NULL) < began + PATIENCE_S) {
-        const struct timespec pause = {.tv_nsec = 100000000};
+    uint64_t began_ms = clock_now_ms ();
+    while (s_traffic (&self).refused == 0 && clock_now_ms () < began_ms + PATIENCE_MS) {
         cr_expect_eq (s_get (self.client), CW_OK);
-        nanosleep (&pause, NULL);
+        quiet_clock_pause (100);
     }
     cr_expect_eq (s_traffic (&self).refused, 1);
     cr_expect_eq (s_traffic (&self).direct, 0);
@@ -314,21 +311,20 @@ Test (homes, a_ring_that_changed_is_noticed_by_what_fails)
     s_get_until_direct (&self);
     cr_expect_str_eq (self.client->links[1].endpoint, self.homes[0]->endpoint);
     s_tell (&self, &after);
-    time_t began = time (NULL);
+    uint64_t began_ms = clock_now_ms ();
     cr_expect_eq (s_get (self.client), CW_OK, "the other node serves it");
     s_get_until_rings (&self, 2);
-    cr_expect_leq (time (NULL), began + 6, "sooner than by age");
+    cr_expect_leq (clock_now_ms (), began_ms + 6000, "sooner than by age");
     cr_expect_eq (self.client->count, 2);
     cr_expect_str_eq (self.client->links[1].endpoint, self.homes[1]->endpoint);
     /* A node that is behind shows the old one again. */
     s_tell (&self, &before);
     unsigned told = atomic_load (&self.any->rings_told) + atomic_load (&self.homes[1]->rings_told);
-    began = time (NULL);
+    began_ms = clock_now_ms ();
     while (atomic_load (&self.any->rings_told) + atomic_load (&self.homes[1]->rings_told) == told) {
-        const struct timespec pause = {.tv_nsec = 300000000};
         cr_expect_eq (s_get (self.client), CW_OK);
-        cr_assert_lt (time (NULL), began + PATIENCE_S);
-        nanosleep (&pause, NULL);
+        cr_assert_lt (clock_now_ms (), began_ms + PATIENCE_MS);
+        quiet_clock_pause (300);
     }
     cr_expect_eq (s_get (self.client), CW_OK);
     cr_expect_eq (s_get (self.client), CW_OK);

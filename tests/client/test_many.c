@@ -8,6 +8,7 @@
 #include "client/cartwheel.h"
 #include "messages/limits.h"
 #include "server.h"
+#include "tests/loopback.h"
 
 #define PATIENCE_MS 20000
 
@@ -18,7 +19,7 @@ static cw_call_t s_get (const char *key)
 
 Test (many, nothing_is_fine)
 {
-    cw_client_t *client = cw_new ("tcp://127.0.0.1:1", 100);
+    cw_client_t *client = cw_new (loopback_endpoint ().text, 100);
     cr_expect_eq (cw_many (client, NULL, 0), 0);
     cr_expect_str_eq (cw_error (client), "");
     cw_destroy (&client);
@@ -72,7 +73,7 @@ Test (many, a_flood_of_other_replies_ends_with_the_time)
 {
     server_t *server = server_new (STEPS (STEP_OK, STEP_FLOOD));
     cw_client_t *client = cw_new (server->endpoint, 400);
-    cw_options_t patient = {.timeout_ms = 20000}; /* for the connection, on a busy machine */
+    cw_options_t patient = {.timeout_ms = PATIENCE_MS};
     cw_call_t call = s_get ("key");
     cr_assert_eq (cw_get (client, "key", 3, &patient, &call.result), CW_OK);
     cr_expect_eq (cw_many (client, &call, 1), 1);
@@ -127,14 +128,10 @@ static cw_status_t s_put_many (size_t count, int timeout_ms)
     return status;
 }
 
-/*  The time-out excludes the time in which the library prepares the calls. On a busy machine it may
- *  still expire before anything is sent, so the test has several tries. */
+/*  The time-out excludes the time in which the library prepares the calls. */
 Test (many, time_begins_when_all_are_ready)
 {
-    cw_status_t status = CW_NO_NODE;
-    for (int i = 0; i < 10 && status == CW_NO_NODE; i++)
-        status = s_put_many (300000, 30);
-    cr_expect_eq (status, CW_UNKNOWN);
+    cr_expect_eq (s_put_many (300000, 30), CW_UNKNOWN);
 }
 
 Test (many, options_may_have_the_size_of_a_later_release)

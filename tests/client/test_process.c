@@ -44,9 +44,7 @@ Test (process, says_that_there_are_no_file_descriptors_and_goes_on_later)
     struct rlimit usual, none;
     cr_assert_eq (getrlimit (RLIMIT_NOFILE, &usual), 0);
     none = usual;
-    int next = dup (STDERR_FILENO); /* all below it are taken */
-    close (next);
-    none.rlim_cur = (rlim_t) next;
+    none.rlim_cur = STDERR_FILENO + 1;
     cw_result_t result = {0};
     cw_options_t brief = {.timeout_ms = 100};
     cw_client_t *client = cw_new (server->endpoint, PATIENCE_MS);
