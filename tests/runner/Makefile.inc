@@ -2,6 +2,7 @@
 
 EXTRA_DIST += \
 	%D%/count.awk \
+	%D%/failures.awk \
 	%D%/report.sh \
 	%D%/schedule.sh \
 	%D%/test_count.sh \

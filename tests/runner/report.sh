@@ -61,8 +61,7 @@ report_end () {
     for name in "${failures[@]}"; do
         echo "failed: $name"
         log=$(log_of "$name")
-        grep -ahE '^(FAIL|ERROR|\[FAIL|SUMMARY|[A-Za-z.]*Error)' "$log.notes" "$log" |
-            cut -c 1-200 | sed -n '1,8s/^/    /p' || true
+        awk -v source="$source/" -f "$source/tests/runner/failures.awk" "$log.notes" "$log"
     done
     [ "$known" -eq 0 ] || echo "known failures, which are not counted below: $known"
     echo "$passed passed, $failed failed, $skipped skipped"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-#  test_count.sh - count.awk counts as passed only what has passed.
+#  test_count.sh - count.awk counts as passed only what has passed; failures.awk names the rest.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 failed=0
@@ -33,4 +33,15 @@ s_expect 'a skip without an excuse fails' 0 'SKIP: a.sh' \
     '0 1 0 0\nFAIL: skipped, but this machine can run it: a.sh'
 s_expect 'a known failure counts once, and has not passed' 0 'KNOWN: twin\nKNOWN: twin, first in seed 7' \
     '0 0 0 1\nKNOWN: twin'
+
+found=$(printf '%b\n' 'FAIL: tests/a/unit' 'a::good' '[----] /src/tests/a.c:7: failed: b == 1' \
+    '[----] /src/tests/a.c:7: failed: b == 1' '[FAIL] a::bad: signal 0, status 1' \
+    '[\033[0;34m----\033[0m] a.c:9: Assertion Failed' '[----]   ' '[----]   row 2' '[FAIL] a::worse' |
+    awk -v source=/src/ -f "$here/failures.awk")
+[ "$found" = '    FAIL: tests/a/unit
+    [----] tests/a.c:7: failed: b == 1
+    [FAIL] a::bad: signal 0, status 1
+    [----] a.c:9: Assertion Failed
+    [----]   row 2
+    [FAIL] a::worse' ] || { printf 'FAIL: the summary is:\n%s\n' "$found"; failed=1; }
 exit "$failed"

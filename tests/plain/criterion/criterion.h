@@ -93,14 +93,15 @@ __attribute__ ((format (printf, 5, 6))) static inline void plain_check (bool hol
 {
     if (holds)
         return;
-    printf ("%s: failed: %s\n", place, text);
+    printf ("[----] %s: failed: %s", place, text);
     if (format[1]) {
+        putchar (':');
         va_list arguments;
         va_start (arguments, format);
         vprintf (format, arguments);
         va_end (arguments);
-        putchar ('\n');
     }
+    putchar ('\n');
     fflush (stdout);
     plain_failures++;
     if (fatal)
@@ -203,7 +204,7 @@ static inline void plain_run_apart (const struct criterion_test_extra_data *suit
     plain_skipped = ended && code == SKIPPED;
     if (!ended || signal != test->options.signal ||
         (code != test->options.exit_code && !plain_skipped)) {
-        printf ("failed: it ended with signal %d, status %d\n", signal, code);
+        printf ("[FAIL] %s::%s: signal %d, status %d\n", test->suite, test->name, signal, code);
         plain_failures++;
     }
 }
