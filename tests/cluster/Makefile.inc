@@ -62,15 +62,27 @@ check-words: all
 	@$(watch) $(PYTHON3) -B $(srcdir)/tests/tools/test_words.py
 .PHONY: check-words
 
+# Tests with real nodes have a fixed seed. These targets give them new ones, unless SEED is set.
+new_seed = SEED="$${SEED:-random}"
+
+# Repeats each test that draws a seed, or those of SOAK_TESTS, until the time is over or one fails.
+SOAK_TESTS = $$(cd $(srcdir) && grep -l draw_seed $$(bash tests/list nodes))
+soak-seeds: all test-programs last-release
+	@set -e; end=$$(($$(date +%s) + $(SOAK_SECONDS))); while [ $$(date +%s) -lt $$end ]; do \
+	    for test in $(SOAK_TESTS); do \
+	        echo "== $$test"; $(new_seed) $(watch) $(PYTHON3) $(srcdir)/$$test; \
+	    done; \
+	done
+
 # Three nodes for as long under few keys that have most requests and values of up to a megabyte,
 # started again in turn: nothing grows.
 soak-load: all
-	LASTING_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/%D%/test_lasting.py
+	$(new_seed) LASTING_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/%D%/test_lasting.py
 
 # Programs in all languages that have a client, for as long, while nodes, disks and connections fail
 # in turn.
 soak-clients: all tests/client/shop$(EXEEXT)
-	APPLICATIONS_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/tests/client/test_applications.py
+	$(new_seed) APPLICATIONS_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/tests/client/test_applications.py
 
 # Random operations through all ways in, with new seeds for as long.
 soak-ways: all tests/client/caller$(EXEEXT)
@@ -78,6 +90,6 @@ soak-ways: all tests/client/caller$(EXEEXT)
 
 # Random commands to the gateway and to Redis, likewise.
 soak-redis: all
-	REPLIES_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/%D%/test_replies.py
-	REPLIES_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/%D%/test_scripts.py
-.PHONY: check-cluster soak-clients soak-load soak-redis soak-ways
+	$(new_seed) REPLIES_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/%D%/test_replies.py
+	$(new_seed) REPLIES_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/%D%/test_scripts.py
+.PHONY: check-cluster soak-clients soak-load soak-redis soak-seeds soak-ways

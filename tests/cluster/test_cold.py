@@ -19,7 +19,6 @@ from harness import wait_for
 from subscriber import Subscriber
 
 LIBRARY = os.environ.get("FAILDISK_LIB")
-SEED = int(os.environ.get("SEED", random.randrange(1 << 30)))
 KEYS = [b"cold/%d" % number for number in range(2500)]
 SIZES = (40, 300, 1000, 1000, 1700, 9000)  # in a leaf, in cells, in overflow pages
 TIMEOUT_MS = 20000
@@ -40,8 +39,7 @@ def evict(node):
 class Cold(ClusterCase):
     def setUp(self):
         super().setUp()
-        print("SEED=%d" % SEED, flush=True)
-        self.rng = random.Random(SEED)
+        self.rng = random.Random(self.draw_seed())
         self.model = {}
 
     def ok(self, cluster, node, requests):

@@ -31,7 +31,6 @@ from redis_gateway import RedisGateway
 from secure import SECONDS, Secure, TokenClient, altered, new_secret
 from sources import SOURCE
 
-SEED = int(os.environ.get("SEED", 1))
 # By name: the options of `user add`, the role, and a pattern of its keys.
 USERS = {
     "all": ("", "write", rb""),
@@ -111,7 +110,7 @@ class Rights(harness.Case):
         return client
 
     def keys(self):
-        draw = random.Random("%d %s" % (SEED, self.id()))
+        draw = random.Random("%d %s" % (self.draw_seed(), self.id()))
         return [stem + b"%x" % draw.getrandbits(32) for stem in STEMS]
 
     def requests(self):
@@ -155,7 +154,7 @@ class Rights(harness.Case):
         self.compare(said)
 
     def test_the_command(self):
-        draw = random.Random(SEED)
+        draw = random.Random(self.draw_seed())
         for name, token in self.tokens.items():
             for op, *rest in ("put", "1"), ("get",), ("add",), ("ttl",), ("inspect",), ("expire", "900"), ("persist",):
                 key = draw.choice(self.keys()[:-1])

@@ -481,8 +481,9 @@ class Case(unittest.TestCase):
         return [self.node] if self.node is not None else []
 
     def draw_seed(self):
-        """SEED, or another one each time; printed, so that what failed can be done again."""
-        seed = int(os.environ.get("SEED", random.randrange(10 ** 9)))
+        """Returns SEED, which is 1 by default, or a new one for SEED=random. Prints it, so that a failure can be repeated."""
+        given = os.environ.get("SEED", "1")
+        seed = random.randrange(10 ** 9) if given == "random" else int(given)
         print("%s: SEED=%d" % (self.id(), seed), flush=True)
         return seed
 

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """test_replies.py - random commands go to `cartwheel redis` and to redis-server 7.0, and the replies are equal.
 
-Two clients take turns, each through its own gateway. SEED repeats a run; REPLIES_SECONDS tries new seeds for so long.
+Two clients take turns, each through its own gateway. SEED repeats a run; REPLIES_SECONDS tries further seeds for so long.
 """
 import os
 import random
@@ -117,9 +117,6 @@ class Replies(ClusterCase):
         ran = Ran("--node", self.nodes[0].client_endpoint, "--timeout", "30000", *words)
         self.assertEqual(ran.status, DONE, ran)
 
-    def first_seed(self):
-        return self.draw_seed() if {"SEED", "REPLIES_SECONDS"} & set(os.environ) else 1
-
     def test_random_commands(self):
         self.serve(3)
         self.compare(Commands, SEEDS)
@@ -139,7 +136,7 @@ class Replies(ClusterCase):
         self.compare(ReadingCommands, SEEDS // 8)
 
     def compare(self, kind, seeds):
-        first = seed = self.first_seed()
+        first = seed = self.draw_seed()
         until, count = time.monotonic() + int(os.environ.get("REPLIES_SECONDS", 0)), 0
         while seed < first + seeds or time.monotonic() < until:
             commands = kind(random.Random(seed))
@@ -153,7 +150,7 @@ class Replies(ClusterCase):
         print("seeds: %d, equal replies: %d" % (seed - first, count))
 
     def test_the_data_holds_through_a_restart_and_each_kind_of_import(self):
-        seed = self.first_seed()
+        seed = self.draw_seed()
         draw = random.Random(seed)
         players = [Commands(draw) for _ in range(4)]
         for number, commands in enumerate(players):
