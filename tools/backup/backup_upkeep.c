@@ -12,7 +12,8 @@
 #define SCRUB_MAX_MS 86400000u
 #define SCRUB_PAUSES 100u /* A pause is so many times as long as the scrub before it. */
 
-static void s_thin (backup_upkeep_t *self)
+/*  Returns true if it has met damage. */
+static bool s_thin (backup_upkeep_t *self)
 {
     thinning_t *thinning = &self->thinning;
     int rc = thinning->urgent ? THINNING_FULL : thinning_run (thinning);
@@ -29,10 +30,12 @@ static void s_thin (backup_upkeep_t *self)
             "warning: a merged file in %s was damaged, and is written again; check the disk",
             thinning->path);
     self->broken = self->broken || rc == THINNING_BROKEN;
-    self->damaged = self->damaged || rc == THINNING_BROKEN || thinning->damaged;
+    return rc == THINNING_BROKEN || thinning->damaged;
 }
 
-static void s_scrub (backup_upkeep_t *self)
+/*  Returns true if it has met damage. The sources of a damaged merge take its place in the chain, so
+ *  they are read too. */
+static bool s_scrub (backup_upkeep_t *self)
 {
     backup_folder_t folder;
     uint64_t began_ms = clock_now_ms ();
@@ -41,26 +44,35 @@ static void s_scrub (backup_upkeep_t *self)
     backup_folder_select_id (&folder, self->thinning.history);
     if (rc == 0)
         rc = backup_folder_check (&folder);
-    for (backup_file_t *file = folder.tip; file && rc == 0; file = file->parent)
+    for (backup_file_t *file = folder.tip; file && rc == 0;) {
         rc = backup_folder_verify (&folder, file);
+        file = rc == 0 ? file->parent : folder.tip;
+        if (rc < 0 && backup_folder_check (&folder) == 0) {
+            command_say ("warning: %s", folder.why);
+            rc = 0;
+        }
+    }
     if (rc < 0) {
         command_say ("warning: %s", folder.why);
-        self->damaged = self->damaged || folder.broken;
         self->broken = self->broken || backup_folder_check (&folder) != 0;
-        thinning_delete_damaged (&folder);
     }
+    bool damaged = folder.broken;
+    if (damaged)
+        thinning_delete_damaged (&folder);
     backup_folder_close (&folder);
     uint64_t pause_ms = MAX (SCRUB_PAUSES * (clock_now_ms () - began_ms), SCRUB_MIN_MS);
     self->scrubbing_ms = clock_now_ms () + MIN (pause_ms, MIN (SCRUB_MAX_MS, self->keep_ms / 2));
+    return damaged;
 }
 
 static void *s_run (void *argument)
 {
     backup_upkeep_t *self = argument;
-    if (self->thins)
-        s_thin (self);
-    if (self->scrubs && !self->broken)
-        s_scrub (self);
+    bool damaged = self->thins && s_thin (self);
+    if ((self->scrubs || damaged) && !self->broken)
+        damaged = s_scrub (self) || damaged;
+    if (damaged) /* This comes last, so that `broken` is right by then. */
+        self->damaged = true;
     return NULL;
 }
 
@@ -109,6 +121,7 @@ bool backup_upkeep_make_room (backup_upkeep_t *self, const backup_writer_t *writ
 {
     s_plan_thinning (self, writer, now_ms);
     self->thinning.urgent = true;
-    s_thin (self);
+    if (s_thin (self))
+        self->damaged = true;
     return self->thinning.deleted > 0;
 }

@@ -9,6 +9,7 @@
 #include "tools/backup/backup_chain.h"
 #include "tools/backup/backup_history.h"
 #include "tools/backup/backup_salvage.h"
+#include "tools/backup/backup_upkeep.h"
 #include "tools/backup/backup_writer.h"
 #include "tools/backup/thinning.h"
 
@@ -373,6 +374,33 @@ Test (backup_folder, a_new_copy_follows_damage_and_outlasts_the_old_files)
     s_now_ms += KEEP_MS;
     s_thin (true);
     cr_assert_eq (s_check_end (s_writer.history, &s_rounds[10]), 1);
+    s_end ();
+}
+
+Test (backup_folder, a_scrub_reads_the_sources_of_a_damaged_merge)
+{
+    backup_folder_t folder;
+    s_begin ();
+    s_write_rounds (6);
+    s_now_ms += 2 * KEEP_MS;
+    s_thin (false);
+    backup_folder_open (&folder, s_path);
+    cr_assert (folder.count > 6 && folder.tip->rounds.first == 1);
+    for (backup_file_t *file = folder.files; file <= folder.tip; file++) {
+        char *path = backup_folder_path (&folder, file);
+        FILE *stream = fopen (path, "r+");
+        cr_assert (stream && (file->rounds.first > 1 || fputc (0, stream) == 0));
+        fclose (stream);
+        free (path);
+    }
+    backup_folder_close (&folder);
+    backup_upkeep_t upkeep = {.keep_ms = KEEP_MS,
+                              .thinning = {s_path, s_writer.history},
+                              .scrubbing_ms = 1,
+                              .thinning_ms = UINT64_MAX};
+    backup_upkeep_step (&upkeep, &s_writer, s_now_ms, 0);
+    cr_assert (upkeep.running && pthread_join (upkeep.thread, NULL) == 0);
+    cr_assert (upkeep.damaged && upkeep.broken);
     s_end ();
 }
 
