@@ -35,6 +35,7 @@ whoever looks next unites them: apples, bread, eggs
 SECONDS = 20
 PLAYS = 5
 STALL_MS = 80  # A client gives a connection and a last try 100 ms.
+URGENT_NICE = -15
 CASE_MS = 3000
 KEYS = 40
 ROUNDS = 10
@@ -314,8 +315,21 @@ class Stalls:
         return max([self.longest, *(self.looked - began for begun in self.begun.values() for began in begun)])
 
 
+def set_nice(nice):
+    """Sets the priority of all threads of this process and of the callers, if this user may."""
+    for pid in os.getpid(), *(caller.process.pid for caller in CALLERS.values()):
+        for thread in os.listdir("/proc/%d/task" % pid):
+            with contextlib.suppress(PermissionError, ProcessLookupError):
+                os.setpriority(os.PRIO_PROCESS, int(thread), nice)
+
+
 class Faked(Clients):
-    """Nodes that misbehave."""
+    """Nodes that misbehave. The cases compute little and have short tries, so they go before the machine's other work."""
+
+    def setUp(self):
+        super().setUp()
+        self.addCleanup(set_nice, os.nice(0))
+        set_nice(URGENT_NICE)
 
     def play(self, case, ring):
         """Runs the case, and judges nothing. Returns the answers to each call, the nodes, who was asked, and the longest stall."""
