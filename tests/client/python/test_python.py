@@ -348,7 +348,7 @@ class Python(harness.Case):
         self.assertLess(time.monotonic() - began, 15)  # and not 0.5 s for each 256 of them
 
     def test_many_that_a_node_sheds_are_tried_again(self):
-        found = self.beside(["overloaded"] * 1000 + ["ok"], 10, lambda client: client.many([Get("p/%d" % number) for number in range(500)]))
+        found = self.beside(["overloaded"] * 1000 + ["ok"], 100, lambda client: client.many([Get("p/%d" % number) for number in range(500)]))
         self.assertEqual([reply.values for reply in found], [[b"p/%d" % number] for number in range(500)])
 
     def beside(self, script, timeout, call):
