@@ -33,8 +33,8 @@ static bool s_thin (backup_upkeep_t *self)
     return rc == THINNING_BROKEN || thinning->damaged;
 }
 
-/*  Returns true if it has met damage. The sources of a damaged merge take its place in the chain, so
- *  they are read too. */
+/*  Returns true if it has met damage. The sources of a damaged merge take its place in the chain,
+ *  so they are read too. */
 static bool s_scrub (backup_upkeep_t *self)
 {
     backup_folder_t folder;
