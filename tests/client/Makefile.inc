@@ -17,7 +17,9 @@ unit_tests += %D%/unit
 	%D%/test_route.c \
 	%D%/test_short.c \
 	%D%/test_update.c \
+	%D%/test_usual_node.c \
 	%D%/test_zmtp.c
+%C%_unit_LDFLAGS = -Wl,--wrap=getpeername
 EXTRA_DIST += \
 	%D%/caller.mjs \
 	%D%/caller.py \

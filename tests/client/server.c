@@ -132,8 +132,10 @@ static bool s_tell_limit (server_t *self, bytes_t client, const request_t *reque
     GIVE (ping_reply, &pong, id, request->id);
     if (limit > 0)
         GIVE (ping_reply, &pong, value_limit, limit);
-    if (ring)
+    if (ring) {
         GIVE (ping_reply, &pong, cluster_id, bytes_lend (ring->cluster_id));
+        GIVE (ping_reply, &pong, node, bytes_text (self->endpoint));
+    }
     bytes_t reply = s_encode (&ping_reply_schema, &pong);
     s_send (self, client, reply);
     bytes_clear (&reply);

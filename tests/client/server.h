@@ -2,7 +2,8 @@
  *
  *  It is a thread with a ROUTER. The nth step decides the reply to the nth request; later requests
  *  get STEP_OK. A server that was given a ring answers `ring` with it, and a greeting with its
- *  cluster id. Neither counts as a request. The received requests can be inspected after server_stop.
+ *  cluster id, and with its endpoint as its name. Neither counts as a request. The received
+ *  requests can be inspected after server_stop.
  */
 #ifndef CARTWHEEL_TESTS_SERVER_H
 #define CARTWHEEL_TESTS_SERVER_H

@@ -1,0 +1,175 @@
+/*  test_usual_node.c - which of its given nodes a gateway asks first.
+ *
+ *  All mock nodes listen on loopback. The linker wraps getpeername, so that a test can make some of
+ *  them appear to be on another machine.
+ */
+#include <criterion/criterion.h>
+#include <netinet/in.h>
+#include <poll.h>
+#include <stdio.h>
+#include <sys/socket.h>
+
+#include "client/homes.h"
+#include "client/inquiry.h"
+#include "client/node_order.h"
+#include "client/usual_node.h"
+#include "messages/pack.h"
+#include "server.h"
+
+#define NODES 4u
+#define PATIENCE_MS 60000u
+#define CHOICES_COUNT 400u /* Chance leaves out one of four nodes in fewer than 1 of 10^49 runs. */
+#define NOW_MS 1u          /* Time stands still, so the choice waits for each node. */
+#define OTHER_MACHINE 0xc0000201u /* 192.0.2.1; nothing is sent there */
+
+/*  Each is a set of nodes, with a bit for each. */
+typedef struct {
+    unsigned distant; /* on other machines */
+    unsigned remote;  /* in another region than the first node */
+} layout_t;
+
+/*  The ring that the nodes of one region report: one partition, whose homes they are. */
+typedef struct {
+    ring_reply_t reply;
+    buffer_t owners;
+} region_t;
+
+static layout_t s_layout;
+static server_t *s_servers[NODES];
+static ring_node_t s_nodes[NODES];
+static region_t s_regions[2];
+static cw_client_t *s_client;
+
+int __real_getpeername (int descriptor, struct sockaddr *address, socklen_t *size);
+int __wrap_getpeername (int descriptor, struct sockaddr *address, socklen_t *size);
+
+int __wrap_getpeername (int descriptor, struct sockaddr *address, socklen_t *size)
+{
+    int rc = __real_getpeername (descriptor, address, size);
+    for (size_t i = 0; s_client && i < NODES; i++)
+        if (s_layout.distant >> i & 1 && link_pollfd (&s_client->links[i]).fd == descriptor)
+            ((struct sockaddr_in *) (void *) address)->sin_addr.s_addr = htonl (OTHER_MACHINE);
+    return rc;
+}
+
+static void s_region_init (region_t *self, unsigned homes)
+{
+    buffer_init (&self->owners, 4096);
+    pack_array (&self->owners, 1);
+    pack_array (&self->owners, (size_t) __builtin_popcount (homes));
+    for (size_t i = 0; i < NODES; i++)
+        if (homes >> i & 1)
+            pack_uint (&self->owners, i);
+    ring_reply_t *ring = &self->reply;
+    GIVE (ring_reply, ring, status, bytes_text ("ok"));
+    GIVE (ring_reply, ring, cluster, bytes_text ("test"));
+    GIVE (ring_reply, ring, cluster_id, bytes_text ("1d"));
+    GIVE (ring_reply, ring, version, 1);
+    GIVE (ring_reply, ring, partitions, 1);
+    GIVE (ring_reply, ring, n, NODES);
+    GIVE (ring_reply, ring, hash, bytes_text ("xxh3-64"));
+    GIVE (ring_reply, ring, nodes, (ring_node_list_t){.items = s_nodes, .count = NODES});
+    GIVE (ring_reply, ring, owners, buffer_view (&self->owners));
+}
+
+/*  Starts the nodes and a gateway's client, to which each node has named its region. */
+static void s_begin (layout_t layout)
+{
+    char list[NODES * sizeof s_servers[0]->endpoint + 1];
+    size_t size = 0;
+    s_layout = layout;
+    for (size_t i = 0; i < NODES; i++) {
+        s_servers[i] = server_new (STEPS (STEP_OK));
+        const char *endpoint = s_servers[i]->endpoint;
+        GIVE (ring_node, &s_nodes[i], name, bytes_text (endpoint));
+        GIVE (ring_node, &s_nodes[i], client, bytes_text (endpoint));
+        size += (size_t) snprintf (list + size, sizeof list - size, "%s ", endpoint);
+    }
+    s_region_init (&s_regions[0], ((1u << NODES) - 1) & ~layout.remote);
+    s_region_init (&s_regions[1], layout.remote);
+    s_client = cw_new (list, PATIENCE_MS);
+    s_client->gateway = true;
+    s_client->homes = homes_new ();
+    for (size_t i = 0; i < NODES; i++) {
+        unsigned remote = layout.remote >> i & 1;
+        atomic_store (&s_servers[i]->ring, &s_regions[remote].reply);
+        node_order_served (s_client, i, bytes_text (remote ? "us" : "eu"));
+    }
+}
+
+/*  Does what a gateway does after each reply, until it has chosen. The last nodes answer first. */
+static void s_serve_until_chosen (void)
+{
+    for (uint64_t end_ms = clock_now_ms () + PATIENCE_MS; !s_client->usual.chosen;) {
+        cr_assert_lt (clock_now_ms (), end_ms);
+        bool connected = true;
+        for (size_t i = 0; i < NODES; i++) {
+            connected = link_connected (&s_client->links[i]) && connected;
+            inquiry_read (s_client, &s_client->links[i]);
+        }
+        for (size_t i = NODES; connected && i-- > 0;)
+            homes_ask (s_client, i, NOW_MS);
+        homes_take (s_client, NODES);
+        usual_node_choose (s_client, NOW_MS);
+        poll (NULL, 0, 1);
+    }
+}
+
+/*  Returns the set of nodes that many gateways with this layout choose. */
+static unsigned s_chosen (layout_t layout)
+{
+    unsigned chosen = 0;
+    s_begin (layout);
+    s_serve_until_chosen ();
+    for (unsigned i = 0; i < CHOICES_COUNT; i++) {
+        s_client->usual.chosen = false;
+        s_client->current = 0;
+        usual_node_choose (s_client, NOW_MS);
+        cr_assert (s_client->usual.chosen);
+        chosen |= 1u << s_client->current;
+    }
+    return chosen;
+}
+
+static void s_end (void)
+{
+    cw_destroy (&s_client);
+    for (size_t i = 0; i < NODES; i++)
+        server_destroy (&s_servers[i]);
+    buffer_clear (&s_regions[0].owners);
+    buffer_clear (&s_regions[1].owners);
+}
+
+Test (usual_node, a_gateway_prefers_its_own_machine)
+{
+    cr_expect_eq (s_chosen ((layout_t){.distant = 0xb}), 0x4);
+    s_end ();
+}
+
+Test (usual_node, gateways_spread_over_the_nodes_of_their_machine)
+{
+    cr_expect_eq (s_chosen ((layout_t){.distant = 0x5}), 0xa);
+    s_end ();
+}
+
+Test (usual_node, other_gateways_spread_over_the_first_nodes_region)
+{
+    cr_expect_eq (s_chosen ((layout_t){.distant = 0xf, .remote = 0xa}), 0x5);
+    s_end ();
+}
+
+Test (usual_node, the_region_counts_more_than_the_machine)
+{
+    cr_expect_eq (s_chosen ((layout_t){.distant = 0x7, .remote = 0x8}), 0x7);
+    s_end ();
+}
+
+Test (usual_node, a_gateway_chooses_once)
+{
+    s_begin ((layout_t){.distant = 0x1});
+    s_serve_until_chosen ();
+    s_client->current = 0; /* as after a failure of the chosen node */
+    usual_node_choose (s_client, NOW_MS);
+    cr_expect_eq (s_client->current, 0);
+    s_end ();
+}
