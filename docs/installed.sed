@@ -3,7 +3,7 @@
 /^## Build it$/,/^## One node$/{/^## One node$/!d;}
 # NEWS.md is in the top folder of the sources, and is installed beside the guides.
 s/\]\(\.\.\/NEWS\.md/](NEWS.md/g
-s/\]\((client|config|tools)\//](..\/\1\//g
+s/\]\((client|config|tests|tools)\//](..\/\1\//g
 s/\]\(docs\//](/g
 s/\]\(\.\.\/config\/(node\.cfg|three|five|prometheus)/](examples\/\1/g
 s/(\]\(examples\/[a-z]+\/)README\.md/\1/g

@@ -1,4 +1,4 @@
-##  Makefile.inc - benchmarks: docs/benchmarks.md
+##  Makefile.inc - benchmarks: README.md and docs/benchmarks.md
 
 # Sources that start and observe the servers of a benchmark.
 bench_servers = \
@@ -50,6 +50,7 @@ CLEANFILES += %D%/space$(EXEEXT)
 EXTRA_PROGRAMS += %D%/slow_disk
 CLEANFILES += %D%/slow_disk$(EXEEXT) %D%/clock_shift.so
 EXTRA_DIST += \
+	%D%/README.md \
 	%D%/antientropy.py \
 	%D%/churn.py \
 	%D%/churn_cost.py \

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""client.py - the CPU time that the C client takes for a get (docs/benchmarks.md).
+"""client.py - the CPU time that the C client takes for a get (README.md).
 
 client.py LOAD [BEFORE]
 

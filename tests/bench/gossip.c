@@ -1,4 +1,4 @@
-/*  gossip.c - what membership costs with 10, 100 and 1,000 nodes (docs/benchmarks.md).
+/*  gossip.c - what membership costs with 10, 100 and 1,000 nodes (README.md).
  *
  *  gossip [NODES PARTITIONS]
  *

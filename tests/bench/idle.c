@@ -1,5 +1,5 @@
 /*  idle.c - the messages a second of a whole idle node among 10, 100 and 1,000 (census.h,
- *  docs/benchmarks.md).
+ *  README.md).
  *
  *  idle [NODES REPAIR_INTERVAL]
  *

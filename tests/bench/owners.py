@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""owners.py - what bundles and requests to owners save, in small and large clusters (docs/benchmarks.md).
+"""owners.py - what bundles and requests to owners save, in small and large clusters (README.md).
 
 owners.py BUILD [BUILD ...]
 

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 """test_bench.py - the benchmarks still run: each kind of load of `make bench` once, with some hundred requests, and each command of
-docs/benchmarks.md. No time is asserted.
+README.md and docs/benchmarks.md. No time is asserted.
 
 Environment: CARTWHEEL_BUILD is the folder of the programs, CARTWHEEL_SOURCE that of the sources.
 """
@@ -14,6 +14,7 @@ import subprocess
 import sys
 import tempfile
 import xml.dom.minidom
+from pathlib import Path
 
 import harness
 from sources import SOURCE
@@ -98,9 +99,8 @@ class Bench(harness.Case):
         self.assert_nothing_left()
 
     def test_commands_of_the_page(self):
-        """Each target `bench...` of docs/benchmarks.md, once, with the variables of the page, but small."""
-        with open(os.path.join(SOURCE, "docs/benchmarks.md"), encoding="utf-8") as file:
-            page = file.read()
+        """Each target `bench...` of the two pages, once, with their variables, but small."""
+        page = "".join(Path(SOURCE, name).read_text(encoding="utf-8") for name in ("docs/benchmarks.md", "tests/bench/README.md"))
         commands = {}
         for text in re.findall(r"`make (bench[^`]*)`", page):
             target, *given = shlex.split(text.replace("PROGRAM", harness.program()))
