@@ -1,33 +1,29 @@
 ##  Makefile.inc - benchmarks: README.md and docs/benchmarks.md
 
-# Sources that start and observe the servers of a benchmark.
-bench_servers = \
-	%D%/keeper.c %D%/keeper.h \
-	%D%/medians.c %D%/medians.h \
-	%D%/protocol.h \
-	%D%/protocol_node.c \
-	%D%/protocol_text.c \
-	%D%/servers.c %D%/servers.h \
-	%D%/stream.c %D%/stream.h \
-	%D%/usage.c %D%/usage.h
 test_programs += %D%/bench
-%C%_bench_SOURCES = $(bench_servers) \
+%C%_bench_SOURCES = \
 	%D%/bare.c %D%/bare.h \
 	%D%/bench.c \
 	%D%/budgets.c %D%/budgets.h \
 	%D%/drive.c %D%/drive.h \
+	%D%/keeper.c %D%/keeper.h \
 	%D%/loads.c %D%/loads.h \
+	%D%/medians.c %D%/medians.h \
 	%D%/peers.c %D%/peers.h \
 	%D%/places.c %D%/places.h \
 	%D%/plots.c \
 	%D%/probes.c %D%/probes.h \
+	%D%/protocol.h \
 	%D%/protocol_etcd.c \
+	%D%/protocol_node.c \
+	%D%/protocol_text.c \
 	%D%/report.c %D%/report.h \
-	%D%/run.c %D%/run.h
+	%D%/run.c %D%/run.h \
+	%D%/servers.c %D%/servers.h \
+	%D%/stream.c %D%/stream.h \
+	%D%/usage.c %D%/usage.h
 %C%_bench_LDADD = libclient.a $(node_libraries) $(SODIUM_LIBS) $(JANSSON_LIBS) -lm
-EXTRA_PROGRAMS += %D%/coordination %D%/gossip %D%/pump
-%C%_coordination_SOURCES = $(bench_servers) %D%/coordination.c
-%C%_coordination_LDADD = libclient.a $(node_libraries) $(SODIUM_LIBS)
+EXTRA_PROGRAMS += %D%/gossip %D%/pump
 %C%_gossip_SOURCES = %D%/gossip.c %D%/crowd.c %D%/crowd.h
 %C%_gossip_LDADD = libsimulator.a libcore.a libmessages.a $(SODIUM_LIBS) $(MSGPACK_LIBS) $(XXHASH_LIBS)
 EXTRA_PROGRAMS += %D%/idle
@@ -78,10 +74,9 @@ EXTRA_DIST += \
 	%D%/pump.py \
 	%D%/scale.py \
 	%D%/sizes.py \
-	%D%/states.py \
 	%D%/slow.c
 CLEANFILES += bench.json bench.svg bench-peers.json bench-peers.svg %D%/copies.so %D%/slow.so \
-	%D%/coordination$(EXEEXT) %D%/gossip$(EXEEXT) %D%/pump$(EXEEXT)
+	%D%/gossip$(EXEEXT) %D%/pump$(EXEEXT)
 
 %D%/clock_shift.so: $(srcdir)/%D%/clock_shift.c
 	@$(MKDIR_P) %D%
@@ -143,10 +138,14 @@ bench-space: %D%/space$(EXEEXT)
 		$(BENCH_KEY_BYTES) $(BENCH_VALUES)
 .PHONY: bench-space
 
-# Latency through any node and straight to a home (Dynamo 6.4).
+# Latency through any node and straight to a home (Dynamo 6.4), and the cost of requests by the size
+# of their values. A load ends after BENCH_REQUESTS at the latest.
 BENCH_REQUESTS = 20000
-bench-coordination: all %D%/coordination$(EXEEXT)
-	$(environment) %D%/coordination$(EXEEXT) $(abs_builddir)/cartwheeld $(BENCH_ROUNDS) $(BENCH_REQUESTS)
+loads_of_coordination = ^five( direct)?: (get|put), [14] client
+loads_of_states = , 1 x 16
+bench-coordination bench-states: all %D%/bench$(EXEEXT)
+	$(bench) --only '$(loads_of_$(@:bench-%=%))' --operations $(BENCH_REQUESTS) $(abs_builddir)/cartwheeld loads
+.PHONY: bench-states
 
 # CPU time of the C client for a get. BENCH_LIBRARY=FILE compares it with another libcartwheel.a.
 BENCH_LIBRARY =
@@ -184,11 +183,6 @@ bench-extents: all
 # One field of 1,000 beside one value of the same bytes.
 bench-fields: all
 	$(environment) $(PYTHON3) $(srcdir)/%D%/fields.py
-
-# The cost of requests by the size of their values.
-bench-states: all
-	$(environment) BENCH_BEFORE='$(BENCH_BEFORE)' $(PYTHON3) -B $(srcdir)/%D%/states.py
-.PHONY: bench-states
 
 # The cost of a continuous backup.
 bench-follow: all

@@ -107,7 +107,7 @@ static void s_hear (driver_t *self, size_t line, bool wait)
         if (!answer.good) {
             outcome->failed++;
             memcpy (outcome->why, answer.why, sizeof outcome->why);
-        } else if (flight->put && answer.context.size > 0) {
+        } else if ((flight->put || load->ask == ASK_EXPIRE) && answer.context.size > 0) {
             bytes_t *context = &load->stock->contexts[flight->key];
             bytes_clear (context);
             *context = bytes_copy (answer.context.data, answer.context.size);

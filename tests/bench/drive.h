@@ -15,7 +15,7 @@ typedef enum {
     ASK_PUT,
     ASK_MIX,     /* in turn */
     ASK_SWAP,    /* compare-and-swap */
-    ASK_EXPIRE,  /* This and the next are for Redis's protocol alone. */
+    ASK_EXPIRE,  /* sets a new expiry time */
     ASK_SESSION, /* Of ten commands, five are GET, four are EXPIRE, and one is SET with EX. */
 } ask_t;
 

@@ -17,6 +17,12 @@ const load_t loads_all[] = {
     {"three batch", ASK_PUT, 1, 1, 100},
     {"five", ASK_GET, 1, 1, 100},
     {"five", ASK_PUT, 1, 1, 100},
+    {"five direct", ASK_GET, 1, 1, 100},
+    {"five direct", ASK_PUT, 1, 1, 100},
+    {"five", ASK_GET, 4, 1, 100},
+    {"five", ASK_PUT, 4, 1, 100},
+    {"five direct", ASK_GET, 4, 1, 100},
+    {"five direct", ASK_PUT, 4, 1, 100},
     {"echo", ASK_PUT, 16, 1, 100},
     {"one", ASK_MIX, 16, 1, 100},
     {"three", ASK_MIX, 16, 1, 100},
@@ -42,6 +48,15 @@ const load_t loads_all[] = {
     {"five", ASK_MIX, 64, 1, 100},
     {"one", ASK_MIX, 4, 32, 100},
     {"three", ASK_MIX, 3, 32, 100},
+    {"three", ASK_GET, 1, 16, 100},
+    {"three", ASK_PUT, 1, 16, 100},
+    {"three", ASK_GET, 1, 16, 3000},
+    {"three", ASK_PUT, 1, 16, 3000},
+    {"three", ASK_EXPIRE, 1, 16, 3000},
+    {"three", ASK_GET, 1, 16, 100000},
+    {"three", ASK_PUT, 1, 16, 100000},
+    {"three", ASK_EXPIRE, 1, 16, 100000},
+    {"three cold", ASK_GET, 1, 16, 1000},
 };
 const size_t loads_all_count = sizeof loads_all / sizeof *loads_all;
 

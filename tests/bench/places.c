@@ -43,11 +43,15 @@ static const place_t PLACES[] = {
     {"three batch", "three nodes, n = 3, r = w = 2, batch", NODES (3, 3, "batch"),
      .promise = "likewise, and a put is on two disks. A swap is a conditional put: those of a key "
                 "have one order, and need a majority"},
+    {"three cold", "three nodes, periodic, with ten times more data than cache",
+     NODES (3, 3, "periodic", .cache_mb = 2), .keys = 20000},
     {"three redis", "three nodes, periodic, behind `cartwheel redis`", NODES (3, 3, "periodic"),
      .gateway = "redis",
      .promise = "as of three nodes, but the last put wins. Any node may die, and no other one has "
                 "to be named"},
     {"five", "five nodes, n = 3, r = w = 2, periodic", NODES (5, 3, "periodic")},
+    {"five direct", "five nodes, n = 3, r = w = 2, periodic; requests go to a home",
+     NODES (5, 3, "periodic"), .direct = true},
     {"nine", "nine nodes, n = 3, r = w = 2, periodic; requests go to a home",
      NODES (9, 3, "periodic"), .direct = true},
     {"etcd", "etcd, three members",
@@ -149,8 +153,8 @@ stock_t *site_stock (site_t *self, uint32_t bytes, bool swaps, uint32_t many, ui
     }
     stock_t *stock = &self->stocks[self->stocks_count++];
     uint32_t keys = PLACES_KEYS < STOCK_BYTES / bytes ? PLACES_KEYS : STOCK_BYTES / bytes;
-    if (self->place->keys == PLACES_MANY)
-        keys = many;
+    if (self->place->keys > 0)
+        keys = self->place->keys == PLACES_MANY ? many : self->place->keys;
     stock_init (stock, most > 0 && most < keys ? (uint32_t) most : keys, bytes);
     stock->swaps = swaps;
     if (swaps) /* a node's first pass only reads the tags */

@@ -6,7 +6,7 @@
 #include "peers.h"
 #include "store/store.h"
 
-#define PLACES_SIZES 3 /* of values, in one run */
+#define PLACES_SIZES 5 /* of values, in one run */
 
 typedef enum { PLACE_ECHO, PLACE_STORE, PLACE_NODES, PLACE_PEER } place_kind_t;
 

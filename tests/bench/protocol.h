@@ -13,7 +13,7 @@ typedef struct {
     bool put;
     bool
         swaps; /* the put is a compare-and-swap, and `context` its condition; etcd and nodes only */
-    bool expires;    /* Redis: a put sets an expiry time, and a get becomes EXPIRE. */
+    bool expires; /* A put sets an expiry time, and a get only renews it; Redis and nodes only. */
     uint32_t flight; /* comes back with the answer */
     bytes_t key;
     bytes_t value;   /* of a put */

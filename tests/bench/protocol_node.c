@@ -53,7 +53,9 @@ static void s_ask (void *line, const question_t *question)
     request_t request = {0};
     bool put = question->put && (!question->swaps || question->context.size > 0);
     bytes_write_number (id + 2, question->flight, 4);
-    GIVE (request, &request, op, bytes_text (put ? "put" : "get"));
+    GIVE (request, &request, op, bytes_text (put ? "put" : question->expires ? "expire" : "get"));
+    if (question->expires)
+        GIVE (request, &request, ttl, 86400);
     GIVE (request, &request, id, bytes_view (id, sizeof id));
     GIVE (request, &request, key, question->key);
     if (put)

@@ -9,6 +9,7 @@
 #include "messages/memory.h"
 
 #define WARM_SECONDS 0.2
+#define PAGE_BYTES 4096
 
 void run_name (const load_t *load, char name[RUN_NAME_BYTES])
 {
@@ -16,8 +17,10 @@ void run_name (const load_t *load, char name[RUN_NAME_BYTES])
         [ASK_GET] = "get",   [ASK_PUT] = "put",       [ASK_MIX] = "mix",
         [ASK_SWAP] = "swap", [ASK_EXPIRE] = "expire", [ASK_SESSION] = "sessions"};
     char size[24] = "", clients[24];
-    if (load->bytes >= 1024)
+    if (load->bytes % 1024 == 0)
         snprintf (size, sizeof size, " %u KiB", load->bytes / 1024);
+    else if (load->bytes % 1000 == 0)
+        snprintf (size, sizeof size, " %u KB", load->bytes / 1000);
     if (load->depth > 1)
         snprintf (clients, sizeof clients, "%u x %u", load->clients, load->depth);
     else
@@ -89,6 +92,8 @@ static void s_note (row_t *row, size_t round, const outcome_t *outcome)
     row->figures[FIGURE_RATE][round] = operations / outcome->seconds;
     row->figures[FIGURE_CPU][round] = (double) usage_cpu_ns (&outcome->usage) / 1e3 / operations;
     row->figures[FIGURE_SWITCHES][round] = (double) usage_switches (&outcome->usage) / operations;
+    row->figures[FIGURE_PAGES][round] =
+        (double) outcome->usage.read_bytes / PAGE_BYTES / operations;
     row->operations += outcome->operations;
     usage_add (&row->usage, &outcome->usage);
 }

@@ -41,6 +41,7 @@ typedef enum {
     FIGURE_RATE,     /* operations a second */
     FIGURE_CPU,      /* us of all the server's threads, an operation */
     FIGURE_SWITCHES, /* of context, an operation */
+    FIGURE_PAGES,    /* that the servers read from their files, an operation */
     FIGURES
 } figure_t;
 

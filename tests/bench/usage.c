@@ -66,7 +66,10 @@ static void s_add (void *argument, pid_t pid, pid_t thread)
     char text[4096];
     s_file (pid, thread, "comm", text, sizeof text);
     text[strcspn (text, "\n")] = 0;
-    usage_thread_t *sum = s_thread (argument, text);
+    usage_t *usage = argument;
+    usage_thread_t *sum = s_thread (usage, text);
+    s_file (pid, thread, "io", text, sizeof text);
+    usage->read_bytes += s_number (text, "rchar:");
     s_file (pid, thread, "schedstat", text, sizeof text);
     sum->cpu_ns += strtoull (text, NULL, 10);
     s_file (pid, thread, "status", text, sizeof text);
@@ -76,12 +79,14 @@ static void s_add (void *argument, pid_t pid, pid_t thread)
 
 void usage_read (const pid_t *pids, size_t count, usage_t *usage)
 {
-    usage->count = 0;
+    *usage = (usage_t){0};
     s_each (pids, count, s_add, usage);
 }
 
 void usage_since (usage_t *usage, const usage_t *before)
 {
+    usage->read_bytes -=
+        before->read_bytes < usage->read_bytes ? before->read_bytes : usage->read_bytes;
     for (size_t i = 0; i < before->count; i++) {
         usage_thread_t *thread = s_thread (usage, before->threads[i].name);
         const usage_thread_t *then = &before->threads[i];

@@ -22,6 +22,7 @@ typedef struct {
 typedef struct {
     usage_thread_t threads[USAGE_THREADS_MOST];
     size_t count;
+    uint64_t read_bytes; /* by `read` and `pread`; a node's sockets do not count */
 } usage_t;
 
 void usage_read (const pid_t *pids, size_t count, usage_t *usage);
