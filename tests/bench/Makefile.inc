@@ -11,7 +11,6 @@ test_programs += %D%/bench
 	%D%/medians.c %D%/medians.h \
 	%D%/peers.c %D%/peers.h \
 	%D%/places.c %D%/places.h \
-	%D%/plots.c \
 	%D%/probes.c %D%/probes.h \
 	%D%/protocol.h \
 	%D%/protocol_etcd.c \
@@ -71,6 +70,7 @@ EXTRA_DIST += \
 	%D%/moves.py \
 	%D%/overload.py \
 	%D%/owners.py \
+	%D%/plots.py \
 	%D%/pump.py \
 	%D%/scale.py \
 	%D%/sizes.py \
@@ -96,13 +96,11 @@ bench = %D%/bench$(EXEEXT) --rounds $(BENCH_ROUNDS) --seconds $(BENCH_SECONDS) -
 
 # The cost of Cartwheel compared with its parts. BENCH_LOADS='^one: get' selects loads by name.
 # BENCH_BEFORE=PROGRAM also runs them on another cartwheeld, in turn.
-bench: all %D%/bench$(EXEEXT)
-	$(bench) --only '$(BENCH_LOADS)' --json bench.json --svg bench.svg $(abs_builddir)/cartwheeld loads
-	@echo 'all figures are in $(abs_builddir)/bench.json, plots in bench.svg'
-
-# Beside the stores that `tools/install peers` installs.
-bench-peers: all %D%/bench$(EXEEXT)
-	$(bench) --only '$(BENCH_LOADS)' --json bench-peers.json --svg bench-peers.svg $(abs_builddir)/cartwheeld peers
+# bench-peers runs beside the stores that `tools/install peers` installs.
+bench bench-peers: all %D%/bench$(EXEEXT)
+	$(bench) --only '$(BENCH_LOADS)' --json $@.json $(abs_builddir)/cartwheeld $$(test $@ = bench && echo loads || echo peers)
+	$(PYTHON3) -B $(srcdir)/%D%/plots.py $@.svg $@.json
+	@echo 'all figures are in $(abs_builddir)/$@.json, plots in $@.svg'
 
 # Each budget and whether it is met, as a table in Markdown. BENCH_KEYS and BENCH_OPERATIONS are
 # 10000000 in the full size.

@@ -22,13 +22,11 @@ static const char USAGE[] =
     "  --before PROGRAM another cartwheeld, whose loads run in turn with the first one's\n"
     "  --keys N         of a node with many keys, for budgets (1000000)\n"
     "  --many N         operations of a long run, for budgets (1000000)\n"
-    "  --json FILE      writes all figures\n"
-    "  --svg FILE       writes plots\n";
+    "  --json FILE      writes all figures, which plots.py can draw\n";
 
 typedef struct {
     run_options_t run;
     const char *json;
-    const char *svg;
 } options_t;
 
 static int s_usage (void)
@@ -68,8 +66,6 @@ static int s_option (options_t *self, int option)
         self->run.only = *text ? text : NULL;
     else if (option == 'j')
         self->json = text;
-    else if (option == 'g')
-        self->svg = text;
     else
         return -1;
     return end != NULL && (end == text || *end != 0) ? -1 : 0;
@@ -88,8 +84,6 @@ static int s_report (const options_t *options, const load_t *loads, size_t count
         report_promises (&run);
     if (options->json != NULL)
         report_write_json (&run, options->json);
-    if (options->svg != NULL)
-        report_write_svg (&run, options->svg);
     uint64_t failed = 0;
     for (size_t i = 0; i < run.count; i++)
         failed += run.rows[i].failed;
@@ -99,12 +93,15 @@ static int s_report (const options_t *options, const load_t *loads, size_t count
 
 int main (int count, char **words)
 {
-    static const struct option LONG[] = {
-        {"rounds", required_argument, NULL, 'r'},     {"seconds", required_argument, NULL, 's'},
-        {"operations", required_argument, NULL, 'n'}, {"only", required_argument, NULL, 'o'},
-        {"before", required_argument, NULL, 'b'},     {"keys", required_argument, NULL, 'k'},
-        {"many", required_argument, NULL, 'm'},       {"json", required_argument, NULL, 'j'},
-        {"svg", required_argument, NULL, 'g'},        {0}};
+    static const struct option LONG[] = {{"rounds", required_argument, NULL, 'r'},
+                                         {"seconds", required_argument, NULL, 's'},
+                                         {"operations", required_argument, NULL, 'n'},
+                                         {"only", required_argument, NULL, 'o'},
+                                         {"before", required_argument, NULL, 'b'},
+                                         {"keys", required_argument, NULL, 'k'},
+                                         {"many", required_argument, NULL, 'm'},
+                                         {"json", required_argument, NULL, 'j'},
+                                         {0}};
     options_t options = {.run = {.rounds = 5, .seconds = 1, .keys = 1000000, .many = 1000000}};
     for (int option; (option = getopt_long (count, words, "", LONG, NULL)) != -1;)
         if (s_option (&options, option) != 0)

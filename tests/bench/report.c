@@ -1,4 +1,4 @@
-/*  report.c - see report.h. The plots are in plots.c. */
+/*  report.c - see report.h. */
 #include "report.h"
 
 #include <errno.h>
@@ -9,17 +9,8 @@
 #include <time.h>
 #include <unistd.h>
 
-FILE *report_open (const char *path)
-{
-    FILE *file = fopen (path, "w");
-    if (file == NULL) {
-        fprintf (stderr, "bench: %s cannot be written: %s\n", path, strerror (errno));
-        exit (1);
-    }
-    return file;
-}
-
-const row_t *report_echo (const run_t *run, const row_t *row)
+/*  The row of the echo with as many clients; or NULL. */
+static const row_t *s_echo (const run_t *run, const row_t *row)
 {
     for (size_t i = 0; i < run->count; i++) {
         const row_t *echo = &run->rows[i];
@@ -68,7 +59,7 @@ static void s_print_ratio (const run_t *run, const row_t *row, const row_t *base
 
 static void s_print_row (const run_t *run, const row_t *row)
 {
-    const row_t *echo = report_echo (run, row);
+    const row_t *echo = s_echo (run, row);
     printf ("%-36s %9.1f %9.1f %9.1f %9.0f %8.1f %8.1f %6.1f", row->name,
             run_median (run, row, FIGURE_P50), run_median (run, row, FIGURE_P99),
             run_median (run, row, FIGURE_P999), run_median (run, row, FIGURE_RATE),
@@ -157,7 +148,6 @@ static json_t *s_row (const run_t *run, const row_t *row)
 
 void report_write_json (const run_t *run, const char *path)
 {
-    FILE *file = report_open (path);
     json_t *json = json_object (), *rows = json_array ();
     json_object_set_new (json, "version", json_string (PACKAGE_VERSION));
     json_object_set_new (json, "time", json_integer ((json_int_t) time (NULL)));
@@ -165,10 +155,10 @@ void report_write_json (const run_t *run, const char *path)
     for (size_t i = 0; i < run->count; i++)
         json_array_append_new (rows, s_row (run, &run->rows[i]));
     json_object_set_new (json, "loads", rows);
-    json_dumpf (json, file, JSON_INDENT (2) | JSON_REAL_PRECISION (6));
+    int rc = json_dump_file (json, path, JSON_INDENT (2) | JSON_REAL_PRECISION (6));
     json_decref (json);
-    if (fputc ('\n', file) == EOF || fclose (file) != 0) {
-        fprintf (stderr, "bench: %s could not be written whole\n", path);
+    if (rc != 0) {
+        fprintf (stderr, "bench: %s cannot be written: %s\n", path, strerror (errno));
         exit (1);
     }
 }

@@ -1,4 +1,4 @@
-/*  report.h - the results of a run: a table, JSON, and a page of plots. */
+/*  report.h - the results of a run: a table, and JSON. */
 #ifndef CARTWHEEL_BENCH_REPORT_H
 #define CARTWHEEL_BENCH_REPORT_H
 
@@ -13,11 +13,5 @@ void report_print (const run_t *run);
 void report_promises (const run_t *run);
 /*  To the file of that path, or to the end of the benchmark with a sentence. */
 void report_write_json (const run_t *run, const char *path);
-void report_write_svg (const run_t *run, const char *path);
-
-/*  Opens a file to write; ends the benchmark when it cannot. */
-FILE *report_open (const char *path);
-/*  The row of the echo with as many clients; or NULL. */
-const row_t *report_echo (const run_t *run, const row_t *row);
 
 #endif

@@ -60,7 +60,7 @@ class Bench(harness.Case):
 
     def test_loads(self):
         figures, plots = os.path.join(self.folder, "a.json"), os.path.join(self.folder, "a.svg")
-        bench = self.start("--only", LOADS, "--json", figures, "--svg", plots, harness.program(), "loads")
+        bench = self.start("--only", LOADS, "--json", figures, harness.program(), "loads")
         said = bench.communicate(timeout=120)[0]
         self.assertEqual(bench.returncode, 0, said)
         with open(figures) as file:
@@ -72,6 +72,7 @@ class Bench(harness.Case):
             self.assertGreater(load["cpu_us"], 0, name)
             self.assertIn(name, said)
         self.assertGreater(loads["three: put, 1 client"]["cpu_us_by_thread"]["replica"], 0)
+        subprocess.run([sys.executable, "-B", os.path.join(SOURCE, "tests/bench/plots.py"), plots, figures], check=True)
         self.assertGreaterEqual(len(xml.dom.minidom.parse(plots).getElementsByTagName("circle")), 3 * len(loads))
         self.assert_nothing_left()
 
