@@ -53,7 +53,6 @@ EXTRA_DIST += \
 	%D%/churn_rig.py \
 	%D%/client.py \
 	%D%/clock_shift.c \
-	%D%/contention.py \
 	%D%/redis_cost.py \
 	%D%/redis_move.py \
 	%D%/region_locks.py \
@@ -154,11 +153,10 @@ bench-client: all %D%/client_load$(EXEEXT)
 		%D%/client_load$(EXEEXT) $$(test -z '$(BENCH_LIBRARY)' || echo %D%/client_before$(EXEEXT))
 .PHONY: bench-client
 
-# Requests through a gateway, on three nodes and on twelve. BENCH_BEFORE is another cartwheeld, with
-# its cartwheel beside it.
-bench-owners: all
-	$(environment) $(PYTHON3) -B $(srcdir)/%D%/owners.py . $$(test -z '$(BENCH_BEFORE)' || dirname '$(BENCH_BEFORE)')
-.PHONY: bench-owners
+# Redis gateways: on three nodes and on twelve, nine with one list of nodes, and four on one hot key.
+bench-owners bench-spread bench-contention: all
+	$(environment) BENCH_BEFORE='$(BENCH_BEFORE)' $(PYTHON3) -B $(srcdir)/%D%/owners.py $(@:bench-%=%)
+.PHONY: bench-owners bench-spread bench-contention
 
 # The cost of finding a few differences, and the effect of background work and overload on reads.
 # The scripts explain KEYS and SECONDS.
@@ -185,11 +183,6 @@ bench-fields: all
 # The cost of a continuous backup.
 bench-follow: all
 	$(environment) $(PYTHON3) $(srcdir)/%D%/follow.py $(PARTS)
-
-# How Redis gateways share one hot key.
-bench-contention: all
-	$(environment) $(PYTHON3) -B $(srcdir)/%D%/contention.py
-.PHONY: bench-contention
 
 # The Redis gateway's commands as ratios to BENCH_BEFORE, another cartwheeld with its cartwheel
 # beside it. Takes about three minutes.

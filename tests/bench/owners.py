@@ -1,72 +1,148 @@
 #!/usr/bin/python3
-"""owners.py - what bundles and requests to owners save, in small and large clusters (README.md).
+"""owners.py PART ... - how the work of Redis gateways falls on the nodes (README.md).
 
-owners.py BUILD [BUILD ...]
+owners      One gateway is given one node, in clusters of each size of CLUSTERS (3 12). Beyond three nodes, a
+            second gateway has --no-discovery.
+spread      GATEWAYS (9) have the same list of three nodes, and get pipelines of 100. Each round starts new
+            gateways, which choose anew.
+contention  Each of three durable nodes has a gateway, and a fourth one is 10 ms away from its node. CLIENTS (4)
+            of each increment one key by a script, for RUN_SECONDS (10).
 
-Each BUILD is a folder with `cartwheel` and `cartwheeld`. redis-benchmark drives a Redis gateway that
-is given one node, with and without --no-discovery. All gateways take turns. Environment: CLUSTERS
-lists the sizes, ROUNDS is the number of turns, and REQUESTS that of requests in each.
+In the first two, redis-benchmark sends REQUESTS (20000) through each gateway, and BENCH_BEFORE takes turns with
+this build. It is a `cartwheeld` with its `cartwheel` beside it. A figure is the median of ROUNDS (5).
 """
+import concurrent.futures
 import contextlib
 import os
 import statistics
 import subprocess
 import sys
 import time
+import unittest
 from pathlib import Path
 
-import harness
+from churn_rig import programs
 from cluster import Cluster
+from commands import environment
+from redis_gateway import INCREMENT, RedisGateway, delay
 
 SIZES = [int(word) for word in os.environ.get("CLUSTERS", "3 12").split()]
-ROUNDS = int(os.environ.get("ROUNDS", "5"))
-REQUESTS = int(os.environ.get("REQUESTS", "20000"))
-KEYS = 3000
-LOADS = (("get", 64, REQUESTS), ("set", 64, REQUESTS // 2), ("get", 1, REQUESTS // 20))
+ROUNDS = int(os.environ.get("ROUNDS", 5))
+REQUESTS = int(os.environ.get("REQUESTS", 20000))
+GATEWAYS = int(os.environ.get("GATEWAYS", 9))
+CLIENTS = int(os.environ.get("CLIENTS", 4))
+RUN_SECONDS = float(os.environ.get("RUN_SECONDS", 10))
+KEYS = min(3000, REQUESTS)
 
 
-def cpu_us(pid):
-    return time.clock_gettime_ns((~pid << 3) | 2) / 1000  # the id that clock_getcpuclockid gives
+@contextlib.contextmanager
+def scope():
+    """Yields the owner of some nodes and gateways."""
+    case = unittest.TestCase()
+    try:
+        yield case
+    finally:
+        case.doCleanups()
 
 
-class Gateway:
-    def __init__(self, stack, build, cluster, discovery):
-        self.address = harness.host_port(harness.free_endpoints(1)[0])
-        process = stack.enter_context(subprocess.Popen(
-            [Path(build, "cartwheel").resolve(), "redis", "--listen", "%s:%d" % self.address, "--timeout", "20000",
-             "--node", cluster[0].client_endpoint], stderr=subprocess.PIPE, env={**os.environ, "CARTWHEEL_DISCOVERY": discovery}))
-        stack.callback(process.kill)
-        process.stderr.readline()
-        self.pids = [process.pid, *(node.process.pid for node in cluster.nodes)]
-        self.run("set", 64, 3 * KEYS)
-
-    def run(self, command, connections, requests):
-        """The CPU time of all processes and of the busiest node for a request, or with one connection its median latency."""
-        before = list(map(cpu_us, self.pids))
-        words = "redis-benchmark -h %s -p %d --csv -d 100 -r %d -t %s -c %d -n %d" % (*self.address, KEYS, command, connections, requests)
-        row = subprocess.run(words.split(), capture_output=True, text=True, check=True).stdout.split()[-1]
-        spent = [(cpu_us(pid) - began) / requests for pid, began in zip(self.pids, before)]
-        return [sum(spent), max(spent[1:])] if connections > 1 else [1000 * float(row.split('","')[4])]
+def start_nodes(case, program, size):
+    cluster = case.enterContext(Cluster(0, start=False, n=3, r=2, w=2, partitions=256))
+    for index in range(size):
+        cluster.add(settings={"node/zone": "zone%d" % (index % 3)}).program = program
+    cluster.set_seeds()
+    return cluster.start().nodes
 
 
-def measure(size, builds):
-    with contextlib.ExitStack() as stack:
-        gateways = {}
-        for build in builds:
-            cluster = stack.enter_context(Cluster(0, start=False, n=3, r=2, w=2, partitions=256))
-            for index in range(size):
-                cluster.add(settings={"node/zone": "zone%d" % (index % 3)}).program = str(Path(build, "cartwheeld").resolve())
-            cluster.set_seeds()
-            cluster.start()
-            for discovery in ("on", "off") if build == builds[0] and size > 3 else ("on",):
-                gateways[build, discovery] = Gateway(stack, build, cluster, discovery)
-        rounds = [{(name, load): one.run(*load) for load in LOADS for name, one in gateways.items()} for _ in range(ROUNDS)]
-    for name in gateways:
-        columns = [column for load in LOADS for column in zip(*(one[name, load] for one in rounds))]
-        print("", size, *name, *("%.1f" % statistics.median(column) for column in columns), "", sep=" | ")
+def start_gateway(case, nodes, discovery="on"):
+    return RedisGateway(case, nodes, executable=nodes[0].program.with_name("cartwheel"), env=environment(CARTWHEEL_DISCOVERY=discovery))
+
+
+def threads_us(server):
+    return {task: int((task / "schedstat").read_text().split()[0]) / 1000 for task in Path("/proc/%d/task" % server.process.pid).iterdir()}
+
+
+def press(nodes, gateways, command, requests, connections=64, pipeline=1):
+    """Returns µs for one request: the CPU time of all servers, of the busiest node and of the busiest thread, and the p50."""
+    before = [threads_us(server) for server in (*nodes, *gateways)]
+    words = "--csv -d 100 -r %d -t %s -n %d -c %d -P %d" % (KEYS, command, requests, connections, pipeline)
+    loads = [subprocess.Popen(("redis-benchmark -h %s -p %d %s" % (*gateway.address, words)).split(), text=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT) for gateway in gateways]
+    said = [load.communicate()[0] for load in loads]
+    assert not any(load.returncode for load in loads), said
+    spent = [[(us - then.get(task, 0)) / requests / len(gateways) for task, us in threads_us(server).items()]
+             for server, then in zip((*nodes, *gateways), before)]
+    return {"all": sum(map(sum, spent)), "node": max(map(sum, spent[:len(nodes)])), "thread": max(map(max, spent)),
+            "p50": 1000 * float(said[0].split()[-1].split('","')[4])}
+
+
+def table(names, rows):
+    for cells in (names, ["---"] + ["---:"] * (len(names) - 1), *rows):
+        print("|", " | ".join("%.1f" % cell if isinstance(cell, float) else str(cell) for cell in cells), "|", flush=True)
+
+
+def take_turns(sides, measure):
+    """Returns the figures of each side, each with its values in all rounds."""
+    rounds = [[measure(*side) for side in sides.values()] for _ in range(ROUNDS)]
+    return {name: list(zip(*turns)) for name, turns in zip(sides, zip(*rounds))}
+
+
+def owners():
+    def measure(nodes, gateways):
+        get, put = press(nodes, gateways, "get", REQUESTS), press(nodes, gateways, "set", REQUESTS // 2)
+        return get["all"], get["node"], put["all"], put["node"], press(nodes, gateways, "get", REQUESTS // 20, 1)["p50"]
+
+    rows = []
+    for size in SIZES:
+        with scope() as case:
+            sides = {}
+            for name, program in programs().items():
+                nodes = start_nodes(case, program, size)
+                for discovery in ("on", "off") if name == "now" and size > 3 else ("on",):
+                    sides[name, discovery] = nodes, [start_gateway(case, nodes[:1], discovery)]
+                    press(*sides[name, discovery], "set", 3 * KEYS)
+            rows += [(size, *side, *map(statistics.median, figures)) for side, figures in take_turns(sides, measure).items()]
+    table(("nodes", "build", "discovery", "GET, CPU µs", "busiest node", "SET, CPU µs", "busiest node", "GET of one client, p50 µs"), rows)
+
+
+def spread():
+    def measure(nodes):
+        with scope() as case:
+            gateways = [start_gateway(case, nodes) for _ in range(GATEWAYS)]
+            press(nodes, gateways, "get", 1000, 1, 100)  # They choose meanwhile.
+            get = press(nodes, gateways, "get", REQUESTS, 1, 100)
+        return get["all"], get["node"], get["thread"]
+
+    with scope() as case:
+        sides = {name: [start_nodes(case, program, 3)] for name, program in programs().items()}
+        for [nodes] in sides.values():
+            press(nodes, [start_gateway(case, nodes)], "set", 3 * KEYS)
+        found = take_turns(sides, measure)
+    table(("build", "GET, CPU µs", "busiest node", "busiest thread", "its range"),
+          [(name, *map(statistics.median, figures), "%.1f to %.1f" % (min(figures[-1]), max(figures[-1]))) for name, figures in found.items()])
+    if len(found) > 1:
+        ratios = sorted(now / before for now, before in zip(found["now"][-1], found["before"][-1]))
+        print("\nthe busiest thread, as a ratio: %.2f (%.2f to %.2f)" % (statistics.median(ratios), ratios[0], ratios[-1]))
+
+
+def contention():
+    def increment(wire):
+        """Returns the latency of each command, in ms."""
+        latencies, end = [], time.monotonic() + RUN_SECONDS
+        while (began := time.monotonic()) < end:
+            assert isinstance(wire("EVAL", INCREMENT, 1, "hot"), int)
+            latencies.append(1000 * (time.monotonic() - began))
+        return latencies
+
+    with scope() as case, concurrent.futures.ThreadPoolExecutor(4 * CLIENTS) as pool:
+        cluster = case.enterContext(Cluster(3, durability="batch"))
+        gateways = {node.name: RedisGateway(case, [node]) for node in cluster.nodes}
+        gateways["distant"] = RedisGateway(case, [delay(case, cluster[0])])
+        runs = {name: pool.map(increment, [gateway.connect() for _ in range(CLIENTS)]) for name, gateway in gateways.items()}
+        times = {name: sum(run, []) for name, run in runs.items()}
+    table(("gateway", "commands a second", "p50, ms", "slowest, ms"),
+          [(name, *map(round, (len(ms) / RUN_SECONDS, statistics.median(ms), max(ms)))) for name, ms in times.items()])
 
 
 if __name__ == "__main__":
-    print(" | nodes | build | discovery | GET, CPU µs | busiest node | SET, CPU µs | busiest node | GET of one client, p50 µs |")
-    for count in SIZES:
-        measure(count, sys.argv[1:])
+    for part in sys.argv[1:]:
+        {"owners": owners, "spread": spread, "contention": contention}[part]()
