@@ -32,6 +32,7 @@ EXTRA_DIST += \
 	%D%/redis-move.md \
 	%D%/redis.md \
 	%D%/security.md \
+	%D%/shop.svg \
 	%D%/simulation.md
 dist_man_MANS = \
 	%D%/man/cartwheel-cluster.1 \

@@ -19,6 +19,7 @@ test_programs += %D%/bench
 	%D%/report.c %D%/report.h \
 	%D%/run.c %D%/run.h \
 	%D%/servers.c %D%/servers.h \
+	%D%/shopper.c %D%/shopper.h \
 	%D%/stream.c %D%/stream.h \
 	%D%/usage.c %D%/usage.h
 %C%_bench_LDADD = libclient.a $(node_libraries) $(SODIUM_LIBS) $(JANSSON_LIBS) -lm
@@ -72,6 +73,7 @@ EXTRA_DIST += \
 	%D%/plots.py \
 	%D%/pump.py \
 	%D%/scale.py \
+	%D%/shop.py \
 	%D%/sizes.py \
 	%D%/slow.c
 CLEANFILES += bench.json bench.svg bench-peers.json bench-peers.svg %D%/copies.so %D%/slow.so \
@@ -100,6 +102,14 @@ bench bench-peers: all %D%/bench$(EXEEXT)
 	$(bench) --only '$(BENCH_LOADS)' --json $@.json $(abs_builddir)/cartwheeld $$(test $@ = bench && echo loads || echo peers)
 	$(PYTHON3) -B $(srcdir)/%D%/plots.py $@.svg $@.json
 	@echo 'all figures are in $(abs_builddir)/$@.json, plots in $@.svg'
+
+# The table and the plot that open docs/benchmarks.md. WRITE=1 puts them there.
+CLEANFILES += bench-shop.json bench-shop.svg
+bench-shop: BENCH_ROUNDS = 3
+bench-shop: all %D%/bench$(EXEEXT)
+	$(bench) --before '' --json $@.json $(abs_builddir)/cartwheeld shop
+	$(environment) $(PYTHON3) -B $(srcdir)/%D%/shop.py $@.json
+.PHONY: bench-shop
 
 # Each budget and whether it is met, as a table in Markdown. BENCH_KEYS and BENCH_OPERATIONS are
 # 10000000 in the full size.

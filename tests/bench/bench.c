@@ -1,6 +1,6 @@
 /*  bench.c - compares Cartwheel's cost with its parts and its peers (see docs/benchmarks.md).
  *
- *  bench [OPTION ...] CARTWHEELD loads|peers|budgets; the options are in USAGE below.
+ *  bench [OPTION ...] CARTWHEELD loads|peers|shop|budgets; the options are in USAGE below.
  */
 #include <errno.h>
 #include <getopt.h>
@@ -14,7 +14,7 @@
 #include "report.h"
 
 static const char USAGE[] =
-    "usage: bench [OPTION ...] CARTWHEELD loads|peers|budgets\n"
+    "usage: bench [OPTION ...] CARTWHEELD loads|peers|shop|budgets\n"
     "  --rounds N       interleaved (5)\n"
     "  --seconds S      of each load in each round (1)\n"
     "  --operations N   a load ends earlier, after so many\n"
@@ -116,6 +116,8 @@ int main (int count, char **words)
         return s_report (&options, loads_all, loads_all_count, false);
     if (strcmp (what, "peers") == 0)
         return s_report (&options, loads_peers, loads_peers_count, true);
+    if (strcmp (what, "shop") == 0)
+        return s_report (&options, loads_shop, loads_shop_count, false);
     if (strcmp (what, "budgets") != 0)
         return s_usage ();
     budgets_print (&options.run);

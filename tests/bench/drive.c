@@ -11,6 +11,7 @@
 #include <zmq.h>
 
 #include "messages/memory.h"
+#include "shopper.h"
 
 #define STEP 2654435761u /* a prime: keys follow each other in no order, and each comes once */
 #define FILL_CLIENTS 2u
@@ -22,6 +23,7 @@ typedef struct {
     bool put;
     uint32_t key;
     uint64_t sent_ns;
+    shopper_t shopper;
 } flight_t;
 
 typedef struct {
@@ -63,31 +65,40 @@ void stock_key (const stock_t *self, uint32_t number, char key[STOCK_KEY_BYTES])
     snprintf (key, STOCK_KEY_BYTES, "%07u%c%08u", self->bytes, self->swaps ? '=' : '-', number);
 }
 
-static void s_ask (driver_t *self, uint32_t number, uint64_t now_ns)
+/*  Gives the question the next key of the stock. `key` holds its text. */
+static void s_choose (driver_t *self, question_t *question, char key[STOCK_KEY_BYTES])
 {
     const drive_t *load = self->load;
     stock_t *stock = load->stock;
-    flight_t *flight = &self->flights[number];
-    size_t server = number / load->depth % load->servers->reached;
-    char key[STOCK_KEY_BYTES];
+    flight_t *flight = &self->flights[question->flight];
+    size_t server = question->flight / load->depth % load->servers->reached;
     uint64_t turn;
-    bool odd = self->asked % 2 == 1, session = load->ask == ASK_SESSION;
-    flight->put = load->ask == ASK_PUT || load->ask == ASK_SWAP || (load->ask == ASK_MIX && odd) ||
-                  (session && self->asked % 10 == 9);
+    flight->put = load->ask == ASK_PUT || load->ask == ASK_SWAP ||
+                  (load->ask == ASK_MIX && self->asked % 2 == 1);
     do {
         turn = flight->put ? stock->put++ : stock->got++;
         flight->key = (uint32_t) (turn % stock->count * STEP % stock->count);
     } while (stock->homes != NULL && stock->homes[flight->key] != server);
-    flight->sent_ns = now_ns;
     stock_key (stock, flight->key, key);
     memcpy (self->value, &turn, sizeof turn);
-    question_t question = {.put = flight->put,
-                           .swaps = stock->swaps,
-                           .expires = load->ask == ASK_EXPIRE || (session && odd),
+    question->put = flight->put;
+    question->key = bytes_text (key);
+    question->context = bytes_lend (stock->contexts[flight->key]);
+}
+
+static void s_ask (driver_t *self, uint32_t number, uint64_t now_ns)
+{
+    const drive_t *load = self->load;
+    char key[STOCK_KEY_BYTES];
+    question_t question = {.swaps = load->stock->swaps,
+                           .expires = load->ask == ASK_EXPIRE,
                            .flight = number,
-                           .key = bytes_text (key),
-                           .value = bytes_view (self->value, stock->bytes),
-                           .context = bytes_lend (stock->contexts[flight->key])};
+                           .value = bytes_view (self->value, load->stock->bytes)};
+    if (load->ask >= ASK_SESSION)
+        shopper_ask (&self->flights[number].shopper, load->ask, &question);
+    else
+        s_choose (self, &question, key);
+    self->flights[number].sent_ns = now_ns;
     self->asked++;
     self->protocol->ask (self->lines[number / load->depth], &question);
 }
@@ -126,8 +137,8 @@ static void s_loop (driver_t *self, unsigned step, double seconds)
     const drive_t *load = self->load;
     outcome_t *outcome = self->outcome;
     uint32_t places = load->clients * load->depth;
-    memset (outcome, 0, sizeof *outcome);
-    self->asked = 0;
+    histogram_clear (&outcome->latency);
+    outcome->operations = self->asked = 0;
     self->end_ns = drive_now_ns () + (uint64_t) (seconds * 1e9);
     for (uint32_t i = 0; i < places; i += step)
         if (load->operations == 0 || self->asked < load->operations)
@@ -180,8 +191,11 @@ void drive (const drive_t *load, outcome_t *outcome)
     usage_calls_t calls = {0};
     void *context = zmq_ctx_new ();
     s_open (&self, context);
-    /* To make a connection is no part of the load. */
+    /* To make a connection is no part of the load. A shopper's later replies depend on its first. */
+    memset (outcome, 0, sizeof *outcome);
     s_loop (&self, load->depth, 0);
+    if (load->ask < ASK_SESSION)
+        outcome->failed = 0;
     if (load->calls)
         usage_count_calls (&calls, servers->pids, servers->count);
     usage_read (servers->pids, servers->count, &before);
@@ -194,6 +208,8 @@ void drive (const drive_t *load, outcome_t *outcome)
     for (size_t i = 0; i < load->clients; i++)
         self.protocol->close (self.lines[i]);
     zmq_ctx_term (context);
+    for (unsigned i = 0; i < load->clients * load->depth; i++)
+        shopper_clear (&self.flights[i].shopper);
     free (self.lines);
     free (self.polled);
     free (self.flights);

@@ -16,7 +16,11 @@ typedef enum {
     ASK_MIX,     /* in turn */
     ASK_SWAP,    /* compare-and-swap */
     ASK_EXPIRE,  /* sets a new expiry time */
-    ASK_SESSION, /* Of ten commands, five are GET, four are EXPIRE, and one is SET with EX. */
+    ASK_SESSION, /* This and the rest are for Redis's protocol alone (shopper.h). */
+    ASK_CART,
+    ASK_LIMIT,
+    ASK_LOCK,
+    ASK_SHOP, /* a mix of these four */
 } ask_t;
 
 /*  Keys with values of one size, and their contexts. A put carries the context from the key's last

@@ -95,3 +95,16 @@ const load_t loads_peers[] = {
     {"memcached", ASK_PUT, 64, 1, 100},
 };
 const size_t loads_peers_count = sizeof loads_peers / sizeof *loads_peers;
+
+#define IN_EACH_STORE(ask, clients) \
+    {"three shop", ask, clients, 1, KIB}, {"three relaxed", ask, clients, 1, KIB}, \
+    {"redis two", ask, clients, 1, KIB}, {"redis memory", ask, clients, 1, KIB}
+const load_t loads_shop[] = {
+    IN_EACH_STORE (ASK_SHOP, 64),
+    IN_EACH_STORE (ASK_SHOP, 1),
+    IN_EACH_STORE (ASK_SESSION, 64),
+    IN_EACH_STORE (ASK_CART, 64),
+    IN_EACH_STORE (ASK_LIMIT, 64),
+    IN_EACH_STORE (ASK_LOCK, 64),
+};
+const size_t loads_shop_count = sizeof loads_shop / sizeof *loads_shop;

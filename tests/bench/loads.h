@@ -1,4 +1,4 @@
-/*  loads.h - the loads of `make bench` and `make bench-peers`. */
+/*  loads.h - the loads of `make bench`, `make bench-peers` and `make bench-shop`. */
 #ifndef CARTWHEEL_BENCH_LOADS_H
 #define CARTWHEEL_BENCH_LOADS_H
 
@@ -8,5 +8,7 @@ extern const load_t loads_all[];
 extern const size_t loads_all_count;
 extern const load_t loads_peers[];
 extern const size_t loads_peers_count;
+extern const load_t loads_shop[];
+extern const size_t loads_shop_count;
 
 #endif

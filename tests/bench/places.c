@@ -49,6 +49,11 @@ static const place_t PLACES[] = {
      .gateway = "redis",
      .promise = "as of three nodes, but the last put wins. Any node may die, and no other one has "
                 "to be named"},
+    {"three shop", "three nodes, batch, behind `cartwheel redis`", NODES (3, 3, "batch"),
+     .gateway = "redis"},
+    {"three relaxed", "three nodes, batch, behind `cartwheel redis --relaxed`",
+     NODES (3, 3, "batch"),
+     .gateway = "redis --relaxed session:* --relaxed cart:* --relaxed limit:*"},
     {"five", "five nodes, n = 3, r = w = 2, periodic", NODES (5, 3, "periodic")},
     {"five direct", "five nodes, n = 3, r = w = 2, periodic; requests go to a home",
      NODES (5, 3, "periodic"), .direct = true},

@@ -19,7 +19,7 @@ typedef struct {
     servers_shape_t shape; /* of nodes */
     uint32_t keys;         /* 0: PLACES_KEYS; PLACES_MANY: as many as BENCH_KEYS says */
     peer_t peer;
-    const char *gateway; /* "http" or "redis", through which clients go; or NULL */
+    const char *gateway; /* "http", or "redis" and its options: clients go through it; or NULL */
     bool direct; /* each request goes to a home of its key, as from a client that knows the ring */
 } place_t;
 

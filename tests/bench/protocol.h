@@ -13,11 +13,13 @@ typedef struct {
     bool put;
     bool
         swaps; /* the put is a compare-and-swap, and `context` its condition; etcd and nodes only */
-    bool expires; /* A put sets an expiry time, and a get only renews it; Redis and nodes only. */
+    bool expires;    /* A get only sets an expiry time; Redis and nodes only. */
     uint32_t flight; /* comes back with the answer */
     bytes_t key;
     bytes_t value;   /* of a put */
     bytes_t context; /* that the key's last put was answered with */
+    bytes_t command; /* Redis: sent in place of the above, unless it is empty; `put` if it writes */
+    bytes_t reply;   /* the only good one to `command`; lent until it has come */
 } question_t;
 
 typedef struct {

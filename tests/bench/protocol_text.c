@@ -13,7 +13,8 @@
 
 typedef struct {
     uint32_t flight;
-    bool waits; /* another answer follows, that says how many replicas have it */
+    bool waits;    /* another answer follows, that says how many replicas have it */
+    bytes_t reply; /* as in question_t */
 } awaited_t;
 
 typedef struct {
@@ -47,10 +48,11 @@ static void s_close (void *line)
 }
 
 /*  The request leaves before the next read, so those of a pipeline leave together. */
-static void s_send (line_t *self, uint32_t flight, bool waits)
+static void s_send (line_t *self, const question_t *question, bool waits)
 {
     assert (self->asked - self->heard < FLIGHTS_MOST);
-    self->awaited[self->asked++ % FLIGHTS_MOST] = (awaited_t){.flight = flight, .waits = waits};
+    self->awaited[self->asked++ % FLIGHTS_MOST] =
+        (awaited_t){.flight = question->flight, .waits = waits, .reply = question->reply};
 }
 
 /*  Takes `size` bytes, which are the answer to the next flight. */
@@ -79,26 +81,30 @@ static bool s_hear (line_t *self, bool wait, answer_t *answer,
 
 /* ---- Redis ---- */
 
-static void s_ask_redis_with (line_t *self, const question_t *question, bool waits)
+static void s_encode_redis (buffer_t *request, const question_t *question)
 {
-    buffer_t *request = &self->request;
     const char *verb = question->put ? "SET" : question->expires ? "EXPIRE" : "GET";
-    int words = question->put ? 3 + 2 * question->expires : 2 + question->expires;
-    waits = waits && (question->put || question->expires);
-    buffer_print (request, "*%d\r\n$%zu\r\n%s\r\n$%zu\r\n", words, strlen (verb), verb,
-                  question->key.size);
-    buffer_append (request, question->key.data, question->key.size);
-    buffer_append (request, "\r\n", 2);
-    if (question->put) {
-        buffer_print (request, "$%zu\r\n", question->value.size);
-        buffer_append (request, question->value.data, question->value.size);
+    bytes_t words[] = {bytes_text (verb), question->key,
+                       question->put ? question->value : bytes_text ("86400")};
+    size_t count = question->put || question->expires ? 3 : 2;
+    buffer_print (request, "*%zu\r\n", count);
+    for (size_t i = 0; i < count; i++) {
+        buffer_print (request, "$%zu\r\n", words[i].size);
+        buffer_append (request, words[i].data, words[i].size);
         buffer_append (request, "\r\n", 2);
     }
-    if (question->expires)
-        buffer_print (request, "%s$5\r\n86400\r\n", question->put ? "$2\r\nEX\r\n" : "");
+}
+
+static void s_ask_redis_with (line_t *self, const question_t *question, bool waits)
+{
+    if (question->command.size > 0)
+        buffer_append (&self->request, question->command.data, question->command.size);
+    else
+        s_encode_redis (&self->request, question);
+    waits = waits && (question->put || question->expires);
     if (waits)
-        buffer_print (request, "*3\r\n$4\r\nWAIT\r\n$1\r\n1\r\n$4\r\n%d\r\n", 9999);
-    s_send (self, question->flight, waits);
+        buffer_print (&self->request, "*3\r\n$4\r\nWAIT\r\n$1\r\n1\r\n$4\r\n%d\r\n", 9999);
+    s_send (self, question, waits);
 }
 
 static void s_ask_redis (void *line, const question_t *question)
@@ -111,19 +117,34 @@ static void s_ask_redis_two (void *line, const question_t *question)
     s_ask_redis_with (line, question, true);
 }
 
-/*  The size of the whole answer, or 0 as long as not all is there. */
+/*  The size of the first reply, or 0 as long as not all is there. */
+static size_t s_reply_size (const stream_t *stream)
+{
+    size_t size = 0;
+    for (long left = 1; left > 0; left--) {
+        bytes_t line;
+        if (stream_line (stream, size, &line) != 0)
+            return 0;
+        long count = strtol ((const char *) line.data + 1, NULL, 10);
+        size += line.size + 2 + (line.data[0] == '$' && count >= 0 ? (size_t) count + 2 : 0);
+        left += line.data[0] == '*' && count > 0 ? count : 0;
+    }
+    return size <= stream_view (stream).size ? size : 0;
+}
+
+/*  Likewise, with the reply to its WAIT. */
 static size_t s_whole_redis (line_t *self, answer_t *answer)
 {
-    bytes_t first, second, all = stream_view (&self->stream);
-    if (stream_line (&self->stream, 0, &first) != 0)
+    const awaited_t *awaited = &self->awaited[self->heard % FLIGHTS_MOST];
+    size_t size = s_reply_size (&self->stream);
+    if (size == 0)
         return 0;
-    size_t size = first.size + 2;
-    answer->good = first.data[0] != '-';
+    bytes_t second, reply = bytes_view (stream_view (&self->stream).data, size);
+    answer->good =
+        awaited->reply.size > 0 ? bytes_equal (reply, awaited->reply) : reply.data[0] != '-';
     if (!answer->good)
-        snprintf (answer->why, sizeof answer->why, "%.*s", (int) first.size, first.data);
-    if (first.data[0] == '$' && first.data[1] != '-')
-        size += strtoul ((const char *) first.data + 1, NULL, 10) + 2;
-    if (self->awaited[self->heard % FLIGHTS_MOST].waits) {
+        snprintf (answer->why, sizeof answer->why, "the reply %.*s", (int) size - 2, reply.data);
+    if (awaited->waits) {
         if (stream_line (&self->stream, size, &second) != 0)
             return 0;
         size += second.size + 2;
@@ -132,7 +153,7 @@ static size_t s_whole_redis (line_t *self, answer_t *answer)
             snprintf (answer->why, sizeof answer->why, "no replica has it");
         }
     }
-    return size <= all.size ? size : 0;
+    return size;
 }
 
 static bool s_hear_redis (void *line, bool wait, answer_t *answer)
@@ -153,7 +174,7 @@ static void s_ask_memcached (void *line, const question_t *question)
         buffer_append (request, question->value.data, question->value.size);
     }
     buffer_append (request, "\r\n", 2);
-    s_send (self, question->flight, false);
+    s_send (self, question, false);
 }
 
 /*  As above. To a get: `VALUE key flags size`, the value, `END`; or only `END`. */
@@ -199,7 +220,7 @@ static void s_ask_http (void *line, const question_t *question)
     buffer_append (request, "\r\n", 2);
     if (question->put)
         buffer_append (request, question->value.data, question->value.size);
-    s_send (self, question->flight, false);
+    s_send (self, question, false);
 }
 
 /*  As above. The context is the entity tag. */

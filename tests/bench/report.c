@@ -60,7 +60,7 @@ static void s_print_ratio (const run_t *run, const row_t *row, const row_t *base
 static void s_print_row (const run_t *run, const row_t *row)
 {
     const row_t *echo = s_echo (run, row);
-    printf ("%-36s %9.1f %9.1f %9.1f %9.0f %8.1f %8.1f %6.1f", row->name,
+    printf ("%-42s %9.1f %9.1f %9.1f %9.0f %8.1f %8.1f %6.1f", row->name,
             run_median (run, row, FIGURE_P50), run_median (run, row, FIGURE_P99),
             run_median (run, row, FIGURE_P999), run_median (run, row, FIGURE_RATE),
             run_median (run, row, FIGURE_CPU), run_median (run, row, FIGURE_SWITCHES),
@@ -77,7 +77,7 @@ static void s_print_row (const run_t *run, const row_t *row)
 
 static void s_print_threads (const row_t *row)
 {
-    printf ("%-36s", row->name);
+    printf ("%-42s", row->name);
     for (size_t i = 0; i < row->usage.count; i++) {
         const usage_thread_t *thread = &row->usage.threads[i];
         double us = (double) thread->cpu_ns / 1e3 / (double) row->operations;
@@ -94,7 +94,7 @@ void report_print (const run_t *run)
         " at the end.\nMedians of %zu interleaved rounds of %g s. A single client and its servers "
         "share one processor.\n\n",
         run->options->rounds, run->options->seconds);
-    printf ("%-36s %9s %9s %9s %9s %8s %8s %6s %8s %8s %8s", "load", "p50 us", "p99 us", "p99.9 us",
+    printf ("%-42s %9s %9s %9s %9s %8s %8s %6s %8s %8s %8s", "load", "p50 us", "p99 us", "p99.9 us",
             "ops/s", "CPU us", "switches", "pages", "calls", "p50/echo", "CPU/echo");
     printf ("%s\n", run->options->before != NULL ? "  /before  /before" : "");
     for (size_t i = 0; i < run->count; i++)
@@ -149,6 +149,11 @@ static json_t *s_row (const run_t *run, const row_t *row)
 void report_write_json (const run_t *run, const char *path)
 {
     json_t *json = json_object (), *rows = json_array ();
+    char machine[512] = "";
+    FILE *text = fmemopen (machine, sizeof machine - 1, "w");
+    report_machine (text);
+    fclose (text);
+    json_object_set_new (json, "machine", json_string (machine));
     json_object_set_new (json, "version", json_string (PACKAGE_VERSION));
     json_object_set_new (json, "time", json_integer ((json_int_t) time (NULL)));
     json_object_set_new (json, "seconds", json_real (run->options->seconds));

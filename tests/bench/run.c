@@ -14,8 +14,10 @@
 void run_name (const load_t *load, char name[RUN_NAME_BYTES])
 {
     static const char *const ASKS[] = {
-        [ASK_GET] = "get",   [ASK_PUT] = "put",       [ASK_MIX] = "mix",
-        [ASK_SWAP] = "swap", [ASK_EXPIRE] = "expire", [ASK_SESSION] = "sessions"};
+        [ASK_GET] = "get",    [ASK_PUT] = "put",       [ASK_MIX] = "mix",
+        [ASK_SWAP] = "swap",  [ASK_EXPIRE] = "expire", [ASK_SESSION] = "sessions",
+        [ASK_CART] = "carts", [ASK_LIMIT] = "limits",  [ASK_LOCK] = "locks",
+        [ASK_SHOP] = "shop"};
     char size[24] = "", clients[24];
     if (load->bytes % 1024 == 0)
         snprintf (size, sizeof size, " %u KiB", load->bytes / 1024);
@@ -107,8 +109,11 @@ static void s_run_row (run_t *self, row_t *row, size_t round)
     bool warm = round == SIZE_MAX;
     double seconds = warm && options->seconds > WARM_SECONDS ? WARM_SECONDS : options->seconds;
     outcome_t *outcome = memory_new (1, sizeof *outcome);
-    drive_t way = {.stock = site_stock (site, load->bytes, load->ask == ASK_SWAP, options->keys,
-                                        options->operations),
+    stock_t none = {.bytes = load->bytes}; /* Shoppers make their own keys. */
+    drive_t way = {.stock = load->ask >= ASK_SESSION
+                                ? &none
+                                : site_stock (site, load->bytes, load->ask == ASK_SWAP,
+                                              options->keys, options->operations),
                    .ask = load->ask,
                    .clients = load->clients,
                    .depth = load->depth,

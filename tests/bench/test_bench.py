@@ -32,6 +32,7 @@ SMALL = {"BENCH_ROUNDS": "1", "BENCH_SECONDS": "0.05", "BENCH_REQUESTS": "1000",
 OWN = {"bench-link": {"LOADS": "10", "SIZE": "10000"},  # Its LOADS are per cent of a link.
        "bench-region-locks": {"CUTS": "1"},
        "bench-churn": {"MINUTES": "0.1"},
+       "bench-spread": {"GATEWAYS": "2"},
        "bench-redis-cost": {"RUN_SECONDS": "0.1"}}
 
 
@@ -108,6 +109,8 @@ class Bench(harness.Case):
             commands.setdefault(target, {}).update(word.split("=", 1) for word in given)
         self.assertGreater(len(commands), 8)
         del commands["bench-large"]  # it needs root, and mounts a disk
+        if not os.path.exists("/usr/bin/redis-server"):
+            del commands["bench-shop"]  # test_peers reports that
         for target, given in sorted(commands.items()):
             command = [target, *map("=".join, {**given, **FEW, **SMALL, **OWN.get(target, {})}.items())]
             with self.subTest(command):

@@ -1,0 +1,50 @@
+#!/usr/bin/python3
+"""shop.py FIGURES.json - writes the table and the plot that open docs/benchmarks.md, from a run of `bench shop`.
+
+It prints the table, and draws bench-shop.svg. With WRITE=1 it also replaces both in docs/.
+"""
+import os
+import re
+import shutil
+import sys
+import textwrap
+from pathlib import Path
+
+import plots
+
+#  by the name in places.c: the store, its colour, and what an answered write survives
+STORES = {
+    "three shop": ("Cartwheel", plots.BLUE, "the loss of any node, and a power cut of all: it is on two disks"),
+    "three relaxed": ("Cartwheel, `--relaxed`", "#9ecae9", "the same; but two gateways may give the same count"),
+    "redis two": ("Redis, `appendfsync always`", "#79706e", "a power cut of all; the loss of the primary, if the right replica takes over"),
+    "redis memory": ("Redis, no disk", "#bab0ac", "the loss of the primary, if the right replica takes over; no power cut of all"),
+}
+PARTS = {"shop": "the whole mix", "sessions": "sessions alone", "carts": "carts alone", "limits": "limits alone", "locks": "locks alone"}
+
+
+def main():
+    run = plots.read(sys.argv[1])
+    loads = {(*re.match(r"(.*): (\w+)", load["name"]).groups(), load["clients"]): load for load in run["loads"]}
+    if absent := STORES.keys() - {place for place, _, _ in loads}:
+        raise SystemExit("%s did not run: bash tools/install peers" % " and ".join(sorted(absent)))
+    lines = ["| store | an answered write survives | commands a second | p50, ms | p99, ms | CPU µs | one client: p50, ms |",
+             "| --- | --- |" + " ---: |" * 5]
+    for place, (name, _, survives) in STORES.items():
+        many, one = loads[place, "shop", 64], loads[place, "shop", 1]
+        lines.append(f"| {name} | {survives} | {round(many['ops_s'], -2):,.0f} | {many['p50_us'] / 1000:.1f} | "
+                     f"{many['p99_us'] / 1000:.1f} | {many['cpu_us']:.0f} | {one['p50_us'] / 1000:.2f} |")
+    lines += ["", textwrap.fill(f"Medians of {len(many['rounds']['ops_s'])} rounds of {run['seconds']:g} s: {run['machine']}.", 100)]
+    print("", *lines, sep="\n")
+    plots.write("bench-shop.svg", "commands a second, with 64 clients", {}, one_scale=True, groups={
+        heading: [(name.replace("`", ""), loads[place, part, 64], {colour: round(loads[place, part, 64]["ops_s"], -2)})
+                  for place, (name, colour, _) in STORES.items()] for part, heading in PARTS.items()})
+    if os.environ.get("WRITE") == "1":
+        page = Path(os.environ["CARTWHEEL_SOURCE"], "docs/benchmarks.md")
+        text, count = re.subn(r"(?ms)^\| store \|.*?(?=\n\n!\[)", lambda _: "\n".join(lines), page.read_text(encoding="utf-8"), count=1)
+        assert count, "%s has no table of stores before a picture" % page
+        page.write_text(text, encoding="utf-8")
+        shutil.copyfile("bench-shop.svg", page.with_name("shop.svg"))
+
+
+if __name__ == "__main__":
+    main()
