@@ -181,11 +181,6 @@ bench-large: all %D%/pump$(EXEEXT) %D%/slow_disk$(EXEEXT) %D%/clock_shift.so
 		$(PYTHON3) -B $(srcdir)/%D%/large.py
 .PHONY: bench-large
 
-# Small changes to large keys on one node, beside release 0.5.0.
-bench-extents: all
-	$(environment) $(PYTHON3) $(srcdir)/%D%/extents.py
-.PHONY: bench-extents
-
 # One field of 1,000 beside one value of the same bytes.
 bench-fields: all
 	$(environment) $(PYTHON3) $(srcdir)/%D%/fields.py
@@ -205,18 +200,6 @@ bench-redis-move: all
 	$(environment) $(PYTHON3) -B $(srcdir)/%D%/redis_move.py $${KEYS:-100000}
 .PHONY: bench-redis-move
 
-# Short-lived keys: rows, bytes and memory over 20 minutes, and the cost of their removal. The scripts
-# explain their variables.
-bench-churn bench-churn-cost: all %D%/churn_load$(EXEEXT) %D%/clock_shift.so
-	$(environment) BENCH_BEFORE='$(BENCH_BEFORE)' \
-		$(PYTHON3) -B $(srcdir)/%D%/$$(echo $(@:bench-%=%) | tr - _).py
-.PHONY: bench-churn bench-churn-cost
-
-# The disk space of a key on a real node. sizes.py explains KEYS and SIZES.
-bench-sizes: all %D%/churn_load$(EXEEXT) %D%/pump$(EXEEXT)
-	$(environment) BENCH_BEFORE='$(BENCH_BEFORE)' $(PYTHON3) -B $(srcdir)/%D%/sizes.py
-.PHONY: bench-sizes
-
 # The cost of tokens and of hot keys. Needs valgrind and --disable-lto.
 bench-instructions: all
 	$(environment) $(PYTHON3) -B $(srcdir)/%D%/instructions.py
@@ -233,18 +216,15 @@ bench-idle: %D%/idle$(EXEEXT)
 	%D%/idle$(EXEEXT) $(BENCH_IDLE)
 .PHONY: bench-idle
 
-# How replicas behind a narrow link catch up. link.py explains LOADS, FAULT and LABEL.
-bench-link: all
-	$(environment) $(PYTHON3) -B $(srcdir)/%D%/link.py
-.PHONY: bench-link
-
 # Conditional writes in regions: their pause after a cut, and their cost beside the last release.
 bench-region-locks: all optimized-last
 	$(environment) CARTWHEEL_OLD='$(abs_builddir)/optimized-last/cartwheeld' $(PYTHON3) -B $(srcdir)/%D%/region_locks.py
 .PHONY: bench-region-locks
 
-# The cost of a real node in clusters of 10, 40 and 100. scale.py explains CLUSTERS, RING, KEYS and
-# SECONDS. The time of a join and a leave: moves.py explains RINGS and LOADS.
-bench-scale bench-moves: all
-	$(environment) $(PYTHON3) -B $(srcdir)/%D%/$(@:bench-%=%).py
-.PHONY: bench bench-antientropy bench-budgets bench-calls bench-coordination bench-disturbance bench-fields bench-follow bench-gossip bench-moves bench-overload bench-peers bench-scale
+# Each of these runs the script of its name, whose header explains it and its variables.
+bench_scripts = bench-churn bench-churn-cost bench-extents bench-link bench-moves bench-scale bench-sizes
+$(bench_scripts): all
+	$(environment) BENCH_BEFORE='$(BENCH_BEFORE)' $(PYTHON3) -B $(srcdir)/%D%/$$(echo $(@:bench-%=%) | tr - _).py
+bench-churn bench-churn-cost: %D%/churn_load$(EXEEXT) %D%/clock_shift.so
+bench-sizes: %D%/churn_load$(EXEEXT) %D%/pump$(EXEEXT)
+.PHONY: $(bench_scripts) bench bench-antientropy bench-budgets bench-calls bench-coordination bench-disturbance bench-fields bench-follow bench-gossip bench-overload bench-peers
