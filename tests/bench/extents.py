@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """extents.py - what one node writes for a small change to a large key, and what other requests pay for that.
 
-A node of 0.5.0 (`make release-0.5.0`), which has no extents, takes turns with one of this build. The
+A node of 0.5.0 (`make optimized-0.5.0`), which has no extents, takes turns with one of this build. The
 bytes are a mean, which includes the rare writes of a new base. CPU time is the median of the rounds.
 
 Environment: ROUNDS (31), REQUESTS of a round (20).
@@ -55,9 +55,9 @@ def begin(cluster: Cluster) -> Tuple[Cluster, Client]:
 
 
 def main() -> None:
-    before = releases.built("release-0.5.0")
+    before = releases.built("optimized-0.5.0") or releases.built("release-0.5.0")
     if not before:
-        raise SystemExit("release 0.5.0 is not built: make release-0.5.0")
+        raise SystemExit("release 0.5.0 is not built: make optimized-0.5.0")
     print("| request | written before, bytes | now | CPU before, µs | now |")
     print("| --- | ---: | ---: | ---: | ---: |")
     with Cluster(1, start=False, durability="periodic") as old, Cluster(1, start=False, durability="periodic") as new:
