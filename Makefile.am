@@ -29,11 +29,11 @@ EXTRA_PROGRAMS =
 
 # ---- what a release holds and a clean-up removes ----
 
-EXTRA_DIST = .ci/run .clang-format .clang-tidy .dockerignore .editorconfig .shellcheckrc ARCHITECTURE.md CONTRIBUTING.md LICENSE NEWS.md README.md m4/README.md package.json
+EXTRA_DIST = .ci/run .clang-format .clang-tidy .dockerignore .editorconfig .shellcheckrc ARCHITECTURE.md CONTRIBUTING.md LICENSE NEWS.md README.md SECURITY.md m4/README.md package.json
 AM_DISTCHECK_CONFIGURE_FLAGS = --enable-werror
 CLEANFILES = coverage.info
 clean-local:
-	-rm -rf frameworks fuzz-build web-browser web-pictures
+	-rm -rf frameworks fuzz-build release web-browser web-pictures
 	-find . -name '*.gcda' -o -name '*.gcno' | xargs rm -f
 
 include actors/Makefile.inc

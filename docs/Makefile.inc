@@ -42,8 +42,8 @@ dist_man_MANS = \
 	%D%/man/libcartwheel.3
 
 # What a user without the sources reads, and starts from.
-guides = ../NEWS backups c consistency continuous-backup deployment disk-space getting-started go-java http import-export \
-	log-messages members metrics node operations protocol python recovery redis redis-move regions security
+guides = ../NEWS ../SECURITY backups c conditional-writes consistency continuous-backup deployment disk-space getting-started \
+	go-java http import-export log-messages members metrics node operations protocol python recovery redis redis-move regions security
 EXTRA_DIST += %D%/installed.sed
 install-guides:
 	$(MKDIR_P) '$(DESTDIR)$(docdir)/examples/three' '$(DESTDIR)$(docdir)/examples/five' '$(DESTDIR)$(docdir)/examples/prometheus'

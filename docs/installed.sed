@@ -1,8 +1,8 @@
 #   installed.sed - a guide as it is installed: with the examples where they are then, without the chapter on building, and with no
 #   link to what stays in the sources.
 /^## Build it$/,/^## One node$/{/^## One node$/!d;}
-# NEWS.md is in the top folder of the sources, and is installed beside the guides.
-s/\]\(\.\.\/NEWS\.md/](NEWS.md/g
+# NEWS.md and SECURITY.md are in the top folder of the sources, and are installed beside the guides.
+s/\]\(\.\.\/(NEWS|SECURITY)\.md/](\1.md/g
 s/\]\((client|config|tests|tools)\//](..\/\1\//g
 s/\]\(docs\//](/g
 s/\]\(\.\.\/config\/(node\.cfg|three|five|prometheus)/](examples\/\1/g

@@ -11,10 +11,12 @@ tools_libraries = libtools.a libactors.a libsimulator.a libcore.a libstore.a $(c
 cartwheel_LDADD = $(tools_libraries)
 EXTRA_DIST += \
 	%D%/README.md \
+	%D%/bootstrap \
 	%D%/cluster \
 	%D%/completion.bash \
 	%D%/install \
 	%D%/package \
+	%D%/release \
 	%D%/setup
 
 include %D%/backup/Makefile.inc
@@ -42,4 +44,12 @@ uninstall-completion:
 CLEANFILES += *.deb
 package: all
 	$(SHELL_FOR_TESTS) $(srcdir)/%D%/package . .
-.PHONY: install-completion uninstall-completion package
+
+# All that a release needs, in release/. A refusal comes before the long build.
+release_script = CROSS='$(CROSS)' PYTHON3='$(PYTHON3)' $(SHELL_FOR_TESTS) $(srcdir)/%D%/release
+release:
+	@$(release_script) --check .
+	$(MAKE) $(AM_MAKEFLAGS) all
+	rm -rf release
+	$(release_script) . release
+.PHONY: install-completion uninstall-completion package release

@@ -1,8 +1,16 @@
-##  Makefile.inc - the packages on a bare system
+##  Makefile.inc - the packages on a bare system, and the image
 
-EXTRA_DIST += %D%/run %D%/steps
+EXTRA_DIST += %D%/common %D%/image %D%/run %D%/steps
 
 # RELEASE=13 or RELEASE=trixie chooses another Debian than this machine's.
 check-install: all
 	PYTHON3='$(PYTHON3)' $(SHELL_FOR_TESTS) $(srcdir)/%D%/run . '$(RELEASE)'
-.PHONY: check-install
+
+# The same with the files that `make release` has left, and with no others.
+check-release:
+	$(SHELL_FOR_TESTS) $(srcdir)/%D%/run --release release
+
+# ENGINE=podman or ENGINE=docker tries only that one.
+check-image:
+	@ENGINE='$(ENGINE)' $(SHELL_FOR_TESTS) $(srcdir)/%D%/image
+.PHONY: check-image check-install check-release

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
-"""test_package.py - the Debian packages: checked by lintian, installed, upgraded under nodes that run, and removed; a program is
-built with the client library.
+"""test_package.py - the folder of a release. Its Debian packages are checked by lintian, installed, upgraded under nodes that run, and
+removed; a program is built with the client library.
 
 All goes into a folder of the test's own, which dpkg takes for the root of a system; nothing of this machine is touched.
 If the last release is built, the nodes run that before the upgrade.
@@ -20,7 +20,8 @@ from load import Load
 from releases import BUILD
 from sources import SOURCE
 
-NEEDED = ("dpkg-deb", "dpkg-shlibdeps", "systemd-analyze", "systemd-sysusers", "systemd-tmpfiles", "cc", "pkg-config")
+NEEDED = ("dpkg-deb", "dpkg-shlibdeps", "systemd-analyze", "systemd-sysusers", "systemd-tmpfiles", "cc", "pkg-config", "npm")
+MAINTAINER = "Anna Lind <anna@example.org>"
 
 
 class Package(harness.Case):
@@ -32,11 +33,19 @@ class Package(harness.Case):
         return done.stdout
 
     def package(self):
-        """The files of cartwheel, libcartwheel-dev and python3-cartwheel."""
-        self.run_all("bash", os.path.join(SOURCE, "tools/package"), BUILD, self.folder)
-        found = sorted(name for name in os.listdir(self.folder) if name.endswith(".deb"))
+        """Makes a release. Returns the files of cartwheel, libcartwheel-dev and python3-cartwheel."""
+        release = os.path.join(self.folder, "release")
+        self.run_all("env", "DEBEMAIL=" + MAINTAINER, "CROSS=", "XZ_OPT=-0", "bash", os.path.join(SOURCE, "tools/release"), BUILD, release)
+        names = sorted(set(os.listdir(release)) - {"SHA256SUMS"})
+        self.assertEqual(self.run_all("env", "-C", release, "LC_ALL=C", "sha256sum", "--check", "SHA256SUMS"), "".join(name + ": OK\n" for name in names))
+        top = "cartwheel-" + self.run_all(harness.program(), "--version").split()[-1]
+        found = [name for name in names if name.endswith(".deb")]
+        self.assertEqual(set(names) - set(found), {"README.md", *(top + end for end in ("-py3-none-any.whl", ".tar.gz", ".tar.xz", ".tgz"))})
+        self.assertIn(top + "/configure\n", self.run_all("tar", "-tf", os.path.join(release, top + ".tar.xz")))
+        with open(os.path.join(release, "README.md"), encoding="utf-8") as file:
+            self.assertIn(MAINTAINER, file.read())
         self.assertEqual([name.split("_")[0] for name in found], ["cartwheel", "libcartwheel-dev", "python3-cartwheel"])
-        return [os.path.join(self.folder, name) for name in found]
+        return [os.path.join(release, name) for name in found]
 
     def build_example(self):
         """With what libcartwheel-dev has installed, and nothing else of ours."""
@@ -57,7 +66,7 @@ class Package(harness.Case):
         """The same files under a later version, which is quicker than to make them again."""
         tree, later = os.path.join(self.folder, "tree"), os.path.join(self.folder, "later.deb")
         self.run_all("dpkg-deb", "--raw-extract", package, tree)
-        self.run_all("sed", "-i", "/^Version:/s/-1$/-2/", os.path.join(tree, "DEBIAN/control"))
+        self.run_all("sed", "-i", "/^Version:/s/$/.1/", os.path.join(tree, "DEBIAN/control"))
         self.run_all("dpkg-deb", "--build", tree, later)
         return later
 
@@ -115,6 +124,12 @@ class Package(harness.Case):
         self.check_unit(unit)
         for needed in "libevent", "libhiredis", "liblua5.1", "lua-cjson", "lua-bitop", "libzstd":
             self.assertIn(needed, self.run_all("dpkg-deb", "--field", first, "Depends"))
+        self.assertEqual(self.run_all("dpkg-deb", "--field", first, "Maintainer"), MAINTAINER + "\n")
+        with open(self.root + "/usr/share/doc/cartwheel/copyright", encoding="utf-8") as file:
+            self.assertIn("Sleepycat", file.read())
+        linked = {name for name in os.listdir(self.root + "/usr/bin") if name != "cartwheel-cluster" and
+                  "[libdb-" in self.run_all("readelf", "--dynamic", self.root + "/usr/bin/" + name)}
+        self.assertEqual(linked, {"cartwheeld", "cartwheel-tour"}, "README.md and the copyright file say so")
         self.run_all("bash", "-c", ". '%s/usr/share/bash-completion/completions/cartwheel' && complete -p cartwheel" % self.root)
         sources = r"(^|[^a-z/.-])(config|docs|tests|tools)/[a-z].*"
         named = subprocess.run(["grep", "-rnIE", sources, self.root + "/usr/share/doc/cartwheel"], stdout=subprocess.PIPE, text=True)
