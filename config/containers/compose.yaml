@@ -1,10 +1,11 @@
-# Three nodes with three copies of each key. Clients on this machine use the ports 7101, 7201 and 7301.
+# Three nodes with three copies of each key, and a Redis gateway. Clients on this machine use the ports
+# 7101, 7201 and 7301, and Redis clients 6379. README.md explains the variables.
+#
+# podman-compose 1.0.3 does not replace a variable that has an empty default, so none has one.
 name: cartwheel
 
 x-node: &node
-  build:
-    context: ../..
-    dockerfile: config/containers/Containerfile
+  image: &image ${CARTWHEEL_IMAGE:-cartwheel:local}
   restart: unless-stopped
   stop_grace_period: 5m
   healthcheck:
@@ -13,7 +14,7 @@ x-node: &node
     start_period: 1m
 
 x-cluster: &cluster
-  CARTWHEEL_SECRET: ${CARTWHEEL_SECRET:-} # from `cartwheel secret new`; empty: the cluster is open
+  CARTWHEEL_SECRET: ${CARTWHEEL_SECRET} # from `cartwheel secret new`; empty: the cluster is open
   CARTWHEELD_CLUSTER_NAME: cartwheel
   CARTWHEELD_CLUSTER_N: "3"
   CARTWHEELD_CLUSTER_SEEDS: tcp://node1:7103 tcp://node2:7103 tcp://node3:7103
@@ -21,6 +22,9 @@ x-cluster: &cluster
 services:
   node1:
     <<: *node
+    build: # for all services
+      context: ../..
+      dockerfile: config/containers/Containerfile
     hostname: node1
     environment:
       <<: *cluster
@@ -43,6 +47,20 @@ services:
       CARTWHEELD_NODE_NAME: node3
     ports: ["127.0.0.1:7301:7101"]
     volumes: ["node3:/var/lib/cartwheel"]
+  redis:
+    image: *image
+    restart: unless-stopped
+    depends_on: [node1, node2, node3]
+    # With --users it also starts without a password, and then admits only the tokens of users.
+    command: [cartwheel, redis, --users, --listen, "0.0.0.0:6379"]
+    environment:
+      CARTWHEEL_NODE: tcp://node1:7101 tcp://node2:7101 tcp://node3:7101
+      CARTWHEEL_REDIS_PASSWORD: ${CARTWHEEL_REDIS_PASSWORD}
+      CARTWHEEL_SECRET: ${CARTWHEEL_SECRET}
+    healthcheck:
+      test: [CMD-SHELL, "bash -c ': </dev/tcp/127.0.0.1/6379'"]
+      interval: 10s
+    ports: ["127.0.0.1:${CARTWHEEL_REDIS_PORT:-6379}:6379"]
 
 volumes:
   node1:

@@ -2,14 +2,20 @@
 """test_containers.py - the commands, names, environment and probes of config/containers/, without a container engine.
 
 A container is a host of network.py with a host name of its own, and its volume is a folder. The name server is that of name_server.py.
+podman-compose reads the Compose file, and starts a mock of podman. If `docker compose` is installed, it must read the same.
 """
+import contextlib
 import json
 import os
 import pathlib
 import re
 import shutil
 import socket
+import subprocess
+import tempfile
+from concurrent.futures import ThreadPoolExecutor
 
+import redis
 import yaml
 
 import harness
@@ -20,9 +26,48 @@ from harness import wait_for
 from sources import SOURCE
 
 SECRET = {"CARTWHEEL_SECRET": "cws1_" + "A" * 43}
+PASSWORD = {"CARTWHEEL_REDIS_PASSWORD": "0123456789abcdef"}
+VARIABLES = SECRET | PASSWORD | {"CARTWHEEL_IMAGE": "localhost/cartwheel:7", "CARTWHEEL_REDIS_PORT": "6400"}
 CLONE_NEWUTS = 0x04000000
 FOLDER = pathlib.Path(SOURCE, "config/containers")
 IMAGE = dict(re.findall(r"^(ENV|VOLUME|CMD) (.*)", (FOLDER / "Containerfile").read_text(), re.MULTILINE))
+PODMAN = """#!/bin/sh
+case $1 in
+--version) echo podman version 4.3.1 ;;
+ps) echo '[]' ;;
+create | run) printf '%s\\0' "$@" >"$0.$$" ;;
+esac
+"""
+
+
+def read_compose(exported, saved):
+    """Returns what each installed program makes of compose.yaml, with these variables in the environment and in .env. A reading has
+    each service's image, published port, variables and command."""
+    with tempfile.TemporaryDirectory(prefix="cartwheel-") as top:
+        folder = pathlib.Path(top, "config/containers")
+        shutil.copytree(FOLDER, folder)
+        (folder / ".env").write_text("".join("%s=%s\n" % pair for pair in saved.items()))
+        podman = pathlib.Path(top, "podman")
+        subprocess.run(["install", "/dev/stdin", podman], input=PODMAN, text=True, check=True)  # no thread here may have it open
+
+        def run(*words):
+            return subprocess.run(words, cwd=folder, env={"PATH": os.environ["PATH"], "HOME": top, **exported}, capture_output=True, text=True,
+                                  timeout=homes.SECONDS, check=False)
+
+        done = run("podman-compose", "--podman-path", podman, "up", "--detach", "--no-build")
+        assert done.returncode == 0, done.stderr
+        readings = [{}]
+        for call in pathlib.Path(top).glob("podman.*"):
+            words = call.read_text().split("\0")[:-1]
+            pairs = list(zip(words, words[1:]))
+            at, = (i for i, word in enumerate(words) if re.fullmatch(r"[a-z/]*cartwheel:\w+", word))
+            service, = re.findall(r"com.docker.compose.service=(\w+)", " ".join(words))
+            readings[0][service] = words[at], dict(pairs)["-p"], dict(value.split("=", 1) for flag, value in pairs if flag == "-e"), words[at + 1:]
+        if shutil.which("docker") and run("docker", "compose", "config", "--help").stdout.count("--no-interpolate"):
+            services = json.loads(run("docker", "compose", "config", "--format", "json").stdout)["services"]
+            readings.append({name: (one["image"], "%(host_ip)s:%(published)s:%(target)s" % one["ports"][0], one["environment"], one.get("command") or [])
+                             for name, one in services.items()})
+        return readings
 
 
 class Container(homes.Machine):
@@ -73,14 +118,49 @@ class Containers(homes.Machines):
         self.assertRegex(one.command("user", "add", "shop"), "^cwu1_")
         self.assertIn("# CARTWHEELD_NODE_NAME\n", one.run("cartwheeld", "--check").stdout)
 
+    def readings(self):
+        """Returns the services without any variable, and with all."""
+        if not shutil.which("podman-compose"):
+            self.skipTest("podman-compose is missing")
+        with ThreadPoolExecutor() as pool:  # podman-compose sleeps after each container
+            bare, exported, saved = pool.map(read_compose, ({}, VARIABLES, {}), ({}, {}, VARIABLES))
+        print("%d programs have read compose.yaml" % len(bare))
+        self.assertEqual((bare, exported, saved), (bare[:1] * len(bare), saved, saved[:1] * len(saved)))
+        for services, name, port, secret in (bare[0], "cartwheel:local", 6379, ""), (saved[0], "localhost/cartwheel:7", 6400, SECRET["CARTWHEEL_SECRET"]):
+            self.assertEqual({(image, variables["CARTWHEEL_SECRET"]) for image, _, variables, _ in services.values()}, {(name, secret)})
+            self.assertEqual(services["redis"][1], "127.0.0.1:%d:6379" % port)
+        return bare[0], saved[0]
+
+    def gateway(self, host, service):
+        _, _, variables, command = service
+        gateway = Container(self, host, "redis", command, variables)
+        gateway.launch(*command)
+        gateway.says("serves the keys")
+        return gateway
+
     def test_compose(self):
+        bare, secure = self.readings()
         services = yaml.safe_load((FOLDER / "compose.yaml").read_text())["services"]
-        containers = []
-        for machine, (name, service) in zip(self.machines(3), services.items(), strict=True):
+        _, health = services.pop("redis")["healthcheck"]["test"]
+        machines = self.machines(4)
+        host, containers = machines.pop().host, []
+        gateway = self.gateway(host, bare["redis"])
+        self.assertEqual(gateway.run("sh", "-c", health).returncode, 0)
+        with redis.Redis(host.address) as client:
+            self.assertRaises(redis.AuthenticationError, client.get, "cart")
+        gateway.stop()
+        self.assertNotEqual(gateway.run("sh", "-c", health).returncode, 0)
+
+        self.gateway(host, secure["redis"])  # before the nodes have names
+        for machine, (name, service) in zip(machines, services.items(), strict=True):
             self.assertEqual((service["hostname"], service["volumes"]), (name, [name + ":" + IMAGE["VOLUME"]]))
-            self.assertEqual(service["environment"]["CARTWHEEL_SECRET"], "${CARTWHEEL_SECRET:-}")
-            containers.append(Container(self, machine.host, name, json.loads(IMAGE["CMD"]), service["environment"] | SECRET))
+            containers.append(Container(self, machine.host, name, json.loads(IMAGE["CMD"]), secure[name][2]))
         self.live(containers, service["healthcheck"]["test"][1:])
+        with redis.Redis(host.address, password=PASSWORD["CARTWHEEL_REDIS_PASSWORD"]) as client:
+            def served():
+                with contextlib.suppress(redis.ResponseError):
+                    return client.get("cart")
+            self.assertEqual(wait_for(served, "the gateway", homes.SECONDS, pause=0.2), b"milk")
 
     def test_the_manifests_differ_only_in_their_need_of_a_secret(self):
         secure, opened = (list(yaml.safe_load_all((FOLDER / name).read_text())) for name in ("kubernetes.yaml", "kubernetes-open.yaml"))
