@@ -18,7 +18,7 @@ tour_SOURCES = \
 	tools/common/print.c tools/common/print.h \
 	tools/common/progress_bar.c tools/common/progress_bar.h
 # The tour's latencies go into the node's own histogram.
-tour_LDADD = libcore.a libstore.a $(client_libraries) $(DB_LIBS)
+tour_LDADD = libcore.a libstore.a $(client_libraries)
 EXTRA_DIST += %D%/README.md
 
 # `cartwheel tour` runs it.
