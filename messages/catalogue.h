@@ -51,7 +51,8 @@
 #define TAIL_read(F, L, R)                                                   \
     F (BOOL, bulk, 0, 1)   /* of an export or import: it yields to others */ \
     F (BOOL, digest, 0, 1) /* For a large state, the reply may have only its hash. */ \
-    F (U64, coordinator, 0, UINT64_MAX) /* if it comes by a bypass: for that node */
+    F (U64, coordinator, 0, UINT64_MAX) /* if it comes by a bypass: for that node */ \
+    F (BOOL, large, 0, 1) /* with `digest`: the state was large at the last get */
 #define FIELDS_read(F, L, R) /* coordinator -> replica: the state of a key */  \
     F (U64, request, 0, UINT64_MAX)                                            \
     F (U8, slot, 0, LIMIT_N - 1)                                               \

@@ -169,7 +169,8 @@
     FIELDS_DECIDED (F)                                                             \
     F (U64, now, 0, UINT64_MAX) /* the time used for expiry */                                 \
     F (BIN, ended, 0, LIMIT_STATE_BYTES) /* what `object` leaves out (core/key/expired_part.h) */ \
-    F (BOOL, has_revision, 0, 1) /* the key has had a conditional write */
+    F (BOOL, has_revision, 0, 1) /* the key has had a conditional write */ \
+    F (BOOL, narrow, 0, 1) /* with `limit`: the context lacks the omitted fields' shares */
 
 #define FIELDS_write_reply(F, L, R) /* all writes but `add` */ \
     FIELDS_HEAD (F)                                      \

@@ -42,7 +42,7 @@ static const op_row_t s_ops[] = {
     [OP_PING] = {"ping", 0, 0},
     [OP_GET] = {"get", BIT (key),
                 READS | BIT (shorten) | BIT (whole) | BIT (field) | BIT (fields) | BIT (times) |
-                    BIT (newest) | BIT (decided) | BIT (only) | BIT (prefixes)},
+                    BIT (newest) | BIT (decided) | BIT (only) | BIT (prefixes) | BIT (limit)},
     [OP_PUT] = {"put", BIT (key) | BIT (value),
                 BASES | BIT (ttl) | BIT (keep_ttl) | BIT (field) | WRITES},
     [OP_DELETE] = {"delete", BIT (key) | BIT (context), BASES | BIT (field) | WRITES},
@@ -487,8 +487,10 @@ static int s_check_shortcuts (reading_t *self)
     if (HAS (request, request, only))
         return s_at_most_one (self, request->has &
                                         (BIT (only) | BIT (field) | BIT (fields) | BIT (whole)));
-    if (self->row == &s_ops[OP_GET] && HAS (request, request, prefixes))
-        return s_wrong (self, "prefixes: `get` has no such field without `only`");
+    uint64_t stray = request->has & (BIT (prefixes) | BIT (limit));
+    if (self->row == &s_ops[OP_GET] && stray != 0)
+        return s_wrong (self, "%s: `get` has no such field without `only`",
+                        request_schema.fields[__builtin_ctzll (stray)].name);
     uint64_t exclusive = BIT (replace) | BIT (keep_ttl) | BIT (if_unchanged);
     return request->replace ? s_at_most_one (self, request->has & exclusive) : 0;
 }

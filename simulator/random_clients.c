@@ -110,7 +110,7 @@ static void s_describe (const sim_t *sim, const request_spec_t *spec, const node
         GIVE (request, request, times, true);
     if (spec->newest)
         GIVE (request, request, newest, true);
-    if (spec->fields)
+    if (spec->fields && !HAS (request, request, only))
         GIVE (request, request, fields, true);
     if (spec->field > 0)
         GIVE (request, request, field, names_field (spec->field));

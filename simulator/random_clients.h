@@ -36,7 +36,7 @@ typedef struct {
     int64_t amount;           /* likewise */
     bytes_t ticket;           /* likewise */
     uint32_t shop_write;      /* its number in shop_key_t, plus one; 0: none */
-    const request_t *rest;    /* the fields of such a write */
+    const request_t *rest;    /* the fields of such a write, or the `only` of a get */
     int mistake;              /* mistake_t of random_clients.c; 0: none */
 } request_spec_t;
 

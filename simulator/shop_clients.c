@@ -209,6 +209,15 @@ static void s_read (sim_t *sim, uint32_t client, stage_t stage, unsigned fields)
         spec.times = !s_one_in (rng, 4);
         spec.newest = s_one_in (rng, 6);
     }
+    key_name_t names[NAMES_FIELDS];
+    request_t rest = {0};
+    /* A kept state serves no get with `fields`, so this one names all fields instead. */
+    if (spec.fields && sim->plan.settings.kept_bytes > 0) {
+        for (uint8_t field = 0; field < NAMES_FIELDS; field++)
+            names[field].bytes = names_field (field);
+        GIVE (request, &rest, only, ((key_name_list_t){names, NAMES_FIELDS}));
+        spec.rest = &rest;
+    }
     s_ask (sim, client, stage, spec);
 }
 

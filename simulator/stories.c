@@ -304,8 +304,15 @@ static bool s_deltas (scenario_t *plan)
     if (story->direct == s_deltas)
         story = stories_find ("mix");
     stories_draw (story, plan->seed, plan->ops_given ? plan->ops_count : 0, plan);
-    plan->settings.large_bytes = 48;
+    plan->settings.large_bytes = plan->settings.kept_bytes = 48;
     return true;
+}
+
+/*  Coordinators keep nearly all states that have fields, like large ones. */
+static bool s_kept (scenario_t *plan)
+{
+    plan->settings.large_bytes = plan->settings.kept_bytes = 48;
+    return plan->seed % 3 == 0 ? directed_fields (plan) : directed_shop (plan);
 }
 
 /*  Locks expire while clocks jump. In odd seeds, nodes also restart and lose their links. */
@@ -375,6 +382,7 @@ static const story_t s_stories[] = {
     {"bridged", 1, directed_bridged},
     {"secret", 1, secret_operator_direct},
     {"deltas", 1, s_deltas},
+    {"kept", 0, s_kept},
     {"users", 1, user_operator_direct},
     {"conditional", 2, s_conditional},
     {"voters", 1, s_voters},

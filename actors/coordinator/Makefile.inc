@@ -24,6 +24,7 @@ libcore_a_SOURCES += \
 	%D%/hedge.c %D%/hedge.h \
 	%D%/home.c %D%/home.h \
 	%D%/inspect.c %D%/inspect.h \
+	%D%/kept_states.c %D%/kept_states.h \
 	%D%/key_queue.c %D%/key_queue.h \
 	%D%/keys.c %D%/keys.h \
 	%D%/lag.c %D%/lag.h \

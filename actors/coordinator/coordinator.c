@@ -57,6 +57,7 @@ static void *coordinator_create (const setup_t *setup)
     statistics_init (&self->statistics);
     admission_init (&self->admission, self->settings.in_flight_count);
     background_init (self, 0);
+    kept_states_init (&self->kept_states, &self->settings, self->memory_bytes);
     return self;
 }
 
@@ -71,6 +72,7 @@ static void coordinator_destroy (void **core_p)
     free (self->table);
     ring_destroy (&self->ring);
     top_keys_clear (&self->top_keys);
+    kept_states_clear (&self->kept_states);
     peer_health_clear (&self->peer_health);
     codec_clear (&repair_progress_schema, &self->progress);
     codec_clear (&allowed_keys_schema, &self->allowed_keys);
@@ -537,6 +539,7 @@ static void s_publish (coordinator_t *self, uint64_t now_us, effects_t *effects)
     self->publish_us += interval_us;
     if (self->publish_us <= now_us) /* the machine slept */
         self->publish_us = now_us + interval_us;
+    kept_states_tick (&self->kept_states, now_us);
     background_publish_repairs (self, effects);
     s_report (self, &(forwarded_t){.stats = true}, self->settings.monitor_ms, effects);
 }

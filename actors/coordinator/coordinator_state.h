@@ -19,6 +19,7 @@
 #include "admission.h"
 #include "follower_list.h"
 #include "hedge.h"
+#include "kept_states.h"
 #include "operation.h"
 #include "core/wall_clocks.h"
 #include "core/quorum_rule.h"
@@ -143,6 +144,7 @@ typedef struct {
     follower_list_t followers;
     key_bucket_t key_buckets[KEY_BUCKETS_COUNT];
     busy_key_t busy_keys[KEY_BUCKETS_COUNT];
+    kept_states_t kept_states;
 } coordinator_t;
 
 #endif

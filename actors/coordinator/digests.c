@@ -13,14 +13,20 @@ static bool s_awaits_source (const quorum_t *quorum)
     return false;
 }
 
+static bool s_expects_kept (const operation_t *operation)
+{
+    return operation->op == OP_GET && operation->get.expects_kept;
+}
+
 bool digests_ask (const operation_t *operation, attempt_state_t *attempt)
 {
     attempt->digest = 0;
-    attempt->partial = (operation->op == OP_GET || operation->paxos != NULL) && !attempt->hint &&
-                       (attempt->asked ? attempt->partial
-                                       : s_awaits_source (&operation->quorum) ||
-                                             quorum_count (&operation->quorum,
-                                                           QUORUM_RESULT (RESULT_FOUND), true) > 0);
+    attempt->partial =
+        (operation->op == OP_GET || operation->paxos != NULL) && !attempt->hint &&
+        (attempt->asked
+             ? attempt->partial
+             : s_expects_kept (operation) || s_awaits_source (&operation->quorum) ||
+                   quorum_count (&operation->quorum, QUORUM_RESULT (RESULT_FOUND), true) > 0);
     attempt->source = !attempt->partial && !attempt->hint;
     return attempt->partial;
 }
@@ -55,17 +61,37 @@ static bytes_t s_find (operation_t *operation, uint64_t digest)
     return bytes_view (NULL, 0);
 }
 
+/*  The kept state is outdated, so an owner must send its own. Returns this node's attempt if it can
+ *  do so, and else `differing`. */
+static attempt_state_t *s_choose_source (const coordinator_t *self, operation_t *operation,
+                                         attempt_state_t *differing)
+{
+    operation->get.expects_kept = false;
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        attempt_state_t *own = &operation->quorum.items[i];
+        if (own->node == ring_self (self->ring) && own->partial && !own->late && !own->behind &&
+            own->result == RESULT_PENDING)
+            return own;
+    }
+    return differing;
+}
+
 attempt_state_t *digests_resolve (coordinator_t *self, operation_t *operation)
 {
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *attempt = &operation->quorum.items[i];
         if (attempt->digest == 0 || attempt->result != RESULT_PENDING)
             continue;
-        bytes_t state = bytes_share (s_find (operation, attempt->digest));
+        bytes_t state = kept_states_find (&self->kept_states, operation, attempt->digest);
+        state = bytes_share (state.size > 0 ? state : s_find (operation, attempt->digest));
         if (state.size > 0) {
             attempt->result = RESULT_FOUND;
+            if (state.size > operation->key_bytes)
+                operation->key_bytes = state.size;
             memory_budget_keep (self, operation, &operation->states[i], &state);
         } else if (!s_awaits_source (&operation->quorum)) {
+            if (s_expects_kept (operation))
+                attempt = s_choose_source (self, operation, attempt);
             attempt->partial = false;
             return attempt;
         }

@@ -4,6 +4,8 @@
  *  is no answer until a state with that hash has arrived. It then counts as if its owner had sent
  *  that state. If no such state can be expected any more, the owner is asked for its own.
  *
+ *  A get that expects a kept state (kept_states.h) begins without a source.
+ *
  *  Owners send small states whole, so small keys never need a second round trip. Fallbacks send
  *  all states whole.
  */

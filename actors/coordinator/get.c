@@ -35,6 +35,7 @@ void get_ask (coordinator_t *self, operation_t *operation, attempt_state_t *atte
 {
     message_t *message = attempts_read (self, operation, attempt);
     message->read.digest = digests_ask (operation, attempt);
+    message->read.large = message->read.digest && operation->get.expects_kept;
     attempts_ask (self, operation, attempt, &message, now_us, effects);
 }
 
@@ -118,11 +119,10 @@ static uint64_t s_time_ms (const coordinator_t *self, const operation_t *operati
     return operation->seen.hidden > self->time_ms ? operation->seen.hidden : self->time_ms;
 }
 
-seen_times_t get_seen (const operation_t *operation, const object_t *object, uint64_t time_ms)
+seen_times_t get_seen (const object_t *object, bytes_t field, uint64_t time_ms)
 {
     seen_times_t seen = {.hlc = object_hlc (object),
-                         .fields = operation->field.size > 0 ||
-                                   lifetime_has_fields (object, NULL, time_ms),
+                         .fields = field.size > 0 || lifetime_has_fields (object, NULL, time_ms),
                          .expires = floors_read_expires (object)};
     if (key_expiry_any (object)) {
         seen.over = lifetime_is_void (object, time_ms);
@@ -131,24 +131,32 @@ seen_times_t get_seen (const operation_t *operation, const object_t *object, uin
     return seen;
 }
 
-/*  The context of the reply, which covers the values shown. Without fields, or if the key is over,
- *  that is the whole key. */
-static bytes_t s_context (const operation_t *operation, const object_t *object,
-                          const reader_view_t *view, uint64_t ends_ms)
+/*  Gives the reply its context, which covers the values shown. Without fields, or if the key is
+ *  over, that is the whole key. */
+static void s_give_context (const operation_t *operation, const selection_t *selection,
+                            const reader_view_t *view, get_reply_t *got)
 {
-    seen_times_t seen = get_seen (operation, object, view->wall_ms);
+    const object_t *object = selection->whole;
+    seen_times_t seen = selection->kept != NULL
+                            ? selection->kept->facts.seen
+                            : get_seen (object, operation->field, view->wall_ms);
+    seen.fields |= operation->field.size > 0;
     seen.hidden = view->hidden;
-    seen.ends = ends_ms;
+    seen.ends = got->ends;
     bool whole = !seen.fields || operation->get.fields || seen.over || operation->get.shorten > 0;
     context_t shown = object->context;
     if (!whole)
         context_restrict (&object->context, operation->field, &shown);
-    seen.shares = counter_mark_carry (object, whole ? NULL : &operation->field);
-    bytes_t blob = context_seal (&shown, operation->hash, seen);
+    /* Without fields, or if the key is over, any write removes the shares of all fields. */
+    if (seen.fields && !seen.over && selection_exceeds_limit (selection))
+        GIVE (get_reply, got, narrow, true);
+    seen.shares = whole && !got->narrow
+                      ? selection_carry_all (selection)
+                      : counter_mark_carry (selection->shown, whole ? NULL : &operation->field);
+    GIVE (get_reply, got, context, context_seal (&shown, operation->hash, seen));
     bytes_clear (&seen.shares);
     if (!whole)
         context_clear (&shown);
-    return blob;
 }
 
 /*  Replaces the reply's context by the client's floor, shortened to the size that the client has
@@ -165,15 +173,18 @@ static void s_shorten (const operation_t *operation, const object_t *object, byt
 
 /*  Puts the requested values, their times and their context into the reply. Returns whether there
  *  are any. */
-static bool s_show (const coordinator_t *self, const operation_t *operation, const object_t *object,
-                    get_reply_t *got)
+static bool s_show (const coordinator_t *self, const operation_t *operation,
+                    const selection_t *selection, get_reply_t *got)
 {
+    const object_t *object = selection->whole;
     reader_view_t view = {.wall_ms = s_time_ms (self, operation),
                           .newest = operation->get.newest,
                           .times = operation->get.times,
                           .hidden = operation->seen.hidden};
-    uint64_t ends_ms =
-        view.times ? key_expiry_last (object, operation->get.fields ? NULL : &operation->field) : 0;
+    uint64_t ends_ms = !view.times ? 0
+                       : operation->get.fields
+                           ? selection_last_ms (selection)
+                           : key_expiry_last (selection->shown, &operation->field);
     if (ends_ms > view.wall_ms && ends_ms < UINT64_MAX) {
         GIVE (get_reply, got, ends, ends_ms);
         GIVE (get_reply, got, ttl_ms, ends_ms - view.wall_ms);
@@ -183,13 +194,13 @@ static bool s_show (const coordinator_t *self, const operation_t *operation, con
     if (view.times || operation->get.whole)
         GIVE (get_reply, got, now, view.wall_ms);
     field_values_t own;
-    view_field (object, operation->field, &view, &own);
+    view_field (selection->shown, operation->field, &view, &own);
     got->values = own.values;
     if (view.times)
         GIVE (get_reply, got, times, own.times);
     if (HAS (field_values, &own, count))
         GIVE (get_reply, got, count, own.count);
-    bool omits = operation->get.only && selection_show (operation->request, object, &view, got);
+    bool omits = operation->get.only && selection_show (selection, &view, got);
     if (operation->get.only && operation->get.has_floor &&
         overwrite_covers (&operation->get.floor, object))
         GIVE (get_reply, got, covered, true);
@@ -200,18 +211,19 @@ static bool s_show (const coordinator_t *self, const operation_t *operation, con
     else
         got->has |= CODEC_BIT (get_reply, values) |
                     (operation->get.fields ? CODEC_BIT (get_reply, fields) : 0);
-    GIVE (get_reply, got, context, s_context (operation, object, &view, got->ends));
+    s_give_context (operation, selection, &view, got);
     if (operation->get.shorten > 0)
         s_shorten (operation, object, &got->context);
     bool found = omits || got->values.count + got->fields.count > 0 || HAS (get_reply, got, count);
     if (!found && operation->field.size == 0 && object_has_fields (object) &&
-        !view_is_empty (object, NULL, view.wall_ms))
+        selection_last_ms (selection) > view.wall_ms)
         GIVE (get_reply, got, has_fields, true);
     return found;
 }
 
+/*  `kept` is NULL, unless `object` is its state. */
 static void s_answer (coordinator_t *self, operation_t *operation, const object_t *object,
-                      bool stale, uint64_t now_us, effects_t *effects)
+                      kept_state_t *kept, bool stale, uint64_t now_us, effects_t *effects)
 {
     if (object_is_damaged (object)) {
         reply_failure (self, operation, effects, STATUS_INTERNAL,
@@ -222,7 +234,14 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
     get_reply_t got = {0};
     object_t data = ballot_strip (object);
     bool widened = floors_context (operation, object, stale, &data.context);
-    bool found = s_show (self, operation, &data, &got);
+    if (kept != NULL && kept_state_renew_facts (kept, s_time_ms (self, operation))) {
+        kept->facts.seen = get_seen (object, bytes_view (NULL, 0), s_time_ms (self, operation));
+        kept->facts.last_ms = key_expiry_last (object, NULL);
+    }
+    selection_t selection;
+    selection_open (&selection, operation, &data, kept);
+    bool found = s_show (self, operation, &selection, &got);
+    selection_close (&selection);
     if (widened)
         context_clear (&data.context);
     if (operation->paxos != NULL)
@@ -257,7 +276,8 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
 void get_answer (coordinator_t *self, operation_t *operation, const object_t *object,
                  uint64_t now_us, effects_t *effects)
 {
-    s_answer (self, operation, object, floors_missed (self, operation, object), now_us, effects);
+    bool stale = floors_missed (self, operation, object);
+    s_answer (self, operation, object, NULL, stale, now_us, effects);
 }
 
 /*  Whether all answers have the same state, in the slots that were asked for. */
@@ -423,14 +443,18 @@ static void s_try_answer (coordinator_t *self, operation_t *operation, uint64_t 
     const quorum_t *quorum = &operation->quorum;
     object_t object;
     bytes_t merged;
-    get_merge (self, operation, &object, &merged);
+    kept_state_t *kept = kept_states_use (&self->kept_states, operation, now_us);
+    if (kept != NULL)
+        object = kept->object;
+    else
+        get_merge (self, operation, &object, &merged);
     bool stale = floors_missed (self, operation, &object);
     /* The hints of a fallback may have only some of the fields. */
     stale = stale || (operation->get.fields && quorum_count (quorum, QUORUM_READ, true) == 0);
     /* `not_found` needs r owners, because a fallback has only its hints. */
     const bytes_t *field = operation->get.fields ? NULL : &operation->field;
-    bool unconfirmed = view_is_empty (&object, field, s_time_ms (self, operation)) &&
-                       quorum_count (quorum, QUORUM_READ, true) < operation->need;
+    bool unconfirmed = quorum_count (quorum, QUORUM_READ, true) < operation->need &&
+                       view_is_empty (&object, field, s_time_ms (self, operation));
     unconfirmed = unconfirmed || !s_knows_enough (operation); /* a state could not be read */
     bool waits = stale || operation->get.awaits_owners;
     if (waits || unconfirmed)
@@ -444,7 +468,11 @@ static void s_try_answer (coordinator_t *self, operation_t *operation, uint64_t 
     if (waits && !last)
         operation_wake (operation, s_floor_deadline (operation));
     if (!unconfirmed && (!waits || last))
-        s_answer (self, operation, &object, stale, now_us, effects);
+        s_answer (self, operation, &object, kept, stale, now_us, effects);
+    if (kept != NULL)
+        return;
+    if (operation->answered)
+        kept_states_note (&self->kept_states, operation, &object, now_us);
     object_clear (&object);
     bytes_clear (&merged);
 }
@@ -504,6 +532,7 @@ bool get_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, ef
     self->statistics.gets++;
     if (!attempts_open (self, operation, effects))
         return true;
+    operation->get.expects_kept = kept_states_expect (&self->kept_states, operation);
     s_ask_enough (self, operation, now_us, effects);
     bool spare = operation->quorum.count > operation->need; /* owners that are not asked */
     if (spare && s_join_group (self, operation))

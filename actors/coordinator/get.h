@@ -4,7 +4,7 @@
  *  time-out the next owner is asked, or the same one again. Unless the request is strict, fallbacks
  *  answer from their hints for owners that are down, refuse or stay silent. Fallbacks count toward
  *  r as bypass.h says, but `not_found` needs r owners. Only one owner sends a large state
- *  (digests.h).
+ *  (digests.h), and none if this node has kept it (kept_states.h).
  *
  *  After the reply, the operation briefly waits for the other answers. It then sends the merged
  *  state to each owner that differs, within a budget (read repair, Dynamo 4.7). It compares whole
@@ -36,8 +36,9 @@ void get_merge (coordinator_t *self, operation_t *operation, object_t *object, b
 /*  Sends the merged state to each owner whose own differs. */
 void get_repair (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
 
-/*  Returns what the context of a read at `time_ms` says about the key, without its shares. */
-seen_times_t get_seen (const operation_t *operation, const object_t *object, uint64_t time_ms);
+/*  Returns what the context of a read at `time_ms` says about the key, without its shares. `field`
+ *  is that of the request. */
+seen_times_t get_seen (const object_t *object, bytes_t field, uint64_t time_ms);
 /*  Sends the client its reply, with the values of `object`. */
 void get_answer (coordinator_t *self, operation_t *operation, const object_t *object,
                  uint64_t now_us, effects_t *effects);

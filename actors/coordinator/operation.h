@@ -76,6 +76,7 @@ typedef struct {
     bool newest;
     bool has_floor;
     bool has_digests;
+    bool expects_kept;  /* It asks each owner for a digest (kept_states.h). */
     bool awaits_owners; /* The reply waits for each owner that is up. */
     context_t floor;
     uint64_t floor_hlc, floor_expires_ms; /* from its seen_times_t */

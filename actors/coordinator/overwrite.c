@@ -120,19 +120,39 @@ bool overwrite_has_replaced (const coordinator_t *self, const operation_t *opera
            s_count (self, operation, false) >= s_need (self, operation);
 }
 
+/*  Returns the index of the first sibling from `from` on that the floor does not cover, or their
+ *  count. Siblings are sorted by dot, so a binary search skips each run of covered ones. */
+static size_t s_next_uncovered (const context_t *floor, const object_t *object, size_t from)
+{
+    const sibling_t *items = object->siblings.items;
+    while (from < object->siblings.count && object_covers (floor, &items[from])) {
+        dot_t last = context_last_covered (floor, items[from].dot);
+        from++;
+        for (size_t high = object->siblings.count; from < high;) {
+            size_t middle = (from + high) / 2;
+            if (context_compare_dots (items[middle].dot, last) <= 0)
+                from = middle + 1;
+            else
+                high = middle;
+        }
+    }
+    return from;
+}
+
 bool overwrite_covers (const context_t *floor, const object_t *object)
 {
     const sibling_t *items = object->siblings.items, *twin = NULL;
-    size_t count = object->siblings.count;
-    for (size_t i = 0; i < count && twin == NULL; i++)
-        if (witness_applies (&items[i]) && !object_covers (floor, &items[i])) {
+    size_t count = object->siblings.count, first = s_next_uncovered (floor, object, 0);
+    for (size_t i = first; i < count; i = s_next_uncovered (floor, object, i + 1))
+        if (witness_applies (&items[i])) {
             twin = &items[i];
-            if (!context_covers_in (floor, twin->field, witness_dot (twin->put_id, twin->field)))
-                return false;
+            break;
         }
-    for (size_t i = 0; i < count; i++)
-        if (!object_covers (floor, &items[i]) &&
-            (twin == NULL || !changes_made (&items[i], twin->put_id)))
+    if (twin != NULL &&
+        !context_covers_in (floor, twin->field, witness_dot (twin->put_id, twin->field)))
+        return false;
+    for (size_t i = first; i < count; i = s_next_uncovered (floor, object, i + 1))
+        if (twin == NULL || !changes_made (&items[i], twin->put_id))
             return false;
     return true;
 }

@@ -201,7 +201,7 @@ static void s_choose_context (const coordinator_t *self, operation_t *operation,
     if (operation->paxos->write.merges) /* The context was checked at the request's arrival. */
         context_open (operation->paxos->context, operation->hash, &operation->write.context, &seen);
     else {
-        seen = get_seen (operation, base, self->time_ms);
+        seen = get_seen (base, operation->field, self->time_ms);
         seen.shares = counter_mark_carry (base, NULL);
         codec_copy (&context_schema, &base->context, &operation->write.context);
     }

@@ -4,52 +4,81 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
-#include "messages/request.h"
-#include "core/bytes_map.h"
-#include "core/key/key_expiry.h"
+#include "core/key/counter_mark.h"
 
-#define NAMED (1u << 31) /* This bit in a field's sibling count means that `only` names it. */
-
-typedef struct {
-    request_t request;
-    bytes_map_t fields;
-    count_t *omitted;
-} selection_t;
-
-static void s_omit (selection_t *self, bytes_t name)
+void selection_open (selection_t *self, const operation_t *operation, const object_t *whole,
+                     kept_state_t *kept)
 {
-    const key_name_list_t *prefixes = &self->request.prefixes;
-    self->omitted[0].count++;
-    for (size_t i = 0; i < prefixes->count; i++)
-        self->omitted[1 + i].count += bytes_begin (name, prefixes->items[i].bytes);
+    self->shown = self->whole = whole;
+    self->kept = kept;
+    if (kept == NULL && !operation->get.only)
+        return;
+    char why[LIMIT_SENTENCE_BYTES];
+    key_name_t field = {.bytes = bytes_lend (operation->field)};
+    key_name_list_t names = {&field, 1};
+    if (operation->get.only) {
+        request_decode (operation->request, &self->request, why, sizeof why);
+        names = self->request.only;
+    } else
+        self->request = (request_t){0};
+    if (kept == NULL)
+        field_map_init (&self->own_map, whole);
+    self->map = kept != NULL ? &kept->map : &self->own_map;
+    self->part = (object_t){.siblings = field_map_pick (self->map, names)};
+    self->shown = &self->part;
 }
 
-/*  Counts as omitted each field that the request does not name, and that has only one live value.
- *  That spares most fields the sorting. Returns the other siblings; the caller frees the list. */
-static sibling_list_t s_omit_simple (selection_t *self, const object_t *object, uint64_t wall_ms)
+void selection_close (selection_t *self)
 {
-    const sibling_list_t *all = &object->siblings;
-    sibling_list_t rest = {0};
-    uint32_t **counts = (uint32_t **) memory_new (all->count, sizeof *counts);
-    key_expiries_t ends;
-    key_expiry_collect (object, &ends);
-    for (size_t i = 0; i < all->count; i++)
-        if (all->items[i].field.size > 0) {
-            counts[i] = bytes_map_add (&self->fields, all->items[i].field, 0);
-            ++*counts[i];
-        }
-    for (size_t i = 0; i < all->count; i++) {
-        const sibling_t *sibling = &all->items[i];
-        if (counts[i] != NULL && *counts[i] == 1 && sibling_is (sibling, KIND_VALUE) &&
-            key_expiry_visible_until (&ends, sibling) > wall_ms)
-            s_omit (self, sibling->field);
-        else {
-            rest.items = memory_grow (rest.items, rest.count, sizeof *rest.items);
-            rest.items[rest.count++] = *sibling;
-        }
+    if (self->shown == self->whole)
+        return;
+    free (self->part.siblings.items);
+    if (self->kept == NULL)
+        field_map_clear (&self->own_map);
+    request_clear (&self->request);
+}
+
+uint64_t selection_last_ms (const selection_t *self)
+{
+    return self->kept != NULL ? self->kept->facts.last_ms : key_expiry_last (self->whole, NULL);
+}
+
+/* ---- fields ---- */
+
+/*  Returns true if the facts have a count for each of these prefixes, in this order. */
+static bool s_has_counts (const kept_facts_t *facts, key_name_list_t prefixes)
+{
+    bool has = facts->counted && prefixes.count <= facts->prefixes.count;
+    for (size_t i = 0; has && i < prefixes.count; i++)
+        has = bytes_equal (prefixes.items[i].bytes, facts->prefixes.items[i].bytes);
+    return has;
+}
+
+/*  Works as field_map_count, and counts the fields of a kept state only once. */
+static void s_count_all (const selection_t *self, reader_view_t *view, count_t *counts)
+{
+    key_name_list_t prefixes = self->request.prefixes;
+    if (self->kept == NULL) {
+        field_map_count (self->map, prefixes, view, counts);
+        return;
     }
-    free ((void *) counts);
-    return rest;
+    kept_facts_t *facts = &self->kept->facts;
+    if (!s_has_counts (facts, prefixes)) {
+        reader_view_t fresh = {.wall_ms = view->wall_ms};
+        field_map_count (self->map, prefixes, &fresh, facts->counts);
+        facts->hidden = fresh.hidden;
+        kept_facts_note_counted (facts, prefixes);
+    }
+    memcpy (counts, facts->counts, (1 + prefixes.count) * sizeof *counts);
+    view->hidden = facts->hidden > view->hidden ? facts->hidden : view->hidden;
+}
+
+static bool s_names_own_value (const request_t *request)
+{
+    for (size_t i = 0; i < request->only.count; i++)
+        if (request->only.items[i].bytes.size == 0)
+            return true;
+    return false;
 }
 
 static void s_omit_value (get_reply_t *got)
@@ -60,35 +89,41 @@ static void s_omit_value (get_reply_t *got)
     got->has &= ~CODEC_BIT (get_reply, count);
 }
 
-bool selection_show (bytes_t frame, const object_t *object, reader_view_t *view, get_reply_t *got)
+bool selection_show (const selection_t *self, reader_view_t *view, get_reply_t *got)
 {
-    char why[LIMIT_SENTENCE_BYTES];
-    selection_t self;
-    request_decode (frame, &self.request, why, sizeof why);
-    const key_name_list_t *names = &self.request.only;
-    size_t counts = 1 + self.request.prefixes.count, kept = 0;
-    self.omitted = memory_new (counts, sizeof *self.omitted);
-    GIVE (get_reply, got, omitted, ((count_list_t){self.omitted, counts}));
-    bytes_map_init (&self.fields, names->count + object->siblings.count);
-    for (size_t i = 0; i < names->count; i++)
-        bytes_map_add (&self.fields, names->items[i].bytes, NAMED);
-    if (!bytes_map_has (&self.fields, bytes_text ("")))
+    size_t counts = 1 + self->request.prefixes.count;
+    count_t *omitted = memory_new (counts, sizeof *omitted);
+    GIVE (get_reply, got, omitted, ((count_list_t){omitted, counts}));
+    if (!s_names_own_value (&self->request))
         s_omit_value (got);
+    s_count_all (self, view, omitted);
+    view_fields (&self->part, view, &got->fields);
+    for (size_t i = 0; i < got->fields.count; i++)
+        field_map_tally (got->fields.items[i].name, self->request.prefixes, -1, omitted);
+    return got->has_value || omitted[0].count > 0;
+}
 
-    object_t rest = {.siblings = s_omit_simple (&self, object, view->wall_ms)};
-    view_fields (&rest, view, &got->fields);
-    for (size_t i = 0; i < got->fields.count; i++) {
-        field_values_t *field = &got->fields.items[i];
-        if (*bytes_map_add (&self.fields, field->name, 0) >= NAMED)
-            got->fields.items[kept++] = *field;
-        else {
-            s_omit (&self, field->name);
-            codec_clear (&field_values_schema, field);
-        }
+/* ---- counters ---- */
+
+bool selection_exceeds_limit (const selection_t *self)
+{
+    if (self->shown == self->whole || self->request.limit == 0)
+        return false;
+    size_t omitted = self->map->counters;
+    for (size_t i = 0; i < self->part.siblings.count; i++)
+        omitted -= sibling_is (&self->part.siblings.items[i], KINDS_COUNTED | KIND_MARK);
+    return omitted > self->request.limit;
+}
+
+bytes_t selection_carry_all (const selection_t *self)
+{
+    kept_state_t *kept = self->kept;
+    if (kept == NULL)
+        return counter_mark_carry (self->whole, NULL);
+    if (kept->map.counters > 0 && kept->shares.size == 0) {
+        bytes_t shares = counter_mark_carry (self->whole, NULL);
+        kept->shares = bytes_copy (shares.data, shares.size); /* without the buffer's spare room */
+        bytes_clear (&shares);
     }
-    got->fields.count = kept;
-    free (rest.siblings.items);
-    bytes_map_clear (&self.fields);
-    request_clear (&self.request);
-    return got->has_value || self.omitted[0].count > 0;
+    return bytes_lend (kept->shares);
 }

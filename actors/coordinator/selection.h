@@ -1,12 +1,39 @@
-/*  selection.h - a get with `only` shows the named fields, and counts the others. */
+/*  selection.h - the versions from which the reply to a get is made.
+ *
+ *  A get with `only` shows the named fields, and counts the others. It works on a part of the state
+ *  (core/key/field_map.h), and so does each get from a kept state (kept_states.h).
+ */
 #ifndef CARTWHEEL_SELECTION_H
 #define CARTWHEEL_SELECTION_H
 
-#include "core/key/view.h"
+#include "kept_states.h"
 
-/*  Fills `fields` and `omitted` of `got` for the checked request in `frame`. The fields borrow from
- *  the object. Removes the key's own value from `got`, unless `only` has an empty name. Returns
- *  true if anything was left out. */
-bool selection_show (bytes_t frame, const object_t *object, reader_view_t *view, get_reply_t *got);
+typedef struct {
+    const object_t *whole;
+    const object_t *shown; /* `whole`, or else `part` */
+    kept_state_t *kept;    /* It has the versions of `whole`; may be NULL. */
+    /* Internal, and valid only if `shown` is the part: */
+    object_t part;
+    request_t request;
+    field_map_t own_map;
+    const field_map_t *map;
+} selection_t;
+
+void selection_open (selection_t *self, const operation_t *operation, const object_t *whole,
+                     kept_state_t *kept);
+void selection_close (selection_t *self);
+
+/*  Returns key_expiry_last of the whole key. */
+uint64_t selection_last_ms (const selection_t *self);
+
+/*  Fills `fields` and `omitted` of `got` for a get with `only`. The fields borrow from the state.
+ *  Removes the key's own value from `got`, unless `only` has an empty name. Returns true if
+ *  anything was left out. */
+bool selection_show (const selection_t *self, reader_view_t *view, get_reply_t *got);
+
+/*  Returns true if the get has a `limit`, and leaves out more shares and marks than that. */
+bool selection_exceeds_limit (const selection_t *self);
+/*  Returns counter_mark_carry of the whole key. The caller clears it. */
+bytes_t selection_carry_all (const selection_t *self);
 
 #endif

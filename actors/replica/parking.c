@@ -39,6 +39,7 @@ typedef struct {
     size_t put_bytes; /* 0: it writes nothing */
     bool hot;         /* a client reads the record */
     bool digest;      /* The read accepts the record's hash in place of its state. */
+    bool large;       /* Its coordinator expects a large record. */
 } need_t;
 
 /*  Returns false for a message that is not about one key. */
@@ -53,7 +54,8 @@ static bool s_need (const message_t *message, need_t *need)
                          .hint = read->hint,
                          .gathers = read->whole,
                          .hot = !read->hint && !read->bulk,
-                         .digest = read->digest};
+                         .digest = read->digest,
+                         .large = read->large};
     else if (message->type == MESSAGE_mint)
         *need = (need_t){.key = mint->key,
                          .slot = mint->slot,
@@ -77,7 +79,7 @@ static bool s_is_cold (replica_t *self, const need_t *need, place_t place)
     uint8_t data[RECORD_HINT_KEY_BYTES];
     bool cold = false, gathers = need->gathers && gathering_is_due (self, need->hint);
     self->probed_digest = 0;
-    if (self->headers_first && need->digest && need->hot && !gathers) {
+    if ((self->headers_first || need->large) && need->digest && need->hot && !gathers) {
         int rc = read_answer_probe (self, place);
         if (rc == STORE_OK || rc == STORE_COLD)
             return rc == STORE_COLD;

@@ -13,6 +13,7 @@ libcore_a_SOURCES += \
 	%D%/decider.c %D%/decider.h \
 	%D%/expired_part.c %D%/expired_part.h \
 	%D%/field_index.c %D%/field_index.h \
+	%D%/field_map.c %D%/field_map.h \
 	%D%/import_expiry.c %D%/import_expiry.h \
 	%D%/import_fold.c %D%/import_fold.h \
 	%D%/import_plan.c %D%/import_plan.h \

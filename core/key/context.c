@@ -85,6 +85,16 @@ bool context_covers (const context_t *self, dot_t dot)
            context_find_dot (&self->ex, dot) < 0;
 }
 
+dot_t context_last_covered (const context_t *self, dot_t dot)
+{
+    if (!context_covers (self, dot))
+        return dot;
+    size_t at = s_position (&self->ex, dot);
+    bool excepted = at < self->ex.count && self->ex.items[at].actor == dot.actor;
+    dot.counter = excepted ? self->ex.items[at].counter - 1 : context_counter (self, dot.actor);
+    return dot;
+}
+
 /*  A scope as a context that borrows the scope's lists. */
 static context_t s_part (const scope_t *scope)
 {

@@ -40,6 +40,10 @@ uint64_t context_reach (const context_t *self, uint64_t actor);
 /*  Whether the common part covers the dot, which then holds for every field. */
 bool context_covers (const context_t *self, dot_t dot);
 
+/*  Returns the last dot of the run from `dot` on that the common part covers without a gap. Returns
+ *  `dot` if that is not covered. */
+dot_t context_last_covered (const context_t *self, dot_t dot);
+
 /*  Whether it covers a dot of that field. */
 bool context_covers_in (const context_t *self, bytes_t field, dot_t dot);
 

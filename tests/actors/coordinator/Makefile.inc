@@ -22,6 +22,7 @@ unit_tests += %D%/unit
 	%D%/test_follower_list.c \
 	%D%/test_get.c \
 	%D%/test_hedge.c \
+	%D%/test_kept_states.c \
 	%D%/test_keys.c \
 	%D%/test_lookup.c \
 	%D%/test_memory_budget.c \

@@ -29,6 +29,7 @@ typedef struct round {
     bool relaxed;            /* A pattern of --relaxed matches the key. */
     bool unreadable;         /* A read was refused, so only a SET without a read can succeed. */
     bool merged;             /* The last write may be missing at a majority. */
+    bool narrow;             /* The floor comes from a narrow context (shortcut.h). */
     uint64_t defeated_ms;    /* since when its writes have got `changed`; 0: they have not */
     uint64_t resume_ms;      /* when the key's pause (fairness.h) ends */
     bytes_t floor;           /* the context of the last write; owned */
@@ -53,6 +54,7 @@ struct rounds {
     size_t mean_bytes; /* of the recent reads and writes */
     size_t floor_bytes;
     unsigned pause;                  /* So many further rounds of SETs read first. */
+    uint64_t unlimited_ms;           /* Until then gets have no `limit`. */
     uint64_t seed;                   /* of the table, since strangers may choose keys */
     uint8_t put_id[CW_PUT_ID_BYTES]; /* random; its second half counts */
     /* Until these times, a partition counts as lacking a majority for plain or decided reads. */

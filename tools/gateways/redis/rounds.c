@@ -36,9 +36,10 @@ static void s_remember (flight_t *self, const write_reply_t *written)
     bool fits = round->rounds->floor_bytes < LIMIT_REDIS_FLOORS_BYTES;
     round->wait_for = r + written->acks <= service->cluster.n ? s_wait_for (&self->request) : NULL;
     round->merged = self->method == METHOD_MERGING;
-    if (written->context.size > 0)
+    if (written->context.size > 0) {
         round_set_floor (round, bytes_copy (written->context.data, written->context.size));
-    else if (self->copy.ends_ms == KEY_COPY_NEVER)
+        round->narrow = self->read.narrow;
+    } else if (self->copy.ends_ms == KEY_COPY_NEVER)
         round->floor_until_ms = 0;
     else /* The reply to an `expire` has no context, so the floor lacks the new expiry time. */
         round->floor_until_ms = self->began_ms + LIMIT_PURGE_WAIT_MS +
@@ -346,6 +347,16 @@ static void s_decide (flight_t *self)
     s_read (self);
 }
 
+/*  Reads the whole key, and lets the jobs run again. */
+static void s_widen (flight_t *self)
+{
+    flight_put_back (self);
+    flight_clear_read (self);
+    self->wide = true;
+    self->detailed = false;
+    s_read (self);
+}
+
 static void s_run (flight_t *self)
 {
     key_copy_init (&self->copy, &self->read, self->details, s_now_ms (self));
@@ -353,9 +364,7 @@ static void s_run (flight_t *self)
     if (narrow && !self->detailed &&
         (key_copy_needs_details (&self->copy) ||
          shortcut_hides_members (self->round, self->early, &self->copy))) {
-        flight_clear_read (self);
-        self->wide = true;
-        s_read (self);
+        s_widen (self);
         return;
     }
     if (s_is_refused (self)) {
@@ -390,6 +399,10 @@ static void s_run (flight_t *self)
         s_decide (self);
         return;
     }
+    if (self->read.narrow && self->copy.edited && self->copy.wiped) {
+        s_widen (self);
+        return;
+    }
     ordering_condition (self);
     if (self->detailed || !key_copy_needs_details (&self->copy)) {
         s_write (self);
@@ -418,6 +431,9 @@ static void s_got (order_t *order)
         s_run (self);
     else if (s_insist (self))
         return;
+    else if (order->call.status == CW_BAD_REQUEST &&
+             shortcut_drop_limit (self->round, &self->request))
+        s_send (self, CW_GET, order->call.options.timeout_ms, s_got);
     else if (order->call.status == CW_BAD_REQUEST && self->round->rounds->service->cluster.old)
         flight_fail (self, FATE_REFUSED, OLD_NODE);
     else if (s_has_second_try (self))

@@ -10,6 +10,8 @@
  *  has only a quarter of the time-out. */
 #define TIMEOUT_MIN_MS 1000
 #define NAMES_COUNT 1024u /* of one get */
+#define SHARES_COUNT 64u  /* of other fields; so many in a context cost less than a second read */
+#define OLDER_NODE_MS 10000u
 
 /*  The longest keys have a field for their tail (redis_layout.h), which a round has to see. */
 static bool s_may_have_tail (const round_t *round)
@@ -66,7 +68,9 @@ shortcut_t shortcut_choose (round_t *round, size_t count, method_t method)
         return SHORTCUT_NONE;
     if (shortcut != SHORTCUT_REPLACE)
         return shortcut;
-    bool blind = method == METHOD_MERGING && (round->relaxed || round->unreadable);
+    /* A SET deletes the key with the floor as its context, so that must have all shares. */
+    bool blind =
+        method == METHOD_MERGING && ((round->relaxed && !round->narrow) || round->unreadable);
     return blind && s_may_replace (round->rounds) ? shortcut : SHORTCUT_NONE;
 }
 
@@ -130,9 +134,12 @@ bool shortcut_narrow (const round_t *round, size_t count, request_t *get)
 {
     const job_t *first = TAILQ_FIRST (&round->waiting), *job = first;
     size_t words = 0;
+    bool limits = clock_now_ms () >= round->rounds->unlimited_ms;
     for (size_t i = 0; i < count; i++, job = TAILQ_NEXT (job, waiting)) {
         verb_needs_t needs = s_needs (&job->action);
         words += needs == NEEDS_HEAD ? 0 : job->action.count - 2;
+        /* Such a command may well delete the key. */
+        limits = limits && (needs != NEEDS_HEAD || action_class (&job->action) <= ACTION_RENEWAL);
         if (needs == NEEDS_ALL || needs == NEEDS_ITEMS || words > NAMES_COUNT)
             return false;
     }
@@ -143,6 +150,17 @@ bool shortcut_narrow (const round_t *round, size_t count, request_t *get)
         s_add_names (&job->action, &names);
     GIVE (request, get, only, names);
     GIVE (request, get, prefixes, redis_layout_prefixes ());
+    if (limits)
+        GIVE (request, get, limit, SHARES_COUNT);
+    return true;
+}
+
+bool shortcut_drop_limit (round_t *round, request_t *get)
+{
+    if (!HAS (request, get, limit))
+        return false;
+    round->rounds->unlimited_ms = clock_now_ms () + OLDER_NODE_MS;
+    get->has &= ~CODEC_BIT (request, limit);
     return true;
 }
 

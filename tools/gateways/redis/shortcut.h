@@ -5,6 +5,9 @@
  *  Their jobs run on a copy that presumes a string. If the reply does not bear that out, they run
  *  again in a round that reads. Other rounds read only the items that their commands name.
  *
+ *  If a key has many counters, the context of such a read is *narrow*: it lacks the shares of the
+ *  other items. It must not delete the key, or a concurrent increment would bring back their sums.
+ *
  *  Each function takes the first `count` waiting jobs of the round.
  */
 #ifndef CARTWHEEL_SHORTCUT_H
@@ -26,6 +29,9 @@ bool shortcut_needs_times (const round_t *round, size_t count);
 /*  Gives a get `only` and `prefixes`, which codec_clear frees. Returns false, and gives it nothing,
  *  if the jobs need the whole key. */
 bool shortcut_narrow (const round_t *round, size_t count, request_t *get);
+/*  Takes a get that a node has refused as malformed, as 0.6.0 does if it has a `limit`. Returns
+ *  true if it had one. This get then has none, and neither have those of the next seconds. */
+bool shortcut_drop_limit (round_t *round, request_t *get);
 /*  Returns true if a command of a set has met a hash, of which that get has left fields out. Only
  *  the whole key tells whether it is a native client's set. */
 bool shortcut_hides_members (const round_t *round, size_t count, const key_copy_t *copy);

@@ -31,7 +31,7 @@ class Shortcuts(Case):
 
     def test_refusals(self):
         for op, fields, name in (("get", {"only": [], "whole": True}, "only"), ("get", {"only": [1]}, "only"),
-                                 ("get", {"prefixes": []}, "prefixes"),
+                                 ("get", {"prefixes": []}, "prefixes"), ("get", {"limit": 1}, "limit"),
                                  ("write", {**SET, "persist": False, "keep_ttl": True}, "replace"),
                                  ("write", {**SET, "changes": [change("add")]}, "replace")):
             reply = self.client.op(op, key=b"refused", **fields)
@@ -101,6 +101,32 @@ class Shortcuts(Case):
                                ("DEL s h m", 3), ("EXISTS s h m", 0)):
             self.assertEqual(ask(command), reply, command)
             self.assertNotIn(b"other", ask.replies, command)
+
+    def count_many(self, key):
+        self.ask("write", key, w=3, changes=[change("add", b"f%d" % i) for i in range(200)])
+
+    def test_only_a_delete_of_the_key_carries_all_counters(self):
+        """Without their shares, a concurrent increment would bring back the sums of the other fields."""
+        ask = TappedGateway(self, self.cluster[0], "--relaxed", "relaxed*")
+        for key in "counters", "relaxed-counters":
+            for command in "DEL %s", "PEXPIRE %s 0":
+                self.count_many(key)
+                for other, reply in ("HINCRBY %s f7 1", 2), ("HSET %s f8 5", 0), ("HDEL %s f9", 1), ("HGET %s f7", b"2"):
+                    self.assertEqual(ask(other % key), reply)
+                    self.assertNotIn(b"f199", ask.replies, other)
+                self.assertEqual(ask(command % key), 1)
+                self.assertIn(b"f199", ask.requests[-1]["context"], command)
+            self.count_many(key)
+            self.assertEqual(ask("HINCRBY %s f7 1" % key), 2)
+            self.assertEqual(ask("SET %s text" % key), b"OK")
+            self.assertIn(b"f199", ask.requests[-1]["context"])
+
+    def test_a_node_of_0_6_0_gets_no_limit(self):
+        ask = TappedGateway(self, self.cluster[0])
+        ask.unknown = ("limit",)
+        self.count_many("older")
+        self.assertEqual(ask("HINCRBY older f7 1"), 2)
+        self.assertEqual(["limit" in request for request in ask.requests[:2]], [True, False])
 
     def test_a_node_before_0_6_0_is_named_as_the_cause_of_its_refusal(self):
         ask = TappedGateway(self, self.cluster[0])

@@ -1,0 +1,85 @@
+/*  kept_states.h - keeps large states by their hash, so that a get of a few fields need not fetch
+ *  and decode the whole key.
+ *
+ *  The first such get leaves the state here. If the next one finds the same state, it is decoded
+ *  and indexed. From then on gets ask all owners for digests (digests.h), and the kept state counts
+ *  as the answer of each owner that names its hash. So a get promises what it does without this
+ *  table, and a write need not invalidate anything.
+ *
+ *  After a change, a get fetches the state in a second round trip, from this node if it is an
+ *  owner. A key that changes between most gets is soon asked for whole again.
+ *
+ *  The table drops the least recently used states to stay within its memory, and unused ones after
+ *  a minute.
+ */
+#ifndef CARTWHEEL_KEPT_STATES_H
+#define CARTWHEEL_KEPT_STATES_H
+
+#include "core/key/field_map.h"
+#include "core/settings.h"
+#include "operation.h"
+
+#define KEPT_STATES_BYTES (32u << 20) /* less in a node with little memory (core/memory_share.h) */
+#define KEPT_STATES_MIN_BYTES 8192u   /* A smaller state is cheap to fetch. */
+#define KEPT_STATES_IDLE_US 60000000u
+#define KEPT_STATES_BUCKETS_COUNT 1024u
+
+/*  What replies say about the whole key. It holds while no version expires. */
+typedef struct {
+    uint64_t from_ms, until_ms; /* The first is included, the second is not. */
+    seen_times_t seen;          /* without shares */
+    uint64_t last_ms;           /* key_expiry_last of the whole key */
+    bool counted;               /* The following members are valid. */
+    key_name_list_t prefixes;   /* owned */
+    count_t counts[1 + LIMIT_PREFIXES_COUNT];
+    uint64_t hidden; /* as in reader_view_t */
+} kept_facts_t;
+
+typedef struct kept_state {
+    struct kept_state *next;          /* in its bucket */
+    struct kept_state *older, *newer; /* by their last use */
+    bytes_t key, state;
+    uint64_t key_hash, digest;
+    uint64_t used_us;
+    uint64_t bytes, index_bytes; /* what it is charged; what its index adds to that */
+    unsigned trust;              /* Gets ask for digests until they have found so many changes. */
+    bool indexed;                /* The following members are valid. */
+    object_t object;
+    field_map_t map;
+    kept_facts_t facts;
+    bytes_t shares; /* counter_mark_carry of the whole key, once a get has needed it */
+} kept_state_t;
+
+typedef struct {
+    uint64_t bytes, max_bytes;
+    size_t min_bytes; /* of a state */
+    kept_state_t *oldest, *newest;
+    kept_state_t *buckets[KEPT_STATES_BUCKETS_COUNT];
+} kept_states_t;
+
+/*  `self` is zeroed, and `memory_bytes` is as in setup_t. */
+void kept_states_init (kept_states_t *self, const settings_t *settings, uint64_t memory_bytes);
+void kept_states_clear (kept_states_t *self);
+/*  Drops the states that no get has used for long. */
+void kept_states_tick (kept_states_t *self, uint64_t now_us);
+
+/*  Returns true if the get is likely to find the kept state of its key. */
+bool kept_states_expect (const kept_states_t *self, const operation_t *operation);
+/*  Returns a view of the key's kept state if that has this hash, or else no bytes. */
+bytes_t kept_states_find (const kept_states_t *self, const operation_t *operation, uint64_t digest);
+
+/*  If all answers of the get are the kept state, returns it with its index. Otherwise returns NULL.
+ *  The result is valid until the next call that changes the table. */
+kept_state_t *kept_states_use (kept_states_t *self, const operation_t *operation, uint64_t now_us);
+/*  Takes a get that was answered from `object` instead. Keeps its state if that may pay. */
+void kept_states_note (kept_states_t *self, const operation_t *operation, const object_t *object,
+                       uint64_t now_us);
+
+/*  If the facts do not hold at this time, empties them and returns true. The caller then fills in
+ *  `seen` and `last_ms`. */
+bool kept_state_renew_facts (kept_state_t *self, uint64_t time_ms);
+/*  Notes that `counts` and `hidden` are filled in, for these prefixes. Very long ones are not
+ *  remembered. */
+void kept_facts_note_counted (kept_facts_t *self, key_name_list_t prefixes);
+
+#endif
