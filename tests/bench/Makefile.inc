@@ -130,7 +130,8 @@ bench-shim: all %D%/bench$(EXEEXT)
 
 # System calls for each request. Takes a few seconds.
 bench-calls: all %D%/bench$(EXEEXT)
-	%D%/bench$(EXEEXT) --rounds 1 --seconds 0.3 --only '^(one|three): (get|put), (1|64) client' $(abs_builddir)/cartwheeld loads
+	%D%/bench$(EXEEXT) --rounds 1 --seconds 0.3 --before '$(BENCH_BEFORE)' \
+		--only '^(one|three): (get|put), (1|64) client' $(abs_builddir)/cartwheeld loads
 
 # Disk, bytes written and CPU time of the store alone, by the size of a value. The cache and the log
 # between two checkpoints are in MiB, and begin with a node's defaults.
@@ -200,9 +201,10 @@ bench-redis-move: all
 	$(environment) $(PYTHON3) -B $(srcdir)/%D%/redis_move.py $${KEYS:-100000}
 .PHONY: bench-redis-move
 
-# The cost of tokens and of hot keys. Needs valgrind and --disable-lto.
+# The instructions of a get and a put, also with tokens. Needs valgrind. instructions.py explains
+# LOADS, REQUESTS and PROFILES.
 bench-instructions: all
-	$(environment) $(PYTHON3) -B $(srcdir)/%D%/instructions.py
+	$(environment) BENCH_BEFORE='$(BENCH_BEFORE)' $(PYTHON3) -B $(srcdir)/%D%/instructions.py
 .PHONY: bench-instructions
 
 # The cost of membership with up to 1,000 nodes, on virtual time. Takes minutes. BENCH_SIZE='100
