@@ -66,6 +66,7 @@ typedef struct {
     effects_t effects;
     drop_counters_t drops;
     uint64_t effects_lost; /* of effects.lost, how many are counted */
+    uint64_t now_us;       /* when the last wait ended, or the last step began */
     uint64_t wake_us;      /* the time of the role's next tick */
     uint64_t rest_us;      /* when turns without a wait are interrupted; 0: there are none */
     uint64_t stop_timeout_us;
@@ -223,9 +224,9 @@ static void s_carry_out (shell_t *self)
 
 static void s_step (shell_t *self, event_t *event)
 {
+    event->now_us = self->now_us = host_now_us ();
     if (self->halted)
         return;
-    event->now_us = host_now_us ();
     uint64_t wall_us = host_wall_us ();
     event->wall_ms = wall_us / 1000;
     event->wall_us = (uint16_t) (wall_us % 1000);
@@ -244,8 +245,7 @@ static void s_step_kind (shell_t *self, event_kind_t kind)
     s_step (self, &event);
 }
 
-/*  Returns when the step began. */
-static uint64_t s_step_message (shell_t *self, message_t *message)
+static void s_step_message (shell_t *self, message_t *message)
 {
     s_tell_transport (self, message);
     if (message->type == MESSAGE_allowed_keys)
@@ -253,19 +253,18 @@ static uint64_t s_step_message (shell_t *self, message_t *message)
     event_t event = {.kind = EVENT_MESSAGE, .message = message};
     s_step (self, &event);
     message_destroy (&message);
-    return event.now_us;
 }
 
 /*  The next message that can be stepped without a wait for the disk, or NULL. `taken` is set if any
- *  came, even one that is parked now. `now_us` may be one step old. */
-static message_t *s_next (shell_t *self, uint64_t now_us, bool *unparks, bool *taken)
+ *  came, even one that is parked now. */
+static message_t *s_next (shell_t *self, bool *unparks, bool *taken)
 {
     message_t *message = *unparks ? self->role->unpark (self->core, host_now_us ()) : NULL;
     *unparks = message != NULL;
     while (!message && (message = transport_next (self->transport))) {
         *taken = true;
         if (self->role->park)
-            self->role->park (self->core, &message, now_us);
+            self->role->park (self->core, &message, self->now_us);
     }
     return message;
 }
@@ -275,15 +274,15 @@ static bool s_drain_transport (shell_t *self, bool has_read)
 {
     bool stepped = false, taken = has_read;
     message_t *message;
-    uint64_t flush_us = 0, now_us = self->role->park ? host_now_us () : 0;
-    while ((message = s_next (self, now_us, &has_read, &taken))) {
-        now_us = s_step_message (self, message);
-        if (stepped && now_us >= flush_us) {
+    uint64_t flush_us = 0;
+    while ((message = s_next (self, &has_read, &taken))) {
+        s_step_message (self, message);
+        if (stepped && self->now_us >= flush_us) {
             transport_flush_peers (self->transport);
             s_flush_clients (self);
         }
-        if (now_us >= flush_us)
-            flush_us = now_us + BUNDLE_US;
+        if (self->now_us >= flush_us)
+            flush_us = self->now_us + BUNDLE_US;
         stepped = true;
     }
     s_flush_clients (self);
@@ -298,10 +297,9 @@ static size_t s_drain_clients (shell_t *self, client_socket_t *socket, zmq_polli
     if (!socket || !(item->revents & ZMQ_POLLIN))
         return 0;
     self->replied &= self->spare != NULL;
-    uint64_t now_us = host_now_us ();
-    uint64_t until_us = now_us + CLIENTS_US, flush_us = now_us + FLUSH_US;
+    uint64_t until_us = self->now_us + CLIENTS_US, flush_us = self->now_us + FLUSH_US;
     for (size_t taken = 0;
-         taken < LIMIT_DRAIN_MESSAGES || now_us < until_us || client_socket_has_rest (socket);
+         taken < LIMIT_DRAIN_MESSAGES || self->now_us < until_us || client_socket_has_rest (socket);
          taken++) {
         event_t event = {.kind = EVENT_REQUEST};
         client_socket_outcome_t outcome = client_socket_next (socket, &event);
@@ -314,11 +312,11 @@ static size_t s_drain_clients (shell_t *self, client_socket_t *socket, zmq_polli
             bytes_clear (&event.frame);
             self->asked_us = event.now_us;
             requests++;
-        }
-        now_us = host_now_us ();
-        if (now_us >= flush_us) {
+        } else
+            self->now_us = host_now_us ();
+        if (self->now_us >= flush_us) {
             transport_flush (self->transport);
-            flush_us = now_us + FLUSH_US;
+            flush_us = self->now_us + FLUSH_US;
         }
     }
     return requests;
@@ -326,7 +324,7 @@ static size_t s_drain_clients (shell_t *self, client_socket_t *socket, zmq_polli
 
 static bool s_tick (shell_t *self)
 {
-    if (self->wake_us == UINT64_MAX || host_now_us () < self->wake_us)
+    if (self->now_us < self->wake_us)
         return false;
     transport_flush (self->transport); /* answers wait for no background work */
     self->wake_us = UINT64_MAX;
@@ -401,6 +399,7 @@ static void s_set_item (zmq_pollitem_t *item, void *handle, bool used)
 {
     bool known = item->socket == handle;
     item->socket = handle;
+    item->fd = -1; /* A new socket may have the address of a closed one. */
     item->events = ZMQ_POLLIN;
     if (used || !known)
         poll_used (item);
@@ -420,7 +419,8 @@ static void s_turn (shell_t *self)
 {
     size_t count;
     zmq_pollitem_t *items = transport_items (self->transport, &count);
-    s_set_item (&items[ITEM_PIPE], zsock_resolve (self->pipe), false);
+    if (!items[ITEM_PIPE].socket)
+        s_set_item (&items[ITEM_PIPE], zsock_resolve (self->pipe), false);
     s_set_item (&items[ITEM_CLIENTS], self->clients ? client_socket_handle (self->clients) : NULL,
                 self->replied);
     s_set_item (&items[ITEM_SPARE], self->spare ? client_socket_handle (self->spare) : NULL,
@@ -429,6 +429,7 @@ static void s_turn (shell_t *self)
     self->replied = false;
     if (poll_sockets (items, count, s_rest (self, s_timeout (self))) < 0)
         return; /* a signal */
+    self->now_us = host_now_us ();
     bool commanded = (items[ITEM_PIPE].revents & ZMQ_POLLIN) != 0;
     bool stepped = s_drain_transport (self, items[ITEM_READS].revents != 0);
     size_t requests = s_drain_clients (self, self->clients, &items[ITEM_CLIENTS]);
@@ -443,10 +444,9 @@ static void s_turn (shell_t *self)
     if (stepped)
         s_step_kind (self, EVENT_DRAINED);
     s_count_limits (self);
-    uint64_t now_us = host_now_us ();
-    scheduling_note (&self->scheduling, requests, now_us);
+    scheduling_note (&self->scheduling, requests, self->now_us);
     char line[LIMIT_SENTENCE_BYTES];
-    while (drop_counters_line (&self->drops, now_us, line, sizeof line))
+    while (drop_counters_line (&self->drops, self->now_us, line, sizeof line))
         s_log (self, LEVEL_WARNING, line);
     s_flush_clients (self);
     transport_flush (self->transport);

@@ -247,5 +247,7 @@ void connection_limit_destroy (connection_limit_t **self_p)
 
 unsigned connection_limit_news (connection_limit_t *self)
 {
+    if (atomic_load_explicit (&self->news, memory_order_relaxed) == 0)
+        return 0; /* Each turn asks, and an exchange is slow. */
     return atomic_exchange_explicit (&self->news, 0, memory_order_relaxed);
 }

@@ -98,15 +98,18 @@ typedef struct {
     size_t count;    /* messages that were added */
     size_t taken;    /* of them, from the front, no longer the batch's */
     size_t capacity; /* of items */
-    message_t **items;
-    uint64_t bytes; /* of all of them; under way until the batch is freed */
+    uint64_t bytes;  /* of all of them; under way until the batch is freed */
     load_t *load;
+    message_t *items[];
 } batch_t;
+
+#define BATCH_BYTES(capacity) (sizeof (batch_t) + (capacity) * sizeof (message_t *))
+#define BATCH_FIRST_COUNT 8u
 
 static batch_t *s_batch_new (load_t *load)
 {
-    batch_t *batch = memory_new (1, sizeof *batch);
-    batch->load = load;
+    batch_t *batch = memory_resize (NULL, BATCH_BYTES (BATCH_FIRST_COUNT), 1);
+    *batch = (batch_t){.capacity = BATCH_FIRST_COUNT, .load = load};
     atomic_fetch_add_explicit (&load->users, 1, memory_order_relaxed);
     return batch;
 }
@@ -117,7 +120,6 @@ static void s_batch_destroy (batch_t *batch)
         message_destroy (&batch->items[batch->taken++]);
     atomic_fetch_sub_explicit (&batch->load->bytes, batch->bytes, memory_order_relaxed);
     s_load_leave (batch->load);
-    free (batch->items);
     free (batch);
 }
 
@@ -269,8 +271,8 @@ size_t outbox_add (outbox_t *self, message_t **message_p)
     batch->bytes += bytes;
     atomic_fetch_add_explicit (&self->load->bytes, bytes, memory_order_relaxed);
     if (batch->count == batch->capacity) {
-        batch->capacity = batch->capacity ? batch->capacity * 4 : 8;
-        batch->items = memory_resize (batch->items, batch->capacity, sizeof *batch->items);
+        batch->capacity *= 4;
+        batch = self->batch = memory_resize (batch, BATCH_BYTES (batch->capacity), 1);
     }
     batch->items[batch->count++] = *message_p;
     *message_p = NULL;

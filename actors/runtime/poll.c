@@ -17,13 +17,12 @@ static bool s_ask (zmq_pollitem_t *item)
     return item->revents != 0;
 }
 
-static struct pollfd s_descriptor (const zmq_pollitem_t *item)
+static struct pollfd s_descriptor (zmq_pollitem_t *item)
 {
-    struct pollfd descriptor = {.fd = item->fd > 0 ? item->fd : -1, .events = POLLIN};
-    size_t size = sizeof descriptor.fd;
-    if (item->socket)
-        zmq_getsockopt (item->socket, ZMQ_FD, &descriptor.fd, &size);
-    return descriptor;
+    size_t size = sizeof item->fd;
+    if (item->socket && item->fd <= 0)
+        zmq_getsockopt (item->socket, ZMQ_FD, &item->fd, &size);
+    return (struct pollfd){.fd = item->socket || item->fd > 0 ? item->fd : -1, .events = POLLIN};
 }
 
 int poll_sockets (zmq_pollitem_t *items, size_t count, int64_t timeout_us)

@@ -13,7 +13,8 @@
 #include <czmq.h>
 
 /*  Waits until a socket is ready, or `timeout_us` are over (-1: never). An item without a socket
- *  waits until its `fd` is readable; it is passed over unless that is above 0.
+ *  waits until its `fd` is readable; it is passed over unless that is above 0. An item with a
+ *  socket keeps the socket's descriptor in `fd`, which must be 0 or less if the socket is new.
  *
  *  On entry, `revents` of an item must not be 0 if its socket is new, or was used since the last
  *  call. Afterwards it says what the socket is ready for. If the socket was ready, `revents` may

@@ -15,6 +15,7 @@ struct transport {
     transport_options_t options;
     inbox_t *inbox;
     outbox_t *outboxes[ROLE_COUNT]; /* to roles here; NULL until needed */
+    unsigned unflushed;             /* a bit for each of them that may have messages */
     void *router;                   /* for peers, or NULL */
     connection_limit_t *limit;      /* of the ROUTER */
     peer_sockets_t *dealers;
@@ -185,6 +186,7 @@ static void s_send_here (transport_t *self, role_id_t role, message_t **message_
     if (!self->outboxes[role])
         self->outboxes[role] =
             outbox_new_within (self->options.prefix, role, self->options.memory_bytes);
+    self->unflushed |= 1u << role;
     size_t lost = outbox_add (self->outboxes[role], message_p);
     drop_counters_add (self->options.drops, DROP_MAILBOX, lost, role_name (role));
 }
@@ -192,9 +194,8 @@ static void s_send_here (transport_t *self, role_id_t role, message_t **message_
 void transport_flush (transport_t *self)
 {
     transport_flush_peers (self);
-    for (role_id_t role = 0; role < ROLE_COUNT; role++) {
-        if (!self->outboxes[role])
-            continue;
+    for (; self->unflushed != 0; self->unflushed &= self->unflushed - 1) {
+        role_id_t role = (role_id_t) __builtin_ctz (self->unflushed);
         size_t lost = outbox_flush (self->outboxes[role]);
         if (role != ROLE_COORDINATOR) /* which stops first, while the others still report to it */
             drop_counters_add (self->options.drops, DROP_MAILBOX, lost, role_name (role));
