@@ -2,21 +2,19 @@
  *
  *  skim_check bounds the input. A reader then takes the values in order, and checks each against
  *  the schema. The item starts zeroed, so it can be cleared after a failure at any point. Client
- *  requests may have any fields, so they are read as a msgpack-c tree.
+ *  requests may have any fields, so they are read as a tree.
  */
 #include "codec.h"
 
 #include <assert.h>
 #include <math.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "codec_parts.h"
 #include "memory.h"
 #include "skim.h"
 #include "token.h"
-
-/*  Most requests fit, larger ones grow. malloc is fastest for blocks of up to 1 KiB. */
-#define ZONE_CHUNK_BYTES 960u
 
 typedef struct {
     bytes_t input;
@@ -25,28 +23,64 @@ typedef struct {
 
 static const char *s_read_record (reader_t *reader, const schema_t *schema, void *item);
 
+/*  Takes the next value; of an array or a map only the head. */
+static msgpack_object s_take (reader_t *reader)
+{
+    msgpack_object value = {.via.str = {0}};
+    reader->offset += token_read (reader->input, reader->offset, &value);
+    return value;
+}
+
 /* ---- the tree ---- */
+
+/*  Returns room for the `count` values of the container whose head was just taken. */
+static msgpack_object *s_tree_room (tree_t *self, reader_t reader, size_t count)
+{
+    if (count > self->left) { /* once, because all remaining values then fit */
+        for (self->left = 0; reader.offset < reader.input.size; self->left++)
+            s_take (&reader);
+        self->next = self->more = memory_resize (NULL, self->left, sizeof *self->more);
+    }
+    self->left -= count;
+    self->next += count;
+    return self->next - count;
+}
+
+/*  Reads `count` values with their contents. skim_check has bounded the depth. */
+__attribute__ ((flatten)) static void s_tree_read (tree_t *self, reader_t *reader,
+                                                   msgpack_object *values, size_t count)
+{
+    _Static_assert(sizeof (msgpack_object_kv) == 2 * sizeof (msgpack_object), "a pair");
+    for (msgpack_object *value = values; value < values + count; value++) {
+        reader->offset += token_read (reader->input, reader->offset, value);
+        bool map = value->type == MSGPACK_OBJECT_MAP;
+        if (!map && value->type != MSGPACK_OBJECT_ARRAY)
+            continue;
+        size_t inside = map ? 2 * (size_t) value->via.map.size : value->via.array.size;
+        msgpack_object *items = s_tree_room (self, *reader, inside);
+        if (map)
+            value->via.map.ptr = (msgpack_object_kv *) items;
+        else
+            value->via.array.ptr = items;
+        s_tree_read (self, reader, items, inside);
+    }
+}
 
 const char *codec_tree (tree_t *self, bytes_t input, size_t items)
 {
     const char *wrong = skim_check (input, LIMIT_NESTING_DEPTH, items);
     if (wrong != NULL)
         return wrong;
-    if (!msgpack_zone_init (&self->zone, ZONE_CHUNK_BYTES))
-        return "there is no memory to decode it";
-    size_t offset = 0;
-    msgpack_unpack_return rc =
-        msgpack_unpack ((const char *) input.data, input.size, &offset, &self->zone, &self->root);
-    if (rc == MSGPACK_UNPACK_SUCCESS && offset == input.size)
-        return NULL;
-    codec_tree_clear (self);
-    return rc == MSGPACK_UNPACK_NOMEM_ERROR ? "there is no memory to decode it"
-                                            : "it is not MessagePack";
+    self->more = NULL;
+    self->next = self->few;
+    self->left = TREE_FEW_COUNT;
+    s_tree_read (self, &(reader_t){.input = input}, &self->root, 1);
+    return NULL;
 }
 
 void codec_tree_clear (tree_t *self)
 {
-    msgpack_zone_destroy (&self->zone);
+    free (self->more);
 }
 
 /* ---- single values ---- */
@@ -134,14 +168,6 @@ const char *codec_value (const field_t *field, const msgpack_object *value, void
 }
 
 /* ---- records ---- */
-
-/*  Takes the next value; of an array or a map only the head. */
-static msgpack_object s_take (reader_t *reader)
-{
-    msgpack_object value = {.via.str = {0}};
-    reader->offset += token_read (reader->input, reader->offset, &value);
-    return value;
-}
 
 static void s_skip (reader_t *reader)
 {

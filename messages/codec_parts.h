@@ -31,10 +31,15 @@ uint64_t codec_number (const field_t *field, const void *member);
 /*  A RAW value as it is on the wire: nil when it is empty. */
 bytes_t codec_raw (bytes_t raw);
 
-/*  The objects that msgpack-c made of bytes that skim_check has passed. */
+#define TREE_FEW_COUNT 32u /* Most requests have no more names and values. */
+
+/*  The values of bytes that skim_check has passed, as msgpack-c's objects. It must not be moved. */
 typedef struct {
-    msgpack_zone zone;
     msgpack_object root; /* its runs of bytes point into the input */
+    msgpack_object few[TREE_FEW_COUNT];
+    msgpack_object *more; /* on the heap, if `few` is too small */
+    msgpack_object *next; /* the first free object of those two, ... */
+    size_t left;          /* ... and how many are free */
 } tree_t;
 
 /*  NULL, or what is wrong with the input; then there is nothing to clear. */

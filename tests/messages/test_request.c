@@ -320,6 +320,31 @@ Test (request, fields_are_views_into_the_input)
     bytes_clear (&input);
 }
 
+/*  The lists grow until the decoder's tree moves to the heap, at each of its levels in turn. */
+Test (request, nested_lists_of_each_length_are_kept)
+{
+    for (unsigned count = 1; count <= 40; count++) {
+        buffer_t text;
+        buffer_init (&text, SIZE_MAX);
+        buffer_print (&text, "{'op' 'plan' 'join' [");
+        for (unsigned i = 1; i <= count; i++)
+            buffer_print (&text, "{'name' 'n' 'weight' %u} ", i);
+        buffer_print (&text, "] 'leave' ['a' 'b'] 'timeout' 7}");
+        bytes_t input = notation ((const char *) text.data);
+        request_t request;
+        char why[WHY_BYTES];
+        cr_assert_eq (request_decode (input, &request, why, sizeof why), OP_PLAN, "%s", why);
+        cr_assert_eq (request.join.count, count);
+        for (unsigned i = 1; i <= count; i++)
+            cr_assert_eq (request.join.items[i - 1].weight, i);
+        cr_assert (bytes_equal (request.leave.items[1].name, bytes_text ("b")));
+        cr_assert_eq (request.timeout, 7);
+        request_clear (&request);
+        bytes_clear (&input);
+        buffer_clear (&text);
+    }
+}
+
 Test (request, lists_of_a_plan_are_kept)
 {
     bytes_t input =
