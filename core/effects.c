@@ -11,13 +11,14 @@
 
 static void s_effect_clear (effect_t *effect)
 {
-    message_destroy (&effect->message);
+    if (effect->message != NULL)
+        message_destroy (&effect->message);
     bytes_clear (&effect->endpoint);
     bytes_clear (&effect->client);
     bytes_clear (&effect->frame);
     bytes_clear (&effect->instead);
-    free (effect->text);
-    memset (effect, 0, sizeof *effect);
+    if (effect->text != NULL)
+        free (effect->text);
 }
 
 void effects_init (effects_t *self)

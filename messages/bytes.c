@@ -75,19 +75,19 @@ bytes_t bytes_take (bytes_t *from)
     return taken;
 }
 
-/*  The last owner frees the memory. */
-static void s_leave (shared_t *shared)
+/*  The last owner frees the memory. Without this part, bytes_clear is small enough to inline. */
+__attribute__ ((noinline)) static void s_release (uint8_t *data, shared_t *owner)
 {
-    if (atomic_fetch_sub_explicit (&shared->users, 1, memory_order_acq_rel) == 1)
-        shared->free (shared);
+    if (owner == BYTES_ALONE)
+        free (data);
+    else if (atomic_fetch_sub_explicit (&owner->users, 1, memory_order_acq_rel) == 1)
+        owner->free (owner);
 }
 
 void bytes_clear (bytes_t *self)
 {
-    if (self->owner == BYTES_ALONE)
-        free (self->data);
-    else if (self->owner != NULL)
-        s_leave (self->owner);
+    if (self->owner != NULL)
+        s_release (self->data, self->owner);
     *self = (bytes_t){0};
 }
 
@@ -138,7 +138,8 @@ void buffer_trim (buffer_t *self)
     self->overflowed = false;
 }
 
-int buffer_reserve (buffer_t *self, size_t size)
+/*  Few appends get here, so flattened callers shall not have a copy for each. */
+__attribute__ ((noinline)) int buffer_reserve (buffer_t *self, size_t size)
 {
     if (size > self->maximum - self->size) {
         self->overflowed = true;

@@ -127,7 +127,9 @@ static size_t s_length (const schema_t *schema, const void *item)
     return count;
 }
 
-static int s_encode_record (const schema_t *schema, const void *item, buffer_t *buffer)
+/*  It is flattened, because a call for each field would cost more than the field's bytes. */
+__attribute__ ((flatten)) static int s_encode_record (const schema_t *schema, const void *item,
+                                                      buffer_t *buffer)
 {
     if (schema->shape == SHAPE_MAP)
         return s_encode_map (schema, item, buffer);
