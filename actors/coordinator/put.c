@@ -98,12 +98,12 @@ static void s_answer_missing (coordinator_t *self, operation_t *operation, uint6
 
 /* ---- the beginning ---- */
 
-static bytes_t s_random_id (rng_t *rng)
+static bytes_t s_random_id (operation_t *operation, rng_t *rng)
 {
     uint64_t words[LIMIT_PUT_ID_BYTES / sizeof (uint64_t)];
     for (size_t i = 0; i < sizeof words / sizeof *words; i++)
         words[i] = rng_next (rng);
-    return bytes_copy (words, sizeof words);
+    return operation_keep (operation, bytes_view (words, sizeof words));
 }
 
 bool put_replicate (coordinator_t *self, operation_t *operation, uint64_t now_us,
@@ -135,7 +135,7 @@ bool put_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, ef
                  (operation->op == OP_DELETE && self->settings.policy == POLICY_LAST_WRITE_WINS);
     operation->write.own_id = makes && operation->write.put_id.size == 0;
     if (operation->write.own_id)
-        operation->write.put_id = s_random_id (&self->rng);
+        operation->write.put_id = s_random_id (operation, &self->rng);
     if (operation->write.lookup.required)
         return s_lookup (self, operation, now_us, effects);
     return s_ask_home (self, operation, now_us, effects);

@@ -127,9 +127,10 @@ static size_t s_distinct_in (const quorum_t *self, uint32_t set, unsigned among)
     uint64_t nodes[LIMIT_N];
     size_t count = 0;
     for (int hints = 0; hints < (among & self->far ? 1 : 2); hints++)
-        for (size_t i = 0; i < self->count; i++) {
-            const attempt_state_t *attempt = &self->items[i];
-            if (!(set >> i & 1) || attempt->hint != (hints == 1) || (slots >> attempt->slot & 1))
+        for (uint32_t left = set; left != 0; left &= left - 1) {
+            const attempt_state_t *attempt = &self->items[__builtin_ctz (left)];
+            set &= attempt->hint ? UINT32_MAX : ~(left & -left); /* The second pass has hints. */
+            if (attempt->hint != (hints == 1) || (slots >> attempt->slot & 1))
                 continue;
             bool again = attempt->hint && s_owns_first (self, attempt->node);
             for (size_t j = 0; j < count && !again; j++)

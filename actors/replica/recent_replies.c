@@ -7,7 +7,7 @@
 const uint64_t *recent_replies_answered (const recent_replies_t *self, address_t to,
                                          const read_t *read, uint64_t now_us)
 {
-    for (size_t i = 0; i < RECENT_REPLIES_COUNT; i++)
+    for (size_t i = 0; now_us < self->until_us && i < RECENT_REPLIES_COUNT; i++)
         if (now_us < self->items[i].until_us && self->items[i].request == read->request &&
             self->items[i].slot == read->slot && self->items[i].hint == read->hint &&
             self->items[i].to.node == to.node && self->items[i].to.role == to.role)
@@ -26,5 +26,7 @@ void recent_replies_note (recent_replies_t *self, address_t to, const read_reply
     self->items[self->next].slot = reply->slot;
     self->items[self->next].hint = hint;
     self->items[self->next].until_us = now_us + reply->state.size / BYTES_A_US;
+    if (self->items[self->next].until_us > self->until_us)
+        self->until_us = self->items[self->next].until_us;
     self->next = (self->next + 1) % RECENT_REPLIES_COUNT;
 }

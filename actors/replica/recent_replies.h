@@ -25,7 +25,8 @@ typedef struct {
         bool hint;
         uint64_t until_us; /* when it has arrived, or is lost */
     } items[RECENT_REPLIES_COUNT];
-    size_t next; /* the oldest */
+    size_t next;       /* the oldest */
+    uint64_t until_us; /* the latest of those of the items */
 } recent_replies_t;
 
 /*  The slot version of a recent large reply to this read, if that reply may still arrive; else
