@@ -409,11 +409,15 @@ int btrees_adopt (btrees_t *self, const btrees_t *copy)
     return copy->guarded && !self->guarded ? s_guard (self) : 0;
 }
 
-/*  Replaces the current key's value. */
+/*  Replaces the current key's value. A proposal doubles a record until its commit. A move to
+ *  other cells and back would add a quarter to the instructions of a conditional write. */
 static int s_replace (btrees_t *self, btree_t *tree, bytes_t value)
 {
     bytes_t key = s_view (&tree->key);
-    stub_t stub = stub_plan (tree->page_bytes, key, value.size, &tree->stub);
+    stub_t stub;
+    if (!record_has_proposal (value) ||
+        !stub_stretch (tree->page_bytes, value.size, &tree->stub, &stub))
+        stub = stub_plan (tree->page_bytes, key, value.size, &tree->stub);
     int error = stub.count > 0 && !self->guarded ? s_guard (self) : 0;
     if (!error && tree->based)
         error = s_free_base (self, tree);

@@ -12,7 +12,10 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
+#include "messages/codec.h"
 #include "messages/limits.h"
+
+#define FIXARRAY 0x90u /* MessagePack begins a short array with this plus its count. */
 
 /* The offsets of the header's fields. */
 enum { AT_MAGIC = 0, AT_VERSION = 2, AT_FLAGS = 3, AT_LIVE = 4 };
@@ -121,6 +124,13 @@ int record_decode_header (bytes_t input, stored_t *record, const char **why)
 bool record_has_parts (bytes_t input)
 {
     return input.size > AT_FLAGS && (input.data[AT_FLAGS] & (RECORD_ENDS | RECORD_TYPED));
+}
+
+/*  The proposal is the last member of a state, and is written only if it is not empty. */
+bool record_has_proposal (bytes_t input)
+{
+    return input.size > RECORD_HEADER_BYTES &&
+           input.data[RECORD_HEADER_BYTES] == FIXARRAY + offsetof (object_index_t, proposal) + 1;
 }
 
 bytes_t record_key (uint8_t *data, uint32_t partition, uint64_t hash, bytes_t key)

@@ -51,6 +51,8 @@ int record_decode_header (bytes_t input, stored_t *record, const char **why);
 
 /*  Returns true if the record has parts that change alone: fields, counters or an expiry time. */
 bool record_has_parts (bytes_t input);
+/*  Returns true if the record has an open proposal, which the next write usually removes. */
+bool record_has_proposal (bytes_t input);
 
 /*  A key of STORE_DATA: partition (2 bytes), hash of the key (8), key; numbers are big-endian.
  *  `data` has room for RECORD_KEY_BYTES. */

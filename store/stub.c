@@ -94,6 +94,16 @@ stub_t stub_plan (size_t page_bytes, bytes_t key, size_t value_bytes, const stub
     return best;
 }
 
+bool stub_stretch (size_t page_bytes, size_t value_bytes, const stub_t *former, stub_t *stretched)
+{
+    *stretched = (stub_t){former->count, former->per_slab, value_bytes, {0}};
+    size_t entry = former->count == 0
+                       ? value_bytes
+                       : stub_tag_bytes (stretched) + stub_head_bytes (stretched, page_bytes);
+    return value_bytes >= former->value_bytes && value_bytes <= page_bytes / 2 &&
+           !leaf_overflows (page_bytes, entry);
+}
+
 void stub_encode (const stub_t *self, uint8_t *data)
 {
     data[AT_MAGIC] = STUB_MAGIC;

@@ -29,6 +29,11 @@ typedef struct {
  *  the tag, so the choice can change between versions. */
 stub_t stub_plan (size_t page_bytes, bytes_t key, size_t value_bytes, const stub_t *former);
 
+/*  Returns true if a larger value fits where `former` is: in its leaf, beside the same cells.
+ *  `stretched` then gets the plan. A long head wastes disk space, so this suits only a value that
+ *  soon shrinks again. */
+bool stub_stretch (size_t page_bytes, size_t value_bytes, const stub_t *former, stub_t *stretched);
+
 /*  The bytes of the value that follow the tag. The cells hold the rest, and then zeros. */
 size_t stub_head_bytes (const stub_t *self, size_t page_bytes);
 

@@ -137,6 +137,30 @@ Test (btrees, a_value_that_changes_its_size_leaves_no_cell_behind)
     }
 }
 
+/*  Makes the values begin like a record with or without an open proposal. */
+static void s_propose (bool open)
+{
+    const object_t state = {.revisions = bytes_text ("r"), .proposal = bytes_view ("p", open)};
+    buffer_t encoded;
+    buffer_init (&encoded, WHOLE);
+    cr_assert_eq (codec_encode (&object_schema, &state, &encoded), 0);
+    memcpy (s_data + RECORD_HEADER_BYTES, encoded.data, encoded.size);
+    buffer_clear (&encoded);
+}
+
+Test (btrees, a_proposal_keeps_the_cell_of_its_record)
+{
+    const size_t sizes[] = {ONE_CELL, TWO_CELLS, ONE_CELL, TWO_CELLS, TWO_CELLS, OVERFLOWING};
+    const bool open[] = {false, true, false, true, false, true};
+    const uint32_t entries[] = {2, 2, 2, 2, 3, 1};
+    for (size_t i = 0; i < sizeof sizes / sizeof sizes[0]; i++) {
+        s_propose (open[i]);
+        s_write (sizes[i]);
+        s_expect (sizes[i]);
+        cr_assert_eq (s_entries ("data.db"), entries[i], "step %zu", i);
+    }
+}
+
 Test (btrees, a_value_of_0_3_0_gets_a_cell_when_it_is_written_and_0_3_0_is_locked_out)
 {
     s_write (WHOLE);

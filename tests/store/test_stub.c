@@ -57,6 +57,20 @@ Test (stub, a_whole_value_keeps_its_place_in_the_leaf)
     cr_assert (grown == s_percent (4096, 660) && shrunk == grown);
 }
 
+Test (stub, a_value_stretches_until_its_entry_would_overflow)
+{
+    const stub_t whole = {.value_bytes = 500}, one = {1, 5, 800, {0}}, two = {2, 5, 1600, {0}};
+    stub_t plan;
+    cr_assert (stub_stretch (4096, 1006, &whole, &plan) && plan.count == 0);
+    cr_assert_not (stub_stretch (4096, 1007, &whole, &plan));
+    cr_assert (stub_stretch (4096, 1785, &one, &plan) && plan.count == 1 && plan.per_slab == 5);
+    cr_assert_eq (stub_tag_bytes (&plan) + stub_head_bytes (&plan, 4096), 1006);
+    cr_assert_not (stub_stretch (4096, 1786, &one, &plan));
+    cr_assert_not (stub_stretch (4096, 799, &one, &plan), "a smaller value gets its own plan");
+    cr_assert (stub_stretch (4096, 2048, &two, &plan) && plan.count == 2);
+    cr_assert_not (stub_stretch (4096, 2049, &two, &plan));
+}
+
 Test (stub, each_plan_holds_its_value_and_nothing_overflows)
 {
     unsigned wrong = 0;
