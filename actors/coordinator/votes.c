@@ -84,20 +84,19 @@ static unsigned s_expected (const coordinator_t *self, const operation_t *operat
 }
 
 /*  Returns true if the attempts with these results are a quorum. */
-static bool s_is_quorum (const coordinator_t *self, const operation_t *operation, unsigned results)
+static bool s_is_quorum (const vote_rule_t *rule, const operation_t *operation, unsigned results)
 {
-    vote_rule_t rule = s_rule (self, operation);
-    return vote_rule_decides (&rule, s_slots (operation, results));
+    return vote_rule_decides (rule, s_slots (operation, results));
 }
 
 /*  Returns true if the answers are a quorum, and no further region is expected to agree. */
-static bool s_is_complete (const coordinator_t *self, const operation_t *operation)
+static bool s_is_complete (const coordinator_t *self, const vote_rule_t *rule,
+                           const operation_t *operation)
 {
-    vote_rule_t rule = s_rule (self, operation);
     unsigned answered = s_slots (operation, QUORUM_READ);
-    return vote_rule_decides (&rule, answered) &&
-           (rule.count == 1 || vote_rule_agreed (&rule, answered) ==
-                                   vote_rule_agreed (&rule, s_expected (self, operation)));
+    return vote_rule_decides (rule, answered) &&
+           (rule->count == 1 || vote_rule_agreed (rule, answered) ==
+                                    vote_rule_agreed (rule, s_expected (self, operation)));
 }
 
 void votes_need_commit (const coordinator_t *self, operation_t *operation)
@@ -120,12 +119,12 @@ void votes_need_commit (const coordinator_t *self, operation_t *operation)
 /* ---- asking ---- */
 
 /*  Spares the owner if the others can still be a quorum. */
-static void s_try_sparing (const coordinator_t *self, operation_t *operation,
+static void s_try_sparing (const vote_rule_t *rule, operation_t *operation,
                            const attempt_state_t *owner)
 {
     unsigned before = operation->paxos->spared;
     operation->paxos->spared |= 1u << owner->slot;
-    if (!s_is_quorum (self, operation, QUORUM_PENDING))
+    if (!s_is_quorum (rule, operation, QUORUM_PENDING))
         operation->paxos->spared = before;
 }
 
@@ -135,22 +134,24 @@ void votes_spare (coordinator_t *self, operation_t *operation)
     /* Asking a spared owner later would cost a second round trip between regions. */
     if (ring_has_regions (self->ring))
         return;
+    vote_rule_t rule = s_rule (self, operation);
     peer_health_order (&self->peer_health, ring_self (self->ring), 0, quorum, self->stepped_us);
     for (size_t i = 0; i < quorum->count; i++)
         if (quorum->items[i].node == self->late_voter)
-            s_try_sparing (self, operation, &quorum->items[i]);
+            s_try_sparing (&rule, operation, &quorum->items[i]);
     for (size_t i = quorum->count; i-- > 0;)
-        s_try_sparing (self, operation, &quorum->items[i]);
+        s_try_sparing (&rule, operation, &quorum->items[i]);
     operation->paxos->hedge_us =
         self->stepped_us + operation->paxos->sent.size / BYTES_A_US +
         hedge_begin_within (&self->vote_hedge, operation->deadline_us - operation->began_us);
 }
 
 /*  Lets the vote ask the spared owners too, once an asked owner is late or has refused. */
-static void s_hedge (coordinator_t *self, operation_t *operation, uint64_t now_us)
+static void s_hedge (coordinator_t *self, const vote_rule_t *rule, operation_t *operation,
+                     uint64_t now_us)
 {
     paxos_part_t *paxos = operation->paxos;
-    if (now_us < paxos->hedge_us && s_is_quorum (self, operation, QUORUM_READ | QUORUM_PENDING)) {
+    if (now_us < paxos->hedge_us && s_is_quorum (rule, operation, QUORUM_READ | QUORUM_PENDING)) {
         operation_wake (operation, paxos->hedge_us);
         return;
     }
@@ -197,14 +198,15 @@ static void s_ask (coordinator_t *self, operation_t *operation, attempt_state_t 
 votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
                                effects_t *effects)
 {
+    vote_rule_t rule = s_rule (self, operation);
     s_resolve (self, operation);
-    if (s_is_complete (self, operation))
+    if (s_is_complete (self, &rule, operation))
         return VOTES_ENOUGH;
     if (operation->paxos->spared != 0) {
-        s_hedge (self, operation, now_us);
+        s_hedge (self, &rule, operation, now_us);
         s_resolve (self, operation);
     }
-    if (!s_is_quorum (self, operation, QUORUM_READ | QUORUM_PENDING))
+    if (!s_is_quorum (&rule, operation, QUORUM_READ | QUORUM_PENDING))
         return VOTES_TOO_FEW;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *owner = &operation->quorum.items[i];
