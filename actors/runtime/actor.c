@@ -177,6 +177,8 @@ static void s_send (shell_t *self, effect_t *effect)
         secure_folder_follow (&effect->message->access.keyring, self->log);
         zap_tell (&effect->message->access);
     }
+    if (effect->message->type == MESSAGE_dry_mint)
+        scheduling_note_write (&self->scheduling);
     /* Gossip makes these messages and receives none, but its transport needs them too. */
     s_tell_transport (self, effect->message);
     if (effect->endpoint.size == 0)

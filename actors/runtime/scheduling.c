@@ -5,6 +5,8 @@
 #include <sched.h>
 #include <stdlib.h>
 
+#define WRITE_REQUESTS_COUNT 2u /* A conditional write counts as so many more requests. */
+
 /*  Linux has a policy for each thread. Only threads with the policy `from` change. */
 static void s_change (int from, int to)
 {
@@ -27,6 +29,16 @@ void scheduling_init (scheduling_t *self, scheduling_mode_t mode)
         s_change (SCHED_OTHER, SCHED_BATCH);
 }
 
+void scheduling_note_write (scheduling_t *self)
+{
+    self->writes++;
+}
+
+static size_t s_behind_first (size_t count)
+{
+    return count > 0 ? count - 1 : 0;
+}
+
 void scheduling_note (scheduling_t *self, size_t requests, uint64_t now_us)
 {
     if (!self->adapts)
@@ -35,7 +47,9 @@ void scheduling_note (scheduling_t *self, size_t requests, uint64_t now_us)
         self->window_us = now_us + SCHEDULING_WINDOW_US;
         self->queued = 0;
     }
-    self->queued += requests > 0 ? requests - 1 : 0;
+    self->queued +=
+        s_behind_first (requests) + WRITE_REQUESTS_COUNT * s_behind_first (self->writes);
+    self->writes = 0;
     if (self->queued >= SCHEDULING_QUEUED_COUNT)
         self->hold_us = now_us + SCHEDULING_HOLD_US;
     bool batch = now_us < self->hold_us;

@@ -47,6 +47,25 @@ Test (scheduling, one_fast_client_is_no_load)
     cr_assert_eq (sched_getscheduler (0), SCHED_OTHER);
 }
 
+static void s_writes (scheduling_t *self, size_t turns, size_t writes)
+{
+    for (size_t i = 0; i < turns; i++) {
+        for (size_t j = 0; j < writes; j++)
+            scheduling_note_write (self);
+        scheduling_note (self, 0, START_US);
+    }
+}
+
+Test (scheduling, conditional_writes_are_a_load_only_if_they_wait_for_each_other)
+{
+    scheduling_t self = s_new (SCHED_OTHER, SCHEDULING_AUTO);
+    s_writes (&self, 10000, 1);
+    s_writes (&self, SCHEDULING_QUEUED_COUNT / 2 - 1, 2);
+    cr_assert_eq (sched_getscheduler (0), SCHED_OTHER);
+    s_writes (&self, 1, 2);
+    cr_assert_eq (sched_getscheduler (0), SCHED_BATCH);
+}
+
 Test (scheduling, rare_bursts_are_no_load)
 {
     scheduling_t self = s_new (SCHED_OTHER, SCHEDULING_AUTO);
