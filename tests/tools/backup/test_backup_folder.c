@@ -395,7 +395,7 @@ Test (backup_folder, a_scrub_reads_the_sources_of_a_damaged_merge)
     }
     backup_folder_close (&folder);
     backup_upkeep_t upkeep = {.keep_ms = KEEP_MS,
-                              .thinning = {s_path, s_writer.history},
+                              .thinning = {.path = s_path, .history = s_writer.history},
                               .scrubbing_ms = 1,
                               .thinning_ms = UINT64_MAX};
     backup_upkeep_step (&upkeep, &s_writer, s_now_ms, 0);
