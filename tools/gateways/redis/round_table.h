@@ -29,7 +29,7 @@ typedef struct round {
     bool relaxed;            /* A pattern of --relaxed matches the key. */
     bool unreadable;         /* A read was refused, so only a SET without a read can succeed. */
     bool merged;             /* The last write may be missing at a majority. */
-    bool narrow;             /* The floor comes from a narrow context (shortcut.h). */
+    bool narrow;             /* The floor may lack shares (shortcut.h). */
     uint64_t defeated_ms;    /* since when its writes have got `changed`; 0: they have not */
     uint64_t resume_ms;      /* when the key's pause (fairness.h) ends */
     bytes_t floor;           /* the context of the last write; owned */

@@ -36,10 +36,9 @@ static void s_remember (flight_t *self, const write_reply_t *written)
     bool fits = round->rounds->floor_bytes < LIMIT_REDIS_FLOORS_BYTES;
     round->wait_for = r + written->acks <= service->cluster.n ? s_wait_for (&self->request) : NULL;
     round->merged = self->method == METHOD_MERGING;
-    if (written->context.size > 0) {
-        round_set_floor (round, bytes_copy (written->context.data, written->context.size));
-        round->narrow = self->read.narrow;
-    } else if (self->copy.ends_ms == KEY_COPY_NEVER)
+    if (written->context.size > 0)
+        shortcut_keep_floor (round, written->context, self->read.narrow);
+    else if (self->copy.ends_ms == KEY_COPY_NEVER)
         round->floor_until_ms = 0;
     else /* The reply to an `expire` has no context, so the floor lacks the new expiry time. */
         round->floor_until_ms = self->began_ms + LIMIT_PURGE_WAIT_MS +

@@ -1,6 +1,8 @@
 /*  shortcut.c - see shortcut.h. */
 #include "shortcut.h"
 
+#include "core/hash.h"
+#include "core/key/context.h"
 #include "messages/memory.h"
 #include "ordering.h"
 
@@ -11,6 +13,7 @@
 #define TIMEOUT_MIN_MS 1000
 #define NAMES_COUNT 1024u /* of one get */
 #define SHARES_COUNT 64u  /* of other fields; so many in a context cost less than a second read */
+#define FLOOR_BYTES 2048u /* A larger floor is kept without its shares. */
 #define OLDER_NODE_MS 10000u
 
 /*  The longest keys have a field for their tail (redis_layout.h), which a round has to see. */
@@ -162,6 +165,23 @@ bool shortcut_drop_limit (round_t *round, request_t *get)
     round->rounds->unlimited_ms = clock_now_ms () + OLDER_NODE_MS;
     get->has &= ~CODEC_BIT (request, limit);
     return true;
+}
+
+void shortcut_keep_floor (round_t *round, bytes_t context, bool narrow)
+{
+    bytes_t floor = {0};
+    if (context.size > FLOOR_BYTES) {
+        uint64_t key_hash = hash_bytes (round->key);
+        context_t opened;
+        seen_times_t seen;
+        if (context_open (context, key_hash, &opened, &seen) == 0 && seen.shares.size > 0) {
+            seen.shares = (bytes_t){0};
+            floor = context_seal (&opened, key_hash, seen);
+        }
+        context_clear (&opened);
+    }
+    round->narrow = narrow || floor.size > 0;
+    round_set_floor (round, floor.size > 0 ? floor : bytes_copy (context.data, context.size));
 }
 
 bool shortcut_hides_members (const round_t *round, size_t count, const key_copy_t *copy)

@@ -32,6 +32,9 @@ bool shortcut_narrow (const round_t *round, size_t count, request_t *get);
 /*  Takes a get that a node has refused as malformed, as 0.6.0 does if it has a `limit`. Returns
  *  true if it had one. This get then has none, and neither have those of the next seconds. */
 bool shortcut_drop_limit (round_t *round, request_t *get);
+/*  Makes the context of a write the key's floor. `narrow`: that of its read was narrow. Each get
+ *  carries the floor and needs no shares, so a large floor loses them. */
+void shortcut_keep_floor (round_t *round, bytes_t context, bool narrow);
 /*  Returns true if a command of a set has met a hash, of which that get has left fields out. Only
  *  the whole key tells whether it is a native client's set. */
 bool shortcut_hides_members (const round_t *round, size_t count, const key_copy_t *copy);

@@ -121,6 +121,17 @@ class Shortcuts(Case):
             self.assertEqual(ask("SET %s text" % key), b"OK")
             self.assertIn(b"f199", ask.requests[-1]["context"])
 
+    def test_a_floor_carries_no_long_list_of_counters(self):
+        """So many names make the write read the whole key."""
+        ask = TappedGateway(self, self.cluster[0], "--relaxed", "*")
+        self.count_many("floor")
+        self.assertEqual(ask("HDEL floor f1" + " absent" * 1024), 1)
+        self.assertIn(b"f199", ask.requests[-1]["context"])
+        self.assertEqual(ask("HGET floor f7"), b"1")
+        self.assertNotIn(b"f199", ask.requests[0]["floor"])
+        self.assertEqual(ask("SET floor text"), b"OK")
+        self.assertIn(b"f199", ask.requests[-1]["context"])
+
     def test_a_node_of_0_6_0_gets_no_limit(self):
         ask = TappedGateway(self, self.cluster[0])
         ask.unknown = ("limit",)
