@@ -143,11 +143,14 @@ bool overwrite_covers (const context_t *floor, const object_t *object)
 {
     const sibling_t *items = object->siblings.items, *twin = NULL;
     size_t count = object->siblings.count, first = s_next_uncovered (floor, object, 0);
-    for (size_t i = first; i < count; i = s_next_uncovered (floor, object, i + 1))
+    for (size_t i = first; i < count; i = s_next_uncovered (floor, object, i + 1)) {
+        if (sibling_is (&items[i], KINDS_OF_COUNTERS)) /* They have no twins. */
+            return false;
         if (witness_applies (&items[i])) {
             twin = &items[i];
             break;
         }
+    }
     if (twin != NULL &&
         !context_covers_in (floor, twin->field, witness_dot (twin->put_id, twin->field)))
         return false;
