@@ -595,7 +595,6 @@
     MESSAGE (path_report, ARRAY) \
     MESSAGE (no_cluster, ARRAY)
 
-/*  The last of those that travel between nodes. */
-#define MESSAGE_TRAVELS_LAST MESSAGE_token_uses
+#define MESSAGE_TRAVELS_LAST MESSAGE_token_uses /* the last of those that travel between nodes */
 
 #endif

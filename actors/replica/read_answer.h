@@ -2,9 +2,9 @@
  *
  *  If the read allows it, the hash stands for a large state (coordinator/digests.h). The record's
  *  header has that hash, so the value can stay on disk. For a small record, a look at the header
- *  would be a wasted search. So the header comes first only if the last such record was large, or if
- *  the coordinator expects a large one. Damage behind the header is found by the next whole read,
- *  or by the scrub.
+ *  would be a wasted search. So the header comes first only if the last such record was large, or
+ *  if the coordinator expects a large one. Damage behind the header is found by the next whole
+ *  read, or by the scrub.
  */
 #ifndef CARTWHEEL_REPLICA_READ_ANSWER_H
 #define CARTWHEEL_REPLICA_READ_ANSWER_H
