@@ -3,64 +3,100 @@
  *  The two runs are compared from the front. After a difference, short samples of the target are
  *  searched in the base, at growing distances. A match is then extended in both directions. This
  *  needs no index of the base, so a few changes cost little more than one comparison.
+ *
+ *  A sample of new bytes is nowhere, and its search reads the whole base. So in a long base, the
+ *  samples are first searched just behind the last match. That stops after several short matches in
+ *  a row: equal values match everywhere, and the right place is then further away.
  */
 #include "patch.h"
+
+#include <sys/param.h>
 
 #define NUMBER_BYTES ((size_t) 4)
 #define STEP_BYTES (3 * NUMBER_BYTES)
 #define SAMPLE_BYTES 32u
-#define BLOCK_BYTES 128u
-#define PASSES_MAX 32u /* All searches together read the base at most this often. */
+#define COMPARED_BYTES 1024u /* patch_common compares blocks of this size, ... */
+#define COMPARED_SHARE 32u   /* ... and then of this part of it. */
+#define PASSES_MAX 32u       /* All searches together read the base at most this often. */
+#define NEAR_BYTES \
+    2048u /* A near search reads so much of the target, and twice that of the base. */
+#define NEAR_MISSES_MAX 4u /* A miss is a match that is shorter than NEAR_BYTES. */
+#define LONG_BYTES ((size_t) 8 * NEAR_BYTES)
+#define REST_SHARE 256u /* No search of a long base pays for so small a part of its size. */
 
-static size_t s_common_prefix (const uint8_t *a, const uint8_t *b, size_t max)
+size_t patch_common (bytes_t a, bytes_t b)
 {
-    size_t size = 0;
-    while (max - size >= BLOCK_BYTES && memcmp (a + size, b + size, BLOCK_BYTES) == 0)
-        size += BLOCK_BYTES;
-    while (size < max && a[size] == b[size])
+    size_t max = a.size < b.size ? a.size : b.size, size = 0;
+    for (size_t block = COMPARED_BYTES; block > 1; block /= COMPARED_SHARE)
+        while (max - size >= block && memcmp (a.data + size, b.data + size, block) == 0)
+            size += block;
+    while (size < max && a.data[size] == b.data[size])
         size++;
     return size;
 }
 
-/*  Returns the sample's offset in the base, or SIZE_MAX. An offset at or after `from` is preferred.
- *  `work` counts the bytes searched. */
-static size_t s_search (bytes_t base, size_t from, const uint8_t *sample, size_t *work)
+typedef struct {
+    bytes_t base;
+    size_t from; /* The previous step's part of the base ends here. */
+    size_t max_bytes;
+    size_t work; /* bytes searched */
+    unsigned misses;
+} maker_t;
+
+/*  Returns the sample's offset in the `reach` bytes of the base that begin at `from` and go on at
+ *  its start, or SIZE_MAX. */
+static size_t s_search (maker_t *self, const uint8_t *sample, size_t reach)
 {
-    const uint8_t *found = memmem (base.data + from, base.size - from, sample, SAMPLE_BYTES);
-    *work += found != NULL ? (size_t) (found - base.data) - from : base.size;
+    const uint8_t *base = self->base.data;
+    size_t ahead = MIN (reach, self->base.size - self->from);
+    const uint8_t *found = memmem (base + self->from, ahead, sample, SAMPLE_BYTES);
+    self->work += found != NULL ? (size_t) (found - base) - self->from : reach;
     if (found == NULL)
-        found = memmem (base.data, from, sample, SAMPLE_BYTES);
-    return found != NULL ? (size_t) (found - base.data) : SIZE_MAX;
+        found = memmem (base, reach - ahead, sample, SAMPLE_BYTES);
+    return found != NULL ? (size_t) (found - base) : SIZE_MAX;
 }
 
-/*  Returns the step that makes the beginning of `rest`. The previous step's part of the base ends
- *  at `from`. */
-static patch_step_t s_next_step (bytes_t base, size_t from, bytes_t rest, size_t max_bytes,
-                                 size_t *work)
+/*  Returns the step that makes the beginning of `rest`, by a sample from its first `span` bytes. */
+static patch_step_t s_match (maker_t *self, bytes_t rest, size_t span, size_t reach)
 {
-    for (size_t at = 0;
-         at + SAMPLE_BYTES <= rest.size && at / 2 <= max_bytes && *work / PASSES_MAX < base.size;
+    bytes_t base = self->base;
+    for (size_t at = 0; at + SAMPLE_BYTES <= MIN (span, rest.size) && at / 2 <= self->max_bytes &&
+                        self->work / PASSES_MAX < base.size;
          at = 2 * at + SAMPLE_BYTES) {
-        size_t offset = s_search (base, from, rest.data + at, work);
+        size_t offset = s_search (self, rest.data + at, reach);
         if (offset == SIZE_MAX)
             continue;
         for (; at > 0 && offset > 0 && rest.data[at - 1] == base.data[offset - 1]; at--)
             offset--;
-        size_t max = base.size - offset < rest.size - at ? base.size - offset : rest.size - at;
         return (patch_step_t){bytes_view (rest.data, at), offset,
-                              s_common_prefix (base.data + offset, rest.data + at, max)};
+                              patch_common (bytes_view (base.data + offset, base.size - offset),
+                                            bytes_view (rest.data + at, rest.size - at))};
     }
     return (patch_step_t){.fresh = rest};
+}
+
+static patch_step_t s_next_step (maker_t *self, bytes_t rest)
+{
+    size_t base_bytes = self->base.size;
+    bool is_long = base_bytes >= LONG_BYTES, ends = is_long && rest.size <= base_bytes / REST_SHARE;
+    patch_step_t step = {0};
+    if (ends || (is_long && self->misses < NEAR_MISSES_MAX))
+        step = s_match (self, rest, NEAR_BYTES, (size_t) 2 * NEAR_BYTES);
+    if (step.size == 0 && !ends)
+        step = s_match (self, rest, rest.size, base_bytes);
+    self->misses = step.size < NEAR_BYTES ? self->misses + 1 : 0;
+    self->from = step.offset + step.size;
+    return step;
 }
 
 bytes_t patch_make (bytes_t base, bytes_t target, size_t max_bytes)
 {
     buffer_t patch;
     buffer_init (&patch, max_bytes);
-    patch_step_t step = {0};
-    for (size_t done = 0, work = 0; done < target.size && !patch.overflowed;) {
-        bytes_t rest = bytes_view (target.data + done, target.size - done);
-        step = s_next_step (base, step.offset + step.size, rest, max_bytes, &work);
+    maker_t maker = {.base = base, .max_bytes = max_bytes};
+    for (size_t done = 0; done < target.size && !patch.overflowed;) {
+        patch_step_t step =
+            s_next_step (&maker, bytes_view (target.data + done, target.size - done));
         uint8_t head[STEP_BYTES];
         bytes_write_number (head, step.fresh.size, NUMBER_BYTES);
         bytes_write_number (head + NUMBER_BYTES, step.offset, NUMBER_BYTES);

@@ -20,6 +20,9 @@ bytes_t patch_make (bytes_t base, bytes_t target, size_t max_bytes);
  *  `base`, or makes more than the buffer's maximum. `result` is then unchanged. */
 int patch_apply (bytes_t base, bytes_t patch, buffer_t *result);
 
+/*  Returns the size of the longest prefix of both runs. */
+size_t patch_common (bytes_t a, bytes_t b);
+
 typedef struct {
     bytes_t fresh; /* the new bytes, as a view */
     size_t offset; /* The part of the base begins here. It may be empty. */

@@ -45,6 +45,22 @@ Test (patch, is_small_for_items_that_come_and_go)
     }
 }
 
+Test (patch, is_small_if_many_items_with_equal_values_go)
+{
+    unsigned seed = 1;
+    buffer_t target;
+    buffer_init (&target, SIZE_MAX / 2);
+    for (size_t i = 0; i < ITEMS_COUNT; i++) {
+        s_fill (s_base + i * ITEM_BYTES, i, true, &seed);
+        buffer_append (&target, s_base + i * ITEM_BYTES, i > 50 && i < 300 ? 0 : ITEM_BYTES);
+    }
+    bytes_t patch =
+        patch_make (bytes_view (s_base, sizeof s_base), buffer_view (&target), 2 * ITEM_BYTES);
+    cr_assert_gt (patch.size, 0);
+    bytes_clear (&patch);
+    buffer_clear (&target);
+}
+
 Test (patch, is_empty_for_unrelated_bytes)
 {
     unsigned seed = 1;
