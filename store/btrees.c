@@ -15,6 +15,9 @@
 #define ROOM_BYTES_LEAST 4096u
 #define ROOM_BYTES_KEPT (1024u * 1024) /* a buffer that grew past this is not kept */
 #define EAGER_PAGES 8u /* From this many pages on, a base costs little, so a record gets one. */
+/* A base in memory serves for so many cursor moves. Its pages may leave the cache after that, and a
+ * probe must find this out before a write needs them. */
+#define BASE_MOVES_MAX 256u
 
 /* A row of STORE_SLOTS, committed with the first stub. Release 0.3.0 would drop stubs and cells as
  * damaged records. It cannot decode this row, and so refuses to start. */
@@ -54,8 +57,12 @@ struct btrees {
     room_t key;            /* of the entry that a cursor has stepped to */
     room_t value;          /* lent to the caller */
     room_t former;         /* a value that a write replaces */
-    room_t part;           /* a stub, cell or base that is being read or written */
-    room_t entry;          /* the extents that were read last */
+    room_t part;           /* a stub or cell that is being read or written */
+    room_t entry;          /* the extents that were read or written last */
+    room_t base;           /* their base, ... */
+    room_t base_key;
+    const btree_t *base_tree;
+    uint32_t base_moves; /* ... for so many further moves; 0: it must be read */
 };
 
 /* ---- memory and cursors ---- */
@@ -89,11 +96,13 @@ static DBT s_lend (bytes_t bytes)
     return (DBT){.data = bytes.data, .size = (uint32_t) bytes.size};
 }
 
-static void s_set_key (btree_t *tree, bytes_t key)
+/*  Ends the content of a room at `offset` with these bytes. */
+static void s_put_at (room_t *room, size_t offset, bytes_t bytes)
 {
-    s_grow (&tree->key, key.size + 1);
-    memcpy (tree->key.data, key.data, key.size);
-    tree->key.size = key.size;
+    s_grow (room, offset + bytes.size + 1);
+    if (bytes.size > 0)
+        memcpy (room->data + offset, bytes.data, bytes.size);
+    room->size = offset + bytes.size;
 }
 
 static int s_cursor_open (btrees_t *self, btree_t *tree)
@@ -130,6 +139,7 @@ static int s_move (btrees_t *self, btree_t *tree, uint32_t how, bytes_t sought, 
 {
     DBT key = how == DB_SET ? s_lend (sought) : s_room (&self->key, sought.size + 1);
     DBT entry = s_room (room, 1);
+    self->base_moves -= self->base_moves > 0;
     if (how == DB_SET_RANGE) {
         memcpy (key.data, sought.data, sought.size);
         key.size = (uint32_t) sought.size;
@@ -185,24 +195,32 @@ static int s_gather_cells (btrees_t *self, btree_t *tree, room_t *room)
     return error == DB_NOTFOUND ? 0 : error;
 }
 
-/*  Moves the extents from `room` to self->entry, and assembles their record in `room`. */
+/*  Moves the extents from `room` to self->entry, and assembles their record in `room`. An entry has
+ *  its record's checksum, so the base in memory serves an equal one. */
 static int s_gather_extents (btrees_t *self, const btree_t *tree, bytes_t key, room_t *room)
 {
-    s_grow (&self->entry, room->size);
-    assert (self->entry.data && room->data);
-    memcpy (self->entry.data, room->data, room->size);
-    self->entry.size = room->size;
+    bool known = self->base_moves > 0 && self->base_tree == tree &&
+                 bytes_equal (key, s_view (&self->base_key)) &&
+                 bytes_equal (s_view (room), s_view (&self->entry));
+    s_put_at (&self->entry, 0, s_view (room));
     bytes_t entry = s_view (&self->entry);
-    size_t size = extents_base_bytes (entry);
-    uint8_t *data = s_room (&self->part, size).data;
-    int error = bases_read ((base_t){tree->db, self->batch, key}, data, size);
-    bytes_t base = bytes_view (data, error ? 0 : size);
+    int error = 0;
+    if (!known) {
+        size_t size = extents_base_bytes (entry);
+        uint8_t *data = s_room (&self->base, size).data;
+        error = bases_read ((base_t){tree->db, self->batch, key}, data, size);
+        self->base.size = error ? 0 : size;
+        self->base_moves = error || size > ROOM_BYTES_KEPT ? 0 : BASE_MOVES_MAX;
+        self->base_tree = tree;
+        s_put_at (&self->base_key, 0, key);
+    }
     if (error) /* Only the header is left, so the next write makes a new base. */
         entry.size = EXTENTS_HEAD_BYTES;
-    room->size = extents_assemble (entry, base, NULL);
+    room->size = extents_assemble (entry, s_view (&self->base), NULL);
     s_grow (room, room->size);
-    extents_assemble (entry, base, room->data);
-    s_room (&self->part, 0); /* frees a large base */
+    extents_assemble (entry, s_view (&self->base), room->data);
+    if (self->base_moves == 0)
+        s_room (&self->base, 0); /* frees a large base */
     return error == DB_NOTFOUND ? 0 : error;
 }
 
@@ -215,7 +233,7 @@ static int s_find (btrees_t *self, btree_t *tree, bytes_t key, size_t most, room
     int error = s_cursor_open (self, tree);
     if (error)
         return error;
-    s_set_key (tree, key);
+    s_put_at (&tree->key, 0, key);
     tree->current = true;
     error = s_move (self, tree, DB_SET, key, most, room);
     tree->found = !error;
@@ -483,6 +501,12 @@ int btrees_update (btrees_t *self, store_database_t database, bytes_t key, bytes
     error = s_store (self, tree, key, next.entry, DB_CURRENT);
     if (!error && next.appended.size > 0)
         error = bases_append (s_base (self, tree), extents_base_bytes (entry), next.appended);
+    if (error || self->base.size + next.appended.size > ROOM_BYTES_KEPT)
+        self->base_moves = 0;
+    if (self->base_moves > 0) {
+        s_put_at (&self->base, self->base.size, next.appended);
+        s_put_at (&self->entry, 0, next.entry);
+    }
     extents_clear (&next);
     return error;
 }
@@ -568,6 +592,8 @@ void btrees_destroy (btrees_t **self_p)
     free (self->former.data);
     free (self->part.data);
     free (self->entry.data);
+    free (self->base.data);
+    free (self->base_key.data);
     free (self);
     *self_p = NULL;
 }
