@@ -13,6 +13,7 @@
 #include "simulator/checkers/shop_space.h"
 #include "simulator/checkers/fences.h"
 #include "simulator/checkers/hint_deletion.h"
+#include "simulator/checkers/merges.h"
 #include "simulator/checkers/twins.h"
 #include "names.h"
 #include "messages/control.h"
@@ -263,7 +264,9 @@ static void s_step_checked (sim_t *sim, node_t *self, role_id_t role, const even
         ttl_minted (sim, &event->message->mint);
     shop_home_t home =
         shops ? shop_mints_before (sim, self, &event->message->mint) : (shop_home_t){0};
+    bytes_t record = arrives ? merges_before (sim, self, event->message) : (bytes_t){0};
     actor->role->step (actor->core, event, &sim->effects);
+    merges_after (sim, self, event->message, &record);
     if (shops)
         shop_mints_after (sim, self, &event->message->mint, home);
     s_watch_rest (sim, self, role, event);

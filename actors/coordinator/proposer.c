@@ -9,6 +9,7 @@
 #include "core/key/changes.h"
 #include "core/hash.h"
 #include "core/key/counter_mark.h"
+#include "core/key/object_codec.h"
 #include "dating.h"
 #include "fence.h"
 #include "get.h"
@@ -159,12 +160,13 @@ static void s_yield (coordinator_t *self, operation_t *operation)
     paxos->defeats += paxos->defeats < BACKOFF_DOUBLINGS_MAX;
 }
 
-/*  `is_new`: the value has a revision that is not known to be committed. */
+/*  `data` is as in object_data_encode. `is_new`: the value has a revision that is not known to be
+ *  committed. */
 static void s_propose (coordinator_t *self, operation_t *operation, const object_t *value,
-                       bool is_new, effects_t *effects)
+                       bytes_t data, bool is_new, effects_t *effects)
 {
     paxos_part_t *paxos = operation->paxos;
-    bytes_t encoded = object_fits (value) ? object_encode (value) : bytes_view (NULL, 0);
+    bytes_t encoded = object_fits (value) ? object_data_encode (value, data) : bytes_view (NULL, 0);
     memory_budget_drop (self, operation, &paxos->value);
     memory_budget_keep (self, operation, &paxos->value, &encoded);
     if (paxos->value.size == 0 || (is_new && paxos->value.size > PROPOSAL_MAX_BYTES)) {
@@ -214,12 +216,12 @@ static void s_choose_context (const coordinator_t *self, operation_t *operation,
 
 /*  Has the replica here apply the write to `base`. */
 static void s_dry_mint (coordinator_t *self, operation_t *operation, const object_t *base,
-                        effects_t *effects)
+                        bytes_t data, effects_t *effects)
 {
     s_choose_context (self, operation, base);
     message_t *message = message_new (MESSAGE_dry_mint);
     mint_t *mint = &message->dry_mint.mint;
-    mint->found = object_encode (base);
+    mint->found = object_data_encode (base, data);
     mint->looked_ms = self->time_ms;
     message->dry_mint.ballot_us = operation->paxos->ballot.us;
     message->dry_mint.hlc = dating_yield (self, operation, base);
@@ -345,7 +347,9 @@ static void s_on_promise (coordinator_t *self, operation_t *operation, const obj
     operation->paxos->previous = ballot_accepted (seen);
     operation->paxos->unrivalled = ballot_accepted (seen).us <= revisions_last (base->revisions);
     if (verdict == PAXOS_APPLY && object_fits (base)) {
-        s_dry_mint (self, operation, base, effects);
+        /* Without a proposal, the base has the data that the owners have sent. */
+        bytes_t found = seen->proposal.size == 0 ? operation->paxos->found : (bytes_t){0};
+        s_dry_mint (self, operation, base, paxos_found_data (found), effects);
         return;
     }
     /* A refusal leaves a saved ballot to the next write. */
@@ -357,20 +361,24 @@ static void s_on_promise (coordinator_t *self, operation_t *operation, const obj
     if (verdict == PAXOS_OVERRULE &&
         revisions_last (base->revisions) <= operation->paxos->write.tag.revision)
         s_revise (self, operation, base, 0);
-    s_propose (self, operation, base, !bytes_equal (base->revisions, seen->revisions), effects);
+    s_propose (self, operation, base, (bytes_t){0}, !bytes_equal (base->revisions, seen->revisions),
+               effects);
 }
 
 static void s_on_chosen (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     paxos_part_t *paxos = operation->paxos;
     object_t value;
-    object_decode (paxos->value, &value);
+    /* A write that is minted under this ballot is done, and its reply needs no siblings. */
+    bytes_t data = paxos->minted ? object_codec_outline (paxos->value, &value) : (bytes_t){0};
+    if (data.size == 0)
+        object_data_decode (paxos->value, &value, &data);
     bool reads = operation->op == OP_GET;
     paxos_verdict_t verdict = reads ? PAXOS_CHANGED : s_judge (self, operation, &value);
     ballot_t promise = verdict == PAXOS_DONE
                            ? busy_keys_note_chosen (self, operation, paxos->previous)
                            : paxos->ballot;
-    bytes_t state = paxos_commit_and_promise (paxos->ballot, paxos->value, promise);
+    bytes_t state = paxos_commit_and_promise (paxos->ballot, &value, data, promise);
     key_queue_outdate (self, operation, value.revisions);
     if (verdict == PAXOS_DONE)
         s_commit (self, operation, &value, bytes_take (&state));
@@ -424,7 +432,8 @@ static void s_on_dry_mint (coordinator_t *self, operation_t *operation, mint_rep
 {
     paxos_part_t *paxos = operation->paxos;
     object_t value;
-    if (reply->status != STATUS_OK || object_decode (reply->state, &value) != 0) {
+    bytes_t data;
+    if (reply->status != STATUS_OK || object_data_decode (reply->state, &value, &data) != 0) {
         s_give_up (self, operation,
                    reply->status != STATUS_OK ? (status_t) reply->status : STATUS_INTERNAL,
                    "this node cannot apply the write", effects);
@@ -432,9 +441,9 @@ static void s_on_dry_mint (coordinator_t *self, operation_t *operation, mint_rep
     }
     home_keep_context (operation, reply);
     s_revise (self, operation, &value, paxos->write.id);
-    s_propose (self, operation, &value, true, effects);
+    s_propose (self, operation, &value, data, true, effects);
     paxos->minted = paxos->proposed = paxos->write.doubtful = true;
-    object_clear (&value);
+    object_data_release (&value);
 }
 
 /* ---- events ---- */
@@ -454,7 +463,7 @@ static bool s_advance_vote (coordinator_t *self, operation_t *operation, uint64_
             votes_note_found (self, operation, merged, &seen);
         if (votes_advance (self, operation, now_us, effects) == VOTES_ENOUGH)
             s_on_vote_end (self, operation, &seen, effects);
-        object_clear (&seen);
+        object_data_release (&seen);
         bytes_clear (&merged);
     } else if (outcome == VOTES_TOO_FEW && warmup_awaits_slots (self, operation, now_us))
         s_back_off (self, operation, PATIENCE_US);

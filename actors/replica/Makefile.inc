@@ -25,6 +25,7 @@ libcore_a_SOURCES += \
 	%D%/jobs.c %D%/jobs.h \
 	%D%/key_limits.c %D%/key_limits.h \
 	%D%/listing.c %D%/listing.h \
+	%D%/merging.c %D%/merging.h \
 	%D%/metadata.c %D%/metadata.h \
 	%D%/metadata_store.c %D%/metadata_store.h \
 	%D%/minter.c %D%/minter.h \

@@ -38,11 +38,11 @@ bool acceptor_describe (const replica_t *self, const message_t *message, const o
     return false;
 }
 
-void acceptor_show (const replica_t *self, const replicate_t *vote, bytes_t state,
+void acceptor_show (const replica_t *self, const replicate_t *vote, bytes_t state, uint64_t hash,
                     replicate_reply_t *reply)
 {
     if (vote->digest && replica_is_large (self, state.size / DIGEST_FACTOR))
-        reply->digest = hash_bytes (state);
+        reply->digest = hash != 0 ? hash : hash_bytes (state);
     if (reply->digest != 0)
         return;
     reply->state = bytes_share (state);

@@ -20,8 +20,9 @@ bool acceptor_may_vote (const replica_t *self, uint32_t partition);
 bool acceptor_describe (const replica_t *self, const message_t *message, const object_t *theirs,
                         const object_t *merged, replicate_reply_t *reply);
 
-/*  Adds the encoded state to the reply to a look or a promise, or its hash if that suffices. */
-void acceptor_show (const replica_t *self, const replicate_t *vote, bytes_t state,
+/*  Adds the encoded state to the reply to a look or a promise, or its hash if that suffices.
+ *  `hash` is 0 if the caller does not know it. */
+void acceptor_show (const replica_t *self, const replicate_t *vote, bytes_t state, uint64_t hash,
                     replicate_reply_t *reply);
 
 /*  Answers a dry_mint: applies a write to the state in the message, and stores nothing. So this

@@ -199,6 +199,11 @@ static usage_t s_usage (const settings_t *settings, const object_t *before, cons
                      "siblings; get it, and put a merged value with that context"};
 }
 
+static bool s_may_expire (const object_t *object)
+{
+    return object_ends (object) < UINT64_MAX || key_expiry_any (object);
+}
+
 /*  Like key_limits_check, it leaves out expired versions only if the key is near a limit with them,
  *  because that costs a copy. */
 static usage_t s_live_usage (const settings_t *settings, const minting_t *minting)
@@ -206,7 +211,7 @@ static usage_t s_live_usage (const settings_t *settings, const minting_t *mintin
     edit_t only;
     edit_list_t edits = s_edits (minting, &only);
     usage_t usage = s_usage (settings, &minting->local, &minting->result, &edits);
-    if (usage.used == 0)
+    if (usage.used == 0 || (!s_may_expire (&minting->local) && !s_may_expire (&minting->result)))
         return usage;
     object_t before, after;
     s_alive (&minting->local, minting->time_ms, &before);

@@ -8,6 +8,7 @@
 #include "core/key/changes.h"
 #include "core/hlc.h"
 #include "core/key/counter_mark.h"
+#include "core/key/object_data.h"
 #include "core/key/witness.h"
 #include "key_limits.h"
 #include "older_copy.h"
@@ -404,7 +405,7 @@ void minting_apply (replica_t *self, minting_t *minting, mint_reply_t *reply)
 void minting_clear (minting_t *minting)
 {
     object_clear (&minting->result);
-    object_clear (&minting->local);
+    object_data_release (&minting->local);
     bytes_clear (&minting->whole);
     if (minting->mint->several)
         codec_clear (&changes_schema, &minting->changes);

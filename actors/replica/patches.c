@@ -15,10 +15,17 @@ bytes_t patches_base (const replica_t *self, const minting_t *minting)
 
 bytes_t patches_expand (replica_t *self, place_t place, const replicate_t *replicate)
 {
+    uint8_t key[RECORD_KEY_BYTES];
+    bytes_t value;
     stored_t record;
-    if (records_load (&self->records, place, &record) != STORE_OK)
-        return bytes_view (NULL, 0); /* The retry with the whole state handles any damage. */
-    if (record.hash == replicate->patched)
+    /* The result's hash makes the record's checksum needless. The retry with the whole state
+     * handles any damage. */
+    if (store_get (self->store, STORE_DATA,
+                   record_key (key, place.partition, place.hash, place.key), &value) != STORE_OK ||
+        record_decode_header (value, &record, NULL) != 0)
+        return bytes_view (NULL, 0);
+    record.object = bytes_view (value.data + RECORD_HEADER_BYTES, value.size - RECORD_HEADER_BYTES);
+    if (record.hash == replicate->patched && hash_bytes (record.object) == record.hash)
         return bytes_share (record.object);
     buffer_t state;
     buffer_init (&state, LIMIT_STATE_BYTES);

@@ -73,20 +73,27 @@ static int s_write (records_t *self, place_t place, const stored_t *record, cons
     return rc;
 }
 
-int records_encode (const object_t *object, buffer_t *buffer, stored_t *record)
+static int s_encode (const object_t *object, const encoding_t *known, buffer_t *buffer,
+                     stored_t *record)
 {
     static const uint8_t room[RECORD_HEADER_BYTES];
     buffer->size = 0;
-    if (buffer_append (buffer, room, sizeof room) != 0 || object_codec_encode (object, buffer) != 0)
+    if (buffer_append (buffer, room, sizeof room) != 0 ||
+        object_codec_encode (object, known->data, buffer) != 0)
         return -1;
     bytes_t encoded = bytes_view (buffer->data + sizeof room, buffer->size - sizeof room);
     *record = (stored_t){.flags = (object_ends (object) < UINT64_MAX ? RECORD_ENDS : 0) |
                                   (object_typed (object) ? RECORD_TYPED : 0),
                          .live = (uint32_t) object_live (object),
-                         .hash = hash_bytes (encoded),
+                         .hash = known->hash != 0 ? known->hash : hash_bytes (encoded),
                          .bytes = (uint32_t) encoded.size,
                          .object = encoded};
     return 0;
+}
+
+int records_encode (const object_t *object, buffer_t *buffer, stored_t *record)
+{
+    return s_encode (object, &(encoding_t){0}, buffer, record);
 }
 
 bool records_is_wide (const records_t *self, const object_t *object)
@@ -146,13 +153,14 @@ static void s_date_death (records_t *self, place_t place, const stored_t *before
         record->seen_ms = self->slowest_ms;
 }
 
-int records_save (records_t *self, place_t place, const object_t *object, const stored_t *before,
-                  uint64_t wall_ms, bytes_t *state)
+int records_save_as (records_t *self, place_t place, const object_t *object, encoding_t *encoding,
+                     const stored_t *before, uint64_t wall_ms, bytes_t *state)
 {
     bool existed = before->object.size > 0;
     stored_t record;
-    if (records_encode (object, &self->buffer, &record) != 0)
+    if (s_encode (object, encoding, &self->buffer, &record) != 0)
         return STORE_FAILED;
+    encoding->hash = record.hash;
     bool folds =
         (record.flags & RECORD_TYPED) && counter_fold_is_wanted (object, self->shares_most);
     if (record.live > 0 && (folds || records_is_wide (self, object)))
@@ -160,15 +168,26 @@ int records_save (records_t *self, place_t place, const object_t *object, const 
     /* The grace period starts with this exact state, so any change restarts it. */
     bool same = existed && before->seen_ms > 0 && before->hash == record.hash;
     records_set_time (&record, object, same ? before->seen_ms : wall_ms);
+    if (encoding->unchanged) {
+        record.flags = before->flags & (uint8_t) ~RECORD_STABLE;
+        record.live = before->live;
+        record.seen_ms = before->seen_ms;
+    }
     s_date_death (self, place, before, wall_ms, &record);
     record_head (&record, self->buffer.data);
-    bool vote = change_log_is_vote (&self->changes, before, object);
+    bool vote = encoding->unchanged || change_log_is_vote (&self->changes, before, object);
     int rc = s_write (self, place, &record, existed ? before : NULL);
     change_log_add (&self->changes, place.key, &record, vote);
     if (rc == STORE_OK && state != NULL)
         *state = buffer_share (&self->buffer, RECORD_HEADER_BYTES);
     buffer_trim (&self->buffer);
     return rc;
+}
+
+int records_save (records_t *self, place_t place, const object_t *object, const stored_t *before,
+                  uint64_t wall_ms, bytes_t *state)
+{
+    return records_save_as (self, place, object, &(encoding_t){0}, before, wall_ms, state);
 }
 
 /*  Writes a whole record again, with another header. */

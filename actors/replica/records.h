@@ -87,6 +87,18 @@ bool records_is_wide (const records_t *self, const object_t *object);
 int records_save (records_t *self, place_t place, const object_t *object, const stored_t *before,
                   uint64_t wall_ms, bytes_t *state);
 
+/*  What a caller knows of a state's encoding. Each member may be zeroed. */
+typedef struct {
+    bytes_t data; /* core/key/object_data.h */
+    uint64_t hash;
+    bool unchanged; /* The data is that of `before`, which is live, TYPED and not WIDE. The object
+                     * may then lack its siblings. */
+} encoding_t;
+
+/*  Works as records_save, but does not compute what `encoding` has. It sets the hash there. */
+int records_save_as (records_t *self, place_t place, const object_t *object, encoding_t *encoding,
+                     const stored_t *before, uint64_t wall_ms, bytes_t *state);
+
 /*  Deletes the record in the open batch, even if it is damaged. STORE_OK or STORE_FAILED. */
 int records_drop (records_t *self, place_t place);
 

@@ -10,6 +10,7 @@
 #include "gathering.h"
 #include "dual_writes.h"
 #include "key_limits.h"
+#include "merging.h"
 #include "core/key/changes.h"
 #include "core/hash.h"
 #include "core/hlc.h"
@@ -23,13 +24,11 @@
 
 /* ---- a key's state, in a slot of ours or in a hint ---- */
 
-/*  Loads a key's state for a write. The object borrows from the store until its next call.
- *  STATUS_OK, or the reason for a refusal. */
-static status_t s_load (replica_t *self, place_t place, uint8_t slot, bool hint, stored_t *record,
-                        object_t *object, effects_t *effects)
+/*  Decodes a key's state for a write, after reads_load has returned `rc`. The object borrows from
+ *  the store until its next call. STATUS_OK, or the reason for a refusal. */
+static status_t s_open (replica_t *self, place_t place, uint8_t slot, bool hint, int rc,
+                        stored_t *record, object_t *object, effects_t *effects)
 {
-    memset (object, 0, sizeof *object);
-    int rc = reads_load (self, place, slot, hint, record, effects);
     if ((rc == STORE_OK || rc == STORE_ABSENT) && object_decode (record->object, object) != 0) {
         rc = reads_damaged (self, place, slot, hint, record, effects);
         if (rc == STORE_OK && object_decode (record->object, object) != 0)
@@ -42,13 +41,15 @@ static status_t s_load (replica_t *self, place_t place, uint8_t slot, bool hint,
 
 /*  Stores it over `before`. `state`, unless that is NULL, gets the encoded state, owned. */
 static status_t s_save (replica_t *self, place_t place, uint8_t slot, bool hint,
-                        const object_t *object, const stored_t *before, uint64_t wall_ms,
-                        bytes_t *state, effects_t *effects)
+                        const object_t *object, encoding_t *encoding, const stored_t *before,
+                        uint64_t wall_ms, bytes_t *state, effects_t *effects)
 {
-    int rc = store_afford (self->store, before->bytes + 2 * object_value_bytes (object));
+    uint64_t bytes = encoding->data.size > 0 ? encoding->data.size : object_value_bytes (object);
+    int rc = store_afford (self->store, before->bytes + 2 * bytes);
     if (rc == STORE_OK)
         rc = hint ? hints_save (&self->hints, place, slot, object, before, wall_ms, state)
-                  : records_save (&self->records, place, object, before, wall_ms, state);
+                  : records_save_as (&self->records, place, object, encoding, before, wall_ms,
+                                     state);
     if (rc == STORE_OK)
         return STATUS_OK;
     if (rc == STORE_FULL)
@@ -209,7 +210,8 @@ static status_t s_finish (replica_t *self, const message_t *message, minting_t *
     bytes_t base = patches_base (self, minting);
     if (minting->changed || minting->beyond)
         status = s_save (self, minting->place, mint->slot, mint->hint, &minting->result,
-                         &minting->record, minting->wall_ms, wanted ? &state : NULL, effects);
+                         &(encoding_t){0}, &minting->record, minting->wall_ms,
+                         wanted ? &state : NULL, effects);
     else {
         s_name_unchanged (self, minting->place, mint->hint, &minting->record);
         state = wanted ? object_encode (&minting->result) : state;
@@ -358,8 +360,9 @@ static status_t s_try_mint (replica_t *self, const event_t *event, place_t place
     if (status != STATUS_OK)
         return status;
     s_check_memory (self, place.partition, &mint->context, effects);
-    status = s_load (self, minting.place, mint->slot, mint->hint, &minting.record, &minting.local,
-                     effects);
+    int rc = reads_load (self, place, mint->slot, mint->hint, &minting.record, effects);
+    status =
+        s_open (self, place, mint->slot, mint->hint, rc, &minting.record, &minting.local, effects);
     if (status == STATUS_OK)
         status = s_gather (self, &minting, effects);
     if (status == STATUS_OK && mint->found.size > 0)
@@ -465,24 +468,27 @@ static bool s_takes (const replica_t *self, uint32_t partition, uint8_t slot, bo
     return replica_serves (self, partition, slot, false) || replica_awaits (self, partition, slot);
 }
 
-/*  Stores the merge with `theirs` over `before` (NULL: it changed nothing), and acknowledges it. */
-static status_t s_keep (replica_t *self, const event_t *event, place_t place,
-                        const object_t *theirs, const object_t *merged, const stored_t *before,
+/*  Stores the merge, unless it has changed nothing, and acknowledges it. */
+static status_t s_keep (replica_t *self, const event_t *event, place_t place, merging_t *merging,
                         message_t **reply_p, effects_t *effects)
 {
     const replicate_t *replicate = &event->message->replicate;
     replicate_reply_t *reply = &(*reply_p)->replicate_reply;
-    bool shows = acceptor_describe (self, event->message, theirs, merged, reply);
+    const object_t *merged = &merging->merged;
+    bool shows = acceptor_describe (self, event->message, &merging->theirs, merged, reply);
     bool wanted = shows || s_is_dual (self, place, replicate->slot, replicate->hint);
     bytes_t state = bytes_view (NULL, 0);
     status_t status = STATUS_OK;
-    if (before != NULL)
-        status = s_save (self, place, replicate->slot, replicate->hint, merged, before,
-                         event->wall_ms, wanted ? &state : NULL, effects);
-    else if (wanted)
+    if (!merging->same)
+        status = s_save (self, place, replicate->slot, replicate->hint, merged, &merging->encoding,
+                         &merging->record, event->wall_ms, wanted ? &state : NULL, effects);
+    else if (merging->record.object.size > 0) {
+        state = merging->record.object;
+        merging->encoding.hash = merging->record.hash;
+    } else if (wanted)
         state = object_encode (merged);
     if (status == STATUS_OK && shows)
-        acceptor_show (self, replicate, state, reply);
+        acceptor_show (self, replicate, state, merging->encoding.hash, reply);
     if (status == STATUS_OK)
         s_acknowledge (self, place, replicate->slot, replicate->hint, state, event->message->from,
                        reply_p);
@@ -501,7 +507,7 @@ static status_t s_show (replica_t *self, const message_t *message, place_t place
         replica_halt (self, effects);
     if (rc != STORE_OK && rc != STORE_ABSENT)
         return STATUS_INTERNAL;
-    acceptor_show (self, vote, record.object, &(*reply_p)->replicate_reply);
+    acceptor_show (self, vote, record.object, record.hash, &(*reply_p)->replicate_reply);
     effects_send (effects, message->from, reply_p);
     return STATUS_OK;
 }
@@ -523,43 +529,36 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
         return STATUS_READ_ONLY;
     if (replicate->vote && replicate->state.size == 0)
         return s_show (self, event->message, place, reply_p, effects);
-    object_t theirs;
-    if (object_decode (replicate->state, &theirs) != 0)
+    merging_t merging = {0};
+    const object_t *theirs = &merging.theirs, *local = &merging.local;
+    if (object_data_decode (replicate->state, &merging.theirs, &merging.their_data) != 0)
         return STATUS_BAD_REQUEST;
-    s_check_memory (self, place.partition, &theirs.context, effects);
-    s_in_time (self, object_hlc (&theirs), s_time_ms (self, event), effects);
-    bool confirms = own_context_may_confirm (self, place, replicate, &theirs.context);
-    stored_t record;
-    object_t local;
-    status_t status =
-        s_load (self, place, replicate->slot, replicate->hint, &record, &local, effects);
+    s_check_memory (self, place.partition, &theirs->context, effects);
+    if (self->settings.policy == POLICY_LAST_WRITE_WINS)
+        s_in_time (self, object_hlc (theirs), s_time_ms (self, event), effects);
+    bool confirms = own_context_may_confirm (self, place, replicate, &theirs->context);
+    status_t status = STATUS_OK;
+    int rc = reads_load (self, place, replicate->slot, replicate->hint, &merging.record, effects);
+    uint64_t hash = (*reply_p)->replicate_reply.hash;
+    if (rc != STORE_OK || !merging_try_shortcut (self, place, replicate, hash, &merging)) {
+        status = s_open (self, place, replicate->slot, replicate->hint, rc, &merging.record,
+                         &merging.local, effects);
+        if (status == STATUS_OK)
+            merging_merge (self, place, replicate->vote, &merging);
+    }
     if (status == STATUS_OK) {
         (*reply_p)->replicate_reply.covered =
-            confirms && context_includes (&theirs.context, &local.context);
-        /* A promise or a proposal brings no data, so the result borrows the record's lists. */
-        bool borrows = replicate->vote && ballot_alone (&theirs);
-        object_t merged;
-        if (borrows)
-            merged = ballot_apply (&local, &theirs);
-        else {
-            object_merge (&local, &theirs, &merged);
-            pruning_trim (&self->pruning, place, true, self->now_us, &merged, NULL);
-        }
-        bool same = ballot_equal (&merged, &local) && codec_equal (&object_schema, &merged, &local);
-        if (same && replicate->state.size > 0)
-            s_name_unchanged (self, place, replicate->hint, &record);
-        if (!disk_space_takes (self, &local, &merged))
+            confirms && context_includes (&theirs->context, &local->context);
+        if (merging.same && replicate->state.size > 0)
+            s_name_unchanged (self, place, replicate->hint, &merging.record);
+        if (!disk_space_takes (self, local, &merging.merged))
             status = STATUS_READ_ONLY;
-        else if (!object_fits (&merged))
+        else if (!object_fits (&merging.merged))
             status = STATUS_TOO_LARGE;
         else
-            status = s_keep (self, event, place, &theirs, &merged, same ? NULL : &record, reply_p,
-                             effects);
-        if (!borrows)
-            object_clear (&merged);
+            status = s_keep (self, event, place, &merging, reply_p, effects);
     }
-    object_clear (&local);
-    object_clear (&theirs);
+    merging_clear (&merging);
     return status;
 }
 

@@ -21,12 +21,14 @@ libcore_a_SOURCES += \
 	%D%/lifetime.c %D%/lifetime.h \
 	%D%/object.c %D%/object.h \
 	%D%/object_codec.c %D%/object_codec.h \
+	%D%/object_data.c %D%/object_data.h \
 	%D%/object_idle.c \
 	%D%/paxos.c %D%/paxos.h \
 	%D%/revisions.c %D%/revisions.h \
 	%D%/short_context.c %D%/short_context.h \
 	%D%/sibling.c %D%/sibling.h \
 	%D%/state_draft.c %D%/state_draft.h \
+	%D%/succession.c %D%/succession.h \
 	%D%/view.c %D%/view.h \
 	%D%/witness.c %D%/witness.h \
 	%D%/witness_add.c \

@@ -11,6 +11,7 @@
 #include "yielding.h"
 
 #define SCOPES_DOTS_MOST (1u << 22) /* in the scopes of one write, before they are trimmed */
+#define INSERTED_MAX 8u /* More new versions are sorted in, and not inserted one by one. */
 
 /*  An edit, and what the state has for it. */
 typedef struct {
@@ -25,8 +26,9 @@ typedef struct {
     const changer_t *changer;
     step_t *steps; /* by field and kind */
     size_t count;
-    bool whole;    /* the whole key is deleted */
-    uint64_t ends; /* of the key; 0: it stays */
+    uint64_t named; /* the field_index_bit of each step */
+    bool whole;     /* the whole key is deleted */
+    uint64_t ends;  /* of the key; 0: it stays */
     uint64_t ends_hlc;
 } applying_t;
 
@@ -49,6 +51,8 @@ static step_t *s_steps (const edit_list_t *edits)
 
 static step_t *s_find (const applying_t *self, bytes_t field, edit_kind_t kind)
 {
+    if (!(self->named & field_index_bit (field)))
+        return NULL;
     step_t wanted = {.edit = {.kind = (uint8_t) kind, .field = field}};
     return bsearch (&wanted, self->steps, self->count, sizeof wanted, s_by_field);
 }
@@ -294,6 +298,18 @@ static void s_cover (object_t *result, size_t first)
         context_add (&result->context, last[i]);
 }
 
+/*  Brings the siblings from `first` on into the order of the earlier ones. */
+static void s_sort_in (sibling_list_t *siblings, size_t first)
+{
+    size_t count = siblings->count;
+    if (count - first > INSERTED_MAX) {
+        object_sort (siblings);
+        return;
+    }
+    for (siblings->count = first; siblings->count < count;)
+        object_insert (siblings, siblings->items[siblings->count]);
+}
+
 /*  Appends the version of an edit, if it has one. False: a share is over its limit. */
 static bool s_make (const applying_t *self, const step_t *step, sibling_list_t *siblings)
 {
@@ -339,6 +355,8 @@ bool changes_apply (const changes_t *changes, const changer_t *changer, const ob
                        .ends_hlc = changer->hlc};
     sibling_list_t *siblings = &result->siblings;
     self.whole = changes_delete_key (changes);
+    for (size_t i = 0; i < self.count; i++)
+        self.named |= field_index_bit (self.steps[i].edit.field);
     if (changes->keep_ttl)
         s_keep_ends (&self, local);
     if (changer->dots.decided != NULL && self.ends > 0)
@@ -362,7 +380,7 @@ bool changes_apply (const changes_t *changes, const changer_t *changer, const ob
         siblings->items[siblings->count++] = end;
     }
     s_cover (result, kept);
-    object_sort (siblings);
+    s_sort_in (siblings, kept);
     counter_mark_leave (result, &(marking_t){changer->shares, s_goes, &self, changer->dots,
                                              s_mark_hlc (changer, local)});
     free (self.steps);
@@ -375,11 +393,16 @@ void changes_reply (const object_t *state, const context_t *seen, bytes_t put_id
     /* The exceptions for a larger state would not fit into a context. */
     if (state->siblings.count <= LIMIT_VERSIONS_COUNT)
         codec_copy (&context_schema, &common, &own);
+    dot_list_t unseen = {0};
     for (size_t i = 0; i < state->siblings.count; i++) {
         const sibling_t *sibling = &state->siblings.items[i];
-        if (!changes_made (sibling, put_id) && !object_covers (seen, sibling))
-            context_except (&own, sibling->dot);
+        if (!object_covers (seen, sibling) && !changes_made (sibling, put_id)) {
+            unseen.items = memory_grow (unseen.items, unseen.count, sizeof *unseen.items);
+            unseen.items[unseen.count++] = sibling->dot;
+        }
     }
+    context_except_all (&own, &unseen);
+    free (unseen.items);
     context_join (&own, seen, reply);
     context_clear (&own);
 }

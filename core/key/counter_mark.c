@@ -5,6 +5,7 @@
 
 #include "messages/memory.h"
 #include "counter_fold.h"
+#include "field_index.h"
 
 #define READ_SHARE_BYTES 32u /* at most, of an encoded one without its field */
 
@@ -125,6 +126,25 @@ sibling_t counter_mark_make (const read_share_t *read, dot_t dot, uint64_t hlc)
                        .field = bytes_lend (read->field)};
 }
 
+static bool s_is_present_share (const item_t *item)
+{
+    return item->sibling != NULL && sibling_is (item->sibling, KINDS_COUNTED);
+}
+
+/*  Drops the shares of most fields that have no other item, which spares sorting them. Returns the
+ *  number of items that are left. */
+static size_t s_drop_unmarked (item_t *items, size_t count)
+{
+    uint64_t marked = 0;
+    size_t kept = 0;
+    for (size_t i = 0; i < count; i++)
+        marked |= s_is_present_share (&items[i]) ? 0 : field_index_bit (items[i].read.field);
+    for (size_t i = 0; i < count; i++)
+        if (marked & field_index_bit (items[i].read.field))
+            items[kept++] = items[i];
+    return kept;
+}
+
 /*  Leaves at most one mark for each field and actor. New ones are appended, and dropped ones are
  *  cleared. Returns whether there are any. */
 static bool s_choose (object_t *object, const item_t *items, size_t count, const marking_t *marking)
@@ -137,7 +157,7 @@ static bool s_choose (object_t *object, const item_t *items, size_t count, const
             share = NULL;
             outdated = false;
         }
-        if (item->sibling != NULL && sibling_is (item->sibling, KINDS_COUNTED)) {
+        if (s_is_present_share (item)) {
             share = item->sibling;
             continue;
         }
@@ -185,19 +205,24 @@ bool counter_mark_leave (object_t *object, const marking_t *marking)
     read_shares_t carried = {0};
     if (marking->carried.size > 0)
         codec_decode (&read_shares_schema, marking->carried, &carried, NULL);
-    size_t before = siblings->count, most = before + carried.list.count + 1, kept = 0;
-    siblings->items = memory_resize (siblings->items, most, sizeof *siblings->items);
-    item_t *items = memory_new (most, sizeof *items);
+    size_t before = siblings->count, kept = 0;
+    item_t *items = memory_resize (NULL, before + carried.list.count, sizeof *items);
     size_t count = 0;
     for (size_t i = 0; i < carried.list.count; i++) {
         read_share_t read = carried.list.items[i];
         sibling_t share = {.dot = read.dot, .flags = SIBLING_SHARE, .field = read.field};
         if (marking->removes (&share, marking->argument))
-            items[count++].read = read;
+            items[count++] = (item_t){.read = read};
     }
+    if (count == 0 && !object_has (object, KIND_MARK)) { /* Shares alone need no choice. */
+        free (items);
+        codec_clear (&read_shares_schema, &carried);
+        return false;
+    }
+    siblings->items = memory_resize (siblings->items, before + count, sizeof *siblings->items);
     qsort (items, count, sizeof *items, s_latest_first);
     bool changed = count > 0 && s_drop_folds (object, items, count);
-    count += s_collect (object, NULL, items + count);
+    count = s_drop_unmarked (items, count + s_collect (object, NULL, items + count));
     qsort (items, count, sizeof *items, s_latest_first);
     changed = s_choose (object, items, count, marking) || changed;
     if (siblings->count > before)

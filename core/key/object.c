@@ -1,48 +1,20 @@
 /*  object.c - see object.h. */
 #include "object.h"
 
-#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "messages/memory.h"
 #include "object_codec.h"
+#include "object_data.h"
+#include "field_index.h"
 #include "core/bytes_map.h"
 #include "witness.h"
 
-static bool s_sound (const object_t *object)
-{
-    const sibling_list_t *siblings = &object->siblings;
-    unsigned latest = 0;
-    if (!context_valid (&object->context))
-        return false;
-    for (size_t i = 0; i < siblings->count; i++) {
-        const sibling_t *sibling = &siblings->items[i];
-        if (i > 0 && context_compare_dots (siblings->items[i - 1].dot, sibling->dot) >= 0)
-            return false;
-        /* Without exceptions the last dot of an actor stands for its earlier ones. */
-        bool implied = object->context.ex.count == 0 && i + 1 < siblings->count &&
-                       siblings->items[i + 1].dot.actor == sibling->dot.actor;
-        if (!implied && !context_covers (&object->context, sibling->dot))
-            return false;
-        latest += sibling_is_latest (sibling);
-        if (!sibling_is_sound (sibling))
-            return false;
-    }
-    return latest <= 1;
-}
-
 int object_decode (bytes_t state, object_t *object)
 {
-    memset (object, 0, sizeof *object);
-    if (state.size == 0)
-        return 0;
-    if (object_codec_decode (state, object) != 0)
-        return -1;
-    if (s_sound (object))
-        return 0;
-    object_clear (object);
-    return -1;
+    bytes_t data;
+    return object_data_decode (state, object, &data);
 }
 
 /*  Upper bounds for the encoding of a sibling without its value, and of a dot. */
@@ -63,9 +35,9 @@ bool object_fits (const object_t *object)
         const scope_t *scope = &context->scopes.items[i];
         context_bytes += scope->field.size + (scope->vv.count + scope->ex.count + 1) * DOT_BYTES;
     }
-    uint64_t bytes = object_value_bytes (object) + siblings * SIBLING_BYTES + context_bytes;
+    uint64_t bytes = siblings * SIBLING_BYTES + context_bytes;
     for (size_t i = 0; i < siblings; i++)
-        bytes += object->siblings.items[i].field.size;
+        bytes += object->siblings.items[i].value.size + object->siblings.items[i].field.size;
     if (ballot_any (object))
         bytes += object->proposal.size + object->revisions.size + SIBLING_BYTES;
     return bytes <= LIMIT_STATE_BYTES && context_bytes <= LIMIT_CONTEXT_BYTES;
@@ -73,11 +45,7 @@ bool object_fits (const object_t *object)
 
 bytes_t object_encode (const object_t *object)
 {
-    buffer_t buffer;
-    buffer_init (&buffer, SIZE_MAX);
-    int rc = object_codec_encode (object, &buffer);
-    assert (rc == 0);
-    return buffer_take (&buffer);
+    return object_data_encode (object, (bytes_t){0});
 }
 
 void object_clear (object_t *object)
@@ -128,7 +96,7 @@ void object_merge (const object_t *a, const object_t *b, object_t *result)
     *result = ballot_merge (a, b);
     context_join (&a->context, &b->context, &result->context);
     size_t most = a->siblings.count + b->siblings.count;
-    result->siblings.items = memory_new (most, sizeof (sibling_t));
+    result->siblings.items = memory_resize (NULL, most, sizeof (sibling_t));
     size_t i = 0;
     size_t j = 0;
     while (i < a->siblings.count || j < b->siblings.count) {
@@ -361,17 +329,22 @@ static void s_drop_twins (const object_t *local, sibling_list_t *kept)
 {
     sibling_t *gone = memory_new (local->siblings.count - kept->count, sizeof *gone);
     size_t dropped = 0, count = 0;
+    uint64_t fields = 0;
     for (size_t i = 0, next = 0; i < local->siblings.count; i++) {
         const sibling_t *sibling = &local->siblings.items[i];
         if (next < kept->count && context_compare_dots (kept->items[next].dot, sibling->dot) == 0)
             next++;
-        else if (sibling->put_id.size > 0 && !sibling_is (sibling, KINDS_COUNTED))
+        else if (sibling->put_id.size > 0 && !sibling_is (sibling, KINDS_COUNTED)) {
             gone[dropped++] = *sibling;
+            fields |= field_index_bit (sibling->field);
+        }
     }
     qsort (gone, dropped, sizeof *gone, s_by_put);
     for (size_t i = 0; i < kept->count; i++)
-        if (bsearch (&kept->items[i], gone, dropped, sizeof *gone, s_by_put) == NULL)
-            kept->items[count++] = kept->items[i];
+        if ((!(fields & field_index_bit (kept->items[i].field)) ||
+             bsearch (&kept->items[i], gone, dropped, sizeof *gone, s_by_put) == NULL) &&
+            count++ < i)
+            kept->items[count - 1] = kept->items[i];
     kept->count = count;
     free (gone);
 }
@@ -379,7 +352,7 @@ static void s_drop_twins (const object_t *local, sibling_list_t *kept)
 void object_keep (const object_t *local, object_goes_fn *goes, const void *argument,
                   sibling_list_t *kept)
 {
-    kept->items = memory_new (local->siblings.count + 1, sizeof *kept->items);
+    kept->items = memory_resize (NULL, local->siblings.count + 1, sizeof *kept->items);
     for (size_t i = 0; i < local->siblings.count; i++)
         if (!goes (&local->siblings.items[i], argument))
             kept->items[kept->count++] = object_lend (&local->siblings.items[i]);

@@ -5,8 +5,10 @@
 #include <string.h>
 
 #include "ballot.h"
+#include "context.h"
 #include "messages/memory.h"
 #include "messages/pack.h"
+#include "messages/patch.h"
 
 /*  First bytes of MessagePack values. */
 enum {
@@ -32,10 +34,30 @@ enum { MEMBERS_DATA = 2, MEMBERS_REVISIONS = 7, MEMBERS_PROPOSAL };
 #define MOST_DOT_BYTES 19u
 #define LEAST_ITEM_BYTES 3u    /* of a dot; scopes and siblings have more */
 #define MOST_NUMBERS_BYTES 64u /* of a sibling without the contents of its runs */
+#define LEAST_SIBLING_BYTES 10u
+
+/*  The canonical form leaves out the empty members at the end of a record. */
+static inline unsigned s_sibling_members (const sibling_t *sibling)
+{
+    return sibling->note > 0         ? MEMBERS_NOTE
+           : sibling->field.size > 0 ? MEMBERS_FIELD
+           : sibling->ends > 0       ? MEMBERS_ENDS
+                                     : MEMBERS_PLAIN;
+}
+
+static size_t s_object_members (const object_t *object)
+{
+    const uint64_t tail[] = {object->promise_us,  object->promise_id,     object->accepted_us,
+                             object->accepted_id, object->revisions.size, object->proposal.size};
+    size_t members = MEMBERS_PROPOSAL;
+    while (members > MEMBERS_DATA && tail[members - MEMBERS_DATA - 1] == 0)
+        members--;
+    return members;
+}
 
 /* ---- decode ---- */
 
-/*  After a failure it is at the end, and each read gives 0. */
+/*  It takes only the canonical form. After a failure it is at the end, and each read gives 0. */
 typedef struct {
     const uint8_t *at;
     const uint8_t *end;
@@ -68,30 +90,38 @@ static inline uint64_t s_read_fixed (reader_t *reader, size_t width)
     return number;
 }
 
+/*  Reads a number that must need its width, because it is above `narrower`. */
+static inline uint64_t s_read_above (reader_t *reader, size_t width, uint64_t narrower)
+{
+    uint64_t number = s_read_fixed (reader, width);
+    s_require (reader, number > narrower);
+    return number;
+}
+
 static inline uint64_t s_read_number (reader_t *reader)
 {
     uint64_t type = s_read_fixed (reader, 1);
     if (type < FIXINT_END)
         return type;
     switch (type) {
-    case UINT_8: return s_read_fixed (reader, 1);
-    case UINT_16: return s_read_fixed (reader, 2);
-    case UINT_32: return s_read_fixed (reader, 4);
-    default: return s_require (reader, type == UINT_64) ? s_read_fixed (reader, 8) : 0;
+    case UINT_8: return s_read_above (reader, 1, FIXINT_END - 1);
+    case UINT_16: return s_read_above (reader, 2, UINT8_MAX);
+    case UINT_32: return s_read_above (reader, 4, UINT16_MAX);
+    default: return s_require (reader, type == UINT_64) ? s_read_above (reader, 8, UINT32_MAX) : 0;
     }
 }
 
-static inline void s_read_run (reader_t *reader, size_t most, bytes_t *run)
+static inline bytes_t s_read_run (reader_t *reader, size_t most)
 {
     uint64_t type = s_read_fixed (reader, 1);
     uint64_t size = type == BIN_8    ? s_read_fixed (reader, 1)
-                    : type == BIN_16 ? s_read_fixed (reader, 2)
-                    : type == BIN_32 ? s_read_fixed (reader, 4)
+                    : type == BIN_16 ? s_read_above (reader, 2, UINT8_MAX)
+                    : type == BIN_32 ? s_read_above (reader, 4, UINT16_MAX)
                                      : UINT64_MAX;
     if (!s_require (reader, size <= most) || !s_has (reader, size))
-        return;
-    *run = (bytes_t){.data = (uint8_t *) reader->at, .size = (size_t) size};
+        return (bytes_t){0};
     reader->at += size;
+    return (bytes_t){.data = (uint8_t *) reader->at - size, .size = (size_t) size};
 }
 
 /*  The head of an array of up to 15 values: how many follow. */
@@ -101,17 +131,24 @@ static inline size_t s_read_members (reader_t *reader, size_t least, size_t most
     return s_require (reader, count >= least && count <= most) ? (size_t) count : 0;
 }
 
-/*  The head of a list. Returns zeroed memory for its items, or NULL for none. */
-static void *s_read_list (reader_t *reader, size_t most, size_t item_size, size_t *count)
+/*  The head of a list: how many items follow. */
+static size_t s_read_count (reader_t *reader, size_t most)
 {
+    size_t count;
     if (reader->at < reader->end && *reader->at == ARRAY_16) {
         reader->at++;
-        *count = (size_t) s_read_fixed (reader, 2);
+        count = (size_t) s_read_above (reader, 2, FIXARRAY_MOST);
     } else
-        *count = s_read_members (reader, 0, FIXARRAY_MOST);
-    if (!s_require (reader, *count <= most) || !s_has (reader, *count * LEAST_ITEM_BYTES))
-        *count = 0;
-    return *count > 0 ? memory_new (*count, item_size) : NULL;
+        count = s_read_members (reader, 0, FIXARRAY_MOST);
+    return s_require (reader, count <= most) && s_has (reader, count * LEAST_ITEM_BYTES) ? count
+                                                                                         : 0;
+}
+
+/*  Likewise. Returns memory for the items, which the caller must fill, or NULL for none. */
+static void *s_read_list (reader_t *reader, size_t most, size_t item_size, size_t *count)
+{
+    *count = s_read_count (reader, most);
+    return *count > 0 ? memory_resize (NULL, *count, item_size) : NULL;
 }
 
 static inline void s_read_dot (reader_t *reader, dot_t *dot)
@@ -138,33 +175,36 @@ static void s_read_context (reader_t *reader, context_t *context)
     if (!scoped)
         return;
     scopes->items = s_read_list (reader, LIMIT_SIBLINGS_COUNT, sizeof (scope_t), &scopes->count);
+    s_require (reader, scopes->count > 0);
     for (size_t i = 0; i < scopes->count; i++) {
         s_read_members (reader, 3, 3);
-        s_read_run (reader, LIMIT_FIELD_BYTES, &scopes->items[i].field);
+        scopes->items[i] = (scope_t){.field = s_read_run (reader, LIMIT_FIELD_BYTES)};
         s_read_dots (reader, LIMIT_ENTRIES_COUNT, &scopes->items[i].vv);
         s_read_dots (reader, LIMIT_SIBLINGS_COUNT, &scopes->items[i].ex);
     }
 }
 
+static inline void s_read_sibling (reader_t *reader, sibling_t *sibling)
+{
+    size_t members = s_read_members (reader, MEMBERS_PLAIN, MEMBERS_NOTE);
+    s_read_dot (reader, &sibling->dot);
+    sibling->put_id = s_read_run (reader, LIMIT_PUT_ID_BYTES);
+    sibling->hlc = s_read_number (reader);
+    uint64_t flags = s_read_number (reader);
+    sibling->flags = (uint8_t) flags;
+    sibling->value = s_read_run (reader, LIMIT_VALUE_BYTES);
+    sibling->ends = members >= MEMBERS_ENDS ? s_read_number (reader) : 0;
+    sibling->field =
+        members >= MEMBERS_FIELD ? s_read_run (reader, LIMIT_FIELD_BYTES) : (bytes_t){0};
+    sibling->note = members == MEMBERS_NOTE ? s_read_number (reader) : 0;
+    s_require (reader, flags <= UINT8_MAX && members == s_sibling_members (sibling));
+}
+
 /*  Reads the siblings, and returns the advanced reader. `flatten` keeps the reader in registers. */
 __attribute__ ((flatten)) static reader_t s_read_siblings (reader_t reader, sibling_list_t siblings)
 {
-    for (size_t i = 0; i < siblings.count; i++) {
-        sibling_t *sibling = &siblings.items[i];
-        size_t members = s_read_members (&reader, MEMBERS_PLAIN, MEMBERS_NOTE);
-        s_read_dot (&reader, &sibling->dot);
-        s_read_run (&reader, LIMIT_PUT_ID_BYTES, &sibling->put_id);
-        sibling->hlc = s_read_number (&reader);
-        sibling->flags = (uint8_t) s_read_fixed (&reader, 1);
-        s_require (&reader, sibling->flags < FIXINT_END);
-        s_read_run (&reader, LIMIT_VALUE_BYTES, &sibling->value);
-        if (members >= MEMBERS_ENDS)
-            sibling->ends = s_read_number (&reader);
-        if (members >= MEMBERS_FIELD)
-            s_read_run (&reader, LIMIT_FIELD_BYTES, &sibling->field);
-        if (members == MEMBERS_NOTE)
-            sibling->note = s_read_number (&reader);
-    }
+    for (size_t i = 0; i < siblings.count; i++)
+        s_read_sibling (&reader, &siblings.items[i]);
     return reader;
 }
 
@@ -176,29 +216,63 @@ static void s_read_ballots (reader_t *reader, size_t members, object_t *object)
         *numbers[i] = s_read_number (reader);
     s_require (reader, (object->promise_us | object->accepted_us) <= INT64_MAX);
     if (members >= MEMBERS_REVISIONS)
-        s_read_run (reader, LIMIT_REVISIONS_BYTES, &object->revisions);
+        object->revisions = s_read_run (reader, LIMIT_REVISIONS_BYTES);
     if (members == MEMBERS_PROPOSAL)
-        s_read_run (reader, LIMIT_STATE_BYTES, &object->proposal);
+        object->proposal = s_read_run (reader, LIMIT_STATE_BYTES);
+    s_require (reader, members == s_object_members (object));
 }
 
-int object_codec_decode (bytes_t state, object_t *object)
+/*  Reads a state up to its siblings, and returns the number of its members. */
+static size_t s_read_start (reader_t *reader, bytes_t state, object_t *object)
 {
+    *reader = (reader_t){.at = state.data, .end = state.data + state.size};
+    memset (object, 0, sizeof *object);
+    size_t members = s_read_members (reader, MEMBERS_DATA, MEMBERS_PROPOSAL);
+    s_read_context (reader, &object->context);
+    return members;
+}
+
+/*  Reads what follows the siblings. Returns the state's data, or clears the object. */
+static bytes_t s_read_end (reader_t *reader, bytes_t state, size_t members, object_t *object)
+{
+    bytes_t data = {.data = state.data + 1, .size = (size_t) (reader->at - state.data) - 1};
+    if (members > MEMBERS_DATA)
+        s_read_ballots (reader, members, object);
+    if (!reader->failed && reader->at == reader->end)
+        return data;
+    object_codec_clear (object);
+    return (bytes_t){0};
+}
+
+int object_codec_decode (bytes_t state, object_t *object, bytes_t *data)
+{
+    *data = (bytes_t){0};
     /* A longer input may have too many values, and the generic codec counts them. */
     if (state.size > 0 && state.size <= LIMIT_FRAME_ITEMS) {
-        reader_t reader = {.at = state.data, .end = state.data + state.size};
+        reader_t reader;
         sibling_list_t *list = &object->siblings;
-        memset (object, 0, sizeof *object);
-        size_t members = s_read_members (&reader, MEMBERS_DATA, MEMBERS_PROPOSAL);
-        s_read_context (&reader, &object->context);
+        size_t members = s_read_start (&reader, state, object);
         list->items = s_read_list (&reader, LIMIT_SIBLINGS_COUNT, sizeof (sibling_t), &list->count);
         reader = s_read_siblings (reader, *list);
-        if (members > MEMBERS_DATA)
-            s_read_ballots (&reader, members, object);
-        if (!reader.failed && reader.at == reader.end)
-            return 0;
-        object_codec_clear (object);
+        *data = s_read_end (&reader, state, members, object);
     }
-    return codec_decode (&object_schema, state, object, NULL);
+    return data->size > 0 ? 0 : codec_decode (&object_schema, state, object, NULL);
+}
+
+__attribute__ ((flatten)) static reader_t s_skip_siblings (reader_t reader, size_t count)
+{
+    for (sibling_t unused; count > 0; count--)
+        s_read_sibling (&reader, &unused);
+    return reader;
+}
+
+bytes_t object_codec_outline (bytes_t state, object_t *outline)
+{
+    reader_t reader;
+    size_t members = s_read_start (&reader, state, outline);
+    size_t count = s_read_count (&reader, LIMIT_SIBLINGS_COUNT);
+    reader = s_skip_siblings (reader, count);
+    return s_read_end (&reader, state, members, outline);
 }
 
 /* ---- encode; each s_write returns the place behind its output ---- */
@@ -264,10 +338,7 @@ static int s_append_context (const context_t *context, buffer_t *buffer)
 
 static uint8_t *s_write_sibling (uint8_t *at, const sibling_t *sibling)
 {
-    unsigned members = sibling->note > 0         ? MEMBERS_NOTE
-                       : sibling->field.size > 0 ? MEMBERS_FIELD
-                       : sibling->ends > 0       ? MEMBERS_ENDS
-                                                 : MEMBERS_PLAIN;
+    unsigned members = s_sibling_members (sibling);
     *at++ = (uint8_t) (FIXARRAY + members);
     at = s_write_dot (at, sibling->dot);
     at = s_write_run (at, &sibling->put_id);
@@ -303,11 +374,9 @@ static int s_append_run (bytes_t run, size_t max_bytes, buffer_t *buffer)
 /*  Appends the tail of the state that begins at `start`, and counts its members in the head. */
 static int s_append_ballots (const object_t *object, size_t start, buffer_t *buffer)
 {
-    const uint64_t tail[] = {object->promise_us,  object->promise_id,     object->accepted_us,
-                             object->accepted_id, object->revisions.size, object->proposal.size};
-    size_t members = MEMBERS_PROPOSAL;
-    while (members > MEMBERS_DATA && tail[members - MEMBERS_DATA - 1] == 0)
-        members--;
+    const uint64_t tail[] = {object->promise_us, object->promise_id, object->accepted_us,
+                             object->accepted_id};
+    size_t members = s_object_members (object);
     buffer->data[start] = (uint8_t) (FIXARRAY + members);
     uint8_t numbers[MOST_NUMBERS_BYTES], *at = numbers;
     for (size_t i = MEMBERS_DATA; i < members && i + 1 < MEMBERS_REVISIONS; i++)
@@ -321,20 +390,96 @@ static int s_append_ballots (const object_t *object, size_t start, buffer_t *buf
                                        : 0;
 }
 
-int object_codec_encode (const object_t *object, buffer_t *buffer)
+static bool s_append_data (const object_t *object, buffer_t *buffer)
 {
     const sibling_list_t *siblings = &object->siblings;
+    bool fits = siblings->count <= LIMIT_SIBLINGS_COUNT &&
+                s_append_context (&object->context, buffer) == 0 &&
+                pack_array (buffer, siblings->count) == 0;
+    for (size_t i = 0; i < siblings->count && fits; i++)
+        fits = s_append_sibling (&siblings->items[i], buffer) == 0;
+    return fits;
+}
+
+int object_codec_encode (const object_t *object, bytes_t data, buffer_t *buffer)
+{
     size_t before = buffer->size;
-    bool failed = siblings->count > LIMIT_SIBLINGS_COUNT ||
-                  pack_array (buffer, MEMBERS_DATA) != 0 ||
-                  s_append_context (&object->context, buffer) != 0 ||
-                  pack_array (buffer, siblings->count) != 0;
-    for (size_t i = 0; i < siblings->count && !failed; i++)
-        failed = s_append_sibling (&siblings->items[i], buffer) != 0;
-    failed = failed || (ballot_any (object) && s_append_ballots (object, before, buffer) != 0);
+    bool failed = pack_array (buffer, MEMBERS_DATA) != 0 ||
+                  (data.size > 0 ? buffer_append (buffer, data.data, data.size) != 0
+                                 : !s_append_data (object, buffer)) ||
+                  (ballot_any (object) && s_append_ballots (object, before, buffer) != 0);
     if (failed)
         buffer->size = before;
     return failed ? -1 : 0;
+}
+
+/* ---- compare ---- */
+
+/*  Returns where the encoding of a sibling begins, or for `index` = count the end of `data`. */
+static const uint8_t *s_start_of (const sibling_list_t *siblings, size_t index, bytes_t data)
+{
+    if (index == siblings->count)
+        return data.data + data.size;
+    const sibling_t *sibling = &siblings->items[index];
+    uint8_t head[MOST_NUMBERS_BYTES];
+    const uint8_t *end = s_write_size (s_write_dot (head + 1, sibling->dot), sibling->put_id.size);
+    return sibling->put_id.data - (end - head);
+}
+
+/*  Skips the siblings from `first` on that the reader has in the same bytes, `most` at most.
+ *  Returns their number. Both sides are at the start of a sibling, so equal bytes decode alike. */
+static size_t s_skip_common (reader_t *reader, size_t most, const sibling_list_t *siblings,
+                             size_t first, bytes_t data)
+{
+    const uint8_t *from = s_start_of (siblings, first, data);
+    size_t common = patch_common (bytes_view (from, (size_t) (data.data + data.size - from)),
+                                  bytes_view (reader->at, (size_t) (reader->end - reader->at)));
+    size_t low = 0, high = most < siblings->count - first ? most : siblings->count - first;
+    high = high < common / LEAST_SIBLING_BYTES ? high : common / LEAST_SIBLING_BYTES;
+    while (low < high) {
+        size_t middle = (low + high + 1) / 2;
+        if (s_start_of (siblings, first + middle, data) <= from + common)
+            low = middle;
+        else
+            high = middle - 1;
+    }
+    reader->at += s_start_of (siblings, first + low, data) - from;
+    return low;
+}
+
+static sibling_t *s_push (sibling_list_t *list)
+{
+    list->items = memory_grow (list->items, list->count, sizeof *list->items);
+    return &list->items[list->count++];
+}
+
+bytes_t object_codec_compare (bytes_t former, const object_t *object, bytes_t data, object_t *rest,
+                              sibling_list_t *fresh)
+{
+    const sibling_list_t *siblings = &object->siblings;
+    reader_t reader;
+    size_t members = s_read_start (&reader, former, rest), next = 0;
+    s_require (&reader, context_valid (&rest->context) &&
+                            context_includes (&object->context, &rest->context));
+    *fresh = (sibling_list_t){0};
+    for (size_t left = s_read_count (&reader, LIMIT_SIBLINGS_COUNT); left > 0 && !reader.failed;) {
+        size_t common = s_skip_common (&reader, left, siblings, next, data);
+        next += common;
+        left -= common;
+        if (left == 0)
+            break;
+        sibling_t *differing = s_push (&rest->siblings);
+        s_read_sibling (&reader, differing);
+        left--;
+        /* If only new siblings have ended the run, both lists get this one. */
+        while (next < siblings->count &&
+               context_compare_dots (siblings->items[next].dot, differing->dot) <= 0)
+            *s_push (fresh) = siblings->items[next++];
+    }
+    bytes_t former_data = s_read_end (&reader, former, members, rest);
+    while (next < siblings->count && former_data.size > 0)
+        *s_push (fresh) = siblings->items[next++];
+    return former_data;
 }
 
 /* ---- clear ---- */

@@ -79,38 +79,43 @@ bytes_t paxos_promise (ballot_t ballot)
     return object_encode (&(object_t){.promise_us = ballot.us, .promise_id = ballot.id});
 }
 
-static bytes_t s_accepted (ballot_t ballot, ballot_t promise, object_t object, bytes_t proposal)
+static object_t s_accepted (ballot_t ballot, ballot_t promise, object_t object, bytes_t proposal)
 {
     object.promise_us = promise.us;
     object.promise_id = promise.id;
     object.accepted_us = ballot.us;
     object.accepted_id = ballot.id;
     object.proposal = bytes_lend (proposal);
-    return object_encode (&object);
+    return object;
 }
 
 bytes_t paxos_propose (ballot_t ballot, bytes_t value)
 {
-    return s_accepted (ballot, ballot, (object_t){0}, value);
+    object_t state = s_accepted (ballot, ballot, (object_t){0}, value);
+    return object_encode (&state);
 }
 
 static bytes_t s_accepted_data (ballot_t ballot, ballot_t promise, bytes_t value, bytes_t proposal)
 {
-    object_t data;
-    object_decode (value, &data);
-    bytes_t state = s_accepted (ballot, promise, data, proposal);
-    object_clear (&data);
+    object_t object;
+    bytes_t data;
+    object_data_decode (value, &object, &data);
+    object_t accepted = s_accepted (ballot, promise, object, proposal);
+    bytes_t state = object_data_encode (&accepted, data);
+    object_clear (&object);
     return state;
 }
 
 bytes_t paxos_commit (ballot_t ballot, bytes_t value)
 {
-    return paxos_commit_and_promise (ballot, value, ballot);
+    return s_accepted_data (ballot, ballot, value, bytes_view (NULL, 0));
 }
 
-bytes_t paxos_commit_and_promise (ballot_t ballot, bytes_t value, ballot_t promise)
+bytes_t paxos_commit_and_promise (ballot_t ballot, const object_t *value, bytes_t data,
+                                  ballot_t promise)
 {
-    return s_accepted_data (ballot, promise, value, bytes_view (NULL, 0));
+    object_t state = s_accepted (ballot, promise, *value, bytes_view (NULL, 0));
+    return object_data_encode (&state, data);
 }
 
 bytes_t paxos_confirm (ballot_t ballot, bytes_t value)

@@ -8,7 +8,7 @@
 #ifndef CARTWHEEL_PAXOS_H
 #define CARTWHEEL_PAXOS_H
 
-#include "object.h"
+#include "object_data.h"
 #include "revisions.h"
 
 /*  Returns the tag of the versions that are visible at `time_ms`. */
@@ -39,8 +39,10 @@ bool paxos_has_saved_promise (const object_t *seen);
 bytes_t paxos_promise (ballot_t ballot);
 bytes_t paxos_propose (ballot_t ballot, bytes_t value);
 bytes_t paxos_commit (ballot_t ballot, bytes_t value);
-/*  Works as paxos_commit, and carries a promise of `ballot` or its successor. */
-bytes_t paxos_commit_and_promise (ballot_t ballot, bytes_t value, ballot_t promise);
+/*  Works as paxos_commit, and carries a promise of `ballot` or its successor. `value` and
+ *  `data` are as in object_data_encode. */
+bytes_t paxos_commit_and_promise (ballot_t ballot, const object_t *value, bytes_t data,
+                                  ballot_t promise);
 /*  Works as paxos_propose, for a value that has no revision but committed ones. The value travels
  *  as data beside an empty proposal, so an owner does not store it twice. */
 bytes_t paxos_confirm (ballot_t ballot, bytes_t value);
@@ -48,6 +50,11 @@ bytes_t paxos_confirm (ballot_t ballot, bytes_t value);
 /*  Returns the owned base for patches (messages/patch.h) of a state that is decoded as `seen`. It
  *  has only the data, so a patch fits each record with that data, whatever its ballots are. */
 bytes_t paxos_patch_base (bytes_t state, const object_t *seen);
+/*  Returns that data as a view, for object_data_encode. It is empty if the base is. */
+static inline bytes_t paxos_found_data (bytes_t base)
+{
+    return base.size > 0 ? bytes_view (base.data + 1, base.size - 1) : base;
+}
 
 /*  Returns true if `seen` shows the commit of this ballot, or of a higher one. No proposal of a
  *  lower ballot can be chosen any more. */

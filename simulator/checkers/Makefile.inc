@@ -18,6 +18,7 @@ libsimulator_a_SOURCES += \
 	%D%/linearizable.c %D%/linearizable.h \
 	%D%/lost_disks.c %D%/lost_disks.h \
 	%D%/membership.c %D%/membership.h \
+	%D%/merges.c %D%/merges.h \
 	%D%/merkle_trees.c %D%/merkle_trees.h \
 	%D%/old_peers.c %D%/old_peers.h \
 	%D%/one_redis.c %D%/one_redis.h \

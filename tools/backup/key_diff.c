@@ -128,7 +128,8 @@ static bytes_t s_encode (const diff_t *self)
     for (size_t i = 0; i < self->object.siblings.count; i++)
         if (self->hashed[i])
             s_append_number (&buffer, i, NUMBER_BYTES);
-    bool fits = object_codec_encode (&self->object, &buffer) == 0 && !buffer.overflowed;
+    bool fits =
+        object_codec_encode (&self->object, (bytes_t){0}, &buffer) == 0 && !buffer.overflowed;
     bytes_t bytes = bytes_copy (buffer.data, fits ? buffer.size : 0);
     buffer_clear (&buffer);
     return bytes;
@@ -157,7 +158,8 @@ static bool s_decode (bytes_t bytes, diff_t *self)
     bytes_t rest = bytes_view (bytes.data + NUMBER_BYTES, bytes.size - NUMBER_BYTES);
     bytes_t removed, hashed;
     if (!s_cut_list (&rest, HASH_BYTES, &removed) || !s_cut_list (&rest, NUMBER_BYTES, &hashed) ||
-        object_codec_decode (rest, &self->object) != 0 || !context_valid (&self->object.context))
+        object_codec_decode (rest, &self->object, &(bytes_t){0}) != 0 ||
+        !context_valid (&self->object.context))
         return false;
     const sibling_list_t *versions = &self->object.siblings;
     self->removed = memory_new (removed.size / HASH_BYTES, sizeof (item_t));

@@ -512,7 +512,8 @@ Test (proposer, a_get_closes_the_saved_promise_of_another_coordinator_soon)
     bytes_t lock = s_lock (bytes_text ("mine")), empty = object_encode (&(object_t){0});
     ballot_t chosen = {5, 1}, saved = paxos_successor (chosen);
     for (uint8_t slot = 0; slot < 3; slot++)
-        s_store (&owners, slot, paxos_commit_and_promise (chosen, empty, saved));
+        s_store (&owners, slot,
+                 paxos_commit_and_promise (chosen, &(object_t){0}, (bytes_t){0}, saved));
     s_store (&owners, 2, paxos_propose (saved, lock));
     uint64_t began_us = owners.rig.drive.now_us;
     s_expect_absent_for_good (&owners);

@@ -1,6 +1,7 @@
 /*  test_acceptor.c - votes wait for the flush, and purges spare ballots that still count. */
 #include "purge_rig.h"
 
+#include "core/hash.h"
 #include "core/key/changes.h"
 #include "core/key/paxos.h"
 
@@ -44,6 +45,29 @@ Test (acceptor, the_digest_of_a_large_state_waits_for_the_flush_too)
     const replicate_reply_t *reply =
         &drive_sent (&rig.drive, MESSAGE_replicate_reply, 0)->message->replicate_reply;
     cr_assert (reply->digest != 0 && reply->state.size == 0);
+    rig_close (&rig);
+}
+
+Test (acceptor, a_vote_changes_only_the_ballots_of_a_record)
+{
+    rig_t rig;
+    rig_open (&rig, DURABILITY_NONE);
+    uint64_t ends_ms = rig.drive.wall_ms + HOUR_MS;
+    sibling_t field = {.dot = {7, 1}, .ends = ends_ms, .field = bytes_text ("size")};
+    object_t object = {.context.vv = {&field.dot, 1}, .siblings = {&field, 1}};
+    s_send (&rig, ROLE_HANDOFF, object_encode (&object));
+    s_send (&rig, ROLE_COORDINATOR, paxos_promise ((ballot_t){5, 1}));
+    stored_t record;
+    replica_t *replica = rig.drive.core;
+    cr_assert_eq (records_load (&replica->records, place_of (1, bytes_text (KEY)), &record),
+                  STORE_OK);
+    object.promise_us = 5;
+    object.promise_id = 1;
+    bytes_t expected = object_encode (&object);
+    cr_assert (bytes_equal (record.object, expected) && record.hash == hash_bytes (expected));
+    cr_assert (record.live == 1 && record.seen_ms == ends_ms);
+    cr_assert_eq (record.flags, RECORD_TYPED | RECORD_ENDS);
+    bytes_clear (&expected);
     rig_close (&rig);
 }
 

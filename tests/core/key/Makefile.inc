@@ -20,6 +20,7 @@ unit_tests += %D%/unit
 	%D%/test_object_expiry.c \
 	%D%/test_paxos.c \
 	%D%/test_sibling.c \
+	%D%/test_succession.c \
 	%D%/test_view.c \
 	%D%/test_witness.c \
 	%D%/test_yielding.c

@@ -2,6 +2,7 @@
 #include <criterion/criterion.h>
 
 #include "core/key/object_codec.h"
+#include "core/key/object_data.h"
 #include "core/rng.h"
 #include "messages/memory.h"
 
@@ -66,8 +67,19 @@ static bool s_decodes_alike (const uint8_t *data, size_t size)
 {
     bytes_t input = bytes_copy (data, size);
     object_t ours, generic;
-    bool alike =
-        object_codec_decode (input, &ours) == codec_decode (&object_schema, input, &generic, NULL);
+    bytes_t known;
+    bool alike = object_codec_decode (input, &ours, &known) ==
+                 codec_decode (&object_schema, input, &generic, NULL);
+    if (known.size > 0) { /* Only the canonical form has data. */
+        bytes_t anew = object_encode (&ours), copied = object_data_encode (&ours, known);
+        alike = alike && bytes_equal (anew, input) && bytes_equal (copied, input);
+        object_t outline;
+        alike = alike && bytes_equal (object_codec_outline (input, &outline), known) &&
+                ballot_equal (&outline, &ours);
+        object_codec_clear (&outline);
+        bytes_clear (&anew);
+        bytes_clear (&copied);
+    }
     alike = alike && codec_equal (&object_schema, &ours, &generic);
     object_codec_clear (&ours);
     object_codec_clear (&generic);
@@ -95,7 +107,7 @@ Test (object_codec, writes_and_reads_the_bytes_of_the_generic_codec)
         refused += rc != 0;
         for (unsigned grown = 0; grown < 2; grown++) {
             ours.size = 0;
-            cr_assert_eq (object_codec_encode (&object, &ours), rc);
+            cr_assert_eq (object_codec_encode (&object, (bytes_t){0}, &ours), rc);
             cr_assert (bytes_equal (buffer_view (&ours), buffer_view (&generic)));
         }
         cr_assert (s_decodes_alike (ours.data, ours.size));
@@ -115,7 +127,7 @@ Test (object_codec, judges_each_truncation_and_changed_byte_as_the_generic_codec
         object_t object = s_object (&rng, 2, 8);
         buffer_t state;
         buffer_init (&state, SIZE_MAX);
-        object_codec_encode (&object, &state);
+        object_codec_encode (&object, (bytes_t){0}, &state);
         for (size_t at = 0; at < state.size; at++, tried++) {
             bool alike = s_decodes_alike (state.data, at);
             for (unsigned step = 0; step <= UINT8_MAX; step++) {
