@@ -7,7 +7,8 @@ Both are folders with `cartwheel` and `cartwheeld`, compiled with the same flags
 a gateway. The builds take turns, and the tables have medians of the rounds. CPU time is that of nodes and gateways.
 
 Environment: ROUNDS (7), RUN_SECONDS of a load in each round (1.5), DURABILITY of the nodes (batch), ONLY: a regular
-expression for the names of the loads. Give ROUNDS to make as an argument, or make replaces it with its own.
+expression for the names of the loads; `^large` chooses the tables of large keys. Give ROUNDS to make as an argument,
+or make replaces it with its own.
 """
 import contextlib
 import os
@@ -19,9 +20,11 @@ import statistics
 import subprocess
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import harness
+from cartwheel import Client
 from cluster import Cluster
 from extents import written
 from fields import cpu_us
@@ -31,7 +34,9 @@ ROUNDS = int(os.environ.get("ROUNDS", 7))
 RUN_SECONDS = float(os.environ.get("RUN_SECONDS", 1.5))
 ONLY = os.environ.get("ONLY", "")
 KEYS = 3000
-ITEMS = 9000
+ITEMS = 9900
+FEW_ITEMS = 10
+PAUSE_SECONDS = 0.002  # between two commands of a bystander, on average
 VALUE = b"v" * 100
 
 
@@ -40,8 +45,14 @@ def session():
     return ("GET", key) if turn < 5 else ("EXPIRE", key, 86400) if turn < 9 else ("SET", key, VALUE, "EX", 86400)
 
 
-def large_write():
-    return "HSET", "large", "field %d" % random.randrange(ITEMS), random.getrandbits(60)
+def item(command, kind, *arguments):
+    """Returns a function that makes the command for a random item of the key with so many."""
+    return lambda items=ITEMS: (command, "%s %d" % (kind, items), "field %d" % random.randrange(items),
+                                *(argument() for argument in arguments))
+
+
+def number():
+    return random.getrandbits(30)
 
 
 #  name: the bound of the ratio, the number of clients, and a function that returns the next command
@@ -49,10 +60,23 @@ LOADS = {
     "sessions": (1.1, 64, session),
     "SET": (1.5, 64, lambda: ("SET", "plain %d" % random.randrange(KEYS), VALUE)),
     "INCR on many keys": (1.6, 64, lambda: ("INCR", "count %d" % random.randrange(KEYS))),
-    "HSET in a hash of 9,000 fields": (3, 1, large_write),
+    "HSET in a hash of 9,900 fields": (1.4, 1, item("HSET", "hash", number)),
 }
 #  name: the bound of the ratio, and the clients of each gateway
 HOT_LOADS = {"hot counter, 16 clients each": (0.5, 16), "hot counter, 1 client each": (0.4, 1)}
+#  name: a function that returns the next command for a key of so many items; None: a native client sets a field
+LARGE_LOADS = {
+    "large: HGET": item("HGET", "hash"),
+    "large: SISMEMBER": item("SISMEMBER", "set"),
+    "large: HSET": item("HSET", "hash", number),
+    "large: HSET, relaxed": item("HSET", "relaxed", number),
+    "large: set_fields of a native client": None,
+    "large: HINCRBY among values": item("HINCRBY", "hash", lambda: 1),
+    "large: HINCRBY among counters": item("HINCRBY", "counters", lambda: 1),
+}
+#  name: the command that one client sends without pause
+NEIGHBOURS = {"large: beside no writer": None, "large: beside HSET": item("HSET", "hash", number),
+              "large: beside HSET, relaxed": item("HSET", "relaxed", number)}
 
 
 def press(addresses, clients, draw):
@@ -81,9 +105,16 @@ def press(addresses, clients, draw):
     return list(latencies.values())
 
 
-def for_a_while(draw):
-    end = time.monotonic() + RUN_SECONDS
-    return lambda: time.monotonic() < end and draw()
+def for_a_while(draw, seconds=RUN_SECONDS):
+    """The time begins with the first command, so there is at least one."""
+    ends = []
+
+    def timed():
+        now = time.monotonic()
+        if not ends:
+            ends.append(now + seconds)
+        return now < ends[0] and draw()
+    return timed
 
 
 def sent_bytes(pids):
@@ -103,19 +134,32 @@ class Side:
         self.nodes = [node.process.pid for node in cluster.nodes]
         self.addresses = [harness.host_port(endpoint) for endpoint in harness.free_endpoints(3)]
         self.pids = list(self.nodes)
+        self.client = stack.enter_context(Client(cluster[0].client_endpoint, timeout=60))
         for node, address in zip(cluster.nodes, self.addresses):
             gateway = stack.enter_context(subprocess.Popen(
                 [Path(build, "cartwheel").resolve(), "redis", "--listen", "%s:%d" % address, "--timeout", "20000",
-                 "--node", node.client_endpoint], stderr=subprocess.PIPE, preexec_fn=harness._follow_parent,
-                env={**os.environ, "CARTWHEEL_DISCOVERY": "on"}))
+                 "--relaxed", "relaxed*", "--node", node.client_endpoint], stderr=subprocess.PIPE,
+                preexec_fn=harness._follow_parent, env={**os.environ, "CARTWHEEL_DISCOVERY": "on"}))
             stack.callback(gateway.kill)
             gateway.stderr.readline()
             self.pids.append(gateway.pid)
         self.fill(64, [("SET", "session %d" % key, VALUE, "EX", 86400) for key in range(KEYS)])
         self.fill(64, [("SET", "plain %d" % key, VALUE) for key in range(KEYS)])
         self.fill(64, [("INCR", "count %d" % key) for key in range(KEYS)])
-        fields = [word for item in range(ITEMS) for word in ("field %d" % item, item)]
-        self.fill(1, [("HSET", "large", *fields[first:first + 1000]) for first in range(0, len(fields), 1000)])
+        for items in FEW_ITEMS, ITEMS:
+            names = ["field %d" % index for index in range(items)]
+            fields = [word for name in names for word in (name, number())]
+            self.fill(1, [("HSET", "hash %d" % items, *fields), ("HSET", "relaxed %d" % items, *fields),
+                          ("SADD", "set %d" % items, *names)])
+            self.client.set_fields("native %d" % items, {name: str(number()) for name in names})
+            self.pipeline([("HINCRBY", "counters %d" % items, name, 1) for name in names])
+
+    def pipeline(self, commands):
+        """Sends commands whose replies are numbers. The gateway makes a few writes of them."""
+        with socket.create_connection(self.addresses[0]) as line, line.makefile("rb") as replies:
+            line.sendall(b"".join(map(encode, commands)))
+            for _ in commands:
+                assert (reply := replies.readline()).startswith(b":"), reply
 
     def fill(self, clients, commands):
         press(self.addresses, clients, lambda: commands and commands.pop())
@@ -128,6 +172,33 @@ class Side:
         before = self.spent()
         [latencies] = press(self.addresses[:1], clients, for_a_while(draw))
         return [(now - then) / len(latencies) for now, then in zip(self.spent(), before)]
+
+    def item_cost(self, draw, items):
+        """Returns the CPU time in us of one command on a key of so many items."""
+        seconds, before = RUN_SECONDS / 5, cpu_us(self.pids)
+        if draw:
+            count = len(press(self.addresses[:1], 1, for_a_while(lambda: draw(items), seconds))[0])
+        else:
+            key = "native %d" % items
+            write = for_a_while(lambda: [self.client.set_fields(key, {"field %d" % random.randrange(items): str(number())})],
+                                seconds)
+            count = sum(1 for _ in iter(write, False))
+        return (cpu_us(self.pids) - before) / count
+
+    def item_costs(self, draw):
+        return [self.item_cost(draw, items) for items in (ITEMS, FEW_ITEMS)]
+
+    def stand_by(self, draw):
+        """Returns the p99 and the median in us of a GET of other keys, and the large key's writes a second."""
+        def bystander():
+            time.sleep(random.uniform(0, 2 * PAUSE_SECONDS))
+            return "GET", "plain %d" % random.randrange(KEYS)
+
+        with ThreadPoolExecutor(1) as pool:
+            writer = pool.submit(press, self.addresses[:1], 1, for_a_while(draw or (lambda: None)))
+            latencies = sorted(press(self.addresses[1:2], 1, for_a_while(bystander))[0])
+            writes = len(writer.result()[0])
+        return [*(1000 * latencies[len(latencies) * share // 100] for share in (99, 50)), writes / RUN_SECONDS]
 
     def contend(self, clients):
         """Returns the commands a second, the longest wait in ms, and each gateway's share in per cent."""
@@ -153,6 +224,20 @@ def head(*names):
     row("---", *["---:"] * len(names))
 
 
+def large_keys(sides):
+    head("ratio", "CPU µs", "before", "with %d items" % FEW_ITEMS, "before")
+    for name, draw in LARGE_LOADS.items():
+        if re.search(ONLY, name):
+            ratio, now, before = compare(sides, Side.item_costs, draw)
+            row(name, "%.2f" % ratio, now[0], before[0], now[1], before[1])
+    print()
+    head("p99 of other keys' GET, µs", "before", "median", "before", "writes a second", "before")
+    for name, draw in NEIGHBOURS.items():
+        if re.search(ONLY, name):
+            _, now, before = compare(sides, Side.stand_by, draw)
+            row(name, *(figure for pair in zip(now, before) for figure in pair))
+
+
 def main():
     if len(sys.argv) != 3:
         raise SystemExit(__doc__)
@@ -169,6 +254,8 @@ def main():
             if re.search(ONLY, name):
                 ratio, now, before = compare(sides, Side.contend, clients)
                 row(name, "%.2f" % ratio, bound, now[0], before[0], now[1], before[1], ", ".join(now[2:]))
+        print()
+        large_keys(sides)
 
 
 if __name__ == "__main__":
