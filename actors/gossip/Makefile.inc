@@ -24,6 +24,7 @@ libcore_a_SOURCES += \
 	%D%/neighbours.c %D%/neighbours.h \
 	%D%/old_release.c %D%/old_release.h \
 	%D%/old_wait.c %D%/old_wait.h \
+	%D%/peer_clock.c %D%/peer_clock.h \
 	%D%/placement.c %D%/placement.h \
 	%D%/placement_apply.c %D%/placement_apply.h \
 	%D%/probe.c %D%/probe.h \

@@ -6,10 +6,9 @@
 
 #include "core/ring.h"
 #include "messages/memory.h"
+#include "peer_clock.h"
 #include "probe_budget.h"
 
-#define CLOCK_STEP_MS 1000ull /* A larger jump of a wall clock means that it was set. */
-#define DELAYED_US 20000u     /* A report that is so late says nothing about a drift. */
 #define INTERVAL_US 1000000u
 #define TIMEOUT_LEAST_US 100000u
 #define TIMEOUT_MOST_US 2000000u
@@ -179,36 +178,6 @@ bool failure_detector_stops (const watched_peer_t *peer)
     return peer->stopping != 0 && peer->stopping == peer->stamp.nonce;
 }
 
-/*  Returns the latest time at which a report can have been made, as far as the peer's stamp tells. */
-static uint64_t s_made_by_us (const watched_peer_t *peer, const heartbeat_t *beat, uint64_t now_us)
-{
-    if (peer->stamp.nonce == 0 || beat->nonce != peer->stamp.nonce)
-        return now_us;
-    uint64_t later_ms = beat->clock_ms - peer->stamp.clock_ms; /* wraps for an older report */
-    uint64_t made_us = peer->stamp_us + peer->delay_us + later_ms * 1000;
-    return made_us < now_us && now_us - made_us > CLOCK_STEP_MS * 1000 ? made_us : now_us;
-}
-
-/*  Records a peer's wall clock, and returns true if that clock was set since the last report. A
- *  report may be delayed, so it is dated by the peer's monotonic clock where possible. */
-static bool s_note_clock (watched_peer_t *peer, const heartbeat_t *beat, uint64_t now_us)
-{
-    uint64_t known_ms = failure_detector_wall_ms (peer, now_us);
-    if (peer->stamp.nonce != 0 && beat->nonce != peer->stamp.nonce && beat->wall_ms < known_ms)
-        return false; /* the report may be late: its process has ended, or has not answered yet */
-    uint64_t steady_ms = beat->clock_ms - peer->said.clock_ms; /* wraps for an older report */
-    bool follows = peer->wall_us > 0 && beat->nonce == peer->said.nonce;
-    bool set = beat->wall_ms - peer->wall_ms - steady_ms + CLOCK_STEP_MS > 2 * CLOCK_STEP_MS;
-    uint64_t made_us = peer->wall_us + steady_ms * 1001; /* allows for a drift of 0.1 % */
-    if (made_us + DELAYED_US < now_us) /* A run of such reports must not add up that allowance. */
-        made_us -= steady_ms;
-    peer->wall_ms = beat->wall_ms;
-    if (!follows || set)
-        made_us = s_made_by_us (peer, beat, now_us);
-    peer->wall_us = made_us < now_us ? made_us : now_us;
-    return set && beat->wall_ms > 0;
-}
-
 bool failure_detector_know (failure_detector_t *self, const heartbeat_t *beat, uint64_t now_us)
 {
     watched_peer_t *peer = s_find (self, beat->node);
@@ -216,7 +185,7 @@ bool failure_detector_know (failure_detector_t *self, const heartbeat_t *beat, u
         return false;
     bool changed = peer->capabilities != beat->capabilities;
     peer->capabilities = beat->capabilities;
-    return s_note_clock (peer, beat, now_us) || changed;
+    return peer_clock_note (peer, beat, now_us) || changed;
 }
 
 void failure_detector_set_release (failure_detector_t *self, uint64_t node, uint32_t release)
