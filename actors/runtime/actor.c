@@ -26,8 +26,7 @@
 #define QUIET_US 50000u
 #define QUIET_MOST_US 1000000u
 
-/*  Requests of clients are read for longer than other messages, because a request that still waits
- *  in the socket is not refused in time. */
+/*  Clients are read for longer than peers, because an unread request is not refused in time. */
 #define CLIENTS_US 2000u
 #define FLUSH_US 500u /* between two flushes while clients are read */
 
