@@ -133,6 +133,7 @@ static unsigned s_chosen (layout_t layout)
 
 static void s_end (void)
 {
+    s_client->gateway = false; /* It shares its directory with no other client. */
     cw_destroy (&s_client);
     for (size_t i = 0; i < NODES; i++)
         server_destroy (&s_servers[i]);
