@@ -24,7 +24,7 @@
 #define KEPT_STATES_IDLE_US 60000000u
 #define KEPT_STATES_BUCKETS_COUNT 1024u
 
-/*  What replies say about the whole key. It holds while no version expires. */
+/*  The coordinator reuses these facts about the whole key until a version expires. */
 typedef struct {
     uint64_t from_ms, until_ms; /* The first is included, the second is not. */
     seen_times_t seen;          /* without shares */

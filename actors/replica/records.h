@@ -87,7 +87,7 @@ bool records_is_wide (const records_t *self, const object_t *object);
 int records_save (records_t *self, place_t place, const object_t *object, const stored_t *before,
                   uint64_t wall_ms, bytes_t *state);
 
-/*  What a caller knows of a state's encoding. Each member may be zeroed. */
+/*  The caller passes the parts of a state's encoding that it has. Each member may be zeroed. */
 typedef struct {
     bytes_t data; /* core/key/object_data.h */
     uint64_t hash;
