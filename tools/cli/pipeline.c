@@ -204,6 +204,13 @@ bool pipeline_is_idle (const pipeline_t *self, size_t place)
     return !self->places[place].busy;
 }
 
+static status_t s_status (const dispatch_t *job, cw_status_t outcome)
+{
+    if (outcome == CW_UNKNOWN && job->status == CW_TOO_MANY_SIBLINGS)
+        return STATUS_TOO_MANY_SIBLINGS;
+    return outcome == CW_NO_NODE ? STATUS_TIMEOUT : (status_t) outcome;
+}
+
 bool pipeline_next (pipeline_t *self, completion_t *completion, uint64_t until_us)
 {
     dispatch_outcome_t outcome;
@@ -216,10 +223,10 @@ bool pipeline_next (pipeline_t *self, completion_t *completion, uint64_t until_u
         dispatcher_wait (self->dispatcher, until_us);
     }
     place->busy = false;
+    status_t status = s_status (&place->job, outcome.status);
     *completion = (completion_t){.place = (size_t) (place - self->places),
-                                 .status = outcome.status == CW_NO_NODE ? STATUS_TIMEOUT
-                                                                        : (status_t) outcome.status,
-                                 .reason = outcome.reason,
+                                 .status = status,
+                                 .reason = reason_for (place->job.reason, status),
                                  .message = bytes_text (outcome.message),
                                  .context = outcome.context,
                                  .reply = outcome.reply,

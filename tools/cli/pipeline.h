@@ -16,7 +16,11 @@
 
 typedef struct pipeline pipeline_t;
 
-/*  A completed request. The bytes are valid until the next pipeline_next. */
+/*  A completed request. The bytes are valid until the next pipeline_next.
+ *
+ *  STATUS_TIMEOUT and STATUS_UNKNOWN say that the cluster does not serve, and commands stop at
+ *  them. So a full key is STATUS_TOO_MANY_SIBLINGS even after a slow try that may have been stored.
+ *  The message then states that doubt. */
 typedef struct {
     size_t place;
     status_t status; /* STATUS_TIMEOUT also if no node was reached */

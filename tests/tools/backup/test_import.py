@@ -384,6 +384,18 @@ class Relayed(Case):
             self.assertIn("no owner", self.relay(fallback, *words, status=REFUSED))
         self.assertEqual([one["name"] for one in self.ok("get", key=b"cart", fields=True)["fields"]], [b"milk"])
 
+    def test_a_slow_try_before_a_refusal_does_not_stop_the_import(self):
+        def slow(request):
+            first = "put_id" in request and request["put_id"] not in tried
+            tried.add(request.get("put_id"))
+            return {"status": "unknown", "message": "no answer came"} if first else {}
+        tried = set()
+        self.begin(siblings=2)
+        with open(self.path, "w") as file:
+            file.write("key,field,value\nk,full,a\nk,full,b\nk,full,c\nk,next,d\n")
+        self.assertIn("line 4: too_many_siblings", self.relay(slow, "import", "--csv", self.path, status=REFUSED))
+        self.assertEqual(self.holds(b"k"), {b"full": [b"a", b"b"], b"next": [b"d"]})
+
     def test_what_only_fallbacks_show_is_read_again(self):
         def fallback(request):
             return {"stale": True, "object": part} if request["op"] == "get" and not request.get("strict") else {}
