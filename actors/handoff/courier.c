@@ -360,6 +360,7 @@ static void s_settle (courier_t *self, const in_flight_entry_t *ended, uint64_t 
         } else if (!(sent->stored >> i & 1)) {
             receiver->left++;
             receiver->failures++;
+            receiver->missed |= i == 0 || !sent->route.stops[i].hint;
         }
     }
     if (sent->prompt_us > 0)

@@ -23,7 +23,7 @@ void routes_begin_walk (receivers_t *receivers)
 {
     size_t count = 0;
     for (size_t i = 0; i < receivers->count; i++)
-        if (receivers->items[i].failures > 0)
+        if (receivers->items[i].failures > 0 && receivers->items[i].missed)
             receivers->items[count++] =
                 (receiver_t){.node = receivers->items[i].node, .failed = true};
     receivers->count = count;

@@ -33,7 +33,10 @@ typedef struct {
     uint64_t delivered;
     uint64_t left;
     unsigned failures; /* each success subtracts one */
-    bool failed;       /* The node had failures at the end of the previous walk. */
+    bool missed;       /* Some failure was no refusal of a hint that it was to keep as a relay. */
+    /*  The previous walk ended with failures, and with `missed`. Otherwise two owners without room
+     *  for hints would be asked for ever to keep one for each other. */
+    bool failed;
 } receiver_t;
 
 /*  Zeroed: none. */
