@@ -274,27 +274,33 @@ int store_flush (store_t *self)
 
 int store_checkpoint (store_t *self, bool force, bool *done)
 {
-    uint64_t asked = atomic_load (&self->checkpoint_asked);
+    uint64_t began_us = atomic_load (&self->now_us);
     *done = false;
     int rc = self->vtable->checkpoint (self, force, done);
     if (rc == STORE_OK && *done)
-        atomic_store (&self->checkpoint_met, asked);
+        atomic_store (&self->saved_us, began_us);
     return rc;
 }
 
-void store_ask_checkpoint (store_t *self, uint64_t mark)
+void store_note_time (store_t *self, uint64_t now_us)
 {
-    atomic_store (&self->checkpoint_asked, mark);
+    atomic_store_explicit (&self->now_us, now_us, memory_order_release);
 }
 
-uint64_t store_checkpoint_met (const store_t *self)
+uint64_t store_checkpoint_us (const store_t *self)
 {
-    return atomic_load (&self->checkpoint_met);
+    return atomic_load (&self->saved_us);
+}
+
+void store_ask_checkpoint (store_t *self, uint64_t age_us)
+{
+    uint64_t now_us = atomic_load (&self->now_us);
+    atomic_store (&self->asked_us, now_us > age_us ? now_us - age_us : 1);
 }
 
 bool store_owes_checkpoint (const store_t *self)
 {
-    return atomic_load (&self->checkpoint_asked) != atomic_load (&self->checkpoint_met);
+    return atomic_load (&self->saved_us) < atomic_load (&self->asked_us);
 }
 
 status_t store_backup (store_t *self, const char *folder, uint64_t *bytes, char *why)

@@ -129,8 +129,9 @@ struct store {
     void *closing_argument;
     struct hot_records *hot; /* NULL before store_probe_hot, and for an engine without a cache */
     uint64_t hot_hits;
-    _Atomic uint64_t checkpoint_asked, checkpoint_met; /* marks of store_ask_checkpoint */
-    uint64_t scrubbed_s;                               /* store_scrubbed; the engine sets it */
+    _Atomic uint64_t now_us;             /* store_note_time */
+    _Atomic uint64_t asked_us, saved_us; /* store_ask_checkpoint, store_checkpoint_us */
+    uint64_t scrubbed_s;                 /* store_scrubbed; the engine sets it */
 };
 
 /* ---- the replica's thread ---- */
@@ -194,10 +195,12 @@ bool store_damaged (const store_t *self);
  *  earlier is an older copy. Any thread may call this. */
 uint64_t store_mark (const store_t *self);
 
-/*  Has the next store_checkpoint make one, at its usual pace. `mark` is a rising number, not 0. */
-void store_ask_checkpoint (store_t *self, uint64_t mark);
-/*  Returns the last such mark after which a whole checkpoint was made, or 0. */
-uint64_t store_checkpoint_met (const store_t *self);
+/*  Gives the time of the caller's steady clock, not 0. It dates the checkpoints that begin next. */
+void store_note_time (store_t *self, uint64_t now_us);
+/*  Returns such a time at or before the start of the last whole checkpoint, or 0. */
+uint64_t store_checkpoint_us (const store_t *self);
+/*  Has store_checkpoint make one at its usual pace, unless one has begun in the last `age_us`. */
+void store_ask_checkpoint (store_t *self, uint64_t age_us);
 /*  Returns true if the last request is not met yet. Any thread may call this. */
 bool store_owes_checkpoint (const store_t *self);
 

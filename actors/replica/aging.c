@@ -38,6 +38,7 @@ void aging_watch (replica_t *self, uint64_t wall_ms)
     if (slowest_ms != 0 && slowest_ms != UINT64_MAX)
         slowest_ms += steady_ms - aging->peers_us / 1000;
     self->records.slowest_ms = slowest_ms < wall_ms ? slowest_ms : wall_ms;
+    store_note_time (self->store, self->now_us);
     s_watch (self, &aging->wall_offset_ms, wall_ms, steady_ms);
     s_watch (self, &aging->slowest_offset_ms, self->records.slowest_ms, steady_ms);
 }
@@ -88,14 +89,10 @@ bool aging_key_is_quiet (const replica_t *self, place_t place)
 
 bool aging_may_vouch (replica_t *self)
 {
-    aging_t *aging = &self->aging;
-    if (aging->asked_us == 0 || self->now_us - aging->asked_us >= WAIT_US / 2) {
-        aging->asked_us = self->now_us;
-        store_ask_checkpoint (self->store, self->now_us);
-    }
-    uint64_t saved_us = store_checkpoint_met (self->store);
+    store_ask_checkpoint (self->store, WAIT_US / 2);
+    uint64_t saved_us = store_checkpoint_us (self->store);
     return saved_us != 0 && self->now_us - saved_us < WAIT_US &&
-           self->now_us - aging->jumped_us >= WAIT_US;
+           self->now_us - self->aging.jumped_us >= WAIT_US;
 }
 
 int aging_save_marks (replica_t *self)

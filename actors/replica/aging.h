@@ -16,7 +16,8 @@
 
 /*  Call it after each change of the ring or of the peers. */
 void aging_follow (replica_t *self);
-/*  Call it before each event. It reads the clocks by which records are dated. */
+/*  Call it before each event. It reads the clocks by which records and checkpoints are
+ *  dated. */
 void aging_watch (replica_t *self, uint64_t wall_ms);
 
 /*  Notes that a hint of the key was handed to the handoff, or deleted. */
@@ -30,7 +31,7 @@ bool aging_partition_is_quiet (const replica_t *self, uint32_t partition);
 bool aging_key_is_quiet (const replica_t *self, place_t place);
 
 /*  Returns true if the clocks are steady and the last checkpoint is recent. It asks for the next
- *  checkpoint in time. */
+ *  checkpoint in time, unless the writes of clients bring one about. */
 bool aging_may_vouch (replica_t *self);
 /*  Stores the members' store marks now and then, in the open batch. After a restart, they still
  *  reveal a copy of a folder from before this purge (gossip/incarnation.h). STORE_OK or

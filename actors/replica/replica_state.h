@@ -59,7 +59,6 @@ typedef struct {
     uint64_t peers_ms, peers_us; /* the slowest clock of the others, and when; 0: one is unknown */
     uint64_t wall_offset_ms, slowest_offset_ms;
     uint64_t jumped_us;    /* the last jump of this node's clock, or of the slowest one */
-    uint64_t asked_us;     /* the last request for a checkpoint; 0: none */
     uint64_t marked_us;    /* the last time that aging_save_marks has stored them; 0: never */
     uint64_t *moved_us;    /* by partition: when a copy was last in flight; NULL: never. Owned */
     uint64_t *left_us;     /* likewise, but only of aging_records_left */

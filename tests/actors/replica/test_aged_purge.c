@@ -303,6 +303,26 @@ Test (aged_purge, nothing_is_confirmed_that_a_lost_log_could_undo)
     rig_close (&rig);
 }
 
+/*  A second checkpoint would double the writes to the disk, and purges would wait for it. */
+Test (aged_purge, a_checkpoint_that_writes_have_caused_serves_too)
+{
+    rig_t rig;
+    bool done;
+    s_open (&rig);
+    purge_entry_t entry = s_delete (&rig, 2);
+    s_wait (&rig, AGE_S);
+    for (int turn = 0; turn < 4; turn++) {
+        cr_assert_eq (store_checkpoint (rig.store, true, &done), STORE_OK);
+        s_wait (&rig, WAIT_S / 2 - 1);
+        cr_assert_eq (rig_purge_step (&rig, PURGE_CONFIRM, &entry), PURGE_AGREED);
+        cr_assert_not (store_owes_checkpoint (rig.store));
+    }
+    s_wait (&rig, 2);
+    cr_assert_eq (rig_purge_step (&rig, PURGE_CONFIRM, &entry), PURGE_AGREED);
+    cr_assert (store_owes_checkpoint (rig.store));
+    rig_close (&rig);
+}
+
 /*  Returns the status of a dry mint under this ballot. */
 static status_t s_dry_mint (rig_t *rig, uint64_t ballot_us)
 {
