@@ -132,11 +132,12 @@ int checkpoint_stall (checkpoint_t *self, uint64_t written)
 }
 
 /*  Counts the written slice and sizes the next one. Sets `late` if the log has used more of its
- *  allowance than the share of pages written, or if writes stall. Returns 0 or an error. */
+ *  allowance than the share of pages written, or if writes stall. The pauses alone take half an
+ *  interval, so the allowance is larger than that. Returns 0 or an error. */
 static int s_set_pace (bool *late)
 {
     const checkpoint_t *self = s_running.checkpoint;
-    uint64_t logged = 0, most = self->log_bytes / 2 + 1;
+    uint64_t logged = 0, most = self->log_bytes / 4 * 3 + 1;
     int error = checkpoint_logged (self, &logged);
     s_running.pages += s_running.slice_pages;
     *late = logged * s_running.pages_most > s_running.pages * most ||
