@@ -4,4 +4,5 @@ unit_tests += %D%/unit
 %C%_unit_SOURCES = \
 	%D%/handoff_rig.h \
 	%D%/test_handoff.c \
-	%D%/test_handoff_leaving.c
+	%D%/test_handoff_leaving.c \
+	%D%/test_outbox.c

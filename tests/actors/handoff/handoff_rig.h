@@ -203,18 +203,23 @@ static inline size_t rig_held (const rig_t *rig)
     return held;
 }
 
-static inline void rig_peers (rig_t *rig)
+static inline void rig_peers_up_to (rig_t *rig, uint64_t last)
 {
     message_t *message = message_new (MESSAGE_peers);
     peer_status_list_t *peers = &message->peers.peers;
-    peers->items = memory_new (2, sizeof *peers->items);
-    for (uint64_t node = 2; node <= 3; node++)
+    peers->items = memory_new (last - 1, sizeof *peers->items);
+    for (uint64_t node = 2; node <= last; node++)
         peers->items[peers->count++] = (peer_status_t){
             .node = node,
             .reachable = rig->reachable >> node & 1,
             .stamp = {.nonce = rig->nonce + node, .clock_ms = rig->drive.now_us / 1000 + node}};
     drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
     rig_react (rig);
+}
+
+static inline void rig_peers (rig_t *rig)
+{
+    rig_peers_up_to (rig, 3);
 }
 
 /*  Node 1 of 3; slot s of partition p is with node (p + s) % 3 + 1. */

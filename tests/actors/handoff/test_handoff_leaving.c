@@ -27,16 +27,7 @@ static void s_six (rig_t *rig, member_state_t state, uint64_t *first, uint64_t *
     ring_destroy (&ring);
     drive_message (&rig->drive, 0, ROLE_GOSSIP, snapshot);
     rig_react (rig);
-    message_t *message = message_new (MESSAGE_peers);
-    peer_status_list_t *peers = &message->peers.peers;
-    peers->items = memory_new (5, sizeof *peers->items);
-    for (uint64_t node = 2; node <= 6; node++)
-        peers->items[peers->count++] =
-            (peer_status_t){.node = node,
-                            .reachable = rig->reachable >> node & 1,
-                            .stamp = {.nonce = rig->nonce + node, .clock_ms = 1}};
-    drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
-    rig_react (rig);
+    rig_peers_up_to (rig, 6);
     rig_tick (rig, 0);
     rig_drained (rig);
 }
