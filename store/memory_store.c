@@ -354,6 +354,7 @@ static void s_reopen (memory_store_t *self)
 {
     self->sequence = 0;
     self->log_bytes = 0;
+    self->base.now_us = self->base.asked_us = self->base.saved_us = 0;
     self->flushing = 0;
     self->fail_commit = false;
     self->fail_flush = false;
