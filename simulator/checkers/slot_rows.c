@@ -214,6 +214,17 @@ bool slot_rows_are_void (const node_t *self)
     return self->restored && self->view.unconfirmed;
 }
 
+/*  The writer of a new row that `teller` has. An owner's void rows are first seen at a receiver. */
+static const node_t *s_writer (sim_t *sim, const node_t *teller, const slot_t *row)
+{
+    const node_t *owner = slot_table_node (sim, row->owner);
+    if (!owner || !owner->restored || !owner->view.slots)
+        return teller;
+    const slot_t *own =
+        &owner->view.slots[(size_t) row->partition * sim->plan.settings.n + row->slot];
+    return own->version == row->version && s_same (own, row) ? owner : teller;
+}
+
 void slot_rows_told (sim_t *sim, const node_t *self, uint64_t cluster, const slot_list_t *rows)
 {
     for (size_t i = 0; i < rows->count && !sim->failed; i++) {
@@ -229,7 +240,7 @@ void slot_rows_told (sim_t *sim, const node_t *self, uint64_t cluster, const slo
             s_check_same (sim, self, entry, row);
         else {
             const slot_t *before = s_before (sim, cluster, row);
-            s_check_writer (sim, self, cluster, before, row);
+            s_check_writer (sim, s_writer (sim, self, row), cluster, before, row);
             bool reclaims = before && before->force == row->force && before->owner != row->owner &&
                             s_leaps (self, before, row);
             entry = s_add (sim, cluster, row, self->index);
