@@ -354,13 +354,14 @@ static void s_settle (courier_t *self, const in_flight_entry_t *ended, uint64_t 
     size_t judged = sent->awaited & 1 ? 1 : sent->route.count;
     for (size_t i = 0; i < judged; i++) {
         receiver_t *receiver = routes_receiver (&self->receivers, sent->route.stops[i].node);
+        bool relay_hint = i > 0 && sent->route.stops[i].hint;
         if (delivered) {
-            receiver->delivered += i == 0 || !sent->route.stops[i].hint;
+            receiver->delivered += !relay_hint;
             receiver->failures -= receiver->failures > 0;
         } else if (!(sent->stored >> i & 1)) {
             receiver->left++;
             receiver->failures++;
-            receiver->missed |= i == 0 || !sent->route.stops[i].hint;
+            receiver->missed |= !relay_hint;
         }
     }
     if (sent->prompt_us > 0)

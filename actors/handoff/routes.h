@@ -33,7 +33,7 @@ typedef struct {
     uint64_t delivered;
     uint64_t left;
     unsigned failures; /* each success subtracts one */
-    bool missed;       /* Some failure was no refusal of a hint that it was to keep as a relay. */
+    bool missed;       /* A write failed, other than a hint that it was to keep as a relay. */
     /*  The previous walk ended with failures, and with `missed`. Otherwise two owners without room
      *  for hints would be asked for ever to keep one for each other. */
     bool failed;

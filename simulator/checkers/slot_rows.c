@@ -218,10 +218,9 @@ bool slot_rows_are_void (const node_t *self)
 static const node_t *s_writer (sim_t *sim, const node_t *teller, const slot_t *row)
 {
     const node_t *owner = slot_table_node (sim, row->owner);
-    if (!owner || !owner->restored || !owner->view.slots)
+    if (!owner || !owner->restored)
         return teller;
-    const slot_t *own =
-        &owner->view.slots[(size_t) row->partition * sim->plan.settings.n + row->slot];
+    const slot_t *own = &owner->view.slots[slot_table_place (sim, row)];
     return own->version == row->version && s_same (own, row) ? owner : teller;
 }
 
