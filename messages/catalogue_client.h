@@ -412,7 +412,7 @@
     R (context, context)                                                \
     L (exported_version, versions, LIMIT_SIBLINGS_COUNT)
 
-#define FIELDS_backup_rounds(F, L, R) /* of a file in a backup (tools/backup/backup_folder.h) */ \
+#define FIELDS_backup_rounds(F, L, R) /* of a file in a backup (tools/backup/folder/backup_folder.h) */ \
     F (TEXT, cluster_id, 0, LIMIT_NAME_BYTES)                                                    \
     F (U64, first, 1, INT64_MAX)   /* Rounds are numbered from 1. */                             \
     F (U64, last, 1, INT64_MAX)                                                                  \

@@ -2,7 +2,7 @@
  *
  *  The log is a circular buffer in memory, and has no values. A reader that falls behind is told
  *  so, and never holds up a write. The first request allocates the buffer, and a minute without a
- *  request frees it. tools/backup/tracker.h is the reader.
+ *  request frees it. tools/backup/feed/tracker.h is the reader.
  */
 #ifndef CARTWHEEL_CHANGE_LOG_H
 #define CARTWHEEL_CHANGE_LOG_H

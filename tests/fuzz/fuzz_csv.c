@@ -8,7 +8,7 @@
 #include "tools/cli/command.h"
 #include "tools/common/json_text.h"
 #include "messages/utf8.h"
-#include "tools/backup/csv_reader.h"
+#include "tools/backup/text/csv_reader.h"
 
 #define SHORT_BYTES 300u   /* a limit of a row that some rows exceed */
 #define LONG_BYTES 100000u /* one that none does */

@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "tools/common/json_text.h"
-#include "tools/backup/entry.h"
-#include "tools/backup/json_reader.h"
+#include "tools/backup/text/entry.h"
+#include "tools/backup/text/json_reader.h"
 
 #define RECORD_BYTES 500u /* so that some records are too long */
 

@@ -20,11 +20,11 @@
 #include "tools/cli/region_report.h"
 #include "core/key/expired_part.h"
 #include "core/key/key_expiry.h"
-#include "cluster_time.h"
-#include "text_export.h"
-#include "follow_export.h"
-#include "prefix_list.h"
-#include "redis_export.h"
+#include "tools/backup/shared/cluster_time.h"
+#include "tools/backup/text/text_export.h"
+#include "tools/backup/folder/follow_export.h"
+#include "tools/backup/shared/prefix_list.h"
+#include "tools/backup/redis/redis_export.h"
 #include "tools/cli/key_scan.h"
 
 #define CONNECTIONS 4u

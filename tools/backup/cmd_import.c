@@ -21,11 +21,11 @@
 #include "tools/common/print.h"
 #include "tools/common/redis_layout.h"
 #include "core/key/expired_part.h"
-#include "import_limits.h"
+#include "tools/backup/shared/import_limits.h"
 #include "core/key/import_plan.h"
-#include "redis_import.h"
-#include "text_import.h"
-#include "moment_import.h"
+#include "tools/backup/redis/redis_import.h"
+#include "tools/backup/text/text_import.h"
+#include "tools/backup/restore/moment_import.h"
 
 #define CONNECTIONS 4u
 #define DEPTH 16u

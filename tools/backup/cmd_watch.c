@@ -3,7 +3,7 @@
 #include <unistd.h>
 
 #include "tools/cli/interrupt.h"
-#include "watcher.h"
+#include "tools/backup/feed/watcher.h"
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {

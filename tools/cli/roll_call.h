@@ -13,7 +13,7 @@
 #include "options.h"
 
 /*  How long a command waits for a silent member. `timeline` waits for all of --timeout.
- *  tools/backup/member_poll.c and tools/gateways/web/poller.c have time-outs of their own. */
+ *  tools/backup/feed/member_poll.c and tools/gateways/web/poller.c have time-outs of their own. */
 #define ROLL_CALL_BRIEF_MS 1000u  /* for `ping`, `top`, `monitor`, hints, and changes of members */
 #define ROLL_CALL_REPORT_MS 5000u /* for a report, unless --timeout is shorter */
 #define ROLL_CALL_DOWN_MS 1000u   /* the max for a member that is reported as unreachable */

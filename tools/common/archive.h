@@ -59,8 +59,8 @@ int archive_open (archive_t *self, FILE *file, const char **why);
 archive_found_t archive_next (archive_t *self, archived_t *archived, const char **why);
 void archived_clear (archived_t *archived);
 
-/*  These read a file of a continuous backup that 0.6.0 wrote (tools/backup/round_file.h). It has
- *  version 2, so that no program takes it for a whole export. */
+/*  These read a file of a continuous backup that 0.6.0 wrote (tools/backup/folder/round_file.h).
+ *  It has version 2, so that no program takes it for a whole export. */
 int archive_open_rounds (archive_t *self, FILE *file, const char **why);
 /*  Reads only the last record of such a file, which the caller clears. Returns NULL, or a reason as
  *  archive_open does. */

@@ -6,12 +6,12 @@
 #include <unistd.h>
 
 #include "core/rng.h"
-#include "tools/backup/backup_chain.h"
-#include "tools/backup/backup_history.h"
-#include "tools/backup/backup_salvage.h"
-#include "tools/backup/backup_upkeep.h"
-#include "tools/backup/backup_writer.h"
-#include "tools/backup/thinning.h"
+#include "tools/backup/folder/backup_chain.h"
+#include "tools/backup/folder/backup_history.h"
+#include "tools/backup/folder/backup_salvage.h"
+#include "tools/backup/folder/backup_upkeep.h"
+#include "tools/backup/folder/backup_writer.h"
+#include "tools/backup/folder/thinning.h"
 
 #define KEYS 6u
 #define ROUNDS 160u

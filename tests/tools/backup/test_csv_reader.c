@@ -1,6 +1,6 @@
 /*  test_csv_reader.c - the dialects of CSV that docs/import-export.md lists. */
 #include "tests/tools/cases.h"
-#include "tools/backup/csv_reader.h"
+#include "tools/backup/text/csv_reader.h"
 
 #define ROW_BYTES 64u
 

@@ -1,6 +1,6 @@
 /*  test_entry.c - the members of a line of JSON, as docs/import-export.md defines them. */
 #include "tests/tools/cases.h"
-#include "tools/backup/entry.h"
+#include "tools/backup/text/entry.h"
 
 static void s_note_end (const char *of, entry_end_t end)
 {

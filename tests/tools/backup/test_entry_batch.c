@@ -1,6 +1,6 @@
 /*  test_entry_batch.c - the writes into which an import puts the entries of one key. */
 #include "tests/tools/cases.h"
-#include "tools/backup/entry_batch.h"
+#include "tools/backup/text/entry_batch.h"
 
 #define NOW_MS 1800000000000
 #define ROOM_BYTES 4096u

@@ -1,6 +1,6 @@
 /*  test_entry_spool.c - the entries of a key come back together, wherever their lines were. */
 #include "tests/tools/cases.h"
-#include "tools/backup/entry_spool.h"
+#include "tools/backup/text/entry_spool.h"
 
 Test (entry_spool, returns_values_before_counts_in_the_order_of_the_input)
 {

@@ -1,6 +1,6 @@
 /*  test_json_pairs.c - which JSON objects are read as keys and values, and as which records. */
 #include "tests/tools/cases.h"
-#include "tools/backup/json_pairs.h"
+#include "tools/backup/text/json_pairs.h"
 #include "tools/common/json_text.h"
 
 Test (json_pairs, makes_a_record_of_each_member)

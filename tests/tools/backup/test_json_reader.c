@@ -1,6 +1,6 @@
 /*  test_json_reader.c - the forms of a file that `import --json-lines` reads. */
 #include "tests/tools/cases.h"
-#include "tools/backup/json_reader.h"
+#include "tools/backup/text/json_reader.h"
 
 #define RECORD_BYTES 32u
 

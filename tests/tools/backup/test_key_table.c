@@ -1,6 +1,6 @@
 /*  test_key_table.c - rows keep their keys, numbers and order while the table grows and shrinks. */
 #include "tests/tools/cases.h"
-#include "tools/backup/key_table.h"
+#include "tools/backup/shared/key_table.h"
 
 #define KEYS_COUNT 3000u
 

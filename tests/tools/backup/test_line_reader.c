@@ -1,6 +1,6 @@
 /*  test_line_reader.c - line ends and encodings of a text file. */
 #include "tests/tools/cases.h"
-#include "tools/backup/line_reader.h"
+#include "tools/backup/text/line_reader.h"
 
 /*  Notes each line after its number, without its end. */
 static void s_read (bytes_t text, const char *encoding)

@@ -1,6 +1,6 @@
 /*  test_moment_text.c - the times of --at. It is 2030-01-31 13:00 in Berlin. */
 #include "tests/tools/cases.h"
-#include "tools/backup/moment_text.h"
+#include "tools/backup/restore/moment_text.h"
 #include "tools/common/timestamp.h"
 
 #define NOW_MS UINT64_C (1896091200000)

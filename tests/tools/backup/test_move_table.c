@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "messages/memory.h"
-#include "tools/backup/move_table.h"
+#include "tools/backup/redis/move_table.h"
 
 #define NOW_MS 1000000u
 

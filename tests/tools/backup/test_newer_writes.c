@@ -2,7 +2,7 @@
 #include "core/key/contents.h"
 #include "tests/core/key/history.h"
 #include "tests/tools/cases.h"
-#include "tools/backup/newer_writes.h"
+#include "tools/backup/restore/newer_writes.h"
 
 #define BEGAN_MS 300
 #define SURVEYED_MS 400

@@ -1,7 +1,7 @@
 /*  test_text_export.c - a key as a line of JSON and as rows of CSV (docs/import-export.md). */
 #include "core/key/counter_share.h"
 #include "tests/tools/cases.h"
-#include "tools/backup/text_export.h"
+#include "tools/backup/text/text_export.h"
 
 #define NOW_MS 1800000000000
 #define LATER_MS 1896091200000

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 
 #include "core/rng.h"
-#include "tools/backup/tracker.h"
+#include "tools/backup/feed/tracker.h"
 
 #define KEYS 2u
 #define WRITES 32u /* Each has a bit. */

@@ -9,7 +9,7 @@
 #include "tools/cli/key.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
-#include "tools/backup/rollback.h"
+#include "tools/backup/restore/rollback.h"
 #include "tools/cli/key_scan.h"
 
 /* ---- by prefix ---- */

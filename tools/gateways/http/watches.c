@@ -10,7 +10,7 @@
 #include "gateway.h"
 #include "messages/memory.h"
 #include "tools/cli/key.h"
-#include "tools/backup/watcher.h"
+#include "tools/backup/feed/watcher.h"
 #include "tools/common/print.h"
 
 #define BLOCK_BYTES 16384u

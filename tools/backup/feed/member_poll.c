@@ -1,0 +1,356 @@
+/*  member_poll.c - see member_poll.h. `silent_ms` of a member is the time of its last failure. */
+#include "member_poll.h"
+
+#include <limits.h>
+#include <stdlib.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "tools/backup/shared/whole_key.h"
+#include "client/call.h"
+#include "messages/memory.h"
+#include "tools/cli/connect.h"
+#include "tools/common/print.h"
+
+#define WAIT_MS 2000u     /* for a member's reply */
+#define BRIEF_MS 500u     /* the wait of the first try, since a poll can do without a member */
+#define VIEW_MS 900u      /* A view that is younger than this is used again. */
+#define SILENT_MS 200u    /* The wait for a member that was silent is this time, ... */
+#define SILENT_TRIPS 8u   /* ... plus this many round trips, which a new connection needs. */
+#define PAGES_COUNT 1000u /* A member with more pages in one poll is missed. */
+
+static cw_status_t s_fail (member_poll_t *self, cw_status_t status, const char *why)
+{
+    snprintf (self->why, sizeof self->why, "%s", why);
+    self->reason = REASON_NONE;
+    return status;
+}
+
+/*  Like s_fail, with the client's error. */
+static cw_status_t s_fail_as (member_poll_t *self, cw_status_t status, const cw_client_t *client)
+{
+    s_fail (self, status, cw_error (client));
+    self->reason = call_reason (client);
+    return status;
+}
+
+static void s_miss (member_poll_t *self, callee_t *member, const char *why)
+{
+    snprintf (self->why, sizeof self->why, "%s at %s: %s", member->name, member->contact.endpoint,
+              why);
+    member->silent_ms = clock_now_ms ();
+}
+
+static void s_miss_silent (member_poll_t *self, callee_t *member)
+{
+    const contact_t *contact = &member->contact;
+    s_miss (self, member,
+            !contact->client                    ? "its address or key is invalid"
+            : contact->status == CW_BAD_REQUEST ? "its release has no op `changes`; upgrade it"
+                                                : cw_error (contact->client));
+}
+
+/* ---- the view ---- */
+
+static bool s_is_current (const member_status_t *member)
+{
+    return !bytes_equal (member->state, bytes_text ("left")) &&
+           !bytes_equal (member->state, bytes_text ("removed"));
+}
+
+/*  Returns the row of the node that has answered, or NULL if it is no member. */
+static const member_status_t *s_own_row (const status_reply_t *view)
+{
+    for (size_t i = 0; i < view->members.count; i++)
+        if (bytes_equal (view->members.items[i].name, view->node) &&
+            s_is_current (&view->members.items[i]))
+            return &view->members.items[i];
+    return NULL;
+}
+
+static bool s_is_ours (const member_poll_t *self, const status_reply_t *view)
+{
+    return s_own_row (view) && view->partitions == self->view.status.partitions &&
+           bytes_equal (view->cluster_id, bytes_text (self->cluster_id));
+}
+
+static size_t s_reach (const status_reply_t *view)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < view->members.count; i++)
+        count += view->members.items[i].reachable;
+    return count;
+}
+
+static void s_take_view (member_poll_t *self, answer_t *answer)
+{
+    answer_move (&self->view, answer);
+    const member_status_list_t *all = &self->view.status.members;
+    bytes_t region = s_own_row (&self->view.status)->region;
+    status_reply_t local = {.node = bytes_lend (self->view.status.node),
+                            .members.items = memory_new (all->count, sizeof *all->items)};
+    for (size_t i = 0; i < all->count; i++)
+        if (s_is_current (&all->items[i]) && bytes_equal (all->items[i].region, region))
+            local.members.items[local.members.count++] = all->items[i];
+    roll_call_update (&self->calls, &local, false);
+    free (local.members.items);
+}
+
+/*  Asks the nodes of --node after no member has answered, because all may have new addresses. */
+static cw_status_t s_ask_given_nodes (member_poll_t *self)
+{
+    answer_t answer;
+    cw_status_t status = answer_ask (&answer, self->client, "status", NULL);
+    /* A node that starts refuses tokens for a while, so the poll goes on. */
+    bool refused = status == CW_NO_NODE && call_was_turned_away (self->client, status);
+    if (refused && !self->refused)
+        command_say ("%s; trying again", cw_error (self->client));
+    self->refused = refused;
+    if (status != CW_OK)
+        return s_fail_as (self, status == CW_FORBIDDEN ? status : CW_OK, self->client);
+    if (s_is_ours (self, &answer.status)) {
+        roll_call_clear (&self->calls);
+        s_take_view (self, &answer);
+    } else if (s_own_row (&answer.status))
+        status = s_fail (self, CW_UNAVAILABLE, "the nodes belong to another cluster now");
+    answer_clear (&answer);
+    return status;
+}
+
+/*  Asks the members that were silent, or the others. Returns the longest time for an answer in ms,
+ *  or `wait_ms` if there is none. */
+static uint32_t s_ask_status (member_poll_t *self, bool silent, uint32_t wait_ms)
+{
+    roll_call_t some = self->calls;
+    some.members = memory_new (self->calls.count, sizeof (callee_t *));
+    some.count = 0;
+    for (size_t i = 0; i < self->calls.count; i++) {
+        callee_t *member = self->calls.members[i];
+        member->request = (request_t){0};
+        member->skipped = false;
+        if ((member->silent_ms > 0) == silent)
+            some.members[some.count++] = member;
+    }
+    roll_call_run (&some, "status", wait_ms);
+    uint64_t took_us = 0;
+    for (size_t i = 0; i < some.count; i++) {
+        const contact_t *contact = &some.members[i]->contact;
+        if (some.members[i]->answered)
+            took_us = MAX (took_us, contact->answered_us - contact->asked_us);
+    }
+    free (some.members);
+    return took_us > 0 ? (uint32_t) (took_us / 1000) : wait_ms;
+}
+
+/*  Names the backup in the member's next requests, unless its release would refuse that. */
+static void s_introduce (const member_poll_t *self, callee_t *member)
+{
+    if (self->name.size == 0 || !HAS (status_reply, &member->contact.answer.status, followers))
+        return;
+    GIVE (request, &member->request, name, bytes_lend (self->name));
+    GIVE (request, &member->request, folder, bytes_lend (self->folder));
+}
+
+static cw_status_t s_update_view (member_poll_t *self, uint32_t wait_ms)
+{
+    answer_t *best = NULL;
+    self->viewed_ms = clock_now_ms ();
+    uint32_t took_ms = s_ask_status (self, false, wait_ms);
+    s_ask_status (self, true,
+                  wait_ms == WAIT_MS ? WAIT_MS : MIN (wait_ms, SILENT_MS + SILENT_TRIPS * took_ms));
+    for (size_t i = 0; i < self->calls.count; i++) {
+        callee_t *member = self->calls.members[i];
+        const status_reply_t *its = &member->contact.answer.status;
+        if (!member->answered)
+            s_miss_silent (self, member);
+        else if (!s_is_ours (self, its) || !bytes_equal (its->node, bytes_text (member->name)))
+            s_miss (self, member, "the node there is not that member; check its advertise/client");
+        else {
+            member->silent_ms = 0;
+            s_introduce (self, member);
+            self->w = best ? MIN (self->w, its->w) : its->w;
+            if (!best || s_reach (its) > s_reach (&best->status))
+                best = &member->contact.answer;
+        }
+    }
+    if (!best)
+        return wait_ms == WAIT_MS ? s_ask_given_nodes (self) : CW_OK;
+    self->refused = false;
+    s_take_view (self, best);
+    return CW_OK;
+}
+
+static bool s_region_has_replicas (const status_reply_t *view)
+{
+    for (size_t i = 0; i < view->regions.count; i++)
+        if (bytes_equal (view->regions.items[i].name, s_own_row (view)->region))
+            return view->regions.items[i].n > 0;
+    return true;
+}
+
+/*  Returns true if the member has proved its identity, and has not failed since. */
+static bool s_is_checked (const callee_t *member)
+{
+    return member->silent_ms == 0 && member->contact.asked_us > 0;
+}
+
+/* ---- changes ---- */
+
+static cw_status_t s_ask_changes (member_poll_t *self, tracker_t *tracker, bytes_t prefix,
+                                  uint32_t wait_ms)
+{
+    callee_t **members = self->calls.members;
+    for (size_t i = 0; i < self->calls.count; i++) {
+        tracker_member (tracker, members[i]->name);
+        members[i]->skipped = !s_is_checked (members[i]);
+    }
+    for (size_t i = 0; i < self->calls.count; i++) { /* No new member can move the cursors now. */
+        const uint8_t *cursor = tracker_member (tracker, members[i]->name)->cursor;
+        GIVE (request, &members[i]->request, cursor, bytes_view (cursor, LIMIT_CURSOR_BYTES));
+        GIVE (request, &members[i]->request, prefix, bytes_lend (prefix));
+        if (HAS (request, &members[i]->request, name))
+            GIVE (request, &members[i]->request, since, self->complete_ms);
+    }
+    bool more = true;
+    for (unsigned pages = 0; more && pages < PAGES_COUNT; pages++) {
+        roll_call_run (&self->calls, "changes", wait_ms);
+        more = false;
+        for (size_t i = 0; i < self->calls.count; i++) {
+            callee_t *member = members[i];
+            if (!member->skipped && member->contact.status == CW_FORBIDDEN)
+                return s_fail_as (self, CW_FORBIDDEN, member->contact.client);
+            if (self->needs_all_keys && member->answered && member->contact.answer.changes.filtered)
+                return s_fail (self, CW_FORBIDDEN,
+                               "a backup has to read all keys; use a token without prefixes");
+            if (!member->skipped && !member->answered)
+                s_miss_silent (self, member);
+            member->skipped = !member->answered ||
+                              !tracker_take_page (tracker, member->name,
+                                                  &member->contact.answer.changes, clock_now_ms ());
+            more = more || !member->skipped;
+        }
+    }
+    return CW_OK;
+}
+
+/*  Connects the pipeline to the members that have answered, if they or their keys have changed. */
+static void s_connect (member_poll_t *self)
+{
+    options_t *readers = &self->readers;
+    readers->r = whole_key_read_quorum (&self->view.status, self->options->r);
+    buffer_t list;
+    size_t count = 0;
+    buffer_init (&list, SIZE_MAX);
+    for (size_t i = 0; i < self->calls.count && count < MEMBER_POLL_CONNECTIONS; i++) {
+        const callee_t *member = self->calls.members[i];
+        if (s_is_checked (member) && member->reachable) {
+            buffer_print (&list, "%s%s", count > 0 ? " " : "", member->contact.endpoint);
+            /* During a change of the secret, a member may still show its former key. */
+            const cw_certificate_t *key =
+                readers->spare > 0 ? self->options->server_keys : &member->contact.key;
+            if (memcmp (readers->server_keys[count].public_key, key->public_key, CW_KEY_BYTES) != 0)
+                pipeline_destroy (&self->pipeline);
+            readers->server_keys[count++] = *key;
+        }
+    }
+    if (!self->pipeline || !bytes_equal (buffer_view (&list), bytes_text (readers->endpoints))) {
+        pipeline_destroy (&self->pipeline);
+        cw_destroy (&self->asker);
+        free (readers->endpoints);
+        readers->endpoints = count > 0 ? memory_text (list.data, list.size) : NULL;
+        readers->server_keys_count = count;
+        if (count > 0)
+            self->pipeline = pipeline_new (readers, MEMBER_POLL_CONNECTIONS, MEMBER_POLL_DEPTH, 0);
+    }
+    buffer_clear (&list);
+}
+
+static cw_status_t s_try (member_poll_t *self, tracker_t *tracker, bytes_t prefix, uint32_t wait_ms)
+{
+    bool stale = wait_ms == WAIT_MS || clock_now_ms () >= self->viewed_ms + VIEW_MS;
+    cw_status_t status = stale ? s_update_view (self, wait_ms) : CW_OK;
+    if (status == CW_OK && !s_region_has_replicas (&self->view.status))
+        return s_fail (self, CW_UNAVAILABLE,
+                       "this region has no replicas; choose a --node in a region that has");
+    return status == CW_OK ? s_ask_changes (self, tracker, prefix, wait_ms) : status;
+}
+
+cw_status_t member_poll_run (member_poll_t *self, tracker_t *tracker, bytes_t prefix)
+{
+    uint64_t began_ms = clock_now_ms ();
+    unsigned last_w = self->w, silent = 0;
+    cw_status_t status = s_try (self, tracker, prefix, tracker->pass > 0 ? BRIEF_MS : WAIT_MS);
+    for (size_t i = 0; i < self->calls.count; i++)
+        silent += !s_is_checked (self->calls.members[i]);
+    if (status == CW_OK && silent >= MIN (self->w, self->calls.count))
+        status = s_try (self, tracker, prefix, WAIT_MS);
+    if (status != CW_OK)
+        return status;
+    s_connect (self);
+    /* If no member has answered, the view may be out of date, and so may its quorum. */
+    unsigned w = self->pipeline ? MIN (self->w, last_w) : 1;
+    tracker_end_poll (tracker, w, began_ms, clock_now_ms ());
+    return CW_OK;
+}
+
+cw_client_t *member_poll_client (member_poll_t *self)
+{
+    if (!self->asker && self->pipeline)
+        self->asker = connect_cluster (&self->readers);
+    return self->asker;
+}
+
+cw_status_t member_poll_open (member_poll_t *self, const options_t *options)
+{
+    *self = (member_poll_t){.options = options,
+                            .client = connect_cluster (options),
+                            .calls.options = options,
+                            .readers = *options};
+    self->readers.endpoints = NULL;
+    self->readers.directory = NULL;
+    self->readers.quorum = CW_QUORUM_LOCAL;
+    self->readers.server_keys = memory_new (MEMBER_POLL_CONNECTIONS, sizeof (cw_certificate_t));
+    if (!self->client)
+        return s_fail (self, CW_UNAVAILABLE, "no connection can be opened");
+    answer_t answer;
+    cw_status_t status = answer_ask (&answer, self->client, "status", NULL);
+    if (status != CW_OK)
+        return s_fail_as (self, status, self->client);
+    const status_reply_t *view = &answer.status;
+    if (!s_own_row (view) || view->cluster_id.size == 0 || view->partitions == 0)
+        status = s_fail (self, CW_UNAVAILABLE,
+                         "this node is in no cluster, or its release is older than 0.6.0");
+    else {
+        memcpy (self->cluster_id, view->cluster_id.data, view->cluster_id.size);
+        self->w = view->w;
+        s_take_view (self, &answer);
+    }
+    answer_clear (&answer);
+    return status;
+}
+
+void member_poll_name (member_poll_t *self, const char *label, const char *folder)
+{
+    char host[HOST_NAME_MAX + 1] = "", *path = realpath (folder, NULL);
+    gethostname (host, HOST_NAME_MAX);
+    char *name = print_ascii (bytes_text (label && *label ? label : *host ? host : "-"), false);
+    char *shown = print_text (bytes_text (path ? path : folder), false);
+    self->name = bytes_copy (name, MIN (strlen (name), LIMIT_USER_NAME_BYTES));
+    self->folder = bytes_copy (shown, MIN (strlen (shown), LIMIT_PATH_BYTES));
+    free (shown);
+    free (name);
+    free (path);
+}
+
+void member_poll_close (member_poll_t *self)
+{
+    bytes_clear (&self->name);
+    bytes_clear (&self->folder);
+    pipeline_destroy (&self->pipeline);
+    roll_call_clear (&self->calls);
+    answer_clear (&self->view);
+    cw_destroy (&self->asker);
+    cw_destroy (&self->client);
+    free (self->readers.endpoints);
+    free (self->readers.server_keys);
+}

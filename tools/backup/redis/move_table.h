@@ -1,0 +1,50 @@
+/*  move_table.h - what a move between a Redis and the cluster knows of its target; pure.
+ *
+ *  The table has a hash of each key that was copied, so a second pass writes only what has changed.
+ *  Only its keys are ever deleted. It also has the keys that stay behind, so that each is named and
+ *  counted once.
+ */
+#ifndef CARTWHEEL_MOVE_TABLE_H
+#define CARTWHEEL_MOVE_TABLE_H
+
+#include "tools/backup/shared/key_table.h"
+#include "redis_key.h"
+
+/*  A zeroed table is empty. */
+typedef struct {
+    key_table_t copies; /* by stored name; `flagged` if the target may have the key */
+    key_table_t left;   /* by database and name; `digest` says why the key stays behind */
+    uint32_t pass;
+    size_t count;    /* of the keys that the target may have */
+    size_t unserved; /* the number of keys that stay behind for their type, ... */
+    size_t refused;  /* ... and for another reason */
+} move_table_t;
+
+void move_table_clear (move_table_t *self);
+
+/*  Notes that the target may have this key, with unknown contents. */
+void move_table_adopt (move_table_t *self, bytes_t stored);
+/*  Notes that the contents of all keys in the target are unknown. */
+void move_table_doubt (move_table_t *self);
+bool move_table_has (const move_table_t *self, const redis_key_t *key);
+
+/*  Takes a key of the source, and sets its `due`. Unless `exact`, a small change of the expiry time
+ *  is none. The contents of a due key are unknown until move_table_note. */
+void move_table_plan (move_table_t *self, redis_key_t *key, bool exact, uint64_t now_ms);
+/*  Notes that the target has this key now, or lacks it if it has no entries. */
+void move_table_note (move_table_t *self, const redis_key_t *key);
+/*  Notes whether the key stays behind. Returns true if it has a refusal that is new, and is not for
+ *  its type. */
+bool move_table_leave (move_table_t *self, const redis_key_t *key);
+
+/*  Begins a pass. Each key of the source then has to be planned. */
+void move_table_begin_pass (move_table_t *self);
+/*  Replaces the page with the next keys that the pass has not seen. The first position is 0.
+ *  Returns false if there are none. */
+bool move_table_next_unseen (const move_table_t *self, size_t *position, redis_page_t *page);
+/*  Forgets the keys that stayed behind, and that the pass has not seen. */
+void move_table_end_pass (move_table_t *self);
+/*  Frees the rows of deleted keys, if there are many. Positions become invalid. */
+void move_table_trim (move_table_t *self);
+
+#endif
