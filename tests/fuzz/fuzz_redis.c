@@ -10,9 +10,9 @@
 
 #include "messages/memory.h"
 #include "messages/request.h"
-#include "tools/gateways/redis/ranking.h"
+#include "tools/gateways/redis/commands/ranking.h"
 #include "tools/gateways/redis/resp_parser.h"
-#include "tools/gateways/redis/verb.h"
+#include "tools/gateways/redis/commands/verb.h"
 
 int LLVMFuzzerTestOneInput (const uint8_t *data, size_t size);
 

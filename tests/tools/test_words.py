@@ -112,7 +112,7 @@ class Manual(harness.Case):
     options = None
 
     def test_it_has_each_redis_command(self):
-        sources = "".join(path.read_text(encoding="utf-8") for path in Path(SOURCE, "tools/gateways/redis").glob("on_*.c"))
+        sources = "".join(path.read_text(encoding="utf-8") for path in Path(SOURCE, "tools/gateways/redis").rglob("on_*.c"))
         tables = "".join(re.findall(r"(?ms)^const verb_t .*?};", sources))
         served = set(re.findall(r'\{"(\w+)", -?\d', tables.upper()))
         self.assertGreater(len(served), 60)

@@ -5,23 +5,15 @@ libtools_a_SOURCES += \
 	%D%/connection.c %D%/connection.h \
 	%D%/fairness.c %D%/fairness.h \
 	%D%/flight.c %D%/flight.h \
-	%D%/float_sum.c %D%/float_sum.h \
 	%D%/intake.c %D%/intake.h \
 	%D%/job.c %D%/job.h \
 	%D%/key_count.c %D%/key_count.h \
 	%D%/merge_log.c %D%/merge_log.h \
 	%D%/on_connection.c \
-	%D%/on_expiry.c \
-	%D%/on_fields.c \
 	%D%/on_keyspace.c \
-	%D%/on_ranks.c \
-	%D%/on_scores.c \
 	%D%/on_scripts.c \
 	%D%/on_several.c \
-	%D%/on_strings.c \
 	%D%/ordering.c %D%/ordering.h \
-	%D%/pattern.c %D%/pattern.h \
-	%D%/ranking.c %D%/ranking.h \
 	%D%/redis_report.c %D%/redis_report.h \
 	%D%/redis_server.c %D%/redis_server.h \
 	%D%/refusal.c %D%/refusal.h \
@@ -29,16 +21,12 @@ libtools_a_SOURCES += \
 	%D%/resp_parser.c %D%/resp_parser.h \
 	%D%/round_table.c %D%/round_table.h \
 	%D%/rounds.c %D%/rounds.h \
-	%D%/sandbox.c %D%/sandbox.h \
-	%D%/sandbox_json.c %D%/sandbox_json.h \
-	%D%/sandbox_library.c %D%/sandbox_library.h \
-	%D%/sandbox_match.c %D%/sandbox_match.h \
 	%D%/scan_page.c %D%/scan_page.h \
-	%D%/script.c %D%/script.h \
-	%D%/script_cache.c %D%/script_cache.h \
 	%D%/shortcut.c %D%/shortcut.h \
 	%D%/survey.c %D%/survey.h \
-	%D%/verb.c %D%/verb.h \
 	%D%/watched_key.c %D%/watched_key.h
 tools_libraries += $(CJSON_LIBS) $(BITOP_LIBS) $(LUA_LIBS)
 EXTRA_DIST += %D%/README.md
+
+include %D%/commands/Makefile.inc
+include %D%/lua/Makefile.inc

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "sandbox.h"
+#include "tools/gateways/redis/lua/sandbox.h"
 
 #define RUN_MS 10u       /* After this time, a round takes no further command or EXEC. */
 #define UNIT_CPU_MS 250u /* a round that computes longer is refused, as it holds up all clients */

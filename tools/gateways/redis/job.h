@@ -13,7 +13,7 @@
 #include "merge_log.h"
 #include "refusal_log.h"
 #include "resp_parser.h"
-#include "script_cache.h"
+#include "tools/gateways/redis/lua/script_cache.h"
 #include "survey.h"
 #include "tools/gateways/shared/logins.h"
 #include "watched_key.h"

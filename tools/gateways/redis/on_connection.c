@@ -3,7 +3,7 @@
 
 #include "tools/common/redis_layout.h"
 #include "messages/memory.h"
-#include "pattern.h"
+#include "tools/gateways/redis/commands/pattern.h"
 #include "redis_report.h"
 
 #define CONFIG_PATTERNS_COUNT 256u /* for CONFIG GET; more than Redis has settings */

@@ -3,7 +3,7 @@
 
 #include "messages/memory.h"
 #include "rounds.h"
-#include "script.h"
+#include "tools/gateways/redis/lua/script.h"
 
 #define MULTI_CPU_MS 250u /* An EXEC starts all its commands at once, and holds up all clients. */
 

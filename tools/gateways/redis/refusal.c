@@ -4,7 +4,7 @@
 #include <ctype.h>
 #include <sys/param.h>
 
-#include "pattern.h"
+#include "tools/gateways/redis/commands/pattern.h"
 
 #define NAME_BYTES 32u
 

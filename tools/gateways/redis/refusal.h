@@ -3,7 +3,7 @@
 #define CARTWHEEL_REFUSAL_H
 
 #include "tools/cli/options.h"
-#include "verb.h"
+#include "tools/gateways/redis/commands/verb.h"
 
 /*  Replies to an unsupported command, with the reason and an alternative. Returns false if the
  *  caller must call job_note_refusal, because the reply is `ERR unknown ...`, which job_finish does

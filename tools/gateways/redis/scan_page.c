@@ -10,7 +10,7 @@
 #include "core/sealed_key.h"
 #include "tools/common/redis_layout.h"
 #include "messages/memory.h"
-#include "pattern.h"
+#include "tools/gateways/redis/commands/pattern.h"
 
 #define DROPPED_BITS 12u
 #define PAGE_MS 30u       /* After this time, a page sends no further request. */

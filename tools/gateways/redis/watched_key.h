@@ -4,7 +4,7 @@
 #ifndef CARTWHEEL_WATCHED_KEY_H
 #define CARTWHEEL_WATCHED_KEY_H
 
-#include "verb.h"
+#include "tools/gateways/redis/commands/verb.h"
 
 typedef struct {
     bytes_t name; /* It is owned, and empty if no key is watched. */

@@ -16,7 +16,7 @@
 #define CARTWHEEL_REDIS_RIG_H
 
 #include "tests/tools/cases.h"
-#include "tools/gateways/redis/verb.h"
+#include "tools/gateways/redis/commands/verb.h"
 
 #define RIG_NOW_MS INT64_C (4000000000000)
 #define RIG_VALUE_BYTES 24u /* the setting limits/value */

@@ -1,6 +1,6 @@
 /*  test_pattern.c - the glob patterns of Redis; the matches are those of KEYS in Redis 7.0. */
 #include "tests/tools/cases.h"
-#include "tools/gateways/redis/pattern.h"
+#include "tools/gateways/redis/commands/pattern.h"
 
 #define Q16 "????????????????"
 #define X16 "xxxxxxxxxxxxxxxx"

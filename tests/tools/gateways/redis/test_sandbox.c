@@ -1,7 +1,7 @@
 /*  test_sandbox.c - which state is kept between runs, and that it costs a run none of its limits. */
 #include <criterion/criterion.h>
 
-#include "tools/gateways/redis/sandbox_library.h"
+#include "tools/gateways/redis/lua/sandbox_library.h"
 
 static sandbox_t s_sandbox;
 static unsigned s_opened;

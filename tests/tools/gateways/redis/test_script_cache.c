@@ -1,6 +1,6 @@
 /*  test_script_cache.c - scripts are found by their SHA-1, and the longest unused one goes first. */
 #include "tests/tools/cases.h"
-#include "tools/gateways/redis/script_cache.h"
+#include "tools/gateways/redis/lua/script_cache.h"
 
 static script_cache_t s_cache;
 

@@ -1,6 +1,6 @@
 /*  test_verb.c - what the tables say about a command line: its arity, its keys, its condition. */
 #include "tests/tools/cases.h"
-#include "tools/gateways/redis/verb.h"
+#include "tools/gateways/redis/commands/verb.h"
 
 static void s_classify (const char *line)
 {

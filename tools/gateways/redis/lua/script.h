@@ -7,7 +7,7 @@
 #define CARTWHEEL_SCRIPT_H
 
 #include "sandbox.h"
-#include "verb.h"
+#include "tools/gateways/redis/commands/verb.h"
 
 /*  Returns whether the source compiles. If not, the action has its error. */
 bool script_check (sandbox_t *sandbox, action_t *action, bytes_t source);

@@ -1,0 +1,12 @@
+##  Makefile.inc - the commands on one key
+
+libtools_a_SOURCES += \
+	%D%/float_sum.c %D%/float_sum.h \
+	%D%/on_expiry.c \
+	%D%/on_fields.c \
+	%D%/on_ranks.c \
+	%D%/on_scores.c \
+	%D%/on_strings.c \
+	%D%/pattern.c %D%/pattern.h \
+	%D%/ranking.c %D%/ranking.h \
+	%D%/verb.c %D%/verb.h

@@ -1,0 +1,9 @@
+##  Makefile.inc - scripts in Lua
+
+libtools_a_SOURCES += \
+	%D%/sandbox.c %D%/sandbox.h \
+	%D%/sandbox_json.c %D%/sandbox_json.h \
+	%D%/sandbox_library.c %D%/sandbox_library.h \
+	%D%/sandbox_match.c %D%/sandbox_match.h \
+	%D%/script.c %D%/script.h \
+	%D%/script_cache.c %D%/script_cache.h
