@@ -1,8 +1,8 @@
 /*  refusal_reason.h - reads the reason of a node's refusal (messages/reason.h).
  *
  *  Nodes of 0.6.0 send no reason. Their sentences cannot change any more, so a table here
- *  translates them. No other C code searches a node's message. The table goes in 0.8.0, which needs
- *  nodes of 0.7.0. "refusals of 0.6.0" in tests/client/cases.json has the sentences.
+ *  translates them. No other C code searches a node's message. The table stays while the clients
+ *  serve 0.6.0. "refusals of 0.6.0" in tests/client/cases.json has the sentences.
  */
 #ifndef CARTWHEEL_REFUSAL_REASON_H
 #define CARTWHEEL_REFUSAL_REASON_H

@@ -1,8 +1,8 @@
 /*  reasons.js - reads the reason of a node's refusal (docs/protocol.md, Reasons).
  *
  *  Nodes of 0.6.0 send no reason. Their sentences cannot change any more, so a table here translates
- *  them. No other module searches a node's message. The table goes in 0.8.0, which needs nodes of
- *  0.7.0.
+ *  them. No other module searches a node's message. The table stays while the clients serve
+ *  nodes of 0.6.0.
  */
 // @ts-check
 

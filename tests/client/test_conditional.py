@@ -55,10 +55,10 @@ class Conditional(ClusterCase):
             self.assertEqual((statuses, caller.call("get", key=key, decided=True)["count"]), (["ok", "ok"], 3), language)
 
     def test_an_older_member_refuses_increments(self):
-        if not releases.LAST:
-            self.skipTest("there is no build of the last release")
+        if not releases.OLDEST_PEER:
+            self.skipTest(releases.NO_OLDEST_PEER)
         cluster = self.new_cluster(2, durability="none")
-        cluster[1].program = releases.LAST
+        cluster[1].program = releases.OLDEST_PEER
         with contextlib.closing(callers.Caller(callers.commands()["C"])) as caller:
             for node in cluster.start().nodes:
                 caller.connect([node.client_endpoint], timeout=CALL_MS)

@@ -91,12 +91,12 @@ class ThisRelease(unittest.TestCase):
             self.expect(client.op("get", key=b"key"), "unknown_token")
 
 
-@unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
-class LastRelease(ThisRelease):
-    program = releases.LAST
+@unittest.skipUnless(releases.OLDEST_PEER, releases.NO_OLDEST_PEER)
+class OldestPeer(ThisRelease):
+    program = releases.OLDEST_PEER
 
     def expect(self, reply, reason, limit=None):
-        self.assertNotIn("reason", reply, "the last release sends reasons, so the clients' tables of sentences can go")
+        self.assertNotIn("reason", reply, "the oldest peer sends reasons, so the clients' tables of sentences can go")
         self.assertEqual(reason_of(reply), reason, reply)
         self.assertIn(re.sub(r"\d+", "", reply["message"]), [re.sub(r"\d+", "", row["reply"]["message"]) for row in SENTENCES])
 

@@ -229,9 +229,9 @@ class Purges(Operator):
         self.paste(paused, self.sees(paused, "paused here"))
         self.expect_purged(cluster)
 
-    @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
+    @unittest.skipUnless(releases.OLDEST_PEER, releases.NO_OLDEST_PEER)
     def test_purges_beside_an_older_release(self):
-        cluster, later = self.begin_overdue(releases.LAST)
+        cluster, later = self.begin_overdue(releases.OLDEST_PEER)
         later(cluster[1], "node1 runs an older release, which purges slowly: upgrade it")
         cluster[0].program = None
         cluster[0].restart()

@@ -177,13 +177,13 @@ class Faults(ClusterCase):
     def test_the_decision_outlives_an_upgrade_a_move_and_a_removal(self):
         cluster = self.new_cluster(1, partitions=4, settings={"node/region": "eu"}).start()
         near, remote = cluster[0], cluster.add(settings={"node/region": "us"})
-        remote.program = releases.LAST or remote.program
+        remote.program = releases.OLDEST_PEER or remote.program
         cluster.set_seeds()
         remote.start()
         cluster.wait_ready()
         with self.appending(cluster.nodes) as go_on:
             said = self.said(near, "replicas", "us=1")
-            if releases.LAST:
+            if releases.OLDEST_PEER:
                 self.assertIn("need each region until %s is upgraded" % remote.name, said)
                 remote.stop()
                 remote.program = near.program

@@ -31,13 +31,14 @@ LAYOUTS = {
     "": PLAIN,
     "replicas": {**PLAIN, "first_n": 1, "copies": 2, "changes": ["3", "2"]},
     "regions": {"nodes": {name: name[:2] for name in ("eu1", "eu2", "eu3", "us1", "us2")}, "first_n": 3, "copies": 4,
-                "changes": ["eu=3 us=2", "eu=2 us=2"], "killed": 2},
+                "changes": ["eu=3 us=2", "eu=2 us=2", "--deciding eu"], "killed": 2},
 }
 EXPORTS = {".export": (), ".jsonl": ("--json-lines",), ".csv": ("--csv",)}
 EXTENTS_TAG, EVENT_TAG = bytes.fromhex("c1657874"), b"CWev"
 USERS = {"shop": (), "carts": ("--prefix", "secure-c", "--read-only"), "removed": ()}
 UNDONE = "undone"  # The keys of this note are in the backup. Then a delete saves them in an undo folder.
 SECONDS = 60
+PURGE_SECONDS = 300
 
 
 def new_cluster(layout):
@@ -158,7 +159,10 @@ def record(folder, layout):
         first.wait_ready()
         made = samples.Samples(first.client)
         if layout is PLAIN:
+            made.put("brief", b"anna", ttl=1)
             record_folds(cluster, made)
+            wait_for(lambda: not any(one["bytes"] or one["tombstone"] for one in made.do("inspect", "brief")["replicas"]),
+                     "a purge by age", PURGE_SECONDS, 1)
         made.fill("first")
         if layout is PLAIN:
             made.wide("over-1000", 1001)

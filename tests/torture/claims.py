@@ -98,8 +98,7 @@ class Claims:
         keys = [b"probe/%d/%d" % (self.probes, number) for number in range(PROBES)]
         gets = [{"op": "get", "key": key, "timeout": PROBE_MS} for key in keys]
         puts = [{"op": "put", "key": key + b"/put", "value": b"1", "timeout": PROBE_MS} for key in keys]
-        # The `status` of 0.6.0 does not count conditional writes.
-        votes = [{**get, "decided": True} for get in gets if not self.rig.story.upgrade]
+        votes = [{**get, "decided": True} for get in gets]
         left, nodes, why = gets + puts + votes, self.rig.of_region(region), []
 
         def serves():

@@ -231,7 +231,7 @@ def open_all(stack, rig):
     """(name, way, the kinds of keys that it can keep) for each user."""
     def closing(way):
         return stack.enter_context(contextlib.closing(way))
-    kinds = WITH_TAGS if rig.story.upgrade else (*WITH_TAGS, "ranking")  # A gateway of 0.6.0 has no sorted sets.
+    kinds = (*WITH_TAGS, "ranking")
     found = [("%s/%d" % (gateway.name, number), closing(kind(gateway.address)), kinds)
              for gateway in rig.redis for number, kind in ((1, Redis), (2, RedisWithScripts))]
     if rig.story.production:

@@ -210,7 +210,7 @@ class Tally:
     def __init__(self, history, name, gateway):
         self.history, self.name, self.gateway = history, name, gateway
         self.asked, self.count, self.total = 0.0, 0, 0
-        self.counts = False  # 0.6.0 does not, so it gets no marks
+        self.counts = False  # until the first sample
         self.last = None  # mark; it has no end while the gateway is away
 
     def mark(self, ended):

@@ -18,11 +18,13 @@ WITNESS_FLAGS = 66
 LONG_KEY = "k" * 1024
 REDIS_WRITES = {
     0: ["SET text milk", "SET lock anna NX", "SET number 40", "INCRBY number 2", "HSET hash milk 1 tea 2", "HDEL hash tea",
-        "HINCRBY hash eggs 6", "SADD set milk tea", "SREM set tea"],
+        "HINCRBY hash eggs 6", "SADD set milk tea", "SREM set tea", "ZADD ranks 1.5 anna 2 bert 3 carl", "ZINCRBY ranks 2 anna",
+        "ZREM ranks carl", "INCR price", "INCRBYFLOAT price 0.5", "INCR ids", "INCR ids"],
     5: ["SET text tea", "SET %s long" % LONG_KEY, "HSET hash rice 3", "SADD set rice"]}
 REDIS_READS = {
     0: {"GET text": "milk", "GET lock": "anna", "GET number": "42", "HMGET hash milk tea eggs": ["1", None, "6"],
-        "SMEMBERS set": ["milk"], "TYPE hash": "hash", "TYPE set": "set"},
+        "SMEMBERS set": ["milk"], "TYPE hash": "hash", "TYPE set": "set",
+        "ZRANGE ranks 0 -1 WITHSCORES": ["bert", "2", "anna", "3.5"], "GET price": "1.5", "GET ids": "2"},
     5: {"GET text": "tea", "GET " + LONG_KEY: "long", "HGETALL hash": ["rice", "3"], "SMEMBERS set": ["rice"], "GET lock": None}}
 
 
@@ -169,7 +171,7 @@ class Samples:
         self.held["fields"][at + "seats"] = {"12a": ["anna"]}
 
     def redis(self, wire):
-        """Strings, a lock, counters, hashes and sets in two databases, through a connection to a Redis gateway."""
+        """Strings, a lock, counters, hashes, sets and sorted sets in two databases, through a connection to a Redis gateway."""
         for database, commands in REDIS_WRITES.items():
             wire("SELECT", database)
             for command in commands:

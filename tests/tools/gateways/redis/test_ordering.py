@@ -179,12 +179,12 @@ class SecondTry(ClusterCase):
             return False
 
 
-class LastRelease(ClusterCase):
-    @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
+class OldestPeer(ClusterCase):
+    @unittest.skipUnless(releases.OLDEST_PEER, releases.NO_OLDEST_PEER)
     def test_increments_merge_in_few_rounds_until_all_members_are_upgraded(self):
         cluster = self.new_cluster(3, partitions=4)
         old = cluster[2]
-        old.program, program = releases.LAST, old.program
+        old.program, program = releases.OLDEST_PEER, old.program
         cluster.start()
         gateway = RedisGateway(self, cluster.nodes, merges=True)
         wire = gateway.connect()
