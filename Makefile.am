@@ -66,12 +66,4 @@ else
 	@echo 'make coverage needs a build that was configured with --enable-coverage' >&2; exit 1
 endif
 
-check-all: check check-scripts
-	$(MAKE) $(AM_MAKEFLAGS) sim
-	$(MAKE) $(AM_MAKEFLAGS) broken broken-import
-	$(MAKE) $(AM_MAKEFLAGS) check-cluster
-	$(MAKE) $(AM_MAKEFLAGS) check-store ROUNDS=10
-	$(MAKE) $(AM_MAKEFLAGS) tidy lint
-	$(MAKE) $(AM_MAKEFLAGS) fuzz
-
-.PHONY: format coverage check-all
+.PHONY: format coverage

@@ -10,7 +10,7 @@
 /* The offsets of the tag's fields. */
 enum { AT_MAGIC = 0, AT_SHAPE = 1, AT_SIZE = 2, AT_CELLS = 4 };
 
-/* Limits from make bench-space. */
+/* Limits from make bench OF=space. */
 #define WHOLE_ENOUGH 7u   /* values in a leaf; so many stay whole */
 #define FILL_PERCENT 68u  /* of the whole values that would fit, a leaf holds so many */
 #define DISK_PERCENT 180u /* of a client's value: the aim for values that fit into a leaf */

@@ -61,9 +61,30 @@ $(unit_objects): override CFLAGS += -O0
 test: need-criterion
 	@$(environment) MAKE='$(MAKE)' $(SHELL_FOR_TESTS) $(srcdir)/%D%/one $(OF)
 
+# `make TARGET OF=NAME` runs a row of a table. The variable TARGET.NAME has the row's command, and
+# TARGET.NAME.needs what is built first; the default of that is `all`. Each folder defines its own
+# rows. These functions take the target, and its row without OF.
+row_name = $(1).$(subst -,_,$(or $(OF),$(2)))
+row_names = $(subst _,-,$(sort $(patsubst $(1).%,%,$(filter-out %.needs,$(filter $(1).%,$(.VARIABLES))))))
+row_needs = $(if $(value $(row_name)),$(if $(filter $(row_name).needs,$(.VARIABLES)),$($(row_name).needs),all))
+row = $(or $($(row_name)),$(error make $(1) has no OF='$(OF)'; it has: $(row_names)))
+
+# Tests that need more packages or more time than `make check`.
+suite: $(call row_needs,suite,)
+	@$(call row,suite,)
+
+# Searches with new seeds, each for SOAK_SECONDS.
+SOAK_SECONDS = 3600
+soak: $(call row_needs,soak,all)
+	@$(call row,soak,all)
+
+# Deliberate mistakes, which the tests must catch.
+broken: $(call row_needs,broken,sim)
+	@$(call row,broken,sim)
+
 # The tests in Python and JavaScript that need no node.
-check-scripts:
-	@$(environment) $(SHELL_FOR_TESTS) $(srcdir)/%D%/one $$($(list_tests) plain)
+suite.scripts = $(environment) $(SHELL_FOR_TESTS) $(srcdir)/%D%/one $$($(list_tests) plain)
+suite.scripts.needs =
 
 # The checks of what has changed: since the commit SINCE, or in FILES.
 quick:
@@ -77,8 +98,9 @@ if !HAVE_CRITERION
 	@exit 1
 endif
 check-am: need-criterion
-.PHONY: check-scripts need-criterion quick test test-programs
+.PHONY: broken need-criterion quick soak suite test test-programs
 
+include %D%/aliases.am
 include %D%/actors/antientropy/Makefile.inc
 include %D%/actors/coordinator/Makefile.inc
 include %D%/actors/gossip/Makefile.inc

@@ -89,49 +89,63 @@ CLEANFILES += bench.json bench.svg bench-peers.json bench-peers.svg %D%/copies.s
 	@$(MKDIR_P) %D%
 	$(preloaded) $(srcdir)/%D%/slow.c -ldl
 
-BENCH_ROUNDS = 5
+BENCH_ROUNDS = $(if $(filter shop,$(OF)),3,5)
 BENCH_SECONDS = 1
 BENCH_LOADS =
 BENCH_BEFORE =
-bench = %D%/bench$(EXEEXT) --rounds $(BENCH_ROUNDS) --seconds $(BENCH_SECONDS) --before '$(BENCH_BEFORE)'
+bench_program = %D%/bench$(EXEEXT)
+bench_command = $(bench_program) --rounds $(BENCH_ROUNDS) --seconds $(BENCH_SECONDS) --before '$(BENCH_BEFORE)'
+bench_node = $(abs_builddir)/cartwheeld
+bench_python = $(environment) BENCH_BEFORE='$(BENCH_BEFORE)' $(PYTHON3) -B
+
+# `make bench OF=shop`. The header of each script explains it and its variables.
+bench: $(call row_needs,bench,loads)
+	$(call row,bench,loads)
+.PHONY: bench
 
 # The cost of Cartwheel compared with its parts. BENCH_LOADS='^one: get' selects loads by name.
-# BENCH_BEFORE=PROGRAM also runs them on another cartwheeld, in turn.
-# bench-peers runs beside the stores that `tools/install peers` installs.
-bench bench-peers: all %D%/bench$(EXEEXT)
-	$(bench) --only '$(BENCH_LOADS)' --json $@.json $(abs_builddir)/cartwheeld $$(test $@ = bench && echo loads || echo peers)
-	$(PYTHON3) -B $(srcdir)/%D%/plots.py $@.svg $@.json
-	@echo 'all figures are in $(abs_builddir)/$@.json, plots in $@.svg'
+# BENCH_BEFORE=PROGRAM also runs them on another cartwheeld, in turn. `peers` runs beside the stores
+# that `tools/install peers` installs.
+bench_plotted = $(bench_command) --only '$(BENCH_LOADS)' --json $(2).json $(bench_node) $(1) && \
+	$(PYTHON3) -B $(srcdir)/%D%/plots.py $(2).svg $(2).json && \
+	echo 'all figures are in $(abs_builddir)/$(2).json, plots in $(2).svg'
+bench.loads = $(call bench_plotted,loads,bench)
+bench.loads.needs = all $(bench_program)
+bench.peers = $(call bench_plotted,peers,bench-peers)
+bench.peers.needs = all $(bench_program)
 
-# The table and the plot that open docs/benchmarks.md. WRITE=1 puts them there.
+# The table and the plot that open the page of benchmarks. WRITE=1 puts them there.
 CLEANFILES += bench-shop.json bench-shop.svg
-bench-shop: BENCH_ROUNDS = 3
-bench-shop: all %D%/bench$(EXEEXT)
-	$(bench) --before '' --json $@.json $(abs_builddir)/cartwheeld shop
-	$(environment) $(PYTHON3) -B $(srcdir)/%D%/shop.py $@.json
-.PHONY: bench-shop
+bench.shop = $(bench_command) --before '' --json bench-shop.json $(bench_node) shop && \
+	$(bench_python) $(srcdir)/%D%/shop.py bench-shop.json
+bench.shop.needs = all $(bench_program)
 
 # Each budget and whether it is met, as a table in Markdown. BENCH_KEYS and BENCH_OPERATIONS are
 # 10000000 in the full size.
 BENCH_BUDGETS =
 BENCH_KEYS = 1000000
 BENCH_OPERATIONS = 1000000
-bench-budgets: all %D%/bench$(EXEEXT) %D%/copies.so
-	$(bench) --only '$(BENCH_BUDGETS)' --keys $(BENCH_KEYS) --many $(BENCH_OPERATIONS) $(abs_builddir)/cartwheeld budgets
+bench.budgets = $(bench_command) --only '$(BENCH_BUDGETS)' --keys $(BENCH_KEYS) --many $(BENCH_OPERATIONS) $(bench_node) budgets
+bench.budgets.needs = all $(bench_program) %D%/copies.so
 
 # What the shim gains. The rows "before" are this build with CARTWHEEL_SHIM=off.
 CLEANFILES += %D%/without_shim
-bench-shim: all %D%/bench$(EXEEXT)
-	printf '#!/bin/sh\nCARTWHEEL_SHIM=off exec "%s" "$$@"\n' '$(abs_builddir)/cartwheeld' >%D%/without_shim
-	chmod +x %D%/without_shim
-	%D%/bench$(EXEEXT) --rounds $(BENCH_ROUNDS) --seconds $(BENCH_SECONDS) --before %D%/without_shim \
-		--only '^(one|three): (get|put), (1 client|64 clients)$$' $(abs_builddir)/cartwheeld loads
-.PHONY: bench-shim
+bench.shim = printf '%b\n' '\0043!/bin/sh' 'CARTWHEEL_SHIM=off exec "$(bench_node)" "$$@"' >%D%/without_shim && \
+	chmod +x %D%/without_shim && \
+	$(bench_command) --before %D%/without_shim --only '^(one|three): (get|put), (1 client|64 clients)$$' $(bench_node) loads
+bench.shim.needs = all $(bench_program)
 
 # System calls for each request. Takes a few seconds.
-bench-calls: all %D%/bench$(EXEEXT)
-	%D%/bench$(EXEEXT) --rounds 1 --seconds 0.3 --before '$(BENCH_BEFORE)' \
-		--only '^(one|three): (get|put), (1|64) client' $(abs_builddir)/cartwheeld loads
+bench.calls = $(bench_command) --rounds 1 --seconds 0.3 --only '^(one|three): (get|put), (1|64) client' $(bench_node) loads
+bench.calls.needs = all $(bench_program)
+
+# Latency through any node and straight to a home (Dynamo 6.4), and the cost of requests by the size
+# of their values. A load ends after BENCH_REQUESTS at the latest.
+BENCH_REQUESTS = 20000
+bench.coordination = $(bench_command) --only '^five( direct)?: (get|put), [14] client' --operations $(BENCH_REQUESTS) $(bench_node) loads
+bench.coordination.needs = all $(bench_program)
+bench.states = $(bench_command) --only ', 1 x 16' --operations $(BENCH_REQUESTS) $(bench_node) loads
+bench.states.needs = all $(bench_program)
 
 # Disk, bytes written and CPU time of the store alone, by the size of a value. The cache and the log
 # between two checkpoints are in MiB, and begin with a node's defaults.
@@ -141,92 +155,63 @@ BENCH_LOG = 48
 BENCH_PAGE = 4096
 BENCH_KEY_BYTES = 10
 BENCH_VALUES = 100 500 560 700 900 1000 1200 1500 1600 1800
-bench-space: %D%/space$(EXEEXT)
-	%D%/space$(EXEEXT) $(BENCH_SPACE_KEYS) $(BENCH_CACHE) $(BENCH_LOG) $(BENCH_PAGE) \
-		$(BENCH_KEY_BYTES) $(BENCH_VALUES)
-.PHONY: bench-space
-
-# Latency through any node and straight to a home (Dynamo 6.4), and the cost of requests by the size
-# of their values. A load ends after BENCH_REQUESTS at the latest.
-BENCH_REQUESTS = 20000
-loads_of_coordination = ^five( direct)?: (get|put), [14] client
-loads_of_states = , 1 x 16
-bench-coordination bench-states: all %D%/bench$(EXEEXT)
-	$(bench) --only '$(loads_of_$(@:bench-%=%))' --operations $(BENCH_REQUESTS) $(abs_builddir)/cartwheeld loads
-.PHONY: bench-states
+bench.space = %D%/space$(EXEEXT) $(BENCH_SPACE_KEYS) $(BENCH_CACHE) $(BENCH_LOG) $(BENCH_PAGE) $(BENCH_KEY_BYTES) $(BENCH_VALUES)
+bench.space.needs = %D%/space$(EXEEXT)
 
 # CPU time of the C client for a get. BENCH_LIBRARY=FILE compares it with another libcartwheel.a.
 BENCH_LIBRARY =
-bench-client: all %D%/client_load$(EXEEXT)
-	test -z '$(BENCH_LIBRARY)' || $(CC) $(CFLAGS) -o %D%/client_before$(EXEEXT) \
-		%D%/client_load.$(OBJEXT) '$(BENCH_LIBRARY)' $(client_libraries:%.a=)
-	$(environment) $(PYTHON3) -B $(srcdir)/%D%/client.py \
-		%D%/client_load$(EXEEXT) $$(test -z '$(BENCH_LIBRARY)' || echo %D%/client_before$(EXEEXT))
-.PHONY: bench-client
+bench.client = $(if $(BENCH_LIBRARY),$(CC) $(CFLAGS) -o %D%/client_before$(EXEEXT) \
+	    %D%/client_load.$(OBJEXT) '$(BENCH_LIBRARY)' $(client_libraries:%.a=) &&) \
+	$(bench_python) $(srcdir)/%D%/client.py %D%/client_load$(EXEEXT) $(if $(BENCH_LIBRARY),%D%/client_before$(EXEEXT))
+bench.client.needs = all %D%/client_load$(EXEEXT)
 
 # Redis gateways: on three nodes and on twelve, nine with one list of nodes, and four on one hot key.
-bench-owners bench-spread bench-contention: all
-	$(environment) BENCH_BEFORE='$(BENCH_BEFORE)' $(PYTHON3) -B $(srcdir)/%D%/owners.py $(@:bench-%=%)
-.PHONY: bench-owners bench-spread bench-contention
-
-# The cost of finding a few differences, and the effect of background work and overload on reads.
-# The scripts explain KEYS and SECONDS.
-bench-antientropy bench-disturbance bench-overload: all %D%/pump$(EXEEXT) %D%/slow.so \
-		%D%/stalls$(EXEEXT)
-	$(environment) $(PYTHON3) $(srcdir)/%D%/$(@:bench-%=%).py
-
-# A node with far more data than memory, beside fio and RocksDB (`tools/install large`). Needs root.
-# large.py explains KEYS, SIZE, LATENCY, MEMORY, CACHE, SECONDS and PHASES.
-bench-large: all %D%/pump$(EXEEXT) %D%/slow_disk$(EXEEXT) %D%/clock_shift.so
-	$(environment) BENCH_BEFORE='$(BENCH_BEFORE)' \
-		$(PYTHON3) -B $(srcdir)/%D%/large.py
-.PHONY: bench-large
-
-# One field of 1,000 beside one value of the same bytes.
-bench-fields: all
-	$(environment) $(PYTHON3) $(srcdir)/%D%/fields.py
-
-# The cost of a continuous backup.
-bench-follow: all
-	$(environment) $(PYTHON3) $(srcdir)/%D%/follow.py $(PARTS)
+bench.owners = $(bench_python) $(srcdir)/%D%/owners.py owners
+bench.spread = $(bench_python) $(srcdir)/%D%/owners.py spread
+bench.contention = $(bench_python) $(srcdir)/%D%/owners.py contention
 
 # The Redis gateway's commands as ratios to BENCH_BEFORE, another cartwheeld with its cartwheel
 # beside it. Takes about three minutes.
-bench-redis-cost: all
-	$(environment) $(PYTHON3) -B $(srcdir)/%D%/redis_cost.py . $$(test -z '$(BENCH_BEFORE)' || dirname '$(BENCH_BEFORE)')
-.PHONY: bench-redis-cost
+bench.redis_cost = $(bench_python) $(srcdir)/%D%/redis_cost.py . $$(test -z '$(BENCH_BEFORE)' || dirname '$(BENCH_BEFORE)')
 
 # A live move of KEYS keys from Redis and back. A million take some minutes.
-bench-redis-move: all
-	$(environment) $(PYTHON3) -B $(srcdir)/%D%/redis_move.py $${KEYS:-100000}
-.PHONY: bench-redis-move
+bench.redis_move = $(bench_python) $(srcdir)/%D%/redis_move.py $${KEYS:-100000}
 
-# The instructions of a get and a put, also with tokens. Needs valgrind. instructions.py explains
-# LOADS, REQUESTS and PROFILES.
-bench-instructions: all
-	$(environment) BENCH_BEFORE='$(BENCH_BEFORE)' $(PYTHON3) -B $(srcdir)/%D%/instructions.py
-.PHONY: bench-instructions
+# The cost of finding a few differences, and the effect of background work and overload on reads.
+bench_pump = all %D%/pump$(EXEEXT) %D%/slow.so %D%/stalls$(EXEEXT)
+bench.antientropy = $(bench_python) $(srcdir)/%D%/antientropy.py
+bench.antientropy.needs = $(bench_pump)
+bench.disturbance = $(bench_python) $(srcdir)/%D%/disturbance.py
+bench.disturbance.needs = $(bench_pump)
+bench.overload = $(bench_python) $(srcdir)/%D%/overload.py
+bench.overload.needs = $(bench_pump)
 
-# The cost of membership with up to 1,000 nodes, on virtual time. Takes minutes. BENCH_SIZE='100
-# 1024' measures one size.
-bench-gossip: %D%/gossip$(EXEEXT)
-	%D%/gossip$(EXEEXT) $(BENCH_SIZE)
+# A node with far more data than memory, beside fio and RocksDB (`tools/install large`). Needs root.
+bench.large = $(bench_python) $(srcdir)/%D%/large.py
+bench.large.needs = all %D%/pump$(EXEEXT) %D%/slow_disk$(EXEEXT) %D%/clock_shift.so
 
-# The messages of whole idle nodes in the simulator, up to 1,000. Takes minutes. BENCH_IDLE='100 600'
-# measures one size, with that repair/interval.
-bench-idle: %D%/idle$(EXEEXT)
-	%D%/idle$(EXEEXT) $(BENCH_IDLE)
-.PHONY: bench-idle
+# On virtual time, with up to 1,000 nodes: the cost of membership, and the messages of whole idle
+# nodes. Each takes minutes. BENCH_SIZE='100 1024' and BENCH_IDLE='100 600' measure one size, the
+# latter with that repair/interval.
+bench.gossip = %D%/gossip$(EXEEXT) $(BENCH_SIZE)
+bench.gossip.needs = %D%/gossip$(EXEEXT)
+bench.idle = %D%/idle$(EXEEXT) $(BENCH_IDLE)
+bench.idle.needs = %D%/idle$(EXEEXT)
 
 # Conditional writes in regions: their pause after a cut, and their cost beside the last release.
-bench-region-locks: all optimized-last
-	$(environment) CARTWHEEL_OLD='$(abs_builddir)/optimized-last/cartwheeld' $(PYTHON3) -B $(srcdir)/%D%/region_locks.py
-.PHONY: bench-region-locks
+bench.region_locks = CARTWHEEL_OLD='$(abs_builddir)/optimized-last/cartwheeld' $(bench_python) $(srcdir)/%D%/region_locks.py
+bench.region_locks.needs = all optimized-last
 
-# Each of these runs the script of its name, whose header explains it and its variables.
-bench_scripts = bench-churn bench-churn-cost bench-extents bench-link bench-moves bench-scale bench-sizes
-$(bench_scripts): all
-	$(environment) BENCH_BEFORE='$(BENCH_BEFORE)' $(PYTHON3) -B $(srcdir)/%D%/$$(echo $(@:bench-%=%) | tr - _).py
-bench-churn bench-churn-cost: %D%/churn_load$(EXEEXT) %D%/clock_shift.so
-bench-sizes: %D%/churn_load$(EXEEXT) %D%/pump$(EXEEXT)
-.PHONY: $(bench_scripts) bench bench-antientropy bench-budgets bench-calls bench-coordination bench-disturbance bench-fields bench-follow bench-gossip bench-overload bench-peers
+bench.churn = $(bench_python) $(srcdir)/%D%/churn.py
+bench.churn.needs = all %D%/churn_load$(EXEEXT) %D%/clock_shift.so
+bench.churn_cost = $(bench_python) $(srcdir)/%D%/churn_cost.py
+bench.churn_cost.needs = $(bench.churn.needs)
+bench.extents = $(bench_python) $(srcdir)/%D%/extents.py
+bench.fields = $(bench_python) $(srcdir)/%D%/fields.py
+bench.follow = $(bench_python) $(srcdir)/%D%/follow.py $(PARTS)
+bench.instructions = $(bench_python) $(srcdir)/%D%/instructions.py
+bench.link = $(bench_python) $(srcdir)/%D%/link.py
+bench.moves = $(bench_python) $(srcdir)/%D%/moves.py
+bench.scale = $(bench_python) $(srcdir)/%D%/scale.py
+bench.sizes = $(bench_python) $(srcdir)/%D%/sizes.py
+bench.sizes.needs = all %D%/churn_load$(EXEEXT) %D%/pump$(EXEEXT)

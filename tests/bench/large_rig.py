@@ -158,7 +158,7 @@ def rig(disk_bytes: int, memory_bytes: int) -> Iterator[Rig]:
     os.environ["PATH"] += ":/usr/sbin:/sbin"
     lacking = list(lacks(disk_bytes))
     if lacking:
-        sys.exit("bench-large needs:\n" + "\n".join(f"- {what}" for what in lacking))
+        sys.exit("make bench OF=large needs:\n" + "\n".join(f"- {what}" for what in lacking))
 
     def on_signals(handler: Any) -> None:
         for number in SIGNALS:

@@ -1,4 +1,4 @@
-/*  loads.h - the loads of `make bench`, `make bench-peers` and `make bench-shop`. */
+/*  loads.h - the loads of `make bench`, `make bench OF=peers` and `make bench OF=shop`. */
 #ifndef CARTWHEEL_BENCH_LOADS_H
 #define CARTWHEEL_BENCH_LOADS_H
 

@@ -1,4 +1,4 @@
-/*  space.c - disk, written bytes and CPU time of the store by value size (`make bench-space`).
+/*  space.c - disk, written bytes and CPU time of the store by value size (`make bench OF=space`).
  *
  *      space KEYS CACHE_MIB LOG_MIB PAGE_BYTES KEY_BYTES VALUE_BYTES...
  *

@@ -29,11 +29,11 @@ SMALL = {"BENCH_ROUNDS": "1", "BENCH_SECONDS": "0.05", "BENCH_REQUESTS": "1000",
          "CLUSTERS": "12", "RING": "64", "BENCH_SPACE_KEYS": "500", "NODES": "1", "REQUESTS": "20",
          "SETTLE_SECONDS": "0.2", "BENCH_IDLE": "12 5", "RINGS": "64", "LOADS": "64", "RUN_SECONDS": "1",
          "PHASES": "hints moves"}  # a checkpoint comes after minutes of writes
-OWN = {"bench-link": {"LOADS": "10", "SIZE": "10000"},  # Its LOADS are per cent of a link.
-       "bench-region-locks": {"CUTS": "1"},
-       "bench-churn": {"MINUTES": "0.1"},
-       "bench-spread": {"GATEWAYS": "2"},
-       "bench-redis-cost": {"RUN_SECONDS": "0.1"}}
+OWN = {"link": {"LOADS": "10", "SIZE": "10000"},  # Its LOADS are per cent of a link.
+       "region-locks": {"CUTS": "1"},
+       "churn": {"MINUTES": "0.1"},
+       "spread": {"GATEWAYS": "2"},
+       "redis-cost": {"RUN_SECONDS": "0.1"}}
 
 
 class Bench(harness.Case):
@@ -101,18 +101,19 @@ class Bench(harness.Case):
         self.assert_nothing_left()
 
     def test_commands_of_the_page(self):
-        """Each target `bench...` of the two pages, once, with their variables, but small."""
+        """Each `make bench` of the two pages, once, with their variables, but small."""
         page = "".join(Path(SOURCE, name).read_text(encoding="utf-8") for name in ("docs/benchmarks.md", "tests/bench/README.md"))
         commands = {}
         for text in re.findall(r"`make (bench[^`]*)`", page):
-            target, *given = shlex.split(text.replace("PROGRAM", harness.program()))
-            commands.setdefault(target, {}).update(word.split("=", 1) for word in given)
+            _, *given = shlex.split(text.replace("PROGRAM", harness.program()))
+            variables = dict(word.split("=", 1) for word in given)
+            commands.setdefault(variables.get("OF", "loads"), {}).update(variables)
         self.assertGreater(len(commands), 8)
-        del commands["bench-large"]  # it needs root, and mounts a disk
+        del commands["large"]  # it needs root, and mounts a disk
         if not os.path.exists("/usr/bin/redis-server"):
-            del commands["bench-shop"]  # test_peers reports that
-        for target, given in sorted(commands.items()):
-            command = [target, *map("=".join, {**given, **FEW, **SMALL, **OWN.get(target, {})}.items())]
+            del commands["shop"]  # test_peers reports that
+        for name, given in sorted(commands.items()):
+            command = ["bench", *map("=".join, {"OF": name, **given, **FEW, **SMALL, **OWN.get(name, {})}.items())]
             with self.subTest(command):
                 done = subprocess.run(["make", "-s", "-C", BUILD, *command], env=dict(os.environ, TMPDIR=self.temporary),
                                       stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300)
@@ -124,7 +125,7 @@ class Bench(harness.Case):
         done = subprocess.run([sys.executable, "-B", os.path.join(SOURCE, "tests/bench/large.py")], env=environment,
                               capture_output=True, text=True, timeout=120)
         self.assertEqual(done.returncode, 1, done.stderr)
-        self.assertRegex(done.stderr, "^bench-large needs:\n- fio, db_bench.*tools/install large")
+        self.assertRegex(done.stderr, "^make bench OF=large needs:\n- fio, db_bench.*tools/install large")
         self.assert_nothing_left()
 
     def test_end_in_the_middle(self):

@@ -7,7 +7,7 @@ its value is larger than what any connection carries at that time. What was ackn
 end, and what was refused is not. The programs are tests/client/shop.*, which say what each call came to.
 A process that waits for a processor most of the time is not well (processors.py).
 
-Environment: APPLICATIONS_SECONDS (36), `make soak-clients` has an hour; SEED: the same one has the same faults in the same order;
+Environment: APPLICATIONS_SECONDS (36), `make soak OF=clients` has an hour; SEED: the same one has the same faults in the same order;
 ONLY: programs whose names have that in them.
 """
 import os

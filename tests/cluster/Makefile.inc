@@ -47,49 +47,44 @@ EXTRA_DIST += \
 	%D%/lib/writers.py
 
 # Real processes on loopback.
-check-cluster: all test-programs last-release
-	@set -e; for test in $$($(list_tests) nodes); do \
+suite.cluster = set -e; for test in $$($(list_tests) nodes); do \
 	    echo "== $$test"; $(watch) $(PYTHON3) $(srcdir)/$$test; \
 	done
+suite.cluster.needs = all test-programs last-release
 
 # Follows the advice of `status` and the log.
-check-advice: all tests/durability/wound
-	$(watch) $(PYTHON3) $(srcdir)/%D%/check_advice.py
-.PHONY: check-advice
+suite.advice = $(watch) $(PYTHON3) $(srcdir)/%D%/check_advice.py
+suite.advice.needs = all tests/durability/wound
 
 # The recorded help texts and messages. WRITE=1 records them anew.
-check-words: all
-	@$(watch) $(PYTHON3) -B $(srcdir)/tests/tools/test_words.py
-.PHONY: check-words
+suite.words = $(watch) $(PYTHON3) -B $(srcdir)/tests/tools/test_words.py
 
-# Tests with real nodes have a fixed seed. These targets give them new ones, unless SEED is set.
+# Tests with real nodes have a fixed seed. The soaks give them new ones, unless SEED is set.
 new_seed = SEED="$${SEED:-random}"
 
 # Repeats each test that draws a seed, or those of SOAK_TESTS, until the time is over or one fails.
 SOAK_TESTS = $$(cd $(srcdir) && grep -l draw_seed $$(bash tests/list nodes))
-soak-seeds: all test-programs last-release
-	@set -e; end=$$(($$(date +%s) + $(SOAK_SECONDS))); while [ $$(date +%s) -lt $$end ]; do \
+soak.seeds = set -e; end=$$(($$(date +%s) + $(SOAK_SECONDS))); while [ $$(date +%s) -lt $$end ]; do \
 	    for test in $(SOAK_TESTS); do \
 	        echo "== $$test"; $(new_seed) $(watch) $(PYTHON3) $(srcdir)/$$test; \
 	    done; \
 	done
+soak.seeds.needs = $(suite.cluster.needs)
 
 # Three nodes for as long under few keys that have most requests and values of up to a megabyte,
 # started again in turn: nothing grows.
-soak-load: all
-	$(new_seed) LASTING_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/%D%/test_lasting.py
+soak.load = $(new_seed) LASTING_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/%D%/test_lasting.py
 
 # Programs in all languages that have a client, for as long, while nodes, disks and connections fail
 # in turn.
-soak-clients: all tests/client/shop$(EXEEXT)
-	$(new_seed) APPLICATIONS_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/tests/client/test_applications.py
+soak.clients = $(new_seed) APPLICATIONS_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/tests/client/test_applications.py
+soak.clients.needs = all tests/client/shop$(EXEEXT)
 
 # Random operations through all ways in, with new seeds for as long.
-soak-ways: all tests/client/caller$(EXEEXT)
-	WAYS_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/tests/tools/test_ways.py
+soak.ways = WAYS_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/tests/tools/test_ways.py
+soak.ways.needs = all tests/client/caller$(EXEEXT)
 
-# Random commands to the gateway and to Redis, likewise.
-soak-redis: all
-	$(new_seed) REPLIES_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/%D%/test_replies.py
-	$(new_seed) REPLIES_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/%D%/test_scripts.py
-.PHONY: check-cluster soak-clients soak-load soak-redis soak-seeds soak-ways
+# Random commands and scripts to the gateway and to Redis, likewise.
+soak_replies = $(new_seed) REPLIES_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3)
+soak.redis = $(soak_replies) $(srcdir)/tests/tools/gateways/redis/test_replies.py && \
+	$(soak_replies) $(srcdir)/tests/tools/gateways/redis/test_scripts.py

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""check_advice.py - `make check-advice`: an operator does what `status` or the log says, and the cluster becomes healthy with as
+"""check_advice.py - `make suite OF=advice`: an operator does what `status` or the log says, and the cluster becomes healthy with as
 many copies as its members can keep. A command is pasted into a shell as it was printed. advice.md lists all advice.
 """
 import contextlib

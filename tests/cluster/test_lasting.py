@@ -3,7 +3,7 @@
 have 100 bytes to 1 MiB, while the nodes are stopped, killed and started again in turn. Memory, open files, disk and latency are
 at the end what they were once the load had warmed up, no client sees an error, and nothing acknowledged is lost.
 
-Environment: LASTING_SECONDS (0: not at all; `make soak-load` has an hour); RATE (40), operations a second; KEYS (1000); SEED.
+Environment: LASTING_SECONDS (0: not at all; `make soak OF=load` has an hour); RATE (40), operations a second; KEYS (1000); SEED.
 """
 import os
 import random
@@ -82,7 +82,7 @@ class Lasting(ClusterCase):
         node.launch()
         self.assertTrue(self.go_on(cluster, READY_SECONDS, lambda: cluster.trouble(cluster.nodes) is None), cluster.story())
 
-    @unittest.skipUnless(SECONDS, "LASTING_SECONDS is not set: `make soak-load` does this")
+    @unittest.skipUnless(SECONDS, "LASTING_SECONDS is not set: `make soak OF=load` does this")
     def test_all_stays_flat(self):
         cluster = self.new_cluster(3, n=3, r=2, w=2, settings={"limits/value": "2MB", "repair/interval": 10})
         cluster.start()

@@ -101,7 +101,7 @@ class Running(Stream):
     def test_checkpoint_is_an_event(self):
         """Enough log makes a checkpoint; the storage engine's memory twin has none."""
         if self.node.settings["store/engine"] != "bdb":
-            self.skipTest("the memory engine makes no checkpoint: `make check-cluster` does this")
+            self.skipTest("the memory engine makes no checkpoint: `make suite OF=cluster` does this")
         subscriber = self.subscribe(b"store")
         value = os.urandom(MB)
         context, key = b"", self.new_key()

@@ -21,7 +21,6 @@ EXTRA_DIST += %D%/powercut.c %D%/faildisk.c \
 
 # The store alone, killed and cut off from its disk at random moments.
 ROUNDS = 50
-check-store: %D%/kill_store$(EXEEXT) %D%/powercut.so
-	$(watch) $(PYTHON3) $(srcdir)/%D%/run_store.py $(abs_builddir)/%D%/kill_store$(EXEEXT) \
-	    $(abs_builddir)/%D%/powercut.so $(ROUNDS)
-.PHONY: check-store
+suite.store = $(watch) $(PYTHON3) $(srcdir)/%D%/run_store.py $(abs_builddir)/%D%/kill_store$(EXEEXT) \
+	$(abs_builddir)/%D%/powercut.so $(ROUNDS)
+suite.store.needs = %D%/kill_store$(EXEEXT) %D%/powercut.so

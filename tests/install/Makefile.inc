@@ -3,14 +3,12 @@
 EXTRA_DIST += %D%/common %D%/image %D%/run %D%/steps
 
 # RELEASE=13 or RELEASE=trixie chooses another Debian than this machine's.
-check-install: all
-	PYTHON3='$(PYTHON3)' $(SHELL_FOR_TESTS) $(srcdir)/%D%/run . '$(RELEASE)'
+suite.install = PYTHON3='$(PYTHON3)' $(SHELL_FOR_TESTS) $(srcdir)/%D%/run . '$(RELEASE)'
 
 # The same with the files that `make release` has left, and with no others.
-check-release:
-	$(SHELL_FOR_TESTS) $(srcdir)/%D%/run --release release
+suite.release = $(SHELL_FOR_TESTS) $(srcdir)/%D%/run --release release
+suite.release.needs =
 
 # ENGINE=podman or ENGINE=docker tries only that one.
-check-image:
-	@ENGINE='$(ENGINE)' $(SHELL_FOR_TESTS) $(srcdir)/%D%/image
-.PHONY: check-image check-install check-release
+suite.image = ENGINE='$(ENGINE)' $(SHELL_FOR_TESTS) $(srcdir)/%D%/image
+suite.image.needs =

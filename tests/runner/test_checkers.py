@@ -109,11 +109,11 @@ class Checkers(harness.Case):
         self.write("tests/%s/test_commands.c" % REDIS, "")
         self.write("tests/%s/test_replies.py" % REDIS, WITH_NODES)
         self.unit(tested=1, folder=REDIS)
-        self.assertRegex(self.quick(0, REDIS + "/on_strings.c"), r"(?s)test_commands.c.*test_replies.py.*check-words")
+        self.assertRegex(self.quick(0, REDIS + "/on_strings.c"), r"(?s)test_commands.c.*test_replies.py.*OF=words")
         self.unit(tested=1, status=1, folder=REDIS)
         said = self.quick(1, REDIS + "/on_strings.c")
         self.assertIn("failed: tests/%s/test_commands.c" % REDIS, said)
-        self.assertNotRegex(said, "test_replies|check-words|house rules|linters")
+        self.assertNotRegex(said, "test_replies|OF=words|house rules|linters")
 
     def test_quick_fails_if_a_unit_test_hangs(self):
         self.write("tests/%s/test_job.c" % REDIS, "")

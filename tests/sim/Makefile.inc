@@ -14,27 +14,30 @@ EXTRA_DIST += %D%/broken \
 SEEDS = 50
 TWICE = 1
 KEPT = $(srcdir)/%D%/seeds.txt
-SOAK_SECONDS = 3600
 # Runs the seeds in the file KEPT, then seeds 1 to SEEDS. One seed in TWICE runs twice, and must
 # give the same trace.
 sim: %D%/sim$(EXEEXT)
 	$(watch) %D%/sim$(EXEEXT) --seeds $(SEEDS) --kept $(KEPT) --twice $(TWICE)
-# Random seeds for an hour, on all cores; then real processes in network namespaces, where those can
-# be made.
-soak: %D%/sim$(EXEEXT) tests/durability/fail_points$(EXEEXT) all
-	$(environment) SOAK_SECONDS='$(SOAK_SECONDS)' $(SHELL_FOR_TESTS) $(srcdir)/%D%/soak.sh %D%/sim$(EXEEXT)
-	@echo "== ten minutes of the torture"
-	@$(MAKE) torture-long TORTURE_SECONDS=600
-	@echo "== each step of a slot's move, with a death of the giver or the taker"
-	@RUNS=0 $(watch) $(PYTHON3) $(srcdir)/tests/cluster/test_move_crashes.py
-	@echo "== a million puts and deletes of 10,000 keys"
-	@CHURN=50 $(watch) $(PYTHON3) $(srcdir)/tests/cluster/test_purge.py Purge.test_nothing_grows
-	@echo "== 3, 5, 8 and 4 nodes with 500,000 keys"
-	@KEYS=500000 MOVE_SECONDS=900 $(watch) $(PYTHON3) $(srcdir)/tests/cluster/test_moves.py Moves.test_grow_and_shrink
+
+# Random seeds on all cores.
+soak.sim = $(environment) SOAK_SECONDS='$(SOAK_SECONDS)' $(SHELL_FOR_TESTS) $(srcdir)/%D%/soak.sh %D%/sim$(EXEEXT)
+soak.sim.needs = %D%/sim$(EXEEXT)
+
+# The same, and then long runs of real processes.
+soak.all = $(soak.sim) && \
+	echo "== ten minutes of the torture" && \
+	TORTURE_SECONDS=600 TORTURE_SEED="$${TORTURE_SEED:-random}" $(torture_command) && \
+	echo "== each step of a slot's move, with a death of the giver or the taker" && \
+	RUNS=0 $(watch) $(PYTHON3) $(srcdir)/tests/cluster/test_move_crashes.py && \
+	echo "== a million puts and deletes of 10,000 keys" && \
+	CHURN=50 $(watch) $(PYTHON3) $(srcdir)/tests/cluster/test_purge.py Purge.test_nothing_grows && \
+	echo "== 3, 5, 8 and 4 nodes with 500,000 keys" && \
+	KEYS=500000 MOVE_SECONDS=900 $(watch) $(PYTHON3) $(srcdir)/tests/cluster/test_moves.py Moves.test_grow_and_shrink
+soak.all.needs = $(soak.sim.needs) $(soak.torture.needs) tests/durability/fail_points$(EXEEXT)
 
 # Each deliberate mistake in broken/ must be caught by the checker that it names; BROKEN: those
 # alone.
-broken: %D%/sim$(EXEEXT)
-	CC='$(CC) $(INSTRUMENT)' WHOLE='$(%C%_sim_OBJECTS) $(filter %.a,$(%C%_sim_LDADD))' LIBS='$(filter-out %.a,$(%C%_sim_LDADD)) -lm -lpthread' \
-	    $(SHELL_FOR_TESTS) $(srcdir)/%D%/broken.sh $(BROKEN)
-.PHONY: sim soak broken
+broken.sim = CC='$(CC) $(INSTRUMENT)' WHOLE='$(%C%_sim_OBJECTS) $(filter %.a,$(%C%_sim_LDADD))' \
+	LIBS='$(filter-out %.a,$(%C%_sim_LDADD)) -lm -lpthread' $(SHELL_FOR_TESTS) $(srcdir)/%D%/broken.sh $(BROKEN)
+broken.sim.needs = %D%/sim$(EXEEXT)
+.PHONY: sim

@@ -8,13 +8,12 @@ EXTRA_DIST += %D%/broken \
 	%D%/words
 
 # The tests of imports and backups must catch each deliberate mistake in broken/; BROKEN: those alone.
-broken-import: cartwheel$(EXEEXT) cartwheeld$(EXEEXT) %D%/backup/unit$(EXEEXT) tests/actors/replica/unit$(EXEEXT)
-	$(environment) COMPILE='$(CC) $(INSTRUMENT) -std=c11 -D_GNU_SOURCE $(MSGPACK_CFLAGS)' \
-	    COMMAND='$(cartwheel_OBJECTS) $(cartwheel_LDADD) $(LIBS)' \
-	    BACKUP='$(tests_tools_backup_unit_OBJECTS) $(tools_test_libraries) $(LIBS)' \
-	    REPLICA='$(tests_actors_replica_unit_OBJECTS) $(LDADD) $(LIBS)' \
-	    $(SHELL_FOR_TESTS) $(srcdir)/%D%/broken.sh $(BROKEN)
-.PHONY: broken-import
+broken.import = $(environment) COMPILE='$(CC) $(INSTRUMENT) -std=c11 -D_GNU_SOURCE $(MSGPACK_CFLAGS)' \
+	COMMAND='$(cartwheel_OBJECTS) $(cartwheel_LDADD) $(LIBS)' \
+	BACKUP='$(tests_tools_backup_unit_OBJECTS) $(tools_test_libraries) $(LIBS)' \
+	REPLICA='$(tests_actors_replica_unit_OBJECTS) $(LDADD) $(LIBS)' \
+	$(SHELL_FOR_TESTS) $(srcdir)/%D%/broken.sh $(BROKEN)
+broken.import.needs = cartwheel$(EXEEXT) cartwheeld$(EXEEXT) %D%/backup/unit$(EXEEXT) tests/actors/replica/unit$(EXEEXT)
 
 include %D%/backup/Makefile.inc
 include %D%/cli/Makefile.inc

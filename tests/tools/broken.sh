@@ -2,7 +2,7 @@
 #  broken.sh - proves that the tests of imports and backups work. Each patch in broken/ is one
 #  deliberate mistake in one file. Its line `Test:` names the test that must find it.
 #
-#      make broken-import [BROKEN='NAME ...']
+#      make broken OF=import [BROKEN='NAME ...']
 #
 #  COMPILE is the compiler with its flags. COMMAND names the objects and libraries of `cartwheel`,
 #  and BACKUP and REPLICA those of two programs of unit tests.

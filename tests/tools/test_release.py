@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_release.py - what tools/release refuses, and the skip of `make check-image`. test_package.py makes a whole release."""
+"""test_release.py - what tools/release refuses, and the skip of `make suite OF=image`. test_package.py makes a whole release."""
 import os
 import pathlib
 import subprocess

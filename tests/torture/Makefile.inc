@@ -20,10 +20,10 @@ EXTRA_DIST += \
 	%D%/users.py \
 	%D%/wrong_folders.py
 
-torture: all tests/client/caller$(EXEEXT) tests/durability/faildisk.so tests/bench/clock_shift.so
-	@MAKE='$(MAKE)' BINDIR='$(bindir)' LIBDIR='$(libdir)' \
-	    $(watch) $(SHELL_FOR_TESTS) $(srcdir)/%D%/run
+torture_command = MAKE='$(MAKE)' BINDIR='$(bindir)' LIBDIR='$(libdir)' $(watch) $(SHELL_FOR_TESTS) $(srcdir)/%D%/run
+soak.torture = TORTURE_SECONDS="$${TORTURE_SECONDS:-$(SOAK_SECONDS)}" TORTURE_SEED="$${TORTURE_SEED:-random}" $(torture_command)
+soak.torture.needs = all tests/client/caller$(EXEEXT) tests/durability/faildisk.so tests/bench/clock_shift.so
 
-torture-long:
-	@$(MAKE) torture TORTURE_SECONDS="$${TORTURE_SECONDS:-3600}" TORTURE_SEED="$${TORTURE_SEED:-random}"
-.PHONY: torture torture-long
+torture: $(soak.torture.needs)
+	@$(torture_command)
+.PHONY: torture

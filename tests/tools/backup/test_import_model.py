@@ -7,7 +7,7 @@ cluster, twice, with any option. At the end the copies of one folder go into an 
 
 Each add to a key has a bit of its own as its amount. So a count says which adds it holds, and the model needs no rule for shares.
 
-SEED repeats a run; STEPS makes it longer. `make broken-import` shows that it finds mistakes.
+SEED repeats a run; STEPS makes it longer. `make broken OF=import` shows that it finds mistakes.
 """
 import collections
 import itertools

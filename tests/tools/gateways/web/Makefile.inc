@@ -22,19 +22,20 @@ web-browser/usr/bin/prometheus:
 	    for package in prom*.deb; do dpkg-deb --fsys-tarfile $$package | tar xm ./usr/bin || exit; done
 	rm web-browser/prom*.deb
 
-# No alert fires on an ordinary day.
-check-alerts: all web-browser/usr/bin/prometheus
-	PATH="$$PATH:$(abs_builddir)/web-browser/usr/bin" $(watch) $(PYTHON3) $(srcdir)/%D%/check_alerts.py
+with_prometheus = PATH="$$PATH:$(abs_builddir)/web-browser/usr/bin" $(watch) $(PYTHON3)
 
-# A browser looks at `cartwheel web`. playwright-core comes from npm, into the build folder.
-check-web: check-alerts
+# No alert fires on an ordinary day.
+suite.alerts = $(with_prometheus) $(srcdir)/%D%/check_alerts.py
+suite.alerts.needs = all web-browser/usr/bin/prometheus
+
+web-browser/node_modules/playwright-core:
 	@command -v chromium >/dev/null && command -v npm >/dev/null || \
-	    { echo 'make check-web needs a browser: bash tools/install web' >&2; exit 1; }
-	@[ -d web-browser/node_modules/playwright-core ] || \
-	    npm install --silent --no-audit --no-fund --prefix web-browser playwright-core@1
-	PATH="$$PATH:$(abs_builddir)/web-browser/usr/bin" $(watch) $(PYTHON3) $(srcdir)/%D%/test_web.py
-	@$(MKDIR_P) web-pictures
+	    { echo 'make suite OF=web needs a browser: bash tools/install web' >&2; exit 1; }
+	npm install --silent --no-audit --no-fund --prefix web-browser playwright-core@1
+
+# The same, and a browser looks at `cartwheel web`.
+suite.web = $(suite.alerts) && $(with_prometheus) $(srcdir)/%D%/test_web.py && $(MKDIR_P) web-pictures && \
 	CHROMIUM="$$(command -v chromium)" NODE_PATH='$(abs_builddir)/web-browser/node_modules' PICTURES='$(abs_builddir)/web-pictures' \
-	    $(watch) $(PYTHON3) $(srcdir)/%D%/check_page.py
-	@echo 'pictures are in $(abs_builddir)/web-pictures'
-.PHONY: check-alerts check-web
+	    $(watch) $(PYTHON3) $(srcdir)/%D%/check_page.py && \
+	echo 'pictures are in $(abs_builddir)/web-pictures'
+suite.web.needs = $(suite.alerts.needs) web-browser/node_modules/playwright-core

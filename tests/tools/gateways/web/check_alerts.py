@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""check_alerts.py - `make check-alerts`: no rule of config/prometheus/rules.yml fires on an ordinary day.
+"""check_alerts.py - `make suite OF=alerts`: no rule of config/prometheus/rules.yml fires on an ordinary day.
 
 A day is a model of two regions with six nodes each. Each series begins as one scrape of a real cluster at rest has it, so a new
 rule is tested without a line here. The days change only what their work changes. alerts.yml has the faults that must fire.

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""check_page.py - `make check-web`: a browser views `cartwheel web` while its cluster is healthy,
+"""check_page.py - `make suite OF=web`: a browser views `cartwheel web` while its cluster is healthy,
 grows, loses a node, and is gone.
 
 Each look saves screenshots in the folder PICTURES. The environment is that of
