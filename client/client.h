@@ -33,6 +33,10 @@ struct cw_client {
         bool chosen;
         unsigned calls;    /* that have waited for the nodes */
         uint64_t since_ms; /* of the first */
+        size_t node;       /* its link */
+        uint64_t number;   /* of that link's connection, when it last was the current node */
+        uint64_t away_ms;  /* since when another node is current; 0: none is */
+        uint64_t left_ms;  /* when usual_node_leave last took effect */
     } usual;               /* for usual_node.c */
     bool greets;           /* A greeting precedes the first write, to give it `until`. */
     cw_quorum_t quorum;

@@ -14,8 +14,10 @@
 #include "messages/credentials.h"
 #include "node_order.h"
 #include "owners.h"
+#include "refusal_reason.h"
 #include "silence.h"
 #include "ticket_cache.h"
+#include "usual_node.h"
 #include "value_limit.h"
 
 /*  The time-out is divided among this many nodes at most. Shorter tries would fail on a slow
@@ -42,13 +44,34 @@ void dispatch_refuse (dispatch_t *job, cw_status_t status, reason_t reason, cons
 }
 
 /*  An owner does not become the current node, or a key's coordinator would keep changing. Nor does
- *  a late reply undo the choice of a usual node. */
-void dispatch_served (const dispatch_t *job, cw_client_t *client, bytes_t region)
+ *  a late reply undo a gateway's move. A slow node keeps its requests, but gets no new ones. */
+static void s_note_served (const dispatch_t *job, cw_client_t *client, bytes_t region)
 {
     size_t current = client->current;
     node_order_served (client, job->link, region);
-    if (job->owner_ms || (client->usual.chosen && job->stays && job->link != current))
+    if (job->owner_ms || (client->silence && job->stays && job->link != current))
         client->current = current;
+    uint64_t now_ms = client->links[job->link].answered_us / 1000;
+    if (job->gathers && job->link == client->current && now_ms > job->began_ms + job->try_ms)
+        usual_node_leave (client, now_ms);
+}
+
+bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t status,
+                          const write_reply_t *head, bytes_t reply, const char *message)
+{
+    job->status = status;
+    if (status == CW_OK || status == CW_NOT_FOUND)
+        s_note_served (job, client, head->region);
+    else if (status == CW_UNKNOWN && job->counter.needed && !job->write)
+        dispatch_refuse (job, CW_UNAVAILABLE, REASON_NONE, COUNTER_NO_TICKET);
+    else if (status == CW_BAD_REQUEST && refusal_reason_lacks_adds (head->message))
+        dispatch_refuse (job, CW_UNAVAILABLE, REASON_OLDER_MEMBER, COUNTER_OLDER_NODE);
+    else
+        dispatch_refuse (job, status, refusal_reason (reply, NULL), message);
+    /* Each node would refuse this write, and its caller may have another way. */
+    bool futile = job->resend.conditional && job->status == CW_UNAVAILABLE &&
+                  job->reason == REASON_OLDER_MEMBER;
+    return call_settles (job->status, job->write) || futile;
 }
 
 /* ---- the next try ---- */
@@ -90,7 +113,7 @@ request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_
     job->strict = request->strict || request->decided || job->resend.conditional;
     job->once = job->resend.conditional || HAS (request, request, ticket);
     job->gathers = owners_gathers (client, request);
-    job->key_hash = job->gathers ? route_digest (request->key) : 0;
+    job->key = bytes_lend (request->key);
     return request;
 }
 
@@ -110,16 +133,22 @@ uint32_t dispatch_upload_ms (const dispatch_t *job)
 uint32_t dispatch_time_ms (const dispatch_t *job)
 {
     uint32_t time_ms = job->owner_ms ? job->owner_ms : job->try_ms;
+    if (job->gathers)
+        return MAX (job->timeout_ms, time_ms);
     if (job->catches_up)
         return 2 * time_ms;
     return job->brief_ms ? MIN (job->brief_ms + dispatch_upload_ms (job), time_ms) : time_ms;
 }
 
+bool dispatch_has_choice (const dispatch_t *job, const cw_client_t *client)
+{
+    return job->nodes > 1 || job->owner_ms || detour_knows_members (client);
+}
+
 static bool s_may_leave (const dispatch_t *job, const cw_client_t *client)
 {
     return client->silence && !job->has_left &&
-           !silence_holds (client, &client->links[job->link]) &&
-           (job->nodes > 1 || job->owner_ms || detour_knows_members (client));
+           !silence_holds (client, &client->links[job->link]) && dispatch_has_choice (job, client);
 }
 
 bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client, bool sent)
@@ -141,8 +170,8 @@ void dispatch_choose (dispatch_t *job, cw_client_t *client, const request_t *req
                     ? job->given
                     : (uint32_t) owners_choose (client, request, job->given, watched, now_ms);
     /* A try at an owner gets a quarter of the time-out at most. So even after a repeat there, half
-     * of the time is left for the given nodes. A decision takes several round trips, and keeps its
-     * full try. */
+     * of the time is left for the given nodes. A decision waits as long as at a given
+     * node. */
     uint32_t timeout_ms = job->timeout_ms ? job->timeout_ms : (uint32_t) client->timeout_ms;
     uint32_t max_ms = job->gathers ? job->try_ms : dispatch_try_ms (SHARES_COUNT, timeout_ms);
     job->owner_ms = job->link == job->given ? 0 : MIN (job->try_ms, max_ms);
@@ -232,7 +261,8 @@ static dispatch_step_t s_plan (dispatch_t *job, cw_client_t *client, bool in_dou
     uint64_t all = job->nodes < 64 ? node_order_bit (job->nodes) - 1 : UINT64_MAX;
     job->doubtful |= in_doubt;
     bool leaves = silence_holds (client, &client->links[job->link]);
-    job->repeats = in_doubt && !job->repeats && !leaves;
+    /* A decided request has had all the time that its node could use. */
+    job->repeats = in_doubt && !job->repeats && !leaves && !(job->gathers && slow);
     job->catches_up = job->repeats && s_is_brief (job);
     job->rerouted |= !leaves; /* After a silent owner, the next owner is as good as any node. */
     job->has_left |= leaves;
@@ -308,6 +338,8 @@ dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool 
     bool stranger = job->link >= client->given || (link->detour.away && !link->detour.proven);
     if (job->status == CW_NO_NODE && (sent || (silent && !stranger)))
         job->status = CW_TIMEOUT;
+    job->slow_refusals +=
+        job->gathers && sent && silent && job->link < job->links && !silence_holds (client, link);
     return s_plan (job, client, sent && job->write, silent,
                    sent || silent ? "no answer" : "no connection", now_ms);
 }
@@ -372,7 +404,7 @@ cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,
     else
         s_explain (job, s_telling_link (job, client), doubt, message);
     if (job->gathers && job->status == CW_CHANGED)
-        owners_note_rival (client, job->key_hash, job->began_ms);
+        owners_note_rival (client, route_digest (job->key), job->began_ms);
     /* No code runs between two blocking calls, so a due `status` or `ring` is sent now. */
     if (job->share_ms > 0 && served && !job->pinned)
         detour_tend (client, link, true, job->began_ms);

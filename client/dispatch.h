@@ -7,7 +7,8 @@
  *
  *  A gateway's read, conditional write or increment leaves a silent node (silence.h) at once. Any
  *  other write must outwait its `until`, or a node that wakes up could store it after later writes.
- *  So the first try of such a write is brief.
+ *  So the first try of such a write is brief. A gateway's decided request has the whole time-out in
+ *  one try, because another try would begin its ballot anew. See try_queue.h for when it leaves.
  */
 #ifndef CARTWHEEL_CLIENT_DISPATCH_H
 #define CARTWHEEL_CLIENT_DISPATCH_H
@@ -51,7 +52,7 @@ typedef struct dispatch {
     bool pinned;            /* Only a given node can answer, so the job takes no detour. */
     bool stays;             /* This try has gone to the client's current node. */
     bool rerouted;          /* A try has failed, so later tries go to the given nodes. */
-    uint64_t key_hash;      /* only if `gathers` is set */
+    bytes_t key;            /* borrowed from the request */
     bool gathers;           /* as owners_gathers says */
     bool may_leave;  /* The job has another node to go to, if this try's node falls silent. */
     bool catches_up; /* This try repeats a brief one at a slow node, and has double time. */
@@ -76,8 +77,10 @@ bool dispatch_restores (const request_t *request);
 
 /*  Records a failure as the job's latest. `message` is copied, and may be empty. */
 void dispatch_refuse (dispatch_t *job, cw_status_t status, reason_t reason, const char *message);
-/*  Records that the try has succeeded, with the region that the reply names. */
-void dispatch_served (const dispatch_t *job, cw_client_t *client, bytes_t region);
+/*  Records the reply to a try, for which call_read has returned `status` and `message`. Returns
+ *  true if the reply ends the job. */
+bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t status,
+                          const write_reply_t *head, bytes_t reply, const char *message);
 
 /*  Returns the default of `try_ms`. */
 uint32_t dispatch_try_ms (size_t nodes, uint32_t timeout_ms);
@@ -87,6 +90,8 @@ uint32_t dispatch_upload_ms (const dispatch_t *job);
 /*  Returns the time limit of the current try. */
 uint32_t dispatch_time_ms (const dispatch_t *job);
 
+/*  Returns true if the job has another node to go to. */
+bool dispatch_has_choice (const dispatch_t *job, const cw_client_t *client);
 /*  Returns true if the current try may be given up at once, because its node is silent. `sent` says
  *  that the request has left this process. */
 bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client, bool sent);

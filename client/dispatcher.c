@@ -21,7 +21,6 @@
 #include "messages/memory.h"
 #include "owners.h"
 #include "process.h"
-#include "refusal_reason.h"
 #include "silence.h"
 #include "ticket_cache.h"
 #include "usual_node.h"
@@ -98,7 +97,8 @@ static uint64_t s_expiry (const dispatcher_t *self, const dispatch_t *job, bool 
         return flying && job->write ? job->until_ms : 0;
     if (dispatch_leaves (job, self->client, flying))
         return 0;
-    return MIN (try_queue_expiry_ms (s_try_queue (self, job), job, flying), s_deadline (self, job));
+    return MIN (try_queue_expiry_ms (s_try_queue (self, job), job, self->client, flying),
+                s_deadline (self, job));
 }
 
 static void s_note_progress (dispatcher_t *self, uint64_t now_ms)
@@ -166,6 +166,7 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
     job->until_ms = until_ms;
     self->expiry_ms = MIN (self->expiry_ms, s_expiry (self, job, true));
     self->expiry_ms = MIN (self->expiry_ms, silence_due_ms (self->client, link, now_ms));
+    self->expiry_ms = MIN (self->expiry_ms, try_queue_probe_ms (tries, job, self->client));
     tries->flying_count++;
     s_move (&tries->held, &tries->flying, job);
     return true;
@@ -238,8 +239,8 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
     try_queue_t *tries = s_try_queue (self, job);
     link_t *link = &self->client->links[job->link];
     link->answered_us = clock_now_us ();
-    uint64_t now_ms = tries->heard_ms = link->answered_us / 1000;
-    tries->heard_sent_ms = job->began_ms;
+    uint64_t now_ms = link->answered_us / 1000;
+    try_queue_take_reply (tries, job, head->status, now_ms);
     link->silent = 0;
     silence_take_reply (self->client, link, now_ms - job->began_ms, now_ms);
     if (head->clock > 0)
@@ -253,9 +254,8 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
         s_go_on (self, job);
         return false;
     }
-    job->status = status;
-    if (job->status == CW_OK || job->status == CW_NOT_FOUND) {
-        dispatch_served (job, self->client, head->region);
+    bool ends = dispatch_take_reply (job, self->client, status, head, reply, self->message);
+    if (status == CW_OK || status == CW_NOT_FOUND) {
         if (self->options.bulk && head->clock > 0) {
             owners_learn (self->client, job->link, now_ms);
             usual_node_choose (self->client, now_ms);
@@ -264,16 +264,8 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
             self->answer_bytes = (3 * self->answer_bytes + reply.size) / 4;
         self->window += self->window < BATCH_COUNT;
         self->pause_ms = PAUSE_MS;
-    } else if (status == CW_UNKNOWN && job->counter.needed && !job->write)
-        dispatch_refuse (job, CW_UNAVAILABLE, REASON_NONE, COUNTER_NO_TICKET);
-    else if (status == CW_BAD_REQUEST && refusal_reason_lacks_adds (head->message))
-        dispatch_refuse (job, CW_UNAVAILABLE, REASON_OLDER_MEMBER, COUNTER_OLDER_NODE);
-    else
-        dispatch_refuse (job, job->status, refusal_reason (reply, NULL), self->message);
-    /* Each node would refuse this write, and its caller may have another way. */
-    bool futile = job->resend.conditional && job->status == CW_UNAVAILABLE &&
-                  job->reason == REASON_OLDER_MEMBER;
-    if (call_settles (job->status, job->write) || self->prepared->call.is_void || futile)
+    }
+    if (ends || self->prepared->call.is_void)
         s_note_progress (self, now_ms);
     else {
         if (job->status == CW_OVERLOADED && self->options.batch)

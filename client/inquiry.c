@@ -10,12 +10,18 @@
 int inquiry_send (cw_client_t *client, link_t *link, link_inquiry_t *inquiry, const char *op)
 {
     request_t request = {0};
-    buffer_t buffer;
     GIVE (request, &request, op, bytes_text (op));
-    envelope_id (client, &request, inquiry->id);
-    buffer_init (&buffer, LIMIT_KEY_BYTES);
+    return inquiry_send_request (client, link, inquiry, &request);
+}
+
+int inquiry_send_request (cw_client_t *client, link_t *link, link_inquiry_t *inquiry,
+                          request_t *request)
+{
+    buffer_t buffer;
+    envelope_id (client, request, inquiry->id);
+    buffer_init (&buffer, (size_t) 2 * LIMIT_KEY_BYTES);
     bytes_clear (&inquiry->answer);
-    inquiry->pending = codec_encode (&request_schema, &request, &buffer) == 0 &&
+    inquiry->pending = codec_encode (&request_schema, request, &buffer) == 0 &&
                        link_connected (link) && link_send (link, buffer_view (&buffer)) == 0;
     buffer_clear (&buffer);
     return inquiry->pending ? 0 : -1;
@@ -38,6 +44,7 @@ void inquiry_take (cw_client_t *client, link_t *link, bytes_t reply)
         client->traffic.refused++;
     else if (!s_take_answer (&link->status, head.id, reply) &&
              !s_take_answer (&link->ring, head.id, reply) &&
+             !s_take_answer (&link->probe, head.id, reply) &&
              !s_take_answer (&link->ping, head.id, reply) && !greeting_take (link, reply))
         client->traffic.late++;
     codec_clear (&error_reply_schema, &head);

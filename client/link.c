@@ -32,7 +32,8 @@ void link_close (link_t *self)
     self->silent = self->greeted = self->measured = self->timed = 0; /* connections count anew */
     self->detour = (link_detour_t){0};
     self->watch = (link_watch_t){0};
-    self->status.pending = self->ring.pending = self->ping.pending = false;
+    self->status.pending = self->ring.pending = self->ping.pending = self->probe.pending = false;
+    bytes_clear (&self->probe.answer);
     bytes_clear (&self->status.answer);
     bytes_clear (&self->ring.answer);
     bytes_clear (&self->ping.answer);

@@ -60,6 +60,7 @@ typedef struct {
     uint64_t silent;      /* number of the connection if its last request timed out; else 0 */
     uint64_t answered_us; /* when the last expected reply arrived */
     link_inquiry_t status, ring, ping; /* of detour.c, homes.c and silence.c */
+    link_inquiry_t probe;              /* of try_queue.c */
     /* Bundles. Each `_number` names the connection that its bundle belongs to. */
     bool corked;
     uint64_t bundling; /* the connection on which owners.h has enabled bundles */

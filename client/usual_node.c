@@ -6,12 +6,17 @@
 #include <sys/socket.h>
 
 #include "homes.h"
+#include "node_order.h"
 #include "owners.h"
+#include "silence.h"
 
 /*  A node is left out if it is not ready after this time and so many calls. Each call can take its
  *  link only one step further, and a quiet gateway makes few calls. */
 #define WAIT_MS 1000u
 #define WAIT_COUNT 8u
+/*  A node that was left, but has kept its connection, may still be slow or cut off. */
+#define AWAY_MS 20000u
+#define STAY_MS 1000u /* between two moves from a slow node */
 
 /*  A connection within a machine leads to a loopback address, or has one address at both ends. */
 static bool s_is_on_this_machine (const link_t *link)
@@ -56,12 +61,9 @@ static bool s_greet_all (cw_client_t *client, uint64_t now_ms)
     return all || (client->usual.calls > WAIT_COUNT && now_ms > client->usual.since_ms + WAIT_MS);
 }
 
-void usual_node_choose (cw_client_t *client, uint64_t now_ms)
+static void s_choose (cw_client_t *client, uint64_t now_ms)
 {
     const homes_t *homes = client->homes;
-    if (client->usual.chosen || !client->gateway || client->given < 2 || !homes ||
-        homes->route.partitions == 0 || !s_greet_all (client, now_ms))
-        return;
     client->usual.chosen = true;
     uint64_t best = 0;
     for (size_t i = 0; i < client->given; i++) {
@@ -72,6 +74,53 @@ void usual_node_choose (cw_client_t *client, uint64_t now_ms)
         if (merit >= best) {
             best = merit;
             client->current = i;
+        }
+    }
+    client->usual.node = client->current;
+}
+
+static void s_return (cw_client_t *client, uint64_t now_ms)
+{
+    link_t *link = &client->links[client->usual.node];
+    if (client->usual.away_ms == 0)
+        client->usual.away_ms = now_ms;
+    if (now_ms >= client->usual.away_ms + AWAY_MS)
+        link->detour.refused = 0;
+    else if (link_number (link) != 0 && link_number (link) == client->usual.number)
+        return;
+    if (s_is_ready (client, client->usual.node, now_ms))
+        client->current = client->usual.node;
+}
+
+void usual_node_choose (cw_client_t *client, uint64_t now_ms)
+{
+    const homes_t *homes = client->homes;
+    if (client->given < 2 || !homes || homes->route.partitions == 0)
+        return;
+    if (client->gateway && !client->usual.chosen) {
+        if (!s_greet_all (client, now_ms))
+            return;
+        s_choose (client, now_ms);
+    } else if (client->current != client->usual.node && (client->gateway || client->silence))
+        s_return (client, now_ms);
+    if (client->current == client->usual.node) {
+        client->usual.number = link_number (&client->links[client->current]);
+        client->usual.away_ms = 0;
+    }
+}
+
+void usual_node_leave (cw_client_t *client, uint64_t now_ms)
+{
+    if (client->usual.left_ms > 0 && now_ms < client->usual.left_ms + STAY_MS)
+        return;
+    for (size_t i = 1; i < client->given; i++) {
+        size_t node = (client->current + i) % client->given;
+        const link_t *link = &client->links[node];
+        if (link_number (link) != 0 && node_order_is_local (client, node) &&
+            !node_order_is_avoided (client, node, now_ms) && !silence_holds (client, link)) {
+            client->current = node;
+            client->usual.left_ms = now_ms;
+            return;
         }
     }
 }

@@ -165,6 +165,38 @@ Test (usual_node, the_region_counts_more_than_the_machine)
     s_end ();
 }
 
+Test (usual_node, a_gateway_returns_to_a_node_that_has_restarted)
+{
+    s_begin ((layout_t){.distant = 0xd});
+    s_serve_until_chosen ();
+    s_client->current = 0;
+    link_close (&s_client->links[1]);
+    cr_assert_eq (link_open (&s_client->links[1]), 0);
+    s_client->usual.number = UINT64_MAX; /* A link that is opened anew counts from the start. */
+    for (uint64_t end_ms = clock_now_ms () + PATIENCE_MS; s_client->current != 1;) {
+        cr_assert_lt (clock_now_ms (), end_ms);
+        link_connected (&s_client->links[1]);
+        inquiry_read (s_client, &s_client->links[1]);
+        usual_node_choose (s_client, NOW_MS);
+        poll (NULL, 0, 1);
+    }
+    s_end ();
+}
+
+Test (usual_node, a_gateway_leaves_a_slow_node_for_a_while_and_stays_in_its_region)
+{
+    s_begin ((layout_t){.distant = 0xd, .remote = 0x4});
+    s_serve_until_chosen ();
+    for (unsigned i = 0; i < 2; i++) {
+        usual_node_leave (s_client, NOW_MS);
+        usual_node_choose (s_client, NOW_MS + i * 19000);
+        cr_expect_eq (s_client->current, 3);
+    }
+    usual_node_choose (s_client, NOW_MS + 20000);
+    cr_expect_eq (s_client->current, 1);
+    s_end ();
+}
+
 Test (usual_node, a_gateway_chooses_once)
 {
     s_begin ((layout_t){.distant = 0x1});

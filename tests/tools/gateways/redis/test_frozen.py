@@ -17,6 +17,7 @@ from real_redis import SECONDS, encode
 from redis_gateway import INCREMENT, RedisGateway
 
 READ, WRITE, LIST, PING = b"\xa2op\xa3get", b"\xa6put_id", b"\xa2op\xa4keys", b"\xa2op\xa4ping"
+PROBE = b"\xa2op\xa3ttl"
 
 
 class Tap:
@@ -157,6 +158,35 @@ class Three(Tapped):
         self.addCleanup(self.watch, None)
         self.assertEqual(wire("SET", "slow", "v", "NX"), b"OK")
         self.assertEqual(sum(tap.count(WRITE) for tap in self.taps), 1)
+
+    def test_a_node_that_reaches_the_owners_keeps_a_decided_write(self):
+        """The write is held back until the probes have outlasted a short try."""
+        wire, held = self.gateway(self.taps), []
+
+        def hold(tap, data):
+            if WRITE in data and not held:
+                held.append(types.SimpleNamespace(data=data, probes=0, connection=threading.get_ident()))
+                return b""
+            if held and held[0].connection == threading.get_ident() and PROBE in data:
+                held[0].probes += 1
+                return data + held[0].data * (held[0].probes == 5)
+            return data
+        self.watch(hold)
+        self.addCleanup(self.watch, None)
+        self.assertEqual(wire("SET", "kept", "v", "NX"), b"OK")
+        self.assertEqual((sum(tap.count(WRITE) for tap in self.taps), held[0].probes), (1, 5))
+
+    def test_a_node_that_answers_only_pings_costs_one_try(self):
+        wire, cut = self.gateway(self.taps), []
+
+        def cut_off(tap, data):
+            if WRITE in data and not cut:
+                cut.append(tap)
+            return b"" if tap in cut and b"pings only" in data else data
+        self.watch(cut_off)
+        self.addCleanup(self.watch, None)
+        self.assertEqual(wire("SET", "pings only", "v", "NX"), b"OK")
+        self.assertEqual((cut[0].count(WRITE), cut[0].count(PROBE)), (1, 1))
 
     def test_a_plain_write_is_repeated_at_a_slow_node(self):
         wire, lost = self.gateway(self.taps[:1]), []
