@@ -1,6 +1,6 @@
 /*  cartwheel.h - libcartwheel, the C client of Cartwheel, an always-writeable key-value store.
  *
- *  This file is the library's manual; docs/protocol.md has the store's promises. A minimal program:
+ *  This file is the library's manual; protocol.md has the store's promises. A minimal program:
  *
  *      cw_client_t *client = cw_new ("tcp://127.0.0.1:7101", 2000);
  *      if (cw_set (client, "greeting", 8, "hello", 5) != CW_OK)
@@ -25,7 +25,7 @@ extern "C" {
 #endif
 
 /*  The outcome of a request. CW_NO_NODE comes from the library. The others are statuses of the
- *  protocol (docs/protocol.md, Replies). */
+ *  protocol (docs/reference/protocol.md, Replies). */
 typedef enum {
     CW_OK,                /* done */
     CW_NOT_FOUND,         /* a get of a key that has no live value */
@@ -166,7 +166,7 @@ void cw_destroy (cw_client_t **self_p);
 /*  Describes the last request's failure and the remedy; empty after CW_OK. The client owns the
  *  string, which is valid until the next request. Control bytes from a node become spaces. */
 const char *cw_error (const cw_client_t *self);
-/*  That failure's fixed word for programs (docs/protocol.md, Reasons), or else an empty string. */
+/*  That failure's fixed word for programs (protocol.md, Reasons), or else an empty string. */
 const char *cw_reason (const cw_client_t *self);
 
 /*  The client's counters since cw_new. */
@@ -448,7 +448,7 @@ cw_status_t cw_set_fields (cw_client_t *self, const void *key, size_t key_size,
 /*  Copies the new counts of a write's adds, in their order and `room` at most. Returns how many. */
 size_t cw_counts (const cw_result_t *result, int64_t *counts, size_t room);
 
-/* ---- conditional writes (docs/conditional-writes.md) ---- */
+/* ---- conditional writes (docs/develop/conditional-writes.md) ---- */
 
 /*  Returns the tag of a decided get, also after CW_NOT_FOUND, or of a conditional write. The result
  *  owns the tag. A write that passes it as `if_unchanged` returns CW_CHANGED if the key has changed

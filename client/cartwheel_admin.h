@@ -9,7 +9,7 @@
 /* ---- inspection ---- */
 
 /*  The reply to one of the calls below: a well-formed MessagePack map, nested at most 8 deep. Read
- *  it with any MessagePack library; docs/protocol.md, Requests, lists its fields. Initialise with
+ *  it with any MessagePack library; protocol.md, Requests, lists its fields. Initialise with
  *  {0}; each call frees the previous reply. */
 typedef struct {
     const void *data;

@@ -1,4 +1,4 @@
-/*  counter.h - requests that increment a counter (docs/protocol.md, Counters).
+/*  counter.h - requests that increment a counter (docs/reference/protocol.md, Counters).
  *
  *  The client gets a ticket, then sends the request with it until the outcome is known. If the
  *  ticket is void or its node is unreachable, the client gets a new one, unless a try is in doubt.

@@ -4,7 +4,7 @@
 
 #include "call.h"
 
-/*  The fields are those of `keys` in docs/protocol.md. One that is 0 or empty is left out. */
+/*  The fields are those of `keys` in protocol.md. One that is 0 or empty is left out. */
 typedef struct {
     bytes_t prefix;
     uint64_t start;

@@ -1,5 +1,5 @@
 /*  resend.h - sets the field `again` in a write if an earlier try may have been stored
- *  (docs/consistency.md, Retries).
+ *  (docs/develop/consistency.md, Retries).
  *
  *  A client remembers the put_ids of its last calls with an unknown outcome, so a resend by its
  *  caller gets the field too. Only with the field does `changed` prove that no earlier try of a

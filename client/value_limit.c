@@ -24,7 +24,7 @@ bool value_limit_refuses (const request_t *request, uint64_t most, char message[
 {
     bool several = request->changes.count > 0;
     uint64_t size = value_limit_bytes (request);
-    if (several) { /* the limit of a message: docs/protocol.md, Transport */
+    if (several) { /* the limit of a message: docs/reference/protocol.md, Transport */
         most = MIN (most, LIMIT_VALUE_BYTES);
         most += MAX (most, 1u << 20);
     }

@@ -1,5 +1,5 @@
 /*  claim.h - which node should own which slot. This is a pure function of the members, so every
- *  node computes the same target by itself (Dynamo 6.2, strategy 3; docs/algorithms.md has the
+ *  node computes the same target by itself (Dynamo 6.2, strategy 3; algorithms.md has the
  *  alternatives).
  *
  *  The members are folded in the order in which they joined. Each step moves as few slots as it

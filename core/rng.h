@@ -1,7 +1,7 @@
 /*  rng.h - a seeded generator (xoshiro256**, Blackman and Vigna 2018): a role's only randomness.
  *
  *  The shell seeds it from getrandom, the simulator from its seed. A node's name, the time or a
- *  process id is no safe seed: an actor id that occurs twice loses a write (docs/algorithms.md).
+ *  process id is no safe seed: an actor id that occurs twice loses a write (algorithms.md).
  */
 #ifndef CARTWHEEL_RNG_H
 #define CARTWHEEL_RNG_H

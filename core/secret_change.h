@@ -1,4 +1,4 @@
-/*  secret_change.h - the rules by which a running cluster takes a new secret (docs/security.md).
+/*  secret_change.h - the rules by which a running cluster takes a new secret (security.md).
  *
  *  A port has one key, but a node can connect with two. `cartwheel secret finish` leads the members
  *  through three passes, so they need no protocol among themselves: `check`, `switch` and `close`.

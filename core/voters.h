@@ -1,4 +1,4 @@
-/*  voters.h - which regions decide the conditional writes of a partition (docs/algorithms.md).
+/*  voters.h - which regions decide the conditional writes of a partition (algorithms.md).
  *
  *  The *voters* are one region or three. Each slot's row has a *record* of them, and the highest
  *  record of a partition counts. A change takes two terms, as joint consensus does in Raft:

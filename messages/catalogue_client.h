@@ -1,11 +1,11 @@
 /*  catalogue_client.h - the records for clients and operators: requests, replies and monitor events
- *  (docs/protocol.md). Only catalogue.h includes it, and explains the notation.
+ *  (docs/reference/protocol.md). Only catalogue.h includes it, and explains the notation.
  */
 /* clang-format off */
 #ifndef CARTWHEEL_CATALOGUE_CLIENT_H
 #define CARTWHEEL_CATALOGUE_CLIENT_H
 
-/* ---- client requests (docs/protocol.md, Requests) ---- */
+/* ---- client requests (docs/reference/protocol.md, Requests) ---- */
 
 #define FIELDS_candidate(F, L, R)       \
     F (TEXT, name, 1, LIMIT_NAME_BYTES) \
@@ -392,7 +392,7 @@
     F (U64, bytes, 0, UINT64_MAX)                              \
     F (U64, mended, 0, UINT64_MAX) /* pages */
 
-/* ---- files of `cartwheel export` (docs/protocol.md, The export file) ---- */
+/* ---- files of `cartwheel export` (docs/reference/protocol.md, The export file) ---- */
 
 #define TAIL_exported_version(F, L, R) /* as those of a sibling */ \
     F (U64, ends, 0, UINT64_MAX)                                   \
@@ -441,7 +441,7 @@
     R (backup_rounds, rounds) /* in the last record of version 2 */ \
     F (BOOL, lifetimes, 0, 1) /* the newest expiry time does not hold for all versions */
 
-/* ---- the monitor stream (docs/protocol.md, The monitor stream) ---- */
+/* ---- the monitor stream (docs/reference/protocol.md, The monitor stream) ---- */
 
 #define FIELDS_errors(F, L, R) /* replies by status, since the process started */ \
     F (U64, bad_request, 0, UINT64_MAX)                                           \

@@ -5,7 +5,7 @@
 #ifndef CARTWHEEL_CATALOGUE_VERSIONS_H
 #define CARTWHEEL_CATALOGUE_VERSIONS_H
 
-/* ---- versions (core/key/context.h, core/key/object.h; algorithms of docs/consistency.md) ---- */
+/* ---- versions (core/key/context.h, core/key/object.h; algorithms of consistency.md) ---- */
 
 #define FIELDS_dot(F, L, R)       \
     F (U64, actor, 0, UINT64_MAX) \

@@ -23,7 +23,7 @@ typedef struct {
 /*  0, or -1 if the text has no public key, or an invalid key. */
 int certificate_parse (bytes_t text, certificate_t *self);
 /*  Likewise from a file; -1 sets errno, to EINVAL if it is no certificate. `shared`: the file's
- *  mode is wider than docs/security.md allows, so the caller refuses a secret key in it. */
+ *  mode is wider than docs/operate/security.md allows, so the caller refuses a secret key in it. */
 int certificate_load (const char *path, certificate_t *self, bool *shared);
 /*  Reads up to CERTIFICATE_BYTES of a file that may hold a secret, and sets `shared` as above.
  *  Returns the number of bytes, or -1 with errno. */

@@ -1,4 +1,4 @@
-/*  credentials.h - the cluster's secret and users' tokens, as text (docs/security.md).
+/*  credentials.h - the cluster's secret and users' tokens, as text (docs/operate/security.md).
  *
  *  A secret is `cws1_` and 32 random bytes. All keys of the nodes are derived from it, so a new
  *  node needs nothing else, as in Garage. A token is `cwu1_` and a user_token_t. It has the nodes'

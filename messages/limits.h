@@ -8,7 +8,7 @@
 
 #include <stdint.h>
 
-/* Keys and values (docs/protocol.md, Requests). */
+/* Keys and values (docs/reference/protocol.md, Requests). */
 #define LIMIT_KEY_BYTES 1024u
 #define LIMIT_VALUE_BYTES (16u * 1024 * 1024) /* the largest that limits/value may be set to */
 #define LIMIT_TTL_S 315360000u                /* ten years */

@@ -1,4 +1,4 @@
-/*  reason.h - the reasons of refusals (docs/protocol.md, Reasons).
+/*  reason.h - the reasons of refusals (docs/reference/protocol.md, Reasons).
  *
  *  A status says whether something was stored, and a message tells people what to do. A reason is
  *  for a program that has to tell two refusals of one status apart. Most refusals have none.

@@ -1,4 +1,4 @@
-/*  request.h - checks a client request field by field against the table of ops (docs/protocol.md,
+/*  request.h - checks a client request field by field against the table of ops (protocol.md,
  *  Requests).
  *
  *  A refusal must name the wrong field and repeat the request's id, which codec_decode cannot do.

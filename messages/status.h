@@ -1,4 +1,4 @@
-/*  status.h - the statuses for clients (docs/protocol.md, Replies), and the results of replicas. */
+/*  status.h - the statuses for clients (protocol.md, Replies), and the results of replicas. */
 /* clang-format off */
 #ifndef CARTWHEEL_STATUS_H
 #define CARTWHEEL_STATUS_H

@@ -1,5 +1,5 @@
 /*  history.h - the oracle: the operations of clients, as explicit sets (Dynamo 4.4;
- *  docs/consistency.md).
+ *  docs/develop/consistency.md).
  *
  *  A version vector summarizes a set of events; the oracle keeps the set itself. Each put is an
  *  event, and each context of a client has the set of events that the client was shown. A write

@@ -1,6 +1,6 @@
 /*  secret_operator.h - an operator who secures an open cluster, or changes its secret.
  *
- *  The operator follows docs/security.md while clients work, users change and faults strike. It may
+ *  The operator follows security.md while clients work, users change and faults strike. It may
  *  run `secret finish` too early, and interrupt it. Nodes lose power just after their replies.
  *
  *  The checker `secret` fails if a member serves a former client after it has acknowledged its

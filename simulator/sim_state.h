@@ -32,7 +32,7 @@ typedef enum { STEPS (STEP) STEP_COUNT } step_t;
 /*  The most nodes that the checkers hold: those of a trial, and a second process of one. */
 #define SIM_NODES (TRIAL_NODES + 1)
 #define SIM_ROUTES 64 /* the most members in a table, also of dissolved clusters */
-/*  The scheduling delay that a reply may have beyond its time-out (docs/protocol.md). */
+/*  The scheduling delay that a reply may have beyond its time-out (docs/reference/protocol.md). */
 #define SIM_SLACK_US 100000
 
 typedef struct sim sim_t;

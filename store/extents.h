@@ -6,7 +6,7 @@
  *  the tail, where the next change can replace them. A long tail is appended to the base.
  *
  *  If the list gets long, or much of the base is unused, the record becomes its own base again.
- *  These functions do no I/O, and trust no entry. docs/disk-format.md has the layout.
+ *  These functions do no I/O, and trust no entry. docs/internals/disk-format.md has the layout.
  */
 #ifndef CARTWHEEL_EXTENTS_H
 #define CARTWHEEL_EXTENTS_H

@@ -1,4 +1,4 @@
-/*  record.h - a key's state on disk: a header, then the encoded object (docs/disk-format.md).
+/*  record.h - a key's state on disk: a header, then the encoded object (disk-format.md).
  *
  *  The header has a fixed size and comes first, because scans that count, list or hash read nothing
  *  else. An invalid record is an error and never "absent": a merge would take absence for

@@ -9,7 +9,7 @@
  *  becomes empty, Berkeley DB reuses its page.
  *
  *  The functions return 0 or an error of Berkeley DB. All calls until slabs_close pass the same
- *  transaction. docs/disk-format.md has the keys.
+ *  transaction. docs/internals/disk-format.md has the keys.
  */
 #ifndef CARTWHEEL_SLABS_H
 #define CARTWHEEL_SLABS_H

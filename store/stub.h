@@ -1,4 +1,4 @@
-/*  stub.h - which values leave their leaf, and the entry that stays there (docs/disk-format.md).
+/*  stub.h - which values leave their leaf, and the entry that stays there (disk-format.md).
  *
  *  Berkeley DB gives a value of more than a quarter of a page an overflow page, so 1 KB takes 4 KB.
  *  Larger pages would avoid that, but a power cut can tear them. So most of such a value goes into

@@ -8,7 +8,7 @@
  *  A one-way comparison (mend_t) does not rest. MEND_HERE fills a slot of this node. Its first
  *  request carries the partition's rows, and the peer writes them to disk before it answers. So the
  *  answer covers all writes that the peer acknowledges under older rows (the fence of
- *  docs/consistency.md). The replica here may show states that are not on its disk yet, and the
+ *  consistency.md). The replica here may show states that are not on its disk yet, and the
  *  former owner gives the slot up when this node reports the copy. So the last request goes to the
  *  replica here alone, which answers after a flush. The hand-over of a closing slot is fenced
  *  likewise, and ends with a flush of the peer.

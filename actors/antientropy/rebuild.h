@@ -1,4 +1,4 @@
-/*  rebuild.h - fills own slots that are not READY, and slots that move here (docs/consistency.md).
+/*  rebuild.h - fills own slots that are not READY, and slots that move here (consistency.md).
  *
  *  A moving slot is copied from its owner alone, which forwards later writes (dual_writes.h).
  *

@@ -1,4 +1,4 @@
-/*  permission.h - decides what a client's token or certificate allows (docs/security.md).
+/*  permission.h - decides what a client's token or certificate allows (docs/operate/security.md).
  *
  *  With CURVE, each request has the key of its connection. The main thread sends the accepted
  *  certificates, and gossip the tokens. A connection can outlive both, so each request is checked.

@@ -1,4 +1,4 @@
-/*  reply.h - replies to clients: status, the request's id, and the op's fields (docs/protocol.md,
+/*  reply.h - replies to clients: status, the request's id, and the op's fields (protocol.md,
  *  Replies).
  */
 #ifndef CARTWHEEL_REPLY_H

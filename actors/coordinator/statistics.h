@@ -1,5 +1,5 @@
 /*  statistics.h - the figures of a coordinator, and the `stats` event that it makes of them
- *  (docs/protocol.md, The monitor stream).
+ *  (docs/reference/protocol.md, The monitor stream).
  *
  *  Counters start at 0 with the process. Latencies are those of the last whole interval: one set of
  *  histograms fills while the other is read. The durations of all requests since the start are

@@ -1,4 +1,4 @@
-/*  transfers.h - moves a slot from its owner to another node while both serve (docs/algorithms.md).
+/*  transfers.h - moves a slot from its owner to another node while both serve (algorithms.md).
  *
  *  OFFER   the owner asks the other node, which promises to take the slot, or declines.
  *  DUAL    the owner's row names the next owner, which gets each later change (dual_writes.h).

@@ -2,7 +2,7 @@
  *
  *  Hashes are XORs, counts are sums, and due times are minima. So changes can be logged without a
  *  look at the result, and the whole census is the change from an empty one.
- *  docs/disk-format.md has the layout.
+ *  docs/internals/disk-format.md has the layout.
  */
 #ifndef CARTWHEEL_REPLICA_DELTA_H
 #define CARTWHEEL_REPLICA_DELTA_H

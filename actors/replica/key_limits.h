@@ -1,4 +1,4 @@
-/*  key_limits.h - how far a client's write may grow a key (docs/protocol.md, Fields).
+/*  key_limits.h - how far a client's write may grow a key (docs/reference/protocol.md, Fields).
  *
  *  A write that makes a key no larger is always allowed. The limits are a fraction of those of a
  *  record, so the states of separated homes always merge. Values that have ended do not count.

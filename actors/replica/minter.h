@@ -1,4 +1,4 @@
-/*  minter.h - makes the dots of a replica's own slots, each only once (docs/algorithms.md,
+/*  minter.h - makes the dots of a replica's own slots, each only once (algorithms.md,
  *  Versions).
  *
  *  A context entry (actor, n) covers all events 1 to n of that actor. So a replica may keep an

@@ -1,4 +1,4 @@
-/*  client_socket.h - the ROUTER that clients connect to, with the framing of docs/protocol.md.
+/*  client_socket.h - the ROUTER that clients connect to, with the framing of protocol.md.
  *
  *  A request of a REQ socket arrives as [identity][empty][body]. With ZMQ_REQ_CORRELATE it is
  *  [identity][number][empty][body], and the reply repeats the number. Without the empty frame, a

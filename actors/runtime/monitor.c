@@ -1,4 +1,4 @@
-/*  monitor.c - publishes the monitor stream, and measures the machine (helpers.h; docs/protocol.md
+/*  monitor.c - publishes the monitor stream, and measures the machine (helpers.h; protocol.md
  *  4).
  *
  *  All roles publish through one PUB socket, which never blocks: it drops events for a slow

@@ -9,7 +9,7 @@ function read (path, kind) {
 
 export const readPublic = (path) => read(path, "public");
 
-/*  Reads the secret key from `path`_secret or `path`. docs/security.md lists the allowed modes. */
+/*  Reads the secret key from `path`_secret or `path`. security.md lists the allowed modes. */
 export function readSecret (path) {
   const secret = existsSync(`${path}_secret`) ? `${path}_secret` : path;
   const { uid, mode } = statSync(secret);

@@ -9,7 +9,7 @@
  *
  *  `put` replaces only the versions that its `context` covers. Other values remain as siblings
  *  until the application merges them, so no write is lost. `set` reads first and replaces what it
- *  read. docs/protocol.md and docs/consistency.md have the store's promises. Times are in
+ *  read. protocol.md and consistency.md have the store's promises. Times are in
  *  milliseconds, except for `ttl` and `expire`.
  */
 /// <reference types="node" />
@@ -73,7 +73,7 @@ export interface Answer<Count = number> extends Reply<Count> {
   readonly counts: Map<string | Buffer, Count>;
 }
 
-/** The reply to a decided get or a conditional write (docs/conditional-writes.md). */
+/** The reply to a decided get or a conditional write (docs/develop/conditional-writes.md). */
 export interface Decided<Count = number> extends Answer<Count> {
   /** For the next `ifUnchanged`. A missing key has one too. */
   tag: Buffer;
@@ -201,7 +201,7 @@ export interface Traffic {
 /** The release of this package. */
 export const version: string;
 
-/** `status` is a status of the protocol (docs/protocol.md, Replies), or one of these:
+/** `status` is a status of the protocol (docs/reference/protocol.md, Replies), or one of these:
  *  - `no_node`: no node was reachable, and nothing was sent.
  *  - `no_socket`: the program has no file descriptor left, and nothing was sent.
  *  - `conflict`: the program read the `value` of a reply that has several.
@@ -213,7 +213,7 @@ export const version: string;
 export class CartwheelError extends Error {
   constructor (status: string, message: string, reason?: string);
   status: string;
-  /** A fixed word that tells refusals of one status apart (docs/protocol.md, Reasons). Most errors
+  /** A fixed word that tells refusals of one status apart (protocol.md, Reasons). Most errors
    *  have none. The words of `message` may change. */
   reason?: string;
 }

@@ -64,7 +64,7 @@ function withExactCounts (reply, frame) {
 
 /*  Returns the refusal of a request that is too large for a node's limits/value, or else null. */
 export function excessOf (op, size, limit) {
-  // docs/protocol.md, Transport
+  // docs/reference/protocol.md, Transport
   const most = op === "write" ? limit + Math.max(limit, 2 ** 20) : limit;
   if (size <= most) return null;
   const status = "too_large";

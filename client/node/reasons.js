@@ -1,4 +1,4 @@
-/*  reasons.js - reads the reason of a node's refusal (docs/protocol.md, Reasons).
+/*  reasons.js - reads the reason of a node's refusal (docs/reference/protocol.md, Reasons).
  *
  *  Nodes of 0.6.0 send no reason. Their sentences cannot change any more, so a table here translates
  *  them. No other module searches a node's message. The table stays while the clients serve

@@ -4,7 +4,7 @@
  *  A context is a version vector with exceptions. It covers each dot (actor, counter) up to the
  *  vector's counter, except the dots in `ex`. A put's reply needs the exceptions: it covers the
  *  version that the put made, and not concurrent versions, which the client has not seen. A
- *  plain vector would let the client's next put remove those (docs/consistency.md).
+ *  plain vector would let the client's next put remove those (docs/develop/consistency.md).
  *
  *  Both lists are sorted and have no duplicates. The vector reaches each exception. A context
  *  from a socket or a disk is checked with context_valid before any other function gets it.

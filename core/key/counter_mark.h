@@ -5,7 +5,7 @@
  *  as a *mark*: a sibling of KIND_MARK. A reader subtracts it from a later form of that share
  *  (counter_share_net). A context covers the marks that were read too, so it carries them likewise.
  *
- *  This is an observed-reset counter (Weidner and Almeida 2022). docs/algorithms.md has the rules.
+ *  This is an observed-reset counter (Weidner and Almeida 2022). algorithms.md has the rules.
  */
 #ifndef CARTWHEEL_COUNTER_MARK_H
 #define CARTWHEEL_COUNTER_MARK_H

@@ -1,5 +1,5 @@
 /*  key_expiry.h - the expiry time of a whole key, as a reader finds it. lifetime.h has the writer's
- *  part, and docs/algorithms.md the rules and their reasons.
+ *  part, and docs/internals/algorithms.md the rules and their reasons.
  *
  *  The time is stored as an *expiry version*, a sibling of KIND_EXPIRY. So a renewal writes no
  *  value, and cannot bring back a deleted one. A key that has no other sibling is a tombstone.

@@ -1,5 +1,5 @@
 /*  lifetime.h - how a write treats the expiry time of its key. key_expiry.h has the reader's part,
- *  and docs/algorithms.md the rules and their reasons.
+ *  and docs/internals/algorithms.md the rules and their reasons.
  *
  *  A writer acts on the key's lifetime as it has seen it (lifetime_t). That view comes from the
  *  client's context, or else from the home's state. Either may have missed a renewal. So a write to

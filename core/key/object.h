@@ -1,5 +1,5 @@
 /*  object.h - the whole state of a key: a context, and the siblings that no write has replaced
- *  (Dynamo 4.4). docs/algorithms.md has the rules and their reasons.
+ *  (Dynamo 4.4). docs/internals/algorithms.md has the rules and their reasons.
  *
  *  Nodes merge whole states, never one sibling. The encoding is canonical, so equal states have
  *  equal bytes and equal hashes. A state without live siblings is a tombstone. A missing state (no

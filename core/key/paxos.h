@@ -1,5 +1,5 @@
 /*  paxos.h - the rules of conditional writes: Paxos for one key, without a leader (Lamport 1998;
- *  CASPaxos, Rystsov 2018). docs/algorithms.md has their reasons.
+ *  CASPaxos, Rystsov 2018). docs/internals/algorithms.md has their reasons.
  *
  *  The owners only merge states (ballot.h), flush, and answer with the result. A coordinator
  *  (actors/coordinator/proposer.h) sends a majority a promise, then a proposal, then a commit. A

@@ -1,7 +1,7 @@
 /*  sibling.h - the ten kinds of version that the state of a key (object.h) can hold.
  *
  *  Every kind is stored as a sibling_t under a dot, so one merge, one context and one repair serve
- *  them all. A kind is stored as a mix of flags, whose bytes docs/disk-format.md fixes. Only
+ *  them all. A kind is stored as a mix of flags, whose bytes disk-format.md fixes. Only
  *  core/key/ reads or sets those flags; other code asks for the kind.
  *
  *  A version belongs to the field that it names, or else to the key's own value. view.h computes

@@ -9,7 +9,7 @@
 #include "counter_mark.h"
 #include "messages/memory.h"
 
-/* A node takes requests of 1 MiB more than limits/value (docs/protocol.md, Transport). These say
+/* A node takes requests of 1 MiB more than limits/value (protocol.md, Transport). These say
  * how much of that a state may use, and how much its siblings; the rest is for the context. */
 #define STATE_SPARE_BYTES (1024u * 1024 - 4096)
 #define SIBLINGS_SPARE_BYTES (512u * 1024)

@@ -7,7 +7,7 @@
  *  2020).
  *
  *  The time is at most YIELDING_MS in the past, unless the base has an unread put from before that.
- *  Otherwise an old put from behind a network partition would win. docs/algorithms.md has the other
+ *  Otherwise an old put from behind a network partition would win. algorithms.md has the other
  *  rules.
  */
 #ifndef CARTWHEEL_YIELDING_H

@@ -1,5 +1,5 @@
 /*  one_server.h - while the strict writes of a key follow each other, each strict read shows what
- *  one server would show. This is that server, written from docs/protocol.md. The checkers find:
+ *  one server would show. This is that server, written from protocol.md. The checkers find:
  *
  *  - `new-key`: a write to a key that was over is hidden, or leaves old items or the old end.
  *  - `renewed`: an item is missing before its end.

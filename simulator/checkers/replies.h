@@ -1,4 +1,4 @@
-/*  replies.h - compares each reply with docs/protocol.md and the history. The checkers find:
+/*  replies.h - compares each reply with protocol.md and the history. The checkers find:
  *
  *  - `contract`: a wrong form, status or count.
  *  - `calm`: a failure in a run without faults.

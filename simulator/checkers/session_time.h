@@ -1,5 +1,5 @@
 /*  session_time.h - checks that a value which has expired for a session stays hidden, whichever
- *  node answers next (docs/consistency.md).
+ *  node answers next (docs/develop/consistency.md).
  *
  *  Checker `session-time`: a get with a floor shows no value that expires by a time which an
  *  earlier reply of the session had hidden.

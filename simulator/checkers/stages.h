@@ -1,4 +1,4 @@
-/*  stages.h - the rules of a change of n (docs/algorithms.md). A breach of one makes a stale read
+/*  stages.h - the rules of a change of n (algorithms.md). A breach of one makes a stale read
  *  only in a rare race, so these checkers look at the breach. They count in the local region.
  *
  *  - `majority`: a strict request has the quorum that its coordinator's rows call for. A read has

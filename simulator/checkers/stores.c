@@ -286,7 +286,7 @@ typedef struct {
 
 /*  The slot, as a bit, for which the node holds the partition's data. That is its own slot, or a
  *  vacant one whose data it still has to hand over. A removed node serves its former slot until it
- *  learns of its removal (docs/consistency.md). The table has lost that slot, so any may be it. */
+ *  learns of its removal (consistency.md). The table has lost that slot, so any may be it. */
 static unsigned s_stands_for (sim_t *sim, uint32_t partition, const node_t *node)
 {
     unsigned vacant = 0;

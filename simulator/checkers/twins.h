@@ -4,7 +4,7 @@
  *  `false-siblings`, for such a put. The versions are counted in the stores, so a resend that made
  *  no second one is judged like any put.
  *
- *  A twin may return only if the remover's context lacks the witness. As in docs/consistency.md,
+ *  A twin may return only if the remover's context lacks the witness. As in consistency.md,
  *  that excuse holds only for a removal before the put's `ok`, or if that reply had the witness.
  *  Checker `witness`: each later read whose quorum overlaps has that witness too.
  */

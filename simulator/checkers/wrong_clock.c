@@ -15,7 +15,7 @@ static int64_t s_error_ms (const sim_t *sim, const coordinator_t *coordinator)
     return (int64_t) (coordinator->time_ms - (sim->wall_ms + sim->now_us / 1000));
 }
 
-/*  Returns the largest error that docs/consistency.md allows in the coordinator's time. */
+/*  Returns the largest error that docs/develop/consistency.md allows in the coordinator's time. */
 static int64_t s_allowed_ms (const sim_t *sim, const coordinator_t *coordinator)
 {
     if (coordinator->ring == NULL)

@@ -110,7 +110,7 @@ class Ledger:
 
     def __init__(self):
         self.keys = {}  # key -> {value: state}
-        self.twins = set()  # (key, value) that a node may have stored twice, so that one may show again (docs/protocol.md)
+        self.twins = set()  # (key, value) that a node may have stored twice, so that one may show again (docs/reference/protocol.md)
 
     def take(self, op, key, value, status, took_ms):
         if op in ("get", "many"):

@@ -254,9 +254,9 @@ class Cases(Real):
 
 
     def test_the_pages(self):
-        """docs/c.md, python.md and node.md: the pieces of each are one program, which prints what stands below them."""
+        """docs/develop/c.md, python.md and node.md: the pieces of each are one program, which prints what stands below them."""
         for language, run in callers.pages().items():
-            with open(os.path.join(callers.SOURCE, "docs", language + ".md"), encoding="utf-8") as file:
+            with open(os.path.join(callers.SOURCE, "docs/develop", language + ".md"), encoding="utf-8") as file:
                 pieces = re.findall(r"^```(\w+)\n(.*?)^```$", file.read(), re.MULTILINE | re.DOTALL)
             for node, port in zip(self.cluster.nodes, (7101, 7201)):
                 pieces = [(kind, text.replace("tcp://127.0.0.1:%d" % port, node.client_endpoint)) for kind, text in pieces]

@@ -132,7 +132,7 @@ class Conditional(ClusterCase):
                 self.assertEqual(self.output_of(command), said, command)
 
     def test_the_page(self):
-        with open(os.path.join(callers.SOURCE, "docs", "conditional-writes.md"), encoding="utf-8") as file:
+        with open(os.path.join(callers.SOURCE, "docs/develop/conditional-writes.md"), encoding="utf-8") as file:
             page = file.read().replace("http://127.0.0.1:7190", self.gateways[0].url)
         page = re.sub(r"cartwheel (?=get|put|delete)", "%s --timeout %d " % (PROGRAM, CALL_MS), page)
         for kind, command in (("python", [sys.executable, "-c"]), ("sh", ["bash", "-euc"])):

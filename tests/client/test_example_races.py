@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """test_example_races.py - two clients call the functions of the examples at the same moment.
 
-Environment: NODES (1). With more, a busy machine can make twins (docs/consistency.md, Retries).
+Environment: NODES (1). With more, a busy machine can make twins (docs/develop/consistency.md, Retries).
 """
 import os
 import subprocess

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_fails_closed.py - a node that was told to be secure, or has been, never serves without credentials (docs/security.md).
+"""test_fails_closed.py - a node that was told to be secure, or has been, never serves without credentials (docs/operate/security.md).
 
 `Starts` starts one node for each row of STARTS, and tries to read a key without credentials.
 """

@@ -3,7 +3,7 @@
 write is there and each acknowledged delete stays done, round after round.
 
 The writers are those of test_kill.py, on three nodes. A put that was begun twice inside the cluster, or whose node was
-killed, may show as a twin beside what replaced it, as docs/protocol.md allows of `put_id`; such are counted.
+killed, may show as a twin beside what replaced it, as docs/reference/protocol.md allows of `put_id`; such are counted.
 Environment: ROUNDS (3) of killing for each durability; SEED.
 """
 import os

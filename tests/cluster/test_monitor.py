@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_monitor.py - section 4 of docs/protocol.md: what a subscriber of one node's monitor stream sees."""
+"""test_monitor.py - section 4 of docs/reference/protocol.md: what a subscriber of one node's monitor stream sees."""
 import os
 import time
 

@@ -177,7 +177,7 @@ class Moving(ClusterCase):
         print("%s: %.1f s, %d slots moved, %d had to; balance %.3f" % (
             title, took, moved, least, after.balance(names)), flush=True)
         self.assertLessEqual(after.balance(names), BALANCE_MOST)
-        # The claim takes several leaves one by one, which can move one more slot for each (docs/algorithms.md).
+        # The claim takes several leaves one by one, which can move one more slot for each (docs/internals/algorithms.md).
         self.assertLessEqual(moved, max(MOVES_MOST * least, least + len(left)))
         self.check_load()
         self.assertEqual(self.load.sloppy, [], "nobody died")

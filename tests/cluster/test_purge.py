@@ -16,7 +16,7 @@ from harness import REPLY_SECONDS, wait_for
 
 KEYS = int(os.environ.get("KEYS", 2000))
 GRACE_SECONDS = 1
-PURGED_SECONDS = 120  # docs/disk-space.md, Space of deleted keys
+PURGED_SECONDS = 120  # docs/operate/disk-space.md, Space of deleted keys
 PAUSED_SECONDS = 70  # longer than a purge takes that nothing stops
 DOWN_SECONDS = 15
 CHURN = int(os.environ.get("CHURN", 0))

@@ -9,7 +9,7 @@ from harness import REPLY_SECONDS, wait_for
 from redis_gateway import RedisGateway
 
 KEYS = 100
-GONE_SECONDS = 240  # docs/disk-space.md, Space of deleted keys
+GONE_SECONDS = 240  # docs/operate/disk-space.md, Space of deleted keys
 
 
 class ShortLived(ClusterCase):

@@ -1,4 +1,4 @@
-"""test_doc_client.py - the programs in docs/protocol.md, and what two clients do in docs/consistency.md, as it
+"""test_doc_client.py - the programs in docs/reference/protocol.md, and what two clients do in docs/develop/consistency.md, as it
 stands there, against a real node."""
 import json
 import os
@@ -25,8 +25,8 @@ def blocks(page):
 
 
 def program_with(word):
-    found = [text for kind, text in blocks("protocol.md") if kind == "python" and word in text]
-    assert len(found) == 1, "docs/protocol.md has %d programs with %s, not one" % (len(found), word)
+    found = [text for kind, text in blocks("reference/protocol.md") if kind == "python" and word in text]
+    assert len(found) == 1, "docs/reference/protocol.md has %d programs with %s, not one" % (len(found), word)
     return found[0]
 
 
@@ -101,9 +101,9 @@ class Consistency(harness.Case):
                 contexts[step["told"]] = reply["context"]
 
     def test_what_two_clients_see(self):
-        traces = [text for _, text in blocks("consistency.md") if "→" in text]
+        traces = [text for _, text in blocks("develop/consistency.md") if "→" in text]
         self.assertGreater(len(traces), 1)
-        with open(os.path.join(DOCS, "consistency.md"), encoding="utf-8") as file:
+        with open(os.path.join(DOCS, "develop/consistency.md"), encoding="utf-8") as file:
             self.assertEqual("".join(traces).count("→"), file.read().count("→"), "a request stands outside the blocks")
         for trace in traces:
             self.follow(trace)

@@ -69,12 +69,12 @@ class Guides(Reader):
         os.symlink(os.path.dirname(harness.program()), os.path.join(self.clone, "build"))
 
     def test_continuous_backup(self):
-        self.follow("docs/continuous-backup.md", "kill $(jobs -p) 2>/dev/null || true; cartwheel-cluster stop ~/shop")
+        self.follow("docs/operate/continuous-backup.md", "kill $(jobs -p) 2>/dev/null || true; cartwheel-cluster stop ~/shop")
         with open(os.path.join(self.folder, "backup.prom")) as served, open(os.path.join(self.clone, "config/prometheus/rules.yml")) as rules:
             self.assertIn(served.read().split()[-2], rules.read())
 
     def test_disk_format(self):
-        self.follow("docs/disk-format.md")
+        self.follow("docs/internals/disk-format.md")
 
     def test_five_nodes(self):
         self.follow("config/five/README.md", "cartwheel-cluster stop config/five")
@@ -83,7 +83,7 @@ class Guides(Reader):
         self.follow("config/README.md", "kill $(jobs -p) 2>/dev/null || true")
 
     def test_operations(self):
-        self.follow("docs/operations.md", then=["docs/deployment.md", "docs/members.md", "docs/recovery.md", "docs/backups.md"])
+        self.follow("docs/operate/operations.md", then=["docs/operate/deployment.md", "docs/operate/members.md", "docs/operate/recovery.md", "docs/operate/backups.md"])
 
     def test_readme(self):
         """Also its program, and a node without a configuration: that gets the file which its first start would write."""
@@ -109,13 +109,13 @@ class Guides(Reader):
         os.mkdir(folder)
         os.symlink(REDIS, os.path.join(folder, "redis-server"))
         with unittest.mock.patch.dict(os.environ, PATH=folder + ":" + os.environ["PATH"]):
-            self.follow("docs/redis-move.md", "{ stop_relay; kill $(jobs -p); } 2>/dev/null || true; cartwheel-cluster stop ~/shop")
+            self.follow("docs/redis/redis-move.md", "{ stop_relay; kill $(jobs -p); } 2>/dev/null || true; cartwheel-cluster stop ~/shop")
 
     def test_regions(self):
-        self.follow("docs/regions.md")
+        self.follow("docs/operate/regions.md")
 
     def test_security(self):
-        self.follow("docs/security.md")
+        self.follow("docs/operate/security.md")
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""check_languages.py - runs the programs of docs/go-java.md as the page has them, with only another address."""
+"""check_languages.py - runs the programs of docs/develop/go-java.md as the page has them, with only another address."""
 import os
 import re
 import subprocess
@@ -21,7 +21,7 @@ class Languages(ClusterCase):
     def follow(self, title: str, *command: str) -> None:
         cluster = self.new_cluster(3, partitions=4)
         cluster.start()
-        program = re.findall(r"## %s\n.*?```\w+\n(.*?)```" % title, (HERE / "../../docs/go-java.md").read_text(), re.S)[0]
+        program = re.findall(r"## %s\n.*?```\w+\n(.*?)```" % title, (HERE / "../../docs/develop/go-java.md").read_text(), re.S)[0]
         redis = RedisGateway(self, cluster.nodes[:1])
         http = self.enterContext(Gateway(cluster[0].client_endpoint, arguments=["--timeout", "20000"]))
         Path(cluster[0].folder, command[-1]).write_text(

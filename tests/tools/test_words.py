@@ -116,7 +116,7 @@ class Manual(harness.Case):
         tables = "".join(re.findall(r"(?ms)^const verb_t .*?};", sources))
         served = set(re.findall(r'\{"(\w+)", -?\d', tables.upper()))
         self.assertGreater(len(served), 60)
-        for page, section in ("docs/redis.md", r"## Commands\n.*?\|\n\n"), ("docs/man/cartwheel.1", r"\.It Cm redis\n.*?\.Ss"):
+        for page, section in ("docs/redis/redis.md", r"## Commands\n.*?\|\n\n"), ("docs/man/cartwheel.1", r"\.It Cm redis\n.*?\.Ss"):
             text = re.search(section, Path(SOURCE, page).read_text(encoding="utf-8"), re.DOTALL)[0]
             self.assertEqual(served - set(re.findall(r"\w+", text)), set(), "not in " + page)
 
@@ -127,7 +127,7 @@ class Manual(harness.Case):
             for path in sorted(glob.glob(os.path.join(SOURCE, files))):
                 with open(path, encoding="utf-8") as file:
                     sources += file.read()
-        with open(os.path.join(SOURCE, "docs/log-messages.md"), encoding="utf-8") as file:
+        with open(os.path.join(SOURCE, "docs/reference/log-messages.md"), encoding="utf-8") as file:
             table = file.read()
         phrases = [cell for cell in re.findall(r"^\| (.*?) \|", table, re.MULTILINE) if cell not in ("it says", "---")]
         rows = [re.compile(".*".join(map(re.escape, phrase.strip(". ").split("...")))) for phrase in phrases]

@@ -1,4 +1,4 @@
-"""one_order.py - holds the commands of one key to one sequential Redis, as far as docs/redis.md promises that.
+"""one_order.py - holds the commands of one key to one sequential Redis, as far as docs/redis/redis.md promises that.
 
 - The writes, the reads that overlap no write, and the last read have one order, which agrees with real time.
   A write whose reply says that it has changed nothing is a read.

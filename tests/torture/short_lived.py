@@ -9,7 +9,7 @@ from rig import PATIENCE_SECONDS, Stuck
 
 KEYS = 10  # for each fault
 WRITE_MS = 1000
-GONE_SECONDS = 240  # docs/disk-space.md, Space of deleted keys
+GONE_SECONDS = 240  # docs/operate/disk-space.md, Space of deleted keys
 
 
 class ShortLived:

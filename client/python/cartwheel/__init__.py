@@ -9,7 +9,7 @@
             "cart", lambda siblings: b"\\n".join({b"milk", *b"\\n".join(siblings).split(b"\\n")}))
 
 `put` replaces only the versions that its `context` covers; other values remain as siblings.
-docs/protocol.md and docs/consistency.md have the store's promises.
+docs/reference/protocol.md and docs/develop/consistency.md have the store's promises.
 """
 from .arguments import Add, Change, Delete, Get, Put
 from .async_client import AsyncClient

@@ -53,7 +53,7 @@ Steps = Generator[Try, Answer, T]  # steps that return a T
 class CartwheelError(Exception):
     """A failed call.
 
-    `status` is a status of the protocol (docs/protocol.md, Replies), or one of these:
+    `status` is a status of the protocol (docs/reference/protocol.md, Replies), or one of these:
     - `no_node`: no node was reachable, and nothing was sent.
     - `no_socket`: the program has run out of sockets or file descriptors, and nothing was sent.
     - `conflict`: the program read `Reply.value`, and there are several values.
@@ -61,7 +61,7 @@ class CartwheelError(Exception):
     After `unknown`, a write may or may not be stored: either read first, or repeat it with the
     same put_id.
 
-    `reason` is None, or a fixed word that tells refusals of one status apart (docs/protocol.md,
+    `reason` is None, or a fixed word that tells refusals of one status apart (protocol.md,
     Reasons). The words of the message may change."""
 
     def __init__(self, status: str, message: str, reason: Optional[str] = None) -> None:
@@ -268,7 +268,7 @@ class Call:
         self.sent |= answer.sent
         most = value_limit(answer.reply)
         if most is not None and self.request["op"] == "write":
-            most += max(most, 1 << 20)  # docs/protocol.md, Transport
+            most += max(most, 1 << 20)  # docs/reference/protocol.md, Transport
         if most is not None and self.size > most:
             raise self.too_large(most)
         return answer.reply is not None

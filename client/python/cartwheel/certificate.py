@@ -11,7 +11,7 @@ def read_public(path: str) -> bytes:
 
 
 def read_secret(path: str) -> bytes:
-    """Reads the secret key from `path`_secret or `path`. docs/security.md lists allowed modes."""
+    """Reads the secret key from `path`_secret or `path`. security.md lists allowed modes."""
     secret = path + "_secret" if os.path.exists(path + "_secret") else path
     status = os.stat(secret)
     lent = status.st_uid == 0 and (os.geteuid() != 0 or not status.st_mode & 0o200)

@@ -226,7 +226,7 @@ class Client(Base):
           is `stale`.
         - `r`: replicas that must reply.
         - `decided`: a linearizable read. The reply has `tag` and `revision`, also for a missing
-          key (docs/conditional-writes.md)."""
+          key (docs/develop/conditional-writes.md)."""
         get = Get(key, floor, r, strict, explain, field, fields, times, newest, quorum, decided, sum)
         return self._run(self._one(get, timeout), timeout)
 

@@ -15,6 +15,6 @@ class Reasons(unittest.TestCase):
             self.assertEqual(reason_of(row["reply"]), row.get("reason"), row)
 
     def test_the_list_is_that_of_the_nodes_and_of_the_manual(self):
-        header, manual = (Path(SOURCE, name).read_text(encoding="utf-8") for name in ("messages/reason.h", "docs/protocol.md"))
+        header, manual = (Path(SOURCE, name).read_text(encoding="utf-8") for name in ("messages/reason.h", "docs/reference/protocol.md"))
         self.assertEqual(dict(re.findall(r"reason \(\w+, (\w+), (\w+)\)", header.lower().partition("#define reasons")[2].partition("\n\n")[0])), STATUS_OF)
         self.assertEqual(dict(re.findall(r"^\| `(\w+)` \| `(\w+)` \|", manual.partition("### Reasons")[2].partition("\n#")[0], re.M)), STATUS_OF)

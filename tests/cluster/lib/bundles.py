@@ -1,4 +1,4 @@
-"""bundles.py - several requests or replies in one frame (docs/protocol.md, Transport)."""
+"""bundles.py - several requests or replies in one frame (docs/reference/protocol.md, Transport)."""
 from harness import pack, unpack
 
 

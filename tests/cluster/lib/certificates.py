@@ -1,4 +1,4 @@
-"""certificates.py - certificates for CURVE and for TLS, and a client that has one (docs/security.md)."""
+"""certificates.py - certificates for CURVE and for TLS, and a client that has one (docs/operate/security.md)."""
 import os
 import re
 import subprocess
@@ -17,8 +17,8 @@ KNOCK_SECONDS = 20  # until a connection is let in or closed; a stranger knocks 
 
 
 def set_up(folder):
-    """Makes the certificates as docs/security.md does."""
-    with open(os.path.join(SOURCE, "docs", "security.md")) as file:
+    """Makes the certificates as docs/operate/security.md does."""
+    with open(os.path.join(SOURCE, "docs/operate/security.md")) as file:
         commands = re.search(r"```sh\n(cartwheel keygen .*?)```", file.read(), re.DOTALL).group(1)
     subprocess.run(["bash", "-ec", commands], cwd=folder, check=True, stdout=subprocess.DEVNULL,
                    env=environment(PATH=os.path.dirname(PROGRAM) + ":" + os.environ["PATH"]))

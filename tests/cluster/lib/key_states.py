@@ -1,4 +1,4 @@
-"""key_states.py - decodes the stored state of a key, and says what a reader sees of it (docs/protocol.md)."""
+"""key_states.py - decodes the stored state of a key, and says what a reader sees of it (docs/reference/protocol.md)."""
 import collections
 import math
 import time
@@ -26,7 +26,7 @@ class State:
         return self.has_seen(dot, field) and all(version.dot != dot for version in self.versions)
 
     def has_removed_twin(self, version):
-        """Whether the witness of a value is gone (docs/algorithms.md, Witnesses)."""
+        """Whether the witness of a value is gone (docs/internals/algorithms.md, Witnesses)."""
         counter = 1 << 62 | xxhash.xxh3_64_intdigest(version.field) >> 2
         witness = xxhash.xxh3_64_intdigest(version.put_id + counter.to_bytes(8, "big")), counter
         return len(version.put_id) == 16 and not version.flags & ~RENEWED and self.has_replaced(witness, version.field)
@@ -48,7 +48,7 @@ def end_time(ms):
 
 
 def end_of(version, versions):
-    """When the key ends for this version (docs/algorithms.md)."""
+    """When the key ends for this version (docs/internals/algorithms.md)."""
     found = end_time(version.note)
     for end in sorted((one for one in versions if one.flags & END), key=lambda one: (one.hlc, one.dot)):
         its = end_time(numbers(end.value)[0])

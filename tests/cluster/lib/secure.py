@@ -1,4 +1,4 @@
-"""secure.py - nodes with a secret, and clients with a token (docs/security.md)."""
+"""secure.py - nodes with a secret, and clients with a token (docs/operate/security.md)."""
 import base64
 import json
 import os

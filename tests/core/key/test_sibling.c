@@ -1,4 +1,4 @@
-/*  test_sibling.c - the kinds of version, by the flags that docs/disk-format.md lists. */
+/*  test_sibling.c - the kinds of version, by the flags that docs/internals/disk-format.md lists. */
 #include <criterion/criterion.h>
 
 #include "core/key/sibling.h"

@@ -1,4 +1,4 @@
-/*  test_entry.c - the members of a line of JSON, as docs/import-export.md defines them. */
+/*  test_entry.c - the members of a line of JSON, as docs/develop/import-export.md defines them. */
 #include "tests/tools/cases.h"
 #include "tools/backup/text/entry.h"
 

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_recipes.py - runs the recipes of docs/import-export.md as the page has them.
+"""test_recipes.py - runs the recipes of docs/develop/import-export.md as the page has them.
 
 Redis is a real server. recipes/TOOL.json is what the real TOOL printed; the page names the versions.
 """

@@ -315,7 +315,7 @@ class Moves(Sides):
         self.assertEqual(self.redis.dump(), {(0, b"set"): ({b"plain", b"prefixed"}, -1)})
 
     def test_the_rights_that_the_manual_names(self):
-        with open(os.path.join(SOURCE, "docs/redis-move.md"), encoding="utf-8") as file:
+        with open(os.path.join(SOURCE, "docs/redis/redis-move.md"), encoding="utf-8") as file:
             reading, following, writing = (one.split() for one in re.findall(r"`(\+[^`]*)` \|", file.read()))
         password = self.enterContext(tempfile.NamedTemporaryFile("w"))
         print("sesame", file=password, flush=True)

@@ -1,4 +1,4 @@
-/*  test_text_export.c - a key as a line of JSON and as rows of CSV (docs/import-export.md). */
+/*  test_text_export.c - a key as a line of JSON and as rows of CSV (import-export.md). */
 #include "core/key/counter_share.h"
 #include "tests/tools/cases.h"
 #include "tools/backup/text/text_export.h"

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_text_formats.py - docs/import-export.md: JSON Lines and CSV, in and out."""
+"""test_text_formats.py - docs/develop/import-export.md: JSON Lines and CSV, in and out."""
 import csv
 import datetime
 import io
@@ -13,7 +13,7 @@ import harness
 from commands import ABSENT, DONE, REFUSED, USAGE, Ran, answer, environment
 from sources import SOURCE
 
-PAGE = os.path.join(SOURCE, "docs/import-export.md")
+PAGE = os.path.join(SOURCE, "docs/develop/import-export.md")
 
 
 def json_lines(*records):

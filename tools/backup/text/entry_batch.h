@@ -11,7 +11,7 @@
 #include "entry.h"
 #include "messages/codec.h"
 
-/*  Of a write's changes, beside limits/value and its context (docs/protocol.md, Transport). */
+/*  Of a write's changes, beside limits/value and its context (protocol.md, Transport). */
 #define ENTRY_BATCH_SPARE_BYTES (256u * 1024)
 
 /*  Chooses the entries, given the reply to a get of all fields. Left to single writes are entries

@@ -7,7 +7,7 @@
 #include "tools/common/print.h"
 #include "tools/cli/roll_call.h"
 
-/*  These estimate the size of a store's files from its records: see docs/deployment.md (Sizing). */
+/*  These estimate the size of a store's files from its records: see deployment.md (Sizing). */
 #define PAGES_FACTOR 1.1
 #define KEY_BYTES 150
 

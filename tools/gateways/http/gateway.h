@@ -1,6 +1,6 @@
 /*  gateway.h - the server of `cartwheel http`: access control, routing, and the event loop.
  *
- *  It keeps no state between requests, so several servers may run side by side. docs/http.md
+ *  It keeps no state between requests, so several servers may run side by side. http.md
  *  defines the interface.
  */
 #ifndef CARTWHEEL_GATEWAY_H

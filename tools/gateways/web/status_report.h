@@ -1,6 +1,6 @@
 /*  status_report.h - the polled data as JSON for the page, and as text for Prometheus.
  *
- *  docs/metrics.md defines the metrics. README.md in this folder has the fields of the JSON.
+ *  metrics.md defines the metrics. README.md in this folder has the fields of the JSON.
  */
 #ifndef CARTWHEEL_STATUS_REPORT_H
 #define CARTWHEEL_STATUS_REPORT_H

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_secret.py - programs that run through a change of the secret, and changes that stop half-way (docs/security.md)."""
+"""test_secret.py - programs that run through a change of the secret, and changes that stop half-way (docs/operate/security.md)."""
 import json
 import socket
 import threading

@@ -1,4 +1,4 @@
-/*  test_health.c - a node's status as one of the states of docs/operations.md, and in words. */
+/*  test_health.c - a node's status as one of the states of operations.md, and in words. */
 #include "tests/tools/cases.h"
 #include "tools/commands/status/health.h"
 

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_region_tools.py - what the operator's commands say of regions, also during a cut. test_guides.py runs docs/regions.md.
+"""test_region_tools.py - what the operator's commands say of regions, also during a cut. test_guides.py runs docs/operate/regions.md.
 
 The cut needs hosts of network.py. Skipped with a notice where that cannot be had.
 """
@@ -168,7 +168,7 @@ class Regions(ClusterCase):
         self.assertGreater(samples["cartwheel_region_lag_seconds"]['region="eu"'], 0)
         self.assertEqual(samples["cartwheel_region_can_lose"]['region="eu"'], 0)
         self.assertIn('node="us1",region="us"', samples["cartwheel_node_up"])
-        texts = "".join(pathlib.Path(SOURCE, path).read_text() for path in ("docs/metrics.md", "config/prometheus/rules.yml"))
+        texts = "".join(pathlib.Path(SOURCE, path).read_text() for path in ("docs/reference/metrics.md", "config/prometheus/rules.yml"))
         self.assertEqual(set(re.findall(r"cartwheel_region_\w+", texts)), {name for name in samples if "_region_" in name})
         hosts.heal()
         self.says("can lose region eu or us; no region lags")

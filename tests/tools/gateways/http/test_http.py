@@ -1,12 +1,12 @@
 #!/usr/bin/python3
 """test_http.py - `cartwheel http` as programs in any language meet it.
 
-docs/http.md and tools/gateways/http/openapi.json are what it is held to. All answers are noted, and the last test
+docs/develop/http.md and tools/gateways/http/openapi.json are what it is held to. All answers are noted, and the last test
 compares them with the OpenAPI document, both ways. A node that answers as it is told (fakes.py) brings
 up what a cluster in good health never says.
 
 Environment: CARTWHEEL names the node's program; CARTWHEEL_BUILD the folder that holds `cartwheel` (that
-of the node); CARTWHEEL_SOURCE that of docs/http.md.
+of the node); CARTWHEEL_SOURCE that of docs/develop/http.md.
 """
 import collections
 import contextlib
@@ -384,8 +384,8 @@ class Http(ClusterCase):
         self.assertEqual(told.ask("PUT", "/keys/k", "v", If_Match=tag)[0], 412)
 
     def test_the_page(self):
-        """Each example of docs/http.md does what it says."""
-        steps = list(blocks("docs/http.md"))
+        """Each example of docs/develop/http.md does what it says."""
+        steps = list(blocks("docs/develop/http.md"))
         self.assertGreater(len(steps), 5)
         with tempfile.TemporaryDirectory() as folder:
             for commands, wanted in steps:

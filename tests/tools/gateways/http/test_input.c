@@ -1,4 +1,4 @@
-/*  test_input.c - which parameters, headers and members a request takes (docs/http.md). */
+/*  test_input.c - which parameters, headers and members a request takes (docs/develop/http.md). */
 #include "tests/tools/cases.h"
 #include "tools/gateways/http/input.h"
 

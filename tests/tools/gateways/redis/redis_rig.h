@@ -9,7 +9,7 @@
  *      @5000             the key expires in so many ms; it is now RIG_NOW_MS
  *
  *  The reply is RESP2 with a blank for each CRLF. The replies in the tables are those of Redis 7.0,
- *  except for NOPERM and the differences in docs/redis.md. The write lists its changes, and then
+ *  except for NOPERM and the differences in redis.md. The write lists its changes, and then
  *  `for MS`, `until MS`, `persist` or `keep_ttl`. It is empty if nothing would be stored.
  */
 #ifndef CARTWHEEL_REDIS_RIG_H

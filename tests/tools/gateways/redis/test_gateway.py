@@ -321,7 +321,7 @@ class Connections(Base):
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open("http://%s/metrics" % listen) as page:
             figures = dict(re.findall(r"^cartwheel_redis_(\w+) (\S+)$", page.read().decode(), re.M))
         self.assertEqual([figures[name] for name in ("commands_total", "refused_total", "held_bytes")], ["2", "1", "0"])
-        with open(os.path.join(SOURCE, "docs/metrics.md"), encoding="utf-8") as file:
+        with open(os.path.join(SOURCE, "docs/reference/metrics.md"), encoding="utf-8") as file:
             section = file.read().split("## The Redis gateway")[1].split("\n## ")[0]
         self.assertEqual([name for name in figures if "`%s`" % name not in section], [])
         with open(os.path.join(SOURCE, "config/prometheus/rules.yml"), encoding="utf-8") as file:

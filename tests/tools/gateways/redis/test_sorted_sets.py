@@ -135,7 +135,7 @@ class Together(ClusterCase):
 
     @unittest.skipUnless(importlib.util.find_spec("redis"), "needs python3-redis")
     def test_the_example_of_the_manual(self):
-        with open(os.path.join(SOURCE, "docs/redis.md"), encoding="utf-8") as file:
+        with open(os.path.join(SOURCE, "docs/redis/redis.md"), encoding="utf-8") as file:
             source, output = re.search(r"### A best-seller list\n.*?```python\n(.*?)```\n```text\n(.*?)```", file.read(), re.S).groups()
         source = source.replace("127.0.0.1:6379", "%s:%d" % self.gateway.address)
         self.assertEqual(subprocess.check_output([sys.executable, "-c", source], text=True, timeout=RUN_SECONDS), output)

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """test_tls.py - `cartwheel http` and `cartwheel web` over TLS, and the gateway behind nginx.
 
-Environment as for test_http.py. The nginx configuration is the one in docs/http.md.
+Environment as for test_http.py. The nginx configuration is the one in docs/develop/http.md.
 """
 import contextlib
 import http.client
@@ -107,7 +107,7 @@ class Tls(harness.Case):
             self.assertEqual((ran.status, "in use" in ran.err), (REFUSED, True), ran)
 
     def start_nginx(self, gateways):
-        with open(os.path.join(SOURCE, "docs/http.md"), encoding="utf-8") as file:
+        with open(os.path.join(SOURCE, "docs/develop/http.md"), encoding="utf-8") as file:
             text = re.search(r"^```nginx\n(.*?)^```$", file.read(), re.MULTILINE | re.DOTALL)[1]
         for old, new in (("127.0.0.1:7190", gateways[0].url[7:]), ("127.0.0.1:7191", gateways[1].url[7:]),
                          ("listen 443", "listen " + self.listen), ("/etc/cartwheel", self.folder)):

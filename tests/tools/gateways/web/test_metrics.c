@@ -1,4 +1,4 @@
-/*  test_metrics.c - the polled replies as the samples of docs/metrics.md. */
+/*  test_metrics.c - the polled replies as the samples of docs/reference/metrics.md. */
 #include "client/clock.h"
 #include "tests/tools/cases.h"
 #include "tools/gateways/web/status_report.h"

@@ -119,14 +119,14 @@ class Cluster3(ClusterCase):
         served = set(self.metrics()[0])
         folder = os.path.join(SOURCE, "config/prometheus")
         for path in (os.path.join(folder, "rules.yml"), os.path.join(folder, "dashboard.json"),
-                     os.path.join(SOURCE, "docs/metrics.md")):
+                     os.path.join(SOURCE, "docs/reference/metrics.md")):
             with open(path) as file:
                 text = file.read()
             named = set(re.findall(r"cartwheel_(?!region_|backup_|redis_)[a-z_]+", text))  # the others have their own tests
             self.assertTrue(named and named <= served, "%s: %s" % (path, named - served))
             if path.endswith(".json"):
                 json.loads(text)
-        self.assertEqual(served - named, set(), "not in docs/metrics.md")
+        self.assertEqual(served - named, set(), "not in docs/reference/metrics.md")
         with open(os.path.join(folder, "dashboard.json")) as file:
             [writes] = [panel for panel in json.load(file)["panels"] if panel["title"] == "Writes a second"]
         self.assertIn("cartwheel_adds_total", writes["targets"][0]["expr"])

@@ -115,7 +115,7 @@ interface Samples {
     nodes: Record<string, Record<Series, (number | null)[]>>;
 }
 
-/** The other fields depend on the topic (docs/protocol.md, The monitor stream). */
+/** The other fields depend on the topic (docs/reference/protocol.md, The monitor stream). */
 interface MonitorEvent {
     topic: string;
     node: string;
