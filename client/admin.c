@@ -75,7 +75,7 @@ cw_status_t cw_stats (cw_client_t *self, cw_reply_t *reply)
 cw_status_t cw_events (cw_client_t *self, uint64_t since_ms, unsigned limit, cw_reply_t *reply)
 {
     call_t call = {0};
-    GIVE (request, &call.request, since, since_ms);
+    GIVE_ADMIN (&call.request, since, since_ms);
     if (limit)
         GIVE (request, &call.request, limit, limit);
     return s_ask (self, &call, "events", reply);
@@ -135,9 +135,9 @@ cw_status_t admin_plan (cw_client_t *self, const cw_plan_t *plan, const char *re
     call_t call = {0};
     request_t *request = &call.request;
     cw_status_t status;
-    if (s_plan_candidates (plan->join, plan->join_count, region, &request->join) ||
-        s_plan_names (plan->leave, plan->leave_count, &request->leave) ||
-        s_plan_names (plan->lose, plan->lose_count, &request->lose)) {
+    if (s_plan_candidates (plan->join, plan->join_count, region, &request->admin.join) ||
+        s_plan_names (plan->leave, plan->leave_count, &request->admin.leave) ||
+        s_plan_names (plan->lose, plan->lose_count, &request->admin.lose)) {
         cw_reply_clear (reply);
         status =
             call_fail (self, CW_BAD_REQUEST,
@@ -145,8 +145,9 @@ cw_status_t admin_plan (cw_client_t *self, const cw_plan_t *plan, const char *re
                        "join in one plan",
                        LIMIT_NAME_BYTES, LIMIT_CANDIDATES_COUNT);
     } else {
-        request->has |=
-            CODEC_BIT (request, join) | CODEC_BIT (request, leave) | CODEC_BIT (request, lose);
+        request->has |= CODEC_BIT (request, admin);
+        request->admin.has |= CODEC_BIT (admin_request, join) | CODEC_BIT (admin_request, leave) |
+                              CODEC_BIT (admin_request, lose);
         status = s_ask (self, &call, "plan", reply);
     }
     codec_clear (&request_schema, request);
@@ -164,7 +165,7 @@ static cw_status_t s_join (cw_client_t *self, const char *seed, bool merge, cw_r
                           LIMIT_ENDPOINT_BYTES);
     }
     if (seed)
-        GIVE (request, &call.request, seed, bytes_text (seed));
+        GIVE_ADMIN (&call.request, seed, bytes_text (seed));
     if (merge)
         GIVE (request, &call.request, merge, true);
     return s_ask (self, &call, "join", reply);
@@ -198,9 +199,9 @@ static cw_status_t s_remove (cw_client_t *self, const char *node, bool replicate
         return call_fail (self, CW_BAD_REQUEST, "a node's name has 1 to %u bytes",
                           LIMIT_NAME_BYTES);
     }
-    GIVE (request, &call.request, node, bytes_text (node));
+    GIVE_ADMIN (&call.request, node, bytes_text (node));
     if (replicated)
-        GIVE (request, &call.request, replicated, true);
+        GIVE_ADMIN (&call.request, replicated, true);
     return s_ask (self, &call, "remove", reply);
 }
 
@@ -228,7 +229,7 @@ cw_status_t cw_backup (cw_client_t *self, const char *folder, cw_reply_t *reply)
                           "folder: an absolute path of at most %u bytes is needed",
                           LIMIT_PATH_BYTES);
     }
-    GIVE (request, &call.request, folder, bytes_text (folder));
+    GIVE_ADMIN (&call.request, folder, bytes_text (folder));
     return s_ask (self, &call, "backup", reply);
 }
 
@@ -239,7 +240,7 @@ cw_status_t cw_compact (cw_client_t *self, bool watch, cw_reply_t *reply)
     assert (self && reply);
     call_t call = {0};
     if (watch)
-        GIVE (request, &call.request, watch, true);
+        GIVE_ADMIN (&call.request, watch, true);
     return s_ask (self, &call, "compact", reply);
 }
 
@@ -255,8 +256,8 @@ cw_status_t cw_background (cw_client_t *self, const char *work, bool run, cw_rep
                           "work: transfers, hints, anti_entropy or all is "
                           "needed");
     }
-    GIVE (request, &call.request, work, bytes_text (work));
-    GIVE (request, &call.request, state, bytes_text (run ? "run" : "pause"));
+    GIVE_ADMIN (&call.request, work, bytes_text (work));
+    GIVE_ADMIN (&call.request, state, bytes_text (run ? "run" : "pause"));
     return s_ask (self, &call, "background", reply);
 }
 
@@ -269,6 +270,6 @@ cw_status_t cw_repair_rate (cw_client_t *self, uint64_t rate, cw_reply_t *reply)
         return call_fail (self, CW_BAD_REQUEST, "rate: 1 to %llu bytes a second are needed",
                           LIMIT_RATE_BYTES);
     }
-    GIVE (request, &call.request, rate, rate);
+    GIVE_ADMIN (&call.request, rate, rate);
     return s_ask (self, &call, "background", reply);
 }

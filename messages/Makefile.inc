@@ -8,6 +8,7 @@ libmessages_a_SOURCES = \
 	%D%/catalogue_gossip.h \
 	%D%/catalogue_helpers.h \
 	%D%/catalogue_probe.h \
+	%D%/catalogue_request.h \
 	%D%/catalogue_slots.h \
 	%D%/catalogue_users.h \
 	%D%/catalogue_versions.h \
@@ -22,6 +23,7 @@ libmessages_a_SOURCES = \
 	%D%/limits.h \
 	%D%/memory.c %D%/memory.h \
 	%D%/message.c %D%/message.h \
+	%D%/op_table.c %D%/op_table.h \
 	%D%/pack.c %D%/pack.h \
 	%D%/patch.c %D%/patch.h \
 	%D%/purge_cause.h \

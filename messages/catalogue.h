@@ -8,11 +8,12 @@
  *           R (record, name)              one record
  *  Kinds:   BOOL U8 U16 U32 U64 F64, I64 (-most to most), BIN, DATA (bin or str, written as bin),
  *           TEXT (str), RAW (one encoded MessagePack value, copied as it is; empty is nil)
- *  Shapes:  ARRAY: all fields by position, for nodes and disks (a third cheaper than a map). New
- *           fields go at the end, and are 0 or empty from an older node. BARE: its one field.
- *           TAILED: an ARRAY that omits the last fields of TAIL_key_name while they are 0 or empty.
- *           MAP: optional fields by name, for clients; `has` tells which are present.
+ *  Shapes:  ARRAY: all fields by position, for nodes and disks. New fields go at the end, and are
+ *           0 or empty from an older node. TAILED: an ARRAY that omits the fields of TAIL_name
+ *           while they are so. BARE: its one field. MAP: optional fields by name, for clients;
+ *           `has` tells which are there. FLAT: a MAP whose fields stand in the MAP that holds it.
  */
+
 /* clang-format off */
 #ifndef CARTWHEEL_CATALOGUE_H
 #define CARTWHEEL_CATALOGUE_H
@@ -26,6 +27,7 @@
 #include "catalogue_gossip.h"
 #include "catalogue_helpers.h"
 #include "catalogue_probe.h"
+#include "catalogue_request.h"
 #include "catalogue_slots.h"
 #include "catalogue_users.h"
 #include "catalogue_versions.h"
@@ -372,31 +374,6 @@
 #define FIELDS_use_capabilities(F, L, R) /* coordinator -> gossip here: a write needs these */ \
     F (U32, capabilities, 0, UINT32_MAX)
 
-#define FIELDS_no_cluster(F, L, R) /* gossip -> coordinator here: this node is in no cluster */ \
-    F (BOOL, enters, 0, 1) /* it may be in one soon */ \
-    F (TEXT, obstacle, 0, LIMIT_SENTENCE_BYTES) /* as in status_reply */
-
-#define FIELDS_admin(F, L, R) /* coordinator -> gossip here: an operator's request */ \
-    F (U64, request, 0, UINT64_MAX)                                                   \
-    F (U8, op, 0, UINT8_MAX) /* op_t: join, leave, remove, replicas */                \
-    F (TEXT, seed, 0, LIMIT_ENDPOINT_BYTES)                                           \
-    F (TEXT, node, 0, LIMIT_NAME_BYTES)                                               \
-    F (U32, patience_ms, 0, UINT32_MAX) /* how long the operator waits; 0: unknown */ \
-    F (BOOL, merge, 0, 1) /* join: even from a cluster that holds data */             \
-    F (BOOL, replicated, 0, 1) /* remove: only if the member holds no sole copy */ \
-    F (U8, n, 0, LIMIT_REPLICAS) /* replicas: of each region that has some, ... */ \
-    L (region_replicas, regions, LIMIT_REGIONS) /* ... or of these */                 \
-    F (TEXT, deciding, 0, LIMIT_NAME_BYTES) /* replicas: as in the request */ \
-    F (BOOL, cancel, 0, 1) /* leave: the node is to stay after all */ \
-    F (BIN, frame, 0, SIZE_MAX) /* user, secret: the client's request */
-
-#define FIELDS_admin_reply(F, L, R)     \
-    F (U64, request, 0, UINT64_MAX)     \
-    F (U8, status, 0, STATUS_COUNT - 1) \
-    F (TEXT, message, 0, LIMIT_SENTENCE_BYTES) \
-    F (BIN, users, 0, SIZE_MAX) /* an encoded user_reply, or empty */ \
-    F (U8, reason, 0, REASON_COUNT - 1)
-
 #define FIELDS_public_key(F, L, R) F (TEXT, key, 40, 40) /* a public key, in Z85 */
 
 /*  Main -> gossip, coordinator here: the accepted certificates, sorted by key. */
@@ -464,7 +441,8 @@
     RECORD (candidate, MAP)           \
     RECORD (label, BARE)              \
     RECORD (warning, BARE)            \
-    RECORD (change, MAP) \
+    RECORD (change, MAP)              \
+    RECORD (admin_request, FLAT)      \
     RECORD (request, MAP)             \
     RECORD (attempt, MAP)             \
     RECORD (error_reply, MAP)         \

@@ -1,96 +1,9 @@
-/*  catalogue_client.h - the records for clients and operators: requests, replies and monitor events
+/*  catalogue_client.h - the records for clients and operators: replies and monitor events
  *  (docs/reference/protocol.md). Only catalogue.h includes it, and explains the notation.
  */
 /* clang-format off */
 #ifndef CARTWHEEL_CATALOGUE_CLIENT_H
 #define CARTWHEEL_CATALOGUE_CLIENT_H
-
-/* ---- client requests (docs/reference/protocol.md, Requests) ---- */
-
-#define FIELDS_candidate(F, L, R)       \
-    F (TEXT, name, 1, LIMIT_NAME_BYTES) \
-    F (TEXT, zone, 0, LIMIT_NAME_BYTES) \
-    F (F64, weight, 0, 0)               \
-    F (TEXT, region, 1, LIMIT_NAME_BYTES)
-
-#define FIELDS_region_replicas(F, L, R) \
-    F (TEXT, name, 1, LIMIT_NAME_BYTES) \
-    F (U8, n, 0, LIMIT_REPLICAS)
-
-#define FIELDS_label(F, L, R) F (TEXT, name, 1, LIMIT_NAME_BYTES) /* of a node */
-
-#define FIELDS_change(F, L, R) /* of a `write` */ \
-    F (TEXT, op, 0, LIMIT_NAME_BYTES)             \
-    F (DATA, field, 1, SIZE_MAX)                  \
-    F (DATA, value, 0, SIZE_MAX)                  \
-    F (U32, ttl, 1, LIMIT_TTL_S)                  \
-    F (I64, amount, 0, LIMIT_COUNT_MOST)
-
-#define FIELDS_request(F, L, R)                                   \
-    F (TEXT, op, 0, LIMIT_NAME_BYTES)                             \
-    F (RAW, id, 0, LIMIT_ID_ENCODED_BYTES)                        \
-    F (U32, timeout, 1, LIMIT_TIMEOUT_MS)                         \
-    F (DATA, key, 1, SIZE_MAX)                                    \
-    F (DATA, value, 0, SIZE_MAX)                                  \
-    F (BIN, context, 0, SIZE_MAX)                                 \
-    F (BIN, floor, 0, SIZE_MAX)                                   \
-    F (BIN, put_id, LIMIT_PUT_ID_BYTES, LIMIT_PUT_ID_BYTES)       \
-    F (U32, r, 1, UINT32_MAX)                                     \
-    F (U32, w, 1, UINT32_MAX)                                     \
-    F (BOOL, strict, 0, 1)                                        \
-    F (BOOL, explain, 0, 1)                                       \
-    F (U32, partition, 0, UINT32_MAX)                             \
-    F (BIN, after, 0, LIMIT_AFTER_BYTES)                            \
-    F (U32, limit, 1, LIMIT_KEYS_COUNT)                           \
-    F (TEXT, seed, 1, LIMIT_ENDPOINT_BYTES)                       \
-    F (TEXT, node, 1, LIMIT_NAME_BYTES)                           \
-    F (TEXT, work, 1, LIMIT_NAME_BYTES)                           \
-    F (TEXT, state, 1, LIMIT_NAME_BYTES)                          \
-    F (U64, since, 0, UINT64_MAX) /* ms since 1970 */             \
-    F (TEXT, folder, 1, LIMIT_PATH_BYTES)                         \
-    L (candidate, join, LIMIT_CANDIDATES_COUNT)                   \
-    L (label, leave, LIMIT_MEMBERS_COUNT)                         \
-    L (label, lose, LIMIT_MEMBERS_COUNT)                          \
-    F (BOOL, merge, 0, 1)                                         \
-    F (U64, until, 0, UINT64_MAX) /* ms, by the node's `clock` */ \
-    F (BOOL, whole, 0, 1)                                         \
-    F (BIN, object, 1, SIZE_MAX)                                  \
-    F (BOOL, replicated, 0, 1)                                    \
-    F (U32, ttl, 1, LIMIT_TTL_S)                                  \
-    F (DATA, field, 1, SIZE_MAX)                                  \
-    F (BOOL, fields, 0, 1)                                        \
-    F (I64, amount, 0, LIMIT_COUNT_MOST)                          \
-    F (BIN, ticket, 0, SIZE_MAX)                                  \
-    F (DATA, prefix, 0, LIMIT_KEY_BYTES)                          \
-    F (BOOL, watch, 0, 1)                                         \
-    F (U64, rate, 1, LIMIT_RATE_BYTES) /* a second */ \
-    F (BOOL, times, 0, 1) \
-    F (BOOL, newest, 0, 1) \
-    F (BOOL, keep_ttl, 0, 1) \
-    F (BOOL, persist, 0, 1) \
-    F (U64, ttl_ms, 1, LIMIT_TTL_S * 1000ull) \
-    F (U64, ends, 1, UINT64_MAX) /* ms since 1970 */ \
-    F (U32, n, 1, LIMIT_REPLICAS) \
-    L (region_replicas, regions, LIMIT_REGIONS) \
-    F (TEXT, quorum, 1, LIMIT_NAME_BYTES) \
-    L (change, changes, LIMIT_CHANGES_COUNT) \
-    F (U64, start, 0, UINT64_MAX) /* a hash */ \
-    F (U32, shorten, 1, UINT32_MAX) /* bytes */ \
-    F (TEXT, wait_for, 1, LIMIT_NAME_BYTES)    \
-    F (BIN, cursor, 0, LIMIT_CURSOR_BYTES)     \
-    F (BOOL, digests, 0, 1)                    \
-    F (BOOL, again, 0, 1)                      \
-    F (BOOL, decided, 0, 1)                    \
-    F (BIN, if_unchanged, LIMIT_TAG_BYTES, LIMIT_TAG_BYTES) \
-    F (BOOL, cancel, 0, 1) \
-    F (BOOL, replace, 0, 1) \
-    L (key_name, only, LIMIT_CHANGES_COUNT) \
-    F (TEXT, action, 1, LIMIT_NAME_BYTES) \
-    F (TEXT, name, 1, LIMIT_USER_NAME_BYTES) \
-    F (TEXT, role, 1, LIMIT_NAME_BYTES) \
-    F (TEXT, public_key, 40, 40) /* in Z85 */ \
-    L (key_name, prefixes, LIMIT_PREFIXES_COUNT) \
-    F (TEXT, deciding, 1, LIMIT_NAME_BYTES) /* a region */
 
 /* ---- client replies ---- */
 

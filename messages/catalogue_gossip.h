@@ -176,4 +176,29 @@
     L (member, members, LIMIT_MEMBERS_COUNT)                              \
     L (slot, slots, LIMIT_SLOTS_COUNT)
 
+#define FIELDS_no_cluster(F, L, R) /* gossip -> coordinator here: this node is in no cluster */ \
+    F (BOOL, enters, 0, 1) /* it may be in one soon */ \
+    F (TEXT, obstacle, 0, LIMIT_SENTENCE_BYTES) /* as in status_reply */
+
+#define FIELDS_admin(F, L, R) /* coordinator -> gossip here: an operator's request */ \
+    F (U64, request, 0, UINT64_MAX)                                                   \
+    F (U8, op, 0, UINT8_MAX) /* op_t: join, leave, remove, replicas */                \
+    F (TEXT, seed, 0, LIMIT_ENDPOINT_BYTES)                                           \
+    F (TEXT, node, 0, LIMIT_NAME_BYTES)                                               \
+    F (U32, patience_ms, 0, UINT32_MAX) /* how long the operator waits; 0: unknown */ \
+    F (BOOL, merge, 0, 1) /* join: even from a cluster that holds data */             \
+    F (BOOL, replicated, 0, 1) /* remove: only if the member holds no sole copy */ \
+    F (U8, n, 0, LIMIT_REPLICAS) /* replicas: of each region that has some, ... */ \
+    L (region_replicas, regions, LIMIT_REGIONS) /* ... or of these */                 \
+    F (TEXT, deciding, 0, LIMIT_NAME_BYTES) /* replicas: as in the request */ \
+    F (BOOL, cancel, 0, 1) /* leave: the node is to stay after all */ \
+    F (BIN, frame, 0, SIZE_MAX) /* user, secret: the client's request */
+
+#define FIELDS_admin_reply(F, L, R)     \
+    F (U64, request, 0, UINT64_MAX)     \
+    F (U8, status, 0, STATUS_COUNT - 1) \
+    F (TEXT, message, 0, LIMIT_SENTENCE_BYTES) \
+    F (BIN, users, 0, SIZE_MAX) /* an encoded user_reply, or empty */ \
+    F (U8, reason, 0, REASON_COUNT - 1)
+
 #endif

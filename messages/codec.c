@@ -70,7 +70,13 @@ RECORDS (CODEC_FREE)
 #define CODEC_TAIL_ARRAY(record) 0
 #define CODEC_TAIL_BARE(record) 0
 #define CODEC_TAIL_MAP(record) 0
+#define CODEC_TAIL_FLAT(record) 0
 #define CODEC_TAIL_TAILED(record) TAIL_##record (CODEC_ONE_F, CODEC_ONE_L, CODEC_ONE_R)
+#define CODEC_FLAT_ARRAY false
+#define CODEC_FLAT_BARE false
+#define CODEC_FLAT_MAP false
+#define CODEC_FLAT_FLAT true
+#define CODEC_FLAT_TAILED false
 #define CODEC_TABLE(record, form)                \
     static const field_t s_fields_##record[] = {                               \
         FIELDS_##record ({.offset = (size_t) &((record##_t *) 0)->CODEC_ROW_F, \
@@ -85,6 +91,7 @@ RECORDS (CODEC_FREE)
         .fields = s_fields_##record,                                           \
         .count = sizeof s_fields_##record / sizeof s_fields_##record[0],       \
         .tail = CODEC_TAIL_##form (record),                                    \
+        .flat = CODEC_FLAT_##form,                                             \
     };                                                                         \
     _Static_assert (sizeof (record##_index_t) <= 64, "`has` holds 64 fields");
 RECORDS (CODEC_TABLE)
@@ -138,7 +145,7 @@ const field_t *codec_field (const schema_t *schema, const char *name, size_t siz
     for (size_t i = 0; i < schema->count; i++) {
         const field_t *field = &schema->fields[i];
         if (field->name_size != size || field->name[0] != name[0] ||
-            memcmp (field->name, name, size) != 0)
+            memcmp (field->name, name, size) != 0 || codec_is_flat (field))
             continue;
         if (index != NULL)
             *index = i;
@@ -291,16 +298,26 @@ static void s_print_field (const field_t *field, const void *member, buffer_t *b
     }
 }
 
-void codec_print (const schema_t *schema, const void *item, buffer_t *buffer)
+static void s_print_fields (const schema_t *schema, const void *item, bool *first, buffer_t *buffer)
 {
-    buffer_print (buffer, "%s {", schema->name);
-    bool first = true;
     for (size_t i = 0; i < schema->count; i++) {
+        const field_t *field = &schema->fields[i];
         if (!codec_has (schema, item, i))
             continue;
-        buffer_print (buffer, "%s%s: ", first ? "" : ", ", schema->fields[i].name);
-        s_print_field (&schema->fields[i], codec_member (&schema->fields[i], item), buffer);
-        first = false;
+        if (codec_is_flat (field)) {
+            s_print_fields (field->of, codec_member (field, item), first, buffer);
+            continue;
+        }
+        buffer_print (buffer, "%s%s: ", *first ? "" : ", ", field->name);
+        s_print_field (field, codec_member (field, item), buffer);
+        *first = false;
     }
+}
+
+void codec_print (const schema_t *schema, const void *item, buffer_t *buffer)
+{
+    bool first = true;
+    buffer_print (buffer, "%s {", schema->name);
+    s_print_fields (schema, item, &first, buffer);
     buffer_print (buffer, "}");
 }

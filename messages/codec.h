@@ -30,6 +30,7 @@
 #define CODEC_HAS_TAILED
 #define CODEC_HAS_BARE
 #define CODEC_HAS_MAP uint64_t has; /* bit FIELD_NAME_FIELD: the field is there */
+#define CODEC_HAS_FLAT CODEC_HAS_MAP
 
 #define CODEC_MEMBER_F(kind, name, least, most) CODEC_TYPE_##kind name;
 #define CODEC_MEMBER_L(record, name, most) record##_list_t name;
@@ -45,7 +46,13 @@
 RECORDS (CODEC_STRUCT)
 #undef CODEC_STRUCT
 
-typedef enum { SHAPE_ARRAY, SHAPE_BARE, SHAPE_MAP, SHAPE_TAILED = SHAPE_ARRAY } shape_t;
+typedef enum {
+    SHAPE_ARRAY,
+    SHAPE_BARE,
+    SHAPE_MAP,
+    SHAPE_TAILED = SHAPE_ARRAY,
+    SHAPE_FLAT = SHAPE_MAP
+} shape_t;
 typedef enum {
     KIND_BOOL,
     KIND_U8,
@@ -82,6 +89,7 @@ struct schema {
     const field_t *fields;
     size_t count;
     size_t tail; /* the last fields, written only up to the last non-empty one */
+    bool flat;   /* As a field it has no name and no map of its own. */
 };
 
 #define CODEC_SCHEMA(record, shape) extern const schema_t record##_schema;
@@ -108,6 +116,13 @@ RECORDS (CODEC_INDEX)
     do {                                          \
         (item)->field = __VA_ARGS__;              \
         (item)->has |= CODEC_BIT (record, field); \
+    } while (0)
+/*  The same for the operators' fields of a request: GIVE_ADMIN (&request, watch, true). */
+#define HAS_ADMIN(item, field) HAS (admin_request, &(item)->admin, field)
+#define GIVE_ADMIN(item, field, ...)                              \
+    do {                                                          \
+        GIVE (admin_request, &(item)->admin, field, __VA_ARGS__); \
+        (item)->has |= CODEC_BIT (request, admin);                \
     } while (0)
 
 /* ---- the engine ---- */
@@ -141,7 +156,7 @@ void codec_copy (const schema_t *schema, const void *from, void *to);
  *  runs are cut. */
 void codec_print (const schema_t *schema, const void *item, buffer_t *buffer);
 
-/*  The schema's field of that name, or NULL; `index` may be NULL. */
+/*  The schema's field of that name, or NULL; `index` may be NULL. A FLAT record has no name. */
 const field_t *codec_field (const schema_t *schema, const char *name, size_t size, size_t *index);
 
 #endif

@@ -275,28 +275,51 @@ static const char *s_read_array (reader_t *reader, const schema_t *schema, void 
     return NULL;
 }
 
+/*  Finds the field of that name, or the FLAT record that has it. */
+static const field_t *s_find (const schema_t *schema, msgpack_object_str name, size_t *index)
+{
+    const field_t *field = codec_field (schema, name.ptr, name.size, index);
+    if (field != NULL)
+        return field;
+    for (*index = 0; *index < schema->count; ++*index) {
+        field = &schema->fields[*index];
+        if (codec_is_flat (field) && codec_field (field->of, name.ptr, name.size, NULL) != NULL)
+            return field;
+    }
+    return NULL;
+}
+
+/*  Reads the value that follows a name in a map. */
+static const char *s_read_named (reader_t *reader, const schema_t *schema, msgpack_object_str name,
+                                 void *item)
+{
+    uint64_t *has = item; /* the first member */
+    size_t index = 0;
+    const field_t *field = s_find (schema, name, &index);
+    if (field == NULL) {
+        s_skip (reader);
+        return NULL;
+    }
+    bool repeated = (*has >> index & 1) != 0;
+    *has |= (uint64_t) 1 << index;
+    if (codec_is_flat (field))
+        return s_read_named (reader, field->of, name, codec_member (field, item));
+    return repeated ? "a field is given twice"
+                    : s_read_field (reader, field, codec_member (field, item));
+}
+
 static const char *s_read_map (reader_t *reader, const schema_t *schema, void *item)
 {
     const msgpack_object head = s_take (reader);
     if (head.type != MSGPACK_OBJECT_MAP)
         return "a record is not a map";
-    uint64_t *has = item; /* the first member */
     for (size_t i = 0; i < head.via.map.size; i++) {
         const msgpack_object name = s_take (reader);
         if (name.type != MSGPACK_OBJECT_STR)
             return "a field's name is not a str";
-        size_t index = 0;
-        const field_t *field = codec_field (schema, name.via.str.ptr, name.via.str.size, &index);
-        if (field == NULL) {
-            s_skip (reader);
-            continue;
-        }
-        if ((*has >> index & 1) != 0)
-            return "a field is given twice";
-        const char *wrong = s_read_field (reader, field, codec_member (field, item));
+        const char *wrong = s_read_named (reader, schema, name.via.str, item);
         if (wrong != NULL)
             return wrong;
-        *has |= (uint64_t) 1 << index;
     }
     return NULL;
 }
@@ -336,7 +359,8 @@ bytes_t codec_stranger (const schema_t *schema, bytes_t input)
     const msgpack_object_map *map = &tree.root.via.map;
     for (size_t i = 0; tree.root.type == MSGPACK_OBJECT_MAP && i < map->size; i++) {
         const msgpack_object_str *key = &map->ptr[i].key.via.str;
-        if (codec_field (schema, key->ptr, key->size, NULL) == NULL)
+        size_t index = 0;
+        if (s_find (schema, *key, &index) == NULL)
             name = bytes_view (key->ptr, key->size);
     }
     codec_tree_clear (&tree);

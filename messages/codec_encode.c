@@ -78,22 +78,42 @@ static int s_encode_fields (const schema_t *schema, const void *item, size_t cou
     return 0;
 }
 
-/*  The loop visits only the set bits of `has`, because a request uses few of its many fields. */
-static int s_encode_map (const schema_t *schema, const void *item, buffer_t *buffer)
+/*  The loops visit only the set bits of `has`, because a request uses few of its many fields. */
+static uint64_t s_has (const schema_t *schema, const void *item)
 {
-    uint64_t has = *(const uint64_t *) item & UINT64_MAX >> (64 - schema->count);
+    return *(const uint64_t *) item & UINT64_MAX >> (64 - schema->count);
+}
+
+static size_t s_count_pairs (const schema_t *schema, const void *item)
+{
     size_t count = 0;
-    for (uint64_t left = has; left != 0; left &= left - 1)
-        count++;
-    if (pack_map (buffer, count) != 0)
-        return -1;
-    for (; has != 0; has &= has - 1) {
+    for (uint64_t has = s_has (schema, item); has != 0; has &= has - 1) {
         const field_t *field = &schema->fields[__builtin_ctzll (has)];
-        if (pack_text (buffer, bytes_view (field->name, field->name_size)) != 0 ||
-            s_encode_field (field, codec_member (field, item), buffer) != 0)
+        count += codec_is_flat (field) ? s_count_pairs (field->of, codec_member (field, item)) : 1;
+    }
+    return count;
+}
+
+static int s_encode_pairs (const schema_t *schema, const void *item, buffer_t *buffer)
+{
+    for (uint64_t has = s_has (schema, item); has != 0; has &= has - 1) {
+        const field_t *field = &schema->fields[__builtin_ctzll (has)];
+        const void *member = codec_member (field, item);
+        if (codec_is_flat (field)) {
+            if (s_encode_pairs (field->of, member, buffer) != 0)
+                return -1;
+        } else if (pack_text (buffer, bytes_view (field->name, field->name_size)) != 0 ||
+                   s_encode_field (field, member, buffer) != 0)
             return -1;
     }
     return 0;
+}
+
+static int s_encode_map (const schema_t *schema, const void *item, buffer_t *buffer)
+{
+    if (pack_map (buffer, s_count_pairs (schema, item)) != 0)
+        return -1;
+    return s_encode_pairs (schema, item, buffer);
 }
 
 /*  Whether a field of a tail is 0 or empty. */

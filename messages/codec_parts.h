@@ -22,6 +22,12 @@ void *codec_list_item (const schema_t *schema, list_t list, size_t index);
 /*  Where a field of `item` lies. */
 void *codec_member (const field_t *field, const void *item);
 
+/*  Whether the field is a FLAT record. */
+static inline bool codec_is_flat (const field_t *field)
+{
+    return field->kind == KIND_RECORD && field->of->flat;
+}
+
 /*  Which fields of a record are there: all of them, or what the `has` of a MAP record says. */
 bool codec_has (const schema_t *schema, const void *item, size_t index);
 

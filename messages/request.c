@@ -1,8 +1,6 @@
 /*  request.c - see request.h. The checks follow the protocol's order: the map, op, fields.
  *
- *  The table of ops names fields by their bits in request_t; the catalogue has their kinds and
- *  bounds. Only the first error is reported. The id is read first, so that each refusal can repeat
- *  it.
+ *  Only the first error is reported. The id is read first, so that each refusal can repeat it.
  */
 #include "request.h"
 
@@ -13,84 +11,28 @@
 
 #include "codec_parts.h"
 #include "memory.h"
+#include "op_table.h"
 #include "skim.h"
 
 #define QUOTE_BYTES 40u                        /* of a client's text in a sentence */
 #define QUOTE_TEXT_BYTES (QUOTE_BYTES * 4 + 4) /* each as \xNN, an ellipsis and a NUL */
 
-#define BIT(field) CODEC_BIT (request, field)
 #define EVERYWHERE (BIT (op) | BIT (id) | BIT (timeout))
-#define READS (BIT (r) | BIT (quorum) | BIT (strict) | BIT (floor) | BIT (wait_for) | BIT (explain))
-#define RESENDS (BIT (put_id) | BIT (again))
-#define WRITES (BIT (w) | BIT (quorum) | BIT (strict) | RESENDS | BIT (explain) | BIT (until))
-
-#define BASES (BIT (context) | BIT (if_unchanged))
-#define ENDS (BIT (ttl) | BIT (ttl_ms) | BIT (ends))
-#define LISTS (BIT (join) | BIT (leave) | BIT (lose))
-#define FOLLOWER (BIT (name) | BIT (folder) | BIT (since))
 #define LEAST_WEIGHT 0.01 /* of a node, as its configuration may have it */
 #define MOST_WEIGHT 100.0
-_Static_assert(sizeof (request_index_t) <= 64, "a bit for each field");
-
-typedef struct {
-    const char *name;
-    uint64_t required;
-    uint64_t optional;
-} op_row_t;
-
-static const op_row_t s_ops[] = {
-    [OP_PING] = {"ping", 0, 0},
-    [OP_GET] = {"get", BIT (key),
-                READS | BIT (shorten) | BIT (whole) | BIT (field) | BIT (fields) | BIT (times) |
-                    BIT (newest) | BIT (decided) | BIT (only) | BIT (prefixes) | BIT (limit)},
-    [OP_PUT] = {"put", BIT (key) | BIT (value),
-                BASES | BIT (ttl) | BIT (keep_ttl) | BIT (field) | WRITES},
-    [OP_DELETE] = {"delete", BIT (key) | BIT (context), BASES | BIT (field) | WRITES},
-    [OP_KEYS] = {"keys", BIT (partition),
-                 BIT (quorum) | BIT (after) | BIT (limit) | BIT (prefix) | BIT (start) | BIT (r) |
-                     BIT (digests)},
-    [OP_INSPECT] = {"inspect", BIT (key), 0},
-    [OP_RING] = {"ring", 0, 0},
-    [OP_STATUS] = {"status", 0, BIT (node)},
-    [OP_STATS] = {"stats", 0, BIT (node)},
-    [OP_PLAN] = {"plan", 0, LISTS | BIT (n) | BIT (regions) | BIT (deciding)},
-    [OP_JOIN] = {"join", 0, BIT (seed) | BIT (merge)},
-    [OP_LEAVE] = {"leave", 0, BIT (cancel)},
-    [OP_REMOVE] = {"remove", BIT (node), BIT (replicated)},
-    [OP_BACKGROUND] = {"background", BIT (work) | BIT (state), BIT (rate)},
-    [OP_BACKUP] = {"backup", BIT (folder), 0},
-    [OP_EVENTS] = {"events", 0, BIT (since) | BIT (limit)},
-    [OP_RESTORE] = {"restore", BIT (key) | BIT (object), WRITES & ~RESENDS},
-    [OP_ADD] = {"add", BIT (key),
-                BIT (field) | BIT (amount) | BIT (ticket) | ENDS | (WRITES & ~RESENDS)},
-    [OP_USER] = {"user", BIT (action),
-                 BIT (name) | BIT (role) | BIT (public_key) | BIT (prefixes) | BIT (object)},
-    [OP_SECRET] = {"secret", BIT (action), 0},
-    [OP_COMPACT] = {"compact", 0, BIT (watch)},
-    [OP_WRITE] = {"write", BIT (key) | BIT (changes),
-                  BASES | BIT (merge) | BIT (ticket) | ENDS | BIT (persist) | BIT (keep_ttl) |
-                      BIT (replace) | WRITES},
-    [OP_EXPIRE] = {"expire", BIT (key), ENDS | WRITES},
-    [OP_PERSIST] = {"persist", BIT (key), WRITES},
-    [OP_TTL] = {"ttl", BIT (key), READS | BIT (field)},
-    [OP_REPLICAS] = {"replicas", BIT (n), BIT (regions) | BIT (deciding)},
-    [OP_SCRUB] = {"scrub", 0, BIT (watch)},
-    [OP_CHANGES] = {"changes", 0, BIT (cursor) | BIT (prefix) | FOLLOWER},
-};
-_Static_assert(sizeof s_ops / sizeof s_ops[0] == OP_COUNT, "a row for each op");
 
 /*  Fields that take one of a few words. */
 static const struct {
-    uint64_t bit;
+    size_t offset; /* in request_t */
     const char *words[4];
     const char *needed;
 } s_words[] = {
-    {BIT (work),
+    {offsetof (request_t, admin.work),
      {"transfers", "hints", "anti_entropy", "all"},
      "transfers, hints, anti_entropy or all"},
-    {BIT (state), {"run", "pause", NULL, NULL}, "run or pause"},
-    {BIT (quorum), {"local", "each", NULL, NULL}, "local or each"},
-    {BIT (wait_for), {"increments", "owners", NULL, NULL}, "increments or owners"},
+    {offsetof (request_t, admin.state), {"run", "pause", NULL, NULL}, "run or pause"},
+    {offsetof (request_t, quorum), {"local", "each", NULL, NULL}, "local or each"},
+    {offsetof (request_t, wait_for), {"increments", "owners", NULL, NULL}, "increments or owners"},
 };
 
 /*  A request that is being read. */
@@ -98,27 +40,17 @@ typedef struct {
     bytes_t input;
     msgpack_object_map map;
     request_t *request;
-    const op_row_t *row;
+    op_t op;
     char *why;
     size_t size; /* of `why` */
 } reading_t;
 
-const char *op_name (op_t op)
-{
-    return (unsigned) op < OP_COUNT ? s_ops[op].name : "unknown";
-}
-
-bool op_reconfigures (op_t op)
-{
-    return op == OP_JOIN || op == OP_LEAVE || op == OP_REMOVE || op == OP_REPLICAS ||
-           op == OP_USER || op == OP_SECRET;
-}
-
-bool op_guarded (op_t op)
-{
-    return op_reconfigures (op) || op == OP_BACKGROUND || op == OP_BACKUP || op == OP_COMPACT ||
-           op == OP_SCRUB;
-}
+/*  The field that a name in the request's map means. */
+typedef struct {
+    const field_t *field; /* NULL: no op has it */
+    bool admin;           /* It is in admin_request_t. */
+    uint64_t bit;         /* in the `has` of its record; 0 without a field */
+} named_t;
 
 void request_clear (request_t *request)
 {
@@ -246,29 +178,30 @@ static void s_find_id (reading_t *self)
     GIVE (request, self->request, id, bytes_view (id, size));
 }
 
-/*  The bit of a field that some op has, or 0. */
-static uint64_t s_field_bit (msgpack_object key, const field_t **field)
+static named_t s_named (msgpack_object_str name)
 {
     size_t index = 0;
-    *field = codec_field (&request_schema, key.via.str.ptr, key.via.str.size, &index);
-    return *field != NULL ? (uint64_t) 1 << index : 0;
+    const field_t *field = codec_field (&request_schema, name.ptr, name.size, &index);
+    bool admin = field == NULL;
+    if (admin)
+        field = codec_field (&admin_request_schema, name.ptr, name.size, &index);
+    return (named_t){field, admin, field != NULL ? (uint64_t) 1 << index : 0};
 }
 
 /*  Checks that names are str, and that no known one is repeated. Unknown names are refused
  *  later. */
 static int s_check_names (reading_t *self)
 {
-    uint64_t seen = 0;
+    uint64_t seen[2] = {0}; /* by `admin` */
     for (size_t i = 0; i < self->map.size; i++) {
         msgpack_object key = self->map.ptr[i].key;
         if (key.type != MSGPACK_OBJECT_STR)
             return s_wrong (self, "a field's name is not a str");
-        const field_t *field;
-        uint64_t bit = s_field_bit (key, &field);
+        named_t named = s_named (key.via.str);
         char quoted[QUOTE_TEXT_BYTES];
-        if ((seen & bit) != 0)
+        if ((seen[named.admin] & named.bit) != 0)
             return s_wrong (self, "%s: it is given twice", s_quote (key.via.str, quoted));
-        seen |= bit;
+        seen[named.admin] |= named.bit;
     }
     return 0;
 }
@@ -281,11 +214,11 @@ static int s_find_op (reading_t *self)
             continue;
         if (pair->val.type != MSGPACK_OBJECT_STR)
             return s_wrong (self, "op: a str is needed");
-        for (unsigned op = 0; op < OP_COUNT && self->row == NULL; op++)
-            if (s_is (pair->val, s_ops[op].name))
-                self->row = &s_ops[op];
+        self->op = OP_PING;
+        while (self->op < OP_COUNT && !s_is (pair->val, op_name (self->op)))
+            self->op++;
         char quoted[QUOTE_TEXT_BYTES];
-        if (self->row == NULL)
+        if (self->op == OP_COUNT)
             return s_wrong (self, "op: `%s` is not an operation",
                             s_quote (pair->val.via.str, quoted));
         return 0;
@@ -332,7 +265,7 @@ static bool s_read_candidate (reading_t *self, msgpack_object value, candidate_t
 }
 
 /*  A list of candidates, names or prefixes. The request owns the list, even after an error. */
-static int s_read_list (reading_t *self, const field_t *field, msgpack_object value)
+static int s_read_list (reading_t *self, const field_t *field, msgpack_object value, void *member)
 {
     bool candidates = field->of == &candidate_schema, prefixes = field->of == &key_name_schema;
     bool valid = value.type == MSGPACK_OBJECT_ARRAY;
@@ -345,7 +278,7 @@ static int s_read_list (reading_t *self, const field_t *field, msgpack_object va
     list_t list = {.count = valid ? value.via.array.size : 0};
     if (list.count > 0) {
         list.items = memory_new (list.count, field->of->size);
-        memcpy (codec_member (field, self->request), &list, sizeof list);
+        memcpy (member, &list, sizeof list);
     }
     for (size_t i = 0; valid && i < list.count; i++) {
         msgpack_object item = value.via.array.ptr[i];
@@ -365,7 +298,7 @@ static int s_read_list (reading_t *self, const field_t *field, msgpack_object va
 
 static int s_read_regions (reading_t *self, msgpack_object value)
 {
-    region_replicas_list_t *list = &self->request->regions;
+    region_replicas_list_t *list = &self->request->admin.regions;
     size_t count = value.type == MSGPACK_OBJECT_ARRAY ? value.via.array.size : 0;
     bool valid = count > 0 && count <= LIMIT_REGIONS;
     list->items = memory_new (LIMIT_REGIONS, sizeof *list->items);
@@ -433,12 +366,12 @@ static int s_read_changes (reading_t *self, msgpack_object value)
 }
 
 /*  Fields that take one of a few words. */
-static int s_check_word (reading_t *self, const field_t *field, uint64_t bit)
+static int s_check_word (reading_t *self, const field_t *field, const void *member)
 {
     for (size_t i = 0; i < sizeof s_words / sizeof s_words[0]; i++) {
-        if (s_words[i].bit != bit)
+        if ((const char *) self->request + s_words[i].offset != member)
             continue;
-        const bytes_t *given = codec_member (field, self->request);
+        const bytes_t *given = member;
         for (size_t word = 0; word < 4 && s_words[i].words[word] != NULL; word++)
             if (bytes_equal (*given, bytes_text (s_words[i].words[word])))
                 return 0;
@@ -449,24 +382,52 @@ static int s_check_word (reading_t *self, const field_t *field, uint64_t bit)
 
 static int s_read_field (reading_t *self, const msgpack_object_kv *pair)
 {
-    const field_t *field;
-    uint64_t bit = s_field_bit (pair->key, &field);
+    request_t *request = self->request;
+    named_t named = s_named (pair->key.via.str);
+    const field_t *field = named.field;
+    const op_fields_t *row = named.admin ? &op_table_admin[self->op] : &op_table[self->op];
     char quoted[QUOTE_TEXT_BYTES];
-    if ((bit & (EVERYWHERE | self->row->required | self->row->optional)) == 0)
+    if ((named.bit & ((named.admin ? 0 : EVERYWHERE) | row->required | row->optional)) == 0)
         return s_wrong (self, "%s: `%s` has no such field", s_quote (pair->key.via.str, quoted),
-                        self->row->name);
-    if (field->kind == KIND_LIST) {
-        self->request->has |= bit;
-        return bit == BIT (changes)   ? s_read_changes (self, pair->val)
-               : bit == BIT (regions) ? s_read_regions (self, pair->val)
-                                      : s_read_list (self, field, pair->val);
-    }
-    if (bit == BIT (id)) /* kept by s_find_id, if it could be */
-        return HAS (request, self->request, id) ? 0 : s_needed (self, field);
-    if (codec_value (field, &pair->val, codec_member (field, self->request)) != NULL)
+                        op_name (self->op));
+    void *member =
+        named.admin ? codec_member (field, &request->admin) : codec_member (field, request);
+    if (member == &request->id) /* kept by s_find_id, if it could be */
+        return HAS (request, request, id) ? 0 : s_needed (self, field);
+    request->has |= named.admin ? BIT (admin) : named.bit;
+    request->admin.has |= named.admin ? named.bit : 0;
+    if (member == &request->changes)
+        return s_read_changes (self, pair->val);
+    if (member == &request->admin.regions)
+        return s_read_regions (self, pair->val);
+    if (field->kind == KIND_LIST)
+        return s_read_list (self, field, pair->val, member);
+    if (codec_value (field, &pair->val, member) != NULL)
         return s_needed (self, field);
-    self->request->has |= bit;
-    return s_check_word (self, field, bit);
+    return s_check_word (self, field, member);
+}
+
+/*  Refuses the first of these fields, if there is one. */
+static int s_none_missing (reading_t *self, const schema_t *schema, uint64_t missing)
+{
+    if (missing == 0)
+        return 0;
+    return s_wrong (self, "%s: it is missing; `%s` needs it",
+                    schema->fields[__builtin_ctzll (missing)].name, op_name (self->op));
+}
+
+static int s_check_admin (reading_t *self)
+{
+    uint64_t has = self->request->admin.has, missing = op_table_admin[self->op].required & ~has;
+    if ((has & ADMIN (n)) != 0 && (has & ADMIN (regions)) != 0)
+        return s_wrong (self, "regions: it cannot be combined with `n`");
+    if ((has & ADMIN (rate)) != 0 && missing == (ADMIN (work) | ADMIN (state)))
+        missing = 0; /* only the rate changes */
+    if ((has & (ADMIN (regions) | ADMIN (deciding))) != 0)
+        missing &= ~ADMIN (n);
+    if (self->op == OP_CHANGES && (has & FOLLOWER) != 0)
+        missing |= FOLLOWER & ~ADMIN (since) & ~has;
+    return s_none_missing (self, &admin_request_schema, missing);
 }
 
 /*  Refuses a second one of these fields. */
@@ -488,7 +449,7 @@ static int s_check_shortcuts (reading_t *self)
         return s_at_most_one (self, request->has &
                                         (BIT (only) | BIT (field) | BIT (fields) | BIT (whole)));
     uint64_t stray = request->has & (BIT (prefixes) | BIT (limit));
-    if (self->row == &s_ops[OP_GET] && stray != 0)
+    if (self->op == OP_GET && stray != 0)
         return s_wrong (self, "%s: `get` has no such field without `only`",
                         request_schema.fields[__builtin_ctzll (stray)].name);
     uint64_t exclusive = BIT (replace) | BIT (keep_ttl) | BIT (if_unchanged);
@@ -500,24 +461,18 @@ static int s_read_fields (reading_t *self)
     for (size_t i = 0; i < self->map.size; i++)
         if (s_read_field (self, &self->map.ptr[i]) != 0)
             return -1;
-    uint64_t missing = self->row->required & ~self->request->has;
+    uint64_t missing = op_table[self->op].required & ~self->request->has;
     if (HAS (request, self->request, field)) { /* it may have no value, as an element of a set */
         missing &= ~BIT (value);
         if (self->request->fields)
             return s_wrong (self, "fields: it cannot be combined with `field`");
     }
-    if (HAS (request, self->request, rate) && missing == (BIT (work) | BIT (state)))
-        missing = 0; /* only the rate changes */
     const request_t *request = self->request;
     uint64_t ends = (request->has & ENDS) | (request->persist ? BIT (persist) : 0) |
                     (request->keep_ttl ? BIT (keep_ttl) : 0);
     uint64_t shown = request->times ? BIT (times) : request->newest ? BIT (newest) : 0;
-    if (HAS (request, request, regions) || HAS (request, request, deciding))
-        missing &= ~BIT (n);
-    if (self->row == &s_ops[OP_KEYS] && HAS (request, request, r) && !request->digests)
+    if (self->op == OP_KEYS && HAS (request, request, r) && !request->digests)
         return s_wrong (self, "r: `keys` has no such field without `digests`");
-    if (self->row == &s_ops[OP_CHANGES] && (request->has & FOLLOWER) != 0)
-        missing |= FOLLOWER & ~BIT (since) & ~request->has;
     bool conditional = HAS (request, request, if_unchanged);
     bool renews = conditional && ends != 0 && !request->keep_ttl;
     missing &= ~((conditional ? BIT (context) : 0) | (renews ? BIT (changes) : 0));
@@ -525,21 +480,17 @@ static int s_read_fields (reading_t *self)
         return s_wrong (self, "put_id: it is missing; a conditional write with `again` needs it");
     if (request->decided && bytes_equal (request->wait_for, bytes_text ("owners")))
         return s_wrong (self, "wait_for: `owners` cannot be combined with `decided`");
-    if (self->row == &s_ops[OP_WRITE] && request->merge && (request->has & BASES) != BASES)
+    if (self->op == OP_WRITE && request->merge && (request->has & BASES) != BASES)
         return s_wrong (self, "merge: it needs both `if_unchanged` and `context`");
     if (HAS (request, request, changes) && request->changes.count == 0 && !renews)
         return s_needed_changes (self);
     if (s_check_shortcuts (self) != 0 || s_at_most_one (self, ends) != 0 ||
         (!request->merge && s_at_most_one (self, request->has & BASES) != 0) ||
-        s_at_most_one (self, request->has & (BIT (n) | BIT (regions))) != 0 ||
         (request->whole && s_at_most_one (self, BIT (whole) | shown) != 0))
         return -1;
-    if (self->row == &s_ops[OP_EXPIRE] && ends == 0)
+    if (self->op == OP_EXPIRE && ends == 0)
         missing |= BIT (ttl);
-    if (missing != 0)
-        return s_wrong (self, "%s: it is missing; `%s` needs it",
-                        request_schema.fields[__builtin_ctzll (missing)].name, self->row->name);
-    return 0;
+    return s_none_missing (self, &request_schema, missing);
 }
 
 /* ---- the whole ---- */
@@ -552,7 +503,7 @@ static int s_read (reading_t *self, msgpack_object root)
     s_find_id (self);
     if (s_check_names (self) != 0 || s_find_op (self) != 0)
         return -1;
-    return s_read_fields (self);
+    return s_read_fields (self) != 0 ? -1 : s_check_admin (self);
 }
 
 op_t request_decode (bytes_t input, request_t *request, char *why, size_t size)
@@ -570,7 +521,7 @@ op_t request_decode (bytes_t input, request_t *request, char *why, size_t size)
     int rc = s_read (&self, tree.root);
     codec_tree_clear (&tree);
     if (rc == 0)
-        return (op_t) (self.row - s_ops);
+        return self.op;
     /* All but the id is dropped: a malformed request is not to be acted upon. */
     request_t kept = {.has = request->has & BIT (id), .id = request->id};
     request_clear (request); /* the id is a view into the input */

@@ -264,7 +264,7 @@ static void s_resize (sim_t *sim, uint32_t reconfig)
 static void s_waver (sim_t *sim, uint32_t reconfig)
 {
     request_t request = {0};
-    GIVE (request, &request, cancel, rng_below (&sim->operator.rng, 2) == 0);
+    GIVE_ADMIN (&request, cancel, rng_below (&sim->operator.rng, 2) == 0);
     const request_spec_t spec = {.client = sim->plan.clients_count + 1,
                                  .op = OP_LEAVE,
                                  .change = NO_CHANGE,

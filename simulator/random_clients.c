@@ -132,18 +132,18 @@ static void s_describe (const sim_t *sim, const request_spec_t *spec, const node
     if (spec->limit > 0)
         GIVE (request, request, limit, spec->limit);
     if (spec->seed)
-        GIVE (request, request, seed, bytes_text (spec->seed));
+        GIVE_ADMIN (request, seed, bytes_text (spec->seed));
     if (spec->merge)
         GIVE (request, request, merge, true);
     if (spec->member)
-        GIVE (request, request, node, bytes_text (spec->member));
+        GIVE_ADMIN (request, node, bytes_text (spec->member));
     if (spec->replicated)
-        GIVE (request, request, replicated, true);
+        GIVE_ADMIN (request, replicated, true);
     if (spec->n > 0)
-        GIVE (request, request, n, spec->n);
+        GIVE_ADMIN (request, n, spec->n);
     if (spec->work) {
-        GIVE (request, request, work, bytes_text (spec->work));
-        GIVE (request, request, state, bytes_text (spec->pause ? "pause" : "run"));
+        GIVE_ADMIN (request, work, bytes_text (spec->work));
+        GIVE_ADMIN (request, state, bytes_text (spec->pause ? "pause" : "run"));
     }
 }
 

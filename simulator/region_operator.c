@@ -36,7 +36,7 @@ static void s_choose (sim_t *sim, request_t *request)
     const node_t *node = sim->regions.away;
     if (node == NULL)
         node = &sim->nodes[rng_below (&sim->operator.rng, sim->plan.regions_count)];
-    GIVE (request, request, deciding, bytes_text (node->settings.region));
+    GIVE_ADMIN (request, deciding, bytes_text (node->settings.region));
 }
 
 /*  Asks any member for `n[i]` replicas in each region i of the mask. Without any, the request only
@@ -53,7 +53,7 @@ static void s_ask (sim_t *sim, unsigned regions, const uint8_t *n)
             GIVE (region_replicas, item, n, n[i]);
         }
     if (regions != 0)
-        GIVE (request, &request, regions, list);
+        GIVE_ADMIN (&request, regions, list);
     if (regions == 0 || (sim->regions.lost == 0 && s_chooses (sim, 2)))
         s_choose (sim, &request);
     s_send (sim, (request_spec_t){.op = OP_REPLICAS, .rest = &request},

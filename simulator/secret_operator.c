@@ -59,7 +59,7 @@ static bool s_ask (sim_t *sim, size_t node, size_t size, const char *action)
         return false; /* No port of the node has the new key. */
     GIVE (request, &request, op, bytes_text (action ? "secret" : "status"));
     if (action)
-        GIVE (request, &request, action, bytes_text (action));
+        GIVE_ADMIN (&request, action, bytes_text (action));
     buffer_init (&buffer, SIZE_MAX);
     codec_encode (&request_schema, &request, &buffer);
     letter_t *letter = letter_new (ROLE_COORDINATOR);

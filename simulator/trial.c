@@ -416,7 +416,7 @@ static void s_spread (trial_t *self)
         s_say (self, "region %.*s has n = %u", (int) items[i].name.size,
                (const char *) items[i].name.data, items[i].n);
     request_t request = {0};
-    GIVE (request, &request, regions, list);
+    GIVE_ADMIN (&request, regions, list);
     const request_spec_t spec = {
         .client = TRIAL_CLIENTS + 1, .op = OP_REPLICAS, .change = NO_CHANGE, .rest = &request};
     while (!sim->failed) {

@@ -44,11 +44,11 @@ static void s_ask (sim_t *sim, node_t *node, const char *action, unsigned user)
     snprintf (name, sizeof name, TOKENS_USER_NAME, user);
     certificate_encode (key, text);
     GIVE (request, &request, op, bytes_text ("user"));
-    GIVE (request, &request, action, bytes_text (action));
-    GIVE (request, &request, name, bytes_text (name));
-    GIVE (request, &request, public_key, bytes_text (text));
+    GIVE_ADMIN (&request, action, bytes_text (action));
+    GIVE_ADMIN (&request, name, bytes_text (name));
+    GIVE_ADMIN (&request, public_key, bytes_text (text));
     if (strcmp (action, "add") == 0)
-        GIVE (request, &request, role, bytes_text ("write"));
+        GIVE_ADMIN (&request, role, bytes_text ("write"));
     buffer_init (&buffer, SIZE_MAX);
     codec_encode (&request_schema, &request, &buffer);
     message_t *message = message_new (MESSAGE_admin);

@@ -41,26 +41,26 @@ static void s_set_state (coordinator_t *self, const request_t *request, effects_
     } all[] = {{"hints", &self->allowance.hints_paused},
                {"anti_entropy", &self->allowance.anti_entropy_paused},
                {"transfers", &self->allowance.transfers_paused}};
-    bool pause = bytes_equal (request->state, bytes_text ("pause"));
+    bool pause = bytes_equal (request->admin.state, bytes_text ("pause"));
     for (size_t i = 0; i < sizeof all / sizeof *all; i++)
-        if (bytes_equal (request->work, bytes_text (all[i].work)) ||
-            bytes_equal (request->work, bytes_text ("all")))
+        if (bytes_equal (request->admin.work, bytes_text (all[i].work)) ||
+            bytes_equal (request->admin.work, bytes_text ("all")))
             *all[i].paused = pause;
     effects_log (effects, LEVEL_NOTICE, "an operator has %s background work: %.*s",
-                 pause ? "paused" : "resumed", (int) request->work.size,
-                 (const char *) request->work.data);
+                 pause ? "paused" : "resumed", (int) request->admin.work.size,
+                 (const char *) request->admin.work.data);
 }
 
 void background_set (coordinator_t *self, operation_t *operation, const request_t *request,
                      effects_t *effects)
 {
-    if (HAS (request, request, work))
+    if (HAS_ADMIN (request, work))
         s_set_state (self, request, effects);
-    if (HAS (request, request, rate)) {
-        self->settings.repair_bytes = request->rate;
+    if (HAS_ADMIN (request, rate)) {
+        self->settings.repair_bytes = request->admin.rate;
         effects_log (effects, LEVEL_NOTICE,
                      "an operator has set repair/rate to %llu bytes a second",
-                     (unsigned long long) request->rate);
+                     (unsigned long long) request->admin.rate);
     }
     s_tell (self, effects);
     error_reply_t done = {0}; /* nothing but the head that every reply has */

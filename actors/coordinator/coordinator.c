@@ -238,7 +238,7 @@ static bool s_begin (coordinator_t *self, const request_t *request, operation_t 
                      uint64_t now_us, effects_t *effects)
 {
     if (forward_is_needed (self, operation, request))
-        return forward_begin (self, operation, request->node, effects);
+        return forward_begin (self, operation, request->admin.node, effects);
     if (operation->op == OP_CHANGES && operation->user == NULL) /* A backup reads all keys. */
         follower_list_note (&self->followers, request, now_us);
     /* clang-format off */

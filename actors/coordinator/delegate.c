@@ -13,22 +13,23 @@ bool delegate_change (operation_t *operation, const request_t *request, uint64_t
 {
     message_t *message = message_new (MESSAGE_admin);
     admin_t *admin = &message->admin;
-    const admin_t factor = {
-        .n = (uint8_t) request->n, .regions = request->regions, .deciding = request->deciding};
+    const admin_t factor = {.n = (uint8_t) request->admin.n,
+                            .regions = request->admin.regions,
+                            .deciding = request->admin.deciding};
     codec_copy (&admin_schema, &factor, admin);
     admin->request = operation->id;
     admin->op = (uint8_t) operation->op;
     if (operation->deadline_us > now_us)
         admin->patience_ms = (uint32_t) ((operation->deadline_us - now_us) / 1000);
-    if (HAS (request, request, seed))
-        admin->seed = bytes_copy (request->seed.data, request->seed.size);
+    if (HAS_ADMIN (request, seed))
+        admin->seed = bytes_copy (request->admin.seed.data, request->admin.seed.size);
     admin->merge = HAS (request, request, merge) && request->merge;
-    if (HAS (request, request, action))
+    if (HAS_ADMIN (request, action))
         admin->frame = bytes_share (operation->request);
-    admin->cancel = request->cancel;
-    admin->replicated = HAS (request, request, replicated) && request->replicated;
-    if (HAS (request, request, node))
-        admin->node = bytes_copy (request->node.data, request->node.size);
+    admin->cancel = request->admin.cancel;
+    admin->replicated = HAS_ADMIN (request, replicated) && request->admin.replicated;
+    if (HAS_ADMIN (request, node))
+        admin->node = bytes_copy (request->admin.node.data, request->admin.node.size);
     effects_send_here (effects, ROLE_GOSSIP, &message);
     return false;
 }
@@ -71,12 +72,12 @@ bool delegate_send (operation_t *operation, const request_t *request, effects_t 
     delegated_t *delegated = &message->delegated;
     delegated->request = operation->id;
     delegated->op = (uint8_t) operation->op;
-    delegated->since = HAS (request, request, since) ? request->since : 0;
+    delegated->since = HAS_ADMIN (request, since) ? request->admin.since : 0;
     delegated->limit = HAS (request, request, limit) ? request->limit : EVENTS_COUNT;
     delegated->deadline_us = operation->deadline_us;
-    if (HAS (request, request, folder))
-        delegated->folder = bytes_copy (request->folder.data, request->folder.size);
-    delegated->watch = HAS (request, request, watch) && request->watch;
+    if (HAS_ADMIN (request, folder))
+        delegated->folder = bytes_copy (request->admin.folder.data, request->admin.folder.size);
+    delegated->watch = HAS_ADMIN (request, watch) && request->admin.watch;
     delegated->cursor = bytes_copy (request->cursor.data, request->cursor.size);
     bytes_t prefix = request->prefix;
     if (operation->op == OP_CHANGES) {

@@ -21,8 +21,8 @@ static listed_follower_t *s_place (follower_list_t *self, const request_t *reque
     listed_follower_t *oldest = self->items;
     for (size_t i = 0; i < LIMIT_FOLLOWERS_COUNT; i++) {
         listed_follower_t *entry = &self->items[i];
-        if (entry->name.size == 0 || (bytes_equal (entry->name, request->name) &&
-                                      bytes_equal (entry->folder, request->folder)))
+        if (entry->name.size == 0 || (bytes_equal (entry->name, request->admin.name) &&
+                                      bytes_equal (entry->folder, request->admin.folder)))
             return entry; /* The free entries come last. */
         oldest = entry->heard_us < oldest->heard_us ? entry : oldest;
     }
@@ -31,14 +31,15 @@ static listed_follower_t *s_place (follower_list_t *self, const request_t *reque
 
 void follower_list_note (follower_list_t *self, const request_t *request, uint64_t now_us)
 {
-    if (!HAS (request, request, name))
+    if (!HAS_ADMIN (request, name))
         return;
     listed_follower_t *entry = s_place (self, request);
     s_clear (entry);
-    *entry = (listed_follower_t){.name = bytes_copy (request->name.data, request->name.size),
-                                 .folder = bytes_copy (request->folder.data, request->folder.size),
-                                 .complete_ms = request->since,
-                                 .heard_us = now_us};
+    *entry = (listed_follower_t){
+        .name = bytes_copy (request->admin.name.data, request->admin.name.size),
+        .folder = bytes_copy (request->admin.folder.data, request->admin.folder.size),
+        .complete_ms = request->admin.since,
+        .heard_us = now_us};
 }
 
 follower_status_list_t follower_list_report (const follower_list_t *self, uint64_t time_ms,

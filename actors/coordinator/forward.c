@@ -7,9 +7,8 @@
 bool forward_is_needed (const coordinator_t *self, const operation_t *operation,
                         const request_t *request)
 {
-    return (operation->op == OP_STATUS || operation->op == OP_STATS) &&
-           HAS (request, request, node) &&
-           !bytes_equal (request->node, bytes_text (self->settings.name));
+    return (operation->op == OP_STATUS || operation->op == OP_STATS) && HAS_ADMIN (request, node) &&
+           !bytes_equal (request->admin.node, bytes_text (self->settings.name));
 }
 
 bool forward_begin (coordinator_t *self, operation_t *operation, bytes_t name, effects_t *effects)

@@ -96,7 +96,7 @@ static const char *s_hinders_change (coordinator_t *self, op_t op, const request
         self->former_us = now_us;
     if (former && (op == OP_USER || op == OP_SECRET))
         return "the secret is being changed, so this needs the new one";
-    if (op == OP_SECRET && bytes_equal (request->action, bytes_text ("check")) &&
+    if (op == OP_SECRET && bytes_equal (request->admin.action, bytes_text ("check")) &&
         self->former_us > 0 && now_us - self->former_us < FORMER_US)
         return "a client without a new token has asked within the last minute; give it one, or "
                "shut it out with --force";

@@ -127,7 +127,7 @@ static bool s_members (plan_t *self, const request_t *request, char *why, size_t
 {
     size_t known;
     const member_t *members = ring_members (self->ring, &known);
-    size_t most = known + request->join.count;
+    size_t most = known + request->admin.join.count;
     self->members.items = memory_new (most, sizeof *members);
     self->fates = memory_new (most, sizeof *self->fates);
     self->load = memory_new (most, sizeof *self->load);
@@ -139,13 +139,13 @@ static bool s_members (plan_t *self, const request_t *request, char *why, size_t
         self->fates[i] = members[i].state <= MEMBER_LEAVING ? FATE_STAYS : FATE_GONE;
     }
     self->members.count = known;
-    self->loses = request->lose.count > 0;
-    if (!s_depart (self, &request->lose, "lose", FATE_LOST, why, size) ||
-        !s_arrive (self, &request->join, why, size) ||
-        !s_depart (self, &request->leave, "leave", FATE_LEAVES, why, size))
+    self->loses = request->admin.lose.count > 0;
+    if (!s_depart (self, &request->admin.lose, "lose", FATE_LOST, why, size) ||
+        !s_arrive (self, &request->admin.join, why, size) ||
+        !s_depart (self, &request->admin.leave, "leave", FATE_LEAVES, why, size))
         return false;
-    if (request->leave.count > 0 && s_count_remaining (self) == 0)
-        return s_wrong (why, size, "leave", request->leave.items[0].name,
+    if (request->admin.leave.count > 0 && s_count_remaining (self) == 0)
+        return s_wrong (why, size, "leave", request->admin.leave.items[0].name,
                         "would have no member to hand its data to");
     return true;
 }
@@ -154,10 +154,10 @@ static bool s_replicas (plan_t *self, const request_t *request, char *why, size_
 {
     const char *wrong = NULL;
     self->wanted = replication_of (self->ring);
-    if (request->n > 0 || request->regions.count > 0)
-        wrong = replication_change (&self->wanted, (uint8_t) request->n, &request->regions,
-                                    &self->members);
-    wrong = wrong != NULL ? wrong : replication_choose (&self->wanted, request->deciding);
+    if (request->admin.n > 0 || request->admin.regions.count > 0)
+        wrong = replication_change (&self->wanted, (uint8_t) request->admin.n,
+                                    &request->admin.regions, &self->members);
+    wrong = wrong != NULL ? wrong : replication_choose (&self->wanted, request->admin.deciding);
     if (wrong != NULL)
         snprintf (why, size, "%s", wrong);
     return wrong == NULL;
@@ -175,9 +175,9 @@ static bool s_regions (plan_t *self, const request_t *request, char *why, size_t
 {
     bool served = false;
     assert (self->wanted.count <= LIMIT_REGIONS);
-    for (size_t i = 0; i < request->regions.count; i++)
-        if (!s_has_region (self, request->regions.items[i].name))
-            return s_wrong (why, size, "regions", request->regions.items[i].name,
+    for (size_t i = 0; i < request->admin.regions.count; i++)
+        if (!s_has_region (self, request->admin.regions.items[i].name))
+            return s_wrong (why, size, "regions", request->admin.regions.items[i].name,
                             "has no member; check the name, or start its nodes first");
     for (uint8_t k = 0; k < self->wanted.count; k++) {
         plan_region_t *region = &self->regions[k];

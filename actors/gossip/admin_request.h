@@ -16,7 +16,7 @@ typedef struct {
     uint64_t leave_request;
     uint64_t leave_version; /* the version of this node's row that records the leave */
     uint64_t deserted_us;   /* since when all members leave; 0: one stays */
-} admin_request_t;
+} pending_admin_t;
 
 /*  A request came from the coordinator here. */
 void admin_request_take (gossip_t *self, const message_t *message, effects_t *effects);

@@ -107,7 +107,7 @@ struct gossip {
     join_t join;
     join_merge_t merge;
     old_wait_t old;
-    admin_request_t admin;
+    pending_admin_t admin;
     removal_vote_t vote;
     removal_drain_t drain;
     placement_apply_t placement;

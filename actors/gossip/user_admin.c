@@ -17,7 +17,7 @@
 
 static bool s_asks (const request_t *request, const char *action)
 {
-    return bytes_equal (request->action, bytes_text (action));
+    return bytes_equal (request->admin.action, bytes_text (action));
 }
 
 /*  Sends the reply to the coordinator, and clears it. */
@@ -135,13 +135,13 @@ static const char *s_remove (gossip_t *self, bytes_t name, bool keeps_newest)
  *  With `replaces`, a user of this name has no token left, and is removed. */
 static const char *s_add (gossip_t *self, const request_t *request, bool replaces)
 {
-    user_row_t row = {.key = request->public_key,
-                      .user = hash_bytes (request->public_key),
-                      .name = request->name,
+    user_row_t row = {.key = request->admin.public_key,
+                      .user = hash_bytes (request->admin.public_key),
+                      .name = request->admin.name,
                       .prefixes = request->prefixes};
     size_t size = 0;
     while (row.role < USER_ROLES &&
-           !bytes_equal (request->role, bytes_text (user_role_name (row.role))))
+           !bytes_equal (request->admin.role, bytes_text (user_role_name (row.role))))
         row.role++;
     for (size_t i = 0; i < row.prefixes.count; i++)
         size += row.prefixes.items[i].bytes.size;
@@ -152,7 +152,7 @@ static const char *s_add (gossip_t *self, const request_t *request, bool replace
     if (size > LIMIT_PREFIXES_BYTES)
         return "prefixes: together they may have at most 512 bytes";
     if (replaces)
-        s_remove (self, request->name, false);
+        s_remove (self, request->admin.name, false);
     user_sync_write (self, row);
     return NULL;
 }
@@ -181,17 +181,18 @@ static const char *s_issue (gossip_t *self, const request_t *request)
 {
     const user_table_t *table = &self->users.table;
     const user_row_list_t tokens = user_table_tokens (table);
-    const user_row_t *named = NULL, *known = user_table_find (&tokens, request->public_key);
+    const user_row_t *named = NULL, *known = user_table_find (&tokens, request->admin.public_key);
     uint8_t key[LIMIT_PUBLIC_KEY_BYTES];
-    if (certificate_decode (request->public_key, key) != 0)
+    if (certificate_decode (request->admin.public_key, key) != 0)
         return "public_key: a key in Z85 is needed";
     if (known != NULL)
-        return bytes_equal (known->name, request->name) ? NULL : "public_key: another user has it";
+        return bytes_equal (known->name, request->admin.name) ? NULL
+                                                              : "public_key: another user has it";
     const char *limit = s_limit (&self->users);
     if (limit != NULL)
         return limit;
     for (size_t i = 0; i < tokens.count; i++) {
-        if (!bytes_equal (tokens.items[i].name, request->name))
+        if (!bytes_equal (tokens.items[i].name, request->admin.name))
             continue;
         if (named != NULL && named->user != tokens.items[i].user)
             return "two nodes have each added a user of this name; remove it, and add it again";
@@ -204,7 +205,7 @@ static const char *s_issue (gossip_t *self, const request_t *request)
     if (named == NULL)
         return NO_USER;
     user_row_t row = *s_newest (table, named);
-    row.key = request->public_key;
+    row.key = request->admin.public_key;
     row.serial++;
     user_sync_write (self, row);
     return NULL;
@@ -231,20 +232,20 @@ static const char *s_change_user (gossip_t *self, const request_t *request, effe
     bool issues = s_asks (request, "add") || s_asks (request, "rotate");
     if (!issues && !s_asks (request, "remove") && !s_asks (request, "remove_old"))
         return "action: add, rotate, remove, remove_old, list, export or import is needed";
-    if (!s_asks (request, "add") &&
-        (HAS (request, request, role) || HAS (request, request, prefixes)))
+    if (!s_asks (request, "add") && (HAS_ADMIN (request, role) || HAS (request, request, prefixes)))
         return "role, prefixes: only `add` takes them";
-    bool plain = request->name.size > 0;
-    for (size_t i = 0; i < request->name.size; i++)
-        plain = plain && request->name.data[i] > ' ' && request->name.data[i] <= '~';
+    bool plain = request->admin.name.size > 0;
+    for (size_t i = 0; i < request->admin.name.size; i++)
+        plain = plain && request->admin.name.data[i] > ' ' && request->admin.name.data[i] <= '~';
     if (!plain)
         return "name: ASCII letters, digits and punctuation are needed";
-    const char *refusal = issues ? s_issue (self, request)
-                                 : s_remove (self, request->name, s_asks (request, "remove_old"));
+    const char *refusal =
+        issues ? s_issue (self, request)
+               : s_remove (self, request->admin.name, s_asks (request, "remove_old"));
     if (refusal != NULL)
         return refusal;
     effects_log (effects, LEVEL_NOTICE, "an operator has changed the user %.*s: %.*s",
-                 HELLO_TEXT (request->name), HELLO_TEXT (request->action));
+                 HELLO_TEXT (request->admin.name), HELLO_TEXT (request->admin.action));
     user_sync_spread (self, effects);
     return NULL;
 }

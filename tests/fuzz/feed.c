@@ -187,8 +187,8 @@ static bytes_t s_run_named (feed_t *self, const schema_t *schema, const field_t 
         return bytes_copy (key.data, key.size);
     }
     if (s_is (field, "state"))
-        return schema == &request_schema ? s_text (feed_byte (self) % 2 ? "run" : "pause")
-                                         : feed_state (self);
+        return schema == &admin_request_schema ? s_text (feed_byte (self) % 2 ? "run" : "pause")
+                                               : feed_state (self);
     if (s_is (field, "op"))
         return s_text (self->op < OP_COUNT ? op_name ((op_t) self->op) : "none");
     if (s_is (field, "work")) {
@@ -338,22 +338,30 @@ static bool s_listed (const char *list, const char *name)
     return at != NULL && at[-1] == ' ' && at[strlen (name)] == ' ';
 }
 
+/*  The op's required fields in this record, and those of its optional ones that are in `has`. */
+static uint64_t s_choose_fields (const feed_t *self, const schema_t *schema, uint64_t has)
+{
+    uint64_t fields = 0;
+    for (size_t i = 0; i < schema->count; i++) {
+        const char *name = schema->fields[i].name;
+        bool there = s_listed (s_ops[self->op_row].must, name) ||
+                     (s_listed (s_ops[self->op_row].may, name) && (has >> i & 1));
+        fields |= (uint64_t) there << i;
+    }
+    return fields;
+}
+
 /*  Chooses the op, and which of the fields in `has` the request gets. */
 static uint64_t s_choose_op (feed_t *self, uint64_t has)
 {
     uint8_t choice = feed_byte (self);
     size_t row = choice < 200 ? choice % 6 : choice % OPS_COUNT;
-    uint64_t fields = 0;
     self->op = s_ops[row].op;
-    if (choice >= 248)
+    self->op_row = choice >= 248 ? OPS_COUNT : row;
+    if (self->op_row == OPS_COUNT)
         return has | 1;
-    for (size_t i = 0; i < request_schema.count; i++) {
-        const char *name = request_schema.fields[i].name;
-        bool there =
-            s_listed (s_ops[row].must, name) || (s_listed (s_ops[row].may, name) && (has >> i & 1));
-        fields |= (uint64_t) there << i;
-    }
-    return fields;
+    bool admin = s_choose_fields (self, &admin_request_schema, UINT64_MAX) != 0;
+    return s_choose_fields (self, &request_schema, has) | (admin ? CODEC_BIT (request, admin) : 0);
 }
 
 /* ---- records ---- */
@@ -405,6 +413,8 @@ static void s_fill (feed_t *self, const schema_t *schema, void *item)
         has = s_raw (self, (unsigned) (schema->count + 7) / 8);
     if (schema == &request_schema)
         has = s_choose_op (self, has);
+    else if (schema == &admin_request_schema && self->op_row < OPS_COUNT)
+        has = s_choose_fields (self, schema, has);
     for (size_t i = 0; i < schema->count; i++) {
         const field_t *field = &schema->fields[i];
         uint8_t *at = (uint8_t *) item + field->offset;

@@ -29,7 +29,8 @@ typedef struct {
     size_t states_count;
     bytes_t blobs[FEED_RUNS]; /* contexts that clients were given */
     size_t blobs_count;
-    unsigned op; /* of the request that is being filled */
+    unsigned op;   /* of the request that is being filled */
+    size_t op_row; /* its row in the table of ops; beyond the table: any fields */
     uint32_t partitions;
     uint8_t n;
     uint64_t clock_ms; /* of this node */

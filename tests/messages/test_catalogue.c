@@ -69,6 +69,14 @@ Test (catalogue, rows_are_sound)
                        field->name);
             bool nested = field->kind == KIND_LIST || field->kind == KIND_RECORD;
             cr_assert_eq (field->of != NULL, nested);
+            if (nested && field->of->flat) { /* Its names share one map with the record's own. */
+                cr_assert (field->kind == KIND_RECORD && schema->shape == SHAPE_MAP);
+                for (const field_t *in = field->of->fields;
+                     in < field->of->fields + field->of->count; in++)
+                    cr_assert_null (codec_field (schema, in->name, in->name_size, NULL), "%s",
+                                    in->name);
+                continue;
+            }
             size_t index;
             cr_assert_eq (codec_field (schema, field->name, strlen (field->name), &index), field,
                           "%s.%s stands twice", schema->name, field->name);

@@ -13,6 +13,9 @@
 #include "items.h"
 
 #include "messages/message.h"
+#include "messages/pack.h"
+#include "messages/skim.h"
+#include "messages/token.h"
 #include "store/record.h"
 
 #define LINE_BYTES (1u << 20)
@@ -58,9 +61,22 @@ static bool s_says (const char *text, const char *meant)
     return *text == '\0';
 }
 
+/*  The order of a map's pairs has no meaning. */
+static bool s_holds_pairs (const msgpack_object_map *now, const msgpack_object_map *then)
+{
+    size_t held = 0;
+    for (size_t i = 0; i < then->size; i++)
+        for (size_t j = 0; j < now->size; j++)
+            held += msgpack_object_equal (now->ptr[j].key, then->ptr[i].key) &&
+                    msgpack_object_equal (now->ptr[j].val, then->ptr[i].val);
+    return held == then->size && now->size == then->size;
+}
+
 /*  Whether an older reader gets the same values from `now` as from `then`. */
 static bool s_holds (const msgpack_object *now, const msgpack_object *then)
 {
+    if (now->type == MSGPACK_OBJECT_MAP && then->type == MSGPACK_OBJECT_MAP)
+        return s_holds_pairs (&now->via.map, &then->via.map);
     if (now->type != MSGPACK_OBJECT_ARRAY || then->type != MSGPACK_OBJECT_ARRAY)
         return msgpack_object_equal (*now, *then);
     bool holds = now->via.array.size >= then->via.array.size;
@@ -69,12 +85,43 @@ static bool s_holds (const msgpack_object *now, const msgpack_object *then)
     return holds;
 }
 
+/*  Prints a MAP record like codec_print, but in the order of the pairs in `bytes`. */
+static void s_print_pairs (const schema_t *schema, bytes_t bytes, buffer_t *text)
+{
+    msgpack_object head;
+    size_t at = token_read (bytes, 0, &head), prefix = strlen (schema->name) + strlen (" {");
+    void *item = memory_new (1, schema->size);
+    buffer_print (text, "%s {", schema->name);
+    for (size_t i = 0; i < head.via.map.size; i++) {
+        size_t size = skim_value (bytes, at);
+        size += skim_value (bytes, at + size);
+        buffer_t pair, line;
+        buffer_init (&pair, LINE_BYTES);
+        buffer_init (&line, LINE_BYTES);
+        pack_map (&pair, 1);
+        buffer_append (&pair, bytes.data + at, size);
+        cr_assert_eq (codec_decode (schema, buffer_view (&pair), item, NULL), 0);
+        codec_print (schema, item, &line);
+        buffer_print (text, "%s%.*s", i > 0 ? ", " : "", (int) (line.size - prefix - 1),
+                      (const char *) line.data + prefix);
+        codec_clear (schema, item);
+        buffer_clear (&pair);
+        buffer_clear (&line);
+        at += size;
+    }
+    buffer_print (text, "}");
+    free (item);
+}
+
 static void s_check (const schema_t *schema, const void *item, bytes_t then, bytes_t now,
                      const char *meant)
 {
     buffer_t text;
     buffer_init (&text, LINE_BYTES);
-    codec_print (schema, item, &text);
+    if (schema == &request_schema) /* Up to 0.7.0, its operators' fields stood among the others. */
+        s_print_pairs (schema, then, &text);
+    else
+        codec_print (schema, item, &text);
     buffer_append (&text, "", 1);
     cr_assert (s_says ((const char *) text.data, meant), "it says\n%s\nand said\n%s", text.data,
                meant);

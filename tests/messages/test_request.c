@@ -334,10 +334,10 @@ Test (request, nested_lists_of_each_length_are_kept)
         request_t request;
         char why[WHY_BYTES];
         cr_assert_eq (request_decode (input, &request, why, sizeof why), OP_PLAN, "%s", why);
-        cr_assert_eq (request.join.count, count);
+        cr_assert_eq (request.admin.join.count, count);
         for (unsigned i = 1; i <= count; i++)
-            cr_assert_eq (request.join.items[i - 1].weight, i);
-        cr_assert (bytes_equal (request.leave.items[1].name, bytes_text ("b")));
+            cr_assert_eq (request.admin.join.items[i - 1].weight, i);
+        cr_assert (bytes_equal (request.admin.leave.items[1].name, bytes_text ("b")));
         cr_assert_eq (request.timeout, 7);
         request_clear (&request);
         bytes_clear (&input);
@@ -353,15 +353,15 @@ Test (request, lists_of_a_plan_are_kept)
     request_t request;
     char why[WHY_BYTES];
     cr_assert_eq (request_decode (input, &request, why, sizeof why), OP_PLAN, "%s", why);
-    cr_assert (HAS (request, &request, join) && HAS (request, &request, leave) &&
-               HAS (request, &request, lose));
-    cr_assert_eq (request.join.count, 2);
-    cr_assert (bytes_equal (request.join.items[0].zone, bytes_text ("z")));
-    cr_assert_eq (request.join.items[0].weight, 2);
-    cr_assert_not (HAS (candidate, &request.join.items[1], weight));
-    cr_assert_eq (request.leave.count, 2);
-    cr_assert (bytes_equal (request.leave.items[1].name, bytes_text ("b")));
-    cr_assert_eq (request.lose.count, 0);
+    cr_assert (HAS_ADMIN (&request, join) && HAS_ADMIN (&request, leave) &&
+               HAS_ADMIN (&request, lose));
+    cr_assert_eq (request.admin.join.count, 2);
+    cr_assert (bytes_equal (request.admin.join.items[0].zone, bytes_text ("z")));
+    cr_assert_eq (request.admin.join.items[0].weight, 2);
+    cr_assert_not (HAS (candidate, &request.admin.join.items[1], weight));
+    cr_assert_eq (request.admin.leave.count, 2);
+    cr_assert (bytes_equal (request.admin.leave.items[1].name, bytes_text ("b")));
+    cr_assert_eq (request.admin.lose.count, 0);
     request_clear (&request);
     bytes_clear (&input);
 }
@@ -451,4 +451,31 @@ Test (request, mutations_are_refused_with_a_sentence_or_read)
         bytes_clear (&input);
     }
     cr_assert (accepted > 500 && accepted < 38000, "%zu accepted", accepted);
+}
+
+/*  The operators' fields have a record of their own, of which the wire shows nothing. */
+Test (request, operators_fields_stand_in_the_one_map)
+{
+    request_t request = {0};
+    GIVE (request, &request, op, bytes_text ("join"));
+    GIVE (request, &request, merge, true);
+    GIVE_ADMIN (&request, seed, bytes_text ("s"));
+    buffer_t sent;
+    buffer_init (&sent, 64);
+    cr_assert_eq (codec_encode (&request_schema, &request, &sent), 0);
+    cr_assert (bytes_equal (buffer_view (&sent),
+                            bytes_text ("\x83\xa2op\xa4join\xa4seed\xa1s\xa5merge\xc3")));
+    char why[LIMIT_SENTENCE_BYTES];
+    request_t read;
+    cr_assert_eq (request_decode (buffer_view (&sent), &read, why, sizeof why), OP_JOIN);
+    cr_assert (codec_equal (&request_schema, &read, &request));
+    buffer_clear (&sent);
+
+    bytes_t nested = bytes_text ("\x82\xa2op\xa4join\xa5\x61\x64min\x80");
+    cr_assert_eq (request_decode (nested, &read, why, sizeof why), OP_COUNT);
+    cr_assert_str_eq (why, "admin: `join` has no such field");
+    bytes_t twice = bytes_text ("\x83\xa2op\xa4join\xa4seed\xa1s\xa4seed\xa1s");
+    cr_assert_eq (request_decode (twice, &read, why, sizeof why), OP_COUNT);
+    cr_assert_str_eq (why, "seed: it is given twice");
+    cr_assert_eq (codec_decode (&request_schema, twice, &read, NULL), -1);
 }

@@ -53,7 +53,7 @@ void contact_ask_through (contact_t *self, const options_t *options, const char 
     request_t request = {0};
     free (self->endpoint);
     self->endpoint = memory_string (member);
-    GIVE (request, &request, node, bytes_text (self->endpoint));
+    GIVE_ADMIN (&request, node, bytes_text (self->endpoint));
     if (self->client || s_attach (self, connect_cluster (options)))
         contact_ask (self, op, &request, timeout_ms);
 }

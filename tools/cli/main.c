@@ -83,7 +83,7 @@ static bool s_lacks_right (const command_t *command, const options_t *options)
         !strchr (options->endpoints, ' '))
         return false;
     request_t request = {0};
-    GIVE (request, &request, action, bytes_text ("list"));
+    GIVE_ADMIN (&request, action, bytes_text ("list"));
     cw_client_t *client = connect_cluster (options);
     bool lacks = client && answer_ask (NULL, client, "user", &request) == CW_FORBIDDEN;
     if (lacks && call_reason (client) == REASON_UNKNOWN_TOKEN)

@@ -7,8 +7,8 @@
 static void s_set (rig_t *rig, const char *work, const char *state)
 {
     request_t request = rig_request ("background");
-    GIVE (request, &request, work, bytes_text (work));
-    GIVE (request, &request, state, bytes_text (state));
+    GIVE_ADMIN (&request, work, bytes_text (work));
+    GIVE_ADMIN (&request, state, bytes_text (state));
     rig_ask (rig, &request);
 }
 
@@ -303,7 +303,7 @@ Test (background, words_that_it_does_not_know_name_their_field)
         cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_allowance), 0);
     }
     request_t request = rig_request ("background");
-    GIVE (request, &request, work, bytes_text ("all"));
+    GIVE_ADMIN (&request, work, bytes_text ("all"));
     rig_ask (&rig, &request);
     rig_failure (&rig, "bad_request");
     rig_close (&rig);
@@ -419,7 +419,7 @@ Test (background, a_new_rate_holds_at_once_and_resumes_nothing)
     rig_open (&rig, 2, 1, 1);
     s_set (&rig, "hints", "pause");
     request_t request = rig_request ("background");
-    GIVE (request, &request, rate, 7000000);
+    GIVE_ADMIN (&request, rate, 7000000);
     rig_ask (&rig, &request);
     cr_assert_eq (s_allowed (&rig).rate, 7000000);
     cr_assert (s_allowed (&rig).hints_paused);

@@ -224,8 +224,8 @@ Test (coordinator, operators_wishes_are_gossips_to_decide)
             rig_outside (&rig, false);
         request_t join = rig_request ("join"), leave = rig_request ("leave"),
                   remove = rig_request ("remove");
-        GIVE (request, &join, seed, bytes_text ("tcp://127.0.0.1:7"));
-        GIVE (request, &remove, node, bytes_text ("node9"));
+        GIVE_ADMIN (&join, seed, bytes_text ("tcp://127.0.0.1:7"));
+        GIVE_ADMIN (&remove, node, bytes_text ("node9"));
         request_t *const requests[] = {&join, &leave, &remove};
         static const op_t ops[] = {OP_JOIN, OP_LEAVE, OP_REMOVE};
         for (size_t i = 0; i < 3; i++)
@@ -236,8 +236,10 @@ Test (coordinator, operators_wishes_are_gossips_to_decide)
                 cr_assert_eq (effect->to.role, ROLE_GOSSIP);
                 const admin_t *admin = &effect->message->admin;
                 cr_assert_eq (admin->op, ops[i]);
-                cr_assert (bytes_equal (admin->seed, i == 0 ? join.seed : bytes_view (NULL, 0)));
-                cr_assert (bytes_equal (admin->node, i == 2 ? remove.node : bytes_view (NULL, 0)));
+                cr_assert (
+                    bytes_equal (admin->seed, i == 0 ? join.admin.seed : bytes_view (NULL, 0)));
+                cr_assert (
+                    bytes_equal (admin->node, i == 2 ? remove.admin.node : bytes_view (NULL, 0)));
                 if (well) {
                     error_reply_t done;
                     rig_decided (&rig, STATUS_OK, "");

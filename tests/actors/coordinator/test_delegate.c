@@ -32,7 +32,7 @@ Test (delegated, events_are_the_monitors)
     delegated_t delegated = s_ask (&rig, &request, ROLE_MONITOR);
     cr_assert_eq (delegated.since, 0);
     cr_assert_eq (delegated.limit, 1000);
-    GIVE (request, &request, since, 5);
+    GIVE_ADMIN (&request, since, 5);
     GIVE (request, &request, limit, 7);
     delegated = s_ask (&rig, &request, ROLE_MONITOR);
     cr_assert_eq (delegated.since, 5);
@@ -50,7 +50,7 @@ Test (delegated, a_backup_is_the_checkpointers)
     rig_t rig;
     rig_open (&rig, 1, 1, 1);
     request_t request = rig_request ("backup");
-    GIVE (request, &request, folder, bytes_text ("/copy"));
+    GIVE_ADMIN (&request, folder, bytes_text ("/copy"));
     delegated_t delegated = s_ask (&rig, &request, ROLE_CHECKPOINTER);
     s_answer (&rig, delegated.request, STATUS_OK);
     backup_reply_t reply;
@@ -69,7 +69,7 @@ Test (delegated, a_client_does_not_wait_for_ever)
     rig_t rig;
     rig_open (&rig, 1, 1, 1);
     request_t request = rig_request ("backup");
-    GIVE (request, &request, folder, bytes_text ("/copy"));
+    GIVE_ADMIN (&request, folder, bytes_text ("/copy"));
     uint64_t asked = s_ask (&rig, &request, ROLE_CHECKPOINTER).request;
     rig_wait (&rig, rig.drive.now_us);
     rig_failure (&rig, "timeout");

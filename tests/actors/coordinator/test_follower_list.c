@@ -11,9 +11,9 @@ static void s_note (follower_list_t *list, const char *folder, uint64_t complete
                     uint64_t now_us)
 {
     request_t request = {0};
-    GIVE (request, &request, name, bytes_text ("host"));
-    GIVE (request, &request, folder, bytes_text (folder));
-    GIVE (request, &request, since, complete_ms);
+    GIVE_ADMIN (&request, name, bytes_text ("host"));
+    GIVE_ADMIN (&request, folder, bytes_text (folder));
+    GIVE_ADMIN (&request, since, complete_ms);
     follower_list_note (list, &request, now_us);
 }
 

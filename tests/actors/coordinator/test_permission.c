@@ -47,10 +47,10 @@ static request_t s_wish (const char *op)
 {
     request_t request = rig_request (op);
     if (strcmp (op, "remove") == 0)
-        GIVE (request, &request, node, bytes_text ("node2"));
+        GIVE_ADMIN (&request, node, bytes_text ("node2"));
     if (strcmp (op, "background") == 0) {
-        GIVE (request, &request, work, bytes_text ("all"));
-        GIVE (request, &request, state, bytes_text ("pause"));
+        GIVE_ADMIN (&request, work, bytes_text ("all"));
+        GIVE_ADMIN (&request, state, bytes_text ("pause"));
     }
     return request;
 }

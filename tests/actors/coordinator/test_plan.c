@@ -52,7 +52,7 @@ static void s_open (desk_t *self, size_t count, uint8_t n, size_t zones)
 
 static void s_join (desk_t *self, const char *name, const char *zone, double weight)
 {
-    candidate_list_t *list = &self->request.join;
+    candidate_list_t *list = &self->request.admin.join;
     list->items = memory_grow (list->items, list->count, sizeof *list->items);
     candidate_t *candidate = &list->items[list->count++];
     memset (candidate, 0, sizeof *candidate);
@@ -189,7 +189,7 @@ Test (plan, a_node_that_leaves_hands_over_all_that_it_has)
     s_open (&desk, 4, 3, 0);
     s_plan (&desk);
     int64_t held = s_load (&desk, "node2");
-    s_name (&desk.request.leave, "node2");
+    s_name (&desk.request.admin.leave, "node2");
     s_plan (&desk);
     s_quiet (&desk);
     cr_assert_eq (desk.planned.moves, (uint64_t) held);
@@ -202,7 +202,7 @@ Test (plan, a_lost_node_is_replaced_in_one_plan)
 {
     desk_t desk;
     s_open (&desk, 5, 3, 0);
-    s_name (&desk.request.lose, "node3");
+    s_name (&desk.request.admin.lose, "node3");
     s_join (&desk, "node3", NULL, 0);
     s_plan (&desk);
     cr_assert_gt (s_load (&desk, "node3"), 30);
@@ -233,15 +233,15 @@ Test (plan, one_of_three_lost_is_below_w_of_three_until_it_is_rebuilt)
     desk.settings.w = 3;
     s_plan (&desk);
     int64_t held = s_load (&desk, "node4");
-    s_name (&desk.request.lose, "node4");
+    s_name (&desk.request.admin.lose, "node4");
     s_plan (&desk);
     cr_assert_eq (desk.planned.below_w, (uint64_t) held);
     cr_assert_eq (desk.planned.below_r, 0);
     cr_assert_eq (desk.planned.lost, 0);
     cr_assert_eq (desk.planned.moves, (uint64_t) held);
-    s_name (&desk.request.leave, "node4");
+    s_name (&desk.request.admin.leave, "node4");
     cr_assert_not (s_try (&desk));
-    desk.request.lose.count = 0;
+    desk.request.admin.lose.count = 0;
     s_plan (&desk);
     cr_assert_eq (desk.planned.below_w, 0, "it hands over");
     s_close (&desk);
@@ -251,8 +251,8 @@ Test (plan, all_owners_lost_is_a_partition_lost)
 {
     desk_t desk;
     s_open (&desk, 5, 2, 0);
-    s_name (&desk.request.lose, "node1");
-    s_name (&desk.request.lose, "node2");
+    s_name (&desk.request.admin.lose, "node1");
+    s_name (&desk.request.admin.lose, "node2");
     s_plan (&desk);
     uint64_t both = 0, one = 0;
     const slot_list_t *slots = &desk.snapshot->snapshot.slots;
@@ -272,8 +272,8 @@ Test (plan, all_members_lost_is_everything_lost)
 {
     desk_t desk;
     s_open (&desk, 2, 2, 0);
-    s_name (&desk.request.lose, "node1");
-    s_name (&desk.request.lose, "node2");
+    s_name (&desk.request.admin.lose, "node1");
+    s_name (&desk.request.admin.lose, "node2");
     s_plan (&desk);
     cr_assert_eq (desk.planned.lost, PARTITIONS);
     cr_assert_eq (desk.planned.below_r, PARTITIONS);
@@ -291,7 +291,7 @@ Test (plan, an_owner_that_is_rebuilt_saves_no_partition_and_reads_none)
     slots->items[0].phase = slots->items[1].phase = SLOT_REBUILD;
     char whole[] = "node0";
     whole[4] = (char) ('0' + slots->items[2].owner);
-    s_name (&desk.request.lose, whole);
+    s_name (&desk.request.admin.lose, whole);
     s_plan (&desk);
     cr_assert_eq (desk.planned.lost, 1);
     cr_assert_eq (desk.planned.below_r, 1);
@@ -309,7 +309,7 @@ Test (plan, who_is_not_reached_counts_as_down)
     cr_assert_eq (desk.planned.below_r, 0);
     cr_assert (s_warns (&desk, "unreachable now"));
     cr_assert (s_warns (&desk, "node2"));
-    s_name (&desk.request.lose, "node3");
+    s_name (&desk.request.admin.lose, "node3");
     s_plan (&desk);
     cr_assert_eq (desk.planned.below_r, PARTITIONS);
     cr_assert_eq (desk.planned.lost, 0);
@@ -324,7 +324,7 @@ Test (plan, of_two_with_one_name_the_dead_one_is_lost)
     second->reachable = false;
     bytes_clear (&second->name);
     second->name = bytes_copy ("node1", 5);
-    s_name (&desk.request.lose, "node1");
+    s_name (&desk.request.admin.lose, "node1");
     s_plan (&desk);
     cr_assert_eq (desk.planned.below_r, 0, "the living one and node3 answer");
     s_close (&desk);
@@ -336,12 +336,12 @@ Test (plan, a_leave_below_n_r_and_w_is_told)
 {
     desk_t desk;
     s_open (&desk, 3, 3, 0);
-    s_name (&desk.request.leave, "node1");
+    s_name (&desk.request.admin.leave, "node1");
     s_plan (&desk);
     cr_assert (s_warns (&desk, "fewer members (2) than n = 3"));
     cr_assert_not (s_warns (&desk, "than r ="));
     cr_assert_eq (desk.planned.moves, 0, "both have all already");
-    s_name (&desk.request.leave, "node2");
+    s_name (&desk.request.admin.leave, "node2");
     s_plan (&desk);
     cr_assert (s_warns (&desk, "fewer members (1) than r = 2"));
     cr_assert (s_warns (&desk, "fewer members (1) than w = 2"));
@@ -355,11 +355,11 @@ Test (plan, zones_that_do_not_suffice_are_told)
     s_open (&desk, 6, 3, 3);
     s_plan (&desk);
     s_quiet (&desk);
-    s_name (&desk.request.leave, "node3");
+    s_name (&desk.request.admin.leave, "node3");
     s_plan (&desk);
     cr_assert_not (s_warns (&desk, "share a zone"), "z2 has another node");
     cr_assert (s_warns (&desk, "the weight of node1, node2, node4 and 1 more"));
-    s_name (&desk.request.leave, "node6");
+    s_name (&desk.request.admin.leave, "node6");
     s_plan (&desk);
     cr_assert (s_warns (&desk, "fewer zones (2) than n = 3"));
     cr_assert (s_warns (&desk, "replicas would share a zone: 64"));
@@ -385,13 +385,13 @@ Test (plan, a_disk_without_room_is_told)
     desk_t desk;
     s_open (&desk, 4, 3, 0);
     desk.disk = (plan_disk_t){.bytes = 48ull << 30, .room = (300ull << 20)};
-    s_name (&desk.request.leave, "node4");
+    s_name (&desk.request.admin.leave, "node4");
     s_plan (&desk);
     cr_assert (s_warns (&desk, "disk space is short on this node"));
     desk.disk.room = 0; /* not known yet */
     s_plan (&desk);
     s_quiet (&desk);
-    desk.request.leave.items[0].name = bytes_text ("node1");
+    desk.request.admin.leave.items[0].name = bytes_text ("node1");
     desk.disk.low = true;
     s_plan (&desk);
     s_quiet (&desk);
@@ -428,15 +428,15 @@ Test (plan, names_that_do_not_fit_are_refused)
 {
     desk_t desk;
     s_open (&desk, 2, 3, 0);
-    s_name (&desk.request.leave, "node3");
+    s_name (&desk.request.admin.leave, "node3");
     s_refused (&desk, "leave: node3 is not a member");
-    s_name (&desk.request.lose, "node");
+    s_name (&desk.request.admin.lose, "node");
     s_refused (&desk, "lose: node is not a member");
-    s_name (&desk.request.lose, "node1");
-    s_name (&desk.request.lose, "node1");
+    s_name (&desk.request.admin.lose, "node1");
+    s_name (&desk.request.admin.lose, "node1");
     s_refused (&desk, "lose: node1 is named twice");
-    s_name (&desk.request.lose, "node1");
-    s_name (&desk.request.leave, "node1");
+    s_name (&desk.request.admin.lose, "node1");
+    s_name (&desk.request.admin.leave, "node1");
     s_refused (&desk, "leave: node1 is named twice");
     s_join (&desk, "node2", NULL, 0);
     s_refused (&desk, "join: node2 is a member already");
@@ -444,13 +444,13 @@ Test (plan, names_that_do_not_fit_are_refused)
     s_join (&desk, "node3", "z", 2);
     s_refused (&desk, "join: node3 is named twice");
     s_join (&desk, "node3", NULL, 0);
-    s_name (&desk.request.leave, "node3");
+    s_name (&desk.request.admin.leave, "node3");
     s_refused (&desk, "leave: node3 is not a member");
-    s_name (&desk.request.leave, "node1");
-    s_name (&desk.request.leave, "node2");
+    s_name (&desk.request.admin.leave, "node1");
+    s_name (&desk.request.admin.leave, "node2");
     s_refused (&desk, "leave: node1 would have no member");
     desk.snapshot->snapshot.members.items[1].state = MEMBER_REMOVED;
-    s_name (&desk.request.leave, "node2");
+    s_name (&desk.request.admin.leave, "node2");
     s_refused (&desk, "leave: node2 is not a member");
     s_join (&desk, "node2", NULL, 0);
     s_plan (&desk);

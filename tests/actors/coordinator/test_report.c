@@ -83,7 +83,7 @@ Test (report, a_plan_is_made_of_the_ring_and_of_what_is_here)
     rig_outside (&rig, false);
     label_t name = {.name = bytes_text ("node1")};
     request_t plan = rig_request ("plan");
-    GIVE (request, &plan, lose, (label_list_t){.items = &name, .count = 1});
+    GIVE_ADMIN (&plan, lose, (label_list_t){.items = &name, .count = 1});
     rig_ask (&rig, &plan);
     rig_failure (&rig, "unavailable"); /* no member */
     rig_ring (&rig, 3, 0);
@@ -100,8 +100,8 @@ Test (report, a_plan_is_made_of_the_ring_and_of_what_is_here)
     candidate_t node = {0};
     GIVE (candidate, &node, name, bytes_text ("node4"));
     request_t replace = rig_request ("plan");
-    GIVE (request, &replace, lose, (label_list_t){.items = &name, .count = 1});
-    GIVE (request, &replace, join, (candidate_list_t){.items = &node, .count = 1});
+    GIVE_ADMIN (&replace, lose, (label_list_t){.items = &name, .count = 1});
+    GIVE_ADMIN (&replace, join, (candidate_list_t){.items = &node, .count = 1});
     rig_ask (&rig, &replace);
     rig_reply (&rig, &plan_reply_schema, &planned, "ok");
     cr_assert_eq (planned.moves, 4);

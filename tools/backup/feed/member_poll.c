@@ -147,8 +147,8 @@ static void s_introduce (const member_poll_t *self, callee_t *member)
 {
     if (self->name.size == 0 || !HAS (status_reply, &member->contact.answer.status, followers))
         return;
-    GIVE (request, &member->request, name, bytes_lend (self->name));
-    GIVE (request, &member->request, folder, bytes_lend (self->folder));
+    GIVE_ADMIN (&member->request, name, bytes_lend (self->name));
+    GIVE_ADMIN (&member->request, folder, bytes_lend (self->folder));
 }
 
 static cw_status_t s_update_view (member_poll_t *self, uint32_t wait_ms)
@@ -208,8 +208,8 @@ static cw_status_t s_ask_changes (member_poll_t *self, tracker_t *tracker, bytes
         const uint8_t *cursor = tracker_member (tracker, members[i]->name)->cursor;
         GIVE (request, &members[i]->request, cursor, bytes_view (cursor, LIMIT_CURSOR_BYTES));
         GIVE (request, &members[i]->request, prefix, bytes_lend (prefix));
-        if (HAS (request, &members[i]->request, name))
-            GIVE (request, &members[i]->request, since, self->complete_ms);
+        if (HAS_ADMIN (&members[i]->request, name))
+            GIVE_ADMIN (&members[i]->request, since, self->complete_ms);
     }
     bool more = true;
     for (unsigned pages = 0; more && pages < PAGES_COUNT; pages++) {

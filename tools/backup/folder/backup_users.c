@@ -13,7 +13,7 @@
 static cw_status_t s_ask (answer_t *answer, cw_client_t *client, const char *action, bytes_t rows)
 {
     request_t request = {0};
-    GIVE (request, &request, action, bytes_text (action));
+    GIVE_ADMIN (&request, action, bytes_text (action));
     if (rows.size > 0)
         GIVE (request, &request, object, rows);
     return answer_ask (answer, client, "user", &request);

@@ -29,7 +29,7 @@ static cw_status_t s_watch (answer_t *answer, cw_client_t *client, const char *o
                             const uint8_t *percent, const char *unit, size_t total)
 {
     request_t request = {0};
-    GIVE (request, &request, watch, true);
+    GIVE_ADMIN (&request, watch, true);
     progress_bar_t bar;
     progress_bar_begin (&bar, unit, total);
     cw_status_t status = CW_OK;

@@ -79,7 +79,7 @@ static command_exit_t s_look (leaving_t *leaving, cw_client_t *client)
 static command_exit_t s_cancel (const options_t *options, cw_client_t *client)
 {
     request_t request = {0};
-    GIVE (request, &request, cancel, true);
+    GIVE_ADMIN (&request, cancel, true);
     cw_status_t status = answer_ask (NULL, client, "leave", &request);
     if (status != CW_OK)
         return command_fail (client, status);

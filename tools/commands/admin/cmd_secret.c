@@ -22,7 +22,7 @@ static command_exit_t s_ask (const options_t *options, const member_status_t *me
     one.endpoints = print_text (member->client, false);
     one.spare = spare;
     if (action)
-        GIVE (request, &request, action, bytes_text (action));
+        GIVE_ADMIN (&request, action, bytes_text (action));
     cw_client_t *client = connect_member (&one, one.endpoints, one.server_keys, one.timeout_ms);
     command_exit_t result = client ? command_ask (answer, client, op, &request)
                                    : command_fail_reply ("a member has no endpoint");

@@ -138,8 +138,9 @@ static command_exit_t s_change (const options_t *options, cw_client_t *client,
     json_t *pending = s_report_pending (
         options, &answer.user, "has not confirmed the change; it follows when it reaches a member");
     if (options->json)
-        print_json_line (json_pack ("{s:o,s:s*,s:O}", "name", print_json_bytes (request->name),
-                                    "token", token, "pending", pending),
+        print_json_line (json_pack ("{s:o,s:s*,s:O}", "name",
+                                    print_json_bytes (request->admin.name), "token", token,
+                                    "pending", pending),
                          stdout, 2);
     else if (token)
         puts (token);
@@ -185,7 +186,7 @@ static command_exit_t s_issue (const options_t *options, cw_client_t *client, re
         return result;
     crypto_box_keypair (pair.public_key, pair.secret_key);
     certificate_encode (pair.public_key, key);
-    GIVE (request, &request, public_key, bytes_text (key));
+    GIVE_ADMIN (&request, public_key, bytes_text (key));
     char *token = s_token (&answer.status, options->server_keys->public_key, pair.secret_key);
     if (answer.status.members.count > 0)
         result = s_change (options, client, &request, token);
@@ -214,7 +215,7 @@ static command_exit_t s_add (const options_t *options, cw_client_t *client, requ
                        : options_given (options, "--monitor")   ? "monitor"
                        : options_given (options, "--read-only") ? "read"
                                                                 : "write";
-    GIVE (request, &request, role, bytes_text (role));
+    GIVE_ADMIN (&request, role, bytes_text (role));
     GIVE (request, &request, prefixes, prefixes);
     return s_issue (options, client, request);
 }
@@ -228,11 +229,12 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
             ". If the cluster is still open, see security.md");
         return COMMAND_REFUSED;
     }
-    GIVE (request, &request, action,
-          bytes_text (options_given (options, "--old") ? "remove_old" : options->arguments[0]));
+    GIVE_ADMIN (
+        &request, action,
+        bytes_text (options_given (options, "--old") ? "remove_old" : options->arguments[0]));
     if (s_does (options, "list"))
         return s_list (options, client, &request);
-    GIVE (request, &request, name, bytes_text (options->arguments[1]));
+    GIVE_ADMIN (&request, name, bytes_text (options->arguments[1]));
     if (s_does (options, "remove"))
         return s_change (options, client, &request, NULL);
     return (s_does (options, "add") ? s_add : s_issue) (options, client, request);

@@ -27,7 +27,7 @@ static const char *s_parse_regions (request_t *self, const char *const *words, s
     if (count > LIMIT_REGIONS)
         return "at most 3 regions can be named";
     region_replicas_list_t list = {.items = memory_new (count, sizeof *list.items), .count = count};
-    GIVE (request, self, regions, list);
+    GIVE_ADMIN (self, regions, list);
     for (size_t i = 0; i < count; i++) {
         const char *sign = strrchr (words[i], '=');
         size_t size = sign ? (size_t) (sign - words[i]) : 0;
@@ -46,7 +46,7 @@ const char *replicas_request_parse (request_t *self, const char *const *words, s
         return s_parse_regions (self, words, count);
     if (count != 1 || s_number (words[0]) < 1)
         return "N must be one number from 1 to 7";
-    GIVE (request, self, n, (uint32_t) s_number (words[0]));
+    GIVE_ADMIN (self, n, (uint32_t) s_number (words[0]));
     return NULL;
 }
 
@@ -57,7 +57,7 @@ const char *replicas_request_read (request_t *self, const options_t *options, si
         (deciding != NULL && (deciding[0] == 0 || strlen (deciding) > LIMIT_NAME_BYTES)))
         return "--deciding takes the name of one region";
     if (deciding != NULL)
-        GIVE (request, self, deciding, bytes_text (deciding));
+        GIVE_ADMIN (self, deciding, bytes_text (deciding));
     if (options->count == first)
         return NULL;
     return replicas_request_parse (self, options->arguments + first, options->count - first);
@@ -77,9 +77,9 @@ static const region_status_t *s_away (const request_t *self, const status_reply_
     for (size_t i = 0; i < status->regions.count; i++) {
         const region_status_t *region = &status->regions.items[i];
         bool empties = false;
-        for (size_t k = 0; k < self->regions.count; k++)
-            empties |= self->regions.items[k].n == 0 &&
-                       bytes_equal (self->regions.items[k].name, region->name);
+        for (size_t k = 0; k < self->admin.regions.count; k++)
+            empties |= self->admin.regions.items[k].n == 0 &&
+                       bytes_equal (self->admin.regions.items[k].name, region->name);
         if (region_report_is_away (region) && !empties)
             return region;
     }
@@ -120,16 +120,17 @@ cw_status_t replicas_request_admit (cw_client_t *client, const request_t *self, 
 
 bool replicas_request_holds (const request_t *self, const status_reply_t *status)
 {
-    bool holds = self->n == 0 || status->regions.count > 0 || status->replicas == self->n;
-    for (size_t i = 0; i < status->regions.count && self->n > 0; i++)
-        holds &=
-            status->regions.items[i].replicas == 0 || status->regions.items[i].replicas == self->n;
-    for (size_t i = 0; i < self->regions.count; i++) {
-        const region_replicas_t *wanted = &self->regions.items[i];
+    bool holds =
+        self->admin.n == 0 || status->regions.count > 0 || status->replicas == self->admin.n;
+    for (size_t i = 0; i < status->regions.count && self->admin.n > 0; i++)
+        holds &= status->regions.items[i].replicas == 0 ||
+                 status->regions.items[i].replicas == self->admin.n;
+    for (size_t i = 0; i < self->admin.regions.count; i++) {
+        const region_replicas_t *wanted = &self->admin.regions.items[i];
         const region_status_t *region = region_report_find (status, wanted->name);
         bool only = status->regions.count == 0 && region_id (wanted->name) == 0;
         holds &= wanted->n == (region ? region->replicas : only ? status->replicas : 0);
     }
-    const region_status_t *deciding = region_report_find (status, self->deciding);
+    const region_status_t *deciding = region_report_find (status, self->admin.deciding);
     return holds && (deciding == NULL || deciding->chosen);
 }

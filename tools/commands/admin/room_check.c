@@ -96,7 +96,7 @@ static json_t *s_plan (cw_client_t *client, const status_reply_t *view, const re
     request_t leave = {0};
     label_t own = {.name = view->node};
     const label_list_t names = {.items = &own, .count = 1};
-    GIVE (request, &leave, leave, names);
+    GIVE_ADMIN (&leave, leave, names);
     bool made = answer_ask (&answer, client, "plan", change ? change : &leave) == CW_OK;
     json_t *plan = made ? print_json (answer.frame) : NULL;
     answer_clear (&answer);

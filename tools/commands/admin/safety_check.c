@@ -110,9 +110,9 @@ static cw_status_t s_ask (safety_check_t *self, cw_client_t *client, const statu
     request_t request = {0};
     const label_list_t names = {&(label_t){.name = bytes_text (self->name)}, 1};
     if (self->leaves)
-        GIVE (request, &request, leave, names);
+        GIVE_ADMIN (&request, leave, names);
     else
-        GIVE (request, &request, lose, names);
+        GIVE_ADMIN (&request, lose, names);
     cw_status_t status = answer_ask (&self->forecast, client, "plan", &request);
     if (status != CW_OK)
         return status;

@@ -293,7 +293,7 @@ command_exit_t transfer_wait_replicas (const options_t *options, cw_client_t *cl
     }
     free (said);
     s_close (&self);
-    if (lost && (wanted->regions.count > 0 || wanted->deciding.size > 0))
+    if (lost && (wanted->admin.regions.count > 0 || wanted->admin.deciding.size > 0))
         command_say ("the cluster is set to other numbers, which `cartwheel replicas` shows; "
                      "repeat the command to set these again");
     else if (lost)

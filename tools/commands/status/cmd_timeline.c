@@ -89,7 +89,7 @@ static command_exit_t s_ask (timeline_t *self, const status_reply_t *view, const
         uint64_t now_ms = member->contact.answer.stats.time, since_ms = 0;
         if (since)
             event_time (since, member->answered ? now_ms : timestamp_now_ms (), &since_ms);
-        GIVE (request, &member->request, since, since_ms);
+        GIVE_ADMIN (&member->request, since, since_ms);
         GIVE (request, &member->request, limit, LIMIT_KEYS_COUNT);
         member->skipped = false;
     }

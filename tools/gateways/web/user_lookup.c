@@ -10,7 +10,7 @@ static void s_run (task_t *task, cw_client_t *client)
     exchange_t *exchange = (exchange_t *) task;
     answer_t answer;
     request_t request = {0};
-    GIVE (request, &request, action, bytes_text ("list"));
+    GIVE_ADMIN (&request, action, bytes_text ("list"));
     exchange->order.call.status = answer_ask (&answer, client, "user", &request);
     multiplexer_keep_error (&exchange->order, client);
     if (exchange->order.call.status != CW_OK)

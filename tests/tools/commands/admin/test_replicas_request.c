@@ -18,11 +18,11 @@ static void s_parse (const char *const *words)
     if (replicas_request_parse (&request, words, count))
         cases_note ("refused");
     else {
-        if (HAS (request, &request, n))
-            cases_note ("%" PRIu32 " ", request.n);
-        for (size_t i = 0; i < request.regions.count; i++)
-            cases_note ("%.*s:%u ", SHOWN (request.regions.items[i].name),
-                        request.regions.items[i].n);
+        if (HAS_ADMIN (&request, n))
+            cases_note ("%" PRIu32 " ", request.admin.n);
+        for (size_t i = 0; i < request.admin.regions.count; i++)
+            cases_note ("%.*s:%u ", SHOWN (request.admin.regions.items[i].name),
+                        request.admin.regions.items[i].n);
         cases_note ("%s", replicas_request_holds (&request, &plain) ? "plain " : "");
         cases_note ("%s", replicas_request_holds (&request, &split) ? "split" : "");
     }
