@@ -345,6 +345,17 @@ static uint64_t s_mark_hlc (const changer_t *changer, const object_t *local)
     return hlc_next (0, newest > changer->hlc ? newest : changer->hlc);
 }
 
+/*  A delete of the key may name the last fields, to say that only those were removed. */
+static void s_leave_traces (const applying_t *self, const object_t *local, object_t *result)
+{
+    if (!self->whole || self->count > 1 + COUNTER_MARK_TRACES_COUNT || object_live (result) > 0)
+        return;
+    for (const step_t *step = self->steps; step < self->steps + self->count; step++)
+        if (step->edit.field.size > 0)
+            counter_mark_leave_trace (result, step->edit.field, s_dot (self),
+                                      s_mark_hlc (self->changer, local));
+}
+
 bool changes_apply (const changes_t *changes, const changer_t *changer, const object_t *local,
                     object_t *result)
 {
@@ -383,6 +394,7 @@ bool changes_apply (const changes_t *changes, const changer_t *changer, const ob
     s_sort_in (siblings, kept);
     counter_mark_leave (result, &(marking_t){changer->shares, s_goes, &self, changer->dots,
                                              s_mark_hlc (changer, local)});
+    s_leave_traces (&self, local, result);
     free (self.steps);
     return fits;
 }

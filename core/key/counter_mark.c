@@ -126,6 +126,19 @@ sibling_t counter_mark_make (const read_share_t *read, dot_t dot, uint64_t hlc)
                        .field = bytes_lend (read->field)};
 }
 
+void counter_mark_leave_trace (object_t *object, bytes_t field, dot_t dot, uint64_t hlc)
+{
+    sibling_list_t *siblings = &object->siblings;
+    siblings->items = memory_resize (siblings->items, siblings->count + 1, sizeof (sibling_t));
+    object_insert (siblings, counter_mark_make (&(read_share_t){.field = field}, dot, hlc));
+    context_add (&object->context, dot);
+}
+
+bool counter_mark_is_trace (const sibling_t *sibling)
+{
+    return sibling_is (sibling, KIND_MARK) && counter_share_read (sibling).dot.actor == 0;
+}
+
 static bool s_is_present_share (const item_t *item)
 {
     return item->sibling != NULL && sibling_is (item->sibling, KINDS_COUNTED);
@@ -161,6 +174,7 @@ static bool s_choose (object_t *object, const item_t *items, size_t count, const
             share = item->sibling;
             continue;
         }
+        outdated |= item->read.dot.actor == 0; /* a trace */
         const dot_t *decided = marking->dots.decided;
         bool own =
             item->read.dot.actor == marking->dots.actor ||

@@ -5,12 +5,17 @@
  *  as a *mark*: a sibling of KIND_MARK. A reader subtracts it from a later form of that share
  *  (counter_share_net). A context covers the marks that were read too, so it carries them likewise.
  *
+ *  A *trace* is a mark of no share. It stays in a tombstone, and names a field whose removal has
+ *  emptied the key. So a restore can tell that from a delete of the key. The next write drops it.
+ *
  *  This is an observed-reset counter (Weidner and Almeida 2022). algorithms.md has the rules.
  */
 #ifndef CARTWHEEL_COUNTER_MARK_H
 #define CARTWHEEL_COUNTER_MARK_H
 
 #include "counter_share.h"
+
+#define COUNTER_MARK_TRACES_COUNT 16u /* A delete that names more fields leaves no trace. */
 
 /*  Encodes the shares and marks of a field as a `read_shares`; NULL: of all fields. The caller owns
  *  the bytes, which are empty if there are none. Beyond LIMIT_READ_SHARES_BYTES the oldest are left
@@ -39,5 +44,9 @@ typedef struct {
  *  make that share. It also drops a fold (counter_fold.h) if the write removes all its parts.
  *  Returns whether the object has changed. */
 bool counter_mark_leave (object_t *object, const marking_t *marking);
+
+/*  Adds a trace of this field to the write's result, which then borrows the name. */
+void counter_mark_leave_trace (object_t *object, bytes_t field, dot_t dot, uint64_t hlc);
+bool counter_mark_is_trace (const sibling_t *sibling);
 
 #endif

@@ -4,6 +4,8 @@ No moment may have a later write. The users' writes may go to fallbacks, so only
 own makes strict writes, and each moment must have those that were acknowledged before its round began. The same holds for
 conditional writes.
 
+A shop then writes through a Redis gateway before and during each kind of restore. Its counts must add up, and its deletes hold.
+
 At last a secure cluster is lost as a whole. A new one with the same secret is restored from a shipped copy of the folder. It must
 serve the keys to the applications' token, and refuse that of a removed user.
 """
@@ -14,20 +16,24 @@ import json
 import shutil
 import threading
 import time
+import unittest
 
 import checker
 import clients
 import harness
 from checker import Finding
 from cluster import ask
-from commands import DONE as SERVED, Ran, environment
+from commands import DONE as SERVED, Ran, environment, start
 from following import Follower, stamp
 from history import DONE, READ, WRITE, Operation
+from redis_gateway import RedisGateway
 from rig import Stuck
 
 MOMENTS = 5
 PAUSE_SECONDS = 0.2
 STRICT = "note/strict-"
+KINDS = "empty", "undo", "merge", "revive"  # of restores
+SALES = 20
 
 
 def seconds(text):
@@ -82,8 +88,37 @@ class Backup:
             if moment == "end" or read.key.startswith((STRICT, "lock/", "limit/")):
                 yield from checker.judge_complete(read, began, self.history.of(read.key), self.history.marks)
 
+    def open_shop(self):
+        for kind in KINDS:
+            for request in {"op": "add", "key": "sold", "amount": 1000}, {"op": "put", "key": "cart", "field": b"tea", "value": b"2"}:
+                request["key"] = ("shop/%s/%s" % (kind, request["key"])).encode()
+                reply = ask(self.rig.members[0], 30, strict=True, timeout=20000, **request)
+                if not reply or reply["status"] != "ok":
+                    raise Stuck("restore-fails", "the cluster takes no write: %s" % reply)
+
+    def judge_shop(self):
+        case = unittest.TestCase()
+        self.stack.callback(case.doCleanups)
+        target = case.enterContext(harness.Node(durability="none", partitions=2))
+        wire = RedisGateway(case, [target]).connect()
+        for kind, words in zip(KINDS, ([], ["--undo", self.follower.new_folder()], ["--merge"], ["--revive"])):
+            prefix = "shop/%s/" % kind
+            sold, cart = prefix + "sold", prefix + "cart"
+            for command in [("INCR", sold), ("HSET", cart, "tea", 1), ("DEL", cart)] * (kind != "empty"):
+                wire(*command)
+            with start("--node", target.client_endpoint, "--timeout", "20000", "import", self.path, "--at", "end", "--prefix", prefix,
+                       *words) as process:
+                next((line for line in process.stderr if line.startswith(b"the moment is")), None)
+                for _ in range(SALES):
+                    wire("INCR", sold)
+                said = process.communicate()[1]
+            found = process.returncode, wire("GET", sold), wire("HKEYS", cart)
+            if found != (SERVED, b"%d" % (1000 + SALES + (kind in ("merge", "revive"))), [] if kind == "merge" else [b"tea"]):
+                self.rig.findings.append(Finding("backup-beside-writes", "%s: %s; %s" % (kind, found, said), sold))
+
     def judge(self, rng):
         """Call it when all replicas are equal."""
+        self.open_shop()
         if self.rig.secret:
             self.removed = self.rig.new_token("former")
             self.rig.begin(self.rig.members[0], "user", "remove", "former").communicate()
@@ -95,6 +130,7 @@ class Backup:
         for moment in [stamp(rng.uniform(seconds(one["from"]), seconds(one["to"]))) for one in ranges] + ["end"]:
             for one in self.judge_moment(target, moment):
                 self.rig.findings.append(Finding("backup-" + one.name, "at %s: %s" % (moment, one.text), one.key))
+        self.judge_shop()
 
     def judge_loss(self):
         """Call it after `judge`, when the cluster has stopped."""

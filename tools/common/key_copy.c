@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "core/key/counter_mark.h"
 #include "core/key/key_expiry.h"
 #include "core/key/view.h"
 #include "redis_layout.h"
@@ -175,6 +176,7 @@ static void s_load (key_copy_t *self, const field_values_t *field, bool joins)
     item_t *item = s_insert (self, name);
     if (field->values.count > 0)
         item->value = bytes_lend (field->values.items[0].bytes);
+    item->valued |= field->values.count > 0;
     item->count = field->count;
     item->plain |= plain;
     item->kept = true;
@@ -345,6 +347,15 @@ void key_copy_add (key_copy_t *self, key_type_t type, bytes_t name, int64_t amou
     item->added = true;
 }
 
+static void s_delete_if_empty (key_copy_t *self)
+{
+    if (self->count + self->omitted > 0)
+        return;
+    bool emptied = !self->wiped;
+    key_copy_delete (self);
+    self->emptied = emptied;
+}
+
 bool key_copy_remove (key_copy_t *self, bytes_t name)
 {
     size_t at;
@@ -353,8 +364,7 @@ bool key_copy_remove (key_copy_t *self, bytes_t name)
     s_note_edit (self, self->type);
     bytes_clear (&self->items[at].value);
     memmove (self->items + at, self->items + at + 1, (--self->count - at) * sizeof (item_t));
-    if (self->count + self->omitted == 0)
-        key_copy_delete (self);
+    s_delete_if_empty (self);
     return true;
 }
 
@@ -368,8 +378,7 @@ void key_copy_remove_marked (key_copy_t *self, const bool *marked)
         else
             self->items[left++] = self->items[i];
     self->count = left;
-    if (self->count + self->omitted == 0)
-        key_copy_delete (self);
+    s_delete_if_empty (self);
 }
 
 void key_copy_delete (key_copy_t *self)
@@ -378,7 +387,7 @@ void key_copy_delete (key_copy_t *self)
     s_drop_items (self);
     self->ends_ms = KEY_COPY_NEVER;
     self->wiped = true;
-    self->renewed = false;
+    self->renewed = self->emptied = false;
 }
 
 void key_copy_end (key_copy_t *self, int64_t ends_ms, bool relative)
@@ -399,7 +408,7 @@ void key_copy_make_conditional (key_copy_t *self, bool sums)
 {
     self->conditional = true;
     for (item_t *item = self->items; item < self->items + self->count; item++)
-        if (item->added && sums)
+        if (item->added && sums && (item->valued || item->put || self->lacks_adds))
             s_rewrite (self, item, 0);
 }
 
@@ -426,7 +435,10 @@ static void s_write_deletes (key_copy_t *self, request_t *request)
     }
     if (self->wiped)
         s_change (request, "delete", (bytes_t){0});
-    for (size_t i = 0; !self->wiped && i < self->read->fields.count; i++) {
+    /* The tombstone keeps traces of the last fields (counter_mark.h). */
+    bool names = !self->wiped || (self->emptied && self->type == KEY_NONE &&
+                                  self->read->fields.count <= COUNTER_MARK_TRACES_COUNT);
+    for (size_t i = 0; names && i < self->read->fields.count; i++) {
         bytes_t stored = self->read->fields.items[i].name, name;
         key_type_t type = s_read_name (stored, &name);
         const item_t *item = key_copy_find (self, name);

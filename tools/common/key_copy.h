@@ -20,6 +20,7 @@ typedef struct {
     int64_t count;  /* with `amount` */
     int64_t amount; /* to add in the store */
     bool kept;      /* it was read, and has not been removed since */
+    bool valued;    /* it was read with a value */
     bool put, added;
     bool plain; /* This member of a set is stored under its own name. */
 } item_t;
@@ -39,6 +40,7 @@ typedef struct {
     int64_t ends_ms; /* later than `now_ms` */
     size_t changes;  /* grows with each change */
     bool folds;      /* set by the caller: an add first moves the count into the value */
+    bool lacks_adds; /* set by the caller: a member takes no conditional increments */
     bytes_t tail;    /* set by the caller to the result of redis_layout_tail */
     size_t kept_bytes;
     const get_reply_t *read;
@@ -52,6 +54,7 @@ typedef struct {
     bool mixed;    /* the store has several types */
     bool edited;   /* an item has changed */
     bool wiped;    /* all that was read is removed */
+    bool emptied;  /* That was the removal of the last items, and no delete of the key. */
     bool renewed;  /* the end is set */
     bool relative; /* it was given as a time from now, so the node's clock decides */
 } key_copy_t;
@@ -66,8 +69,9 @@ void key_copy_keep (key_copy_t *self, void *memory, size_t size);
 /*  Returns a snapshot, which the caller clears. key_copy_restore rolls the copy back to it. */
 key_copy_t key_copy_save (const key_copy_t *self);
 void key_copy_restore (key_copy_t *self, key_copy_t *saved);
-/*  Makes the write conditional on the read's tag. With `sums`, its increments become puts of the
- *  sums. Call it after the last change. */
+/*  Makes the write conditional on the read's tag. With `sums`, its increments of values become
+ *  puts of the sums. A bare counter stays one, so that a restore can add to it. Call it after the
+ *  last change. */
 void key_copy_make_conditional (key_copy_t *self, bool sums);
 /*  Whether the copy or its write would depend on the details. That is rare. */
 bool key_copy_needs_details (const key_copy_t *self);

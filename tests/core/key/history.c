@@ -39,9 +39,9 @@ static size_t s_parse (char *word, edit_t *edit, uint64_t *key_ms)
 
 static void s_change (history_t *self, const object_t *local, char *word, object_t *next)
 {
-    edit_t edit = {0};
-    changes_t changes = {.edits.items = &edit};
-    changes.edits.count = s_parse (word, &edit, &changes.ends);
+    edit_t edits[2] = {{0}, {.kind = EDIT_DELETE, .field = bytes_text (word + 1)}};
+    changes_t changes = {.edits.items = edits};
+    changes.edits.count = s_parse (word, edits, &changes.ends) + (word[0] == '-' && word[1]);
     key_writer_t writer = {.seen = lifetime_view (local, self->wall_ms), .time_ms = self->wall_ms};
     key_expiry_collect (local, &writer.ends);
     if (writer.seen.ends_ms > self->wall_ms && writer.seen.ends_ms < UINT64_MAX)

@@ -5,6 +5,7 @@
  *      =milk  +eggs    a put that replaces the value; a blind put
  *      size=xl         a put of a field; any put may end with its own expiry time, as in =milk@500
  *      #5  -           an increment; a delete of the key
+ *      -size           a delete of the key that names its last field
  *      @500  t400      sets the key's expiry time; sets the clock
  *      !  fold         the node restarts as a new actor; a step that folds past actors' shares
  */

@@ -74,6 +74,12 @@ Test (newer_writes, stay_through_a_restore)
         {"a=x b=x", "a=y b=y c=y", "b=z", "a=x b=z"},
         {"a=x b=x", "a=y t350 b=z", "d=z", "a=x b=z d=z"},
         {"a=x", "-", "b=z", "a=x b=z"},
+        {"a=x b=x", "-", "a=y -", ""},
+        {"a=x b=x", "-", "a=y -a", "b=x"},
+        {"a=x b=x", "- c=y -c", "a=y -a", "b=x"},
+        {"a=x b=x", "- a=y -a", "", "a=x b=x"},
+        {"a=x b=x", "-", "c=y -c ! c=y -", ""},
+        {"#5", "- t350 #1", "#1", "#7"},
         {"#5", "#100", "#1", "#6"},
         {"#5", "-", "#1", "#6"},
         {"#5", "#100", "- #1", "#1"},
@@ -83,6 +89,35 @@ Test (newer_writes, stay_through_a_restore)
         s_restore (row, false);
     for (size_t i = 0; i < 9; i++)
         s_restore (&rows[i], true);
+}
+
+/*  `before` begins with "lost" for a new cluster, or else with "same". */
+static void s_merge (const row_t *row, bool revives)
+{
+    history_t backup = {.actor = 1, .wall_ms = 100}, none = {0};
+    import_rules_t rules = s_rules;
+    rules.revive = revives;
+    history_write (&backup, row->saved);
+    history_t survey = history_fork (*row->before == 'l' ? &none : &backup, 2, 200);
+    history_write (&survey, row->before + strlen ("lost"));
+    history_t cluster = history_fork (&survey, 2, 500);
+    history_write (&cluster, row->after);
+    for (int again = 0; again < 2; again++) {
+        object_t objects[4] = {s_decode (&backup), s_decode (&survey), s_decode (&cluster)};
+        const newer_writes_t writes = {&objects[1], &objects[2], BEGAN_MS, SURVEYED_MS, NOW_MS};
+        import_plan_t plan;
+        newer_writes_exclude (&writes, &objects[0], revives, &objects[3]);
+        bytes_t filed = object_encode (&objects[3]);
+        EACH_ROW (object, objects)
+            object_clear (object);
+        import_plan_make (filed, NULL, cluster.state, rules, &plan);
+        s_expect (&cluster, &plan.parts, row->after, row->shown);
+        import_plan_clear (&plan);
+        bytes_clear (&filed);
+    }
+    bytes_clear (&cluster.state);
+    bytes_clear (&survey.state);
+    bytes_clear (&backup.state);
 }
 
 Test (newer_writes, stay_through_a_merge)
@@ -99,25 +134,23 @@ Test (newer_writes, stay_through_a_merge)
         {"=old", "same", "-", ""},
         {"=old", "same", "+new", "=new =old"},
         {"#5", "same", "#1", "#6"},
+        {"=old", "lost", "=new -", ""},
+        {"=old", "lost", "=new@600", ""},
+        {"a=x b=x", "lost", "a=y -", ""},
+        {"a=x b=x", "lost", "a=y -a", "b=x"},
+        {"a=x b=x", "lost", "c=y -c", "a=x b=x"},
     };
-    EACH_ROW (row, rows) {
-        history_t backup = {.actor = 1, .wall_ms = 100}, none = {0};
-        history_write (&backup, row->saved);
-        history_t cluster = history_fork (strcmp (row->before, "lost") ? &backup : &none, 2, 500);
-        history_write (&cluster, row->after);
-        for (int again = 0; again < 2; again++) {
-            object_t objects[3] = {s_decode (&backup), s_decode (&cluster)};
-            import_plan_t plan;
-            newer_writes_exclude (&objects[1], &objects[0], NOW_MS, &objects[2]);
-            bytes_t filed = object_encode (&objects[2]);
-            EACH_ROW (object, objects)
-                object_clear (object);
-            import_plan_make (filed, NULL, cluster.state, s_rules, &plan);
-            s_expect (&cluster, &plan.parts, row->after, row->shown);
-            import_plan_clear (&plan);
-            bytes_clear (&filed);
-        }
-        bytes_clear (&cluster.state);
-        bytes_clear (&backup.state);
-    }
+    EACH_ROW (row, rows)
+        s_merge (row, false);
+}
+
+Test (newer_writes, stay_through_a_revival_only_if_they_follow_the_survey)
+{
+    static const row_t rows[] = {
+        {"=old", "lost =new -", "", "=old"},    {"=old", "lost =new -", "=new -", ""},
+        {"=old", "same -", "", "=old"},         {"a=x b=x", "same - a=y", "-", ""},
+        {"a=x b=x", "same - a=y", "-a", "b=x"}, {"a=x b=x", "lost a=y -a", "", "a=x b=x"},
+    };
+    EACH_ROW (row, rows)
+        s_merge (row, true);
 }

@@ -5,19 +5,25 @@ The selected keys must show exactly what they showed then, in the same cluster a
 the undo brings back what was there. Writes go on over restored keys. A write during an import stays, and the rest of its key is
 restored. SEED repeats a run; MOMENTS makes it longer.
 
+Shops write through a Redis gateway before and during each kind of restore.
+
 Disasters also damage and remove files, lose the folder or the whole site, and ship each folder to one copy. That copy must keep all moments.
 """
 import collections
+import contextlib
 import json
 import os
 import pathlib
 import random
 import shutil
+import signal
 
 import harness
 import test_import_model as imports
-from commands import DONE, REFUSED, Ran
+from commands import DONE, REFUSED, Ran, start
 from following import Follower, flip_bit, paused_import
+from real_redis import plain
+from redis_gateway import INCREMENT, RedisGateway
 
 MOMENTS = int(os.environ.get("MOMENTS", 4))
 imports.VALUES = b"x", b"y" * 200, b""  # Keys with the long one are stored as diffs.
@@ -93,6 +99,88 @@ class Restores(imports.Histories):
 
     def test_last_write_wins(self):
         self.check("last-write-wins")
+
+
+class Shops(imports.Histories):
+    """Each key of the backup is a count of 1000, a token or a collection. A story writes it before the restore, or during it."""
+    TYPES = {  # how a key is saved, and read
+        "counter": ("INCRBY k 1000", "GET k"), "number": ("SET k 1000", "GET k"), "score": ("ZINCRBY k 1000 a", "ZSCORE k a"),
+        "fraction": ("ZADD k 0.5 a", "ZSCORE k a"), "stock": ("HSET k a 1000", "HGET k a"), "token": ("SET k old EX 9000", "GET k"),
+        "hash": ("HSET k a 1 b 1", "HKEYS k"), "set": ("SADD k a b", "SMEMBERS k")}
+    STORIES = [  # the type; the writes; the key's contents if the writes are kept, and if they are undone
+        ("counter", "INCR k", "1001", "1000"), ("counter", "SCRIPT;INCR k;SCRIPT", "1003", "1000"), ("number", "DECRBY k 5", "995", "1000"),
+        ("number", "MULTI;INCR k;EXPIRE k 9000;EXEC", "1001", "1000"), ("score", "ZINCRBY k 1 a", "1001", "1000"),
+        ("fraction", "ZINCRBY k 2 a", "2.5", "0.5"), ("stock", "HINCRBY k a -1", "999", "1000"), ("counter", "INCR k;DEL k", "", "1000"),
+        ("token", "SET k new;GETDEL k", "", "old"), ("token", "SET k new", "new", "old"), ("token", "EXPIRE k 9000", "old", "old"),
+        ("hash", "HSET k a 2;DEL k", "", "a b"), ("hash", "HSET k c 2;HDEL k c", "a b", "a b"), ("hash", "HSET k a 2;HDEL k a", "b", "a b"),
+        ("set", "SADD k a;SREM k a", "b", "a b"), ("set", "SADD k c", "a b c", "a b")]
+
+    def tell(self, wire, key, commands):
+        for line in commands.split(";"):
+            words = ["EVAL", INCREMENT, 1, key] if line == "SCRIPT" else [key if word == "k" else word for word in line.split()]
+            (kind, _), = replies = wire.pipeline([words])
+            self.assertNotEqual(kind, "-", replies)
+        return plain(replies[0])
+
+    def show(self, wire, time, number):
+        reply = self.tell(wire, "%s/%d" % (time, number), self.TYPES[self.STORIES[number][0]][1])
+        return (b" ".join(sorted(reply)) if isinstance(reply, list) else reply or b"").decode()
+
+    def play(self, wire, time):
+        for number, (_, writes, *_) in enumerate(self.STORIES):
+            self.tell(wire, "%s/%d" % (time, number), writes)
+
+    @contextlib.contextmanager
+    def held_import(self, node, *words):
+        """A restore takes the newest file first. That has a full batch of other keys, so it is stopped before it reads the stories."""
+        with start("--node", node.client_endpoint, "--timeout", "20000", "import", self.follower.path, "--at", "end", *words) as process:
+            first = process.stderr.readline()
+            process.send_signal(signal.SIGSTOP)
+            try:
+                self.assertRegex(first, b"^the moment is")
+                yield
+            finally:
+                process.send_signal(signal.SIGCONT)
+                said = process.communicate()
+        self.assertEqual(process.returncode, DONE, said)
+
+    def check(self, node, wire, *words, before):
+        """`before` says whether the earlier writes are `kept` or `undone`. Those during the restore are always kept."""
+        with self.held_import(node, *words):
+            self.play(wire, "during")
+        for number, (kind, writes, kept, undone) in enumerate(self.STORIES):
+            wanted = {"during": kept, "before": {"kept": kept, "undone": undone, "revived": undone if kept in ("", "b") else kept}[before]}
+            found = {time: self.show(wire, time, number) for time in wanted}
+            self.assertEqual(found, wanted, "against the model: %s on a %s, and import %s" % (writes, kind, words))
+
+    def open_shop(self):
+        node = self.new_node()
+        return node, RedisGateway(self, [node]).connect()
+
+    def test_each_kind_of_restore(self):
+        self.policy = random.Random(self.draw_seed()).choice(("siblings", "last-write-wins"))
+        source, wire = self.open_shop()
+        for number, (kind, *_) in enumerate(self.STORIES):
+            for time in "before", "during":
+                self.tell(wire, "%s/%d" % (time, number), self.TYPES[kind][0])
+        self.follower = self.enterContext(Follower([source]))
+        self.follower.catch_up()
+        wire.pipeline([["SET", "other/%d" % number, "x"] for number in range(2100)])
+        self.follower.catch_up()
+        self.follower.kill()
+        self.check(*self.open_shop(), before="undone")
+        for words, before in (["--merge"], "kept"), (["--revive"], "revived"), (["--undo", self.follower.new_folder()], "undone"):
+            node, new = self.open_shop()
+            self.play(new, "before")
+            self.check(node, new, *words, before=before)
+        for number, (kind, *_) in enumerate(self.STORIES):  # A mistake in the same cluster, just before the restore.
+            self.tell(wire, "during/%d" % number, "DEL k" if kind in ("hash", "set") else self.TYPES[kind][0].replace("1000", "7"))
+        self.play(wire, "before")
+        with paused_import(source, self.follower, "--at", "end"):
+            self.play(wire, "during")
+        for number, (kind, writes, kept, undone) in enumerate(self.STORIES):
+            found = [self.show(wire, time, number) for time in ("before", "during")]
+            self.assertEqual(found, [undone, kept], "against the model: %s on a %s, in the same cluster" % (writes, kind))
 
 
 class Disasters(imports.Histories):

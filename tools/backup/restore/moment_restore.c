@@ -2,12 +2,17 @@
 #include "moment_restore.h"
 
 #include <inttypes.h>
+#include <poll.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
+#include "core/key/yielding.h"
 #include "tools/backup/folder/backup_users.h"
 #include "tools/backup/folder/backup_chain.h"
 #include "tools/cli/key_scan.h"
 #include "tools/common/print.h"
+
+#define TICKS_MS 10 /* The versions that a restore makes of one key are dated within this span. */
 
 /* ---- the comparison ---- */
 
@@ -207,6 +212,18 @@ static bool s_is_unsaved (const moment_import_t *self)
            !self->rollback.merges;
 }
 
+/*  Restored versions are dated just after those that they replace, and conditional writes up to a
+ *  second early (yielding.h). This waits until each further one is later than what is restored,
+ *  which would otherwise overrule it. */
+static void s_outwait_yielding (const moment_import_t *self)
+{
+    const rollback_t *rollback = &self->rollback;
+    uint64_t newest_ms = MAX (self->newest_hlc, rollback->surveyed_hlc) >> 16;
+    uint64_t until_ms = MIN (newest_ms, rollback->began_ms) + YIELDING_MS + TICKS_MS;
+    while (cluster_time_ms (&rollback->limits.time) < until_ms)
+        poll (NULL, 0, TICKS_MS);
+}
+
 command_exit_t moment_restore_compare (moment_import_t *self, cw_client_t *client)
 {
     bool merges = self->rollback.merges, unsaved = s_is_unsaved (self);
@@ -215,9 +232,13 @@ command_exit_t moment_restore_compare (moment_import_t *self, cw_client_t *clien
         result = s_list (self, unsaved);
     else if (!self->moment->rounds.undo && !merges)
         result = s_add_named (self, client);
-    bool surveys =
-        !options_given (self->options, "--dry-run") && !merges && !(unsaved && self->lists);
-    return result == COMMAND_DONE && surveys ? s_roll_back (self, ROLLBACK_SURVEY) : result;
+    if (result != COMMAND_DONE || options_given (self->options, "--dry-run") ||
+        (unsaved && self->listed > 0))
+        return result;
+    self->rollback.was_empty = unsaved && self->lists;
+    result = s_roll_back (self, ROLLBACK_SURVEY);
+    s_outwait_yielding (self);
+    return result;
 }
 
 command_exit_t moment_restore_run (moment_import_t *self, cw_client_t *client)

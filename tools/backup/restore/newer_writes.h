@@ -5,7 +5,8 @@
  *  their times can show the writes between the command's start and the survey.
  *
  *  A field that a client has written stays as it is, and so does a new expiry time of the key. The
- *  key's own value counts as a field. Plain increments after the survey add to the restored count.
+ *  key's own value counts as a field. Increments after the survey add to the restored count. A
+ *  deleted key stays deleted, unless its traces (counter_mark.h) name removed fields.
  */
 #ifndef CARTWHEEL_NEWER_WRITES_H
 #define CARTWHEEL_NEWER_WRITES_H
@@ -28,8 +29,9 @@ bool newer_writes_spare (const newer_writes_t *self, const object_t *wanted, obj
 
 /*  Prepares the merge of a backup's state `filed`. The result, which borrows, lacks the fields that
  *  have a value in `present` of which the backup does not know. Counts of both sides add up. A
- *  newer count displaces a value, unless that is a number: readers add those two. */
-void newer_writes_exclude (const object_t *present, const object_t *filed, uint64_t now_ms,
+ *  newer count displaces a value, unless that is a number: readers add those two. The result also
+ *  lacks what was deleted since the survey, and without `revives` all that a tombstone shows. */
+void newer_writes_exclude (const newer_writes_t *self, const object_t *filed, bool revives,
                            object_t *result);
 
 #endif

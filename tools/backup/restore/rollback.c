@@ -5,6 +5,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "messages/memory.h"
 #include "newer_writes.h"
@@ -136,8 +137,11 @@ static command_exit_t s_fail_survey (const rollback_t *self)
 static command_exit_t s_survey (rollback_t *self, const rollback_key_t *item,
                                 const whole_key_t *present)
 {
-    self->counts.present +=
-        contents_count (&present->object, cluster_time_ms (&self->limits.time)) > 0;
+    bool exists = contents_count (&present->object, cluster_time_ms (&self->limits.time)) > 0;
+    if (exists && self->was_empty) /* All of it is newer than the restore. */
+        return COMMAND_DONE;
+    self->counts.present += exists;
+    self->surveyed_hlc = MAX (self->surveyed_hlc, object_hlc (&present->object));
     return state_spool_add (&self->survey, item->key, present->reply.object) == 0
                ? COMMAND_DONE
                : s_fail_survey (self);
@@ -156,40 +160,30 @@ static void s_replace (rollback_t *self, rollback_key_t *item, const object_t *p
 }
 
 /*  Replaces all of the key that no client has written since the restore began. */
-static command_exit_t s_replace_older (rollback_t *self, rollback_key_t *item,
-                                       const object_t *present, const object_t *wanted,
-                                       import_rules_t rules)
+static void s_replace_older (rollback_t *self, rollback_key_t *item, const newer_writes_t *writes,
+                             const object_t *wanted, import_rules_t rules)
 {
-    bytes_t state;
-    object_t surveyed = {0}, replaced = {0}, restored = {0};
-    if (state_spool_read (&self->survey, item->key, &state) != 0)
-        return s_fail_survey (self);
-    const newer_writes_t writes = {&surveyed, present, self->began_ms, self->surveyed_ms,
-                                   rules.wall_ms};
-    bool known = self->surveyed_ms > 0 || contents_count (present, rules.wall_ms) > 0;
-    if (known && object_decode (state, &surveyed) == 0 &&
-        newer_writes_spare (&writes, wanted, &replaced, &restored)) {
+    object_t replaced, restored;
+    if (newer_writes_spare (writes, wanted, &replaced, &restored)) {
         s_count (self, item->key, &self->counts.kept);
         item->outcome = &self->counts.replaced;
         s_replace (self, item, &replaced, &restored, rules);
     } else
-        s_replace (self, item, present, wanted, rules);
+        s_replace (self, item, writes->present, wanted, rules);
     object_clear (&restored);
     object_clear (&replaced);
-    object_clear (&surveyed);
-    bytes_clear (&state);
-    return COMMAND_DONE;
 }
 
-static command_exit_t s_merge (rollback_t *self, rollback_key_t *item, const whole_key_t *present,
-                               const object_t *wanted, import_rules_t rules)
+/*  `present` is the encoded state of `writes->present`. */
+static command_exit_t s_merge (rollback_t *self, rollback_key_t *item, const newer_writes_t *writes,
+                               bytes_t present, const object_t *wanted, import_rules_t rules)
 {
     object_t filed;
     import_plan_t plan;
-    newer_writes_exclude (&present->object, wanted, rules.wall_ms, &filed);
+    newer_writes_exclude (writes, wanted, self->revives, &filed);
     bytes_t state = object_encode (&filed);
     rules.revive = self->revives;
-    int rc = import_plan_make (state, NULL, present->reply.object, rules, &plan);
+    int rc = import_plan_make (state, NULL, present, rules, &plan);
     if (plan.losses_count > 0)
         s_refuse (self, item, bytes_text (plan.losses[0].why));
     else if (plan.newer || filed.siblings.count < wanted->siblings.count)
@@ -202,6 +196,29 @@ static command_exit_t s_merge (rollback_t *self, rollback_key_t *item, const who
     bytes_clear (&state);
     object_clear (&filed);
     return rc == 0 ? COMMAND_DONE : command_fail_reply ("a key's state cannot be decoded");
+}
+
+/*  Merges or replaces, beside the writes since the survey. A dry run has no survey. */
+static command_exit_t s_spare_newer (rollback_t *self, rollback_key_t *item,
+                                     const whole_key_t *read, const object_t *wanted,
+                                     import_rules_t rules)
+{
+    bytes_t state;
+    object_t surveyed = {0};
+    if (state_spool_read (&self->survey, item->key, &state) != 0)
+        return s_fail_survey (self);
+    const newer_writes_t writes = {self->surveyed_ms > 0 ? &surveyed : &read->object, &read->object,
+                                   self->began_ms, self->surveyed_ms, rules.wall_ms};
+    command_exit_t result = COMMAND_DONE;
+    if (object_decode (state, &surveyed) != 0)
+        result = command_fail_reply ("a key's state cannot be decoded");
+    else if (self->merges)
+        result = s_merge (self, item, &writes, read->reply.object, wanted, rules);
+    else
+        s_replace_older (self, item, &writes, wanted, rules);
+    object_clear (&surveyed);
+    bytes_clear (&state);
+    return result;
 }
 
 /*  Makes the key's requests if it differs, and saves its present state. */
@@ -219,11 +236,9 @@ static command_exit_t s_plan (rollback_t *self, rollback_key_t *item, const whol
     if (after == 0 && (self->merges || self->spares))
         return COMMAND_DONE;
     command_exit_t result = COMMAND_DONE;
-    if (self->merges)
-        result = before == after ? result : s_merge (self, item, read, wanted, rules);
-    else if (self->began_ms > 0 && self->run == ROLLBACK_WRITE)
-        result = s_replace_older (self, item, present, wanted, rules);
-    else
+    if (self->merges ? before != after : self->surveyed_ms > 0)
+        result = s_spare_newer (self, item, read, wanted, rules);
+    else if (!self->merges)
         s_replace (self, item, present, wanted, rules);
     if (result != COMMAND_DONE || item->parts.count == 0)
         return result;

@@ -39,17 +39,19 @@ typedef struct {
     pipeline_t *pipeline; /* The caller may use it before rollback_begin. */
     import_limits_t limits;
     uint32_t partitions;
-    /* The caller may set these six fields before rollback_begin. */
+    /* The caller may set these seven fields before rollback_begin. */
     bool merges, revives; /* Keys only gain what they lack, as in import_plan.h. */
     bool spares;          /* No key is deleted, even if its state to restore has expired. */
-    uint64_t began_ms;    /* Writes from this time of the cluster on stay; 0: none stay. */
+    bool was_empty;       /* A listing before the survey has found none of the keys. */
+    uint64_t began_ms;    /* After a survey, writes from this time of the cluster on stay. */
     rollback_tell_fn *tell;
     void *argument;
 
     rollback_run_t run;
     state_spool_t survey;
-    uint64_t surveyed_ms; /* when the survey ended; 0: there was none, as no key had contents */
-    backup_writer_t undo; /* It has the id of the cluster. Without a path, nothing is removed. */
+    uint64_t surveyed_ms;  /* when the survey ended; 0: there was none */
+    uint64_t surveyed_hlc; /* the newest that it has read */
+    backup_writer_t undo;  /* It has the id of the cluster. Without a path, nothing is removed. */
     struct rollback_key *batch;
     size_t count, bytes; /* of the batch */
     progress_bar_t progress;

@@ -63,6 +63,7 @@ void ordering_condition (flight_t *flight)
         decided |= job->changed && s_is_decided (job, false);
         sums |= job->changed && job->root->conditional;
     }
+    flight->copy.lacks_adds = flight->round->lacks_adds;
     if (decided)
         key_copy_make_conditional (&flight->copy, sums);
 }
@@ -176,6 +177,7 @@ void ordering_give_way (flight_t *flight, fate_t fate, const char *why)
     service_t *service = round->rounds->service;
     bool doubt = fate == FATE_UNKNOWN;
     bool older = !doubt && flight->order.reason == REASON_OLDER_MEMBER;
+    round->lacks_adds |= older;
     /* Only the jobs of a write share its doubt or its refusal. */
     size_t count = fate == FATE_AGAIN || TAILQ_EMPTY (&flight->taken) ? flight->early : 0;
     for (job_t *job = TAILQ_FIRST (&flight->taken); job; job = TAILQ_NEXT (job, waiting)) {

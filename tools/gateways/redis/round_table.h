@@ -26,6 +26,7 @@ typedef struct round {
     size_t units;        /* the most for the next round; fewer after a refusal */
     unsigned repeats;
     bool folds;              /* one node's share of a count may be at its limit */
+    bool lacks_adds;         /* An older member has refused conditional increments. */
     bool relaxed;            /* A pattern of --relaxed matches the key. */
     bool unreadable;         /* A read was refused, so only a SET without a read can succeed. */
     bool merged;             /* The last write may be missing at a majority. */

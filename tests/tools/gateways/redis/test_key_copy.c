@@ -54,7 +54,9 @@ Test (key_copy, a_conditional_write_puts_its_sums)
 {
     static const redis_case_t cases[] = {
         {"=10+5", "DECR k", ":14", "put 14 if tag"},
-        {"a+1 b+1", "HINCRBY k b 2", ":3", "put b 3 if tag"},
+        {"a+1 b=0+1", "HINCRBY k b 2", ":3", "put b 3 if tag"},
+        {"a+1 b+1", "HINCRBY k b 2", ":3", "add b 2 if tag"},
+        {"", "INCR k", ":1", "add 1 if tag"},
         {"=v @5000", "PERSIST k", ":1", " persist if tag"},
     };
     redis_rig_run (cases, COUNT_OF (cases), s_decide_sums);

@@ -20,7 +20,7 @@ Test (on_fields, changes_of_a_hash)
         {"a=x", "HINCRBY k a 1", "-ERR hash value is not an integer", ""},
         {"a=1", "HINCRBY k a x", NO_INTEGER, ""},
         {"a=1 b=2 c=3", "HDEL k a c c z", ":2", "delete a, delete c"},
-        {"a=1 @5000", "HDEL k a\nTTL k", ":1 :-2", "delete"},
+        {"a=1 @5000", "HDEL k a\nTTL k", ":1 :-2", "delete, delete a"},
         {"a=1", "HDEL k z", ":0", ""},
         {"#a", "HDEL k a", WRONG_TYPE, ""},
     };
@@ -56,7 +56,7 @@ Test (on_fields, sets)
         {"", "SADD k b a b", ":2", "put #a, put #b"},
         {"#a", "SADD k a", ":0", "put #a"}, /* so that it survives a concurrent SREM */
         {"#a #b", "SREM k a z", ":1", "delete #a"},
-        {"#a", "SREM k a\nTYPE k", ":1 +none", "delete"},
+        {"#a", "SREM k a\nTYPE k", ":1 +none", "delete, delete #a"},
         {"#a #b", "SISMEMBER k a\nSISMEMBER k z\nSCARD k", ":1 :0 :2", ""},
         {"#a #b", "SMISMEMBER k z b", "*2 :0 :1", ""},
         {"#1 #2", "SMEMBERS k", "*2 $1 1 $1 2", ""},
@@ -95,7 +95,7 @@ Test (on_fields, floats)
 Test (on_fields, random_items)
 {
     static const redis_case_t cases[] = {
-        {"#a @5000", "SPOP k\nSPOP k\nSPOP k 2\nTTL k", "$1 a $-1 *0 :-2", "delete"},
+        {"#a @5000", "SPOP k\nSPOP k\nSPOP k 2\nTTL k", "$1 a $-1 *0 :-2", "delete, delete #a"},
         {"#a #b #c", "SPOP k 2\nSCARD k", "*2 $1 ... :1", "delete #..., delete #..."},
         {"#a", "SPOP k 0", "*0", ""},
         {"#a", "SPOP k -1", "-ERR value is out of range, must be positive", ""},

@@ -14,7 +14,7 @@ Test (on_scores, add_and_remove)
         {"", "zadd k xx 2 a\ntype k", ":0 +none", ""},
         {"", "zadd k -inf a\ntype k", ":1 +zset", "put ^a -inf"},
         {"^a=1 ^b+1", "zrem k b c\nzcard k", ":1 :1", "delete ^b"},
-        {"^a=1 @5000", "zrem k a\nttl k", ":1 :-2", "delete"},
+        {"^a=1 @5000", "zrem k a\nttl k", ":1 :-2", "delete, delete ^a"},
         {"", "zadd k 1 a 2", SYNTAX, ""},
         {"", "zadd k nx ch", SYNTAX, ""},
         {"", "zadd k nx xx 1 a", "-ERR XX and NX ...", ""},
