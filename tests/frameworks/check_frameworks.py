@@ -8,6 +8,7 @@ The applications named `limits` have no recipe. A path below /limit/ lets 5 requ
 next number of a counter that needs mutual exclusion. One below /refused/ shows what a library does after a refusal.
 """
 import concurrent.futures
+import json
 import os
 import re
 import shlex
@@ -19,7 +20,8 @@ import urllib.request
 
 import harness
 from cluster import ClusterCase
-from real_redis import SECONDS, listens
+from commands import DONE, REFUSED, Ran, start
+from real_redis import SECONDS, RealRedis, Wire, listens
 from redis_gateway import LOOSE, RedisGateway
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -149,6 +151,47 @@ class Frameworks(ClusterCase):
             self.assertRegex(run(sys.executable, "-c", program).stderr, b"NoPermissionError")
             self.assertEqual(run(sys.executable, "-c", program, at=loose).returncode == 0, works, program)
         self.assertEqual([run("ruby", "-e", RAILS_CLEAR, at=one).stdout for one in (gateway, loose)], [b"stale", b"cleared"])
+
+    def test_a_move_beside_bullmq(self):
+        cluster = self.new_cluster(1, partitions=4)
+        cluster.start()
+        server, gateway = RealRedis(self), RedisGateway(self, cluster.nodes).connect()
+        redis, folder = Wire(self, server.address), tempfile.mkdtemp(dir=cluster[0].folder)
+        os.symlink(os.environ["NODE_PATH"], os.path.join(folder, "node_modules"))
+        queue = self.enterContext(subprocess.Popen(
+            ["node", "--input-type=module", "-e", read("bullmq.mjs.in"), "bullmq", *map(str, server.address)], cwd=folder, text=True,
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, preexec_fn=harness._follow_parent))
+        self.addCleanup(queue.kill)
+        sessions = []
+
+        def work(side):
+            for _ in range(5):
+                print("mail", file=queue.stdin, flush=True)
+                self.assertEqual(queue.stdout.readline(), "added\n")
+                sessions.append("session:%d" % len(sessions))
+                side("SET", sessions[-1], "x")
+
+        def words(verb, *more):
+            return "--node", cluster[0].client_endpoint, "--timeout", "10000", verb, "--redis", "%s:%d" % server.address, *more
+
+        def move(side, *command):
+            mover = self.enterContext(start(*words(*command, "--live")))
+            self.addCleanup(mover.kill)
+            work(side)
+            self.assertIn(b"in step", mover.stderr.readline())
+            work(side)
+            mover.terminate()
+            self.assertEqual(mover.wait(SECONDS), DONE, mover.stderr.read())
+        work(redis)
+        options = shlex.split(Ran(*words("import", "--dry-run")).out.decode().splitlines()[-1])
+        self.assertEqual(options, ["--exclude", "bull:"])
+        move(redis, "import", *options)
+        work(gateway)
+        careless = Ran(*words("export", "--replace"))
+        self.assertTrue(careless.status == REFUSED and "--exclude bull:\n" in careless.err, careless)
+        move(gateway, "export", "--replace", *options)
+        self.assertEqual(redis("EXISTS", *sessions), len(sessions))
+        self.assertEqual(sorted(json.loads(queue.communicate(timeout=SECONDS)[0])), list(range(2 * len(sessions))))
 
     def test_redis_exporter(self):
         cluster = self.new_cluster(1, partitions=4)

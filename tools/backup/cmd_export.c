@@ -364,9 +364,8 @@ static const char *s_check_usage (const options_t *options)
                             ? redis_export_check (options)
                             : "the prefixes of --exclude may have at most 64 KB together";
     bytes_clear (&excluded);
-    if (!wrong && options_given (options, "--redis") &&
-        (options_given (options, "--exclude") || options_given (options, "--thin")))
-        wrong = "--redis takes no --exclude or --thin";
+    if (!wrong && options_given (options, "--redis") && options_given (options, "--thin"))
+        wrong = "--redis takes no --thin";
     if (!wrong)
         wrong = follow_export_check (options);
     if (wrong || options_given (options, "--follow") || options_given (options, "--thin"))
@@ -383,7 +382,8 @@ static const char *s_check_usage (const options_t *options)
 }
 
 static const option_t s_options[] = {
-    {"--prefix", "PREFIX", .help = "write only keys that begin with PREFIX", .once = true},
+    {"--prefix", "PREFIX",
+     .help = "write only keys that begin with PREFIX; with --redis, it may be repeated"},
     {"--exclude", "PREFIX", "leave out keys that begin with PREFIX; may be repeated",
      .filled = true},
     {"--json-lines", .help = "write one JSON object per key"},
@@ -410,18 +410,20 @@ const command_t command_export = {
     .name = "export",
     .synopsis = "FILE | --follow FOLDER | --redis URL",
     .summary = "Write all keys and values to a file or a Redis",
-    .help = "FILE may be `-` for standard output, which is the default for --json-lines and "
-            "--csv. Those two formats are for other programs, and omit the versions of values.\n\n"
-            "The cluster keeps serving, so an export is not a snapshot: keys written meanwhile "
-            "may be missing. FILE appears only when it is complete. Failed requests are retried "
-            "for ten times --timeout. If keys are damaged on all replicas, they are reported, the "
-            "rest goes to FILE.part, and the exit status is 3.\n\n"
-            "--follow copies all keys once, and then those that change. It resumes in the same "
-            "FOLDER after a stop. `cartwheel import` restores any moment of it. Ship FOLDER with "
-            "`rsync -a`, and never let rsync delete: --thin keeps the copy small.\n\n"
-            "--redis writes the keys as `cartwheel redis` shows them. A URL is "
-            "redis[s]://HOST[:PORT][/DATABASE] or HOST:PORT. A Redis that has keys is refused, "
-            "unless --replace is given. Its lists and streams are never touched.",
+    .help =
+        "FILE may be `-` for standard output, which is the default for --json-lines and "
+        "--csv. Those two formats are for other programs, and omit the versions of values.\n\n"
+        "The cluster keeps serving, so an export is not a snapshot: keys written meanwhile "
+        "may be missing. FILE appears only when it is complete. Failed requests are retried "
+        "for ten times --timeout. If keys are damaged on all replicas, they are reported, the "
+        "rest goes to FILE.part, and the exit status is 3.\n\n"
+        "--follow copies all keys once, and then those that change. It resumes in the same "
+        "FOLDER after a stop. `cartwheel import` restores any moment of it. Ship FOLDER with "
+        "`rsync -a`, and never let rsync delete: --thin keeps the copy small.\n\n"
+        "--redis writes the keys as `cartwheel redis` shows them. A URL is "
+        "redis[s]://HOST[:PORT][/DATABASE] or HOST:PORT. A Redis that has keys is refused, "
+        "unless --replace is given. Lists, streams and keys beyond the limits are never touched. "
+        "The exit status is 0 only if Redis has the same selected keys as the cluster.",
     .example = "  cartwheel export - | gzip > monday.export.gz\n"
                "  cartwheel export --follow /backups/shop\n"
                "  cartwheel export --redis redis://10.0.0.9 --live --replace\n",

@@ -446,7 +446,10 @@ static const char *s_check_usage (const options_t *options)
 }
 
 static const option_t s_options[] = {
-    {"--prefix", "PREFIX", .help = "load only keys that begin with PREFIX", .once = true},
+    {"--prefix", "PREFIX",
+     .help = "load only keys that begin with PREFIX; with --redis, it may be repeated"},
+    {"--exclude", "PREFIX", "with --redis, leave out keys that begin with PREFIX; may be repeated",
+     .filled = true},
     {"--database", "N", "load only this Redis database; KEY and PREFIX are within it",
      .most = REDIS_LAYOUT_DATABASES_COUNT - 1, .once = true},
     {"--merge", .help = "do not restore values that were deleted or replaced"},
@@ -470,7 +473,8 @@ static const option_t s_options[] = {
     {"--at", "TIME", "restore a continuous backup as of TIME, or `end`", .once = true},
     {"--undo", "FOLDER", "with --at, save what is replaced in this new folder", .filled = true,
      .once = true},
-    {"--dry-run", .help = "with --at, only count the keys that would change"},
+    {"--dry-run", .help = "with --at, only count the keys that would change; with --redis, show "
+                          "its keys by prefix, and what should stay there"},
     {"--list", .help = "with --at, print each key that changes, or would change"},
     {"--output", "FILE", "with --at, write the moment as an export, without a cluster",
      .filled = true, .once = true},

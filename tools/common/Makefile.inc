@@ -13,4 +13,5 @@ libtools_a_SOURCES += \
 	%D%/redis_layout.c %D%/redis_layout.h \
 	%D%/redis_score.c %D%/redis_score.h \
 	%D%/resp.c %D%/resp.h \
+	%D%/secret_line.c %D%/secret_line.h \
 	%D%/timestamp.c %D%/timestamp.h

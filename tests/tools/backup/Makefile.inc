@@ -10,6 +10,7 @@ unit_tests += %D%/unit
 	%D%/test_entry_spool.c \
 	%D%/test_json_pairs.c \
 	%D%/test_json_reader.c \
+	%D%/test_key_census.c \
 	%D%/test_key_diff.c \
 	%D%/test_key_table.c \
 	%D%/test_line_reader.c \

@@ -74,6 +74,8 @@ class FromNewerServers(harness.Case):
             self.assertEqual(self.hours_left(), {b"token": [1], b"\xffh\xff": []})
         self.copy(DONE, REDIS_7, b"-ERR unknown command 'HPTTL'")
         self.assertEqual(self.hours_left(), {b"token": [], b"\xffh\xff": [], b"gone": []})
+        self.copy(DONE, REDIS_8, b"*3\r\n:400000000000\r\n:-2\r\n:-2")
+        self.assertEqual(self.hours_left(), {b"token": [10 * 365 * 24]})
         self.assertIn("imported 0 keys", self.copy(DONE, REDIS_8, b"*3" + 3 * b"\r\n:-2"))
 
     def test_an_expiry_that_cannot_be_copied_is_reported(self) -> None:
@@ -82,8 +84,7 @@ class FromNewerServers(harness.Case):
                                  (REDIS_7, b"-NOPERM", "refuses HPTTL"),
                                  (REDIS_8, b"*4" + 4 * b"\r\n:1", "unexpected reply"),
                                  (REDIS_8, b"*3" + 3 * b"\r\n+1", "unexpected reply"),
-                                 (REDIS_8, b"-WRONGTYPE", '"h": its type changed'),
-                                 (REDIS_8, b"*3" + 3 * b"\r\n:400000000000", '"h": a field expires in more')):
+                                 (REDIS_8, b"-WRONGTYPE", '"h": its type changed')):
             self.assertIn(said, self.copy(REFUSED, info, ends))
 
 
@@ -158,7 +159,7 @@ class FromRedis(harness.Case):
                  ("limits/value", "HSET", "bigfield", "a", "b", "f", b"v" * (MIB + 1)),
                  ("4 times", "HSET", "bighash", *(word for i in range(5) for word in (i, b"v" * MIB))),
                  ("10001 members", "SADD", "crowd", *range(10001)), ("254 bytes", "SADD", "long", "a", "m" * 254),
-                 ("ten years", "SET", "late", "v", "EX", 400000000)]
+                 ("it takes", "HSET", "unread", *(word for i in range(9) for word in (i, b"v" * MIB)))]
         for _, *command in cases:
             redis(*command)
         redis("SELECT", 16)
@@ -180,10 +181,10 @@ class FromRedis(harness.Case):
         path = os.path.join(self.node.folder, "password")
         self.assertIn("give --password", self.copy(status=REFUSED))
         self.assertIn("cannot be read", self.copy("--password", path, status=REFUSED))
-        for password, more, status in ("a %s b\n", (), DONE), ("hers", (), REFUSED), ("hers\r\n", ("--user", "anna"), DONE):
-            with open(path, "w") as file:
+        for password, more, status in ("a %s b\n", (), DONE), ("hers", (), REFUSED), ("\ufeffhers\r\n", ("--user", "anna"), DONE):
+            with open(path, "w", encoding="utf-8") as file:
                 file.write(password)
-            self.assertIn("WRONGPASS" if status else "imported 1 key", self.copy("--password", path, *more, status=status))
+            self.assertIn("WRONGPASS" if status else "--short-password\nimported 1 key", self.copy("--password", path, *more, status=status))
         redis("ACL", "SETUSER", "anna", "-get")
         self.assertIn("refuses GET: NOPERM", self.copy("--password", path, "--user", "anna", status=REFUSED))
 
@@ -209,7 +210,7 @@ class FromRedis(harness.Case):
     def test_usage(self):
         self.source()
         self.assertIn("imported 0 keys", self.copy())
-        for more in ["file"], ["--csv"], ["--merge"], ["--skip-bad"], ["--user", "anna"]:
+        for more in ["file"], ["--csv"], ["--merge"], ["--skip-bad"], ["--user", "anna"], ["--tls-name", "redis"], ["--verify", "--dry-run"]:
             self.copy(*more, status=USAGE)
         self.words[-1] = "http://" + self.words[-1]
         self.assertIn("HOST:PORT", self.copy(status=USAGE))

@@ -8,6 +8,7 @@ import os
 import random
 import re
 import select
+import shlex
 import signal
 import socket
 import subprocess
@@ -18,7 +19,7 @@ import unittest
 import harness
 from certificates import make_pair
 from commands import ABSENT, DONE, REFUSED, Ran, environment, start
-from real_redis import REDIS, SECONDS, RealRedis, Wire, encode
+from real_redis import REDIS, SECONDS, RealRedis, Wire, encode, listens
 from redis_gateway import RedisGateway
 from sources import SOURCE
 
@@ -186,6 +187,22 @@ class Races(Sides):
         self.redis("SET", "k", 1)
         mover = self.live("import")
         self.redis("FLUSHDB")
+        said = mover.stop()
+        self.expect_equal()
+        self.assertIn("warning: Redis lacks 1 of the cluster's 1 selected keys", said)
+
+    def test_a_write_between_the_look_and_the_export(self):
+        self.redis.pipeline([("RPUSH", "log", 1), ("SET", "k", "old")])
+        self.cluster("MSET", "k", "ours", "other", 1)
+        self.tap.before[encode(["MULTI"])] = lambda: self.redis("SET", "k", "theirs")
+        said = Ran(*self.words("export", "--replace"))
+        self.assertEqual(self.redis("MGET", "k", "other"), [b"theirs", b"1"], "against the model")
+        self.assertTrue(said.status == REFUSED and '"k": another client' in said.err, said)
+
+    def test_a_delete_behind_the_export(self):
+        self.cluster("SET", "k", 1)
+        mover = self.live("export")
+        self.redis("DEL", "k")
         mover.stop()
         self.expect_equal()
 
@@ -270,7 +287,7 @@ class Moves(Sides):
         with self.tap.cut():
             self.cluster("DEL", "deleted")
             self.redis.pipeline([("DEL", "lost"), ("SET", "stranger", 1)])
-        mover.says("in step", 2).stop()
+        self.assertIn('"stranger": another client', mover.says("in step", 2).stop(REFUSED))
         self.assertEqual(self.redis("DEL", "stranger"), 1)
         self.expect_equal()
 
@@ -318,9 +335,9 @@ class Moves(Sides):
         with open(os.path.join(SOURCE, "docs/redis/redis-move.md"), encoding="utf-8") as file:
             reading, following, writing = (one.split() for one in re.findall(r"`(\+[^`]*)` \|", file.read()))
         password = self.enterContext(tempfile.NamedTemporaryFile("w"))
-        print("sesame", file=password, flush=True)
+        print("open-sesame-please", file=password, flush=True)
         for verb, source, rights in ("import", self.redis, reading + following), ("export", self.cluster, writing):
-            self.redis("ACL", "SETUSER", verb, "on", ">sesame", "~*", "resetchannels", *rights)
+            self.redis("ACL", "SETUSER", verb, "on", ">open-sesame-please", "resetchannels", *rights)
             mover = self.live(verb, "--replace", "--user", verb, "--password", password.name)
             source.pipeline([("SELECT", 1), ("HSET", verb, "f", "v"), ("EXPIRE", verb, 900)])
             self.assertNotIn("warning", mover.stop())
@@ -358,6 +375,8 @@ class Moves(Sides):
         subprocess.run(["openssl", "req", "-x509", "-key", key, "-subj", "/CN=other", "-out", certificate], check=True)
         self.redis("CONFIG", "SET", "tls-cert-file", certificate[:-len("certificate")] + "./certificate")
         self.assertIn("not trusted: IP address mismatch", self.once("import", url=url, env=trusting, status=REFUSED))
+        self.once("import", "--tls-name", "other", url=url, env=trusting)
+        self.assertIn("not trusted: hostname mismatch", self.once("import", "--tls-name", "third", url=url, env=trusting, status=REFUSED))
 
     def test_an_rdb_file_gets_advice(self):
         self.redis("SAVE")
@@ -365,6 +384,161 @@ class Moves(Sides):
         ran = Ran("--node", self.node.client_endpoint, "import", path)
         self.assertEqual(ran.status, REFUSED)
         self.assertIn("is an RDB file; load it with `redis-server", ran.err)
+
+
+class SharedRedis(Sides):
+    """Other clients use the Redis too, and it has a limit on its memory."""
+
+    def limited(self):
+        """Returns the options of a user who may not track changes."""
+        password = self.enterContext(tempfile.NamedTemporaryFile("w"))
+        print("open-sesame-please", file=password, flush=True)
+        self.redis("ACL", "SETUSER", "few", "on", ">open-sesame-please", "~*", *"+@read +@write +@transaction +info +select +ping".split())
+        return "--user", "few", "--password", password.name
+
+    def figure(self, name):
+        return re.search(r"\n%s:(\w+)" % name, self.redis("INFO").decode())[1]
+
+    def test_several_prefixes_and_exclusions(self):
+        options = "--prefix a: --prefix a:b --prefix c --prefix c --exclude a:x --exclude c\\x00".split()
+        for verb, source, target in ("import", self.redis, self.cluster), ("export", self.cluster, self.redis):
+            for side in source, target:
+                side("FLUSHALL")
+            source("MSET", "a:1", 1, "a:x1", 1, "b", 1)
+            target("MSET", "a:old", 1, "a:x2", 1, "d", 1)
+            mover = self.live(verb, "--replace", *options)
+            source("MSET", "a:b", 1, "c", 1, "c\0", 1, "e", 1)
+            self.assertNotIn("warning", mover.stop())
+            self.assertEqual(set(target("KEYS", "*")), {b"a:1", b"a:b", b"c", b"a:x2", b"d"})
+            self.once("import", "--verify", *options)
+
+    def test_the_options_of_a_look_make_the_move_succeed(self):
+        self.redis.pipeline([*(("SET", "session:%d" % i, "x" * 1000) for i in range(300)), ("HSET", "session:cart", "tea", 1),
+                             ("SADD", "session:all", *range(10001)), ("SADD", "queues", "default"), ("RPUSH", "queue:default", "job"),
+                             ("ZADD", "retry", 1, "j" * 273), ("ZADD", "schedule", 1, "job"), ("RPUSH", b"it's \xff", 1)])
+        said = self.once("import", "--dry-run")
+        self.assertRegex(said, r"\nsession: +0 +302 +\d.* +1 +string, hash, set\n")
+        for line in '"session:all": it has 10001 members', '"retry": the name of a member', "looks like a queue: schedule (1 key)":
+            self.assertIn(line, said)
+        self.assertEqual(self.cluster.dump(), {})
+        options = shlex.split(re.search(r"\n  (--exclude .*)", said)[1])
+        self.assertIn("imported 301 keys, skipped 0", self.once("import", *options))
+        self.assertIn("after 0 writes", self.once("export", "--replace", *options))
+
+    def test_an_export_beside_a_list_deletes_only_what_the_cluster_has_deleted(self):
+        self.redis.pipeline([("MSET", "session:1", 1, "session:2", 1, "mail:id", 1), ("RPUSH", "mail:wait", 1)])
+        self.once("import", "--replace")
+        self.cluster("DEL", "session:1")
+        self.once("export", "--replace")
+        self.assertEqual(self.redis("EXISTS", "session:1"), 0)
+        self.redis.pipeline([("INCR", "mail:id"), ("HSET", "mail:2", "to", "anna"), ("SET", "worker", 1)])
+        self.cluster("SET", "session:3", 1)
+        said = self.once("export", "--replace", status=REFUSED)
+        self.assertEqual(self.redis("MGET", "mail:id", "session:3"), [b"2", None])
+        self.once("export", "--replace", *shlex.split(re.search(r"\n  (--exclude .*)", said)[1]))
+        self.assertEqual(self.redis("EXISTS", "mail:2", "worker", "session:3"), 3)
+
+    def test_an_export_does_not_turn_back_the_schedule_of_sidekiq(self):
+        self.redis.pipeline([("SADD", "queues", "default"), ("RPUSH", "queue:default", "job"), ("ZADD", "schedule", 1, "first")])
+        self.once("import", "--replace")
+        self.redis("ZADD", "schedule", 2, "second")
+        self.assertIn('"schedule": it belongs to a queue', self.once("export", "--replace", status=REFUSED))
+        self.assertEqual(self.redis("ZCARD", "schedule"), 2)
+
+    def test_what_another_client_changes(self):
+        for login in (), self.limited():
+            for lists in [], [("RPUSH", "log", 1)]:
+                self.redis("FLUSHALL")
+                self.cluster("MSET", "changed", 1, "both", 1, "deleted", 1)
+                mover = self.live("export", "--replace", *login)
+                self.redis.pipeline([*lists, ("MSET", "changed", 2, "both", 2, "new", 2), ("DEL", "deleted")])
+                self.cluster("SET", "both", 3)
+                said = mover.stop(REFUSED if lists else DONE)
+                self.assertEqual(self.redis("MGET", "changed", "both", "new", "deleted"),
+                                 [b"2", b"2", b"2", None] if lists else [b"1", b"3", None, b"1"], said)
+                self.assertEqual(said.count("another client has changed it"), 4 * len(lists), said)
+
+    def test_a_large_key_keeps_its_members(self):
+        self.redis("SADD", "crowd", *range(10001))
+        self.assertIn("leave it out with --exclude", self.once("export", "--replace", status=REFUSED))
+        self.cluster("SADD", "crowd", "one more")
+        self.assertIn('"crowd": it has 10001 members', self.once("export", "--replace", status=REFUSED))
+        self.assertEqual(self.redis("SCARD", "crowd"), 10001)
+
+    def test_reads_evict_nothing(self):
+        value = b"v" * 300000
+        for i in range(20):
+            self.redis.pipeline([("SET", i, value, "EX", 900), ("HSET", "h%d" % i, "small", 1, "large", value)])
+        self.redis("CONFIG", "SET", "maxmemory-policy", "volatile-lru", "maxmemory", int(self.figure("used_memory")) + (2 << 20))
+        self.once("import")
+        self.redis("ACL", "SETUSER", "default", "-memory")
+        self.assertIn("both sides are equal: 40 keys", self.once("import", "--verify"))
+        self.assertEqual(self.figure("evicted_keys"), "0")
+
+    def test_an_expiry_beyond_ten_years(self):
+        self.redis("SET", "k", 1, "EX", 2 ** 31 - 1)
+        self.once("import", "--replace")
+        self.assertAlmostEqual(self.cluster("TTL", "k"), 10 * 365 * 86400, delta=1000)
+        self.cluster("EXPIRE", "k", 10 * 364 * 86400)  # as if ten days had passed
+        self.once("import", "--verify")
+        self.assertIn("after 0 writes", self.once("export", "--replace"))
+
+    def test_a_long_round_shows_its_backlog(self):
+        mover = self.live("import")
+        self.tap.before[encode(["TYPE", "a"])] = lambda: Wire(self, self.server.address)("BLPOP", "nothing", 3)
+        self.redis("MSET", "a", 1, "b", 1)
+        self.assertRegex(mover.says("behind: a backlog of 2 keys").stop(), "imported: 2 keys .*; backlog: 0")
+
+    def evict(self):
+        self.redis.pipeline([("CONFIG", "SET", "maxmemory-policy", "allkeys-random", "maxmemory", 1), ("CONFIG", "SET", "maxmemory", 0)])
+        self.assertNotEqual(self.figure("evicted_keys"), "0")
+
+    def flush(self):
+        self.redis("FLUSHALL")
+
+    def swap(self):
+        self.redis("SWAPDB", 0, 3)
+
+    def restart(self):
+        with self.tap.cut():
+            self.server.process.kill()
+            self.server.process.wait()
+            self.server.process = subprocess.Popen(self.server.process.args, executable=REDIS, cwd=self.folder, stdout=subprocess.DEVNULL,
+                                                   preexec_fn=harness._follow_parent)
+            self.addCleanup(self.server.process.wait)
+            self.addCleanup(self.server.process.kill)
+            harness.wait_for(lambda: listens(self.server.address), "Redis to listen", SECONDS)
+            self.redis = Wire(self, self.server.address)
+            harness.wait_for(lambda: self.figure("loading") == "0", "the snapshot", SECONDS)
+
+    def fail_over(self):
+        master = RealRedis(self, "--repl-diskless-sync-delay", "0")
+        self.redis("REPLICAOF", *master.address)
+        harness.wait_for(lambda: self.figure("master_link_status") == "up", "the new master", SECONDS)
+
+    def test_random_writes_and_mishaps(self):
+        """Status 0 means equal sides. Only an eviction from the target and a failover may prevent it."""
+        draw = random.Random(self.draw_seed())
+        for verb, few in ("import", False), ("export", False), ("export", True):
+            self.start_redis()
+            self.folder = self.redis("CONFIG", "GET", "dir")[1].decode()
+            for mishap in *draw.sample((self.flush, self.swap, self.restart, self.evict), 4), self.fail_over:
+                login = self.limited() if few and mishap != self.restart else ()
+                mover = self.live(verb, "--replace", *login)
+                self.change(self.redis if verb == "import" else self.cluster, draw, 40)
+                self.redis.pipeline([("SELECT", 0), ("SET", "old", 1)] * (verb == "import") + [("SAVE",)])
+                self.change(self.redis if verb == "import" else self.cluster, draw, 20)
+                mishap()
+                if mishap != self.fail_over:
+                    self.change(self.redis if verb == "import" else self.cluster, draw, 5)
+                mover.process.terminate()
+                if mishap == self.fail_over:
+                    self.assertIn("replica", mover.ends(REFUSED))
+                elif verb == "export" and mishap == self.evict:
+                    self.assertIn("warning: Redis evicts keys", mover.ends(REFUSED))
+                else:
+                    mover.ends()
+                    self.expect_equal()
 
 
 if __name__ == "__main__":

@@ -17,6 +17,8 @@ typedef struct {
     bool repeats; /* Each round is a pass, so only the first shows its progress. */
     bool told_refusal;
     uint64_t refreshed_ms;
+    redis_info_t info; /* at that time */
+    size_t unread;     /* the number of keys that this round has yet to read by name */
 } live_import_t;
 
 /* ---- the target ---- */
@@ -50,26 +52,36 @@ static bool s_check_links (live_import_t *self)
            (!self->listener.link || redis_move_check_link (move, self->listener.link));
 }
 
-static bool s_copy_page (live_import_t *self, bool named)
+static bool s_copy_page (live_import_t *self, redis_page_t *page, bool named)
 {
     redis_move_t *move = self->move;
     uint64_t now_ms = cluster_time_ms (move->redis.time);
-    for (size_t i = 0; i < self->page.count; i++)
-        move_table_plan (&move->table, &self->page.keys[i], named, now_ms);
-    redis_loader_write (&move->loader, &self->page);
+    for (size_t i = 0; i < page->count; i++)
+        move_table_plan (&move->table, &page->keys[i], named, now_ms);
+    redis_loader_write (&move->loader, page);
     redis_move_check_loader (move);
-    redis_move_note (move, &self->page);
-    redis_page_clear (&self->page);
+    redis_move_note (move, page);
+    redis_page_clear (page);
     redis_listener_drain (&self->listener);
     return s_check_links (self);
+}
+
+static void s_warn_of_deletes (const move_table_t *table)
+{
+    size_t count = move_table_count_unseen (table);
+    if (count > table->count / 2)
+        command_say ("warning: Redis lacks %zu of the cluster's %zu selected keys, as after a "
+                     "flush or a restart; deleting them",
+                     count, table->count);
 }
 
 /*  SCAN misses only a key that was absent for a moment. If it is back, it has been named. */
 static bool s_delete_unseen (live_import_t *self)
 {
     size_t position = 0;
+    s_warn_of_deletes (&self->move->table);
     while (move_table_next_unseen (&self->move->table, &position, &self->page))
-        if (!s_copy_page (self, false))
+        if (!s_copy_page (self, &self->page, false))
             return false;
     return true;
 }
@@ -83,7 +95,7 @@ static bool s_pass (live_import_t *self)
     self->repeats = !self->listener.link;
     while (redis_source_next (move->source, &self->page)) {
         redis_move_show_progress (move, self->page.count);
-        if (!s_copy_page (self, false))
+        if (!s_copy_page (self, &self->page, false))
             break;
     }
     redis_move_end_progress (move);
@@ -93,31 +105,22 @@ static bool s_pass (live_import_t *self)
     return true;
 }
 
-static bool s_copy_names (live_import_t *self, const key_table_t *names, unsigned database)
+static bool s_copy_named_page (void *argument, redis_page_t *page)
 {
-    redis_move_t *move = self->move;
-    size_t position = 0;
-    for (const key_row_t *row; (row = key_table_next (names, &position));) {
-        if (redis_source_selects (&move->redis, database, key_table_key (row)))
-            redis_page_add (&self->page, database, key_table_key (row));
-        if (self->page.count < REDIS_PAGE_KEYS && position < names->used)
-            continue;
-        redis_source_read (move->source, &self->page);
-        if (!s_check_links (self) || !s_copy_page (self, true))
-            return false;
-    }
-    return true;
+    live_import_t *self = argument;
+    size_t databases;
+    redis_source_databases (self->move->source, &databases);
+    redis_move_show_backlog (self->move, self->unread / databases + self->listener.names.count);
+    self->unread -= page->count;
+    return s_copy_page (self, page, true);
 }
 
-/*  A name lacks its database, so it is read in each one that is in use. */
 static bool s_copy_named (live_import_t *self, const key_table_t *names)
 {
-    size_t count;
-    const unsigned *databases = redis_source_databases (self->move->source, &count);
-    for (size_t i = 0; i < count; i++)
-        if (!s_copy_names (self, names, databases[i]))
-            return false;
-    return true;
+    size_t databases;
+    redis_source_databases (self->move->source, &databases);
+    self->unread = databases * names->count;
+    return redis_move_read_names (self->move, names, s_copy_named_page, self);
 }
 
 /* ---- rounds ---- */
@@ -125,7 +128,7 @@ static bool s_copy_named (live_import_t *self, const key_table_t *names)
 static void s_listen (live_import_t *self)
 {
     redis_move_t *move = self->move;
-    char *refusal = redis_listener_open (&self->listener, &move->redis);
+    char *refusal = redis_listener_open (&self->listener, &move->redis, NULL);
     if (refusal && !self->told_refusal)
         command_say ("warning: each round has to read all keys, which lengthens the switch; Redis "
                      "%s",
@@ -147,6 +150,20 @@ static bool s_connect (live_import_t *self)
     return true;
 }
 
+/*  A master that is cut off does not learn of a failover, but loses the promoted replica. */
+static void s_refresh (live_import_t *self)
+{
+    if (!redis_move_refresh (self->move))
+        return;
+    const redis_info_t *info = redis_source_info (self->move->source);
+    if (info->replicas < self->info.replicas)
+        command_say ("warning: Redis has lost a replica; if that is the master now, start the "
+                     "import again with its address and --replace");
+    self->pass_due = self->pass_due || info->era != self->info.era;
+    self->info = *info;
+    self->refreshed_ms = clock_now_ms ();
+}
+
 /*  The names that arrive meanwhile wait for the next round. */
 static redis_round_t s_copy_changes (live_import_t *self)
 {
@@ -154,16 +171,16 @@ static redis_round_t s_copy_changes (live_import_t *self)
     redis_listener_catch_up (&self->listener);
     key_table_t names = self->listener.names;
     self->listener.names = (key_table_t){0};
+    if (self->pass_due || self->listener.missed || move->last || names.count > 0 ||
+        clock_now_ms () >= self->refreshed_ms + IDLE_MS)
+        s_refresh (self);
     bool passes = self->pass_due || self->listener.missed;
     self->pass_due = self->listener.missed = false;
-    if (passes || names.count > 0 || clock_now_ms () >= self->refreshed_ms + IDLE_MS) {
-        redis_source_refresh (move->source);
-        self->refreshed_ms = clock_now_ms ();
-    }
     bool whole = s_check_links (self) && (passes ? s_pass (self) : s_copy_named (self, &names));
     key_table_clear (&names);
     if (!whole)
         return REDIS_ROUND_FAILED;
+    move->backlog = self->listener.names.count;
     /* A pass is long, so the cluster is in step only after the changes of that time. */
     return passes && self->listener.link && !move->last ? REDIS_ROUND_BEHIND : REDIS_ROUND_WHOLE;
 }
@@ -184,7 +201,8 @@ static redis_round_t s_round (void *argument)
 command_exit_t live_import_run (redis_move_t *move)
 {
     live_import_t self = {.move = move, .pass_due = true};
-    if (options_given (&move->options, "--live") && redis_source_is_replica (move->source))
+    move->shows_backlog = options_given (&move->options, "--live") > 0;
+    if (options_given (&move->options, "--live") && move->reads_replica)
         command_say ("warning: this Redis is a replica, and may lack the last writes at the "
                      "switch; give the address of its master");
     command_exit_t result = redis_move_list (

@@ -1,10 +1,9 @@
 /*  move_table.c - see move_table.h. */
 #include "move_table.h"
 
-#include "core/hash.h"
-
 #define UNKNOWN 0u       /* No key with entries has this digest. */
 #define IDLE_COUNT 1024u /* Fewer idle rows are not worth a walk through a table. */
+#define DELAY_MS 10000u  /* A write that has waited makes its key expire late, by at most this. */
 
 typedef enum { LEFT_NOT, LEFT_UNSERVED, LEFT_REFUSED } left_t;
 
@@ -45,11 +44,11 @@ void move_table_doubt (move_table_t *self)
         row->digest = UNKNOWN;
 }
 
-bool move_table_has (const move_table_t *self, const redis_key_t *key)
+bool move_table_has_contents (const move_table_t *self, const redis_key_t *key)
 {
     uint8_t room[LIMIT_KEY_BYTES];
     const key_row_t *row = key_table_find (&self->copies, redis_key_stored (key, room));
-    return row && row->flagged;
+    return row && row->flagged && row->digest != UNKNOWN && row->digest == redis_key_digest (key);
 }
 
 /*  A copy that expires within the slack is never current, because it may be gone already. */
@@ -57,9 +56,10 @@ static bool s_is_current (const key_row_t *row, const redis_key_t *key, bool exa
 {
     if (key->entries.count == 0)
         return !row->flagged;
-    uint64_t slack_ms = exact ? 0 : REDIS_KEY_SLACK_MS;
+    uint64_t ends_ms = redis_key_expiry (key);
     return row->digest == redis_key_digest (key) && !redis_key_has_field_expiry (key) &&
-           redis_key_same_time (row->time_ms, redis_key_expiry (key), slack_ms) &&
+           (exact ? row->time_ms == ends_ms
+                  : redis_key_same_time (row->time_ms, ends_ms, REDIS_KEY_SLACK_MS, now_ms)) &&
            (row->time_ms == 0 || row->time_ms > now_ms + REDIS_KEY_SLACK_MS);
 }
 
@@ -78,8 +78,75 @@ void move_table_note (move_table_t *self, const redis_key_t *key)
     key_row_t *row = s_row (self, key);
     if (!row)
         return;
-    s_set (self, row, key->entries.count > 0, redis_key_digest (key));
+    s_set (self, row, key->entries.count > 0,
+           redis_key_has_field_expiry (key) ? UNKNOWN : redis_key_digest (key));
     row->time_ms = redis_key_expiry (key);
+    row->pass = self->pass;
+}
+
+/* ---- changes in the target ---- */
+
+/*  Returns the row of a key that the pass has now seen, or NULL. */
+static const key_row_t *s_see (move_table_t *self, const redis_key_t *key)
+{
+    uint8_t room[LIMIT_KEY_BYTES];
+    key_row_t *row = key_table_find (&self->copies, redis_key_stored (key, room));
+    if (row)
+        row->pass = self->pass;
+    return row;
+}
+
+static bool s_is_as_noted (const key_row_t *row, const redis_key_t *theirs, uint64_t slack_ms,
+                           uint64_t now_ms)
+{
+    if (!row || !row->flagged)
+        return theirs->entries.count == 0;
+    if (theirs->entries.count == 0)
+        return row->time_ms > 0 && row->time_ms <= now_ms + REDIS_KEY_SLACK_MS;
+    return row->digest == redis_key_digest (theirs) &&
+           redis_key_same_time (row->time_ms, redis_key_expiry (theirs), slack_ms, now_ms);
+}
+
+bool move_table_expects (move_table_t *self, const redis_key_t *theirs, uint64_t now_ms)
+{
+    uint8_t room[REDIS_KEY_LABEL_BYTES];
+    const key_row_t *left = key_table_find (&self->left, redis_key_label (theirs, room));
+    return s_is_as_noted (s_see (self, theirs), theirs, REDIS_KEY_SLACK_MS, now_ms) &&
+           !theirs->refusal && !(left && left->flagged);
+}
+
+/*  Judges a key of Redis that is not as it was noted. */
+static move_verdict_t s_judge_changed (const key_row_t *row, const redis_key_t *theirs,
+                                       const move_rules_t *rules)
+{
+    bool gone = theirs->entries.count == 0;
+    if (gone && rules->emptied)
+        return MOVE_WRITE;
+    if (gone && rules->evicting)
+        return rules->cause == MOVE_CAUSE_CHECK ? MOVE_EVICTED : MOVE_WRITE;
+    if (row && row->flagged && row->digest == UNKNOWN)
+        return MOVE_WRITE;
+    if (rules->shared || (!row && !rules->replace))
+        return MOVE_FOREIGN;
+    return rules->cause == MOVE_CAUSE_CHECK ? MOVE_WRITE : MOVE_LATER;
+}
+
+move_verdict_t move_table_judge (move_table_t *self, redis_key_t *ours, redis_key_t *theirs,
+                                 const move_rules_t *rules, uint64_t now_ms)
+{
+    const key_row_t *row = s_see (self, ours);
+    if (theirs->refusal) {
+        if (!theirs->changing)
+            move_table_note (self, theirs);
+        return MOVE_IMMOVABLE;
+    }
+    if (redis_key_compare (theirs, ours, now_ms))
+        return s_is_as_noted (row, theirs, DELAY_MS, now_ms) ? MOVE_WRITE
+                                                             : s_judge_changed (row, theirs, rules);
+    move_table_note (self, theirs);
+    /* A renewal by less than the slack matters to a short lock. */
+    return rules->cause == MOVE_CAUSE_CHANGE && redis_key_expiry (ours) > 0 ? MOVE_WRITE
+                                                                            : MOVE_EQUAL;
 }
 
 /* ---- keys that stay behind ---- */
@@ -95,8 +162,8 @@ static void s_set_left (move_table_t *self, key_row_t *row, left_t left)
 
 bool move_table_leave (move_table_t *self, const redis_key_t *key)
 {
-    const uint64_t words[] = {key->database, hash_bytes (key->name)}; /* A name has any length. */
-    bytes_t label = bytes_view (words, sizeof words);
+    uint8_t room[REDIS_KEY_LABEL_BYTES];
+    bytes_t label = redis_key_label (key, room);
     left_t left = !key->refusal || key->changing ? LEFT_NOT
                   : key->unserved                ? LEFT_UNSERVED
                                                  : LEFT_REFUSED;
@@ -104,7 +171,7 @@ bool move_table_leave (move_table_t *self, const redis_key_t *key)
         left == LEFT_NOT ? key_table_find (&self->left, label) : key_table_add (&self->left, label);
     if (!row)
         return false;
-    bool is_new = left == LEFT_REFUSED && row->digest != LEFT_REFUSED;
+    bool is_new = left == LEFT_REFUSED && row->digest != LEFT_REFUSED && !key->evicted;
     s_set_left (self, row, left);
     return is_new;
 }
@@ -114,6 +181,14 @@ bool move_table_leave (move_table_t *self, const redis_key_t *key)
 void move_table_begin_pass (move_table_t *self)
 {
     self->pass++;
+}
+
+size_t move_table_count_unseen (const move_table_t *self)
+{
+    size_t position = 0, count = 0;
+    for (const key_row_t *row; (row = key_table_next (&self->copies, &position));)
+        count += row->flagged && row->pass != self->pass;
+    return count;
 }
 
 bool move_table_next_unseen (const move_table_t *self, size_t *position, redis_page_t *page)

@@ -1,8 +1,7 @@
 /*  redis_export.h - `export --redis`: makes a Redis equal to what the gateway shows.
  *
- *  A follower (follower.h) reports each key once, and then each change. Redis is scanned first, so
- *  that equal keys are not written again. After a lost connection both begin anew, because Redis
- *  may have restarted without some keys.
+ *  A follower (follower.h) reports each key once, and then each change. A mirror (redis_mirror.h)
+ *  writes them. After a lost connection the follower begins anew, because changes were dropped.
  */
 #ifndef CARTWHEEL_REDIS_EXPORT_H
 #define CARTWHEEL_REDIS_EXPORT_H

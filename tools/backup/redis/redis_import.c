@@ -4,8 +4,10 @@
 #include <stdlib.h>
 
 #include "live_import.h"
+#include "redis_look.h"
 #include "redis_verify.h"
 #include "tools/common/print.h"
+#include "tools/common/secret_line.h"
 
 static bool s_keeps_table (const options_t *options)
 {
@@ -18,8 +20,12 @@ const char *redis_import_check (const options_t *options)
     if (wrong && url && strstr (url, ".rdb"))
         return "--redis needs a running Redis; load an RDB file with `redis-server --port 6390 "
                "--dir FOLDER --dbfilename FILE --save ''`, and give 127.0.0.1:6390";
+    if (!wrong && !url && options_given (options, "--exclude"))
+        return "--exclude requires --redis";
     if (wrong || !url)
         return wrong;
+    if (options_given (options, "--verify") && options_given (options, "--dry-run"))
+        return "--verify and --dry-run cannot be used together";
     if (options_given (options, "--json-lines") || options_given (options, "--csv") ||
         options_given (options, "--merge") || options_given (options, "--revive"))
         return "--redis cannot be used with --json-lines, --csv, --merge or --revive";
@@ -66,7 +72,7 @@ static command_exit_t s_copy_once (redis_move_t *move)
         command_say ("the import stopped early; it is safe to run it again");
         return result;
     }
-    if (move->redis.prefix && move->written + skipped == 0) {
+    if (move->redis.choice.included.count > 0 && move->written + skipped == 0) {
         command_say ("not_found: no key in Redis begins with the --prefix");
         return COMMAND_ABSENT;
     }
@@ -77,8 +83,16 @@ command_exit_t redis_import_run (const options_t *options, cw_client_t *client)
 {
     redis_move_t move;
     command_exit_t result = redis_move_open (&move, options, client);
-    if (result == COMMAND_DONE && options_given (options, "--verify"))
+    bool verifies = options_given (options, "--verify") > 0;
+    if (result == COMMAND_DONE && !verifies && move.redis.link.password &&
+        strlen (move.password) < SECRET_LINE_MIN_CHARS)
+        command_say ("warning: this password has fewer than %u characters; a gateway accepts it "
+                     "only with --short-password",
+                     SECRET_LINE_MIN_CHARS);
+    if (result == COMMAND_DONE && verifies)
         result = redis_verify_run (&move);
+    else if (result == COMMAND_DONE && options_given (options, "--dry-run"))
+        result = redis_look_run (&move);
     else if (result == COMMAND_DONE)
         result = s_keeps_table (options) ? live_import_run (&move) : s_copy_once (&move);
     redis_move_close (&move);

@@ -1,7 +1,7 @@
 /*  redis_import.h - `import --redis`: copies the keys of a running Redis into the cluster.
  *
  *  Without further options it scans Redis once, keeps no table, and deletes nothing. --live and
- *  --replace are in live_import.h, and --verify is in redis_verify.h.
+ *  --replace are in live_import.h, --verify is in redis_verify.h, and --dry-run in redis_look.h.
  */
 #ifndef CARTWHEEL_REDIS_IMPORT_H
 #define CARTWHEEL_REDIS_IMPORT_H

@@ -12,6 +12,10 @@
 #include "tools/common/redis_layout.h"
 
 #define ROUNDING_MS 1000u /* The cluster keeps the expiry of a field in whole seconds. */
+#define FAR_MS ((uint64_t) REDIS_KEY_MAX_TTL_MS / 10 * 9)
+#define HASHED 0xffu /* the first byte of a label that has no name */
+
+const char *const redis_kind_names[] = {"string", "hash", "set", "zset", "list", "stream", "other"};
 
 /* ---- pages ---- */
 
@@ -29,6 +33,12 @@ redis_key_t *redis_page_add_stored (redis_page_t *self, bytes_t stored)
     bytes_t name;
     return redis_layout_read_key (stored, &database, &name) ? redis_page_add (self, database, name)
                                                             : NULL;
+}
+
+void redis_page_add_label (redis_page_t *self, bytes_t label)
+{
+    if (label.data[0] != HASHED)
+        redis_page_add (self, label.data[0], bytes_view (label.data + 1, label.size - 1));
 }
 
 static int s_by_database (const void *one, const void *other)
@@ -69,6 +79,16 @@ bytes_t redis_key_stored (const redis_key_t *self, uint8_t room[LIMIT_KEY_BYTES]
     return self->database < REDIS_LAYOUT_DATABASES_COUNT
                ? redis_layout_key (room, self->database, self->name)
                : bytes_view (NULL, 0);
+}
+
+bytes_t redis_key_label (const redis_key_t *self, uint8_t room[REDIS_KEY_LABEL_BYTES])
+{
+    const uint64_t words[] = {self->database, hash_bytes (self->name)};
+    bool named = redis_key_stored (self, room).size > 0;
+    bytes_t rest = named ? self->name : bytes_view (words, sizeof words);
+    room[0] = named ? (uint8_t) self->database : HASHED;
+    memcpy (room + 1, rest.data, rest.size);
+    return bytes_view (room, 1 + rest.size);
 }
 
 entry_t *redis_key_add (redis_key_t *self, bytes_t field, bytes_t value)
@@ -190,9 +210,10 @@ uint64_t redis_key_digest (const redis_key_t *self)
     return sum;
 }
 
-bool redis_key_same_time (uint64_t one_ms, uint64_t other_ms, uint64_t slack_ms)
+bool redis_key_same_time (uint64_t one_ms, uint64_t other_ms, uint64_t slack_ms, uint64_t now_ms)
 {
-    return one_ms <= other_ms + slack_ms && other_ms <= one_ms + slack_ms;
+    return (one_ms <= other_ms + slack_ms && other_ms <= one_ms + slack_ms) ||
+           (one_ms > now_ms + FAR_MS && other_ms > now_ms + FAR_MS);
 }
 
 static uint64_t s_until_ms (const entry_t *entry)
@@ -206,7 +227,7 @@ static int s_by_field (const void *one, const void *other)
     return bytes_compare (((const entry_t *) one)->field, ((const entry_t *) other)->field);
 }
 
-const char *redis_key_compare (redis_key_t *redis, redis_key_t *cluster)
+const char *redis_key_compare (redis_key_t *redis, redis_key_t *cluster, uint64_t now_ms)
 {
     static const char values[] = "the values differ";
     size_t count = redis->entries.count;
@@ -222,7 +243,8 @@ const char *redis_key_compare (redis_key_t *redis, redis_key_t *cluster)
         if (!bytes_equal (one->field, other->field) || !bytes_equal (one->value, other->value))
             return values;
         uint64_t slack_ms = REDIS_KEY_SLACK_MS + (one->end.expires_ms > 0 ? ROUNDING_MS : 0);
-        timely = timely && redis_key_same_time (s_until_ms (one), s_until_ms (other), slack_ms);
+        timely =
+            timely && redis_key_same_time (s_until_ms (one), s_until_ms (other), slack_ms, now_ms);
     }
     return timely ? NULL : "the expiry times differ";
 }

@@ -11,6 +11,21 @@
 
 #define REDIS_KEY_SLACK_MS 1000u /* Expiry times that differ by no more are equal. */
 #define REDIS_PAGE_KEYS 128u     /* A scan may bring a few more. */
+#define REDIS_KEY_LABEL_BYTES (1u + LIMIT_KEY_BYTES)
+/*  A later expiry is shortened to this. The minute allows for the clocks of the nodes. */
+#define REDIS_KEY_MAX_TTL_MS ((LIMIT_TTL_S - 60) * INT64_C (1000))
+
+/*  The types of Redis. Those before REDIS_KIND_LIST move. */
+typedef enum {
+    REDIS_KIND_STRING,
+    REDIS_KIND_HASH,
+    REDIS_KIND_SET,
+    REDIS_KIND_ZSET,
+    REDIS_KIND_LIST,
+    REDIS_KIND_STREAM,
+    REDIS_KIND_OTHER
+} redis_kind_t;
+extern const char *const redis_kind_names[];
 
 /*  A key has `entries` or a `refusal`. With neither, it does not exist. It owns what it has. */
 typedef struct {
@@ -21,6 +36,11 @@ typedef struct {
     bool unserved;     /* The refusal is for its type, which the gateway does not have. */
     bool changing;     /* The refusal is for a change of its type while it was read. */
     bool due;          /* It is to be written; without entries, it is to be deleted. */
+    bool evicted; /* The refusal is for its eviction from Redis, so it is counted but not named. */
+    bool known;   /* The cluster has the key, or its tombstone. */
+    redis_kind_t kind; /* if it is from Redis */
+    uint64_t bytes;    /* that it takes there, roughly; 0: unknown */
+    uint64_t parts;    /* the number of its fields or members there */
     uint64_t state;    /* the digest of its versions, if it is from the cluster */
     const struct redis_source_type *type; /* while it is being read from Redis */
 } redis_key_t;
@@ -34,6 +54,8 @@ typedef struct {
 redis_key_t *redis_page_add (redis_page_t *self, unsigned database, bytes_t name);
 /*  Likewise for the name of a key in the cluster. Returns NULL if Redis has no such name. */
 redis_key_t *redis_page_add_stored (redis_page_t *self, bytes_t stored);
+/*  Likewise for a label. It appends nothing if the label has only a hash. */
+void redis_page_add_label (redis_page_t *self, bytes_t label);
 /*  Orders the keys by database, so that Redis has to change it seldom. */
 void redis_page_sort (redis_page_t *self);
 /*  Returns the keys from `first` on that have its database, as a view. */
@@ -42,6 +64,9 @@ void redis_page_clear (redis_page_t *self);
 
 /*  Returns the key's name in the cluster, as a view. It is empty if there can be none. */
 bytes_t redis_key_stored (const redis_key_t *self, uint8_t room[LIMIT_KEY_BYTES]);
+/*  Returns the database and the name as a key of a table. It has their hash instead if the cluster
+ *  has no such key. */
+bytes_t redis_key_label (const redis_key_t *self, uint8_t room[REDIS_KEY_LABEL_BYTES]);
 /*  Appends an entry with copies of the field and the value, and returns it. */
 entry_t *redis_key_add (redis_key_t *self, bytes_t field, bytes_t value);
 /*  Appends the entry that keeps the tail of a long name, if the key has other entries. */
@@ -55,9 +80,10 @@ uint64_t redis_key_expiry (const redis_key_t *self);
 bool redis_key_has_field_expiry (const redis_key_t *self);
 /*  Returns a hash of the type and the contents, without any time. It is 0 if there are none. */
 uint64_t redis_key_digest (const redis_key_t *self);
-/*  Returns true if two expiry times are equal. 0 stands for never. */
-bool redis_key_same_time (uint64_t one_ms, uint64_t other_ms, uint64_t slack_ms);
+/*  Returns true if two expiry times are equal. 0 stands for never. All times that are over nine
+ *  years away are equal, because one may have been shortened. */
+bool redis_key_same_time (uint64_t one_ms, uint64_t other_ms, uint64_t slack_ms, uint64_t now_ms);
 /*  Returns NULL if both are equal, or else how they differ. It sorts their entries. */
-const char *redis_key_compare (redis_key_t *redis, redis_key_t *cluster);
+const char *redis_key_compare (redis_key_t *redis, redis_key_t *cluster, uint64_t now_ms);
 
 #endif

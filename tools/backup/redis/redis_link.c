@@ -314,6 +314,12 @@ static bool s_prepare_tls (redis_link_t *self)
     self->tls = SSL_new (self->context);
     if (!self->tls || !SSL_set_fd (self->tls, self->socket))
         return false;
+    if (self->options->tls_name) { /* OpenSSL's macro takes no constant. */
+        char *name = memory_string (self->options->tls_name);
+        bool good = SSL_set_tlsext_host_name (self->tls, name) && SSL_set1_host (self->tls, name);
+        free (name);
+        return good;
+    }
     if (endpoint.kind != HOST_NAME)
         return X509_VERIFY_PARAM_set1_ip_asc (SSL_get0_param (self->tls), endpoint.host);
     return SSL_set_tlsext_host_name (self->tls, endpoint.host) &&
@@ -331,10 +337,11 @@ static void s_begin_tls (redis_link_t *self)
         short events = s_judge (self, rc, POLLIN);
         long verdict = SSL_get_verify_result (self->tls);
         if (verdict != X509_V_OK)
-            redis_link_fail (self, false,
-                             print_format ("has a certificate that is not trusted: %s; check the "
-                                           "host, or name its authority's file in $SSL_CERT_FILE",
-                                           X509_verify_cert_error_string (verdict)));
+            redis_link_fail (
+                self, false,
+                print_format ("has a certificate that is not trusted: %s; give its name with "
+                              "--tls-name, or its authority's file in $SSL_CERT_FILE",
+                              X509_verify_cert_error_string (verdict)));
         else if (!events || !s_wait (self, events))
             redis_link_fail (self, true,
                              print_format ("does not begin TLS: %s; for a port without TLS, use "

@@ -19,6 +19,7 @@ typedef struct {
     endpoint_t endpoint;
     bool tls;
     int database;         /* that the URL selects, or REDIS_LINK_ALL_DATABASES */
+    const char *tls_name; /* that the certificate must have; NULL: the host */
     const char *user;     /* or NULL */
     const char *password; /* or NULL */
     unsigned timeout_ms;  /* of each wait for Redis */

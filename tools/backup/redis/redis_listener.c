@@ -2,13 +2,28 @@
 #include "redis_listener.h"
 
 #include "messages/memory.h"
-#include "tools/cli/key.h"
 
 #define NAMES_BYTES (64u << 20) /* If more names wait, they count as missed. */
 #define DRAIN_COUNT 100000u     /* messages in one call, so that a busy Redis cannot hold it */
 
+/*  Returns the number of prefixes to track, and queues them if there is a link. */
+static size_t s_add_prefixes (redis_link_t *link, const redis_choice_t *choice)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < choice->included.count; i++) {
+        bytes_t prefix = redis_choice_tracked (choice, i);
+        count += prefix.size > 0;
+        if (link && prefix.size > 0) {
+            redis_link_add (link, bytes_text ("PREFIX"));
+            redis_link_add (link, prefix);
+        }
+        bytes_clear (&prefix);
+    }
+    return count;
+}
+
 /*  SUBSCRIBE comes last, because names may follow its reply at once. */
-static void s_track (redis_link_t *link, const redis_source_options_t *options)
+static void s_track (redis_link_t *link, redis_link_t *tracker, const redis_choice_t *choice)
 {
     redis_link_say (link, "PING"); /* Each round needs the right to it. */
     redis_link_receive (link, "PING", REDIS_REPLY_STATUS);
@@ -16,28 +31,29 @@ static void s_track (redis_link_t *link, const redis_source_options_t *options)
     const redisReply *id = redis_link_receive (link, "CLIENT ID", REDIS_REPLY_INTEGER);
     if (!id)
         return;
-    bytes_t prefix = key_read_prefix (options->prefix ? options->prefix : "");
-    redis_link_begin (link, "CLIENT", bytes_text ("TRACKING"), prefix.size > 0 ? 6 : 4);
-    redis_link_add (link, bytes_text ("ON"));
-    redis_link_add (link, bytes_text ("REDIRECT"));
-    redis_link_add_number (link, (uint64_t) id->integer);
-    redis_link_add (link, bytes_text ("BCAST"));
-    if (prefix.size > 0) {
-        redis_link_add (link, bytes_text ("PREFIX"));
-        redis_link_add (link, prefix);
-    }
-    bytes_clear (&prefix);
-    redis_link_receive (link, "CLIENT TRACKING", REDIS_REPLY_STATUS);
+    redis_link_begin (tracker, "CLIENT", bytes_text ("TRACKING"),
+                      5 + 2 * s_add_prefixes (NULL, choice));
+    redis_link_add (tracker, bytes_text ("ON"));
+    redis_link_add (tracker, bytes_text ("REDIRECT"));
+    redis_link_add_number (tracker, (uint64_t) id->integer);
+    redis_link_add (tracker, bytes_text ("BCAST"));
+    redis_link_add (tracker, bytes_text ("NOLOOP"));
+    s_add_prefixes (tracker, choice);
+    const redisReply *reply = redis_link_receive (tracker, "CLIENT TRACKING", REDIS_LINK_ANY_REPLY);
+    if (reply && reply->type != REDIS_REPLY_STATUS)
+        redis_link_reject (link, "CLIENT TRACKING", reply);
     redis_link_say (link, "SUBSCRIBE __redis__:invalidate");
     redis_link_receive (link, "SUBSCRIBE", REDIS_REPLY_ARRAY);
 }
 
-char *redis_listener_open (redis_listener_t *self, const redis_source_options_t *options)
+char *redis_listener_open (redis_listener_t *self, const redis_source_options_t *options,
+                           redis_link_t *writer)
 {
+    self->choice = &options->choice;
     self->link = redis_link_new (&options->link);
     if (redis_link_error (self->link))
         return NULL;
-    s_track (self->link, options);
+    s_track (self->link, writer ? writer : self->link, self->choice);
     if (!redis_link_error (self->link) || redis_link_may_recover (self->link))
         return NULL;
     char *refusal = memory_string (redis_link_error (self->link));
@@ -54,6 +70,8 @@ void redis_listener_close (redis_listener_t *self)
 
 static void s_take_name (redis_listener_t *self, bytes_t name)
 {
+    if (!redis_choice_has (self->choice, name))
+        return;
     if (name.size > KEY_TABLE_KEY_BYTES || self->names.used > NAMES_BYTES / sizeof (uint64_t))
         self->missed = true;
     else

@@ -115,13 +115,14 @@ static void s_refuse (redis_loader_t *self, redis_key_t *key, status_t status, b
     }
 }
 
-static void s_take_state (redis_loader_t *self, redis_key_t *key, bytes_t reply)
+static void s_take_state (redis_loader_t *self, redis_key_t *key, const completion_t *completion)
 {
     whole_key_t read;
-    if (whole_key_decode (reply, &read) == 0)
-        redis_key_take_state (key, &read);
-    else
+    if (whole_key_decode (completion->reply, &read) != 0)
         s_refuse (self, key, STATUS_INTERNAL, bytes_text ("its state cannot be decoded"));
+    else if (completion->status == STATUS_OK)
+        redis_key_take_state (key, &read);
+    key->known = !context_includes (&(context_t){0}, &read.object.context);
     whole_key_clear (&read);
 }
 
@@ -137,8 +138,8 @@ static bool s_run (redis_loader_t *self, redis_page_t *page, bool writes)
             s_refuse (self, job->key, completion.status, completion.message);
         else if (writes && s_go_on (&run, job, &completion))
             continue;
-        else if (!writes && completion.status == STATUS_OK)
-            s_take_state (self, job->key, completion.reply);
+        else if (!writes)
+            s_take_state (self, job->key, &completion);
         s_begin (&run, job);
     }
     for (size_t i = run.begun; i < page->count; i++)

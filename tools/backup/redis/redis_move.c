@@ -13,13 +13,15 @@
 #include "tools/cli/key.h"
 #include "tools/common/print.h"
 #include "tools/common/redis_layout.h"
+#include "tools/common/secret_line.h"
 
-#define PAUSE_MS 100u  /* after a whole round */
-#define RETRY_MS 1000u /* after a failed round */
-#define TELL_MS 60000u /* between two lines of progress, or about the same failure */
-#define ECHO_MS 1000u  /* A signal that follows the first one sooner is the same request. */
-#define LAST_TRIES 3u  /* of the last round */
-#define PATIENCE 10u   /* Each side may take this many times --timeout. */
+#define PAUSE_MS 100u   /* after a whole round */
+#define RETRY_MS 1000u  /* after a failed round */
+#define TELL_MS 60000u  /* between two lines of progress, or about the same failure */
+#define BEHIND_MS 3000u /* A round that takes longer shows its backlog, at this interval. */
+#define ECHO_MS 1000u   /* A signal that follows the first one sooner is the same request. */
+#define LAST_TRIES 3u   /* of the last round */
+#define PATIENCE 10u    /* Each side may take this many times --timeout. */
 
 const char *redis_move_check (const options_t *options)
 {
@@ -27,6 +29,13 @@ const char *redis_move_check (const options_t *options)
     bool user = options_given (options, "--user"), password = options_given (options, "--password");
     if (!url && (options_given (options, "--live") || options_given (options, "--replace")))
         return "--live and --replace require --redis";
+    if (options_given (options, "--tls-name") &&
+        (!url || !bytes_begin (bytes_text (url), bytes_text ("rediss://"))))
+        return "--tls-name requires --redis with a URL that begins with rediss://";
+    for (size_t i = 1; !url && i < options_given (options, "--prefix"); i++)
+        if (strcmp (options_nth (options, "--prefix", i), options_nth (options, "--prefix", 0)) !=
+            0)
+            return "--prefix can be given only once";
     if (!url)
         return user || password ? "--user and --password require --redis" : NULL;
     if (options->count > 0)
@@ -120,10 +129,8 @@ static bool s_read_password (const char *path, char password[REDIS_MOVE_PASSWORD
 {
     errno = 0;
     FILE *file = fopen (path, "re");
-    bool read = file && fgets (password, REDIS_MOVE_PASSWORD_BYTES, file);
-    if (read)
-        password[strcspn (password, "\r\n")] = 0;
-    else /* without the path, which may be the password itself */
+    bool read = file && secret_line_read (file, password, REDIS_MOVE_PASSWORD_BYTES);
+    if (!read) /* without the path, which may be the password itself */
         command_say ("the file of --password cannot be read: %s",
                      errno ? strerror (errno) : "it is empty");
     if (file)
@@ -136,6 +143,17 @@ bool redis_move_reconnect (redis_move_t *self)
     redis_source_destroy (&self->source);
     self->source = redis_source_new (&self->redis);
     return redis_move_check_link (self, redis_source_link (self->source));
+}
+
+bool redis_move_refresh (redis_move_t *self)
+{
+    redis_link_t *link = redis_source_link (self->source);
+    redis_source_refresh (self->source);
+    if (redis_source_info (self->source)->is_replica && !self->reads_replica)
+        redis_link_fail (link, true,
+                         memory_string ("has become a replica, as in a failover; give the address "
+                                        "of its new master, and add --replace"));
+    return redis_move_check_link (self, link);
 }
 
 static command_exit_t s_open_cluster (redis_move_t *self)
@@ -159,10 +177,11 @@ command_exit_t redis_move_open (redis_move_t *self, const options_t *options, cw
     *self =
         (redis_move_t){.options = *options,
                        .client = client,
-                       .redis = {.link = {.user = options_text (options, "--user"),
+                       .redis = {.link = {.tls_name = options_text (options, "--tls-name"),
+                                          .user = options_text (options, "--user"),
                                           .password = path ? self->password : NULL,
                                           .timeout_ms = PATIENCE * (unsigned) options->timeout_ms},
-                                 .prefix = options_text (options, "--prefix"),
+                                 .choice = redis_choice_read (options),
                                  .time = &self->loader.limits.time},
                        .pause_ms = PAUSE_MS,
                        .signals = -1};
@@ -175,6 +194,7 @@ command_exit_t redis_move_open (redis_move_t *self, const options_t *options, cw
     self->redis.value_bytes = self->loader.limits.draft.value_bytes;
     signal (SIGPIPE, SIG_IGN); /* OpenSSL writes without MSG_NOSIGNAL */
     redis_move_reconnect (self);
+    self->reads_replica = redis_source_info (self->source)->is_replica;
     return redis_move_report (self);
 }
 
@@ -183,6 +203,7 @@ void redis_move_close (redis_move_t *self)
     redis_source_destroy (&self->source);
     pipeline_destroy (&self->loader.pipeline);
     move_table_clear (&self->table);
+    redis_choice_clear (&self->redis.choice);
     free (self->why);
 }
 
@@ -191,8 +212,9 @@ void redis_move_close (redis_move_t *self)
 void redis_move_begin_progress (redis_move_t *self, const char *title)
 {
     self->done = 0;
-    progress_bar_begin (&self->progress, title,
-                        self->redis.prefix ? 0 : redis_source_total (self->source));
+    progress_bar_begin (
+        &self->progress, title,
+        redis_choice_is_all (&self->redis.choice) ? redis_source_total (self->source) : 0);
 }
 
 void redis_move_show_progress (redis_move_t *self, size_t more)
@@ -211,7 +233,42 @@ void redis_move_end_progress (redis_move_t *self)
     self->progress = (progress_bar_t){0};
 }
 
+void redis_move_show_backlog (redis_move_t *self, size_t count)
+{
+    uint64_t now_ms = clock_now_ms ();
+    self->backlog = count;
+    if (count == 0 || now_ms < self->round_began_ms + BEHIND_MS ||
+        now_ms < self->backlog_told_ms + BEHIND_MS)
+        return;
+    char *keys = print_count (count, "key");
+    progress_bar_break (&self->progress);
+    fprintf (stderr, "behind: a backlog of %s; this round began %" PRIu64 " s ago\n", keys,
+             (now_ms - self->round_began_ms) / 1000);
+    free (keys);
+    self->backlog_told_ms = now_ms;
+}
+
 /* ---- keys ---- */
+
+/*  A name lacks its database, so it is read in each one that is in use. */
+bool redis_move_read_names (redis_move_t *self, const key_table_t *names,
+                            bool (*take) (void *argument, redis_page_t *page), void *argument)
+{
+    redis_page_t page = {0};
+    size_t count;
+    const unsigned *databases = redis_source_databases (self->source, &count);
+    for (size_t i = 0; i < count; i++)
+        for (size_t position = 0; position < names->used && !self->why;) {
+            redis_page_add (&page, databases[i], key_table_key (key_table_next (names, &position)));
+            if (page.count < REDIS_PAGE_KEYS && position < names->used)
+                continue;
+            redis_source_read (self->source, &page);
+            if (redis_move_check_link (self, redis_source_link (self->source)))
+                take (argument, &page);
+        }
+    redis_page_clear (&page);
+    return !self->why;
+}
 
 void redis_move_name (redis_move_t *self, const redis_key_t *key, const char *why)
 {
@@ -275,10 +332,13 @@ static void s_tell_state (redis_move_t *self, telling_t *telling, const char *st
 {
     const move_table_t *table = &self->table;
     char *keys = print_count (table->count, "key"), *writes = print_count (self->written, "write");
+    char *backlog = print_format ("; backlog: %zu", self->backlog);
     fprintf (stderr,
              "%s: %s after %s, %zu of other types, %zu refused; the last round took %" PRIu64
-             " ms\n",
-             state, keys, writes, table->unserved, table->refused, telling->round_ms);
+             " ms%s\n",
+             state, keys, writes, table->unserved, table->refused, telling->round_ms,
+             self->shows_backlog ? backlog : "");
+    free (backlog);
     free (keys);
     free (writes);
     telling->told_ms = clock_now_ms ();
@@ -314,9 +374,9 @@ static bool s_make_rounds (redis_move_t *self, telling_t *telling,
     for (unsigned tries = 0;;) {
         s_take_signals (self);
         self->last = self->signals < 0 || self->signalled_ms > 0;
-        uint64_t began_ms = clock_now_ms ();
+        self->round_began_ms = clock_now_ms ();
         redis_round_t outcome = self->why ? REDIS_ROUND_FAILED : round (argument);
-        telling->round_ms = clock_now_ms () - began_ms;
+        telling->round_ms = clock_now_ms () - self->round_began_ms;
         move_table_trim (&self->table);
         if (outcome == REDIS_ROUND_BEHIND)
             continue;

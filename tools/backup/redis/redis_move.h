@@ -16,12 +16,14 @@
 #define REDIS_MOVE_PASSWORD_BYTES 4096u
 
 /*  The options that both commands list beside --redis. */
-#define REDIS_MOVE_OPTIONS                                                                       \
-    {"--live", .help = "with --redis, go on copying each change until SIGTERM or Ctrl-C"},       \
-        {"--replace", .help = "with --redis, overwrite or delete the keys that the target has"}, \
-        {"--password", "FILE", "read the password of that Redis from FILE", .filled = true},     \
-    {                                                                                            \
-        "--user", "NAME", "log in to that Redis as this user", .filled = true                    \
+#define REDIS_MOVE_OPTIONS                                                                         \
+    {"--live", .help = "with --redis, go on copying each change until SIGTERM or Ctrl-C"},         \
+        {"--replace", .help = "with --redis, overwrite or delete the keys that the target has"},   \
+        {"--password", "FILE", "read the password of that Redis from FILE", .filled = true},       \
+        {"--user", "NAME", "log in to that Redis as this user", .filled = true},                   \
+    {                                                                                              \
+        "--tls-name", "NAME", "expect this name in that Redis's certificate, instead of the host", \
+            .filled = true                                                                         \
     }
 
 typedef enum {
@@ -40,9 +42,13 @@ typedef struct {
     move_table_t table;
     progress_bar_t progress; /* zeroed between two scans */
     size_t done;
-    uint64_t written;  /* the number of writes and deletes in the target */
-    unsigned pause_ms; /* after a whole round; the caller may change it */
-    bool last;         /* The present round began after the signal, or the move is not live. */
+    uint64_t written; /* the number of writes and deletes in the target */
+    size_t backlog;   /* the number of changed keys that wait to be read from Redis */
+    bool shows_backlog;
+    uint64_t round_began_ms, backlog_told_ms;
+    bool reads_replica; /* The user has chosen a replica. */
+    unsigned pause_ms;  /* after a whole round; the caller may change it */
+    bool last;          /* The present round began after the signal, or the move is not live. */
     char *why;
     bool fatal;
     command_exit_t status; /* with which that failure would end the command */
@@ -84,6 +90,15 @@ bool redis_move_check_loader (redis_move_t *self);
 command_exit_t redis_move_report (redis_move_t *self);
 /*  Replaces the connection to Redis. Returns false after a failure. */
 bool redis_move_reconnect (redis_move_t *self);
+/*  Refreshes the source, and fails if a failover has made it a replica. */
+bool redis_move_refresh (redis_move_t *self);
+
+/*  Reads the keys with these names from Redis. `take` clears each page, and returns false
+ *  after a failure, as this function does. */
+bool redis_move_read_names (redis_move_t *self, const key_table_t *names,
+                            bool (*take) (void *argument, redis_page_t *page), void *argument);
+/*  Notes the backlog, and prints it from time to time if the round is long. */
+void redis_move_show_backlog (redis_move_t *self, size_t count);
 
 /*  Makes rounds, and prints the summary. `verb` is "import" or "export". */
 command_exit_t redis_move_run (redis_move_t *self, const char *verb,

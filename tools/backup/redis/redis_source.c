@@ -3,26 +3,29 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "client/clock.h"
 #include "messages/memory.h"
-#include "tools/cli/key.h"
 #include "tools/common/print.h"
 #include "tools/common/redis_layout.h"
 #include "tools/common/redis_score.h"
 
-#define PROMPT_MS 300u /* Expiry times whose replies take longer are asked again, ... */
-#define TRIES_COUNT 3u /* ... this often in all. */
+#define PROMPT_MS 300u           /* Expiry times whose replies take longer are asked again, ... */
+#define TRIES_COUNT 3u           /* ... this often in all. */
+#define BATCH_BYTES (256u << 10) /* of the replies that are asked for together */
+#define PART_BYTES 1024u /* A field or member takes less than this in Redis, without its value. */
 
+/*  By redis_kind_t. */
 static const struct redis_source_type {
-    const char *name, *measure, *read;
+    const char *measure, *read;
     const char *part; /* what it consists of; NULL for a string */
     redis_layout_kind_t kind;
 } s_types[] = {
-    {"string", "STRLEN", "GET", NULL, REDIS_LAYOUT_FOREIGN},
-    {"hash", "HLEN", "HGETALL", "field", REDIS_LAYOUT_HASH},
-    {"set", "SCARD", "SMEMBERS", "member", REDIS_LAYOUT_SET},
-    {"zset", "ZCARD", "ZRANGE", "member", REDIS_LAYOUT_ZSET},
+    {"STRLEN", "GET", NULL, REDIS_LAYOUT_FOREIGN},
+    {"HLEN", "HGETALL", "field", REDIS_LAYOUT_HASH},
+    {"SCARD", "SMEMBERS", "member", REDIS_LAYOUT_SET},
+    {"ZCARD", "ZRANGE", "member", REDIS_LAYOUT_ZSET},
 };
 
 struct redis_source {
@@ -33,9 +36,9 @@ struct redis_source {
     size_t scanned; /* the number of databases whose scan is complete */
     unsigned long long cursor;
     uint64_t total;
-    bool is_replica;
-    bool counts_field_expiry; /* INFO has figures on expiring fields. */
-    bool lacks_field_expiry;  /* The server does not know HPTTL. */
+    redis_info_t info;
+    bool lacks_usage;        /* The server refuses MEMORY USAGE. */
+    bool lacks_field_expiry; /* The server does not know HPTTL. */
 };
 
 /* ---- keys ---- */
@@ -80,27 +83,17 @@ static const redisReply *s_receive_for (redis_source_t *self, redis_key_t *key, 
                           redis_link_receive (self->link, command, REDIS_LINK_ANY_REPLY));
 }
 
-static const struct redis_source_type *s_find_type (const redisReply *reply)
-{
-    for (size_t i = 0; i < sizeof s_types / sizeof *s_types; i++)
-        if (!strcmp (reply->str, s_types[i].name))
-            return &s_types[i];
-    return NULL;
-}
-
-bool redis_source_serves (const redisReply *reply)
-{
-    return s_find_type (reply) != NULL;
-}
-
 static void s_take_type (redis_source_t *self, redis_key_t *key)
 {
     uint8_t room[LIMIT_KEY_BYTES];
     const redisReply *reply = redis_link_receive (self->link, "TYPE", REDIS_REPLY_STATUS);
     if (!reply || !strcmp (reply->str, "none"))
         return;
-    key->type = s_find_type (reply);
-    key->unserved = !key->type;
+    for (key->kind = 0;
+         key->kind < REDIS_KIND_OTHER && strcmp (reply->str, redis_kind_names[key->kind]) != 0;)
+        key->kind++;
+    key->unserved = key->kind >= REDIS_KIND_LIST;
+    key->type = key->unserved ? NULL : &s_types[key->kind];
     if (!key->type) {
         char *name = print_text (redis_link_bytes (reply), false);
         s_drop (key, print_format ("the type %.40s is not supported", name));
@@ -123,11 +116,14 @@ static void s_check_value (const redis_source_t *self, redis_key_t *key, uint64_
 static void s_take_size (redis_source_t *self, redis_key_t *key)
 {
     const redisReply *reply = s_receive_for (self, key, key->type->measure, REDIS_REPLY_INTEGER);
-    if (reply && !key->type->part)
+    if (reply && !key->type->part) {
+        key->bytes = key->name.size + (uint64_t) reply->integer;
         s_check_value (self, key, (uint64_t) reply->integer);
-    else if (reply && reply->integer > LIMIT_FIELDS_COUNT)
+    } else if (reply && reply->integer > LIMIT_FIELDS_COUNT)
         s_drop (key, print_format ("it has %lld %ss; the limit is %u", reply->integer,
                                    key->type->part, LIMIT_FIELDS_COUNT));
+    else if (reply)
+        key->parts = (uint64_t) reply->integer;
 }
 
 static void s_add (const redis_source_t *self, redis_key_t *key, bytes_t field, bytes_t value)
@@ -171,17 +167,78 @@ static void s_take_content (redis_source_t *self, redis_key_t *key)
         s_add (self, key, bytes_view (NULL, 0), redis_link_bytes (reply));
 }
 
+/* ---- the bytes of keys ---- */
+
+static bool s_needs_usage (const redis_source_t *self, const redis_key_t *key)
+{
+    return key->kind != REDIS_KIND_STRING &&
+           (key->type || (key->refusal && self->options->measures_all));
+}
+
+/*  A key that will be read is measured in full, and has few enough parts for that. */
+static void s_ask_usage (redis_source_t *self, const redis_key_t *key)
+{
+    redis_link_begin (self->link, "MEMORY", bytes_text ("USAGE"), key->type ? 3 : 1);
+    redis_link_add (self->link, key->name);
+    if (key->type) {
+        redis_link_add (self->link, bytes_text ("SAMPLES"));
+        redis_link_add_number (self->link, 0);
+    }
+}
+
+/*  Redis may allocate twice the bytes of a value. */
+static void s_take_usage (redis_source_t *self, redis_key_t *key)
+{
+    const redisReply *reply = redis_link_receive (self->link, "MEMORY", REDIS_LINK_ANY_REPLY);
+    uint64_t max_bytes = LIMIT_SIBLINGS_VALUES * self->options->value_bytes;
+    if (reply && reply->type == REDIS_REPLY_ERROR)
+        self->lacks_usage = true;
+    if (reply && reply->type == REDIS_REPLY_INTEGER && reply->integer > 0)
+        key->bytes = (uint64_t) reply->integer;
+    if (key->type && key->bytes > 2 * max_bytes + key->parts * PART_BYTES)
+        s_drop (key, print_format ("it takes %" PRIu64
+                                   " bytes; the limit is %u times the setting limits/value",
+                                   key->bytes, LIMIT_SIBLINGS_VALUES));
+}
+
+static void s_read_usage (redis_source_t *self, redis_key_t *keys, size_t count)
+{
+    bool asks = self->info.counts_memory && !self->lacks_usage;
+    for (size_t i = 0; asks && i < count; i++)
+        if (s_needs_usage (self, &keys[i]))
+            s_ask_usage (self, &keys[i]);
+    for (size_t i = 0; asks && i < count; i++)
+        if (s_needs_usage (self, &keys[i]))
+            s_take_usage (self, &keys[i]);
+}
+
+static void s_read_contents (redis_source_t *self, redis_key_t *keys, size_t count)
+{
+    for (size_t sent = 0, taken = 0; taken < count;) {
+        for (uint64_t bytes = 0; sent < count; sent++) {
+            if (!keys[sent].type)
+                continue;
+            uint64_t more = keys[sent].bytes > 0 ? keys[sent].bytes : BATCH_BYTES;
+            if (bytes > 0 && bytes + more > BATCH_BYTES)
+                break;
+            bytes += more;
+            s_send (self, keys[sent].type->read, &keys[sent]);
+        }
+        for (; taken < sent; taken++)
+            if (keys[taken].type)
+                s_take_content (self, &keys[taken]);
+    }
+}
+
 /* ---- the expiry of keys ---- */
 
 /*  The end is counted from now, so the clock of Redis does not matter. */
 static void s_take_expiry (redis_source_t *self, redis_key_t *key)
 {
     const redisReply *reply = redis_link_receive (self->link, "PTTL", REDIS_REPLY_INTEGER);
-    long long left_ms = reply ? reply->integer : -1;
+    long long left_ms = reply ? MIN (reply->integer, REDIS_KEY_MAX_TTL_MS) : -1;
     if (left_ms <= 0 && left_ms != -1)
         s_drop (key, NULL);
-    else if (left_ms > LIMIT_TTL_S * 1000ll)
-        s_drop (key, memory_string ("it expires in more than ten years"));
     uint64_t ends_ms = left_ms > 0 ? cluster_time_ms (self->options->time) + (uint64_t) left_ms : 0;
     for (size_t i = 0; i < key->entries.count; i++)
         key->entries.items[i].key_end.expires_ms = ends_ms;
@@ -230,7 +287,7 @@ static void s_set_field_expiry (redis_source_t *self, redis_key_t *key, const re
     long long max_ms = 0;
     for (size_t i = 0; i < reply->elements; i++) {
         entry_t *entry = &key->entries.items[i];
-        long long left_ms = reply->element[i]->integer;
+        long long left_ms = MIN (reply->element[i]->integer, REDIS_KEY_MAX_TTL_MS);
         if (reply->element[i]->type != REDIS_REPLY_INTEGER)
             redis_link_reject (self->link, "HPTTL", reply);
         if (left_ms > 0)
@@ -241,9 +298,7 @@ static void s_set_field_expiry (redis_source_t *self, redis_key_t *key, const re
     }
     entries_clear (&key->entries);
     key->entries = live;
-    if (max_ms > LIMIT_TTL_S * 1000ll)
-        s_drop (key, memory_string ("a field expires in more than ten years"));
-    else if (max_ms > 0 && (*time->fast || *time->slow))
+    if (max_ms > 0 && (*time->fast || *time->slow))
         s_drop (key, print_format (CLUSTER_TIME_WRONG, *time->fast ? time->fast : time->slow));
 }
 
@@ -253,7 +308,7 @@ static void s_take_field_expiry (redis_source_t *self, redis_key_t *key)
     if (!reply)
         return;
     /* If INFO has figures on expiring fields, HPTTL exists but is disabled, which is an error. */
-    if (redis_link_is_error (reply, "ERR unknown command") && !self->counts_field_expiry)
+    if (redis_link_is_error (reply, "ERR unknown command") && !self->info.counts_field_expiry)
         self->lacks_field_expiry = true;
     else if (!s_check_reply (self, key, "HPTTL", REDIS_REPLY_ARRAY, reply))
         return;
@@ -277,12 +332,8 @@ static void s_read_keys (redis_source_t *self, redis_key_t *keys, size_t count)
     for (size_t i = 0; i < count; i++)
         if (keys[i].type)
             s_take_size (self, &keys[i]);
-    for (size_t i = 0; i < count; i++)
-        if (keys[i].type)
-            s_send (self, keys[i].type->read, &keys[i]);
-    for (size_t i = 0; i < count; i++)
-        if (keys[i].type)
-            s_take_content (self, &keys[i]);
+    s_read_usage (self, keys, count);
+    s_read_contents (self, keys, count);
     s_read_expiry (self, keys, count);
     bool asks = !self->lacks_field_expiry;
     for (size_t i = 0; asks && i < count; i++)
@@ -295,11 +346,21 @@ static void s_read_keys (redis_source_t *self, redis_key_t *keys, size_t count)
         redis_key_add_tail (&keys[i]);
 }
 
+static void s_note_database (redis_source_t *self, unsigned database)
+{
+    for (size_t i = 0; i < self->databases_count; i++)
+        if (self->databases[i] == database)
+            return;
+    self->databases = memory_grow (self->databases, self->databases_count, sizeof database);
+    self->databases[self->databases_count++] = database;
+}
+
 bool redis_source_read (redis_source_t *self, redis_page_t *page)
 {
     for (size_t first = 0; first < page->count;) {
         redis_page_t run = redis_page_run (page, first);
         redis_link_select (self->link, run.keys->database);
+        s_note_database (self, run.keys->database);
         s_read_keys (self, run.keys, run.count);
         first += run.count;
     }
@@ -314,11 +375,10 @@ static bool s_selects_database (const redis_source_options_t *options, unsigned 
 
 bool redis_source_selects (const redis_source_options_t *options, unsigned database, bytes_t name)
 {
-    return s_selects_database (options, database) &&
-           (!options->prefix || key_begins (name, options->prefix));
+    return s_selects_database (options, database) && redis_choice_has (&options->choice, name);
 }
 
-bool redis_source_next (redis_source_t *self, redis_page_t *page)
+bool redis_source_next_names (redis_source_t *self, redis_page_t *page)
 {
     redis_page_clear (page);
     if (self->scanned == self->databases_count)
@@ -340,19 +400,15 @@ bool redis_source_next (redis_source_t *self, redis_page_t *page)
     for (size_t i = 0; i < names->elements; i++)
         if (redis_source_selects (self->options, database, redis_link_bytes (names->element[i])))
             redis_page_add (page, database, redis_link_bytes (names->element[i]));
-    return redis_source_read (self, page);
+    return true;
+}
+
+bool redis_source_next (redis_source_t *self, redis_page_t *page)
+{
+    return redis_source_next_names (self, page) && redis_source_read (self, page);
 }
 
 /* ---- the server ---- */
-
-static void s_note_database (redis_source_t *self, unsigned database)
-{
-    for (size_t i = 0; i < self->databases_count; i++)
-        if (self->databases[i] == database)
-            return;
-    self->databases = memory_grow (self->databases, self->databases_count, sizeof database);
-    self->databases[self->databases_count++] = database;
-}
 
 /*  Reads the lines "dbN:keys=COUNT,..." of a reply to INFO. */
 static void s_take_keyspace (redis_source_t *self, const char *info)
@@ -362,8 +418,6 @@ static void s_take_keyspace (redis_source_t *self, const char *info)
     if (!line)
         redis_link_fail (self->link, false,
                          memory_string ("names no databases in its reply to INFO; is it a proxy?"));
-    self->counts_field_expiry =
-        strstr (info, ",subexpiry=") || strstr (info, ",keys_with_volatile_items=");
     self->scanned = self->cursor = self->total = 0;
     while (line && (line = strstr (line, "\ndb"))) {
         char *rest;
@@ -378,40 +432,21 @@ static void s_take_keyspace (redis_source_t *self, const char *info)
     }
 }
 
-void redis_source_refresh (redis_source_t *self)
+static void s_read_info (redis_source_t *self, const char *command)
 {
-    redis_link_say (self->link, "INFO keyspace");
-    const redisReply *reply = redis_link_receive (self->link, "INFO", REDIS_REPLY_STRING);
-    if (reply)
-        s_take_keyspace (self, reply->str);
-}
-
-static void s_read_info (redis_source_t *self)
-{
-    static const struct {
-        const char *sign, *error;
-        bool passing;
-    } refusals[] = {
-        {"\ncluster_enabled:1",
-         "is a node of a Redis Cluster; load the RDB file of each master into a single Redis, and "
-         "import that",
-         false},
-        {"_mode:sentinel", "is a Sentinel; give the address of its master", false},
-        {"\nloading:1", "is still loading its data; try again later", true},
-        {"\nmaster_link_status:down",
-         "is a replica that has lost its master; give the address of the master", true},
-        {"\ncartwheel_version:",
-         "is a gateway of Cartwheel; between two clusters, export a file and import that", false},
-    };
-    redis_link_say (self->link, "INFO");
+    redis_link_say (self->link, "%s", command);
     const redisReply *reply = redis_link_receive (self->link, "INFO", REDIS_REPLY_STRING);
     if (!reply)
         return;
-    for (size_t i = 0; i < sizeof refusals / sizeof *refusals; i++)
-        if (strstr (reply->str, refusals[i].sign))
-            redis_link_fail (self->link, refusals[i].passing, memory_string (refusals[i].error));
-    self->is_replica = strstr (reply->str, "\nrole:slave") != NULL;
+    self->info = redis_info_read (reply->str);
+    if (self->info.refusal)
+        redis_link_fail (self->link, self->info.passing, memory_string (self->info.refusal));
     s_take_keyspace (self, reply->str);
+}
+
+void redis_source_refresh (redis_source_t *self)
+{
+    s_read_info (self, "INFO all");
 }
 
 redis_source_t *redis_source_new (const redis_source_options_t *options)
@@ -419,7 +454,7 @@ redis_source_t *redis_source_new (const redis_source_options_t *options)
     redis_source_t *self = memory_new (1, sizeof *self);
     self->options = options;
     self->link = redis_link_new (&options->link);
-    s_read_info (self);
+    s_read_info (self, "INFO");
     return self;
 }
 
@@ -439,9 +474,9 @@ redis_link_t *redis_source_link (const redis_source_t *self)
     return self->link;
 }
 
-bool redis_source_is_replica (const redis_source_t *self)
+const redis_info_t *redis_source_info (const redis_source_t *self)
 {
-    return self->is_replica;
+    return &self->info;
 }
 
 const unsigned *redis_source_databases (const redis_source_t *self, size_t *count)

@@ -9,12 +9,11 @@
 #define LOOK_MS 1000    /* between two looks at the suspects */
 #define STEADY_LOOKS 3u /* in a row, which have to find the same difference */
 #define LOOKS_COUNT 8u  /* A suspect that still changes after these is only counted. */
-#define DATABASE_BYTES 1u
 
 typedef struct {
     redis_move_t *move;
     key_table_t seen; /* the stored names of Redis's keys; `flagged` if Redis has the key */
-    /* A suspect's name follows its database. Its row has a digest of both sides, Redis's expiry
+    /* These are by redis_key_label. A suspect's row has a digest of both sides, Redis's expiry
      * time, and in `pass` the number of looks that have found these. `flagged`: it is settled. */
     key_table_t suspects;
     size_t unsettled;
@@ -24,10 +23,9 @@ typedef struct {
 
 static void s_suspect (redis_verify_t *self, const redis_key_t *key)
 {
-    uint8_t label[DATABASE_BYTES + LIMIT_KEY_BYTES] = {(uint8_t) key->database};
+    uint8_t room[REDIS_KEY_LABEL_BYTES];
     size_t before = self->suspects.count;
-    memcpy (label + DATABASE_BYTES, key->name.data, key->name.size);
-    key_table_add (&self->suspects, bytes_view (label, DATABASE_BYTES + key->name.size));
+    key_table_add (&self->suspects, redis_key_label (key, room));
     self->unsettled += self->suspects.count - before;
 }
 
@@ -48,7 +46,7 @@ static const char *s_difference (redis_verify_t *self, size_t i)
         return cluster->entries.count > 0 ? "the types differ" : NULL;
     if (redis->refusal || cluster->refusal)
         return redis->refusal ? redis->refusal : cluster->refusal;
-    return redis_key_compare (redis, cluster);
+    return redis_key_compare (redis, cluster, cluster_time_ms (self->move->redis.time));
 }
 
 /*  Reads the keys of Redis's page from the cluster. */
@@ -131,9 +129,9 @@ static void s_judge (redis_verify_t *self, size_t i, key_row_t *row)
     const redis_key_t *key = &self->redis.keys[i];
     const char *difference = s_difference (self, i);
     uint64_t digest = redis_key_digest (key) ^ self->cluster.keys[i].state;
-    bool steady =
-        row->digest == digest &&
-        redis_key_same_time (row->time_ms, redis_key_expiry (key), REDIS_KEY_SLACK_MS / 2);
+    bool steady = row->digest == digest &&
+                  redis_key_same_time (row->time_ms, redis_key_expiry (key), REDIS_KEY_SLACK_MS / 2,
+                                       cluster_time_ms (self->move->redis.time));
     row->pass = steady ? row->pass + 1 : 1;
     row->digest = digest;
     row->time_ms = redis_key_expiry (key);
@@ -153,8 +151,7 @@ static bool s_look (redis_verify_t *self)
              count < REDIS_PAGE_KEYS && (row = key_table_next (&self->suspects, &position));)
             if (!row->flagged) {
                 rows[count++] = row;
-                redis_page_add (&self->redis, row->key[0],
-                                bytes_view (row->key + DATABASE_BYTES, row->size - DATABASE_BYTES));
+                redis_page_add_label (&self->redis, key_table_key (row));
             }
         redis_source_read (self->move->source, &self->redis);
         if (!s_check_link (self) || !s_read_cluster (self))

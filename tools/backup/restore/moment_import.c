@@ -50,14 +50,15 @@ static const char *s_check_output (const options_t *options)
 
 const char *moment_import_check (const options_t *options)
 {
-    static const char *const own[] = {"--undo", "--dry-run", "--list", "--output", NULL};
+    static const char *const own[] = {"--undo", "--list", "--output", NULL};
     static const char *const foreign[] = {"--redis",    "--key",      "--key-prefix",
                                           "--value",    "--fields",   "--json-value",
                                           "--skip-bad", "--encoding", NULL};
     static const char *const narrowing[] = {"--at",     "--prefix",     "--database", "--merge",
                                             "--revive", "--json-lines", "--csv",      NULL};
     const char *at = options_text (options, "--at");
-    if (!at && s_has_any (options, own))
+    if (!at && (s_has_any (options, own) ||
+                (options_given (options, "--dry-run") && !options_given (options, "--redis"))))
         return "--undo, --dry-run, --list and --output require --at";
     if (!at && options_given (options, "--skip-damaged"))
         return "--skip-damaged requires --at";

@@ -14,6 +14,10 @@ static const option_t s_options[] = {
     {"--password", "FILE",
      .help = "file with the password that clients must send with AUTH (default: the password in "
              "$CARTWHEEL_REDIS_PASSWORD)"},
+    {"--user", "NAME", "accept the password with this name too, besides `default`; may be repeated",
+     .filled = true},
+    {"--short-password",
+     .help = "accept a password of fewer than 16 characters, which is easier to guess"},
     LOGINS_OPTION,
     {"--relaxed", "GLOB",
      "on keys that match, let all writes merge, and allow RENAME and any MULTI; that is faster and "

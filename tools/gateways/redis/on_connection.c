@@ -101,6 +101,14 @@ static bool s_admit (caller_t *caller, login_t *login)
     return true;
 }
 
+static bool s_shares_password (const options_t *options, bytes_t user)
+{
+    for (size_t i = 0; i < options_given (options, "--user"); i++)
+        if (bytes_equal (user, bytes_text (options_nth (options, "--user", i))))
+            return true;
+    return bytes_equal (user, bytes_text ("default"));
+}
+
 /*  A token identifies its user, so the name in `user` matters only with the password. */
 static bool s_log_in (job_t *self, bytes_t user, bytes_t given)
 {
@@ -108,7 +116,7 @@ static bool s_log_in (job_t *self, bytes_t user, bytes_t given)
     const char *password = service->password;
     if (service->logins && self->parent)
         return resp_error (&self->action.reply, "ERR with --users, log in before MULTI");
-    if (bytes_equal (user, bytes_text ("default")) &&
+    if (s_shares_password (service->options, user) &&
         (password
              ? given.size == strlen (password) && !sodium_memcmp (given.data, password, given.size)
              : !service->guarded))

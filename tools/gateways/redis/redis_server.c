@@ -238,7 +238,6 @@ static command_exit_t s_begin_tls (redis_server_t *self, const options_t *option
 
 static command_exit_t s_listen (redis_server_t *self, const options_t *options)
 {
-    static const secret_t password = {"password", "CARTWHEEL_REDIS_PASSWORD", false};
     listener_t *listener = &self->listener;
     command_exit_t result = listener_resolve (listener, "--listen",
                                               options_text (options, "--listen"), "127.0.0.1:6379");
@@ -246,10 +245,14 @@ static command_exit_t s_listen (redis_server_t *self, const options_t *options)
         result = s_begin_tls (self, options);
     if (result != COMMAND_DONE)
         return result;
-    if (auth_read_secret (&password, options_text (options, "--password"),
-                          options_given (options, "--users") ? NULL : listener,
-                          &self->service.password))
+    if (auth_read_password (
+            options_text (options, "--password"), options_given (options, "--short-password") > 0,
+            options_given (options, "--users") ? NULL : listener, &self->service.password))
         return COMMAND_USAGE;
+    if (options_given (options, "--user") && !self->service.password) {
+        command_say ("--user requires a password; for the tokens of `cartwheel user`, use --users");
+        return COMMAND_USAGE;
+    }
     self->service.port = listener->endpoint.port;
     self->connections.most = listener_make_room (LIMIT_REDIS_CONNECTIONS_COUNT);
     self->connections.base = event_base_new ();

@@ -8,45 +8,53 @@
 #include <sys/stat.h>
 
 #include "messages/memory.h"
+#include "tools/common/secret_line.h"
 
-#define AUTH_TOKEN_CHARS 16u /* minimum length, since guesses are not rate-limited */
 #define AUTH_TOKEN_CHARS_MOST 1024u
 
 const secret_t auth_token = {"token", "CARTWHEEL_HTTP_TOKEN", true};
 
 /*  Strips the line end. Refuses a token that is too short, or that a header cannot carry. */
-static int s_take (const secret_t *secret, const char *file, char *text, char **token)
+static int s_take (const secret_t *secret, bool may_be_short, const char *file, char *text,
+                   char **token)
 {
     text[strcspn (text, "\r\n")] = 0;
     size_t size = strlen (text);
     bool plain = strspn (text, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
                                "-._~+/=") == size;
-    if (size >= AUTH_TOKEN_CHARS && (plain || !secret->in_header)) {
+    if (size >= (may_be_short ? 1 : SECRET_LINE_MIN_CHARS) && (plain || !secret->in_header)) {
         *token = memory_string (text);
         return 0;
     }
-    command_say ("the %s in %s%s must have at least %u characters%s; "
-                 "create one with `openssl rand -hex 32`",
-                 secret->name, file ? "" : "$", file ? file : secret->variable, AUTH_TOKEN_CHARS,
-                 secret->in_header ? ", and only letters, digits and -._~+/=" : "");
+    if (may_be_short)
+        command_say ("the %s in %s%s is empty", secret->name, file ? "" : "$",
+                     file ? file : secret->variable);
+    else
+        command_say ("the %s in %s%s must have at least %u characters%s; "
+                     "create one with `openssl rand -hex 32`%s",
+                     secret->name, file ? "" : "$", file ? file : secret->variable,
+                     SECRET_LINE_MIN_CHARS,
+                     secret->in_header ? ", and only letters, digits and -._~+/=" : "",
+                     secret->in_header ? "" : ", or add --short-password");
     return -1;
 }
 
-static int s_read (const secret_t *secret, const char *file, char **token)
+static int s_read (const secret_t *secret, bool may_be_short, const char *file, char **token)
 {
     char text[AUTH_TOKEN_CHARS_MOST + 1] = "";
     *token = NULL;
     const char *variable = getenv (secret->variable);
     if (!file && variable && *variable) {
         snprintf (text, sizeof text, "%s", variable);
-        return s_take (secret, NULL, text, token);
+        return s_take (secret, may_be_short, NULL, text, token);
     }
     if (!file)
         return 0;
     struct stat status;
     errno = 0;
     FILE *stream = fopen (file, "re");
-    if (!stream || fstat (fileno (stream), &status) || !fgets (text, sizeof text, stream)) {
+    if (!stream || fstat (fileno (stream), &status) ||
+        !secret_line_read (stream, text, sizeof text)) {
         command_say ("--%s %s cannot be read: %s", secret->name, file,
                      errno ? strerror (errno) : "it is empty");
         if (stream)
@@ -59,13 +67,13 @@ static int s_read (const secret_t *secret, const char *file, char **token)
                      secret->name, file);
         return -1;
     }
-    return s_take (secret, file, text, token);
+    return s_take (secret, may_be_short, file, text, token);
 }
 
-int auth_read_secret (const secret_t *secret, const char *file, const listener_t *listener,
-                      char **text)
+static int s_require (const secret_t *secret, bool may_be_short, const char *file,
+                      const listener_t *listener, char **text)
 {
-    if (s_read (secret, file, text))
+    if (s_read (secret, may_be_short, file, text))
         return -1;
     if (*text || !listener || listener->local)
         return 0;
@@ -74,4 +82,17 @@ int auth_read_secret (const secret_t *secret, const char *file, const listener_t
                  ">%s; chmod 600 %s`, then add --%s %s",
                  name, listener->text, name, name, name, name);
     return -1;
+}
+
+int auth_read_secret (const secret_t *secret, const char *file, const listener_t *listener,
+                      char **text)
+{
+    return s_require (secret, false, file, listener, text);
+}
+
+int auth_read_password (const char *file, bool may_be_short, const listener_t *listener,
+                        char **text)
+{
+    static const secret_t password = {"password", "CARTWHEEL_REDIS_PASSWORD", false};
+    return s_require (&password, may_be_short, file, listener, text);
 }

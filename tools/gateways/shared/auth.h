@@ -16,5 +16,8 @@ extern const secret_t auth_token;
  *  machines can reach `listener`, which may be NULL. Prints any error, and returns -1 then. */
 int auth_read_secret (const secret_t *secret, const char *file, const listener_t *listener,
                       char **text);
+/*  The same for the password of a Redis gateway. */
+int auth_read_password (const char *file, bool may_be_short, const listener_t *listener,
+                        char **text);
 
 #endif

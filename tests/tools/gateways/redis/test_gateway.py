@@ -298,6 +298,24 @@ class Connections(Base):
         self.assertEqual(wire.pipeline([["AUTH", TOKEN], ["SET", "secret", bytes(20000)]]), [("+", b"OK")] * 2)
         self.assertIn(b"proto", self.gateway.connect()("HELLO", 3, "AUTH", "default", TOKEN))
 
+    def test_the_login_of_a_former_redis(self):
+        file = self.enterContext(tempfile.NamedTemporaryFile())
+        words = "redis", "--listen", "127.0.0.1:%d" % free_port(), "--node", self.node.client_endpoint
+        for text, more, said in (("short\n", ("--password", file.name), "add --short-password"), ("", ("--user", "shop"), "requires a password"),
+                                 ("\n", ("--password", file.name, "--short-password"), "is empty")):
+            with open(file.name, "w") as secret:
+                secret.write(text)
+            ran = Ran(*words, *more)
+            self.assertTrue(ran.status == USAGE and said in ran.err, ran)
+        for encoding in "utf-8", "utf-16-le", "utf-16-be":
+            with open(file.name, "w", encoding=encoding) as secret:
+                secret.write("\ufeffkäse\r\n")
+            wire = self.serve("--password", file.name, "--short-password", "--user", "shop", "--user", "jobs")
+            for command in "AUTH root käse", "AUTH shop other":
+                self.fails("^WRONGPASS", command)
+            self.assertEqual(wire.pipeline([["AUTH", "shop", "käse"], ["AUTH", "käse"]]), [("+", b"OK")] * 2)
+            self.assertIn(b"proto", self.gateway.connect()("HELLO", 3, "AUTH", "jobs", "käse"))
+
     def test_tls(self):
         folder = self.enterContext(tempfile.TemporaryDirectory(prefix="cartwheel-tls-"))
         certificate, key = make_pair(folder, "certificate", "key")

@@ -1,0 +1,250 @@
+/*  key_census.c - see key_census.h. */
+#include "key_census.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "messages/memory.h"
+#include "queue_names.h"
+
+#define PREFIX_BYTES 48u /* of a group, at most */
+#define ID_DIGITS 4u     /* A prefix with so many digits is probably an id. */
+
+static bool s_is_separator (uint8_t byte)
+{
+    return byte != 0 && strchr (":_-./|#", byte);
+}
+
+static void s_clear_group (key_group_t *group)
+{
+    bytes_clear (&group->prefix);
+    bytes_clear (&group->shared);
+}
+
+void key_census_clear (key_census_t *self)
+{
+    size_t position = 0;
+    for (key_row_t *row; (row = key_table_next (&self->groups, &position));) {
+        s_clear_group (row->data);
+        free (row->data);
+    }
+    position = 0;
+    for (key_row_t *row; (row = key_table_next (&self->proposals, &position));) {
+        free (((key_proposal_t *) row->data)->why);
+        free (row->data);
+    }
+    key_table_clear (&self->groups);
+    key_table_clear (&self->proposals);
+    *self = (key_census_t){0};
+}
+
+/* ---- groups ---- */
+
+/*  A prefix ends with the first colon, or else with the first separator, or before a digit. */
+static bytes_t s_prefix (bytes_t name)
+{
+    size_t size = MIN (name.size, PREFIX_BYTES), end = 0, digits = 0, first_digit = size;
+    for (size_t i = size; i-- > 1;)
+        if (name.data[i] == ':' ||
+            (s_is_separator (name.data[i]) && (end == 0 || name.data[end - 1] != ':')))
+            end = i + 1;
+    for (size_t i = end > 0 ? end : size; i-- > 0;)
+        if (isdigit (name.data[i])) {
+            digits++;
+            first_digit = i;
+        }
+    return bytes_view (name.data, end > 0 && digits < ID_DIGITS ? end : first_digit);
+}
+
+void key_group_add (key_group_t *self, const key_group_t *other)
+{
+    self->keys += other->keys;
+    self->bytes += other->bytes;
+    self->kinds |= other->kinds;
+    self->staying += other->staying;
+    self->named += other->named;
+}
+
+typedef struct {
+    key_group_t *rest;
+    uint64_t max_keys; /* of a group that is folded */
+} folding_t;
+
+static bool s_keep_or_fold (const key_row_t *row, void *argument)
+{
+    const folding_t *folding = argument;
+    key_group_t *group = row->data;
+    if (group->keys > folding->max_keys)
+        return true;
+    key_group_add (folding->rest, group);
+    s_clear_group (group);
+    free (group);
+    return false;
+}
+
+static key_group_t *s_group (key_census_t *self, const redis_key_t *key)
+{
+    uint8_t room[REDIS_KEY_LABEL_BYTES];
+    bytes_t prefix = s_prefix (key->name);
+    bytes_t label =
+        redis_key_label (&(redis_key_t){.database = key->database, .name = prefix}, room);
+    key_row_t *row = key_table_find (&self->groups, label);
+    if (row)
+        return row->data;
+    if (self->groups.count == KEY_CENSUS_GROUPS_COUNT)
+        for (folding_t folding = {&self->rest, 1}; self->groups.count > KEY_CENSUS_GROUPS_COUNT / 2;
+             folding.max_keys *= 2)
+            key_table_retain (&self->groups, s_keep_or_fold, &folding);
+    key_group_t *group = memory_new (1, sizeof *group);
+    group->database = key->database;
+    group->prefix = bytes_copy (prefix.data, prefix.size);
+    key_table_add (&self->groups, label)->data = group;
+    return group;
+}
+
+/* ---- proposals ---- */
+
+/*  Returns the proposal of this prefix, or NULL if there is no room. An earlier kind prevails. */
+static key_proposal_t *s_propose (key_census_t *self, bytes_t prefix, key_proposal_kind_t kind)
+{
+    prefix.size = MIN (prefix.size, LIMIT_KEY_BYTES);
+    key_row_t *row = key_table_find (&self->proposals, prefix);
+    if (!row && (prefix.size == 0 || self->proposed[kind] == KEY_CENSUS_NAMES_COUNT))
+        return NULL;
+    if (!row) {
+        row = key_table_add (&self->proposals, prefix);
+        row->data = memory_new (1, sizeof (key_proposal_t));
+        *(key_proposal_t *) row->data = (key_proposal_t){.kind = kind};
+        self->proposed[kind]++;
+        self->sizes[prefix.size] = true;
+    }
+    key_proposal_t *proposal = row->data;
+    proposal->kind = MIN (proposal->kind, kind);
+    return proposal;
+}
+
+/*  Returns the next longer proposal that the name begins with, or NULL. The first size is 0. */
+static key_proposal_t *s_next_covering (const key_census_t *self, bytes_t name, size_t *size)
+{
+    const key_row_t *row = NULL;
+    while (!row && ++*size <= MIN (name.size, LIMIT_KEY_BYTES))
+        if (self->sizes[*size])
+            row = key_table_find (&self->proposals, bytes_view (name.data, *size));
+    return row ? row->data : NULL;
+}
+
+void key_census_count (key_census_t *self, const redis_key_t *key)
+{
+    key_group_t *group = s_group (self, key);
+    group->keys++;
+    group->bytes += key->bytes;
+    group->kinds |= 1u << key->kind;
+    queue_names_t queue = queue_names_find (key);
+    for (const char *const *ending = queue.endings; ending && *ending; ending++) {
+        buffer_t prefix;
+        buffer_init (&prefix, SIZE_MAX);
+        buffer_append (&prefix, queue.stem.data, queue.stem.size);
+        buffer_append (&prefix, *ending, strlen (*ending));
+        key_proposal_t *proposal = s_propose (self, buffer_view (&prefix), KEY_PROPOSAL_QUEUE);
+        if (proposal) {
+            proposal->certain = proposal->certain || queue.certain;
+            proposal->whole = !s_is_separator (prefix.data[prefix.size - 1]);
+        }
+        buffer_clear (&prefix);
+    }
+}
+
+const key_proposal_t *key_census_find_queue (const key_census_t *self, bytes_t name)
+{
+    size_t size = 0;
+    const key_proposal_t *proposal;
+    while ((proposal = s_next_covering (self, name, &size)) &&
+           (proposal->kind != KEY_PROPOSAL_QUEUE || (proposal->whole && size < name.size)))
+        ;
+    return proposal;
+}
+
+void key_census_keep (key_census_t *self, const redis_key_t *key, const char *why)
+{
+    key_group_t *group = s_group (self, key);
+    if (group->staying++ == 0)
+        group->shared = bytes_copy (key->name.data, MIN (key->name.size, LIMIT_KEY_BYTES));
+    while (!bytes_begin (key->name, group->shared))
+        group->shared.size--;
+    key_proposal_t *proposal = group->named < KEY_CENSUS_GROUP_NAMES_COUNT
+                                   ? s_propose (self, key->name, KEY_PROPOSAL_NAME)
+                                   : NULL;
+    group->named += proposal != NULL;
+    if (proposal && !proposal->why) {
+        proposal->whole = true;
+        proposal->database = key->database;
+        proposal->why = memory_string (why);
+    }
+}
+
+bool key_census_propose (key_census_t *self)
+{
+    size_t position = 0;
+    for (const key_row_t *row; (row = key_table_next (&self->groups, &position));) {
+        const key_group_t *group = row->data;
+        bytes_t prefix = bytes_lend (group->shared);
+        while (prefix.size > group->prefix.size && !s_is_separator (prefix.data[prefix.size - 1]))
+            prefix.size--;
+        key_proposal_t *proposal =
+            group->staying > 1 ? s_propose (self, prefix, KEY_PROPOSAL_SHARED) : NULL;
+        if (proposal)
+            proposal->staying += group->staying;
+    }
+    return self->proposals.count > 0;
+}
+
+void key_census_cover (key_census_t *self, const redis_key_t *key)
+{
+    const key_row_t *row = key_table_find (
+        &self->proposals, bytes_view (key->name.data, MIN (key->name.size, LIMIT_KEY_BYTES)));
+    const key_proposal_t *own = row ? row->data : NULL;
+    bool meant = (own && own->why && own->database == key->database) ||
+                 key_census_find_queue (self, key->name);
+    size_t size = 0;
+    for (key_proposal_t *proposal; (proposal = s_next_covering (self, key->name, &size));) {
+        proposal->covered++;
+        proposal->others += !meant;
+    }
+}
+
+/* ---- the decision ---- */
+
+/*  A queue's key that does not exist yet is not worth the loss of other keys. */
+static bool s_is_good (const key_proposal_t *proposal)
+{
+    if (proposal->kind == KEY_PROPOSAL_SHARED)
+        return proposal->covered <= proposal->staying;
+    return proposal->others == 0 || proposal->others < proposal->covered;
+}
+
+static bool s_is_excluded (const key_census_t *self, bytes_t name)
+{
+    size_t size = 0;
+    const key_proposal_t *proposal;
+    while ((proposal = s_next_covering (self, name, &size)) && !s_is_good (proposal))
+        ;
+    return proposal != NULL;
+}
+
+bool key_census_is_chosen (const key_census_t *self, const key_row_t *row)
+{
+    return s_is_good (row->data) && !s_is_excluded (self, bytes_view (row->key, row->size - 1u));
+}
+
+uint64_t key_census_uncovered (const key_census_t *self)
+{
+    uint64_t count = self->rest.staying - self->rest.named;
+    size_t position = 0;
+    for (const key_row_t *row; (row = key_table_next (&self->groups, &position));) {
+        const key_group_t *group = row->data;
+        if (!s_is_excluded (self, group->shared))
+            count += group->staying - group->named;
+    }
+    return count;
+}

@@ -1,0 +1,169 @@
+/*  redis_look.c - see redis_look.h. */
+#include "redis_look.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "messages/memory.h"
+#include "tools/cli/key.h"
+#include "tools/common/print.h"
+
+#define ROWS_COUNT 50u /* The smaller groups share one row. */
+
+/* ---- advice ---- */
+
+/*  Prints a word that a shell passes on as this prefix. */
+static void s_print_prefix (FILE *file, const char *before, const key_row_t *row)
+{
+    char *text = key_print (key_table_key (row)), *word = print_word (bytes_text (text));
+    fprintf (file, "%s%s", before, word);
+    free (text);
+    free (word);
+}
+
+static void s_print_proposal (const key_census_t *census, const key_row_t *row, FILE *file)
+{
+    const key_proposal_t *proposal = row->data;
+    if (proposal->why) {
+        char *text = redis_move_describe (
+            &(redis_key_t){.database = proposal->database, .name = key_table_key (row)},
+            proposal->why);
+        fprintf (file, "%s\n", text);
+        free (text);
+    }
+    if (!key_census_is_chosen (census, row) || proposal->covered == 0)
+        return;
+    char *keys = print_count (proposal->covered, "key");
+    if (proposal->kind == KEY_PROPOSAL_QUEUE) {
+        s_print_prefix (file, "looks like a queue: ", row);
+        fprintf (file, " (%s)\n", keys);
+    }
+    if (proposal->whole && proposal->others > 0) {
+        s_print_prefix (file, "warning: the prefix ", row);
+        fprintf (file, " leaves out %s, of which %" PRIu64 " could move\n", keys, proposal->others);
+    }
+    free (keys);
+}
+
+static void s_print_advice (const key_census_t *census, FILE *file)
+{
+    size_t position = 0, chosen = 0;
+    for (const key_row_t *row; (row = key_table_next (&census->proposals, &position));)
+        s_print_proposal (census, row, file);
+    position = 0;
+    for (const key_row_t *row; (row = key_table_next (&census->proposals, &position));)
+        if (key_census_is_chosen (census, row))
+            s_print_prefix (file,
+                            chosen++ > 0 ? " --exclude "
+                                         : "To leave these keys in Redis, add to each command of "
+                                           "the move:\n  --exclude ",
+                            row);
+    if (chosen > 0)
+        fputc ('\n', file);
+    uint64_t uncovered = key_census_uncovered (census);
+    if (uncovered > 0)
+        fprintf (file,
+                 "warning: no prefix separates up to %" PRIu64 " more such keys from the others, "
+                 "so they are still selected\n",
+                 uncovered);
+}
+
+bool redis_look_advise (redis_move_t *move, key_census_t *census, FILE *file)
+{
+    redis_page_t page = {0};
+    if (key_census_propose (census) && redis_move_refresh (move))
+        while (redis_source_next_names (move->source, &page))
+            for (size_t i = 0; i < page.count; i++)
+                key_census_cover (census, &page.keys[i]);
+    redis_page_clear (&page);
+    if (!redis_move_check_link (move, redis_source_link (move->source)))
+        return false;
+    s_print_advice (census, file);
+    return true;
+}
+
+/* ---- the table ---- */
+
+static int s_largest_first (const void *one, const void *other)
+{
+    const key_group_t *a = one, *b = other;
+    return a->bytes != b->bytes ? (a->bytes < b->bytes) - (a->bytes > b->bytes)
+                                : bytes_compare (a->prefix, b->prefix);
+}
+
+/*  Takes ownership of the two texts. */
+static void s_add_row (table_t *table, char *prefix, char *database, const key_group_t *group)
+{
+    buffer_t kinds;
+    buffer_init (&kinds, SIZE_MAX);
+    for (unsigned kind = 0; kind <= REDIS_KIND_OTHER; kind++)
+        if (group->kinds & (1u << kind))
+            buffer_print (&kinds, "%s%s", kinds.size > 0 ? ", " : "", redis_kind_names[kind]);
+    table_add (table, prefix);
+    table_add (table, database);
+    table_add (table, print_format ("%" PRIu64, group->keys));
+    table_add (table, print_bytes (group->bytes));
+    table_add (table, print_format ("%" PRIu64, group->staying));
+    table_add (table, memory_text (kinds.data, kinds.size));
+    buffer_clear (&kinds);
+}
+
+static void s_print_groups (const key_census_t *census, FILE *file)
+{
+    key_group_t *groups = memory_new (census->groups.count + 1, sizeof *groups);
+    key_group_t rest = census->rest;
+    size_t count = 0, position = 0;
+    for (const key_row_t *row; (row = key_table_next (&census->groups, &position));)
+        groups[count++] = *(const key_group_t *) row->data;
+    qsort (groups, count, sizeof *groups, s_largest_first);
+    table_t table;
+    table_begin (&table, (const char *const[]){"PREFIX", ">DATABASE", ">KEYS", ">BYTES",
+                                               ">CANNOT MOVE", "TYPES", NULL});
+    for (size_t i = 0; i < count; i++)
+        if (i < ROWS_COUNT && groups[i].prefix.size > 0)
+            s_add_row (&table, key_print (groups[i].prefix),
+                       print_format ("%u", groups[i].database), &groups[i]);
+        else
+            key_group_add (&rest, &groups[i]);
+    if (rest.keys > 0)
+        s_add_row (&table, memory_string ("(others)"), memory_string ("-"), &rest);
+    table_print (&table, file);
+    table_end (&table);
+    free (groups);
+}
+
+command_exit_t redis_look_run (redis_move_t *move)
+{
+    FILE *file = move->options.json ? stderr : stdout;
+    key_census_t census = {0};
+    redis_page_t page = {0};
+    uint64_t moving = 0, staying = 0;
+    move->redis.measures_all = true;
+    redis_move_begin_progress (move, "reading Redis");
+    while (redis_source_next (move->source, &page)) {
+        for (size_t i = 0; i < page.count; i++) {
+            const redis_key_t *key = &page.keys[i];
+            bool stays = key->refusal && !key->changing;
+            if (stays || key->entries.count > 0)
+                key_census_count (&census, key);
+            if (stays)
+                key_census_keep (&census, key, key->refusal);
+            moving += key->entries.count > 0;
+            staying += stays;
+        }
+        redis_move_show_progress (move, page.count);
+    }
+    redis_move_end_progress (move);
+    redis_page_clear (&page);
+    if (redis_move_check_link (move, redis_source_link (move->source)))
+        s_print_groups (&census, file);
+    if (!move->why && redis_look_advise (move, &census, file)) {
+        char *keys = print_count (moving, "key");
+        fflush (file);
+        fprintf (stderr, "%s can move, and %" PRIu64 " cannot; nothing was written\n", keys,
+                 staying);
+        free (keys);
+    }
+    key_census_clear (&census);
+    return redis_move_report (move);
+}
