@@ -1,4 +1,4 @@
-"""test_doc_client.py - the programs in docs/reference/protocol.md, and what two clients do in docs/develop/consistency.md, as it
+"""test_doc_client.py - the programs in docs/reference/protocol.md, and what two clients do in the pages on keys, as it
 stands there, against a real node."""
 import json
 import os
@@ -101,12 +101,13 @@ class Consistency(harness.Case):
                 contexts[step["told"]] = reply["context"]
 
     def test_what_two_clients_see(self):
-        traces = [text for _, text in blocks("develop/consistency.md") if "→" in text]
-        self.assertGreater(len(traces), 1)
-        with open(os.path.join(DOCS, "develop/consistency.md"), encoding="utf-8") as file:
-            self.assertEqual("".join(traces).count("→"), file.read().count("→"), "a request stands outside the blocks")
-        for trace in traces:
-            self.follow(trace)
+        for page in "develop/consistency.md", "develop/keys.md", "reference/edge-cases.md":
+            traces = [text for _, text in blocks(page) if "→" in text]
+            self.assertGreater(len(traces), 1)
+            with open(os.path.join(DOCS, page), encoding="utf-8") as file:
+                self.assertEqual("".join(traces).count("→"), file.read().count("→"), "a request stands outside the blocks")
+            for trace in traces:
+                self.follow(trace)
 
 
 if __name__ == "__main__":

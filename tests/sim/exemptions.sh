@@ -1,28 +1,33 @@
 #!/usr/bin/env bash
-#  exemptions.sh - each exemption in docs/internals/simulation.md quotes a sentence of docs/develop/consistency.md,
-#  and each known failure of the simulator is explained there.
+#  exemptions.sh - each exemption in docs/internals/simulation.md links to a section of the users' manual
+#  that has the words of the link, and each known failure of the simulator is explained there.
 set -euo pipefail
 
 root=$(cd "$(dirname "$0")/../.." && pwd)
 failed=0
-quotes=0
+rows=0
 
 #  section TITLE: the rows of the table under that title, without its head and its subtitles.
 section () {
     sed -n "/^## $1\$/,/^## /p" "$root/docs/internals/simulation.md" | grep '^| [^*]' | tail -n +3
 }
 
-# One line, without emphasis and the targets of links.
-promises=$(tr -s ' \n' ' ' <"$root/docs/develop/consistency.md" | sed -E 's/\*\*//g; s/\[([^]]*)\]\([^)]*\)/\1/g')
+#  promises PAGE ANCHOR: the text under that heading on one line, without emphasis and the targets of links.
+promises () {
+    awk -v anchor="$2" '/^#+ / { name = tolower ($0); sub (/^#+ /, "", name); gsub (/[^a-z0-9 -]/, "", name)
+                                 gsub (/ /, "-", name); inside = name == anchor }
+                        inside' "$root/docs/$1" | tr -s ' \n' ' ' | sed -E 's/\*\*//g; s/\[([^]]*)\]\([^)]*\)/\1/g'
+}
+
+link='\| \[([^]]+)\]\(\.\./([^#)]+)#([^)]+)\) \|$'
 while read -r row; do
-    quote=$(sed -n 's/.* | "\(..*\)" |$/\1/p' <<<"$row")
-    if [ -z "$quote" ] || [[ $promises != *"$quote"* ]]; then
-        echo "FAILED: docs/develop/consistency.md does not tell users of this exemption: $row"
+    if [[ ! $row =~ $link || $(promises "${BASH_REMATCH[2]}" "${BASH_REMATCH[3]}") != *"${BASH_REMATCH[1]}"* ]]; then
+        echo "FAILED: the manual does not tell users of this exemption: $row"
         failed=1
     fi
-    quotes=$((quotes + 1))
+    rows=$((rows + 1))
 done < <(section Exemptions)
-if [ "$quotes" -eq 0 ]; then
+if [ "$rows" -eq 0 ]; then
     echo "FAILED: docs/internals/simulation.md has no table of exemptions"
     failed=1
 fi
@@ -32,5 +37,5 @@ if ! diff <(awk '$1 == "sim" { print $2 }' "$root/tests/known-failures" | sort) 
     echo "FAILED: tests/known-failures (<) and the known faults of docs/internals/simulation.md (>) differ"
     failed=1
 fi
-echo "$quotes exemptions"
+echo "$rows exemptions"
 exit "$failed"
