@@ -22,8 +22,7 @@ dist_man_MANS = \
 
 # What a user without the sources reads, and starts from. The guides are installed in one folder, because messages name
 # them without a path.
-guides = ../NEWS.md ../SECURITY.md getting-started.md redis/*.md develop/*.md operate/*.md \
-	reference/log-messages.md reference/metrics.md reference/protocol.md
+guides = ../NEWS.md ../SECURITY.md getting-started.md redis/*.md develop/*.md operate/*.md reference/*.md
 EXTRA_DIST += %D%/installed.sed
 install-guides:
 	$(MKDIR_P) '$(DESTDIR)$(docdir)/examples/three' '$(DESTDIR)$(docdir)/examples/five' '$(DESTDIR)$(docdir)/examples/prometheus'

@@ -11,6 +11,6 @@ s/\]\(docs\//](/g
 s/\]\(\.\.\/config\/(node\.cfg|three|five|prometheus)/](examples\/\1/g
 s/(\]\(examples\/[a-z]+\/)README\.md/\1/g
 s/\[([^]]*)\]\(man\/[^)]*\)/\1/g
-s/\[([^]]*)\]\((\.\.|internals|benchmarks|comparison|glossary|README)[^)]*\)/\1 (in the sources)/g
+s/\[([^]]*)\]\((\.\.|internals|benchmarks|comparison|README)[^)]*\)/\1 (in the sources)/g
 s/(^|[^a-z/.])config\/(node\.cfg|three|five|prometheus)/\1{docdir}\/examples\/\2/g
 s/(^|[^a-z/.])docs\/([a-z-]+\.md)/\1\2/g

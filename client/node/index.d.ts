@@ -229,7 +229,7 @@ export class CartwheelError extends Error {
 export class Client {
   /** An endpoint is `[tcp://]HOST[:PORT]`, and the default port is 7101. Give several as an array,
    *  or as one text with spaces or commas between them. Without `endpoints`, the client uses
-   *  $CARTWHEEL_NODE, else the cluster file (client/README.md), else tcp://127.0.0.1:7101.
+   *  $CARTWHEEL_NODE, else the cluster file (failover.md), else tcp://127.0.0.1:7101.
    *  - `timeout`: 2000 by default.
    *  - `direct`: sends requests straight to a node that holds the key, which saves one hop. The
    *    client fetches the ring periodically, and connects to the endpoints that the nodes announce.

@@ -1,6 +1,6 @@
 /*  index.js - the client's calls, with retries and failover. index.d.ts is the manual.
  *
- *  The rules are those of libcartwheel (client/README.md). Once a try of a write has an unknown
+ *  The rules are those of libcartwheel (failover.md). Once a try of a write has an unknown
  *  outcome, a later "nothing was stored" applies only to the later try. The call as a whole then
  *  ends as `unknown`. Only `ok` and `changed` settle the earlier tries of a conditional write.
  */

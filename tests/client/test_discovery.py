@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_discovery.py - clients and gateways that are given one node go on through the others (client/README.md).
+"""test_discovery.py - clients and gateways that are given one node go on through the others (failover.md).
 
 A Member is a fake that answers each get with its name, so that a test sees who has served.
 """

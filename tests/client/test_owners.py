@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_owners.py - gateways and bulk calls send requests to owners, and in bundles (client/README.md).
+"""test_owners.py - gateways and bulk calls send requests to owners, and in bundles (failover.md).
 
 Environment as in harness.py.
 """

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 """test_identity.py - no node joins a cluster, takes a member's place or deletes old files on a guess
-(docs/operate/operations.md, Automatic steps of a node).
+(docs/internals/automatic-steps.md).
 """
 import contextlib
 import glob

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""check_frameworks.py - runs the recipes of docs/redis/redis.md as the page has them, with only another address.
+"""check_frameworks.py - runs the recipes of docs/redis/redis-libraries.md as the page has them, with only another address.
 
 Each NAME.in is a web application, in which the recipe replaces the line RECIPE. A request adds 1 to the session's visits and
 prints them; /look only prints, /login changes the session's id if the framework can, and /logout ends the session.
@@ -54,7 +54,7 @@ class Frameworks(ClusterCase):
     def start(self, title, nodes, name, command):
         """Returns the gateway, and the address of the application."""
         options, recipe = re.search(r"### %s\n.*?```sh\ncartwheel redis(.*?)```\n```\w+\n(.*?)```" % title,
-                                    read("../../docs/redis/redis.md"), re.S).groups()
+                                    read("../../docs/redis/redis-libraries.md"), re.S).groups()
         gateway = RedisGateway(self, nodes, *shlex.split(options))
         self.assertIn("127.0.0.1:6379", recipe)
         recipe = recipe.replace("127.0.0.1:6379", "%s:%d" % gateway.address)

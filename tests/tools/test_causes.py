@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """test_causes.py - each client and command gets each kind of wrong endpoint or credential, and must name the cause.
 
-All cases run side by side, so that their time-outs do not add up. client/README.md has the stages.
+All cases run side by side, so that their time-outs do not add up. failover.md has the stages.
 """
 import contextlib
 import json

@@ -1,6 +1,6 @@
 """calls.py - the logic of a call, without sockets: a generator that yields each try.
 
-The engine sends each try's outcome back. The rules are those of libcartwheel (client/README.md).
+The engine sends each try's outcome back. The rules are those of libcartwheel (failover.md).
 Once a try of a write has an unknown outcome, a later "nothing was stored" applies only to the
 later try. The call as a whole then ends as `unknown`. Only `ok` and `changed` settle the earlier
 tries of a conditional write.

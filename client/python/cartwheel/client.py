@@ -50,7 +50,7 @@ class Client(Base):
     Any node serves any key, so give each client all endpoints, each client in a different order.
     The client starts with the first node. If a node does not reply or cannot serve a request,
     the client tries the next, and stays with the node that served it. Without endpoints, it uses
-    $CARTWHEEL_NODE, else the cluster file (client/README.md), else tcp://127.0.0.1:7101.
+    $CARTWHEEL_NODE, else the cluster file (failover.md), else tcp://127.0.0.1:7101.
 
     - `timeout`: seconds for a whole call, including all retries.
     - `direct`: sends requests straight to a node that holds the key, which saves one hop. The

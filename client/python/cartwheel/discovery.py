@@ -1,7 +1,7 @@
 """discovery.py - learns the cluster's members, and uses one while all given nodes fail.
 
 A call still makes its tries at the given nodes, with their time limits. `exchange` hands such a try
-to the *spare*: a connection on which a member has named our cluster's id. client/README.md has the
+to the *spare*: a connection on which a member has named our cluster's id. failover.md has the
 rules.
 """
 from __future__ import annotations
