@@ -138,9 +138,11 @@ cw_status_t call_read (call_t *call, const write_reply_t *head, bytes_t reply,
     if (!call->schema)
         return status;
     const char *why = NULL;
+    /* A conditional write of only an expiry time may get `not_found`, which has no other field. */
+    bool checks = call->check && !HAS (request, &call->request, if_unchanged);
     call->frame = bytes_copy (reply.data, reply.size);
     if (codec_decode (call->schema, call->frame, call->reply, &why) == 0 &&
-        (!call->check || call->check (call->reply)))
+        (!checks || call->check (call->reply)))
         return status;
     codec_clear (call->schema, call->reply);
     bytes_clear (&call->frame);

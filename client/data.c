@@ -317,7 +317,6 @@ void data_request_add_options (data_request_t *self, const cw_call_options_t *mo
     if (!more->if_unchanged.data)
         return;
     GIVE (request, request, if_unchanged, s_view (more->if_unchanged));
-    self->call.check = NULL; /* A write of only an expiry time may get `not_found`. */
     if (more->again)
         GIVE (request, request, again, true);
     if (request->context.size == 0)
