@@ -9,6 +9,7 @@
 #include "core/key/changes.h"
 #include "core/hash.h"
 #include "core/key/counter_mark.h"
+#include "core/key/key_expiry.h"
 #include "core/key/object_codec.h"
 #include "dating.h"
 #include "fence.h"
@@ -257,6 +258,20 @@ static void s_commit (coordinator_t *self, operation_t *operation, const object_
 
 /* ---- the end of a vote; `seen` is the merge of its answers ---- */
 
+/*  Returns true if the key has expired, or the lifetime that the client has read is over. A write
+ *  that merged then would begin a new key with only a part of the old one. */
+static bool s_has_expired (const coordinator_t *self, const operation_t *operation,
+                           const object_t *state)
+{
+    context_t context = {0};
+    seen_times_t seen = {0};
+    context_open (operation->paxos->context, operation->hash, &context, &seen);
+    context_clear (&context);
+    lifetime_t read = seen.lifetime;
+    return (read.ends_ms > 0 && read.ends_ms <= self->time_ms && read.since != LIFETIME_EXPIRED) ||
+           key_expiry_is_over (state, self->time_ms);
+}
+
 static paxos_verdict_t s_judge (const coordinator_t *self, const operation_t *operation,
                                 const object_t *state)
 {
@@ -266,8 +281,10 @@ static paxos_verdict_t s_judge (const coordinator_t *self, const operation_t *op
     if (follows && write.merges && operation->write.adds)
         write.merges = paxos_includes_read (state, operation->paxos->context, operation->hash);
     /* A digest reads all versions, so it is left out where it cannot change the verdict. */
-    if (follows && !write.merges)
+    if (follows && (!write.merges || s_has_expired (self, operation, state))) {
+        write.merges = false;
         tag = paxos_tag (state, operation->hash, self->time_ms);
+    }
     return paxos_judge (&write, state->revisions, tag);
 }
 
