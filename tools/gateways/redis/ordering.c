@@ -191,10 +191,12 @@ void ordering_give_way (flight_t *flight, fate_t fate, const char *why)
         /* An older member has refused only the increments, so no condition fails for it. */
         if (older && job->root->conditional)
             continue;
-        job->second = !service->no_merge && !job->root->conditional && !job->root->in_doubt;
+        bool goes_on = !service->no_merge && !job->root->conditional && !job->root->in_doubt;
+        /* The doubt about another job's write is no sign of a lost majority. */
+        job->second = goes_on && !doubt;
         if (job->second && !round->relaxed)
             merge_log_explain (&service->merges, why);
-        if (job->second)
+        if (goes_on)
             continue;
         TAILQ_REMOVE (&round->waiting, job, waiting);
         TAILQ_INSERT_TAIL (&flight->taken, job, waiting);

@@ -42,7 +42,8 @@ void ordering_recall (flight_t *flight);
 void ordering_note_outage (const round_t *round, method_t method);
 
 /*  Ends a first try that has failed, and lands. Its jobs fail, or wait for their second try. With
- *  FATE_UNKNOWN, all that have written fail, since they must not take effect twice. */
+ *  FATE_UNKNOWN, all that have written fail, since they must not take effect twice. The others get
+ *  another first try. */
 void ordering_give_way (flight_t *flight, fate_t fate, const char *why);
 
 #endif

@@ -6,7 +6,6 @@
 
 #include "client/prior_read.h"
 #include "client/value_limit.h"
-#include "core/key/paxos.h"
 #include "tools/common/redis_layout.h"
 #include "messages/memory.h"
 #include "ordering.h"
@@ -159,11 +158,11 @@ static bool s_adds (const flight_t *self)
     return false;
 }
 
-/*  Returns true if a write of unknown outcome can be sent again as a plain one. */
+/*  Returns true if a write of unknown outcome can be sent again with the quorum of a second try. A
+ *  decided one cannot: without its condition, it could undo the writes that have come since. */
 static bool s_may_resend (const flight_t *self)
 {
-    bool decided = HAS (request, &self->request, if_unchanged);
-    return (decided ? self->request.changes.count > 0 : self->request.strict) && !s_adds (self) &&
+    return !HAS (request, &self->request, if_unchanged) && self->request.strict && !s_adds (self) &&
            ordering_may_merge (self);
 }
 
@@ -174,17 +173,10 @@ static void s_resend (flight_t *self)
     request_t *write = &self->request;
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
         job->stored |= job->changed;
-    if (HAS (request, write, if_unchanged)) {
-        bytes_t put_id = context_dot_as_id (paxos_name_write (write->if_unchanged, write->put_id));
-        memcpy (self->put_id, put_id.data, sizeof self->put_id);
-        bytes_clear (&put_id);
-    } else
-        ordering_note_outage (self->round, METHOD_MAJORITY);
-    /* The condition goes, and s_send gives the write the quorum of a second try. */
-    write->has &= ~(CODEC_BIT (request, if_unchanged) | CODEC_BIT (request, merge) |
-                    CODEC_BIT (request, w) | CODEC_BIT (request, strict));
-    write->if_unchanged = (bytes_t){0};
-    write->merge = write->strict = false;
+    ordering_note_outage (self->round, METHOD_MAJORITY);
+    /* s_send gives the write the quorum of a second try. */
+    write->has &= ~(CODEC_BIT (request, w) | CODEC_BIT (request, strict));
+    write->strict = false;
     write->w = 0;
     GIVE (request, write, again, true);
     ordering_merge (self, self->order.why);

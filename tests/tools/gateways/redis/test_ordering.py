@@ -91,6 +91,21 @@ class OneRedis(ClusterCase):
                 ("SADD loose a", ["get", "write"]), ("DEL loose", ["get", "write"])):
             self.assertEqual(requests(tap, lines), expected, lines)
 
+    def test_a_key_that_expires_between_read_and_write_is_not_torn(self):
+        tap = TappedGateway(self, self.cluster[0], "--timeout", "30000")
+
+        def hold(request):
+            """The first write waits until the key has expired: by itself, or by a renewal that the gateway has not read."""
+            if "if_unchanged" in request and not held:
+                held.append(shorten and self.ok("expire", key=request["key"], ttl_ms=1))
+                wait_for(lambda: self.client.op("get", key=request["key"], fields=True)["status"] == "not_found", "the expiry")
+        for key, ms, shorten in ("ends", 700, False), ("shortened", 900000, True):
+            tap.answers, held = lambda request: None, []
+            requests(tap, "HSET %s user 7 seen 1;PEXPIRE %s %d" % (key, key, ms))
+            tap.answers = hold
+            requests(tap, "MULTI;EXISTS %s;HSET %s seen 2;EXPIRE %s 900" % (key, key, key))
+            self.assertEqual((tap("EXEC"), tap("HLEN " + key)), ([0, 1, 1], 1), key)
+
     def test_a_first_try_asks_a_majority_or_more(self):
         for size, sent in ("1", ""), ("3", " %s=3"):
             tap = TappedGateway(self, self.cluster[0], "--r", size, "--w", size)
@@ -136,32 +151,14 @@ class SecondTry(ClusterCase):
         self.assertEqual({(write["op"], write["put_id"], write["context"]) for write in writes}, {("write", first["put_id"], first["context"])})
         self.assertEqual((last.get("again"), last.get("strict"), tap.gateway.figure("merged_commands")), (True, None, 1))
 
-    def test_an_increment_of_unknown_outcome_is_not_repeated(self):
-        tap = TappedGateway(self, self.cluster[0], merges=True)
+    def test_a_decided_write_of_unknown_outcome_keeps_its_condition(self):
+        tap = TappedGateway(self, self.cluster[0])
+        requests(tap, "SET token t EX 900;ZADD due 1 job")
         tap.answers = lambda request: "unknown" if "if_unchanged" in request else None
-        with self.assertRaisesRegex(AssertionError, "ERR the outcome is unknown"):
-            tap("INCR once")
-        self.assertEqual({shown(request) for request in tap.requests}, set(DECIDED))
-
-    def test_a_decided_write_of_unknown_outcome_keeps_its_reply(self):
-        """A second read would find the token gone."""
-        tap = TappedGateway(self, self.cluster[0], merges=True)
-        tap("SET token t")
-        tap.answers = lambda request: "unknown" if "if_unchanged" in request and self.client.request(request) else None
-        requests(tap, "MULTI;GET token;DEL token")
-        self.assertEqual((tap("EXEC"), shown(tap.requests[-1]), tap("EXISTS token")), ([b"t", 1], "write", 0))
-        tap("SET token t EX 900")
-        with self.assertRaisesRegex(AssertionError, "ERR the outcome is unknown"):
-            tap("PERSIST token")
-
-    def test_a_delete_removes_both_tries_of_a_decided_write(self):
-        """The first try takes effect last, as a proposal does that a later ballot finds."""
-        tap, held = TappedGateway(self, self.cluster[0], merges=True), []
-        tap.answers = lambda request: "unknown" if "if_unchanged" in request and not held.append(request) else None
-        self.assertEqual(tap("HSET late a 1"), 1)
-        self.ok("delete", key=b"late", context=self.client.op("get", key=b"late", fields=True)["context"])
-        self.assertEqual(self.client.request({name: value for name, value in held[0].items() if name != "until"})["status"], "ok")
-        self.assertEqual(tap("HGET late a"), None)
+        for line in "INCR once", "DEL token", "PERSIST token", "HSET late a 1", "ZREM due job":
+            with self.assertRaisesRegex(AssertionError, "ERR the outcome is unknown"):
+                tap(line)
+            self.assertEqual({shown(request) for request in tap.requests}, set(DECIDED), line)
 
     def test_a_write_merges_if_others_defeat_it_until_the_time_out(self):
         tap = TappedGateway(self, self.cluster[0], "--timeout", "1000", merges=True)
