@@ -7,13 +7,14 @@ EXTRA_DIST += %D%/broken \
 	%D%/command_line.h \
 	%D%/words
 
-# The tests of imports and backups must catch each deliberate mistake in broken/; BROKEN: those alone.
+# The tests of imports, backups and rounds must catch each deliberate mistake in broken/; BROKEN: those alone.
 broken.import = $(environment) COMPILE='$(CC) $(INSTRUMENT) -std=c11 -D_GNU_SOURCE $(MSGPACK_CFLAGS)' \
 	COMMAND='$(cartwheel_OBJECTS) $(cartwheel_LDADD) $(LIBS)' \
 	BACKUP='$(tests_tools_backup_unit_OBJECTS) $(tools_test_libraries) $(LIBS)' \
+	GATEWAY='$(tests_tools_gateways_redis_unit_LDFLAGS) $(tests_tools_gateways_redis_unit_OBJECTS) $(tools_test_libraries) $(LIBS)' \
 	REPLICA='$(tests_actors_replica_unit_OBJECTS) $(LDADD) $(LIBS)' \
 	$(SHELL_FOR_TESTS) $(srcdir)/%D%/broken.sh $(BROKEN)
-broken.import.needs = cartwheel$(EXEEXT) cartwheeld$(EXEEXT) %D%/backup/unit$(EXEEXT) tests/actors/replica/unit$(EXEEXT)
+broken.import.needs = cartwheel$(EXEEXT) cartwheeld$(EXEEXT) %D%/backup/unit$(EXEEXT) %D%/gateways/redis/unit$(EXEEXT) tests/actors/replica/unit$(EXEEXT)
 
 include %D%/backup/Makefile.inc
 include %D%/cli/Makefile.inc

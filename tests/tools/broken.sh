@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-#  broken.sh - proves that the tests of imports and backups work. Each patch in broken/ is one
-#  deliberate mistake in one file. Its line `Test:` names the test that must find it.
+#  broken.sh - proves that the tests of imports, backups and rounds work. Each patch in broken/ is
+#  one deliberate mistake in one file. Its line `Test:` names the test that must find it.
 #
 #      make broken OF=import [BROKEN='NAME ...']
 #
 #  COMPILE is the compiler with its flags. COMMAND names the objects and libraries of `cartwheel`,
-#  and BACKUP and REPLICA those of two programs of unit tests.
+#  and BACKUP, GATEWAY and REPLICA those of three programs of unit tests.
 set -euo pipefail
 
 here=$(cd "$(dirname "$0")" && pwd)
@@ -33,7 +33,11 @@ for name in "$@"; do
         CARTWHEEL_BUILD=$work SEED=1 "$PYTHON3" "$script" \
             --failfast -k "${method:-test}" >"$work/log" 2>&1 || true
     else
-        if [[ $test == tools/backup/* ]]; then s_link "$BACKUP"; else s_link "$REPLICA"; fi
+        case $test in
+        tools/backup/*) s_link "$BACKUP" ;;
+        tools/gateways/*) s_link "$GATEWAY" ;;
+        *) s_link "$REPLICA" ;;
+        esac
         TMPDIR=$work "$work/cartwheel" --filter "${test##*/}/*" >"$work/log" 2>&1 || true
     fi
     if grep -qE '^AssertionError: .*against the model|: Assertion [Ff]ailed|\.[ch]:[0-9]+: failed: ' "$work/log"; then

@@ -3,6 +3,7 @@
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
 	%D%/redis_rig.c %D%/redis_rig.h \
+	%D%/rounds_rig.c %D%/rounds_rig.h \
 	%D%/test_fairness.c \
 	%D%/test_key_copy.c \
 	%D%/test_on_expiry.c \
@@ -14,9 +15,11 @@ unit_tests += %D%/unit
 	%D%/test_pattern.c \
 	%D%/test_refusal.c \
 	%D%/test_resp_parser.c \
+	%D%/test_rounds.c \
 	%D%/test_sandbox.c \
 	%D%/test_script.c \
 	%D%/test_script_cache.c \
 	%D%/test_shortcut.c \
 	%D%/test_verb.c
 %C%_unit_LDADD = $(tools_test_libraries)
+%C%_unit_LDFLAGS = -Wl,--wrap=multiplexer_start -Wl,--wrap=clock_now_ms -Wl,--wrap=clock_now_us

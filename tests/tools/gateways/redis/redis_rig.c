@@ -43,7 +43,7 @@ static void s_give_item (get_reply_t *read, const char *word)
     read->fields.items[read->fields.count++] = field;
 }
 
-static get_reply_t s_read (const char *key)
+get_reply_t redis_rig_read (const char *key)
 {
     get_reply_t read = {.context = bytes_text ("context"), .tag = bytes_text ("tag")};
     for (; *key; key += strcspn (key, " "), key += *key == ' ')
@@ -90,21 +90,34 @@ static void s_note_change (const change_t *change)
         cases_note (" %" PRId64, change->amount);
 }
 
+static void s_note_changes (const request_t *write)
+{
+    for (size_t i = 0; i < write->changes.count; i++) {
+        cases_note ("%s", i > 0 ? ", " : "");
+        s_note_change (&write->changes.items[i]);
+    }
+    if (HAS (request, write, ttl_ms))
+        cases_note (" for %" PRIu64, write->ttl_ms);
+    if (HAS (request, write, ends))
+        cases_note (" until %" PRIu64, write->ends);
+    cases_note ("%s%s", write->persist ? " persist" : "", write->keep_ttl ? " keep_ttl" : "");
+}
+
+char *redis_rig_show_changes (const request_t *write)
+{
+    s_note_changes (write);
+    char *text = memory_string (cases_outcome ());
+    cases_outcome ()[0] = '\0';
+    return text;
+}
+
 static void s_note_write (key_copy_t *key)
 {
     request_t write = {0};
     bool differs = key_copy_write (key, TIMEOUT_MS, &write);
     if (differs && !bytes_equal (write.op, bytes_text ("write")))
         cases_note ("%.*s", SHOWN (write.op));
-    for (size_t i = 0; differs && i < write.changes.count; i++) {
-        cases_note ("%s", i > 0 ? ", " : "");
-        s_note_change (&write.changes.items[i]);
-    }
-    if (HAS (request, &write, ttl_ms))
-        cases_note (" for %" PRIu64, write.ttl_ms);
-    if (HAS (request, &write, ends))
-        cases_note (" until %" PRIu64, write.ends);
-    cases_note ("%s%s", write.persist ? " persist" : "", write.keep_ttl ? " keep_ttl" : "");
+    s_note_changes (&write);
     if (HAS (request, &write, if_unchanged))
         cases_note (" if %.*s", SHOWN (write.if_unchanged));
     else if (write.changes.count > 0 && !bytes_equal (write.context, key->read->context))
@@ -118,7 +131,7 @@ void redis_rig_run (const redis_case_t *cases, size_t count, void (*adjust) (key
         char lines[1024], label[sizeof lines + 128];
         snprintf (lines, sizeof lines, "%s\n", row->commands);
         snprintf (label, sizeof label, "%s` on `%s", row->commands, row->key);
-        get_reply_t read = s_read (row->key);
+        get_reply_t read = redis_rig_read (row->key);
         key_copy_t key;
         key_copy_init (&key, &read, (key_details_t){0}, RIG_NOW_MS);
         resp_parser_t parser;

@@ -37,4 +37,9 @@ typedef struct {
 void redis_rig_run (const redis_case_t *cases, size_t count, void (*adjust) (key_copy_t *key));
 #define REDIS_RIG_RUN(table) redis_rig_run (table, COUNT_OF (table), NULL)
 
+/*  Returns the reply to a get of such a key. codec_clear frees it. */
+get_reply_t redis_rig_read (const char *key);
+/*  Returns the changes and the expiry time of a write, as a string from the heap. */
+char *redis_rig_show_changes (const request_t *write);
+
 #endif

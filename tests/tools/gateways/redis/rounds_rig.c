@@ -1,0 +1,266 @@
+/*  rounds_rig.c - see rounds_rig.h. The linker leads the gateway's calls to the `__wrap_` functions.
+ */
+#include "rounds_rig.h"
+
+#include <sys/socket.h>
+
+#include "messages/memory.h"
+#include "tests/tools/command_line.h"
+#include "tools/gateways/redis/connection.h"
+#include "tools/gateways/redis/rounds.h"
+
+#define CLIENTS_COUNT 26u
+#define ORDERS_COUNT 1024u
+#define STEP_BYTES 2048u
+#define BEGIN_US UINT64_C (1000000000)
+#define TICK_MS 500
+
+typedef struct {
+    service_t service;
+    connections_t connections;
+    int clients[CLIENTS_COUNT];  /* sockets; 0: none */
+    order_t *open[ORDERS_COUNT]; /* the oldest first */
+    size_t open_count;
+    uint64_t now_us;
+} rig_t;
+
+static rig_t s_rig;
+
+/* ---- the multiplexer and the clock; each line of the outcome is an event ---- */
+
+void __wrap_multiplexer_start (multiplexer_t *self, order_t *order);
+uint64_t __wrap_clock_now_us (void), __wrap_clock_now_ms (void), __real_clock_now_us (void);
+
+void __wrap_multiplexer_start (multiplexer_t *self, order_t *order)
+{
+    (void) self;
+    const request_t *request = order->request;
+    cr_assert_lt (s_rig.open_count, ORDERS_COUNT);
+    s_rig.open[s_rig.open_count++] = order;
+    cases_note ("-> %.*s %.*s%s", SHOWN (request->op), SHOWN (request->key),
+                request->changes.count > 0 ? " " : "");
+    cases_take (redis_rig_show_changes (request));
+    if (HAS (request, request, if_unchanged))
+        cases_note (" if %" PRIu64, bytes_read_number (request->if_unchanged.data, 8));
+    cases_note ("%s%s%s%s%s\n", request->decided ? " decided" : "", request->merge ? " merge" : "",
+                request->replace ? " replace" : "", request->again ? " again" : "",
+                request->strict ? "" : " sloppy");
+}
+
+uint64_t __wrap_clock_now_us (void)
+{
+    return s_rig.now_us > 0 ? s_rig.now_us : __real_clock_now_us ();
+}
+
+uint64_t __wrap_clock_now_ms (void)
+{
+    return __wrap_clock_now_us () / 1000;
+}
+
+static void s_give_key (data_request_t *decoded, const char *text)
+{
+    uint8_t tag[LIMIT_TAG_BYTES] = {0};
+    char *rest = NULL;
+    if (!strncmp (text, "tag ", 4))
+        bytes_write_number (tag, strtoull (text + 4, &rest, 10), 8);
+    text = rest ? rest + (*rest == ' ') : text;
+    decoded->reply.got = redis_rig_read (strcmp (text, "none") != 0 ? text : "");
+    decoded->reply.got.tag = bytes_copy (tag, sizeof tag);
+    decoded->reply.got.now = RIG_NOW_MS;
+}
+
+/*  The client library reads the reply to a write, as it would that of a node. */
+static void s_give_written (order_t *order, data_request_t *decoded, const char *status)
+{
+    write_reply_t reply = {0};
+    GIVE (write_reply, &reply, status, bytes_text (status));
+    if (!strcmp (status, "ok")) {
+        GIVE (write_reply, &reply, context, bytes_text ("written"));
+        GIVE (write_reply, &reply, tag, bytes_text ("tag of 16 bytes."));
+        GIVE (write_reply, &reply, acks, 2);
+        GIVE (write_reply, &reply, uncontested, true);
+        GIVE (write_reply, &reply, replaced, true);
+    }
+    buffer_t frame = {.maximum = STEP_BYTES};
+    char message[CALL_MESSAGE_CHARS] = "";
+    cr_assert_eq (codec_encode (&write_reply_schema, &reply, &frame), 0);
+    order->call.status = call_read (&decoded->call, &reply, buffer_view (&frame), message);
+    snprintf (order->why, sizeof order->why, "%.200s", message);
+    buffer_clear (&frame);
+}
+
+static void s_answer (size_t index, const char *text)
+{
+    order_t *order = s_rig.open[index];
+    for (s_rig.open_count--; index < s_rig.open_count; index++)
+        s_rig.open[index] = s_rig.open[index + 1];
+    data_request_t decoded;
+    data_request_init (&decoded, &order->call);
+    decoded.call.request = *order->request;
+    bytes_t word = bytes_view (text, strcspn (text, " "));
+    order->call.status = CW_OK;
+    for (cw_status_t status = CW_BAD_REQUEST; status <= CW_CHANGED; status++)
+        if (bytes_equal (word, bytes_text (cw_status_name (status))))
+            order->call.status = status;
+    order->reason = reason_find (bytes_text (text + word.size + (text[word.size] == ' ')));
+    snprintf (order->why, sizeof order->why, "(%.200s)", text);
+    if (order->call.status == CW_OK && order->call.op == CW_GET)
+        s_give_key (&decoded, text);
+    else if (order->call.status == CW_OK)
+        s_give_written (order, &decoded, text);
+    bool good = order->call.status == CW_OK || order->call.status == CW_NOT_FOUND;
+    order->decoded = good ? &decoded : NULL;
+    order->done (order);
+}
+
+/* ---- the gateway and its clients ---- */
+
+static void s_note_replies (size_t client)
+{
+    char text[STEP_BYTES];
+    int socket = s_rig.clients[client];
+    ssize_t size = socket > 0 ? recv (socket, text, sizeof text, 0) : 0;
+    if (size <= 0)
+        return;
+    cases_note ("%c< ", (char) ('a' + client));
+    for (ssize_t i = 0; i < size - 1; i++)
+        if (text[i] != '\r')
+            cases_note ("%c", text[i] == '\n' ? ' ' : text[i]);
+    cases_note ("\n");
+}
+
+/*  One pass of the server's loop. */
+static void s_pass (void)
+{
+    event_base_loop (s_rig.connections.base, EVLOOP_NONBLOCK | EVLOOP_ONCE);
+    connections_begin_pass (&s_rig.connections);
+    do {
+        connections_work (&s_rig.connections);
+        rounds_send (s_rig.service.rounds);
+    } while (!STAILQ_EMPTY (&s_rig.service.woken));
+    for (size_t i = 0; i < CLIENTS_COUNT; i++)
+        s_note_replies (i);
+}
+
+/*  The loop sleeps for as long as the rounds allow. */
+static void s_wait (long left_ms)
+{
+    while (left_ms > 0) {
+        long wait_ms = rounds_wait_ms (s_rig.service.rounds, left_ms < TICK_MS ? left_ms : TICK_MS);
+        wait_ms += wait_ms == 0;
+        s_rig.now_us += 1000 * (uint64_t) wait_ms;
+        left_ms -= wait_ms;
+        s_pass ();
+    }
+}
+
+static void s_say (int *client, const char *commands)
+{
+    int pair[2];
+    if (*client == 0) {
+        cr_assert_eq (socketpair (AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, pair), 0);
+        connections_accept (&s_rig.connections, pair[0]);
+        *client = pair[1];
+    }
+    cr_assert_gt (dprintf (*client, "%s\n", commands), 0);
+}
+
+static void s_leave (int *client)
+{
+    if (*client > 0)
+        close (*client);
+    *client = 0;
+}
+
+/*  Returns whether the step is possible, or has happened. */
+static bool s_step (const char *step)
+{
+    char *events = cases_outcome (), *rest;
+    if (!strncmp (step, "->", 2) || step[1] == '<') {
+        size_t size = strcspn (events, "\n");
+        char event[STEP_BYTES];
+        snprintf (event, sizeof event, "%.*s", (int) size, events);
+        if (size == 0 || !cases_match (step, event))
+            return false;
+        memmove (events, events + size + 1, strlen (events + size));
+        return true;
+    }
+    if (*events)
+        return false;
+    if (!strncmp (step, "merged ", 7))
+        return s_rig.service.figures.merged == strtoull (step + 7, NULL, 10);
+    if (!strncmp (step, "<-", 2)) {
+        size_t index = step[2] == ' ' ? 0 : strtoull (step + 2, &rest, 10) - 1;
+        if (index >= s_rig.open_count)
+            return false;
+        s_answer (index, strchr (step, ' ') + 1);
+    } else if (*step == '+')
+        s_wait (strtol (step + 1, NULL, 10));
+    else if (step[1] == '>')
+        s_say (&s_rig.clients[*step - 'a'], step + 3);
+    else if (!strcmp (step, "regions"))
+        s_rig.service.cluster.regions = true;
+    else if (!strcmp (step + 1, " leaves"))
+        s_leave (&s_rig.clients[*step - 'a']);
+    else
+        return false;
+    s_pass ();
+    return true;
+}
+
+static void s_begin (const options_t *options)
+{
+    service_t *service = &s_rig.service;
+    s_rig = (rig_t){.now_us = BEGIN_US};
+    s_rig.connections =
+        (connections_t){.service = service, .base = event_base_new (), .most = CLIENTS_COUNT};
+    service->options = options;
+    service->no_merge = options_given (options, "--no-merge");
+    service->cluster =
+        (cluster_facts_t){LIMIT_VALUE_BYTES, .partitions = 64, .n = 3, .r = 2, .w = 2};
+    STAILQ_INIT (&service->woken);
+    service->rounds = rounds_new (service, NULL);
+}
+
+static void s_end (void)
+{
+    for (size_t i = 0; i < CLIENTS_COUNT; i++)
+        s_leave (&s_rig.clients[i]);
+    connections_close (&s_rig.connections, true);
+    while (s_rig.service.figures.connections > 0) {
+        while (s_rig.open_count > 0)
+            s_answer (0, "no_node");
+        s_wait (TICK_MS);
+    }
+    cases_outcome ()[0] = '\0';
+    rounds_destroy (&s_rig.service.rounds);
+    script_cache_clear (&s_rig.service.scripts);
+    event_base_free (s_rig.connections.base);
+    s_rig.now_us = 0;
+}
+
+void rounds_rig_run (const rounds_case_t *cases, size_t count)
+{
+    for (const rounds_case_t *row = cases; row < cases + count; row++) {
+        char step[STEP_BYTES];
+        command_line_t line;
+        int size = *row->story == '-' ? (int) strcspn (row->story, "|") : 0;
+        snprintf (step, sizeof step, "redis %.*s", size, row->story);
+        cr_assert (command_line_parse (&line, step));
+        line.options.timeout_ms = (int) options_number (&line.options, "--timeout");
+        s_begin (&line.options);
+        const char *at = row->story + (size > 0 ? size + 2 : 0);
+        while (*at) {
+            const char *end = strstr (at, " | ");
+            snprintf (step, sizeof step, "%.*s", (int) (end ? end - at : (long) strlen (at)), at);
+            if (!s_step (step))
+                break;
+            at += strlen (step) + (end ? 3 : 0);
+        }
+        cr_expect (!*at && !*cases_outcome () && s_rig.open_count == 0,
+                   "%s: `%s` happens before `%s`, with %zu open requests", row->name,
+                   cases_outcome (), at, s_rig.open_count);
+        s_end ();
+        command_line_clear (&line);
+    }
+}

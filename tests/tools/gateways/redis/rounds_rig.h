@@ -1,0 +1,33 @@
+/*  rounds_rig.h - runs a gateway's connections and rounds on a scripted multiplexer and clock. */
+#ifndef CARTWHEEL_ROUNDS_RIG_H
+#define CARTWHEEL_ROUNDS_RIG_H
+
+#include "redis_rig.h"
+
+/*  A story is a list of steps with ` | ` between them. The rig carries out these:
+ *
+ *      --no-merge        As the first step, these are the options of the gateway.
+ *      regions           The cluster gets a second region.
+ *      a> INCR k         The client `a` sends inline commands, with a LF between them.
+ *      a leaves          It closes its connection.
+ *      <- tag 7 =5       The oldest open request is answered with a key as in redis_rig.h.
+ *      <- changed        It ends with this status, and perhaps a reason. `ok` is for a write.
+ *      <-2 ok            The second oldest does.
+ *      +500              So many ms pass.
+ *
+ *  All else that happens must stand in the story, in its order. `...` stands for any text:
+ *
+ *      -> get k decided  The gateway sends a request. `sloppy` means that it lacks `strict`.
+ *      a< :6             A client gets replies, with a blank for each CRLF.
+ *      merged 1          This many commands were counted as merged.
+ *
+ *  No request may be open at the end. The cluster has n = 3, and r = w = 2.
+ */
+typedef struct {
+    const char *name, *story;
+} rounds_case_t;
+
+void rounds_rig_run (const rounds_case_t *cases, size_t count);
+#define ROUNDS_RIG_RUN(table) rounds_rig_run (table, COUNT_OF (table))
+
+#endif

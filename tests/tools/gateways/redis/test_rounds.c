@@ -1,0 +1,153 @@
+/*  test_rounds.c - the requests of rounds, and what follows each answer (rounds_rig.h). */
+#include "rounds_rig.h"
+
+#define INCR_K "a> INCR k | -> get k decided | <- tag 7 =5 | -> write k add 1 if 7 merge | "
+#define HSET_K "a> HSET k f v | -> get k decided | <- tag 7 | -> write k put f v if 7 merge | "
+#define SETNX_K \
+    "a> SETNX k v | -> get k decided | <- tag 7 | -> write k delete, put v persist if 7 merge | "
+#define SET_K "a> SET k v | -> get k | <- none | -> write k delete, put v persist | "
+
+Test (rounds, a_write_that_depends_on_its_read_is_decided)
+{
+    static const rounds_case_t cases[] = {
+        {"an increment", INCR_K "<- ok | a< :6 | merged 0"},
+        {"a field", HSET_K "<- ok | a< :1"},
+        {"a condition", SETNX_K "<- ok | a< :1"},
+        {"a delete", "a> DEL k | -> get k decided | <- tag 7 =5 | -> write k delete if 7 merge | "
+                     "<- ok | a< :1"},
+        {"a script writes sums",
+         "a> EVAL \"return redis.call('incr', KEYS[1])\" 1 k | -> get k decided | <- tag 7 =5+2 | "
+         "-> write k put 8 if 7 merge | <- ok | a< :8"},
+        {"a SET after a read in its MULTI",
+         "a> MULTI\nGET k\nSET k v\nEXEC | -> get k decided | a< +OK +QUEUED +QUEUED | "
+         "<- tag 7 =5 | -> write k delete, put v persist if 7 merge | <- ok | a< *2 $1 5 +OK"},
+        {"after WATCH, plain writes defeat it too",
+         "a> WATCH k | -> get k decided | <- tag 7 =5 | a< +OK | a> MULTI\nDEL k\nEXEC | "
+         "-> get k decided | a< +OK +QUEUED | <- tag 7 =5 | -> write k delete if 7 | <- changed | "
+         "-> get k decided | <- tag 8 none | a< *-1"},
+        {"an expiry time in the past needs a second read",
+         "a> EXPIREAT k 1 | -> get k | <- =5 | -> get k decided | <- tag 7 =5 | "
+         "-> write k delete if 7 merge | <- ok | a< :1"},
+        {"commands that wait share a round",
+         INCR_K "b> INCR k | c> SET k 1 | <- ok | -> get k decided | a< :6 | <- tag 8 =5+1 | "
+                "-> write k delete, put 1 persist if 8 merge | <- ok | b< :7 | c< +OK"},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
+
+Test (rounds, other_commands_need_no_decision)
+{
+    static const rounds_case_t cases[] = {
+        {"a read", "a> GET k | -> get k | <- =5 | a< $1 5"},
+        {"a SET", SET_K "<- ok | a< +OK"},
+        {"a renewal", "a> EXPIRE k 9 | -> expire k for 9000 | <- ok | a< :1"},
+        {"a renewal of no key",
+         "a> EXPIRE k 9 | -> expire k for 9000 | <- not_found | -> get k | <- none | a< :0"},
+        {"no change", "a> SETNX k v | -> get k decided | <- tag 7 =5 | a< :0"},
+        {"a relaxed key", "--relaxed k | a> INCR k | -> get k sloppy | <- =5 | -> write k add 1 "
+                          "sloppy | <- ok | a< :6 | merged 0"},
+        {"a SET of a relaxed key", "--relaxed k | a> SET k v | -> write k delete, put v persist "
+                                   "replace sloppy | <- ok | a< +OK"},
+        {"regions",
+         "regions | a> INCR k | -> get k | <- =5 | -> write k add 1 sloppy | <- ok | a< :6"},
+        {"but a condition does with regions", "regions | " SETNX_K "<- ok | a< :1"},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
+
+Test (rounds, a_defeated_round_runs_again)
+{
+    static const rounds_case_t cases[] = {
+        {"on the new state", INCR_K "<- changed | -> get k decided | <- tag 8 =5+1 | "
+                                    "-> write k add 1 if 8 merge | <- ok | a< :7 | merged 0"},
+        {"a lock is lost", SETNX_K "<- changed | -> get k decided | <- tag 8 =other | a< :0"},
+        {"a watched key has changed",
+         "a> WATCH k | -> get k decided | <- tag 7 =5 | a< +OK | a> MULTI\nDEL k\nEXEC | "
+         "-> get k decided | a< +OK +QUEUED | <- tag 8 =6 | a< *-1"},
+        {"a condition gives up at the time-out",
+         SETNX_K "+3000 | <- changed | a< -TRYAGAIN other writers kept changing the key..."},
+        {"an increment merges then", INCR_K "+3000 | <- changed | -> get k sloppy | <- =9 | "
+                                            "-> write k add 1 sloppy | <- ok | a< :10 | merged 1"},
+        {"unless that is forbidden",
+         "--no-merge | " INCR_K "+3000 | <- changed | a< -TRYAGAIN ..."},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
+
+Test (rounds, a_key_that_expires_under_a_round_is_read_again)
+{
+    static const rounds_case_t cases[] = {
+        {"a lock is extended",
+         "a> EVAL \"return redis.call('get', KEYS[1]) and redis.call('pexpire', KEYS[1], 900) or "
+         "0\" "
+         "1 k | -> get k decided | <- tag 7 =me @5 | -> write k for 900 if 7 merge | +5 | "
+         "<- not_found | -> get k decided | <- tag 7 none | a< :0"},
+        {"a session is touched",
+         "a> MULTI\nEXISTS k\nHSET k seen 2\nEXPIRE k 9\nEXEC | -> get k decided | "
+         "a< +OK +QUEUED +QUEUED +QUEUED | <- tag 7 user=7 seen=1 @5 | "
+         "-> write k put seen 2 for 9000 if 7 merge | +5 | <- changed | -> get k decided | "
+         "<- tag 7 none | -> write k put seen 2 for 9000 if 7 merge | <- ok | a< *3 :0 :1 :1"},
+        {"PERSIST", "a> PERSIST k | -> get k decided | <- tag 7 =v @5 | "
+                    "-> write k persist if 7 merge | +5 | <- not_found | -> get k decided | "
+                    "<- tag 7 none | a< :0 | merged 0"},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
+
+Test (rounds, a_late_answer_serves_only_earlier_commands)
+{
+    static const rounds_case_t cases[] = {
+        {"a read", "a> GET k | -> get k | +2900 | b> GET k | <- =5 | -> get k | a< $1 5 | <- =6 | "
+                   "b< $1 6"},
+        {"a write is not sent again", INCR_K "+2900 | <- ok | a< :6"},
+        {"replies keep their order",
+         "a> GET k\nGET j | -> get k | -> get j | <-2 =2 | +900 | <- =1 | a< $1 1 $1 2"},
+        {"a read before a write does not wait for it",
+         "a> GET k\nINCR k | -> get k decided | <- tag 7 =5 | -> write k add 1 if 7 merge | "
+         "a< $1 5 | <- ok | a< :6"},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
+
+Test (rounds, without_a_majority_only_conditions_fail)
+{
+    static const rounds_case_t cases[] = {
+        {"a condition", "a> SETNX k v | -> get k decided | <- unavailable | a< -TRYAGAIN ..."},
+        {"an increment merges, and for a second at once",
+         "a> INCR k | -> get k decided | <- timeout | -> get k sloppy | <- =5 | "
+         "-> write k add 1 sloppy | <- ok | a< :6 | a> DEL k | -> get k sloppy | <- none | a< :0 | "
+         "+1000 | " INCR_K "<- ok | a< :6 | merged 2"},
+        {"a refused write runs again",
+         INCR_K "<- unavailable | -> get k sloppy | <- =8 | -> write k add 1 sloppy | <- ok | "
+                "a< :9 | merged 1"},
+        {"there is no third try",
+         "a> GET k | -> get k | <- timeout | -> get k sloppy | <- timeout | a< -TRYAGAIN ..."},
+        {"--no-merge", "--no-merge | a> GET k | -> get k | <- unavailable | a< -TRYAGAIN ..."},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
+
+Test (rounds, a_lost_connection_repeats_no_effect)
+{
+    static const rounds_case_t cases[] = {
+        {"nothing was sent", INCR_K "<- no_node | a< -TRYAGAIN (no_node)"},
+        {"an increment", INCR_K "<- unknown | a< -ERR the outcome is unknown: (unknown)"},
+        {"a condition", SETNX_K "<- unknown | a< -UNKNOWN the outcome is unknown: (unknown)"},
+        {"a field", HSET_K "<- unknown | a< -ERR the outcome is unknown: (unknown) | merged 0"},
+        {"a claim, and another that its round has answered with 0",
+         "a> ZREM k job\nZREM k job | -> get k decided | <- tag 7 ^job=1 ^next=2 | "
+         "-> write k delete ^job if 7 merge | <- unknown | -> get k decided | "
+         "a< -ERR the outcome is unknown: (unknown) | <- tag 9 ^next=2 | a< :0 | merged 0"},
+        {"a SET in a decided round",
+         "a> SET k 1\nINCR k | -> get k decided | <- tag 7 | -> write k ... if 7 merge | "
+         "<- unknown | a< -ERR the outcome is unknown... -ERR the outcome is unknown..."},
+        {"a SET is sent again as it was", SET_K
+         "<- unknown | -> write k delete, put v persist again sloppy | <- ok | a< +OK | merged 1"},
+        {"its doubt outlasts a refusal",
+         SET_K "<- unknown | -> write k delete, put v persist again sloppy | <- unavailable | "
+               "a< -ERR the outcome is unknown..."},
+        {"a client's commands outlast it", "a> INCR k | -> get k decided | a leaves | "
+                                           "<- tag 7 =5 | -> write k add 1 if 7 merge | <- ok"},
+    };
+    ROUNDS_RIG_RUN (cases);
+}
