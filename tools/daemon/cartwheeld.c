@@ -10,6 +10,7 @@
 
 #include "actors/replica/summary.h"
 #include "actors/runtime/config.h"
+#include "actors/runtime/config_table.h"
 #include "actors/runtime/host.h"
 #include "actors/runtime/log.h"
 #include "actors/runtime/node.h"
@@ -25,6 +26,7 @@
 #include "secure_option.h"
 #include "store/verify.h"
 #include "tools/cli/interrupt.h"
+#include "messages/memory.h"
 #include "messages/secret_text.h"
 
 #ifndef PACKAGE_VERSION
@@ -144,6 +146,25 @@ static bool s_has_secret (int argc, char **argv)
     return i < argc;
 }
 
+/*  Follows getopt's complaint about `word`, with the option that it is closest to, if any. */
+static void s_advise (const struct option *options, const char *word)
+{
+    const char *meant = NULL;
+    size_t least = SIZE_MAX;
+    bool unknown = optopt == 0 && strncmp (word, "--", 2) == 0;
+    char *typed = unknown ? memory_text (word + 2, strcspn (word + 2, "=")) : NULL;
+    for (const struct option *row = options; typed && row->name; row++) {
+        size_t slips = config_table_slip (typed, row->name);
+        meant = slips < least ? row->name : meant;
+        least = slips < least ? slips : least;
+    }
+    free (typed);
+    if (meant)
+        fprintf (stderr, "cartwheeld: did you mean --%s? See `cartwheeld --help`\n", meant);
+    else
+        fputs ("cartwheeld: see `cartwheeld --help`\n", stderr);
+}
+
 /*  -1: go on; else the exit status. */
 static int s_arguments (int argc, char **argv, arguments_t *arguments)
 {
@@ -185,9 +206,7 @@ static int s_arguments (int argc, char **argv, arguments_t *arguments)
         case 'L': arguments->lose_data = true; break;
         case 'h': s_help (); return EXIT_DONE;
         case 'V': puts ("cartwheeld " PACKAGE_VERSION); return EXIT_DONE;
-        default: /* getopt has said what is wrong */
-            fputs ("cartwheeld: see `cartwheeld --help`\n", stderr);
-            return EXIT_USAGE;
+        default: s_advise (options, argv[optind - 1]); return EXIT_USAGE;
         }
     }
     const char *conflict = s_conflict (arguments);
