@@ -4,6 +4,7 @@ EXTRA_DIST += \
 	%D%/README.md \
 	%D%/cartwheel-backup.service.in \
 	%D%/cartwheel-redis.service.in \
+	%D%/cartwheel-web.service.in \
 	%D%/cartwheel.service.in \
 	%D%/cartwheel.sysusers \
 	%D%/cartwheel.tmpfiles \
@@ -42,10 +43,11 @@ install-service:
 	$(make_unit) -e '/^[@]PLAIN/d' -e 's/^[@]NAMED[@]//' '$(srcdir)/%D%/cartwheel.service.in' >'$(DESTDIR)$(unitdir)/cartwheel@.service'
 	$(make_unit) '$(srcdir)/%D%/cartwheel-redis.service.in' >'$(DESTDIR)$(unitdir)/cartwheel-redis@.service'
 	$(make_unit) '$(srcdir)/%D%/cartwheel-backup.service.in' >'$(DESTDIR)$(unitdir)/cartwheel-backup@.service'
+	$(make_unit) '$(srcdir)/%D%/cartwheel-web.service.in' >'$(DESTDIR)$(unitdir)/cartwheel-web@.service'
 	$(INSTALL_DATA) '$(srcdir)/%D%/cartwheel.sysusers' '$(DESTDIR)$(sysusersdir)/cartwheel.conf'
 	$(INSTALL_DATA) '$(srcdir)/%D%/cartwheel.tmpfiles' '$(DESTDIR)$(tmpfilesdir)/cartwheel.conf'
 uninstall-service:
 	rm -f '$(DESTDIR)$(unitdir)/cartwheel.service' '$(DESTDIR)$(unitdir)/cartwheel@.service' '$(DESTDIR)$(unitdir)/cartwheel-redis@.service' \
-	    '$(DESTDIR)$(unitdir)/cartwheel-backup@.service' \
+	    '$(DESTDIR)$(unitdir)/cartwheel-backup@.service' '$(DESTDIR)$(unitdir)/cartwheel-web@.service' \
 	    '$(DESTDIR)$(sysusersdir)/cartwheel.conf' '$(DESTDIR)$(tmpfilesdir)/cartwheel.conf'
 .PHONY: install-service uninstall-service

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """test_systemd.py - the installed Debian package under real systemd, as config/README.md describes it.
 
-The tests share three booted machine.Machine. Their network is their own, so the default ports are free there.
+The tests share four booted machine.Machine. Their network is their own, so the default ports are free there.
 """
 import glob
 import os
@@ -20,6 +20,7 @@ from releases import BUILD
 from sources import SOURCE
 
 NODE = "cartwheel@node1"
+NODES = "db1", "db2", "db3"
 MACHINES = {}  # by name
 
 
@@ -27,12 +28,12 @@ def setUpModule():
     lacking = machine.lacking() or network.enter()
     if lacking:
         raise unittest.SkipTest(lacking)
-    wires = network.Network(3)
+    wires = network.Network(4)
     unittest.addModuleCleanup(wires.close)
     with tempfile.TemporaryDirectory(prefix="cartwheel-package-") as folder:
         subprocess.run(["bash", os.path.join(SOURCE, "tools/package"), BUILD, folder], stdout=subprocess.DEVNULL, check=True,
                        env={**os.environ, "DPKG_DEB_COMPRESSOR_TYPE": "none"}, timeout=600)
-        for name, host in zip(("db1", "db2", "db3"), wires.hosts):
+        for name, host in zip((*NODES, "ops"), wires.hosts):
             one = MACHINES[name] = machine.Machine(*glob.glob(folder + "/cartwheel_*.deb"), name, host)
             unittest.addModuleCleanup(one.close)
             installed = one.run("dpkg --force-unsafe-io --install /root/package.deb")
@@ -49,7 +50,7 @@ class Systemd(harness.Case):
 
     def clear(self):
         for self.machine in MACHINES.values():
-            self.sh("systemctl stop 'cartwheel*'; systemctl reset-failed; rm -rf /var/lib/cartwheel/* /etc/cartwheel/*")
+            self.sh("systemctl stop 'cartwheel*'; systemctl reset-failed; rm -rf /var/lib/cartwheel/* /var/lib/cartwheel-backup/* /etc/cartwheel/*")
 
     def sh(self, script):
         done = self.machine.run(script)
@@ -171,26 +172,36 @@ class Systemd(harness.Case):
         self.assertEqual(self.shown("ActiveState", "cartwheel-redis@absent"), "inactive")
 
     def test_the_guide(self):
-        """Its last chapter, behind firewalls that open only the ports which it names for nodes."""
-        page = Path(SOURCE, "docs/getting-started.md").read_text().replace("10.0.0.", "10.77.0.")
-        ports = ", ".join(re.findall(r"^\| (\d+) \|.*other nodes", page, re.M))
+        """production.md, behind firewalls that open only the ports which it names. One machine is both app and ops."""
+        page = Path(SOURCE, "docs/operate/production.md").read_text().replace("10.0.0.", "10.77.0.")
+        ports = ", ".join(re.findall(r"^\| (\d+) \|", page, re.M))
         for one in MACHINES.values():
             self.addCleanup(one.host.unfilter, one.host.filter('iifname "eth0" tcp flags == syn tcp dport != { %s }' % ports))
-        patient = 'cartwheel () { case $1 in put | --*) set -- --timeout 20000 "$@";; esac; command cartwheel "$@"; }\n'
         self.sh("rm /etc/cartwheel/*")
-        secret = ""
-        for name, command, printed in re.findall(r"^(db\d)# (.*)\n((?!db\d#|```).*)?", page, re.M):
-            self.machine = MACHINES[name]
-            said = self.sh(patient + command.replace("cws1_...", secret))
-            self.assertRegex(said, "(?m)^" + pattern(printed))
-            secret = said.strip() if printed == "cws1_..." else secret
+        pasted = {}
+        for names, command, printed in re.findall(r"^([a-z0-9,]+)# (.*)\n((?![a-z0-9,]+#|```).*)?", page, re.M):
+            for name in names.replace("app", "ops").split(","):
+                self.machine = MACHINES[name]
+                said = self.sh(re.sub(r"cw[su]1_\.\.\.", lambda found: pasted[found[0]], command))
+                self.assertRegex(said, "(?m)^" + pattern(printed))
+                if printed.startswith("cw"):
+                    pasted[printed] = re.search(r"(?m)^cw[su]1_\S+", said)[0]
+
+        def answers(port, request, words):
+            ask = r"exec 3<>/dev/tcp/127.0.0.1/%d; printf '%s\r\n' >&3; cat <&3" % (port, request)
+            self.wait(lambda: words in self.machine.run(ask).stdout, words)
+        self.machine = MACHINES["ops"]
+        answers(6379, r"SET cart milk\r\nGET cart\r\nQUIT", "milk")
+        answers(7180, r"GET /metrics HTTP/1.0\r\nHost: localhost\r\n", 'cartwheel_node_up{node="db3"} 1')
+        for unit in "redis", "backup", "web":
+            self.assertEqual([self.shown(name, "cartwheel-%s@shop" % unit) for name in ("UnitFileState", "NRestarts")], ["enabled", "0"])
 
         self.machine = MACHINES["db1"]
         self.sh("systemctl stop cartwheel; rm -r /var/lib/cartwheel/node; systemctl start cartwheel")
         self.sh("until cartwheel status | grep '^healthy: cluster shop, 3 of 3'; do sleep 1; done")
         self.expect_key()
-        self.assertEqual(set(re.findall(r"\bdb\d\b", self.sh("cartwheel --timeout 20000 ring"))), set(MACHINES))
-        for self.machine in MACHINES.values():
+        self.assertEqual(set(re.findall(r"\bdb\d\b", self.sh("cartwheel --timeout 20000 ring"))), set(NODES))
+        for self.machine in map(MACHINES.get, NODES):
             self.assertEqual([self.shown(name, "cartwheel") for name in ("UnitFileState", "NRestarts")], ["enabled", "0"])
 
     def test_a_port_that_is_free_only_later(self):
