@@ -1,7 +1,7 @@
 /*  short.c - common operations as single calls: set, remove, exists and value.
  *
  *  Set and remove read first, then replace exactly the versions read. A value that another client
- *  writes in between survives, so no acknowledged write is lost (consistency.md, Set and
+ *  writes in between survives, so no acknowledged write is lost (keys.md, Set and
  *  remove).
  */
 #include <assert.h>

@@ -1,5 +1,5 @@
 /*  syncer.c - syncer and checkpointer, the two threads that wait for the disk in place of the
- *  replica (helpers.h; docs/develop/consistency.md, durability).
+ *  replica (helpers.h; docs/develop/keys.md, durability).
  *
  *  Group commit: the syncer drains its mailbox, flushes once for the highest requested commit, and
  *  tells the replica. Requests that arrive meanwhile wait for the next flush. Commits without a

@@ -3,7 +3,7 @@
  *  The kernel gives a name to each start of the machine. A file in the data folder holds this name
  *  until the process ends cleanly. If the next process finds another name there, the machine
  *  stopped in between. Acknowledged writes may then be lost, unless each was on disk before its
- *  reply (docs/develop/consistency.md, durability).
+ *  reply (docs/develop/keys.md, durability).
  */
 #ifndef CARTWHEEL_UNCLEAN_STOP_H
 #define CARTWHEEL_UNCLEAN_STOP_H

@@ -1,7 +1,7 @@
 """short.py - common operations as single calls: set, remove, exists, a key's end, and keys.
 
 Set and remove read first, then replace exactly the versions read. A value that another client
-writes in between survives, so no acknowledged write is lost (docs/develop/consistency.md, Set and
+writes in between survives, so no acknowledged write is lost (docs/develop/keys.md, Set and
 remove).
 """
 from __future__ import annotations

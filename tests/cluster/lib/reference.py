@@ -1,4 +1,4 @@
-"""reference.py - docs/develop/consistency.md for one client at a time, as the model of test_ways.py.
+"""reference.py - docs/develop/keys.md for one client at a time, as the model of test_ways.py.
 
 The store is a list of versions, and a context is a set of their numbers. A count is the sum of the
 adds that no write has replaced. The end of a key is a version too, and goes with the key's last
