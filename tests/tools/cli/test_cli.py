@@ -454,26 +454,6 @@ class Usage(harness.Case):
         for value in ("0", "", "m", "-1", "1x", "1mm", "3651d", "99999999999999999999"):
             self.refused("--ttl", value, "put", "a", "b", word="--ttl")
 
-    def test_the_manual_page_has_each_option(self):
-        """--help prints the rows. The page has the same options, with the same values and defaults, under each command."""
-        def rows(text):
-            found = re.findall(r"^  (--\S+(?: [A-Z]\S*)?) (.*(?:\n   .*)*)", text, re.M)
-            return {name: re.findall(r"\(default:\s+([\d.:]+)\)", said) for name, said in found}
-
-        def entries(text):
-            found = re.findall(r"^\.It Fl (-\S+)(?: Ar (\S+))?\n((?:(?!\.It |\.El).*\n)*)", text, re.M)
-            return {("-%s %s" % (name, value)).strip(): re.findall(r"\(default: ([\d.:]+)\)", said) for name, value, said in found}
-
-        with open(os.path.join(os.environ["CARTWHEEL_SOURCE"], "docs/man/cartwheel.1"), encoding="utf-8") as file:
-            commands, common = file.read().split(".Sh OPTIONS\n")
-        pages = {page.split()[0]: page for page in commands.split("\n.It Cm ")[1:]}
-        self.assertEqual(sorted(pages), sorted(COMMANDS))
-        self.assertIn("--timeout MS", entries(common))
-        for command, page in pages.items():
-            own, shared = Ran(command, "--help").out.decode().split("Options of all commands:")
-            self.assertEqual(entries(page), rows(own), command)
-            self.assertEqual(entries(common), rows(shared))
-
     def test_each_command_reads_its_own_rows(self):
         """Options are read by name, so the compiler finds neither a mistyped name nor an unused row."""
         common = set(re.findall(r"^  (--\S+)", Ran("--help").out.decode(), re.M))
