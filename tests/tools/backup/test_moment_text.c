@@ -7,7 +7,7 @@
 
 static void s_parse (const char *text)
 {
-    moment_text_t typed;
+    timestamp_t typed;
     setenv ("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", 1);
     const char *wrong = moment_text_parse (text, NOW_MS, &typed);
     if (wrong || typed.time_ms == UINT64_MAX) {
@@ -22,6 +22,7 @@ Test (moment_text, reads_what_people_type)
 {
     static const case_t cases[] = {
         {"end", "the end"},
+        {"now", "the end"},
         {"2030-01-31T09:50:00.25+05:30", "2030-01-31T04:20:00.250Z"},
         {"2030-01-31 09:50:07,123456789-0800", "2030-01-31T17:50:07.123Z"},
         {"2030-01-31T09:50Z", "2030-01-31T09:50:00.000Z"},
@@ -49,6 +50,7 @@ Test (moment_text, refuses_the_rest)
 {
     static const char *const texts[] = {"",
                                         "ago",
+                                        "now x",
                                         "10 minutes",
                                         "10 ago",
                                         "1 month ago",

@@ -74,7 +74,7 @@ const char *moment_import_check (const options_t *options)
                      "other option of an import"
                    : NULL;
     const char *wrong = s_check_output (options);
-    return wrong ? wrong : moment_text_parse (at, timestamp_now_ms (), &(moment_text_t){0});
+    return wrong ? wrong : moment_text_parse (at, timestamp_now_ms (), &(timestamp_t){0});
 }
 
 static json_t *s_time (uint64_t time_ms)
@@ -305,7 +305,7 @@ static command_exit_t s_export (moment_import_t *self)
 /*  Sets `time_ms`, and echoes a time that the user may have meant otherwise. */
 static command_exit_t s_read_time (moment_import_t *self)
 {
-    moment_text_t typed;
+    timestamp_t typed;
     const char *wrong =
         moment_text_parse (options_text (self->options, "--at"), s_now_ms (self), &typed);
     if (wrong) {

@@ -232,7 +232,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     if (!event_topics (options))
         return COMMAND_USAGE;
     const char *since = options_text (options, "--since");
-    if (since && event_time (since, 0, &(uint64_t){0}) != 0) {
+    if (since && event_time (since, timestamp_now_ms (), &(uint64_t){0}) != 0) {
         command_say ("--since must be an age such as 90s, 10m, 2h or 3d, or a time in UTC such as "
                      "2026-01-31T08:15, not \"%s\"",
                      since);

@@ -1,7 +1,6 @@
 /*  event_text.c - see event_text.h. */
 #include "event_text.h"
 
-#include <errno.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -99,47 +98,11 @@ void event_print_short (json_t *event)
     putchar ('\n');
 }
 
-/* ---- parsing a time ---- */
-
-/*  Parses a relative time: a whole number and a unit. */
-static int s_ago (const char *text, uint64_t now_ms, uint64_t *time_ms)
-{
-    static const char units[] = "smhd";
-    static const uint64_t unit_ms[] = {1000, 60000, 3600000, 86400000};
-    char *end = NULL;
-    errno = 0;
-    unsigned long number = strtoul (text, &end, 10);
-    const char *unit = *end ? strchr (units, *end) : NULL;
-    if (errno || end == text || !unit || end[1] ||
-        strspn (text, "0123456789") != strlen (text) - 1 || number > 100000000)
-        return -1;
-    uint64_t ago_ms = number * unit_ms[unit - units];
-    *time_ms = now_ms > ago_ms ? now_ms - ago_ms : 0;
-    return 0;
-}
-
 int event_time (const char *text, uint64_t now_ms, uint64_t *time_ms)
 {
-    static const char *const formats[] = {"%Y-%m-%dT%H:%M:%S", "%Y-%m-%dT%H:%M", "%Y-%m-%d"};
-    if (s_ago (text, now_ms, time_ms) == 0)
-        return 0;
-    for (size_t i = 0; i < sizeof formats / sizeof *formats; i++) {
-        struct tm parts = {0};
-        unsigned ms = 0;
-        const char *rest = strptime (text, formats[i], &parts);
-        if (rest && i == 0 && *rest == '.') {
-            size_t digits = strspn (rest + 1, "0123456789");
-            if (digits != 3)
-                return -1;
-            ms = (unsigned) strtoul (rest + 1, NULL, 10);
-            rest += 4;
-        }
-        int day = parts.tm_mday; /* timegm moves a day that does not exist into the next month */
-        time_t seconds = timegm (&parts);
-        if (!rest || (*rest && strcmp (rest, "Z") != 0) || seconds < 0 || parts.tm_mday != day)
-            continue;
-        *time_ms = (uint64_t) seconds * 1000 + ms;
-        return 0;
-    }
-    return -1;
+    timestamp_t read;
+    if (timestamp_read (text, TIMESTAMP_SHORT, now_ms, &read) != TIMESTAMP_OK)
+        return -1;
+    *time_ms = read.time_ms;
+    return 0;
 }

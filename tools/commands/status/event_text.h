@@ -17,8 +17,8 @@ void event_print (json_t *event);
  *  requests and their latency. */
 void event_print_short (json_t *event);
 
-/*  Parses a time into milliseconds since 1970. Accepts the format of event_print, a prefix of it
- *  with at least the date, or an age at `now_ms`: "90s", "10m", "2h", "3d". Else returns -1. */
+/*  Reads the time of `timeline --since` (timestamp.h). Its default zone is UTC, as in event_print.
+ *  A date alone, or an age such as "90s", will do. Returns -1 for any other text. */
 int event_time (const char *text, uint64_t now_ms, uint64_t *time_ms);
 
 #endif

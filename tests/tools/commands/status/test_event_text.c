@@ -7,6 +7,7 @@
 static void s_time (const char *text)
 {
     uint64_t time_ms;
+    setenv ("TZ", "CET-1", 1); /* The default zone is UTC all the same. */
     if (event_time (text, NOW_MS, &time_ms) == 0)
         cases_note ("%" PRIu64, time_ms);
 }
@@ -27,12 +28,18 @@ Test (event_text, reads_ages_and_times)
         {"2030-02-29", ""},
         {"2030-04-31T12:00", ""},
         {"1969-12-31", ""},
-        {"2030-01-31T12:00+01:00", ""},
+        {"2030-01-31T12:00+01:00", "1896087600000"},
+        {"2030-01-31Z", "1896048000000"},
+        {"1970-01-01", "0"},
+        {"2030-01-31T", ""},
+        {"2030-01-31T12:00 CET", ""},
         {"2030-01", ""},
         {"90", ""},
         {"h", ""},
         {"-1h", ""},
-        {"1h30m", ""},
+        {"1h30m", "994600000"},
+        {"10 minutes ago", "999400000"},
+        {"now", "1000000000"},
         {"", ""},
     };
     CASES_RUN (cases, s_time);
