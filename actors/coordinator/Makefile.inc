@@ -52,6 +52,7 @@ libcore_a_SOURCES += \
 	%D%/ring_updates.c %D%/ring_updates.h \
 	%D%/selection.c %D%/selection.h \
 	%D%/statistics.c %D%/statistics.h \
+	%D%/survey.c %D%/survey.h \
 	%D%/throttle.c %D%/throttle.h \
 	%D%/top_keys.c %D%/top_keys.h \
 	%D%/votes.c %D%/votes.h \

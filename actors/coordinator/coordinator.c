@@ -70,6 +70,7 @@ static void coordinator_destroy (void **core_p)
         operation_destroy (&self->spares, &self->table[i]);
     operation_spares_clear (&self->spares);
     free (self->table);
+    survey_clear (&self->survey);
     ring_destroy (&self->ring);
     top_keys_clear (&self->top_keys);
     kept_states_clear (&self->kept_states);

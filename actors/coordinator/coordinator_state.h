@@ -27,6 +27,7 @@
 #include "throttle.h"
 #include "peer_health.h"
 #include "statistics.h"
+#include "survey.h"
 #include "top_keys.h"
 
 /*  The rows that were last sent to gossip. */
@@ -77,7 +78,7 @@ typedef struct {
     bool checked;           /* Pings have passed both ways, or the node is not joining. */
 } paths_t;
 
-typedef struct {
+struct coordinator {
     settings_t settings;
     char version[32]; /* of the program */
     rng_t rng;
@@ -140,11 +141,12 @@ typedef struct {
     repair_progress_t progress; /* the latest report of anti-entropy */
     uint64_t exchanges;         /* its count at the last background tick */
     paths_t paths;
+    survey_t survey;
     top_keys_t top_keys;
     follower_list_t followers;
     key_bucket_t key_buckets[KEY_BUCKETS_COUNT];
     busy_key_t busy_keys[KEY_BUCKETS_COUNT];
     kept_states_t kept_states;
-} coordinator_t;
+};
 
 #endif

@@ -85,37 +85,6 @@ static void s_since (region_status_t *status, uint64_t since_us, uint64_t now_us
     s_raise (status, since_us < now_us ? (now_us - since_us) / 1000 + 1 : 1);
 }
 
-static bool s_takes_writes (const coordinator_t *self, uint64_t node)
-{
-    bool own = node == ring_self (self->ring);
-    uint8_t refuses = own ? ring_refused (&self->store_stats) : ring_refuses (self->ring, node);
-    return paths_serves (self, node) && !(refuses & REFUSES_WRITES);
-}
-
-/*  Counts the region's slots. Returns a bit for each block in which it has one. */
-static unsigned s_count_slots (const coordinator_t *self, uint32_t region, region_status_t *status)
-{
-    const ring_t *ring = self->ring;
-    unsigned blocks = 0;
-    GIVE (region_status, status, n, LIMIT_N);
-    GIVE (region_status, status, complete, true);
-    for (uint32_t partition = 0; partition < ring_identity (ring)->partitions; partition++) {
-        uint32_t open = 0;
-        for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++) {
-            const slot_t *row = ring_slot (ring, partition, slot);
-            if (row->region != region || !row_serves (row))
-                continue;
-            blocks |= 1u << slot / LIMIT_REGION_REPLICAS;
-            open += !row_changes (row);
-            status->complete &= row_changes (row) ||
-                                (row->phase == SLOT_READY && s_takes_writes (self, row->owner));
-        }
-        status->n = open < status->n ? open : status->n;
-    }
-    status->complete &= status->n > 0;
-    return blocks;
-}
-
 static void s_measure (const coordinator_t *self, uint32_t region, unsigned blocks, uint64_t now_us,
                        region_status_t *status)
 {
@@ -167,7 +136,8 @@ static int s_by_name (const void *a, const void *b)
     return bytes_compare (((const region_status_t *) a)->name, ((const region_status_t *) b)->name);
 }
 
-region_status_list_t lag_regions (const coordinator_t *self, uint64_t now_us)
+region_status_list_t lag_regions (const coordinator_t *self, const service_survey_t *survey,
+                                  uint64_t now_us)
 {
     size_t count;
     const member_t *members = ring_members (self->ring, &count);
@@ -190,7 +160,10 @@ region_status_list_t lag_regions (const coordinator_t *self, uint64_t now_us)
         GIVE (region_status, status, name, region_shown (member->region));
         GIVE (region_status, status, replicas, replication_in (&wanted, region));
         GIVE (region_status, status, lag, 0);
-        unsigned blocks = s_count_slots (self, region, status);
+        const region_survey_t *slots = survey_region (survey, region);
+        GIVE (region_status, status, n, slots->n);
+        GIVE (region_status, status, complete, slots->complete);
+        unsigned blocks = slots->blocks;
         if (blocks != 0 &&
             (region != ring_region (self->ring) || s_remote_blocks (self->ring) != 0))
             s_measure (self, region, blocks, now_us, status);

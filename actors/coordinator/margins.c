@@ -2,6 +2,7 @@
 #include "margins.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "core/capabilities.h"
 #include "core/vote_rule.h"
@@ -13,44 +14,53 @@
 /* ---- regions ---- */
 
 /*  Adds one partition. `able` are its slots whose owners could vote. */
-static void s_add_partition (const vote_rule_t *rule, unsigned able, status_reply_t *status)
+static void s_add_partition (const vote_rule_t *rule, unsigned able, service_survey_t *survey)
 {
-    for (size_t i = 0; i < status->regions.count; i++) {
-        region_status_t *region = &status->regions.items[i];
-        const vote_region_t *own = vote_rule_find (rule, region_id (region->name));
+    for (size_t i = 0; i < survey->regions_count; i++) {
+        region_survey_t *region = &survey->regions[i];
+        const vote_region_t *own = vote_rule_find (rule, region->id);
         unsigned slots = own != NULL ? own->slots : 0;
         region->votes |= own != NULL && own->votes;
         region->needed |= !vote_rule_decides (rule, able & ~slots);
         region->suffices &= vote_rule_decides (rule, able & slots);
     }
-    if (rule->need > status->votes_needed)
-        status->votes_needed = rule->need;
+    if (rule->need > survey->votes_needed)
+        survey->votes_needed = rule->need;
 }
 
-static void s_report_regions (const coordinator_t *self, status_reply_t *status)
+static void s_survey_regions (const coordinator_t *self, service_survey_t *survey)
 {
     const ring_t *ring = self->ring;
     const replication_t wanted = replication_of (ring);
-    const factor_t *chosen = replication_deciding (&wanted);
-    for (size_t i = 0; i < status->regions.count; i++) {
-        region_status_t *region = &status->regions.items[i];
-        GIVE (region_status, region, votes, false);
-        GIVE (region_status, region, needed, false);
-        GIVE (region_status, region, suffices, true);
-        if (chosen != NULL && chosen->region == region_id (region->name))
-            GIVE (region_status, region, chosen, true);
-    }
-    GIVE (status_reply, status, votes_needed, 0);
-    GIVE (status_reply, status, unsettled, 0);
+    for (size_t i = 0; i < survey->regions_count; i++)
+        survey->regions[i].suffices = true;
     uint16_t *able = paths_votes (self);
     for (uint32_t partition = 0; partition < ring_identity (ring)->partitions; partition++) {
         partition_view_t view = voters_view (ring, partition);
         vote_rule_t rule = vote_rule (&view, 0);
-        s_add_partition (&rule, able[partition], status);
-        status->unsettled +=
+        s_add_partition (&rule, able[partition], survey);
+        survey->unsettled +=
             !voters_are_at_rest (&view, &wanted, ring_identity (ring)->first_region);
     }
     free (able);
+}
+
+static void s_report_regions (const ring_t *ring, const service_survey_t *survey,
+                              status_reply_t *status)
+{
+    const replication_t wanted = replication_of (ring);
+    const factor_t *chosen = replication_deciding (&wanted);
+    for (size_t i = 0; i < status->regions.count; i++) {
+        region_status_t *region = &status->regions.items[i];
+        const region_survey_t *found = survey_region (survey, region_id (region->name));
+        GIVE (region_status, region, votes, found->votes);
+        GIVE (region_status, region, needed, found->needed);
+        GIVE (region_status, region, suffices, found->suffices);
+        if (chosen != NULL && chosen->region == found->id)
+            GIVE (region_status, region, chosen, true);
+    }
+    GIVE (status_reply, status, votes_needed, survey->votes_needed);
+    GIVE (status_reply, status, unsettled, survey->unsettled);
     bool asked = false;
     const member_t *older = ring_lacking (ring, CAPABILITY_VOTERS, &asked);
     if (status->unsettled > 0 && !ring_supports (ring, CAPABILITY_VOTERS) && !asked)
@@ -107,7 +117,7 @@ static int s_by_name (const void *one, const void *other)
     return bytes_compare (((const zone_t *) one)->name, ((const zone_t *) other)->name);
 }
 
-static void s_report_zones (const coordinator_t *self, status_reply_t *status)
+static void s_survey_zones (const coordinator_t *self, service_survey_t *survey)
 {
     zone_t zones[ZONES_MAX];
     size_t count = s_list_zones (self, zones);
@@ -121,12 +131,24 @@ static void s_report_zones (const coordinator_t *self, status_reply_t *status)
         if (zone->serves && left.unreadable + left.unwritable + left.undecidable == 0)
             spare.items[spare.count++].name = zone->name;
     }
-    GIVE (status_reply, status, spare_zones, spare);
+    survey->spare_zones = spare;
 }
 
-void margins_report (const coordinator_t *self, status_reply_t *status)
+void margins_survey (const coordinator_t *self, service_survey_t *survey)
+{
+    if (survey->regions_count > 0)
+        s_survey_regions (self, survey);
+    s_survey_zones (self, survey);
+}
+
+void margins_report (const ring_t *ring, const service_survey_t *survey, status_reply_t *status)
 {
     if (status->regions.count > 0)
-        s_report_regions (self, status);
-    s_report_zones (self, status);
+        s_report_regions (ring, survey, status);
+    label_list_t spare = survey->spare_zones;
+    if (spare.items == NULL)
+        return;
+    spare.items = memory_new (spare.count + 1, sizeof *spare.items);
+    memcpy (spare.items, survey->spare_zones.items, spare.count * sizeof *spare.items);
+    GIVE (status_reply, status, spare_zones, spare);
 }

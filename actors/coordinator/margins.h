@@ -6,7 +6,10 @@
 
 #include "coordinator_state.h"
 
-/*  Fills in these fields, also in the `regions` that `status` already has. Needs a ring. */
-void margins_report (const coordinator_t *self, status_reply_t *status);
+/*  Walks the partitions for these fields, also in the `regions` that `survey` already has. */
+void margins_survey (const coordinator_t *self, service_survey_t *survey);
+
+/*  Copies them into `status`, and into the `regions` that it already has. */
+void margins_report (const ring_t *ring, const service_survey_t *survey, status_reply_t *status);
 
 #endif

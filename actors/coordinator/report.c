@@ -165,26 +165,6 @@ void report_plan (coordinator_t *self, operation_t *operation, const request_t *
 
 /* ---- status ---- */
 
-/*  Whether each slot that a member could hold is held, and each of ours answers reads. */
-static bool s_slots_ready (const ring_t *ring)
-{
-    const identity_t *identity = ring_identity (ring);
-    for (uint32_t partition = 0; partition < identity->partitions; partition++) {
-        bool vacant = false;
-        for (uint8_t slot = 0; slot < identity->n; slot++) {
-            const slot_t *row = ring_slot (ring, partition, slot);
-            if (row_stage (row) != STAGE_OPEN || row->region != ring_region (ring))
-                continue;
-            vacant = vacant || row->owner == 0;
-            if (row->owner == ring_self (ring) && row->phase != SLOT_READY)
-                return false;
-        }
-        if (vacant && ring_fillable (ring, partition, ring_region (ring)))
-            return false;
-    }
-    return true;
-}
-
 /*  Whether each other member has sent a message to this process, or had the time to be found
  *  down. */
 static bool s_all_known (const coordinator_t *self, uint64_t now_us)
@@ -198,51 +178,13 @@ static bool s_all_known (const coordinator_t *self, uint64_t now_us)
     return true;
 }
 
-/*  Whether another region has a vacant slot. The ring is not settled then, perhaps until that
- *  region returns. */
-static bool s_far_is_vacant (const ring_t *ring)
+static bool s_ready (coordinator_t *self, uint64_t now_us)
 {
-    for (uint32_t partition = 0; partition < ring_identity (ring)->partitions; partition++)
-        for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++) {
-            const slot_t *row = ring_slot (ring, partition, slot);
-            if (row->owner == 0 && row_serves (row) &&
-                row->region != ring_local_region (ring, partition))
-                return true;
-        }
-    return false;
-}
-
-static bool s_ready (const coordinator_t *self, uint64_t now_us)
-{
-    if (self->ring == NULL || self->stopping ||
-        !(ring_settled (self->ring) || s_far_is_vacant (self->ring)))
+    if (self->ring == NULL || self->stopping)
         return false;
     const member_t *own = ring_member (self->ring, ring_self (self->ring));
-    return own != NULL && own->state == MEMBER_UP && s_slots_ready (self->ring) &&
+    return own != NULL && own->state == MEMBER_UP && survey_slots (self)->ready &&
            s_all_known (self, now_us);
-}
-
-/*  The slots of a member. */
-typedef struct {
-    uint64_t slots;
-    uint64_t rebuilding; /* of these */
-} load_t;
-
-/*  The load of each member, in the members' order. The caller frees the result. */
-static load_t *s_loads (const ring_t *ring, const member_t *members, size_t count)
-{
-    load_t *loads = memory_new (count, sizeof *loads);
-    const identity_t *identity = ring_identity (ring);
-    for (uint32_t partition = 0; partition < identity->partitions; partition++)
-        for (uint8_t slot = 0; slot < identity->n; slot++) {
-            const slot_t *row = ring_slot (ring, partition, slot);
-            const member_t *owner = ring_member (ring, row->owner);
-            if (owner == NULL)
-                continue;
-            loads[owner - members].slots++;
-            loads[owner - members].rebuilding += !slot_is_whole (row) && !row_changes (row);
-        }
-    return loads;
 }
 
 /*  Whether another member advertises the same peer endpoint. One of the two then gets no
@@ -256,12 +198,12 @@ static bool s_contested (const member_t *members, size_t count, const member_t *
     return false;
 }
 
-static member_status_list_t s_member_statuses (const coordinator_t *self, uint8_t refuses)
+static member_status_list_t s_member_statuses (coordinator_t *self, uint8_t refuses)
 {
     const ring_t *ring = self->ring;
     size_t count = 0;
     const member_t *members = ring ? ring_members (ring, &count) : NULL;
-    load_t *loads = ring ? s_loads (ring, members, count) : NULL;
+    const member_load_t *loads = ring ? survey_slots (self)->loads : NULL;
     uint64_t median_ms = wall_clocks_median_ms (&self->clocks, self->wall_ms, self->stepped_us);
     member_status_list_t statuses = {.items = memory_new (count, sizeof (member_status_t))};
     for (size_t i = 0; i < count; i++) {
@@ -297,26 +239,7 @@ static member_status_list_t s_member_statuses (const coordinator_t *self, uint8_
         if (member->reachable && its_ms > 0 && (its_ms | median_ms) <= INT64_MAX)
             GIVE (member_status, member, clock_offset, (int64_t) its_ms - (int64_t) median_ms);
     }
-    free (loads);
     return statuses;
-}
-
-/*  This node's part in a slot's transfer or rebuild; NULL: none. The slot may come from
- *  anti-entropy's report, which is up to a second old. */
-static const char *s_phase (const ring_t *ring, slot_id_t id)
-{
-    if (id.partition >= ring_identity (ring)->partitions || id.slot >= ring_identity (ring)->n)
-        return NULL;
-    const slot_t *row = ring_slot (ring, id.partition, id.slot);
-    if (row->owner == ring_self (ring) && !slot_is_whole (row))
-        return "rebuild";
-    if (row->owner == ring_self (ring) && !row_serves (row))
-        return "close";
-    if (row->pending == 0)
-        return NULL;
-    if (row->pending == ring_self (ring))
-        return "stream";
-    return row->owner == ring_self (ring) ? "dual" : NULL;
 }
 
 /*  Anti-entropy's progress with a slot, or NULL. Its list has one slot a partition, in rising
@@ -338,18 +261,18 @@ static const rebuilding_t *s_progress (const coordinator_t *self, slot_id_t id)
 }
 
 /*  Describes a slot that moves or is rebuilt. A rebuild is listed once anti-entropy reports it. */
-static bool s_transfer (const coordinator_t *self, slot_id_t id, transfer_t *transfer)
+static bool s_transfer (const coordinator_t *self, busy_slot_t busy, transfer_t *transfer)
 {
-    const char *phase = s_phase (self->ring, id);
-    const rebuilding_t *progress = phase != NULL ? s_progress (self, id) : NULL;
+    slot_id_t id = busy.id;
+    const rebuilding_t *progress = s_progress (self, id);
     const slot_t *row = ring_slot (self->ring, id.partition, id.slot);
-    if (phase == NULL || (progress == NULL && row->pending == 0))
+    if (progress == NULL && row->pending == 0)
         return false;
     if (transfer == NULL)
         return true;
     uint64_t from = row->pending != 0 ? row->owner : progress->from;
     uint64_t to = row->pending != 0 ? row->pending : row->owner;
-    if (strcmp (phase, "close") == 0) {
+    if (strcmp (busy.phase, "close") == 0) {
         to = from;
         from = row->owner;
     }
@@ -357,7 +280,7 @@ static bool s_transfer (const coordinator_t *self, slot_id_t id, transfer_t *tra
     GIVE (transfer, transfer, slot, id.slot);
     GIVE (transfer, transfer, from, reply_node_name (self, from));
     GIVE (transfer, transfer, to, reply_node_name (self, to));
-    GIVE (transfer, transfer, phase, bytes_text (phase));
+    GIVE (transfer, transfer, phase, bytes_text (busy.phase));
     GIVE (transfer, transfer, done, progress != NULL ? progress->done : 0);
     GIVE (transfer, transfer, total, progress != NULL ? progress->total : 0);
     if (progress != NULL && progress->waits != 0)
@@ -366,23 +289,21 @@ static bool s_transfer (const coordinator_t *self, slot_id_t id, transfer_t *tra
 }
 
 /*  Counts those slots, and fills `transfers` unless it is NULL. It must have room for all. */
-static size_t s_transfers (const coordinator_t *self, transfer_t *transfers)
+static size_t s_transfers (coordinator_t *self, transfer_t *transfers)
 {
     size_t count = 0;
-    const identity_t *identity = self->ring != NULL ? ring_identity (self->ring) : NULL;
-    for (uint32_t partition = 0; identity != NULL && partition < identity->partitions; partition++)
-        for (uint8_t slot = 0; slot < identity->n; slot++) {
-            slot_id_t id = {.partition = partition, .slot = slot};
-            count += s_transfer (self, id, transfers != NULL ? &transfers[count] : NULL);
-        }
+    const slots_survey_t *slots = self->ring != NULL ? survey_slots (self) : NULL;
+    for (size_t i = 0; slots != NULL && i < slots->busy_count; i++)
+        count += s_transfer (self, slots->busy[i], transfers != NULL ? &transfers[count] : NULL);
     return count;
 }
 
 /*  Fills in availability (availability.h) and paused work. `paused` has room for all kinds. */
-static void s_serve (const coordinator_t *self, status_reply_t *status, label_t *paused)
+static void s_serve (coordinator_t *self, status_reply_t *status, label_t *paused)
 {
     const settings_t *settings = &self->settings;
-    availability_t availability = paths_availability (self);
+    availability_t availability =
+        self->ring != NULL ? survey_service (self)->availability : paths_availability (self);
     GIVE (status_reply, status, confirmed, paths_confirmed (self));
     GIVE (status_reply, status, partitions, settings->partitions);
     GIVE (status_reply, status, n, self->rule.n);
@@ -392,11 +313,9 @@ static void s_serve (const coordinator_t *self, status_reply_t *status, label_t 
         replication_t wanted = replication_of (self->ring);
         GIVE (status_reply, status, replicas,
               replication_in (&wanted, ring_local_region (self->ring, 0)));
-        GIVE (status_reply, status, steps, replication_steps (self->ring));
-        for (uint32_t partition = 0; partition < settings->partitions; partition++)
-            for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++)
-                if (ring_slot (self->ring, partition, slot)->pending != 0)
-                    GIVE (status_reply, status, moves, status->moves + 1);
+        GIVE (status_reply, status, steps, survey_slots (self)->steps);
+        if (survey_slots (self)->moves > 0)
+            GIVE (status_reply, status, moves, survey_slots (self)->moves);
     }
     GIVE (status_reply, status, unreadable, availability.unreadable);
     GIVE (status_reply, status, unwritable, availability.unwritable);
@@ -461,9 +380,9 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
     if (self->settings.monitor[0])
         GIVE (status_reply, &status, monitor, bytes_text (self->settings.monitor));
     if (self->ring != NULL && ring_has_regions (self->ring))
-        GIVE (status_reply, &status, regions, lag_regions (self, now_us));
+        GIVE (status_reply, &status, regions, lag_regions (self, survey_service (self), now_us));
     if (self->ring != NULL)
-        margins_report (self, &status);
+        margins_report (self->ring, survey_service (self), &status);
     s_shared_settings (self, &status);
     s_serve (self, &status, memory_new (PAUSABLE, sizeof (label_t)));
     REPLY (self, operation, status_reply, &status, STATUS_OK, effects);
@@ -484,7 +403,7 @@ static void s_peers (const coordinator_t *self, stats_t *stats)
     }
 }
 
-static void s_gather (const coordinator_t *self, stats_t *stats)
+static void s_gather (coordinator_t *self, stats_t *stats)
 {
     statistics_report (&self->statistics, stats);
     stats->node = bytes_text (self->settings.name);
