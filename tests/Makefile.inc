@@ -26,7 +26,7 @@ LDADD = libclient.a $(node_libraries) $(SODIUM_LIBS) $(JANSSON_LIBS) $(CRITERION
 # so neither libtool nor our flags.
 preloaded = $(AM_V_CCLD)$(CC) -std=c11 -D_GNU_SOURCE -O1 -g $(WARNINGS) -shared -fPIC -o $@
 
-TESTS = $(unit_tests) %D%/core/symbols.sh %D%/runner/test_count.sh %D%/sim/exemptions.sh
+TESTS = $(unit_tests) %D%/core/symbols.sh %D%/runner/test_count.sh %D%/runner/test_short.sh %D%/sim/exemptions.sh
 TEST_EXTENSIONS = .sh
 # Cancels make's own rule, which would put a copy of broken.sh in the place of the folder broken/.
 %: %.sh

@@ -205,7 +205,7 @@ class Faults(ClusterCase):
 
     def test_beside_members_of_the_last_release(self):
         if not releases.LAST:
-            self.skipTest("there is no build of the last release")
+            self.skipTest("the last release is not built: make last-release")
         cluster = self.new_cluster(3, durability="none")
         cluster[1].program = cluster[2].program = releases.LAST
         with self.appending(cluster.start().nodes):

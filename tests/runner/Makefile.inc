@@ -5,5 +5,7 @@ EXTRA_DIST += \
 	%D%/failures.awk \
 	%D%/report.sh \
 	%D%/schedule.sh \
+	%D%/short \
 	%D%/test_count.sh \
+	%D%/test_short.sh \
 	%D%/times

@@ -5,7 +5,7 @@
 #  `excuses`: it names a command that runs the test, or what this machine lacks.
 : "${source:?}" "${work:?}"
 
-passed=0 failed=0 skipped=0 known=0 cpu_in_all=0
+passed=0 failed=0 skipped=0 known=0 cpu_in_all=0 stages_ended=0 stages_in_all=0
 failures=()
 excuses='` does this$'
 
@@ -26,6 +26,12 @@ report_probe_machine () {
 
 log_of () { echo "$work/logs/${1//[ \/]/-}"; }
 
+report_begin () { stages_in_all=$1; } # STAGES
+
+report_start () { # NAME QUEUE: says why there may be no other line for a while
+    [[ $2 != @(heavy|compute) ]] || echo "---- $1 begins"
+}
+
 # report_stage NAME STATUS SECONDS CPU: if the stage has failed, also shows the end of its log.
 report_stage () {
     local name=$1 status=$2 log ok bad left listed notes
@@ -33,9 +39,8 @@ report_stage () {
     log=$(log_of "$name")
     notes=$(awk -v status="$status" -v excuses="$excuses" -f "$source/tests/runner/count.awk" "$log")
     read -r ok bad left listed <<<"$notes"
-    printf '\n==== %s\n' "$name"
     if [ "$status" -ne 0 ]; then
-        echo "---- the end of its log"
+        printf '\n---- the end of the log of %s\n' "$name"
         tail -n 300 "$log"
         echo "---- failed with status $status"
     else
@@ -46,8 +51,14 @@ report_stage () {
     passed=$((passed + ok)) failed=$((failed + bad)) skipped=$((skipped + left))
     known=$((known + listed)) cpu_in_all=$((cpu_in_all + $4))
     printf '%4d %4d %s\n' "$3" "$4" "$name" >>"$work/times"
-    printf '==== %s: %d passed, %d failed, %d skipped, %d s, %d s of CPU time, ended at %d s\n' \
-        "$name" "$ok" "$bad" "$left" "$3" "$4" "$SECONDS"
+    printf '==== [%d/%d] %s: %d passed, %d failed, %d skipped, %d s, %d s of CPU time, ended at %d s\n' \
+        $((++stages_ended)) "$stages_in_all" "$name" "$ok" "$bad" "$left" "$3" "$4" "$SECONDS"
+}
+
+report_times () { # FILE: puts the times of this run in the place of that file's, and keeps its others
+    touch "$1"
+    awk '{ name = $0; sub (/^ *[0-9]+ +[0-9]+ /, "", name) } !seen[name]++' "$work/times" "$1" |
+        sort -rn -o "$1"
 }
 
 # Prints all that has not passed, and the sums. Fails if a test has failed.

@@ -20,11 +20,13 @@ heavy_left=0 # wanted stages of that queue that have not ended
 declare -A queues=() needs=() commands=()
 declare -A states=() # `waits`, `runs` or `ended`; none for a stage that is not wanted
 declare -A pids=()   # of the stages that run
+declare -A broken=() # for a stage that has failed, its name; for one that needs it, that name too
 mkfifo "$work/ends"  # each stage writes one line to it when it ends
 exec {ends}<>"$work/ends"
 
 # stage QUEUE NAME NEEDS COMMAND...: adds a stage, unless there is one of that name. It starts after
-# the stages NEEDS have ended, which were added before it. Commas part their names.
+# the stages NEEDS have ended, which were added before it. Commas part their names. If one has
+# failed, this stage fails without a run.
 stage () {
     [ -z "${queues[$2]:-}" ] || return 0
     names+=("$2")
@@ -55,10 +57,43 @@ want () {
     [ -n "$found" ]
 }
 
-want_all_but () { # WORD: leaves out the stages whose name begins with it
+want_each () { # NAME...
+    local name
+    for name in "$@"; do
+        s_want "$name"
+    done
+}
+
+# want_below FOLDER KIND...: wants the stages `KIND PATH` of that folder. Fails if there is none.
+want_below () {
+    local name kind found=
+    for name in "${names[@]}"; do
+        for kind in "${@:2}"; do
+            [[ $name/ == "$kind $1/"* ]] || continue
+            s_want "$name"
+            found=yes
+        done
+    done
+    [ -n "$found" ]
+}
+
+want_all_but () { # NAME...: leaves out the stages with such a name, or such a first word
+    local name
+    local -A left=()
+    for name in "$@"; do
+        left[$name]=yes
+    done
+    for name in "${names[@]}"; do
+        [ -n "${left[$name]:-}${left[${name%% *}]:-}" ] || s_want "$name"
+    done
+}
+
+is_wanted () { [ -n "${states[$1]:-}" ]; } # NAME
+
+list_stages () { # prints those that are wanted
     local name
     for name in "${names[@]}"; do
-        [ "$1" = "${name%% *}" ] || s_want "$name"
+        ! is_wanted "$name" || echo "$name"
     done
 }
 
@@ -88,6 +123,7 @@ s_measure () { # NAME: runs the stage, in a shell that has no other children
     local status fields began=$SECONDS
     set +e # `|| status=$?` would turn -e off inside as well
     renice --priority $(($(nice) + ${priorities[${queues[$1]}]})) --pid "$BASHPID" >/dev/null
+    [ -z "${broken[$1]:-}" ] || commands[$1]="echo 'not run: the stage ${broken[$1]} has failed'; false"
     (set -e; eval "${commands[$1]}") </dev/null >"$(log_of "$1")" 2>&1 {ends}>&-
     status=$?
     read -r -a fields <"/proc/$BASHPID/stat" # 15 and 16: CPU time of the children that have ended
@@ -102,6 +138,7 @@ s_can_start () { # NAME
     IFS=, read -r -a list <<<"${needs[$1]}"
     for need in "${list[@]}"; do
         [ "${states[$need]}" = ended ] || return 1
+        [ -z "${broken[$need]:-}" ] || broken[$1]=${broken[$need]}
     done
 }
 
@@ -111,6 +148,7 @@ s_start () { # NAME...: starts those that can start
         s_can_start "$name" || continue
         queue=${queues[$name]}
         states[$name]=runs
+        report_start "$name" "$queue"
         room[$queue]=$((${room[$queue]} - 1))
         set -m # a process group of its own, so that end_stages can end all of it
         s_measure "$name" &
@@ -122,11 +160,13 @@ s_start () { # NAME...: starts those that can start
 run_stages () { # runs the stages that are wanted, and reports each when it ends
     local status seconds cpu name queue order
     mapfile -t order < <(s_in_order)
+    report_begin "${#states[@]}"
     s_start "${order[@]}"
     while [ "${#pids[@]}" -gt 0 ]; do
         read -r -u "$ends" status seconds cpu name
         unset 'pids[$name]'
         states[$name]=ended
+        [ "$status" -eq 0 ] || broken[$name]=${broken[$name]:-$name}
         queue=${queues[$name]}
         room[$queue]=$((${room[$queue]} + 1))
         [ "$queue" != heavy ] || heavy_left=$((heavy_left - 1))

@@ -9,7 +9,7 @@ BUILD = os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(harness.program())
 
 def built(target):
     """The cartwheeld of `make TARGET`, or None."""
-    path = os.path.join(BUILD, target, "cartwheeld")
+    path = os.path.join(os.path.dirname(harness.program()), target, "cartwheeld")
     return path if os.path.exists(path) else None
 
 
