@@ -35,7 +35,7 @@ class Rig(contextlib.ExitStack):
     def __init__(self, program, size=3, regions=1, settings=None, shifts=False):
         super().__init__()
         self.prefixes = ("key%02d" % number for number in itertools.count())
-        self.environment = {"CARTWHEEL_DISCOVERY": "on"}
+        self.environment = {}
         if shifts:
             self.clock, self.ahead = self.enter_context(tempfile.NamedTemporaryFile()), 0
             self.skip(0)

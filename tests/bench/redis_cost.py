@@ -139,7 +139,7 @@ class Side:
             gateway = stack.enter_context(subprocess.Popen(
                 [Path(build, "cartwheel").resolve(), "redis", "--listen", "%s:%d" % address, "--timeout", "20000",
                  "--relaxed", "relaxed*", "--node", node.client_endpoint], stderr=subprocess.PIPE,
-                preexec_fn=harness._follow_parent, env={**os.environ, "CARTWHEEL_DISCOVERY": "on"}))
+                preexec_fn=harness._follow_parent))
             stack.callback(gateway.kill)
             gateway.stderr.readline()
             self.pids.append(gateway.pid)

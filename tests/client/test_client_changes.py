@@ -163,7 +163,7 @@ class ThreeNodes(Case):
         proxy = Proxy(self.cluster.nodes, self.draw_seed())
         self.addCleanup(proxy.close)
         proxy.order("cut")
-        self.caller.connect(proxy.endpoints, timeout=CALL_MS)
+        self.caller.connect(proxy.endpoints, timeout=CALL_MS, discovery=False)
         self.together({"do": "add", "amount": amount, "ttl": HOUR} for amount in range(600))
         self.assertEqual(self.ok("get", key=self.key, r=3, timeout=20000)["count"], sum(range(600)))
 

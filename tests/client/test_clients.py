@@ -194,7 +194,7 @@ class Cases(Real):
         self.addCleanup(proxy.close)
         proxy.order("cut %d" % (LINES * LINE_BYTES / 5))
         for caller in CALLERS.values():
-            caller.connect(proxy.endpoints)
+            caller.connect(proxy.endpoints, discovery=False)
             caller.send("many", count=LINES, value=LINE_BYTES * b".")
         for language, answer in {language: caller.receive() for language, caller in CALLERS.items()}.items():
             self.assertEqual((answer["status"], answer["failed"]), ("ok", 0), "%s: %s" % (language, answer))

@@ -24,7 +24,6 @@ from harness import wait_for
 from http_gateway import Gateway
 from redis_gateway import RedisGateway
 
-del os.environ["CARTWHEEL_DISCOVERY"]
 SECONDS = 50
 LONG_MS = 30000  # of a call that must succeed
 SHORT_MS = 1000  # of one that may fail

@@ -4,7 +4,6 @@
 Environment as in harness.py.
 """
 import itertools
-import os
 import socket
 import threading
 
@@ -20,8 +19,6 @@ from real_redis import encode
 from redis_gateway import RedisGateway
 from secure import Secure, TokenClient, new_secret
 from test_direct import NOTICE_SECONDS, served
-
-del os.environ["CARTWHEEL_DISCOVERY"]
 
 KEYS = [b"key-%d" % number for number in range(100)]  # as `many` of the callers names them
 CALL_MS = 30000

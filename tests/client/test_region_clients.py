@@ -5,6 +5,7 @@ Environment as in harness.py.
 """
 import contextlib
 import copy
+import os
 import threading
 
 import msgpack
@@ -16,6 +17,7 @@ from cluster import Cluster, ask
 from http_gateway import Gateway
 from redis_gateway import RedisGateway
 
+os.environ["CARTWHEEL_DISCOVERY"] = "off"  # Each request must pass a tap.
 CHANGES = [{"op": "put", "field": b"f", "value": b"v"}, {"op": "add", "field": b"n", "amount": 1}]
 CALLS = {"set": {"value": b"v"}, "get": {}, "get_all": {}, "update": {"value": b"w"},
          "expire": {"seconds": 3600}, "ttl": {}, "persist": {}, "exists": {}, "remove": {},

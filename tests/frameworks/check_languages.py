@@ -11,7 +11,6 @@ from http_gateway import Gateway
 from redis_gateway import RedisGateway
 
 HERE = Path(__file__).resolve().parent
-del os.environ["CARTWHEEL_DISCOVERY"]
 DEBIAN_GO = {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode"}
 
 

@@ -14,6 +14,7 @@ from harness import free_endpoints
 from http_gateway import Gateway
 from web_gateway import TOKEN, Web, token_file
 
+os.environ["CARTWHEEL_DISCOVERY"] = "off"  # Each write must pass the relay.
 WRITES = ("put", "delete", "add", "restore")
 
 

@@ -165,9 +165,9 @@ class Caller:
         self.send(do, **fields)
         return self.receive()
 
-    def connect(self, endpoints, direct=False, timeout=CALL_MS, **curve):
-        """Goes on with a new client of these nodes. `curve`: its certificate and the server_keys."""
-        assert self.call("connect", endpoints=" ".join(endpoints), timeout=timeout, direct=direct, **curve)["status"] == "ok"
+    def connect(self, endpoints, direct=False, timeout=CALL_MS, **options):
+        """Goes on with a new client of these nodes. `options`: discovery, its certificate and the server_keys."""
+        assert self.call("connect", endpoints=" ".join(endpoints), timeout=timeout, direct=direct, **options)["status"] == "ok"
 
     def close(self):
         self.process.stdin.close()

@@ -38,8 +38,6 @@ REPLY_SECONDS = 25
 TIMEOUT_MS = 10000
 PR_SET_PDEATHSIG = 1
 ABSENT = object()
-# A test that names a node or a proxy means that one. test_discovery.py has the clients' default.
-os.environ.setdefault("CARTWHEEL_DISCOVERY", "off")
 # The programs that a test starts must find their modules as a user's would.
 os.environ.pop("PYTHONPATH", None)
 

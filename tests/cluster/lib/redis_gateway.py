@@ -57,7 +57,7 @@ class TappedGateway:
         self.relay = zmq.Context.instance().socket(zmq.ROUTER)
         case.addCleanup(self.relay.close, 0)
         self.relay.bind(endpoint)
-        self.gateway = RedisGateway(case, [types.SimpleNamespace(client_endpoint=endpoint)], *options, merges=merges)
+        self.gateway = RedisGateway(case, [types.SimpleNamespace(client_endpoint=endpoint)], "--no-discovery", *options, merges=merges)
         self.wire = self.gateway.connect()
         case.addCleanup(self.stop)
         self("PING")

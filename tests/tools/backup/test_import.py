@@ -8,7 +8,7 @@ import msgpack
 import zmq
 
 import harness
-from commands import DONE, REFUSED, Ran, start
+from commands import DONE, REFUSED, Ran, environment, start
 from export_files import record, write_export
 from harness import Node, wait_for
 from key_states import DELETED, END, read_state, shown
@@ -361,7 +361,7 @@ class Relayed(Case):
         with zmq.Context.instance().socket(zmq.ROUTER) as socket:
             socket.linger = 0
             socket.bind(endpoint)
-            process = start("--node", endpoint, "--timeout", "20000", *arguments)
+            process = start("--node", endpoint, "--timeout", "20000", *arguments, env=environment(CARTWHEEL_DISCOVERY="off"))
             self.addCleanup(process.kill)
             while process.poll() is None:
                 if socket.poll(20):

@@ -100,7 +100,7 @@ class Conditions(ClusterCase):
             wait_for(lambda: write(far, first["tag"])["status"] == "changed" and "uncontested" not in write(near), "a sign of the rival")
 
     def test_a_distant_gateway_does_not_starve(self):
-        distant, stop = RedisGateway(self, [delay(self, self.cluster[2])]).connect(), threading.Event()
+        distant, stop = RedisGateway(self, [delay(self, self.cluster[2])], "--no-discovery").connect(), threading.Event()
 
         def press(wire):
             places = []
@@ -118,7 +118,7 @@ class Conditions(ClusterCase):
         self.assertEqual(sorted(places), list(range(1, len(places) + 1)))
 
     def test_plain_writes_do_not_starve_a_condition(self):
-        distant, stop = RedisGateway(self, [delay(self, self.cluster[2])]).connect(), threading.Event()
+        distant, stop = RedisGateway(self, [delay(self, self.cluster[2])], "--no-discovery").connect(), threading.Event()
 
         def press(wire):
             return len([wire("INCR", "visits") for _ in iter(stop.is_set, True)])
@@ -132,7 +132,7 @@ class Conditions(ClusterCase):
         self.assertEqual(taken + int(distant("GETDEL", "visits")), sum(added))
 
     def test_an_unknown_condition_is_no_err(self):
-        wire = RedisGateway(self, [delay(self, self.cluster[0], b"lost value")], "--timeout", "1500", merges=True).connect()
+        wire = RedisGateway(self, [delay(self, self.cluster[0], b"lost value")], "--no-discovery", "--timeout", "1500", merges=True).connect()
         for command, word in ("SETNX", b"UNKNOWN"), ("SET", b"ERR"):
             replies = iter(lambda: wire.pipeline([[command, "doubt", "lost value"]])[0][1], None)
             self.assertRegex(next(one for one in itertools.islice(replies, 20) if not one.startswith(b"TRYAGAIN")),

@@ -11,7 +11,6 @@ import types
 
 import harness
 from cluster import Cluster, ClusterCase
-from commands import environment
 from harness import wait_for
 from real_redis import SECONDS, encode
 from redis_gateway import INCREMENT, RedisGateway
@@ -65,7 +64,7 @@ class Tapped(ClusterCase):
 
     def gateway(self, given, *options):
         """Returns a connection to a new gateway that knows the ring."""
-        wire = RedisGateway(self, given, "--relaxed", "loose*", *options, env=environment(CARTWHEEL_DISCOVERY="on")).connect()
+        wire = RedisGateway(self, given, "--relaxed", "loose*", *options).connect()
         self.spread(wire)
         return wire
 
