@@ -12,3 +12,16 @@ scrape_configs:
       - targets: ["127.0.0.1:7180"]     # the address or name in --listen of `cartwheel web`
         labels:
           cluster: demo
+
+  # Remove the next two jobs if you have no such process. No alert fires for their absence.
+  - job_name: cartwheel-redis
+    static_configs:
+      - targets: ["127.0.0.1:7191"]     # the address in --metrics of each `cartwheel redis`
+
+  # The node exporter on the follower's machine. Give it the folder of the follower's --metrics:
+  # --collector.textfile.directory=/var/lib/cartwheel-backup
+  - job_name: cartwheel-backup
+    static_configs:
+      - targets: ["127.0.0.1:9100"]
+    metric_relabel_configs:
+      - {source_labels: [__name__], regex: "cartwheel_.*", action: keep}

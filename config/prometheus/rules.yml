@@ -152,6 +152,17 @@ groups:
         annotations:
           summary: "{{ $labels.node }} is about to be read-only: it takes no writes with less than 64 MB free, or less than its next checkpoint needs"
 
+      - alert: CartwheelBackupStopped
+        # The nodes forget a silent follower after a day, or when they restart. So Prometheus remembers it.
+        expr: |
+          cartwheel_backup_lag_seconds > 300
+            or (last_over_time(cartwheel_backup_lag_seconds[14d]) unless cartwheel_backup_lag_seconds
+              and on (job, instance) cartwheel_node_up == 1)
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The continuous backup {{ $labels.backup }} ({{ $labels.folder }}) has stopped, or is over five minutes behind"
+
       - alert: CartwheelBackupLags
         expr: abs(time() - cartwheel_backup_complete_seconds) > 300 # a clock that is ahead would hide a lag
         for: 1m

@@ -39,7 +39,8 @@ typedef struct {
     text_export_t text; /* used instead of the archive if its file is set */
     progress_bar_t progress;
     key_scan_t scan;
-    bytes_t excluded;
+    key_selection_t selection;
+    bytes_t excluded, unmatched;
     bytes_t *keys; /* to be read; owned */
     size_t keys_count;
     bytes_t reading[CONNECTIONS * DEPTH]; /* the key of each place; owned */
@@ -57,6 +58,7 @@ static bool s_is_text (const options_t *options)
 static bool s_note_key (void *argument, bytes_t key)
 {
     export_t *self = argument;
+    prefix_list_strike (&self->unmatched, key);
     if (prefix_list_has (self->excluded, key))
         return true;
     self->keys = memory_grow (self->keys, self->keys_count, sizeof *self->keys);
@@ -237,6 +239,8 @@ static void s_clear (export_t *self)
     pipeline_destroy (&self->pipeline);
     key_scan_clear (&self->scan);
     archive_clear (&self->archive);
+    key_selection_clear (&self->selection);
+    bytes_clear (&self->unmatched);
     bytes_clear (&self->excluded);
     for (size_t i = 0; i < self->keys_count; i++)
         bytes_clear (&self->keys[i]);
@@ -252,8 +256,11 @@ static command_exit_t s_export_to (const options_t *options, cw_client_t *client
     export_t *self = memory_new (1, sizeof *self);
     self->options = options;
     self->excluded = prefix_list_read (options);
+    self->unmatched = bytes_lend (self->excluded);
+    self->selection = key_selection_new (options, options_text (options, "--prefix"));
     self->scan = (key_scan_t){.width = CONNECTIONS,
-                              .prefix = options_text (options, "--prefix"),
+                              .prefix = self->selection.listed,
+                              .selection = &self->selection,
                               .visit = s_note_key,
                               .argument = self};
     command_exit_t result = s_ask_time (self, client);
@@ -274,6 +281,7 @@ static command_exit_t s_export_to (const options_t *options, cw_client_t *client
         fprintf (stderr, "exported %s with %s\n", keys, values);
         free (keys);
         free (values);
+        prefix_list_warn (self->unmatched);
         if (self->text.prolonged)
             command_say ("some counts end before their keys, which text cannot say; an export "
                          "without --json-lines or --csv keeps that");
@@ -359,11 +367,13 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 
 static const char *s_check_usage (const options_t *options)
 {
-    bytes_t excluded = prefix_list_read (options);
-    const char *wrong = prefix_list_is_valid (excluded)
-                            ? redis_export_check (options)
-                            : "the prefixes of --exclude may have at most 64 KB together";
-    bytes_clear (&excluded);
+    const char *wrong = prefix_list_check (options);
+    if (!wrong && options_given (options, "--redis") &&
+        (options_given (options, "--database") || options_given (options, "--exclude-in")))
+        wrong =
+            "--redis takes no --database or --exclude-in; end its URL with the number, such as /3";
+    if (!wrong)
+        wrong = redis_export_check (options);
     if (!wrong && options_given (options, "--redis") && options_given (options, "--thin"))
         wrong = "--redis takes no --thin";
     if (!wrong)
@@ -386,6 +396,9 @@ static const option_t s_options[] = {
      .help = "write only keys that begin with PREFIX; with --redis, it may be repeated"},
     {"--exclude", "PREFIX", "leave out keys that begin with PREFIX; may be repeated",
      .filled = true},
+    {"--exclude-in", "N:PREFIX", .help = "the same within Redis database N, as in 2:views/"},
+    {"--database", "N", "write only this Redis database; PREFIX is within it",
+     .most = REDIS_LAYOUT_DATABASES_COUNT - 1, .once = true},
     {"--json-lines", .help = "write one JSON object per key"},
     {"--csv", .help = "write a header, then one row per value"},
     {"--raw-cells",

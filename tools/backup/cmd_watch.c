@@ -9,8 +9,11 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     watcher_t watcher;
     (void) client;
-    if (watcher_open (&watcher, options, options->count ? options->arguments[0] : NULL,
-                      options_given (options, "--all"), options_given (options, "--ready"))) {
+    key_selection_t selection =
+        key_selection_new (options, options->count ? options->arguments[0] : NULL);
+    if (watcher_open (&watcher, options, selection.listed, options_given (options, "--all"),
+                      options_given (options, "--ready"))) {
+        watcher.selection = &selection;
         int signals = interrupt_open (0);
         watcher_run (&watcher, stdout, false, signals);
         if (ferror (stdout))
@@ -20,6 +23,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     }
     command_exit_t result = ferror (stdout) ? COMMAND_REFUSED : follower_report (&watcher.follower);
     follower_close (&watcher.follower);
+    key_selection_clear (&selection);
     return result;
 }
 
@@ -27,6 +31,7 @@ static const option_t s_options[] = {
     {"--all", .help = "print the present keys first, and after a gap those that were missed"},
     {"--ready", .help = "print {\"ready\":true} once all later changes will be shown, and "
                         "{\"complete\":true} whenever --all has printed its keys"},
+    {KEY_DATABASE_OPTION},
     {0},
 };
 

@@ -10,7 +10,6 @@
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "messages/utf8.h"
-#include "tools/common/redis_layout.h"
 
 #define ESCAPE_BYTES 4u /* \xNN */
 
@@ -59,15 +58,33 @@ bytes_t key_read (const char *text)
     return bytes_own (data, count);
 }
 
-bytes_t key_find (cw_client_t *client, const char *text)
+static int s_database (const options_t *options)
+{
+    return options_given (options, "--database") ? (int) options_number (options, "--database")
+                                                 : -1;
+}
+
+/*  Consumes a key of that database, and returns its stored name. A key of a wrong size stays as it
+ *  is, so that the nodes refuse it. */
+static bytes_t s_store (int database, bytes_t key)
+{
+    uint8_t room[LIMIT_KEY_BYTES];
+    bytes_t view = database < 0 ? (bytes_t){0} : redis_layout_key (room, (unsigned) database, key);
+    bytes_t stored =
+        view.size > 0 ? bytes_copy (view.data, view.size) : bytes_copy (key.data, key.size);
+    bytes_clear (&key);
+    return stored;
+}
+
+bytes_t key_find (const options_t *options, cw_client_t *client, const char *text)
 {
     bytes_t key = key_read (text);
-    if (key.size == strlen (text))
-        return key;
-    if (cw_exists (client, key.data, key.size) != CW_NOT_FOUND)
+    bool escaped = key.size < strlen (text);
+    key = s_store (s_database (options), key);
+    if (!escaped || cw_exists (client, key.data, key.size) != CW_NOT_FOUND)
         return key;
     bytes_clear (&key);
-    return bytes_copy (text, strlen (text));
+    return s_store (s_database (options), bytes_text (text));
 }
 
 bytes_t key_read_prefix (const char *text)
@@ -86,6 +103,22 @@ bool key_begins (bytes_t key, const char *prefix)
     bool begins = bytes_begin (key, read) || bytes_begin (key, bytes_text (prefix));
     bytes_clear (&read);
     return begins;
+}
+
+static void s_warn_of_pattern (const char *kind, const char *text)
+{
+    if (kind && strstr (kind, "PREFIX") && *text && text[strlen (text) - 1] == '*')
+        command_say (
+            "warning: a prefix is no pattern, so the * in \"%s\" matches only a *; leave it out",
+            text);
+}
+
+void key_warn_of_patterns (const options_t *options)
+{
+    for (size_t i = 0; i < options->given_count; i++)
+        s_warn_of_pattern (options->given[i].option->value, options->given[i].value);
+    if (options->command == &command_watch && options->count > 0)
+        s_warn_of_pattern ("PREFIX", options->arguments[0]);
 }
 
 cw_bytes_t key_field (const options_t *options, cw_client_t *client, bytes_t key, key_field_t *room)
@@ -113,18 +146,6 @@ static int s_by_key (const void *a, const void *b)
     return bytes_compare (((const key_form_t *) a)->key, ((const key_form_t *) b)->key);
 }
 
-/*  Returns the stored name of a key of the selection's database, and clears `key`. */
-static bytes_t s_store (const key_selection_t *self, bytes_t key)
-{
-    uint8_t room[LIMIT_KEY_BYTES];
-    if (self->database < 0)
-        return key;
-    bytes_t view = redis_layout_key (room, (unsigned) self->database, key);
-    bytes_t stored = bytes_copy (view.data, view.size);
-    bytes_clear (&key);
-    return stored;
-}
-
 static char *s_listed_prefix (const key_selection_t *self)
 {
     if (self->database < 0)
@@ -143,23 +164,16 @@ key_selection_t key_selection_new (const options_t *options, const char *prefix)
                             .prefix = prefix,
                             .found = memory_new (options->count + 1, sizeof (bool)),
                             .forms = memory_new (2 * options->count, sizeof (key_form_t)),
-                            .database = options_given (options, "--database")
-                                            ? (int) options_number (options, "--database")
-                                            : -1};
+                            .database = s_database (options)};
     for (size_t i = 1; i < options->count; i++) {
         const char *text = options->arguments[i];
-        self.forms[self.forms_count++] = (key_form_t){s_store (&self, key_read (text)), i};
-        self.forms[self.forms_count++] = (key_form_t){s_store (&self, bytes_text (text)), i};
+        self.forms[self.forms_count++] = (key_form_t){s_store (self.database, key_read (text)), i};
+        self.forms[self.forms_count++] =
+            (key_form_t){s_store (self.database, bytes_text (text)), i};
     }
     qsort (self.forms, self.forms_count, sizeof *self.forms, s_by_key);
     self.listed = s_listed_prefix (&self);
     return self;
-}
-
-bytes_t key_selection_find (const key_selection_t *self, cw_client_t *client, size_t argument)
-{
-    const char *text = self->options->arguments[argument];
-    return self->database < 0 ? key_find (client, text) : s_store (self, key_read (text));
 }
 
 bool key_selection_is_all (const key_selection_t *self)

@@ -10,15 +10,21 @@
 #include "messages/codec.h"
 #include "messages/limits.h"
 #include "options.h"
+#include "tools/common/redis_layout.h"
+
+/*  Each command that takes a key or a prefix has this row. */
+#define KEY_DATABASE_OPTION                                                 \
+    "--database", "N", "use this Redis database; keys are named within it", \
+        .most = REDIS_LAYOUT_DATABASES_COUNT - 1, .once = true
 
 /*  These convert a key to its printed form, and back. The caller frees the result. */
 char *key_print (bytes_t key);
 bytes_t key_read (const char *text);
 
-/*  Resolves a typed key. Returns the unescaped key if it exists. Otherwise returns the literal
- *  text, since a program may have written such a key. Only a text with \xNN costs a request. The
- *  caller frees the result. */
-bytes_t key_find (cw_client_t *client, const char *text);
+/*  Resolves a typed key, within --database. Returns the unescaped key if it exists. Otherwise
+ *  returns the literal text, since a program may have written such a key. Only a text with \xNN
+ *  costs a request. The caller frees the result. */
+bytes_t key_find (const options_t *options, cw_client_t *client, const char *text);
 
 /*  The prefix that all matches of key_begins share, for filtering on the nodes. The caller frees
  *  it. */
@@ -26,6 +32,9 @@ bytes_t key_read_prefix (const char *text);
 
 /*  Returns true if the key begins with the prefix, read either unescaped or literally. */
 bool key_begins (bytes_t key, const char *prefix);
+
+/*  Warns of each given prefix that ends with `*`, as a pattern of Redis would. */
+void key_warn_of_patterns (const options_t *options);
 
 typedef struct {
     uint8_t data[LIMIT_FIELD_BYTES];
@@ -44,8 +53,7 @@ typedef struct {
     size_t argument;
 } key_form_t;
 
-/*  The keys of a file that an import takes, by --database, --prefix and the keys after the file's
- *  name. */
+/*  The keys that a command takes, by --database, a prefix and the keys after an import's file. */
 typedef struct {
     const options_t *options;
     const char *prefix; /* or NULL */
@@ -58,8 +66,6 @@ typedef struct {
 
 key_selection_t key_selection_new (const options_t *options, const char *prefix);
 void key_selection_clear (key_selection_t *self);
-/*  Works like key_find for the argument with this index, within the database. */
-bytes_t key_selection_find (const key_selection_t *self, cw_client_t *client, size_t argument);
 /*  Returns true if nothing narrows the selection. */
 bool key_selection_is_all (const key_selection_t *self);
 /*  Whether the key is selected. If so, it counts as found. */

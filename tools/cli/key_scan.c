@@ -4,7 +4,6 @@
 #include <stdlib.h>
 
 #include "client/key_pager.h"
-#include "key.h"
 #include "messages/memory.h"
 
 #define CONNECTIONS 4u
@@ -67,7 +66,8 @@ static command_exit_t s_take_page (key_scan_t *self, part_t *part, bytes_t reply
     for (size_t i = 0; i < page.count && !self->stopped; i++) {
         bytes_t key = bytes_view (page.keys[i].data, page.keys[i].size);
         self->digest = listed.digests.count == page.count ? listed.digests.items[i].hash : 0;
-        if (!self->prefix || key_begins (key, self->prefix))
+        if (self->selection ? key_selection_take (self->selection, key)
+                            : !self->prefix || key_begins (key, self->prefix))
             self->stopped = !self->visit (self->argument, key);
     }
     self->page_us = clock_now_us ();
@@ -118,12 +118,14 @@ command_exit_t key_scan_run (const options_t *options, cw_client_t *client, cons
         return command_fail (client, status);
     if (*partitions == 0)
         return command_fail_reply ("the ring has no partitions");
+    key_selection_t selection = key_selection_new (options, prefix);
     key_scan_t self = {.pipeline =
                            pipeline_new (options, CONNECTIONS, KEY_SCAN_WIDTH_MAX / CONNECTIONS, 0),
                        .width = KEY_SCAN_WIDTH_MAX,
                        .partitions = *partitions,
                        .patience_us = (uint64_t) options->timeout_ms * 1000,
-                       .prefix = prefix,
+                       .prefix = selection.listed,
+                       .selection = &selection,
                        .visit = visit,
                        .argument = argument};
     command_exit_t result = self.pipeline ? COMMAND_DONE : COMMAND_REFUSED;
@@ -137,5 +139,6 @@ command_exit_t key_scan_run (const options_t *options, cw_client_t *client, cons
     *missing = self.partitions - self.done;
     pipeline_destroy (&self.pipeline);
     key_scan_clear (&self);
+    key_selection_clear (&selection);
     return result;
 }

@@ -9,6 +9,7 @@
 
 #include <sys/queue.h>
 
+#include "key.h"
 #include "pipeline.h"
 
 #define KEY_SCAN_WIDTH_MAX 8u
@@ -16,7 +17,7 @@
 /*  Called for each key, which it borrows. Returns false to stop the listing. */
 typedef bool (key_scan_visit_fn) (void *argument, bytes_t key);
 
-/*  `prefix` is as the user typed it (key_begins), or NULL for all keys. Returns COMMAND_DONE, or
+/*  `prefix` is as typed (key_begins), within --database, or NULL. Returns COMMAND_DONE, or
  *  prints the error. In that case, `missing` of all `partitions` were not listed completely. */
 command_exit_t key_scan_run (const options_t *options, cw_client_t *client, const char *prefix,
                              key_scan_visit_fn *visit, void *argument, uint32_t *missing,
@@ -30,8 +31,9 @@ typedef struct {
     uint32_t partitions;
     uint64_t patience_us; /* a failed partition is retried until no page has come for so long */
     const char *prefix;
-    bool digests; /* `visit` needs `digest`. */
-    unsigned r;   /* with `digests`; 0: the cluster's */
+    key_selection_t *selection; /* It narrows the keys with the prefix further, or is NULL. */
+    bool digests;               /* `visit` needs `digest`. */
+    unsigned r;                 /* with `digests`; 0: the cluster's */
     key_scan_visit_fn *visit;
     void *argument;
     /* Results: */

@@ -11,6 +11,7 @@
 #include "actors/runtime/config_table.h"
 #include "connect.h"
 #include "help.h"
+#include "key.h"
 #include "client/call.h"
 #include "messages/credentials.h"
 #include "tools/common/descriptors.h"
@@ -104,6 +105,7 @@ static command_exit_t s_run (const command_t *command, options_t *options)
         return COMMAND_REFUSED;
     if (!s_fits (command, options))
         return COMMAND_USAGE;
+    key_warn_of_patterns (options);
     cw_client_t *client = NULL;
     if (!command->offline) {
         client = connect_cluster (options);

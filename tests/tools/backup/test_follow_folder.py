@@ -115,6 +115,36 @@ class Folder(test_follow.Case):
         follower.catch_up()
         self.assertEqual(self.exported(follower.path), [b'{"key":"tmp:1","value":"milk"}'])
 
+    def test_keys_and_prefixes_within_a_redis_database(self):
+        node = self.node
+
+        def keys(*words):
+            return sorted(self.command(node, *words).out.split())
+
+        def values(lines):
+            return sorted(json.loads(line)["value"] for line in lines)
+        for database, key in ("0", "views/a"), ("2", "views/a"), ("2", "cart"), ("3", "views/a"):
+            self.command(node, "put", "--database", database, key, database + key[0])
+        for words in ("get",), ("ttl",), ("inspect",), ("expire", "1h"), ("persist",), ("add", "--field", "n"), ("write", "delete", "n"):
+            self.command(node, words[0], "cart", *words[1:], "--database", "2")
+        self.assertEqual(keys("keys"), [rb"\xff\x02cart", rb"\xff\x02views/a", rb"\xff\x03views/a", b"views/a"])
+        self.assertEqual(keys("keys", "--database", "2"), [b"cart", b"views/a"])
+        self.assertEqual([keys("keys", "--database", "0"), keys("keys", "--database", "2", "--prefix", "v")], [[b"views/a"]] * 2)
+        self.assertEqual(values([self.begin(node, "watch", "--all", "--database", "3").stdout.readline()]), ["3v"])
+        for words, wanted, warning in (("--exclude views/", "2c 2v 3v", ""), ("--database 2 --exclude views/", "2c", ""),
+                                       ("--exclude-in 2:views/ --exclude-in 3:", "0v 2c", ""), ("--database 0", "0v", ""),
+                                       ("--exclude v --exclude views --exclude cart", "2c 2v 3v", "no key begins with cart,"),
+                                       ("--prefix views/*", "", "is no pattern")):
+            ran = self.command(node, "export", "--json-lines", *words.split())
+            self.assertEqual((values(ran.out.splitlines()), ran.err.count("warning")), (wanted.split(), bool(warning)), words)
+            self.assertIn(warning, ran.err)
+        follower = self.enterContext(Follower([node], "--exclude-in", "2:views/", "--exclude", "cart"))
+        follower.moment()
+        self.assertEqual((values(self.exported(follower.path)), follower.log.read_text().count("no key begins with cart,")), (["0v", "2c", "3v"], 1))
+        self.command(node, "delete", "--database", "2", "--prefix", "views/", "--yes")
+        self.command(node, "delete", "--database", "3", "views/a")
+        self.assertEqual(keys("keys"), [rb"\xff\x02cart", b"views/a"])
+
     def test_a_folder_of_the_last_release_is_restored_salvaged_and_resumed(self):
         node = self.node
         self.fill(node, 20, 300)

@@ -459,7 +459,7 @@ class Usage(harness.Case):
         common = set(re.findall(r"^  (--\S+)", Ran("--help").out.decode(), re.M))
         paths = glob.glob(os.path.join(os.environ["CARTWHEEL_SOURCE"], "tools/**/cmd_*.c"), recursive=True)
         self.assertGreater(len(paths), 20)
-        parts = {"cmd_import.c": "moment_*.c", "cmd_export.c": "follow_export.c"}
+        parts = {"cmd_import.c": "restore/moment_*.c", "cmd_export.c": "folder/follow_export.c"}
         for path in paths:
             files, shared = [Path(path)], common
             if files[0].name == "cmd_redis.c":  # the whole folder is this command
@@ -467,7 +467,7 @@ class Usage(harness.Case):
             elif files[0].name in parts:
                 files += files[0].parent.glob(parts[files[0].name])
             source = "".join(one.read_text(encoding="utf-8") for one in files)
-            source = source.replace("key_field (", '(options, "--field"')
+            source = source.replace("key_field (", '(options, "--field"').replace("redis_import_check (", '(options, "--exclude"')
             source = source.replace("decided_option (", '(options, "--if-unchanged"').replace("DECIDED_OPTION", '"--if-unchanged"')
             read = set(re.findall(r'options,\s+"(--[a-z-]+)"', source))
             self.assertEqual(read - shared, set(re.findall(r'^    \{"(--[a-z-]+)"', source, re.M)), path)

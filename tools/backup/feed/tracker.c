@@ -18,6 +18,7 @@ static void s_clear_member (tracked_member_t *member)
 
 void tracker_clear (tracker_t *self)
 {
+    bytes_clear (&self->unmatched);
     for (size_t i = 0; i < self->members_count; i++)
         s_clear_member (&self->members[i]);
     free (self->members);
@@ -143,6 +144,7 @@ void tracker_end_poll (tracker_t *self, unsigned w, uint64_t began_ms, uint64_t 
 
 static void s_suspect (tracker_t *self, bytes_t key)
 {
+    prefix_list_strike (&self->unmatched, key);
     if (prefix_list_has (self->excluded, key))
         return;
     size_t before = self->suspects.count;

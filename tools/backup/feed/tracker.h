@@ -57,6 +57,8 @@ typedef struct {
     uint32_t pass; /* If this number changes, the listing has to begin anew. */
     uint64_t pass_ms;
     bytes_t excluded; /* These keys are never read (prefix_list.h). The caller may lend it. */
+    bytes_t
+        unmatched; /* The caller may lend that list again. It loses each prefix that a key has. */
 } tracker_t;
 
 void tracker_clear (tracker_t *self);

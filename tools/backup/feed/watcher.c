@@ -10,6 +10,8 @@
 static int s_print (void *argument, bytes_t key, const whole_key_t *read)
 {
     watcher_t *self = argument;
+    if (self->selection && !key_selection_take (self->selection, key))
+        return 0;
     uint64_t printed = self->text.keys;
     fputs (self->events ? "data: " : "", self->text.file);
     text_export_add (&self->text, key, &read->object, read->reply.now);

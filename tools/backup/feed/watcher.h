@@ -12,12 +12,14 @@
 
 #include "follower.h"
 #include "tools/backup/text/text_export.h"
+#include "tools/cli/key.h"
 
 #define WATCHER_GAP "{\"gap\":true}"
 
 typedef struct {
     follower_t follower;
     text_export_t text;
+    key_selection_t *selection; /* The caller may set it after watcher_open, to show fewer keys. */
     bool events;
     bool all, marks;
     uint64_t escapes;    /* the last polls in a row that a write may have escaped */

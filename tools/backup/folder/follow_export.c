@@ -51,7 +51,8 @@ const char *follow_export_check (const options_t *options)
         if (*label <= ' ' || *label > '~' || strchr ("\"\\", *label))
             return "--label needs ASCII characters without spaces, quotes or backslashes";
     bool follows = options_given (options, "--follow"), thins = options_given (options, "--thin");
-    if (thins && (follows || options_given (options, "--exclude")))
+    if (thins && (follows || options_given (options, "--exclude") ||
+                  options_given (options, "--exclude-in")))
         return "--thin cannot be used with --follow or --exclude";
     if (!follows && (options_given (options, "--every") || options_given (options, "--metrics") ||
                      (options_given (options, "--keep") && !thins)))
@@ -63,6 +64,9 @@ const char *follow_export_check (const options_t *options)
         options_given (options, "--raw-cells"))
         return thins ? "--thin cannot be used with FILE, --prefix or a text format"
                      : "--follow cannot be used with FILE, --prefix or a text format";
+    if (options_given (options, "--database"))
+        return "a continuous backup has all databases; to leave keys of one out, use --exclude-in "
+               "N:PREFIX";
     if (!strcmp (options_text (options, "--quorum"), "each"))
         return "--follow reads one region, so it cannot be used with --quorum each";
     return quantity_ttl (options_text (options, "--keep")) > 0 ? NULL
@@ -208,6 +212,10 @@ static void s_tell (follow_export_t *self)
                      compared, follower->members.view.status.partitions, *why ? "; " : "", why);
         self->told_ms = clock_now_ms ();
     }
+    if (round->whole) {
+        prefix_list_warn (follower->tracker.unmatched);
+        bytes_clear (&follower->tracker.unmatched);
+    }
     self->told_whole = round->whole;
     *why = '\0';
     free (time);
@@ -250,7 +258,7 @@ static void s_load (follow_export_t *self, backup_folder_t *folder)
     backup_writer_t *writer = &self->writer;
     tracker_t *tracker = &self->follower.tracker;
     backup_history_select_own (folder, writer->cluster_id);
-    tracker->excluded = bytes_lend (writer->excluded);
+    tracker->excluded = tracker->unmatched = bytes_lend (writer->excluded);
     if (backup_writer_resume (writer, folder, &tracker->table) != 0) {
         command_say ("warning: %s; a new full copy begins, and earlier moments may need "
                      "--skip-damaged; check the disk",

@@ -74,7 +74,7 @@ static command_exit_t s_add_named (moment_import_t *self, cw_client_t *client)
     for (size_t i = 1; i < self->options->count; i++) {
         if (self->selection.found[i])
             continue;
-        bytes_t key = key_selection_find (&self->selection, client, i);
+        bytes_t key = key_find (self->options, client, self->options->arguments[i]);
         cw_status_t status = cw_exists (client, key.data, key.size);
         if (status == CW_OK && !s_is_unknown (self, key) &&
             key_selection_take (&self->selection, key))

@@ -26,7 +26,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     int64_t amount = 1, count;
     if (options->count > 1 && quantity_amount (options->arguments[1], &amount) != 0)
         return COMMAND_USAGE;
-    bytes_t key = key_find (client, options->arguments[0]);
+    bytes_t key = key_find (options, client, options->arguments[0]);
     cw_options_t with = {.w = options->w, .strict = options->strict};
     key_field_t field;
     const cw_add_options_t more = {.size = sizeof more,
@@ -49,6 +49,7 @@ static const option_t s_options[] = {
     {"--field", "NAME", "add to the counter in this field of the key", .filled = true,
      .once = true},
     {"--ttl", "TIME", .help = "expire the whole key after TIME: seconds, or 30m, 12h, 7d"},
+    {KEY_DATABASE_OPTION},
     {0},
 };
 

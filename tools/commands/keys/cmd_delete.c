@@ -78,7 +78,7 @@ static command_exit_t s_delete_prefix (const options_t *options, cw_client_t *cl
 
 static command_exit_t s_delete (const options_t *options, cw_client_t *client, const char *name)
 {
-    bytes_t key = key_find (client, name);
+    bytes_t key = key_find (options, client, name);
     cw_call_t call = {.op = CW_DELETE,
                       .key = {key.data, key.size},
                       .options = {.r = options->r, .w = options->w, .strict = options->strict}};
@@ -131,6 +131,7 @@ static const option_t s_options[] = {
      .once = true},
     {"--yes", .help = "do not ask for confirmation"},
     {DECIDED_OPTION},
+    {KEY_DATABASE_OPTION},
     {0},
 };
 

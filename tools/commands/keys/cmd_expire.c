@@ -22,7 +22,7 @@ static const char *s_check (const options_t *options)
 
 static command_exit_t s_set (const options_t *options, cw_client_t *client)
 {
-    bytes_t key = key_find (client, options->arguments[0]);
+    bytes_t key = key_find (options, client, options->arguments[0]);
     const cw_options_t with = {.w = options->w, .strict = options->strict};
     cw_status_t status =
         options->count > 1
@@ -34,7 +34,7 @@ static command_exit_t s_set (const options_t *options, cw_client_t *client)
 
 static command_exit_t s_show (const options_t *options, cw_client_t *client)
 {
-    bytes_t key = key_find (client, options->arguments[0]);
+    bytes_t key = key_find (options, client, options->arguments[0]);
     key_field_t room;
     const cw_options_t with = {.r = options->r, .strict = options->strict};
     const cw_get_options_t more = {.size = sizeof more,
@@ -53,6 +53,11 @@ static command_exit_t s_show (const options_t *options, cw_client_t *client)
     return s_exit (options, client, status, more.field.size > 0);
 }
 
+static const option_t s_set_options[] = {
+    {KEY_DATABASE_OPTION},
+    {0},
+};
+
 const command_t command_expire = {
     .name = "expire",
     .synopsis = "KEY TIME",
@@ -61,6 +66,7 @@ const command_t command_expire = {
             "counters. No value is written, so a deleted key stays deleted. The exit status is 1 "
             "if there is no such key.",
     .example = "  cartwheel expire cart 30m\n",
+    .options = s_set_options,
     .least = 2,
     .most = 2,
     .check = s_check,
@@ -74,6 +80,7 @@ const command_t command_persist = {
     .help = "A field with a time of its own still expires. The exit status is 1 if there is no "
             "such key.",
     .example = "  cartwheel persist cart\n",
+    .options = s_set_options,
     .least = 1,
     .most = 1,
     .run = s_set,
@@ -81,6 +88,7 @@ const command_t command_persist = {
 
 static const option_t s_options[] = {
     {"--field", "NAME", "print the time that this field has left", .filled = true, .once = true},
+    {KEY_DATABASE_OPTION},
     {0},
 };
 

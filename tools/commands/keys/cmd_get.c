@@ -145,7 +145,7 @@ static command_exit_t s_print_own (const got_t *got, const char *key)
 static cw_status_t s_read (const options_t *options, cw_client_t *client, const char *name,
                            got_t *got)
 {
-    bytes_t key = key_find (client, name);
+    bytes_t key = key_find (options, client, name);
     key_field_t field;
     cw_options_t with = {.r = options->r, .strict = options->strict};
     const cw_get_options_t more = {.size = sizeof more,
@@ -216,7 +216,7 @@ static int s_print_member (void *list, const void *data, size_t size)
 static command_exit_t s_get_members (const options_t *options, cw_client_t *client,
                                      const char *name, json_t **json)
 {
-    bytes_t key = key_find (client, name);
+    bytes_t key = key_find (options, client, name);
     const cw_options_t with = {.r = options->r, .strict = options->strict};
     json_t *list = options->json ? json_array () : NULL;
     cw_status_t status = cw_each_member (client, key.data, key.size, &with, s_print_member, list);
@@ -286,6 +286,7 @@ static const option_t s_options[] = {
     {"--decided", .help = "read linearizably; print the tag and revision on standard error"},
     {"--raw", .help = "print the value without a newline"},
     {"--ascii", .help = "with --json, escape non-ASCII bytes as \\xNN, as 0.3.0 did"},
+    {KEY_DATABASE_OPTION},
     {0},
 };
 

@@ -157,7 +157,7 @@ static void s_show (const inspect_reply_t *inspected, cw_client_t *client)
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    bytes_t key = key_find (client, options->arguments[0]);
+    bytes_t key = key_find (options, client, options->arguments[0]);
     cw_reply_t reply = {0};
     cw_status_t status = cw_inspect (client, key.data, key.size, &reply);
     bytes_clear (&key);
@@ -175,6 +175,11 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     return result;
 }
 
+static const option_t s_options[] = {
+    {KEY_DATABASE_OPTION},
+    {0},
+};
+
 const command_t command_inspect = {
     .name = "inspect",
     .synopsis = "KEY",
@@ -184,6 +189,7 @@ const command_t command_inspect = {
             "write that one node keeps for another that was down, so its digest may differ. The "
             "column ENDS shows when the first value expires, and KEY_ENDS when the whole key does.",
     .example = "  cartwheel inspect cart\n",
+    .options = s_options,
     .least = 1,
     .most = 1,
     .json = true,

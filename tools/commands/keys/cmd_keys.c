@@ -16,6 +16,8 @@ static bool s_print (void *argument, bytes_t key)
 {
     listing_t *listing = argument;
     const options_t *options = listing->options;
+    if (options_given (options, "--database"))
+        redis_layout_read_key (key, &(unsigned){0}, &key);
     bool ascii = options_given (options, "--ascii");
     char *text = ascii ? print_ascii (key, options->json) : key_print (key);
     if (options->json) {
@@ -58,6 +60,7 @@ static const char *s_check (const options_t *options)
 static const option_t s_options[] = {
     {"--prefix", "PREFIX", .help = "list only keys that begin with PREFIX", .once = true},
     {"--ascii", .help = "escape all non-ASCII bytes as \\xNN, as 0.3.0 did"},
+    {KEY_DATABASE_OPTION},
     {0},
 };
 

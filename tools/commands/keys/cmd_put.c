@@ -29,7 +29,7 @@ static int s_read_input (buffer_t *buffer)
 static cw_status_t s_replace (const options_t *options, cw_client_t *client, bytes_t value,
                               cw_result_t *result)
 {
-    bytes_t key = key_find (client, options->arguments[0]);
+    bytes_t key = key_find (options, client, options->arguments[0]);
     key_field_t room;
     decided_tag_t tag;
     const cw_put_options_t more = {.size = sizeof more,
@@ -109,6 +109,7 @@ static const option_t s_options[] = {
     {"--keep-ttl", .help = "keep the time at which the key or the value expires"},
     {"--if-absent", .help = "only if the key, or the field, does not exist"},
     {DECIDED_OPTION},
+    {KEY_DATABASE_OPTION},
     {0},
 };
 

@@ -72,7 +72,7 @@ static void s_print (const options_t *options, const cw_result_t *result, size_t
 static command_exit_t s_write (const options_t *options, cw_client_t *client, cw_change_t *changes,
                                size_t count)
 {
-    bytes_t key = key_find (client, options->arguments[0]);
+    bytes_t key = key_find (options, client, options->arguments[0]);
     key_field_t *rooms = memory_new (count, sizeof *rooms);
     for (size_t i = 0; i < count; i++)
         changes[i].field = key_find_field (client, key, changes[i].field.data, &rooms[i]);
@@ -121,6 +121,7 @@ static const option_t s_options[] = {
     {"--persist", .help = "keep the key from expiring"},
     {"--keep-ttl", .help = "keep the times at which the key and the replaced values expire"},
     {DECIDED_OPTION},
+    {KEY_DATABASE_OPTION},
     {0},
 };
 

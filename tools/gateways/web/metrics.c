@@ -11,6 +11,8 @@
 #include "messages/memory.h"
 #include "status_report.h"
 
+#define INCOMPLETE_LAG_S 1e9 /* of a backup whose first copy is not complete */
+
 typedef struct {
     const char *name; /* without the prefix */
     bool counter;
@@ -106,9 +108,9 @@ static void s_quote (FILE *out, const char *text)
 {
     fputc ('"', out);
     for (; *text; text++) {
-        if (*text == '"' || *text == '\\')
+        if (*text == '"' || *text == '\\' || *text == '\n')
             fputc ('\\', out);
-        fputc (*text, out);
+        fputc (*text == '\n' ? 'n' : *text, out);
     }
     fputc ('"', out);
 }
@@ -238,6 +240,25 @@ static void s_regions (FILE *out, const poller_t *poller)
     json_decref (regions);
 }
 
+/*  This has the labels of a follower in place of `node`. */
+static void s_backups (FILE *out, const poller_t *poller)
+{
+    json_t *followers = report_followers (poller);
+    s_head (out, "backup_lag_seconds", "gauge",
+            "Age of the oldest write that the backup may lack.");
+    for (size_t i = 0; i < json_array_size (followers); i++) {
+        const json_t *row = json_array_get (followers, i), *lag = json_object_get (row, "lag");
+        const char *name = json_string_value (json_object_get (row, "name"));
+        const char *folder = json_string_value (json_object_get (row, "folder"));
+        fputs ("cartwheel_backup_lag_seconds{backup=", out);
+        s_quote (out, name ? name : "");
+        fputs (",folder=", out);
+        s_quote (out, folder ? folder : "");
+        fprintf (out, "} %.3f\n", lag ? json_number_value (lag) / 1e3 : INCOMPLETE_LAG_S);
+    }
+    json_decref (followers);
+}
+
 static void s_errors (FILE *out, const poller_t *poller)
 {
     const target_t *target;
@@ -351,6 +372,7 @@ char *report_metrics (const poller_t *poller)
         s_metric (out, poller, &s_metrics[i]);
     s_clocks (out, poller);
     s_regions (out, poller);
+    s_backups (out, poller);
     s_errors (out, poller);
     s_latency (out, poller);
     s_spreads (out, poller);

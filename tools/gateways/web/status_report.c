@@ -82,6 +82,13 @@ static json_t *s_replies (const poller_t *poller)
     return replies;
 }
 
+json_t *report_followers (const poller_t *poller)
+{
+    json_t *replies = s_replies (poller), *followers = follower_note_merge (NULL, replies);
+    json_decref (replies);
+    return followers;
+}
+
 json_t *report_regions (const poller_t *poller)
 {
     const target_t *source = poller_view_source (poller);
@@ -230,10 +237,9 @@ json_t *report_status (const poller_t *poller)
     json_t *regions = report_regions (poller);
     if (regions)
         json_object_set_new (json, "regions", regions);
-    json_t *replies = s_replies (poller), *followers = follower_note_merge (NULL, replies);
+    json_t *followers = report_followers (poller);
     if (followers)
         json_object_set_new (json, "followers", followers);
-    json_decref (replies);
     json_object_set_new (json, "transfers", poller_transfers (poller));
     json_object_set_new (json, "progress",
                          source ? rebalance_json (&poller->progress) : json_null ());

@@ -25,6 +25,9 @@ json_t *report_clock_offset (const poller_t *poller, const char *name);
 const char *report_region (const poller_t *poller, const char *name);
 json_t *report_regions (const poller_t *poller);
 
+/*  Returns the result of follower_note_merge for the nodes that answer. */
+json_t *report_followers (const poller_t *poller);
+
 /*  Returns "disk", "cpu" or "peer port" if a node reports that fault of the member, or NULL. */
 const char *report_fault (const poller_t *poller, const char *name);
 

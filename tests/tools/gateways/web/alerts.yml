@@ -157,6 +157,27 @@ tests:
         exp_samples:
           - {labels: '{alertname="CartwheelRefused"}', value: 1}
 
+  # One follower stops after an hour, and the nodes forget it an hour later. Another goes on. The cluster `new` never had one.
+  - interval: 1m
+    input_series:
+      - series: 'cartwheel_backup_lag_seconds{job="cartwheel", instance="web", backup="dead", folder="/b"}'
+        values: 3x60 60+60x60 stale
+      - series: 'cartwheel_backup_lag_seconds{job="cartwheel", instance="web", backup="good", folder="/b"}'
+        values: 3x300
+      - series: 'cartwheel_node_up{job="cartwheel", instance="web", node="node1"}'
+        values: 1x300
+      - series: 'cartwheel_node_up{job="cartwheel", instance="new", node="node1"}'
+        values: 1x300
+    promql_expr_test:
+      - expr: count by (backup) (ALERTS{alertname="CartwheelBackupStopped"})
+        eval_time: 60m
+      - expr: count by (backup) (ALERTS{alertname="CartwheelBackupStopped", alertstate="firing"})
+        eval_time: 70m
+        exp_samples: [{labels: '{backup="dead"}', value: 1}]
+      - expr: sum by (backup) (count_over_time(ALERTS{alertname="CartwheelBackupStopped", alertstate="firing"}[199m30s]))
+        eval_time: 300m
+        exp_samples: [{labels: '{backup="dead"}', value: 200}]
+
   # The follower stops after ten minutes.
   - interval: 1m
     input_series:
