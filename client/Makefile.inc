@@ -25,6 +25,7 @@ libclient_a_SOURCES = \
 	%D%/inquiry.c %D%/inquiry.h \
 	%D%/key_pager.c %D%/key_pager.h \
 	%D%/link.c %D%/link.h \
+	%D%/lobby.c %D%/lobby.h \
 	%D%/many.c %D%/many.h \
 	%D%/node_list.c %D%/node_list.h \
 	%D%/node_order.c %D%/node_order.h \
@@ -46,6 +47,7 @@ libclient_a_SOURCES = \
 	%D%/update.c \
 	%D%/usual_node.c %D%/usual_node.h \
 	%D%/value_limit.c %D%/value_limit.h \
+	%D%/window.c %D%/window.h \
 	%D%/write.c %D%/write.h \
 	%D%/zmtp.c %D%/zmtp.h
 EXTRA_DIST += \

@@ -48,6 +48,7 @@ struct cw_client {
     struct silence *silence; /* borrowed from a gateway's directory (silence.h); else NULL */
     bool checks;             /* It runs an event loop, and so checks silent nodes for all. */
     uint64_t learn_ms;       /* when to ask for the members again */
+    uint64_t crowded_ms;     /* Until then, all nodes count as overloaded. */
     int timeout_ms;
     uint64_t id; /* of the last try; starts at a random number */
     cw_traffic_t traffic;

@@ -28,6 +28,7 @@
 /*  A call tries at most this many nodes beyond those of cw_new. Without the limit, one refusal in a
  *  large overloaded cluster could cause a thousand more requests. */
 #define EXTRA_NODES_COUNT 8u
+#define CROWDED_MS 1000u /* After a round of `overloaded`, one such refusal speaks for all nodes. */
 #define UPLOAD_BYTES_A_MS 1000u /* the slowest link that is not taken for a silent node */
 
 bool dispatch_restores (const request_t *request)
@@ -93,6 +94,7 @@ void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool pe
                         .link = (uint32_t) (job->link % client->given),
                         .given = (uint32_t) (job->link % client->given),
                         .replace = job->replace,
+                        .pace = job->pace,
                         .deadline_ms = now_ms + job->timeout_ms,
                         .links = (uint32_t) client->given,
                         .nodes = (uint32_t) nodes,
@@ -112,6 +114,7 @@ request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_
                  dispatch_restores (request);
     job->strict = request->strict || request->decided || job->resend.conditional;
     job->once = job->resend.conditional || HAS (request, request, ticket);
+    job->persists |= job->counter.needed && job->pace == PACE_SHEDS; /* as in a blocking call */
     job->gathers = owners_gathers (client, request);
     job->key = bytes_lend (request->key);
     return request;
@@ -296,6 +299,20 @@ static dispatch_step_t s_plan (dispatch_t *job, cw_client_t *client, bool in_dou
     return job->persists ? DISPATCH_PAUSE : DISPATCH_RETRY;
 }
 
+/*  Limits the resends after `overloaded`, which would multiply the load. */
+static dispatch_step_t s_spare_nodes (const dispatch_t *job, cw_client_t *client,
+                                      dispatch_step_t step, uint64_t now_ms)
+{
+    if (now_ms >= client->crowded_ms) {
+        if (step == DISPATCH_RETRY)
+            return step;
+        client->crowded_ms = now_ms + CROWDED_MS;
+    }
+    if (job->doubtful)
+        return step;
+    return job->persists && job->pace != PACE_SHEDS ? DISPATCH_PAUSE : DISPATCH_END;
+}
+
 dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
 {
     /* A node that took most of the try is slow or starting, and is asked again. So is one that has
@@ -312,7 +329,8 @@ dispatch_step_t dispatch_after_refusal (dispatch_t *job, cw_client_t *client, ui
      * refuses the token. */
     if (job->persists && job->status != CW_INTERNAL && job->status != CW_FORBIDDEN)
         job->refusals = 0;
-    return s_plan (job, client, in_doubt, slow, job->message, now_ms);
+    dispatch_step_t step = s_plan (job, client, in_doubt, slow, job->message, now_ms);
+    return job->status == CW_OVERLOADED ? s_spare_nodes (job, client, step, now_ms) : step;
 }
 
 dispatch_step_t dispatch_after_loss (dispatch_t *job, cw_client_t *client, bool sent, bool silent,

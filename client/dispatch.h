@@ -19,13 +19,22 @@
 #include "replace.h"
 #include "resend.h"
 
+/*  What a job does if the dispatcher's window (lobby.h) is full. */
+typedef enum {
+    PACE_NONE,   /* It is sent all the same. */
+    PACE_BEGUN,  /* It waits among the resends, and its time runs. */
+    PACE_SHEDS,  /* It waits behind them, and ends as `overloaded` if that takes long. */
+    PACE_YIELDS, /* It waits behind them before its time begins. Delay shrinks the window too. */
+} dispatch_pace_t;
+
 /*  A request from dispatcher_start until dispatcher_next returns it. Embed it in your struct. */
 typedef struct dispatch {
     /* Set by the caller: */
     uint32_t timeout_ms; /* for all tries; 0 in a batch */
     uint32_t try_ms; /* for one try, or 0 for the default; it doubles if all nodes are too slow */
     uint32_t link;   /* with `connections`, the one to prefer; later that of the last try */
-    replace_t *replace; /* makes a write read its context first; else NULL */
+    replace_t *replace;   /* makes a write read its context first; else NULL */
+    dispatch_pace_t pace; /* A batch needs none. */
     /* Internal: */
     TAILQ_ENTRY (dispatch) queue;
     uint64_t deadline_ms;

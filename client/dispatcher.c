@@ -1,6 +1,6 @@
 /*  dispatcher.c - see dispatcher.h. A pending job is in exactly one queue:
  *
- *      start ──▶ ready ──▶ held ──▶ flying ──▶ ended
+ *      lobby ──▶ ready ──▶ held ──▶ flying ──▶ ended
  *                ▲   ▲       │        │
  *                │   └───────┴────────┤ a try has failed
  *                └───── paused ◀──────┘ and so has each node
@@ -17,7 +17,7 @@
 #include "detour.h"
 #include "homes.h"
 #include "inquiry.h"
-#include "try_queue.h"
+#include "lobby.h"
 #include "messages/memory.h"
 #include "owners.h"
 #include "process.h"
@@ -27,6 +27,7 @@
 #include "value_limit.h"
 
 #define BATCH_COUNT 256u        /* jobs of a batch that are held or in flight */
+#define WINDOW_COUNT 4096u      /* the same for other jobs with a pace */
 #define BATCH_BYTES (4u << 20)  /* their bytes; one job may exceed it */
 #define ANSWER_BYTES (1u << 20) /* assumed size of a read's reply, at first */
 #define PAUSE_MS 20u            /* after all nodes have failed; doubles until a job succeeds */
@@ -47,8 +48,8 @@ struct dispatcher {
     struct pollfd *items;
     queue_t ready, paused, ended;
     size_t pending;
-    size_t tries, window;  /* jobs that are held or flying, and their limit */
-    uint64_t bytes;        /* of those jobs */
+    lobby_t lobby;
+    uint64_t bytes;        /* of the jobs that are held or flying */
     uint64_t answer_bytes; /* expected size of a read's reply, from recent ones */
     uint64_t batch_ms;     /* the deadline of a batch */
     uint64_t expiry_ms;    /* no try times out earlier */
@@ -112,7 +113,7 @@ static void s_end_try (dispatcher_t *self, queue_t *from, queue_t *to, dispatch_
 {
     try_queue_t *tries = s_try_queue (self, job);
     tries->flying_count -= from == &tries->flying;
-    self->tries--;
+    self->lobby.tries--;
     self->bytes -= job->bytes;
     s_move (from, to, job);
 }
@@ -176,8 +177,8 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
 static void s_dispatch (dispatcher_t *self)
 {
     dispatch_t *job;
-    while ((job = TAILQ_FIRST (&self->ready)) && self->tries < self->window &&
-           (!self->options.batch || self->bytes < BATCH_BYTES)) {
+    while ((
+        job = lobby_next (&self->lobby, self->client, &self->ready, &self->ended, self->stopped))) {
         uint64_t now_us = clock_now_us (), now_ms = now_us / 1000;
         bool failed = self->blocks ? job->message != NULL : job->status != CW_NO_NODE;
         uint64_t left_ms = failed ? MIN (LEFT_MS, job->try_ms / 2) : 0;
@@ -185,6 +186,9 @@ static void s_dispatch (dispatcher_t *self)
             s_move (&self->ready, &self->ended, job);
             continue;
         }
+        if (!lobby_has_room (&self->lobby, job) ||
+            (self->options.batch && self->bytes >= BATCH_BYTES))
+            return;
         request_t *request = s_prepare (self, job);
         if (self->blocks) {
             dispatch_route (job, self->client, &self->prepared->call, now_ms);
@@ -198,7 +202,7 @@ static void s_dispatch (dispatcher_t *self)
                                  (job->write || job->counter.needed ? 0 : self->answer_bytes));
         job->began_ms = now_ms;
         job->until_ms = now_ms + dispatch_time_ms (job);
-        self->tries++;
+        self->lobby.tries++;
         self->bytes += job->bytes;
         queue_t *held = &s_try_queue (self, job)->held;
         s_move (&self->ready, held, job);
@@ -213,7 +217,8 @@ void dispatcher_start (dispatcher_t *self, dispatch_t *job)
     dispatch_begin (job, self->client, self->nodes, self->options.persists, now_ms);
     s_note_progress (self, now_ms);
     self->pending++;
-    TAILQ_INSERT_TAIL (&self->ready, job, queue);
+    job->pace = self->options.batch ? PACE_BEGUN : job->pace;
+    lobby_add (&self->lobby, job, &self->ready);
     s_dispatch (self);
 }
 
@@ -249,6 +254,7 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
     if (!self->blocks) /* In a blocking call, `prepared` still holds the request. */
         s_prepare (self, job);
     cw_status_t status = call_read (&self->prepared->call, head, reply, self->message);
+    lobby_take (&self->lobby, job, status, now_ms);
     if (counter_take (&job->counter, self->client, job->link, self->prepared, status, head->ticket,
                       job->doubtful)) {
         s_go_on (self, job);
@@ -262,16 +268,12 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
         }
         if (!job->write)
             self->answer_bytes = (3 * self->answer_bytes + reply.size) / 4;
-        self->window += self->window < BATCH_COUNT;
         self->pause_ms = PAUSE_MS;
     }
     if (ends || self->prepared->call.is_void)
         s_note_progress (self, now_ms);
-    else {
-        if (job->status == CW_OVERLOADED && self->options.batch)
-            self->window = (self->window + 1) / 2;
+    else
         next = s_queue (self, job, dispatch_after_refusal (job, self->client, now_ms), now_ms);
-    }
     s_end_try (self, &tries->flying, next, job);
     return next == &self->ended;
 }
@@ -311,6 +313,9 @@ static void s_expire (dispatcher_t *self, try_queue_t *tries, queue_t *queue, bo
             continue;
         }
         bool silent = tries->number != 0 && !lost;
+        /* As many tries could break a batch's next connection too. */
+        if (flying && (lost ? self->options.batch : !dispatch_leaves (job, self->client, true)))
+            lobby_take (&self->lobby, job, lost ? CW_NO_NODE : CW_TIMEOUT, self->pass_ms);
         dispatch_step_t step =
             dispatch_after_loss (job, self->client, flying, silent, self->pass_ms);
         s_end_try (self, queue, s_queue (self, job, step, self->pass_ms), job);
@@ -321,9 +326,6 @@ static void s_expire (dispatcher_t *self, try_queue_t *tries, queue_t *queue, bo
 static void s_tend (dispatcher_t *self, try_queue_t *tries, link_t *link)
 {
     if (tries->number != link_number (link)) {
-        /* The same number of tries could break the next connection too. */
-        if (self->options.batch && tries->flying_count > 0)
-            self->window = (tries->flying_count + 1) / 2;
         ticket_cache_drop (self->client, link);
         s_expire (self, tries, &tries->flying, true);
     }
@@ -456,7 +458,10 @@ uint64_t dispatcher_due_ms (const dispatcher_t *self)
 {
     if (self->visited <= self->count || !TAILQ_EMPTY (&self->ended))
         return 0;
-    return MIN (self->look_ms, MIN (self->expiry_ms, self->resume_ms));
+    const dispatch_t *ready = TAILQ_FIRST (&self->ready);
+    uint64_t due_ms = MIN (lobby_due_ms (&self->lobby, self->pass_ms),
+                           ready ? s_deadline (self, ready) : UINT64_MAX);
+    return MIN (MIN (due_ms, self->look_ms), MIN (self->expiry_ms, self->resume_ms));
 }
 
 void dispatcher_wake (dispatcher_t *self, const struct pollfd *items)
@@ -514,7 +519,7 @@ static void s_init (dispatcher_t *self, cw_client_t *client, const dispatcher_op
     self->client = client;
     self->options = *options;
     self->nodes = client->given;
-    self->window = options->batch ? BATCH_COUNT : SIZE_MAX;
+    lobby_init (&self->lobby, options->batch ? BATCH_COUNT : WINDOW_COUNT);
     self->answer_bytes = ANSWER_BYTES;
     self->pause_ms = PAUSE_MS;
     self->expiry_ms = self->resume_ms = UINT64_MAX;

@@ -93,7 +93,8 @@ int replace_take (replace_t *self, cw_status_t *status, data_request_t **decoded
         self->read.lowered = false;
     }
     if (pause_ms >= 0) {
-        if (!self->shares_time || clock_now_ms () < self->hot.deadline_ms)
+        if (clock_now_ms () < self->hot.deadline_ms ||
+            !(self->shares_time || (self->is_abandoned && self->is_abandoned (self))))
             return pause_ms;
         *status = CW_TIMEOUT;
         snprintf (message, CALL_MESSAGE_CHARS,

@@ -28,6 +28,8 @@ typedef struct replace {
     bool holds;        /* The job ends after its read, in the phase REPLACE_HELD. */
     replace_condition_t condition;
     uint64_t hash, (*hash_of) (cw_bytes_t key, cw_bytes_t context);
+    /* After `hot.deadline_ms`, no write begins if this says that nobody waits. May be NULL. */
+    bool (*is_abandoned) (const struct replace *self);
     /* Results, of the last read: */
     replace_phase_t phase;
     bool unread; /* too few replicas have answered, so the write leaves siblings */

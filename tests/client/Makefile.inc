@@ -18,6 +18,7 @@ unit_tests += %D%/unit
 	%D%/test_short.c \
 	%D%/test_update.c \
 	%D%/test_usual_node.c \
+	%D%/test_window.c \
 	%D%/test_zmtp.c
 %C%_unit_LDFLAGS = -Wl,--wrap=getpeername
 EXTRA_DIST += \

@@ -2,20 +2,24 @@
 """test_late_writes.py - each write of the commands, the gateway and the page has `until`, so a write
 that they have given up is not carried out later. Environment as for test_cli.py.
 """
+import contextlib
 import os
+import signal
+import socket
 import threading
+import time
 
 import zmq
 
 import harness
 from commands import DONE, LATE, Ran
 from fakes import pack
-from harness import free_endpoints
-from http_gateway import Gateway
+from harness import address, free_endpoints, wait_for
+from http_gateway import SECONDS, Gateway
 from web_gateway import TOKEN, Web, token_file
 
 os.environ["CARTWHEEL_DISCOVERY"] = "off"  # Each write must pass the relay.
-WRITES = ("put", "delete", "add", "restore")
+WRITES = ("put", "delete", "add", "restore", "write", "expire")
 
 
 class Relay(threading.Thread):
@@ -138,6 +142,59 @@ class LateWrites(harness.Case):
     def test_a_silent_node_is_a_time_out(self):
         self.put(b"stays/1", b"v")
         self.cartwheel(Relay(self, holds=99), "--timeout", "900", "delete", "--prefix", "stays/", "--yes", status=LATE)
+
+
+class Abandoned(harness.Case):
+    """An HTTP request's time-out runs from its arrival."""
+
+    def setUp(self):
+        super().setUp()
+        self.relay = Relay(self)
+        self.gateway = self.enterContext(Gateway(self.relay.client_endpoint, arguments=("--timeout", "1000")))
+
+    def send(self, *requests):
+        line = self.enterContext(socket.create_connection((address(), self.gateway.port), SECONDS))
+        line.sendall(b"".join(b"%s HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
+                              % (head, len(body), body) for head, body in requests))
+        return line
+
+    def outlast_the_timeout(self):
+        began = time.monotonic()
+        wait_for(lambda: time.monotonic() > began + 1.1, "the gateway's time-out", SECONDS)
+
+    @contextlib.contextmanager
+    def paused(self):
+        self.gateway.process.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, self.gateway.process.pid, os.WSTOPPED)
+        try:
+            yield
+            self.outlast_the_timeout()
+        finally:
+            self.gateway.process.send_signal(signal.SIGCONT)
+
+    def test_no_write_begins_after_a_pause(self):
+        writes = [(b"PUT /keys/a", b"old"), (b"DELETE /keys/a", b""), (b"POST /keys/a", b""), (b"PUT /ttl/a?ttl=5", b""),
+                  (b"PATCH /keys/a", b'[{"op":"put","field":"f","value":"v"}]'), (b"POST /keys", b'[{"op":"put","key":"a","value":"v"}]')]
+        with self.paused():
+            self.send(*writes).close()
+            lines = [self.send(write) for write in writes]
+            ping = self.send((b"GET /ping", b""))
+        self.assertEqual([line.recv(12) for line in [*lines, ping]], [b"HTTP/1.1 503"] * len(writes) + [b"HTTP/1.1 200"])
+        self.assertEqual(self.relay.writes, [])
+
+    def test_a_slow_upload_is_not_late(self):
+        line = self.send()
+        line.sendall(b"PUT /keys/slow HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\na")
+        self.outlast_the_timeout()
+        line.sendall(b"b")
+        self.assertEqual(line.recv(12), b"HTTP/1.1 201")
+
+    def test_a_request_behind_its_own_pipeline_is_not_late(self):
+        self.relay.holds = 2
+        line, text = self.send((b"PUT /keys/first", b"v"), (b"PUT /keys/second", b"v")), b""
+        while text.count(b"HTTP/1.1 ") < 2:
+            text += line.recv(4096) or self.fail(text)
+        self.assertEqual(harness.re.findall(rb"HTTP/1.1 (\d+)", text), [b"504", b"201"])
 
 
 if __name__ == "__main__":

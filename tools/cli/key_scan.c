@@ -87,8 +87,9 @@ static bool s_may_retry (const key_scan_t *self, status_t status)
         status == STATUS_UNAVAILABLE || status == STATUS_TIMEOUT || status == STATUS_OVERLOADED;
     /* The reachable nodes may still hold the partitions that were not requested yet. */
     bool fresh = status == STATUS_UNAVAILABLE && next && next->due_us == 0;
+    uint64_t patience_us = self->patience_us * (self->crowded ? 10 : 1);
     return self->patience_us > 0 && passes &&
-           (fresh || clock_now_us () < self->page_us + self->patience_us);
+           (fresh || clock_now_us () < self->page_us + patience_us);
 }
 
 bool key_scan_take (key_scan_t *self, const completion_t *completion, command_exit_t *result)
@@ -98,6 +99,7 @@ bool key_scan_take (key_scan_t *self, const completion_t *completion, command_ex
     if (!part || completion->place % stride != 0)
         return false;
     self->flying[completion->place / stride] = NULL;
+    self->crowded |= completion->status == STATUS_OVERLOADED;
     if (completion->status == STATUS_OK)
         *result = s_take_page (self, part, completion->reply);
     else if (s_may_retry (self, completion->status)) {

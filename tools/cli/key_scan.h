@@ -2,7 +2,8 @@
  *
  *  A few partitions are listed concurrently, since most of a page's time is waiting. More would
  *  delay other requests, because a replica reads pages one at a time. A failing partition does not
- *  block the others. It is retried until --timeout passes without a page.
+ *  block the others. It is retried until --timeout passes without a page, and ten times as long
+ *  once a node has said that it is overloaded.
  */
 #ifndef CARTWHEEL_KEY_SCAN_H
 #define CARTWHEEL_KEY_SCAN_H
@@ -45,6 +46,7 @@ typedef struct {
     struct part *parts, *flying[KEY_SCAN_WIDTH_MAX];
     STAILQ_HEAD (, part) waiting;
     uint64_t page_us; /* when the last page came */
+    bool crowded;     /* A node has answered `overloaded`. */
 } key_scan_t;
 
 void key_scan_begin (key_scan_t *self);

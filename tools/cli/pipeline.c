@@ -24,6 +24,7 @@ struct pipeline {
     size_t depth;
     size_t nodes_count; /* link i leads to node i % nodes_count */
     bool rotates;
+    dispatch_pace_t pace;
     size_t started; /* requests since pipeline_rotate */
     uint32_t try_ms;
     uint32_t patience_ms;
@@ -46,6 +47,11 @@ size_t pipeline_nodes (const pipeline_t *self)
 void pipeline_rotate (pipeline_t *self)
 {
     self->rotates = true;
+}
+
+void pipeline_rush (pipeline_t *self)
+{
+    self->pace = PACE_NONE;
 }
 
 static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared)
@@ -95,6 +101,7 @@ pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t d
     self->nodes_count = call_count_links (client);
     self->dispatcher = dispatcher_new (client, &dispatching);
     self->depth = depth;
+    self->pace = patience_ms > 0 ? PACE_YIELDS : PACE_NONE;
     self->try_ms =
         patience_ms ? ((uint32_t) options->timeout_ms + 2) / 3 : (uint32_t) options->timeout_ms;
     self->patience_ms = patience_ms ? patience_ms : self->try_ms;
@@ -158,6 +165,7 @@ void pipeline_start (pipeline_t *self, size_t number, const request_t *request)
     place->busy = true;
     place->began_us = clock_now_us ();
     place->job.timeout_ms = self->patience_ms;
+    place->job.pace = self->pace;
     place->job.try_ms = self->try_ms;
     place->job.link = (uint32_t) (self->rotates ? s_next_in_turn (self) : number / self->depth);
     if (self->gathered)

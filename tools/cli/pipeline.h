@@ -5,6 +5,9 @@
  *
  *  With a `patience_ms` and a depth over 1, requests go to their keys' owners, in bundles. They
  *  leave when pipeline_next has no more completions at hand.
+ *
+ *  With a `patience_ms`, fewer requests are in flight while the cluster refuses or delays them, so
+ *  that other clients are served. A request's time begins when it is first sent.
  */
 #ifndef CARTWHEEL_PIPELINE_H
 #define CARTWHEEL_PIPELINE_H
@@ -46,6 +49,8 @@ size_t pipeline_places (const pipeline_t *self);
 size_t pipeline_nodes (const pipeline_t *self);
 /*  From now on, requests go to the nodes in turn, whatever their places. */
 void pipeline_rotate (pipeline_t *self);
+/*  From now on, each request is sent at once, however busy the cluster is. */
+void pipeline_rush (pipeline_t *self);
 
 bool pipeline_is_idle (const pipeline_t *self, size_t place);
 /*  Sends a copy of the request from an idle place. */

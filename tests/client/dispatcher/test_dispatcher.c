@@ -64,7 +64,8 @@ static struct {
     uint64_t last_ticket, last_void; /* tickets are numbered from 1 */
     rng_t rng;
     node_t nodes[NODES];
-    const node_t *last; /* that was asked */
+    const node_t *last;   /* that was asked */
+    dispatch_pace_t pace; /* of new jobs */
     task_t tasks[JOBS];
     cw_client_t *client;
     dispatcher_t *dispatcher;
@@ -353,7 +354,8 @@ static task_t *s_start (size_t number, cw_op_t op)
     task->call = (cw_call_t){.op = op, .key = {task->put_id, 2}, .options.put_id = task->put_id};
     task->job = (dispatch_t){.timeout_ms = TIMEOUT_MS,
                              .try_ms = dispatch_try_ms (NODES, TIMEOUT_MS),
-                             .link = (uint32_t) number};
+                             .link = (uint32_t) number,
+                             .pace = s.pace};
     dispatcher_start (s.dispatcher, &task->job);
     return task;
 }
@@ -410,6 +412,7 @@ Test (dispatcher, each_job_ends_once_in_time_and_with_a_true_status)
     unsigned seen[CW_NO_NODE + 1] = {0};
     for (uint64_t seed = 0; seed < 180; seed++) {
         s_begin (seed, s_endpoints[seed / 3 % 3], s_users[seed % 3]);
+        s.pace = seed % 6 == 0 ? PACE_SHEDS : PACE_NONE;
         for (size_t i = 0; i < JOBS; i++) {
             node_t *node = &s.nodes[s_random (NODES)];
             if (s_random (20) == 0)
@@ -537,6 +540,64 @@ Test (dispatcher, a_batch_on_a_slow_line_repeats_nothing)
         s_start (i, CW_GET);
     s_run (UINT64_MAX);
     cr_expect (s.nodes[0].asked == JOBS && s.tasks[JOBS - 1].call.status == CW_OK);
+    s_end ();
+}
+
+/*  Makes the only node refuse until the window is at its minimum, and then serve slowly. */
+static void s_begin_crowded (size_t user, dispatch_pace_t pace)
+{
+    s_begin (0, "a", s_users[user]);
+    s.pace = pace;
+    s.nodes[0] = (node_t){.acts = {SHEDS, SERVES}, .change_ms = s.now_ms + 100};
+    s_start (0, CW_PUT);
+    s_run (s.now_ms + 1000);
+    s.nodes[0].gap_ms = 100;
+    s.nodes[0].asked = 0;
+}
+
+Test (dispatcher, excess_jobs_are_refused_unsent_and_others_pass_them)
+{
+    s_begin_crowded (0, PACE_SHEDS);
+    for (size_t i = 1; i < JOBS - 1; i++)
+        s_start (i, CW_PUT);
+    cr_expect_eq (s.nodes[0].asked, 2);
+    s.pace = PACE_NONE;
+    task_t *probe = s_start (JOBS - 1, CW_GET);
+    cr_expect_eq (s.nodes[0].asked, 3);
+    s_run (UINT64_MAX);
+    unsigned seen[CW_NO_NODE + 1] = {0};
+    for (size_t i = 1; i < JOBS; i++)
+        seen[s.tasks[i].call.status]++;
+    cr_expect_eq (probe->call.status, CW_OK);
+    cr_expect (seen[CW_OK] >= 20 && seen[CW_OK] == s.nodes[0].asked);
+    cr_expect_eq (seen[CW_OK] + seen[CW_OVERLOADED], JOBS - 1);
+    s_end ();
+}
+
+Test (dispatcher, a_job_that_yields_never_fails_for_waiting)
+{
+    s_begin_crowded (1, PACE_YIELDS);
+    for (size_t i = 1; i < JOBS; i++)
+        s_start (i, CW_PUT);
+    s_run (UINT64_MAX);
+    for (size_t i = 1; i < JOBS; i++)
+        cr_assert_eq (s.tasks[i].call.status, CW_OK);
+    cr_expect (s.nodes[0].asked == JOBS - 1 && s.now_ms > 5 * TIMEOUT_MS);
+    s_end ();
+}
+
+Test (dispatcher, while_all_nodes_are_overloaded_a_refused_job_is_not_sent_again)
+{
+    s_begin (0, "a b c", s_users[0]);
+    for (size_t i = 0; i < NODES; i++)
+        s.nodes[i].acts[1] = SHEDS;
+    static const unsigned requests[] = {3, 4, 5, 8};
+    for (size_t i = 0; i < 4; i++) {
+        cr_expect_eq (s_start (i, CW_PUT)->ends, 0);
+        s_run (s.now_ms + 400);
+        cr_expect_eq (s.tasks[i].call.status, CW_OVERLOADED);
+        cr_expect_eq (s.nodes[0].asked + s.nodes[1].asked + s.nodes[2].asked, requests[i]);
+    }
     s_end ();
 }
 

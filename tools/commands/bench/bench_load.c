@@ -54,6 +54,7 @@ bench_load_t *bench_load_new (const options_t *options, const bench_t *bench)
         pipeline_new (options, bench->clients, bench->depth, (unsigned) options->timeout_ms);
     if (!pipeline)
         return NULL;
+    pipeline_rush (pipeline);
     /* An open loop needs only a few places, and a few clients reach only a few nodes. */
     if (bench->rate || bench->clients < pipeline_nodes (pipeline))
         pipeline_rotate (pipeline);

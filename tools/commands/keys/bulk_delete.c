@@ -25,7 +25,7 @@ command_exit_t bulk_delete_keys (const options_t *options, const bytes_t *keys, 
                                  size_t *deleted)
 {
     pipeline_t *pipeline =
-        pipeline_new (options, CONNECTIONS, DEPTH, (unsigned) options->timeout_ms);
+        pipeline_new (options, CONNECTIONS, DEPTH, 10 * (unsigned) options->timeout_ms);
     if (!pipeline)
         return COMMAND_REFUSED;
     replace_t replaces[PLACES] = {0};

@@ -96,6 +96,10 @@ static size_t s_do_slice (exchange_t *self, cw_client_t *client, const json_t *c
 static void s_run (task_t *task, cw_client_t *client)
 {
     exchange_t *self = (exchange_t *) task;
+    if (exchange_is_abandoned (self)) {
+        exchange_note_late (self);
+        return;
+    }
     json_t *calls = exchange_take_array (self, 1, LIMIT_HTTP_BULK_COUNT, "calls");
     size_t count = json_array_size (calls), bytes = 0;
     if (!calls)

@@ -4,11 +4,15 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "messages/memory.h"
 #include "messages/secret_text.h"
 #include "gateway.h"
 #include "tools/common/print.h"
+
+#define LIMIT_MIN_MS 500u /* A request may wait so long even with a shorter time-out. */
+#define LEFT_MS 100u      /* A write with less time would only end as `unknown`. */
 
 /* ---- responses ---- */
 
@@ -283,6 +287,26 @@ static cw_quorum_t s_quorum (const exchange_t *self)
     return quorum;
 }
 
+bool exchange_is_in_time (exchange_t *self)
+{
+    uint64_t limit_ms = MAX ((uint64_t) self->gateway->options->timeout_ms, LIMIT_MIN_MS);
+    uint64_t asked_ms = (uint64_t) input_number (&self->input, "timeout", 0);
+    limit_ms = MAX (limit_ms, asked_ms);
+    self->deadline_ms = clock_now_ms () + limit_ms - MIN (self->waited_ms, limit_ms);
+    return self->waited_ms + LEFT_MS < limit_ms;
+}
+
+bool exchange_is_abandoned (const exchange_t *self)
+{
+    return clock_now_ms () + LEFT_MS >= self->deadline_ms && http_server_has_lost (self->socket);
+}
+
+void exchange_note_late (exchange_t *self)
+{
+    self->order.call.status = CW_OVERLOADED;
+    snprintf (self->order.why, sizeof self->order.why, EXCHANGE_LATE);
+}
+
 void exchange_submit (exchange_t *self, workers_t *workers, task_t task)
 {
     self->order.task = task;
@@ -304,4 +328,9 @@ void exchange_fill_order (exchange_t *self)
                        .w = (unsigned) input_number (input, "w", preset->w),
                        .strict = input_number (input, "strict", preset->strict),
                        .timeout_ms = (int) input_number (input, "timeout", preset->timeout_ms)};
+    int *timeout_ms = &self->order.call.options.timeout_ms;
+    uint64_t now_ms = clock_now_ms ();
+    if (self->waited_ms > LEFT_MS && now_ms + (uint64_t) *timeout_ms > self->deadline_ms)
+        *timeout_ms = (int) (MAX (self->deadline_ms, now_ms + 1) - now_ms);
+    self->order.pace = PACE_SHEDS;
 }

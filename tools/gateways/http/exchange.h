@@ -30,11 +30,14 @@ struct exchange {
     order_t order; /* must be the first member */
     struct gateway *gateway;
     struct MHD_Connection *connection;
+    int socket;                       /* of that connection */
     void (*begin) (exchange_t *self); /* called when the request is complete */
     login_attempt_t attempt;
     bool logs_in; /* The request is not routed yet, because its token is being checked. */
     bool whole;
     bool asleep;
+    uint64_t waited_ms;   /* for this server, before it began */
+    uint64_t deadline_ms; /* its time-out, counted from its arrival; 0: it has not begun */
     /* The request. */
     input_t input;
     bytes_t key; /* owned */
@@ -117,6 +120,15 @@ bool exchange_has_json (exchange_t *self);
 /*  Parses and frees the body, an array of `least` to `most` items. If it is none, sets the order's
  *  error and returns NULL. A worker thread may call this. */
 json_t *exchange_take_array (exchange_t *self, unsigned least, unsigned most, const char *items);
+
+/*  Starts the clock of a complete request. Returns false if too little of its time is left. */
+bool exchange_is_in_time (exchange_t *self);
+/*  Returns true if the request's time has passed, and its client has hung up. */
+bool exchange_is_abandoned (const exchange_t *self);
+/*  The `why` of CW_OVERLOADED, for a request that is not begun. */
+#define EXCHANGE_LATE "the request has waited too long for this gateway"
+/*  Makes that the order's error. A worker thread may call this, and exchange_is_abandoned. */
+void exchange_note_late (exchange_t *self);
 
 /*  Fills the order with the key, the options, the quorum and the time-out. */
 void exchange_fill_order (exchange_t *self);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "client/clock.h"
@@ -31,27 +32,28 @@ static void s_show_description (exchange_t *self)
     exchange_answer (self, MHD_HTTP_OK, "application/json", openapi, openapi_size);
 }
 
-/*  Runs in a worker thread. */
-static void s_run_ping (task_t *task, cw_client_t *client)
+static void s_pinged (order_t *order)
 {
-    exchange_t *self = (exchange_t *) task;
-    cw_reply_t reply = {0};
-    self->order.call.status = cw_ping (client, &reply);
-    multiplexer_keep_error (&self->order, client);
-    if (self->order.call.status == CW_OK) {
-        json_t *json = print_json (bytes_view (reply.data, reply.size));
+    if (order->call.status == CW_OK) {
+        json_t *json = print_json (order->reply);
         json_object_del (json, "id");
         json_object_del (json, "clock");
         json_object_del (json, "prefixes");
-        exchange_write_json (self, json);
+        exchange_write_json ((exchange_t *) order, json);
     }
-    cw_reply_clear (&reply);
+    exchange_show_text (&order->task);
 }
 
+/*  A ping waits for no thread, and for no room in the window. */
 static void s_ping (exchange_t *self)
 {
-    exchange_submit (self, self->gateway->workers,
-                     (task_t){.run = s_run_ping, .done = exchange_show_text});
+    gateway_t *gateway = self->gateway;
+    GIVE (request, &gateway->ping, op, bytes_text ("ping"));
+    self->order.request = &gateway->ping;
+    self->order.raw = true;
+    self->order.call.options.timeout_ms = gateway->options->timeout_ms;
+    self->order.done = s_pinged;
+    multiplexer_start (gateway->multiplexer, &self->order);
 }
 
 static const gateway_route_t s_routes[] = {
@@ -271,12 +273,18 @@ static enum MHD_Result s_take_body (exchange_t *self, const char *data, size_t s
 static void s_begin (exchange_t *self)
 {
     self->whole = true;
+    uint64_t waited_ms = self->body.size ? http_server_waited_ms (self->connection) : 0;
+    self->waited_ms = MAX (self->waited_ms, waited_ms);
     body_sum_verify (&self->input, buffer_view (&self->body));
     if (self->body.size && !input_body_most (&self->input) &&
         !bytes_equal (buffer_view (&self->body), bytes_text (s_empty_body)))
         s_refuse_body (self);
-    else if (!exchange_is_refused (self))
+    else if (exchange_is_refused (self))
+        return;
+    else if (exchange_is_in_time (self) || self->input.on & (ON_PROBE | ON_WATCH))
         self->begin (self);
+    else
+        exchange_fail (self, CW_OVERLOADED, EXCHANGE_LATE);
 }
 
 static enum MHD_Result s_send (exchange_t *self)
@@ -304,10 +312,12 @@ enum MHD_Result gateway_handle (void *argument, struct MHD_Connection *connectio
         self->gateway = argument;
         self->gateway->exchanges++;
         self->connection = connection;
+        self->socket = http_server_socket (connection);
         self->http_1_0 = !strcmp (version, MHD_HTTP_VERSION_1_0);
     }
     if (first || self->logs_in) { /* libmicrohttpd repeats the first call after a resume. */
         self->logs_in = false;
+        self->waited_ms = http_server_waited_ms (connection);
         if (first ? s_admits (self) : !self->code)
             s_admit (self, s_path (path), method);
         if (self->logs_in)
@@ -330,12 +340,13 @@ enum MHD_Result gateway_handle (void *argument, struct MHD_Connection *connectio
 void gateway_completed (void *argument, struct MHD_Connection *connection, void **state,
                         enum MHD_RequestTerminationCode how)
 {
-    (void) connection;
     (void) how;
     gateway_t *gateway = argument;
     exchange_t *self = *state;
     if (!self)
         return;
+    if (!exchange_is_abandoned (self)) /* Otherwise the rest of its pipeline is late too. */
+        http_server_note_served (connection);
     if (self->response)
         MHD_destroy_response (self->response);
     login_hold (&self->order.login, NULL);

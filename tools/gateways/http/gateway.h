@@ -31,6 +31,7 @@ typedef struct gateway {
     workers_t *workers;
     workers_t *slow_workers; /* for tasks that may take seconds, so that they block no others */
     multiplexer_t *multiplexer;
+    request_t ping; /* for GET /ping */
     watches_t watches;
     size_t exchanges; /* requests in progress */
     size_t asleep;    /* how many of them wait for the store */

@@ -57,6 +57,10 @@ static void s_run (task_t *task, cw_client_t *client)
 {
     exchange_t *exchange = (exchange_t *) task;
     listing_t *self = &exchange->listing;
+    if (exchange_is_abandoned (exchange)) {
+        exchange_note_late (exchange);
+        return;
+    }
     cw_page_t page = {0};
     json_t *keys = json_array ();
     uint64_t until_ms = clock_now_ms () + LISTING_MS;

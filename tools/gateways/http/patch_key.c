@@ -62,6 +62,11 @@ static void s_run (task_t *task, cw_client_t *client)
 {
     exchange_t *self = (exchange_t *) task;
     tagged_call_t *item = &self->patch->item;
+    /* While PATCHes queue for the threads, one that begins must have time to finish. */
+    if (clock_now_ms () + (uint64_t) self->order.call.options.timeout_ms / 3 > self->deadline_ms) {
+        exchange_note_late (self);
+        return;
+    }
     if (!s_read_changes (self))
         return;
     *item = (tagged_call_t){.call = self->order.call, .with = self->order.with, .tag = self->tag};

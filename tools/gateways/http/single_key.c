@@ -196,6 +196,10 @@ static void s_start_write (exchange_t *self)
 {
     cw_call_t *call = &self->order.call;
     bytes_t body = buffer_view (&self->body);
+    if (exchange_is_abandoned (self)) {
+        exchange_fail (self, CW_OVERLOADED, EXCHANGE_LATE);
+        return;
+    }
     call->op = self->removes ? CW_DELETE : CW_PUT;
     if (!self->removes)
         call->value = (cw_bytes_t){body.size ? (const void *) body.data : "", body.size};
@@ -324,6 +328,12 @@ static void s_begin_get (exchange_t *self)
     multiplexer_start (self->gateway->multiplexer, &self->order);
 }
 
+static bool s_is_abandoned (const replace_t *replace)
+{
+    const char *exchange = (const char *) replace - offsetof (exchange_t, replace);
+    return exchange_is_abandoned ((const exchange_t *) (const void *) exchange);
+}
+
 static void s_begin_replace (exchange_t *self)
 {
     const cw_options_t *options = &self->order.call.options;
@@ -335,6 +345,7 @@ static void s_begin_replace (exchange_t *self)
     replace->holds = self->named && !self->removes && replace->condition != REPLACE_SAME;
     replace->hash = self->tag.hash;
     replace->hash_of = seen_hash;
+    replace->is_abandoned = s_is_abandoned;
     replace_init (replace, &self->order.call, &self->order.with);
     s_start_write (self);
 }

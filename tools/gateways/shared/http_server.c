@@ -2,10 +2,14 @@
 #include "http_server.h"
 
 #include <errno.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "client/clock.h"
 #include "messages/memory.h"
@@ -75,6 +79,7 @@ command_exit_t http_server_resolve (http_server_t *self, const char *listen, con
 typedef struct {
     seat_t seat;
     uint64_t since_ms;
+    uint64_t served_ms; /* of http_server_note_served */
     int socket;
 } guest_t;
 
@@ -140,6 +145,34 @@ static void s_make_room (http_server_t *self, seats_t *list, size_t others)
         shutdown (oldest->socket, SHUT_RDWR);
         s_move (oldest, &self->closing);
     }
+}
+
+/* ---- the age of a request ---- */
+
+uint64_t http_server_waited_ms (struct MHD_Connection *connection)
+{
+    const guest_t *guest = s_guest (connection);
+    struct tcp_info info = {0};
+    getsockopt (guest->socket, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof info});
+    uint64_t idle_ms = clock_now_ms () - guest->served_ms;
+    return MIN (info.tcpi_last_data_recv, idle_ms);
+}
+
+void http_server_note_served (struct MHD_Connection *connection)
+{
+    guest_t *guest = s_guest (connection);
+    if (guest)
+        guest->served_ms = clock_now_ms ();
+}
+
+int http_server_socket (struct MHD_Connection *connection)
+{
+    return s_guest (connection)->socket;
+}
+
+bool http_server_has_lost (int socket)
+{
+    return poll (&(struct pollfd){.fd = socket, .events = POLLRDHUP}, 1, 0) > 0;
 }
 
 /* ---- the loop ---- */

@@ -57,6 +57,16 @@ void http_server_run (http_server_t *self);
 /*  Notes that the connection's request has passed the access checks. */
 void http_server_admit (http_server_t *self, struct MHD_Connection *connection);
 
+/*  Returns how long the connection's last bytes have waited for this server, mostly in the kernel.
+ *  The time behind an earlier request of the connection does not count. */
+uint64_t http_server_waited_ms (struct MHD_Connection *connection);
+/*  Notes that such an earlier request has ended. */
+void http_server_note_served (struct MHD_Connection *connection);
+/*  Returns the connection's socket, for http_server_has_lost. */
+int http_server_socket (struct MHD_Connection *connection);
+/*  Returns true if the client of this socket has hung up. Any thread may call it. */
+bool http_server_has_lost (int socket);
+
 /*  Whether the header Host is an IP address, `localhost` or the name in --listen. A name from a DNS
  *  rebinding attack is none of these. No browser omits the header, so `host` may be NULL. With TLS
  *  any name passes: the browser has compared it with the certificate. */

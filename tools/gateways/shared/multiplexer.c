@@ -41,6 +41,10 @@ static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared
 {
     (void) argument;
     const order_t *order = s_order (job);
+    if (order->raw) {
+        prepared->call = (call_t){.request = *order->request};
+        return;
+    }
     cw_call_options_t more = order->with;
     bool reads = order->call.op == CW_GET;
     if (reads)
@@ -114,7 +118,10 @@ void multiplexer_destroy (multiplexer_t **self_p)
 void multiplexer_start (multiplexer_t *self, order_t *order)
 {
     order->job = (dispatch_t){.timeout_ms = (uint32_t) order->call.options.timeout_ms,
-                              .replace = order->call.op == CW_GET ? NULL : order->replace};
+                              .replace = order->call.op == CW_GET ? NULL : order->replace,
+                              .pace = order->pace};
+    if (order->pace == PACE_SHEDS)
+        order->pace = PACE_BEGUN;
     uint64_t bytes = order->request ? value_limit_bytes (order->request) : order->call.value.size;
     size_t size = bytes < VALUE_LIMIT_LEAST_BYTES ? SMALL : LARGE;
     dispatcher_start (s_open (self, order->login, size), &order->job);
@@ -184,6 +191,7 @@ void multiplexer_work (multiplexer_t *self, const struct pollfd *items)
             if (outcome.message[0])
                 snprintf (order->why, sizeof order->why, "%s", outcome.message);
             order->decoded = outcome.decoded;
+            order->reply = outcome.reply;
             if (!order->request)
                 data_conclude (outcome.decoded, &order->call.result, NULL);
             order->done (order);

@@ -21,14 +21,17 @@ typedef struct order {
     const char *quorum;     /* as in a request; NULL: that of --quorum */
                             /* Sent as it is. Of `call`, only the op and the time-out count then. */
     const request_t *request;
-    login_t *login;     /* held by the caller; NULL: use the gateway's own credentials */
-    replace_t *replace; /* as in dispatch_t; a get ignores it */
+    login_t *login;       /* held by the caller; NULL: use the gateway's own credentials */
+    replace_t *replace;   /* as in dispatch_t; a get ignores it */
+    dispatch_pace_t pace; /* as in dispatch_t; PACE_SHEDS holds only for the first start */
+    bool raw;             /* `request` has any op, and its reply is not decoded. */
     void (*done) (struct order *self);
     /* Set before `done` is called: */
     char why[512]; /* the error message; empty after CW_OK */
     reason_t reason;
     /* With `request`, in place of call.result: as in dispatch_outcome_t. */
     data_request_t *decoded;
+    bytes_t reply;  /* likewise */
     dispatch_t job; /* set by multiplexer_start */
 } order_t;
 

@@ -1,0 +1,77 @@
+/*  window.c - see window.h. */
+#include "window.h"
+
+#include <sys/param.h>
+
+#define MIN_COUNT 2.0      /* after refusals */
+#define SLOW_COUNT 16.0    /* after time-outs */
+#define QUEUE_MS 100u      /* A reply has waited if it takes this, beyond twice the quickest. */
+#define REFUSING_MS 1000u  /* The patience is short for this time after a refusal. */
+#define REFUSING_SHARE 16u /* of the time-out */
+
+void window_init (window_t *self, size_t max)
+{
+    *self = (window_t){.size = (double) max, .max = (double) max};
+}
+
+bool window_has_room (const window_t *self, size_t flying)
+{
+    return (double) flying + 1 <= self->size;
+}
+
+static void s_grow (window_t *self, uint64_t took_ms, uint64_t limit_ms)
+{
+    double step = 4 * took_ms <= limit_ms ? 1 : 2 * took_ms <= limit_ms ? 0.125 : 0;
+    self->size = MIN (self->size + MAX (step, 1 / self->size), self->max);
+}
+
+static void s_shrink (window_t *self, const window_sample_t *sample, double min)
+{
+    if (sample->began_ms < self->shrunk_ms)
+        return;
+    self->size = MIN (self->size, MAX (MIN (self->size, (double) sample->flying) / 2, min));
+    self->shrunk_ms = sample->ended_ms + 1;
+}
+
+void window_take_success (window_t *self, const window_sample_t *sample)
+{
+    s_grow (self, sample->ended_ms - sample->began_ms, sample->limit_ms);
+}
+
+void window_take_delay (window_t *self, const window_sample_t *sample)
+{
+    uint64_t took_ms = 1 + sample->ended_ms - sample->began_ms;
+    uint64_t *quick_ms = &self->quick_ms[sample->write];
+    *quick_ms = *quick_ms > 0 ? MIN (*quick_ms, took_ms) : took_ms;
+    uint64_t bound_ms = 2 * *quick_ms + QUEUE_MS;
+    if (took_ms <= bound_ms)
+        s_grow (self, took_ms - *quick_ms, bound_ms - *quick_ms);
+    else if ((double) sample->flying > MIN_COUNT)
+        s_shrink (self, sample, MIN_COUNT);
+    else /* This client has made no queue, so the cluster has become slower. */
+        *quick_ms += (took_ms - *quick_ms) / 4;
+}
+
+void window_take_refusal (window_t *self, const window_sample_t *sample)
+{
+    s_shrink (self, sample, MIN_COUNT);
+}
+
+void window_take_timeout (window_t *self, const window_sample_t *sample)
+{
+    s_shrink (self, sample, SLOW_COUNT);
+}
+
+uint64_t window_patience_ms (const window_t *self, uint64_t timeout_ms, uint64_t now_ms)
+{
+    bool refusing = self->refused_ms > 0 && now_ms < self->refused_ms + REFUSING_MS;
+    return 1 + (refusing ? timeout_ms / REFUSING_SHARE : 2 * timeout_ms / 3);
+}
+
+bool window_refuses (window_t *self, uint64_t waited_ms, uint64_t timeout_ms, uint64_t now_ms)
+{
+    if (waited_ms < window_patience_ms (self, timeout_ms, now_ms))
+        return false;
+    self->refused_ms = now_ms;
+    return true;
+}

@@ -1,0 +1,48 @@
+/*  window.h - how many requests a client has in flight, so that a busy cluster does not drown.
+ *
+ *  As in TCP (Jacobson 1988), the window is halved once for each round trip with a failure, and
+ *  grows with each reply. It grows fast while replies come well within their time. It begins wide
+ *  open, so it costs nothing before the first failure. The module reads no clock.
+ *  client/python/cartwheel/turns.py and client/node/turns.js have the same rules.
+ */
+#ifndef CARTWHEEL_CLIENT_WINDOW_H
+#define CARTWHEEL_CLIENT_WINDOW_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+typedef struct {
+    double size, max;     /* in requests */
+    uint64_t shrunk_ms;   /* Requests that began until then say nothing about the present size. */
+    uint64_t refused_ms;  /* when window_refuses last did; 0: never */
+    uint64_t quick_ms[2]; /* the time of a read and a write without a queue, plus 1; 0: unknown */
+} window_t;
+
+/*  A request that has just ended. */
+typedef struct {
+    uint64_t began_ms, ended_ms;
+    uint64_t limit_ms; /* the time that it was given */
+    size_t flying;     /* requests in flight, including this one */
+    bool write;
+} window_sample_t;
+
+void window_init (window_t *self, size_t max);
+bool window_has_room (const window_t *self, size_t flying);
+
+void window_take_success (window_t *self, const window_sample_t *sample);
+/*  The same for work that yields to others: a reply that has waited in a queue counts as a
+ *  failure. */
+void window_take_delay (window_t *self, const window_sample_t *sample);
+/*  Takes `overloaded`, or a broken connection. */
+void window_take_refusal (window_t *self, const window_sample_t *sample);
+/*  A slow disk causes time-outs at any size, so they leave more of the window than refusals do. */
+void window_take_timeout (window_t *self, const window_sample_t *sample);
+
+/*  Returns how long a request with this time-out may wait for room, if it may be refused. While
+ *  requests are refused, that is short: the others then still have their time. */
+uint64_t window_patience_ms (const window_t *self, uint64_t timeout_ms, uint64_t now_ms);
+/*  Returns true, and notes it, if the request has waited that long. */
+bool window_refuses (window_t *self, uint64_t waited_ms, uint64_t timeout_ms, uint64_t now_ms);
+
+#endif
