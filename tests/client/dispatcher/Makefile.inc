@@ -1,4 +1,6 @@
 ##  Makefile.inc - the unit tests of the dispatcher, which replace the transport and the clock
 
 unit_tests += %D%/unit
-%C%_unit_SOURCES = %D%/test_dispatcher.c
+%C%_unit_SOURCES = \
+	%D%/model_nodes.c %D%/model_nodes.h \
+	%D%/test_dispatcher.c

@@ -1,0 +1,269 @@
+/*  model_nodes.c - see model_nodes.h. */
+#include "model_nodes.h"
+
+#include <criterion/criterion.h>
+#include <inttypes.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "messages/memory.h"
+
+typedef struct packet {
+    struct packet *next;
+    uint64_t at_ms;
+    bytes_t frame;
+} packet_t;
+
+struct zmtp {
+    node_t *node;
+    uint64_t number, connections, again_ms, hang_up_ms;
+    packet_t *replies; /* by time */
+    bytes_t lent;
+};
+
+model_t model;
+
+uint64_t clock_now_ms (void)
+{
+    return model.now_ms;
+}
+
+uint64_t clock_now_us (void)
+{
+    return 1000 * model.now_ms;
+}
+
+uint64_t model_random (uint64_t bound)
+{
+    return rng_next (&model.rng) % bound;
+}
+
+zmtp_t *zmtp_new (const char *endpoint, const cw_certificate_t *own, const uint8_t *node)
+{
+    (void) own;
+    (void) node;
+    zmtp_t *self = memory_new (1, sizeof *self);
+    self->node = &model.nodes[endpoint[strlen ("tcp://")] - 'a'];
+    return self;
+}
+
+static void s_pop (zmtp_t *self)
+{
+    packet_t *packet = self->replies;
+    bytes_clear (&self->lent);
+    self->lent = packet->frame;
+    self->replies = packet->next;
+    free (packet);
+}
+
+static void s_close (zmtp_t *self)
+{
+    while (self->replies)
+        s_pop (self);
+    self->number = self->hang_up_ms = 0;
+    self->again_ms = model.now_ms + 10;
+}
+
+void zmtp_destroy (zmtp_t **self_p)
+{
+    s_close (*self_p);
+    bytes_clear (&(*self_p)->lent);
+    free (*self_p);
+    *self_p = NULL;
+}
+
+bool zmtp_ready (zmtp_t *self)
+{
+    if (self->number == 0 && !self->node->dead && model.now_ms >= self->again_ms)
+        self->number = ++self->connections;
+    return self->number != 0;
+}
+
+uint64_t model_event_ms (const zmtp_t *self)
+{
+    if (self->number != 0 && self->node->dead)
+        return 0;
+    return MIN (self->replies ? self->replies->at_ms : UINT64_MAX,
+                self->hang_up_ms ? self->hang_up_ms : UINT64_MAX);
+}
+
+int zmtp_receive (zmtp_t *self, bytes_t *body)
+{
+    if (model_event_ms (self) > model.now_ms)
+        return 0;
+    if (self->node->dead || !self->replies || self->replies->at_ms > model.now_ms) {
+        s_close (self);
+        return 0;
+    }
+    s_pop (self);
+    *body = bytes_lend (self->lent);
+    return 1;
+}
+
+/*  Each node's clock is far from the others'. */
+static uint64_t s_node_clock (const node_t *node, uint64_t time_ms)
+{
+    return time_ms + (uint64_t) (node - model.nodes + 1) * 1000000;
+}
+
+static uint64_t s_ticket (const request_t *request)
+{
+    return bytes_read_number (request->ticket.data, request->ticket.size);
+}
+
+static bool s_is_void (const request_t *request)
+{
+    return s_ticket (request) > 0 && s_ticket (request) <= model.last_void;
+}
+
+static void s_reply (zmtp_t *self, const request_t *request, const char *status, uint64_t read_ms,
+                     uint64_t at_ms)
+{
+    write_reply_t reply = {0};
+    GIVE (write_reply, &reply, status, bytes_text (status));
+    GIVE (write_reply, &reply, id, request->id);
+    GIVE (write_reply, &reply, context, request->key);
+    GIVE (write_reply, &reply, clock, s_node_clock (self->node, read_ms));
+    buffer_t buffer;
+    buffer_init (&buffer, 1024);
+    uint8_t ticket[8];
+    bytes_write_number (ticket, ++model.last_ticket, sizeof ticket);
+    add_reply_t added = {0};
+    GIVE (add_reply, &added, status, reply.status);
+    GIVE (add_reply, &added, id, reply.id);
+    GIVE (add_reply, &added, clock, reply.clock);
+    GIVE (add_reply, &added, count, 1);
+    GIVE (add_reply, &added, ticket, bytes_view (ticket, sizeof ticket));
+    if (HAS (request, request, amount) && (!strcmp (status, "ok") || s_is_void (request)))
+        cr_assert_eq (codec_encode (&add_reply_schema, &added, &buffer), 0);
+    else
+        cr_assert_eq (codec_encode (&write_reply_schema, &reply, &buffer), 0);
+    packet_t **place = &self->replies, *packet = memory_new (1, sizeof *packet);
+    while (*place && (*place)->at_ms <= at_ms)
+        place = &(*place)->next;
+    *packet = (packet_t){*place, at_ms, buffer_take (&buffer)};
+    *place = packet;
+}
+
+static void s_serve (zmtp_t *self, const request_t *request)
+{
+    node_t *node = self->node;
+    task_t *task = &model.tasks[bytes_read_number (request->key.data, 2)];
+    bool puts = task->call.op == CW_PUT, write = puts || request->amount != 0;
+    uint64_t id = bytes_read_number (request->id.data + 2, 8);
+    if (id <= model.last_id || task->ends > 0 || write != HAS (request, request, until) ||
+        (puts && memcmp (request->put_id.data, task->put_id, CW_PUT_ID_BYTES)))
+        cr_assert_fail ("seed %" PRIu64 ": a try has a wrong id, until or put_id, or comes late",
+                        model.seed);
+    model.last_id = id;
+    node->asked++;
+    model.last = node;
+    act_t act = model_random (100) < node->percent ? (act_t) model_random (ACTS)
+                                                   : node->acts[model.now_ms >= node->change_ms];
+    uint64_t read_ms =
+        model.now_ms + (act == RECEIVES_LATE ? LATE_MS : 1 + model_random (TRAVEL_MS));
+    if (write && s_node_clock (node, read_ms) > request->until)
+        act = SHEDS;
+    if (s_is_void (request))
+        act = REFUSES;
+    if (write && act != REFUSES && act != SHEDS) {
+        if (!puts && (!s_ticket (request) || (task->ticket && task->ticket != s_ticket (request))))
+            cr_assert_fail ("seed %" PRIu64 ": an add can count twice", model.seed);
+        task->ticket = s_ticket (request);
+        task->stored_ms = MAX (task->stored_ms, read_ms);
+    }
+    const char *status = act == REFUSES  ? "unavailable"
+                         : act == SHEDS  ? "overloaded"
+                         : act != DOUBTS ? "ok"
+                         : write         ? "unknown"
+                                         : "timeout";
+    uint64_t at_ms = read_ms + (act == ANSWERS_LATE ? LATE_MS : 1);
+    if (node->gap_ms > 0)
+        at_ms = node->free_ms = MAX (at_ms, node->free_ms + node->gap_ms);
+    if (act == HANGS_UP && !self->hang_up_ms)
+        self->hang_up_ms = read_ms;
+    if (act != HANGS_UP && act != SWALLOWS)
+        s_reply (self, request, status, read_ms, at_ms);
+}
+
+int zmtp_send (zmtp_t *self, bytes_t body)
+{
+    request_t request;
+    if (self->number == 0 || codec_decode (&request_schema, body, &request, NULL))
+        cr_assert_fail ("seed %" PRIu64 ": a request is malformed, or has no connection",
+                        model.seed);
+    if (!self->node->dead && bytes_equal (request.op, bytes_text ("ping")))
+        s_reply (self, &request, "ok", model.now_ms + 1, model.now_ms + 2);
+    else if (!self->node->dead && !bytes_equal (request.op, bytes_text ("status")))
+        s_serve (self, &request);
+    codec_clear (&request_schema, &request);
+    return 0;
+}
+
+uint64_t zmtp_number (const zmtp_t *self)
+{
+    return self->number;
+}
+
+struct pollfd zmtp_pollfd (const zmtp_t *self)
+{
+    return (struct pollfd){.fd = self->number ? 3 : -1, .events = POLLIN};
+}
+
+zmtp_stage_t zmtp_stage (const zmtp_t *self)
+{
+    return self->number ? ZMTP_ADMITTED : ZMTP_UNCONNECTED;
+}
+
+const char *zmtp_failure (const zmtp_t *self)
+{
+    return self->node->dead ? "it is dead" : "";
+}
+
+void zmtp_process (zmtp_t *self)
+{
+    (void) self;
+}
+
+void zmtp_cork (zmtp_t *self, bool corked)
+{
+    (void) self;
+    (void) corked;
+}
+
+void zmtp_redirect (zmtp_t *self, const char *endpoint, const uint8_t *node)
+{
+    (void) self, (void) endpoint, (void) node;
+    abort (); /* these nodes name no members */
+}
+
+bool zmtp_is_denied (const zmtp_t *self)
+{
+    return zmtp_is_refused (self);
+}
+
+bool zmtp_meets_other_key (const zmtp_t *self)
+{
+    return zmtp_is_refused (self);
+}
+
+bool zmtp_is_refused (const zmtp_t *self)
+{
+    (void) self;
+    return false;
+}
+
+void zmtp_resume (zmtp_t *self)
+{
+    (void) self;
+}
+
+void zmtp_wait (zmtp_t *self, uint64_t most_ms)
+{
+    cr_assert_fail ("%p blocks for %" PRIu64 " ms", (void *) self, most_ms);
+}
+
+void zmtp_await (zmtp_t *self, uint64_t most_ms)
+{
+    zmtp_wait (self, most_ms);
+}
