@@ -109,6 +109,7 @@ EXTRA_DIST += \
 	%D%/python/cartwheel/short.py \
 	%D%/python/cartwheel/sums.py \
 	%D%/python/cartwheel/tokens.py \
+	%D%/python/cartwheel/turns.py \
 	%D%/python/examples/best_seller.py \
 	%D%/python/examples/cart.py \
 	%D%/python/examples/cart_fields.py \

@@ -25,7 +25,7 @@ const CONDITION = ["ifUnchanged", "again"];
 const COMMON = ["timeout", "strict", "quorum", "explain"];
 /*  The options of each call, as in index.d.ts. Those of `ask` are fields, which the node checks. */
 const OPTIONS = {
-  Client: ["timeout", "direct", "discovery", "token", "certificate", "serverKeys", "logger"],
+  Client: ["timeout", "direct", "discovery", "token", "certificate", "serverKeys", "logger", "queueTimeout"],
   get: ["field", "fields", "times", "newest", "sum", "bigint", "floor", "decided", "r", ...COMMON],
   put: ["context", "field", "ttl", "keepTtl", "putId", "w", ...CONDITION, ...COMMON],
   delete: ["field", "putId", "w", ...CONDITION, ...COMMON],

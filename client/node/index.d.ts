@@ -241,10 +241,12 @@ export class Client {
    *  - `certificate`: for nodes with `security/curve`, the client's certificate file, with its
    *    secret key beside it. A node does not reply to an unknown client.
    *  - `serverKeys`: the nodes' public certificate files, one for each endpoint.
-   *  - `logger`: an object such as `console`, which gets a warning for each failover. */
+   *  - `logger`: an object such as `console`, which gets a warning for each failover.
+   *  - `queueTimeout`: a call that has waited so many ms for its turn fails as `overloaded`, and
+   *    nothing was sent. By default, calls wait without a limit. */
   constructor (endpoints?: string | string[], options?: {
     timeout?: Numeric; direct?: boolean; discovery?: boolean; certificate?: string; serverKeys?: string[];
-    token?: string; logger?: { warn (sentence: string): void } | null;
+    token?: string; logger?: { warn (sentence: string): void } | null; queueTimeout?: Numeric;
   });
 
   /** The current counters. */

@@ -43,6 +43,9 @@ const STATUSES = new Set([...SETTLED, "ok", "not_found", "unavailable", "timeout
 // Statuses that end a call regardless of earlier tries.
 const FINAL = new Set(["bad_context", "too_large", "internal"]);
 
+const LATE = new Set(["timeout", "unknown"]);
+const READS = new Set(["get", "ttl"]);
+
 const VOID = Symbol("void"); // marks the error of an add whose ticket no node will count
 const KEEP = Symbol("keep"); // marks a request whose reply has the ticket for the next add
 // Statuses of an add after which a retry can help.
@@ -78,6 +81,12 @@ const weightOf = ({ value, values, context, fields, changes }) => [
  *  for `keepTtl`. */
 const seenBy = ({ r, strict, quorum, field, keepTtl }) =>
   ({ r, strict, quorum, field, times: keepTtl });
+
+/*  The time-out of a request whose call has its turn already. */
+class TimeLeft {
+  constructor (ms) { this.ms = ms; }
+  valueOf () { return this.ms; }
+}
 
 /*  One call with its retries and failovers. */
 class Call {
@@ -130,7 +139,8 @@ class Call {
       deadline += heldUp;
       // A node that starts holds a request for most of the try. The call then goes on.
       const held = 2 * now() > time + until && now() < deadline - LEFT_MS;
-      if (reply && this.#take(reply, link, brief, held)) return reply;
+      if (reply && this.#take(reply, link, brief, held, { began: time, until })) return reply;
+      if (reply ? LATE.has(this.#status) : sent && link.silent) this.#turns.timedOut(time);
       if (denied) { // A new token may not have reached this node yet, so the others are tried.
         this.#status = "forbidden";
         this.#reason = "unknown_token";
@@ -143,7 +153,8 @@ class Call {
         this.#nodes.failed(link, reply ? `${this.#status}: ${this.#message}` : sent || silent ? "no answer" : "no connection");
         link = this.#nodes.next(link, asked, this.#homes);
       }
-      if (this.#inconclusive >= reach + this.#doubtful && !await this.#slowDown(deadline - margin)) break;
+      const spares = this.#shed > 0 && !this.#doubtful && this.#turns.isCrowded;
+      if ((spares || this.#inconclusive >= reach + this.#doubtful) && !await this.#slowDown(deadline - margin)) break;
     }
     throw this.#error(link);
   }
@@ -159,6 +170,7 @@ class Call {
   async #slowDown (deadline) {
     const ms = this.#shedMs * (1 + Math.random()) / 2; // jitter spreads the retries
     if (2 * this.#shed < this.#inconclusive || now() + ms >= deadline) return false;
+    this.#turns.crowd();
     await pause(ms);
     this.#shedMs = Math.min(2 * this.#shedMs, SHED_MS_MOST);
     this.#inconclusive = this.#shed = 0;
@@ -166,7 +178,7 @@ class Call {
   }
 
   /*  Returns whether the reply completes the call. Throws if it is a final error. */
-  #take (reply, link, brief, held) {
+  #take (reply, link, brief, held, { began, until }) {
     this.#turns.heard();
     this.#status = reply.status;
     this.#reason = reasonOf(reply);
@@ -181,7 +193,7 @@ class Call {
       if (isWhole(this.#request, reply)) {
         if (this.#request[KEEP]) link.keepTicket(this.#request.key, reply.ticket);
         this.#nodes.served(link);
-        this.#turns.served(weightOf(this.#request) + weightOf(reply));
+        this.#turns.served(weightOf(this.#request) + weightOf(reply), (now() - began) / (until - began));
         return true;
       }
       this.#status = "internal";
@@ -192,11 +204,11 @@ class Call {
     if (SETTLED.has(this.#status) || (this.#write && this.#status === "internal")) throw this.#error(link);
     if (this.#status === "overloaded") {
       this.#shed++;
-      this.#turns.shed();
+      this.#turns.shed(began);
     }
     if (held && this.#status === "unavailable") return false;
     // A time-out of a brief try does not count, so that the node gets a try of full length.
-    if (!brief || (this.#status !== "timeout" && this.#status !== "unknown")) this.#inconclusive++;
+    if (!brief || !LATE.has(this.#status)) this.#inconclusive++;
     return false;
   }
 
@@ -250,7 +262,7 @@ class Call {
 export class Client {
   #nodes;
   #timeout;
-  #turns = new Turns();
+  #turns;
 
   constructor (endpoints, options = {}, ...surplus) {
     checkClientOptions(options, surplus);
@@ -258,6 +270,7 @@ export class Client {
     const discovery = switchOf("discovery", options.discovery ?? process.env.CARTWHEEL_DISCOVERY !== "off");
     const { given, own, keys } = nodesOf(endpoints, options);
     this.#timeout = timeoutOf(timeout);
+    this.#turns = new Turns((options.queueTimeout ?? null) === null ? Infinity : timeoutOf(options.queueTimeout));
     this.#nodes = new Nodes(given, own, keys, switchOf("direct", direct), discovery, logger || null);
   }
 
@@ -268,31 +281,35 @@ export class Client {
   async set (key, value, options = {}, ...surplus) {
     checkOptions("set", options, surplus);
     const request = putRequest(key, value, options);
-    const left = this.#countdown(options);
-    const done = await this.#overwrite(key, seenBy(options), left,
-      (context) => this.#run({ ...request, context }, left()));
+    const done = await this.#inOneTurn(request, options, (left) => this.#overwrite(key, seenBy(options), left,
+      (context) => this.#run({ ...request, context }, left())));
     return replyOf({ ...done, values: [request.value] });
   }
 
   async remove (key, options = {}, ...surplus) {
     checkOptions("remove", options, surplus);
     const { field, ...whole } = deleteRequest(key, Buffer.alloc(0), options); // validates the arguments before the read
-    const left = this.#countdown(options);
-    const seen = requireOwner(await this.#look(key, { ...seenBy(options), timeout: options.timeout }));
-    const changes = field ? deletesOf(idsOf("field", [field]), seen) : [];
-    const part = changes.length > 1 ? { op: "write", changes } : changes[0] ?? (field && { field });
-    if (seen.found) await this.#run({ ...whole, ...part, context: seen.context }, left());
-    return seen.found;
+    return this.#inOneTurn(whole, options, async (left) => {
+      const seen = requireOwner(await this.#look(key, { ...seenBy(options), timeout: left() }));
+      const changes = field ? deletesOf(idsOf("field", [field]), seen) : [];
+      const part = changes.length > 1 ? { op: "write", changes } : changes[0] ?? (field && { field });
+      if (seen.found) await this.#run({ ...whole, ...part, context: seen.context }, left());
+      return seen.found;
+    });
   }
 
-  /*  Returns a function that gives the time left for the call's next request. */
-  #countdown ({ timeout }) {
-    const deadline = now() + this.#checked(timeout);
-    return () => {
-      const ms = deadline - now();
-      if (ms >= 1) return ms;
-      throw new CartwheelError("timeout", "the time limit passed before the write was sent; nothing was changed");
-    };
+  /*  Runs a call that reads and then makes this write. `run` gets a function that gives the time
+   *  left for the next request, and one that awaits the program's own code. */
+  #inOneTurn (write, { timeout }, run) {
+    const ms = this.#checked(timeout);
+    return this.#turns.hold({ sends: weightOf(write), reads: true, key: write.key, writes: true }, HOPELESS * ms, (turn) => {
+      const began = now();
+      return run(() => {
+        const left = began + turn.waited + ms - now();
+        if (left > 0) return new TimeLeft(Math.max(left, 1));
+        throw new CartwheelError("timeout", "the time limit passed before the write was sent; nothing was changed");
+      }, (result) => this.#turns.lend(turn, result));
+    });
   }
 
   /*  Reads, and calls `write` with the context. If other writers have filled the key with siblings
@@ -489,15 +506,19 @@ export class Client {
   }
 
   #change (key, choose, options) {
-    return change(key, choose, options, (request, ms) => this.#run(request, ms), this.#countdown(options));
+    return this.#inOneTurn(getRequest(key, {}), options, (left, lend) =>
+      change(key, (seen) => lend(choose(seen)), options, (request, ms) => this.#run(request, ms), left));
   }
 
   async update (key, merge, options = {}, ...surplus) {
     checkOptions("update", options, surplus);
     if (typeof merge !== "function") throw new CartwheelError("bad_request", `merge: a function of the siblings, not ${typeof merge}`);
-    putRequest(key, "", { ...options, context: null }); // validates the arguments before the read
+    const put = putRequest(key, "", { ...options, context: null }); // validates the arguments before the read
     if (flagOf("atomic", options.atomic ?? false)) return this.#change(key, (seen) => merge([...seen.values]), options);
-    const left = this.#countdown(options);
+    return this.#inOneTurn(put, options, (left, lend) => this.#merge(key, (values) => lend(merge(values)), options, left));
+  }
+
+  async #merge (key, merge, options, left) {
     let { floor, putId } = options;
     let wrote = null;
     // A put id belongs to one value, so only the first round uses the caller's.
@@ -533,6 +554,7 @@ export class Client {
   }
 
   #checked (timeout) {
+    if (timeout instanceof TimeLeft) return timeout;
     return timeout === undefined || timeout === null ? this.#timeout : timeoutOf(timeout);
   }
 
@@ -541,20 +563,12 @@ export class Client {
   }
 
   /*  Runs one request with all its tries. */
-  #call (request, timeout) { return new Call(this.#nodes, this.#turns, request, timeout).run(); }
+  #call (request, timeout) { return new Call(this.#nodes, this.#turns, request, Number(timeout)).run(); }
 
   /*  Waits for room in the window, then runs the request. */
-  async #send (request, timeout, run = () => this.#call(request, timeout)) {
-    const turn = { sends: weightOf(request), reads: request.op === "get" };
-    const wait = this.#turns.take(turn);
-    if (wait) await wait; // otherwise the request is sent synchronously
-    try {
-      if (this.#turns.isHopeless(turn, HOPELESS * timeout)) {
-        throw new CartwheelError("no_node", `no node answered any call for ${HOPELESS * timeout} ms, while this one waited for its turn; nothing was sent`);
-      }
-      return await run();
-    } finally {
-      this.#turns.end(turn);
-    }
+  #send (request, timeout, run = () => this.#call(request, timeout)) {
+    if (timeout instanceof TimeLeft) return run();
+    const turn = { sends: weightOf(request), reads: request.op === "get", key: request.key, writes: "key" in request && !READS.has(request.op) };
+    return this.#turns.hold(turn, HOPELESS * timeout, run);
   }
 }

@@ -1,26 +1,68 @@
-/*  turns.js - limits a client's calls in flight. Further calls wait in a FIFO queue.
+/*  turns.js - limits a client's calls in flight. Further calls wait in a queue.
  *
- *  The limit is by number, because a node sheds excess load, and by bytes, because large values
+ *  The limit is by number, with the rules of client/window.h, and by bytes, because large values
  *  share one connection. The size of a read's reply is estimated from recent calls.
+ *
+ *  Behind a standing backlog, each call would be late. So the newest call then goes first, unless
+ *  it would pass a call on its key, and one of the two writes.
  */
+import { CartwheelError } from "./error.js";
 import { now } from "./link.js";
 
 const IN_FLIGHT = 256;
 const IN_FLIGHT_FIRST = 128; // until the usual size of a call is known
+const IN_FLIGHT_MIN = 2; // after refusals
+const IN_FLIGHT_SLOW = 16; // after time-outs, which a slow disk causes at any number
 const IN_FLIGHT_BYTES = 4 * 2 ** 20; // may be exceeded by one call
 const LATELY = 16; // calls in the moving mean
-const GONE = 1024; // empty places that may remain at the front of the queue
+const GONE = 1024; // empty places that may remain at the front of a queue
+const STANDING_MS = 250; // A backlog stands if its oldest call has waited so long.
+const OLDEST_SHARE = 8; // It still gets one of so many turns.
+const QUIET_MS = 1000; // After so long without a reply, no call passes: the old ones are to fail.
+const DOWN_MS = 5000; // After so long without a reply, a time-out is no sign of load.
+const CROWDED_MS = 1000; // After a round of `overloaded`, one such refusal speaks for all nodes.
+
+/*  Waiting calls, in their order. One that has left is dropped when it reaches an end. */
+class Queue {
+  #items = [];
+  #first = 0; // shifting a long array would move all of it
+  writes = 0;
+
+  push (waiter) { this.#items.push(waiter); }
+
+  get oldest () {
+    while (this.#items[this.#first]?.left) this.#items[this.#first++] = undefined;
+    if (this.#first > GONE && 2 * this.#first > this.#items.length) {
+      this.#items.splice(0, this.#first);
+      this.#first = 0;
+    }
+    return this.#items[this.#first];
+  }
+
+  get newest () {
+    while (this.#items.at(-1)?.left) this.#items.pop();
+    return this.#items.at(-1);
+  }
+}
 
 export class Turns {
   #flying = 0;
   #bytes = 0;
-  #window = IN_FLIGHT_FIRST; // limit of calls in flight; shrinks when nodes shed load
+  #window = IN_FLIGHT_FIRST; // limit of calls in flight
+  #shrunkAt = -Infinity;
+  #crowdedUntil = 0;
   #usual = 0; // mean bytes of a call
-  #heardAt = 0; // when any node last replied
-  #waiting = [];
-  #first = 0; // index of the queue's head; shifting a long array would move all of it
+  #heardAt = -Infinity; // when any node last replied
+  #waiting = new Queue();
+  #byKey = new Map(); // a Queue for each key with waiting calls
+  #passes = 0;
+  #patience;
+  #timer = null;
 
-  get #hasRoom () { return this.#flying < this.#window && this.#bytes < IN_FLIGHT_BYTES; }
+  /*  A call that waits for `patience` ms fails. */
+  constructor (patience = Infinity) { this.#patience = patience; }
+
+  get #hasRoom () { return this.#flying + 1 <= this.#window && this.#bytes < IN_FLIGHT_BYTES; }
 
   #begin (turn) {
     turn.weight = turn.sends + (turn.reads ? this.#usual : 0);
@@ -28,41 +70,111 @@ export class Turns {
     this.#bytes += turn.weight;
   }
 
-  /*  Takes { sends: bytes, reads: whether the reply has values }. Returns a promise if the call
-   *  must wait. */
+  /*  Takes { sends: bytes, reads: whether the reply has values, key, writes }. Returns a promise
+   *  if the call must wait. If that is rejected, the call has no place to release. */
   take (turn) {
     turn.since = now();
-    if (this.#first === this.#waiting.length && this.#hasRoom) return this.#begin(turn);
-    return new Promise((resolve) => this.#waiting.push({ turn, resolve }));
+    if (this.#hasRoom && !this.#waiting.oldest) return this.#begin(turn);
+    return new Promise((resolve, reject) => {
+      const waiter = { turn, resolve, reject, name: turn.key?.toString("latin1") ?? "", left: false };
+      if (!this.#byKey.has(waiter.name)) this.#byKey.set(waiter.name, new Queue());
+      const others = this.#byKey.get(waiter.name);
+      others.push(waiter);
+      others.writes += Boolean(turn.writes);
+      this.#waiting.push(waiter);
+      if (this.#timer === null) this.#expire();
+    });
+  }
+
+  #remove (waiter) {
+    const others = this.#byKey.get(waiter.name);
+    waiter.left = true;
+    others.writes -= Boolean(waiter.turn.writes);
+    if (!others.oldest) this.#byKey.delete(waiter.name);
+  }
+
+  /*  Fails the calls that have waited too long. The calls in flight keep the process alive. */
+  #expire () {
+    this.#timer = null;
+    for (let waiter; this.#patience < Infinity && (waiter = this.#waiting.oldest);) {
+      const left = waiter.turn.since + this.#patience - now();
+      if (left > 0) {
+        this.#timer = setTimeout(() => this.#expire(), left).unref();
+        return;
+      }
+      this.#remove(waiter);
+      waiter.reject(new CartwheelError("overloaded", `the call waited ${this.#patience} ms for its turn; nothing was sent`));
+    }
+  }
+
+  #choose () {
+    const { oldest, newest } = this.#waiting;
+    const time = now();
+    if (time < oldest.turn.since + STANDING_MS || time > this.#heardAt + QUIET_MS || ++this.#passes % OLDEST_SHARE === 0) return oldest;
+    const others = this.#byKey.get(newest.name);
+    return others.writes > 0 ? others.oldest : newest;
   }
 
   /*  Releases a finished call's place. */
   end (turn) {
     this.#flying--;
     this.#bytes = this.#flying > 0 ? this.#bytes - turn.weight : 0;
-    while (this.#first < this.#waiting.length && this.#hasRoom) {
-      const next = this.#waiting[this.#first];
-      this.#waiting[this.#first++] = undefined;
+    while (this.#hasRoom && this.#waiting.oldest) {
+      const next = this.#choose();
+      this.#remove(next);
       this.#begin(next.turn);
       next.resolve();
     }
-    if (this.#first > GONE && 2 * this.#first > this.#waiting.length) {
-      this.#waiting.splice(0, this.#first);
-      this.#first = 0;
+  }
+
+  /*  Runs a call in its turn. It fails if no node has replied for `hopelessMs` while it waited. */
+  async hold (turn, hopelessMs, run) {
+    const wait = this.take(turn);
+    if (wait) await wait; // otherwise the request is sent synchronously
+    turn.waited = 0;
+    try {
+      if (now() >= Math.max(turn.since, this.#heardAt) + hopelessMs) {
+        throw new CartwheelError("no_node", `no node answered any call for ${hopelessMs} ms, while this one waited for its turn; nothing was sent`);
+      }
+      return await run(turn);
+    } finally {
+      if (turn.weight !== null) this.end(turn);
     }
   }
 
-  /*  Whether no node has replied to any call for `ms` while this call waited. */
-  isHopeless (turn, ms) { return now() >= Math.max(turn.since, this.#heardAt) + ms; }
+  /*  Awaits the result of the program's code. That may make calls itself, so the place is released
+   *  meanwhile. The wait for a new one is added to `turn.waited`. */
+  async lend (turn, result) {
+    if (typeof result?.then !== "function") return result;
+    this.end(turn);
+    turn.weight = null;
+    const value = await result;
+    await this.take(turn);
+    turn.waited += now() - turn.since;
+    return value;
+  }
 
   heard () { this.#heardAt = now(); }
 
-  /*  Records a successful call, and the bytes of its request and reply. */
-  served (bytes) {
+  /*  Records a successful try: the bytes of its request and reply, and the share of its time that
+   *  it has used. */
+  served (bytes, share = 0) {
     this.#usual += (bytes - this.#usual) / LATELY;
-    this.#window = Math.min(this.#window + 1, IN_FLIGHT);
+    const step = share <= 1 / 4 ? 1 : share <= 1 / 2 ? 1 / 8 : 0;
+    this.#window = Math.min(this.#window + Math.max(step, 1 / this.#window), IN_FLIGHT);
   }
 
-  /*  Halves the window after a node has shed load. */
-  shed () { this.#window = Math.max(1, Math.min(this.#window, this.#flying) >> 1); }
+  /*  Halves the window after a node has shed a try, once for each round trip. */
+  shed (beganAt = now(), min = IN_FLIGHT_MIN) {
+    if (beganAt < this.#shrunkAt) return;
+    this.#window = Math.min(this.#window, Math.max(Math.min(this.#window, this.#flying) / 2, min));
+    this.#shrunkAt = now();
+  }
+
+  timedOut (beganAt) { if (now() < this.#heardAt + DOWN_MS) this.shed(beganAt, IN_FLIGHT_SLOW); }
+
+  /*  Records that most nodes have shed a call. */
+  crowd () { if (!this.isCrowded) this.#crowdedUntil = now() + CROWDED_MS; }
+
+  get isCrowded () { return now() < this.#crowdedUntil; }
 }

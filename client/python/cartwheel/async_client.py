@@ -10,7 +10,7 @@ import zmq
 
 from . import short
 from .arguments import (Add, Bytes, Change, Delete, Get, Put, Quorum, Request, expire_request,
-                        persist_request, to_bytes, write_request)
+                        persist_request, seconds, to_bytes, write_request)
 from .atomic import create
 from .base import TIMEOUT, Base
 from .calls import CartwheelError, Merge, Reply, Steps, T, add, write
@@ -22,12 +22,15 @@ from .link import Map
 class AsyncClient(Base):
     """A client for asyncio. It has the calls of Client, as coroutines that may run concurrently.
 
-    It belongs to the event loop in which it is made, or else to that of its first call."""
+    It belongs to the event loop in which it is made, or else to that of its first call.
+
+    While the cluster is busy, calls wait for their turn, and `timeout` begins with it. With
+    `queue_timeout`, a call that has waited so many seconds raises `overloaded` instead."""
 
     def __init__(self, *endpoints: Endpoints, timeout: float = TIMEOUT, direct: bool = False,
                  certificate: Optional[str] = None, server_keys: Sequence[str] = (),
                  context: Optional["zmq.Context[Any]"] = None, discovery: Optional[bool] = None,
-                 token: Optional[str] = None) -> None:
+                 token: Optional[str] = None, queue_timeout: Optional[float] = None) -> None:
         self._loop: Optional[asyncio.AbstractEventLoop] = None
         with contextlib.suppress(RuntimeError):  # a server may import a module before its loop runs
             self._loop = asyncio.get_running_loop()
@@ -37,6 +40,8 @@ class AsyncClient(Base):
                          lambda fd: self._own_loop().add_reader(fd, self._step),
                          lambda fd: self._own_loop().remove_reader(fd))
         self._nodes.insist = True
+        if queue_timeout is not None:
+            self._engine.queue_timeout = seconds(queue_timeout)
 
     async def set(self, key: Bytes, value: Bytes, *, ttl: Optional[int] = None,
                   r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
@@ -45,26 +50,26 @@ class AsyncClient(Base):
         put = Put(key, value, None, None, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl,
                   quorum=quorum)
         get = Get(key, None, r, strict, field=field, quorum=quorum)
-        return await self._run(self._set(get, put, timeout))
+        return await self._run(self._set(get, put, timeout), key, writes=True)
 
     async def remove(self, key: Bytes, *, r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
                      timeout: Optional[float] = None, field: Optional[Bytes] = None,
                      quorum: Quorum = "local") -> bool:
         get = Get(key, None, r, strict, field=field, quorum=quorum)
         delete = Delete(key, b"", w, strict, field=field, quorum=quorum)
-        return await self._run(self._remove(get, delete, timeout))
+        return await self._run(self._remove(get, delete, timeout), key, writes=True)
 
     async def exists(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
                      field: Optional[Bytes] = None, quorum: Quorum = "local") -> bool:
         get = Get(key, None, r, strict, field=field, quorum=quorum)
-        return await self._run(self._exists(get, timeout))
+        return await self._run(self._exists(get, timeout), key)
 
     async def get_fields(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
                          timeout: Optional[float] = None,
                          newest: bool = False, quorum: Quorum = "local",
                          sum: bool = False) -> Dict[bytes, bytes]:
         get = Get(key, None, r, strict, newest=newest, quorum=quorum, sum=sum)
-        return await self._run(read_mapping(self._nodes, get, self._seconds(timeout)))
+        return await self._run(read_mapping(self._nodes, get, self._seconds(timeout)), key)
 
     async def set_fields(self, key: Bytes, fields: FieldMapping, *, ttl: Optional[int] = None,
                          r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
@@ -72,48 +77,48 @@ class AsyncClient(Base):
         get = Get(key, None, r, strict, quorum=quorum)
         put = Put(key, b"", w=w, strict=strict, ttl=ttl, quorum=quorum)
         steps = write_mapping(self._nodes, get, put, fields, self._seconds(timeout))
-        await self._run(steps)
+        await self._run(steps, key, writes=True)
 
     async def members(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
                       timeout: Optional[float] = None, quorum: Quorum = "local") -> Set[bytes]:
         get = Get(key, None, r, strict, quorum=quorum)
         steps = read_set(self._nodes, get, self._seconds(timeout))
-        return await self._run(steps)
+        return await self._run(steps, key)
 
     async def add_members(self, key: Bytes, members: Iterable[Bytes], *, ttl: Optional[int] = None,
                           w: Optional[int] = None, strict: bool = False,
                           timeout: Optional[float] = None, quorum: Quorum = "local") -> None:
         put = Put(key, b"", w=w, strict=strict, ttl=ttl, quorum=quorum)
         steps = write_set(self._nodes, put, members, self._seconds(timeout))
-        await self._run(steps)
+        await self._run(steps, key, writes=True)
 
     async def remove_fields(self, key: Bytes, fields: Iterable[Bytes], *, r: Optional[int] = None,
                             w: Optional[int] = None, strict: bool = False,
                             timeout: Optional[float] = None, quorum: Quorum = "local") -> int:
         steps = self._remove_names(key, names_of(fields, "fields"), r, w, strict, quorum, timeout)
-        return await self._run(steps)
+        return await self._run(steps, key, writes=True)
 
     async def remove_members(self, key: Bytes, members: Iterable[Bytes], *, r: Optional[int] = None,
                              w: Optional[int] = None, strict: bool = False,
                              timeout: Optional[float] = None, quorum: Quorum = "local") -> int:
         steps = self._remove_names(key, members_of(members), r, w, strict, quorum, timeout)
-        return await self._run(steps)
+        return await self._run(steps, key, writes=True)
 
     async def expire(self, key: Bytes, seconds: int, *, w: Optional[int] = None, strict: bool = False,
                      timeout: Optional[float] = None, quorum: Quorum = "local") -> bool:
         request = expire_request(key, seconds, w, strict, quorum)
-        return await self._run(self._begin(short.set_end, request, timeout))
+        return await self._run(self._begin(short.set_end, request, timeout), key, writes=True)
 
     async def persist(self, key: Bytes, *, w: Optional[int] = None, strict: bool = False,
                       timeout: Optional[float] = None, quorum: Quorum = "local") -> bool:
         request = persist_request(key, w, strict, quorum)
-        return await self._run(self._begin(short.set_end, request, timeout))
+        return await self._run(self._begin(short.set_end, request, timeout), key, writes=True)
 
     async def ttl(self, key: Bytes, *, field: Optional[Bytes] = None, r: Optional[int] = None,
                   strict: bool = False, timeout: Optional[float] = None,
                   quorum: Quorum = "local") -> Optional[float]:
         request = Get(key, None, r, strict, field=field, quorum=quorum).request()
-        return await self._run(self._begin(short.time_left, request, timeout))
+        return await self._run(self._begin(short.time_left, request, timeout), key)
 
     async def keys(self, prefix: Bytes = b"", *, timeout: Optional[float] = None) -> AsyncIterator[bytes]:
         start, patience = to_bytes(prefix, "prefix"), self._seconds(timeout)
@@ -130,7 +135,7 @@ class AsyncClient(Base):
                   newest: bool = False, quorum: Quorum = "local", decided: bool = False,
                   sum: bool = False) -> Reply:
         get = Get(key, floor, r, strict, explain, field, fields, times, newest, quorum, decided, sum)
-        return await self._run(self._one(get, timeout))
+        return await self._run(self._one(get, timeout), key)
 
     async def put(self, key: Bytes, value: Bytes, context: Optional[bytes] = None, *,
                   put_id: Optional[bytes] = None, w: Optional[int] = None, strict: bool = False,
@@ -140,7 +145,7 @@ class AsyncClient(Base):
                   if_unchanged: Optional[bytes] = None, again: bool = False) -> Reply:
         put = Put(key, value, context, put_id, w, strict, explain, ttl, field, keep_ttl, quorum,
                   if_unchanged, again)
-        return await self._run(self._one(put, timeout))
+        return await self._run(self._one(put, timeout), key, writes=True)
 
     async def delete(self, key: Bytes, context: Optional[bytes] = None, *,
                      w: Optional[int] = None, strict: bool = False,
@@ -149,13 +154,13 @@ class AsyncClient(Base):
                      if_unchanged: Optional[bytes] = None, again: bool = False) -> Reply:
         delete = Delete(key, context, w, strict, explain, put_id, field, quorum,
                         if_unchanged, again)
-        return await self._run(self._one(delete, timeout))
+        return await self._run(self._one(delete, timeout), key, writes=True)
 
     async def add(self, key: Bytes, amount: int = 1, *, field: Optional[Bytes] = None,
                   w: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
                   ttl: Optional[int] = None, quorum: Quorum = "local") -> int:
         request = Add(key, amount, field, w, strict, ttl, quorum=quorum).request()
-        return await self._run(self._begin(add, request, timeout))
+        return await self._run(self._begin(add, request, timeout), key, writes=True)
 
     async def write(self, key: Bytes, changes: Iterable[Change], context: Optional[bytes] = None, *,
                     ttl: Optional[int] = None, persist: bool = False, keep_ttl: bool = False,
@@ -164,13 +169,13 @@ class AsyncClient(Base):
                     if_unchanged: Optional[bytes] = None, again: bool = False) -> Reply:
         request = write_request(key, changes, context, ttl, persist, keep_ttl, put_id, w, strict,
                                 quorum, if_unchanged, again)
-        return await self._run(self._begin(write, request, timeout))
+        return await self._run(self._begin(write, request, timeout), key, writes=True)
 
     async def create(self, key: Bytes, value: Bytes, *, ttl: Optional[int] = None,
                      field: Optional[Bytes] = None,
                      timeout: Optional[float] = None) -> Optional[Reply]:
         request = Put(key, value, ttl=ttl, field=field).request()
-        return await self._run(self._begin(create, request, timeout))
+        return await self._run(self._begin(create, request, timeout), key, writes=True)
 
     async def update(self, key: Bytes, merge: Merge, *, floor: Optional[bytes] = None,
                      put_id: Optional[bytes] = None, r: Optional[int] = None,
@@ -180,12 +185,13 @@ class AsyncClient(Base):
         get = Get(key, floor, r, strict, field=field, quorum=quorum)
         put = Put(key, b"", None, put_id, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl,
                   quorum=quorum)
-        return await self._run(self._update(get, put, merge, atomic, timeout))
+        return await self._run(self._update(get, put, merge, atomic, timeout), key, writes=True)
 
     async def many(self, requests: Iterable[Request], *, timeout: Optional[float] = None) -> List[Union[Reply, CartwheelError]]:
         """Like Client.many, but `timeout` applies to each call, from when it leaves the queue."""
-        calls = [self._one(one, timeout) for one in requests]  # validates all before any starts
-        ends = await asyncio.gather(*[self._run(one) for one in calls], return_exceptions=True)
+        calls = [(self._one(one, timeout), one) for one in requests]  # validates all before any starts
+        ends = await asyncio.gather(*[self._run(steps, one.key, not isinstance(one, Get)) for steps, one in calls],
+                                    return_exceptions=True)
         for end in ends:
             if not isinstance(end, (Reply, CartwheelError)):
                 raise end
@@ -209,7 +215,7 @@ class AsyncClient(Base):
         self._loop = self._loop or asyncio.get_running_loop()
         return self._loop
 
-    async def _run(self, steps: Steps[T]) -> T:
+    async def _run(self, steps: Steps[T], key: Bytes = b"", writes: bool = False) -> T:
         loop = self._own_loop()
         if asyncio.get_running_loop() is not loop:
             raise RuntimeError("an AsyncClient works in the event loop, and the process, that it was made in: make another one here")
@@ -222,7 +228,7 @@ class AsyncClient(Base):
                 future.set_exception(error)
             else:
                 future.set_result(result)
-        flight = self._engine.begin(steps, done)
+        flight = self._engine.begin(steps, done, to_bytes(key, "key"), writes)
         try:
             self._step()
             return await future

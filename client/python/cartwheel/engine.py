@@ -11,18 +11,17 @@ import heapq
 import itertools
 import math
 import time
-from collections import deque
-from typing import Any, Callable, Deque, Dict, List, Optional, Set, Tuple
+from typing import Any, Callable, Dict, List, Optional, Set, Tuple
 
 import zmq
 
-from .calls import Steps
+from .calls import CartwheelError, Steps
 from .diagnosis import DELAY
 from .link import Answer, Link, Own, Try, lacks_descriptors
 from .nodes import Nodes
+from .turns import Place, Turns
 
-IN_FLIGHT = 256     # limit of calls in flight; the others wait in a queue
-IN_FLIGHT_BYTES = 4 << 20  # limit of the bytes of their values
+IN_FLIGHT_BYTES = 4 << 20  # limit of the bytes of the values in flight
 PASSES = 64         # limit of passes in one step, so that a flood cannot delay time-outs
 RING_SECONDS = 2.0  # time-out of a ring request
 
@@ -57,21 +56,27 @@ class Engine:
         self.renewals = 0
         self._watch, self._unwatch = watch, unwatch
         self._links: Dict[Link, None] = {}  # those with a socket
-        self._waiting: Deque[Flight] = deque()
+        self.queue_timeout = math.inf  # seconds that a call may wait for its turn
+        self._turns: Turns[Flight] = Turns()
         self._flying: Set[Flight] = set()
         self._bytes = 0  # bytes of the calls in _flying
         self._times: List[Tuple[float, int, Try, bytes]] = []
         self._order = itertools.count()
 
-    def begin(self, steps: Steps[Any], done: Done) -> Flight:
+    def begin(self, steps: Steps[Any], done: Done, key: bytes = b"", writes: bool = False) -> Flight:
+        """Starts a call, or lets it wait. `key` and `writes` say which calls it must not pass."""
         flight = Flight(steps, done)
-        self._waiting.append(flight)
-        self._take_off()
+        if self.has_room() and not self._turns:
+            self._flying.add(flight)
+            self._resume(flight, None)
+        else:
+            self._turns.add(flight, Place(time.monotonic(), key, writes))
+            self._take_off()
         return flight
 
     def has_room(self) -> bool:
         """Whether a new call would be sent at once."""
-        return len(self._flying) < IN_FLIGHT and self._bytes < IN_FLIGHT_BYTES
+        return len(self._flying) + 1 <= self._turns.window and self._bytes < IN_FLIGHT_BYTES
 
     def cancel(self, flight: Flight) -> None:
         """Abandons a call. A node may still execute a request that was sent."""
@@ -89,7 +94,8 @@ class Engine:
                 busy = any([self._look(link) for link in list(self._links)])
         busy |= self._expire()  # after reading, so that a received reply never times out
         busy |= self._take_off()
-        return 0.0 if busy else self._times[0][0] if self._times else None
+        due = min(self._times[0][0] if self._times else math.inf, self._turns.since() + self.queue_timeout)
+        return 0.0 if busy else due if due < math.inf else None
 
     def close(self) -> None:
         """Closes all connections permanently, and ends all calls."""
@@ -118,7 +124,7 @@ class Engine:
         if forked:
             self._context = None
         self._links, self._times = {}, []
-        self._waiting, self._flying, self._bytes = deque(), set(), 0
+        self._turns, self._flying, self._bytes = Turns(), set(), 0
         self.nodes.renew()
 
     # ---- calls ----
@@ -126,12 +132,17 @@ class Engine:
     def _take_off(self) -> bool:
         """Starts queued calls while there is room. Returns whether it started any."""
         began = False
-        while self._waiting and self.has_room():
-            flight = self._waiting.popleft()
-            if not flight.ended:
-                self._flying.add(flight)
-                self._resume(flight, None)
-                began = True
+        while self._turns and self.has_room():
+            flight = self._turns.pop(time.monotonic())
+            self._flying.add(flight)
+            self._resume(flight, None)
+            began = True
+        late = self._turns.oldest()
+        while late is not None and time.monotonic() >= self._turns.since() + self.queue_timeout:
+            late.steps.close()
+            self._end(late, None, CartwheelError(
+                "overloaded", "the call waited %g s for its turn; nothing was sent" % self.queue_timeout))
+            late = self._turns.oldest()
         return began
 
     def _resume(self, flight: Flight, answer: Optional[Answer]) -> None:
@@ -159,6 +170,7 @@ class Engine:
 
     def _end(self, flight: Flight, result: Any, error: Optional[BaseException]) -> None:
         flight.ended = True
+        self._turns.remove(flight)
         if flight in self._flying:
             self._flying.remove(flight)
             self._bytes -= flight.weight
@@ -215,6 +227,11 @@ class Engine:
         if attempt.flight.attempt is attempt:
             self._resume(attempt.flight, answer)
 
+    def _measure(self, attempt: Try, status: object) -> None:
+        """Lets the window follow a try of concurrent calls. many.py has a window of its own."""
+        if self.nodes.insist and attempt.flight in self._flying:
+            self._turns.take(status, attempt.sent_ms / 1000, attempt.until, time.monotonic(), len(self._flying))
+
     def _look(self, link: Link) -> bool:
         """Receives replies and sends waiting tries. Returns whether anything happened."""
         events = link.events()
@@ -231,6 +248,7 @@ class Engine:
                 link.heard = time.monotonic()
                 link.window += 1
                 link.silent, link.diagnosis = False, None
+                self._measure(found[0], found[1].get("status", ""))
                 self._answer(found[0], Answer(found[1]))
             return True
         if link.waiting and link.has_room():
@@ -266,6 +284,8 @@ class Engine:
             if live:
                 sent = self._forget(attempt)
                 attempt.link.silent |= sent
+                if sent:
+                    self._measure(attempt, None)
                 self._answer(attempt, Answer(sent=sent))
                 return True
         return False

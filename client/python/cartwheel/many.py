@@ -15,8 +15,9 @@ from typing import Callable, Deque, Dict, List, Optional, Union
 
 from .calls import (CONNECT, LARGE, RETRY, SHARES, TRY, Call, CartwheelError, Reply, Steps,
                     ticket_request, to_reply, unknown_add, value_limit)
-from .engine import IN_FLIGHT, Engine, Flight
+from .engine import Engine, Flight
 from .link import Answer, Link, Map, Try
+from .turns import IN_FLIGHT
 
 PAUSE = 0.02       # seconds after a round of all nodes that completed no call; it doubles
 PAUSE_MOST = 0.5   # the longest such pause

@@ -124,3 +124,17 @@ test("create writes only where nothing is", async () => {
   assert.equal(`${(await run(create, [found([], FIRST), { ...STORED, ...SECOND }])).end.value}`, "v");
   for (const reply of [found(["a"], FIRST), found([], { ...FIRST, has_fields: true })]) assert.ok(!(await run(create, [reply])).end);
 });
+
+test("no set of a batch fails for its wait in the queue", async (t) => {
+  let time = 0;
+  t.mock.method(performance, "now", () => time);
+  const slow = { ...found(), ...STORED, values: [bytes("old")], get status () { time += 50; return "ok"; } };
+  const sets = (client) => Promise.all(Array.from({ length: 400 }, (_, index) => client.set(`k${index}`, "v")));
+  assert.equal((await run(sets, Array(800).fill(slow))).status, "ok");
+  assert.ok(time > 120000);
+});
+
+test("a merge may make calls, however many updates run", async () => {
+  const updates = (client) => Promise.all(Array.from({ length: 300 }, () => client.update("k", () => get(client).then(() => null))));
+  assert.equal((await run(updates, Array(600).fill(found()))).status, "ok");
+});

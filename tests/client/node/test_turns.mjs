@@ -38,3 +38,52 @@ test("waiting calls begin in their order", async () => {
     assert.deepEqual(begun, wanted);
   }
 });
+
+/*  Returns the order in which calls begin after this wait. One that writes has its key in upper case. */
+async function order (t, calls, waitMs) {
+  let time = 0;
+  const clock = t.mock.method(performance, "now", () => time);
+  const [turns, begun] = [new Turns(), []];
+  const first = { sends: 2 ** 22 };
+  turns.take(first);
+  const ends = calls.map((name) => turns.hold(
+    { ...first, key: Buffer.from(name[0].toLowerCase()), writes: name[0] < "a" }, Infinity, () => begun.push(name)));
+  time = waitMs;
+  turns.heard();
+  turns.end(first);
+  await Promise.all(ends);
+  clock.mock.restore();
+  return begun;
+}
+
+test("new calls pass a standing backlog, but on one key only reads pass each other", async (t) => {
+  assert.deepEqual(await order(t, [..."abc"], 200), [..."abc"]);
+  assert.deepEqual(await order(t, [..."abcdefghij"], 300), [..."jihgfedacb"]);
+  assert.deepEqual(await order(t, ["a1", "a2", "a3"], 300), ["a3", "a2", "a1"]);
+  assert.deepEqual(await order(t, ["b", "a1", "A2", "A3", "a4"], 300), ["a1", "A2", "A3", "a4", "b"]);
+});
+
+test("the failures of one round trip count once, and time-outs leave more room", (t) => {
+  let time = 0;
+  t.mock.method(performance, "now", () => time);
+  for (const [fail, rounds, count] of [["shed", 1, 64], ["shed", 9, 2], ["timedOut", 9, 16]]) {
+    const turns = new Turns();
+    const flying = Array.from({ length: 128 }, () => ({ sends: 0 }));
+    flying.forEach((turn) => turns.take(turn));
+    turns.heard();
+    for (let round = 0; round < rounds; round++) {
+      const began = time++;
+      flying.forEach(() => turns[fail](began));
+    }
+    flying.forEach((turn) => turns.end(turn));
+    assert.equal(fill(turns), count);
+  }
+});
+
+test("with a patience, a call that waits too long is never begun", async () => {
+  const turns = new Turns(1);
+  const alive = setInterval(() => {}, 1000);
+  turns.take({ sends: 2 ** 22 });
+  await assert.rejects(turns.hold({ sends: 0 }, Infinity, assert.fail), { status: "overloaded" });
+  clearInterval(alive);
+});

@@ -1,0 +1,56 @@
+"""test_turns.py - how many calls are in flight, and in which order the others follow."""
+import asyncio
+import socket
+import unittest
+
+import cartwheel
+import scripted
+from cartwheel.calls import about_key
+from cartwheel.turns import Place, Turns
+
+
+def order(calls, now):
+    """A call is named by its key, and writes if that is in upper case."""
+    turns = Turns()
+    turns.take("ok", now, now + 1, now, 1)
+    for call in calls:
+        turns.add(call, Place(0, call[0].lower().encode(), call[0].isupper()))
+    return [turns.pop(now) for _ in calls]
+
+
+class Queue(unittest.TestCase):
+    def test_calls_keep_their_order_until_a_backlog_stands(self):
+        self.assertEqual(order("abc", 0.2), list("abc"))
+        self.assertEqual(order("abcdefghij", 0.3), list("jihgfedacb"))
+
+    def test_on_one_key_only_reads_pass_each_other(self):
+        self.assertEqual(order(["a1", "a2", "a3"], 1), ["a3", "a2", "a1"])
+        self.assertEqual(order(["b", "a1", "A2", "A3", "a4"], 1), ["a1", "A2", "A3", "a4", "b"])
+
+    def test_only_the_option_fails_a_call_for_waiting(self):
+        unused = self.enterContext(socket.socket())
+        unused.bind(("127.0.0.1", 0))
+
+        async def ends(**options):
+            async with cartwheel.AsyncClient("%s:%d" % unused.getsockname(), timeout=0.5, **options) as client:
+                errors = await asyncio.gather(*[client.get("k") for _ in range(260)], return_exceptions=True)
+            return [error.status for error in errors]
+        self.assertEqual(asyncio.run(ends()), ["no_node"] * 260)
+        self.assertEqual(asyncio.run(ends(queue_timeout=0.001))[255:], ["no_node"] + ["overloaded"] * 4)
+
+
+class Window(unittest.TestCase):
+    def test_each_round_trip_with_failures_halves_it(self):
+        turns, sizes = Turns(), []
+        for now, status in enumerate(["timeout", None, "unknown", "timeout", "overloaded", "unavailable", "ok"]):
+            for _ in range(3):
+                turns.take(status, now, now + 1, now + 0.1, 100)
+            sizes.append(turns.window)
+        self.assertEqual(sizes, [50, 25, 16, 16, 8, 8, 11])
+
+    def test_after_a_round_of_refusals_one_speaks_for_all_nodes(self):
+        nodes = scripted.new_nodes(3)
+        for tries in 3, 1:
+            steps = about_key(nodes, {"op": "get", "key": b"k"}, scripted.TIMEOUT)
+            self.assertEqual(scripted.Run(nodes, steps, [scripted.refusal("overloaded")] * tries).status, "overloaded")
+            nodes.crowded += 60  # The test may be held up.
