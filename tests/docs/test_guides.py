@@ -111,6 +111,15 @@ class Guides(Reader):
         with unittest.mock.patch.dict(os.environ, PATH=folder + ":" + os.environ["PATH"]):
             self.follow("docs/redis/redis-move.md", "{ stop_relay; kill $(jobs -p); } 2>/dev/null || true; cartwheel-cluster stop ~/shop")
 
+    def test_redis_move_stops_after_a_failed_step(self):
+        """A reader's shell has no `set -e`. Here the folder of the first step is taken."""
+        os.mkdir(os.path.join(self.folder, "shop"))
+        script = self.moved("".join(text for text, _ in blocks("docs/redis/redis-move.md")))
+        done = subprocess.run(["bash", "-c", script + "jobs"], cwd=self.clone, capture_output=True, text=True, timeout=SECONDS,
+                              env={**os.environ, "HOME": self.folder})
+        self.assertEqual(done.stdout, "")
+        self.assertEqual(set(done.stderr.splitlines()[1:]), {"step %d has not succeeded" % step for step in range(6)})
+
     def test_regions(self):
         self.follow("docs/operate/regions.md")
 

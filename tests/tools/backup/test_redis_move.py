@@ -196,7 +196,7 @@ class Races(Sides):
         self.cluster("MSET", "k", "ours", "other", 1)
         self.tap.before[encode(["MULTI"])] = lambda: self.redis("SET", "k", "theirs")
         said = Ran(*self.words("export", "--replace"))
-        self.assertEqual(self.redis("MGET", "k", "other"), [b"theirs", b"1"], "against the model")
+        self.assertTrue(self.redis("MGET", "k", "other") == [b"theirs", b"1"], "against the model: %s" % said)
         self.assertTrue(said.status == REFUSED and '"k": another client' in said.err, said)
 
     def test_a_delete_behind_the_export(self):
@@ -469,11 +469,16 @@ class SharedRedis(Sides):
         value = b"v" * 300000
         for i in range(20):
             self.redis.pipeline([("SET", i, value, "EX", 900), ("HSET", "h%d" % i, "small", 1, "large", value)])
+        for first in range(0, 1000, 100):
+            self.redis("HSET", "wide", *(word for i in range(first, first + 100) for word in (i, value[:3500])))
+            self.redis("SADD", "long", *(b"%d" % i + value[:3500] for i in range(first, first + 100)))
+        self.redis("ZADD", "ranks", *(word for i in range(9000) for word in (i / 8, "%100d" % i)))
         self.redis("CONFIG", "SET", "maxmemory-policy", "volatile-lru", "maxmemory", int(self.figure("used_memory")) + (2 << 20))
-        self.once("import")
+        self.assertIn("imported 42 keys, skipped 1 key", self.once("import", status=REFUSED))
         self.redis("ACL", "SETUSER", "default", "-memory")
-        self.assertIn("both sides are equal: 40 keys", self.once("import", "--verify"))
+        self.assertIn("both sides are equal: 42 keys", self.once("import", "--verify", "--exclude", "long"))
         self.assertEqual(self.figure("evicted_keys"), "0")
+        self.assertEqual((self.cluster("HLEN", "wide"), self.cluster("ZCARD", "ranks"), self.cluster("ZSCORE", "ranks", "%100d" % 4)), (1000, 9000, b"0.5"))
 
     def test_an_expiry_beyond_ten_years(self):
         self.redis("SET", "k", 1, "EX", 2 ** 31 - 1)

@@ -41,6 +41,7 @@ redis_info_t redis_info_read (const char *text)
                          .counts_memory = strstr (text, "\nused_memory:") != NULL,
                          .counts_field_expiry = strstr (text, ",subexpiry=") ||
                                                 strstr (text, ",keys_with_volatile_items="),
+                         .may_evict = !strstr (text, "\nmaxmemory:0\r"),
                          .replicas = s_number (text, "\nconnected_slaves:"),
                          .evicted = s_number (text, "\nevicted_keys:"),
                          .era = hash_bytes (bytes_view (run, strcspn (run, "\r\n"))) +

@@ -14,6 +14,7 @@ typedef struct {
     bool is_replica;
     bool counts_memory;       /* Such a server has MEMORY USAGE, unless that is forbidden. */
     bool counts_field_expiry; /* Such a server has HPTTL, unless that is forbidden. */
+    bool may_evict;           /* It does not say that it has no limit on its memory. */
     uint64_t replicas;
     uint64_t evicted; /* the number of keys since its start */
     uint64_t era; /* changes with each restart, flush and SWAPDB, if the reply is to `INFO all` */

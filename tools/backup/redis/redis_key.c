@@ -227,6 +227,19 @@ static int s_by_field (const void *one, const void *other)
     return bytes_compare (((const entry_t *) one)->field, ((const entry_t *) other)->field);
 }
 
+void redis_key_remove_twins (redis_key_t *self)
+{
+    entry_t *items = self->entries.items;
+    entries_t unique = {0};
+    if (self->entries.count > 1)
+        qsort (items, self->entries.count, sizeof *items, s_by_field);
+    for (size_t i = 0; i < self->entries.count; i++)
+        if (i == 0 || !bytes_equal (items[i - 1].field, items[i].field))
+            entries_add (&unique, &items[i]);
+    entries_clear (&self->entries);
+    self->entries = unique;
+}
+
 const char *redis_key_compare (redis_key_t *redis, redis_key_t *cluster, uint64_t now_ms)
 {
     static const char values[] = "the values differ";

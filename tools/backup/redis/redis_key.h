@@ -42,7 +42,7 @@ typedef struct {
     uint64_t bytes;    /* that it takes there, roughly; 0: unknown */
     uint64_t parts;    /* the number of its fields or members there */
     uint64_t state;    /* the digest of its versions, if it is from the cluster */
-    const struct redis_source_type *type; /* while it is being read from Redis */
+    const struct redis_source_type *type; /* if Redis has it, and it can move */
 } redis_key_t;
 
 typedef struct {
@@ -71,6 +71,8 @@ bytes_t redis_key_label (const redis_key_t *self, uint8_t room[REDIS_KEY_LABEL_B
 entry_t *redis_key_add (redis_key_t *self, bytes_t field, bytes_t value);
 /*  Appends the entry that keeps the tail of a long name, if the key has other entries. */
 void redis_key_add_tail (redis_key_t *self);
+/*  Sorts the entries, and keeps one of each field. */
+void redis_key_remove_twins (redis_key_t *self);
 /*  Gives an empty key what the gateway shows of this state, or a refusal. Completes a long name. */
 void redis_key_take_state (redis_key_t *self, const whole_key_t *read);
 

@@ -138,17 +138,17 @@ command_exit_t redis_look_run (redis_move_t *move)
     key_census_t census = {0};
     redis_page_t page = {0};
     uint64_t moving = 0, staying = 0;
-    move->redis.measures_all = true;
+    move->redis.only_looks = true;
     redis_move_begin_progress (move, "reading Redis");
     while (redis_source_next (move->source, &page)) {
         for (size_t i = 0; i < page.count; i++) {
             const redis_key_t *key = &page.keys[i];
-            bool stays = key->refusal && !key->changing;
-            if (stays || key->entries.count > 0)
+            bool stays = key->refusal && !key->changing, moves = key->type != NULL;
+            if (stays || moves)
                 key_census_count (&census, key);
             if (stays)
                 key_census_keep (&census, key, key->refusal);
-            moving += key->entries.count > 0;
+            moving += moves;
             staying += stays;
         }
         redis_move_show_progress (move, page.count);

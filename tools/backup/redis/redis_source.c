@@ -14,18 +14,20 @@
 #define PROMPT_MS 300u           /* Expiry times whose replies take longer are asked again, ... */
 #define TRIES_COUNT 3u           /* ... this often in all. */
 #define BATCH_BYTES (256u << 10) /* of the replies that are asked for together */
+#define WHOLE_BYTES (1u << 20)   /* A larger key is read in pieces, ... */
+#define PIECE_COUNT 16u          /* ... and so is one of unknown size with more parts. */
 #define PART_BYTES 1024u /* A field or member takes less than this in Redis, without its value. */
 
 /*  By redis_kind_t. */
 static const struct redis_source_type {
-    const char *measure, *read;
+    const char *measure, *read, *scan;
     const char *part; /* what it consists of; NULL for a string */
     redis_layout_kind_t kind;
 } s_types[] = {
-    {"STRLEN", "GET", NULL, REDIS_LAYOUT_FOREIGN},
-    {"HLEN", "HGETALL", "field", REDIS_LAYOUT_HASH},
-    {"SCARD", "SMEMBERS", "member", REDIS_LAYOUT_SET},
-    {"ZCARD", "ZRANGE", "member", REDIS_LAYOUT_ZSET},
+    {"STRLEN", "GET", NULL, NULL, REDIS_LAYOUT_FOREIGN},
+    {"HLEN", "HGETALL", "HSCAN", "field", REDIS_LAYOUT_HASH},
+    {"SCARD", "SMEMBERS", "SSCAN", "member", REDIS_LAYOUT_SET},
+    {"ZCARD", "ZRANGE", "ZSCAN", "member", REDIS_LAYOUT_ZSET},
 };
 
 struct redis_source {
@@ -113,17 +115,23 @@ static void s_check_value (const redis_source_t *self, redis_key_t *key, uint64_
                                    bytes, self->options->value_bytes));
 }
 
+static void s_check_count (redis_key_t *key, uint64_t count)
+{
+    if (count > LIMIT_FIELDS_COUNT)
+        s_drop (key, print_format ("it has %" PRIu64 " %ss; the limit is %u", count,
+                                   key->type->part, LIMIT_FIELDS_COUNT));
+}
+
 static void s_take_size (redis_source_t *self, redis_key_t *key)
 {
     const redisReply *reply = s_receive_for (self, key, key->type->measure, REDIS_REPLY_INTEGER);
     if (reply && !key->type->part) {
         key->bytes = key->name.size + (uint64_t) reply->integer;
         s_check_value (self, key, (uint64_t) reply->integer);
-    } else if (reply && reply->integer > LIMIT_FIELDS_COUNT)
-        s_drop (key, print_format ("it has %lld %ss; the limit is %u", reply->integer,
-                                   key->type->part, LIMIT_FIELDS_COUNT));
-    else if (reply)
+    } else if (reply) {
         key->parts = (uint64_t) reply->integer;
+        s_check_count (key, key->parts);
+    }
 }
 
 static void s_add (const redis_source_t *self, redis_key_t *key, bytes_t field, bytes_t value)
@@ -132,10 +140,11 @@ static void s_add (const redis_source_t *self, redis_key_t *key, bytes_t field, 
     s_check_value (self, key, value.size);
 }
 
-static void s_take_parts (const redis_source_t *self, redis_key_t *key, const redisReply *reply)
+/*  `bytes` has the sum of the key's values so far. */
+static void s_take_parts (const redis_source_t *self, redis_key_t *key, const redisReply *reply,
+                          uint64_t *bytes)
 {
     size_t step = key->type->kind == REDIS_LAYOUT_SET ? 1 : 2;
-    uint64_t bytes = 0;
     for (size_t i = 0; key->type && i + step <= reply->elements; i += step) {
         uint8_t room[LIMIT_FIELD_BYTES];
         bytes_t field =
@@ -144,17 +153,17 @@ static void s_take_parts (const redis_source_t *self, redis_key_t *key, const re
         char digits[REDIS_SCORE_BYTES];
         if (key->type->kind == REDIS_LAYOUT_ZSET) /* Each release of Redis prints other digits. */
             value = redis_score_value (digits, redis_score_sum (value, 0));
-        bytes += value.size;
+        *bytes += value.size;
         if (field.size > 0)
             s_add (self, key, field, value);
         else
             s_drop (key, print_format ("the name of a %s is too long: %zu bytes", key->type->part,
                                        reply->element[i]->len));
     }
-    if (key->type && bytes >= LIMIT_SIBLINGS_VALUES * self->options->value_bytes)
+    if (key->type && *bytes >= LIMIT_SIBLINGS_VALUES * self->options->value_bytes)
         s_drop (key, print_format ("its values have %" PRIu64
                                    " bytes; the limit is %u times the setting limits/value",
-                                   bytes, LIMIT_SIBLINGS_VALUES));
+                                   *bytes, LIMIT_SIBLINGS_VALUES));
 }
 
 static void s_take_content (redis_source_t *self, redis_key_t *key)
@@ -162,9 +171,48 @@ static void s_take_content (redis_source_t *self, redis_key_t *key)
     int type = key->type->part ? REDIS_REPLY_ARRAY : REDIS_REPLY_STRING;
     const redisReply *reply = s_receive_for (self, key, key->type->read, type);
     if (reply && type == REDIS_REPLY_ARRAY)
-        s_take_parts (self, key, reply);
+        s_take_parts (self, key, reply, &(uint64_t){0});
     else if (reply)
         s_add (self, key, bytes_view (NULL, 0), redis_link_bytes (reply));
+}
+
+/*  Takes the cursor of a reply to a scan, and returns its items. Returns NULL after a failure. */
+static const redisReply *s_take_cursor (redis_source_t *self, const char *command,
+                                        const redisReply *reply, unsigned long long *cursor)
+{
+    if (!reply)
+        return NULL;
+    if (reply->elements != 2 || reply->element[0]->type != REDIS_REPLY_STRING ||
+        reply->element[1]->type != REDIS_REPLY_ARRAY) {
+        redis_link_reject (self->link, command, reply);
+        return NULL;
+    }
+    *cursor = strtoull (reply->element[0]->str, NULL, 10);
+    return reply->element[1];
+}
+
+/*  A key that changes meanwhile may come with old and new parts. A live move reads it again. */
+static void s_read_pieces (redis_source_t *self, redis_key_t *key)
+{
+    const char *command = key->type->scan;
+    uint64_t bytes = 0,
+             count = key->bytes > 0 ? key->parts * BATCH_BYTES / key->bytes : PIECE_COUNT;
+    unsigned long long cursor = 0;
+    do {
+        redis_link_begin (self->link, command, key->name, 3);
+        redis_link_add_number (self->link, cursor);
+        redis_link_add (self->link, bytes_text ("COUNT"));
+        redis_link_add_number (self->link, MAX (count, 1));
+        const redisReply *parts = s_take_cursor (
+            self, command, s_receive_for (self, key, command, REDIS_REPLY_ARRAY), &cursor);
+        if (!parts)
+            return;
+        s_take_parts (self, key, parts, &bytes);
+        if (cursor == 0 || key->entries.count > LIMIT_FIELDS_COUNT)
+            redis_key_remove_twins (key);
+        if (key->type)
+            s_check_count (key, key->entries.count);
+    } while (cursor != 0 && key->type);
 }
 
 /* ---- the bytes of keys ---- */
@@ -172,7 +220,7 @@ static void s_take_content (redis_source_t *self, redis_key_t *key)
 static bool s_needs_usage (const redis_source_t *self, const redis_key_t *key)
 {
     return key->kind != REDIS_KIND_STRING &&
-           (key->type || (key->refusal && self->options->measures_all));
+           (key->type || (key->refusal && self->options->only_looks));
 }
 
 /*  A key that will be read is measured in full, and has few enough parts for that. */
@@ -212,11 +260,23 @@ static void s_read_usage (redis_source_t *self, redis_key_t *keys, size_t count)
             s_take_usage (self, &keys[i]);
 }
 
+static bool s_needs_pieces (const redis_source_t *self, const redis_key_t *key)
+{
+    return key->type && key->type->scan && self->info.may_evict &&
+           (key->bytes > 0 ? key->bytes > WHOLE_BYTES : key->parts > PIECE_COUNT);
+}
+
+static bool s_is_read_whole (const redis_source_t *self, const redis_key_t *key)
+{
+    return key->type && (key->type->part || !self->options->only_looks) &&
+           !s_needs_pieces (self, key);
+}
+
 static void s_read_contents (redis_source_t *self, redis_key_t *keys, size_t count)
 {
     for (size_t sent = 0, taken = 0; taken < count;) {
         for (uint64_t bytes = 0; sent < count; sent++) {
-            if (!keys[sent].type)
+            if (!s_is_read_whole (self, &keys[sent]))
                 continue;
             uint64_t more = keys[sent].bytes > 0 ? keys[sent].bytes : BATCH_BYTES;
             if (bytes > 0 && bytes + more > BATCH_BYTES)
@@ -225,9 +285,12 @@ static void s_read_contents (redis_source_t *self, redis_key_t *keys, size_t cou
             s_send (self, keys[sent].type->read, &keys[sent]);
         }
         for (; taken < sent; taken++)
-            if (keys[taken].type)
+            if (s_is_read_whole (self, &keys[taken]))
                 s_take_content (self, &keys[taken]);
     }
+    for (size_t i = 0; i < count; i++)
+        if (s_needs_pieces (self, &keys[i]))
+            s_read_pieces (self, &keys[i]);
 }
 
 /* ---- the expiry of keys ---- */
@@ -386,17 +449,11 @@ bool redis_source_next_names (redis_source_t *self, redis_page_t *page)
     unsigned database = self->databases[self->scanned];
     redis_link_select (self->link, database);
     redis_link_say (self->link, "SCAN %llu COUNT %u", self->cursor, REDIS_PAGE_KEYS);
-    const redisReply *reply = redis_link_receive (self->link, "SCAN", REDIS_REPLY_ARRAY);
-    if (!reply)
+    const redisReply *names = s_take_cursor (
+        self, "SCAN", redis_link_receive (self->link, "SCAN", REDIS_REPLY_ARRAY), &self->cursor);
+    if (!names)
         return false;
-    if (reply->elements != 2 || reply->element[0]->type != REDIS_REPLY_STRING ||
-        reply->element[1]->type != REDIS_REPLY_ARRAY) {
-        redis_link_reject (self->link, "SCAN", reply);
-        return false;
-    }
-    self->cursor = strtoull (reply->element[0]->str, NULL, 10);
     self->scanned += self->cursor == 0;
-    const redisReply *names = reply->element[1];
     for (size_t i = 0; i < names->elements; i++)
         if (redis_source_selects (self->options, database, redis_link_bytes (names->element[i])))
             redis_page_add (page, database, redis_link_bytes (names->element[i]));

@@ -4,7 +4,8 @@
  *  contents, their expiry times, and those of fields. So a key that is too large stays unread.
  *
  *  Redis counts unsent replies as used memory, and evicts keys for them. So contents are asked for
- *  in batches of bounded bytes, and a key of unknown size alone. A failure is that of the link.
+ *  in batches of bounded bytes, and a key of unknown size alone. If the memory of Redis is limited,
+ *  a large hash or set is read in pieces. A failure is that of the link.
  */
 #ifndef CARTWHEEL_REDIS_SOURCE_H
 #define CARTWHEEL_REDIS_SOURCE_H
@@ -20,7 +21,7 @@ typedef struct redis_source redis_source_t;
 typedef struct {
     redis_link_options_t link;
     redis_choice_t choice;
-    bool measures_all;    /* Keys that cannot move get their `bytes` too. */
+    bool only_looks;      /* All keys get their `bytes`, and strings stay unread. */
     uint64_t value_bytes; /* limits/value */
     const cluster_time_t *time;
 } redis_source_options_t;
